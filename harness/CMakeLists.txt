@@ -1,6 +1,8 @@
+add_subdirectory(base)
 add_subdirectory(history)
 add_subdirectory(run)
 add_subdirectory(cluster)
+add_subdirectory(controller)
 add_subdirectory(cli)
 
 if(CLEAVE_TESTS)

@@ -20,4 +20,4 @@
 #include <utility>
 #include <vector>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"

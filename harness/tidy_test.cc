@@ -76,6 +76,7 @@ size_t Width(const std::string& line) {
 
 TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
   const std::map<std::string, std::set<std::string>> allowed = {
+      {"harness/base", {}},  // Every folder may include it.
       {"harness/history", {}},
       {"harness/run", {"harness/history"}},
       {"harness/cluster", {"harness/history", "harness/run"}},
@@ -84,6 +85,9 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       {"targets", {"harness/history", "harness/run"}},
       {"nemesis", {"harness/history", "harness/run"}},
       {"reports", {"harness/history", "harness/run"}},
+      {"harness/controller",
+       {"harness/history", "harness/run", "harness/cluster", "checkers", "workloads", "targets",
+        "nemesis", "reports"}},
       // The precompiled headers.
       {"harness", {"harness/history", "harness/run"}},
   };
@@ -99,7 +103,8 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       const std::string room = Room(target);
       const bool test_of_cluster = IsTest(source.path) && room == "harness/cluster";
       if (target.ends_with(".inc")) continue;  // generated at build
-      EXPECT_TRUE(room == rule->first || rule->second.contains(room) || test_of_cluster)
+      EXPECT_TRUE(room == rule->first || room == "harness/base" || rule->second.contains(room) ||
+                  test_of_cluster)
           << source.path << " includes " << target;
       EXPECT_TRUE(fs::exists(kRoot / target))
           << source.path << ": " << target << " is not rooted at the repository";
@@ -202,7 +207,7 @@ TEST(Tidy, EveryRegistryRowHasItsFileAndEveryFileItsRow) {
 
 TEST(Tidy, TheTopLevelHoldsWhatTheDesignNames) {
   std::set<std::string> expected(kFolders.begin(), kFolders.end());
-  expected.insert({"CMakeLists.txt", "README.md", "cleave"});
+  expected.insert({"CMakeLists.txt", "README.md", "cleave", "docs"});
   for (const auto& entry : fs::directory_iterator(kRoot)) {
     const std::string name = entry.path().filename();
     if (name.starts_with(".") || name == "build" || name == "store") continue;

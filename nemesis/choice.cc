@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 
 namespace cleave {
 namespace {

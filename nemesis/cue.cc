@@ -5,7 +5,7 @@
 #include <regex>
 #include <stdexcept>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 #include "harness/run/generator.h"
 
 namespace cleave {

@@ -6,7 +6,7 @@
 
 #include <cmath>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 #include "harness/run/simulate.h"
 #include "nemesis/recording_cluster.h"
 

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 #include "nemesis/fault_test_fixture.h"
 #include "nemesis/file_damage.h"
 

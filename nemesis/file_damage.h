@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/random.h"
 #include "harness/run/generator.h"
-#include "harness/run/random.h"
 
 namespace cleave {
 

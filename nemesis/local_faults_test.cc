@@ -6,13 +6,13 @@
 
 #include <fstream>
 
+#include "harness/base/scoped_fd.h"
+#include "harness/base/temporary_directory_test.h"
 #include "harness/cluster/cluster_test_main.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/probe.h"
-#include "harness/history/temporary_directory_test.h"
 #include "harness/run/eventually_test.h"
 #include "harness/run/run_until_done.h"
-#include "harness/run/scoped_fd.h"
 #include "nemesis/faults.h"
 #include "nemesis/nemesis.h"
 

@@ -1,7 +1,7 @@
 // See nemesis.h. Invoke never throws: an exception of a fault becomes part of the history.
 #include "nemesis/nemesis.h"
 
-#include "harness/history/write_file.h"
+#include "harness/base/write_file.h"
 #include "harness/run/answers.h"
 #include "nemesis/choice.h"
 #include "nemesis/cues.h"

@@ -8,7 +8,7 @@
 
 #include <fstream>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 #include "nemesis/cues.h"
 #include "nemesis/fault_test_fixture.h"
 

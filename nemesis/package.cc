@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
+#include "harness/base/words.h"
 #include "harness/history/requested_fault.h"
-#include "harness/history/words.h"
 #include "harness/run/generator_parts.h"
 #include "nemesis/choice.h"
 #include "nemesis/registry.h"

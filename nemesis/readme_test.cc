@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/history/readme_text_test.h"
+#include "harness/base/readme_text_test.h"
 #include "nemesis/registry.h"
 
 namespace cleave {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 #include "harness/run/asio.h"
 #include "harness/run/cluster.h"
 #include "harness/run/target.h"

@@ -6,10 +6,10 @@
 #include <fstream>
 #include <iterator>
 
-#include "harness/history/check.h"
-#include "harness/history/file_error.h"
+#include "harness/base/check.h"
+#include "harness/base/file_error.h"
+#include "harness/base/words.h"
 #include "harness/history/requested_fault.h"
-#include "harness/history/words.h"
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"
 

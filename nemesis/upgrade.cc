@@ -7,7 +7,7 @@
 #include <set>
 #include <sstream>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 #include "harness/run/nodes.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"

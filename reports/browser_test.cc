@@ -7,7 +7,7 @@
 #include <fstream>
 #include <regex>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 #include "reports/report.h"
 #include "reports/testing/sample_run.h"
 

@@ -5,8 +5,8 @@
 
 #include <future>
 
-#include "harness/history/base64.h"
-#include "harness/history/check.h"
+#include "harness/base/base64.h"
+#include "harness/base/check.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 

@@ -5,8 +5,8 @@
 #include <cmath>
 #include <set>
 
+#include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
-#include "harness/history/words.h"
 
 namespace cleave {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 #include "harness/run/test_record.h"
 #include "reports/run_figures.h"
 

@@ -1,7 +1,7 @@
 // Renders a comparison as a page. Bars show the numbers of a row to scale.
 #include <algorithm>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 #include "reports/comparison.h"
 #include "reports/frame.h"
 #include "reports/html.h"

@@ -1,7 +1,7 @@
 // Writes a comparison as text for a terminal, and as a Markdown table for documents.
 #include <algorithm>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 #include "reports/comparison.h"
 #include "reports/html.h"
 

@@ -33,7 +33,7 @@ std::string RenderBusiestKeys(const ReportInput& input) {
 }  // namespace cleave
 // example ends
 
-#include "harness/history/readme_text_test.h"
+#include "harness/base/readme_text_test.h"
 #include "reports/testing/sample_run.h"
 
 namespace cleave {

@@ -1,7 +1,7 @@
 // Renders the frame of a page: content security policy, style, script, header and footer.
 #include "reports/frame.h"
 
-#include "harness/history/base64.h"
+#include "harness/base/base64.h"
 #include "reports/html.h"
 #include "reports_assets.inc"  // kCss, kScript and their digests: assets/, embedded at build
 

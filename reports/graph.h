@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 #include "harness/history/operation.h"
 
 namespace cleave {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/base/json.h"
 #include "harness/history/history.h"
-#include "harness/history/json.h"
 
 namespace cleave {
 

@@ -1,7 +1,7 @@
 // Renders report.html: banner, navigation, sections, and the data for the script.
 #include <cstdio>
 
-#include "harness/history/write_file.h"
+#include "harness/base/write_file.h"
 #include "reports/columns.h"
 #include "reports/facts.h"
 #include "reports/frame.h"

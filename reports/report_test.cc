@@ -7,7 +7,7 @@
 
 #include <regex>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 #include "reports/registry.h"
 #include "reports/testing/sample_run.h"
 

@@ -2,7 +2,7 @@
 // repeats it.
 #include <algorithm>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 
 namespace cleave {
 

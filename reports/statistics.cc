@@ -1,6 +1,6 @@
 // The section "Statistics": operations and latencies by function, errors, and the figures of the
 // other checkers.
-#include "harness/history/percentile.h"
+#include "harness/base/percentile.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 #include "harness/run/client.h"
 
 namespace cleave {

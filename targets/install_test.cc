@@ -11,7 +11,7 @@
 #include <iterator>
 #include <string>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 
 namespace cleave {
 namespace {

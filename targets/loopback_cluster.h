@@ -17,9 +17,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
+#include "harness/base/unprivileged.h"
 #include "harness/run/cluster.h"
-#include "harness/run/unprivileged.h"
 
 namespace cleave {
 

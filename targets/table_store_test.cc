@@ -6,7 +6,7 @@
 
 #include <filesystem>
 
-#include "harness/run/environment.h"
+#include "harness/base/environment.h"
 #include "targets/install.h"
 #include "targets/target_test_fixture.h"
 #include "targets/user/command.h"

@@ -5,7 +5,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/object/model.h"
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 #include "harness/history/reader.h"
 
 namespace cleave {

@@ -9,7 +9,7 @@
 #include <span>
 
 #include "checkers/testing/vocabulary.h"
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave {
 

@@ -11,7 +11,7 @@
 #include "checkers/migration/migration.h"
 #include "checkers/testing/asked_histories.h"
 #include "checkers/testing/random_history.h"
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 #include "harness/history/excerpt.h"
 #include "harness/history/reader.h"
 

@@ -6,7 +6,7 @@
 #include <functional>
 #include <string>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 
 namespace cleave {
 

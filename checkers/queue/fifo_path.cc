@@ -5,7 +5,7 @@
 #include "checkers/object/object_words.h"
 #include "checkers/object/places.h"
 #include "checkers/queue/passages.h"
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 #include "harness/history/column.h"
 
 namespace cleave {

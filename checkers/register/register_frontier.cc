@@ -8,7 +8,7 @@
 
 #include "checkers/no_index.h"
 #include "checkers/register/configuration_set.h"
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave {
 namespace {

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "harness/base/json.h"
 #include "harness/history/fault_spans.h"
-#include "harness/history/json.h"
 
 namespace cleave {
 

@@ -1,7 +1,7 @@
 // See percentiles.h.
 #include "checkers/run/percentiles.h"
 
-#include "harness/history/percentile.h"
+#include "harness/base/percentile.h"
 
 namespace cleave {
 

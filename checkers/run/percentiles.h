@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 
 namespace cleave {
 

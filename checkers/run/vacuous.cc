@@ -6,9 +6,9 @@
 #include <set>
 
 #include "checkers/function_named.h"
+#include "harness/base/words.h"
 #include "harness/history/fault_spans.h"
 #include "harness/history/requested_fault.h"
-#include "harness/history/words.h"
 
 namespace cleave {
 namespace {

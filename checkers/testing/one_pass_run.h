@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "checkers/testing/random_history.h"
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave {
 

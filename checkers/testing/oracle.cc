@@ -5,7 +5,7 @@
 #include <set>
 
 #include "checkers/testing/model_oracle.h"
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave {
 namespace {

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "checkers/witness.h"
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave {
 namespace {

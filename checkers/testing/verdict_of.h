@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "checkers/checker.h"
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 #include "harness/history/notation.h"
 
 namespace cleave {

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "checkers/no_index.h"
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave {
 namespace {

@@ -7,7 +7,7 @@
 #include <stdexcept>
 #include <unordered_map>
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave {
 namespace {

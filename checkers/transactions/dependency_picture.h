@@ -7,7 +7,7 @@
 
 #include "checkers/no_index.h"
 #include "checkers/transactions/transaction_columns.h"
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 
 namespace cleave {
 

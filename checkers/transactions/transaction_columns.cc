@@ -4,7 +4,7 @@
 #include <stdexcept>
 
 #include "checkers/by_key.h"
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave {
 

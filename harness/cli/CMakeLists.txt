@@ -1,7 +1,6 @@
 add_subdirectory(gallery)
-cleave_library(cleave_cli cleave_pch_cli TEST_PCH cleave_pch_asio_test EXCLUDE main.cc LINK
-  cleave_checkers cleave_workloads cleave_targets cleave_nemesis cleave_gallery cleave_reports cleave_cluster)
-target_compile_definitions(cleave_cli PUBLIC CLEAVE_VERSION="${PROJECT_VERSION}")
+cleave_library(cleave_cli cleave_pch_cli TEST_PCH cleave_pch_asio_test EXCLUDE main.cc
+  LINK cleave_controller cleave_gallery)
 add_executable(cleave main.cc)
 cleave_use_pch(cleave cleave_pch_cli)
 target_link_libraries(cleave PRIVATE cleave_cli)

@@ -4,16 +4,16 @@
 #include <iostream>
 
 #include "checkers/transactions/consistency_models.h"
+#include "harness/base/duration.h"
+#include "harness/base/suggest.h"
 #include "harness/cli/check_paths.h"
 #include "harness/cli/check_printer.h"
 #include "harness/cli/commands.h"
-#include "harness/cli/duration.h"
 #include "harness/cli/foreign_options.h"
-#include "harness/cli/guess_model.h"
 #include "harness/cli/history_reports.h"
-#include "harness/cli/judge.h"
 #include "harness/cli/proofs.h"
-#include "harness/cli/suggest.h"
+#include "harness/controller/guess_model.h"
+#include "harness/controller/judge.h"
 
 namespace cleave {
 namespace {

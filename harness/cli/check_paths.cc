@@ -7,8 +7,8 @@
 #include <filesystem>
 #include <memory>
 
-#include "harness/cli/judge.h"
-#include "harness/cli/suggest.h"
+#include "harness/base/suggest.h"
+#include "harness/controller/judge.h"
 
 namespace cleave {
 namespace {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "harness/cli/judge.h"
+#include "harness/controller/judge.h"
 
 namespace cleave {
 

@@ -3,11 +3,11 @@
 #include <iostream>
 #include <set>
 
+#include "harness/base/suggest.h"
+#include "harness/base/write_file.h"
 #include "harness/cli/check_paths.h"
 #include "harness/cli/commands.h"
-#include "harness/cli/judge.h"
-#include "harness/cli/suggest.h"
-#include "harness/history/write_file.h"
+#include "harness/controller/judge.h"
 #include "harness/run/run_directory.h"
 #include "reports/comparison.h"
 

@@ -2,9 +2,9 @@
 #include <iostream>
 
 #include "harness/cli/commands.h"
-#include "harness/cli/plan.h"
-#include "harness/cli/run_plan.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/controller/plan.h"
+#include "harness/controller/run_plan.h"
 
 namespace cleave {
 namespace {

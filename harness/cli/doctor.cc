@@ -3,8 +3,8 @@
 #include <iostream>
 
 #include "harness/cli/commands.h"
-#include "harness/cli/fault_trials.h"
 #include "harness/cluster/probe.h"
+#include "harness/controller/fault_trials.h"
 
 namespace cleave {
 

@@ -1,7 +1,7 @@
 // cleave gallery: lists known anomalies of real stores, or reproduces them and runs their controls.
+#include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/run_gallery.h"
-#include "harness/cli/suggest.h"
 
 namespace cleave {
 namespace {

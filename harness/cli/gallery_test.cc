@@ -4,9 +4,9 @@
 #include <set>
 
 #include "harness/cli/gallery/finding.h"
-#include "harness/cli/plan.h"
 #include "harness/cli/program_test.h"
 #include "harness/cli/run_gallery.h"
+#include "harness/controller/plan.h"
 
 namespace cleave {
 namespace {

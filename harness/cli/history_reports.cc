@@ -3,8 +3,8 @@
 
 #include <filesystem>
 
-#include "harness/cli/suggest.h"
-#include "harness/history/write_file.h"
+#include "harness/base/suggest.h"
+#include "harness/base/write_file.h"
 
 namespace cleave {
 

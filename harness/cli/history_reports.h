@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "harness/cli/judge.h"
+#include "harness/controller/judge.h"
 #include "reports/report.h"
 
 namespace cleave {

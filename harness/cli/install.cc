@@ -3,9 +3,9 @@
 
 #include <iostream>
 
+#include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
-#include "harness/cli/plan.h"
-#include "harness/cli/suggest.h"
+#include "harness/controller/plan.h"
 
 namespace cleave {
 namespace {

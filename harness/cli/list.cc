@@ -4,9 +4,9 @@
 
 #include "checkers/checker.h"
 #include "checkers/online/online.h"
+#include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
-#include "harness/cli/plan.h"
-#include "harness/cli/suggest.h"
+#include "harness/controller/plan.h"
 #include "nemesis/registry.h"
 #include "targets/registry.h"
 #include "workloads/registry.h"

@@ -6,11 +6,11 @@
 #include <iostream>
 #include <string_view>
 
+#include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
-#include "harness/cli/run_plan.h"
-#include "harness/cli/suggest.h"
 #include "harness/cluster/node_init.h"
 #include "harness/cluster/relay_signals.h"
+#include "harness/controller/run_plan.h"
 #include "harness/history/verdict.h"
 
 namespace cleave {

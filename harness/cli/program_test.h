@@ -8,7 +8,7 @@
 #include <stdexcept>
 #include <string>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 
 namespace cleave {
 

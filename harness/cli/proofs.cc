@@ -5,7 +5,7 @@
 #include <stdexcept>
 
 #include "checkers/minimal_history.h"
-#include "harness/history/write_file.h"
+#include "harness/base/write_file.h"
 
 namespace cleave {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "checkers/witness.h"
-#include "harness/cli/judge.h"
+#include "harness/controller/judge.h"
 
 namespace cleave {
 

@@ -5,7 +5,7 @@
 #include <regex>
 #include <string>
 
-#include "harness/history/readme_text_test.h"
+#include "harness/base/readme_text_test.h"
 
 namespace cleave {
 namespace {

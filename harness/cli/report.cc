@@ -2,9 +2,9 @@
 #include <filesystem>
 #include <iostream>
 
+#include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
-#include "harness/cli/judge.h"
-#include "harness/cli/suggest.h"
+#include "harness/controller/judge.h"
 #include "harness/run/run_directory.h"
 
 namespace cleave {

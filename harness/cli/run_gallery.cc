@@ -6,13 +6,13 @@
 #include <iostream>
 #include <sstream>
 
+#include "harness/base/suggest.h"
+#include "harness/base/write_file.h"
 #include "harness/cli/gallery/page.h"
-#include "harness/cli/judge.h"
-#include "harness/cli/plan.h"
-#include "harness/cli/run_plan.h"
-#include "harness/cli/suggest.h"
 #include "harness/cli/test_arguments.h"
-#include "harness/history/write_file.h"
+#include "harness/controller/judge.h"
+#include "harness/controller/plan.h"
+#include "harness/controller/run_plan.h"
 #include "harness/run/run_directory.h"
 
 namespace cleave {

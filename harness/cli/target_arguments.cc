@@ -3,14 +3,13 @@
 
 #include <filesystem>
 
-#include "harness/cli/plan.h"
-#include "harness/cli/suggest.h"
+#include "harness/base/suggest.h"
+#include "harness/controller/plan.h"
 #include "targets/registry.h"
 
 namespace cleave {
 namespace {
 
-constexpr const char* kSwitchedOn = "true";  // CLI11's word for a switch that was given
 constexpr int kMostOfAFlag = 1'000'000;
 
 /// A run may be repeated from elsewhere, so its command names folders from the root.
@@ -100,21 +99,6 @@ std::map<std::string, std::string> UpgradeFlagsOf(const std::string& options) {
     throw UsageError("--upgrade \"" + options + "\": " + error.what());
   }
   return TargetFlagsOf(arguments);
-}
-
-std::vector<std::string> TargetWords(const std::string& target,
-                                     const std::map<std::string, std::string>& flags) {
-  const bool settings = !RequireTarget(target)->file.empty();
-  std::vector<std::string> words;
-  for (const auto& [flag, value] : flags) {
-    words.push_back(settings ? "--set" : "--" + flag);
-    if (settings) {
-      words.push_back(flag + "=" + value);
-    } else if (value != kSwitchedOn) {
-      words.push_back(value);
-    }
-  }
-  return words;
 }
 
 }  // namespace cleave

@@ -19,8 +19,4 @@ std::map<std::string, std::string> TargetFlagsOf(const TestArguments& arguments)
 /// The same for the text of --upgrade, e.g. "--bin /opt/etcd-3.5". Throws UsageError.
 std::map<std::string, std::string> UpgradeFlagsOf(const std::string& options);
 
-/// The words of a command line that give the target these flags.
-std::vector<std::string> TargetWords(const std::string& target,
-                                     const std::map<std::string, std::string>& flags);
-
 }  // namespace cleave

@@ -1,9 +1,9 @@
 // cleave test: runs one test against one target.
+#include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
-#include "harness/cli/plan.h"
-#include "harness/cli/run_plan.h"
-#include "harness/cli/suggest.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/controller/plan.h"
+#include "harness/controller/run_plan.h"
 #include "targets/registry.h"
 
 namespace cleave {

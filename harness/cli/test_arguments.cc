@@ -2,17 +2,14 @@
 #include "harness/cli/test_arguments.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
-#include <iomanip>
-#include <limits>
 #include <sstream>
 
-#include "harness/cli/duration.h"
-#include "harness/cli/mechanisms.h"
-#include "harness/cli/plan.h"
-#include "harness/cli/suggest.h"
+#include "harness/base/duration.h"
+#include "harness/base/suggest.h"
 #include "harness/cli/target_arguments.h"
+#include "harness/controller/mechanisms.h"
+#include "harness/controller/plan.h"
 #include "harness/history/requested_fault.h"
 #include "nemesis/package.h"
 #include "targets/registry.h"
@@ -27,13 +24,6 @@ std::vector<std::string> SplitCommas(const std::string& text) {
     if (!part.empty()) parts.push_back(part);
   }
   return parts;
-}
-
-/// Enough digits to read the same number again.
-std::string Exact(double number) {
-  std::ostringstream out;
-  out << std::setprecision(std::numeric_limits<double>::max_digits10) << number;
-  return out.str();
 }
 
 int NodesOf(const TestArguments& arguments, const TargetInfo& target) {
@@ -211,67 +201,6 @@ TestOptions ToTestOptions(const TestArguments& arguments) {
   options.target_flags = TargetFlagsOf(arguments);
   options.upgrade_flags = UpgradeFlagsOf(arguments.upgrade);
   return options;
-}
-
-std::vector<std::string> FaultsByName(const TestOptions& options) {
-  std::vector<std::string> faults = options.nemesis;
-  for (const std::string& fault : ExpandPackages(options.packages, options.nodes)) {
-    std::erase(faults, fault);
-  }
-  return faults;
-}
-
-std::vector<std::string> ToCommand(const TestOptions& options) {
-  const char* called = std::getenv("CLEAVE_COMMAND");  // the launcher's, e.g. ./cleave
-  std::vector<std::string> command = {called != nullptr ? called : "cleave", "test",
-                                      options.target};
-  const auto add = [&](const char* name, const std::string& value) {
-    command.push_back(name);
-    command.push_back(value);
-  };
-  add("--workload", options.workload);
-  if (!options.consistency.empty()) add("--consistency", options.consistency);
-  if (options.schedule.empty()) {
-    std::vector<std::string> words = options.packages;
-    for (const std::string& word : FaultsByName(options)) words.push_back(word);
-    add("--nemesis", words.empty() ? "none" : Join(words, ","));
-    add("--nemesis-interval", FormatDuration(options.nemesis_interval));
-    if (options.nemesis_overlap != TestOptions{}.nemesis_overlap) {
-      add("--nemesis-overlap", options.nemesis_overlap);
-    }
-    if (options.calm > 0) add("--calm", FormatDuration(options.calm));
-  } else {
-    add("--schedule", options.schedule.string());
-  }
-  if (!options.during.empty()) add("--during", options.during);
-  if (!options.bug.empty()) add("--bug", options.bug);
-  for (const std::string& word : TargetWords(options.target, options.target_flags)) {
-    command.push_back(word);
-  }
-  std::vector<std::string> upgrade = TargetWords(options.target, options.upgrade_flags);
-  for (std::string& word : upgrade) {
-    if (word.find(' ') != std::string::npos) word = "'" + word + "'";
-  }
-  if (!upgrade.empty()) add("--upgrade", Join(upgrade, " "));
-  add("--seed", std::to_string(options.seed));
-  add("--nodes", std::to_string(options.nodes));
-  add("--concurrency", std::to_string(options.concurrency));
-  add("--rate", Exact(options.rate));
-  add("--time-limit", FormatDuration(options.time_limit));
-  if (options.ops > 0) add("--ops", std::to_string(options.ops));
-  add("--op-timeout", FormatDuration(options.op_timeout));
-  add("--recovery-time", FormatDuration(options.recovery_time));
-  if (options.key_count > 0) add("--key-count", std::to_string(options.key_count));
-  if (options.ops_per_key > 0) add("--ops-per-key", std::to_string(options.ops_per_key));
-  if (options.max_txn_length != TestOptions{}.max_txn_length) {
-    add("--max-txn-length", std::to_string(options.max_txn_length));
-  }
-  if (options.key_skew != TestOptions{}.key_skew) add("--key-skew", Exact(options.key_skew));
-  if (!options.online) command.emplace_back("--no-online");
-  if (options.keep_going) command.emplace_back("--keep-going");
-  if (options.capture) command.emplace_back("--capture");
-  if (options.store != TestOptions{}.store) add("--store", options.store.string());
-  return command;
 }
 
 }  // namespace cleave

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/controller/repeat_command.h"
 #include "harness/run/test_options.h"
 
 namespace cleave {
@@ -33,12 +34,5 @@ void AddTestOptions(CLI::App* command, TestArguments* arguments);
 
 /// Throws UsageError for an option that cannot be parsed.
 TestOptions ToTestOptions(const TestArguments& arguments);
-
-/// Those of options.nemesis that are not there only because a package has them.
-std::vector<std::string> FaultsByName(const TestOptions& options);
-
-/// The command line that repeats a run: parsing it gives the same options. Its first word is
-/// CLEAVE_COMMAND, which the launcher sets to the name by which the user called it, or "cleave".
-std::vector<std::string> ToCommand(const TestOptions& options);
 
 }  // namespace cleave

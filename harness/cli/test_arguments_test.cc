@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "harness/cli/suggest.h"
+#include "harness/base/suggest.h"
 #include "harness/run/test_record.h"
 
 namespace cleave {

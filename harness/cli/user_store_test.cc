@@ -5,9 +5,9 @@
 
 #include <regex>
 
-#include "harness/cli/plan.h"
 #include "harness/cli/program_test.h"
 #include "harness/cli/run_gallery.h"
+#include "harness/controller/plan.h"
 #include "harness/run/test_record.h"
 
 namespace cleave {

@@ -5,9 +5,9 @@
 
 #include "checkers/register/register_ops.h"
 #include "checkers/witness.h"
+#include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
-#include "harness/cli/judge.h"
-#include "harness/cli/suggest.h"
+#include "harness/controller/judge.h"
 
 namespace cleave {
 namespace {

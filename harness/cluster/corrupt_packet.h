@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "harness/run/random.h"
+#include "harness/base/random.h"
 
 namespace cleave {
 

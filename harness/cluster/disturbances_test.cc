@@ -7,10 +7,10 @@
 #include <set>
 #include <sstream>
 
+#include "harness/base/temporary_directory_test.h"
 #include "harness/cluster/cluster_test_main.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/packet_socket.h"
-#include "harness/history/temporary_directory_test.h"
 #include "harness/run/eventually_test.h"
 
 namespace cleave {

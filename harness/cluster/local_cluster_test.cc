@@ -7,8 +7,8 @@
 
 #include <fstream>
 
+#include "harness/base/temporary_directory_test.h"
 #include "harness/cluster/cluster_test_main.h"
-#include "harness/history/temporary_directory_test.h"
 #include "harness/run/eventually_test.h"
 #include "harness/run/run_until_done.h"
 

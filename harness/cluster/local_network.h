@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/scoped_fd.h"
 #include "harness/cluster/netlink.h"
 #include "harness/cluster/nftables.h"
 #include "harness/cluster/packet_relay.h"
 #include "harness/run/cluster.h"
-#include "harness/run/scoped_fd.h"
 
 namespace cleave {
 

@@ -9,10 +9,10 @@
 #include <boost/process/v2/stdio.hpp>
 #include <stdexcept>
 
+#include "harness/base/environment.h"
 #include "harness/cluster/namespace_processes.h"
 #include "harness/cluster/node_init.h"
 #include "harness/cluster/node_run.h"
-#include "harness/run/environment.h"
 
 namespace cleave {
 namespace {

@@ -4,8 +4,8 @@
 #include <fcntl.h>
 #include <sched.h>
 
-#include "harness/history/check.h"
-#include "harness/run/scoped_fd.h"
+#include "harness/base/check.h"
+#include "harness/base/scoped_fd.h"
 
 namespace cleave {
 

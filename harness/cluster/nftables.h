@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 
 struct nft_ctx;
 

@@ -11,7 +11,7 @@
 
 #include <fstream>
 
-#include "harness/run/scoped_fd.h"
+#include "harness/base/scoped_fd.h"
 
 namespace cleave {
 namespace {

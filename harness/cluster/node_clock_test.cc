@@ -7,11 +7,11 @@
 
 #include <fstream>
 
+#include "harness/base/temporary_directory_test.h"
 #include "harness/cluster/cluster_test_main.h"
 #include "harness/cluster/elf_image.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/probe.h"
-#include "harness/history/temporary_directory_test.h"
 #include "harness/run/eventually_test.h"
 #include "harness/run/run_until_done.h"
 

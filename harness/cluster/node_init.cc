@@ -18,12 +18,12 @@
 #include <thread>
 #include <vector>
 
+#include "harness/base/scoped_fd.h"
+#include "harness/base/unprivileged.h"
 #include "harness/cluster/node_clock.h"
 #include "harness/cluster/relay_signals.h"
 #include "harness/cluster/replace_vdso.h"
 #include "harness/cluster/watch_programs.h"
-#include "harness/run/scoped_fd.h"
-#include "harness/run/unprivileged.h"
 
 namespace cleave {
 namespace {

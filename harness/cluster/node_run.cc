@@ -13,7 +13,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave {
 namespace {

@@ -6,7 +6,7 @@
 #include <thread>
 #include <vector>
 
-#include "harness/run/scoped_fd.h"
+#include "harness/base/scoped_fd.h"
 
 namespace cleave {
 

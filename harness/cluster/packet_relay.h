@@ -13,9 +13,9 @@
 #include <thread>
 #include <vector>
 
+#include "harness/base/random.h"
 #include "harness/cluster/packet_socket.h"
 #include "harness/run/cluster.h"
-#include "harness/run/random.h"
 
 namespace cleave {
 

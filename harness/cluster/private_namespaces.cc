@@ -19,8 +19,8 @@
 #include <sstream>
 #include <string>
 
+#include "harness/base/scoped_fd.h"
 #include "harness/cluster/relay_signals.h"
-#include "harness/run/scoped_fd.h"
 
 namespace cleave {
 namespace {

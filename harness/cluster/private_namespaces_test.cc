@@ -19,11 +19,11 @@
 #include <set>
 #include <thread>
 
+#include "harness/base/scoped_fd.h"
+#include "harness/base/temporary_directory_test.h"
 #include "harness/cluster/cluster_test_main.h"
 #include "harness/cluster/local_cluster.h"
-#include "harness/history/temporary_directory_test.h"
 #include "harness/run/asio.h"
-#include "harness/run/scoped_fd.h"
 
 namespace cleave {
 namespace {

@@ -11,9 +11,9 @@
 #include <exception>
 #include <stdexcept>
 
+#include "harness/base/scoped_fd.h"
 #include "harness/cluster/private_namespaces.h"
 #include "harness/cluster/probe_trials.h"
-#include "harness/run/scoped_fd.h"
 
 namespace cleave {
 namespace {

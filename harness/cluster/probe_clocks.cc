@@ -4,11 +4,11 @@
 
 #include <stdexcept>
 
+#include "harness/base/scoped_fd.h"
 #include "harness/cluster/local_node.h"
 #include "harness/cluster/probe_trials.h"
 #include "harness/cluster/replace_vdso.h"
 #include "harness/run/run_until_done.h"
-#include "harness/run/scoped_fd.h"
 
 namespace cleave::trials {
 namespace {

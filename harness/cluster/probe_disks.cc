@@ -13,8 +13,8 @@
 #include <stdexcept>
 #include <vector>
 
+#include "harness/base/scoped_fd.h"
 #include "harness/cluster/probe_trials.h"
-#include "harness/run/scoped_fd.h"
 
 namespace cleave::trials {
 namespace {

@@ -18,8 +18,8 @@
 #include <sstream>
 #include <stdexcept>
 
+#include "harness/base/scoped_fd.h"
 #include "harness/cluster/probe_trials.h"
-#include "harness/run/scoped_fd.h"
 
 #ifndef CLONE_NEWTIME
 #define CLONE_NEWTIME 0x00000080

@@ -11,8 +11,8 @@
 #include <mutex>
 #include <thread>
 
+#include "harness/base/scoped_fd.h"
 #include "harness/run/cluster.h"
-#include "harness/run/scoped_fd.h"
 
 namespace cleave {
 

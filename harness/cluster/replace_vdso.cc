@@ -12,9 +12,9 @@
 
 #include <string_view>
 
+#include "harness/base/scoped_fd.h"
 #include "harness/cluster/elf_image.h"
 #include "harness/cluster/vdso/links.h"
-#include "harness/run/scoped_fd.h"
 
 namespace cleave {
 namespace {

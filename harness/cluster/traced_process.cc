@@ -8,7 +8,7 @@
 #include <sys/uio.h>
 #include <sys/wait.h>
 
-#include "harness/run/scoped_fd.h"
+#include "harness/base/scoped_fd.h"
 
 namespace cleave {
 namespace {

@@ -1,5 +1,7 @@
 cleave_library(cleave_history cleave_pch_core
   LINK nlohmann_json::nlohmann_json simdjson::simdjson ZLIB::ZLIB Threads::Threads)
+# Programs that embed Cleave link this one archive, so it holds the helpers too.
+target_sources(cleave_history PRIVATE $<TARGET_OBJECTS:cleave_base>)
 
 if(CLEAVE_TESTS)
   # The example of README.md, compiled and run so that it stays true.
@@ -11,7 +13,5 @@ if(CLEAVE_TESTS)
     "process 0, events 0 to 2: write 1\nprocess 1, events 1 to 3: read = 1\n")
 endif()
 if(CLEAVE_FUZZ)
-  # Where clang sees the JSON library's templates whole, it inlines them everywhere, for minutes.
-  set_source_files_properties(json.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   cleave_fuzz_targets(cleave_history)
 endif()

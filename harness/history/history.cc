@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave {
 namespace {

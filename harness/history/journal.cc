@@ -10,8 +10,8 @@
 #include <cstring>
 #include <system_error>
 
-#include "harness/history/check.h"
-#include "harness/history/file_error.h"
+#include "harness/base/check.h"
+#include "harness/base/file_error.h"
 
 namespace cleave {
 namespace {

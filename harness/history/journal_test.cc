@@ -12,8 +12,8 @@
 #include <fstream>
 #include <system_error>
 
+#include "harness/base/temporary_directory_test.h"
 #include "harness/history/reader.h"
-#include "harness/history/temporary_directory_test.h"
 
 namespace cleave {
 namespace {

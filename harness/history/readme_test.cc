@@ -1,8 +1,8 @@
 // Tests that the examples in README.md are true: the embedding example and the lines of histories.
 #include <gtest/gtest.h>
 
+#include "harness/base/readme_text_test.h"
 #include "harness/history/reader.h"
-#include "harness/history/readme_text_test.h"
 
 namespace cleave {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 
 namespace cleave {
 namespace {

@@ -13,7 +13,7 @@
 #include <string>
 #include <system_error>
 
-#include "harness/history/file_error.h"
+#include "harness/base/file_error.h"
 #include "harness/history/reader.h"
 
 namespace cleave {

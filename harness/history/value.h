@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/base/json.h"
 #include "harness/history/column.h"
-#include "harness/history/json.h"
 
 namespace cleave {
 

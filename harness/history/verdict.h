@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 #include "harness/history/operation.h"
 
 namespace cleave {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "harness/base/json.h"
 #include "harness/history/history.h"
-#include "harness/history/json.h"
 
 namespace cleave {
 

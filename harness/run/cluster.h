@@ -26,7 +26,7 @@ struct Program {
   std::vector<std::string> argv;                   // argv[0]: a path
   std::map<std::string, std::string> environment;  // added to a minimal environment
   std::string log = "stdout.log";                  // in the node's log directory; appended to
-  bool not_root = false;      // for servers that refuse uid 0: see harness/run/unprivileged.h
+  bool not_root = false;      // for servers that refuse uid 0: see harness/base/unprivileged.h
   int stop_signal = SIGTERM;  // asks it to shut down cleanly
 };
 

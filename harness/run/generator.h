@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/random.h"
 #include "harness/run/operation_spec.h"
-#include "harness/run/random.h"
 
 namespace cleave {
 

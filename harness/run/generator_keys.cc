@@ -3,7 +3,7 @@
 // name of that number.
 #include <algorithm>
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 #include "harness/run/generator_parts.h"
 
 namespace cleave::gen {

@@ -1,7 +1,7 @@
 // Generators of single operations, and combinators that change, choose, order or count operations.
 #include <cstdio>
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 #include "harness/run/generator_parts.h"
 
 namespace cleave::gen {

@@ -1,7 +1,7 @@
 // Combinators that decide which threads take part, or choose the part that can go first.
 #include <algorithm>
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 #include "harness/run/generator_parts.h"
 
 namespace cleave::gen {

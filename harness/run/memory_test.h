@@ -6,7 +6,7 @@
 #include <fstream>
 #include <set>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 #include "harness/run/asio.h"
 #include "harness/run/test.h"
 #include "harness/run/test_record.h"

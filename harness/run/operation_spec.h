@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 #include "harness/history/operation.h"
 
 namespace cleave {

@@ -61,8 +61,8 @@ void CountToTheEnd(Counter& store, const std::filesystem::path& history) {
 
 #include <gtest/gtest.h>
 
-#include "harness/history/readme_text_test.h"
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/readme_text_test.h"
+#include "harness/base/temporary_directory_test.h"
 
 namespace cleave {
 namespace {

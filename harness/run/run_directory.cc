@@ -11,7 +11,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "harness/history/write_file.h"
+#include "harness/base/write_file.h"
 
 namespace cleave {
 namespace {

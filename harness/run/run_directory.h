@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 
 namespace cleave {
 

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 #include "harness/run/answers.h"
 #include "harness/run/asio.h"
 

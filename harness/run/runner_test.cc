@@ -5,7 +5,7 @@
 
 #include <fstream>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 #include "harness/run/asio.h"
 
 namespace cleave {

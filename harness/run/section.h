@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
+#include "harness/base/json.h"
 #include "harness/history/history.h"
-#include "harness/history/json.h"
 #include "harness/run/test_record.h"
 
 namespace cleave {

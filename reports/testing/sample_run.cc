@@ -4,7 +4,7 @@
 #include <cmath>
 #include <fstream>
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 #include "harness/history/requested_fault.h"
 
 namespace cleave {

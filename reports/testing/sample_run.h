@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <string>
 
+#include "harness/base/json.h"
 #include "harness/history/history.h"
-#include "harness/history/json.h"
 #include "harness/run/test_record.h"
 
 namespace cleave {

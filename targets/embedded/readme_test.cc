@@ -1,7 +1,7 @@
 // The example in the README equals example_test.cc, and the README names every protocol.
 #include <gtest/gtest.h>
 
-#include "harness/history/readme_text_test.h"
+#include "harness/base/readme_text_test.h"
 #include "targets/embedded/protocols.h"
 
 namespace cleave::embedded {

@@ -5,7 +5,7 @@
 #include <charconv>
 #include <string_view>
 
-#include "harness/history/base64.h"
+#include "harness/base/base64.h"
 
 namespace cleave {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 #include "targets/http_client.h"
 
 namespace cleave {

@@ -5,7 +5,7 @@
 #include <iterator>
 #include <stdexcept>
 
-#include "harness/history/write_file.h"
+#include "harness/base/write_file.h"
 
 namespace cleave {
 namespace {

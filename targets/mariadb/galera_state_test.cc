@@ -5,7 +5,7 @@
 
 #include <stdexcept>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 
 namespace cleave {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 #include "targets/user/description_reader.h"
 #include "targets/user/placeholders.h"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 #include "targets/described_targets.h"
 #include "targets/user/description.h"
 #include "targets/user/user_target.h"

@@ -12,7 +12,7 @@
 #include <map>
 #include <set>
 
-#include "harness/run/random.h"
+#include "harness/base/random.h"
 #include "targets/embedded/journal.h"
 #include "targets/embedded/replica/consensus.h"
 #include "targets/paxos/bugs.h"

@@ -1,5 +1,5 @@
 // What the other nodes do with the primary's log.
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 #include "targets/primary-backup/core.h"
 
 namespace cleave::primary_backup {

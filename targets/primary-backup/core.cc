@@ -2,7 +2,7 @@
 // primary.cc and backup.cc.
 #include "targets/primary-backup/core.h"
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave::primary_backup {
 namespace {

@@ -12,7 +12,7 @@
 // The scheme is PacificA (Lin et al., 2008).
 #pragma once
 
-#include "harness/run/random.h"
+#include "harness/base/random.h"
 #include "targets/embedded/replica/consensus.h"
 #include "targets/primary-backup/bugs.h"
 #include "targets/primary-backup/view.h"

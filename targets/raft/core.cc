@@ -2,7 +2,7 @@
 // core_replication.cc.
 #include "targets/raft/core.h"
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave::raft {
 namespace {

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/random.h"
+#include "harness/base/random.h"
 #include "targets/embedded/replica/consensus.h"
 #include "targets/raft/bugs.h"
 #include "targets/raft/progress.h"

@@ -1,5 +1,5 @@
 // Elections: randomised timeouts, pre-vote, votes, and a leader's step-down without a majority.
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 #include "targets/raft/core.h"
 
 namespace cleave::raft {

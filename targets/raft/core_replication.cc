@@ -1,6 +1,6 @@
 // Replication: appending entries, repairing logs with conflict hints, committing, snapshots, and
 // read rounds.
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 #include "targets/raft/core.h"
 
 namespace cleave::raft {

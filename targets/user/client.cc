@@ -11,10 +11,10 @@
 #include <optional>
 #include <vector>
 
-#include "harness/history/words.h"
-#include "harness/run/scoped_fd.h"
+#include "harness/base/child_process.h"
+#include "harness/base/scoped_fd.h"
+#include "harness/base/words.h"
 #include "targets/user/answer.h"
-#include "targets/user/child_process.h"
 
 namespace cleave {
 namespace {

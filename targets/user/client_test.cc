@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 #include "targets/loopback_cluster.h"
 #include "targets/run_awaitable.h"
 

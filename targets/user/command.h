@@ -4,8 +4,8 @@
 #include <chrono>
 #include <string>
 
+#include "harness/base/child_process.h"
 #include "harness/run/asio.h"
-#include "targets/user/child_process.h"
 
 namespace cleave {
 

@@ -6,7 +6,7 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "harness/run/environment.h"
+#include "harness/base/environment.h"
 #include "targets/user/command.h"
 
 namespace cleave {

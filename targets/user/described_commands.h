@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/child_process.h"
 #include "harness/run/asio.h"
-#include "targets/user/child_process.h"
 #include "targets/user/placeholders.h"
 
 namespace cleave {

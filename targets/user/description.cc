@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <regex>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 #include "targets/user/data_types.h"
 #include "targets/user/description_reader.h"
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 #include "harness/run/target.h"
 #include "targets/user/placeholders.h"
 

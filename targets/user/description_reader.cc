@@ -6,7 +6,7 @@
 #include <iterator>
 #include <regex>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 #include "targets/user/description.h"
 
 namespace cleave {

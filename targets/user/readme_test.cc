@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/history/readme_text_test.h"
+#include "harness/base/readme_text_test.h"
 #include "targets/user/data_types.h"
 #include "targets/user/description.h"
 #include "targets/user/errors.h"

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 #include "harness/run/nodes.h"
 #include "harness/run/run_until_done.h"
 #include "targets/http_client.h"

@@ -7,7 +7,7 @@
 
 #include <fstream>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 #include "targets/described_targets.h"
 #include "targets/target_test_fixture.h"
 #include "targets/user/description.h"

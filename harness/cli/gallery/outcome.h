@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/json.h"
 #include "harness/cli/gallery/finding.h"
-#include "harness/history/json.h"
 #include "harness/run/test_record.h"
 
 namespace cleave {

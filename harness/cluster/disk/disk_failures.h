@@ -5,9 +5,9 @@
 #include <mutex>
 #include <optional>
 
+#include "harness/base/random.h"
 #include "harness/cluster/disk/inode.h"
 #include "harness/run/cluster.h"
-#include "harness/run/random.h"
 
 namespace cleave {
 

@@ -7,8 +7,8 @@
 #include <set>
 #include <sstream>
 
+#include "harness/base/temporary_directory_test.h"
 #include "harness/cluster/cluster_test_main.h"
-#include "harness/history/temporary_directory_test.h"
 
 namespace cleave {
 namespace {

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string>
 
-#include "harness/run/scoped_fd.h"
+#include "harness/base/scoped_fd.h"
 
 namespace cleave {
 

@@ -16,9 +16,9 @@
 #include <memory>
 #include <string>
 
+#include "harness/base/random.h"
 #include "harness/cluster/disk/inode.h"
 #include "harness/run/cluster.h"
-#include "harness/run/random.h"
 
 namespace cleave {
 

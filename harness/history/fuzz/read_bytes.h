@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 #include "harness/history/reader.h"
 
 namespace cleave {

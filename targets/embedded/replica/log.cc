@@ -1,7 +1,7 @@
 // See log.h.
 #include "targets/embedded/replica/log.h"
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave::embedded {
 

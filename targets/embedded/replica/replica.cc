@@ -1,8 +1,8 @@
 // Handles a node's clients, around the consensus core.
 #include "targets/embedded/replica/replica.h"
 
-#include "harness/history/check.h"
-#include "harness/run/random.h"
+#include "harness/base/check.h"
+#include "harness/base/random.h"
 #include "targets/embedded/code.h"
 
 namespace cleave::embedded {

@@ -4,7 +4,7 @@
 #include <charconv>
 #include <chrono>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 #include "targets/embedded/protocols.h"
 
 namespace cleave::embedded {

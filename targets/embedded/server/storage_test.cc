@@ -7,7 +7,7 @@
 
 #include <fstream>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 
 namespace cleave::embedded {
 namespace {

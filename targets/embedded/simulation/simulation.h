@@ -18,7 +18,7 @@
 #include <deque>
 #include <set>
 
-#include "harness/run/random.h"
+#include "harness/base/random.h"
 #include "targets/embedded/protocol.h"
 
 namespace cleave::embedded {

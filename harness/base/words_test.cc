@@ -1,5 +1,5 @@
 // Tests the suggestions for unknown words.
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 
 #include <gtest/gtest.h>
 

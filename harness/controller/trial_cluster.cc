@@ -1,11 +1,11 @@
 // See trial_cluster.h.
-#include "harness/cli/trial_cluster.h"
+#include "harness/controller/trial_cluster.h"
 
 #include <cmath>
 #include <optional>
 #include <stdexcept>
 
-#include "harness/cli/mechanisms.h"
+#include "harness/controller/mechanisms.h"
 #include "harness/run/generator.h"
 #include "harness/run/nodes.h"
 #include "harness/run/two_configurations.h"

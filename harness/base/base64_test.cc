@@ -1,5 +1,5 @@
 // Tests Base64 with the examples of RFC 4648, and by decoding what was encoded.
-#include "harness/history/base64.h"
+#include "harness/base/base64.h"
 
 #include <gtest/gtest.h>
 

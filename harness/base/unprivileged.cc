@@ -1,5 +1,5 @@
 // Enters a user namespace without root. Runs between fork and exec.
-#include "harness/run/unprivileged.h"
+#include "harness/base/unprivileged.h"
 
 #include <fcntl.h>
 #include <sched.h>

@@ -1,5 +1,5 @@
 // Prints a failed CHECK and aborts.
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 #include <cstdio>
 #include <cstdlib>

@@ -1,5 +1,5 @@
 // Judges histories and run directories, and writes the results.
-#include "harness/cli/judge.h"
+#include "harness/controller/judge.h"
 
 #include <algorithm>
 #include <fstream>
@@ -10,12 +10,12 @@
 #include <system_error>
 
 #include "checkers/promise.h"
-#include "harness/cli/guess_model.h"
-#include "harness/cli/judge_recovery.h"
-#include "harness/cli/suggest.h"
-#include "harness/cli/test_arguments.h"
+#include "harness/base/suggest.h"
+#include "harness/base/write_file.h"
+#include "harness/controller/guess_model.h"
+#include "harness/controller/judge_recovery.h"
+#include "harness/controller/repeat_command.h"
 #include "harness/history/verdict_words.h"
-#include "harness/history/write_file.h"
 #include "harness/run/run_directory.h"
 #include "nemesis/package.h"
 #include "reports/report.h"

@@ -1,10 +1,10 @@
 // Durations: a decimal number and a unit. Without a unit, the number means seconds.
-#include "harness/cli/duration.h"
+#include "harness/base/duration.h"
 
 #include <charconv>
 #include <cmath>
 
-#include "harness/cli/suggest.h"
+#include "harness/base/suggest.h"
 
 namespace cleave {
 

@@ -1,7 +1,7 @@
 // Starts a process with posix_spawn, which does not copy a large controller's memory. The process
 // leads its own session. So a terminal's signals do not reach it, and End also kills the processes
 // that it started.
-#include "targets/user/child_process.h"
+#include "harness/base/child_process.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -12,7 +12,7 @@
 #include <cerrno>
 #include <system_error>
 
-#include "harness/run/scoped_fd.h"
+#include "harness/base/scoped_fd.h"
 
 namespace cleave {
 namespace {

@@ -1,13 +1,13 @@
 // Checks the options of a test, and refuses impossible ones before anything starts.
-#include "harness/cli/plan.h"
+#include "harness/controller/plan.h"
 
 #include <algorithm>
 #include <cmath>
 #include <set>
 
 #include "checkers/promise.h"
-#include "harness/cli/suggest.h"
-#include "harness/cli/test_arguments.h"
+#include "harness/base/suggest.h"
+#include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/two_configurations.h"
 #include "nemesis/package.h"

@@ -1,5 +1,5 @@
 // The environment variables of everything that a test starts.
-#include "harness/run/environment.h"
+#include "harness/base/environment.h"
 
 namespace cleave {
 

@@ -1,6 +1,6 @@
 // Tests that the stream of a seed never changes, because recorded seeds must repeat, and that the
 // distributions are right.
-#include "harness/run/random.h"
+#include "harness/base/random.h"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
 // Durations as people type them.
-#include "harness/cli/duration.h"
+#include "harness/base/duration.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/cli/suggest.h"
+#include "harness/base/suggest.h"
 
 namespace cleave {
 namespace {

@@ -1,5 +1,5 @@
 // See mechanisms.h.
-#include "harness/cli/mechanisms.h"
+#include "harness/controller/mechanisms.h"
 
 #include <map>
 #include <set>

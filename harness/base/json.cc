@@ -1,5 +1,5 @@
 // The only place where the JSON library's parser and printer are compiled.
-#include "harness/history/json.h"
+#include "harness/base/json.h"
 
 template class nlohmann::basic_json<nlohmann::ordered_map>;
 

@@ -1,10 +1,10 @@
 // See write_file.h.
-#include "harness/history/write_file.h"
+#include "harness/base/write_file.h"
 
 #include <cerrno>
 #include <fstream>
 
-#include "harness/history/file_error.h"
+#include "harness/base/file_error.h"
 
 namespace cleave {
 

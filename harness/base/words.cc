@@ -1,5 +1,5 @@
 // Finds the nearest word by optimal string alignment distance.
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 // See judge_recovery.h.
-#include "harness/cli/judge_recovery.h"
+#include "harness/controller/judge_recovery.h"
 
+#include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
-#include "harness/history/words.h"
 
 namespace cleave {
 

@@ -1,7 +1,7 @@
 // Guesses the model of a history. Most functions belong to one model. Where several models share a
 // function, the other functions and the values decide: whether transactions append or write, and
 // whether a read after adds returns a list or a number.
-#include "harness/cli/guess_model.h"
+#include "harness/controller/guess_model.h"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // A file that cannot be replaced stays as it was.
-#include "harness/history/write_file.h"
+#include "harness/base/write_file.h"
 
 #include <gtest/gtest.h>
 #include <signal.h>
@@ -9,7 +9,7 @@
 #include <iterator>
 #include <system_error>
 
-#include "harness/history/temporary_directory_test.h"
+#include "harness/base/temporary_directory_test.h"
 
 namespace cleave {
 namespace {

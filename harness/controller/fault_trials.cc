@@ -1,18 +1,18 @@
 // See fault_trials.h. A new fault needs no row here: it is then injected with parameters of its own
 // choice, and its own evidence counts. A row adds what an ordinary program notices.
-#include "harness/cli/fault_trials.h"
+#include "harness/controller/fault_trials.h"
 
 #include <sys/mount.h>
 
 #include <cstdio>
 #include <iostream>
 
-#include "harness/cli/mechanisms.h"
-#include "harness/cli/trial_cluster.h"
+#include "harness/base/scoped_fd.h"
 #include "harness/cluster/private_namespaces.h"
+#include "harness/controller/mechanisms.h"
+#include "harness/controller/trial_cluster.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/run_until_done.h"
-#include "harness/run/scoped_fd.h"
 #include "nemesis/registry.h"
 
 namespace cleave {

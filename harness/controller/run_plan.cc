@@ -1,16 +1,16 @@
 // Runs a test: connects cluster, target, workload, nemesis, checkers and report.
-#include "harness/cli/run_plan.h"
+#include "harness/controller/run_plan.h"
 
 #include <exception>
 #include <iostream>
 #include <stdexcept>
 
 #include "checkers/online/online.h"
-#include "harness/cli/judge.h"
-#include "harness/cli/mechanisms.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/private_namespaces.h"
 #include "harness/cluster/relay_signals.h"
+#include "harness/controller/judge.h"
+#include "harness/controller/mechanisms.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/asio.h"
 #include "harness/run/test.h"

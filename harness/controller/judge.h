@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "checkers/checker.h"
+#include "harness/base/json.h"
 #include "harness/history/format.h"
 #include "harness/history/history.h"
-#include "harness/history/json.h"
 #include "harness/history/reader.h"
 #include "harness/history/verdict.h"
 #include "harness/run/test_record.h"

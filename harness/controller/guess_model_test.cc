@@ -1,5 +1,5 @@
 // Guessing the model of a history.
-#include "harness/cli/guess_model.h"
+#include "harness/controller/guess_model.h"
 
 #include <gtest/gtest.h>
 

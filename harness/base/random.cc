@@ -1,11 +1,11 @@
 // xoshiro256++ and the distributions over it. Integer draws are the same on every platform. The
 // others are as exact as the platform's log and exp.
-#include "harness/run/random.h"
+#include "harness/base/random.h"
 
 #include <bit>
 #include <cmath>
 
-#include "harness/history/check.h"
+#include "harness/base/check.h"
 
 namespace cleave {
 namespace {

@@ -1,5 +1,5 @@
 // Tests of the definition of a percentile.
-#include "harness/history/percentile.h"
+#include "harness/base/percentile.h"
 
 #include <gtest/gtest.h>
 

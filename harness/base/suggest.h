@@ -1,10 +1,10 @@
-// The exception for bad usage. harness/history/words.h has the texts that suggest the nearest known
+// The exception for bad usage. harness/base/words.h has the texts that suggest the nearest known
 // word.
 #pragma once
 
 #include <stdexcept>
 
-#include "harness/history/words.h"
+#include "harness/base/words.h"
 
 namespace cleave {
 

@@ -1,0 +1,17 @@
+# Released code includes these headers by their earlier paths. The build writes a header at each
+# such path that includes the present one.
+function(cleave_moved_headers from to)
+  foreach(name ${ARGN})
+    file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/${from}/${name}.h
+      CONTENT "#include \"${to}/${name}.h\"\n")
+  endforeach()
+endfunction()
+
+cleave_moved_headers(harness/history harness/base
+  base64 check file_error json percentile readme_text_test temporary_directory_test words write_file)
+cleave_moved_headers(harness/run harness/base environment random scoped_fd unprivileged)
+cleave_moved_headers(targets/user harness/base child_process)
+cleave_moved_headers(harness/cli harness/base duration suggest)
+cleave_moved_headers(harness/cli harness/controller
+  fault_trials guess_model judge judge_recovery mechanisms plan run_plan trial_cluster)
+include_directories(${PROJECT_BINARY_DIR}/moved)
