@@ -54,27 +54,12 @@ constexpr Mechanism kMechanisms[] = {
     {"packet sockets", false, Where::kInside, trials::PacketSockets,
      "needs Linux 4.20 with CONFIG_PACKET: modprobe af_packet", "that disturbs packets"},
     {"SIGSTOP and SIGCONT", true, Where::kHere, trials::StopAndContinue, "none is known"},
-    {"netem", false, Where::kInside, trials::Netem,
-     "modprobe sch_netem (package linux-modules-extra on Ubuntu, kernel-modules-extra on Fedora)"},
-    {"NFQUEUE", false, Where::kInside, trials::Nfqueue, "modprobe nfnetlink_queue nft_queue"},
-    {"TAP interfaces", false, Where::kInside, trials::Tap,
-     "modprobe tun, and let the user open it: chmod 666 /dev/net/tun"},
     {"FUSE", false, Where::kInside, trials::Fuse,
      "modprobe fuse, and let the user open it: chmod 666 /dev/fuse", "that strikes disks"},
-    {"overlayfs", false, Where::kInside, trials::Overlay,
-     "modprobe overlay; in user namespaces since Linux 5.11"},
-    {"tmpfs with a size", false, Where::kInside, trials::TmpfsSize, "needs CONFIG_TMPFS"},
-    {"time namespaces", false, Where::kInside, trials::TimeNamespace,
-     "needs Linux 5.6 with CONFIG_TIME_NS"},
     {"ptrace", false, Where::kHere, trials::Ptrace, kPtrace, "clock"},
     {"seccomp user notification", false, Where::kHere, trials::SeccompNotification,
      "needs Linux 5.0 with CONFIG_SECCOMP_FILTER", "clock"},
     {"clocks of nodes", false, Where::kInside, trials::ClocksOfNodes, kClocks, "clock"},
-    {"cgroup v2 freezer", false, Where::kHere, trials::FreezerV2,
-     "run as root, or in a delegated group: systemd-run --user --scope -p Delegate=yes"},
-    {"cgroup v1 freezer", false, Where::kHere, trials::FreezerV1,
-     "run as root where v1 is mounted; the v2 freezer is as good"},
-    {"loop devices", false, Where::kHere, trials::LoopDevice, "run as root; modprobe loop"},
 };
 
 /// The answer of a trial: "+what was seen" or "-why not".
@@ -165,11 +150,7 @@ std::string FormatProbes(const std::vector<ProbeResult>& results) {
   for (const ProbeResult& result : results) {
     text += (result.works ? "  works    " : "  MISSING  ") + result.name;
     text += std::string(width - result.name.size() + 2, ' ') + result.detail;
-    if (!result.fault.empty()) {
-      text += "  (for the fault " + result.fault + ")";
-    } else if (!result.used) {
-      text += "  (not used yet)";
-    }
+    if (!result.fault.empty()) text += "  (for the fault " + result.fault + ")";
     text += "\n";
     if (!result.remedy.empty()) text += "           to enable: " + result.remedy + "\n";
   }

@@ -11,7 +11,7 @@ namespace cleave {
 struct ProbeResult {
   std::string name;
   bool works = false;
-  bool used = true;        // whether a fault or the cluster of this version needs it
+  bool used = true;        // whether every run needs it
   std::string detail;      // what was seen: a figure, or the error
   std::string remedy;      // what a user can do about it; "" when it works
   std::string fault = "";  // that needs it, if not every run does

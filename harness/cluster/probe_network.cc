@@ -1,14 +1,6 @@
 // The trials of network mechanisms: see probe_trials.h.
-#include <arpa/inet.h>
-#include <fcntl.h>
-#include <linux/if_tun.h>
-#include <linux/netfilter/nfnetlink.h>
-#include <linux/netfilter/nfnetlink_queue.h>
-#include <linux/pkt_sched.h>
 #include <net/if.h>
-#include <sys/ioctl.h>
 
-#include <cstring>
 #include <stdexcept>
 
 #include "harness/cluster/netlink.h"
@@ -18,8 +10,6 @@
 
 namespace cleave::trials {
 namespace {
-
-constexpr int kLoopback = 1;
 
 void AddLink(NetlinkSocket& netlink, const char* name, const char* kind) {
   NetlinkRequest request(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, ifinfomsg{});
@@ -58,49 +48,6 @@ std::string NftablesBridge() {
 std::string PacketSockets() {
   const PacketSocket socket;
   return "a ring of copied packets";
-}
-
-std::string Netem() {
-  tcmsg header = {};
-  header.tcm_ifindex = kLoopback;
-  header.tcm_parent = TC_H_ROOT;
-  header.tcm_handle = 1u << 16;
-  tc_netem_qopt options = {};
-  options.limit = 1000;
-  NetlinkRequest request(RTM_NEWQDISC, NLM_F_CREATE | NLM_F_EXCL, header);
-  request.Add(TCA_KIND, "netem").Add(TCA_OPTIONS, &options, sizeof options);
-  NetlinkSocket().Send(request, "adding a netem queue");
-  return "added to an interface";
-}
-
-std::string Nfqueue() {
-  nfgenmsg header = {};
-  header.nfgen_family = AF_UNSPEC;
-  header.version = NFNETLINK_V0;
-  header.res_id = htons(7);
-  nfqnl_msg_config_cmd bind = {};
-  bind.command = NFQNL_CFG_CMD_BIND;
-  bind.pf = htons(AF_INET);
-  NetlinkRequest request((NFNL_SUBSYS_QUEUE << 8) | NFQNL_MSG_CONFIG, 0, header);
-  request.Add(NFQA_CFG_CMD, &bind, sizeof bind);
-  NetlinkSocket(NETLINK_NETFILTER).Send(request, "binding a queue");
-  try {
-    Nftables().Run(
-        "add table ip probe; add chain ip probe input { type filter hook input priority 0; };"
-        "add rule ip probe input queue num 7 bypass");
-    return "a bound queue, and a rule of nftables that feeds it";
-  } catch (const std::runtime_error&) {
-    return "a bound queue; nftables cannot feed it here, iptables may";
-  }
-}
-
-std::string Tap() {
-  const ScopedFd tun(Checked(open("/dev/net/tun", O_RDWR | O_CLOEXEC), "/dev/net/tun"));
-  ifreq request = {};
-  strcpy(request.ifr_name, "probe");
-  request.ifr_flags = IFF_TAP | IFF_NO_PI;
-  Checked(ioctl(tun.get(), TUNSETIFF, &request), "making a TAP interface");
-  return "made";
 }
 
 }  // namespace cleave::trials

@@ -7,28 +7,17 @@
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
-#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
-#include <time.h>
 
 #include <cstddef>
-#include <filesystem>
-#include <fstream>
-#include <sstream>
 #include <stdexcept>
 
 #include "harness/base/scoped_fd.h"
 #include "harness/cluster/probe_trials.h"
 
-#ifndef CLONE_NEWTIME
-#define CLONE_NEWTIME 0x00000080
-#endif
-
 namespace cleave::trials {
 namespace {
-
-namespace fs = std::filesystem;
 
 void Require(bool condition, const char* otherwise) {
   if (!condition) throw std::runtime_error(otherwise);
@@ -61,62 +50,6 @@ class Child {
 
 int Sleep() {
   for (;;) pause();
-}
-
-void Write(const fs::path& path, const std::string& text) {
-  std::ofstream file(path);
-  file << text << std::flush;
-  if (!file) ThrowErrno("writing " + path.string());
-}
-
-/// Where the cgroup hierarchy with this type and this option is mounted, from /proc/self/mounts.
-fs::path CgroupMount(const std::string& type, const std::string& option) {
-  std::ifstream mounts("/proc/self/mounts");
-  std::string device, place, kind, options;
-  for (std::string line; std::getline(mounts, line);) {
-    std::istringstream words(line);
-    words >> device >> place >> kind >> options;
-    if (kind == type && ("," + options + ",").find(option) != std::string::npos) return place;
-  }
-  throw std::runtime_error("no such hierarchy is mounted");
-}
-
-/// This process's group in a hierarchy, from the lines "N:controllers:/path" of /proc/self/cgroup.
-std::string OwnCgroup(const std::string& controllers) {
-  std::ifstream file("/proc/self/cgroup");
-  for (std::string line; std::getline(file, line);) {
-    const size_t first = line.find(':');
-    const size_t second = line.find(':', first + 1);
-    if (line.substr(first + 1, second - first - 1) == controllers) return line.substr(second + 1);
-  }
-  return "/";
-}
-
-/// A cgroup below our own, removed with this object.
-class Cgroup {
- public:
-  Cgroup(const fs::path& mount, const std::string& own)
-      : path_(mount / fs::path(own).relative_path() /
-              ("cleave-probe-" + std::to_string(getpid()))) {
-    Checked(mkdir(path_.c_str(), 0755), "making a cgroup in " + path_.parent_path().string());
-  }
-  ~Cgroup() {
-    for (int tries = 0; rmdir(path_.c_str()) < 0 && tries < 100; ++tries) usleep(1000);
-  }
-  const fs::path& path() const { return path_; }
-
- private:
-  fs::path path_;
-};
-
-bool BecomesWithinASecond(const fs::path& file, const std::string& text) {
-  for (int tries = 0; tries < 1000; ++tries, usleep(1000)) {
-    std::ifstream stream(file);
-    std::stringstream content;
-    content << stream.rdbuf();
-    if (content.str().find(text) != std::string::npos) return true;
-  }
-  return false;
 }
 
 /// Installs a filter that leaves the answer of getppid to the owner of the returned descriptor.
@@ -193,43 +126,6 @@ std::string SeccompNotification() {
   Checked(ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &answer), "answering a notification");
   Require(child.Wait() == 0, "the system call did not return our answer");
   return "a system call was answered";
-}
-
-std::string FreezerV1() {
-  const Cgroup group(CgroupMount("cgroup", ",freezer,"), OwnCgroup("freezer"));
-  Child child(Sleep);
-  Write(group.path() / "cgroup.procs", std::to_string(child.pid()));
-  Write(group.path() / "freezer.state", "FROZEN");
-  const bool frozen = BecomesWithinASecond(group.path() / "freezer.state", "FROZEN");
-  Write(group.path() / "freezer.state", "THAWED");
-  Require(frozen, "the group did not freeze");
-  return "a group froze and thawed";
-}
-
-std::string FreezerV2() {
-  const Cgroup group(CgroupMount("cgroup2", ""), OwnCgroup(""));
-  Child child(Sleep);
-  Write(group.path() / "cgroup.procs", std::to_string(child.pid()));
-  Write(group.path() / "cgroup.freeze", "1");
-  const bool frozen = BecomesWithinASecond(group.path() / "cgroup.events", "frozen 1");
-  Write(group.path() / "cgroup.freeze", "0");
-  Require(frozen, "the group did not freeze");
-  return "a group froze and thawed";
-}
-
-std::string TimeNamespace() {
-  constexpr time_t kOffset = 100'000;
-  timespec before;
-  clock_gettime(CLOCK_MONOTONIC, &before);
-  Checked(unshare(CLONE_NEWTIME), "unshare");
-  Write("/proc/self/timens_offsets", "monotonic " + std::to_string(kOffset) + " 0");
-  Child child([&] {
-    timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec >= before.tv_sec + kOffset ? 0 : 1;
-  });
-  Require(child.Wait() == 0, "the child's clock was not moved");
-  return "a child's monotonic clock was moved";
 }
 
 }  // namespace cleave::trials

@@ -22,6 +22,7 @@ TEST(Probe, EveryResultSaysWhatWasSeenAndWhatToDo) {
   std::set<std::string> names;
   for (const ProbeResult& result : Probe()) {
     EXPECT_TRUE(names.insert(result.name).second) << result.name;
+    EXPECT_TRUE(result.used || !result.fault.empty()) << "nothing needs " << result.name;
     EXPECT_FALSE(result.detail.empty()) << result.name;
     EXPECT_EQ(result.remedy.empty(), result.works) << result.name;
   }
@@ -29,10 +30,10 @@ TEST(Probe, EveryResultSaysWhatWasSeenAndWhatToDo) {
 
 TEST(Probe, ResultsAreFormattedInAlignedLinesWithRemediesBelow) {
   const std::string text = FormatProbes(
-      {{"a", true, true, "made", ""}, {"long", false, false, "refused", "modprobe long"}});
+      {{"a", true, true, "made", ""}, {"long", false, false, "refused", "modprobe long", "clock"}});
   EXPECT_EQ(text,
             "  works    a     made\n"
-            "  MISSING  long  refused  (not used yet)\n"
+            "  MISSING  long  refused  (for the fault clock)\n"
             "           to enable: modprobe long\n");
 }
 

@@ -12,9 +12,6 @@ std::string UserNamespace();
 std::string StopAndContinue();
 std::string Ptrace();
 std::string SeccompNotification();
-std::string FreezerV1();
-std::string FreezerV2();
-std::string LoopDevice();
 
 // Inside private namespaces.
 std::string PrivateNamespaces();
@@ -22,13 +19,7 @@ std::string NodeNamespaces();
 std::string VethAndBridge();
 std::string NftablesBridge();
 std::string PacketSockets();
-std::string Netem();
-std::string Nfqueue();
-std::string Tap();
 std::string Fuse();
-std::string TimeNamespace();
 std::string ClocksOfNodes();
-std::string Overlay();
-std::string TmpfsSize();
 
 }  // namespace cleave::trials
