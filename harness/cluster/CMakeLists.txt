@@ -1,7 +1,7 @@
 add_subdirectory(disk)
 
 cleave_library(cleave_cluster cleave_pch_asio
-  LINK cleave_disk cleave_run Boost::filesystem PkgConfig::NFTABLES
+  LINK cleave_disk cleave_run Boost::filesystem
   TEST_LINK cleave_cluster_test_main)
 
 # The vDSO of programs whose clock can be changed: an ELF image of its own, embedded into the library.

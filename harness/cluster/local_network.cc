@@ -147,12 +147,7 @@ void LocalNetwork::Build(int nodes) {
   SetUp(netlink_, kBridge);
   AddAddress(netlink_, kBridge, kController);
   for (int node = 0; node < nodes; ++node) AddNode(node, nodes);
-  nftables_.Run(
-      "add table bridge cleave; add set bridge cleave cut { type ifname . ifname; };"
-      "add chain bridge cleave forward { type filter hook forward priority 0; };"
-      "add rule bridge cleave forward iifname . oifname @cut counter drop;"
-      "add set bridge cleave relayed { type ifname . ifname; };"
-      "add rule bridge cleave forward iifname . oifname @relayed drop");
+  nftables_.Create({"cut", "relayed"}, nodes * nodes);
 }
 
 void LocalNetwork::AddNode(int node, int nodes) {
@@ -185,7 +180,7 @@ void LocalNetwork::Remove() {
     }
   }
   try {
-    nftables_.Run("delete table bridge cleave");
+    nftables_.Delete();
   } catch (const std::runtime_error&) {  // it was not made
   }
 }
@@ -202,31 +197,14 @@ bool LocalNetwork::IsFor(int node, std::span<const uint8_t> frame) {
 }
 
 void LocalNetwork::SetLinks(const std::string& set, std::span<const Link> links) {
-  std::string commands = "flush set bridge cleave " + set;
-  if (!links.empty()) {
-    commands += "; add element bridge cleave " + set + " {";
-    const char* comma = "";
-    for (const auto& [from, to] : links) {
-      commands += comma + PortName(from) + " . " + PortName(to);
-      comma = ", ";
-    }
-    commands += "}";
-  }
-  nftables_.Run(commands);
+  std::vector<PortPair> ports;
+  for (const auto& [from, to] : links) ports.push_back({Port(from), Port(to)});
+  nftables_.Replace(set, ports);
 }
 
 std::vector<Link> LocalNetwork::ListLinks(const std::string& set) const {
-  const auto node = [](const Json& port) {
-    return std::stoi(port.get<std::string>().substr(1)) - 1;
-  };
   std::vector<Link> links;
-  for (const Json& object : nftables_.List("list set bridge cleave " + set)) {
-    if (!object.contains("set") || !object["set"].contains("elem")) continue;
-    for (const Json& element : object["set"]["elem"]) {
-      const Json& pair = element.at("concat");
-      links.emplace_back(node(pair.at(0)), node(pair.at(1)));
-    }
-  }
+  for (const auto& [in, out] : nftables_.List(set)) links.emplace_back(in - Port(0), out - Port(0));
   std::sort(links.begin(), links.end());
   return links;
 }
@@ -238,15 +216,6 @@ void LocalNetwork::Cut(std::span<const Link> links) {
 
 std::vector<Link> LocalNetwork::CutLinks() const { return ListLinks("cut"); }
 
-uint64_t LocalNetwork::DroppedPackets() const {
-  for (const Json& object : nftables_.List("list chain bridge cleave forward")) {
-    if (!object.contains("rule")) continue;
-    for (const Json& expression : object["rule"].at("expr")) {
-      if (expression.contains("counter"))
-        return expression["counter"].at("packets").get<uint64_t>();
-    }
-  }
-  throw std::runtime_error("the kernel lists no counter of cut packets");
-}
+uint64_t LocalNetwork::DroppedPackets() const { return nftables_.DroppedPackets("cut"); }
 
 }  // namespace cleave

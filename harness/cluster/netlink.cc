@@ -4,6 +4,7 @@
 #include <linux/netlink.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cstring>
 
 namespace cleave {
@@ -54,26 +55,61 @@ std::vector<char>& NetlinkRequest::Finish() {
 
 NetlinkSocket::NetlinkSocket(int protocol)
     : fd_(Checked(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol), "netlink socket")) {
-  const timeval deadline = {5, 0};
-  setsockopt(fd_.get(), SOL_SOCKET, SO_RCVTIMEO, &deadline, sizeof deadline);
+  const int on = 1;  // An error does not repeat the request, which may be large.
+  setsockopt(fd_.get(), SOL_NETLINK, NETLINK_CAP_ACK, &on, sizeof on);
 }
 
 void NetlinkSocket::Send(NetlinkRequest& request, const std::string& what) {
-  const std::vector<char>& bytes = request.Finish();
-  sockaddr_nl kernel = {};
-  kernel.nl_family = AF_NETLINK;
-  if (sendto(fd_.get(), bytes.data(), bytes.size(), 0, reinterpret_cast<sockaddr*>(&kernel),
-             sizeof kernel) < 0) {
-    ThrowErrno(what);
+  Exchange({&request, 1}, what);
+}
+
+/// The kernel answers within send, and queues the next part of a dump within recv. So an empty
+/// queue means the end, however many acknowledgements this kernel sends for a batch.
+std::vector<std::string> NetlinkSocket::Exchange(std::span<NetlinkRequest> requests,
+                                                 const std::string& what) {
+  std::string bytes;
+  for (NetlinkRequest& request : requests) {
+    const std::vector<char>& message = request.Finish();
+    bytes.append(message.data(), message.size());
   }
-  // The answer is one acknowledgement: a header and an error, 0 for success.
-  alignas(nlmsghdr) char answer[8192];
-  const ssize_t size = recv(fd_.get(), answer, sizeof answer, 0);
-  if (size < ssize_t(sizeof(nlmsghdr) + sizeof(nlmsgerr)))
-    ThrowErrno(what, size < 0 ? errno : EPROTO);
-  nlmsgerr error;
-  memcpy(&error, answer + NLMSG_HDRLEN, sizeof error);
-  if (error.error != 0) ThrowErrno(what, -error.error);
+  Checked(send(fd_.get(), bytes.data(), bytes.size(), 0), what);
+  std::vector<std::string> answers;
+  bool acknowledged = false;
+  int error = 0;
+  alignas(nlmsghdr) char buffer[32768];  // the largest part of a dump
+  for (ssize_t size; (size = recv(fd_.get(), buffer, sizeof buffer, MSG_DONTWAIT)) >= 0;) {
+    for (auto* message = reinterpret_cast<nlmsghdr*>(buffer); NLMSG_OK(message, size);
+         message = NLMSG_NEXT(message, size)) {
+      const char* payload = static_cast<const char*>(NLMSG_DATA(message));
+      if (message->nlmsg_type == NLMSG_ERROR || message->nlmsg_type == NLMSG_DONE) {
+        acknowledged = true;
+        if (error >= 0) memcpy(&error, payload, sizeof error);
+      } else {
+        answers.emplace_back(payload, message->nlmsg_len - NLMSG_HDRLEN);
+      }
+    }
+  }
+  if (errno != EAGAIN) ThrowErrno(what);
+  if (error < 0 || !acknowledged) ThrowErrno(what, acknowledged ? -error : EPROTO);
+  return answers;
+}
+
+std::vector<std::string_view> NetlinkAttributes(std::string_view bytes,
+                                                std::initializer_list<uint16_t> path) {
+  std::vector<std::string_view> found = {bytes};
+  for (const uint16_t type : path) {
+    for (std::string_view rest : std::exchange(found, {})) {
+      for (nlattr header; rest.size() >= sizeof header;) {
+        memcpy(&header, rest.data(), sizeof header);
+        if (header.nla_len < sizeof header) break;
+        if ((header.nla_type & NLA_TYPE_MASK) == type) {
+          found.push_back(rest.substr(sizeof header, header.nla_len - sizeof header));
+        }
+        rest.remove_prefix(std::min<size_t>(NLA_ALIGN(header.nla_len), rest.size()));
+      }
+    }
+  }
+  return found;
 }
 
 }  // namespace cleave

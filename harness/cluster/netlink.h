@@ -1,10 +1,11 @@
-// rtnetlink requests, built by hand: just enough to make bridges, veth pairs, addresses and
-// neighbours. Each request is one message, acknowledged by the kernel before Send returns.
+// Netlink requests, built by hand: just enough to make bridges, veth pairs, addresses, neighbours
+// and a table of nftables. The kernel has acknowledged a request before the call returns.
 #pragma once
 
 #include <linux/rtnetlink.h>
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -48,9 +49,15 @@ class NetlinkSocket {
   explicit NetlinkSocket(int protocol = NETLINK_ROUTE);
   /// Throws std::system_error "what: reason" when the kernel refuses.
   void Send(NetlinkRequest& request, const std::string& what);
+  /// Sends the requests in one datagram, and returns the payloads of all answers that have data.
+  std::vector<std::string> Exchange(std::span<NetlinkRequest> requests, const std::string& what);
 
  private:
   ScopedFd fd_;
 };
+
+/// The payloads of all attributes to which this path of nested types leads.
+std::vector<std::string_view> NetlinkAttributes(std::string_view bytes,
+                                                std::initializer_list<uint16_t> path);
 
 }  // namespace cleave

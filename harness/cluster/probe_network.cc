@@ -33,14 +33,11 @@ std::string VethAndBridge() {
 
 std::string NftablesBridge() {
   Nftables nftables;
-  nftables.Run(
-      "add table bridge probe; add set bridge probe cut { type ifname . ifname; };"
-      "add chain bridge probe forward { type filter hook forward priority 0; };"
-      "add rule bridge probe forward iifname . oifname @cut counter drop;"
-      "add element bridge probe cut { n1 . n2 }");
-  if (DumpJson(nftables.List("list chain bridge probe forward")).find("\"packets\":0") ==
-      std::string::npos) {
-    throw std::runtime_error("the kernel lists no counter");
+  const PortPair link = {1, 2};
+  nftables.Create({"cut"}, 1);
+  nftables.Replace("cut", {&link, 1});
+  if (nftables.List("cut").size() != 1 || nftables.DroppedPackets("cut") != 0) {
+    throw std::runtime_error("the kernel does not list what was added");
   }
   return "a set of links, a rule that drops and counts";
 }
