@@ -3,6 +3,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdio>
@@ -11,6 +12,8 @@
 #include <iterator>
 #include <sstream>
 #include <stdexcept>
+
+#include "harness/base/environment.h"
 
 namespace cleave {
 namespace {
@@ -22,23 +25,57 @@ std::string ReadWhole(const std::filesystem::path& file) {
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
+bool NamesBin(const std::vector<TargetFlag>& flags) {
+  return std::any_of(flags.begin(), flags.end(), [](auto& flag) { return flag.name == "bin"; });
+}
+
 }  // namespace
+
+NotInstalled::NotInstalled(const std::string& what, const std::string& target)
+    : std::runtime_error(what + " is not installed: run `" + CleaveAsCalled() + " install " +
+                         target + "`") {}
+
+void AddBinFlag(TargetInfo* target, bool may_differ) {
+  if (NamesBin(target->flags)) return;
+  target->flags.push_back({.name = "bin",
+                           .summary = "runs the programs in this folder, not the installed ones",
+                           .folder = "DIR",
+                           .may_differ = may_differ});
+}
+
+std::string BinFolder(const TargetOptions& options, const std::vector<TargetFlag>& settings) {
+  return NamesBin(settings) ? "" : options.Flag("bin", "");
+}
+
+std::map<std::string, std::string> WithBinFolder(std::map<std::string, std::string> environment,
+                                                 const std::string& folder) {
+  if (folder.empty()) return environment;
+  environment.emplace("PATH", MinimalEnvironment({}).at("PATH"));
+  environment["PATH"].insert(0, folder + ":");
+  environment["CLEAVE_BIN"] = folder;
+  return environment;
+}
 
 std::filesystem::path FindProgram(const std::string& name, const std::string& target,
                                   const std::filesystem::path& folder) {
   if (!folder.empty()) {
     if (access((folder / name).c_str(), X_OK) == 0) return folder / name;
+    for (const char* beside : {"bin", "sbin", "scripts"}) {
+      const std::filesystem::path program = folder.parent_path() / beside / name;
+      const bool in_prefix = folder.filename() == "bin" || folder.filename() == "sbin";
+      if (in_prefix && access(program.c_str(), X_OK) == 0) return program;
+    }
     throw std::runtime_error("there is no program `" + name + "` in " + folder.string() +
                              ", the folder of --bin");
   }
   const char* path = std::getenv("PATH");
   // On Debian, /usr/sbin is not in the PATH of ordinary users, but some servers are there.
-  std::istringstream folders(std::string(path != nullptr ? path : "") + ":/usr/sbin");
+  std::istringstream folders(std::string(path != nullptr ? path : "") + ":/usr/sbin:/usr/libexec");
   for (std::string in_path; std::getline(folders, in_path, ':');) {
     const std::filesystem::path program = std::filesystem::path(in_path) / name;
     if (!in_path.empty() && access(program.c_str(), X_OK) == 0) return program;
   }
-  throw std::runtime_error(name + " is not installed: run `./cleave install " + target + "`");
+  throw NotInstalled(name, target);
 }
 
 std::string VersionAfter(const std::string& label, const std::filesystem::path& program) {

@@ -21,4 +21,9 @@ const TargetInfo* FindTarget(std::string_view name);
 /// allowed. A flag that is absent or "" has its default value.
 int OnlyNodes(const TargetInfo& target, const std::map<std::string, std::string>& flags);
 
+/// Whether the flag is given as --set NAME=VALUE, and not as --NAME.
+inline bool IsSetting(const TargetInfo& target, const TargetFlag& flag) {
+  return !target.file.empty() && flag.folder.empty();
+}
+
 }  // namespace cleave

@@ -10,4 +10,7 @@ namespace cleave {
 /// PATH, HOME and LANG.
 std::map<std::string, std::string> MinimalEnvironment(const std::filesystem::path& home);
 
+/// What the user types to run Cleave: the launcher's name, such as "./cleave", or "cleave".
+std::string CleaveAsCalled();
+
 }  // namespace cleave

@@ -119,8 +119,11 @@ void RequireFlags(const TargetInfo& target, const std::map<std::string, std::str
   for (const auto& [flag, value] : flags) {
     const auto named = std::find(names.begin(), names.end(), flag);
     if (named == names.end()) {
-      if (!target.file.empty())
-        throw UsageError(UnknownWord("setting of " + target.name, flag, names));
+      if (!target.file.empty()) {
+        std::vector<TargetFlag> settings = target.flags;
+        std::erase_if(settings, [&](const TargetFlag& f) { return !IsSetting(target, f); });
+        throw UsageError(UnknownWord("setting of " + target.name, flag, Names(settings, kName)));
+      }
       throw UsageError("target " + target.name + " has no --" + flag +
                        "; its flags: " + (names.empty() ? "none" : "--" + Join(names, ", --")));
     }
@@ -168,7 +171,7 @@ void RequireUpgrade(const TargetInfo& target, const TestOptions& options) {
   const std::string prefix = target.file.empty() ? "--" : "--set ";
   std::vector<std::string> able;
   for (const TargetFlag& flag : target.flags) {
-    if (flag.may_differ) able.push_back(prefix + flag.name);
+    if (flag.may_differ) able.push_back((IsSetting(target, flag) ? "--set " : "--") + flag.name);
   }
   if (able.empty()) {
     throw UsageError("the fault upgrade is impossible with " + target.name +

@@ -1,15 +1,17 @@
 // See repeat_command.h.
 #include "harness/controller/repeat_command.h"
 
-#include <cstdlib>
+#include <algorithm>
 #include <iomanip>
 #include <limits>
 #include <sstream>
 
 #include "harness/base/duration.h"
+#include "harness/base/environment.h"
 #include "harness/base/words.h"
 #include "harness/controller/plan.h"
 #include "nemesis/package.h"
+#include "targets/registry.h"
 
 namespace cleave {
 namespace {
@@ -25,11 +27,13 @@ std::string Exact(double number) {
 
 std::vector<std::string> TargetWords(const std::string& target,
                                      const std::map<std::string, std::string>& flags) {
-  const bool settings = !RequireTarget(target)->file.empty();
+  const auto info = RequireTarget(target);
   std::vector<std::string> words;
   for (const auto& [flag, value] : flags) {
-    words.push_back(settings ? "--set" : "--" + flag);
-    if (settings) {
+    const auto known = std::ranges::find(info->flags, flag, &TargetFlag::name);
+    const bool setting = known != info->flags.end() && IsSetting(*info, *known);
+    words.push_back(setting ? "--set" : "--" + flag);
+    if (setting) {
       words.push_back(flag + "=" + value);
     } else if (value != kSwitchedOn) {
       words.push_back(value);
@@ -47,9 +51,7 @@ std::vector<std::string> FaultsByName(const TestOptions& options) {
 }
 
 std::vector<std::string> ToCommand(const TestOptions& options) {
-  const char* called = std::getenv("CLEAVE_COMMAND");  // the launcher's, e.g. ./cleave
-  std::vector<std::string> command = {called != nullptr ? called : "cleave", "test",
-                                      options.target};
+  std::vector<std::string> command = {CleaveAsCalled(), "test", options.target};
   const auto add = [&](const char* name, const std::string& value) {
     command.push_back(name);
     command.push_back(value);

@@ -185,7 +185,7 @@ TEST_F(EtcdTest, AMissingProgramIsReportedWithTheCommandThatInstallsIt) {
     message = error.what();
   }
   setenv("PATH", path.c_str(), 1);
-  EXPECT_EQ(message, "etcd is not installed: run `./cleave install etcd`");
+  EXPECT_EQ(message, "etcd is not installed: run `cleave install etcd`");
 }
 
 }  // namespace

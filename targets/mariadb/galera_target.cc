@@ -18,8 +18,19 @@
 namespace cleave {
 namespace {
 
-constexpr const char* kProvider = "/usr/lib/galera/libgalera_smm.so";
 constexpr std::chrono::milliseconds kGaleraReadyTimeout{900};
+
+/// Galera's library: the one that came with the server, or else the system's.
+std::string FindProvider(const MariadbPrograms& programs) {
+  namespace fs = std::filesystem;
+  for (const fs::path& prefix : {programs.server.parent_path().parent_path(), fs::path("/usr")}) {
+    for (const char* folder : {"lib/galera", "lib64/galera", "lib", "lib64"}) {
+      const fs::path library = prefix / folder / "libgalera_smm.so";
+      if (fs::exists(library)) return library;
+    }
+  }
+  throw NotInstalled("galera", "galera");
+}
 
 /// The settings that differ from Galera's defaults.
 std::string ProviderOptions(const Node& node) {
@@ -42,11 +53,9 @@ class Galera : public Target {
 
   asio::awaitable<void> Prepare(Cluster& cluster) override {
     cluster_ = &cluster;
-    programs_ = FindMariadb("galera");
+    programs_ = FindMariadb("galera", BinFolder(options_));
     FindProgram("rsync", "galera");
-    if (!std::filesystem::exists(kProvider)) {
-      throw std::runtime_error("galera is not installed: run `./cleave install galera`");
-    }
+    provider_ = FindProvider(programs_);
     for (const auto& node : cluster.nodes()) {
       members_ += (members_.empty() ? "" : ",") + node->address();
       names_.push_back(node->name());
@@ -163,7 +172,7 @@ class Galera : public Target {
   Program Member(const Node& node) const {
     Program program = MariadbProgram(node, programs_);
     for (const std::string& setting :
-         {std::string("--wsrep-on=ON"), "--wsrep-provider=" + std::string(kProvider),
+         {std::string("--wsrep-on=ON"), "--wsrep-provider=" + provider_,
           std::string("--wsrep-cluster-name=cleave"), "--wsrep-cluster-address=gcomm://" + members_,
           "--wsrep-node-name=" + node.name(), "--wsrep-node-address=" + node.address(),
           std::string("--wsrep-sst-method=rsync"),
@@ -195,6 +204,7 @@ class Galera : public Target {
   const TargetOptions options_;
   const std::string flush_;  // innodb_flush_log_at_trx_commit
   MariadbPrograms programs_;
+  std::string provider_;
   Cluster* cluster_ = nullptr;
   std::string members_;             // all addresses, with commas
   std::vector<std::string> names_;  // the nodes' names
@@ -206,7 +216,7 @@ class Galera : public Target {
 TargetInfo GaleraTarget() {
   TargetInfo info;
   info.name = "galera";
-  info.summary = "MariaDB 10.11 with Galera 4 from Debian: three nodes that all take writes";
+  info.summary = "MariaDB with Galera: three nodes that all take writes";
   info.offers = UsualOffers();
   info.flags = {IsolationFlag(),
                 {"sync-wait",
@@ -217,8 +227,9 @@ TargetInfo GaleraTarget() {
                             "a second",
                  .values = {"1", "0", "2"},
                  .may_differ = true}};
+  AddBinFlag(&info, false);
   info.make = [](const TargetOptions& options) { return std::make_unique<Galera>(options); };
-  info.packages = {"mariadb-server", "galera-4", "rsync"};
+  info.packages = {"mariadb-server", "rsync"};  // the server's package depends on Galera's
   info.nodes = 3;
   info.replaces_nodes = true;
   return info;

@@ -4,6 +4,7 @@
 
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/server.h"
+#include "targets/programs.h"
 #include "targets/sql/client.h"
 
 namespace cleave {
@@ -19,7 +20,7 @@ class Mariadb : public Target {
   std::string Version() const override { return programs_.version; }
 
   asio::awaitable<void> Prepare(Cluster& cluster) override {
-    programs_ = FindMariadb("mariadb");
+    programs_ = FindMariadb("mariadb", BinFolder(options_));
     server_ = cluster.nodes()[0]->name();
     co_return;
   }
@@ -69,12 +70,13 @@ class Mariadb : public Target {
 TargetInfo MariadbTarget() {
   TargetInfo info;
   info.name = "mariadb";
-  info.summary = "MariaDB 10.11 from Debian: one server";
+  info.summary = "MariaDB: one server";
   info.offers = SqlOffers();
   info.flags = {IsolationFlag(),
                 {"binary-log",
                  "a log of all changes, as for replicas: synced at each commit, or by the kernel",
                  {"off", "synced", "unsynced"}}};
+  AddBinFlag(&info, false);
   info.make = [](const TargetOptions& options) { return std::make_unique<Mariadb>(options); };
   info.packages = {"mariadb-server"};
   info.nodes = 1;

@@ -11,11 +11,12 @@ namespace cleave {
 
 namespace fs = std::filesystem;
 
-MariadbPrograms FindMariadb(const std::string& target) {
+MariadbPrograms FindMariadb(const std::string& target, const std::string& folder) {
   MariadbPrograms programs;
-  programs.server = FindProgram("mariadbd", target);
-  programs.install = FindProgram("mariadb-install-db", target);
+  programs.server = FindProgram("mariadbd", target, folder);
+  programs.install = FindProgram("mariadb-install-db", target, folder);
   programs.version = VersionAfter(" Ver ", programs.server);
+  programs.folder = folder;
   return programs;
 }
 
@@ -40,6 +41,11 @@ asio::awaitable<void> MakeMariadbData(Node& node, MariadbPrograms programs) {
                   "--skip-name-resolve",
                   "--innodb-log-file-size=16M",
                   "--extra-file=" + account.string()};
+  // Otherwise the script looks for the server where its build was meant to be installed.
+  const fs::path prefix = fs::canonical(programs.server).parent_path().parent_path();
+  if (!programs.folder.empty() && fs::exists(prefix / "share")) {
+    install.argv.push_back("--basedir=" + prefix.string());
+  }
   install.log = "install.log";
   install.not_root = true;
   co_await MakeDataDirectory(node, data, "mariadb-" + programs.version, install);
@@ -65,6 +71,7 @@ Program MariadbProgram(const Node& node, const MariadbPrograms& programs) {
                   // A connection that a client gave up at its deadline stays open until its wait
                   // for a lock ends.
                   "--max-connections=1000"};
+  program.environment = WithBinFolder({}, programs.folder);  // for the scripts that it calls
   program.log = "mariadb.log";
   program.not_root = true;
   return program;

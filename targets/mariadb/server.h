@@ -15,10 +15,11 @@ struct MariadbPrograms {
   std::filesystem::path server;   // mariadbd
   std::filesystem::path install;  // mariadb-install-db
   std::string version;            // "10.11.19-MariaDB-0+deb12u1"
+  std::string folder;             // of --bin, or ""
 };
 
 /// Throws std::runtime_error with the command that installs `target`.
-MariadbPrograms FindMariadb(const std::string& target);
+MariadbPrograms FindMariadb(const std::string& target, const std::string& folder);
 
 std::filesystem::path MariadbDataDirectory(const Node& node);
 

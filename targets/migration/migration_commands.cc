@@ -3,6 +3,7 @@
 
 #include "targets/migration/migration.h"
 #include "targets/migration/procedure.h"
+#include "targets/programs.h"
 
 namespace cleave {
 namespace {
@@ -20,8 +21,9 @@ Placeholders ValuesOf(const MigrationDescription& description, const TargetOptio
 }
 
 asio::awaitable<void> CheckCommands(std::shared_ptr<const MigrationDescription> description,
-                                    Placeholders values) {
-  const DescribedCommands commands(description->file, description->environment, description->hint);
+                                    Placeholders values, std::string folder) {
+  const DescribedCommands commands(
+      description->file, WithBinFolder(description->environment, folder), description->hint);
   values.emplace("ip", "");
   for (const MigrationStep& step : description->Commands()) {
     commands.Argv(step.name, step.command, values);
@@ -33,7 +35,9 @@ MigrationCommands::MigrationCommands(std::shared_ptr<const MigrationDescription>
                                      const TargetOptions& options, const StoreSide& source,
                                      const StoreSide& destination)
     : description_(std::move(description)),
-      commands_(description_->file, description_->environment, description_->hint),
+      folder_(BinFolder(options, description_->settings)),
+      commands_(description_->file,
+                WithBinFolder(description_->environment, folder_), description_->hint),
       source_(source),
       destination_(destination),
       values_(ValuesOf(*description_, options)) {}

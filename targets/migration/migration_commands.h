@@ -17,7 +17,7 @@ Placeholders ValuesOf(const MigrationDescription& description, const TargetOptio
 
 /// Throws with the file's hint if a program is missing or "check" fails.
 asio::awaitable<void> CheckCommands(std::shared_ptr<const MigrationDescription> description,
-                                    Placeholders values);
+                                    Placeholders values, std::string folder = "");
 
 class MigrationCommands {
  public:
@@ -27,7 +27,7 @@ class MigrationCommands {
 
   /// All commands share the folder `work`. The application has an address if the file has one.
   void SetPlaces(const std::filesystem::path& work, const std::string& application);
-  asio::awaitable<void> Check() const { return CheckCommands(description_, values_); }
+  asio::awaitable<void> Check() const { return CheckCommands(description_, values_, folder_); }
 
   /// `more` is what this command needs to know beyond the stores.
   Program On(const Node& node, const std::string& field, const std::vector<std::string>& command,
@@ -44,6 +44,7 @@ class MigrationCommands {
   std::map<std::string, std::string> Environment(const Placeholders& values) const;
 
   const std::shared_ptr<const MigrationDescription> description_;
+  const std::string folder_;  // of --bin
   const DescribedCommands commands_;
   const StoreSide &source_, &destination_;
   Placeholders values_;

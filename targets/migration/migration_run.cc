@@ -4,6 +4,7 @@
 #include "harness/run/generator.h"
 #include "targets/migration/migration_commands.h"
 #include "targets/migration/procedure.h"
+#include "targets/programs.h"
 
 namespace cleave {
 namespace {
@@ -124,9 +125,11 @@ class MigrationRun : public Target {
   }
 
  private:
-  static std::unique_ptr<Target> Make(const TargetInfo& store, const TargetOptions& given,
-                                      bool empty) {
+  std::unique_ptr<Target> Make(const TargetInfo& store, const TargetOptions& given,
+                               bool empty) const {
     TargetOptions options;
+    const std::string folder = BinFolder(given, description_->settings);
+    if (!folder.empty()) options.flags["bin"] = folder;
     options.seed = given.seed;
     options.interface = kRows;
     options.empty = empty;

@@ -6,6 +6,7 @@
 #include "harness/run/run_until_done.h"
 #include "targets/migration/migration_commands.h"
 #include "targets/migration/migration_run.h"
+#include "targets/programs.h"
 
 namespace cleave {
 namespace {
@@ -44,6 +45,7 @@ TargetInfo MigrationTarget(const std::filesystem::path& file, std::span<const Ta
   info.summary = description.summary;
   info.offers = {migration->Offers()};
   info.flags = description.settings;
+  AddBinFlag(&info, false);
   info.packages = PackagesOf(*migration);
   for (const TargetInfo* store : {&migration->source, &migration->destination})
     info.install.insert(info.install.end(), store->install.begin(), store->install.end());

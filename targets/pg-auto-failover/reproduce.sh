@@ -1,11 +1,11 @@
 #!/bin/bash
 # Shows, without Cleave, that pg_auto_failover 2.0 loses rows whose INSERT it has acknowledged. Takes two and a half
-# minutes. Run it as root on Debian 12, with pg-auto-failover-cli, postgresql-15-auto-failover and iproute2 installed.
+# minutes. Run it as root on Debian, with pg-auto-failover-cli, postgresql-auto-failover and iproute2 installed.
 #
 # The monitor, the PostgreSQL servers a and b, and the application have a network namespace each, as if they were four
 # machines. The script runs as process 1 of a process namespace of its own, so everything that it starts ends with it.
 [ $$ = 1 ] || exec unshare --mount --net --pid --fork --kill-child --mount-proc "$0"
-PATH=/usr/lib/postgresql/15/bin:/usr/sbin:/usr/bin
+PATH=$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1):/usr/sbin:/usr/bin
 monitor=10.0.0.1 a=10.0.0.2 b=10.0.0.3 application=10.0.0.4
 directory=$(mktemp -d /var/tmp/reproduce.XXXX)
 trap 'exec 2>/dev/null; kill -9 -1; wait; rm -rf "$directory"' EXIT

@@ -1,5 +1,6 @@
 # start.sh ROLE ID IP MONITOR: runs a node with default settings, in the node's data directory.
 role=$1 id=$2 ip=$3 monitor=$4
+. "$(dirname "$0")/programs.sh"
 export PGDATA="$HOME/postgres" XDG_RUNTIME_DIR=/run
 mkdir -p /run/postgresql       # for PostgreSQL's socket
 rm -f "$PGDATA/postmaster.pid" # left by a kill: another process may have the same number now

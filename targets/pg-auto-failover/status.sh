@@ -1,5 +1,6 @@
 # status.sh ready|leader ROLE IP MONITOR: exits with 0 if the node is ready, or leads.
 question=$1 role=$2 ip=$3 monitor=$4
+. "$(dirname "$0")/programs.sh"
 export PGCONNECT_TIMEOUT=1
 if [ "$question" = ready ]; then
   # Every node is where the monitor wants it, and one can take over from the other.

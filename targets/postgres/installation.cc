@@ -18,7 +18,8 @@ bool HasProgram(const fs::path& folder, const char* name) {
   return access((folder / name).c_str(), F_OK) == 0;
 }
 
-fs::path NewestOfDebian() {
+/// Debian has a folder for each version. Other systems have the programs in PATH.
+fs::path NewestInstalled() {
   int newest = 0;
   fs::path programs;
   std::error_code error;
@@ -29,10 +30,7 @@ fs::path NewestOfDebian() {
     newest = version;
     programs = folder;
   }
-  if (newest == 0) {
-    throw std::runtime_error("postgres is not installed: run `./cleave install postgres`");
-  }
-  return programs;
+  return newest > 0 ? programs : fs::canonical(FindProgram("postgres", "postgres")).parent_path();
 }
 
 void RequirePrograms(const fs::path& folder) {
@@ -41,7 +39,7 @@ void RequirePrograms(const fs::path& folder) {
     throw std::runtime_error("there is no program `" + std::string(name) + "` in " +
                              folder.string() +
                              ": --bin takes the folder that holds PostgreSQL's programs, such as "
-                             "/usr/lib/postgresql/15/bin");
+                             "/usr/lib/postgresql/VERSION/bin");
   }
 }
 
@@ -49,7 +47,7 @@ void RequirePrograms(const fs::path& folder) {
 
 asio::awaitable<PostgresInstallation> FindPostgres(Node& node, std::string folder) {
   PostgresInstallation found;
-  found.programs = folder.empty() ? NewestOfDebian() : fs::path(folder);
+  found.programs = folder.empty() ? NewestInstalled() : fs::path(folder);
   RequirePrograms(found.programs);
   Program ask;
   ask.argv = {found.programs / "postgres", "--version"};

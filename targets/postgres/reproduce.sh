@@ -1,7 +1,7 @@
 #!/bin/bash
 # Shows, without Cleave, that PostgreSQL loses committed rows when its disk fails for a moment while it recovers from a
-# crash. Takes a few seconds. Needs the Debian packages postgresql-15 and strace, which makes system calls fail.
-PATH=$PATH:/usr/lib/postgresql/15/bin  # or another version that comes first in PATH
+# crash. Takes a few seconds. Needs the Debian packages postgresql and strace, which makes system calls fail.
+PATH=$PATH:$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)  # or another version that comes first in PATH
 [ "$(id -u)" != 0 ] || exec runuser -u postgres -- "$0"  # PostgreSQL refuses to run as root
 directory=$(mktemp -d /var/tmp/reproduce.XXXX)
 trap 'kill -9 $server; wait; rm -rf "$directory"' EXIT

@@ -28,7 +28,9 @@ constexpr const char* kStartBoth = R"(setpriv --pdeathsig KILL "$1" "$2" & shift
 class RedisSentinel : public Target {
  public:
   explicit RedisSentinel(const TargetOptions& options)
-      : interface_(options.interface), wait_(std::stoi(options.Flag("wait", "0"))) {
+      : interface_(options.interface),
+        folder_(BinFolder(options)),
+        wait_(std::stoi(options.Flag("wait", "0"))) {
     // Not in the file, because a server may start again with other values.
     for (const auto& [name, otherwise] :
          {std::pair("appendfsync", "everysec"), std::pair("min-replicas-to-write", "0")}) {
@@ -40,8 +42,8 @@ class RedisSentinel : public Target {
   std::string Version() const override { return version_; }
 
   asio::awaitable<void> Prepare(Cluster& cluster) override {
-    server_ = FindProgram("redis-server", "redis-sentinel");
-    sentinel_ = FindProgram("redis-sentinel", "redis-sentinel");
+    server_ = FindProgram("redis-server", "redis-sentinel", folder_);
+    sentinel_ = FindProgram("redis-sentinel", "redis-sentinel", folder_);
     version_ = VersionAfter("Redis server v=", server_);
     for (const auto& node : cluster.nodes()) {
       node_options_.servers.push_back(node->address());
@@ -142,6 +144,7 @@ class RedisSentinel : public Target {
   size_t Majority() const { return names_.size() / 2 + 1; }
 
   const std::string interface_;
+  const std::string folder_;  // of --bin
   const int wait_;
   std::vector<std::string> arguments_;  // of the server
   std::filesystem::path server_, sentinel_;
@@ -155,7 +158,7 @@ class RedisSentinel : public Target {
 TargetInfo RedisSentinelTarget() {
   TargetInfo info;
   info.name = "redis-sentinel";
-  info.summary = "Redis 7.0 from Debian: a master, replicas, and sentinels that replace the master";
+  info.summary = "Redis: a master, replicas, and sentinels that replace the master";
   info.offers = UsualOffers();
   info.offers.push_back({"queue", {"enqueue", "dequeue", "drain"}});
   info.flags = {
@@ -169,6 +172,7 @@ TargetInfo RedisSentinelTarget() {
            "when a server syncs what it has written: each second, before each answer, or never",
        .values = {"everysec", "always", "no"},
        .may_differ = true}};
+  AddBinFlag(&info, true);
   info.make = [](const TargetOptions& options) { return std::make_unique<RedisSentinel>(options); };
   info.packages = {"redis-server", "redis-sentinel"};
   info.replaces_nodes = true;

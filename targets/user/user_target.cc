@@ -10,6 +10,7 @@
 #include "harness/run/nodes.h"
 #include "harness/run/run_until_done.h"
 #include "targets/http_client.h"
+#include "targets/programs.h"
 #include "targets/user/client.h"
 #include "targets/user/command.h"
 #include "targets/user/described_commands.h"
@@ -45,7 +46,9 @@ class User : public Target {
  public:
   User(std::shared_ptr<const UserDescription> description, const TargetOptions& options)
       : description_(std::move(description)),
-        commands_(description_->file, description_->environment, description_->hint) {
+        environment_(
+            WithBinFolder(description_->environment, BinFolder(options, description_->settings))),
+        commands_(description_->file, environment_, description_->hint) {
     common_ = {{"dir", description_->file.parent_path()}, {"interface", options.interface}};
     for (const auto& [name, port] : description_->ports) common_[name] = std::to_string(port);
     for (const TargetFlag& setting : description_->settings) {
@@ -189,7 +192,7 @@ class User : public Target {
     const Placeholders& values = values_.at(node.name());
     Program program;
     program.argv = commands_.Argv(field, command, values);
-    program.environment = Fill(description_->environment, values);
+    program.environment = Fill(environment_, values);
     program.log = description_->log;
     program.not_root = description_->not_root;
     program.stop_signal = description_->stop_signal;
@@ -257,6 +260,7 @@ class User : public Target {
   }
 
   const std::shared_ptr<const UserDescription> description_;
+  const std::map<std::string, std::string> environment_;
   const DescribedCommands commands_;
   UserClients clients_;
   Placeholders common_;                         // the same for all nodes
@@ -290,6 +294,7 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   info.offers = description->offers;
   info.flags = description->settings;
   for (TargetFlag& setting : info.flags) setting.may_differ = true;
+  AddBinFlag(&info, true);
   info.packages = description->packages;
   if (!description->install.empty())
     info.install = {{description->install, description->file.parent_path()}};

@@ -233,7 +233,8 @@ TEST_F(UserTargetTest, ItsRowHoldsWhatTheFileSays) {
   const TargetInfo info = UserTarget(directory_ / "mine.json");
   EXPECT_EQ(info.name, "mine");
   EXPECT_EQ(info.nodes, 3);
-  ASSERT_EQ(info.flags.size(), 1u);
+  ASSERT_EQ(info.flags.size(), 2u);
+  EXPECT_EQ(info.flags[1].name, "bin");
   EXPECT_EQ(info.flags[0].values.front(), "slow");
   EXPECT_EQ(target->Description(), json_);
   EXPECT_TRUE(IsTargetFile("a/b.json"));

@@ -16,9 +16,7 @@ admin.enableServer=false
 4lw.commands.whitelist=srvr
 $(printf '%s\n' $5)
 END
-# Without UsePerfData, Java writes nothing into /tmp. A killed server would leave its file there, and servers on
-# different nodes, which have the same process id, would share it.
-exec java -XX:-UsePerfData -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar \
+exec sh "$(dirname "$0")/java.sh" \
   -Dorg.slf4j.simpleLogger.showDateTime=true \
   "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS" \
   -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
