@@ -10,7 +10,7 @@
 #include "harness/base/temporary_directory_test.h"
 #include "harness/cluster/cluster_test_main.h"
 #include "harness/cluster/local_cluster.h"
-#include "harness/cluster/probe.h"
+#include "harness/cluster/machine_test.h"
 #include "harness/run/eventually_test.h"
 #include "harness/run/run_until_done.h"
 #include "nemesis/faults.h"
@@ -241,8 +241,7 @@ TEST_F(LocalFaults, ServersStartAgainUnderAPartition) {
 }
 
 TEST_F(LocalFaults, AClockIsExactlyAsWrongAsRequested) {
-  const ProbeResult clocks = Probe("clocks of nodes");
-  if (!clocks.works) GTEST_SKIP() << clocks.detail;
+  if (!WhyNoClocks().empty()) GTEST_SKIP() << WhyNoClocks();
   Make({.nodes = 3, .run_directory = directory_, .clocks = true});
   const Json evidence = Evidence("start-clock", R"({"nodes":["n2"],"change":"jump","ms":500})");
   EXPECT_EQ(evidence["effective"], true) << evidence;
@@ -254,8 +253,7 @@ TEST_F(LocalFaults, AClockIsExactlyAsWrongAsRequested) {
 }
 
 TEST_F(LocalFaults, APowerLossLosesWhatWasNotSynced) {
-  const ProbeResult fuse = Probe("FUSE");
-  if (!fuse.works) GTEST_SKIP() << fuse.detail;
+  if (!WhyNoFuse().empty()) GTEST_SKIP() << WhyNoFuse();
   Make({.nodes = 3, .run_directory = directory_, .disks = true});
   const auto write = [&](int node_index, const char* name) {
     std::ofstream(node(node_index).data_directory() / name) << "data";
@@ -275,8 +273,7 @@ TEST_F(LocalFaults, APowerLossLosesWhatWasNotSynced) {
 }
 
 TEST_F(LocalFaults, EveryTroubleOfADiskIsFeltAndHeals) {
-  const ProbeResult fuse = Probe("FUSE");
-  if (!fuse.works) GTEST_SKIP() << fuse.detail;
+  if (!WhyNoFuse().empty()) GTEST_SKIP() << WhyNoFuse();
   Make({.nodes = 3, .run_directory = directory_, .disks = true});
   const std::string file = node(1).data_directory() / "file";
   const auto write = [&] {

@@ -19,6 +19,7 @@
 #include "harness/run/rows.h"
 #include "harness/run/target.h"
 #include "targets/loopback_cluster.h"
+#include "targets/programs.h"
 #include "targets/run_awaitable.h"
 
 namespace cleave {
@@ -79,7 +80,7 @@ class TargetTestFixture : public testing::Test {
     target_ = std::move(target);
     try {
       Run(target_->Prepare(*cluster_));
-    } catch (const std::runtime_error& error) {
+    } catch (const NotInstalled& error) {
       GTEST_SKIP() << error.what();
     }
     for (const auto& node : cluster_->nodes()) Run(target_->Start(*node));

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "harness/cli/program_test.h"
+#include "harness/cluster/machine_test.h"
 
 namespace cleave {
 namespace {
@@ -15,9 +16,7 @@ namespace {
 class EndToEnd : public testing::Test {
  protected:
   void SetUp() override {
-    const ProgramResult doctor = RunCleave("doctor");
-    if (doctor.exit_code != 0)
-      GTEST_SKIP() << "this machine cannot run a local cluster:\n" << doctor.output;
+    if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
   }
   std::string Store() const { return " --store " + directory_.path().string() + "/store "; }
   std::string Latest() const { return directory_.path().string() + "/store/latest"; }

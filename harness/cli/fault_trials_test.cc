@@ -6,6 +6,7 @@
 #include <regex>
 
 #include "harness/cli/program_test.h"
+#include "harness/cluster/machine_test.h"
 #include "nemesis/registry.h"
 
 namespace cleave {
@@ -16,20 +17,24 @@ TEST(FaultTrials, TheTableNamesFaultsThatExist) {
 }
 
 TEST(FaultTrials, EveryFaultTakesEffectAndHealsAndIsPrinted) {
-  const ProgramResult doctor = RunCleave("doctor");
-  if (doctor.exit_code != 0) GTEST_SKIP() << "no local cluster here:\n" << doctor.output;
+  if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
   const ProgramResult result = RunCleave("doctor --faults");
   EXPECT_EQ(result.exit_code, 0) << result.output;
   for (const FaultInfo& fault : Faults()) {
-    const std::regex line("  (works  |MISSING)  " + fault.name + " ");
+    const bool lacks = (fault.needs == "FUSE" && !WhyNoFuse().empty()) ||
+                       (fault.name == "clock" && !WhyNoClocks().empty());
+    const std::regex line((lacks ? "  MISSING  " : "  works    ") + fault.name + " ");
     EXPECT_TRUE(std::regex_search(result.output, line)) << fault.name << "\n" << result.output;
   }
 }
 
 TEST(FaultTrials, EveryFaultWorksWithoutRoot) {
   const std::string nobody = "setpriv --reuid 65534 --regid 65534 --clear-groups timeout 120 ";
-  const ProgramResult doctor = RunShell(nobody + kProgram + " doctor");
-  if (doctor.exit_code != 0) GTEST_SKIP() << "nobody has no local cluster here:\n" << doctor.output;
+  if (getuid() != 0) GTEST_SKIP() << "the other tests already run without root";
+  if (!WhyNoNamespaces(nobody).empty()) GTEST_SKIP() << WhyNoNamespaces(nobody);
+  if (RunShell(nobody + "test -x " + kProgram).exit_code != 0) {
+    GTEST_SKIP() << "nobody may not read " CLEAVE_PROGRAM;
+  }
   const ProgramResult result = RunShell(nobody + kProgram + " doctor --faults");
   EXPECT_EQ(result.exit_code, 0) << result.output;
 }

@@ -7,6 +7,7 @@
 
 #include "harness/cli/program_test.h"
 #include "harness/cli/run_gallery.h"
+#include "harness/cluster/machine_test.h"
 #include "harness/controller/plan.h"
 #include "harness/run/test_record.h"
 
@@ -30,8 +31,7 @@ std::string FileText(const std::filesystem::path& path) {
 class UserStoreEndToEnd : public testing::Test {
  protected:
   void SetUp() override {
-    const ProgramResult doctor = RunCleave("doctor");
-    if (doctor.exit_code != 0) GTEST_SKIP() << "no local cluster here:\n" << doctor.output;
+    if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
   }
   ProgramResult Run(const std::string& arguments) const {
     return RunShell("cd \"" + SourceRoot().string() + "\" && timeout 120 " + kProgram + " " +

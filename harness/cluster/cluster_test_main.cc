@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/cluster/machine_test.h"
 #include "harness/cluster/node_init.h"
 #include "harness/cluster/private_namespaces.h"
 
@@ -25,6 +26,7 @@ int main(int argc, char** argv) {
   try {
     return cleave::EnterPrivateNamespaces([] { return RUN_ALL_TESTS(); });
   } catch (const cleave::NamespaceError& error) {
+    if (cleave::WhyNoNamespaces().empty()) throw;
     cleave::why_no_cluster = error.what();
     return RUN_ALL_TESTS();
   }

@@ -79,11 +79,8 @@ class Disturbances : public testing::Test {
   void SetUp() override {
     if (!WhyNoCluster().empty()) GTEST_SKIP() << WhyNoCluster();
     cluster_ = MakeLocalCluster(io_, {.nodes = 3, .run_directory = directory_});
-    try {
-      const PacketSocket socket;
-    } catch (const std::exception& error) {
-      GTEST_SKIP() << error.what();
-    }
+    const ScopedFd packets(socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0));
+    if (packets.get() < 0) GTEST_SKIP() << "this machine has no packet sockets";
     Run(0, kServer, "ready\n");
   }
 

@@ -11,7 +11,7 @@
 #include "harness/cluster/cluster_test_main.h"
 #include "harness/cluster/elf_image.h"
 #include "harness/cluster/local_cluster.h"
-#include "harness/cluster/probe.h"
+#include "harness/cluster/machine_test.h"
 #include "harness/run/eventually_test.h"
 #include "harness/run/run_until_done.h"
 
@@ -36,8 +36,7 @@ class NodeClockTest : public testing::Test {
  protected:
   void SetUp() override {
     if (!WhyNoCluster().empty()) GTEST_SKIP() << WhyNoCluster();
-    static const ProbeResult clocks = Probe("clocks of nodes");
-    if (!clocks.works) GTEST_SKIP() << clocks.detail;
+    if (!WhyNoClocks().empty()) GTEST_SKIP() << WhyNoClocks();
     cluster_ = MakeLocalCluster(io_, {.nodes = 1, .run_directory = directory_, .clocks = true});
   }
 

@@ -155,15 +155,23 @@ TEST_F(PostgresStandbyTest, ACopyThatIsSilentForSecondsIsNotEnded) {
   Run(NodeOf(0).Kill());
   AwaitPrimary("n2");
   AwaitReady(1);
+  // The copy may end within one step on a busy machine, unless it has much to do.
+  const std::filesystem::path ballast = target_->Access(NodeOf(1)).at("DATA") + "/ballast";
+  std::ofstream(ballast).close();
+  std::filesystem::resize_file(ballast, 256 << 20);
   Run(target_->Start(NodeOf(0)));
+  // A connection that is still starting has no timeout yet, and one that was refused soon vanishes.
+  const std::string streams =
+      "SELECT count(*) FROM pg_stat_replication WHERE application_name = ANY (SELECT "
+      "application_name FROM pg_stat_replication WHERE state = 'backup') AND state <> 'startup'";
   do {  // in small steps, until it receives both the files and the log
     SignalCopies(SIGCONT);
     Wait(2ms);
     SignalCopies(SIGSTOP);
     ASSERT_FALSE(Ready(0)) << "it was too fast";
-  } while (Query(1, "SELECT count(*) FROM pg_stat_replication") != "2");
+  } while (Query(1, streams) != "2");
   Wait(5s);  // the server waits for a standby for 2 s
-  EXPECT_EQ(Query(1, "SELECT count(*) FROM pg_stat_replication"), "2");
+  EXPECT_EQ(Query(1, streams), "2");
   SignalCopies(SIGCONT);
   AwaitReady(0);
 }
