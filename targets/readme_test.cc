@@ -42,7 +42,7 @@ TEST(TargetsReadme, ThePagesNameEveryFlagBugAndPackage) {
   const std::string text = AllPages();
   for (const TargetInfo& target : Targets()) {
     for (const TargetFlag& flag : target.flags) {
-      const std::string option = IsSetting(target, flag) ? "--set " : "--";
+      const std::string option = IsSetting(target, flag.name) ? "--set " : "--";
       // A migration's page shows each value of a setting in its table.
       const bool with_value = text.find(flag.name + "=") != std::string::npos;
       EXPECT_TRUE(HasWord(text, option + flag.name) || with_value) << flag.name;

@@ -72,4 +72,9 @@ int OnlyNodes(const TargetInfo& target, const std::map<std::string, std::string>
   return target.nodes;
 }
 
+bool IsSetting(const TargetInfo& target, const std::string& flag) {
+  const auto is_folder = [&](const TargetFlag& f) { return f.name == flag && !f.folder.empty(); };
+  return !target.file.empty() && std::none_of(target.flags.begin(), target.flags.end(), is_folder);
+}
+
 }  // namespace cleave

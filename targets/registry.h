@@ -22,8 +22,6 @@ const TargetInfo* FindTarget(std::string_view name);
 int OnlyNodes(const TargetInfo& target, const std::map<std::string, std::string>& flags);
 
 /// Whether the flag is given as --set NAME=VALUE, and not as --NAME.
-inline bool IsSetting(const TargetInfo& target, const TargetFlag& flag) {
-  return !target.file.empty() && flag.folder.empty();
-}
+bool IsSetting(const TargetInfo& target, const std::string& flag);
 
 }  // namespace cleave

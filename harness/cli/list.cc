@@ -22,7 +22,7 @@ void Row(const std::string& name, const std::string& text, size_t width = 18) {
 void ListFlags(const TargetInfo& target) {
   for (const TargetFlag& flag : target.flags) {
     const std::string values = Join(flag.values, "|");
-    if (IsSetting(target, flag)) {
+    if (IsSetting(target, flag.name)) {
       Row("", "--set " + flag.name + "=" + values);
       continue;
     }

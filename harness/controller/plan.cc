@@ -120,9 +120,9 @@ void RequireFlags(const TargetInfo& target, const std::map<std::string, std::str
     const auto named = std::find(names.begin(), names.end(), flag);
     if (named == names.end()) {
       if (!target.file.empty()) {
-        std::vector<TargetFlag> settings = target.flags;
-        std::erase_if(settings, [&](const TargetFlag& f) { return !IsSetting(target, f); });
-        throw UsageError(UnknownWord("setting of " + target.name, flag, Names(settings, kName)));
+        std::vector<std::string> settings = names;
+        std::erase_if(settings, [&](const std::string& name) { return !IsSetting(target, name); });
+        throw UsageError(UnknownWord("setting of " + target.name, flag, settings));
       }
       throw UsageError("target " + target.name + " has no --" + flag +
                        "; its flags: " + (names.empty() ? "none" : "--" + Join(names, ", --")));
@@ -168,10 +168,12 @@ void RequireUpgrade(const TargetInfo& target, const TestOptions& options) {
   const bool upgrades = RequestsFault(options, "upgrade");
   if (!upgrades && options.upgrade_flags.empty()) return;
   if (!upgrades) throw UsageError("--upgrade needs --nemesis upgrade");
-  const std::string prefix = target.file.empty() ? "--" : "--set ";
+  const auto option = [&target](const std::string& name) {
+    return (IsSetting(target, name) ? "--set " : "--") + name;
+  };
   std::vector<std::string> able;
   for (const TargetFlag& flag : target.flags) {
-    if (flag.may_differ) able.push_back((IsSetting(target, flag) ? "--set " : "--") + flag.name);
+    if (flag.may_differ) able.push_back(option(flag.name));
   }
   if (able.empty()) {
     throw UsageError("the fault upgrade is impossible with " + target.name +
@@ -184,8 +186,8 @@ void RequireUpgrade(const TargetInfo& target, const TestOptions& options) {
         Join(able));
   }
   for (const auto& [flag, value] : options.upgrade_flags) {
-    if (std::count(able.begin(), able.end(), prefix + flag) > 0) continue;
-    throw UsageError("--upgrade cannot change " + prefix + flag + " of single nodes, only " +
+    if (std::count(able.begin(), able.end(), option(flag)) > 0) continue;
+    throw UsageError("--upgrade cannot change " + option(flag) + " of single nodes, only " +
                      Join(able));
   }
 }

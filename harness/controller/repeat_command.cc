@@ -1,7 +1,6 @@
 // See repeat_command.h.
 #include "harness/controller/repeat_command.h"
 
-#include <algorithm>
 #include <iomanip>
 #include <limits>
 #include <sstream>
@@ -30,8 +29,7 @@ std::vector<std::string> TargetWords(const std::string& target,
   const auto info = RequireTarget(target);
   std::vector<std::string> words;
   for (const auto& [flag, value] : flags) {
-    const auto known = std::ranges::find(info->flags, flag, &TargetFlag::name);
-    const bool setting = known != info->flags.end() && IsSetting(*info, *known);
+    const bool setting = IsSetting(*info, flag);
     words.push_back(setting ? "--set" : "--" + flag);
     if (setting) {
       words.push_back(flag + "=" + value);
