@@ -123,7 +123,8 @@ void MountOwnRun(int report) {
   // vanish with the node.
   MountOwn("/dev/shm", report);
   MountOwnRun(report);
-  Require(sethostname(hostname, strlen(hostname)), report, "sethostname");
+  Require(sethostname(hostname, strlen(hostname)), report,
+          "sethostname (in a container: --security-opt seccomp=unconfined)");
   Require(chdir(directory), report, directory);
   const rlimit no_core = {0, 0};
   setrlimit(RLIMIT_CORE, &no_core);

@@ -1,0 +1,8 @@
+# Completes cleave's commands, options, targets, workloads and faults.
+function __cleave_complete
+    set -l words (commandline -opc)
+    set -l program (realpath (command -v $words[1]))
+    set -l helper (dirname $program)/../libexec/cleave/complete
+    test -x $helper; and $helper $program $words[2..]
+end
+complete -c cleave -a '(__cleave_complete)'

@@ -1,0 +1,68 @@
+#!/usr/bin/env bash
+# package.sh BUILD OUTPUT: packs what `cmake --install` installs as a .deb and as a tarball.
+set -euo pipefail
+umask 022
+mkdir -p "$2"
+here=$(dirname "$(realpath "$0")") build=$1 output=$(realpath "$2")
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+version=$("$build/cleave" --version | cut -d ' ' -f 2)
+programs=(bin/cleave libexec/cleave/cleave-node)
+# Graphviz opens its plugins at run time, so ldd does not show them.
+graphviz=$(pkg-config --variable=libdir libgvc)/graphviz
+plugins=("$graphviz"/libgvplugin_{core,dot_layout}.so.?)
+
+make_deb() {
+  local architecture depends owners
+  architecture=$(dpkg --print-architecture)
+  mkdir debian root/DEBIAN
+  touch debian/control
+  depends=$(dpkg-shlibdeps -O --warnings=0 "${programs[@]/#/root/usr/}")
+  owners=$(dpkg-query -S "${plugins[@]}" | cut -d : -f 1 | sort -u | paste -sd ,)
+  cat >root/DEBIAN/control <<END
+Package: cleave
+Version: $version
+Architecture: $architecture
+Maintainer: ${DEBFULLNAME:-The Cleave project}${DEBEMAIL:+ <$DEBEMAIL>}
+Installed-Size: $(du -sk root/usr | cut -f 1)
+Depends: ${depends#*=}, $owners
+Recommends: python3
+Section: devel
+Priority: optional
+Description: consistency tester and fault-injection harness
+ Cleave runs a workload against a replicated store while it injects faults,
+ checks the recorded history, and reports what broke and why.
+END
+  dpkg-deb -Zgzip -z6 --root-owner-group --build root "$output/cleave_${version}_$architecture.deb" \
+    >/dev/null
+  echo "$output/cleave_${version}_$architecture.deb"
+}
+
+# The tarball brings every library but glibc and libstdc++. They are found by RPATH, because Cleave
+# starts itself again with a minimal environment.
+make_tarball() {
+  local name libraries config
+  name=cleave-$version-linux-$(uname -m)
+  mv root/usr "$name"
+  cd "$name"
+  mkdir -p lib/graphviz
+  mapfile -t libraries < <(ldd "${programs[@]}" "${plugins[@]}" | awk '$2 == "=>" {print $3}' |
+    grep -vE '/lib(c|m|dl|rt|pthread|resolv|stdc\+\+|gcc_s)\.so' | sort -u)
+  cp -L "${libraries[@]}" lib
+  cp -L "${plugins[@]}" lib/graphviz
+  for config in "$graphviz"/config*; do
+    sed -nE '/^libgvplugin_(core|dot_layout)\./,/^}/p' "$config" >"lib/graphviz/${config##*/}"
+  done
+  "$here/licences.sh" . "${libraries[@]}" "${plugins[@]}"
+  patchelf --set-rpath "\$ORIGIN/../lib" "${programs[0]}" lib/*.so*
+  patchelf --set-rpath "\$ORIGIN/../../lib" "${programs[1]}" lib/graphviz/*.so*
+  tar -C .. --owner=0 --group=0 -czf "$output/$name.tar.gz" "$name"
+  echo "$output/$name.tar.gz"
+}
+
+CLEAVE_PACKAGING=1 cmake --install "$build" --strip --prefix "$work/root/usr" >/dev/null
+rm -f "$output"/cleave_*.deb "$output"/cleave-*.tar.gz
+cd "$work"
+chmod -R u+w,go=u-w root
+make_deb
+make_tarball

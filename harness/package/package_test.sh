@@ -1,0 +1,45 @@
+#!/usr/bin/env bash
+# package_test.sh BUILD: makes both packages, and uses the tarball from a folder of its own.
+set -eux
+here=$(dirname "$(realpath "$0")")
+if ! command -v dpkg-shlibdeps || ! command -v patchelf; then
+  printf '%s: Skipped\nthis machine lacks dpkg-dev or patchelf\n' "$0"
+  exit 77
+fi
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+"$here/package.sh" "$1" "$work"
+cd "$work"
+prefix="$work/another place"
+mkdir "$prefix"
+tar -xf cleave-*.tar.gz -C "$prefix" --strip-components=1
+dpkg-deb -x cleave_*.deb deb
+PATH=$prefix/bin:$PATH
+
+# Both have the data of every target.
+diff -r deb/usr/share/cleave "$prefix/share/cleave"
+data() { (cd "$1" && find . -name node_modules -prune -o -regex './.*/.*\.\(json\|sh\|py\|js\|sql\)' -print); }
+diff <(data "$here/../../targets" | sort) <(data "$prefix/share/cleave/targets" | sort)
+diff <(cleave list targets) <("$1/cleave" list targets)
+
+# The libraries come from the tarball, with their licences.
+ldd "$prefix/bin/cleave" >libraries
+grep "libgvc.* => $prefix" libraries
+[ "$(grep -cE 'libnft|libxtables' libraries)" = 0 ]
+grep -i 'eclipse public' "$prefix"/share/doc/cleave/licences/libgvc*.txt
+grep cadical deb/usr/share/doc/cleave/licences/SOURCES
+dpkg-deb --field cleave_*.deb Depends | grep libpq
+
+cleave check --model list-append --report report.html "$here/write_skew.edn" || [ $? = 1 ]
+grep -q 'class="edge' report.html
+zgrep -x '.SS cleave gallery run' deb/usr/share/man/man1/cleave.1.gz
+
+completion() {
+  bash -c '. "$0"; COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); _cleave cleave "${!#}"; echo "${COMPREPLY[@]}"' \
+    "$prefix/share/bash-completion/completions/cleave" cleave "$@"
+}
+[ "$(completion doc)" = doctor ]
+[ "$(completion test et)" = etcd ]
+[ "$(completion test etcd --seri)" = --serializable ]
+[ "$(completion test etcd --nemesis pow)" = power-loss ]
+[ "$(completion test raft --bug stale-r)" = stale-read ]
