@@ -1,0 +1,7 @@
+// ESLint's recommended rules, for scripts of Node.js and of the reports' pages.
+const globals = require('globals');
+
+module.exports = [
+  require('@eslint/js').configs.recommended,
+  {languageOptions: {globals: {...globals.browser, ...globals.node}}},
+];

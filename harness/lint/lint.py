@@ -1,0 +1,118 @@
+"""lint.py BUILD [PATH…]: lints the files that are new since the first release.
+
+BUILD is a configured build directory without unity builds. Older files are exempt, also when moved.
+"""
+import json
+import os
+import re
+import shlex
+import subprocess
+import sys
+from collections import defaultdict
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+RELEASE = "cab8b02"
+HERE = Path(__file__).resolve().parent
+ESLINT = ["eslint@9.30.0", "@eslint/js@9.30.0", "globals@16.2.0"]
+
+Command = list[str]
+
+
+def git(*arguments: str) -> list[str]:
+    return subprocess.check_output(["git", *arguments], text=True).splitlines()
+
+
+def new_files(release: str) -> list[Path]:
+    old = set(git("ls-tree", "-r", "--name-only", release))
+    renames = ["-M", "--diff-filter=R", "--name-status"]
+    # Commit by commit, because a file may be rewritten after its move.
+    log = git("log", "--reverse", "--topo-order", "--format=", *renames, f"{release}..")
+    for line in filter(None, log + git("diff", *renames, "HEAD")):
+        _, before, after = line.split("\t")
+        if before in old:
+            old.add(after)
+    present = set(git("ls-files", "--cached", "--others", "--exclude-standard"))
+    return [Path(name) for name in sorted(present - old) if Path(name).is_file()]
+
+
+def compile_flags(build: Path) -> list[str]:
+    """The definitions and include paths of all libraries together."""
+    flags: dict[str, None] = {}
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        words = shlex.split(entry["command"].replace("-isystem ", "-isystem"))
+        flags.update((word, None) for word in words if word.startswith(("-D", "-I", "-isystem")))
+    return ["-std=c++20", "-w", *flags]
+
+
+def unit_of(file: Path) -> str:
+    """Files of one library are linted as one unit, because their headers take most of the time."""
+    if file.stem.endswith(("main", "_fuzz", "_bench")):
+        return str(file)
+    library = next(folder for folder in file.parents if (folder / "CMakeLists.txt").exists())
+    return f"{library}_test" if file.stem.endswith("_test") else str(library)
+
+
+def clang_tidy(files: list[Path], build: Path) -> list[Command]:
+    units: dict[str, list[Path]] = defaultdict(list)
+    for file in files:
+        units[unit_of(file)].append(file.resolve())
+    flags = compile_flags(build)
+    commands = []
+    for name, members in units.items():
+        unit = build / (name.replace("/", "_") + ".cc")
+        unit.write_text("".join(f'#include "{member}"\n' for member in members))
+        only = "|".join(re.escape(str(member)) for member in members)
+        lines = json.dumps([{"name": str(member)} for member in members])
+        commands.append(["clang-tidy-19", "--quiet", f"--config-file={HERE}/clang-tidy.yaml",
+                         f"--header-filter={only}", f"--line-filter={lines}", str(unit), "--",
+                         *flags])
+    return commands
+
+
+def shellcheck(files: list[Path], _: Path) -> list[Command]:
+    return [["shellcheck", *map(str, files)]]
+
+
+def flake8_and_mypy(files: list[Path], build: Path) -> list[Command]:
+    mypy = ["mypy", "--strict", "--follow-imports=silent", f"--cache-dir={build}/mypy"]
+    sources = [file for file in files
+               if not file.stem.endswith("_test") and not {"testing", "testdata"} & {*file.parts}]
+    return [["flake8", "--max-line-length=100", *map(str, files)],
+            *([*mypy, str(file)] for file in sources)]
+
+
+def eslint(files: list[Path], build: Path) -> list[Command]:
+    subprocess.check_call(["npm", "install", "--silent", "--no-audit", "--prefix", build, *ESLINT])
+    modules = build / "node_modules"
+    return [["env", f"NODE_PATH={modules}", f"{modules}/.bin/eslint", "--config",
+             f"{HERE}/eslint.config.js", *map(str, files)]]
+
+
+LINTERS = [({".cc", ".h"}, clang_tidy), ({".sh", ".bash", ".sbatch"}, shellcheck),
+           ({".py"}, flake8_and_mypy), ({".js", ".mjs"}, eslint)]
+
+
+def passes(command: Command) -> bool:
+    result = subprocess.run(command, capture_output=True, text=True)
+    if result.returncode != 0:
+        print(result.stdout + result.stderr, flush=True)
+    return result.returncode == 0
+
+
+def main(build: Path, paths: list[str]) -> int:
+    if subprocess.call(["git", "cat-file", "-e", RELEASE]) != 0:
+        sys.exit("cleave: lint needs the history of the repository: git fetch --unshallow")
+    files = [file for file in new_files(RELEASE) if any(map(file.is_relative_to, paths or ["."]))]
+    commands = []
+    for suffixes, linter in LINTERS:
+        if chosen := [file for file in files if file.suffix in suffixes]:
+            commands += linter(chosen, build)
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        failed = list(pool.map(passes, commands)).count(False)
+    print(f"cleave: lint of {len(files)} new files: {failed} of {len(commands)} commands failed")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(Path(sys.argv[1]), sys.argv[2:]))
