@@ -12,6 +12,7 @@ add_custom_target(cleave_reports_assets DEPENDS ${embedded})
 cleave_library(cleave_reports cleave_pch_core
   LINK cleave_run PkgConfig::GRAPHVIZ ZLIB::ZLIB)
 add_dependencies(cleave_reports cleave_reports_assets)
+add_dependencies(cleave_generated cleave_reports_assets)
 target_include_directories(cleave_reports PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 
 # A report of a generated run, to look at while changing the page.

@@ -17,38 +17,9 @@ namespace {
 
 constexpr int kFailed = 255;
 
-// $1 is the policy file, the packages follow. An existing policy may allow services to start, so
-// ours replaces it meanwhile. No package that the user has is removed to make room.
-constexpr const char* kScript = R"sh(
-set -u
-policy=$1 aside=$1.before-cleave
-shift
-restore() {
-  rm -f "$policy"
-  [ ! -e "$aside" ] || mv "$aside" "$policy"
-}
-trap restore EXIT
-trap 'exit 130' HUP INT TERM
-# What is aside already was there first: a kill -9 kept it from coming back.
-[ ! -e "$policy" ] || [ -e "$aside" ] || mv "$policy" "$aside" || exit 1
-printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod 755 "$policy" || exit 1
-export DEBIAN_FRONTEND=noninteractive
-install() { apt-get install -y -q --no-remove --no-install-recommends "$@" </dev/null; }
-install "$@" || { apt-get update -q && install "$@"; } || {
-  # Whether packages may go is for the user to say.
-  conflicts=$(apt-get install -s --no-install-recommends "$@" 2>/dev/null |
-    sed -n 's/^Remv \([^ ]*\).*/ \1/p' | tr -d '\n')
-  [ -z "$conflicts" ] ||
-    echo "cleave: $* cannot be installed beside$conflicts; if these may be removed:" \
-      "apt-get install $*"
-  exit 1
-}
-command -v systemctl >/dev/null || exit 0
-for package; do
-  dpkg -L "$package" | sed -n 's|^.*/systemd/system/\([^/]*[.]service\)$|\1|p' |
-    while read -r unit; do systemctl disable --quiet "$unit" 2>/dev/null || true; done
-done
-)sh";
+constexpr const char* kScript =
+#include "packages.inc"
+    ;
 
 /// Runs a program found in PATH and returns its exit code. Its output goes to our stderr, or
 /// nowhere when `quiet`.
@@ -74,16 +45,16 @@ int Run(const std::vector<std::string>& argv, bool quiet) {
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
-// dpkg-query also succeeds for packages that were removed, so grep checks the status. Another
-// package may provide this one: nodejs from other sources than Debian's contains npm.
-constexpr const char* kInstalled = R"sh(
-dpkg-query -W -f='${db:Status-Status}' "$1" | grep -qx installed ||
-  dpkg-query -W -f='${db:Status-Status} ${Provides}\n' | sed -n 's/^installed //p' |
-    tr , '\n' | sed 's/^ *//; s/ .*//' | grep -Fqx -- "$1"
-)sh";
+/// The command line that calls packages.sh.
+std::vector<std::string> PackagesScript(std::vector<std::string> words,
+                                        const std::vector<std::string>& packages) {
+  words.insert(words.begin(), {"sh", "-c", kScript, "sh"});
+  words.insert(words.end(), packages.begin(), packages.end());
+  return words;
+}
 
 bool Installed(const std::string& package) {
-  return Run({"sh", "-c", kInstalled, "sh", package}, true) == 0;
+  return Run(PackagesScript({"installed"}, {package}), true) == 0;
 }
 
 bool OnlyReports() {
@@ -115,13 +86,13 @@ int RunCommand(const InstallCommand& install) {
 
 int InstallPackages(const TargetInfo& target, const std::filesystem::path& policy) {
   std::string missing;
-  std::vector<std::string> argv = {"sh", "-c", kScript, "sh", policy.string()};
+  std::vector<std::string> packages;
   const bool debian = Exists("dpkg-query") && Exists("apt-get");
   for (const std::string& package : target.packages) {
     if (debian && Installed(package)) continue;
     std::cerr << "cleave: missing package " << package << " (target " << target.name << ")\n";
     missing += " " + package;
-    argv.push_back(package);
+    packages.push_back(package);
   }
   if (missing.empty()) {
     std::string why = ": its packages are installed already";
@@ -132,20 +103,19 @@ int InstallPackages(const TargetInfo& target, const std::filesystem::path& polic
     std::cerr << "cleave: target " << target.name << why << "\n";
     return 0;
   }
-  if (!debian || OnlyReports()) {
-    std::cerr << (debian ? "cleave: install with: apt-get install"
-                         : "cleave: this is not a Debian system: install by hand:")
-              << missing << "\n";
+  if (!debian) {
+    std::cerr << "cleave: this is not a Debian system: install by hand:" << missing << "\n";
     return kFailed;
   }
-  if (geteuid() != 0) {
-    if (!Exists("sudo")) {
-      std::cerr << "cleave: this needs root and there is no sudo: apt-get install" << missing
-                << "\n";
-      return kFailed;
-    }
-    argv.insert(argv.begin(), "sudo");
+  if (OnlyReports() || (geteuid() != 0 && !Exists("sudo"))) {
+    std::cerr << "cleave: "
+              << (OnlyReports() ? "install with" : "this needs root and there is no sudo")
+              << ": apt-get install ";
+    Run(PackagesScript({"names"}, packages), false);
+    return kFailed;
   }
+  std::vector<std::string> argv = PackagesScript({"install", policy}, packages);
+  if (geteuid() != 0) argv.insert(argv.begin(), "sudo");
   std::cerr << "cleave: installing" << missing << ", without starting services\n";
   if (Run(argv, false) == 0) return 0;
   std::cerr << "cleave: apt-get could not install" << missing << "\n";

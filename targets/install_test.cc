@@ -24,8 +24,9 @@ class InstallTest : public testing::Test {
     unsetenv("CLEAVE_NO_INSTALL");
     path_ = std::getenv("PATH") != nullptr ? std::getenv("PATH") : "";
     setenv("PATH", (root_.path().string() + ":" + path_).c_str(), 1);
-    Tool("dpkg-query", "[ -e " + root_.path().string() + "/done ] && echo installed");
-    Tool("dpkg", "echo /lib/systemd/system/etcd.service");
+    Tool("dpkg-query", "echo installed nginx; [ -e " + root_.path().string() +
+                           "/done ] && printf 'installed %s\\n' etcd-server etcd-common");
+    Tool("dpkg", "shift; printf '/lib/systemd/system/%s.service\\n' \"$@\"");
     Tool("sudo", "exec \"$@\"");
     Tool("systemctl", Log("systemctl"));
     Apt("touch " + root_.path().string() + "/done");
@@ -53,10 +54,10 @@ class InstallTest : public testing::Test {
     return std::string(std::istreambuf_iterator<char>(file), {});
   }
   std::string Calls() const { return Contents(root_ / "log"); }
-  int Install() {
+  int Install(const std::string& package = "etcd-server") {
     TargetInfo target;
     target.name = "etcd";
-    target.packages = {"etcd-server"};
+    target.packages = {package};
     testing::internal::CaptureStderr();
     const int status = InstallPackages(target, Policy());
     said_ = testing::internal::GetCapturedStderr();
@@ -72,7 +73,8 @@ TEST_F(InstallTest, ForbidsEveryServiceStartAndLeavesNoPolicyBehind) {
   EXPECT_EQ(Install(), 0) << said_;
   EXPECT_EQ(Calls(),
             "apt-get install -y -q --no-remove --no-install-recommends etcd-server\npolicy 101\n"
-            "systemctl disable --quiet etcd.service\n");
+            "systemctl disable --quiet etcd-common.service\n"
+            "systemctl disable --quiet etcd-server.service\n");
   EXPECT_FALSE(fs::exists(Policy()));
   EXPECT_THAT(said_, testing::HasSubstr("missing package etcd-server (target etcd)"));
 }
@@ -122,6 +124,15 @@ TEST_F(InstallTest, APackageThatAnotherOneProvidesIsNotInstalled) {
   Tool("dpkg-query", "case $* in *Provides*) echo 'installed etcd (= 3.4), etcd-server' ;; esac");
   EXPECT_EQ(Install(), 0);
   EXPECT_EQ(Calls(), "");
+}
+
+TEST_F(InstallTest, AVersionIsTheInstalledOneOrElseTheNewest) {
+  Tool("dpkg-query", "echo installed db-9");
+  Tool("apt-cache", "printf '%s - text\\n' db-17 db-17-tool db-9-tool db-18-tool-doc");
+  EXPECT_EQ(Install("db-VERSION"), 0);
+  EXPECT_EQ(Calls(), "");
+  EXPECT_EQ(Install("db-VERSION-tool"), 0);
+  EXPECT_THAT(Calls(), testing::HasSubstr("--no-install-recommends db-17-tool\n"));
 }
 
 TEST_F(InstallTest, TheCommandOfADescriptionRunsInItsFolder) {

@@ -61,12 +61,18 @@ void AddLauncherCommands(CLI::App& app, Action* action) {
             "-E REGEX leaves out the tests whose names match.\n"
             "--sanitizers instead runs the unit tests under the address and undefined-behaviour\n"
             "sanitizers, and those of the runner under the thread sanitizer.\n"
+            "--strict, for CI, makes warnings and unexpected skips errors.\n"
             "--nightly runs everything: more random histories, all tiny ones, sanitizers,\n"
-            "benchmarks, fuzz targets and the gallery. It takes hours.\n"
+            "benchmarks, fuzz targets, the gallery and bare systems. It takes hours.\n"
             "These options go to ctest: -j N, --repeat MODE:N, --timeout SECONDS, "
             "--stop-on-failure.\n"
             "Exit: 0 passed, 1 a test failed, 254 bad usage, 255 something could not be built.\n\n"
             "Examples:\n  ./cleave selftest\n  ./cleave selftest -R cleave_history"},
+        LauncherCommand{"package", "Make a .deb and a relocatable tarball (in a source checkout)",
+                        "Writes both into build/packages.\n\nExample:\n  ./cleave package"},
+        LauncherCommand{"lint", "Run the linters on new files (in a source checkout)",
+                        "Arguments: [PATH...], to lint only the new files there.\n"
+                        "Exit: 0 no finding, 1 findings.\n\nExample:\n  ./cleave lint"},
         LauncherCommand{"bench", "Build and run the benchmarks (in a source checkout)",
                         "Takes the options of Google Benchmark.\n\n"
                         "Examples:\n  ./cleave bench\n"

@@ -20,7 +20,10 @@ class Launcher : public testing::Test {
       fs::create_directory(root_.path() / folder);
     }
     root_.Write("CMakeLists.txt", "");
-    fs::copy_file(fs::path(__FILE__).parent_path() / "../../cleave", root_.path() / "cleave");
+    for (const char* file : {"cleave", "targets/packages.sh", "harness/expected_skips.txt"}) {
+      fs::copy_file(fs::path(__FILE__).parent_path() / "../.." / file, root_.path() / file);
+    }
+    Tool("systemctl", Log("systemctl \"$@\""));
     Tool("dpkg-query", "[ -e " + Path("missing") + " ] || echo installed");
     Tool("id", "echo 0");
     Tool("apt-get", Log("apt-get \"$@\"") + "\n" + Log("policy $(cat " + Path("policy") + ")"));
@@ -50,6 +53,20 @@ class Launcher : public testing::Test {
   }
   ProgramResult Launch(const std::string& arguments) const {
     return RunShell(Environment() + "./cleave " + arguments);
+  }
+  /// On a machine that has only the stand-ins and the basic tools.
+  ProgramResult LaunchWithFewTools() const {
+    return RunShell("cd " + Path("") +
+                    " && for tool in bash dirname readlink mkdir flock find grep sed tr tee touch "
+                    "mv chmod; do ln -sf /usr/bin/$tool tools; done; CXX= CLEAVE_BUILD= PATH=" +
+                    Path("tools") + " bash ./cleave doctor");
+  }
+  /// A ctest in which these tests fail once. Only "etcd" has the label.
+  void FailOnce(const std::string& tests, const std::string& output = "") {
+    Tool("ctest",
+         "case $* in *-L*) echo '  Test #1: etcd' ;; *--rerun-failed*) ;; *) echo '" + output +
+             "\n0% tests passed\nThe following tests FAILED:'; printf '\\t1 - %s (Failed)\\n' " +
+             tests + "; exit 8 ;; esac");
   }
   void MissPackages() { root_.Write("missing", ""); }
 
@@ -104,11 +121,7 @@ TEST_F(Launcher, AnInterruptedInstallationPutsThePolicyBackThatWasThere) {
 TEST_F(Launcher, WithoutRootAndSudoItSaysSoAtOnce) {
   MissPackages();
   Tool("id", "echo 1000");
-  for (const char* tool : {"bash", "dirname", "readlink", "mkdir", "flock", "find"}) {
-    fs::create_symlink(fs::path("/usr/bin") / tool, root_.path() / "tools" / tool);
-  }
-  const ProgramResult result =
-      RunShell("cd " + Path("") + " && PATH=" + Path("tools") + " bash ./cleave doctor");
+  const ProgramResult result = LaunchWithFewTools();
   EXPECT_EQ(result.exit_code, 255);
   EXPECT_THAT(result.output, HasSubstr("there is no sudo; as root: apt-get install g++ cmake"));
   EXPECT_EQ(Calls(), "");
@@ -173,7 +186,7 @@ TEST_F(Launcher, AnUnknownOptionOfSelftestOrBenchIsRefusedBeforeAnythingIsBuilt)
 TEST_F(Launcher, TheUsersChoiceOfTestsIsJoinedWithItsOwn) {
   EXPECT_EQ(Launch("selftest -R history -E slow -j 1").exit_code, 0);
   EXPECT_THAT(Calls(), HasSubstr("build/release --output-on-failure --no-tests=error -j4 "
-                                 "-R history -E slow --repeat until-pass:2 -j 1\n"));
+                                 "-R history -E slow -j 1\n"));
   EXPECT_THAT(Calls(), Not(HasSubstr("CLEAVE_SANITIZE")));
   EXPECT_EQ(Launch("selftest --repeat until-fail:9").exit_code, 0);
   EXPECT_THAT(Calls(), HasSubstr("-j4 --repeat until-fail:9\n"));
@@ -184,7 +197,7 @@ TEST_F(Launcher, SanitizersRunTheUnitTestsAloneInBuildsOfTheirOwn) {
   EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_SANITIZE=address,undefined\n"));
   EXPECT_THAT(Calls(), HasSubstr("build/asan --output-on-failure --no-tests=ignore -j4 "
                                  "-E EndToEnd|Browser|EveryTiny|"));
-  EXPECT_THAT(Calls(), HasSubstr("|NOT_BUILT|slow --repeat"));
+  EXPECT_THAT(Calls(), HasSubstr("|NOT_BUILT|slow\n"));
   EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_SANITIZE=thread\n"));
   EXPECT_THAT(Calls(), Not(HasSubstr("ctest --test-dir " + Path("build/release"))));
 }
@@ -258,17 +271,63 @@ TEST_F(LauncherFuzz, OnlyTheNightlySelftestFuzzes) {
   const std::string program =
       root_.Write("build/release/cleave", "#!/bin/sh\necho \"program $*\"\n");
   fs::permissions(program, fs::perms::owner_all);
+  fs::create_directory(root_.path() / "harness/package");
+  Tool("../harness/package/package.sh", "");
+  Tool("../harness/package/try_systems.sh", "echo bare systems");
   const ProgramResult nightly = Launch("selftest --nightly");
   EXPECT_EQ(nightly.exit_code, 0) << nightly.output;
   EXPECT_THAT(Calls(), HasSubstr("-max_total_time=60"));
-  EXPECT_THAT(nightly.output, HasSubstr("program gallery run all --quiet"));
+  EXPECT_THAT(nightly.output, HasSubstr("program gallery run all --quiet\nbare systems\n"));
 }
 
 TEST_F(Launcher, ATestThatPassedOnlyAtTheSecondAttemptIsNamed) {
-  Tool("ctest", "echo '1/1 Test #1: race ....***Failed 1 sec'; echo '100% tests passed'");
+  FailOnce("etcd");
   const ProgramResult result = Launch("selftest");
   EXPECT_EQ(result.exit_code, 0) << result.output;
-  EXPECT_THAT(result.output, HasSubstr("passed only at the second attempt: race\n"));
+  EXPECT_THAT(result.output, HasSubstr("passed only at the second attempt: etcd\n"));
+}
+
+TEST_F(Launcher, OtherTestsAndReportsOfSanitizersGetNoSecondAttempt) {
+  FailOnce("etcd checker");
+  EXPECT_EQ(Launch("selftest").exit_code, 1);
+  FailOnce("etcd", "WARNING: ThreadSanitizer: data race");
+  EXPECT_EQ(Launch("selftest").exit_code, 1);
+}
+
+TEST_F(Launcher, OnlyWithStrictAreWarningsAndUnexpectedSkipsErrors) {
+  fs::create_directories(root_.path() / "build/release/Testing/Temporary");
+  const std::string log = "build/release/Testing/Temporary/LastTest.log";
+  const std::string expected = "/a/b_test.cc:1: Skipped\npermissions do not stop root\n";
+  root_.Write(log, expected + "/a/c_test.cc:2: Skipped\nno /dev/fuse\n");
+  EXPECT_EQ(Launch("selftest").exit_code, 0);
+  EXPECT_THAT(Calls(), Not(HasSubstr("WERROR")));
+  const ProgramResult strict = Launch("selftest --strict");
+  EXPECT_EQ(strict.exit_code, 1);
+  EXPECT_THAT(strict.output, HasSubstr("unexpected skip: c_test.cc:2: no /dev/fuse\n"));
+  EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_WERROR=ON"));
+  root_.Write(log, expected);
+  EXPECT_EQ(Launch("selftest --strict").exit_code, 0);
+}
+
+TEST_F(Launcher, DisablesTheServicesThatItInstalled) {
+  Tool("dpkg-query", "[ ! -e " + Path("log") + " ] || echo installed etcd-server");
+  Tool("dpkg", "echo /lib/systemd/system/etcd.service");
+  EXPECT_EQ(Launch("selftest").exit_code, 0);
+  EXPECT_THAT(Calls(), HasSubstr("systemctl disable --quiet etcd.service\n"));
+}
+
+TEST_F(Launcher, WithoutAptItListsWhatIsMissingOrBuilds) {
+  fs::remove(Path("tools/apt-get"));
+  fs::remove(Path("tools/dpkg-query"));
+  EXPECT_THAT(LaunchWithFewTools().output, HasSubstr("missing: c++ pkg-config;"));
+  Tool("c++", "");
+  Tool("pkg-config", "");
+  EXPECT_THAT(LaunchWithFewTools().output, HasSubstr("program ./cleave: doctor\n"));
+}
+
+TEST_F(Launcher, ShowsTheProgressOfTheBuild) {
+  Tool("ninja", "echo '[3/40] Building CXX object a.o'");
+  EXPECT_THAT(Launch("doctor").output, HasSubstr("cleave: built 3 of 40 parts in "));
 }
 
 TEST_F(Launcher, AChoiceOfNoTestIsBadUsageAndFailedTestsExit1) {

@@ -1,7 +1,7 @@
 add_subdirectory(disk)
 
 cleave_library(cleave_cluster cleave_pch_asio
-  LINK cleave_disk cleave_run Boost::filesystem
+  LINK cleave_disk cleave_run Boost::filesystem $<TARGET_NAME_IF_EXISTS:Boost::process>
   TEST_LINK cleave_cluster_test_main)
 
 # The vDSO of programs whose clock can be changed: an ELF image of its own, embedded into the library.
@@ -11,7 +11,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")
   set(vdso_image ${CMAKE_CURRENT_BINARY_DIR}/vdso.so)
   set(vdso_embedded ${CMAKE_CURRENT_BINARY_DIR}/vdso_image.inc)
   add_custom_command(OUTPUT ${vdso_embedded}
-    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -I${CMAKE_SOURCE_DIR} -O2 -Wall -Wextra -Werror
+    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -I${CMAKE_SOURCE_DIR} -O2 -Wall -Wextra
             -shared -fPIC -nostdlib -ffreestanding -fno-stack-protector -fcf-protection=none
             -fno-asynchronous-unwind-tables -Wl,-T,${vdso}/vdso.lds -Wl,--hash-style=both
             -Wl,--build-id=none -Wl,-soname=linux-vdso.so.1 -Wl,-s ${vdso}/vdso.cc -o ${vdso_image}
@@ -21,6 +21,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")
     VERBATIM)
   add_custom_target(cleave_vdso DEPENDS ${vdso_embedded})
   add_dependencies(cleave_cluster cleave_vdso)
+  add_dependencies(cleave_generated cleave_vdso)
   target_include_directories(cleave_cluster PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 endif()
 

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Shows, without Cleave, that pg_auto_failover 2.0 loses rows whose INSERT it has acknowledged. Takes two and a half
-# minutes. Run it as root on Debian, with pg-auto-failover-cli, postgresql-auto-failover and iproute2 installed.
+# minutes. Run it as root on Debian, with pg-auto-failover-cli, postgresql-VERSION-auto-failover and iproute2 installed.
 #
 # The monitor, the PostgreSQL servers a and b, and the application have a network namespace each, as if they were four
 # machines. The script runs as process 1 of a process namespace of its own, so everything that it starts ends with it.
