@@ -2,6 +2,7 @@
 #include "harness/cluster/node_clock.h"
 
 #include <fcntl.h>
+#include <linux/futex.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +10,8 @@
 #include <sys/syscall.h>
 #include <time.h>
 
+#include <algorithm>
+#include <cmath>
 #include <fstream>
 
 #include "harness/base/scoped_fd.h"
@@ -26,13 +29,6 @@ int64_t Nanoseconds(const timespec& time) { return time.tv_sec * 1'000'000'000 +
 int64_t ClockTime() {
   timespec time;
   clock_gettime(CLOCK_REALTIME, &time);
-  return Nanoseconds(time);
-}
-
-/// The kernel's time, without the vDSO.
-int64_t TrueTime() {
-  timespec time;
-  syscall(SYS_clock_gettime, CLOCK_REALTIME, &time);
   return Nanoseconds(time);
 }
 
@@ -63,12 +59,43 @@ NodeClock::NodeClock(std::filesystem::path file) : file_(std::move(file)) {
 
 NodeClock::~NodeClock() { munmap(page_, kPageSize); }
 
+void NodeClock::Set(const ClockShift& shift) {
+  SetClockPage(page_, shift);
+  syscall(SYS_futex, &page_->version, FUTEX_WAKE, INT32_MAX);
+}
+
+void NodeClock::AwaitChange(uint32_t version) const {
+  while (Version() == version) syscall(SYS_futex, &page_->version, FUTEX_WAIT, version, nullptr);
+}
+
 bool NodeClock::IsSeenBy(pid_t pid) const {
   std::ifstream maps("/proc/" + std::to_string(pid) + "/maps");
   for (std::string line; std::getline(maps, line);) {
     if (line.ends_with(file_.string())) return true;
   }
   return false;
+}
+
+int64_t TrueTime(clockid_t clock) {
+  TrueTimeRoom room = {};
+  syscall(SYS_clock_gettime, clock, room.place());
+  timespec time;
+  memcpy(&time, room.place(), sizeof time);
+  return Nanoseconds(time);
+}
+
+int64_t TrueDeadline(const ClockShift& shift, int64_t deadline, int64_t now) {
+  constexpr long double kNever = 8e18L;
+  const long double shown = static_cast<long double>(deadline) - shift.offset - shift.begin;
+  const long double reached = shift.begin + std::ceil(shown / (1 + shift.drift / 1e6L));
+  const auto wrong = static_cast<int64_t>(std::clamp<long double>(reached, now, kNever));
+  if (shift.period == 0) return wrong;
+  // A strobing clock is wrong in the even periods, and right in the odd ones.
+  const auto next_in = [&](int parity, int64_t time) {
+    const int64_t period = (time - shift.begin) / shift.period;
+    return period % 2 == parity ? time : shift.begin + (period + 1) * shift.period;
+  };
+  return std::min(next_in(0, wrong), next_in(1, std::max(now, deadline)));
 }
 
 bool IsClockReader(int argc, char** argv) {

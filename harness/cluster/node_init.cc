@@ -15,15 +15,13 @@
 #include <filesystem>
 #include <string>
 #include <system_error>
-#include <thread>
 #include <vector>
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/unprivileged.h"
+#include "harness/cluster/node_calls.h"
 #include "harness/cluster/node_clock.h"
 #include "harness/cluster/relay_signals.h"
-#include "harness/cluster/replace_vdso.h"
-#include "harness/cluster/watch_programs.h"
 
 namespace cleave {
 namespace {
@@ -134,15 +132,6 @@ void MountOwnRun(int report) {
   _exit(0);
 }
 
-/// Lets every program on the node see the node's clock, in a thread of its own. The kernel refuses
-/// a thread to a process whose children get another pid namespace, so this first ends that.
-void GiveClock(int programs, const std::string& clock, int own_pid_namespace, int report) {
-  Require(setns(own_pid_namespace, CLONE_NEWPID), report, "returning to the pid namespace");
-  std::thread([=] {
-    WatchPrograms(programs, [&](TracedProcess& program) { ReplaceVdso(program, clock); });
-  }).detach();
-}
-
 }  // namespace
 
 bool IsNodeInit(int argc, char** argv) {
@@ -159,14 +148,13 @@ int NodeInitMain(int argc, char** argv) {
   const int own_pid_namespace = open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC);
   Require(unshare(CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWIPC), report,
           "making the node's namespaces");
-  const std::string clock = argv[7];
-  const int programs = clock.empty() ? -1 : AnnouncePrograms();
-  if (!clock.empty()) Require(programs, report, "watching the programs that the node executes");
+  NodeCalls calls;
+  Require(calls.Hold(argv[6], argv[7]), report, "watching the system calls of the node");
   const BlockedSignals blocked;
   const pid_t init = fork();
   Require(init, report, "fork");
   if (init == 0) RunInit(argv, report);
-  if (!clock.empty()) GiveClock(programs, clock, own_pid_namespace, report);
+  Require(calls.Serve(own_pid_namespace), report, "returning to the pid namespace");
   Report(report, "init " + std::to_string(init));
   RelaySignals(init);
   _exit(0);

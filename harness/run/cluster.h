@@ -55,7 +55,8 @@ struct ClockReport {
 /// How a node loses power: what was written and not synced is lost, or in a torn way: some of it.
 struct PowerLoss {
   bool torn = false;
-  uint64_t seed = 0;  // decides what a torn loss keeps
+  uint64_t seed = 0;    // decides what a torn loss keeps
+  bool strict = false;  // a name is durable only if its own directory was synced
 };
 
 /// What a disk had lost when its power came back.

@@ -9,12 +9,15 @@
 #include <sys/mount.h>
 #include <sys/resource.h>
 
+#include "harness/cluster/disk/newer_protocol.h"
+#include "harness/cluster/disk/sync_request.h"
+
 namespace cleave {
 namespace {
 
 constexpr int kTick = 1000;  // milliseconds until a disk without requests looks at what is old
 
-/// The kernel's references to files cost a descriptor each, and a database has thousands of files.
+/// Each disk caches descriptors, so many nodes need more than the usual 1024.
 void AllowManyFiles() {
   rlimit files = {};
   getrlimit(RLIMIT_NOFILE, &files);
@@ -28,7 +31,7 @@ int MountFuse(const std::filesystem::path& folder) {
   const std::string options =
       "fd=" + std::to_string(fuse.get()) + ",rootmode=40000,user_id=" + std::to_string(getuid()) +
       ",group_id=" + std::to_string(getgid()) + ",allow_other,default_permissions";
-  Checked(mount("disk", folder.c_str(), "fuse.cleave", MS_NOSUID | MS_NODEV, options.c_str()),
+  Checked(mount("disk", folder.c_str(), kDiskType, MS_NOSUID | MS_NODEV, options.c_str()),
           "mounting " + folder.string());
   return fuse.Release();
 }
@@ -48,7 +51,9 @@ fuse_session* NewSession(FileSystem* files) {
 
 Disk::Disk(std::filesystem::path folder, std::filesystem::path removed)
     : folder_(std::move(folder)),
-      unsynced_(removed),
+      unmodelled_(folder_.parent_path()),
+      tree_(folder_, std::move(removed)),
+      unsynced_(tree_),
       stop_(Checked(eventfd(0, EFD_CLOEXEC), "eventfd")) {
   AllowManyFiles();
   Mount();
@@ -57,9 +62,9 @@ Disk::Disk(std::filesystem::path folder, std::filesystem::path removed)
 Disk::~Disk() { Unmount(); }
 
 void Disk::Mount() {
-  ScopedFd root(Checked(open(folder_.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC), folder_.string()));
-  files_ = std::make_unique<FileSystem>(std::move(root), unsynced_, failures_);
+  files_ = std::make_unique<FileSystem>(tree_, unsynced_, reservations_, failures_, unmodelled_);
   session_.reset(NewSession(files_.get()));
+  files_->set_session(session_.get());
   const std::string fuse = "/dev/fd/" + std::to_string(MountFuse(folder_));
   if (fuse_session_mount(session_.get(), fuse.c_str()) != 0) {
     umount2(folder_.c_str(), MNT_DETACH);
@@ -94,11 +99,18 @@ void Disk::Serve() {
         waiting[0].revents ? fuse_session_receive_buf(session_.get(), &buffer) : -EAGAIN;
     if (size == 0 || (size < 0 && size != -EAGAIN && size != -EINTR)) break;
     const std::lock_guard lock(mutex_);
-    if (size > 0) fuse_session_process_buf(session_.get(), &buffer);
+    if (size > 0) {
+      AdaptRequest(waiting[0].fd, buffer.mem);
+      fuse_session_process_buf(session_.get(), &buffer);
+    }
     const auto now = Unsynced::Clock::now();
     if (now < looked + std::chrono::milliseconds(kTick)) continue;
-    unsynced_.SyncOld(now);
     looked = now;
+    try {
+      unsynced_.SyncOld(now);
+    } catch (const std::system_error&) {
+      continue;  // A file was deleted below the mount. Requests for it report that.
+    }
   }
   free(buffer.mem);
 }
@@ -112,8 +124,7 @@ LostData Disk::LosePower(const PowerLoss& loss) {
   Unmount();
   uint64_t stopped = 0;
   (void)!read(stop_.get(), &stopped, sizeof stopped);
-  Random random(loss.seed);
-  const LostData lost = unsynced_.LosePower(loss.torn, random);
+  const LostData lost = unsynced_.LosePower(loss);
   Mount();
   return lost;
 }

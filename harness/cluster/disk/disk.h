@@ -31,7 +31,10 @@ class Disk {
 
   std::filesystem::path folder_;
   DiskFailures failures_;
-  std::mutex mutex_;  // of unsynced_ while the thread runs
+  UnmodelledLog unmodelled_;  // beside the folder
+  std::mutex mutex_;          // of the next three while the thread runs
+  Inodes tree_;
+  Reservations reservations_;
   Unsynced unsynced_;
   std::unique_ptr<FileSystem> files_;
   std::unique_ptr<fuse_session, void (*)(fuse_session*)> session_{nullptr, fuse_session_destroy};

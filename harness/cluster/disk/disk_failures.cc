@@ -2,7 +2,6 @@
 #include "harness/cluster/disk/disk_failures.h"
 
 #include <cerrno>
-#include <filesystem>
 #include <thread>
 
 namespace cleave {
@@ -32,7 +31,7 @@ const DiskTrouble* DiskFailures::Strikes(DiskTrouble::Kind kind, const Inode& fi
   const auto& trouble = troubles_[kind];
   if (!trouble) return nullptr;
   if (!trouble->files.empty()) {
-    const std::string path = std::filesystem::read_symlink(file.path());
+    const std::string path = file.ShownPath();
     if (path.find(trouble->files) == std::string::npos) return nullptr;
   }
   if (trouble->share < 1 && !random_.Chance(trouble->share)) return nullptr;
@@ -40,17 +39,20 @@ const DiskTrouble* DiskFailures::Strikes(DiskTrouble::Kind kind, const Inode& fi
   return &*trouble;
 }
 
-int DiskFailures::Next(bool takes_space, const Inode& file) {
+void DiskFailures::Delay(const Inode& file) {
   std::chrono::milliseconds slower{0};
-  int error = 0;
   {
     const std::lock_guard lock(mutex_);
     if (const DiskTrouble* slow = Strikes(DiskTrouble::kSlow, file)) slower = slow->slower;
-    if (takes_space && Strikes(DiskTrouble::kFull, file)) error = ENOSPC;
-    if (Strikes(DiskTrouble::kErrors, file)) error = EIO;
   }
   if (slower.count() > 0) std::this_thread::sleep_for(slower);
-  return error;
+}
+
+int DiskFailures::Next(bool takes_space, const Inode& file) {
+  Delay(file);
+  const std::lock_guard lock(mutex_);
+  const int error = takes_space && Strikes(DiskTrouble::kFull, file) ? ENOSPC : 0;
+  return Strikes(DiskTrouble::kErrors, file) ? EIO : error;
 }
 
 bool DiskFailures::Lies(const Inode& file) {

@@ -22,6 +22,8 @@ class DiskFailures {
   /// What happens to the next operation, which is on this file: waits, and returns 0 or the error
   /// that it ends with.
   int Next(bool takes_space, const Inode& file);
+  /// Only waits, for an operation that cannot fail.
+  void Delay(const Inode& file);
   /// Whether the disk only says that it syncs the file.
   bool Lies(const Inode& file);
 

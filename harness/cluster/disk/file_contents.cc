@@ -9,28 +9,52 @@
 
 namespace cleave {
 
+static constexpr UnmodelledCall kMappedHole = {"a write through mmap into a hole on a full disk",
+                                               "it succeeds, and raises no SIGBUS", false};
+
+void FileSystem::Opened(Inode& inode, fuse_file_info* file) {
+  ++inode.opened;
+  file->fh = ++handles_;
+  reported_failures_[file->fh] = inode.failed_syncs;
+}
+
 void FileSystem::Create(fuse_req_t request, fuse_ino_t parent, const char* name, mode_t mode,
                         fuse_file_info* file) {
-  const InodePtr folder = At(parent);
-  if (const int error = failures_.Next(true, *folder)) ThrowErrno("", error);
-  const ScopedFd made(
-      Checked(openat(folder->place(), name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, mode), ""));
-  unsynced_.Made(folder, name);
-  const InodePtr inode = Find(*folder, name);
+  if (const int error = failures_.Next(true, *At(parent))) ThrowErrno("", error);
+  const bool unnamed = (file->flags & O_TMPFILE) == O_TMPFILE;
+  const InodePtr folder = unnamed ? tree_.removed() : At(parent);
+  const std::string made = unnamed ? tree_.UnusedName() : name;
+  close(Checked(open(folder->PathOf(made).c_str(), O_CREAT | O_EXCL | O_CLOEXEC, mode), ""));
+  const InodePtr inode = tree_.Find(folder, made);
+  reservations_.Remove(*inode);  // of an earlier file with this number
+  if (unnamed) {
+    ++inode->removed_names;
+    inode->Discard(made);
+  } else {
+    unsynced_.names().Made(folder, made);
+  }
   const fuse_entry_param entry = Entry(inode);
-  ++inode->opened;
+  Opened(*inode, file);
   fuse_reply_create(request, &entry, file);
 }
 
 void FileSystem::Open(fuse_req_t request, fuse_ino_t inode, fuse_file_info* file) {
   At(inode)->Contents();
-  ++At(inode)->opened;
+  Opened(*At(inode), file);
   fuse_reply_open(request, file);
 }
 
-void FileSystem::Release(fuse_req_t request, fuse_ino_t inode, fuse_file_info*) {
-  Inode& file = *At(inode);
-  if (--file.opened == 0) file.CloseContents();
+void FileSystem::Release(fuse_req_t request, fuse_ino_t inode, fuse_file_info* handle) {
+  const InodePtr& file = At(inode);
+  reported_failures_.erase(handle->fh);
+  if (--file->opened == 0) {
+    // Linux may evict clean pages at any time. If it does so now, a server that has ended after a
+    // failed sync recovers from what is on the disk. The kernel drops its pages at the next open.
+    if (unsynced_.Has(*file) && unsynced_.Of(file).EvictFailed()) {
+      fuse_lowlevel_notify_inval_inode(session_, inode, -1, 0);
+    }
+    file->CloseContents();
+  }
   fuse_reply_err(request, 0);
 }
 
@@ -46,16 +70,23 @@ void FileSystem::Read(fuse_req_t request, fuse_ino_t inode, size_t size, off_t o
 void FileSystem::Write(fuse_req_t request, fuse_ino_t inode, const char* data, size_t size,
                        off_t offset, fuse_file_info* file) {
   const InodePtr& written = At(inode);
-  const int contents = written->Contents();
-  const off_t end = offset + static_cast<off_t>(size);
-  // Only full disks ask for the size, because asking costs time.
-  const bool grows = failures_.Full() && end > written->Attributes().st_size;
-  if (const int error = failures_.Next(grows, *written)) ThrowErrno("", error);
-  unsynced_.WillWrite(written, offset, size);
-  const ssize_t done = pwrite(contents, data, size, offset);
-  if (done < 0) ThrowErrno("");
-  const bool synced = (file->flags & O_DSYNC) != 0 && !failures_.Lies(*written);
-  if (synced) unsynced_.Sync(written, (file->flags & O_SYNC) != O_SYNC);
+  const ByteRange range = {offset, offset + static_cast<off_t>(size)};
+  // Only full disks ask for the space, because asking costs time.
+  const bool grows = failures_.Full() && reservations_.NeedsSpace(*written, range);
+  if (file->writepage) {
+    // The program has changed its mapping long ago, so only its sync can still fail.
+    mapped_writes_ = true;
+    if (grows) unmodelled_.Note(kMappedHole);
+  } else if (const int error = failures_.Next(grows, *written)) {
+    ThrowErrno("", error);
+  }
+  unsynced_.Of(written).WillChange(range);
+  const ssize_t done = Checked(pwrite(written->Contents(), data, size, offset), "");
+  const bool synced = (file->flags & O_DSYNC) != 0;
+  if (synced || file->writepage) written->whole_syncs = 0;
+  if (synced && !failures_.Lies(*written)) {
+    unsynced_.Sync(written, (file->flags & O_SYNC) != O_SYNC, range);
+  }
   fuse_reply_write(request, static_cast<size_t>(done));
 }
 
@@ -63,21 +94,29 @@ void FileSystem::Allocate(fuse_req_t request, fuse_ino_t inode, int mode, off_t 
                           fuse_file_info*) {
   constexpr int kMoves = FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE;
   if (mode & kMoves) ThrowErrno("", EOPNOTSUPP);
-  if (const int error = failures_.Next(!(mode & FALLOC_FL_PUNCH_HOLE), *At(inode)))
-    ThrowErrno("", error);
-  unsynced_.WillWrite(At(inode), offset, static_cast<size_t>(size));
-  Checked(fallocate(At(inode)->Contents(), mode, offset, size), "");
+  const InodePtr& file = At(inode);
+  const ByteRange range = {offset, offset + size};
+  const bool frees = (mode & FALLOC_FL_PUNCH_HOLE) != 0;
+  const bool grows = !frees && failures_.Full() && reservations_.NeedsSpace(*file, range);
+  if (const int error = failures_.Next(grows, *file)) ThrowErrno("", error);
+  const off_t before = file->Attributes().st_size;
+  UnsyncedFile& unsynced = unsynced_.Of(file);
+  if (frees || (mode & FALLOC_FL_ZERO_RANGE)) {
+    unsynced.WillChange({offset, std::min(range.end, before)});
+  }
+  Checked(fallocate(file->Contents(), mode, offset, size), "");
+  if (file->Attributes().st_size != before) unsynced.Resized();
+  frees ? reservations_.Remove(*file, range) : reservations_.Add(*file, range);
   fuse_reply_err(request, 0);
 }
 
-void FileSystem::Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_file_info*) {
-  if (const int error = failures_.Next(false, *At(inode))) ThrowErrno("", error);
-  if (!failures_.Lies(*At(inode))) unsynced_.Sync(At(inode), only_data != 0);
-  fuse_reply_err(request, 0);
-}
-
-void FileSystem::SyncFolder(fuse_req_t request, fuse_ino_t inode, int, fuse_file_info* file) {
-  Sync(request, inode, 0, file);
+void FileSystem::Resize(const InodePtr& file, off_t size) {
+  const off_t before = file->Attributes().st_size;
+  UnsyncedFile& unsynced = unsynced_.Of(file);
+  unsynced.WillChange({size, before});
+  Checked(ftruncate(file->Contents(), size), "");
+  unsynced.Resized();
+  if (size <= before) reservations_.Remove(*file, {.begin = size});
 }
 
 struct FileSystem::Listing {
@@ -128,7 +167,7 @@ void FileSystem::ReleaseFolder(fuse_req_t request, fuse_ino_t, fuse_file_info* f
 
 void FileSystem::Space(fuse_req_t request, fuse_ino_t) {
   struct statvfs space = {};
-  Checked(fstatvfs(root_->place(), &space), "");
+  Checked(statvfs(tree_.root()->path().c_str(), &space), "");
   if (failures_.Full()) space.f_bfree = space.f_bavail = 0;
   fuse_reply_statfs(request, &space);
 }

@@ -29,11 +29,6 @@ struct Answer<kFunction> {
   }
 };
 
-/// A file that is opened with O_TRUNC is cut by a request of its own, so that Open changes nothing.
-void Begin(void*, fuse_conn_info* connection) {
-  connection->want &= ~static_cast<unsigned>(FUSE_CAP_ATOMIC_O_TRUNC);
-}
-
 bool IsEmpty(const Inode& folder) {
   DIR* const listing = fdopendir(Checked(open(folder.path().c_str(), O_RDONLY | O_CLOEXEC), ""));
   if (listing == nullptr) ThrowErrno("");
@@ -54,7 +49,6 @@ void RequireEmpty(const Inode& folder) {
 const fuse_lowlevel_ops& FileSystem::Operations() {
   static const fuse_lowlevel_ops kOperations = [] {
     fuse_lowlevel_ops ops = {};
-    ops.init = Begin;
     ops.lookup = Answer<&FileSystem::Lookup>::By;
     ops.forget = Answer<&FileSystem::Forget>::By;
     ops.forget_multi = Answer<&FileSystem::ForgetMany>::By;
@@ -80,28 +74,26 @@ const fuse_lowlevel_ops& FileSystem::Operations() {
     ops.readdir = Answer<&FileSystem::ReadFolder>::By;
     ops.releasedir = Answer<&FileSystem::ReleaseFolder>::By;
     ops.statfs = Answer<&FileSystem::Space>::By;
+    ops.ioctl = Answer<&FileSystem::Control>::By;
+    ops.getxattr = Answer<&FileSystem::GetExtended>::By;
+    ops.listxattr = Answer<&FileSystem::ListExtended>::By;
+    ops.setxattr = Answer<&FileSystem::SetExtended>::By;
+    ops.removexattr = Answer<&FileSystem::RemoveExtended>::By;
     return ops;
   }();
   return kOperations;
 }
 
-FileSystem::FileSystem(ScopedFd root, Unsynced& unsynced, DiskFailures& failures)
-    : unsynced_(unsynced),
+FileSystem::FileSystem(Inodes& tree, Unsynced& unsynced, Reservations& reservations,
+                       DiskFailures& failures, UnmodelledLog& unmodelled)
+    : tree_(tree),
+      unsynced_(unsynced),
+      reservations_(reservations),
       failures_(failures),
-      root_(std::make_shared<Inode>(std::move(root), FUSE_ROOT_ID)) {}
+      unmodelled_(unmodelled) {}
 
 const InodePtr& FileSystem::At(fuse_ino_t inode) const {
-  return inode == FUSE_ROOT_ID ? root_ : inodes_.at(inode);
-}
-
-/// The file or folder with this name.
-InodePtr FileSystem::Find(const Inode& folder, const char* name) {
-  ScopedFd place(Checked(openat(folder.place(), name, O_PATH | O_NOFOLLOW | O_CLOEXEC), ""));
-  struct stat attributes = {};
-  Checked(fstatat(place.get(), "", &attributes, AT_EMPTY_PATH), "");
-  const auto known = inodes_.find(attributes.st_ino);
-  if (known != inodes_.end()) return known->second;
-  return std::make_shared<Inode>(std::move(place), attributes.st_ino);
+  return inode == FUSE_ROOT_ID ? tree_.root() : inodes_.at(inode);
 }
 
 /// An answer that gives the kernel one more reference.
@@ -116,14 +108,9 @@ fuse_entry_param FileSystem::Entry(const InodePtr& inode) {
 }
 
 void FileSystem::Lookup(fuse_req_t request, fuse_ino_t parent, const char* name) {
-  struct stat attributes = {};
   fuse_entry_param entry = {};
   entry.entry_timeout = kForever;  // for a name that does not exist
-  if (fstatat(At(parent)->place(), name, &attributes, AT_SYMLINK_NOFOLLOW) == 0) {
-    entry = Entry(Find(*At(parent), name));
-  } else if (errno != ENOENT) {
-    ThrowErrno("");
-  }
+  if (const InodePtr found = tree_.Lookup(At(parent), name)) entry = Entry(found);
   fuse_reply_entry(request, &entry);
 }
 
@@ -153,85 +140,80 @@ void FileSystem::SetAttributes(fuse_req_t request, fuse_ino_t inode, struct stat
                                int which, fuse_file_info*) {
   const InodePtr& file = At(inode);
   const std::string path = file->path();
-  if (which & FUSE_SET_ATTR_MODE) Checked(chmod(path.c_str(), attributes->st_mode), "");
+  if (which & FUSE_SET_ATTR_MODE) {
+    if (S_ISLNK(file->Attributes().st_mode)) ThrowErrno("", EOPNOTSUPP);  // chmod would follow it
+    Checked(chmod(path.c_str(), attributes->st_mode), "");
+  }
   if (which & (FUSE_SET_ATTR_UID | FUSE_SET_ATTR_GID)) {
     const uid_t user = which & FUSE_SET_ATTR_UID ? attributes->st_uid : static_cast<uid_t>(-1);
     const gid_t group = which & FUSE_SET_ATTR_GID ? attributes->st_gid : static_cast<gid_t>(-1);
-    Checked(fchownat(file->place(), "", user, group, AT_EMPTY_PATH), "");
+    Checked(lchown(path.c_str(), user, group), "");
   }
-  if (which & FUSE_SET_ATTR_SIZE) {
-    unsynced_.WillResize(file, attributes->st_size);
-    Checked(truncate(path.c_str(), attributes->st_size), "");
-  }
+  if (which & FUSE_SET_ATTR_SIZE) Resize(file, attributes->st_size);
   if (which & (FUSE_SET_ATTR_ATIME | FUSE_SET_ATTR_MTIME)) {
     timespec times[2] = {{0, UTIME_OMIT}, {0, UTIME_OMIT}};
     if (which & FUSE_SET_ATTR_ATIME) times[0] = attributes->st_atim;
     if (which & FUSE_SET_ATTR_MTIME) times[1] = attributes->st_mtim;
     if (which & FUSE_SET_ATTR_ATIME_NOW) times[0].tv_nsec = UTIME_NOW;
     if (which & FUSE_SET_ATTR_MTIME_NOW) times[1].tv_nsec = UTIME_NOW;
-    Checked(utimensat(AT_FDCWD, path.c_str(), times, 0), "");
+    Checked(utimensat(AT_FDCWD, path.c_str(), times, AT_SYMLINK_NOFOLLOW), "");
   }
   GetAttributes(request, inode, nullptr);
 }
 
 void FileSystem::ReadLink(fuse_req_t request, fuse_ino_t inode) {
   char target[PATH_MAX + 1] = {};
-  Checked(static_cast<int>(readlinkat(At(inode)->place(), "", target, PATH_MAX)), "");
+  Checked(static_cast<int>(readlink(At(inode)->path().c_str(), target, PATH_MAX)), "");
   fuse_reply_readlink(request, target);
 }
 
 void FileSystem::Make(fuse_req_t request, fuse_ino_t parent, const char* name,
-                      const std::function<int(int)>& make) {
+                      const std::function<int(const char*)>& make) {
   const InodePtr folder = At(parent);
   if (const int error = failures_.Next(true, *folder)) ThrowErrno("", error);
-  Checked(make(folder->place()), "");
-  unsynced_.Made(folder, name);
-  const fuse_entry_param entry = Entry(Find(*folder, name));
+  Checked(make(folder->PathOf(name).c_str()), "");
+  unsynced_.names().Made(folder, name);
+  const fuse_entry_param entry = Entry(tree_.Find(folder, name));
   fuse_reply_entry(request, &entry);
 }
 
 void FileSystem::MakeNode(fuse_req_t request, fuse_ino_t parent, const char* name, mode_t mode,
                           dev_t device) {
-  Make(request, parent, name, [&](int folder) { return mknodat(folder, name, mode, device); });
+  Make(request, parent, name, [&](const char* path) { return mknod(path, mode, device); });
 }
 
 void FileSystem::MakeFolder(fuse_req_t request, fuse_ino_t parent, const char* name, mode_t mode) {
-  Make(request, parent, name, [&](int folder) { return mkdirat(folder, name, mode); });
+  Make(request, parent, name, [&](const char* path) { return mkdir(path, mode); });
 }
 
 void FileSystem::SymbolicLink(fuse_req_t request, const char* target, fuse_ino_t parent,
                               const char* name) {
-  Make(request, parent, name, [&](int folder) { return symlinkat(target, folder, name); });
+  Make(request, parent, name, [&](const char* path) { return symlink(target, path); });
 }
 
 void FileSystem::Link(fuse_req_t request, fuse_ino_t inode, fuse_ino_t parent, const char* name) {
   const std::string file = At(inode)->path();
-  Make(request, parent, name,
-       [&](int folder) { return linkat(AT_FDCWD, file.c_str(), folder, name, AT_SYMLINK_FOLLOW); });
+  Make(request, parent, name, [&](const char* path) { return link(file.c_str(), path); });
 }
 
 void FileSystem::Unlink(fuse_req_t request, fuse_ino_t parent, const char* name) {
-  unsynced_.Remove(At(parent), name, Find(*At(parent), name));
+  unsynced_.names().Remove(At(parent), name);
   fuse_reply_err(request, 0);
 }
 
 void FileSystem::RemoveFolder(fuse_req_t request, fuse_ino_t parent, const char* name) {
-  const InodePtr folder = Find(*At(parent), name);
-  RequireEmpty(*folder);
-  unsynced_.Remove(At(parent), name, folder);
+  RequireEmpty(*tree_.Find(At(parent), name));
+  unsynced_.names().Remove(At(parent), name);
   fuse_reply_err(request, 0);
 }
 
 void FileSystem::Rename(fuse_req_t request, fuse_ino_t parent, const char* name,
                         fuse_ino_t new_parent, const char* new_name, unsigned flags) {
-  const Inode& to = *At(new_parent);
-  InodePtr replaced;
-  if (faccessat(to.place(), new_name, F_OK, AT_SYMLINK_NOFOLLOW) == 0) {
-    replaced = Find(to, new_name);
-    if (flags == 0 && IsFolder(*replaced)) RequireEmpty(*replaced);
-  }
-  unsynced_.Rename(At(parent), name, At(new_parent), new_name, flags, Find(*At(parent), name),
-                   replaced);
+  const InodePtr replaced = flags == 0 ? tree_.Lookup(At(new_parent), new_name) : nullptr;
+  if (replaced && IsFolder(*replaced)) RequireEmpty(*replaced);
+  const InodePtr file = tree_.Find(At(parent), name);
+  if (replaced && unsynced_.Has(*file)) unsynced_.Of(file).Sync();  // ext4's auto_da_alloc
+  unsynced_.names().Rename(At(parent), name, At(new_parent), new_name, flags, replaced != nullptr);
   fuse_reply_err(request, 0);
 }
 

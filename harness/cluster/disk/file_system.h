@@ -9,17 +9,21 @@
 #include <functional>
 #include <memory>
 #include <unordered_map>
+#include <vector>
 
 #include "harness/cluster/disk/disk_failures.h"
+#include "harness/cluster/disk/reservations.h"
 #include "harness/cluster/disk/unsynced.h"
+#include "harness/cluster/unmodelled.h"
 
 namespace cleave {
 
 /// Answers the kernel's requests. Runs on one thread.
 class FileSystem {
  public:
-  /// `root` is the folder that holds the files.
-  FileSystem(ScopedFd root, Unsynced& unsynced, DiskFailures& failures);
+  FileSystem(Inodes& tree, Unsynced& unsynced, Reservations& reservations, DiskFailures& failures,
+             UnmodelledLog& unmodelled);
+  void set_session(fuse_session* session) { session_ = session; }
   /// For fuse_session_new, with the FileSystem as user data.
   static const fuse_lowlevel_ops& Operations();
 
@@ -53,24 +57,40 @@ class FileSystem {
                 fuse_file_info* file);
   void Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_file_info* file);
   void SyncFolder(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_file_info* file);
+  void Control(fuse_req_t request, fuse_ino_t inode, int command, void*, fuse_file_info*, unsigned,
+               const void*, size_t, size_t);
   void OpenFolder(fuse_req_t request, fuse_ino_t inode, fuse_file_info* file);
   void ReadFolder(fuse_req_t request, fuse_ino_t inode, size_t size, off_t offset,
                   fuse_file_info* file);
   void ReleaseFolder(fuse_req_t request, fuse_ino_t inode, fuse_file_info* file);
   void Space(fuse_req_t request, fuse_ino_t inode);
 
+  void GetExtended(fuse_req_t request, fuse_ino_t inode, const char* name, size_t size);
+  void ListExtended(fuse_req_t request, fuse_ino_t inode, size_t size);
+  void SetExtended(fuse_req_t request, fuse_ino_t inode, const char* name, const char* value,
+                   size_t size, int flags);
+  void RemoveExtended(fuse_req_t request, fuse_ino_t inode, const char* name);
+
   const InodePtr& At(fuse_ino_t inode) const;
-  InodePtr Find(const Inode& folder, const char* name);
+  void Opened(Inode& inode, fuse_file_info* file);
+  void Resize(const InodePtr& file, off_t size);
+  std::vector<ByteRange> RangesOfSync(pid_t caller, Inode& file);
   fuse_entry_param Entry(const InodePtr& inode);
   void Drop(fuse_ino_t inode, uint64_t lookups);
   /// Makes something new in the folder by `make`, and answers with it.
   void Make(fuse_req_t request, fuse_ino_t parent, const char* name,
-            const std::function<int(int folder)>& make);
+            const std::function<int(const char* path)>& make);
 
+  Inodes& tree_;
   Unsynced& unsynced_;
+  Reservations& reservations_;
   DiskFailures& failures_;
-  InodePtr root_;
-  std::unordered_map<ino_t, InodePtr> inodes_;  // that the kernel knows
+  UnmodelledLog& unmodelled_;
+  fuse_session* session_ = nullptr;
+  std::unordered_map<ino_t, InodePtr> inodes_;                // that the kernel knows
+  std::unordered_map<uint64_t, uint64_t> reported_failures_;  // of syncs, by open file
+  uint64_t handles_ = 0;
+  bool mapped_writes_ = false;  // see kSyncDiskRequest
 };
 
 }  // namespace cleave

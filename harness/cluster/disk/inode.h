@@ -1,50 +1,96 @@
-// A file or folder of a node's disk, as the file system below stores it.
+// The files and folders of a node's disk, as the file system below stores them.
+//
+// An inode is reached by one of its names, so it needs no descriptor. A name that a program removes
+// moves into a folder of removed files. It stays there while the inode is reached by it.
 #pragma once
 
 #include <fcntl.h>
 #include <sys/stat.h>
 
 #include <cstdint>
+#include <filesystem>
+#include <memory>
 #include <string>
+#include <unordered_map>
 
 #include "harness/base/scoped_fd.h"
 
 namespace cleave {
 
-/// Its descriptors still lead to it when it is renamed or removed.
+class Inode;
+class Inodes;
+using InodePtr = std::shared_ptr<Inode>;
+
 class Inode {
  public:
-  Inode(ScopedFd place, ino_t number) : place_(std::move(place)), number_(number) {}
+  Inode(Inodes& all, ino_t number) : all_(all), number_(number) {}
+  ~Inode();
+  Inode(const Inode&) = delete;
+  Inode& operator=(const Inode&) = delete;
 
-  int place() const { return place_.get(); }  // opened with O_PATH
   ino_t number() const { return number_; }
-  /// For system calls that take no descriptor with O_PATH.
-  std::string path() const { return "/proc/self/fd/" + std::to_string(place_.get()); }
+  /// Leads to it below the mount, until something is renamed.
+  std::string path() const { return folder_ ? folder_->PathOf(name_) : name_; }
+  std::string PathOf(const std::string& name) const { return path() + "/" + name; }
+  /// The path by which programs know it.
+  std::string ShownPath() const;
 
-  /// A descriptor that reads, and writes if the file allows it. It is opened on first use.
-  int Contents() {
-    if (contents_.get() >= 0) return contents_.get();
-    const int writable = open(path().c_str(), O_RDWR | O_CLOEXEC);
-    contents_ = ScopedFd(writable >= 0 ? writable
-                                       : Checked(open(path().c_str(), O_RDONLY | O_CLOEXEC), ""));
-    return contents_.get();
-  }
-  void CloseContents() { contents_.Close(); }
+  /// A descriptor that reads, and writes if the file allows it. It is valid until another inode is
+  /// asked for one.
+  int Contents();
+  void CloseContents();
+  struct stat Attributes() const;
 
-  struct stat Attributes() const {
-    struct stat attributes = {};
-    Checked(fstatat(place(), "", &attributes, AT_EMPTY_PATH), "");
-    attributes.st_nlink -= removed_names;
-    return attributes;
-  }
+  /// Deletes its name in the folder of removed files, as soon as it is not reached by that name.
+  void Discard(const std::string& name);
+  /// Whether it has no name, and no power loss can bring one back.
+  bool Gone() const { return discarded_ && removed_names == 1 && Attributes().st_nlink == 0; }
 
   uint64_t lookups = 0;       // the kernel's references
   int opened = 0;             // by programs
-  nlink_t removed_names = 0;  // that Unsynced keeps, because a power loss would bring them back
+  nlink_t removed_names = 0;  // in the folder of removed files
+  uint64_t failed_syncs = 0;
+  uint64_t whole_syncs = 0;  // since the last sign that programs sync ranges of it
 
  private:
-  ScopedFd place_, contents_;
+  friend class Inodes;
+  void ReachBy(InodePtr folder, std::string name);
+
+  Inodes& all_;
   ino_t number_;
+  InodePtr folder_;  // null: `name_` is a whole path
+  std::string name_;
+  bool discarded_ = false;  // the name by which it is reached
+};
+
+/// Has at most one Inode for each file, and must outlive them. Functions throw std::system_error.
+class Inodes {
+ public:
+  /// `removed` is a folder on the same file system as `root`. It is made and removed here.
+  Inodes(const std::filesystem::path& root, std::filesystem::path removed);
+  ~Inodes();
+
+  const InodePtr& root() const { return root_; }
+  const InodePtr& removed() const { return removed_; }
+  /// A name that the folder of removed files does not have yet.
+  std::string UnusedName() { return std::to_string(names_++); }
+
+  /// Null if the folder has no such name.
+  InodePtr Lookup(const InodePtr& folder, const std::string& name);
+  InodePtr Find(const InodePtr& folder, const std::string& name);
+  /// Like renameat2, but the new name must be free unless the two are exchanged.
+  void Move(const InodePtr& from, const std::string& old_name, const InodePtr& to,
+            const std::string& new_name, unsigned flags);
+
+ private:
+  friend class Inode;
+
+  std::filesystem::path root_path_, removed_path_;
+  ScopedFd below_;  // the root, opened before the mount hides it
+  std::unordered_map<ino_t, std::weak_ptr<Inode>> known_;
+  std::unordered_map<ino_t, ScopedFd> descriptors_;  // a cache of bounded size
+  InodePtr root_, removed_;
+  uint64_t names_ = 0;
 };
 
 }  // namespace cleave

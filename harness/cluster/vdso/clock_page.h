@@ -13,6 +13,15 @@ struct ClockPage {
   ClockShift slots[2];
 };
 
+/// Room for a timespec that clock_gettime(2) fills with the true time, even on a node. The node's
+/// seccomp filter knows it by its odd address. No other mark would pass through the kernel's vDSO,
+/// which makes that system call if it cannot read the clock source itself.
+struct TrueTimeRoom {
+  static constexpr uint32_t kMark = 5;  // the address modulo 8
+  void* place() { return bytes + kMark; }
+  alignas(8) char bytes[24];
+};
+
 inline void SetClockPage(ClockPage* page, const ClockShift& shift) {
   const uint32_t next = page->version + 1;
   page->slots[next % 2] = shift;

@@ -45,9 +45,12 @@ __attribute__((section(".links"), used)) const volatile cleave::VdsoLinks links 
 
 int GetTime(int clock, Time* time) {
   const auto kernels = links.clock_gettime;
-  const int error = kernels(clock, time);
-  if (error == 0 && IsWallClock(clock)) Shift(links.page, time);
-  return error;
+  if (!IsWallClock(clock)) return kernels(clock, time);
+  cleave::TrueTimeRoom room;
+  if (const int error = kernels(clock, room.place())) return error;
+  __builtin_memcpy(time, room.place(), sizeof *time);
+  Shift(links.page, time);
+  return 0;
 }
 
 }  // namespace
@@ -69,7 +72,7 @@ int __vdso_gettimeofday(Time* time, void* zone) {
 }
 
 long __vdso_time(long* seconds) {
-  Time time;
+  Time time = {};
   GetTime(CLOCK_REALTIME_COARSE, &time);
   if (seconds != nullptr) *seconds = time.seconds;
   return time.seconds;

@@ -1,0 +1,106 @@
+// See unsynced_file.h.
+#include "harness/cluster/disk/unsynced_file.h"
+
+#include <algorithm>
+
+namespace cleave {
+namespace {
+
+constexpr off_t kSector = 512;  // the least that a disk writes as a whole
+
+std::string ReadPart(int file, off_t offset, off_t size) {
+  std::string part(static_cast<size_t>(size), '\0');
+  part.resize(Checked(pread(file, part.data(), part.size(), offset), "reading a page"));
+  return part;
+}
+
+}  // namespace
+
+UnsyncedFile::UnsyncedFile(InodePtr file)
+    : file_(std::move(file)), size_(SizeNow()), set_size_(size_) {}
+
+void UnsyncedFile::WillChange(ByteRange range) {
+  if (range.begin >= range.end) return;
+  for (off_t page = range.Pages().begin; page < range.end; page += kDiskPage) {
+    if (failed_.contains(page)) dirty_.insert(failed_.extract(page));
+    if (dirty_.contains(page)) continue;
+    std::string old;
+    if (page < size_) old = ReadPart(file_->Contents(), page, std::min(kDiskPage, size_ - page));
+    dirty_[page] = old.substr(0, old.find_last_not_of('\0') + 1);
+  }
+}
+
+void UnsyncedFile::Resized() { set_size_ = SizeNow(); }
+
+bool UnsyncedFile::Sync(ByteRange range) {
+  range = range.Pages();
+  const off_t before = size_, now = SizeNow();
+  dirty_.erase(dirty_.lower_bound(range.begin), dirty_.lower_bound(range.end));
+  dirty_.erase(dirty_.lower_bound(now), dirty_.end());
+  size_ = set_size_ = std::max(set_size_, std::min(range.end, now));
+  last_sync_failed_ = false;
+  if (dirty_.empty()) since_ = std::chrono::steady_clock::now();
+  return size_ != before;
+}
+
+void UnsyncedFile::FailSync(ByteRange range) {
+  const off_t end = std::min(range.end, SizeNow());
+  auto page = dirty_.lower_bound(range.Pages().begin);
+  while (page != dirty_.end() && page->first < end) failed_.insert(dirty_.extract(page++));
+  last_sync_failed_ = true;
+}
+
+bool UnsyncedFile::EvictFailed() {
+  if (!last_sync_failed_ || failed_.empty()) return false;
+  const bool appended_since = !dirty_.empty() && dirty_.rbegin()->first + kDiskPage > set_size_;
+  const off_t size = appended_since ? SizeNow() : set_size_;
+  RestoreFailed(size);
+  Checked(ftruncate(file_->Contents(), size), "restoring the size of a file");
+  // A power loss may still undo a truncation, and needs the old pages for that.
+  if (size < size_) dirty_.merge(failed_);
+  failed_.clear();
+  return true;
+}
+
+/// Writes a part of the page back. Returns how many bytes this changes.
+uint64_t UnsyncedFile::Restore(const Pages::value_type& page, ByteRange part) {
+  if (part.begin >= part.end) return 0;
+  const size_t skipped = std::min<size_t>(part.begin - page.first, page.second.size());
+  std::string old = page.second.substr(skipped);
+  old.resize(part.end - part.begin);
+  const std::string now = ReadPart(file_->Contents(), part.begin, part.end - part.begin);
+  if (now == old) return 0;
+  Checked(pwrite(file_->Contents(), old.data(), old.size(), part.begin), "restoring a page");
+  uint64_t changed = old.size() - now.size();
+  for (size_t i = 0; i < now.size(); ++i) changed += old[i] != now[i];
+  return changed;
+}
+
+uint64_t UnsyncedFile::RestoreFailed(off_t size) {
+  uint64_t lost = 0;
+  for (const auto& page : failed_) {
+    lost += Restore(page, {page.first, std::min(page.first + kDiskPage, size)});
+  }
+  return lost;
+}
+
+uint64_t UnsyncedFile::LosePower(bool torn, Random& random) {
+  const off_t now = SizeNow(), step = torn ? kSector : kDiskPage;
+  off_t size = size_;
+  // The kernel writes the end of a growing file in order. It cuts a file at once, or not at all.
+  if (torn && now > size) size += static_cast<off_t>(random.Below(now - size + 1));
+  if (torn && now < size && random.Below(2) == 0) size = now;
+  uint64_t lost = static_cast<uint64_t>(std::max<off_t>(0, now - size)) + RestoreFailed(size);
+  for (const auto& page : dirty_) {
+    const off_t end = std::min({page.first + kDiskPage, size_, size});
+    for (off_t begin = page.first; begin < end; begin += step) {
+      const off_t part_end = std::min(begin + step, end);
+      if (torn && part_end <= now && random.Below(2) == 0) continue;
+      lost += Restore(page, {begin, part_end});
+    }
+  }
+  Checked(ftruncate(file_->Contents(), size), "restoring the size of a file");
+  return lost;
+}
+
+}  // namespace cleave

@@ -1,0 +1,55 @@
+// How a file on the disk differs from what programs read.
+#pragma once
+
+#include <chrono>
+#include <map>
+
+#include "harness/base/random.h"
+#include "harness/cluster/disk/byte_range.h"
+#include "harness/cluster/disk/inode.h"
+
+namespace cleave {
+
+/// Begins with a file that is durable as it is.
+class UnsyncedFile {
+ public:
+  explicit UnsyncedFile(InodePtr file);
+
+  /// To be called before these bytes are written or cut off.
+  void WillChange(ByteRange range);
+  /// To be called after ftruncate or fallocate has set the size.
+  void Resized();
+
+  /// Writes the dirty pages of the range. Returns whether the durable size has changed.
+  bool Sync(ByteRange range = {});
+  /// Marks the dirty pages of the range clean without writing them, as Linux does.
+  void FailSync(ByteRange range);
+  /// If the last sync has failed, its pages leave the cache: programs then read what the disk has.
+  /// Returns whether they did.
+  bool EvictFailed();
+  /// Returns how many bytes were lost.
+  uint64_t LosePower(bool torn, Random& random);
+
+  bool Durable() const { return dirty_.empty() && failed_.empty() && size_ == SizeNow(); }
+  bool Gone() const { return file_->Gone(); }
+  const Inode& file() const { return *file_; }
+  std::chrono::steady_clock::time_point since() const { return since_; }
+
+ private:
+  /// By offset: what the disk has there, without the zeros at its end.
+  using Pages = std::map<off_t, std::string>;
+
+  off_t SizeNow() const { return file_->Attributes().st_size; }
+  uint64_t Restore(const Pages::value_type& page, ByteRange part);
+  uint64_t RestoreFailed(off_t size);
+
+  InodePtr file_;
+  off_t size_;      // that is durable
+  off_t set_size_;  // that any sync makes durable, because it needs no data to be written
+  Pages dirty_;
+  Pages failed_;  // no sync writes them, until they are changed again
+  bool last_sync_failed_ = false;
+  std::chrono::steady_clock::time_point since_ = std::chrono::steady_clock::now();
+};
+
+}  // namespace cleave
