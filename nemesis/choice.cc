@@ -25,6 +25,7 @@ int LargestMinority(int nodes) { return std::max(1, (nodes - 1) / 2); }
 
 int NodesTaken(std::string_view shape, int nodes) {
   if (shape.ends_with(kOneWay)) shape.remove_suffix(kOneWay.size());
+  if (shape.ends_with(kStrictShape)) shape.remove_suffix(kStrictShape.size());
   if (shape == "one" || shape == "leader" || shape == "single-link") return 1;
   if (shape == "halves") return nodes / 2;
   if (shape == "majority") return nodes / 2 + 1;

@@ -11,6 +11,9 @@
 
 namespace cleave {
 
+/// Ends the shapes of a power loss that keeps a new name only if its directory was synced.
+inline constexpr std::string_view kStrictShape = "-strict";
+
 /// Thrown for impossible parameters and for a fault that failed. The text is for people.
 class FaultError : public std::runtime_error {
  public:

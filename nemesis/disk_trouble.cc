@@ -46,13 +46,13 @@ class DiskFault : public Fault {
     trouble.kind = kind_;
     trouble.share = parameters.value("percent", 100) / 100.0;
     trouble.slower = std::chrono::milliseconds(parameters.value("ms", 0));
-    trouble.seed = parameters.value("seed", uint64_t{0});
     trouble.files = parameters.value("files", "");
     before_.clear();
     injected_ = true;
     for (int index : NodesFromJson(context.cluster, parameters["nodes"], "nodes")) {
       Node& node = *context.cluster.nodes()[index];
       before_[node.name()] = node.DiskTroubles(kind_);
+      trouble.seed = Random::For(parameters.value("seed", uint64_t{0}), node.name()).Next();
       node.TroubleDisk(trouble);
     }
     co_return;

@@ -19,6 +19,9 @@ std::unique_ptr<Fault> MakeKill();
 std::unique_ptr<Fault> MakeShutdown();
 std::unique_ptr<Fault> MakeReplace();
 std::unique_ptr<Fault> MakePowerLoss();
+/// The shapes that choose nodes, each also with "-strict".
+std::vector<std::string> PowerLossShapes();
+std::vector<std::string> StrictPowerLossShapes();
 std::unique_ptr<Fault> MakeDiskTrouble(DiskTrouble::Kind kind);
 std::unique_ptr<Fault> MakeOomKill();
 std::unique_ptr<Fault> MakeProcessor();

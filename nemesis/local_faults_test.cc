@@ -272,6 +272,23 @@ TEST_F(LocalFaults, APowerLossLosesWhatWasNotSynced) {
   EXPECT_TRUE(node(0).Running());
 }
 
+TEST_F(LocalFaults, EachDiskHasItsOwnErrorsAndTheSeedRepeatsThem) {
+  const ProbeResult fuse = Probe("FUSE");
+  if (!fuse.works) GTEST_SKIP() << fuse.detail;
+  Make({.nodes = 3, .run_directory = directory_, .disks = true});
+  const auto errors = [&](int index) {
+    Do("start-disk-errors", R"({"nodes":["n1","n2"],"percent":50,"seed":1})");
+    const ScopedFd folder(open(node(index).data_directory().c_str(), O_RDONLY | O_CLOEXEC));
+    std::string pattern;
+    for (int i = 0; i < 40; ++i) pattern += fsync(folder.get()) == 0 ? '.' : 'x';
+    Do("stop-disk-errors");
+    return pattern;
+  };
+  const std::string first = errors(0);
+  EXPECT_NE(errors(1), first);
+  EXPECT_EQ(errors(0), first);
+}
+
 TEST_F(LocalFaults, EveryTroubleOfADiskIsFeltAndHeals) {
   if (!WhyNoFuse().empty()) GTEST_SKIP() << WhyNoFuse();
   Make({.nodes = 3, .run_directory = directory_, .disks = true});

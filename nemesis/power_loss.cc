@@ -10,6 +10,20 @@ namespace {
 constexpr const char* kLost = "lost";
 constexpr const char* kTorn = "torn";
 
+/// Removes "strict" from the parameters, and from the end of their shape.
+bool TakeStrict(Json* parameters) {
+  const Json strict = TakeMember("strict", parameters);
+  if (!strict.is_null() && !strict.is_boolean()) {
+    throw FaultError("\"strict\" must be true or false, not " + DumpJson(strict));
+  }
+  const auto shape = parameters->find("shape");
+  if (shape == parameters->end() || !shape->is_string()) return strict == true;
+  const auto name = shape->get<std::string>();
+  if (!name.ends_with(kStrictShape)) return strict == true;
+  *shape = name.substr(0, name.size() - kStrictShape.size());
+  return true;
+}
+
 class PowerLossFault : public KillFirst {
  public:
   PowerLossFault() : KillFirst("lost") {}
@@ -17,7 +31,9 @@ class PowerLossFault : public KillFirst {
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
     if (parameters.is_null()) parameters = Json::object();
     Json unsynced = TakeMember("unsynced", &parameters), seed = TakeMember("seed", &parameters);
+    const bool strict = TakeStrict(&parameters);
     parameters = co_await KillFirst::Choose(context, std::move(parameters));
+    if (strict) parameters["strict"] = true;
     if (unsynced.is_null()) unsynced = context.random.Chance(0.5) ? kLost : kTorn;
     if (unsynced != kLost && unsynced != kTorn) {
       throw FaultError("\"unsynced\" must be \"lost\" or \"torn\", not " + DumpJson(unsynced));
@@ -32,6 +48,7 @@ class PowerLossFault : public KillFirst {
   asio::awaitable<Json> Strike(Node& node, const Json& parameters) override {
     PowerLoss loss;
     loss.torn = parameters["unsynced"] == kTorn;
+    loss.strict = parameters.value("strict", false);
     loss.seed = Random::For(parameters["seed"].get<uint64_t>(), node.name()).Next();
     const LostData lost = node.LosePower(loss);
     Json shown = {{"bytes", lost.bytes}, {"files", lost.files}, {"names", lost.names}};
@@ -40,6 +57,18 @@ class PowerLossFault : public KillFirst {
 };
 
 }  // namespace
+
+std::vector<std::string> StrictPowerLossShapes() {
+  std::vector<std::string> shapes = NodeShapes();
+  for (std::string& shape : shapes) shape += kStrictShape;
+  return shapes;
+}
+
+std::vector<std::string> PowerLossShapes() {
+  std::vector<std::string> shapes = StrictPowerLossShapes();
+  shapes.insert(shapes.begin(), NodeShapes().begin(), NodeShapes().end());
+  return shapes;
+}
 
 std::unique_ptr<Fault> MakePowerLoss() { return std::make_unique<PowerLossFault>(); }
 
