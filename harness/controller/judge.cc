@@ -14,6 +14,7 @@
 #include "harness/base/write_file.h"
 #include "harness/controller/guess_model.h"
 #include "harness/controller/judge_recovery.h"
+#include "harness/controller/judge_unmodelled.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/run_directory.h"
@@ -200,6 +201,7 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
 Judgement Judge(const RecordedRun& run, const Judges& judges) {
   Judgement judgement = Judge(run.history, judges);
   if (run.test) AddEnd({run.test->error, run.test->interrupted, run.test->recovery}, &judgement);
+  AddUnmodelled(run.directory, &judgement);
   return judgement;
 }
 

@@ -10,6 +10,7 @@
 #include "harness/cluster/private_namespaces.h"
 #include "harness/cluster/relay_signals.h"
 #include "harness/controller/judge.h"
+#include "harness/controller/judge_unmodelled.h"
 #include "harness/controller/mechanisms.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/asio.h"
@@ -141,6 +142,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   Judgement judgement = Judge(run.history, JudgesOf(run));
   CompareWithOnline(outcome.violation, &judgement);
   AddEnd({error, outcome.interrupted, outcome.recovery}, &judgement);
+  AddUnmodelled(directory, &judgement);
   if (!brief) std::cout << Summary(judgement, run.history) << std::flush;
   for (const std::string& problem : WriteResults(run, judgement)) {
     std::cerr << "cleave: " << problem << "\n";
