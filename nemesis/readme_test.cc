@@ -1,4 +1,4 @@
-// The example in the README equals example_test.cc, and the README names every fault and shape.
+// The example in the README equals example_test.cc, and the manual names every fault and shape.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -14,7 +14,10 @@ TEST(Readme, ShowsTheExampleAsItIs) {
 }
 
 TEST(Readme, NamesEveryFaultAndShape) {
-  const std::string text = TextBeside(__FILE__, "README.md");
+  std::string text;
+  for (const std::string page : {"", "-network", "-process", "-disk", "-clock"}) {
+    text += TextBeside(__FILE__, "../docs/faults" + page + ".md");
+  }
   for (const FaultInfo& fault : Faults()) {
     EXPECT_NE(text.find("`" + fault.name + "`"), std::string::npos) << fault.name;
     for (const std::string& shape : fault.shapes) {
