@@ -34,12 +34,15 @@ asio::awaitable<std::unique_ptr<PostgresConnection>> AskAt(const Node& node) {
 /// Whether the server on `to` answers the server on `from`. "Starting up" and "too many
 /// connections" are answers too. Throws when the server on `from` does not answer.
 asio::awaitable<bool> Answers(const Node& from, const Node& to) {
-  constexpr std::string_view kCannotConnect = "sqlstate-08001";
+  constexpr std::string_view kCannotConnect = "sqlstate-08001", kTimedOut = "canceled";
   const auto connection = co_await AskAt(from);
+  // From PostgreSQL 16 on, dblink connects asynchronously, and so ignores connect_timeout.
+  co_await connection->Run("SET statement_timeout = 2000");
   const std::string question = "SELECT dblink_connect('" + ConnectionString(to) + "')";
   try {
     co_await connection->Run(question);
   } catch (const StoreError& error) {
+    if (error.symbol == kTimedOut) co_return false;
     if (error.symbol != kCannotConnect) throw;
     co_return std::string_view(error.what()).find("FATAL: ") != std::string_view::npos;
   }
