@@ -8,7 +8,7 @@
 #include "harness/base/temporary_directory_test.h"
 #include "harness/cluster/cluster_test_main.h"
 #include "harness/cluster/local_cluster.h"
-#include "harness/cluster/probe.h"
+#include "harness/cluster/machine_test.h"
 #include "harness/cluster/unmodelled.h"
 #include "harness/run/eventually_test.h"
 #include "harness/run/run_until_done.h"
@@ -20,9 +20,9 @@ class PythonNode : public testing::Test {
   /// For SetUp. `mechanism` is what `cleave doctor` calls it.
   void MakeNode(const std::string& mechanism) {
     if (!WhyNoCluster().empty()) GTEST_SKIP() << WhyNoCluster();
-    const ProbeResult probe = Probe(mechanism);
-    if (!probe.works) GTEST_SKIP() << probe.detail;
     const bool disks = mechanism == "FUSE";
+    const std::string lacks = disks ? WhyNoFuse() : WhyNoClocks();
+    if (!lacks.empty()) GTEST_SKIP() << lacks;
     cluster_ = MakeLocalCluster(
         io_, {.nodes = 1, .run_directory = directory_, .clocks = !disks, .disks = disks});
   }

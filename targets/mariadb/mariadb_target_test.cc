@@ -54,15 +54,20 @@ TEST_F(MariadbTest, EachIsolationLevelRefusesWhatItShould) {
     try {
       Query(*one, "UPDATE kv SET value = '2' WHERE k = 'x'");
       Query(*one, "COMMIT");
+      Query(*two, std::string("UPDATE kv SET value = '3' WHERE k = '") + key + "'");
+      Query(*two, "COMMIT");
     } catch (const StoreError& error) {
       return error.symbol;
     }
-    Query(*two, std::string("UPDATE kv SET value = '3' WHERE k = '") + key + "'");
-    Query(*two, "COMMIT");
     return std::string("committed");
   };
-  EXPECT_EQ(commits("READ COMMITTED", "x"), "committed");   // lost update
-  EXPECT_EQ(commits("REPEATABLE READ", "x"), "committed");  // lost update
+  EXPECT_EQ(commits("READ COMMITTED", "x"), "committed");  // lost update
+  // From MariaDB 11.6 on, this setting is on by default and prevents the lost update.
+  const bool snapshots =
+      Query(*Connect(),
+            "SELECT count(*) FROM information_schema.global_variables "
+            "WHERE variable_name = 'innodb_snapshot_isolation' AND variable_value = 'ON'") == "1";
+  EXPECT_EQ(commits("REPEATABLE READ", "x"), snapshots ? "record-changed" : "committed");
   EXPECT_EQ(commits("REPEATABLE READ", "y"), "committed");  // write skew
   // Both transactions have locked what they read, so the first one waits for the second one until
   // its time is over.

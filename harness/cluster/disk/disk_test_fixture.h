@@ -9,6 +9,7 @@
 #include "harness/base/temporary_directory_test.h"
 #include "harness/cluster/cluster_test_main.h"
 #include "harness/cluster/disk/disk.h"
+#include "harness/cluster/machine_test.h"
 
 namespace cleave {
 
@@ -17,11 +18,8 @@ class DiskTest : public testing::Test {
   void SetUp() override {
     if (!WhyNoCluster().empty()) GTEST_SKIP() << WhyNoCluster();
     std::filesystem::create_directories(folder_);
-    try {
-      disk_.emplace(folder_, temporary_.path() / "removed");
-    } catch (const std::system_error& error) {
-      GTEST_SKIP() << "no FUSE: " << error.what();
-    }
+    if (!WhyNoFuse().empty()) GTEST_SKIP() << WhyNoFuse();
+    disk_.emplace(folder_, temporary_.path() / "removed");
   }
 
   std::filesystem::path At(const std::string& name) const { return folder_ / name; }
