@@ -42,7 +42,7 @@ const char* EdnEventParser::Entry(const char* p, RawEvent* event, std::optional<
   if (*p == ':') {
     std::string_view name;
     if ((p = scanner_.Token(p, &name)) == nullptr) return nullptr;
-    field = EventFieldByName(name.substr(1));
+    field = EventFieldByName(name.substr(1), collector_->spelling(), seen_);
     if (field != EventField::kUnknown && (seen_ & static_cast<unsigned>(field)) != 0) {
       Note("the field \"" + std::string(name) + "\" appears twice");
     }
@@ -67,6 +67,7 @@ const char* EdnEventParser::Field(EventField field, const char* p, RawEvent* eve
     case EventField::kF:
       if (*p == ':') return Name(field, p, event);
       break;
+    case EventField::kOtherValue: has_parts_ = false; [[fallthrough]];
     case EventField::kValue: return Value(p, event);
     default: break;
   }
@@ -145,6 +146,7 @@ void EdnEventParser::Set(EventField field, ValueId value, RawEvent* event) {
     case EventField::kKey: event->key = value; break;
     case EventField::kNode: event->node = value == kNull ? kNoValue : value; break;
     case EventField::kError: event->error = value == kNull ? kNoValue : value; break;
+    case EventField::kFinal: event->final = values_.kind(value) == ValueKind::kTrue; break;
     default: event->observed = value; break;
   }
 }
@@ -181,6 +183,7 @@ std::optional<std::string> EdnEventParser::Complete(RawEvent* event) {
   // examples have such events.
   if (!has_process_) event->process = collector_->ProcessByName("nil");
   if (auto problem = Split(event)) return problem;
+  if (collector_->spelling().nil_is_value) return InferFunction(values_, event);
   const bool may_be_read =
       !event->has_function || event->function == kRead || event->function == kGet;
   if (event->type == EventType::kOk && event->value == kNull && may_be_read) {

@@ -19,11 +19,13 @@ namespace cleave {
 class EventCollector {
  public:
   /// `name` is the name of the file in messages.
-  explicit EventCollector(std::string_view name, bool independent = false)
-      : name_(name), independent_(independent) {}
+  explicit EventCollector(std::string_view name, bool independent = false,
+                          ValueSpelling spelling = {})
+      : name_(name), independent_(independent), spelling_(std::move(spelling)) {}
 
   /// Whether every value is a pair [key value] of an operation on an independent key.
   bool independent() const { return independent_; }
+  const ValueSpelling& spelling() const { return spelling_; }
   HistoryBuilder& builder() { return builder_; }
   ValueTable& values() { return builder_.values(); }
 
@@ -52,6 +54,7 @@ class EventCollector {
 
   std::string name_;
   bool independent_;
+  ValueSpelling spelling_;
   HistoryBuilder builder_;
   std::vector<std::string> errors_;
   std::string last_error_;

@@ -28,6 +28,7 @@ EventField EventFieldByName(std::string_view name) {
       if (name == "value") return EventField::kValue;
       if (name == "index") return EventField::kIndex;
       return name == "error" ? EventField::kError : EventField::kUnknown;
+    case 6: return name == "final?" ? EventField::kFinal : EventField::kUnknown;
     case 7: return name == "process" ? EventField::kProcess : EventField::kUnknown;
     case 8: return name == "observed" ? EventField::kObserved : EventField::kUnknown;
     default: return EventField::kUnknown;

@@ -24,9 +24,20 @@ enum class EventField : unsigned {
   kNode = 128,
   kError = 256,
   kObserved = 512,
+  kFinal = 1024,
+  kOtherValue = 2048,  // ValueSpelling::field, which goes before kValue
 };
 
 EventField EventFieldByName(std::string_view name);
+/// The same with the file's spelling. `seen` has the fields of the event so far.
+inline EventField EventFieldByName(std::string_view name, const ValueSpelling& spelling,
+                                   unsigned seen) {
+  const EventField field = EventFieldByName(name);
+  if (spelling.field.empty()) return field;
+  if (name == spelling.field) return EventField::kOtherValue;
+  const bool replaced = (seen & static_cast<unsigned>(EventField::kOtherValue)) != 0;
+  return field == EventField::kValue && replaced ? EventField::kUnknown : field;
+}
 
 /// The first bytes of `text`, for a message. Bytes that could upset a terminal are replaced by
 /// dots.

@@ -115,9 +115,9 @@ std::optional<std::string> HistoryBuilder::Invoke(const RawEvent& event) {
            history_.Describe(open) + " is still open: a process does one thing at a time";
   }
   open = static_cast<uint32_t>(history_.operations_.size());
-  history_.operations_.push_back({event.process, event.function, Outcome::kInfo, false, false,
-                                  Key(event.key), event.value == kNoValue ? kNull : event.value,
-                                  kNoValue, history_.event_count_, kNever});
+  history_.operations_.push_back(
+      {event.process, event.function, Outcome::kInfo, false, false, false, Key(event.key),
+       event.value == kNoValue ? kNull : event.value, kNoValue, history_.event_count_, kNever});
   history_.times_.push_back({event.time, kNoTime});
   history_.nodes_.push_back(NodeOf(event.node));
   history_.errors_.push_back(kNoValue);
@@ -145,6 +145,7 @@ std::optional<std::string> HistoryBuilder::Complete(const RawEvent& event) {
   }
   it->second = kClosed;
   op.output = event.value;
+  op.final = event.final;
   history_.times_[index].ret = event.time;
   history_.errors_[index] = event.error;
   if (const uint16_t node = NodeOf(event.node); node != 0) history_.nodes_[index] = node;

@@ -49,6 +49,7 @@ struct RawEvent {
   ValueId observed = kNoValue;
   ValueId node = kNoValue;  // a string value
   int64_t time = kNoTime;
+  bool final = false;
 };
 
 class History {

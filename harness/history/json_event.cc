@@ -80,7 +80,7 @@ class JsonEventParser::Impl {
  private:
   std::optional<std::string> Field(std::string_view name, element value, RawEvent* event,
                                    std::optional<int64_t>* index) {
-    const EventField field = EventFieldByName(name);
+    const EventField field = EventFieldByName(name, collector_->spelling(), seen_);
     // Unknown fields stay in the file and mean nothing here.
     if (field == EventField::kUnknown) return std::nullopt;
     const unsigned bit = static_cast<unsigned>(field);
@@ -96,9 +96,11 @@ class JsonEventParser::Impl {
       case EventField::kType: return Type(value, event);
       case EventField::kF: return null ? std::nullopt : Function(value, event);
       case EventField::kKey: event->key = Intern(value); break;
+      case EventField::kOtherValue:
       case EventField::kValue: event->value = Intern(value); break;
       case EventField::kNode: event->node = null ? kNoValue : Intern(value); break;
       case EventField::kError: event->error = null ? kNoValue : Intern(value); break;
+      case EventField::kFinal: event->final = value.is_bool() && bool(value); break;
       default: event->observed = Intern(value); break;
     }
     return std::nullopt;

@@ -57,6 +57,7 @@ struct Operation {
   /// On kFail: the event says what made it fail, so that it constrains like a read.
   bool mismatch : 1;      // "error": "mismatch": the state was not the expected one
   bool has_observed : 1;  // output holds "observed": the state that made it fail
+  bool final : 1;  // its completion has "final?": true, as the last reads of a Jepsen test do
   KeyId key;              // kNoKey unless the workload has independent keys
   ValueId input;          // the value of the invocation
   ValueId output;         // the value of the completion; kNoValue if there is none

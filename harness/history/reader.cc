@@ -200,7 +200,7 @@ void ReadArray(TextSource* source, size_t lines, EventCollector* collector) {
 }
 
 History Read(TextSource* source, std::string_view name, const ReadOptions& options) {
-  EventCollector collector(name, options.independent);
+  EventCollector collector(name, options.independent, options.spelling);
   source->Load();
   if (options.format == HistoryFormat::kCobra) {  // a binary file has no blank lines
     SessionTransactions sessions(&collector);

@@ -13,12 +13,21 @@
 
 namespace cleave {
 
+/// How a file in JSON or EDN writes values, if not in the usual way.
+struct ValueSpelling {
+  std::string field = {};     // a field that stands for "value" in the events that have it
+  bool nil_is_value = false;  // EDN: a read of nil saw null, and does not just lack its result
+
+  bool usual() const { return field.empty() && !nil_is_value; }
+};
+
 struct ReadOptions {
   HistoryFormat format = HistoryFormat::kDetect;
   /// Whether every value is a pair [key value], as jepsen.independent writes it. No reader can tell
   /// such a pair from a value that is a pair itself. Applies to JSON and EDN. Events that have a
   /// key already are not changed.
   bool independent = false;
+  ValueSpelling spelling = {};
 };
 
 /// "file:line: reason". If several events are bad, there is a line for each of the first ten, and
