@@ -5,8 +5,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/sessions/consistency.h"
-#include "checkers/transactions/append.h"
-#include "checkers/transactions/rw_register.h"
+#include "checkers/transactions/level_methods.h"
 
 namespace cleave {
 namespace {
@@ -80,12 +79,9 @@ const ConsistencyLevelInfo* OfSessions(const std::string& level) {
 
 /// The levels that a checker can judge, before InWordsOf gives them the checker's own names.
 NameSet LevelsOf(const std::string& checker) {
-  if (checker == "append") return AppendModels();
-  if (checker == "linearizable" || checker == "rw-register") {
-    NameSet levels = RwRegisterModels();
-    for (const ConsistencyLevelInfo& info : ConsistencyLevels())
-      levels.insert(ModelName(info.name));
-    return levels;
+  if (checker == "eventual-counter" || checker == "eventual-set") return LevelsOf("set");
+  if (checker == "append" || checker == "linearizable" || checker == "rw-register") {
+    return ImpliedModels({"strict-serializable"});
   }
   for (const Question& question : Questions()) {
     if (question.checker == checker) return StrongerModels(question.weakest);
@@ -102,7 +98,7 @@ NameSet LevelsOf(const std::string& checker) {
 /// rw-register. `checker` is the one that the workload names.
 std::string CheckerOfRegisters(const std::string& checker, const std::string& level) {
   if (level == checker) return checker;  // linearizable
-  if (checker == "rw-register" && RwRegisterModels().contains(level)) return checker;
+  if (checker == "rw-register" && !OfSingleObjects(level)) return checker;
   const ConsistencyLevelInfo* const info = OfSessions(level);
   return info == nullptr ? "rw-register" : info->checker;
 }
@@ -119,12 +115,15 @@ NameSet PromisesOf(std::string_view name) {
 PromisedCheck FollowPromise(std::string_view name, const std::vector<std::string>& levels) {
   const std::string checker = CanonicalChecker(name);
   PromisedCheck followed{checker, {}};
-  const bool any = checker == "append" || checker == "rw-register";
-  const NameSet judged = PromisesOf(checker);
+  const NameSet judged = PromisesOf(checker == "counter" ? "eventual-counter" : checker);
   for (const std::string& level : levels) {
     followed.levels.push_back(InWordsOf(checker, ModelName(level)));
-    if (!any && !judged.contains(followed.levels.back())) return {};
+    if (!judged.contains(followed.levels.back())) return {};
   }
+  if (checker == "counter" || checker == "eventual-counter") {
+    followed.checker = ForbidsStaleReads(followed.levels) ? "counter" : "eventual-counter";
+  }
+  if (checker == "eventual-set" && ForbidsStaleReads(followed.levels)) followed.checker = "set";
   if (checker != "linearizable" && checker != "rw-register") return followed;
   NameSet checkers;
   for (const std::string& level : followed.levels) {

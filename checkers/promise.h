@@ -24,8 +24,9 @@ struct PromisedCheck {
 
 /// Chooses the checker that judges whether a store keeps `levels` (names or aliases). `checker` is
 /// the one that judges the data if the store promises linearizability. The result has no checker if
-/// none can judge the levels. `append` and `rw-register` take every level, and answer unknown if
-/// they cannot decide it.
+/// none can judge the levels. `append` and `rw-register` take every level. A counter whose reads
+/// may lag goes to `eventual-counter`. PromisesOf("counter") leaves these levels out, because a run
+/// does not wait for convergence.
 PromisedCheck FollowPromise(std::string_view checker, const std::vector<std::string>& levels);
 
 /// Whether one of the levels demands that a read shows everything acknowledged before its call.

@@ -37,7 +37,7 @@ TEST(Promise, ACheckerRefusesALevelThatAllowsWhatItLooksFor) {
   EXPECT_EQ(FollowPromise("long-fork", {"parallel-snapshot-isolation"}).checker, "");
   EXPECT_EQ(FollowPromise("g2", {"snapshot-isolation"}).checker, "");
   EXPECT_EQ(FollowPromise("lock", {"sequential"}).checker, "");
-  EXPECT_EQ(FollowPromise("counter", {"sequential"}).checker, "");
+  EXPECT_EQ(FollowPromise("counter", {"read-uncommitted"}).checker, "");
   EXPECT_EQ(FollowPromise("total-queue", {"sequential"}).checker, "total-queue");
   EXPECT_EQ(FollowPromise("total-queue", {"causal"}).checker, "");
 }

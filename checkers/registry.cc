@@ -6,6 +6,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/counter/counter.h"
+#include "checkers/counter/eventual_counter.h"
 #include "checkers/counter/unique_ids.h"
 #include "checkers/lock/lock.h"
 #include "checkers/migration/migration.h"
@@ -42,6 +43,10 @@ const CheckerInfo kCheckers[] = {
     {"rw-register", "transactions over registers: strictly serializable, or as --consistency says",
      CheckRwRegister},
     {"counter", "a counter: each read is a sum that real time allows", CheckCounter},
+    {"eventual-counter", "a counter whose reads may lag: the final reads count every add",
+     CheckEventualCounter},
+    {"eventual-set", "a set whose reads may lag: the final reads have every element",
+     CheckEventualSet},
     {"queue", "a queue in any order: only enqueued elements come out, and no more often",
      CheckQueue},
     {"total-queue", "a queue in any order: every enqueued element comes out exactly once",
@@ -80,6 +85,10 @@ constexpr CheckerAlias kAliases[] = {
     {"adya-g2", "g2"},
     {"kafka", "log"},
     {"causal-register", "causal"},
+    {"g-counter", "eventual-counter"},
+    {"pn-counter", "eventual-counter"},
+    {"g-set", "eventual-set"},
+    {"broadcast", "eventual-set"},
 };
 
 std::string_view FindAlias(std::string_view name) {

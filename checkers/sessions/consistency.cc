@@ -31,6 +31,7 @@ constexpr ConsistencyLevelInfo kLevels[] = {
      "a session never sees an older value again"},
 };
 
+/// Causal consistency does not imply pram, but stands for it in a summary: pram takes much longer.
 bool Implies(Level strong, Level weak) {
   switch (strong) {
     case Level::kSequential:
@@ -43,6 +44,131 @@ bool Implies(Level strong, Level weak) {
   }
   return false;
 }
+
+/// Decides the levels for registers and lists alike.
+class SessionLevels {
+ public:
+  SessionLevels(const TransactionColumns& columns, const IsolationHistory& history,
+                const CheckOptions& options, Deadline* deadline, Clock::time_point until)
+      : columns_(columns),
+        history_(history),
+        options_(options),
+        deadline_(*deadline),
+        until_(until) {}
+
+  /// Adds the evidence to `result` if the level does not hold.
+  bool Holds(const ConsistencyLevelInfo& info, CheckResult* result) {
+    switch (info.level) {
+      case Level::kSequential: return HasOrder(history_, info, result);
+      case Level::kCausal: return IsCausal(history_, info, result);
+      case Level::kPram: return IsPram(info, result);
+      default: return Keeps(info, result);
+    }
+  }
+
+ private:
+  // Single operations keep names that say what went wrong with a register. The classes of cycles
+  // between transactions would tell its users less.
+  static std::string NameOf(const std::vector<WeakStep>& cycle) {
+    const auto initial = [](const WeakStep& step) {
+      return step.edge.to == IsolationHistory::kInitial;
+    };
+    return std::any_of(cycle.begin(), cycle.end(), initial) ? "stale-read" : "cycle";
+  }
+
+  template <class Explain>
+  bool Violated(CheckResult* result, const Explain& explain) const {
+    ++result->anomaly_count;
+    if (options_.max_anomalies > 0) result->anomalies.push_back(explain());
+    return false;
+  }
+
+  WeakVerdict Causal(const IsolationHistory& seen) {
+    return CheckWeakLevel(seen, {WeakLevel::Kind::kCausal, true}, &deadline_, options_.memory);
+  }
+  bool IsCausal(const IsolationHistory& seen, const ConsistencyLevelInfo& info,
+                CheckResult* result) {
+    const WeakVerdict causal = Causal(seen);
+    return causal.holds || Violated(result, [&] {
+             Anomaly anomaly = ExplainWeakCycle(columns_, seen, causal.cycle, info.name);
+             anomaly.name = NameOf(causal.cycle);
+             return anomaly;
+           });
+  }
+
+  /// Whether one order keeps the order of each session and explains every read. Such a history is
+  /// also causal, which is decided first because it is quicker and its evidence is simpler.
+  bool HasOrder(const IsolationHistory& seen, const ConsistencyLevelInfo& info,
+                CheckResult* result) {
+    if (!IsCausal(seen, info, result)) return false;
+    const IsolationOrder order = FindIsolationOrder(seen, kSessions, until_);
+    if (order.decision == IsolationOrder::Decision::kUndecided) throw OutOfTime(order.undecided);
+    return order.decision == IsolationOrder::Decision::kHolds || Violated(result, [&] {
+             const auto core =
+                 SmallerCore(seen, kSessions, order.core, Clock::now() + kTimeToShrink);
+             Anomaly anomaly = ExplainCore(columns_, seen, core, kSessions, info.name);
+             anomaly.name = "cycle";
+             return anomaly;
+           });
+  }
+
+  /// Each session needs an order of all writes and its own reads. There is one if the history is
+  /// sequential. That is tried first, but it may be harder to decide.
+  bool IsPram(const ConsistencyLevelInfo& info, CheckResult* result) {
+    const Clock::time_point soon = Clock::now() + (until_ - Clock::now()) / 8;
+    if (Causal(history_).holds &&
+        FindIsolationOrder(history_, kSessions, soon).decision == IsolationOrder::Decision::kHolds)
+      return true;
+    for (uint32_t session = 0; session < history_.sessions; ++session) {
+      if (!HasOrder(SeenBy(session), info, result)) return false;
+    }
+    return true;
+  }
+
+  /// The history without the reads of all other sessions.
+  IsolationHistory SeenBy(uint32_t session) const {
+    IsolationHistory seen = history_;
+    seen.reads.clear();
+    seen.reads_before.clear();
+    for (uint32_t t = 1; t < seen.transactions.size(); ++t) {
+      IsolationTransaction& txn = seen.transactions[t];
+      txn.reads_begin = static_cast<uint32_t>(seen.reads.size());
+      const auto reads = history_.ReadsOf(t);
+      if (txn.session == session) seen.reads.insert(seen.reads.end(), reads.begin(), reads.end());
+      txn.reads_end = static_cast<uint32_t>(seen.reads.size());
+    }
+    return seen;
+  }
+
+  bool Keeps(const ConsistencyLevelInfo& guarantee, CheckResult* result) {
+    const SessionGuarantee orders(history_, guarantee.level);
+    const std::vector<AssumedOrder> listed = ListedOrders(history_);
+    for (uint32_t session = 0; session < history_.sessions; ++session) {
+      std::vector<AssumedOrder> seen = orders.SeenBy(session);
+      seen.insert(seen.end(), listed.begin(), listed.end());
+      const auto cycles = CyclicVersions(seen);
+      deadline_.Step(history_.transactions.size(),
+                     [] { return std::string("comparing versions"); });
+      if (cycles.empty()) continue;
+      return Violated(result, [&] {
+        const std::string name = guarantee.name;
+        Anomaly anomaly = ExplainCyclicVersions(columns_, history_,
+                                                orders.WithoutHelpers(cycles[0]), "With " + name);
+        anomaly.name = "no-" + name;
+        return anomaly;
+      });
+    }
+    return true;
+  }
+
+  static constexpr IsolationLevel kSessions{IsolationLevel::Kind::kSerializable, true, false};
+
+  const TransactionColumns& columns_;
+  const IsolationHistory& history_;
+  const CheckOptions& options_;
+  Deadline& deadline_;
+  const Clock::time_point until_;
+};
 
 class ConsistencyJudge {
  public:
@@ -73,9 +199,11 @@ class ConsistencyJudge {
     result.reason = unusable_;
     if (!unusable_.empty()) return result;
     try {
-      if (result.anomaly_count == 0 && Holds(info, &result)) {
+      if (result.anomaly_count == 0 &&
+          KeepsConsistency(info, registers_, history_, options_, &deadline_, until_, &result)) {
         if (lost_) {
-          Violated(&result, [this] { return *lost_; });
+          ++result.anomaly_count;
+          if (options_.max_anomalies > 0) result.anomalies.push_back(*lost_);
           result.verdict = Verdict::kInvalid;
           result.reason = lost_->explanation;
           return result;
@@ -96,103 +224,6 @@ class ConsistencyJudge {
   }
 
  private:
-  /// Adds the evidence to `result` if the level does not hold.
-  bool Holds(const ConsistencyLevelInfo& info, CheckResult* result) {
-    switch (info.level) {
-      case Level::kSequential: return HasOrder(history_, info, result);
-      case Level::kCausal: return IsCausal(history_, info, result);
-      case Level::kPram: return IsPram(info, result);
-      default: return Keeps(info, result);
-    }
-  }
-
-  // Single operations keep names that say what went wrong with a register. The classes of cycles
-  // between transactions would tell its users less.
-  static std::string NameOf(const std::vector<WeakStep>& cycle) {
-    const auto initial = [](const WeakStep& step) {
-      return step.edge.to == IsolationHistory::kInitial;
-    };
-    return std::any_of(cycle.begin(), cycle.end(), initial) ? "stale-read" : "cycle";
-  }
-
-  template <class Explain>
-  bool Violated(CheckResult* result, const Explain& explain) const {
-    ++result->anomaly_count;
-    if (options_.max_anomalies > 0) result->anomalies.push_back(explain());
-    return false;
-  }
-
-  WeakVerdict Causal(const IsolationHistory& seen) {
-    return CheckWeakLevel(seen, {WeakLevel::Kind::kCausal, true}, &deadline_, options_.memory);
-  }
-  bool IsCausal(const IsolationHistory& seen, const ConsistencyLevelInfo& info,
-                CheckResult* result) {
-    const WeakVerdict causal = Causal(seen);
-    return causal.holds || Violated(result, [&] {
-             Anomaly anomaly = ExplainWeakCycle(registers_, seen, causal.cycle, info.name);
-             anomaly.name = NameOf(causal.cycle);
-             return anomaly;
-           });
-  }
-
-  /// Whether one order keeps the order of each session and explains every read. Such a history is
-  /// also causal, which is decided first because it is quicker and its evidence is simpler.
-  bool HasOrder(const IsolationHistory& seen, const ConsistencyLevelInfo& info,
-                CheckResult* result) {
-    if (!IsCausal(seen, info, result)) return false;
-    constexpr IsolationLevel kSessions{IsolationLevel::Kind::kSerializable, true, false};
-    const IsolationOrder order = FindIsolationOrder(seen, kSessions, until_);
-    if (order.decision == IsolationOrder::Decision::kUndecided) throw OutOfTime(order.undecided);
-    return order.decision == IsolationOrder::Decision::kHolds || Violated(result, [&] {
-             const auto core =
-                 SmallerCore(seen, kSessions, order.core, Clock::now() + kTimeToShrink);
-             Anomaly anomaly = ExplainCore(registers_, seen, core, kSessions, info.name);
-             anomaly.name = "cycle";
-             return anomaly;
-           });
-  }
-
-  /// Each session needs an order of all writes and its own reads. There is one if the history is
-  /// causal.
-  bool IsPram(const ConsistencyLevelInfo& info, CheckResult* result) {
-    if (Causal(history_).holds) return true;
-    for (uint32_t session = 0; session < history_.sessions; ++session) {
-      if (!HasOrder(SeenBy(session), info, result)) return false;
-    }
-    return true;
-  }
-
-  /// The history without the reads of all other sessions.
-  IsolationHistory SeenBy(uint32_t session) const {
-    IsolationHistory seen = history_;
-    seen.reads.clear();
-    for (uint32_t t = 1; t < seen.transactions.size(); ++t) {
-      IsolationTransaction& txn = seen.transactions[t];
-      txn.reads_begin = static_cast<uint32_t>(seen.reads.size());
-      const auto reads = history_.ReadsOf(t);
-      if (txn.session == session) seen.reads.insert(seen.reads.end(), reads.begin(), reads.end());
-      txn.reads_end = static_cast<uint32_t>(seen.reads.size());
-    }
-    return seen;
-  }
-
-  bool Keeps(const ConsistencyLevelInfo& guarantee, CheckResult* result) {
-    const SessionGuarantee orders(history_, guarantee.level);
-    for (uint32_t session = 0; session < history_.sessions; ++session) {
-      const auto cycles = CyclicVersions(orders.SeenBy(session));
-      deadline_.Step(history_.transactions.size(),
-                     [] { return std::string("comparing versions"); });
-      if (cycles.empty()) continue;
-      return Violated(result, [&] {
-        const std::string name = guarantee.name;
-        Anomaly anomaly = ExplainCyclicVersions(registers_, history_, cycles[0], "With " + name);
-        anomaly.name = "no-" + name;
-        return anomaly;
-      });
-    }
-    return true;
-  }
-
   const CheckOptions& options_;
   const Clock::time_point until_;
   Deadline deadline_;
@@ -206,6 +237,12 @@ class ConsistencyJudge {
 }  // namespace
 
 std::span<const ConsistencyLevelInfo> ConsistencyLevels() { return kLevels; }
+
+bool KeepsConsistency(const ConsistencyLevelInfo& info, const TransactionColumns& columns,
+                      const IsolationHistory& history, const CheckOptions& options,
+                      Deadline* deadline, Clock::time_point until, CheckResult* result) {
+  return SessionLevels(columns, history, options, deadline, until).Holds(info, result);
+}
 
 CheckResult CheckConsistency(ConsistencyLevel level, const History& history,
                              const CheckOptions& options) {

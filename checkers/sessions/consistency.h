@@ -10,6 +10,10 @@
 
 namespace cleave {
 
+class Deadline;
+class TransactionColumns;
+struct IsolationHistory;
+
 enum class ConsistencyLevel : uint8_t {
   kSequential,      // one order of all operations keeps the order of each session (Lamport 1979)
   kCausal,          // one order of writes respects causality, and every read follows it
@@ -33,9 +37,16 @@ std::span<const ConsistencyLevelInfo> ConsistencyLevels();
 /// Exact. The verdict is kUnknown if values repeat, or if time or memory runs out. All keys
 /// together are one store. Causal takes O(operations · sessions). Sequential is NP-complete, and so
 /// needs a search (transactions/isolation_order.h). Pram needs one for each session, unless the
-/// history is causal. The guarantees take O(operations on the keys that sessions share).
+/// history is sequential. The guarantees take O(operations on the keys that sessions share).
 CheckResult CheckConsistency(ConsistencyLevel level, const History& history,
                              const CheckOptions& options);
+
+/// Whether transactions keep the level, if no single read of theirs is wrong. If they do not, adds
+/// an anomaly to `result`. Throws OutOfTime and OutOfMemory.
+bool KeepsConsistency(const ConsistencyLevelInfo& info, const TransactionColumns& columns,
+                      const IsolationHistory& history, const CheckOptions& options,
+                      Deadline* deadline, std::chrono::steady_clock::time_point until,
+                      CheckResult* result);
 
 /// The names of the levels that hold, without those that others of them imply: sequential, or
 /// read-your-writes and monotonic-reads, or none. Nothing if that was not decided in time.

@@ -16,6 +16,10 @@ class SessionGuarantee {
   /// What the guarantee demands of the order in which a session sees the versions of the keys that
   /// it uses. The guarantee holds if no session's demands are cyclic. O(operations on those keys).
   std::vector<AssumedOrder> SeenBy(uint32_t session) const;
+  /// Under writes-follow-reads, a write follows all earlier reads of its session. A chain of
+  /// helpers, numbered behind the transactions, says so with few orders. This removes them from a
+  /// cycle.
+  std::vector<AssumedOrder> WithoutHelpers(std::vector<AssumedOrder> cycle) const;
 
  private:
   void Walk(uint32_t session, bool own, std::vector<AssumedOrder>* orders) const;

@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "checkers/by_key.h"
+#include "checkers/final_reads.h"
 #include "checkers/findings.h"
 #include "checkers/promise.h"
 #include "checkers/run/percentiles.h"
@@ -58,9 +59,11 @@ class SetOfKey {
         elements_(*elements),
         figures_(*figures),
         object_{&findings->history(), key, {}},
+        broadcast_(FunctionNamed(findings->history(), "broadcast")),
         stale_allowed_(!ForbidsStaleReads(findings->options().consistency_models)) {}
 
-  void Run(std::span<const uint32_t> operations) {
+  /// `converged` are the reads that must not be stale, whatever the promise allows.
+  void Run(std::span<const uint32_t> operations, std::span<const uint32_t> converged) {
     for (const uint32_t i : operations) Gather(i);
     while (final_ < reads_.size() && op(reads_[final_]).call < last_add_) ++final_;
     figures_.final_reads += reads_.size() - final_;
@@ -69,6 +72,9 @@ class SetOfKey {
     for (const auto& [read, missing] : lost_) Lost(read, missing);
     for (const auto& [read, missing] : stale_) Stale(read, missing);
     if (!wrong_ && !stale_allowed_) JudgeChain();
+    if (lost_.empty()) {
+      for (const uint32_t read : converged) Complete(read);
+    }
     for (const ValueId v : touched_) elements_[v] = Element();
   }
 
@@ -91,7 +97,7 @@ class SetOfKey {
   void Gather(uint32_t i) {
     const Operation& o = op(i);
     findings_.Step(1, i);
-    if (o.function == kAdd) {
+    if (o.function == kAdd || o.function == broadcast_) {
       Element& e = At(o.input);
       last_add_ = std::max(last_add_, o.ret == kNever ? o.call : o.ret);
       if (o.outcome == Outcome::kFail) {
@@ -111,7 +117,7 @@ class SetOfKey {
       reads_.push_back(i);
       object_.ops.push_back({kRead, false, kNull, o.output, o.call, o.ret, i});
     } else {
-      UnknownFunction(findings_.history(), i, "add, read");
+      UnknownFunction(findings_.history(), i, "add, read (or broadcast, read)");
     }
   }
 
@@ -263,6 +269,27 @@ class SetOfKey {
     });
   }
 
+  /// Reports the known elements that a final read lacks.
+  void Complete(uint32_t read) {
+    findings_.Step(touched_.size(), read);
+    for (const ValueId v : touched_) elements_[v].times = 0;
+    for (const ValueId v : Seen(read)) elements_[v].times = 1;
+    MissingTogether m{};
+    for (const ValueId v : touched_) {
+      const Element& e = elements_[v];
+      const uint32_t known = e.acknowledged != kNone ? e.acknowledged : e.first_seen;
+      if (e.times == 0 && e.add != kNone && known != kNone && op(known).ret < op(read).call)
+        Miss(v, known, kNone, &m);
+    }
+    if (m.count == 0) return;
+    const Element& e = elements_[m.element];
+    Report("diverged", m.count, m.element, {e.add, m.known, read}, [&] {
+      return "A final read" + OfKey() + OnNode(findings_.history(), read) + " lacks " +
+             Elements(m) + ", so the store did not converge.\nElement " + Text(m.element) + ": " +
+             HowKnown(e, m.known) + ", and " + ReadAt(read) + " does not have it." + Others(m);
+    });
+  }
+
   /// "element 7" or "3,108 elements".
   std::string Elements(const MissingTogether& m) const {
     return m.count == 1 ? "element " + Text(m.element) : Grouped(m.count) + " elements";
@@ -319,6 +346,7 @@ class SetOfKey {
   std::vector<Element>& elements_;  // by value
   SetFigures& figures_;
   ObjectHistory object_;  // the operations that say anything about the set
+  const FunctionId broadcast_;  // Maelstrom's name for add
   const bool stale_allowed_;
   bool wrong_ = false;                                // an anomaly was found
   std::map<uint32_t, MissingTogether> lost_, stale_;  // by the read that lacks them
@@ -328,16 +356,18 @@ class SetOfKey {
   std::vector<uint32_t> reads_;  // ok reads by rank, in call order
 };
 
-}  // namespace
-
-CheckResult CheckSet(const History& history, const CheckOptions& options) {
+/// `converges`: whether final reads must be complete even if the history does not mark them.
+CheckResult JudgeSets(const History& history, const CheckOptions& options, bool converges) {
+  const bool marks = !ForbidsStaleReads(options.consistency_models) && MarksFinalReads(history);
   CheckResult result = Judged("set", history, options, [&](Findings* findings) {
     findings->Hold(history.values().size() * sizeof(Element), "the elements");
     std::vector<Element> elements(history.values().size());
     SetFigures f;
     const ByKey keys(history);
     for (size_t i = 0; i < keys.size(); ++i) {
-      SetOfKey(findings, &elements, &f, keys.key(i)).Run(keys.Operations(i));
+      std::vector<uint32_t> converged;
+      if (marks || converges) converged = FinalReads(history, keys.Operations(i), marks);
+      SetOfKey(findings, &elements, &f, keys.key(i)).Run(keys.Operations(i), converged);
     }
     Shown shown;
     shown.data = {
@@ -377,6 +407,18 @@ CheckResult CheckSet(const History& history, const CheckOptions& options) {
     result.data["holds"] = Json::array({"linearizable"});
   }
   return result;
+}
+
+}  // namespace
+
+CheckResult CheckSet(const History& history, const CheckOptions& options) {
+  return JudgeSets(history, options, false);
+}
+
+CheckResult CheckEventualSet(const History& history, const CheckOptions& options) {
+  CheckOptions lagging = options;
+  lagging.consistency_models = {"read-committed"};
+  return JudgeSets(history, lagging, true);
 }
 
 }  // namespace cleave

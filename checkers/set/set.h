@@ -23,4 +23,8 @@ namespace cleave {
 /// sorting the reads.
 CheckResult CheckSet(const History& history, const CheckOptions& options);
 
+/// Checks an eventually consistent set, such as Maelstrom's broadcast and g-set. Reads may be
+/// stale, but each final read (final_reads.h) must have every known element.
+CheckResult CheckEventualSet(const History& history, const CheckOptions& options);
+
 }  // namespace cleave

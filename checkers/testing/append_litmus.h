@@ -20,8 +20,10 @@ inline constexpr AppendLitmus kAppendLitmus[] = {
     {"ax1ax2 rx1 rx1! ax1ax2! rx12 rx12!", "G-single, G1b", "read-committed",
      "strong-read-uncommitted"},
     {"ax1ry1 ay1rx1 ax1ry1! ay1rx1!", "G1c", "read-committed", "strong-read-uncommitted"},
-    {"p0: ax1 ok | p1: rx1rx1 ok | p2: ax2rx1 ok", "internal", "read-atomic",
+    {"p0: ax1 ok | p1: rx1rx1 ok | p2: ax2rx1 ok", "internal", "biswas-enea-read-committed",
      "consistent-view, repeatable-read, strong-read-committed"},
+    {"ax1 rxrx1 rxrx1! ax1!", "G-single, internal", "consistent-view, read-atomic, repeatable-read",
+     "strong-read-committed"},
     // Read skew: a reader sees only one of a transaction's appends to two lists.
     {"ax1ay1 rx1ry rx1ry! ax1ay1!", "G-single", "consistent-view, repeatable-read",
      "cursor-stability, strong-read-committed"},

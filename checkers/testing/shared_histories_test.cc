@@ -52,7 +52,8 @@ constexpr TableOption kTableOptions[] = {
        // AWDIT's levels keep the order of sessions, which `causal` does without a prefix.
        const std::string name =
            question->read.format == HistoryFormat::kAwditTest && value != "causal"
-               ? "strong-session-" + value
+               ? (value == "read-committed" ? "strong-session-biswas-enea-" : "strong-session-") +
+                     value
                : value;
        question->check.consistency_models = {name};
        return FindConsistencyModel(name) != nullptr;

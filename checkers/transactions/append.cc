@@ -6,6 +6,7 @@
 
 #include "checkers/transactions/append_graph.h"
 #include "checkers/transactions/append_history.h"
+#include "checkers/transactions/append_levels.h"
 #include "checkers/transactions/append_words.h"
 #include "checkers/transactions/cycle_search.h"
 #include "checkers/transactions/order_witness.h"
@@ -23,12 +24,13 @@ struct AppendLook {
   std::string undecided;  // why it did not come to the end; ""
   size_t stuck = 0;       // nodes that could not be put in order
   NameSet unsettled;      // cycles whose existence depends on an order that no read shows
+  bool unseen_updates = false;  // whether a cycle may pass an EdgeType::kUpdate
 };
 
 /// The models that only cycles and the anomalies of observations can refute. Without sessions,
 /// parallel snapshot isolation is the absence of cycles with one rw, and snapshot isolation is the
 /// absence of cycles in which no two rw are in a row (Cerone & Gotsman 2018). Other demands of a
-/// model, such as atomic visibility, are not checked.
+/// model, such as atomic visibility, are left to append_levels.h.
 NameSet DecidedModels(const NameSet& unsettled) {
   NameSet models{"read-uncommitted",
                  "read-committed",
@@ -66,6 +68,8 @@ NameSet SearchedAnomalies(const NameSet& unsettled) {
                 "G1a",
                 "G1b",
                 "internal",
+                "future-read",
+                "missed-own-write",
                 "incompatible-order",
                 "unwritten",
                 "dirty-update",
@@ -88,9 +92,12 @@ NameSet SearchedAnomalies(const NameSet& unsettled) {
 /// Reports all classes of cycles among the transactions that could not be put in order.
 void LookForCycles(const AppendHistory& appends, const AppendOrder& order,
                    const std::vector<uint32_t>& on_cycles, ModelVerdict* verdict,
-                   NameSet* unsettled) {
+                   AppendLook* look) {
   AppendGraph built = BuildAppendGraph(appends, order, on_cycles);
   built.graph.Acyclic();
+  for (const uint32_t node : built.graph.Stuck()) {
+    for (const Edge& e : built.graph.Out(node)) look->unseen_updates |= e.type == EdgeType::kUpdate;
+  }
   const uint32_t first = order.stuck()[0];
   const uint32_t at = order.IsTransaction(first) ? first : 0;
   CycleSearch search(built.graph, std::move(built.process), std::move(built.unordered),
@@ -108,8 +115,8 @@ void LookForCycles(const AppendHistory& appends, const AppendOrder& order,
   for (const CycleOrder order_of_time : kEveryOrder) {
     for (const CycleKind kind : {CycleKind::kSingle, CycleKind::kNonadjacent}) {
       if (!search.Unsettled({kind, order_of_time})) continue;
-      unsettled->insert(CycleName({kind, order_of_time}, false));
-      unsettled->insert(CycleName({kind, order_of_time}, true));
+      look->unsettled.insert(CycleName({kind, order_of_time}, false));
+      look->unsettled.insert(CycleName({kind, order_of_time}, true));
     }
   }
 }
@@ -134,17 +141,44 @@ AppendLook Look(AppendHistory* appends, const CheckOptions& options, ModelVerdic
     const bool ordered = std::none_of(appends->keys.begin(), appends->keys.end(),
                                       [](const AppendKey& key) { return key.ambiguous; });
     const std::vector<uint32_t> on_cycles = order.OnCycles();
+    CheckFutureReads(appends, on_cycles, verdict);
     if (!stuck.empty() || !ordered) CheckUpdates(*appends, on_cycles, verdict);
-    if (!stuck.empty()) LookForCycles(*appends, order, on_cycles, verdict, &look.unsettled);
+    if (!stuck.empty()) LookForCycles(*appends, order, on_cycles, verdict, &look);
   } catch (const OutOfTime& late) {
     look.undecided = std::string("undecided: ") + late.what();
   }
   return look;
 }
 
-}  // namespace
+/// The models that hold by the search for cycles alone.
+NameSet HoldByCycles(const AppendLook& look, const CheckOptions& options, const NameSet& found) {
+  // Strict serializability fulfils every assumption about keys.
+  if (!look.undecided.empty() || (AssumesKeys(options) && !found.empty())) return {};
+  NameSet models = DecidedModels(look.unsettled);
+  // CheckUpdates looks at the first read of a key, and at the order of the appends that were seen.
+  if (look.unseen_updates || found.contains("internal")) models.erase("cursor-stability");
+  for (const std::string& model : RuledOutModels(found)) models.erase(model);
+  return ImpliedModels(models);
+}
 
-NameSet AppendModels() { return DecidedModels({}); }
+/// Decides the models that were asked for and are not in `holds`, and adds those that hold.
+void DecideTheRest(const AppendHistory& appends, const CheckOptions& options, Deadline* deadline,
+                   ModelVerdict* verdict, AppendLook* look, NameSet* holds) {
+  NameSet open = verdict->asked();
+  std::erase_if(open, [&](const std::string& model) { return holds->contains(model); });
+  if (open.empty()) return;
+  try {
+    std::optional<JudgedLevels> judged =
+        JudgeAppendLevels(appends, open, options, deadline, verdict);
+    if (!judged) return;
+    look->undecided = judged->undecided.empty() ? "" : "undecided: " + judged->undecided;
+    holds->merge(judged->holds);
+  } catch (const OutOfTime& late) {
+    look->undecided = std::string("undecided: ") + late.what();
+  }
+}
+
+}  // namespace
 
 CheckResult CheckAppend(const History& history, const CheckOptions& options) {
   CheckResult result;
@@ -171,6 +205,7 @@ CheckResult CheckAppend(const History& history, const CheckOptions& options) {
                  {"reads", reads},
                  {"ambiguous-keys", ambiguous},
                  {"not-orderable", look.stuck}};
+  const bool searched = look.undecided.empty() && reads > 0;
   if (look.undecided.empty() && ambiguous > 0) {
     look.undecided = "an element was appended twice to " + NumberOf("key", ambiguous) +
                      ", whose versions therefore cannot be told apart; append each element once";
@@ -180,8 +215,11 @@ CheckResult CheckAppend(const History& history, const CheckOptions& options) {
   } else if (look.undecided.empty() && reads == 0) {
     look.undecided = "no read of a list completed, so nothing can be said of the appends";
   }
-  verdict.Conclude(DecidedModels(look.unsettled), SearchedAnomalies(look.unsettled),
-                   look.undecided);
+  NameSet holds = HoldByCycles(look, options, verdict.found());
+  if (searched && result.anomaly_count == 0) {
+    DecideTheRest(appends, options, &deadline, &verdict, &look, &holds);
+  }
+  verdict.Conclude(holds, SearchedAnomalies(look.unsettled), look.undecided);
   if (result.verdict == Verdict::kValid && look.stuck == 0 && verdict.found().empty()) {
     result.reason = "the " + std::to_string(happened) +
                     " transactions that happened can be put in one "

@@ -16,8 +16,8 @@ namespace cleave {
 /// proscribes or that `options.anomalies` names. Valid means that all these models hold and that
 /// none of these anomalies is there. For strict serializability this means that one order explains
 /// all reads and respects real time. The verdict is unknown if an element was appended twice to a
-/// key, if nothing was read, if a model asks for more than such a history tells, or if a bound of
-/// `options` was reached.
+/// key, if nothing was read, if an asked anomaly can be neither shown nor excluded, or if a bound
+/// of `options` was reached.
 ///
 /// A transaction of unknown outcome counts as happened if a read shows one of its appends.
 ///
@@ -25,8 +25,5 @@ namespace cleave {
 /// serializable. Otherwise the search is also linear in the transactions that could not be ordered,
 /// except for G-single if the ways back are long (see ReturningEdges).
 CheckResult CheckAppend(const History& history, const CheckOptions& options);
-
-/// The models that it can decide, unless they depend on the order of appends that nobody saw.
-NameSet AppendModels();
 
 }  // namespace cleave

@@ -92,6 +92,11 @@ class AppendHistory : public TransactionColumns {
 /// contradict each other become ambiguous. Throws OutOfTime.
 void CheckObservations(AppendHistory* appends, ModelVerdict* verdict);
 
+/// Reports the future reads that CheckObservations does not see: another transaction's element
+/// follows that of the reader. Such a reader is on a cycle.
+void CheckFutureReads(AppendHistory* appends, std::span<const uint32_t> on_cycles,
+                      ModelVerdict* verdict);
+
 /// Reports lost updates: a transaction read a list and appended to it behind an append that it had
 /// not seen. Each lost update is a cycle of ww and rw on one key. So it is enough to check the
 /// transactions `on_cycles`, unless observations are suspect: then all transactions are checked.

@@ -65,9 +65,9 @@ TEST(AppendModels, EachLevelIsInvalidExactlyIfItIsRuledOut) {
     const NameSet holds = ImpliedModels(strict.data["holds"].get<NameSet>());
     for (const ConsistencyModel& model : ConsistencyModels()) {
       const CheckResult result = AppendUnder(litmus.history, {model.name});
-      const Verdict expected = ruled_out.contains(model.name) ? Verdict::kInvalid
-                               : holds.contains(model.name)   ? Verdict::kValid
-                                                              : Verdict::kUnknown;
+      EXPECT_NE(result.verdict, Verdict::kUnknown) << model.name << ": " << litmus.history;
+      if (!ruled_out.contains(model.name) && !holds.contains(model.name)) continue;
+      const Verdict expected = holds.contains(model.name) ? Verdict::kValid : Verdict::kInvalid;
       EXPECT_EQ(result.verdict, expected) << model.name << ": " << litmus.history;
       EXPECT_EQ(result.anomaly_count > 0, expected == Verdict::kInvalid);
     }
@@ -117,7 +117,7 @@ TEST(AppendModels, AReadOnlyAnomalyIsNamedWhereTheReaderWritesNothing) {
 TEST(AppendModels, AReadOfTheTransactionsOwnLaterAppendIsNoLostUpdate) {
   const CheckResult result =
       AppendUnder("p0: rx1ax1 ok | p1: rx1ax2 ok | p2: rx ok", {"strict-serializable"});
-  EXPECT_TRUE(result.data["anomalies"].contains("internal"));
+  EXPECT_TRUE(result.data["anomalies"].contains("future-read"));
   EXPECT_FALSE(result.data["anomalies"].contains("lost-update")) << result.reason;
 }
 
@@ -128,11 +128,7 @@ TEST(AppendModels, FurtherAnomaliesMayBeAskedFor) {
   EXPECT_THROW(AppendUnder(kWriteSkew, {"PL-1"}, {"G3"}), std::invalid_argument);
 }
 
-TEST(AppendModels, ModelsThatCannotBeDecidedAreUnknown) {
-  const CheckResult result = AppendUnder("ax1ay1 rx1ry rx1ry! ax1ay1!", {"read-atomic"});
-  EXPECT_EQ(result.verdict, Verdict::kUnknown);
-  EXPECT_THAT(result.reason, HasSubstr("cannot decide read-atomic"));
-  EXPECT_THAT(result.data["cannot-tell"].get<NameSet>(), Contains("read-atomic"));
+TEST(AppendModels, AnAnomalyThatCannotBeDecidedIsUnknown) {
   EXPECT_EQ(AppendUnder(kWriteSkew, {"PL-1"}, {"G-update"}).verdict, Verdict::kUnknown);
 }
 

@@ -25,7 +25,29 @@ class Observations {
       if (a_.keys[k].suspect) VersionOrder(k);
     }
     Torn();
+    for (uint32_t t = 0; t < a_.transactions.size(); ++t) FutureReads(t, true);
     Lost();
+  }
+
+  /// Reports the reads that show a later append of their own transaction, on the suspect keys or on
+  /// the others.
+  void FutureReads(uint32_t t, bool suspect) {
+    later_.resize(a_.keys.size(), kNone);
+    const auto mops = a_.MopsOf(t);
+    for (size_t i = mops.size(); i-- > 0;) {
+      const MicroOp& m = mops[i];
+      if (a_.keys[m.key].suspect != suspect || a_.keys[m.key].ambiguous) continue;
+      uint32_t& later = later_[m.key];
+      if (m.write) later = std::min(later, a_.Find(m.key, m.value)->position);
+      if (m.write || later >= a_.Elements(m.value).size()) continue;
+      const auto explain = [&] {
+        return "Inside " + Name(t) + " the read of " + KeyText(m.key) + " returned " +
+               ListText(m.value) + ": it read its own append of " +
+               Text(a_.Elements(m.value)[later]) + " before it was made.";
+      };
+      Report("future-read", explain, {t}, m.key);
+    }
+    for (const MicroOp& m : mops) later_[m.key] = kNone;
   }
 
  private:
@@ -38,8 +60,9 @@ class Observations {
 
   /// `explain` returns the explanation. It is not called for anomalies that are only counted.
   template <class Explain>
-  void Report(const char* name, Explain explain, const Evidence& transactions, uint32_t key) {
-    if (!verdict_.Count(name)) return;
+  void Report(const char* name, Explain explain, const Evidence& transactions, uint32_t key,
+              const char* known_as = "") {
+    if (!verdict_.Count(name, known_as)) return;
     Anomaly anomaly{name,
                     explain(),
                     {},
@@ -56,6 +79,7 @@ class Observations {
   struct Inside {
     const MicroOp* before = nullptr;  // the last read of the key
     std::vector<ValueId> own;         // appended since then, or since the beginning
+    ValueId latest = kNoValue;        // its last append
   };
 
   /// Checks a transaction against itself: a read must show what the transaction read before,
@@ -69,6 +93,7 @@ class Observations {
       if (!a_.keys[key].suspect) continue;
       Inside& state = keys[key];
       if (a_.mops[i].write) {
+        state.latest = a_.mops[i].value;
         state.own.push_back(a_.mops[i].value);
         continue;
       }
@@ -93,7 +118,8 @@ class Observations {
                     : (before != nullptr ? " and then appended " : ", although it had appended ") +
                           JoinText(own) + " itself.");
       };
-      Report("internal", explain, {t}, key);
+      const bool missed = state.latest != kNoValue && (seen.empty() || seen.back() != state.latest);
+      Report("internal", explain, {t}, key, missed ? "missed-own-write" : "");
     }
   }
   std::string JoinText(const std::vector<ValueId>& elements) const {
@@ -224,11 +250,7 @@ class Observations {
         const auto seen = a_.Elements(m.value);
         if (seen.empty()) continue;
         const Append* append = a_.Find(m.key, seen.back());
-        if (append == nullptr) continue;
-        if (append->transaction == t) {
-          if (append->mop > i) BeforeItWasMade(t, m);
-          continue;
-        }
+        if (append == nullptr || append->transaction == t) continue;
         const auto next = next_own.find(append->mop);
         if (next == next_own.end()) continue;
         const auto explain = [&] {
@@ -241,15 +263,6 @@ class Observations {
         Report("G1b", explain, {t, append->transaction}, m.key);
       }
     }
-  }
-
-  void BeforeItWasMade(uint32_t t, const MicroOp& m) {
-    const auto explain = [&] {
-      return "Inside " + Name(t) + " the read of " + KeyText(m.key) + " returned " +
-             ListText(m.value) + ": it read its own append of " +
-             Text(a_.Elements(m.value).back()) + " before it was made.";
-    };
-    Report("internal", explain, {t}, m.key);
   }
 
   void OwnOrder(uint32_t t, uint32_t first, uint32_t second) {
@@ -293,6 +306,7 @@ class Observations {
   AppendHistory& a_;
   ModelVerdict& verdict_;
   const ValueTable& values_;
+  std::vector<uint32_t> later_;  // by key: the first position of the transaction's later appends
 };
 
 }  // namespace
@@ -301,6 +315,14 @@ void CheckObservations(AppendHistory* appends, ModelVerdict* verdict) {
   if (!NumberVersions(appends)) return;
   Observations(appends, verdict).Run();
   NumberSuspectVersions(appends);
+}
+
+void CheckFutureReads(AppendHistory* appends, std::span<const uint32_t> on_cycles,
+                      ModelVerdict* verdict) {
+  Observations observations(appends, verdict);
+  for (const uint32_t node : on_cycles) {
+    if (node < appends->transactions.size()) observations.FutureReads(node, false);
+  }
 }
 
 }  // namespace cleave

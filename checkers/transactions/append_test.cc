@@ -44,18 +44,18 @@ TEST(Append, UnrepeatableReadInsideATransactionIsInternal) {
   EXPECT_EQ(AppendVerdict("p0: ax1rx ok"), "internal");
 }
 
-TEST(Append, AReadOfTheTransactionsOwnLaterAppendIsInternal) {
+TEST(Append, AReadOfTheTransactionsOwnLaterAppendIsAFutureRead) {
   const CheckResult result = AppendResult("p0: rx1ax1 ok");
   EXPECT_EQ(result.verdict, Verdict::kInvalid);
-  EXPECT_EQ(result.anomalies[0].name, "internal");
+  EXPECT_EQ(result.anomalies[0].name, "future-read");
   EXPECT_THAT(result.anomalies[0].explanation,
               HasSubstr("it read its own append of 1 before it was made"));
-  EXPECT_EQ(AppendVerdict("p0: rx1ax1ax2 ok | p1: rx12 ok"), "internal");
+  EXPECT_EQ(AppendVerdict("p0: rx1ax1ax2 ok | p1: rx12 ok"), "future-read");
 }
 
 TEST(Append, AReadOfTheTransactionsOwnLaterAppendIsNoLostUpdate) {
   const CheckResult result = AppendResult("rx1ax1 ax2 rx1ax1! ax2! rx1ax3 rx1ax3!");
-  EXPECT_EQ(result.data["anomalies"].count("internal"), 1u);
+  EXPECT_EQ(result.data["anomalies"].count("future-read"), 1u);
   EXPECT_GT(result.data["not-orderable"], 0);
   EXPECT_EQ(result.data["anomalies"].count("lost-update"), 0u);
 }

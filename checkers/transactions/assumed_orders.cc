@@ -57,6 +57,11 @@ class OrderCollector {
     }
   }
 
+  /// Such a read is an internal anomaly, from which nothing is inferred.
+  bool BehindOwnWrite(uint32_t t, const ExternalRead& read) const {
+    return &read >= h_.ReadsOf(t).data() + h_.ReadsBeforeWrite(t, read.key);
+  }
+
   /// Fills meetings_, and adds the orders inside the transaction. It has few keys, so these are
   /// searched one by one.
   void Meet(uint32_t t) {
@@ -67,6 +72,7 @@ class OrderCollector {
     };
     const bool reads = h_.assumptions.sequential || h_.assumptions.linearizable;
     for (const ExternalRead& read : h_.ReadsOf(t)) {
+      if (BehindOwnWrite(t, read)) continue;
       const auto place = find(read.key);
       if (place == meetings_.end()) {
         meetings_.push_back({read.key, read.writer, read.writer, t});
@@ -76,6 +82,7 @@ class OrderCollector {
       place->last = read.writer;
     }
     for (const ExternalRead& read : h_.ReadsOf(t)) {
+      if (BehindOwnWrite(t, read)) continue;
       const auto written = h_.WritesOf(t);
       if (!std::binary_search(written.begin(), written.end(), read.key)) continue;
       Add(read.key, read.writer, t, t, t, OrderSource::kTransaction);
@@ -134,6 +141,25 @@ std::vector<AssumedOrder> AssumedOrders(const IsolationHistory& history) {
   const KeyAssumptions& a = history.assumptions;
   if (!a.wfr && !a.sequential && !a.linearizable) return {};
   return OrderCollector(history).Run();
+}
+
+std::vector<AssumedOrder> ListedOrders(const IsolationHistory& history) {
+  std::vector<AssumedOrder> orders;
+  const auto add = [&](uint32_t key, uint32_t before, uint32_t after) {
+    orders.push_back({key, before, after, before, after, OrderSource::kList});
+  };
+  std::vector<std::vector<uint32_t>> listed = history.known_order;
+  for (uint32_t k = 0; k < listed.size(); ++k) {
+    for (size_t i = 1; i < listed[k].size(); ++i) add(k, listed[k][i - 1], listed[k][i]);
+    std::sort(listed[k].begin(), listed[k].end());
+  }
+  for (uint32_t t = 1; t < history.transactions.size(); ++t) {
+    for (const uint32_t k : history.WritesOf(t)) {
+      if (listed[k].empty() || std::ranges::binary_search(listed[k], t)) continue;
+      add(k, history.known_order[k].back(), t);
+    }
+  }
+  return orders;
 }
 
 std::vector<std::vector<AssumedOrder>> CyclicVersions(const std::vector<AssumedOrder>& orders) {

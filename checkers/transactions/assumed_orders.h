@@ -16,7 +16,7 @@ namespace cleave {
 /// The version of `key` that `before` wrote precedes the version that `after` wrote. The reason is
 /// that `from` read or wrote the first one before `to` read or wrote the second one.
 struct AssumedOrder {
-  enum class Source : uint8_t { kTransaction, kProcess, kRealTime };
+  enum class Source : uint8_t { kTransaction, kProcess, kRealTime, kList };
   uint32_t key;
   /// Numbers of transactions in the IsolationHistory. `before` is never IsolationHistory::kInitial.
   /// If `after` is kInitial, the assumption does not hold.
@@ -29,6 +29,9 @@ struct AssumedOrder {
 /// follow from the returned ones may be missing. O(n log n + n·c) for n micro-operations, with c
 /// transactions open at once on one key (after Elle's reduction of real time).
 std::vector<AssumedOrder> AssumedOrders(const IsolationHistory& history);
+
+/// The orders of `history.known_order`, which lists show. O(n log n).
+std::vector<AssumedOrder> ListedOrders(const IsolationHistory& history);
 
 /// For each key whose assumed orders contradict each other (Elle's cyclic-versions), returns a
 /// cycle of them, as short as a bounded search finds. An order that puts something before the first

@@ -7,22 +7,32 @@ namespace cleave {
 
 CertainEdges::CertainEdges(const IsolationHistory& history, const VersionChains& chains,
                            const IsolationLevel& level)
-    : h_(history), chains_(chains), level_(level) {
+    : h_(history), chains_(chains), level_(level), unfolded_(level.Unfolded()) {
   using Kind = IsolationLevel::Kind;
   transactions_ = static_cast<uint32_t>(h_.transactions.size());
   width_ = level.kind == Kind::kSnapshot || level.kind == Kind::kPrefix ? 2 : 1;
-  helpers_ = transactions_ * width_;
+  helpers_ = Commit(transactions_ - 1) + 1;
+}
+
+uint32_t CertainEdges::TransactionOf(uint32_t node) const {
+  if (node > Commit(transactions_ - 1)) return kNone;
+  if (!unfolded_) return node / width_;
+  const IsolationTransaction* const first = h_.transactions.data();
+  const auto earlier = [&](const IsolationTransaction& txn) {
+    return Commit(static_cast<uint32_t>(&txn - first)) < node;
+  };
+  return static_cast<uint32_t>(std::partition_point(first, first + transactions_, earlier) - first);
 }
 
 std::vector<OrderEdge> CertainEdges::Build() {
   for (uint32_t t = 1; t < transactions_; ++t) {
-    if (width_ == 2) Add(Begin(t), Commit(t));
+    for (uint32_t node = Begin(t); node < Commit(t); ++node) Add(node, node + 1);
   }
   if (level_.sessions) Sessions();
   if (level_.real_time) RealTime();
   Assume();
   for (uint32_t t = 1; t < transactions_; ++t) {
-    for (const ExternalRead& r : h_.ReadsOf(t)) Follows(r.writer, t);
+    if (level_.kind != IsolationLevel::Kind::kNoG0) Reads(t);
   }
   for (const VersionChains::Chain& chain : chains_.chains()) {
     for (uint32_t v = chain.first; chains_.next(v) != kNone; v = chains_.next(v)) {
@@ -39,10 +49,33 @@ std::vector<OrderEdge> CertainEdges::Build() {
 
 void CertainEdges::Replaces(uint32_t v, uint32_t writer, int32_t choice) {
   const uint32_t owner = chains_.owner(v);
-  if (owner != IsolationHistory::kInitial) Add(Commit(owner), ReplacedAt(writer), choice);
+  if (owner != IsolationHistory::kInitial)
+    Add(Commit(owner), ReplacedAt(writer, chains_.key(v)), choice);
   for (const uint32_t reader : chains_.Readers(v)) {
-    if (reader != writer) AddRw(reader, Commit(writer), choice);
+    if (reader != writer) AddRw(reader, v, Commit(writer), choice);
   }
+}
+
+void CertainEdges::Reads(uint32_t t) {
+  uint32_t node = Begin(t);
+  for (const ExternalRead& read : h_.ReadsOf(t)) {
+    if (read.writer != IsolationHistory::kInitial && read.writer != t)
+      Add(Commit(read.writer), node);
+    node += unfolded_;
+  }
+}
+
+void CertainEdges::AddRw(uint32_t reader, uint32_t version, uint32_t to, int32_t choice) {
+  const uint32_t key = chains_.key(version);
+  const IsolationLevel::Rw rw = level_.RwOf(h_, reader, key);
+  if (rw == IsolationLevel::Rw::kIgnored) return;
+  uint32_t last_read = 0;  // earlier reads of the version lead to this one
+  for (uint32_t i = 0; unfolded_ && i < h_.ReadsOf(reader).size(); ++i) {
+    const ExternalRead read = h_.ReadsOf(reader)[i];
+    if (read.key == key && read.writer == chains_.owner(version)) last_read = i;
+  }
+  (rw == IsolationLevel::Rw::kOnce ? rw_ : edges_)
+      .push_back({Begin(reader) + last_read, to, choice});
 }
 
 void CertainEdges::Sessions() {
@@ -69,7 +102,7 @@ void CertainEdges::Assume() {
     if (between)
       Replaces(between->first, chains_.owner(between->second), 0);
     else
-      Add(Commit(a.before), ReplacedAt(a.after));
+      Add(Commit(a.before), ReplacedAt(a.after, a.key));
     const auto rests_on_it = [&](const OrderEdge& e) {
       assumed_of_.try_emplace(uint64_t{e.from} << 32 | e.to, i);
     };
@@ -112,16 +145,17 @@ void CertainEdges::FirstChain(uint32_t k) {
   if (chains_.owner(last) != IsolationHistory::kInitial) {
     const uint32_t commit = helpers_++;
     Add(Commit(chains_.owner(last)), commit);
-    for (const uint32_t w : writers) Add(commit, ReplacedAt(w));
+    for (const uint32_t w : writers) Add(commit, ReplacedAt(w, k));
   }
+  if (level_.IgnoresRw()) return;
   for (const uint32_t w : writers) Add(end, Commit(w));
   for (const uint32_t reader : chains_.Readers(last)) {
     if (!writes(reader)) {
-      AddRw(reader, end);
+      AddRw(reader, last, end);
       continue;
     }
     for (const uint32_t w : writers) {
-      if (w != reader) AddRw(reader, Commit(w));
+      if (w != reader) AddRw(reader, last, Commit(w));
     }
   }
 }

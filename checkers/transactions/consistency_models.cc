@@ -30,7 +30,8 @@ constexpr ConsistencyModel kModels[] = {
     {"forward-consistent-view", "PL-FCV", "consistent-view", "G-SIb"},
     {"update-serializable", "PL-3U", "forward-consistent-view", "G-update"},
     {"repeatable-read", "PL-2.99", "cursor-stability monotonic-atomic-view", "G2-item"},
-    {"read-atomic", "RA", "monotonic-atomic-view", "internal"},
+    {"biswas-enea-read-committed", "", "monotonic-atomic-view", "missed-own-write"},
+    {"read-atomic", "RA", "biswas-enea-read-committed", "internal"},
     {"update-atomic", "UA", "read-atomic", "lost-update"},
     {"causal-cerone", "", "read-atomic", ""},
     {"prefix", "prefix-consistency PC", "causal-cerone", ""},
@@ -46,8 +47,10 @@ constexpr ConsistencyModel kModels[] = {
     {"strong-session-read-uncommitted", "strong-session-PL-1", "read-uncommitted", "G0-process"},
     {"strong-session-read-committed", "strong-session-PL-2",
      "read-committed strong-session-read-uncommitted", "G1-process"},
-    {"strong-session-read-atomic", "strong-session-RA", "read-atomic strong-session-read-committed",
-     ""},
+    {"strong-session-biswas-enea-read-committed", "",
+     "biswas-enea-read-committed strong-session-read-committed", ""},
+    {"strong-session-read-atomic", "strong-session-RA",
+     "read-atomic strong-session-biswas-enea-read-committed", ""},
     {"causal", "CC strong-session-causal", "causal-cerone strong-session-read-atomic", ""},
     {"strong-session-prefix", "strong-session-PC", "prefix causal", ""},
     {"strong-session-parallel-snapshot-isolation", "strong-session-PSI",
@@ -120,6 +123,9 @@ constexpr AnomalyRow kAnomalies[] = {
     {"cyclic-versions", ""},
     {"unwritten", ""},
     {"internal", ""},
+    {"missed-own-write", "internal"},
+    // A read of the transaction's own later write is a wr from the transaction to itself.
+    {"future-read", "G1c internal"},
     // A read misses an append that was acknowledged before it: a cycle of one rw and real time.
     {"lost-append", "G-single-item-realtime"},
     // Two updates of one version are a ww and an rw on one item, whichever came first.

@@ -17,7 +17,7 @@ using RelationType = IsolationRelation::Type;
 /// list of those that are named.
 class CoreWords {
  public:
-  CoreWords(const RegisterHistory& registers, const IsolationHistory& core)
+  CoreWords(const TransactionColumns& registers, const IsolationHistory& core)
       : r_(registers), core_(core) {}
 
   /// The edge between two places of a picture. Its sentence calls the transactions by these places.
@@ -73,7 +73,8 @@ class CoreWords {
         return from + " wrote " + Written(r.from, r.key) + " to " + r_.KeyText(r.key) + ", and " +
                to + "'s " + Written(r.to, r.key) + " came after.";
       case RelationType::kRw:
-        return from + " read " + r_.KeyText(r.key) + " as " + Read(r.from, r.key) +
+        return from + " read " + r_.KeyText(r.key) + " as " +
+               (r.read_from == kNone ? Read(r.from, r.key) : Version(r.read_from, r.key)) +
                ", before it was replaced by " + Written(r.to, r.key) + ", written by " + to + ".";
       case RelationType::kProcess: return from + " came before " + to + " in the same process.";
       case RelationType::kRealTime: break;
@@ -97,6 +98,9 @@ class CoreWords {
       case AssumedOrder::Source::kTransaction: return first + " before it " + second;
       case AssumedOrder::Source::kProcess:
         return first + " before " + name(a.to) + ", in the same process, " + second;
+      case AssumedOrder::Source::kList:
+        return "A read of " + key + " shows an append of " + name(a.from) + ", and an append of " +
+               name(a.to) + " behind it or not at all";
       case AssumedOrder::Source::kRealTime: break;
     }
     return first + " and had returned (event " + std::to_string(core_.transactions[a.from].ret) +
@@ -128,7 +132,7 @@ class CoreWords {
     for (const MicroOp& m : r_.MopsOf(core_.transactions[t].transaction)) {
       if (m.write && m.key == key) text = Text(m.value);
     }
-    return text;
+    return r_.lists() ? "[… " + text + "]" : text;
   }
 
  private:
@@ -144,9 +148,11 @@ class CoreWords {
     return found;
   }
 
-  std::string Text(ValueId value) const { return r_.history.values().ToShortText(value); }
+  std::string Text(ValueId value) const {
+    return r_.lists() && value == kNull ? "[]" : r_.history.values().ToShortText(value);
+  }
 
-  const RegisterHistory& r_;
+  const TransactionColumns& r_;
   const IsolationHistory& core_;
 };
 

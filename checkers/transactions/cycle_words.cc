@@ -10,7 +10,7 @@ namespace {
 
 class WeakWords {
  public:
-  WeakWords(const RegisterHistory& registers, const IsolationHistory& history,
+  WeakWords(const TransactionColumns& registers, const IsolationHistory& history,
             const std::vector<WeakStep>& cycle)
       : words_(registers, history), registers_(registers), assumed_(AssumedOrders(history)) {
     for (const WeakStep& step : cycle) {
@@ -128,14 +128,14 @@ class WeakWords {
   }
 
   const CoreWords words_;
-  const RegisterHistory& registers_;
+  const TransactionColumns& registers_;
   const std::vector<AssumedOrder> assumed_;
   std::vector<uint32_t> named_;
 };
 
 }  // namespace
 
-Anomaly ExplainWeakCycle(const RegisterHistory& registers, const IsolationHistory& history,
+Anomaly ExplainWeakCycle(const TransactionColumns& registers, const IsolationHistory& history,
                          const std::vector<WeakStep>& cycle, const std::string& level_name) {
   const auto forced = [](const WeakStep& step) {
     return step.edge.reason == CommitReason::kForced;
@@ -166,7 +166,7 @@ Anomaly ExplainWeakCycle(const RegisterHistory& registers, const IsolationHistor
   return anomaly;
 }
 
-Anomaly ExplainCyclicVersions(const RegisterHistory& registers, const IsolationHistory& history,
+Anomaly ExplainCyclicVersions(const TransactionColumns& registers, const IsolationHistory& history,
                               const std::vector<AssumedOrder>& circle, const std::string& premise) {
   const CoreWords words(registers, history);
   std::vector<uint32_t> named;
@@ -187,9 +187,10 @@ Anomaly ExplainCyclicVersions(const RegisterHistory& registers, const IsolationH
   }
   Anomaly anomaly;
   anomaly.name = "cyclic-versions";
-  anomaly.explanation = premise + ", the versions of " + key +
-                        (circle.size() > 1 ? " form a cycle: each comes before the next. "
-                                           : " include one before the initial value. ");
+  anomaly.explanation =
+      premise + ", the versions of " + key +
+      (circle[0].after != IsolationHistory::kInitial ? " form a cycle: each comes before the next. "
+                                                     : " include one before the initial value. ");
   anomaly.explanation.back() = '\n';
   for (const uint32_t t : named) anomaly.explanation += name(t) + " is " + words.Name(t) + ". ";
   for (const std::string& step : steps) anomaly.explanation += step + " ";

@@ -44,6 +44,11 @@ IsolationHistory Restricted(const IsolationHistory& history, const std::vector<u
     for (const ExternalRead& read : reads) {
       if (number(read.writer) != kNone) out.reads.push_back({read.key, number(read.writer)});
     }
+    for (const uint32_t key : writes) {
+      const auto kept = [&](const ExternalRead& read) { return number(read.writer) != kNone; };
+      const auto before = reads.first(history.ReadsBeforeWrite(t, key));
+      out.reads_before.push_back(static_cast<uint32_t>(std::ranges::count_if(before, kept)));
+    }
     out.writes.insert(out.writes.end(), writes.begin(), writes.end());
     txn.reads_end = static_cast<uint32_t>(out.reads.size());
     txn.writes_end = static_cast<uint32_t>(out.writes.size());
@@ -72,17 +77,22 @@ std::vector<IsolationRelation> CertainRelations(const IsolationHistory& history,
   std::vector<IsolationRelation> relations;
   const auto count = static_cast<uint32_t>(history.transactions.size());
   const auto add = [&](uint32_t from, uint32_t to, Type type, uint32_t key = kNone,
-                       const std::optional<AssumedOrder>& assumed = std::nullopt) {
+                       const std::optional<AssumedOrder>& assumed = std::nullopt,
+                       uint32_t read_from = kNone) {
+    if (type == Type::kWr && level.kind == IsolationLevel::Kind::kNoG0) return;
+    if (type == Type::kRw && level.kind != IsolationLevel::Kind::kUpdateAtomic &&
+        level.RwOf(history, from, key) == IsolationLevel::Rw::kIgnored)
+      return;
     if (from != to && from != IsolationHistory::kInitial) {
-      relations.push_back({from, to, type, key, assumed});
+      relations.push_back({from, to, type, key, assumed, read_from});
     }
   };
-  const VersionChains chains(history, level.kind != IsolationLevel::Kind::kPrefix);
+  const VersionChains chains(history, level.ForbidsLostUpdates());
   const auto replaced = [&](uint32_t version, uint32_t writer,
                             const std::optional<AssumedOrder>& assumed = std::nullopt) {
     add(chains.owner(version), writer, Type::kWw, chains.key(version), assumed);
     for (const uint32_t reader : chains.Readers(version)) {
-      add(reader, writer, Type::kRw, chains.key(version), assumed);
+      add(reader, writer, Type::kRw, chains.key(version), assumed, chains.owner(version));
     }
   };
   for (uint32_t t = 1; t < count; ++t) {
@@ -134,6 +144,15 @@ std::optional<CirclePlace> Along(const IsolationRelation& r, CirclePlace at,
   if (r.from != at.transaction) return std::nullopt;
   const bool rw = r.type == Type::kRw;
   switch (kind) {
+    case IsolationLevel::Kind::kUpdateAtomic:
+    case IsolationLevel::Kind::kUpdateSerializable:
+    case IsolationLevel::Kind::kMonotonicView:
+    case IsolationLevel::Kind::kMonotonicSnapshot:
+      if (rw) return std::nullopt;  // the relations do not tell whether such a cycle is forbidden
+      [[fallthrough]];
+    case IsolationLevel::Kind::kNoG0:
+    case IsolationLevel::Kind::kNoG1c:
+    case IsolationLevel::Kind::kCursor:
     case IsolationLevel::Kind::kSerializable: return CirclePlace{r.to, false};
     case IsolationLevel::Kind::kParallelSnapshot:
       if (rw && at.second) return std::nullopt;

@@ -30,6 +30,7 @@ struct IsolationRelation {
   uint32_t key = UINT32_MAX;  // of kWw, kWr, kRw
   /// Of kWw and kRw: the assumption that the relation rests on, if it needs one.
   std::optional<AssumedOrder> assumed = std::nullopt;
+  uint32_t read_from = UINT32_MAX;  // of kRw: the writer of the version that was read
 };
 
 /// All relations that the level asks for, of a small history. O(transactions² · micro-operations).

@@ -12,7 +12,7 @@
 
 namespace cleave {
 
-/// A read of what another transaction wrote. The reader had not written the key itself before.
+/// A read of what another transaction wrote.
 struct ExternalRead {
   uint32_t key;
   uint32_t writer;  // IsolationHistory::kInitial: the key as it was at first
@@ -48,13 +48,17 @@ struct IsolationHistory {
   std::vector<IsolationTransaction> transactions;
   std::vector<ExternalRead> reads;  // in the order of the program, grouped by transaction
   std::vector<uint32_t> writes;     // keys, each once and in order, grouped by transaction
+  /// By write: how many of its transaction's `reads` come before the first write of that key. If
+  /// this is empty, all do.
+  std::vector<uint32_t> reads_before;
   size_t keys = 0, sessions = 0;
   /// If false, calls and returns say nothing about the order between sessions (see
   /// History::real_time).
   bool real_time = true;
   KeyAssumptions assumptions;
   /// By key: writers whose versions follow each other in this order. Lists show such an order,
-  /// registers do not. All other writers of the key come after the last of these.
+  /// registers do not. All other writers of the key come after the last of these. A writer is
+  /// listed twice if another one appended between two of its appends.
   std::vector<std::vector<uint32_t>> known_order;
 
   std::span<const ExternalRead> ReadsOf(uint32_t t) const {
@@ -65,11 +69,19 @@ struct IsolationHistory {
     const IsolationTransaction& txn = transactions[t];
     return std::span(writes).subspan(txn.writes_begin, txn.writes_end - txn.writes_begin);
   }
+  bool Writes(uint32_t t, uint32_t key) const;
+  /// How many of ReadsOf(t) come before its first write of the key; all if there is no such write.
+  uint32_t ReadsBeforeWrite(uint32_t t, uint32_t key) const;
 };
 
-/// The observations of the argument must have been checked and found without an anomaly that makes
-/// them meaningless (see CheckObservations). Then every read has one writer. O(micro-operations).
+/// The observations of the argument must have been checked (see CheckObservations). A read is left
+/// out unless it shows the initial version or a write of another transaction that happened.
+/// O(micro-operations).
 IsolationHistory MakeIsolationHistory(const AppendHistory& appends);
 IsolationHistory MakeIsolationHistory(const RegisterHistory& registers);
+
+/// The entry of known_order for a key whose elements are in the order of `list`.
+std::vector<uint32_t> WritersOfList(const AppendHistory& appends, const IsolationHistory& history,
+                                    uint32_t key, std::span<const ValueId> list);
 
 }  // namespace cleave

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <cadical.hpp>
+#include <optional>
 
 #include "checkers/no_index.h"
 #include "checkers/transactions/certain_edges.h"
@@ -28,11 +29,9 @@ class OrderSearch {
       : h_(history),
         level_(level),
         until_(until),
-        chains_(history, level.kind != Level::Kind::kPrefix),
+        chains_(history, level.ForbidsLostUpdates()),
         edges_(history, chains_, level),
-        choices_(history, chains_) {
-    solver_.set("quiet", 1);
-  }
+        choices_(history, chains_) {}
 
   IsolationOrder Run() {
     std::vector<OrderEdge> certain = edges_.Build();
@@ -47,6 +46,7 @@ class OrderSearch {
     // No choice has been made yet, so a cycle here is already a violation.
     order_ = graph.Sorted(priority_);
     if (order_.size() < graph.nodes()) return Contradiction(graph);
+    if (level_.IgnoresRw()) return Holds();  // the versions can follow this order
     for (uint32_t i = 0; i < order_.size(); ++i) priority_[order_[i]] = i;
     const std::vector<uint64_t> moments = Moments();
     choices_.Guess([&](uint32_t chain) { return moments[chain]; });
@@ -57,7 +57,7 @@ class OrderSearch {
       try {
         if (order_.size() < graph.nodes())
           Learn(graph);
-        else if (!LearnRw(graph, chosen_rw))
+        else if (!LearnRw(graph, chosen_rw) && !LearnMissedWrites())
           return Holds();
       } catch (const OutOfTime&) {
         return Late();
@@ -65,16 +65,22 @@ class OrderSearch {
       if (Clock::now() > until_) return Late();
       int status = kUnknown;
       while (status != kSatisfiable) {
-        solver_.limit("conflicts", 20'000);
-        status = solver_.solve();
+        Solver().limit("conflicts", 20'000);
+        status = Solver().solve();
         if (status == kUnsatisfiable) return Violated();
         if (Clock::now() > until_) return Late();
-        if (status == kSatisfiable && !choices_.Follow(&solver_)) status = kUnknown;
+        if (status == kSatisfiable && !choices_.Follow(&Solver())) status = kUnknown;
       }
     }
   }
 
  private:
+  /// Making a solver takes longer than most small searches, which need none.
+  CaDiCaL::Solver& Solver() {
+    if (!solver_) solver_.emplace().set("quiet", 1);
+    return *solver_;
+  }
+
   /// If nothing else decides, the transaction that returned first comes first.
   void Prioritise() {
     priority_.assign(edges_.nodes(), 0);
@@ -143,6 +149,51 @@ class OrderSearch {
     return learnt > 0;
   }
 
+  /// Under update atomicity, it is a clause if a transaction missed a write of one that it sees.
+  /// Returns false if none did.
+  bool LearnMissedWrites() {
+    if (level_.kind != Level::Kind::kUpdateAtomic) return false;
+    std::vector<std::vector<uint32_t>> writers(h_.keys);  // so far, in the order of their versions
+    size_t learnt = 0;
+    for (const uint32_t node : order_) {
+      const uint32_t t = edges_.TransactionOf(node);
+      if (t == kNone) continue;
+      for (const ExternalRead& read : h_.ReadsOf(t)) {
+        const std::vector<uint32_t>& of_key = writers[read.key];
+        for (size_t i = of_key.size(); i-- > 0 && of_key[i] != read.writer;) {
+          Step(1);
+          if (LearnIfSeen(of_key[i], t, read) && ++learnt >= kCyclesARound) return true;
+        }
+      }
+      for (const uint32_t key : h_.WritesOf(t)) writers[key].push_back(t);
+    }
+    return learnt > 0;
+  }
+
+  /// `missed` comes before `t` and wrote a newer version than `read` shows. Returns whether `t`
+  /// sees it, because `t` reads from it or overwrites it.
+  bool LearnIfSeen(uint32_t missed, uint32_t t, const ExternalRead& read) {
+    int32_t seen = 0;
+    const auto from_it = [&](const ExternalRead& other) { return other.writer == missed; };
+    if (std::ranges::none_of(h_.ReadsOf(t), from_it)) {
+      const auto keys = h_.WritesOf(t);
+      const auto shared =
+          std::ranges::find_if(keys, [&](uint32_t key) { return h_.Writes(missed, key); });
+      if (shared == keys.end()) return false;
+      seen = ChoiceOf(missed, t, *shared);
+    }
+    LearnCycle({{missed, t, seen}, {t, missed, ChoiceOf(read.writer, missed, read.key)}});
+    return true;
+  }
+
+  /// The choice that puts the version of `before` in front of that of `after`; 0 if none is needed.
+  int32_t ChoiceOf(uint32_t before, uint32_t after, uint32_t key) {
+    const uint32_t a = chains_.ChainOf(chains_.VersionOf(before, key));
+    const uint32_t b = chains_.ChainOf(chains_.VersionOf(after, key));
+    whole_chains_.push_back(a);
+    return a == b || a == key ? 0 : choices_.Literal(a, b);
+  }
+
   void Step(uint64_t steps) {
     steps_ += steps;
     if (steps_ < kStepsBetweenLooks) return;
@@ -152,12 +203,12 @@ class OrderSearch {
 
   void LearnCycle(const std::vector<OrderEdge>& cycle) {
     for (const OrderEdge& step : cycle) {
-      if (step.choice != 0) choices_.Use(step.choice, &solver_);
+      if (step.choice != 0) choices_.Use(step.choice, &Solver());
     }
     for (const OrderEdge& step : cycle) {
-      if (step.choice != 0) solver_.add(-step.choice);
+      if (step.choice != 0) Solver().add(-step.choice);
     }
-    solver_.add(0);
+    Solver().add(0);
     Note(cycle);
   }
 
@@ -195,7 +246,8 @@ class OrderSearch {
 
   IsolationOrder Holds() {
     out_.decision = IsolationOrder::Decision::kHolds;
-    if (level_.kind == Level::Kind::kParallelSnapshot) return std::move(out_);
+    if (level_.kind == Level::Kind::kParallelSnapshot || level_.kind > Level::Kind::kPrefix)
+      return std::move(out_);
     for (const uint32_t node : order_) {
       const uint32_t t = edges_.TransactionOf(node);
       if (t != kNone && t != IsolationHistory::kInitial) out_.order.push_back(t);
@@ -253,7 +305,7 @@ class OrderSearch {
   const VersionChains chains_;
   CertainEdges edges_;
   VersionChoices choices_;
-  CaDiCaL::Solver solver_;
+  std::optional<CaDiCaL::Solver> solver_;
   std::vector<OrderEdge> certain_rw_;
   std::vector<uint32_t> priority_, order_, suspects_, whole_chains_;
   uint64_t steps_ = 0;

@@ -29,10 +29,45 @@ struct IsolationLevel {
   /// lets both. Under kParallelSnapshot the store has several copies, and a snapshot is that of one
   /// copy. The copies learn of transactions in different orders, but always of causes first. Then
   /// every cycle has at least two rw (Cerone & Gotsman, "Analysing snapshot isolation", JACM 2018).
-  enum class Kind : uint8_t { kSerializable, kSnapshot, kParallelSnapshot, kPrefix };
+  enum class Kind : uint8_t {
+    kSerializable,
+    kSnapshot,
+    kParallelSnapshot,
+    kPrefix,
+    kNoG0,                // no cycle of ww
+    kNoG1c,               // no cycle of ww and wr, which the kinds below forbid too
+    kCursor,              // a transaction that writes a key replaces the version that it read
+    kUpdateAtomic,        // it sees all writes of those that it reads from or overwrites
+    kUpdateSerializable,  // every cycle has at least two transactions that only read
+    kMonotonicView,       // a read sees all that its transaction depends on by then
+    kMonotonicSnapshot,   // each step has a snapshot, no older than that of the step before
+  };
   Kind kind = Kind::kSerializable;
   bool sessions = false;   // "strong session": a session's transactions keep their order
   bool real_time = false;  // "strict", "strong": one that returned precedes one called later
+
+  /// Whether a transaction that reads a version and writes its key must replace that version.
+  bool ForbidsLostUpdates() const { return kind != Kind::kPrefix && !IgnoresRw() && !Unfolded(); }
+  bool IgnoresRw() const { return kind == Kind::kNoG0 || kind == Kind::kNoG1c; }
+  /// Whether the order of the steps inside a transaction matters (Adya's unfolded graph).
+  bool Unfolded() const { return kind == Kind::kMonotonicView || kind == Kind::kMonotonicSnapshot; }
+
+  /// What an rw from `reader` on `key` is to a forbidden cycle: no edge, one of a kind of which the
+  /// cycle has at most one, or an edge like any other.
+  enum class Rw : uint8_t { kIgnored, kOnce, kEdge };
+  Rw RwOf(const IsolationHistory& history, uint32_t reader, uint32_t key) const {
+    switch (kind) {
+      case Kind::kNoG0:
+      case Kind::kNoG1c: return Rw::kIgnored;
+      case Kind::kCursor:
+      case Kind::kUpdateAtomic: return history.Writes(reader, key) ? Rw::kEdge : Rw::kIgnored;
+      case Kind::kUpdateSerializable:
+        return history.WritesOf(reader).empty() ? Rw::kOnce : Rw::kEdge;
+      case Kind::kParallelSnapshot:
+      case Kind::kMonotonicView: return Rw::kOnce;
+      default: return Rw::kEdge;
+    }
+  }
 };
 
 struct IsolationOrder {
@@ -40,7 +75,7 @@ struct IsolationOrder {
   Decision decision = Decision::kUndecided;
   /// kHolds: the transactions in an order that shows it. Under snapshot isolation and prefix
   /// consistency each one is there twice: where it begins and where it commits. Empty under
-  /// parallel snapshot isolation, which no order shows.
+  /// parallel snapshot isolation and the kinds behind kPrefix, which no order shows.
   std::vector<uint32_t> order;
   /// kViolated: these transactions violate the level by themselves.
   std::vector<uint32_t> core;

@@ -73,7 +73,7 @@ std::string ClassOf(const std::vector<IsolationRelation>& circle) {
 }
 
 /// See ShapeRemark.
-std::string RemarkOn(const RegisterHistory& registers, const IsolationHistory& core,
+std::string RemarkOn(const TransactionColumns& registers, const IsolationHistory& core,
                      const std::vector<IsolationRelation>& circle) {
   if (circle.empty()) return "";
   std::string types;
@@ -91,7 +91,7 @@ std::string RemarkOn(const RegisterHistory& registers, const IsolationHistory& c
   });
 }
 
-Anomaly ExplainLostUpdate(const RegisterHistory& registers, const IsolationHistory& core,
+Anomaly ExplainLostUpdate(const TransactionColumns& registers, const IsolationHistory& core,
                           const LostUpdate& lost) {
   const CoreWords words(registers, core);
   const std::string key = registers.KeyText(lost.key);
@@ -115,7 +115,7 @@ Anomaly ExplainLostUpdate(const RegisterHistory& registers, const IsolationHisto
 
 /// No level above read committed lets a transaction read two versions of a key, whatever the other
 /// transactions did.
-Anomaly ExplainFracturedRead(const RegisterHistory& registers, const IsolationHistory& core,
+Anomaly ExplainFracturedRead(const TransactionColumns& registers, const IsolationHistory& core,
                              const FracturedRead& fractured) {
   const CoreWords words(registers, core);
   std::vector<uint32_t> named{fractured.reader};
@@ -158,13 +158,16 @@ std::vector<IsolationRelation> CircleByVersions(IsolationHistory core,
 
 }  // namespace
 
-Anomaly ExplainCore(const RegisterHistory& registers, const IsolationHistory& history,
+Anomaly ExplainCore(const TransactionColumns& registers, const IsolationHistory& history,
                     const std::vector<uint32_t>& core, const IsolationLevel& level,
                     const std::string& level_name) {
   const IsolationHistory small = Restricted(history, core);
   const CoreWords words(registers, small);
-  if (const auto lost = FindLostUpdate(small)) return ExplainLostUpdate(registers, small, *lost);
-  if (const auto fractured = FindFracturedRead(small)) {
+  if (const auto lost = FindLostUpdate(small); lost && level.ForbidsLostUpdates())
+    return ExplainLostUpdate(registers, small, *lost);
+  const bool repeatable =
+      !level.IgnoresRw() && !level.Unfolded() && level.kind != IsolationLevel::Kind::kCursor;
+  if (const auto fractured = FindFracturedRead(small); fractured && repeatable) {
     return ExplainFracturedRead(registers, small, *fractured);
   }
   const auto relations = CertainRelations(small, level);

@@ -3,17 +3,13 @@
 
 #include <algorithm>
 
+#include "checkers/transactions/level_methods.h"
+
 namespace cleave {
 namespace {
 
 /// How many anomalies of one class are explained, so that many of one class do not hide the others.
 constexpr uint64_t kExplained = 4;
-
-/// Whether a model is about single objects. Such models are not judged for transactions.
-bool OfSingleObjects(const std::string& model) {
-  static const NameSet kModels = ImpliedModels({"linearizable"});
-  return kModels.contains(model);
-}
 
 NameSet Minus(const NameSet& from, const NameSet& what) {
   NameSet rest;
@@ -26,11 +22,9 @@ NameSet Minus(const NameSet& from, const NameSet& what) {
 
 ModelVerdict::ModelVerdict(const CheckOptions& options, CheckResult* result)
     : max_anomalies_(options.max_anomalies), result_(*result) {
-  models_.insert(options.consistency_models.begin(), options.consistency_models.end());
+  models_ = AskedModels(options);
   anomalies_.insert(options.anomalies.begin(), options.anomalies.end());
-  models_ = StrongestModels(models_);
-  proscribed_ = ProscribedAnomalies(models_);
-  proscribed_.merge(ImplyingAnomalies(anomalies_));
+  proscribed_ = ForbiddenAnomalies(models_, options.anomalies);
 }
 
 bool ModelVerdict::Count(const std::string& name, const std::string& known_as) {
@@ -47,9 +41,19 @@ bool ModelVerdict::Count(const std::string& name, const std::string& known_as) {
 
 void ModelVerdict::Explain(Anomaly anomaly) { result_.anomalies.push_back(std::move(anomaly)); }
 
+void ModelVerdict::Refute(const NameSet& models, CheckResult evidence) {
+  refuted_.insert(models.begin(), models.end());
+  result_.anomaly_count += evidence.anomaly_count;
+  for (Anomaly& anomaly : evidence.anomalies) {
+    ++counts_[anomaly.name];
+    Explain(std::move(anomaly));
+  }
+}
+
 void ModelVerdict::Conclude(const NameSet& decided, const NameSet& searched,
                             const std::string& undecided) {
-  const NameSet ruled_out = RuledOutModels(found_);
+  NameSet ruled_out = RuledOutModels(found_);
+  ruled_out.merge(StrongerModels(refuted_));
   const NameSet holds = undecided.empty() ? ImpliedModels(Minus(decided, ruled_out)) : NameSet{};
   const NameSet weakest = WeakestModels(ruled_out);
   NameSet cannot_tell;

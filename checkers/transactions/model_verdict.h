@@ -22,6 +22,10 @@ class ModelVerdict {
   /// Adds an anomaly for which Count returned true.
   void Explain(Anomaly anomaly);
 
+  /// Adds models that another search found violated, with its anomalies.
+  void Refute(const NameSet& models, CheckResult evidence);
+
+  const NameSet& asked() const { return models_; }
   const NameSet& found() const { return found_; }
 
   /// Sets the verdict, the reason and the figures not, also-not, holds, cannot-tell, anomalies and
@@ -40,7 +44,7 @@ class ModelVerdict {
 
   const size_t max_anomalies_;
   NameSet models_, anomalies_;  // asked for
-  NameSet proscribed_, found_;
+  NameSet proscribed_, found_, refuted_;
   std::map<std::string, uint64_t> counts_, allowed_;
   CheckResult& result_;
 };

@@ -9,7 +9,8 @@
 namespace cleave {
 
 RegisterHistory::RegisterHistory(const History& h, Deadline* deadline, const std::string& first)
-    : TransactionColumns(h, Kind::kRegister, deadline), initial(FindJsonText(h.values(), first)) {
+    : TransactionColumns(h, Kind::kRegister, deadline) {
+  initial = FindJsonText(h.values(), first);
   for (uint32_t i = 0; i < history.operations().size(); ++i) Take(i);
   happened_.resize(transactions.size());
   ambiguous_.resize(names.size());
@@ -79,22 +80,39 @@ namespace {
 class RegisterObservations {
  public:
   RegisterObservations(const RegisterHistory& registers, const CheckOptions& options,
-                       CheckResult* result)
-      : r_(registers), options_(options), result_(*result), values_(registers.history.values()) {}
+                       CheckResult* result, ObservedAnomalies* observed)
+      : r_(registers),
+        options_(options),
+        result_(*result),
+        observed_(observed),
+        values_(registers.history.values()) {}
 
   bool Run() {
     next_own_.resize(r_.mops.size(), UINT32_MAX);
     for (uint32_t t = 0; t < r_.transactions.size(); ++t) LaterWrites(t);
     for (uint32_t t = 0; t < r_.transactions.size(); ++t) {
-      if (r_.Happened(t)) Reads(t);
+      if (!r_.Happened(t)) continue;
+      Reads(t);
+      if (observed_ != nullptr && observed_->compare_reads) CompareReads(t);
     }
     return meaningful_;
   }
 
  private:
   /// `explain` returns the explanation. It is not called for anomalies that are only counted.
+  /// `known_as` names the special case that the anomaly is.
   template <class Explain>
-  void Report(const char* name, Explain explain, std::vector<uint32_t> transactions, uint32_t key) {
+  void Report(const char* name, Explain explain, std::vector<uint32_t> transactions, uint32_t key,
+              const char* known_as = nullptr) {
+    if (observed_ != nullptr) {
+      const std::string exact = known_as == nullptr ? name : known_as;
+      observed_->found.insert(exact);
+      if (!observed_->forbidden.contains(exact)) {
+        ++observed_->allowed[name];
+        return;
+      }
+    }
+    meaningful_ = false;
     ++result_.anomaly_count;
     if (result_.anomalies.size() >= options_.max_anomalies) return;
     std::sort(transactions.begin(), transactions.end());
@@ -127,10 +145,23 @@ class RegisterObservations {
       if (m.write) {
         last_own_[m.key] = i;
       } else if (const auto own = last_own_.find(m.key); own != last_own_.end()) {
-        if (r_.mops[own->second].value != m.value) Internal(t, i, own->second);
+        if (r_.mops[own->second].value == m.value) continue;
+        Internal(t, i, own->second);
+        External(t, i);
       } else {
         External(t, i);
       }
+    }
+  }
+
+  /// Reads behind a write of the transaction are left to Reads.
+  void CompareReads(uint32_t t) {
+    last_own_.clear();
+    for (uint32_t i = r_.transactions[t].begin; i < r_.transactions[t].end; ++i) {
+      uint32_t& last = last_own_.try_emplace(r_.mops[i].key, i).first->second;
+      if (r_.mops[last].write) continue;
+      if (!r_.mops[i].write && r_.mops[i].value != r_.mops[last].value) Internal(t, i, last);
+      last = i;
     }
   }
 
@@ -142,16 +173,17 @@ class RegisterObservations {
   /// ".\nProcess 0's txn … (event 2) read it".
   std::string ReadBy(uint32_t t) const { return ".\n" + Capital(r_.NameOf(t)) + " read it"; }
 
-  void Internal(uint32_t t, uint32_t read, uint32_t write) {
-    meaningful_ = false;
+  void Internal(uint32_t t, uint32_t read, uint32_t earlier) {
+    const bool written = r_.mops[earlier].write;
     Report(
         "internal",
         [&] {
           return "Inside " + r_.NameOf(t) + " the read of " + r_.KeyText(r_.mops[read].key) +
-                 " returned " + Text(r_.mops[read].value) + ", although it had written " +
-                 Text(r_.mops[write].value) + " itself.";
+                 " returned " + Text(r_.mops[read].value) + ", although it had " +
+                 (written ? "written " : "read ") + Text(r_.mops[earlier].value) +
+                 (written ? " itself." : " before.");
         },
-        {t}, r_.mops[read].key);
+        {t}, r_.mops[read].key, written ? "missed-own-write" : nullptr);
   }
 
   void External(uint32_t t, uint32_t read) {
@@ -159,7 +191,6 @@ class RegisterObservations {
     if (m.value == r_.initial || r_.ambiguous()[m.key]) return;
     const RegisterHistory::Write* write = r_.Find(m.key, m.value);
     if (write == nullptr) {
-      meaningful_ = false;
       return Report(
           "unwritten",
           [&] { return ReadWords(m) + ", but nobody ever wrote that" + ReadBy(t) + "."; }, {t},
@@ -167,9 +198,9 @@ class RegisterObservations {
     }
     const uint32_t writer = write->transaction;
     if (writer == t) {
-      meaningful_ = false;
+      if (write->mop < read) return;  // an older write of its own, which Internal has reported
       return Report(
-          "internal",
+          "future-read",
           [&] {
             return ReadWords(m) + " before the same transaction wrote that (a future read)" +
                    ReadBy(t) + ".";
@@ -177,7 +208,6 @@ class RegisterObservations {
           {t}, m.key);
     }
     if (r_.transactions[writer].outcome == Outcome::kFail) {
-      meaningful_ = false;
       return Report(
           "G1a",
           [&] {
@@ -187,7 +217,6 @@ class RegisterObservations {
           {t, writer}, m.key);
     }
     if (next_own_[write->mop] != UINT32_MAX) {
-      meaningful_ = false;
       Report(
           "G1b",
           [&] {
@@ -203,6 +232,7 @@ class RegisterObservations {
   const RegisterHistory& r_;
   const CheckOptions& options_;
   CheckResult& result_;
+  ObservedAnomalies* observed_;
   const ValueTable& values_;
   std::vector<uint32_t> next_own_;                          // by write: the one that replaced it
   boost::unordered_flat_map<uint32_t, uint32_t> last_own_;  // key → the latest write of its own
@@ -212,8 +242,8 @@ class RegisterObservations {
 }  // namespace
 
 bool CheckObservations(const RegisterHistory& registers, const CheckOptions& options,
-                       CheckResult* result) {
-  return RegisterObservations(registers, options, result).Run();
+                       CheckResult* result, ObservedAnomalies* observed) {
+  return RegisterObservations(registers, options, result, observed).Run();
 }
 
 }  // namespace cleave

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <boost/unordered/unordered_flat_map.hpp>
+#include <map>
 #include <vector>
 
 #include "checkers/checker.h"
+#include "checkers/transactions/consistency_models.h"
 #include "checkers/transactions/transaction_columns.h"
 
 namespace cleave {
@@ -20,9 +22,6 @@ class RegisterHistory : public TransactionColumns {
   /// `initial` is the value before any write, as JSON text. Throws what TransactionColumns::Take
   /// throws.
   RegisterHistory(const History& history, Deadline* deadline, const std::string& initial = "null");
-
-  /// The value before any write; kNoValue if the history never mentions it.
-  const ValueId initial;
 
   /// The write of a value. If there are several, one that did not certainly fail is preferred.
   /// nullptr if there is none.
@@ -43,9 +42,19 @@ class RegisterHistory : public TransactionColumns {
   std::vector<bool> happened_, ambiguous_;
 };
 
-/// Reports the anomalies that are not cycles: G1a, G1b, internal and unwritten. Returns false if it
-/// found one: then some read has no writer that counts, and no order can be judged.
+/// Which anomalies of single reads count as violations, and which ones were found.
+struct ObservedAnomalies {
+  NameSet forbidden;
+  /// Whether two reads of a transaction that differ are reported as internal. The levels that
+  /// forbid them find them too, and explain them better.
+  bool compare_reads = false;
+  NameSet found;
+  std::map<std::string, uint64_t> allowed;
+};
+
+/// Reports the anomalies that are not cycles: G1a, G1b, future-read, internal and unwritten.
+/// Returns false if it found a forbidden one. Without `observed`, all are forbidden.
 bool CheckObservations(const RegisterHistory& registers, const CheckOptions& options,
-                       CheckResult* result);
+                       CheckResult* result, ObservedAnomalies* observed = nullptr);
 
 }  // namespace cleave

@@ -11,11 +11,7 @@ namespace cleave {
 /// must be unique per key, and null is what was there before any write.
 ///
 /// Decides options.consistency_models, which is strict-serializable unless others are asked for.
-/// These can be decided: strict-, strong-session- and plain serializable; strong-, strong-session-
-/// and plain snapshot-isolation; strong-session- and plain parallel-snapshot-isolation, prefix,
-/// read-atomic and read-committed; causal and causal-cerone. Any other model holds if a stronger
-/// one does, and is unknown otherwise. A process is a session. Strict, strong and strong-session-
-/// models and causal keep the order of sessions.
+/// A process is a session. Strict, strong and strong-session- models and causal keep their order.
 ///
 /// Valid means that an order exists which explains all reads and which the models allow. All orders
 /// of versions are considered, not only what follows from one guess (isolation_order.h). A
@@ -23,8 +19,5 @@ namespace cleave {
 /// unknown if values repeat on a key, if nothing was read, or if a bound of `options` was reached.
 /// If the history is invalid, the result says which models hold all the same.
 CheckResult CheckRwRegister(const History& history, const CheckOptions& options);
-
-/// The models that it can decide by themselves.
-NameSet RwRegisterModels();
 
 }  // namespace cleave

@@ -35,7 +35,7 @@ TEST(RwRegister, NamesTheAnomaliesThatNeedNoGraph) {
   EXPECT_EQ(RwAnomaly("p0: wx1wx2 ok | p1: rx=1 ok"), "G1b");
   EXPECT_EQ(RwAnomaly("p0: wx1 ok | p1: rx=3 ok"), "unwritten");
   EXPECT_EQ(RwAnomaly("p0: wx1rx=2 ok | p1: wx2 ok"), "internal");
-  EXPECT_EQ(RwAnomaly("p0: rx=1wx1 ok"), "internal");
+  EXPECT_EQ(RwAnomaly("p0: rx=1wx1 ok"), "future-read");
 }
 
 TEST(RwRegister, NamesTheCycle) {
@@ -112,9 +112,9 @@ struct RwLitmus {
 };
 constexpr RwLitmus kRwLitmus[] = {
     {"p0: wx1wy1 | p1: wx2wy2 | p2: rx=2ry=1 | p3: rx=1ry=2 | p0: ok | p1: ok | p2: ok | p3: ok",
-     "read-committed", ""},
+     "biswas-enea-read-committed", "strong-session-read-committed"},
     {"p0: wx1wy1 ok | p1: wx2wy2 | p2: rx=2ry=1 ok | p1: ok", "read-atomic",
-     "strong-session-read-committed"},
+     "strong-session-biswas-enea-read-committed"},
     {"p0: wx1 | p1: rx=1wy1 | p2: ry=1rx | p0: ok | p1: ok | p2: ok", "causal-cerone",
      "strong-session-read-atomic"},
     {"p0: wx1 | p1: wy1 | p2: rx=1ry | p3: rxry=1 | p0: ok | p1: ok | p2: ok | p3: ok", "prefix",
@@ -137,7 +137,7 @@ constexpr RwLitmus kRwLitmus[] = {
      "serializable"},
     // A process does not read what it wrote before.
     {"p0: wx1 ok | p0: rx ok", "strong-session-read-atomic",
-     "serializable, strong-session-read-committed"},
+     "serializable, strong-session-biswas-enea-read-committed"},
     // p1 reads from p0, and then misses what p0 had written before that.
     {"p0: wx1 ok | p0: wy1 ok | p1: ry=1 ok | p1: rx ok", "causal",
      "serializable, strong-session-read-atomic"},
@@ -181,11 +181,11 @@ TEST(RwRegister, JudgesTheModelThatIsAskedFor) {
   EXPECT_EQ(RwModelVerdict(twice, "read-committed"), "valid");
 }
 
-TEST(RwRegister, AModelWithoutItsOwnAlgorithmHoldsIfAStrongerOneDoes) {
+TEST(RwRegister, CursorStabilityAllowsAWriteSkewAndNoLostUpdate) {
   EXPECT_EQ(RwModelVerdict("p0: rxrywx1 | p1: rxrywy2 | p0: ok | p1: ok", "cursor-stability"),
             "valid");
   EXPECT_EQ(RwModelVerdict("p0: rxwx1 | p1: rxwx2 | p0: ok | p1: ok", "cursor-stability"),
-            "unknown");
+            "lost-update");
 }
 
 TEST(RwRegister, StrictModelsAreUnknownWithoutRealTime) {

@@ -49,6 +49,8 @@ class TransactionColumns {
   BigVector<Transaction> transactions;
   Column<MicroOp> mops;
   std::vector<KeyName> names;  // by key
+  /// The value before any write; kNoValue if the history never mentions it.
+  ValueId initial = kNull;
 
   std::span<const MicroOp> MopsOf(uint32_t transaction) const {
     const Transaction& t = transactions[transaction];

@@ -198,6 +198,7 @@ WeakVerdict CheckWeakLevel(const IsolationHistory& history, WeakLevel level, Dea
   CommitOrder order(history, level.sessions, deadline, far_ahead);
   const auto force = [&] {
     switch (level.kind) {
+      case Kind::kNoG1c: break;
       case Kind::kReadCommitted: ReadCommittedEdges(history, &order).Find(deadline); break;
       case Kind::kReadAtomic:
         ReadAtomicEdges(history, level.sessions, &order).Find(deadline);

@@ -20,8 +20,9 @@
 namespace cleave {
 
 struct WeakLevel {
-  /// From weak to strong: each level holds if a later one does.
-  enum class Kind : uint8_t { kReadCommitted, kReadAtomic, kCausal };
+  /// Each of the first three levels holds if a later one of them does. kNoG1c is weaker than all:
+  /// it is Adya's read committed, which forces no edges.
+  enum class Kind : uint8_t { kReadCommitted, kReadAtomic, kCausal, kNoG1c };
   Kind kind = Kind::kReadCommitted;
   bool sessions = true;  // a session's transactions commit in their order, and see those before
 };
