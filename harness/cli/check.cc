@@ -6,13 +6,13 @@
 #include "checkers/transactions/consistency_models.h"
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
+#include "harness/cli/check_notes.h"
 #include "harness/cli/check_paths.h"
 #include "harness/cli/check_printer.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/foreign_options.h"
 #include "harness/cli/history_reports.h"
 #include "harness/cli/proofs.h"
-#include "harness/controller/guess_model.h"
 #include "harness/controller/judge.h"
 
 namespace cleave {
@@ -26,6 +26,7 @@ struct CheckArguments {
   std::string model;
   std::vector<std::string> consistency;
   CheckOptions options;  // timeout and memory come from the members below
+  ValueSpelling spelling;
   std::string format = "auto";
   bool independent = false;
   ProofFiles proofs;
@@ -78,6 +79,8 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, const
   const std::string& model = arguments.model;
   const bool recorded = path != "-" && IsRun(path) && !MayBeFolder(read.format);
   RecordedRun run = recorded ? ReadRun(path) : RecordedRun{{}, ReadAnyHistory(path, read), {}, {}};
+  if (recorded && !read.spelling.usual())
+    run.history = ReadHistory(run.directory / "history.jsonl", read);
   if (!model.empty()) {
     run.directory.clear();
   } else if (CheckersOf(run).empty()) {
@@ -89,12 +92,38 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, const
   return {std::move(run), std::move(judges), std::move(judgement)};
 }
 
-/// If a model could not judge a history, names the one that fits its functions.
-void SuggestModel(const std::string& path, const std::string& model, const Judged& judged) {
-  if (model.empty() || judged.judgement.verdict != Verdict::kUnknown) return;
-  const std::string guess = GuessModel(judged.run.history);
-  if (guess.empty() || FindChecker(guess) == FindChecker(model)) return;
-  std::cerr << "  " << path << ": note: its functions suggest --model " << guess << "\n";
+/// In `-c A B FILE`, the parser takes B for a path. Gives each word that follows such a list back
+/// to it, if it is a name of its kind and not that of a history.
+void ExtendLists(const CLI::App& command, CheckArguments* arguments) {
+  std::vector<std::string> files, known;
+  std::vector<std::string>* list = nullptr;
+  size_t next = 0;
+  for (const CLI::Option* option : command.parse_order()) {
+    if (option->nonpositional()) {
+      const bool levels = option->check_lname("consistency");
+      list = levels                             ? &arguments->consistency
+             : option->check_lname("anomalies") ? &arguments->options.anomalies
+                                                : nullptr;
+      known = levels ? ConsistencyModelNames() : TransactionAnomalyNames();
+    } else if (next < arguments->files.size()) {
+      const std::string& word = arguments->files[next++];
+      const std::vector<std::string> names = CLI::detail::split(word, ',');
+      std::error_code error;
+      const bool name = std::ranges::count(known, names.at(0)) > 0 &&
+                        !std::filesystem::is_regular_file(word, error) && !IsRun(word) &&
+                        !IsJepsenRun(word);
+      if (list != nullptr && name) {
+        list->insert(list->end(), names.begin(), names.end());
+      } else {
+        list = nullptr;
+        files.push_back(word);
+      }
+    }
+  }
+  files.insert(files.end(), arguments->files.begin() + static_cast<ptrdiff_t>(next),
+               arguments->files.end());
+  if (files.empty()) throw UsageError("path is missing: name a run directory or a history");
+  arguments->files = std::move(files);
 }
 
 int Check(const CheckArguments& arguments) {
@@ -103,7 +132,8 @@ int Check(const CheckArguments& arguments) {
     throw UsageError(UnknownWord("model", model, CheckerNames()));
   }
   CheckOptions options = OptionsFrom(arguments);
-  const ReadOptions read{RequireFormat(arguments.format), arguments.independent};
+  const ReadOptions read{RequireFormat(arguments.format), arguments.independent,
+                         arguments.spelling};
   const std::vector<std::string> paths = ExpandPaths(arguments.files, MayBeFolder(read.format));
   if (paths.size() > 1 && !(arguments.proofs.witness + arguments.proofs.minimal).empty()) {
     throw UsageError("--witness and --minimal take one history at a time");
@@ -116,7 +146,10 @@ int Check(const CheckArguments& arguments) {
     try {
       const Judged judged = JudgePath(path, arguments, read, options);
       printer.Add(path, judged.judgement, judged.run.history);
-      SuggestModel(path, arguments.model, judged);
+      for (const std::string& note :
+           CheckNotes(model, judged.run, judged.judges, judged.judgement.verdict)) {
+        std::cerr << "  " << path << ": note: " << note << "\n";
+      }
       printer.Write([&] {
         WriteProofs(arguments.proofs, judged.judgement, judged.run.history, witnesses,
                     judged.judges.options);
@@ -155,11 +188,11 @@ void AddCheck(CLI::App& app, Action* action) {
       ->add_option("-c,--consistency,--consistency-models", arguments->consistency,
                    "what the store promises: linearizable, sequential, causal, read-your-writes, "
                    "snapshot-isolation, read-committed, PL-3, …; for transactions also several, "
-                   "separated by commas (default: what the run's test.json says, otherwise "
+                   "with commas or blanks (default: what the run's test.json says, otherwise "
                    "linearizable, which is strict-serializable for transactions)")
       ->type_name("LEVEL")
       ->delimiter(',')
-      ->allow_extra_args(false);  // the next word is a file
+      ->allow_extra_args(false);  // see ExtendLists
   command
       ->add_option("-a,--anomalies", options.anomalies,
                    "transactions: more anomalies that must not occur, beside those that the models "
@@ -167,13 +200,13 @@ void AddCheck(CLI::App& app, Action* action) {
       ->delimiter(',')
       ->allow_extra_args(false);
   command->add_flag("--wfr-keys", options.wfr_keys,
-                    "rw-register: assume that a transaction which reads a key and then writes it "
+                    "transactions: assume that a transaction which reads a key and then writes it "
                     "writes a later version");
   command->add_flag("--sequential-keys", options.sequential_keys,
-                    "rw-register: assume that no process goes back to an older version of a key");
+                    "transactions: assume that no process goes back to an older version of a key");
   command->add_flag("--linearizable-keys", options.linearizable_keys,
-                    "rw-register: assume that no transaction sees an older version of a key than a "
-                    "transaction that finished before it began");
+                    "transactions: assume that no transaction sees an older version of a key than "
+                    "a transaction that finished before it began");
   command->add_option("-f,--format", arguments->format, "the format of the files: see below")
       ->capture_default_str();
   command->add_flag("--independent", arguments->independent,
@@ -181,6 +214,12 @@ void AddCheck(CLI::App& app, Action* action) {
                     "#jepsen.independent/tuple need no flag");
   command->add_option("--initial", options.initial, "the initial value of registers, as JSON")
       ->capture_default_str();
+  command->add_flag("--nil-is-value", arguments->spelling.nil_is_value,
+                    "EDN: a read of nil saw an empty register or set; by default it says nothing");
+  command
+      ->add_option("--value-field", arguments->spelling.field,
+                   "JSON, EDN: the field that stands for value in the events that have it")
+      ->type_name("NAME");
   command->add_option("--permits", options.permits, "semaphore: how many permits it has")
       ->capture_default_str();
   command->add_option("-o,--bank-total,--total-amount", options.bank_total,
@@ -233,7 +272,10 @@ void AddCheck(CLI::App& app, Action* action) {
       "  zcat history.edn.gz | cleave check --json -\n"
       "  cleave check --model fifo-queue --witness order.jsonl --minimal why.jsonl history.edn\n"
       "  cleave check --consistency serializable --witness order.jsonl history.edn");
-  command->callback([action, arguments] { *action = [arguments] { return Check(*arguments); }; });
+  command->callback([action, arguments, command] {
+    ExtendLists(*command, arguments.get());
+    *action = [arguments] { return Check(*arguments); };
+  });
 }
 
 }  // namespace cleave

@@ -34,7 +34,7 @@ std::string TextOf(const std::filesystem::path& file) {
 TEST(Elsewhere, TheReasonFollowsTheVerdictAndIsNoLineForPrograms) {
   TemporaryDirectory directory;
   const std::string bad = directory.Write("bad.edn", KnossosRead("2"));
-  const std::string text = RunCleave("check " + bad).output;
+  const std::string text = RunCleave("check -m register " + bad).output;
   EXPECT_THAT(text, testing::StartsWith(bad + "\tfalse\n  " + bad + ": read-of-unwritten: "));
   EXPECT_EQ(std::count(text.begin(), text.end(), '\n'), 2) << text;
   EXPECT_EQ(std::count(text.begin(), text.end(), '\t'), 1) << text;

@@ -34,7 +34,8 @@ TEST(Check, PrintsALinePerFileAndExitsByTheWorst) {
 TEST(Check, GuessesTheModelFromTheFunctions) {
   TemporaryDirectory directory;
   const std::string file = directory.Write("h.jsonl", Register("1"));
-  EXPECT_EQ(RunCleave("check " + file).output, file + "\ttrue\n");
+  EXPECT_EQ(RunCleave("check " + file).output,
+            file + "\ttrue\n  " + file + ": note: guessed --model linearizable\n");
   const std::string order = "{\"orders\":[1,1],\"payments\":[1,1]}";
   std::string migration = Register("1");
   for (const char* store : {"\"source\"", "\"destination\""}) {
@@ -275,7 +276,7 @@ TEST(Check, ReadsEdn) {
   const std::string bad = directory.Write("bad.edn", Edn("2"));
   const std::string nil = directory.Write("nil.edn", Edn("nil"));
   EXPECT_EQ(Verdicts(good + " " + bad + " " + nil),
-            good + "\ttrue\n" + bad + "\tfalse\n" + nil + "\ttrue\n");
+            good + "\ttrue\n" + bad + "\tfalse\n" + nil + "\tunknown\n");
 }
 
 TEST(Check, ReadsStandardInputPackedOrNot) {
@@ -316,7 +317,7 @@ TEST(Check, ExpandsQuotedGlobsInTheOrderOfNames) {
 TEST(Check, AFileWhoseNameLooksLikeAPatternIsRead) {
   TemporaryDirectory directory;
   const std::string file = directory.Write("[a].edn", Edn("1"));
-  EXPECT_EQ(RunCleave("check '" + file + "'").output, file + "\ttrue\n");
+  EXPECT_EQ(Verdicts("'" + file + "'"), file + "\ttrue\n");
 }
 
 TEST(Check, TakesAFormatByNameAndRefusesOthers) {
@@ -439,7 +440,7 @@ TEST(Check, AConsistencyLevelIsAskedForByName) {
   const std::string stale = directory.Write(
       "stale.jsonl", Line(0, "invoke", "write", "1") + Line(0, "ok", "write", "1") +
                          Line(1, "invoke", "read", "null") + Line(1, "ok", "read", "null"));
-  EXPECT_EQ(RunCleave("check --consistency sequential " + stale).output, stale + "\ttrue\n");
+  EXPECT_EQ(Verdicts("--consistency sequential " + stale), stale + "\ttrue\n");
   EXPECT_EQ(Verdicts("--consistency linearizable " + stale), stale + "\tfalse\n");
   const ProgramResult unknown = RunCleave("check --consistency sequentiel " + stale);
   EXPECT_EQ(unknown.exit_code, 254);
@@ -450,7 +451,7 @@ TEST(Check, AConsistencyModelOfTransactionsIsAskedForByName) {
   TemporaryDirectory directory;
   const std::string skew = directory.Write("skew.jsonl", WriteSkew());
   EXPECT_EQ(Verdicts(skew), skew + "\tfalse\n");
-  EXPECT_EQ(RunCleave("check --consistency-models SI,PL-2 " + skew).output, skew + "\ttrue\n");
+  EXPECT_EQ(Verdicts("--consistency-models SI,PL-2 " + skew), skew + "\ttrue\n");
   EXPECT_EQ(Verdicts("--consistency-models SI --anomalies G1a,G2-item " + skew),
             skew + "\tfalse\n");
 }
@@ -466,7 +467,7 @@ TEST(Check, TheKeysOptionsAddAssumptionsAboutVersionOrders) {
           Line(1, "invoke", "txn", R"([["r","x",null]])") +
           Line(1, "ok", "txn", R"([["r","x",2]])"));
   const std::string command = "check --consistency-models serializable ";
-  EXPECT_EQ(RunCleave(command + stale).output, stale + "\ttrue\n");
+  EXPECT_EQ(Verdicts("--consistency-models serializable " + stale), stale + "\ttrue\n");
   for (const char* option : {"--sequential-keys ", "--linearizable-keys "}) {
     const ProgramResult result = RunCleave(command + "--json " + option + stale);
     EXPECT_EQ(result.exit_code, 1) << result.output;

@@ -64,13 +64,27 @@ const char* Guess(const Hints& hints) {
   if (hints.reads_many) return "long-fork";
   if (hints.seen[kTransfer]) return "bank";
   if (hints.seen[kAppend]) return hints.seen[kRead] ? "list" : "kv-append";
-  if (hints.Any({kEnqueue, kDequeue, kDrain})) return "queue";
+  if (hints.seen[kDrain]) return "total-queue";
+  if (hints.Any({kEnqueue, kDequeue})) return "queue";
   if (hints.Any({kAcquire, kRelease})) return "mutex";
   if (hints.Any({kWrite, kCas, kPut})) return "linearizable";
   if (hints.reads_number && hints.seen[kAdd]) return "counter";
   if (hints.seen[kAdd]) return hints.adds_again && !hints.reads_list ? "counter" : "set";
   if (hints.seen[kRead] && hints.reads_map) return "bank";
   return hints.Any({kRead, kGet}) ? "linearizable" : "";
+}
+
+/// Functions that are not well known and belong to one model.
+constexpr std::pair<const char*, const char*> kTellingFunctions[] = {{"scan", "migration"},
+                                                                     {"broadcast", "eventual-set"},
+                                                                     {"send", "log"},
+                                                                     {"poll", "log"},
+                                                                     {"generate", "unique-ids"}};
+
+/// The names of a history's functions also have those of the nemesis, which do not count.
+bool ClientsCall(const History& history, const char* name) {
+  const FunctionId f = FunctionNamed(history, name);
+  return f != kNoFunction && std::ranges::count(history.operations(), f, &Operation::function) > 0;
 }
 
 bool IsPair(const ValueTable& values, ValueId value) {
@@ -80,8 +94,10 @@ bool IsPair(const ValueTable& values, ValueId value) {
 }  // namespace
 
 std::string GuessModel(const History& history) {
-  const bool scans = FunctionNamed(history, "scan") != kNoFunction;
-  const std::string model = scans ? "migration" : Guess(HintsOf(history));
+  for (const auto& [function, model] : kTellingFunctions) {
+    if (ClientsCall(history, function)) return model;
+  }
+  const std::string model = Guess(HintsOf(history));
   return FindChecker(model) == nullptr ? "" : model;
 }
 

@@ -9,6 +9,7 @@
 #include <sstream>
 #include <system_error>
 
+#include "checkers/nothing_checked.h"
 #include "checkers/promise.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
@@ -90,6 +91,7 @@ Judgement Judge(const History& history, const Judges& judges) {
     const CheckerInfo* checker = FindChecker(name);
     if (checker == nullptr) throw UsageError(UnknownWord("checker", name, CheckerNames()));
     judgement.results.push_back(RunChecker(*checker, history, judges.options));
+    if (judgement.results.size() == 1) DoubtIfNothingWasChecked(history, &judgement.results[0]);
     judgement.verdict = std::max(judgement.verdict, judgement.results.back().verdict);
   }
   return judgement;

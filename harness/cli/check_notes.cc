@@ -1,0 +1,69 @@
+// See check_notes.h.
+#include "harness/cli/check_notes.h"
+
+#include <algorithm>
+
+#include "checkers/final_reads.h"
+#include "checkers/sessions/consistency.h"
+#include "harness/controller/guess_model.h"
+#include "workloads/registry.h"
+
+namespace cleave {
+namespace {
+
+std::vector<std::string> IdleOptions(std::string_view checker, const CheckOptions& options) {
+  const bool transactions = checker == "append" || checker == "rw-register";
+  const bool sessions = std::ranges::any_of(
+      ConsistencyLevels(),
+      [&](const ConsistencyLevelInfo& level) { return level.checker == checker; });
+  const bool registers = sessions || checker == "linearizable" || checker.ends_with("-register");
+  const CheckOptions usual;
+  const struct {
+    const char* name;
+    bool given, used;
+  } all[] = {
+      {"--anomalies", !options.anomalies.empty(), transactions},
+      {"--wfr-keys", options.wfr_keys, transactions},
+      {"--sequential-keys", options.sequential_keys, transactions},
+      {"--linearizable-keys", options.linearizable_keys, transactions},
+      {"--initial", options.initial != usual.initial, registers},
+      {"--permits", options.permits != usual.permits, checker == "semaphore"},
+      {"--bank-total", options.bank_total.has_value(), checker == "bank"},
+      {"--negative-balances", options.negative_balances, checker == "bank"},
+      {"--group-size", options.group_size != usual.group_size, checker == "long-fork"},
+  };
+  std::vector<std::string> idle;
+  for (const auto& option : all) {
+    if (option.given && !option.used) idle.emplace_back(option.name);
+  }
+  return idle;
+}
+
+}  // namespace
+
+std::vector<std::string> CheckNotes(const std::string& model, const RecordedRun& run,
+                                    const Judges& judges, Verdict verdict) {
+  std::vector<std::string> notes;
+  const std::string checker = FindChecker(judges.checkers.front())->name;
+  if (model.empty() && (!run.test || FindWorkload(run.test->options.workload) == nullptr)) {
+    notes.push_back("guessed --model " + checker);
+  }
+  if (!model.empty() && (verdict == Verdict::kUnknown || checker == "queue")) {
+    const std::string guess = GuessModel(run.history);
+    if (checker == "queue" && guess == "total-queue") {
+      notes.emplace_back("it has a drain, but only --model total-queue looks for lost elements");
+    } else if (!guess.empty() && FindChecker(guess) != FindChecker(model)) {
+      notes.push_back("its functions suggest --model " + guess);
+    }
+  }
+  if (verdict == Verdict::kInvalid && (checker == "counter" || checker == "set") &&
+      judges.promise.empty() && MarksFinalReads(run.history)) {
+    notes.push_back("if all but its final reads may lag, give --model eventual-" + checker);
+  }
+  for (std::string& option : IdleOptions(checker, judges.options)) {
+    notes.push_back(option.append(" has no effect on the model ").append(checker));
+  }
+  return notes;
+}
+
+}  // namespace cleave

@@ -1,0 +1,16 @@
+// What `cleave check` tells the user about the question that it answered.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/controller/judge.h"
+
+namespace cleave {
+
+/// Names the model if it was guessed, another model if that fits better, and each option that had
+/// no effect. `model` is the value of --model, or "".
+std::vector<std::string> CheckNotes(const std::string& model, const RecordedRun& run,
+                                    const Judges& judges, Verdict verdict);
+
+}  // namespace cleave
