@@ -14,6 +14,12 @@ namespace {
 class IsolationBuilder {
  public:
   IsolationBuilder(const TransactionColumns& columns, size_t keys) : columns_(columns) {
+    size_t writes = 0;
+    for (const MicroOp& m : columns.mops) writes += m.write;
+    out.writes.reserve(writes);
+    out.reads_before.reserve(writes);
+    out.reads.reserve(columns.mops.size() - writes);
+    out.transactions.reserve(columns.transactions.size() + 1);
     out.transactions.emplace_back();
     out.keys = keys;
     out.real_time = columns.history.real_time();

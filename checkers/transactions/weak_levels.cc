@@ -208,7 +208,7 @@ WeakVerdict CheckWeakLevel(const IsolationHistory& history, WeakLevel level, Dea
         break;
     }
   };
-  if (order.Arrange() && order.ArrangeWith(force)) return {};
+  if (order.Arrange() && (level.kind == Kind::kNoG1c || order.ArrangeWith(force))) return {};
   WeakVerdict verdict{false, {}};
   for (const CommitEdge& e : order.ShortestCycle()) {
     verdict.cycle.push_back({e, {}});
