@@ -17,6 +17,7 @@
 #include "harness/controller/judge_recovery.h"
 #include "harness/controller/judge_unmodelled.h"
 #include "harness/controller/repeat_command.h"
+#include "harness/history/spill.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/run_directory.h"
 #include "nemesis/package.h"
@@ -157,8 +158,11 @@ RecordedRun ReadRun(const std::filesystem::path& directory) {
   if (!IsRun(directory)) {
     throw UsageError(directory.string() + " is not a run directory: it has no history.jsonl");
   }
-  return {directory, ReadHistory(directory / "history.jsonl"),
-          TestRecordFromJson(ReadJson(directory / "test.json")),
+  std::optional<TestRecord> test = TestRecordFromJson(ReadJson(directory / "test.json"));
+  // Other workloads look values up at random, and their checkers need more than the history does.
+  std::optional<SpillScope> spill;
+  if (test && test->options.workload == "register") spill.emplace(directory);
+  return {directory, ReadHistory(directory / "history.jsonl"), std::move(test),
           ReadJson(directory / "schedule.json")};
 }
 

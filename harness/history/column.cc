@@ -8,6 +8,8 @@
 #include <cstdlib>
 #include <new>
 
+#include "harness/history/spill.h"
+
 namespace cleave {
 namespace {
 
@@ -38,9 +40,7 @@ char* Remap(void* old, size_t old_size, size_t size) {
   throw std::bad_alloc();
 }
 
-}  // namespace
-
-void* GrowColumn(void* old, size_t old_bytes, size_t bytes) {
+void* GrowInMemory(void* old, size_t old_bytes, size_t bytes) {
   if (!IsMapped(bytes)) {
     void* const block = std::realloc(old, bytes);
     if (block == nullptr) throw std::bad_alloc();
@@ -60,8 +60,26 @@ void* GrowColumn(void* old, size_t old_bytes, size_t bytes) {
   return block;
 }
 
+}  // namespace
+
+void* GrowColumn(void* old, size_t old_bytes, size_t bytes) {
+  void* block = nullptr;
+  if (IsSpilled(old)) {
+    if (void* const grown = GrowSpilled(old, bytes)) return grown;
+    block = GrowInMemory(nullptr, 0, bytes);
+  } else {
+    block = NewSpilled(bytes);
+    if (block == nullptr) return GrowInMemory(old, old_bytes, bytes);
+  }
+  if (old_bytes != 0) std::memcpy(block, old, old_bytes);
+  FreeColumn(old, old_bytes);
+  return block;
+}
+
 void FreeColumn(void* block, size_t bytes) {
-  if (IsMapped(bytes)) {
+  if (IsSpilled(block)) {
+    FreeSpilled(block);
+  } else if (IsMapped(bytes)) {
     munmap(block, MappedSize(bytes));
   } else {
     std::free(block);
