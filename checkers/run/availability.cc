@@ -13,7 +13,7 @@
 namespace cleave {
 namespace {
 
-constexpr size_t kMostFaults = 1000;
+constexpr size_t kMostFaults = 15'000;  // a night has thousands
 // A shorter fault, such as one that the end of the run cut off, says nothing if nothing succeeded:
 // a store needs as long to elect a leader.
 constexpr int64_t kShortestSilence = 1'000'000'000;
@@ -100,7 +100,7 @@ Json NoticedJson(const Strike& strike, const ServiceTimes& node, int64_t well, i
   return {
       {"first-error-ms", Elapsed(strike.begun, node.FirstErrorSince(strike.begun), strike.healed)},
       {"recovery-ms", Elapsed(strike.healed, again)},
-      {"longest-gap-ms", Ms(LongestSilence(node.answers(), strike.begun, end).length)}};
+      {"longest-gap-ms", Ms(node.LongestSilence(strike.begun, end).length)}};
 }
 
 Json FaultJson(const Strike& strike, const std::vector<ServiceTimes>& nodes,
@@ -145,7 +145,8 @@ CheckResult CheckAvailability(const History& history, const CheckOptions&) {
   CheckResult result;
   result.checker = "availability";
   const auto ops = history.operations();
-  std::vector<ServiceTimes> nodes(history.node_names().size());  // 0 stands for all nodes
+  std::vector<ServiceTimes> nodes;  // 0 stands for all nodes
+  for (size_t n = 0; n < history.node_names().size(); ++n) nodes.emplace_back(history, n);
   int64_t begin = INT64_MAX, end = INT64_MIN;
   for (size_t i = 0; i < ops.size(); ++i) {
     const Times& t = history.times()[i];
@@ -155,7 +156,7 @@ CheckResult CheckAvailability(const History& history, const CheckOptions&) {
     if (t.ret == kNoTime) continue;
     const uint16_t own = history.nodes()[i];
     for (const uint16_t n : {uint16_t{0}, own}) {
-      nodes[n].Add(t.call, t.ret, IsAnswer(ops[i]));
+      nodes[n].Add(i);
       if (own == 0) break;
     }
   }
@@ -175,28 +176,29 @@ CheckResult CheckAvailability(const History& history, const CheckOptions&) {
   }
   Json by_node = Json::object();
   for (size_t n = 1; n < nodes.size(); ++n) {
-    const Silence gap = LongestSilence(nodes[n].answers(), begin, end);
+    const Silence gap = nodes[n].LongestSilence(begin, end);
     by_node[history.node_names()[n]] = {{"ok", nodes[n].answers().size()},
                                         {"not-ok", nodes[n].errors()},
                                         {"longest-gap-ms", Ms(gap.length)},
                                         {"gap-begins-ms", Ms(gap.begin)}};
   }
   const std::vector<int64_t>& answers = nodes[0].answers();
-  const Silence gap = LongestSilence(answers, begin, end);
-  std::vector<CalledAnswer> latencies;
-  for (const auto& [call, completion] : nodes[0].by_call()) {
-    if (call <= end) latencies.push_back({call, completion - call});
-  }
+  const Silence gap = nodes[0].LongestSilence(begin, end);
   result.data = {
       {"longest-gap-ms", Ms(gap.length)},
       {"gap-begins-ms", Ms(gap.begin)},
       {"asked-ms", Ms(end - begin)},
       {"answers", std::lower_bound(answers.begin(), answers.end(), end) - answers.begin()},
       {"served-share", nodes[0].ServedShare(begin, end)},
-      {"latency-ms", LatencyByFault(latencies, strikes)},
+      {"latency-ms", nullptr},
       {"by-node", std::move(by_node)},
       {"faults", std::move(faults)}};
   result.reason = Reason(spans, nodes[0], gap.length, end);
+  if (strikes.size() > kMostFaults) {
+    result.reason += "; only the first " + NumberOf("fault", kMostFaults) + " have figures";
+  }
+  nodes.clear();  // makes room for the latencies
+  result.data["latency-ms"] = LatencyByFault(history, end, strikes);
   return result;
 }
 

@@ -18,15 +18,11 @@ struct Strike {
   bool alone = false;        // no other fault was in force before it was healed
 };
 
-struct CalledAnswer {
-  int64_t call, latency;
-};
-
 /// Returns {"without-faults": P, "during": {"kill": P, …}}, where P are Percentiles (null if there
 /// are no answers). An answer counts by the time of its call: during a fault, or while no fault was
 /// in force and every node had served again since the last one. If a kind of fault was ever alone,
-/// only those times count for it. `answers` are in the order of their calls.
+/// only those times count for it. Calls after `end` do not count.
 /// O(answers · log(answers) + answers during each fault).
-Json LatencyByFault(const std::vector<CalledAnswer>& answers, const std::vector<Strike>& strikes);
+Json LatencyByFault(const History& history, int64_t end, const std::vector<Strike>& strikes);
 
 }  // namespace cleave

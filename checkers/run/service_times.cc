@@ -4,55 +4,67 @@
 #include <algorithm>
 
 namespace cleave {
-namespace {
-
-/// Calls `visit` with each time without an answer from `from` to `until`. `answers` are sorted.
-template <typename Visit>
-void EachSilence(const std::vector<int64_t>& answers, int64_t from, int64_t until, Visit visit) {
-  auto it = std::lower_bound(answers.begin(), answers.end(), from);
-  for (; it != answers.end() && *it < until; ++it) {
-    visit(Silence{from, *it - from});
-    from = *it;
-  }
-  visit(Silence{from, until - from});
-}
-
-}  // namespace
-
-Silence LongestSilence(const std::vector<int64_t>& answers, int64_t from, int64_t until) {
-  Silence longest;
-  EachSilence(answers, from, until, [&](const Silence& silence) {
-    if (silence.length > longest.length) longest = silence;
-  });
-  return longest;
-}
 
 bool IsAnswer(const Operation& op) {
   return op.outcome == Outcome::kOk ||
          (op.outcome == Outcome::kFail && (op.mismatch || op.has_observed));
 }
 
-void ServiceTimes::Add(int64_t call, int64_t completion, bool answer) {
-  (answer ? answers_ : errors_).push_back(completion);
-  if (answer) by_call_.emplace_back(call, completion);
+void ServiceTimes::Add(size_t operation) {
+  const Times& times = history_->times()[operation];
+  if (!IsAnswer(history_->operations()[operation])) {
+    errors_.push_back(times.ret);
+    return;
+  }
+  if (answers_.size() % block_ == 0) {
+    blocks_.push_back({operation, 0, blocks_.empty() ? INT64_MIN : blocks_.back().latest_call});
+  }
+  answers_.push_back(times.ret);
+  Block& block = blocks_.back();
+  block.end = operation + 1;
+  block.latest_call = std::max(block.latest_call, times.call);
+  block.earliest_answer = std::min(block.earliest_answer, times.ret);
 }
 
 void ServiceTimes::Sort() {
   std::sort(answers_.begin(), answers_.end());
   std::sort(errors_.begin(), errors_.end());
-  std::sort(by_call_.begin(), by_call_.end());
-  earliest_since_.assign(by_call_.size(), kNotInTheRun);
+  longest_.assign(blocks_.size(), 0);
   int64_t earliest = kNotInTheRun;
-  for (size_t i = by_call_.size(); i-- > 0;) {
-    earliest = std::min(earliest, by_call_[i].second);
-    earliest_since_[i] = earliest;
+  for (size_t b = blocks_.size(); b-- > 0;) {
+    earliest = blocks_[b].earliest_answer = std::min(earliest, blocks_[b].earliest_answer);
+    for (size_t i = b * block_ + 1; i < std::min((b + 1) * block_, answers_.size()); ++i) {
+      longest_[b] = std::max(longest_[b], answers_[i] - answers_[i - 1]);
+    }
   }
 }
 
 int64_t ServiceTimes::FirstAnswerSince(int64_t from) const {
-  const auto it = std::lower_bound(by_call_.begin(), by_call_.end(), std::pair(from, INT64_MIN));
-  if (it == by_call_.end()) return kNotInTheRun;
-  return earliest_since_[static_cast<size_t>(it - by_call_.begin())];
+  int64_t first = kNotInTheRun;
+  auto block = std::partition_point(blocks_.begin(), blocks_.end(),
+                                    [from](const Block& b) { return b.latest_call < from; });
+  for (; block != blocks_.end() && block->earliest_answer < first; ++block) {
+    for (size_t i = block->begin; i < block->end; ++i) {
+      if (node_ != 0 && history_->nodes()[i] != node_) continue;
+      const auto [call, ret] = history_->times()[i];
+      if (call == kNoTime || ret == kNoTime || call < from || ret >= first) continue;
+      if (IsAnswer(history_->operations()[i])) first = ret;
+    }
+  }
+  return first;
+}
+
+Silence ServiceTimes::LongestSilence(int64_t from, int64_t until) const {
+  Silence longest;
+  size_t i = std::lower_bound(answers_.begin(), answers_.end(), from) - answers_.begin();
+  const size_t end = std::lower_bound(answers_.begin(), answers_.end(), until) - answers_.begin();
+  for (; i < end; ++i) {
+    if (answers_[i] - from > longest.length) longest = {from, answers_[i] - from};
+    // After a node has died, each of thousands of faults asks about the whole rest of the run.
+    if (longest_[i / block_] <= longest.length) i = std::min((i / block_ + 1) * block_, end) - 1;
+    from = answers_[i];
+  }
+  return until - from > longest.length ? Silence{from, until - from} : longest;
 }
 
 int64_t ServiceTimes::FirstErrorSince(int64_t from) const {
@@ -64,10 +76,12 @@ double ServiceTimes::ServedShare(int64_t from, int64_t until) const {
   if (until <= from) return 0;
   const int64_t usual = (until - from) / (std::ssize(answers_) + 1);
   const int64_t noticeable = std::max<int64_t>(100'000'000, 10 * usual);
-  int64_t away = 0;
-  EachSilence(answers_, from, until, [&](const Silence& silence) {
-    if (silence.length > noticeable) away += silence.length;
-  });
+  int64_t away = 0, last = from;
+  auto it = std::lower_bound(answers_.begin(), answers_.end(), from);
+  for (; it != answers_.end() && *it < until; last = *it++) {
+    if (*it - last > noticeable) away += *it - last;
+  }
+  if (until - last > noticeable) away += until - last;
   return 1 - static_cast<double>(away) / static_cast<double>(until - from);
 }
 

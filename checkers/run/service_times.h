@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <utility>
 #include <vector>
 
 #include "harness/history/history.h"
@@ -16,37 +15,49 @@ struct Silence {
   int64_t begin = 0, length = 0;
 };
 
-/// The longest time without an answer from `from` to `until`. `answers` are sorted. O(answers in
-/// between).
-Silence LongestSilence(const std::vector<int64_t>& answers, int64_t from, int64_t until);
-
 /// Whether an operation was answered. A failed one that tells what the state was (mismatch,
 /// observed) is, because the store knew it.
 bool IsAnswer(const Operation& op);
 
 /// The completions of one node, or of all. Call Sort when all are added, and before anything else.
+/// It keeps 8 bytes for each, and looks the rest up in the history, because runs can be long.
 class ServiceTimes {
  public:
-  void Add(int64_t call, int64_t completion, bool answer);
+  /// Node 0 stands for all nodes. `block` answers share an entry of the index.
+  ServiceTimes(const History& history, uint16_t node, size_t block = 256)
+      : history_(&history), node_(node), block_(block) {}
+
+  /// Takes each operation of the node that has both times, in the order of the history.
+  void Add(size_t operation);
   void Sort();
 
   const std::vector<int64_t>& answers() const { return answers_; }
   size_t errors() const { return errors_.size(); }
-  /// (call, completion) of the answers, in the order of their calls.
-  const std::vector<std::pair<int64_t, int64_t>>& by_call() const { return by_call_; }
 
   bool ServedBefore(int64_t time) const { return !answers_.empty() && answers_[0] < time; }
   /// When the first answer came to an operation that was called at `from` or later.
   int64_t FirstAnswerSince(int64_t from) const;
   int64_t FirstErrorSince(int64_t from) const;
+  /// The longest time without an answer from `from` to `until`; the first, if several are as long.
+  Silence LongestSilence(int64_t from, int64_t until) const;
   /// The share of the time in which answers came. A silence counts if it is longer than 0.1 s and
   /// than ten usual ones, because clients may be slow.
   double ServedShare(int64_t from, int64_t until) const;
 
  private:
+  /// Answers that follow each other in the history. Their times may be in any order.
+  struct Block {
+    size_t begin = 0, end = 0;               // indices of operations
+    int64_t latest_call = INT64_MIN;         // of this block and all earlier ones
+    int64_t earliest_answer = kNotInTheRun;  // of this block and all later ones
+  };
+
+  const History* history_;
+  uint16_t node_;
+  size_t block_;
   std::vector<int64_t> answers_, errors_;  // completions
-  std::vector<std::pair<int64_t, int64_t>> by_call_;
-  std::vector<int64_t> earliest_since_;  // the earliest completion in by_call_ from there on
+  std::vector<Block> blocks_;
+  std::vector<int64_t> longest_;  // the longest silence inside each `block_` elements of answers_
 };
 
 }  // namespace cleave
