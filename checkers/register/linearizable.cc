@@ -238,6 +238,8 @@ void AppendWitness(const History& history, const ByKey& keys, size_t i, ValueId 
 std::vector<std::string> WhatHolds(const History& history, CheckOptions options) {
   options.timeout = std::chrono::seconds(2);
   options.memory = uint64_t{256} << 20;
+  // The limit binds only the search. Its tables take hundreds of bytes for each operation.
+  if (history.operations().size() > 2'000'000) return {};
   return StrongestConsistency(history, options).value_or(std::vector<std::string>());
 }
 
