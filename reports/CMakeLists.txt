@@ -5,7 +5,7 @@ add_custom_command(OUTPUT ${embedded}
   COMMAND ${CMAKE_COMMAND} -DASSETS=${assets} -DOUTPUT=${embedded}
           -P ${CMAKE_CURRENT_SOURCE_DIR}/embed.cmake
   DEPENDS embed.cmake ${assets}/report.css ${assets}/data.js ${assets}/view.js ${assets}/charts.js
-          ${assets}/timeline.js ${assets}/page.js
+          ${assets}/gaps.js ${assets}/timeline.js ${assets}/page.js
   VERBATIM)
 add_custom_target(cleave_reports_assets DEPENDS ${embedded})
 

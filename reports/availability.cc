@@ -4,6 +4,7 @@
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
+#include "reports/selection.h"
 
 namespace cleave {
 namespace {
@@ -35,6 +36,7 @@ std::string FaultTable(const Json& faults) {
   header.insert(header.end(), nodes.begin(), nodes.end());
   std::vector<Row> rows;
   for (const Json& fault : faults) {
+    if (rows.size() == kMostTableRows) break;
     const auto cell = [](const Json& times) {
       return Milliseconds(At(times, "first-error-ms")) + " → " +
              Milliseconds(At(times, "recovery-ms"));
@@ -62,7 +64,8 @@ std::string RenderAvailability(const ReportInput& input) {
     std::string html = reason.empty() ? "" : "<p>" + Escape(reason) + "</p>";
     std::string faults;
     if (!ListAt(data, "faults").empty()) {
-      faults = FaultTable(data["faults"]);
+      faults = RowsNote(data["faults"].size(), "the first ones. results.json has the others") +
+               FaultTable(data["faults"]);
       data.erase("faults");
     }
     for (const char* held : {"asked-ms", "answers", "served-share", "latency-ms"}) {

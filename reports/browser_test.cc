@@ -65,6 +65,18 @@ const probe = async () => {
   root.dataset.themed = before !== getComputedStyle(document.body).backgroundColor;
   root.dataset.requests = performance.getEntriesByType('resource')
       .filter(request => !request.name.startsWith('data:')).length;
+  document.querySelector('[data-operation]')?.click();
+  root.dataset.linked = details.querySelector('dd')?.textContent.replaceAll(',', '').split(' ')[0]
+      === document.querySelector('[data-operation]')?.textContent;
+  // Records what is drawn of the whole run. Printing paints everything.
+  document.getElementById('key-filter').click();
+  canvas.dispatchEvent(new KeyboardEvent('keydown', {key: 'Home'}));
+  const labels = [], line = [], pen = id => document.getElementById(id).getContext('2d');
+  pen('timeline-canvas').fillText = text => labels.push(text);
+  pen('throughput-canvas').lineTo = (x, y) => line.push(Math.round(y));
+  dispatchEvent(new Event('beforeprint'));
+  root.dataset.lanes = labels.filter(text => text.startsWith('p ')).length;
+  root.dataset.throughput = line.join();
   root.dataset.probed = 'true';
 };
 probe();
@@ -81,7 +93,8 @@ class Browser : public ::testing::Test {
   std::string Load(const SampleOptions& options, bool probe, int width = 1280) {
     const SampleRun run = MakeSampleRun(options);
     WriteSampleLogs(options, directory_);
-    std::string page = RenderReport({directory_, run.history, run.test, run.schedule, run.results});
+    std::string page =
+        RenderReport({directory_, run.history, run.test, run.schedule, run.results}, limits_);
     if (probe) {
       page = std::regex_replace(page, std::regex("<meta http-equiv=[^>]*>"), "",
                                 std::regex_constants::format_first_only);
@@ -106,6 +119,7 @@ class Browser : public ::testing::Test {
   }
 
   TemporaryDirectory directory_;
+  ReportLimits limits_;
 };
 
 TEST_F(Browser, DrawsUnderItsOwnPolicy) {
@@ -125,6 +139,23 @@ TEST_F(Browser, EveryControlWorks) {
   EXPECT_THAT(root, HasSubstr("data-completes=\"true\""));
   EXPECT_THAT(root, HasSubstr("data-themed=\"true\""));
   EXPECT_THAT(root, HasSubstr("data-requests=\"0\""));
+}
+
+TEST_F(Browser, APageThatLeavesOperationsOutHasTheSameThroughputAndLinks) {
+  const SampleOptions options{.operations = 20'000, .verdict = "invalid"};
+  const std::string whole = Load(options, true);
+  limits_.operations = 5000;
+  const std::string part = Load(options, true);
+  EXPECT_THAT(part, Not(HasSubstr("data-error")));
+  EXPECT_THAT(part, HasSubstr("data-linked=\"true\""));
+  EXPECT_THAT(part, HasSubstr("data-lanes=\"10\""));
+  for (const std::string name : {"data-jump=\"", "data-neighbour=\"", "data-throughput=\""}) {
+    const size_t begin = whole.find(name);
+    ASSERT_NE(begin, std::string::npos) << name;
+    const size_t end = whole.find('"', begin + name.size());
+    EXPECT_GT(end, begin + name.size()) << name;
+    EXPECT_THAT(part, HasSubstr(whole.substr(begin, end + 1 - begin)));
+  }
 }
 
 TEST_F(Browser, FitsAPhone) {

@@ -4,6 +4,7 @@
 #include <zlib.h>
 
 #include <future>
+#include <numeric>
 
 #include "harness/base/base64.h"
 #include "harness/base/check.h"
@@ -80,13 +81,14 @@ std::string RenderColumn(const ReportColumn& column) {
          "</script>\n";
 }
 
-std::vector<ReportColumn> MakeColumns(const History& history) {
+std::vector<ReportColumn> MakeColumns(const History& history,
+                                      std::span<const uint32_t> operations) {
   const Clock clock(history);
   Texts texts(history.values());
   ColumnWriter call(true), duration(false), process(true), function(false), outcome(false),
       node(false), key(true), position(true), completion(false), input(true), output(true),
       error(true);
-  for (size_t i = 0; i < history.operations().size(); ++i) {
+  for (const uint32_t i : operations) {
     const Operation& op = history.operations()[i];
     const int64_t called = clock.Call(i), returned = clock.Return(i);
     call.Add(called);
@@ -130,6 +132,10 @@ void ColumnWriter::Add(int64_t value) {
   bytes_ += static_cast<char>(zigzag);
 }
 
+std::string ColumnWriter::Render(const char* name) const {
+  return RenderColumn({name, delta_ ? "delta" : "plain", bytes_});
+}
+
 std::string Deflate(std::string_view bytes) {
   constexpr int kLevel = 4;  // within 5 % of the default level's size, in half its time
   uLongf size = compressBound(bytes.size());
@@ -142,7 +148,13 @@ std::string Deflate(std::string_view bytes) {
 }
 
 std::string RenderColumns(const History& history) {
-  const std::vector<ReportColumn> columns = MakeColumns(history);
+  std::vector<uint32_t> all(history.operations().size());
+  std::iota(all.begin(), all.end(), 0);
+  return RenderColumns(history, all);
+}
+
+std::string RenderColumns(const History& history, std::span<const uint32_t> operations) {
+  const std::vector<ReportColumn> columns = MakeColumns(history, operations);
   std::vector<std::future<std::string>> parts;
   for (const ReportColumn& column : columns) {
     parts.push_back(std::async(std::launch::async, RenderColumn, std::cref(column)));

@@ -21,6 +21,8 @@ class ColumnWriter {
   explicit ColumnWriter(bool delta) : delta_(delta) {}
   void Add(int64_t value);
   const std::string& bytes() const { return bytes_; }
+  /// The column as a <script> element.
+  std::string Render(const char* name) const;
 
  private:
   bool delta_;
@@ -31,8 +33,9 @@ class ColumnWriter {
 std::string Deflate(std::string_view bytes);  // zlib format
 
 /// Returns a <script> element for each column, with its name and coding as attributes. Together
-/// they contain all operations of the history. O(history). Long texts are cut, so that the page
-/// stays below 60 MB.
+/// they contain all operations of the history. O(history). Long texts are cut.
 std::string RenderColumns(const History& history);
+/// The same for only these operations.
+std::string RenderColumns(const History& history, std::span<const uint32_t> operations);
 
 }  // namespace cleave

@@ -10,6 +10,7 @@
 #include "reports/html.h"
 #include "reports/partial_orders.h"
 #include "reports/sections.h"
+#include "reports/selection.h"
 
 namespace cleave {
 namespace {
@@ -32,6 +33,7 @@ std::string OperationsTable(const History& history, const Clock& clock,
                             const std::string& report) {
   std::vector<Row> rows;
   for (const uint32_t i : operations) {
+    if (rows.size() == kMostTableRows) break;
     const Operation& op = history.operations()[i];
     const std::string outcome = OutcomeName(op.outcome);
     rows.push_back({"<a href=\"" + Escape(report) + "#timeline\" data-operation=\"" +
@@ -43,7 +45,8 @@ std::string OperationsTable(const History& history, const Clock& clock,
                     Escape(clock.Text(clock.Return(i)))});
   }
   return TableOfKnown({"Event", "Process", "Node", "Operation", "Outcome", "Called", "Returned"},
-                      rows, "Operations of this anomaly");
+                      rows, "Operations of this anomaly") +
+         RowsNote(operations.size(), "the first ones. results.json has all");
 }
 
 /// The events from the first call to the last return of `operations`. One of unknown outcome counts

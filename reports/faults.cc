@@ -3,6 +3,7 @@
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
+#include "reports/selection.h"
 
 namespace cleave {
 namespace {
@@ -60,9 +61,9 @@ std::string FirstError(const Json& results, const FaultSpan& span) {
     if (TextAt(checker, "checker") != "availability") continue;
     for (const Json& fault : ListAt(At(checker, "data"), "faults")) {
       const uint64_t event = CountAt(fault, "event");
+      if (event < span.asked.position || event > span.last()) continue;
       const Json& first = At(fault, "first-error-ms");
       if (TextAt(fault, "fault") != span.fault || !first.is_number()) continue;
-      if (event < span.asked.position || event > span.last()) continue;
       return Escape("after " + Duration(static_cast<int64_t>(first.get<double>() * 1e6)));
     }
   }
@@ -108,7 +109,9 @@ std::string Evidence(const FaultSpan& fault) {
 /// The entries of schedule.json. They are collapsed if the history has faults.
 std::string Planned(const Json& schedule, size_t done) {
   std::vector<Row> rows;
-  for (const Json& entry : ListAt(schedule, "faults")) {
+  const Json& entries = ListAt(schedule, "faults");
+  for (const Json& entry : entries) {
+    if (rows.size() == kMostTableRows) break;
     const Json& at = At(entry, "at");
     rows.push_back({Escape(at.is_number() ? Duration(static_cast<int64_t>(at.get<double>() * 1e9))
                                           : DumpJson(at)),
@@ -117,8 +120,9 @@ std::string Planned(const Json& schedule, size_t done) {
   }
   if (rows.empty()) return "";
   return "<details" + std::string(done == 0 ? " open" : "") +
-         "><summary>schedule.json: " + Grouped(rows.size()) +
+         "><summary>schedule.json: " + Grouped(entries.size()) +
          " entries, which --schedule replays</summary>" +
+         RowsNote(entries.size(), "the first ones. schedule.json has all") +
          Table({"At", "Operation", "Parameters"}, rows, "The schedule that replays these faults") +
          "</details>";
 }
@@ -130,7 +134,7 @@ std::string RenderFaults(const ReportInput& input) {
   const std::vector<FaultSpan> faults = FaultSpans(input.history);
   const std::vector<NodeRecoveries> recoveries = Recoveries(input.history, clock, faults);
   std::vector<Row> rows;
-  for (size_t i = 0; i < faults.size(); ++i) {
+  for (const size_t i : SelectFaults(input.history, input.results, faults, kMostTableRows)) {
     const FaultSpan& fault = faults[i];
     const int64_t began = clock.At(fault.begun ? fault.begun : fault.asked);
     const bool lasted = fault.stopped && clock.has_times();
@@ -144,7 +148,11 @@ std::string RenderFaults(const ReportInput& input) {
   if (rows.empty() && !input.test) return planned;  // of another tool, which need not inject any
   if (rows.empty())
     return planned.empty() ? "<p>No fault was injected into this run.</p>" : planned;
-  return TableOfKnown({"Fault", "Description", "Injected", "Duration", "Effect", "First error",
+  const std::string note = RowsNote(faults.size(),
+                                    "first the faults before an anomaly and those that went wrong, "
+                                    "then a sample of the others. The history file has all");
+  return note +
+         TableOfKnown({"Fault", "Description", "Injected", "Duration", "Effect", "First error",
                        "Healed", "All nodes answered", "Evidence"},
                       rows, "Faults in the order of their injection") +
          planned;

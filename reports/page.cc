@@ -1,13 +1,15 @@
 // Renders report.html: banner, navigation, sections, and the data for the script.
+#include <algorithm>
 #include <cstdio>
 
 #include "harness/base/write_file.h"
-#include "reports/columns.h"
 #include "reports/facts.h"
 #include "reports/frame.h"
 #include "reports/html.h"
+#include "reports/operation_data.h"
 #include "reports/registry.h"
 #include "reports/report.h"
+#include "reports/selection.h"
 
 namespace cleave {
 namespace {
@@ -87,23 +89,22 @@ std::string Banner(const ReportInput& input) {
          figures + "</div></div>";
 }
 
-Json FaultsForPage(const ReportInput& input, const Clock& clock) {
+Json FaultsForPage(const ReportInput& input, const Clock& clock, size_t most) {
   Json faults = Json::array();
   const std::vector<FaultSpan> spans = FaultSpans(input.history);
   const std::vector<NodeRecoveries> recoveries = Recoveries(input.history, clock, spans);
-  for (size_t i = 0; i < spans.size(); ++i) {
+  for (const size_t i : SelectFaults(input.history, input.results, spans, most)) {
     const FaultSpan& span = spans[i];
     if (span.refused) continue;
-    Json recovered = Json::array();
-    for (const auto& [node, time] : recoveries[i]) {
-      if (time != kNoTime) recovered.push_back({{"node", node}, {"time", time}});
-    }
+    const int64_t end = span.healed ? clock.At(span.healed) : clock.end();
+    int64_t recovered = end;  // when the last node answered again
+    for (const auto& [node, time] : recoveries[i]) recovered = std::max(recovered, time);
     faults.push_back({{"fault", span.fault},
                       {"kind", Kind(span.fault)},
                       {"text", Shorten(Describe(span), 160)},
                       {"start", clock.At(span.begun ? span.begun : span.asked)},
-                      {"end", span.healed ? clock.At(span.healed) : clock.end()},
-                      {"recovered", std::move(recovered)}});
+                      {"end", end},
+                      {"recovered", recovered}});
   }
   return faults;
 }
@@ -118,7 +119,7 @@ Json AnomaliesForPage(const ReportInput& input) {
 }
 
 /// The data that the script needs in addition to the columns.
-Json PageData(const ReportInput& input) {
+Json PageData(const ReportInput& input, size_t most_faults) {
   const Clock clock(input.history);
   return {{"operations", input.history.operations().size()},
           {"clock", clock.has_times() ? "time" : "position"},
@@ -128,18 +129,56 @@ Json PageData(const ReportInput& input) {
                                                  input.history.functions().end())},
           {"nodes", std::vector<std::string>(input.history.node_names().begin(),
                                              input.history.node_names().end())},
-          {"faults", FaultsForPage(input, clock)},
+          {"faults", FaultsForPage(input, clock, most_faults)},
           {"anomalies", AnomaliesForPage(input)}};
+}
+
+/// The content of each section. Sections shorten their own long lists. If they exceed `bytes` all
+/// the same, the largest ones give way to a note.
+std::vector<std::string> SectionContents(const ReportInput& input, size_t bytes) {
+  std::vector<std::string> contents;
+  size_t size = 0;
+  for (const Section& section : Sections())
+    size += contents.emplace_back(section.render(input)).size();
+  for (size_t left = contents.size(); size > bytes && left > 0; --left) {
+    std::string& largest = *std::max_element(
+        contents.begin(), contents.end(),
+        [](const std::string& a, const std::string& b) { return a.size() < b.size(); });
+    size -= std::min(size, largest.size());
+    largest = "<p class=\"note\">This section is left out, because it would take " +
+              Grouped(largest.size() / 1000) + " kB. The run's files have its data.</p>";
+  }
+  return contents;
+}
+
+std::string UndrawnFaultsNote(const History& history, size_t most) {
+  const size_t faults = FaultSpans(history).size();
+  if (faults <= most) return "";
+  return "<p class=\"note\">The timeline and the charts draw only " + Grouped(most) + " of " +
+         Grouped(faults) + " faults.</p>";
 }
 
 }  // namespace
 
-std::string RenderReport(const ReportInput& input) {
+std::string RenderReport(const ReportInput& input) { return RenderReport(input, {}); }
+
+std::string RenderReport(const ReportInput& input, const ReportLimits& limits) {
+  constexpr size_t kFrameBytes = 100'000;  // style, script, banner and headings
+  std::vector<std::string> contents = SectionContents(input, limits.bytes / 2);
+  const std::string page_data = EscapeJson(PageData(input, limits.faults));
+  size_t used = kFrameBytes + page_data.size();
+  for (const std::string& content : contents) used += content.size();
+  const OperationData operations =
+      FitOperations(input, limits.operations, limits.bytes - std::min(used, limits.bytes));
   std::string navigation, body;
-  for (const Section& section : Sections()) {
-    const std::string content = section.render(input);
+  for (size_t i = 0; i < contents.size(); ++i) {
+    const Section& section = Sections()[i];
+    std::string& content = contents[i];
     if (content.empty()) continue;
     const std::string name = section.name, title = Escape(section.title);
+    if (name == "timeline") {
+      content.insert(0, operations.note + UndrawnFaultsNote(input.history, limits.faults));
+    }
     navigation += "<a href=\"#" + name + "\">" + title + "</a>";
     body += "<section id=\"" + name + "\" aria-labelledby=\"title-" + name + "\"><h2 id=\"title-" +
             name + "\">" + title + "</h2>" + content + "</section>";
@@ -156,8 +195,8 @@ std::string RenderReport(const ReportInput& input) {
                      ? "Written by <code>cleave check --report</code>."
                      : "Written by Cleave from the run directory. <code>cleave report RUN</code> "
                        "writes it again.";
-  frame.data = "<script type=\"application/json\" id=\"page-data\">" + EscapeJson(PageData(input)) +
-               "</script>\n" + RenderColumns(input.history);
+  frame.data = "<script type=\"application/json\" id=\"page-data\">" + page_data + "</script>\n" +
+               operations.elements;
   return RenderFrame(frame);
 }
 

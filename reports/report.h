@@ -9,11 +9,19 @@
 
 namespace cleave {
 
-/// Writes a single HTML file that needs no network. 1,000,000 operations take a few seconds and a
-/// few tens of megabytes. Throws std::system_error with the path if the file cannot be written.
+/// A page leaves out what exceeds these limits, and says so.
+struct ReportLimits {
+  size_t bytes = 24'000'000;
+  size_t operations = 1'100'000;  // a browser draws about so many without a delay
+  size_t faults = 15'000;         // in the timeline and the charts
+};
+
+/// Writes a single HTML file that needs no network. 1,000,000 operations take a few seconds. Throws
+/// std::system_error with the path if the file cannot be written.
 void WriteReport(const ReportInput& input, const std::filesystem::path& html);
 /// Returns the page as text, without writing a file.
 std::string RenderReport(const ReportInput& input);
+std::string RenderReport(const ReportInput& input, const ReportLimits& limits);
 
 /// A junit.xml with a <testsuite> for each run or history.
 class JUnitDocument {

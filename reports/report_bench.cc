@@ -1,4 +1,4 @@
-// Measures a report with a million operations. The limits are 5 s and 60 MB.
+// Measures a report with a million operations. The limits are 5 s and 25 MB.
 #include <benchmark/benchmark.h>
 
 #include "reports/report.h"

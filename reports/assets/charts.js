@@ -1,10 +1,12 @@
 // Draws the charts of latency and throughput for the visible time range. Each frame sorts all visible
-// operations into pixels, even a million of them, so the charts are exact at every zoom level.
+// operations into pixels, even a million of them, so the charts are exact at every zoom level. Where the
+// page lacks operations, the cells of a histogram take their place (gaps.js).
 const chartLeft = 58, faultSpace = 46;
 
 // The first operation whose call is visible, and the first after it that is not: operations are sorted by call.
-const visibleRange = () =>
-  [view.from, view.to].map(time => firstPlace(0, run.count, i => run.call[i] < time));
+const visibleRange = source =>
+  [view.from, view.to].map(time => firstPlace(0, source.count, i => source.call[i] < time));
+const weightOf = (source, i) => source.weight ? source.weight[i] : 1;
 
 // Draws a horizontal line across a chart, with its value on the left.
 const drawLevel = (context, plotWidth, y, value) => {
@@ -39,10 +41,10 @@ const drawMarker = (context, outcome, x, y) => {
 const drawLatency = canvas => {
   const {context, width, height} = prepare(canvas, 320);
   const top = faultSpace, bottom = height - 22, plotWidth = Math.max(width - chartLeft, 1);
-  const [first, last] = visibleRange();
+  const source = usesHistogram() ? run.histogram : run, [first, last] = visibleRange(source);
   let low = Infinity, high = 0;
   for (let i = first; i < last; ++i) {
-    const d = run.duration[i];
+    const d = source.duration[i];
     if (d > high) high = d;
     if (d > 0 && d < low) low = d;
   }
@@ -55,18 +57,18 @@ const drawLatency = canvas => {
     drawLevel(context, plotWidth, y(10 ** power), duration(10 ** power));
   }
   const scale = plotWidth / (view.to - view.from), cell = 2, rows = Math.ceil((bottom - top) / cell) + 2;
-  const columns = Math.ceil(plotWidth / cell) + 1, seen = new Uint16Array(columns * rows);
+  const columns = Math.ceil(plotWidth / cell) + 1, seen = new Uint32Array(columns * rows);
   const perDecade = (bottom - top) / (highest - lowest);
-  const yOf = i => bottom - (run.logDuration[i] - lowest) * perDecade;
+  const yOf = i => bottom - (source.logDuration[i] - lowest) * perDecade;
   for (const outcome of [0, 1, 2]) {
     seen.fill(0);
     context.fillStyle = context.strokeStyle = outcomeColour(outcome);
     const step = outcome === 0 ? 1 : 3;  // room for the larger markers
     for (let i = first; i < last; ++i) {
-      if (run.outcome[i] !== outcome || run.duration[i] < 0) continue;
-      const px = (run.call[i] - view.from) * scale, py = yOf(i) - top;
+      if (source.outcome[i] !== outcome || source.duration[i] < 0) continue;
+      const px = (source.call[i] - view.from) * scale, py = yOf(i) - top;
       const place = Math.floor(px / cell / step) * rows + Math.max(0, Math.floor(py / cell / step));
-      if (seen[place] < 65535) ++seen[place];
+      seen[place] += weightOf(source, i);
     }
     for (let place = 0; place < seen.length; ++place) {
       if (!seen[place]) continue;
@@ -76,14 +78,16 @@ const drawLatency = canvas => {
     }
   }
   context.globalAlpha = 1;
-  drawQuantiles(context, first, last, scale, yOf, height);
+  drawQuantiles(context, source, scale, yOf, height);
+  if (source === run) drawGaps(context, chartLeft, width, top, bottom - top);
 };
 
 // Draws the median (solid) and the 99th percentile (dashed) of ok operations, for columns of 12 pixels. They are
 // defined as in harness/history/percentile.h. The histogram has steps of half a pixel, which is as exact as a line
 // can be drawn.
-const drawQuantiles = (context, first, last, scale, yOf, height) => {
-  const wide = 12, lines = [[500, []], [990, [5, 3]]].map(([perMille, dash]) => ({perMille, dash, points: []}));
+const drawQuantiles = (context, source, scale, yOf, height) => {
+  const [first, last] = visibleRange(source), wide = Math.max(12, (source.width ?? 0) * scale * 1.001);
+  const lines = [[500, []], [990, [5, 3]]].map(([perMille, dash]) => ({perMille, dash, points: []}));
   const histogram = new Uint32Array(height * 2);
   let count = 0, column = -1;
   const close = () => {
@@ -96,15 +100,16 @@ const drawQuantiles = (context, first, last, scale, yOf, height) => {
     count = 0;
   };
   for (let i = first; i < last; ++i) {
-    if (run.outcome[i] !== 0) continue;
-    const place = Math.floor((run.call[i] - view.from) * scale / wide);
+    // The operations that the page has of a gap are the slow ones, and would bias the lines.
+    if (source.outcome[i] !== 0 || (source === run && meetsGap(run.call[i], run.call[i]))) continue;
+    const place = Math.floor((source.call[i] - view.from) * scale / wide);
     if (place !== column) {
       if (column >= 0) close();
       if (place > column + 1) for (const line of lines) line.points.push(null);
       column = place;
     }
-    ++histogram[Math.min(Math.max(Math.round(yOf(i) * 2), 0), histogram.length - 1)];
-    ++count;
+    histogram[Math.min(Math.max(Math.round(yOf(i) * 2), 0), histogram.length - 1)] += weightOf(source, i);
+    count += weightOf(source, i);
   }
   if (column >= 0) close();
   context.strokeStyle = palette.ink;
@@ -136,16 +141,28 @@ const drawQuantiles = (context, first, last, scale, yOf, height) => {
   context.lineWidth = 1;
 };
 
+// The completions of each outcome in each bin. If they are `coarse`, `step` is a multiple of the histogram's width.
+const countCompletions = (coarse, start, step, bins) => {
+  const counts = outcomes.map(() => new Float64Array(bins));
+  const add = (time, outcome, count) => {
+    const bin = Math.floor((time - start) / step);
+    if (bin >= 0 && bin < bins) counts[outcome][bin] += count;
+  };
+  if (coarse) {
+    run.histogram.completions.forEach((count, i) => add(Math.floor(i / 3) * run.histogram.width, i % 3, count));
+  } else {
+    for (let i = 0; i < run.count; ++i) if (run.duration[i] >= 0) add(endOf(i), run.outcome[i], 1);
+  }
+  return counts;
+};
+
 const drawThroughput = canvas => {
   const {context, width, height} = prepare(canvas, 240);
   const top = faultSpace, bottom = height - 22, plotWidth = Math.max(width - chartLeft, 1);
-  const step = tickStep(view.to - view.from, plotWidth / 6), start = Math.floor(view.from / step) * step;
-  const bins = Math.ceil((view.to - start) / step) + 1, counts = outcomes.map(() => new Float64Array(bins));
-  for (let i = 0; i < run.count; ++i) {
-    if (run.duration[i] < 0) continue;
-    const bin = Math.floor((run.call[i] + run.duration[i] - start) / step);
-    if (bin >= 0 && bin < bins) ++counts[run.outcome[i]][bin];
-  }
+  const coarse = usesHistogram(), unit = coarse ? run.histogram.width : 1;
+  const step = Math.ceil(tickStep(view.to - view.from, plotWidth / 6) / unit) * unit;
+  const start = Math.floor(view.from / step) * step, bins = Math.ceil((view.to - start) / step) + 1;
+  const counts = countCompletions(coarse, start, step, bins);
   let most = 0;
   for (const bin of counts) for (const count of bin) most = Math.max(most, count);
   const perSecond = 1e9 / step, tick = tickStep(Math.max(most * perSecond, 1), 4);
@@ -156,6 +173,7 @@ const drawThroughput = canvas => {
   for (let rate = 0; rate <= highest; rate += tick) {
     drawLevel(context, plotWidth, y(rate), grouped(rate) + '/s');
   }
+  if (!coarse) drawGaps(context, chartLeft, width, top, bottom - top);
   const dashes = [[], [2, 2], [6, 3]];
   context.save();
   context.beginPath();
@@ -169,6 +187,11 @@ const drawThroughput = canvas => {
     for (let bin = 0; bin < bins; ++bin) {
       const left = start + bin * step;
       if (left >= run.end || left + step <= 0) continue;
+      if (!coarse && meetsGap(left, left + step)) {  // the count would be too low
+        context.stroke();
+        context.beginPath();
+        continue;
+      }
       const x = chartLeft + (left + step / 2 - view.from) / (view.to - view.from) * plotWidth;
       context.lineTo(x, y(counts[outcome][bin] * perSecond));
     }

@@ -16,7 +16,9 @@ const inflate = async bytes => {
 };
 
 // Decodes LEB128 varints of zigzag codes. Sums are exact below 2^53, which is 104 days in nanoseconds.
-const decode = (bytes, count, delta) => {
+const decode = (bytes, delta) => {
+  let count = 0;
+  for (let i = 0; i < bytes.length; ++i) if (bytes[i] < 128) ++count;
   const out = new Float64Array(count);
   let at = 0, last = 0;
   for (let i = 0; i < count; ++i) {
@@ -33,7 +35,7 @@ const decode = (bytes, count, delta) => {
   return out;
 };
 
-const run = {count: page.operations, end: Math.max(page.end, 1)};
+const run = {count: 0, end: Math.max(page.end, 1), gaps: []};
 
 const loadColumns = async () => {
   const raw = {}, coding = {};
@@ -44,8 +46,9 @@ const loadColumns = async () => {
     coding[name] = how;
     raw[name] = await inflate(fromBase64(text));
   }));
-  const column = name => decode(raw[name], run.count, coding[name] === 'delta');
+  const column = name => decode(raw[name], coding[name] === 'delta');
   run.call = column('call');
+  run.count = run.call.length;
   run.duration = column('duration');
   run.logDuration = Float32Array.from(run.duration, d => Math.log10(Math.max(d, 1)));
   run.position = Uint32Array.from(column('position'));
@@ -55,12 +58,11 @@ const loadColumns = async () => {
   for (const name of ['function', 'node']) run[name] = Uint16Array.from(column(name));
   run.outcome = Uint8Array.from(column('outcome'));
   loadTexts(raw['text-size'], raw.text);
+  if (raw.index) loadSelection(column);
 };
 
 const loadTexts = (sizes, bytes) => {
-  let count = 0;
-  for (const byte of sizes) count += byte < 128;
-  const size = decode(sizes, count, false), start = new Uint32Array(count + 1);
+  const size = decode(sizes, false), count = size.length, start = new Uint32Array(count + 1);
   for (let i = 0; i < count; ++i) start[i + 1] = start[i] + size[i];
   const utf8 = new TextDecoder();
   // Number 0 is "no value".

@@ -134,6 +134,7 @@ const setKeyFilter = key => {
 // Searches for "120" or "event 120", "process 3" or "p3", or "key x". Starts after the selected operation and
 // wraps around at the end.
 const search = text => {
+  const where = run.index ? ' in this page. The history file has the operations that were left out.' : '.';
   const process = /^p(?:rocess)?\s*(-?\d+)$/i.exec(text), event = /^(?:e(?:vent)?\s*)?(\d[\d,]*)$/i.exec(text);
   const key = /^k(?:ey)?\s+(.+)$/i.exec(text);
   if (event) {
@@ -143,14 +144,14 @@ const search = text => {
     for (let j = i - 1, least = Math.max(i - 100000, 0); j >= least; --j) {
       if (run.completion[j] && run.position[j] + run.completion[j] === wanted) return found(j);
     }
-    return 'No operation begins or ends with this event.';
+    return 'No operation begins or ends with this event' + where;
   }
   let matches = null;
   if (process) matches = i => run.process[i] === +process[1];
   if (key) {
     const wanted = [key[1], JSON.stringify(key[1])], ids = new Set(run.key);
     const id = wanted.map(word => run.findText(word, ids)).find(id => id > 0);
-    if (!id) return `No operation has the key ${key[1]}.`;
+    if (!id) return `No operation has the key ${key[1]}${where}`;
     setKeyFilter(id);
     matches = i => run.key[i] === id;
   }
@@ -159,10 +160,10 @@ const search = text => {
     const i = (Math.max(timeline.selected, -1) + step) % run.count;
     if (matches(i)) return found(i);
   }
-  return 'Nothing found.';
+  return 'Nothing found' + where;
 };
 const found = i => {
-  const span = run.end / run.count * 60 * timeline.laneCount;
+  const span = run.end / page.operations * 60 * timeline.laneCount;
   if (view.to - view.from > span * 20) show(run.call[i] - span / 2, run.call[i] + span / 2);
   select(i, true);
   return `Event ${grouped(run.position[i])}: ${describe(i)}`;
@@ -192,8 +193,10 @@ const startControls = () => {
     link.addEventListener('click', () => {
       const {anomaly, operation} = link.dataset;
       if (anomaly !== undefined) return showAnomaly(+anomaly);
-      zoomTo([+operation]);
-      select(+operation, true);
+      const i = placeInPage(+operation);
+      if (i < 0) return;
+      zoomTo([i]);
+      select(i, true);
     });
   }
 };

@@ -8,6 +8,9 @@ const laneLeft = 58, mostDetail = 6000;
 
 const assignLanes = () => {
   const lane = new Uint32Array(run.count), laneOf = new Map(), lanes = [], retired = [];
+  // A selection may lack the operation that ended a process. Its last one in the page ends it then.
+  const lastOf = new Map();
+  if (run.index) run.process.forEach((process, i) => lastOf.set(process, i));
   for (let i = 0; i < run.count; ++i) {
     const process = run.process[i];
     let at = laneOf.get(process);
@@ -25,7 +28,7 @@ const assignLanes = () => {
     }
     lane[i] = at;
     ++lanes[at].count;
-    if (run.outcome[i] === 2) {
+    if (run.outcome[i] === 2 || lastOf.get(process) === i) {
       const end = run.duration[i] < 0 ? Infinity : endOf(i);
       retired.push({lane: at, end, wanted: lanes[at].wanted});
     }
@@ -163,6 +166,7 @@ const drawTimeline = () => {
       drawOperation(context, lane.operations[place], y, shape.rowHeight, width);
     }
   });
+  drawGaps(context, laneLeft, width, shape.head, bottom - shape.head);
   if (timeline.anomaly >= 0) {
     for (const i of page.anomalies[timeline.anomaly].operations) outline(context, i, width, shape, palette.warn);
   }
@@ -194,15 +198,20 @@ const drawOverview = () => {
   const {context, width, height} = prepare(timeline.overview, 44), x = t => t / run.end * width;
   if (!timeline.busy || timeline.busy.length !== Math.ceil(width / 2)) {
     timeline.busy = new Float64Array(Math.ceil(width / 2));
-    for (let i = 0; i < run.count; ++i) {
-      ++timeline.busy[Math.min(Math.floor(run.call[i] / run.end * timeline.busy.length), timeline.busy.length - 1)];
+    const source = run.histogram ?? run, last = timeline.busy.length - 1;
+    const barOf = time => Math.min(Math.floor(time / run.end * timeline.busy.length), last);
+    for (let i = 0; i < source.count; ++i) timeline.busy[barOf(source.call[i])] += weightOf(source, i);
+    if (run.histogram) {  // some bars hold one bin more than others
+      const bins = new Uint32Array(last + 1);
+      for (let time = source.width / 2; time < run.end; time += source.width) ++bins[barOf(time)];
+      timeline.busy = timeline.busy.map((count, bar) => count / Math.max(bins[bar], 1));
     }
   }
-  const most = timeline.busy.reduce((a, b) => Math.max(a, b), 1);
+  const most = timeline.busy.reduce((a, b) => Math.max(a, b), 1), least = page.faults.length > width / 4 ? 0 : 1;
   for (const fault of page.faults) {
     context.globalAlpha = 0.25;
     context.fillStyle = faultColour(fault);
-    context.fillRect(x(fault.start), 0, Math.max(x(fault.end) - x(fault.start), 1), height);
+    context.fillRect(x(fault.start), 0, Math.max(x(fault.end) - x(fault.start), least), height);
   }
   context.globalAlpha = 0.7;
   context.fillStyle = palette.ok;

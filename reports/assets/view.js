@@ -124,22 +124,26 @@ const hatch = (context, colour) => {
 // again, and puts a label above it.
 const drawFaultBands = (context, left, width, top, height) => {
   const x = t => left + (t - view.from) / (view.to - view.from) * (width - left);
-  const free = {};
+  const free = {}, hatches = {};
+  // The areas of thousands of faults would cover the chart, so only their bars above it are drawn.
+  const crowded = page.faults.filter(fault => fault.end >= view.from && fault.start <= view.to).length > width / 4;
   context.save();
   context.beginPath();
   context.rect(left, 0, width - left, top + height);
   context.clip();
   for (const fault of page.faults) {
-    const recovered = fault.recovered.reduce((last, node) => Math.max(last, node.time), fault.end);
+    const recovered = fault.recovered;
     if (recovered < view.from || fault.start > view.to) continue;
     const colour = faultColour(fault), from = x(fault.start), to = Math.max(x(fault.end), from + 1);
-    context.globalAlpha = 0.16;
-    context.fillStyle = colour;
-    context.fillRect(from, top, to - from, height);
-    context.globalAlpha = 0.4;
-    context.fillStyle = hatch(context, colour);
-    context.fillRect(to, top, x(recovered) - to, height);
-    context.globalAlpha = 1;
+    if (!crowded) {
+      context.globalAlpha = 0.16;
+      context.fillStyle = colour;
+      context.fillRect(from, top, to - from, height);
+      context.globalAlpha = 0.4;
+      context.fillStyle = hatches[colour] ??= hatch(context, colour);
+      context.fillRect(to, top, x(recovered) - to, height);
+      context.globalAlpha = 1;
+    }
     const row = ['partition', 'kill', 'pause'].indexOf(fault.fault);
     const y = top - 14 * (3 - (row < 0 ? 2 : row)) + 3;
     context.fillStyle = colour;
