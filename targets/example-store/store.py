@@ -26,6 +26,8 @@ class Cells:
         self.cells = {}
         self.sync = sync
         self.file = open(path, "a+")
+        if sync:  # a power loss may also take the name of a new file
+            os.fsync(os.open(os.path.dirname(path) or ".", os.O_RDONLY))
         self.file.seek(0)
         text = self.file.read()
         whole = text[: text.rfind("\n") + 1]

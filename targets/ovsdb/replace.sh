@@ -15,4 +15,5 @@ forgotten() {
 until forgotten "$4"; do sleep 0.1; done
 # shellcheck disable=SC2086
 ovsdb-tool join-cluster db Cleave "$4" $5
+sync db .
 exec sh "$(dirname "$0")/start.sh" "$@"

@@ -5,9 +5,11 @@
 set -e
 if [ ! -e db ] && [ "$1" = 1 ]; then
   ovsdb-tool --election-timer="$7" create-cluster db "$6" "$4"
+  sync db .
 elif [ ! -e db ]; then
   # shellcheck disable=SC2086
   ovsdb-tool join-cluster db Cleave "$4" $5
+  sync db .
 fi
 exec ovsdb-server --remote="ptcp:$3:$2" --unixctl="$PWD/ctl" --no-chdir \
   -vconsole:info -vsyslog:off -vfile:off db

@@ -54,7 +54,8 @@ def answer(request):
     try:
         result = ask(cursor, request["f"], request["key"], request["value"])
     except psycopg2.Error as error:
-        if error.pgcode in ("25006", "40001", "40P01"):  # the server is read-only now, or rolled back
+        survived = error.diag.severity_nonlocalized == "ERROR"  # a FATAL may follow the commit
+        if survived and error.pgcode in ("25006", "40001", "40P01"):  # read-only, or rolled back
             result = {"type": "fail", "error": "temporarily-unavailable", "text": str(error)}
         else:
             result = {"type": "info", "error": "connection-closed", "text": str(error)}

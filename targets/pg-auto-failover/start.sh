@@ -7,6 +7,7 @@ rm -f "$PGDATA/postmaster.pid" # left by a kill: another process may have the sa
 
 if [ ! -e created ]; then
   touch created
+  sync created .
   if [ "$role" = monitor ]; then
     pg_autoctl create monitor --hostname "$ip" --auth trust --no-ssl --run
   else

@@ -35,4 +35,7 @@ const BUSY = ['OTSPartitionUnavailable', 'OTSServerBusy', 'OTSTableNotReady',
               'OTSRowOperationConflict', 'OTSNotEnoughCapacityUnit'];
 const isBusy = (error) => BUSY.includes(codeOf(error));
 
-module.exports = {BUSY, LOCAL, codeOf, connect, isBusy};
+/** The request may have been executed. Only one that may happen twice can be repeated. */
+const UNCERTAIN = ['OTSTimeout', 'OTSInternalServerError', 'OTSServerUnavailable'];
+
+module.exports = {BUSY, LOCAL, UNCERTAIN, codeOf, connect, isBusy};

@@ -3,7 +3,7 @@
 'use strict';
 
 const TableStore = require('tablestore');
-const {BUSY, codeOf, isBusy} = require('./connect');
+const {BUSY, UNCERTAIN, codeOf} = require('./connect');
 const {patiently, sleep} = require('./patience');
 
 const {Long} = TableStore;
@@ -47,18 +47,22 @@ async function readOrders(client) {
   return versions;
 }
 
+const PASSING = [...BUSY, ...UNCERTAIN];
+
 /** Without a code, the connection was lost, or there was none. */
-const mayPass = (error) => isBusy(error) || !codeOf(error);
+const mayPass = (error) => PASSING.includes(codeOf(error)) || !codeOf(error);
+
+const readPatiently = (client) => patiently(() => readOrders(client), mayPass);
 
 /** For procedures. In the service, a new table is not ready for some seconds. */
 async function prepareOrders(client) {
   await patiently(() => createOrders(client), mayPass);
-  await patiently(() => readOrders(client), mayPass);
+  await readPatiently(client);
 }
 
 async function pauseUnlessFatal(results) {
   for (const {isOk, errorCode, errorMessage} of results) {
-    if (!isOk && !BUSY.includes(errorCode)) throw new Error(`${errorCode}: ${errorMessage}`);
+    if (!isOk && !PASSING.includes(errorCode)) throw new Error(`${errorCode}: ${errorMessage}`);
   }
   await sleep(PAUSE);
 }
@@ -80,4 +84,4 @@ async function writeOrders(client, changes, {repeat = true, progress = () => {}}
 }
 
 module.exports = {TABLE, always, createOrders, createTable, deleteOrder, prepareOrders, putOrder,
-                  readOrders, writeOrders};
+                  readOrders, readPatiently, writeOrders};

@@ -165,3 +165,17 @@ test('what was acknowledged survives a kill', async () => {
   await start();
   assert.strictEqual((await get(1)).attributes[0].columnValue.toNumber(), 1);
 });
+
+const PASSING = ['OTSTimeout', 'OTSInternalServerError', 'OTSServerUnavailable'];
+for (const [i, code] of PASSING.entries()) {
+  test(`a copy repeats a request and a row after ${code}`, async () => {
+    const fail = () => Promise.reject(new Error(code));
+    const writes = [fail, () => ({tables: [{isOk: false, errorCode: code}]})], reads = [fail];
+    const flaky = {
+      batchWriteRow: (request) => writes.shift()?.() ?? client.batchWriteRow(request),
+      getRange: (request) => reads.shift()?.() ?? client.getRange(request),
+    };
+    await orders.writeOrders(flaky, [orders.putOrder({id: 900000 + i, version: 7, time: 1})]);
+    assert.strictEqual((await orders.readPatiently(flaky)).get(900000 + i), 7);
+  });
+}

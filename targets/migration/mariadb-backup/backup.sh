@@ -8,12 +8,14 @@ case $1 in
   snapshot)
     rm -rf backup
     mariabackup --backup $source --datadir="$SOURCE_DATA" --target-dir=backup
-    mariabackup --prepare --target-dir=backup ;;
+    mariabackup --prepare --target-dir=backup
+    find backup -exec sync . {} + ;;
 
   load)
     rm -rf "$DESTINATION_DATA"
     mariabackup --copy-back --target-dir=backup --datadir="$DESTINATION_DATA"
-    chown -R --reference="$SOURCE_DATA" "$DESTINATION_DATA" ;;
+    chown -R --reference="$SOURCE_DATA" "$DESTINATION_DATA"
+    find "$DESTINATION_DATA" -exec sync "$DESTINATION_DATA/.." {} + ;;
 
   catch-up)
     if [ "$2" = ignored ]; then exit; fi

@@ -9,14 +9,15 @@ case $1 in
   prepare)
     # The server runs this command whenever it has filled a WAL file, which takes 16 MB.
     mkdir -p "$archive"
-    command="test ! -f $archive/%f && cp %p $archive/%f"
+    command="test ! -f $archive/%f && cp %p $archive/%f && sync $archive/%f $archive"
     psql "$source" --command="ALTER SYSTEM SET archive_command = '$command'" \
       --command="SELECT pg_reload_conf()" ;;
 
   snapshot)
     rm -rf backup
     pg_basebackup --dbname="$source" --pgdata=backup --checkpoint=fast
-    pg_verifybackup backup ;;
+    pg_verifybackup backup
+    sync . ;;
 
   load)
     rm -rf "$DESTINATION_DATA"
@@ -32,5 +33,6 @@ restore_command = 'cp $archive/%f %p'
 archive_command = ''
 hot_standby = off
 END
-    chown -R --reference="$SOURCE_DATA" "$DESTINATION_DATA" ;;
+    chown -R --reference="$SOURCE_DATA" "$DESTINATION_DATA"
+    find "$DESTINATION_DATA" -exec sync "$DESTINATION_DATA/.." {} + ;;
 esac

@@ -8,6 +8,7 @@
 
 const fs = require('fs');
 const {connect} = require('../../table-store/connect');
+const {writeDurably} = require('../../table-store/durable');
 const {oldestTransaction, orderIds, parseOrders, scanOrders} =
   require('../../table-store/mariadb');
 const orders = require('../../table-store/orders');
@@ -30,7 +31,7 @@ const write = (changes) => orders.writeOrders(client, changes, {
 async function search(since, copy) {
   const next = await oldestTransaction();
   await copy(await scanOrders(since));
-  fs.writeFileSync(SINCE, String(next));
+  writeDurably(SINCE, String(next));
 }
 
 const copyChanges = () => search(Number(fs.readFileSync(SINCE)),
@@ -39,11 +40,11 @@ const copyChanges = () => search(Number(fs.readFileSync(SINCE)),
 const steps = {
   prepare: () => orders.prepareOrders(client),
 
-  scan: () => search(0, (text) => fs.writeFileSync(SCANNED, text)),
+  scan: () => search(0, (text) => writeDurably(SCANNED, text)),
 
   transform() {
     const rows = parseOrders(fs.readFileSync(SCANNED, 'utf8'));
-    fs.writeFileSync(TRANSFORMED, JSON.stringify(rows));
+    writeDurably(TRANSFORMED, JSON.stringify(rows));
   },
 
   load: () => write(JSON.parse(fs.readFileSync(TRANSFORMED)).map(orders.putOrder)),
@@ -54,7 +55,7 @@ const steps = {
 
   /** Only informs: while clients write, the numbers differ in any case. */
   async verify() {
-    const [there, here] = [await orders.readOrders(client), await orderIds()];
+    const [there, here] = [await orders.readPatiently(client), await orderIds()];
     console.error(`${there.size} orders in Table Store, ${here.size} in MariaDB`);
   },
 
@@ -62,7 +63,8 @@ const steps = {
   async cutover() {
     await copyChanges();
     const ids = await orderIds();
-    const deleted = [...(await orders.readOrders(client)).keys()].filter((id) => !ids.has(id));
+    const there = await orders.readPatiently(client);
+    const deleted = [...there.keys()].filter((id) => !ids.has(id));
     await write(deleted.map(orders.deleteOrder));
   },
 };

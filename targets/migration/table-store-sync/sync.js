@@ -10,6 +10,7 @@
 
 const fs = require('fs');
 const {connect} = require('../../table-store/connect');
+const {writeDurably} = require('../../table-store/durable');
 const {oldestTransaction, orderIds, parseOrders, scanOrders} =
   require('../../table-store/mariadb');
 const orders = require('../../table-store/orders');
@@ -45,14 +46,14 @@ async function verify(versions) {
 
 /** Returns after the last round. */
 async function synchronise() {
-  const versions = await orders.readOrders(client);  // what Table Store has, by id
+  const versions = await orders.readPatiently(client);  // what Table Store has, by id
   for (let since = 0, last = false; !last; await sleep(PAUSE)) {
     last = fs.existsSync(LAST_ROUND);
     since = await transfer(versions, since);
     if (deletes === 'compared') await verify(versions);
     fs.appendFileSync(ROUNDS, '.');
   }
-  fs.writeFileSync(DONE, '');
+  writeDurably(DONE, '');
 }
 
 const steps = {
@@ -72,7 +73,7 @@ const steps = {
   },
 
   async cutover() {
-    fs.writeFileSync(LAST_ROUND, '');
+    writeDurably(LAST_ROUND, '');
     while (!fs.existsSync(DONE)) await sleep(PAUSE);
   },
 };
