@@ -118,10 +118,12 @@ constexpr int kInvalidArgument = 3;  // gRPC's code for a request that is wrong 
 
 StoreError EtcdErrorOf(const HttpReply& reply) {
   const Json body = TryParseJson(reply.body);
-  if (!body.is_object() || !body.contains("error") || !body["error"].is_string()) {
+  // etcd 3.6 has only "message". Its "code" tells it from the page of a proxy.
+  const char* member = body.contains("code") && body.contains("message") ? "message" : "error";
+  if (!body.contains(member) || !body[member].is_string()) {
     return Nonsense("HTTP " + std::to_string(reply.status) + " " + reply.body.substr(0, 200));
   }
-  const std::string text = body["error"];
+  const std::string text = body[member];
   for (const ErrorMeaning& meaning : kMeanings) {
     if (text.find(meaning.text) != std::string::npos) {
       return StoreError(meaning.symbol, text, meaning.definite);

@@ -155,5 +155,17 @@ TEST(EtcdClients, AnotherDataTypeIsRefusedByName) {
   EXPECT_THROW(MakeEtcdClient({"queue", "127.0.0.1", 1}), std::invalid_argument);
 }
 
+TEST(EtcdErrors, AnAnswerWithOnlyAMessageIsUnderstood) {
+  const StoreError refused =
+      EtcdErrorOf(HttpReply{503, R"({"code":14,"message":"etcdserver: no leader"})"});
+  EXPECT_EQ(refused.symbol, "no-leader");
+  EXPECT_TRUE(refused.definite);
+  const StoreError late =
+      EtcdErrorOf(HttpReply{503, R"({"code":14,"message":"etcdserver: request timed out"})"});
+  EXPECT_EQ(late.symbol, "timeout");
+  EXPECT_FALSE(late.definite);
+  EXPECT_EQ(EtcdErrorOf(HttpReply{429, R"({"message":"too many requests"})"}).symbol, "nonsense");
+}
+
 }  // namespace
 }  // namespace cleave

@@ -26,7 +26,7 @@ struct ErrorNumber {
 /// In ascending order. The official names are in mysqld_error.h and in errmsg.h of libmariadb.
 constexpr ErrorNumber kNumbers[] = {
     {1020, "record-changed", Effect::kNone},        // ER_CHECKREAD: innodb_snapshot_isolation
-    {1021, "disk-full", Effect::kNone},             // ER_DISK_FULL
+    {1021, "disk-full", Effect::kUnknown},          // ER_DISK_FULL: perhaps of the binary log
     {1040, "too-many-connections", Effect::kNone},  // ER_CON_COUNT_ERROR
     {1045, "access-denied", Effect::kNone},         // ER_ACCESS_DENIED_ERROR
     {1047, "not-prepared", Effect::kNone},      // ER_UNKNOWN_COM_ERROR: a node without its cluster

@@ -14,7 +14,7 @@ TEST(MariadbErrors, GivesEachNumberItsNameAndSaysWhetherACommitWasRolledBack) {
     bool disconnects;
   } cases[] = {
       {1020, "record-changed", true, false},
-      {1021, "disk-full", true, false},
+      {1021, "disk-full", false, false},
       {1040, "too-many-connections", true, false},
       {1045, "access-denied", true, false},
       {1047, "not-prepared", true, false},

@@ -47,7 +47,10 @@ StoreError StatementError(const PGresult* result) {
   const char* sqlstate = PQresultErrorField(result, PG_DIAG_SQLSTATE);
   const std::string text = WithoutNewline(PQresultErrorMessage(result));
   if (sqlstate == nullptr) return {"connection-closed", text};
-  return {PostgresSymbol(sqlstate), text, RolledBack(sqlstate)};
+  // FATAL and PANIC end the process, perhaps after it has written the commit record.
+  const char* severity = PQresultErrorField(result, PG_DIAG_SEVERITY_NONLOCALIZED);
+  const bool survived = severity != nullptr && std::string_view(severity) == "ERROR";
+  return {PostgresSymbol(sqlstate), text, survived && RolledBack(sqlstate)};
 }
 
 SqlResult Copy(const PGresult* from) {

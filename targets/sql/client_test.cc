@@ -58,6 +58,9 @@ SqlMessages PostgresMessages(bool confirm_reads = false) {
                    {{"what?"}, "connection-closed", Outcome::kInfo},
                    {{Fatal("57P01")}, "terminated", Outcome::kInfo},
                    {{Fatal("57P02")}, "crashed", Outcome::kInfo},
+                   {{Error("PANIC", "53100")}, "disk-full", Outcome::kInfo},
+                   {{Fatal("40001")}, "serialization-failure", Outcome::kInfo},
+                   {{Failed("53100", 'E'), sent.rolled_back}, "disk-full"},
                    {{Failed("40001", 'E'), sent.rolled_back}, "serialization-failure"},
                    {{Failed("40P01", 'E'), sent.rolled_back}, "deadlock"},
                    {{Failed("25006", 'E'), sent.rolled_back}, "read-only"}};
