@@ -4,6 +4,7 @@
 // changed (Adya's G2). Row numbers are unique across all keys.
 #include "workloads/g2.h"
 
+#include "workloads/read_back.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {
@@ -23,6 +24,12 @@ Workload MakeG2(const WorkloadOptions& options) {
     op.value[(n % 2 == 0) == first_is_a ? 0 : 1] = n + 1;
     return op;
   });
+  // The data type has no read. But another insert succeeds only if the key's row is gone.
+  const auto again = [](int64_t key, int64_t n) {
+    constexpr int64_t kFirstRow = 1'000'000'000;  // above those of the pairs
+    return MakeOp("insert", Json::array({kFirstRow + n, nullptr}), KeyName(key));
+  };
+  AddReadBack(options, {.live = options.concurrency, .read = again, .by_refusal = true}, &workload);
   workload.checkers = {"g2", "stats", "availability", "vacuous"};
   return workload;
 }

@@ -54,6 +54,7 @@ Workload MakeLongFork(const WorkloadOptions& options) {
     for (const int64_t key : order) op.value.push_back(MicroOp("r", key, nullptr));
     return op;
   });
+  AddReadBack(options, ReadByTransactions(keys, 1), &workload);
   workload.checkers = {"long-fork", "stats", "availability", "vacuous"};
   return workload;
 }

@@ -53,6 +53,7 @@ Workload MakeReadOnlyAnomaly(const WorkloadOptions& options) {
     }
     return op;
   });
+  AddReadBack(options, ReadByTransactions(lists, at_once), &workload);
   workload.checkers = {"append", "stats", "availability", "vacuous"};
   return workload;
 }

@@ -1,4 +1,4 @@
-// The example in the README equals example_test.cc, and the README names every workload.
+// The example in the README equals example_test.cc, and the manual names every workload.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -14,7 +14,7 @@ TEST(Readme, ShowsTheExampleAsItIs) {
 }
 
 TEST(Readme, NamesEveryWorkload) {
-  const std::string text = TextBeside(__FILE__, "README.md");
+  const std::string text = TextBeside(__FILE__, "../docs/workloads.md");
   for (const WorkloadInfo& workload : Workloads()) {
     EXPECT_NE(text.find("`" + workload.name + "`"), std::string::npos) << workload.name;
   }

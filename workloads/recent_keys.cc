@@ -22,14 +22,6 @@ class LateGenerator : public Generator {
 
 }  // namespace
 
-void RecentKeys::Note(int64_t key) {
-  if (!keys_.empty() && key <= keys_.front()) return;
-  keys_.push_front(key);
-  if (keys_.size() > limit_) keys_.pop_back();
-}
-
-std::vector<int64_t> RecentKeys::Latest() const { return {keys_.begin(), keys_.end()}; }
-
 std::string KeyName(int64_t k) { return "k" + std::to_string(k); }
 
 GeneratorPtr Late(std::function<GeneratorPtr()> make) {

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 
+#include "workloads/read_back.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {
@@ -16,7 +17,6 @@ namespace {
 
 constexpr int64_t kOpsPerKey = 150;
 constexpr int kThreadsPerKey = 5;
-constexpr size_t kFinalKeys = 20;
 
 enum class Kind { kRead, kWrite, kCas };
 
@@ -63,18 +63,6 @@ GeneratorPtr KeyGenerator(uint64_t seed, int64_t key, int64_t operations, bool h
                     }));
 }
 
-/// Every thread reads every recent key, until the read succeeds.
-GeneratorPtr FinalReads(const RecentKeys& recent) {
-  std::vector<GeneratorPtr> reads;
-  for (int64_t key : recent.Latest()) {
-    Op read;
-    read.f = "read";
-    read.key = KeyName(key);
-    reads.push_back(UntilOkWithin(std::move(read)));
-  }
-  return gen::EachThread(gen::Sequence(std::move(reads)));
-}
-
 }  // namespace
 
 Workload MakeRegister(const WorkloadOptions& options) {
@@ -85,19 +73,16 @@ Workload MakeRegister(const WorkloadOptions& options) {
   // Rounded up, so that there are never more groups than requested keys. The last group may be
   // smaller.
   const int threads = static_cast<int>((options.concurrency + keys_at_once - 1) / keys_at_once);
-  auto recent = std::make_shared<RecentKeys>(std::max<size_t>(kFinalKeys, keys_at_once));
   const uint64_t seed = options.seed;
   const bool has_cas = !options.Misses("cas");
   Workload workload;
   workload.interface = "register";
   workload.functions = {"read", "write"};
   if (has_cas) workload.functions.emplace_back("cas");
-  const auto make = [=](int64_t key) {
-    recent->Note(key);
-    return KeyGenerator(seed, key, operations, has_cas);
-  };
+  const auto make = [=](int64_t key) { return KeyGenerator(seed, key, operations, has_cas); };
   workload.generator = gen::Concurrent(threads, -1, make, KeyName);
-  workload.final_generator = Late([recent] { return FinalReads(*recent); });
+  const auto read = [](int64_t key, int64_t) { return MakeOp("read", nullptr, KeyName(key)); };
+  AddReadBack(options, {.live = keys_at_once, .read = read}, &workload);
   workload.checkers = {"linearizable", "stats", "availability", "vacuous"};
   return workload;
 }

@@ -23,6 +23,7 @@ inline Workload Make(const char* name, uint64_t seed = 1, int64_t key_count = 0,
   WorkloadOptions options;
   options.seed = seed;
   options.concurrency = 10;
+  options.revisit = false;
   options.key_count = key_count;
   options.ops_per_key = ops_per_key;
   return FindWorkload(name)->make(options);

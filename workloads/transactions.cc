@@ -11,7 +11,7 @@ namespace {
 
 constexpr int64_t kPool = 8;
 constexpr int64_t kWritesPerKey = 32;
-constexpr size_t kFinalReads = 4;
+constexpr int64_t kKeysReadTogether = 4;
 
 struct LiveKey {
   int64_t key;
@@ -20,18 +20,13 @@ struct LiveKey {
 
 class Transactions : public Generator {
  public:
-  Transactions(const WorkloadOptions& options, const char* name, const char* write, int64_t pool,
-               std::shared_ptr<RecentKeys> recent)
+  Transactions(const WorkloadOptions& options, const char* name, const char* write, int64_t pool)
       : random_(Random::For(options.seed, name)),
         write_(write),
         max_length_(options.max_txn_length),
         skew_(options.key_skew),
-        writes_per_key_(options.ops_per_key > 0 ? options.ops_per_key : kWritesPerKey),
-        recent_(std::move(recent)) {
-    for (int64_t key = 0; key < pool; ++key) {
-      live_.push_back({key, 0});
-      recent_->Note(key);
-    }
+        writes_per_key_(options.ops_per_key > 0 ? options.ops_per_key : kWritesPerKey) {
+    for (int64_t key = 0; key < pool; ++key) live_.push_back({key, 0});
     next_key_ = pool;
   }
 
@@ -63,15 +58,10 @@ class Transactions : public Generator {
         op.value.push_back(MicroOp("r", chosen.key, nullptr));
       } else {
         op.value.push_back(MicroOp(write_, chosen.key, ++chosen.writes));
-        if (chosen.writes >= writes_per_key_) Retire(&chosen);
+        if (chosen.writes >= writes_per_key_) chosen = {next_key_++, 0};
       }
     }
     return op;
-  }
-
-  void Retire(LiveKey* key) {
-    recent_->Note(next_key_);
-    *key = {next_key_++, 0};
   }
 
   Random random_;
@@ -81,25 +71,7 @@ class Transactions : public Generator {
   int64_t writes_per_key_;
   int64_t next_key_ = 0;
   std::vector<LiveKey> live_;
-  std::shared_ptr<RecentKeys> recent_;
 };
-
-/// Every thread reads all recent keys, a few per transaction, and repeats each transaction until it
-/// succeeds.
-GeneratorPtr FinalTransactions(const RecentKeys& recent) {
-  const std::vector<int64_t> keys = recent.Latest();
-  std::vector<GeneratorPtr> reads;
-  for (size_t from = 0; from < keys.size(); from += kFinalReads) {
-    Op op;
-    op.f = "txn";
-    op.value = Json::array();
-    for (size_t i = from; i < std::min(keys.size(), from + kFinalReads); ++i) {
-      op.value.push_back(MicroOp("r", keys[i], nullptr));
-    }
-    reads.push_back(UntilOkWithin(std::move(op)));
-  }
-  return gen::EachThread(gen::Sequence(std::move(reads)));
-}
 
 }  // namespace
 
@@ -111,15 +83,24 @@ Json MicroOp(const char* f, int64_t key, Json value) {
   return op;
 }
 
+ReadBack ReadByTransactions(int64_t width, int64_t live) {
+  const auto read = [width](int64_t group, int64_t) {
+    Op op = MakeOp("txn", Json::array());
+    for (int64_t i = 0; i < width; ++i)
+      op.value.push_back(MicroOp("r", group * width + i, nullptr));
+    return op;
+  };
+  return {.width = width, .live = live, .read = read};
+}
+
 Workload TransactionWorkload(const WorkloadOptions& options, const char* name, const char* write) {
   const int64_t pool = options.key_count > 0 ? options.key_count : kPool;
-  // More than the pool, because a rarely chosen key stays in use while many others retire.
-  auto recent = std::make_shared<RecentKeys>(4 * static_cast<size_t>(pool));
   Workload workload;
   workload.interface = name;
   workload.functions = {"txn"};
-  workload.generator = std::make_shared<Transactions>(options, name, write, pool, recent);
-  workload.final_generator = Late([recent] { return FinalTransactions(*recent); });
+  workload.generator = std::make_shared<Transactions>(options, name, write, pool);
+  const int64_t width = std::min(kKeysReadTogether, options.max_txn_length);
+  AddReadBack(options, ReadByTransactions(width, (pool + width - 1) / width), &workload);
   return workload;
 }
 

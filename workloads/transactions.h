@@ -5,16 +5,20 @@
 #include <string>
 
 #include "harness/run/workload.h"
+#include "workloads/read_back.h"
 
 namespace cleave {
 
 /// A micro-operation: ["w", key, value], or ["r", key, null] for a read.
 Json MicroOp(const char* f, int64_t key, Json value);
 
+/// Reads each group of `width` keys with one transaction.
+ReadBack ReadByTransactions(int64_t width, int64_t live);
+
 /// A workload for the interface `name` that consists of transactions ("txn") of 1 to
 /// options.max_txn_length micro-operations: half are reads, half are `write` ("append" or "w").
 /// After ops_per_key writes a key retires, and a new one replaces it. No value is written twice to
-/// a key. At the end every client reads the latest keys. The caller sets the checkers.
+/// a key. All keys are read back. The caller sets the checkers.
 Workload TransactionWorkload(const WorkloadOptions& options, const char* name, const char* write);
 
 }  // namespace cleave

@@ -53,6 +53,7 @@ struct GeneratorEvent {
   int32_t thread;
   int32_t process;
   int64_t time;
+  bool served = true;  // see Completion::served
 };
 
 class Generator {

@@ -25,9 +25,16 @@ struct WorkloadOptions {
   double key_skew = 0.8;
   /// Functions that the target does not offer. A workload does without them if it can.
   std::vector<std::string> missing = {};
+  bool revisit = true;  // whether retired keys are read again during the run
   bool Misses(std::string_view function) const {
     return std::find(missing.begin(), missing.end(), function) != missing.end();
   }
+};
+
+/// How far the final reads came, in keys.
+struct KeyCoverage {
+  int64_t used = 0, read = 0;
+  int64_t unreadable = 0;  // keys that no node returned, although nodes returned others
 };
 
 struct Workload {
@@ -35,10 +42,14 @@ struct Workload {
   std::vector<std::string> functions;  // what it calls of that type: a target must offer all
   /// For client threads. It never ends by itself: the runner bounds and paces it.
   GeneratorPtr generator;
-  /// Runs after healing and recovery, e.g. final reads; may be nullptr.
+  /// Runs after healing and recovery, e.g. final reads; may be nullptr. It runs again if the
+  /// store did not answer.
   GeneratorPtr final_generator;
   int64_t final_time = 30 * kSecond;  // nanoseconds: nothing of the final phase starts later
   std::vector<std::string> checkers;  // by name; the first judges the data
+  /// These two are for workloads whose keys retire, and may be empty.
+  std::function<void()> after_fault = nullptr;
+  std::function<KeyCoverage()> coverage = nullptr;
 };
 
 /// A row of workloads/registry.cc.

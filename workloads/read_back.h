@@ -1,0 +1,27 @@
+// Reads old keys again, during the run and at its end, for workloads whose keys retire.
+#pragma once
+
+#include <functional>
+
+#include "harness/run/workload.h"
+
+namespace cleave {
+
+/// Keys are k0, k1, …. A group is `width` keys in a row, which one operation reads.
+struct ReadBack {
+  int64_t width = 1;
+  int64_t live = 1;  // groups that are in use at once
+  /// The operation that reads a group. `n` differs for each operation of the run.
+  std::function<Op(int64_t group, int64_t n)> read = nullptr;
+  /// The operation is a write that the store must refuse.
+  bool by_refusal = false;
+};
+
+/// The final reads of a longer run are a sample of this many groups.
+inline constexpr int64_t kMostGroupsReadBack = 10'000;
+
+/// Mixes reads of old keys into the workload's generator, and gives it final reads of all keys. The
+/// two generators share what they have seen, so the workload serves for one run.
+void AddReadBack(const WorkloadOptions& options, ReadBack how, Workload* workload);
+
+}  // namespace cleave
