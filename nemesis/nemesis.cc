@@ -3,6 +3,7 @@
 
 #include "harness/base/write_file.h"
 #include "harness/run/answers.h"
+#include "harness/run/secrets.h"
 #include "nemesis/choice.h"
 #include "nemesis/cues.h"
 
@@ -117,6 +118,7 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
   co_await Record(invocation, parameters);
   state.parameters = parameters;
   state.active = true;
+  fatal_.Starts(state.info->name, state.which, parameters);
   state.effective = false;
   Json value = std::move(parameters);
   value["evidence"] = co_await InjectAndObserve(state, &failure);
@@ -131,6 +133,7 @@ asio::awaitable<Completion> Nemesis::Stop(State& state, const Invocation& invoca
   Evidence evidence = co_await TryObserve(state);
   co_await Record(invocation, nullptr);
   state.effective = state.effective || IsTrue(evidence, "effective");
+  fatal_.Heals(state.info->name, state.which);
   evidence.update(co_await HealAndObserve(state, &failure));
   evidence["effective"] = state.effective;
   if (IsTrue(evidence, "healed")) state.active = false;
@@ -208,6 +211,9 @@ Completion Nemesis::Complete(Json value, const std::optional<Failure>& failure) 
     value["error"] = failure->text;
   }
   if (!schedule_error_.empty()) value["schedule-error"] = schedule_error_;
+  for (const char* quotes : {"evidence", "error"}) {
+    if (value.contains(quotes)) RedactStrings(&value[quotes]);
+  }
   completion.value = std::move(value);
   return completion;
 }

@@ -14,6 +14,7 @@
 #include "harness/history/requested_fault.h"
 #include "harness/run/fault.h"
 #include "harness/run/nemesis_driver.h"
+#include "nemesis/fatal_faults.h"
 #include "nemesis/named_nodes.h"
 #include "nemesis/registry.h"
 #include "nemesis/schedule.h"
@@ -36,6 +37,7 @@ class Nemesis : public NemesisDriver {
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override;
   std::vector<Op> HealOps() const override;
   std::vector<std::string> Active() const override;
+  std::string FatalFault(const std::string& node) const override { return fatal_.On(node); }
   void MainPhaseBegan(int64_t time) override;
 
   const Schedule& schedule() const { return schedule_; }
@@ -85,6 +87,7 @@ class Nemesis : public NemesisDriver {
   Cues* cues_ = nullptr;
   std::chrono::steady_clock::time_point invoked_;  // the last operation
   NamedNodes names_;
+  FatalFaults fatal_;
   std::list<State> states_;  // in the order of healing
 };
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/run/asio.h"
+#include "harness/run/secrets.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 
@@ -66,7 +67,7 @@ class OomKill : public Fault {
       if (!victim) already_down.push_back(name);
       if (!victim) continue;
       killed[name] = {{"pid", victim->pid},
-                      {"command", victim->command.substr(0, 60)},
+                      {"command", Redact(victim->command).substr(0, 60)},
                       {"kib", victim->memory / 1024}};
     }
     Evidence evidence;

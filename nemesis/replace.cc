@@ -48,7 +48,9 @@ class Replace : public KillFirst {
  private:
   asio::awaitable<Json> Strike(Node& node, const Json&) override {
     lost_.insert(node.name());
-    co_return Empty(node.data_directory());
+    const int64_t files = Empty(node.data_directory());
+    node.SyncDisk();  // a power loss must not bring the old files back
+    co_return files;
   }
 
   std::set<std::string> lost_;  // nodes to replace

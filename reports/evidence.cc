@@ -173,7 +173,10 @@ std::string RenderAnomaly(const CitedAnomaly& cited, size_t number, const Histor
   }
   if (!operations.empty()) html += DiagramOf(history, operations, faults, detail);
   // The sentences below the graph say the same.
-  if (graph.empty() && !why.empty()) html += "<p class=\"explanation\">" + Escape(why) + "</p>";
+  const bool quotes_log = cited.checker == "crashes" || cited.checker == "recovery";
+  const std::string words = quotes_log ? WhatHappened(why) : why;
+  if (graph.empty() && !why.empty()) html += "<p class=\"explanation\">" + Escape(words) + "</p>";
+  if (words != why) html += "<pre tabindex=\"0\">" + Escape(WhyItIsWrong(why)) + "</pre>";
   if (!operations.empty()) {
     html += (operations.size() > kSelfEvident ? PartialOrders(detail, history) : "") +
             "<p class=\"actions\"><a class=\"button\" href=\"" + Escape(report) +

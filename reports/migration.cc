@@ -17,11 +17,10 @@ const Json& DataOfChecker(const Json& results) {
 }
 
 std::string Ending(const StepSpan& step) {
-  if (step.ending == "exited with 0") return Span("mark good", "✓ " + step.ending);
   if (step.ending.empty()) {
     return Span("mark bad", step.ended == kNoTime ? "✕ had not ended" : "✕ killed");
   }
-  return Span(step.failed ? "mark bad" : "mark", step.ending);
+  return step.failed ? Span("mark bad", step.ending) : Span("mark good", "✓ " + step.ending);
 }
 
 std::string StepsTable(const MigrationFacts& facts, const Clock& clock) {

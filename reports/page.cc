@@ -44,6 +44,9 @@ std::string Headline(const ReportInput& input, const std::string& verdict) {
   const std::string level = promise.empty() ? "" : ": " + promise;
   if (verdict == "valid") return "This run did not break the store's promise" + level + ".";
   if (OnlyRecoveryFailed(input)) return store + " did not recover. The evidence is below.";
+  const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
+  if (!anomalies.empty() && anomalies[0].checker == "crashes")
+    return store + " crashed. The evidence is below.";
   if (verdict == "invalid")
     return store + " broke its promise" + level + ". The evidence is below.";
   if (verdict == "unknown") return "The checkers could not decide. The reason is below.";

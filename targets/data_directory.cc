@@ -56,10 +56,11 @@ asio::awaitable<void> MakeDataDirectory(Node& node, fs::path data, std::string n
   std::error_code error;
   if (!kept.empty() && fs::exists(kept, error)) {
     fs::copy(kept, data, fs::copy_options::recursive);
-    co_return;
+  } else {
+    co_await RunToEnd(node, install);
+    if (!kept.empty()) KeepTemplate(data, kept);
   }
-  co_await RunToEnd(node, install);
-  if (!kept.empty()) KeepTemplate(data, kept);
+  node.SyncDisk();
 }
 
 }  // namespace cleave

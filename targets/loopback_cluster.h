@@ -93,11 +93,10 @@ class LoopbackNode : public Node {
     if (pid_ > 0 && waitpid(pid_, &status_, WNOHANG) != 0) pid_ = -1;
     return pid_ > 0;
   }
-  std::string ExitDescription() const override {
-    if (Running() || status_ < 0) return "";
-    if (WIFEXITED(status_)) return "exited with " + std::to_string(WEXITSTATUS(status_));
-    return "killed by signal " + std::to_string(WTERMSIG(status_));
+  ServerExit Exit() const override {
+    return Running() || status_ < 0 ? ServerExit{} : ServerExit::OfWaitStatus(status_);
   }
+  std::string ExitDescription() const override { return Exit().Text(); }
   std::vector<ProcessState> Processes() const override { return {}; }
 
   /// What the server wrote to this log file, for messages of failed tests.

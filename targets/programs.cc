@@ -93,6 +93,7 @@ std::string VersionAfter(const std::string& label, const std::filesystem::path& 
 }
 
 asio::awaitable<std::string> RunToEnd(Node& node, Program program) {
+  program.server = false;
   co_await node.Start(program);
   asio::steady_timer timer(co_await asio::this_coro::executor);
   const auto deadline = std::chrono::steady_clock::now() + kRunLimit;
@@ -102,7 +103,7 @@ asio::awaitable<std::string> RunToEnd(Node& node, Program program) {
   }
   if (node.Running()) co_await node.Kill();
   std::string log = ReadWhole(node.log_directory() / program.log);
-  if (node.ExitDescription() == "exited with 0") co_return log;
+  if (node.Exit().code == 0) co_return log;
   throw std::runtime_error(program.argv[0] + " " + node.ExitDescription() + ": " + log);
 }
 

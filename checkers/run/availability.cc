@@ -127,18 +127,6 @@ Json FaultJson(const Strike& strike, const std::vector<ServiceTimes>& nodes,
   return json;
 }
 
-/// When the clients of the main phase stopped calling; kNoTime if the history does not say it.
-int64_t ClientsStopped(const History& history) {
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != "phase") continue;
-    const Json value = history.values().ToJson(event.value);
-    if (!value.is_object() || !value.contains("clients-stopped-ms")) continue;
-    const Json& stopped = value.at("clients-stopped-ms");
-    if (stopped.is_number()) return static_cast<int64_t>(stopped.get<double>() * 1e6);
-  }
-  return kNoTime;
-}
-
 }  // namespace
 
 CheckResult CheckAvailability(const History& history, const CheckOptions&) {

@@ -5,6 +5,17 @@
 
 namespace cleave {
 
+int64_t ClientsStopped(const History& history) {
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != "phase") continue;
+    const Json value = history.values().ToJson(event.value);
+    if (!value.is_object() || !value.contains("clients-stopped-ms")) continue;
+    const Json& stopped = value.at("clients-stopped-ms");
+    if (stopped.is_number()) return static_cast<int64_t>(stopped.get<double>() * 1e6);
+  }
+  return kNoTime;
+}
+
 bool IsAnswer(const Operation& op) {
   return op.outcome == Outcome::kOk ||
          (op.outcome == Outcome::kFail && (op.mismatch || op.has_observed));

@@ -19,6 +19,9 @@ struct Silence {
 /// observed) is, because the store knew it.
 bool IsAnswer(const Operation& op);
 
+/// When the clients of the main phase stopped calling; kNoTime if the history does not say it.
+int64_t ClientsStopped(const History& history);
+
 /// The completions of one node, or of all. Call Sort when all are added, and before anything else.
 /// It keeps 8 bytes for each, and looks the rest up in the history, because runs can be long.
 class ServiceTimes {

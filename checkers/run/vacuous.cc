@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/function_named.h"
+#include "checkers/run/downtime.h"
 #include "harness/base/words.h"
 #include "harness/history/fault_spans.h"
 #include "harness/history/requested_fault.h"
@@ -110,6 +111,8 @@ CheckResult CheckVacuous(const History& history, const CheckOptions& options) {
   }
   if (NothingRead(history, functions)) missing.push_back("nothing was ever read");
   const std::vector<FaultSpan> spans = FaultSpans(history);
+  const std::string down = HardlyServed(history, spans.size());
+  if (ok > 0 && !down.empty()) missing.push_back(down);
   // One fault of a package is enough, but each that was named must take effect.
   Unproven named, of_packages;
   std::set<std::string> faults;

@@ -110,7 +110,11 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
 
 asio::awaitable<void> LocalNode::Start(const Program& program) {
   if (Running()) throw std::logic_error(name_ + " already runs a program");
+  ReportEnd();  // the event loop may not have seen it yet
+  if (watcher_ != nullptr) watcher_->Starts(*this, program);
   const std::shared_ptr<NodeRun> run = run_ = Launch(program);
+  stopped_ = killed_ = reported_ = false;
+  run->OnEnd([this] { ReportEnd(); });
   stop_signal_ = program.stop_signal;
   paused_ = false;
   std::exception_ptr failure;
@@ -140,6 +144,7 @@ asio::awaitable<void> LocalNode::Kill() {
     } catch (const std::runtime_error&) {  // whoever started it gets the error
     }
   }
+  killed_ = killed_ || run->Running();
   run->Signal(SIGKILL);
   const bool gone = co_await run->Ended(kKillLimit);
   if (!gone) throw std::runtime_error(name_ + ": its processes survive SIGKILL");
@@ -148,6 +153,7 @@ asio::awaitable<void> LocalNode::Kill() {
 asio::awaitable<void> LocalNode::Stop(std::chrono::milliseconds grace) {
   const std::shared_ptr<NodeRun> run = run_;
   if (!run) co_return;
+  ExpectExit();
   Resume();
   run->Signal(stop_signal_);
   const bool gone = co_await run->Ended(grace);
@@ -170,6 +176,23 @@ void LocalNode::Resume() {
 bool LocalNode::Running() const { return run_ && run_->Running(); }
 
 std::string LocalNode::ExitDescription() const { return run_ ? run_->ExitDescription() : ""; }
+
+ServerExit LocalNode::Exit() const { return run_ ? run_->Exit() : ServerExit{}; }
+
+void LocalNode::SetWatcher(NodeWatcher* watcher) {
+  ReportEnd();
+  watcher_ = watcher;
+}
+
+void LocalNode::ReportEnd() {
+  if (!run_ || reported_ || Running()) return;
+  reported_ = true;
+  run_->OnEnd(nullptr);
+  const ServerExit exit = Exit();
+  // A program that ended in another way was faster than the kill.
+  const bool asked = stopped_ || (killed_ && exit.signal == SIGKILL);
+  if (watcher_ != nullptr) watcher_->Ended(*this, exit, asked);
+}
 
 std::vector<ProcessState> LocalNode::Processes() const {
   if (!Running() || run_->init() == 0) return {};

@@ -40,6 +40,9 @@ class LocalNode : public Node {
   bool Paused() const override { return paused_; }
   bool Running() const override;
   std::string ExitDescription() const override;
+  ServerExit Exit() const override;
+  void ExpectExit() override { stopped_ = stopped_ || Running(); }
+  void SetWatcher(NodeWatcher* watcher) override;
   std::vector<ProcessState> Processes() const override;
   void KillProcess(int pid) override;
   void LimitProcessor(double share) override;
@@ -54,6 +57,8 @@ class LocalNode : public Node {
 
  private:
   std::shared_ptr<NodeRun> Launch(const Program& program);
+  /// Tells the watcher of an end that it has not heard of.
+  void ReportEnd();
   std::vector<int> Unaffected() const;  // processes that do not see the node's clock
 
   asio::io_context& io_;
@@ -68,6 +73,9 @@ class LocalNode : public Node {
   bool paused_ = false;                    // the program that runs now
   std::unique_ptr<ProcessorLimit> limit_;  // nullptr: programs run whenever they can
   int stop_signal_ = 0;                    // of the program that was started last
+
+  NodeWatcher* watcher_ = nullptr;
+  bool stopped_ = false, killed_ = false, reported_ = false;  // the program that was started last
 };
 
 }  // namespace cleave

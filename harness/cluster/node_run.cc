@@ -12,6 +12,7 @@
 #include <charconv>
 #include <stdexcept>
 #include <thread>
+#include <utility>
 
 #include "harness/base/check.h"
 
@@ -55,6 +56,7 @@ void NodeRun::Watch() {
                     if (error || self->reaped_) return;  // KillBlocking was faster
                     if (self->Running()) return self->Watch();
                     self->Reap();
+                    if (self->on_end_) std::exchange(self->on_end_, nullptr)();
                     self->ended_timer_.cancel();
                   });
 }
@@ -148,14 +150,17 @@ void NodeRun::Signal(int signal) {
   if (init_ != 0 && Running()) kill(init_, signal);
 }
 
+ServerExit NodeRun::Exit() const {
+  if (Running()) return {};
+  if (!reaped_) const_cast<NodeRun*>(this)->ReadReport();
+  if (error_ != 0) return {};
+  return status_ >= 0 ? ServerExit::OfWaitStatus(status_) : ServerExit{.signal = SIGKILL};
+}
+
 std::string NodeRun::ExitDescription() const {
   if (Running()) return "";
-  if (!reaped_) const_cast<NodeRun*>(this)->ReadReport();
-  if (error_ != 0) return error_text_ + ": " + std::generic_category().message(error_);
-  if (status_ >= 0 && WIFEXITED(status_))
-    return "exited with " + std::to_string(WEXITSTATUS(status_));
-  const int signal = status_ >= 0 ? WTERMSIG(status_) : SIGKILL;
-  return "killed by signal " + std::to_string(signal);
+  const ServerExit exit = Exit();
+  return error_ == 0 ? exit.Text() : error_text_ + ": " + std::generic_category().message(error_);
 }
 
 }  // namespace cleave

@@ -3,11 +3,13 @@
 
 #include <boost/process/v2/process.hpp>
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <string>
 
 #include "harness/base/scoped_fd.h"
 #include "harness/run/asio.h"
+#include "harness/run/server_exit.h"
 
 namespace cleave {
 
@@ -36,7 +38,10 @@ class NodeRun : public std::enable_shared_from_this<NodeRun> {
   }  // the node's pid 1; 0 until reported, stale when not Running
   /// Sends a signal to the node's pid 1. No effect when it is gone.
   void Signal(int signal);
+  ServerExit Exit() const;
   std::string ExitDescription() const;
+  /// The event loop calls `ended` at the end, before it wakes those that wait. May be empty.
+  void OnEnd(std::function<void()> ended) { on_end_ = std::move(ended); }
   /// What failed before the program was executed: "cannot execute /usr/bin/x".
   const std::string& ErrorText() const { return error_text_; }
 
@@ -45,6 +50,7 @@ class NodeRun : public std::enable_shared_from_this<NodeRun> {
   void ReadReport();
   void TakeLine(const std::string& line);
 
+  std::function<void()> on_end_;
   Process launcher_;
   asio::posix::stream_descriptor report_;
   asio::posix::stream_descriptor end_;  // a pidfd of the launcher

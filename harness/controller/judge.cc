@@ -15,6 +15,7 @@
 #include "harness/base/write_file.h"
 #include "harness/controller/guess_model.h"
 #include "harness/controller/judge_recovery.h"
+#include "harness/controller/judge_run.h"
 #include "harness/controller/judge_unmodelled.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/spill.h"
@@ -207,6 +208,7 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
 Judgement Judge(const RecordedRun& run, const Judges& judges) {
   Judgement judgement = Judge(run.history, judges);
   if (run.test) AddEnd({run.test->error, run.test->interrupted, run.test->recovery}, &judgement);
+  if (run.test) AddRunChecks(run.history, &judgement);
   AddUnmodelled(run.directory, &judgement);
   return judgement;
 }
@@ -308,6 +310,8 @@ std::string Summary(const Judgement& judgement, const History& history, size_t m
   const auto first = std::find_if(judgement.results.begin(), judgement.results.end(), invalid);
   if (first != judgement.results.end() && first->checker == "recovery") {
     verdict += ": did not recover";
+  } else if (first != judgement.results.end() && first->checker == "crashes") {
+    verdict += ": crashed";
   } else if (!judgement.promise.empty()) {
     verdict += " (promised: " + judgement.promise + ")";
   }

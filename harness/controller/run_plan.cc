@@ -1,6 +1,8 @@
 // Runs a test: connects cluster, target, workload, nemesis, checkers and report.
 #include "harness/controller/run_plan.h"
 
+#include <algorithm>
+#include <csignal>
 #include <exception>
 #include <iostream>
 #include <stdexcept>
@@ -10,16 +12,20 @@
 #include "harness/cluster/private_namespaces.h"
 #include "harness/cluster/relay_signals.h"
 #include "harness/controller/judge.h"
+#include "harness/controller/judge_run.h"
 #include "harness/controller/judge_unmodelled.h"
 #include "harness/controller/mechanisms.h"
+#include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/asio.h"
+#include "harness/run/secrets.h"
 #include "harness/run/test.h"
 #include "nemesis/calm.h"
 #include "nemesis/cues.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
+#include "nemesis/service_gate.h"
 
 namespace cleave {
 namespace {
@@ -39,6 +45,12 @@ GeneratorPtr NemesisGeneratorOf(const Plan& plan, const Target& target, Cues* cu
   }
   if (nemesis == nullptr || options.during.empty()) return nemesis;
   return OnlyWhile([&target, step = options.during] { return target.Step() == step; }, nemesis);
+}
+
+/// Whether a server has ended by itself. Only the healing of another fault starts it again.
+bool WaitsInVain(const Cluster& cluster, const Nemesis& nemesis) {
+  return nemesis.HealOps().empty() &&
+         std::ranges::any_of(cluster.nodes(), [](const auto& node) { return !node->Running(); });
 }
 
 std::string ViolationWords(const OnlineViolation& violation) {
@@ -108,8 +120,13 @@ TestOutcome Execute(const Plan& plan, RunDirectory& directory) {
     };
     setup.online.words = [&online] { return OnlineWords(*online); };
   }
+  ServiceGate gate(FaultsByName(plan.options), plan.options.recovery_time);
   if (!plan.schedule.faults.empty()) {
     setup.observe = [&cues](const Event& event) { cues.Take(event); };
+  } else if (setup.nemesis_generator != nullptr) {
+    setup.observe = [&gate](const Event& event) { gate.Take(event); };
+    setup.nemesis_generator = OnlyWhile(
+        [&] { return gate.Open() || WaitsInVain(*cluster, nemesis); }, setup.nemesis_generator);
   }
   setup.judge_so_far = [history = directory.history(), judges](uint64_t bytes) {
     return JudgeSoFar(history, bytes, judges);
@@ -142,6 +159,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   Judgement judgement = Judge(run.history, JudgesOf(run));
   CompareWithOnline(outcome.violation, &judgement);
   AddEnd({error, outcome.interrupted, outcome.recovery}, &judgement);
+  AddRunChecks(run.history, &judgement);
   AddUnmodelled(directory, &judgement);
   if (!brief) std::cout << Summary(judgement, run.history) << std::flush;
   for (const std::string& problem : WriteResults(run, judgement)) {
@@ -159,6 +177,9 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
 int RunInside(const Plan& plan) {
   RunDirectory directory(plan.options.store, plan.target->name, plan.options.workload);
   const TestOutcome outcome = Execute(plan, directory);
+  for (const std::string& log : RedactLogs(directory.path() / "nodes")) {
+    std::cerr << "cleave: cannot remove secrets from " << log << "\n";
+  }
   for (const std::string& warning : outcome.warnings) std::cerr << "cleave: " << warning << "\n";
   if (!outcome.error.empty()) {
     std::cerr << "cleave: " << outcome.error << "\n  recorded so far: " << directory.path().string()
@@ -178,6 +199,9 @@ int RunInside(const Plan& plan) {
 }  // namespace
 
 PlanOutcome RunPlan(const Plan& plan) {
+  // The reader of the output may leave early, as `head` does. Unlike SIG_IGN, a handler is not
+  // passed on to the programs that the run starts.
+  std::signal(SIGPIPE, [](int) {});
   RequireMechanisms(plan);
   if (!plan.brief) {
     for (const std::string& note : plan.options.warnings)
@@ -187,7 +211,7 @@ PlanOutcome RunPlan(const Plan& plan) {
     try {
       return RunInside(plan);
     } catch (const std::exception& error) {
-      std::cerr << "cleave: " << error.what() << "\n";
+      std::cerr << "cleave: " << Redact(error.what()) << "\n";
       return kEnvironment;
     }
   });

@@ -41,6 +41,12 @@ bool IsRead(const std::string& f, const Json& value) {
   });
 }
 
+bool StoreAnswered(const Event& event) {
+  if (event.type != EventType::kFail) return event.type == EventType::kOk;
+  const Json& error = event.error.is_array() && !event.error.empty() ? event.error[0] : event.error;
+  return event.has_observed || error == "mismatch" || error == "empty" || error == "too-late";
+}
+
 Completion Unanswered(std::string error, std::string text) {
   Completion completion = Refused(std::move(error), std::move(text));
   completion.outcome = Outcome::kInfo;

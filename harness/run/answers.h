@@ -4,12 +4,16 @@
 #include <exception>
 #include <string>
 
+#include "harness/history/event.h"
 #include "harness/run/client.h"
 
 namespace cleave {
 
 /// Whether an operation only reads.
 bool IsRead(const std::string& f, const Json& value);
+
+/// Whether the store answered a client: the operation is ok, or it failed because of the data.
+bool StoreAnswered(const Event& event);
 
 /// The completion of an operation without an answer, whose outcome is unknown.
 Completion Unanswered(std::string error, std::string text = "");

@@ -18,6 +18,7 @@
 
 #include "harness/run/asio.h"
 #include "harness/run/clock_shift.h"
+#include "harness/run/server_exit.h"
 
 namespace cleave {
 
@@ -28,6 +29,9 @@ struct Program {
   std::string log = "stdout.log";                  // in the node's log directory; appended to
   bool not_root = false;      // for servers that refuse uid 0: see harness/base/unprivileged.h
   int stop_signal = SIGTERM;  // asks it to shut down cleanly
+  bool server = true;         // false: a command such as initdb, whose end is no crash
+  std::vector<ExpectedExit> exits = {};
+  std::vector<std::string> failures = {};  // a line of a log with one of these texts is a crash
 };
 
 /// One process as /proc shows it.
@@ -77,6 +81,18 @@ struct DiskTrouble {
   std::string files = {};               // only files and folders whose path contains this; "": all
 };
 
+class Node;
+
+/// Hears of every start of a program on a node, and then once of its end.
+class NodeWatcher {
+ public:
+  virtual ~NodeWatcher() = default;
+  /// Called before the program can write to its log.
+  virtual void Starts(const Node& node, const Program& program) = 0;
+  /// `asked`: Kill ended it, or it ended after Stop or ExpectExit.
+  virtual void Ended(const Node& node, ServerExit exit, bool asked) = 0;
+};
+
 /// One machine. Start … Kill may be repeated. All operations have deadlines of their own.
 class Node {
  public:
@@ -101,6 +117,12 @@ class Node {
   virtual bool Running() const = 0;
   /// "exited with 1", "killed by signal 9", "" while it runs or was never started.
   virtual std::string ExitDescription() const = 0;
+  /// The same for code that decides by it.
+  virtual ServerExit Exit() const { return {}; }
+  /// Says that the program is being asked to end in another way than by Stop.
+  virtual void ExpectExit() {}
+  /// Replaces the watcher, which may be nullptr.
+  virtual void SetWatcher(NodeWatcher*) {}
   virtual std::vector<ProcessState> Processes() const = 0;
   /// SIGKILLs one of these processes.
   virtual void KillProcess(int /*pid*/) { throw std::logic_error(name() + " has no processes"); }

@@ -121,7 +121,9 @@ class MemoryTarget : public Target {
     co_return (node.Running() || always_ready) && node.name() != never_ready;
   }
   asio::awaitable<std::optional<std::string>> Leader() override { co_return std::nullopt; }
-  std::unique_ptr<Client> Open(Node&, int32_t) override {
+  bool ClientsFollowLeader() const override { return follow_leader; }
+  std::unique_ptr<Client> Open(Node& node, int32_t) override {
+    if (open) return open(node);
     return std::make_unique<OkClient>(on_read, answers_from);
   }
 
@@ -132,6 +134,8 @@ class MemoryTarget : public Target {
   Json description;
   std::vector<std::string> warnings;
   std::function<void()> on_read;
+  std::function<std::unique_ptr<Client>(Node&)> open;  // empty: every operation is ok
+  bool follow_leader = false;
 
  private:
   bool prepared_ = false;

@@ -21,6 +21,8 @@ class NemesisDriver : public Client {
   /// What is active now, or can never be healed, in a few words each, for the progress line:
   /// "partition n1|n2 n3".
   virtual std::vector<std::string> Active() const = 0;
+  /// The fault because of which a correct server on this node may end now; "" if there is none.
+  virtual std::string FatalFault(const std::string& /*node*/) const { return ""; }
 };
 
 }  // namespace cleave

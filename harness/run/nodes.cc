@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "harness/run/asio.h"
+#include "harness/run/secrets.h"
 
 namespace cleave {
 namespace {
@@ -100,9 +101,13 @@ std::string DescribeNode(const Node& node) {
   } else {
     text += exit.empty() ? " does not run." : " " + exit + ".";
   }
+  return text + " " + EndOfNewestLog(node);
+}
+
+std::string EndOfNewestLog(const Node& node) {
   fs::path log = NewestLog(node.log_directory());
-  if (log.empty()) return text + " It wrote no log to " + node.log_directory().string();
-  return text + " " + EndOfLog(log);
+  if (log.empty()) return "It wrote no log to " + node.log_directory().string();
+  return EndOfLog(log);
 }
 
 namespace {
@@ -127,7 +132,7 @@ std::string EndOfLog(const fs::path& log) {
   in.seekg(std::max<int64_t>(0, size - 16'384));
   std::deque<std::string> lines;
   for (std::string line; std::getline(in, line);) {
-    lines.push_back(line.substr(0, 500));
+    lines.push_back(Redact(line).substr(0, 500));
     if (lines.size() > kLogLines) lines.pop_front();
   }
   DropRepetitions(&lines);

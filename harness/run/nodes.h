@@ -27,5 +27,6 @@ std::string DescribeNode(const Node& node);
 
 /// "The end of client.log:\n…", with the last lines of the file, or that there is nothing in it.
 std::string EndOfLog(const std::filesystem::path& log);
+std::string EndOfNewestLog(const Node& node);
 
 }  // namespace cleave

@@ -35,6 +35,8 @@ asio::awaitable<void> Restart(const RecoveryPhase& phase, std::set<const Node*>&
   co_await phase.target.Start(node);
 }
 
+}  // namespace
+
 bool HasClients(const RecoveryPhase& phase, const Node* node) {
   const auto nodes = phase.cluster.nodes();
   for (size_t i = 0; i < phase.roles.size(); ++i) {
@@ -42,8 +44,6 @@ bool HasClients(const RecoveryPhase& phase, const Node* node) {
   }
   return true;
 }
-
-}  // namespace
 
 asio::awaitable<Recovery> AwaitRecovery(RecoveryPhase phase) {
   std::set<const Node*> started;
@@ -65,7 +65,7 @@ asio::awaitable<Recovery> AwaitRecovery(RecoveryPhase phase) {
     phase.warn("did not recover: " + seen);
     if (!HasClients(phase, node) || !phase.target.MustRecover(*node)) continue;
     recovery.missing[node->name()] = seen;
-    if (node->ExitDescription() == "killed by signal 9") {
+    if (node->Exit().signal == SIGKILL) {
       recovery.excuses.push_back("something killed the server of " + node->name());
     }
   }

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "harness/base/write_file.h"
+#include "harness/run/secrets.h"
 
 namespace cleave {
 namespace {
@@ -108,7 +109,8 @@ std::string UtcText(std::chrono::system_clock::time_point time) {
 }
 
 void HarnessLog::Write(std::string_view line) {
-  out_ << UtcText(std::chrono::system_clock::now()) << " " << line << std::endl;
+  out_ << UtcText(std::chrono::system_clock::now()) << " " << Redact(std::string(line))
+       << std::endl;
 }
 
 RunDirectory::RunDirectory(const fs::path& store, const std::string& target,

@@ -8,6 +8,7 @@
 #include "harness/base/check.h"
 #include "harness/run/answers.h"
 #include "harness/run/asio.h"
+#include "harness/run/secrets.h"
 
 namespace cleave {
 namespace {
@@ -23,7 +24,8 @@ constexpr int kInvocationsAtOnce = 256;
 
 Json ErrorOf(const Completion& completion) {
   if (completion.text.empty()) return completion.error.empty() ? Json() : Json(completion.error);
-  return Json::array({completion.error.empty() ? "error" : completion.error, completion.text});
+  return Json::array(
+      {completion.error.empty() ? "error" : completion.error, Redact(completion.text)});
 }
 
 bool IsEnvironmentError(const std::exception_ptr& error) {
@@ -316,7 +318,7 @@ void Runner::Finish(Worker& worker, EventType type, bool served) {
     next_deadline_ = std::min(next_deadline_, worker.deadline);
   }
   if (generator_) {
-    GeneratorEvent event{type, &worker.op, worker.thread, worker.process, now};
+    GeneratorEvent event{type, &worker.op, worker.thread, worker.process, now, served};
     generator_ = generator_->Update(context_, event, generator_);
   }
   if (type == EventType::kInfo && worker.thread >= 0) {

@@ -81,6 +81,9 @@ class Target {
   /// Whether the store is wrong if this node is not ready again after every fault was healed. Not
   /// if something else than the store decides that: the commands of a migration, or an operator.
   virtual bool MustRecover(const Node&) const { return true; }
+  /// Whether the clients of every node connect to the leader. Their answers then say nothing about
+  /// the server of their own node.
+  virtual bool ClientsFollowLeader() const { return false; }
   /// Called once, when all nodes are ready and before the first operation. Throws with the reason
   /// if the test cannot begin.
   virtual asio::awaitable<void> BeforeClients(RunNotes) { co_return; }

@@ -6,10 +6,13 @@
 
 #include "harness/run/answers.h"
 #include "harness/run/asio.h"
+#include "harness/run/crash_watch.h"
+#include "harness/run/final_answers.h"
 #include "harness/run/interim_verdict.h"
 #include "harness/run/nodes.h"
 #include "harness/run/progress.h"
 #include "harness/run/recovery.h"
+#include "harness/run/secrets.h"
 #include "harness/run/test_record.h"
 
 namespace cleave {
@@ -17,6 +20,7 @@ namespace {
 
 constexpr auto kRedraw = std::chrono::milliseconds(250);
 constexpr auto kStopTime = std::chrono::milliseconds(2'000);
+constexpr auto kBetweenRounds = std::chrono::milliseconds(250);  // of final reads
 constexpr int kHealAttempts = 2;
 /// A machine on which the nodes need long to start needs long for their recovery, too.
 constexpr int64_t kRecoveryPerStart = 10;
@@ -29,11 +33,22 @@ bool HangupIsIgnored() {
   return now.sa_handler == SIG_IGN;
 }
 
+std::vector<Node*> NodesWithClients(const TestSetup& setup) {
+  std::vector<Node*> nodes;
+  for (size_t i = 0; i < setup.cluster.nodes().size(); ++i) {
+    if (setup.roles.empty() || setup.roles[i].clients)
+      nodes.push_back(setup.cluster.nodes()[i].get());
+  }
+  return nodes;
+}
+
 // Shared, because a handler of signals_ or redraw_ may be queued already when the test ends.
 class Test : public std::enable_shared_from_this<Test> {
  public:
   Test(TestSetup& setup, asio::any_io_executor executor)
       : setup_(setup),
+        client_nodes_(NodesWithClients(setup)),
+        crashes_(setup.target, setup.nemesis, [this](Json exit) { NoteExit(std::move(exit)); }),
         journal_(setup.directory.history()),
         runner_(executor, Config()),
         signals_(executor, SIGINT, SIGTERM),
@@ -45,7 +60,8 @@ class Test : public std::enable_shared_from_this<Test> {
 
   asio::awaitable<TestOutcome> Run() {
     AwaitSignal();
-    if (progress_.shown()) DrawLater();
+    TickLater();
+    for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(&crashes_);
     std::function<asio::awaitable<void>()> body = [this] { return Body(); };
     std::function<asio::awaitable<void>()> heal = [this] { return Heal(); };
     std::function<asio::awaitable<void>()> after = [this] { return AfterHeal(); };
@@ -54,6 +70,7 @@ class Test : public std::enable_shared_from_this<Test> {
     co_await Guarded(heal);
     if (outcome_.error.empty() && prepared_ && !hurry_ && WantsMore()) co_await Guarded(after);
     co_await Guarded(stop);
+    for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(nullptr);
     Phase("done");
     std::function<asio::awaitable<void>()> note = [this] { return NoteEnd(); };
     co_await Guarded(note);
@@ -82,18 +99,16 @@ class Test : public std::enable_shared_from_this<Test> {
 
   /// Distributes the threads over the nodes that have clients.
   Node& NodeOf(int32_t thread) {
-    std::vector<Node*> nodes;
-    for (const auto& node : setup_.cluster.nodes()) {
-      const size_t index = &node - setup_.cluster.nodes().data();
-      if (setup_.roles.empty() || setup_.roles[index].clients) nodes.push_back(node.get());
-    }
-    return *nodes[static_cast<size_t>(thread) % nodes.size()];
+    return *client_nodes_[static_cast<size_t>(thread) % client_nodes_.size()];
   }
 
   void Observe(const Event& event) {
-    // A node that answers a final read serves, whatever its probe says.
-    if (phase_ == "final" && event.type == EventType::kOk)
-      outcome_.recovery.missing.erase(event.node);
+    if (event.process == kNemesis) {
+      crashes_.NoteFaults();
+      if (setup_.workload.after_fault) setup_.workload.after_fault();
+    } else if (event.type != EventType::kInvoke) {
+      answers_.Take(event, NodeOf(event.process % setup_.options.concurrency), phase_ == "final");
+    }
     if (setup_.observe) setup_.observe(event);
     if (!setup_.online.take || !outcome_.violation.empty()) return;
     outcome_.violation = setup_.online.take(event);
@@ -102,7 +117,7 @@ class Test : public std::enable_shared_from_this<Test> {
     // Stops the runner later, because it is recording this event now.
     asio::post(redraw_.get_executor(), [weak = weak_from_this()] {
       const auto self = weak.lock();
-      // Final reads go on: they are few, and show what became of everything.
+      // Final reads go on: they show what became of everything.
       if (self && self->Convicted() && self->phase_ == "main") self->runner_.Stop();
     });
   }
@@ -113,6 +128,7 @@ class Test : public std::enable_shared_from_this<Test> {
     const auto record = [weak](const std::string& what, Json value) {
       const auto self = weak.lock();
       if (!self || self->phase_ == "done") return;
+      if (value.contains("ended")) RedactStrings(&value["ended"]);
       self->Log(what + " " + DumpJson(value));
       self->Mark(what, std::move(value));
     };
@@ -149,6 +165,13 @@ class Test : public std::enable_shared_from_this<Test> {
     Mark("phase", std::move(mark));
   }
 
+  /// A server that ends before all are ready is a failure of the setup, and no verdict.
+  void NoteExit(Json exit) {
+    if (start_time_ == 0) return;
+    Log("server-exit " + DumpJson(exit));
+    Mark("server-exit", std::move(exit));
+  }
+
   /// The journal may fail, e.g. because the disk is full.
   void Mark(const std::string& what, Json value) {
     try {
@@ -161,12 +184,12 @@ class Test : public std::enable_shared_from_this<Test> {
   // The first failure is the one to report: others may follow from it.
   void Failed(const std::string& why) {
     Log("failed: " + why);
-    if (outcome_.error.empty()) outcome_.error = why;
+    if (outcome_.error.empty()) outcome_.error = Redact(why);
   }
 
   void Warn(const std::string& what) {
     Log(what);
-    outcome_.warnings.push_back(what);
+    outcome_.warnings.push_back(Redact(what));
   }
 
   // Runs a step. If it fails, the later steps can still clean up.
@@ -261,9 +284,45 @@ class Test : public std::enable_shared_from_this<Test> {
     if (hurry_) co_return;
     if (setup_.workload.final_generator == nullptr) co_return;
     Phase("final");
-    GeneratorPtr final =
-        gen::TimeLimit(setup_.workload.final_time, gen::Clients(setup_.workload.final_generator));
-    co_await runner_.Run(final);
+    const int64_t waited = co_await ReadUntilAnswered(phase.limit);
+    std::optional<std::string> leader;
+    if (setup_.target.ClientsFollowLeader()) leader = co_await setup_.target.Leader();
+    Recovery& recovery = outcome_.recovery;
+    if (hurry_) recovery = Recovery{};
+    if (hurry_ || phase.limit == 0) co_return;
+    answers_.Judge(phase, leader.value_or(""), Coverage(), &recovery);
+    const bool failed = !recovery.missing.empty() || !recovery.unreadable.empty();
+    if (recovery.waited >= 0 || failed)
+      recovery.waited = failed ? std::max(waited, phase.limit) : waited;
+  }
+
+  KeyCoverage Coverage() const {
+    return setup_.workload.coverage ? setup_.workload.coverage() : KeyCoverage{};
+  }
+
+  /// A store may open its ports long before it serves. So the final reads are repeated for the rest
+  /// of the recovery time. Returns how much of that had passed before their last round.
+  asio::awaitable<int64_t> ReadUntilAnswered(int64_t limit) {
+    const int64_t begin = runner_.Now() - std::max<int64_t>(0, outcome_.recovery.waited);
+    GeneratorPtr reads = setup_.workload.final_generator;
+    asio::steady_timer pause(redraw_.get_executor());
+    for (;;) {
+      const int64_t waited = runner_.Now() - begin;
+      GeneratorPtr round = gen::TimeLimit(setup_.workload.final_time, gen::Clients(reads));
+      co_await runner_.Run(round);
+      const std::set<const Node*> owing = answers_.Owing(setup_.target);
+      const bool all = Coverage().unreadable > 0;
+      if ((owing.empty() && !all) || runner_.Now() - begin >= limit) co_return waited;
+      pause.expires_after(kBetweenRounds);
+      co_await pause.async_wait(asio::use_awaitable);
+      if (hurry_) co_return waited;
+      for (Node* node : client_nodes_) {
+        if (owing.contains(node) && !node->Running()) co_await setup_.target.Start(*node);
+      }
+      reads = gen::OnThreads(
+          [this, owing, all](int32_t thread) { return all || owing.contains(&NodeOf(thread)); },
+          setup_.workload.final_generator);
+    }
   }
 
   asio::awaitable<void> StopNodes() {
@@ -301,6 +360,7 @@ class Test : public std::enable_shared_from_this<Test> {
     record.warnings = setup_.options.warnings;
     record.warnings.insert(record.warnings.end(), outcome_.warnings.begin(),
                            outcome_.warnings.end());
+    RedactRecord(&record);
     setup_.directory.WriteFile("test.json", DumpJson(ToJson(record), 2) + "\n");
   }
 
@@ -332,13 +392,14 @@ class Test : public std::enable_shared_from_this<Test> {
     AwaitSignal();
   }
 
-  void DrawLater() {
+  void TickLater() {
     redraw_.expires_after(kRedraw);
     redraw_.async_wait([weak = weak_from_this()](boost::system::error_code error) {
       auto self = weak.lock();
-      if (error || !self) return;
-      self->Draw();
-      self->DrawLater();
+      if (error || !self || self->phase_ == "done") return;
+      if (self->start_time_ > 0) self->crashes_.ReadLogs();
+      if (self->progress_.shown()) self->Draw();
+      self->TickLater();
     });
   }
 
@@ -359,6 +420,9 @@ class Test : public std::enable_shared_from_this<Test> {
   }
 
   TestSetup& setup_;
+  const std::vector<Node*> client_nodes_;
+  CrashWatch crashes_;
+  FinalAnswers answers_;
   Journal journal_;
   Runner runner_;
   asio::signal_set signals_;

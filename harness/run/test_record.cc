@@ -102,6 +102,10 @@ void RecordFields(Record& r, const Visit& visit) {
     recovery("waited", r.recovery.waited);
     recovery("missing", r.recovery.missing);
     recovery("excuses", r.recovery.excuses);
+    recovery("silent", r.recovery.silent);
+    recovery("keys", r.recovery.keys);
+    recovery("keys_read", r.recovery.keys_read);
+    recovery("unreadable", r.recovery.unreadable);
   });
   visit("warnings", r.warnings);
 }

@@ -20,6 +20,9 @@ struct Recovery {
   std::map<std::string, std::string> missing;  // nodes that did not serve again: see DescribeNode
   /// Why the store may not be to blame for them: "partition n1|n2 n3 was not healed".
   std::vector<std::string> excuses;
+  std::vector<std::string> silent = {};  // nodes that answered no final read, and need not
+  int64_t keys = 0, keys_read = 0;       // that the run used, and that final reads returned
+  std::string unreadable = {};           // how many keys no node returned, and why; "": none
 };
 
 struct TestRecord {

@@ -54,7 +54,8 @@ TestRecord Unusual() {
   record.violation = "stale-read";
   record.error = "the disk is full";
   record.interrupted = true;
-  record.recovery = {5, {{"n1", "n1 exited with 1."}}, {"kill was not healed"}};
+  record.recovery = {5,      {{"n1", "n1 exited with 1."}}, {"kill was not healed"}, {"n2"}, 9, 8,
+                     "1 key"};
   record.warnings = {"clock is left out"};
   return record;
 }

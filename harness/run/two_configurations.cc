@@ -33,6 +33,7 @@ class TwoConfigurations : public Target {
   }
   asio::awaitable<bool> Ready(Node& node) override { return first_->Ready(node); }
   bool MustRecover(const Node& node) const override { return first_->MustRecover(node); }
+  bool ClientsFollowLeader() const override { return first_->ClientsFollowLeader(); }
   asio::awaitable<void> BeforeClients(RunNotes notes) override {
     return first_->BeforeClients(std::move(notes));
   }

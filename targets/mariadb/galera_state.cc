@@ -3,9 +3,10 @@
 
 #include <fstream>
 #include <iterator>
+#include <sstream>
 #include <stdexcept>
 
-#include "harness/base/write_file.h"
+#include "harness/run/durable_file.h"
 
 namespace cleave {
 namespace {
@@ -22,17 +23,16 @@ std::string MemberId(int index) {
 }  // namespace
 
 void WriteGaleraState(const std::filesystem::path& data, int index, int members) {
-  std::ofstream position(data / "grastate.dat");
+  std::ostringstream position;
   position << "# GALERA saved state\nversion: 2.1\nuuid:    " << kGaleraHistory
            << "\nseqno:   0\nsafe_to_bootstrap: 0\n";
-  std::ofstream view(data / "gvwstate.dat");
+  std::ostringstream view;
   view << "my_uuid: " << MemberId(index) << "\n#vwbeg\nview_id: 3 " << MemberId(0)
        << " 1\nbootstrap: 0\n";
   for (int i = 0; i < members; ++i) view << "member: " << MemberId(i) << " 0\n";
   view << "#vwend\n";
-  position.close();
-  view.close();
-  if (!position || !view) throw std::runtime_error("cannot write to " + data.string());
+  WriteDurably(data / "grastate.dat", position.str());
+  WriteDurably(data / "gvwstate.dat", view.str());
 }
 
 void AllowGaleraBootstrap(const std::filesystem::path& data) {
@@ -41,7 +41,7 @@ void AllowGaleraBootstrap(const std::filesystem::path& data) {
   const std::string forbidden = "safe_to_bootstrap: 0";
   const size_t found = state.find(forbidden);
   if (found != std::string::npos) state[found + forbidden.size() - 1] = '1';
-  WriteFile(data / "grastate.dat", state);
+  WriteDurably(data / "grastate.dat", state);
 }
 
 void RemoveClosedCoordinatorLog(const std::filesystem::path& data) {

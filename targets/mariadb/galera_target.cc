@@ -171,6 +171,11 @@ class Galera : public Target {
 
   Program Member(const Node& node) const {
     Program program = MariadbProgram(node, programs_);
+    // Galera aborts on purpose when a state transfer breaks off, or when it cannot join.
+    for (const char* words :
+         {"Need to abort", "mariadbd: Terminated.", "[ERROR] Aborting", "SST failed"}) {
+      program.exits.push_back({.log = words});
+    }
     for (const std::string& setting :
          {std::string("--wsrep-on=ON"), "--wsrep-provider=" + provider_,
           std::string("--wsrep-cluster-name=cleave"), "--wsrep-cluster-address=gcomm://" + members_,

@@ -26,11 +26,12 @@ asio::awaitable<void> Sleep(std::chrono::milliseconds time) {
   co_await timer.async_wait(asio::use_awaitable);
 }
 
-bool WasKilled(const Node& node) { return node.ExitDescription() == "killed by signal 9"; }
+bool WasKilled(const Node& node) { return node.Exit().signal == SIGKILL; }
 
 asio::awaitable<void> CommandNode::Start() {
   if (node_.Running()) co_return;
-  const Program program = next_ ? next_() : DoNothing();
+  Program program = next_ ? next_() : DoNothing();
+  program.server = false;
   co_await node_.Start(program);
 }
 
@@ -41,15 +42,15 @@ asio::awaitable<void> CommandNode::Replace(NextProgram next) {
   co_await Start();
 }
 
-asio::awaitable<std::string> CommandNode::Run(NextProgram next,
-                                              std::function<asio::awaitable<void>()> look) {
+asio::awaitable<ServerExit> CommandNode::Run(NextProgram next,
+                                             std::function<asio::awaitable<void>()> look) {
   co_await Replace(std::move(next));
   while (node_.Running() || WasKilled(node_)) {
     co_await look();
     co_await Sleep(kPoll);
   }
   co_await look();
-  const std::string ending = node_.ExitDescription();
+  const ServerExit ending = node_.Exit();
   next_ = nullptr;
   co_await Start();
   co_return ending;

@@ -20,9 +20,9 @@ class CommandNode {
   /// Starts what should run, unless something runs: after the first start, and after a kill.
   asio::awaitable<void> Start();
 
-  /// Runs a command until it ends by itself, and returns how: "exited with 0". If the node is
+  /// Runs a command until it ends by itself, and returns how. If the node is
   /// killed meanwhile, waits until somebody starts it again. Calls `look` every few milliseconds.
-  asio::awaitable<std::string> Run(NextProgram next, std::function<asio::awaitable<void>()> look);
+  asio::awaitable<ServerExit> Run(NextProgram next, std::function<asio::awaitable<void>()> look);
 
   /// Names a command that runs until EndService. The next Start begins with it.
   void WillServe(NextProgram next) { next_ = std::move(next); }

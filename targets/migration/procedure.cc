@@ -146,8 +146,9 @@ asio::awaitable<bool> Procedure::Do(const MigrationStep& step) {
     Record("progress", std::move(*progress));
   };
   while (true) {
-    const std::string ending = co_await context_.steps->Run(next, look);
-    const bool failed = ending != "exited with 0";
+    const ServerExit exit = co_await context_.steps->Run(next, look);
+    const std::string ending = exit.Text();
+    const bool failed = exit.code != 0;
     Json event = {{"step", step.name}, {"attempt", attempt}, {"ended", ending}};
     if (failed) event["failed"] = true;
     Record("end-step", std::move(event));

@@ -13,16 +13,16 @@ namespace {
 namespace fs = std::filesystem;
 
 /// $1 is the data directory, $2 is pg_basebackup, and $3 says how to reach the other server. The
-/// server's command follows. The copy gets its final name only when it is complete. So if the
+/// server's command follows. The copy gets its final name only when it is on disk. So if the
 /// script is interrupted, the next start begins again.
 constexpr const char* kFollowAnew = R"(data=$1 backup=$2 from=$3
 shift 3
 until rm -rf "$data.new" &&
-    "$backup" --dbname="$from" --pgdata="$data.new" --checkpoint=fast --wal-method=stream --no-sync
+    "$backup" --dbname="$from" --pgdata="$data.new" --checkpoint=fast --wal-method=stream &&
+    touch "$data.new/standby.signal" && sync "$data.new/standby.signal" "$data.new" &&
+    rm -rf "$data" && mv "$data.new" "$data"
 do sleep 0.5; done
-touch "$data.new/standby.signal"
-rm -rf "$data"
-mv "$data.new" "$data"
+until sync "${data%/*}"; do sleep 0.5; done
 exec "$@")";
 
 /// The default. Settings shortens it for standbys. But on a busy machine a copy may be silent for
@@ -92,6 +92,9 @@ Program PostgresProgram(const PostgresSetup& setup, const Node& node, const Node
     program.argv.insert(program.argv.end(), {"-c", setting});
   }
   program.log = "postgres.log";
+  // The postmaster survives the crash of a backend.
+  program.failures = {"PANIC:  ", "TRAP: ", "was terminated by signal 11:",
+                      "was terminated by signal 6:", "was terminated by signal 7:"};
   program.not_root = true;
   program.stop_signal = SIGINT;  // PostgreSQL's "fast" shutdown, which does not wait for clients
   return program;

@@ -1,10 +1,10 @@
 // See configuration.h. Settings that are not named here keep Redis's defaults.
 #include "targets/redis/configuration.h"
 
-#include <fstream>
 #include <sstream>
 #include <stdexcept>
 
+#include "harness/base/write_file.h"
 #include "targets/redis/sentinel.h"
 
 namespace cleave {
@@ -68,12 +68,11 @@ std::string SentinelText(const Node& node, const RedisNodeOptions& options) {
   return text.str();
 }
 
-void WriteOnce(const fs::path& path, const std::string& text) {
+/// The disk is new if the file is missing, so it has nothing that the server left unsynced.
+void WriteOnce(Node& node, const fs::path& path, const std::string& text) {
   if (fs::exists(path)) return;
-  std::ofstream file(path);
-  file << text;
-  file.close();
-  if (!file) throw std::runtime_error("cannot write " + path.string());
+  ReplaceFile(path, text);
+  node.SyncDisk();
 }
 
 }  // namespace
@@ -82,9 +81,9 @@ fs::path RedisConfiguration(const Node& node) { return DataOf(node) / "redis.con
 
 fs::path SentinelConfiguration(const Node& node) { return DataOf(node) / "sentinel.conf"; }
 
-void WriteConfigurations(const Node& node, const RedisNodeOptions& options) {
-  WriteOnce(RedisConfiguration(node), ServerText(node, options));
-  WriteOnce(SentinelConfiguration(node), SentinelText(node, options));
+void WriteConfigurations(Node& node, const RedisNodeOptions& options) {
+  WriteOnce(node, RedisConfiguration(node), ServerText(node, options));
+  WriteOnce(node, SentinelConfiguration(node), SentinelText(node, options));
 }
 
 }  // namespace cleave

@@ -63,6 +63,7 @@ class RedisSentinel : public Target {
                     server_.string(),   RedisConfiguration(node).string()};
     program.argv.insert(program.argv.end(), arguments_.begin(), arguments_.end());
     program.log = "redis.log";
+    program.failures = {"REDIS BUG REPORT START"};  // also of the sentinel, and of a child
     co_await node.Start(program);
   }
 
@@ -108,6 +109,8 @@ class RedisSentinel : public Target {
       co_return false;
     }
   }
+
+  bool ClientsFollowLeader() const override { return true; }
 
   /// The master that a majority of the sentinels names.
   asio::awaitable<std::optional<std::string>> Leader() override {

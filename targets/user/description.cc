@@ -123,6 +123,43 @@ void ReadReady(const DescriptionReader& in, UserDescription* out) {
   if (!std::regex_match(out->ready_url, kUrl)) in.Expect("ready", what, json);
 }
 
+void ReadExits(const DescriptionReader& in, UserDescription* out) {
+  const std::string what = R"(a list of the exits that are by design, e.g. [{"code": 7}, )"
+                           R"({"signal": "SIGABRT", "log": "lost the lease"}])";
+  const Json* json = in.Find("exits");
+  if (json == nullptr) return;
+  if (!json->is_array()) in.Expect("exits", what, *json);
+  for (const Json& item : *json) {
+    const bool both = item.contains("code") && item.contains("signal");
+    if (!item.is_object() || item.empty() || both) in.Expect("exits", what, item);
+    in.RequireKnown(" of \"exits\"", item, {"code", "signal", "log"});
+    ExpectedExit& exit = out->exits.emplace_back();
+    for (const auto& [name, value] : item.items()) {
+      const std::string text = value.is_string() ? value.get<std::string>() : "";
+      if (name == "code" && value.is_number_integer() && value >= 0 && value <= 255) {
+        exit.code = value.get<int>();
+      } else if (name == "signal" && SignalNamed(text) != 0) {
+        exit.signal = SignalNamed(text);
+      } else if (name == "log" && !text.empty()) {
+        exit.log = text;
+      } else {
+        in.Expect("exits", what, item);
+      }
+    }
+  }
+}
+
+void ReadFailures(const DescriptionReader& in, UserDescription* out) {
+  const std::string what =
+      R"(a list of texts that mark a failure in a line of a log, e.g. ["panic:"])";
+  const Json* json = in.Find("failures");
+  if (json == nullptr || *json == Json::array()) return;
+  out->failures = in.Words("failures", what, *json);
+  for (const std::string& text : out->failures) {
+    if (text.empty() || text.find('\n') != std::string::npos) in.Expect("failures", what, *json);
+  }
+}
+
 /// Checks that each placeholder is known in the field where it is used.
 void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out) {
   std::vector<std::string> all = UserPlaceholders(),
@@ -168,9 +205,10 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
 
 const std::vector<std::string>& UserDescriptionFields() {
   static const std::vector<std::string> kFields = {
-      "name",     "offers", "start", "ready", "client",   "summary",     "promises", "nodes",
-      "roles",    "serves", "ports", "peers", "settings", "environment", "log",      "stop",
-      "not_root", "leader", "check", "hint",  "version",  "packages",    "install",  "replace"};
+      "name",     "offers",  "start",    "ready",  "client",  "summary",  "promises",
+      "nodes",    "roles",   "serves",   "ports",  "peers",   "settings", "environment",
+      "log",      "stop",    "not_root", "leader", "check",   "hint",     "version",
+      "packages", "install", "replace",  "exits",  "failures"};
   return kFields;
 }
 
@@ -208,6 +246,8 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   }
   ReadStop(in, &out);
   ReadReady(in, &out);
+  ReadExits(in, &out);
+  ReadFailures(in, &out);
   out.leader = in.CommandOf("leader");
   out.client = in.CommandOf("client", in.Require("client", kCommandExpected));
   out.log = in.Text("log", out.log);

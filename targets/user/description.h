@@ -48,6 +48,8 @@ struct UserDescription {
   int stop_signal = SIGTERM;  // used when there is no `stop`
   std::string log = "server.log";
   bool not_root = false;  // the server refuses to run as root
+  std::vector<ExpectedExit> exits;
+  std::vector<std::string> failures;  // see Program
 };
 
 /// The names of all fields, and of the placeholders that are always available.

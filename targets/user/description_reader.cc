@@ -2,12 +2,15 @@
 #include "targets/user/description_reader.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <fstream>
 #include <iterator>
 #include <regex>
 
 #include "harness/base/words.h"
+#include "harness/run/secrets.h"
 #include "targets/user/description.h"
+#include "targets/user/description_secrets.h"
 
 namespace cleave {
 
@@ -21,7 +24,10 @@ Json ReadDescriptionFile(const std::filesystem::path& file) {
   } catch (const std::exception& error) {
     throw DescriptionError(file.string() + ": " + error.what());
   }
-  if (json.is_object()) return json;
+  if (json.is_object()) {
+    AddSecretsOf(json);
+    return json;
+  }
   throw DescriptionError(file.string() + ": must be an object that describes a store");
 }
 
@@ -31,7 +37,7 @@ void DescriptionReader::Fail(const std::string& words) const {
 
 void DescriptionReader::Expect(const std::string& field, const std::string& what,
                                const Json& found) const {
-  Fail("\"" + field + "\" must be " + what + ", not " + DumpJson(found).substr(0, 200));
+  Fail("\"" + field + "\" must be " + what + ", not " + Redact(DumpJson(found)).substr(0, 200));
 }
 
 void DescriptionReader::RequireKnown(const std::string& where, const Json& object,
@@ -127,15 +133,27 @@ std::vector<TargetFlag> DescriptionReader::Settings() const {
   return settings;
 }
 
+std::string DescriptionReader::FromCaller(const std::string& variable) const {
+  const char* value = std::getenv(variable.c_str());
+  if (value == nullptr)
+    Fail("\"environment\" needs the variable " + variable + ", which is not set: export it");
+  AddSecret(value);
+  for (const std::string& part : SecretsIn(value)) AddSecret(part);
+  return WithoutPlaceholders(value);
+}
+
 std::map<std::string, std::string> DescriptionReader::Environment() const {
-  const std::string what = R"(texts by the variable's name, e.g. {"LOG_LEVEL": "debug"})";
+  const std::string what = R"(texts by the variable's name, e.g. {"LOG_LEVEL": "debug", )"
+                           R"("TOKEN": {"from": "MY_TOKEN"}})";
   const Json& json = Object("environment", what);
   std::map<std::string, std::string> environment;
   for (const auto& [name, value] : json.items()) {
-    if (!value.is_string() || name.empty() || name.find('=') != std::string::npos) {
-      Expect("environment", what, json);
+    const bool taken = value.size() == 1 && value.contains("from") && value["from"].is_string();
+    if (!(value.is_string() || taken) || name.empty() || name.find('=') != std::string::npos) {
+      Expect("environment", what, Json{{name, value}});
     }
-    environment[name] = value.get<std::string>();
+    const auto text = (taken ? value["from"] : value).get<std::string>();
+    environment[name] = taken ? FromCaller(text) : text;
   }
   return environment;
 }

@@ -51,6 +51,8 @@ class DescriptionReader {
   std::vector<std::string> Packages() const;
 
  private:
+  std::string FromCaller(const std::string& variable) const;
+
   const std::filesystem::path& file_;
   const Json& json_;
 };

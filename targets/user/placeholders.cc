@@ -74,4 +74,14 @@ Placeholders Fill(const Placeholders& texts, const Placeholders& values) {
   return filled;
 }
 
+std::string WithoutPlaceholders(std::string text) {
+  for (size_t at = 0; at < text.size(); ++at) {
+    const size_t end = text[at] == '{' ? EndOfName(text, at) : 0;
+    if (end == 0) continue;
+    text.insert(end, 1, '}').insert(at, 1, '{');
+    at = end;
+  }
+  return text;
+}
+
 }  // namespace cleave

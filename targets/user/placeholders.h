@@ -18,4 +18,7 @@ std::string Fill(const std::string& text, const Placeholders& values);
 std::vector<std::string> Fill(const std::vector<std::string>& texts, const Placeholders& values);
 Placeholders Fill(const Placeholders& texts, const Placeholders& values);
 
+/// The text that Fill turns into `text`.
+std::string WithoutPlaceholders(std::string text);
+
 }  // namespace cleave

@@ -119,6 +119,7 @@ class User : public Target {
   asio::awaitable<void> Stop(Node& node, std::chrono::milliseconds grace) override {
     if (description_->stop.empty() || !node.Running()) co_return co_await node.Stop(grace);
     const auto end = steady_clock::now() + grace;
+    node.ExpectExit();
     co_await Succeeds("stop", description_->stop, node, grace);
     asio::steady_timer pause(co_await asio::this_coro::executor);
     while (node.Running() && steady_clock::now() < end) {
@@ -196,6 +197,8 @@ class User : public Target {
     program.log = description_->log;
     program.not_root = description_->not_root;
     program.stop_signal = description_->stop_signal;
+    program.exits = description_->exits;
+    program.failures = description_->failures;
     co_await node.Start(program);
   }
 

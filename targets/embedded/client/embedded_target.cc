@@ -72,6 +72,7 @@ class Embedded : public Target {
   asio::awaitable<void> Start(Node& node) override {
     Program program;
     program.log = protocol_.name + ".log";
+    program.failures = {"ERROR: AddressSanitizer", "WARNING: ThreadSanitizer", ": runtime error: "};
     program.argv = {server_.string(),
                     "--protocol",
                     protocol_.name,

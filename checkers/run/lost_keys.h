@@ -1,0 +1,17 @@
+// Finds keys that are gone at the end of a run. A level that allows stale reads accepts an absent
+// key, but no store may forget what it has acknowledged.
+#pragma once
+
+#include <optional>
+
+#include "harness/history/history.h"
+#include "harness/history/verdict.h"
+
+namespace cleave {
+
+/// A key is lost if every final read finds it absent, the last one at least 5 s after a write to it
+/// was acknowledged. It knows registers and transactions. No result if no key is lost.
+/// O(micro-operations).
+std::optional<CheckResult> FindLostKeys(const History& history);
+
+}  // namespace cleave

@@ -1,0 +1,31 @@
+// Which faults explain that a server ends.
+#include "nemesis/fatal_faults.h"
+
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "nemesis/registry.h"
+
+namespace cleave {
+namespace {
+
+TEST(FatalFaults, OnlyFaultsOfDisksAndMemoryExplainAnExit) {
+  std::set<std::string> active, healed, elsewhere;
+  for (const FaultInfo& fault : Faults()) {
+    FatalFaults fatal;
+    fatal.Starts(fault.name, "", ParseJson(R"({"nodes": ["n1"]})"));
+    active.insert(fatal.On("n1"));
+    elsewhere.insert(fatal.On("n2"));
+    fatal.Heals(fault.name, "");
+    healed.insert(fatal.On("n1"));
+  }
+  using Names = std::set<std::string>;
+  EXPECT_EQ(active,
+            (Names{"", "damage", "disk-errors", "disk-full", "disk-lies", "oom-kill", "replace"}));
+  EXPECT_EQ(healed, (Names{"", "damage", "disk-lies"}));
+  EXPECT_EQ(elsewhere, (Names{"", "disk-lies"}));
+}
+
+}  // namespace
+}  // namespace cleave
