@@ -12,13 +12,14 @@ namespace cleave {
 
 class ServiceGate {
  public:
-  /// `faults` are those that --nemesis names one by one. A fault waits for `recovery_time` nanoseconds after the
-  /// last healing at most, and never for more than a minute.
+  /// `faults` are those that --nemesis names one by one. A fault waits for `recovery_time`
+  /// nanoseconds after the last healing at most, and never for more than a minute.
   ServiceGate(const std::vector<std::string>& faults, int64_t recovery_time);
 
   /// Takes every event of the run. Their times are the gate's clock.
   void Take(const Event& event);
-  /// Whether a fault may start. None waits until each of `faults` has started once, because a run without one of them is vacuous.
+  /// Whether a fault may start. None waits until each of `faults` has started once, because a
+  /// run without one of them is vacuous.
   bool Open() const;
 
  private:
