@@ -1,0 +1,111 @@
+// See user_json.h. Comments are overwritten with spaces, so that errors keep their positions.
+#include "harness/base/user_json.h"
+
+#include <fcntl.h>
+
+#include <algorithm>
+#include <stdexcept>
+
+#include "harness/base/file_error.h"
+#include "harness/base/scoped_fd.h"
+#include "harness/base/utf16.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kLargestUserJson = size_t{64} << 20;
+
+/// Columns count characters, as editors do.
+[[noreturn]] void RefuseUserJson(const std::string& name, std::string_view text, size_t at,
+                                 const std::string& cause) {
+  size_t line = 1, column = 1;
+  for (size_t i = 0; i < std::min(at, text.size()); ++i) {
+    if (text[i] == '\n' || (text[i] == '\r' && text.substr(i + 1, 1) != "\n")) {
+      ++line;
+      column = 1;
+    } else if ((text[i] & 0xC0) != 0x80) {
+      ++column;
+    }
+  }
+  throw std::runtime_error(name + ": line " + std::to_string(line) + ", column " +
+                           std::to_string(column) + ": " + cause);
+}
+
+std::string WithoutJsonComments(std::string_view text, const std::string& name) {
+  std::string plain(text);
+  bool quoted = false;
+  for (size_t at = 0; at < text.size(); ++at) {
+    size_t end = at;
+    // The library would take it for the end of the text, and drop the rest.
+    if (text[at] == '\0') RefuseUserJson(name, text, at, "a zero byte: this is not a text file");
+    if (text[at] == '"' || text[at] == '\n') {
+      quoted = text[at] == '"' && !quoted;
+    } else if (quoted) {
+      if (text[at] == '\\') ++at;
+    } else if (text[at] == '#' || text.substr(at, 2) == "//") {
+      end = std::min(text.find_first_of("\r\n", at), text.size());
+    } else if (text.substr(at, 2) == "/*") {
+      end = text.find("*/", at + 2);
+      if (end == text.npos) RefuseUserJson(name, text, at, "this comment is not closed with */");
+      end += 2;
+    }
+    if (end <= at) continue;
+    plain.replace(at, end - at, end - at, ' ');
+    at = end - 1;
+  }
+  return plain;
+}
+
+}  // namespace
+
+std::string JsonErrorCause(const Json::exception& error) {
+  std::string cause = error.what();
+  cause.erase(0, cause.find("] ") + 2);
+  if (cause.starts_with("parse error")) cause.erase(0, cause.find(": ") + 2);
+  if (cause.starts_with("syntax error")) cause.erase(0, cause.find("- ") + 2);
+  // What follows is the input, of any length.
+  cause.resize(std::min({cause.find("; last read"), cause.size(), size_t{200}}));
+  if (cause == "invalid literal") cause += " (names and strings need double quotes)";
+  return cause;
+}
+
+Json ParseUserJson(std::string text, const std::string& name) {
+  if (const auto order = Utf16Order(text)) {
+    std::string utf8;
+    AppendUtf16(text, *order, utf8);
+    text = std::move(utf8);
+  }
+  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
+  const std::string plain = WithoutJsonComments(text, name);
+  try {
+    return ParseJson(plain);
+  } catch (const Json::parse_error& error) {
+    const size_t at = std::clamp<size_t>(error.byte, 1, plain.size() + 1) - 1;
+    const size_t before = std::string_view(plain).substr(0, at).find_last_not_of(" \t\r\n");
+    if (before != plain.npos && plain[before] == ',' && (plain[at] == '}' || plain[at] == ']')) {
+      RefuseUserJson(name, text, before, std::string("JSON allows no comma before ") + plain[at]);
+    }
+    RefuseUserJson(name, text, at, JsonErrorCause(error));
+  } catch (const Json::out_of_range& error) {
+    // "number overflow parsing '1e999'" comes without a position.
+    const std::string cause = JsonErrorCause(error), number = cause.substr(cause.find('\'') + 1);
+    RefuseUserJson(name, text, plain.find(number.substr(0, number.find('\''))), cause);
+  }
+}
+
+Json ReadUserJson(const std::filesystem::path& path) {
+  const ScopedFd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (file.get() < 0) ThrowFileError(errno, "cannot read", path);
+  std::string text;
+  char buffer[16384];
+  while (const ssize_t size = read(file.get(), buffer, sizeof buffer)) {
+    if (size < 0 && errno != EINTR) ThrowFileError(errno, "cannot read", path);
+    if (size > 0) text.append(buffer, size);
+    if (text.size() > kLargestUserJson) {
+      throw std::runtime_error(path.string() + " is larger than the limit of 64 MiB");
+    }
+  }
+  return ParseUserJson(std::move(text), path.string());
+}
+
+}  // namespace cleave
