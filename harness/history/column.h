@@ -54,10 +54,9 @@ class Column {
     data_ = static_cast<T*>(GrowColumn(data_, capacity_ * sizeof(T), capacity * sizeof(T)));
     capacity_ = capacity;
   }
-  void push_back(const T& value) {
-    const T copy = value;  // it may lie in this column
+  [[gnu::always_inline]] void push_back(T value) {
     Room(1);
-    data_[size_++] = copy;
+    data_[size_++] = value;
   }
   /// `elements` must not lie in this column.
   void append(std::span<const T> elements) {
@@ -66,6 +65,13 @@ class Column {
     std::memcpy(static_cast<void*>(data_ + size_), elements.data(), elements.size_bytes());
     size_ += elements.size();
   }
+  /// Appends `more` elements, which the caller must set.
+  std::span<T> extend(size_t more) {
+    Room(more);
+    return {data_ + std::exchange(size_, size_ + more), more};
+  }
+  /// `size` is at most size().
+  void truncate(size_t size) { size_ = size; }
   void resize(size_t size, T value = T()) {
     reserve(size);
     for (size_t i = size_; i < size; ++i) data_[i] = value;
@@ -79,7 +85,10 @@ class Column {
 
  private:
   void Room(size_t more) {
-    if (size_ + more <= capacity_) return;
+    if (size_ + more > capacity_) [[unlikely]]
+      Grow(more);
+  }
+  [[gnu::noinline]] void Grow(size_t more) {
     const size_t doubled = 2 * capacity_ + 64 / sizeof(T) + 1;
     reserve(doubled > size_ + more ? doubled : size_ + more);
   }

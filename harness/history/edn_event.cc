@@ -17,6 +17,7 @@ const char* EdnEventParser::Parse(const char* p, RawEvent* event, std::optional<
   index->reset();
   problem_.reset();
   seen_ = 0;
+  compound_f_ = kNull;
   has_process_ = has_parts_ = false;
   tuple_ = collector_->independent();
   std::string_view record;  // #jepsen.history.Op{…}
@@ -93,7 +94,7 @@ const char* EdnEventParser::Number(EventField field, const char* p, RawEvent* ev
                                    std::optional<int64_t>* index) {
   int64_t number = 0;
   const char* const behind = scanner_.Integer(p, &number);
-  if (behind == nullptr) return nullptr;
+  if (behind == nullptr || scanner_.AtEnd(behind)) return nullptr;
   switch (field) {
     case EventField::kIndex: *index = number; break;
     case EventField::kTime: event->time = number; break;
@@ -136,10 +137,14 @@ void EdnEventParser::Set(EventField field, ValueId value, RawEvent* event) {
       break;
     case EventField::kF:
       if (text) Note(SetFunction(values_.AsText(value), collector_, event));
-      if (!text && value != kNull) Note("f must be the name of a function");
+      if (!text) compound_f_ = value;
       break;
     case EventField::kProcess: SetProcess(value, event); break;
     case EventField::kTime:
+      if (values_.IsInt(value)) {  // a double would round nanoseconds since 1970
+        event->time = values_.AsInt(value);
+        break;
+      }
       if (number) Note(SetTime(std::strtod(values_.ToText(value).c_str(), nullptr), event));
       if (!number && value != kNull) Note("time must be a number of nanoseconds");
       break;
@@ -154,7 +159,9 @@ void EdnEventParser::Set(EventField field, ValueId value, RawEvent* event) {
 void EdnEventParser::SetProcess(ValueId value, RawEvent* event) {
   if (value == kNull) return;
   has_process_ = true;
-  if (values_.kind(value) == ValueKind::kString) {
+  const bool huge = values_.kind(value) == ValueKind::kNumber &&
+                    values_.AsText(value).find_first_of(".e") == std::string_view::npos;
+  if (values_.kind(value) == ValueKind::kString || huge) {
     event->process = collector_->ProcessByName(values_.AsText(value));
   } else if (values_.IsInt(value)) {
     cleave::SetProcess(values_.AsInt(value), collector_, event);
@@ -182,13 +189,9 @@ std::optional<std::string> EdnEventParser::Complete(RawEvent* event) {
   // Events without a process belong to one common process. Knossos and elle-cli do the same: their
   // examples have such events.
   if (!has_process_) event->process = collector_->ProcessByName("nil");
+  if (auto problem = SetCompoundFunction(compound_f_, collector_, event)) return problem;
   if (auto problem = Split(event)) return problem;
-  if (collector_->spelling().nil_is_value) return InferFunction(values_, event);
-  const bool may_be_read =
-      !event->has_function || event->function == kRead || event->function == kGet;
-  if (event->type == EventType::kOk && event->value == kNull && may_be_read) {
-    event->value = kNoValue;
-  }
+  if (!collector_->spelling().nil_is_value) ForgetNilRead(event);
   return InferFunction(values_, event);
 }
 

@@ -13,6 +13,13 @@
 
 namespace cleave {
 
+inline void ForgetNilRead(RawEvent* event) {
+  if (event->type != EventType::kOk || event->value != kNull) return;
+  if (!event->has_function || event->function == kRead || event->function == kGet) {
+    event->value = kNoValue;
+  }
+}
+
 class EdnEventParser {
  public:
   /// Both must outlive the parser.
@@ -47,6 +54,7 @@ class EdnEventParser {
   EdnScanner& scanner_;
   std::optional<std::string> problem_;
   unsigned seen_ = 0;
+  ValueId compound_f_ = kNull;
   bool has_process_ = false;
   bool tuple_ = false;  // the value is a tuple of jepsen.independent, by its tag or the options
   bool has_parts_ = false;

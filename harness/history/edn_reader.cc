@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "harness/history/edn_event.h"
+#include "harness/history/edn_fast_path.h"
 #include "harness/history/json_array.h"
 
 namespace cleave {
@@ -15,15 +16,18 @@ namespace {
 class EdnReader {
  public:
   EdnReader(TextSource* source, size_t lines, EventCollector* collector)
-      : source_(source),
+      : fast_(source, collector),
+        source_([this](char* to, size_t room) { return fast_.TakeText(to, room); },
+                source->size_hint()),
         collector_(collector),
         scanner_(&collector->values()),
         parser_(collector, &scanner_),
-        line_(lines + 1) {
-    Look();
-  }
+        line_(lines + 1) {}
 
   void Run() {
+    fast_.TakeEvents(&line_);
+    source_.Load();
+    Look();
     while (Step()) {
     }
     if (open_ != 0 && !collector_->failed()) {
@@ -40,6 +44,7 @@ class EdnReader {
     if (p == nullptr) return scanner_.ended() ? More() : Resync();
     if (scanner_.AtEnd(p)) {
       Commit(p);
+      fast_.TakeEvents(&line_);
       return More();
     }
     if (open_ == 0 && (*p == '[' || *p == '(')) {
@@ -70,7 +75,6 @@ class EdnReader {
     } else {
       if (index) collector_->NoteIndex(*index, line);
       collector_->Add(event, line);
-      ++events_;
     }
     Commit(behind);
     return true;
@@ -83,7 +87,7 @@ class EdnReader {
 
   // Points the scanner at the pending text that was not read yet.
   void Look() {
-    const std::string_view text = source_->pending();
+    const std::string_view text = source_.pending();
     at_ = text.data();
     scanner_.Begin(text.data() + text.size(), line_);
   }
@@ -91,17 +95,16 @@ class EdnReader {
   // Loads as much text as is pending already, so that a long event is not parsed too often. Returns
   // false at the end of the file.
   bool More() {
-    const size_t used = static_cast<size_t>(at_ - source_->pending().data());
-    if (reserved_ == 0 && events_ != 0) Reserve(used);
-    source_->Consume(used);
-    const size_t wanted = 2 * source_->pending().size();
+    const size_t used = static_cast<size_t>(at_ - source_.pending().data());
+    source_.Consume(used);
+    const size_t wanted = 2 * source_.pending().size();
     if (wanted > 2 * kMaxEventBytes) {
       collector_->Abort(line_, "the event that begins here is longer than 1 GiB");
     }
     bool grew = false;
-    while (source_->Load()) {
+    while (source_.Load()) {
       grew = true;
-      if (source_->pending().size() >= wanted) break;
+      if (source_.pending().size() >= wanted) break;
     }
     Look();
     return grew;
@@ -116,22 +119,17 @@ class EdnReader {
     collector_->Fail(line_, std::string(scanner_.problem()) + ", near \"" +
                                 Excerpt(rest.substr(0, rest.find('\n'))) + "\"");
     at_ = bad;
-    for (;;) {
-      while (at_ != End() && *at_ != '\n') ++at_;
-      if (at_ == End()) {
-        if (!More()) return false;
-        continue;
-      }
-      ++line_;
-      while (++at_ != End() && (*at_ == ' ' || *at_ == ',' || *at_ == '[')) {
-      }
-      if (at_ != End() && (*at_ == '{' || *at_ == '#')) break;
+    for (bool line_begins = false;; ++at_) {
+      if (at_ == End() && !More()) return false;
+      if (line_begins && (*at_ == '{' || *at_ == '#')) break;
+      line_ += *at_ == '\n';
+      line_begins = *at_ == '\n' || (line_begins && (*at_ == ' ' || *at_ == ',' || *at_ == '['));
     }
     scanner_.Begin(End(), line_);
     return true;
   }
 
-  const char* End() const { return source_->pending().data() + source_->pending().size(); }
+  const char* End() const { return source_.pending().data() + source_.pending().size(); }
 
   // Handles a file that ends inside the event at p. On the last line this is what a crash leaves,
   // and only a warning.
@@ -141,20 +139,14 @@ class EdnReader {
     collector_->Abort(line, "the file is truncated: the event that begins here never ends");
   }
 
-  void Reserve(size_t bytes) {
-    reserved_ = source_->size_hint() / std::max<size_t>(1, bytes / events_);
-    collector_->builder().Reserve(reserved_ + reserved_ / 32);
-  }
-
-  TextSource* source_;
+  EdnFastPath fast_;
+  TextSource source_;  // the text that the fast path leaves
   EventCollector* collector_;
   EdnScanner scanner_;
   EdnEventParser parser_;
   const char* at_ = nullptr;
   size_t line_;    // of at_
   char open_ = 0;  // closes the vector or list around the events; 0 if there is none
-  size_t events_ = 0;
-  size_t reserved_ = 0;
 };
 
 }  // namespace

@@ -8,7 +8,7 @@
 namespace cleave {
 
 /// Hands every event, and every error in the text, to the collector. `lines` is the number of lines
-/// before the pending text. O(bytes); holds one block, or the longest event.
+/// before the pending text. O(bytes); holds a few blocks for each core, and the longest event.
 void ReadEdn(TextSource* source, size_t lines, EventCollector* collector);
 
 }  // namespace cleave

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include "harness/history/edn_text.h"
 
@@ -157,13 +156,12 @@ const char* EdnScanner::Set(const char* p, ValueId* value) {
   return p;
 }
 
-// Turns the key of a map into a string, because the keys of JSON objects are strings.
-ValueId EdnScanner::Name(ValueId key) {
-  if (values_->kind(key) == ValueKind::kString) return key;
-  if (!values_->IsInt(key)) return values_->String(values_->ToText(key));
-  char digits[24];
-  const auto end = std::to_chars(digits, digits + sizeof digits, values_->AsInt(key)).ptr;
-  return values_->String(std::string_view(digits, static_cast<size_t>(end - digits)));
+ValueId EdnMap(std::span<ValueId> keys_and_values, ValueTable* values) {
+  for (size_t i = 0; i < keys_and_values.size(); i += 2) {
+    ValueId& key = keys_and_values[i];
+    if (values->kind(key) != ValueKind::kString) key = values->String(values->ToText(key));
+  }
+  return values->Map(keys_and_values);
 }
 
 const char* EdnScanner::Map(const char* p, ValueId* value) {
@@ -178,11 +176,11 @@ const char* EdnScanner::Map(const char* p, ValueId* value) {
     if (*p == '}') return Fail(begin, "a map in which a key has no value");
     if ((p = Value(p, &element)) == nullptr) return nullptr;
     if (skipping_ != 0) continue;
-    stack_.push_back(Name(key));
+    stack_.push_back(key);
     stack_.push_back(element);
   }
   --depth_;
-  *value = skipping_ ? kNull : values_->Map(std::span(stack_).subspan(base));
+  *value = skipping_ ? kNull : EdnMap(std::span(stack_).subspan(base), values_);
   stack_.resize(base);
   return p + 1;
 }

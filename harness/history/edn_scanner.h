@@ -16,6 +16,9 @@
 
 namespace cleave {
 
+/// Interns a map, and turns its keys into strings first, as JSON has them.
+ValueId EdnMap(std::span<ValueId> keys_and_values, ValueTable* values);
+
 /// Most functions take a position and return the position after what they have read. They return
 /// null if the text ended too early (ended(): more text may help) or is malformed (problem()).
 /// TextSource::kPadding zero bytes must follow the text. Recursion is bounded by kMaxDepth.
@@ -23,6 +26,7 @@ class EdnScanner {
  public:
   static constexpr int kMaxDepth = 1024;
 
+  /// Without `values` it can only skip.
   explicit EdnScanner(ValueTable* values) : values_(values) {}
 
   /// Starts with a new text, which ends at `end` and begins on line `line`.
@@ -79,7 +83,6 @@ class EdnScanner {
     ended_ = true;
     return nullptr;
   }
-  ValueId Name(ValueId key);
 
   ValueTable* values_;
   const char* end_ = nullptr;

@@ -8,6 +8,8 @@
 #include <charconv>
 #include <optional>
 
+#include "harness/base/utf16.h"
+
 namespace cleave {
 namespace {
 
@@ -24,25 +26,6 @@ std::optional<Number> Whole(std::string_view text, Format format) {
   return number;
 }
 
-void AppendUtf8(uint32_t c, std::string* out) {
-  const auto put = [&](uint32_t byte) { out->push_back(static_cast<char>(byte)); };
-  if (c < 0x80) {
-    put(c);
-  } else if (c < 0x800) {
-    put(0xC0 | c >> 6);
-    put(0x80 | (c & 0x3F));
-  } else if (c < 0x10000) {
-    put(0xE0 | c >> 12);
-    put(0x80 | (c >> 6 & 0x3F));
-    put(0x80 | (c & 0x3F));
-  } else {
-    put(0xF0 | c >> 18);
-    put(0x80 | (c >> 12 & 0x3F));
-    put(0x80 | (c >> 6 & 0x3F));
-    put(0x80 | (c & 0x3F));
-  }
-}
-
 /// The value of the four hexadecimal digits at p, or nothing if one of them is not a digit.
 std::optional<uint32_t> Hex4(const char* p) { return Whole<uint32_t>(std::string_view(p, 4), 16); }
 
@@ -52,13 +35,13 @@ const char* AppendUnicode(const char* p, std::string* out) {
   if (!first) return nullptr;
   p += 4;
   if (*first < 0xD800 || *first > 0xDFFF) {
-    AppendUtf8(*first, out);
+    AppendUtf8(*first, *out);
     return p;
   }
   if (*first > 0xDBFF || p[0] != '\\' || p[1] != 'u') return nullptr;
   const auto second = Hex4(p + 2);
   if (!second || *second < 0xDC00 || *second > 0xDFFF) return nullptr;
-  AppendUtf8(0x10000 + ((*first - 0xD800) << 10) + (*second - 0xDC00), out);
+  AppendUtf8(0x10000 + ((*first - 0xD800) << 10) + (*second - 0xDC00), *out);
   return p + 6;
 }
 
@@ -68,7 +51,7 @@ const char* AppendOctal(const char* p, std::string* out) {
   const char* const first = p;
   while (p - first < 3 && *p >= '0' && *p <= '7') c = c * 8 + static_cast<uint32_t>(*p++ - '0');
   if (c > 0377) return nullptr;
-  AppendUtf8(c, out);
+  AppendUtf8(c, *out);
   return p;
 }
 

@@ -3,6 +3,8 @@
 
 #include <charconv>
 
+#include "harness/history/event_fields.h"
+
 namespace cleave {
 namespace {
 
@@ -18,20 +20,32 @@ void EventCollector::Note(size_t line, std::string reason) {
   last_error_ = std::move(text);
 }
 
-void EventCollector::Add(const RawEvent& event, size_t line) {
-  if (lost_event_) return;
-  if (auto problem = builder_.Add(event)) Note(line, std::move(*problem));
+void EventCollector::SupplyInvocation(const RawEvent& event, size_t line) {
+  if (event.process == kNemesis) return;
+  if (event.type == EventType::kInvoke) {
+    has_invocations_ = true;
+    if (first_alone_ != 0) Note(first_alone_, alone_error_);
+    return;
+  }
+  if (event.has_function && event.function != kTxn) return;
+  if (!LooksLikeTransaction(values(), event.value)) return;
+  if (first_alone_ == 0) {
+    first_alone_ = line;
+    alone_error_ = builder_.Add(event).value_or("");
+    builder_.SetNoInvocations();
+    Warn(line, "the file has no invocations, so each transaction counts as two events");
+  }
+  RawEvent invocation = event;
+  invocation.type = EventType::kInvoke;
+  invocation.function = kTxn;
+  builder_.Add(invocation);
 }
 
-void EventCollector::NoteIndex(int64_t index, size_t line) {
-  const bool follows = last_index_ != INT64_MAX && index == last_index_ + 1;
-  if (has_index_ && !follows && ++index_gaps_ == 1) {
-    first_gap_ = name_ + ":" + std::to_string(line) + ": index " + std::to_string(index) +
-                 " follows " + std::to_string(last_index_) +
-                 ": events are missing from the file, or out of order";
-  }
-  has_index_ = true;
-  last_index_ = index;
+void EventCollector::NoteGap(int64_t index, size_t line) {
+  if (first_alone_ != 0 || ++index_gaps_ > 1) return;
+  first_gap_ = name_ + ":" + std::to_string(line) + ": index " + std::to_string(index) +
+               " follows " + std::to_string(last_index_) +
+               ": events are missing from the file, or out of order";
 }
 
 void EventCollector::Fail(size_t line, std::string reason) {
@@ -63,7 +77,9 @@ int32_t EventCollector::ProcessByName(std::string_view name) {
   const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), number);
   if (error == std::errc() && end == name.data() + name.size() && number >= 0) return number;
   const auto fresh = kNemesis - 1 - static_cast<int32_t>(process_names_.size());
-  return process_names_.emplace(name, fresh).first->second;
+  const auto [named, added] = process_names_.emplace(name, fresh);
+  if (added && name != "nil") builder_.NameProcess(fresh, name);
+  return named->second;
 }
 
 History EventCollector::Finish() {

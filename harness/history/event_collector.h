@@ -29,9 +29,18 @@ class EventCollector {
   HistoryBuilder& builder() { return builder_; }
   ValueTable& values() { return builder_.values(); }
 
-  void Add(const RawEvent& event, size_t line);
+  /// A file of transactions may have no invocations at all, like the examples of Elle.
+  void Add(const RawEvent& event, size_t line) {
+    if (lost_event_) return;
+    if (!has_invocations_) SupplyInvocation(event, line);
+    if (auto problem = builder_.Add(event)) Note(line, std::move(*problem));
+  }
   /// The "index" that an event carries. A gap in the numbers becomes a warning.
-  void NoteIndex(int64_t index, size_t line);
+  void NoteIndex(int64_t index, size_t line) {
+    if (has_index_ && (last_index_ == INT64_MAX || index != last_index_ + 1)) NoteGap(index, line);
+    has_index_ = true;
+    last_index_ = index;
+  }
   /// Reports an event that cannot be read.
   void Fail(size_t line, std::string reason);
   /// Ends reading: throws a HistoryError with this error and the earlier ones.
@@ -51,6 +60,8 @@ class EventCollector {
 
  private:
   void Note(size_t line, std::string reason);
+  void NoteGap(int64_t index, size_t line);
+  void SupplyInvocation(const RawEvent& event, size_t line);
 
   std::string name_;
   bool independent_;
@@ -61,6 +72,9 @@ class EventCollector {
   std::unordered_map<std::string, int32_t> process_names_;
   size_t error_count_ = 0;
   bool lost_event_ = false;
+  bool has_invocations_ = false;
+  size_t first_alone_ = 0;   // the line of the first completion without an invocation; 0: none
+  std::string alone_error_;  // what is wrong with it if the file has invocations after all
   bool has_index_ = false;
   int64_t last_index_ = 0;
   size_t index_gaps_ = 0;

@@ -64,6 +64,13 @@ std::optional<std::string> SetFunction(std::string_view name, EventCollector* co
   return std::nullopt;
 }
 
+std::optional<std::string> SetCompoundFunction(ValueId f, EventCollector* collector,
+                                               RawEvent* event) {
+  if (f == kNull) return std::nullopt;
+  if (event->process != kNemesis) return "f must be the name of a function";
+  return SetFunction(collector->values().ToShortText(f), collector, event);
+}
+
 void SetProcess(int64_t number, EventCollector* collector, RawEvent* event) {
   event->process = number >= 0 && number <= INT32_MAX
                        ? static_cast<int32_t>(number)

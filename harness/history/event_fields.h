@@ -50,6 +50,10 @@ std::optional<std::string> SetType(std::string_view name, RawEvent* event);
 /// Limits the number of functions that a history may have.
 std::optional<std::string> SetFunction(std::string_view name, EventCollector* collector,
                                        RawEvent* event);
+/// For a function that is no name, such as [:disk :kill] of jepsen.role. Only the nemesis may have
+/// one, so call it when the process is known. kNull is no function.
+std::optional<std::string> SetCompoundFunction(ValueId f, EventCollector* collector,
+                                               RawEvent* event);
 /// A negative number is treated like a name: it gets a process of its own.
 void SetProcess(int64_t number, EventCollector* collector, RawEvent* event);
 std::optional<std::string> SetTime(double nanoseconds, RawEvent* event);

@@ -72,9 +72,17 @@ std::vector<Event> EventsOf(const History& history) {
   return EventsOf(history, all);
 }
 
+void AppendJsonLine(const History& history, const Event& event, std::string* text) {
+  constexpr std::string_view kField = "\"process\":";
+  const size_t line = text->size();
+  AppendJsonLine(event, text);
+  const size_t at = text->find(kField, line) + kField.size();
+  text->replace(at, text->find(',', at) - at, DumpJson(history.ProcessJson(event.process)));
+}
+
 std::string Excerpt(const History& history, std::span<const uint32_t> operations) {
   std::string text;
-  for (const Event& event : EventsOf(history, operations)) AppendJsonLine(event, &text);
+  for (const Event& event : EventsOf(history, operations)) AppendJsonLine(history, event, &text);
   return text;
 }
 

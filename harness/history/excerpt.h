@@ -22,4 +22,7 @@ std::vector<Event> EventsOf(const History& history);
 /// history.
 std::string Excerpt(const History& history, std::span<const uint32_t> operations);
 
+/// Appends an event of EventsOf, with its process as the file of the history has it.
+void AppendJsonLine(const History& history, const Event& event, std::string* text);
+
 }  // namespace cleave

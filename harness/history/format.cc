@@ -1,6 +1,7 @@
 // The table of formats, and how each format is recognised.
 #include "harness/history/format.h"
 
+#include "harness/history/jepsen_text.h"
 #include "harness/history/session_text.h"
 
 namespace cleave {
@@ -10,8 +11,10 @@ constexpr HistoryFormatInfo kFormats[] = {
     {"auto", HistoryFormat::kDetect, "recognised by how the file begins"},
     {"jsonl", HistoryFormat::kJsonLines, "one JSON object per line: Cleave's history.jsonl"},
     {"json", HistoryFormat::kJsonArray,
-     "JSON: an array of events, as for elle-cli, or one object per line"},
+     "JSON: an array of events, as for elle-cli, or one object after another"},
     {"edn", HistoryFormat::kEdn, "EDN maps: Jepsen, Knossos, Elle; Porcupine's key-value files"},
+    {"jepsen-txt", HistoryFormat::kJepsenText, "Jepsen's history.txt"},
+    {"jepsen-log", HistoryFormat::kJepsenLog, "jepsen.log, or what Jepsen printed to the console"},
     {"etcd-log", HistoryFormat::kPorcupineEtcd, "Jepsen's log, as in Porcupine's etcd histories"},
     {"awdit-test", HistoryFormat::kAwditTest, "AWDIT's test format: lines like r KEY VALUE"},
     {"plume", HistoryFormat::kPlume, "Plume, PolySI: lines like r(KEY,VALUE,SESSION,TRANSACTION)"},
@@ -52,6 +55,19 @@ bool IsEdnMap(std::string_view text) {
   return text.starts_with('{') && IsEdnOnly(WithoutBlanks(text.substr(1)));
 }
 
+/// The first event decides. In a log it may come after any amount of set-up.
+HistoryFormat DetectJepsenText(std::string_view text) {
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::string_view line = rest.substr(0, rest.find('\n'));
+    if (IsJepsenEvent(line)) return HistoryFormat::kJepsenText;
+    if (line.find("jepsen.util - ") != line.npos) return HistoryFormat::kPorcupineEtcd;
+    if (IsJepsenEvent(JepsenLogMessage(line))) return HistoryFormat::kJepsenLog;
+    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+  }
+  const bool log = text.find(" jepsen.") != text.npos && text.find("INFO") != text.npos;
+  return log ? HistoryFormat::kJepsenLog : HistoryFormat::kDetect;
+}
+
 }  // namespace
 
 std::span<const HistoryFormatInfo> HistoryFormats() { return kFormats; }
@@ -69,14 +85,16 @@ HistoryFormat DetectFormat(std::string_view text) {
   if (IsEdnMap(text) || (IsEdnOnly(text) && text[0] != ':')) return HistoryFormat::kEdn;
   if (text.starts_with('[')) {
     const std::string_view first = WithoutBlanks(text.substr(1));
-    return IsEdnMap(first) || IsEdnOnly(first) ? HistoryFormat::kEdn : HistoryFormat::kJsonArray;
+    if (IsEdnMap(first) || IsEdnOnly(first)) return HistoryFormat::kEdn;
+    if (first.starts_with('{')) return HistoryFormat::kJsonArray;
+    const HistoryFormat log = DetectJepsenText(text);  // its lines may begin with [TIME]
+    return log == HistoryFormat::kDetect ? HistoryFormat::kJsonArray : log;
   }
   if (text.starts_with('{')) return HistoryFormat::kJsonLines;
   const std::string_view line = text.substr(0, text.find('\n'));
   if (IsAwditTestLine(line)) return HistoryFormat::kAwditTest;
   if (IsPlumeLine(line)) return HistoryFormat::kPlume;
-  if (text.find("jepsen.util - ") != std::string_view::npos) return HistoryFormat::kPorcupineEtcd;
-  return HistoryFormat::kDetect;
+  return DetectJepsenText(text);
 }
 
 }  // namespace cleave

@@ -17,6 +17,8 @@ enum class HistoryFormat {
   kPlume,
   kDbcop,
   kCobra,
+  kJepsenText,
+  kJepsenLog,
 };
 
 /// A row of the table of formats: `name` is what --format says.

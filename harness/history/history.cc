@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/check.h"
+#include "harness/base/visible_text.h"
 
 namespace cleave {
 namespace {
@@ -14,9 +15,28 @@ constexpr const char* kFunctionNames[] = {"read",    "write",    "cas",     "add
                                           "release", "transfer", "get",     "put"};
 static_assert(std::size(kFunctionNames) == kWellKnownFunctions);
 
-std::string ProcessName(int32_t process) {
-  if (process == kNemesis) return "the nemesis";
-  return process < kNemesis ? "a process without a number" : "process " + std::to_string(process);
+/// Whether both are lists of [f key value], and the second at most fills in values that are null.
+bool RepeatsTransaction(const ValueTable& values, ValueId input, ValueId output) {
+  if (!values.IsList(input) || !values.IsList(output)) return false;
+  const auto asked = values.Elements(input), done = values.Elements(output);
+  if (asked.size() != done.size()) return false;
+  ValueId difference = 0;  // no branch could predict which are reads
+  for (size_t i = 0; i < asked.size(); ++i) {
+    if (!values.IsList(asked[i]) || !values.IsList(done[i])) return false;
+    const auto a = values.Elements(asked[i]), b = values.Elements(done[i]);
+    if (a.size() != 3 || b.size() != 3) return false;
+    difference |= (a[0] ^ b[0]) | (a[1] ^ b[1]) | std::min(a[2], a[2] ^ b[2]);
+  }
+  return difference == 0;
+}
+
+bool IsChangedUpdate(const ValueTable& values, const Operation& op) {
+  constexpr unsigned kUpdates = 1 << kWrite | 1 << kPut | 1 << kCas | 1 << kAdd | 1 << kAppend |
+                                1 << kEnqueue | 1 << kTransfer | 1 << kTxn;
+  const unsigned update = kUpdates >> std::min<unsigned>(op.function, kWellKnownFunctions) & 1;
+  if (update * (op.input ^ op.output) == 0) return false;
+  if (op.output == kNull || op.output == kNoValue) return false;
+  return op.function != kTxn || !RepeatsTransaction(values, op.input, op.output);
 }
 
 }  // namespace
@@ -63,21 +83,22 @@ FunctionId HistoryBuilder::Function(std::string_view name) {
   return number;
 }
 
-KeyId HistoryBuilder::Key(ValueId value) {
+inline KeyId HistoryBuilder::Key(ValueId value) {
   if (value == kNoValue || value == kNull) return kNoKey;
+  const bool known = value < key_of_value_.size() && key_of_value_[value] != kNoKey;
+  return known ? key_of_value_[value] : NewKey(value);
+}
+
+KeyId HistoryBuilder::NewKey(ValueId value) {
   if (value >= key_of_value_.size()) {
     key_of_value_.resize(std::max<size_t>(value + 1, key_of_value_.size() * 2), kNoKey);
   }
-  KeyId& key = key_of_value_[value];
-  if (key == kNoKey) {
-    key = static_cast<KeyId>(history_.keys_.size());
-    history_.keys_.push_back(value);
-  }
-  return key;
+  history_.keys_.push_back(value);
+  return key_of_value_[value] = static_cast<KeyId>(history_.keys_.size() - 1);
 }
 
 uint16_t HistoryBuilder::NodeOf(ValueId name) {
-  if (name == kNoValue || name == kNull) return 0;
+  if (name == kNull) return 0;
   if (name >= node_of_value_.size()) node_of_value_.resize(name + 1, 0);
   uint16_t& node = node_of_value_[name];
   if (node == 0) {
@@ -94,67 +115,74 @@ uint16_t HistoryBuilder::NodeOf(ValueId name) {
 
 std::optional<std::string> HistoryBuilder::Add(const RawEvent& event) {
   CHECK(history_.event_count_ < kNever - 1) << "a history holds at most 2^32 - 2 events";
-  std::optional<std::string> problem;
   if (event.process == kNemesis) {
     history_.faults_.push_back(
         {history_.event_count_, event.time, event.type, event.function, event.value});
-  } else if (event.type == EventType::kInvoke) {
-    problem = Invoke(event);
   } else {
-    problem = Complete(event);
+    uint32_t& open = open_.try_emplace(event.process, kClosed).first->second;
+    if (!(event.type == EventType::kInvoke ? Invoke(event, open) : Complete(event, open))) {
+      return WhyImpossible(event, open);
+    }
   }
-  if (!problem) ++history_.event_count_;
-  return problem;
+  ++history_.event_count_;
+  return std::nullopt;
 }
 
-std::optional<std::string> HistoryBuilder::Invoke(const RawEvent& event) {
-  uint32_t& open = open_.try_emplace(event.process, kClosed).first->second;
-  if (open != kClosed) {
-    return ProcessName(event.process) + " invokes " +
-           Shortened(history_.functions_[event.function]) + " while its " +
-           history_.Describe(open) + " is still open: a process does one thing at a time";
+std::string HistoryBuilder::WhyImpossible(const RawEvent& event, uint32_t open) const {
+  const auto name = [&](FunctionId f) { return VisibleText(Shortened(history_.functions_[f])); };
+  const bool unnamed = event.process < 0 && !history_.process_names_.contains(event.process);
+  const std::string who =
+      unnamed ? "a process without a number" : "process " + history_.ProcessName(event.process);
+  if (event.type == EventType::kInvoke) {
+    return who + " invokes " + name(event.function) + " while its " + history_.Describe(open) +
+           " is still open: a process does one thing at a time";
   }
+  if (open == kClosed) {
+    return std::string(EventTypeName(event.type)) + " without an invocation: " + who +
+           " has no open operation";
+  }
+  const Operation& op = history_.operations_[open];
+  if (event.has_function && event.function != op.function) {
+    return who + " completes " + name(event.function) + " but had invoked " + name(op.function);
+  }
+  return who + " completes an operation on key " + history_.values_.ToShortText(event.key) +
+         " but had invoked one on " +
+         (op.key == kNoKey ? "no key" : history_.values_.ToShortText(history_.keys_[op.key]));
+}
+
+[[gnu::always_inline]] inline bool HistoryBuilder::Invoke(const RawEvent& event, uint32_t& open) {
+  if (open != kClosed) return false;
+  history_.irregularities_.early_call |= event.time < latest_return_ && event.time != kNoTime;
+  latest_call_ = std::max(latest_call_, event.time);
   open = static_cast<uint32_t>(history_.operations_.size());
   history_.operations_.push_back(
       {event.process, event.function, Outcome::kInfo, false, false, false, Key(event.key),
        event.value == kNoValue ? kNull : event.value, kNoValue, history_.event_count_, kNever});
   history_.times_.push_back({event.time, kNoTime});
-  history_.nodes_.push_back(NodeOf(event.node));
+  history_.nodes_.push_back(event.node == kNoValue ? 0 : NodeOf(event.node));
   history_.errors_.push_back(kNoValue);
-  return std::nullopt;
+  return true;
 }
 
-std::optional<std::string> HistoryBuilder::Complete(const RawEvent& event) {
-  const auto it = open_.find(event.process);
-  if (it == open_.end() || it->second == kClosed) {
-    return std::string(EventTypeName(event.type)) +
-           " without an invocation: " + ProcessName(event.process) + " has no open operation";
-  }
-  const uint32_t index = it->second;
-  Operation& op = history_.operations_[index];
-  if (event.has_function && event.function != op.function) {
-    return ProcessName(event.process) + " completes " +
-           Shortened(history_.functions_[event.function]) + " but had invoked " +
-           Shortened(history_.functions_[op.function]);
-  }
-  const KeyId key = Key(event.key);
-  if (key != kNoKey && key != op.key) {
-    return ProcessName(event.process) + " completes an operation on key " +
-           values().ToShortText(event.key) + " but had invoked one on " +
-           (op.key == kNoKey ? "no key" : values().ToShortText(history_.keys_[op.key]));
-  }
-  it->second = kClosed;
+[[gnu::always_inline]] inline bool HistoryBuilder::Complete(const RawEvent& event, uint32_t& open) {
+  if (open == kClosed) return false;
+  Operation& op = history_.operations_[open];
+  if (event.has_function && event.function != op.function) return false;
+  if (const KeyId key = Key(event.key); key != kNoKey && key != op.key) return false;
+  const uint32_t index = std::exchange(open, kClosed);
   op.output = event.value;
   op.final = event.final;
   history_.times_[index].ret = event.time;
   history_.errors_[index] = event.error;
-  if (const uint16_t node = NodeOf(event.node); node != 0) history_.nodes_[index] = node;
+  if (event.node != kNoValue && event.node != kNull) history_.nodes_[index] = NodeOf(event.node);
   switch (event.type) {
     case EventType::kOk: op.outcome = Outcome::kOk; break;
     case EventType::kFail: op.outcome = Outcome::kFail; break;
-    default: return std::nullopt;  // info: may take effect at any later time, so ret stays kNever
+    default: return true;  // info: may take effect at any later time, so ret stays kNever
   }
   op.ret = history_.event_count_;
+  history_.irregularities_.early_return |= event.time < latest_call_ && event.time != kNoTime;
+  latest_return_ = std::max(latest_return_, event.time);
   if (op.outcome == Outcome::kFail) {
     const auto parts = values().IsList(event.error) ? values().Elements(event.error)
                                                     : std::span<const ValueId>(&event.error, 1);
@@ -163,8 +191,10 @@ std::optional<std::string> HistoryBuilder::Complete(const RawEvent& event) {
       op.has_observed = true;
       op.output = event.observed;
     }
+  } else if (IsChangedUpdate(values(), op)) {
+    history_.irregularities_.changed.push_back(index);
   }
-  return std::nullopt;
+  return true;
 }
 
 History HistoryBuilder::Finish() {
@@ -175,8 +205,24 @@ History HistoryBuilder::Finish() {
   if (std::all_of(operations.begin(), operations.end(),
                   [](const Operation& op) { return op.process < kNemesis; })) {
     for (Operation& op : operations) op.process = kNemesis - 1 - op.process;
+    for (auto& [process, name] : std::exchange(done.process_names_, {})) {
+      done.process_names_[kNemesis - 1 - process] = std::move(name);
+    }
   }
   return done;
+}
+
+std::string History::ProcessName(int32_t process) const {
+  const auto named = process_names_.find(process);
+  if (named == process_names_.end()) return std::to_string(process);
+  return VisibleText(Shortened(named->second));
+}
+
+Json History::ProcessJson(int32_t process) const {
+  const auto named = process_names_.find(process);
+  if (named == process_names_.end()) return process;
+  const Json number = TryParseJson(named->second);
+  return number.is_number_integer() ? number : Json(named->second);
 }
 
 size_t History::MemoryUse() const {
@@ -188,7 +234,7 @@ size_t History::MemoryUse() const {
 
 std::string History::Describe(size_t operation) const {
   const Operation& op = operations_[operation];
-  std::string text = Shortened(functions_[op.function]);
+  std::string text = VisibleText(Shortened(functions_[op.function]));
   if (op.key != kNoKey) text += " " + values_.ToShortText(keys_[op.key]);
   const bool pair =
       op.function == kCas && values_.IsList(op.input) && values_.Elements(op.input).size() == 2;

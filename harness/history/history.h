@@ -52,6 +52,14 @@ struct RawEvent {
   bool final = false;
 };
 
+/// Signs that a file can be read in more than one way (see readings.h).
+struct Irregularities {
+  bool early_call = false;        // by its time, an invocation precedes a completion above it
+  bool early_return = false;      // by its time, a completion precedes an invocation above it
+  bool no_invocations = false;    // the reader put one before each completion
+  std::vector<uint32_t> changed;  // ok updates whose completion does not repeat the invocation
+};
+
 class History {
  public:
   const ValueTable& values() const { return values_; }
@@ -81,9 +89,16 @@ class History {
   /// Describes an operation in a few words: "write 3", "cas 1→2 (mismatch)", "read = 7", "add k4
   /// 3". Each value is Shortened.
   std::string Describe(size_t operation) const;
+  /// A process as the file has it. Operation::process differs from that for a name, and for a
+  /// number outside of 0 to 2^31 - 1.
+  std::string ProcessName(int32_t process) const;
+  Json ProcessJson(int32_t process) const;
+  const std::map<int32_t, std::string>& process_names() const { return process_names_; }
+  const Irregularities& irregularities() const { return irregularities_; }
 
  private:
   friend class HistoryBuilder;
+  friend class HistoryEditor;
   ValueTable values_;
   Column<Operation> operations_;
   Column<Times> times_;
@@ -96,6 +111,8 @@ class History {
   std::vector<std::string> warnings_;
   Position event_count_ = 0;
   bool real_time_ = true;
+  std::map<int32_t, std::string> process_names_;
+  Irregularities irregularities_;
 };
 
 /// Pairs events into operations. Amortised O(1) and allocation-free per event once warm.
@@ -117,14 +134,20 @@ class HistoryBuilder {
   std::optional<std::string> Add(const RawEvent& event);
   /// See History::real_time.
   void SetNoRealTime() { history_.real_time_ = false; }
+  void SetNoInvocations() { history_.irregularities_.no_invocations = true; }
+  void NameProcess(int32_t process, std::string_view name) {
+    history_.process_names_.emplace(process, name);
+  }
   void Warn(std::string warning) { history_.warnings_.push_back(std::move(warning)); }
 
   /// Operations still open become kInfo. The builder is empty afterwards.
   History Finish();
 
  private:
-  std::optional<std::string> Invoke(const RawEvent& event);
-  std::optional<std::string> Complete(const RawEvent& event);
+  bool Invoke(const RawEvent& event, uint32_t& open);
+  bool Complete(const RawEvent& event, uint32_t& open);
+  std::string WhyImpossible(const RawEvent& event, uint32_t open) const;
+  KeyId NewKey(ValueId value);
   KeyId Key(ValueId value);
   uint16_t NodeOf(ValueId name);
 
@@ -134,6 +157,7 @@ class HistoryBuilder {
   std::vector<KeyId> key_of_value_;                                 // dense: ValueId → KeyId
   std::vector<uint16_t> node_of_value_;
   ValueId mismatch_;
+  int64_t latest_call_ = kNoTime, latest_return_ = kNoTime;
 };
 
 }  // namespace cleave

@@ -5,13 +5,38 @@
 namespace cleave {
 namespace {
 
+class JsonBrackets {
+ public:
+  /// Takes the next byte. Returns whether it closes the outermost bracket.
+  bool Closes(char c) {
+    if (escaped_) {
+      escaped_ = false;
+    } else if (in_string_) {
+      escaped_ = c == '\\';
+      in_string_ = c != '"';
+    } else if (c == '"') {
+      in_string_ = true;
+    } else if (c == '{' || c == '[') {
+      ++depth_;
+    } else if (c == '}' || c == ']') {
+      return --depth_ == 0;
+    }
+    return false;
+  }
+
+ private:
+  size_t depth_ = 0;
+  bool in_string_ = false, escaped_ = false;
+};
+
 class ArraySplitter {
  public:
   ArraySplitter(TextSource* source, size_t lines, EventCollector* collector)
       : source_(source), collector_(collector), line_(lines + 1) {}
 
   void Run(const std::function<void(std::string_view, size_t)>& event) {
-    Expect('[');
+    const bool stream = SkipSpace() == '{';
+    if (!stream) Expect('[');
     if (SkipSpace() == ']') return End();
     for (;;) {
       const char first = SkipSpace();
@@ -24,6 +49,11 @@ class ArraySplitter {
       event(source_->pending().substr(0, length), line);
       source_->Consume(length);
       const char next = SkipSpace();
+      if (stream) {
+        if (next == ',') source_->Consume(1);
+        if (SkipSpace() == 0 && Ended()) return;
+        continue;
+      }
       if (next == ']') return End();
       if (next == 0 && Ended()) TooShort();
       Expect(',');
@@ -66,10 +96,9 @@ class ArraySplitter {
 
   // Loads the whole object that pending() begins with. Returns its length.
   size_t ObjectLength() {
-    size_t at = 0, depth = 0;
-    bool in_string = false, escaped = false;
+    JsonBrackets brackets;
     const size_t first_line = line_;
-    for (;; ++at) {
+    for (size_t at = 0;; ++at) {
       if (at == source_->pending().size()) {
         if (at > kMaxEventBytes) {
           collector_->Abort(first_line, "the event that begins here is longer than 1 GiB");
@@ -81,18 +110,7 @@ class ArraySplitter {
       }
       const char c = source_->pending()[at];
       if (c == '\n') ++line_;
-      if (escaped) {
-        escaped = false;
-      } else if (in_string) {
-        escaped = c == '\\';
-        in_string = c != '"';
-      } else if (c == '"') {
-        in_string = true;
-      } else if (c == '{' || c == '[') {
-        ++depth;
-      } else if ((c == '}' || c == ']') && --depth == 0) {
-        return at + 1;
-      }
+      if (brackets.Closes(c)) return at + 1;
     }
   }
 
@@ -102,6 +120,21 @@ class ArraySplitter {
 };
 
 }  // namespace
+
+bool IsJsonStream(std::string_view text) {
+  const auto next = [&](size_t at, const char* blanks) {
+    at = text.find_first_not_of(blanks, at);
+    return at == text.npos ? '\0' : text[at];
+  };
+  if (next(0, " \t") != '{') return false;
+  JsonBrackets brackets;
+  for (size_t at = 0; at < text.size(); ++at) {
+    // After a damaged first line of JSON lines, the next event begins.
+    if (text[at] == '\n') return next(at, " \t\r\n") != '{' && next(at, " \t\r\n") != '\0';
+    if (brackets.Closes(text[at])) return next(at + 1, " \t\r") == '{' || next(at + 1, " ") == ',';
+  }
+  return false;
+}
 
 void ReadJsonArray(TextSource* source, size_t lines, EventCollector* collector,
                    const std::function<void(std::string_view, size_t)>& event) {

@@ -22,7 +22,6 @@ const char* Reason(simdjson::error_code code) {
     case simdjson::STRING_ERROR: return "a string with a malformed escape";
     case simdjson::NUMBER_ERROR: return "a number that is malformed or does not fit in 64 bits";
     case simdjson::CAPACITY: return "longer than 4 GiB";
-    case simdjson::MEMALLOC: return "too large for the memory of this machine";
     default: return "malformed JSON";
   }
 }
@@ -40,7 +39,11 @@ std::string Place(std::string_view text) {
       const size_t tail = text.size() - std::min<size_t>(24, text.size());
       return ": it ends too early, after \"" + Excerpt(text.substr(tail)) + "\"";
     }
-    return " at column " + std::to_string(at + 1) + ", near \"" + Excerpt(text.substr(at)) + "\"";
+    const std::string_view before = text.substr(0, at);
+    const auto lines = std::count(before.begin(), before.end(), '\n');
+    return (lines == 0 ? "" : " in line " + std::to_string(lines + 1) + " of the event") +
+           " at column " + std::to_string(at + 1 - (before.rfind('\n') + 1)) + ", near \"" +
+           Excerpt(text.substr(at)) + "\"";
   } catch (const Json::exception&) {
     return "";
   }
@@ -60,6 +63,8 @@ class JsonEventParser::Impl {
     // simdjson need not copy the text, because the source guarantees the padding that it wants.
     static_assert(TextSource::kPadding >= simdjson::SIMDJSON_PADDING);
     if (const auto code = parser_.parse(text.data(), text.size(), false).get(root)) {
+      // The parser has lost its buffers, and would crash on the next line.
+      if (code == simdjson::MEMALLOC) throw std::bad_alloc();
       return Reason(code) + Place(text);
     }
     well_formed_ = true;
@@ -68,6 +73,7 @@ class JsonEventParser::Impl {
     *event = RawEvent();
     event->has_function = false;
     seen_ = 0;
+    compound_f_ = kNull;
     has_process_ = false;
     for (const auto field : fields) {
       if (auto problem = Field(field.key, field.value, event, index)) return problem;
@@ -119,6 +125,8 @@ class JsonEventParser::Impl {
     has_process_ = true;
     if (!value.get(number)) {
       SetProcess(number, collector_, event);
+    } else if (value.is_uint64()) {
+      event->process = collector_->ProcessByName(std::to_string(uint64_t(value)));
     } else if (!value.get(name)) {
       event->process = collector_->ProcessByName(name);
     } else {
@@ -135,14 +143,16 @@ class JsonEventParser::Impl {
 
   std::optional<std::string> Function(element value, RawEvent* event) {
     std::string_view name;
-    if (value.get(name)) return "f must be the name of a function";
-    return SetFunction(name, collector_, event);
+    if (!value.get(name)) return SetFunction(name, collector_, event);
+    compound_f_ = Intern(value);
+    return std::nullopt;
   }
 
   // Checks and completes the event when all its fields are known.
   std::optional<std::string> Complete(RawEvent* event) {
     if (!(seen_ & static_cast<unsigned>(EventField::kType))) return "the event has no type";
     if (!has_process_) return "the event has no process";
+    if (auto problem = SetCompoundFunction(compound_f_, collector_, event)) return problem;
     if (collector_->independent()) {
       if (auto problem = SplitTuple(collector_->values(), event)) return problem;
     }
@@ -185,6 +195,7 @@ class JsonEventParser::Impl {
   simdjson::dom::parser parser_;
   std::vector<ValueId> stack_;  // elements of the open lists; reused
   unsigned seen_ = 0;
+  ValueId compound_f_ = kNull;
   bool has_process_ = false;
   bool well_formed_ = false;
 };

@@ -2,6 +2,7 @@
 #include "harness/history/line_blocks.h"
 
 #include <cstring>
+#include <system_error>
 
 #include "harness/history/json_array.h"
 
@@ -20,7 +21,11 @@ bool IsLarge(const LineBlock& block) { return block.buffer.size() > size_t{32} <
 // any time, and nobody could end that thread.
 LineBlocks::LineBlocks(TextSource* source, bool canonical)
     : source_(source), canonical_(canonical) {
-  if (source->size_hint() >= kWorthAThread) thread_ = std::thread([this] { FillAll(); });
+  try {
+    if (source->size_hint() >= kWorthAThread) thread_ = std::thread([this] { FillAll(); });
+  } catch (const std::system_error&) {
+    return;  // A limit on threads or memory only makes reading slower.
+  }
 }
 
 LineBlocks::~LineBlocks() {

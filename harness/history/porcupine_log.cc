@@ -55,6 +55,16 @@ bool IsPorcupineEvent(std::string_view line) {
   return IntegerOf(process) || type.starts_with(':');
 }
 
+bool IsBeyondPorcupine(std::string_view line, EventCollector* collector) {
+  line.remove_prefix(line.find(kMark) + kMark.size());
+  const std::string_view process = NextWord(&line), type = NextWord(&line), f = NextWord(&line);
+  if (process == ":nemesis") return f.starts_with('[');
+  if (f != ":read" && f != ":write" && f != ":cas") return f.starts_with(':');
+  if (collector->independent()) return true;
+  return (type == ":invoke" || type == ":ok") &&
+         !ValueOf(WithoutOuterBlanks(line), &collector->values());
+}
+
 std::optional<std::string> ParsePorcupineLine(std::string_view line, EventCollector* collector,
                                               RawEvent* event) {
   *event = RawEvent();

@@ -14,6 +14,8 @@ namespace cleave {
 
 /// Whether the line looks like an event, well-formed or not: jepsen.util logs a process or a type.
 bool IsPorcupineEvent(std::string_view line);
+/// Whether the event is one that only other tests than Porcupine's have. jepsen_text.h reads it.
+bool IsBeyondPorcupine(std::string_view line, EventCollector* collector);
 /// Returns why the line is not an event, or nothing and sets `event`.
 std::optional<std::string> ParsePorcupineLine(std::string_view line, EventCollector* collector,
                                               RawEvent* event);

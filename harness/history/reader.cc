@@ -3,11 +3,14 @@
 #include "harness/history/reader.h"
 
 #include <algorithm>
+#include <cctype>
 #include <cstring>
 
+#include "harness/history/decoded_text.h"
 #include "harness/history/edn_reader.h"
 #include "harness/history/event_collector.h"
 #include "harness/history/event_fields.h"
+#include "harness/history/jepsen_text.h"
 #include "harness/history/json_array.h"
 #include "harness/history/json_event.h"
 #include "harness/history/line_blocks.h"
@@ -38,6 +41,7 @@ class LineReader {
         format_(format),
         canonical_(collector),
         careful_(collector),
+        jepsen_(collector),
         first_line_(line),
         line_(line) {}
 
@@ -91,18 +95,46 @@ class LineReader {
     if (auto problem = TryLine(line)) collector_->Fail(line_, std::move(*problem));
   }
 
+  /// The text of the event in a line of Jepsen's, or "" if the line has none.
+  std::string_view LoggedEvent(std::string_view line) const {
+    const std::string_view text =
+        format_ == HistoryFormat::kJepsenText ? line : JepsenLogMessage(line);
+    if (format_ == HistoryFormat::kPorcupineEtcd) return IsPorcupineEvent(line) ? text : "";
+    return IsJepsenEvent(text) ? text : "";
+  }
+
+  std::optional<std::string> TryLogLine(std::string_view line) {
+    const std::string_view text = LoggedEvent(line);
+    if (text.empty()) {
+      if (logged_event_ && BeginsJepsenTest(line)) {
+        collector_->Abort(line_, "a second test begins here: give each test a file of its own");
+      }
+      if (others_++ == 0) first_other_ = line_;
+      return std::nullopt;
+    }
+    logged_event_ = true;
+    RawEvent event;
+    auto problem = format_ == HistoryFormat::kPorcupineEtcd && !IsBeyondPorcupine(line, collector_)
+                       ? ParsePorcupineLine(line, collector_, &event)
+                       : jepsen_.Parse(text, &event);
+    if (!problem) collector_->Add(event, line_);
+    return problem;
+  }
+
+  /// Text that was pasted often lacks its last newline, and its last line is the one that matters.
+  void LastLogLine(std::string_view line) {
+    const bool cut_nil = line.ends_with("\tn") || line.ends_with("\tni");
+    if (cut_nil || TryLogLine(line)) return collector_->WarnTorn(line_);
+    if (!LoggedEvent(line).empty() && std::isalnum(static_cast<unsigned char>(line.back()))) {
+      collector_->Warn(line_, "the last line has no newline; if it was cut off, remove it");
+    }
+  }
+
   std::optional<std::string> TryLine(std::string_view line) {
+    if (format_ != HistoryFormat::kJsonLines) return TryLogLine(line);
     RawEvent event;
     std::optional<int64_t> index;
-    if (format_ == HistoryFormat::kPorcupineEtcd) {
-      if (!IsPorcupineEvent(line)) {
-        if (others_++ == 0) first_other_ = line_;
-        return std::nullopt;
-      }
-      if (auto problem = ParsePorcupineLine(line, collector_, &event)) return problem;
-    } else if (auto problem = careful_.Parse(line, &event, &index)) {
-      return problem;
-    }
+    if (auto problem = careful_.Parse(line, &event, &index)) return problem;
     if (index) collector_->NoteIndex(*index, line_);
     collector_->Add(event, line_);
     return std::nullopt;
@@ -125,6 +157,8 @@ class LineReader {
       } else if (format_ == HistoryFormat::kPorcupineEtcd) {
         // Half a number is a number too, so only the newline shows that the line is whole.
         collector_->WarnTorn(line_);
+      } else if (format_ != HistoryFormat::kJsonLines) {
+        LastLogLine(text);
       } else if (auto problem = TryLine(text)) {
         if (careful_.well_formed())
           collector_->Fail(line_, std::move(*problem));
@@ -145,6 +179,8 @@ class LineReader {
   HistoryFormat format_;
   CanonicalEvents canonical_;
   JsonEventParser careful_;
+  JepsenTextParser jepsen_;
+  bool logged_event_ = false;
   const size_t first_line_;
   size_t line_;
   size_t hole_ = 0;                      // the line with NUL bytes, 0: none so far
@@ -199,9 +235,10 @@ void ReadArray(TextSource* source, size_t lines, EventCollector* collector) {
   });
 }
 
-History Read(TextSource* source, std::string_view name, const ReadOptions& options) {
+History Read(TextSource bytes, std::string_view name, const ReadOptions& options) {
   EventCollector collector(name, options.independent, options.spelling);
-  source->Load();
+  bytes = WithoutZstd(std::move(bytes), std::string(name));
+  TextSource* const source = &bytes;
   if (options.format == HistoryFormat::kCobra) {  // a binary file has no blank lines
     SessionTransactions sessions(&collector);
     ReadCobraLog(source, &collector, &sessions);
@@ -212,7 +249,7 @@ History Read(TextSource* source, std::string_view name, const ReadOptions& optio
     ReadDbcop(source, 0, &collector);
     return collector.Finish();
   }
-  if (source->pending().starts_with("\xef\xbb\xbf")) source->Consume(3);  // a byte order mark
+  bytes = AsUtf8(std::move(bytes));
   const size_t blank = SkipBlankLines(source);
   RefuseNothing(source->pending(), &collector);
   HistoryFormat format = options.format;
@@ -221,6 +258,7 @@ History Read(TextSource* source, std::string_view name, const ReadOptions& optio
   if (format == HistoryFormat::kJsonArray && text[text.find_first_not_of(kSpace)] != '[') {
     format = HistoryFormat::kJsonLines;  // people say json for both
   }
+  if (format == HistoryFormat::kJsonLines && IsJsonStream(text)) format = HistoryFormat::kJsonArray;
   switch (format) {
     case HistoryFormat::kEdn: ReadEdn(source, blank, &collector); break;
     case HistoryFormat::kJsonArray: ReadArray(source, blank, &collector); break;
@@ -242,7 +280,7 @@ History ReadCobraFolder(const std::filesystem::path& folder) {
   EventCollector collector(folder.string());
   SessionTransactions sessions(&collector);
   for (const std::filesystem::path& log : logs) {
-    TextSource source = TextSource::OpenFile(log);
+    TextSource source = WithoutZstd(TextSource::OpenFile(log), log);
     ReadCobraLog(&source, &collector, &sessions);
   }
   sessions.Finish();
@@ -262,12 +300,11 @@ History ReadHistory(const std::filesystem::path& file, const ReadOptions& option
   }
   const bool standard_input = file == "-";
   TextSource source = standard_input ? TextSource::StandardInput() : TextSource::OpenFile(file);
-  return Read(&source, standard_input ? "standard input" : file.string(), options);
+  return Read(std::move(source), standard_input ? "standard input" : file.string(), options);
 }
 
 History ReadHistoryText(std::string_view text, std::string_view name, const ReadOptions& options) {
-  TextSource source = TextSource::FromMemory(text);
-  return Read(&source, name, options);
+  return Read(TextSource::FromMemory(text), name, options);
 }
 
 }  // namespace cleave

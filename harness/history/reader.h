@@ -40,10 +40,10 @@ class HistoryError : public std::runtime_error {
 /// Whether a history in this format may be a folder of files.
 bool MayBeFolder(HistoryFormat format);
 
-/// Reads a whole history, packed with gzip or not; "-" is standard input. Throws HistoryError if
-/// the content is wrong, and std::system_error if the file cannot be read. A torn last line (a
-/// crash) becomes a warning. O(bytes). Beside the history, it holds one block of the file, or its
-/// longest event.
+/// Reads a whole history, plain or packed with gzip or zstd; "-" is standard input. Throws
+/// HistoryError if the content is wrong, and std::system_error if the file cannot be read. A torn
+/// last line (a crash) becomes a warning. O(bytes). Beside the history, it holds a few blocks of
+/// the file, and its longest event.
 History ReadHistory(const std::filesystem::path& file, const ReadOptions& options = {});
 /// Reads a history from memory. `name` is the name of the file in messages. `text` need not be
 /// padded.

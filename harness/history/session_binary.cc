@@ -6,6 +6,8 @@
 #include <stdexcept>
 #include <string>
 
+#include "harness/base/user_json.h"
+
 namespace cleave {
 namespace {
 
@@ -96,7 +98,7 @@ void DbcopEvent(const Json& event, uint32_t transaction, ValueTable* values,
 }
 
 void DbcopJson(std::string_view text, EventCollector* collector, SessionTransactions* out) {
-  const Json json = ParseJson(text);
+  const Json json = ParseUserJson(std::string(text), "malformed JSON");
   const Json& sessions = json.is_object() ? json.at("data") : json;
   if (!sessions.is_array()) throw std::runtime_error("the sessions must be an array");
   for (const Json& transactions : sessions) {
@@ -134,7 +136,9 @@ void ReadDbcop(TextSource* source, size_t lines, EventCollector* collector) {
       DbcopJson(text, collector, &out);
   } catch (const HistoryError&) {
     throw;
-  } catch (const std::exception& error) {  // also those of Json
+  } catch (const Json::exception& error) {
+    collector->Abort(lines + 1, "not a history of dbcop: " + JsonErrorCause(error));
+  } catch (const std::runtime_error& error) {
     collector->Abort(lines + 1, std::string("not a history of dbcop: ") + error.what());
   }
   out.ZeroIsInitial();

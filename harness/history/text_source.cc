@@ -60,6 +60,7 @@ TextSource TextSource::FromDescriptor(int fd, const std::filesystem::path& file)
           const int got = gzread(gz.get(), to, static_cast<unsigned>(std::min(room, kBlock)));
           int code = Z_OK;
           const char* reason = gzerror(gz.get(), &code);
+          if (code == Z_MEM_ERROR) throw std::bad_alloc();
           if (got < 0 || code == Z_BUF_ERROR) {
             const std::string_view why = reason;  // "<fd:3>: unexpected end of file"
             const size_t colon = why.find(": ");
@@ -73,7 +74,7 @@ TextSource TextSource::FromDescriptor(int fd, const std::filesystem::path& file)
   const std::shared_ptr<void> owner(nullptr, [fd](void*) { close(fd); });
   struct stat status {};
   fstat(fd, &status);
-  return TextSource(
+  TextSource source(
       [fd, owner, file](char* to, size_t room) {
         for (;;) {
           const ssize_t got = read(fd, to, room);
@@ -82,6 +83,16 @@ TextSource TextSource::FromDescriptor(int fd, const std::filesystem::path& file)
         }
       },
       S_ISREG(status.st_mode) ? static_cast<size_t>(status.st_size) : 0);
+  if (source.size_hint_ == 0) return source;
+  source.loaded_ = lseek(fd, 0, SEEK_CUR);  // standard input may be in the middle of a file
+  source.read_at_ = [fd, file](size_t offset, char* to, size_t room) {
+    for (;;) {
+      const ssize_t got = pread(fd, to, room, static_cast<off_t>(offset));
+      if (got >= 0) return static_cast<size_t>(got);
+      if (errno != EINTR) ThrowFileError(errno, "cannot read", file);
+    }
+  };
+  return source;
 }
 
 TextSource TextSource::FromMemory(std::string_view text) {
@@ -100,13 +111,33 @@ bool TextSource::Load() {
   if (begin_ != 0) std::memmove(buffer_.data(), buffer_.data() + begin_, kept);
   begin_ = 0;
   end_ = kept;
-  if (buffer_.size() < kept + block_ / 2 + kPadding) {
+  if (buffer_.size() < kept + (block_ + 1) / 2 + kPadding) {
     buffer_.resize(std::max(block_ + kPadding, buffer_.size() * 2));
   }
   const size_t got = read_(buffer_.data() + end_, buffer_.size() - kPadding - end_);
   end_ += got;
+  loaded_ += got;
   std::memset(buffer_.data() + end_, 0, kPadding);
   return got != 0;
+}
+
+size_t TextSource::Take(char* to, size_t room) {
+  size_t size = pending().copy(to, room);
+  Consume(size);
+  for (size_t got = 1; got != 0 && size < room; size += got) {
+    got = read_(to + size, room - size);
+    loaded_ += got;
+  }
+  return size;
+}
+
+size_t TextSource::ReadAt(size_t offset, char* to, size_t room) const {
+  offset += loaded_ - pending().size();
+  size_t size = 0;
+  for (size_t got = 1; got != 0 && size < room; size += got) {
+    got = read_at_(offset + size, to + size, room - size);
+  }
+  return size;
 }
 
 void TextSource::ExchangeBuffer(std::vector<char>* buffer) {

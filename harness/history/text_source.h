@@ -17,6 +17,8 @@ class TextSource {
  public:
   static constexpr size_t kPadding = 64;
 
+  using Read = std::function<size_t(char* to, size_t room)>;  // 0 at the end
+  TextSource(Read read, size_t size_hint);
   /// Throws std::system_error if the file cannot be opened.
   static TextSource OpenFile(const std::filesystem::path& file);
   /// Leaves the descriptor open. Throws std::system_error if there is no standard input.
@@ -35,13 +37,21 @@ class TextSource {
   /// The total number of bytes, or 0 if it is not known.
   size_t size_hint() const { return size_hint_; }
 
+  /// Moves the next bytes to `to`. Returns less than `room` only at the end.
+  size_t Take(char* to, size_t room);
+  /// Whether the source is a plain file, which allows ReadAt.
+  bool seekable() const { return read_at_ != nullptr; }
+  /// Like Take, but from `offset` bytes after the beginning of pending(). It consumes nothing, and
+  /// several threads may call it at once.
+  size_t ReadAt(size_t offset, char* to, size_t room) const;
+
  private:
-  using Read = std::function<size_t(char* to, size_t room)>;  // 0 at the end
   /// Owns `fd`. `file` is its name in messages.
   static TextSource FromDescriptor(int fd, const std::filesystem::path& file);
-  TextSource(Read read, size_t size_hint);
 
   Read read_;
+  std::function<size_t(size_t offset, char* to, size_t room)> read_at_;
+  size_t loaded_ = 0;  // the offset in the file at which pending() ends
   size_t size_hint_;
   size_t block_;  // a short text takes no more memory than it needs
   std::vector<char> buffer_;

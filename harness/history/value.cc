@@ -181,6 +181,12 @@ ValueId ValueTable::InternElements(ValueKind kind, std::span<const ValueId> elem
       });
 }
 
+void ValueTable::PrefetchList(std::span<const ValueId> elements) const {
+  const uint64_t hash = Mix(HashBytes(elements.data(), elements.size_bytes(), 2) ^
+                            (static_cast<uint64_t>(ValueKind::kList) << 56));
+  __builtin_prefetch(&slots_[FirstSlot(static_cast<uint32_t>(hash >> 32))]);
+}
+
 ValueId ValueTable::LooseList(std::span<const ValueId> elements) {
   const uint64_t hash = HashBytes(elements.data(), elements.size_bytes(), 2);
   const auto tag = static_cast<uint32_t>(hash >> 32);
@@ -195,6 +201,17 @@ ValueId ValueTable::NewList(std::span<const ValueId> elements) {
   const size_t place = elements_.size();
   elements_.append(elements);
   return Add(place, elements.size(), ValueKind::kList);
+}
+
+std::span<ValueId> ValueTable::NewLists(std::span<const uint32_t> bounds) {
+  CHECK(size() + bounds.size() < kNoValue) << "a history holds at most 2^32 - 2 distinct values";
+  const uint64_t shift = elements_.size() - bounds[0];
+  const uint32_t* bound = bounds.data();
+  for (Entry& entry : entries_.extend(bounds.size() - 1)) {
+    entry = {shift + bound[0], bound[1] - bound[0], ValueKind::kList};
+    ++bound;
+  }
+  return elements_.extend(bounds.back() - bounds[0]);
 }
 
 ValueId ValueTable::Number(std::string_view text) { return InternText(ValueKind::kNumber, text); }
@@ -242,11 +259,6 @@ ValueId ValueTable::FromJson(const Json& json) {
 std::string_view ValueTable::AsText(ValueId id) const {
   const Entry& e = entries_[id];
   return {text_.data() + e.payload, e.size};
-}
-
-std::span<const ValueId> ValueTable::Elements(ValueId id) const {
-  const Entry& e = entries_[id];
-  return {elements_.data() + e.payload, e.size};
 }
 
 ValueId ValueTable::FindInt(int64_t value) const {

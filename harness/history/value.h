@@ -76,6 +76,9 @@ class ValueTable {
   ValueId LooseList(std::span<const ValueId> elements);
   /// Adds a loose list. The caller knows that no equal one was added recently.
   ValueId NewList(std::span<const ValueId> elements);
+  /// Adds loose lists with the next ids, one between each two of `bounds`. Returns the elements of
+  /// all of them, which the caller must set.
+  std::span<ValueId> NewLists(std::span<const uint32_t> bounds);
   /// Keys and values alternate. Maps whose entries are in different orders are different values.
   ValueId Map(std::span<const ValueId> keys_and_values);
   ValueId FromJson(const Json& json);
@@ -85,8 +88,15 @@ class ValueTable {
   bool IsList(ValueId id) const { return id != kNoValue && kind(id) == ValueKind::kList; }
   bool IsInt(ValueId id) const { return id != kNoValue && kind(id) == ValueKind::kInt; }
   int64_t AsInt(ValueId id) const { return static_cast<int64_t>(entries_[id].payload); }
-  std::string_view AsText(ValueId id) const;            // kString and kNumber
-  std::span<const ValueId> Elements(ValueId id) const;  // kList and kMap
+  std::string_view AsText(ValueId id) const;  // kString and kNumber
+  /// Of kList and kMap.
+  std::span<const ValueId> Elements(ValueId id) const {
+    return {elements_.data() + entries_[id].payload, entries_[id].size};
+  }
+
+  /// These only warm the cache: for a look at the value, and for List(elements).
+  void PrefetchList(std::span<const ValueId> elements) const;
+  void Prefetch(ValueId id) const { __builtin_prefetch(&entries_[id]); }
 
   /// The id of a value, or kNoValue if the history never mentions it.
   ValueId FindInt(int64_t value) const;

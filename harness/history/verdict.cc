@@ -30,7 +30,7 @@ Json ToJson(const CheckResult& result, const History& history) {
     for (const uint32_t index : anomaly.operations) {
       const Operation& op = history.operations()[index];
       operations.push_back({{"index", op.call},
-                            {"process", op.process},
+                            {"process", history.ProcessJson(op.process)},
                             {"text", DescribeCited(history, index, anomaly.detail)},
                             {"outcome", OutcomeName(op.outcome)}});
     }

@@ -6,6 +6,8 @@
 #include <cstdio>
 #include <utility>
 
+#include "harness/base/visible_text.h"
+
 namespace cleave {
 namespace {
 
@@ -72,7 +74,7 @@ uint64_t StandsFor(const Json& detail) {
 
 std::string OnNode(const History& history, size_t operation) {
   const std::string& node = history.node_names()[history.nodes()[operation]];
-  return node.empty() ? "" : " on " + Shortened(node);
+  return node.empty() ? "" : " on " + VisibleText(Shortened(node));
 }
 
 std::string HowLongAfter(const History& history, size_t first, size_t second) {
