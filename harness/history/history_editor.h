@@ -1,0 +1,40 @@
+// Rewrites a history into another reading of the same file (see readings.h). Keeps the invariants
+// of history.h.
+#pragma once
+
+#include <span>
+
+#include "harness/history/history.h"
+
+namespace cleave {
+
+class HistoryEditor {
+ public:
+  explicit HistoryEditor(History* history) : h_(*history) {}
+
+  void Warn(std::string warning) { h_.warnings_.push_back(std::move(warning)); }
+  /// The operations did what their completions say.
+  void TrustCompletions(std::span<const uint32_t> operations);
+  /// The operations did what they were asked to. A transaction keeps the results of those reads
+  /// that it was asked for.
+  void TrustInvocations(std::span<const uint32_t> operations);
+  /// Orders and numbers events by their times. Operations of different processes that touch are
+  /// concurrent. An event without a time has that of the event above it. O(n log n).
+  void OrderByTime();
+  /// Moves each invocation up to the previous completion of its process.
+  void InvokeEarly();
+
+ private:
+  struct Moment {
+    int64_t time;
+    int64_t step;  // orders moments of one time
+    Position* position;
+  };
+  std::vector<int64_t> TimesByPosition() const;
+  ValueId AsInvoked(const Operation& op);
+  void Renumber(std::vector<Moment> moments);
+
+  History& h_;
+};
+
+}  // namespace cleave
