@@ -11,6 +11,7 @@
 
 #include "harness/base/check.h"
 #include "harness/history/reader.h"
+#include "harness/history/readings.h"
 
 namespace cleave {
 
@@ -49,10 +50,23 @@ inline std::string TextOfHistory(const History& history) {
   return text + std::to_string(history.warnings().size()) + " warnings\n";
 }
 
+/// Every other reading of a history keeps the invariants too.
+inline void TryReadings(History history) {
+  const OpenQuestions open = ApplyReading({}, &history);
+  for (const Verdict verdict : {Verdict::kValid, Verdict::kInvalid}) {
+    DoubtAbout(verdict, history, open, [](const History& other) {
+      TextOfHistory(other);
+      return Verdict::kInvalid;
+    });
+  }
+}
+
 /// The text of the history, or "refused" if the reader refused the bytes.
 inline std::string Read(std::string_view bytes, const ReadOptions& options) {
   try {
-    return TextOfHistory(ReadHistoryText(bytes, "h", options));
+    const History history = ReadHistoryText(bytes, "h", options);
+    TryReadings(history);
+    return TextOfHistory(history);
   } catch (const HistoryError& error) {
     CHECK(error.what()[0] != '\0') << "refused without a reason";
     return "refused";

@@ -3,6 +3,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 #include <zlib.h>
+#include <zstd.h>
 
 #include <system_error>
 
@@ -41,6 +42,12 @@ std::string Packed(std::string_view bytes) {
   return packed;
 }
 
+std::string PackedWithZstd(std::string_view bytes) {
+  std::string packed(ZSTD_compressBound(bytes.size()), '\0');
+  packed.resize(ZSTD_compress(packed.data(), packed.size(), bytes.data(), bytes.size(), 1));
+  return packed;
+}
+
 std::string ReadFile(std::string_view bytes) {
   const MemoryFile file(bytes);
   try {
@@ -57,6 +64,10 @@ void ReadAsFile(std::string_view bytes) {
   if (bytes.starts_with("\x1f\x8b")) return;
   CHECK(from_file == Read(bytes, {}));
   CHECK(from_file == ReadFile(Packed(bytes)));
+  const bool zstd = bytes.starts_with("\x28\xb5\x2f\xfd") || bytes.find("\x2a\x4d\x18") == 1;
+  if (!zstd) {
+    CHECK(from_file == ReadFile(PackedWithZstd(bytes)));
+  }
 }
 
 }  // namespace
