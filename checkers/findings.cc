@@ -61,7 +61,7 @@ void Findings::Hold(uint64_t bytes, const char* what) {
 }
 
 std::string Findings::Who(uint32_t operation) const {
-  return "process " + std::to_string(op(operation).process);
+  return "process " + history_.ProcessName(op(operation).process);
 }
 
 Position Findings::Found(uint32_t operation) const {

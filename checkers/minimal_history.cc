@@ -160,7 +160,7 @@ class TransactionShrinker {
       const Operation& op = history_.operations()[operation];
       event.process = client_[operation];
       event.value = Projected(op, call ? op.input : op.output, chosen);
-      AppendJsonLine(event, &text);
+      AppendJsonLine(history_, event, &text);
     }
     return text;
   }

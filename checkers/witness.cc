@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "checkers/no_index.h"
+#include "harness/base/user_json.h"
 
 namespace cleave {
 
@@ -77,6 +78,9 @@ std::vector<Witness> ReadWitnesses(std::istream& in, const History& history) {
     if (line.empty()) continue;
     try {
       witnesses.push_back(reader.Parse(line));
+    } catch (const Json::exception& problem) {
+      throw std::invalid_argument("line " + std::to_string(number) +
+                                  " is no witness: " + JsonErrorCause(problem));
     } catch (const std::exception& problem) {
       throw std::invalid_argument("line " + std::to_string(number) +
                                   " is no witness: " + problem.what());

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/history/operation.h"
+#include "harness/history/history.h"
 
 namespace cleave {
 
@@ -20,8 +20,8 @@ inline std::string NumberOf(const std::string& thing, uint64_t number) {
 }
 
 /// "process 3's ".
-inline std::string ProcessOf(const Operation& op) {
-  return "process " + std::to_string(op.process) + "'s ";
+inline std::string ProcessOf(const History& history, const Operation& op) {
+  return "process " + history.ProcessName(op.process) + "'s ";
 }
 
 inline std::string CalledAt(Position call) { return "called at event " + std::to_string(call); }

@@ -119,7 +119,7 @@ class Diagram {
   std::string NameOf(const Bar& bar) const {
     const std::string& node = history_.node_names()[history_.nodes()[bar.operation]];
     return (node.empty() ? "" : Printable(Shorten(node, 40)) + " · ") + "process " +
-           std::to_string(history_.operations()[bar.operation].process);
+           history_.ProcessName(history_.operations()[bar.operation].process);
   }
 
   /// The x of a position. Positions that are not drawn get an x between their neighbours.

@@ -38,7 +38,8 @@ std::string OperationsTable(const History& history, const Clock& clock,
     const std::string outcome = OutcomeName(op.outcome);
     rows.push_back({"<a href=\"" + Escape(report) + "#timeline\" data-operation=\"" +
                         std::to_string(i) + "\">" + std::to_string(op.call) + "</a>",
-                    std::to_string(op.process), Escape(history.node_names()[history.nodes()[i]]),
+                    Escape(history.ProcessName(op.process)),
+                    Escape(history.node_names()[history.nodes()[i]]),
                     Escape(NameOf(op, detail)) + "<code>" +
                         Escape(Shorten(DescribeCited(history, i, detail), 300)) + "</code>",
                     Span("outcome " + outcome, outcome), Escape(clock.Text(clock.Call(i))),

@@ -132,6 +132,7 @@ Json PageData(const ReportInput& input, size_t most_faults) {
                                                  input.history.functions().end())},
           {"nodes", std::vector<std::string>(input.history.node_names().begin(),
                                              input.history.node_names().end())},
+          {"processes", input.history.process_names()},
           {"faults", FaultsForPage(input, clock, most_faults)},
           {"anomalies", AnomaliesForPage(input)}};
 }

@@ -29,7 +29,7 @@ std::string RenderOrder(const Json& order, const std::string& caption, const His
     const auto& [i, step] = steps[s];
     rows.push_back({std::to_string(s + 1),
                     "<code>" + Escape(Shorten(history.Describe(i), kMostBytes)) + "</code>",
-                    std::to_string(history.operations()[i].process),
+                    Escape(history.ProcessName(history.operations()[i].process)),
                     "<code>" + Escape(Shorten(TextAt(*step, "state"), kMostBytes)) + "</code>"});
   }
   std::string html = "<div class=\"order\">";
@@ -37,8 +37,8 @@ std::string RenderOrder(const Json& order, const std::string& caption, const His
   html += "<ul>";
   for (const auto& [i, stuck] : OperationsIn(order, "stuck", history)) {
     html += "<li>" + Escape(Shorten(TextAt(*stuck, "why"), 600)) +
-            " <span class=\"quiet\">(process " + std::to_string(history.operations()[i].process) +
-            ")</span></li>";
+            " <span class=\"quiet\">(process " +
+            Escape(history.ProcessName(history.operations()[i].process)) + ")</span></li>";
   }
   return html + "</ul></div>";
 }

@@ -154,12 +154,14 @@ class LockSweep {
         {first.acquire, first.end, second.acquire, second.end}, [&] {
           const Position until = std::min(End(first), End(second));
           const std::string time = Seconds(first, second);
-          Json detail = {{"processes", {op(first.acquire).process, op(second.acquire).process}},
+          Json detail = {{"processes",
+                          {findings_.history().ProcessJson(op(first.acquire).process),
+                           findings_.history().ProcessJson(op(second.acquire).process)}},
                          {"from", Begin(second)}};
           if (until != kNever) detail["until"] = until;
           for (const Holding* h : {&first, &second}) {
             if (h->end != kNone && Expired(h->end)) {
-              detail["expired"].push_back(op(h->acquire).process);
+              detail["expired"].push_back(findings_.history().ProcessJson(op(h->acquire).process));
             }
           }
           return Explained{

@@ -36,7 +36,7 @@ class SemaphoreModel : public Model {
 class OwnedMutexModel : public Model {
  public:
   OwnedMutexModel(const ModelContext& context, uint32_t most, bool fenced)
-      : values_(context.history->values()), most_(most), fenced_(fenced) {}
+      : history_(*context.history), values_(history_.values()), most_(most), fenced_(fenced) {}
   ModelState Initial() const override { return {0, 0, kNoValue}; }
   bool HasOwners() const override { return true; }
 
@@ -61,7 +61,7 @@ class OwnedMutexModel : public Model {
 
   std::string Describe(const ModelState& state) const override {
     if (state[0] == 0) return "free";
-    return "held by process " + std::to_string(state[0] - 1) +
+    return "held by process " + history_.ProcessName(static_cast<int32_t>(state[0] - 1)) +
            (state[1] > 1 ? ", " + std::to_string(state[1]) + " times" : "") +
            (state[2] == kNoValue ? "" : ", the last token being " + values_.ToShortText(state[2]));
   }
@@ -77,6 +77,7 @@ class OwnedMutexModel : public Model {
     return true;
   }
 
+  const History& history_;
   const ValueTable& values_;
   const uint32_t most_;
   const bool fenced_;

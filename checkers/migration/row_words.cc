@@ -18,8 +18,8 @@ std::string Acknowledged(const MigrationHistory& history, uint32_t write) {
       : op.input == kNull   ? "deletion"
                             : "write of version " + history.history.values().ToShortText(op.input);
   const std::string when = history.steps.NameOf(history.steps.PeriodOf(op.ret));
-  return Capital(ProcessOf(op)) + what + " was acknowledged" + (when.empty() ? "" : " " + when) +
-         AtEvent(op.ret) + ".";
+  return Capital(ProcessOf(history.history, op)) + what + " was acknowledged" +
+         (when.empty() ? "" : " " + when) + AtEvent(op.ret) + ".";
 }
 
 class RowTeller {
@@ -164,7 +164,7 @@ Explained ExplainMixture(const MigrationHistory& history, uint32_t there, uint32
   const std::string shows = name(there) + ", but not " + name(missing);
   return {"The copy is of no single moment: it shows " + shows +
               ", which had been acknowledged before.\n" + Acknowledged(history, missing) + " " +
-              Capital(ProcessOf(history.op(there))) + "write was called " +
+              Capital(ProcessOf(history.history, history.op(there))) + "write was called " +
               HowLongAfter(history.history, missing, there) + AtEvent(history.op(there).call) + ".",
           {{"shows", {{"destination", shows}}}}};
 }

@@ -60,7 +60,7 @@ class SearchWords {
   explicit SearchWords(const ObjectHistory& object) : object_(object) {}
 
   std::string Who(const ModelOp& op) const {
-    return ProcessOf(object_.history->operations()[op.operation]) +
+    return ProcessOf(*object_.history, object_.history->operations()[op.operation]) +
            object_.history->Describe(op.operation);
   }
 

@@ -24,7 +24,8 @@ class ObjectWords {
     const std::string of = op(i).input == kNull || op(i).input == kNoValue || IsRead(i)
                                ? ""
                                : " of " + Value(op(i).input);
-    return ProcessOf(object_.history->operations()[op(i).operation]) + Function(i) + of;
+    return ProcessOf(*object_.history, object_.history->operations()[op(i).operation]) +
+           Function(i) + of;
   }
   /// "process 1's read returned [1,2] (event 9)".
   std::string Answered(uint32_t i) const {

@@ -170,7 +170,10 @@ void JudgeKeys(const ByKey& keys, const History& history, ValueId initial, const
     }
   };
   std::vector<std::thread> helpers;
-  for (int t = 1; t < threads; ++t) helpers.emplace_back(work);
+  try {
+    for (int t = 1; t < threads; ++t) helpers.emplace_back(work);
+  } catch (const std::system_error&) {  // no memory for its stack: this thread does it all
+  }
   work();
   for (std::thread& helper : helpers) helper.join();
   for (const std::exception_ptr& failure : failures) {

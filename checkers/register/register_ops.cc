@@ -57,7 +57,18 @@ RegisterKey ExtractRegister(const History& history, const ByKey& keys, size_t i,
   };
   using Kind = RegisterOp::Kind;
   out.ops.reserve(keys.Operations(i).size());
-  for (const uint32_t index : keys.Operations(i)) {
+  // The operations of a key lie far apart. Each stage fetches what the next one needs.
+  const auto indices = keys.Operations(i);
+  const auto at = [&](size_t n) {
+    return &history.operations()[indices[std::min(n, indices.size() - 1)]];
+  };
+  for (size_t n = 0; n < indices.size(); ++n) {
+    __builtin_prefetch(at(n + 24));
+    __builtin_prefetch(&at(n + 24)->ret);
+    table.Prefetch(at(n + 12)->input);
+    __builtin_prefetch(&(*scratch)[at(n + 12)->input]);
+    if (table.IsList(at(n + 4)->input)) __builtin_prefetch(table.Elements(at(n + 4)->input).data());
+    const uint32_t index = indices[n];
     const Operation& op = history.operations()[index];
     RegisterOp r{Kind::kRead, 0, 0, op.call, op.ret, index};
     const bool failed = op.outcome == Outcome::kFail;

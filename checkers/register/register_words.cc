@@ -37,7 +37,7 @@ class Words {
   /// "process 3's read", "process 1's write of 7", "process 2's cas 1→2".
   std::string Who(const RegisterOp& op) const {
     const Operation& o = history_.operations()[op.operation];
-    const std::string process = ProcessOf(o);
+    const std::string process = ProcessOf(history_, o);
     switch (op.kind) {
       case Kind::kWrite: return process + "write of " + Value(op.b);
       case Kind::kCas: return process + "cas " + Value(op.a) + "→" + Value(op.b);
@@ -178,7 +178,7 @@ class ZoneExplainer {
     if (o.kind != Kind::kCas) anomaly_.name = "read-of-failed-write";
     failed_.push_back(failed);
     const Operation& f = history_.operations()[failed];
-    anomaly_.explanation += "process " + std::to_string(f.process) + "'s " +
+    anomaly_.explanation += "process " + history_.ProcessName(f.process) + "'s " +
                             history_.Describe(failed) + " had failed (event " +
                             std::to_string(f.ret) + ") and did not happen.";
   }

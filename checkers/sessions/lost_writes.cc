@@ -45,10 +45,10 @@ Position FinalPhase(const History& history) {
 Anomaly LostWrite(const History& history, uint32_t write, uint32_t read) {
   const Operation &lost = history.operations()[write], &seen = history.operations()[read];
   return {"lost-write",
-          "The store lost " + ProcessOf(lost) + history.Describe(write) +
+          "The store lost " + ProcessOf(history, lost) + history.Describe(write) +
               ", which it had acknowledged" + AtEvent(lost.ret) +
               ". Once it had recovered, every read of the key showed an older value, e.g. " +
-              ProcessOf(seen) + history.Describe(read) + AtEvent(seen.ret) + ".",
+              ProcessOf(history, seen) + history.Describe(read) + AtEvent(seen.ret) + ".",
           {write, read},
           lost.key,
           {}};

@@ -227,12 +227,12 @@ class SetOfKey {
   }
   std::string WhyUnexpected(const Element& e) const {
     if (e.add != kNone) {
-      return ProcessOf(op(e.add)) + "add of it was only called afterwards" +
+      return ProcessOf(findings_.history(), op(e.add)) + "add of it was only called afterwards" +
              AtEvent(op(e.add).call) + ".";
     }
     if (e.failed == kNone) return "nobody ever tried to add it.";
-    return ProcessOf(op(e.failed)) + "add of it had certainly failed" + AtEvent(op(e.failed).ret) +
-           ", and nobody else added it.";
+    return ProcessOf(findings_.history(), op(e.failed)) + "add of it had certainly failed" +
+           AtEvent(op(e.failed).ret) + ", and nobody else added it.";
   }
 
   void Miss(ValueId v, uint32_t known, uint32_t later, MissingTogether* missing) {
@@ -250,8 +250,8 @@ class SetOfKey {
       return "A read" + OfKey() + OnNode(findings_.history(), read) + " did not return " +
              Elements(m) + " that the store had " + HowShown(m) +
              " before, and a later read did.\nElement " + Text(m.element) + " is missing in " +
-             ProcessOf(op(read)) + "read, called" + AtEvent(op(read).call) + " after " +
-             HowKnown(e, m.known) + "; it is there again in " + ReadAt(m.later) + ".";
+             ProcessOf(findings_.history(), op(read)) + "read, called" + AtEvent(op(read).call) +
+             " after " + HowKnown(e, m.known) + "; it is there again in " + ReadAt(m.later) + ".";
     });
   }
 
@@ -264,8 +264,8 @@ class SetOfKey {
              (stale_allowed_ ? ", and no read after the last add returns "
                              : ", and the last read does not return ") +
              (one ? "it" : "them") + ".\nElement " + Text(m.element) + ": " + HowKnown(e, m.known) +
-             ", and " + ProcessOf(op(read)) + "read, called afterwards" + AtEvent(op(read).call) +
-             ", does not have it." + Others(m);
+             ", and " + ProcessOf(findings_.history(), op(read)) + "read, called afterwards" +
+             AtEvent(op(read).call) + ", does not have it." + Others(m);
     });
   }
 
@@ -318,13 +318,15 @@ class SetOfKey {
   }
   /// "process 3's add of it had been acknowledged (event 9)".
   std::string HowKnown(const Element& e, uint32_t known) const {
-    return ProcessOf(op(known)) +
+    return ProcessOf(findings_.history(), op(known)) +
            (known == e.acknowledged ? "add of it had been acknowledged"
                                     : "read had already shown it") +
            AtEvent(op(known).ret);
   }
   /// "process 1's read (event 9)".
-  std::string ReadAt(uint32_t i) const { return ProcessOf(op(i)) + "read" + AtEvent(op(i).ret); }
+  std::string ReadAt(uint32_t i) const {
+    return ProcessOf(findings_.history(), op(i)) + "read" + AtEvent(op(i).ret);
+  }
   std::string OfKey() const { return findings_.Of(object_.key); }
 
   /// Each read must show what an earlier one showed, in an order of the adds that real time allows.

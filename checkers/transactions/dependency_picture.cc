@@ -29,7 +29,7 @@ Json PicturedTransaction(const TransactionColumns& columns, uint32_t t) {
   }
   const History& history = columns.history;
   return {{"event", op.call},
-          {"process", op.process},
+          {"process", history.ProcessJson(op.process)},
           {"node", history.node_names()[history.nodes()[columns.transactions[t].operation]]},
           {"outcome", OutcomeName(op.outcome)},
           {"operations", operations}};

@@ -7,6 +7,24 @@
 #include "harness/base/check.h"
 
 namespace cleave {
+namespace {
+
+/// Fetches the values of later operations, which lie just before their lists in the table.
+[[gnu::always_inline]] inline void PrefetchTransactions(const History& history, size_t operation) {
+  const auto ops = history.operations();
+  if (operation + 64 >= ops.size()) return;
+  const ValueTable& values = history.values();
+  for (const ValueId far : {ops[operation + 64].input, ops[operation + 64].output}) {
+    if (far == kNoValue || far < 4) continue;
+    values.Prefetch(far);
+    values.Prefetch(far - 4);
+  }
+  for (const ValueId near : {ops[operation + 32].input, ops[operation + 32].output}) {
+    if (values.IsList(near)) __builtin_prefetch(values.Elements(near).data());
+  }
+}
+
+}  // namespace
 
 TransactionColumns::TransactionColumns(const History& h, Kind kind, Deadline* deadline)
     : history(h),
@@ -54,6 +72,7 @@ void TransactionColumns::Take(uint32_t operation) {
   const ValueTable& values = history.values();
   if (op.function != kTxn && !lists_) return TakeSingle(operation);
   if (op.function != kTxn) UnknownFunction(history, operation, "txn of append and r");
+  PrefetchTransactions(history, operation);
   // If the completion has no value, the invocation's value counts. Its reads then assert nothing.
   const bool answered = op.outcome == Outcome::kOk && values.IsList(op.output);
   const ValueId list = answered ? op.output : op.input;
@@ -114,7 +133,7 @@ void TransactionColumns::TakeSingle(uint32_t operation) {
 std::string TransactionColumns::NameOf(uint32_t transaction) const {
   const uint32_t i = transactions[transaction].operation;
   const Operation& op = history.operations()[i];
-  return "process " + std::to_string(op.process) + "'s " + history.Describe(i) + " (event " +
+  return "process " + history.ProcessName(op.process) + "'s " + history.Describe(i) + " (event " +
          std::to_string(op.call) + ")";
 }
 

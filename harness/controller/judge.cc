@@ -17,6 +17,7 @@
 #include "harness/controller/judge_recovery.h"
 #include "harness/controller/judge_run.h"
 #include "harness/controller/judge_unmodelled.h"
+#include "harness/controller/read_independent.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/spill.h"
 #include "harness/history/verdict_words.h"
@@ -170,8 +171,11 @@ RecordedRun ReadRun(const std::filesystem::path& directory) {
 History ReadAnyHistory(const std::string& path, ReadOptions options) {
   if (path != "-" && !MayBeFolder(options.format) && IsRun(path)) return ReadRun(path).history;
   const std::string file = path != "-" && IsJepsenRun(path) ? path + "/history.edn" : path;
-  History history = ReadHistory(file, options);
-  if (options.independent || !LooksIndependent(history)) return history;
+  std::optional<History> split = ReadIfIndependent(file, options);
+  if (!split) {
+    History history = ReadHistory(file, options);
+    if (options.independent || !LooksIndependent(history)) return history;
+  }
   if (!std::filesystem::is_regular_file(file)) {  // a pipe cannot be read twice
     throw UsageError(path + ": every value is [key value], as jepsen.independent writes it: add " +
                      "--independent");
@@ -179,7 +183,7 @@ History ReadAnyHistory(const std::string& path, ReadOptions options) {
   std::cerr << "cleave: note: " << path
             << ": every value is [key value], so each key is judged alone, as with --independent\n";
   options.independent = true;
-  return ReadHistory(file, options);
+  return split ? std::move(*split) : ReadHistory(file, options);
 }
 
 std::vector<std::string> CheckersOf(const RecordedRun& run) {
@@ -271,7 +275,7 @@ std::string AnomalyText(const Anomaly& anomaly, const History& history) {
     const Operation& op = history.operations()[index];
     text += "      event " + std::to_string(op.call) +
             (op.ret == kNever ? "…" : "–" + std::to_string(op.ret)) + ": process " +
-            std::to_string(op.process) + OnNode(history, index) + ": " +
+            history.ProcessName(op.process) + OnNode(history, index) + ": " +
             Cut(DescribeCited(history, index, anomaly.detail)) + "\n";
   }
   // The reason may quote several lines of a log.

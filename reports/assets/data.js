@@ -61,6 +61,10 @@ const loadColumns = async () => {
   if (raw.index) loadSelection(column);
 };
 
+// The process of an operation, as the history's file has it.
+const processNames = new Map(page.processes);
+const processOf = i => processNames.get(run.process[i]) ?? String(run.process[i]);
+
 const loadTexts = (sizes, bytes) => {
   const size = decode(sizes, false), count = size.length, start = new Uint32Array(count + 1);
   for (let i = 0; i < count; ++i) start[i + 1] = start[i] + size[i];

@@ -78,7 +78,7 @@ const startPointers = canvas => {
       if (over !== timeline.hovered) {
         timeline.hovered = over;
         canvas.title = over < 0 ? '' : `${describe(over)} (${outcomes[run.outcome[over]]}, ` +
-          `process ${run.process[over]}, ${duration(run.duration[over])})`;
+          `process ${processOf(over)}, ${duration(run.duration[over])})`;
         redraw();
       }
       return;
@@ -147,7 +147,7 @@ const search = text => {
     return 'No operation begins or ends with this event' + where;
   }
   let matches = null;
-  if (process) matches = i => run.process[i] === +process[1];
+  if (process) matches = i => processOf(i) === process[1];
   if (key) {
     const wanted = [key[1], JSON.stringify(key[1])], ids = new Set(run.key);
     const id = wanted.map(word => run.findText(word, ids)).find(id => id > 0);

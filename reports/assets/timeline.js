@@ -144,7 +144,7 @@ const outline = (context, i, width, shape, colour) => {
 
 const processAt = lane => {
   const place = Math.min(placeAt(lane, (view.from + view.to) / 2), lane.used - 1);
-  return place < 0 ? '' : 'p ' + run.process[lane.operations[place]];
+  return place < 0 ? '' : 'p ' + processOf(lane.operations[place]);
 };
 
 const drawTimeline = () => {
@@ -290,7 +290,7 @@ const showDetails = i => {
   };
   term('Event', grouped(run.position[i]) +
        (run.completion[i] ? ' to ' + grouped(run.position[i] + run.completion[i]) : ''));
-  term('Process', String(run.process[i]));
+  term('Process', processOf(i));
   term('Node', page.nodes[run.node[i]]);
   term('Key', run.text(run.key[i]));
   term('Input', run.text(run.input[i]));
