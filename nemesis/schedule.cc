@@ -1,13 +1,10 @@
 // Parses schedule.json, with errors that name the place of a mistake, and formats it.
 #include "nemesis/schedule.h"
 
-#include <cerrno>
 #include <cmath>
-#include <fstream>
-#include <iterator>
 
 #include "harness/base/check.h"
-#include "harness/base/file_error.h"
+#include "harness/base/user_json.h"
 #include "harness/base/words.h"
 #include "harness/history/requested_fault.h"
 #include "nemesis/registry.h"
@@ -44,9 +41,9 @@ class Reader {
 
   Json Parse(std::string_view text) const {
     try {
-      return ParseJson(text);
-    } catch (const Json::exception& error) {
-      Fail("", error.what());
+      return ParseUserJson(std::string(text), name_);
+    } catch (const std::runtime_error& error) {
+      throw ScheduleError(error.what());
     }
   }
 
@@ -201,11 +198,7 @@ Schedule ParseSchedule(std::string_view text, const std::string& name) {
 }
 
 Schedule ReadSchedule(const std::filesystem::path& file) {
-  std::ifstream in(file, std::ios::binary);
-  if (!in) ThrowFileError(errno, "cannot read", file);
-  const std::string text{std::istreambuf_iterator<char>(in), {}};
-  if (in.bad()) ThrowFileError(EIO, "cannot read", file);
-  return ParseSchedule(text, file.string());
+  return ParseSchedule(DumpJson(ReadUserJson(file)), file.string());
 }
 
 void PutNodesForRoles(const std::vector<NodeRole>& roles, Schedule* schedule) {

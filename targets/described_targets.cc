@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/piped.h"
 #include "targets/migration/description.h"
 #include "targets/migration/migration_target.h"
 #include "targets/user/description.h"
@@ -11,7 +12,9 @@
 
 namespace cleave {
 
-bool IsTargetFile(std::string_view target) { return target.ends_with(".json"); }
+bool IsTargetFile(std::string_view target) {
+  return target.ends_with(".json") || target.ends_with(".jsonc") || IsPiped(target);
+}
 
 TargetInfo DescribedTarget(const std::filesystem::path& file, std::span<const TargetInfo> stores) {
   const bool migration = IsMigration(ReadDescriptionFile(file));

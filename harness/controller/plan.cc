@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/promise.h"
+#include "harness/base/piped.h"
 #include "harness/base/suggest.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
@@ -229,7 +230,7 @@ Schedule TakeFaultsFromSchedule(const TargetInfo& target, TestOptions* options) 
   Schedule schedule;
   if (options->schedule.empty()) return schedule;
   try {
-    options->schedule = FindSchedule(options->schedule, target);
+    if (!IsPiped(options->schedule)) options->schedule = FindSchedule(options->schedule, target);
     schedule = ReadSchedule(options->schedule);
   } catch (const std::exception& error) {
     throw UsageError(error.what());
@@ -292,12 +293,15 @@ std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name) {
 
 Plan MakePlan(const TestOptions& options_given) {
   TestOptions options = options_given;
+  if (options.schedule == "-") options.schedule = "/dev/stdin";
   RequireRanges(options);
   Plan plan;
   plan.target = RequireTarget(options.target);
   plan.schedule = TakeFaultsFromSchedule(*plan.target, &options);
   // An absolute path, so that the recorded command works in every directory.
-  if (IsTargetFile(options.target)) options.target = std::filesystem::canonical(options.target);
+  if (IsTargetFile(options.target) && !IsPiped(options.target)) {
+    options.target = std::filesystem::canonical(options.target);
+  }
   options.command = ToCommand(options);
   plan.options = options;
   plan.workload = &RequireWorkload(options.workload);

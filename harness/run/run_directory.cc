@@ -11,6 +11,7 @@
 #include <stdexcept>
 #include <thread>
 
+#include "harness/base/user_json.h"
 #include "harness/base/write_file.h"
 #include "harness/run/secrets.h"
 
@@ -129,11 +130,7 @@ void RunDirectory::WriteFile(const std::string& name, std::string_view content) 
 Json ReadJson(const fs::path& file) {
   std::ifstream in(file);
   if (!in) return nullptr;
-  try {
-    return ParseJson(std::string(std::istreambuf_iterator<char>(in), {}));
-  } catch (const Json::exception& e) {
-    throw std::runtime_error(file.string() + " is damaged: " + e.what());
-  }
+  return ParseUserJson({std::istreambuf_iterator<char>(in), {}}, file.string() + " is damaged");
 }
 
 }  // namespace cleave

@@ -103,7 +103,7 @@ std::vector<MigrationStep> MigrationDescription::Commands() const {
 MigrationDescription ReadMigration(const std::filesystem::path& file) {
   MigrationDescription out;
   out.json = ReadDescriptionFile(file);
-  out.file = std::filesystem::canonical(file);
+  out.file = DescriptionPath(file);
   const DescriptionReader in(file, out.json);
   in.RequireKnown("", out.json, Fields());
   out.name = in.Name();

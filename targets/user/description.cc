@@ -221,7 +221,7 @@ const std::vector<std::string>& UserPlaceholders() {
 UserDescription ReadUserDescription(const std::filesystem::path& file) {
   UserDescription out;
   out.json = ReadDescriptionFile(file);
-  out.file = std::filesystem::canonical(file);
+  out.file = DescriptionPath(file);
   const DescriptionReader in(file, out.json);
   in.RequireKnown("", out.json, UserDescriptionFields());
   out.name = in.Name();

@@ -3,10 +3,11 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <fstream>
-#include <iterator>
+#include <map>
 #include <regex>
 
+#include "harness/base/piped.h"
+#include "harness/base/user_json.h"
 #include "harness/base/words.h"
 #include "harness/run/secrets.h"
 #include "targets/user/description.h"
@@ -14,15 +15,18 @@
 
 namespace cleave {
 
+std::filesystem::path DescriptionPath(const std::filesystem::path& file) {
+  return IsPiped(file) ? std::filesystem::current_path() / file.filename() : canonical(file);
+}
+
 Json ReadDescriptionFile(const std::filesystem::path& file) {
-  std::ifstream in(file, std::ios::binary);
-  if (!in) throw DescriptionError(file.string() + ": cannot be read");
-  const std::string text((std::istreambuf_iterator<char>(in)), {});
+  static std::map<std::string, Json> piped;  // a pipe can be read only once
   Json json;
   try {
-    json = ParseJson(text);
-  } catch (const std::exception& error) {
-    throw DescriptionError(file.string() + ": " + error.what());
+    json = piped.contains(file) ? piped.at(file) : ReadUserJson(file == "-" ? "/dev/stdin" : file);
+    if (IsPiped(file)) piped.emplace(file, json);
+  } catch (const std::runtime_error& error) {
+    throw DescriptionError(error.what());
   }
   if (json.is_object()) {
     AddSecretsOf(json);

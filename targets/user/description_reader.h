@@ -15,6 +15,8 @@ inline constexpr const char* kCommandExpected =
 
 /// The content of the file, which must be an object. Throws DescriptionError.
 Json ReadDescriptionFile(const std::filesystem::path& file);
+/// Its absolute path. A description from a pipe counts as one in the working directory.
+std::filesystem::path DescriptionPath(const std::filesystem::path& file);
 
 /// Every member that finds a mistake throws DescriptionError. `file` and `json` must outlive it.
 class DescriptionReader {
