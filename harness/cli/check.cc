@@ -11,8 +11,11 @@
 #include "harness/cli/check_printer.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/foreign_options.h"
+#include "harness/cli/guards.h"
 #include "harness/cli/history_reports.h"
 #include "harness/cli/proofs.h"
+#include "harness/cli/reading_options.h"
+#include "harness/controller/guess_model.h"
 #include "harness/controller/judge.h"
 
 namespace cleave {
@@ -29,6 +32,7 @@ struct CheckArguments {
   ValueSpelling spelling;
   std::string format = "auto";
   bool independent = false;
+  Reading reading;
   ProofFiles proofs;
   ReportFiles reports;
   std::string timeout = "60s";
@@ -38,7 +42,7 @@ struct CheckArguments {
 
 /// A line for each format.
 std::string FormatHelp() {
-  std::string text = "Formats (--format), each packed with gzip or not:\n";
+  std::string text = "Formats (--format), each plain or packed with gzip or zstd:\n";
   for (const HistoryFormatInfo& info : HistoryFormats()) {
     std::string name = info.name;
     name.resize(std::max<size_t>(name.size() + 1, 12), ' ');
@@ -81,6 +85,7 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, const
   RecordedRun run = recorded ? ReadRun(path) : RecordedRun{{}, ReadAnyHistory(path, read), {}, {}};
   if (recorded && !read.spelling.usual())
     run.history = ReadHistory(run.directory / "history.jsonl", read);
+  const OpenQuestions open = ApplyReading(arguments.reading, &run);
   if (!model.empty()) {
     run.directory.clear();
   } else if (CheckersOf(run).empty()) {
@@ -89,6 +94,11 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, const
   Judges judges = model.empty() ? JudgesOf(run, options, arguments.consistency)
                                 : JudgesOf({model}, arguments.consistency, options);
   Judgement judgement = model.empty() ? Judge(run, judges) : Judge(run.history, judges);
+  for (const CheckResult& result : judgement.results) {
+    const bool starved = result.reason == "out of memory";  // the machine's, not --memory
+    if (starved && judgement.verdict != Verdict::kInvalid) throw std::bad_alloc();
+  }
+  AddDoubts(run.history, open, judges, &judgement);
   return {std::move(run), std::move(judges), std::move(judgement)};
 }
 
@@ -161,8 +171,8 @@ int Check(const CheckArguments& arguments) {
       }
     } catch (const std::exception& error) {
       const bool usage = dynamic_cast<const UsageError*>(&error) != nullptr;
-      printer.AddFailure(path, error.what(), usage ? kBadUsage : kUnreadable);
-      reports.AddFailure(path, error.what());
+      printer.AddFailure(path, ErrorInWords(error, path), usage ? kBadUsage : kUnreadable);
+      reports.AddFailure(path, ErrorInWords(error));
     }
   }
   printer.Write([&] { reports.End(); });
@@ -212,6 +222,7 @@ void AddCheck(CLI::App& app, Action* action) {
   command->add_flag("--independent", arguments->independent,
                     "every value is [key value], as jepsen.independent writes it; values tagged "
                     "#jepsen.independent/tuple need no flag");
+  AddReadingOptions(command, &arguments->reading);
   command->add_option("--initial", options.initial, "the initial value of registers, as JSON")
       ->capture_default_str();
   command->add_flag("--nil-is-value", arguments->spelling.nil_is_value,

@@ -5,6 +5,7 @@
 
 #include <iostream>
 
+#include "harness/cli/guards.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -69,7 +70,7 @@ void CheckPrinter::Write(const std::function<void()>& write) {
   try {
     write();
   } catch (const std::exception& error) {
-    std::cerr << "cleave: " << error.what() << "\n";
+    std::cerr << "cleave: " << ErrorInWords(error) << "\n";
     failure_ = kUnwritten;
   }
 }

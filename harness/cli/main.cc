@@ -8,6 +8,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
+#include "harness/cli/guards.h"
 #include "harness/cluster/node_init.h"
 #include "harness/cluster/relay_signals.h"
 #include "harness/controller/run_plan.h"
@@ -120,13 +121,15 @@ int Main(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   if (cleave::IsNodeInit(argc, argv)) return cleave::NodeInitMain(argc, argv);
+  cleave::GuardTerminal();
+  cleave::GuardMemory();
   try {
     return cleave::Main(argc, argv);
   } catch (const cleave::UsageError& error) {
     std::cerr << "cleave: " << error.what() << "\n";
     return cleave::kBadUsage;
   } catch (const std::exception& error) {
-    std::cerr << "cleave: " << error.what() << "\n";
+    std::cerr << "cleave: " << cleave::ErrorInWords(error) << "\n";
     return cleave::kEnvironment;
   }
 }

@@ -7,6 +7,7 @@
 #include "checkers/witness.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
+#include "harness/cli/reading_options.h"
 #include "harness/controller/judge.h"
 
 namespace cleave {
@@ -18,6 +19,7 @@ struct VerifyArguments {
   uint32_t permits = 1;
   std::string format = "auto";
   bool independent = false;
+  Reading reading;
 };
 
 /// Prints what the orders prove. Under snapshot isolation an order contains each transaction twice:
@@ -43,7 +45,8 @@ void PrintVerified(const std::vector<Witness>& witnesses) {
 
 int VerifyWitness(const VerifyArguments& arguments) {
   const HistoryFormat format = RequireFormat(arguments.format);
-  const History history = ReadAnyHistory(arguments.history, {format, arguments.independent});
+  History history = ReadAnyHistory(arguments.history, {format, arguments.independent});
+  ApplyReading(arguments.reading, &history);
   std::ifstream file(arguments.witness);
   if (!file) throw UsageError("cannot read " + arguments.witness);
   const std::vector<Witness> witnesses = ReadWitnesses(file, history);
@@ -73,6 +76,7 @@ void AddVerify(CLI::App& app, Action* action) {
   command->add_option("--format", arguments->format, "the format of the history, as for check")
       ->capture_default_str();
   command->add_flag("--independent", arguments->independent, "every value is [key value]");
+  AddReadingOptions(command, &arguments->reading);
   command->footer(
       "The verifier is short and shares no code with the engines. For transactions it says which\n"
       "isolation level the order proves. Exit: 0 verified, 1 refused.\n\n"

@@ -1,0 +1,22 @@
+// The options that say how to read a history that contradicts itself, and the verdict without them.
+#pragma once
+
+#include <CLI/CLI.hpp>
+
+#include "harness/controller/judge.h"
+#include "harness/history/readings.h"
+
+namespace cleave {
+
+/// Adds --order and --trust.
+void AddReadingOptions(CLI::App* command, Reading* reading);
+
+/// Applies the options. A run of Cleave's own leaves no question open. If it is read otherwise than
+/// it was recorded, it forgets its directory, so that its results stay as they are.
+OpenQuestions ApplyReading(const Reading& reading, RecordedRun* run);
+
+/// Makes the judgement unknown if it depends on an open question.
+void AddDoubts(const History& history, const OpenQuestions& open, Judges judges,
+               Judgement* judgement);
+
+}  // namespace cleave
