@@ -1,4 +1,4 @@
-// Tests that the examples in README.md are true: the embedding example and the lines of histories.
+// Tests that the examples are true: the embedding in README.md, and the histories in the manual.
 #include <gtest/gtest.h>
 
 #include "harness/base/readme_text_test.h"
@@ -7,9 +7,9 @@
 namespace cleave {
 namespace {
 
-/// The content of the README's first code block in this language.
+/// The content of the first code block of docs/formats.md in this language.
 std::string Block(const std::string& language) {
-  return Between(TextBeside(__FILE__, "README.md"), "```" + language + "\n", "```");
+  return Between(TextBeside(__FILE__, "../../docs/formats.md"), "```" + language + "\n", "```");
 }
 
 TEST(Readme, QuotesTheEmbeddingExampleAsItIsCompiled) {
