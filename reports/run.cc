@@ -63,8 +63,8 @@ std::string Command(const std::string& line) {
 std::string Files(const std::filesystem::path& directory) {
   if (directory.empty()) return "";  // the names would mean files of the current directory
   std::string links;
-  for (const char* name : {"history.jsonl", "results.json", "schedule.json", "test.json",
-                           "junit.xml", "harness.log"}) {
+  for (const char* name : {"history.jsonl", "history.jsonl.gz", "results.json", "schedule.json",
+                           "test.json", "junit.xml", "harness.log"}) {
     std::error_code error;
     if (!std::filesystem::exists(directory / name, error)) continue;
     links += std::string(links.empty() ? "" : " · ") + "<a href=\"" + name + "\">" + name + "</a>";

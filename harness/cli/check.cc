@@ -17,6 +17,7 @@
 #include "harness/cli/reading_options.h"
 #include "harness/controller/guess_model.h"
 #include "harness/controller/judge.h"
+#include "harness/run/history_file.h"
 
 namespace cleave {
 namespace {
@@ -84,7 +85,7 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, const
   const bool recorded = path != "-" && IsRun(path) && !MayBeFolder(read.format);
   RecordedRun run = recorded ? ReadRun(path) : RecordedRun{{}, ReadAnyHistory(path, read), {}, {}};
   if (recorded && !read.spelling.usual())
-    run.history = ReadHistory(run.directory / "history.jsonl", read);
+    run.history = ReadHistory(HistoryFile(run.directory), read);
   const OpenQuestions open = ApplyReading(arguments.reading, &run);
   if (!model.empty()) {
     run.directory.clear();

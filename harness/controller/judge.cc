@@ -21,6 +21,7 @@
 #include "harness/controller/repeat_command.h"
 #include "harness/history/spill.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/history_file.h"
 #include "harness/run/run_directory.h"
 #include "nemesis/package.h"
 #include "reports/report.h"
@@ -148,7 +149,7 @@ Json ResultsJson(const Judgement& judgement, const History& history) {
 
 bool IsRun(const std::filesystem::path& directory) {
   std::error_code error;  // reading the directory reports it
-  return std::filesystem::exists(directory / "history.jsonl", error) || error;
+  return std::filesystem::exists(HistoryFile(directory), error) || error;
 }
 
 bool IsJepsenRun(const std::filesystem::path& directory) {
@@ -164,7 +165,7 @@ RecordedRun ReadRun(const std::filesystem::path& directory) {
   // Other workloads look values up at random, and their checkers need more than the history does.
   std::optional<SpillScope> spill;
   if (test && test->options.workload == "register") spill.emplace(directory);
-  return {directory, ReadHistory(directory / "history.jsonl"), std::move(test),
+  return {directory, ReadHistory(HistoryFile(directory)), std::move(test),
           ReadJson(directory / "schedule.json")};
 }
 
