@@ -133,6 +133,38 @@ std::string ToHtml(const Json& json, std::string_view caption, int depth) {
 
 }  // namespace
 
+std::string EscapeXml(std::string_view text) {
+  std::string out;
+  for (const char c : Escape(text)) {
+    if (c == '\n')
+      out += "&#10;";
+    else if (c == '\t')
+      out += "&#9;";
+    else
+      out += c;
+  }
+  for (const char* forbidden : {"\xEF\xBF\xBE", "\xEF\xBF\xBF"}) {
+    for (size_t at; (at = out.find(forbidden)) != std::string::npos;)
+      out.replace(at, 3, "\xEF\xBF\xBD");
+  }
+  return out;
+}
+
+std::string RelativeLink(const std::string& path) {
+  std::string link;
+  for (const char c : path) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (std::isalnum(byte) || std::string_view("-_.~/").find(c) != std::string_view::npos) {
+      link += c;
+    } else {
+      char code[4];
+      std::snprintf(code, sizeof code, "%%%02X", byte);
+      link += code;
+    }
+  }
+  return link;
+}
+
 std::string Printable(std::string_view text) {
   return Repair(text, [](char c, std::string* out) { *out += c; });
 }

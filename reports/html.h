@@ -16,6 +16,11 @@ namespace cleave {
 /// becomes U+FFFD, and control characters become their visible pictures (U+2400…). Tab and newline
 /// stay.
 std::string Escape(std::string_view text);
+/// Escapes text for an attribute. Also escapes newlines and tabs, because XML would turn them into
+/// spaces, and replaces U+FFFE and U+FFFF, which XML forbids.
+std::string EscapeXml(std::string_view text);
+/// A relative link. Bytes that are not allowed in a URL are percent-encoded.
+std::string RelativeLink(const std::string& path);
 /// Repairs text like Escape, but without entities: valid UTF-8, no control characters.
 std::string Printable(std::string_view text);
 /// Cuts `text` after at most `bytes` bytes, between two code points, and adds "…" if something is

@@ -8,29 +8,10 @@
 namespace cleave {
 namespace {
 
-/// Escapes text for an attribute. Also escapes newlines and tabs, because XML would turn them into
-/// spaces, and replaces U+FFFE and U+FFFF, which XML forbids.
-std::string Attribute(std::string_view text) {
-  std::string out;
-  for (const char c : Escape(text)) {
-    if (c == '\n')
-      out += "&#10;";
-    else if (c == '\t')
-      out += "&#9;";
-    else
-      out += c;
-  }
-  for (const char* forbidden : {"\xEF\xBF\xBE", "\xEF\xBF\xBF"}) {
-    for (size_t at; (at = out.find(forbidden)) != std::string::npos;)
-      out.replace(at, 3, "\xEF\xBF\xBD");
-  }
-  return out;
-}
-
 std::string Property(const std::string& name, const Json& value) {
   if (value.is_null()) return "";
-  return "      <property name=\"" + Attribute(name) + "\" value=\"" +
-         Attribute(value.is_string() ? value.get<std::string>() : DumpJson(value)) + "\"/>\n";
+  return "      <property name=\"" + EscapeXml(name) + "\" value=\"" +
+         EscapeXml(value.is_string() ? value.get<std::string>() : DumpJson(value)) + "\"/>\n";
 }
 
 std::string EvidenceText(const Json& checker) {
@@ -77,19 +58,19 @@ std::string ElementOf(const Json& checker, bool ended_by_ops) {
 
 std::string TestCase(const Json& checker, const std::string& suite, const std::string& element) {
   const std::string verdict = TextAt(checker, "verdict", "unknown");
-  std::string xml = "    <testcase classname=\"" + Attribute(suite) + "\" name=\"" +
-                    Attribute(TextAt(checker, "checker")) + "\" time=\"0\"";
+  std::string xml = "    <testcase classname=\"" + EscapeXml(suite) + "\" name=\"" +
+                    EscapeXml(TextAt(checker, "checker")) + "\" time=\"0\"";
   if (element.empty()) return xml + "/>\n";
-  return xml + ">\n      <" + element + " type=\"" + Attribute(verdict) + "\" message=\"" +
-         Attribute(Message(checker)) + "\">" + Attribute(EvidenceText(checker)) + "</" + element +
+  return xml + ">\n      <" + element + " type=\"" + EscapeXml(verdict) + "\" message=\"" +
+         EscapeXml(Message(checker)) + "\">" + EscapeXml(EvidenceText(checker)) + "</" + element +
          ">\n    </testcase>\n";
 }
 
 /// A test case that ended without a verdict.
 std::string ErrorCase(const std::string& suite, const std::string& why) {
-  return "    <testcase classname=\"" + Attribute(suite) +
+  return "    <testcase classname=\"" + EscapeXml(suite) +
          "\" name=\"judgement\" time=\"0\">\n      <error type=\"unknown\" message=\"" +
-         Attribute(why) + "\"/>\n    </testcase>\n";
+         EscapeXml(why) + "\"/>\n    </testcase>\n";
 }
 
 }  // namespace
@@ -124,7 +105,7 @@ void JUnitDocument::Add(const ReportInput& input) {
   const Clock clock(input.history);
   if (clock.has_times()) counts.seconds = static_cast<double>(clock.end()) / 1e9;
   const std::string started = input.test ? input.test->started : "";
-  AddSuite(suite, counts, started.empty() ? "" : " timestamp=\"" + Attribute(started) + "\"",
+  AddSuite(suite, counts, started.empty() ? "" : " timestamp=\"" + EscapeXml(started) + "\"",
            "    <properties>\n" + properties + "    </properties>\n" + cases);
 }
 
@@ -147,7 +128,7 @@ void JUnitDocument::AddSuite(const std::string& name, const Counts& counts,
   counts_.errors += counts.errors;
   counts_.skipped += counts.skipped;
   counts_.seconds += counts.seconds;
-  suites_ += "  <testsuite name=\"" + Attribute(name) + "\" " + Attributes(counts) + attributes +
+  suites_ += "  <testsuite name=\"" + EscapeXml(name) + "\" " + Attributes(counts) + attributes +
              ">\n" + content + "  </testsuite>\n";
 }
 

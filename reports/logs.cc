@@ -39,22 +39,6 @@ std::string Tail(const fs::path& file, uint64_t size) {
   return text.substr(start);
 }
 
-/// A relative link. Bytes that are not allowed in a URL are percent-encoded.
-std::string Link(const fs::path& path) {
-  std::string link;
-  for (const char c : path.generic_string()) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) || std::string_view("-_.~/").find(c) != std::string_view::npos) {
-      link += c;
-    } else {
-      char code[4];
-      std::snprintf(code, sizeof code, "%%%02X", byte);
-      link += code;
-    }
-  }
-  return link;
-}
-
 }  // namespace
 
 std::string RenderLogs(const ReportInput& input) {
@@ -70,7 +54,7 @@ std::string RenderLogs(const ReportInput& input) {
     html += "<details class=\"log\"><summary><b>" +
             Escape(name.lexically_relative("nodes").generic_string()) +
             "</b> <span class=\"quiet\">" + Grouped((size + 1023) / 1024) +
-            " KiB</span></summary><p><a href=\"" + Link(name) +
+            " KiB</span></summary><p><a href=\"" + RelativeLink(name) +
             "\">Open the whole file</a>. Its last lines:</p>" +
             "<pre tabindex=\"0\" aria-label=\"Last lines of the log\">" +
             (tail.empty() ? "(empty)" : Escape(tail)) + "</pre></details>";

@@ -1,0 +1,230 @@
+// See digest.h.
+#include "reports/suite/digest.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <tuple>
+
+#include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
+
+namespace cleave {
+namespace {
+
+bool IsTooRare(const TestDigest& test, const Night& night) {
+  // The runs of other shards, and those that are still to come, may show the anomaly.
+  const size_t final_runs = test.runs.size() + (night.out_of_budget ? test.not_run.size() : 0);
+  if (final_runs < test.test->seeds.size()) return false;
+  double shown = 0, missed = 0;
+  for (const NightRun* run : test.runs) {
+    shown += run->status == RunStatus::kPassed;
+    missed += run->status == RunStatus::kMissed;
+  }
+  return shown == 0 || shown / (shown + missed) < test.test->at_least;
+}
+
+std::vector<TestDigest> DigestTests(const Night& night) {
+  std::map<std::pair<std::string_view, uint64_t>, const NightRun*> runs;
+  for (const NightRun& run : night.runs) runs[{run.test, run.seed}] = &run;
+  const auto seeds = SeedsOfShard(night);
+  std::vector<TestDigest> tests;
+  for (size_t i = 0; i < seeds.size(); ++i) {
+    if (seeds[i].empty()) continue;
+    TestDigest& test = tests.emplace_back();
+    test.test = &night.tests[i];
+    for (const uint64_t seed : seeds[i]) {
+      const auto found = runs.find({test.test->name, seed});
+      if (found == runs.end()) {
+        test.not_run.push_back(seed);
+      } else {
+        test.runs.push_back(found->second);
+      }
+    }
+    test.too_rare = IsTooRare(test, night);
+  }
+  return tests;
+}
+
+std::vector<RunGroup> GroupRuns(const std::vector<TestDigest>& tests) {
+  std::map<std::tuple<RunStatus, std::string, std::string>, size_t> places;
+  std::vector<RunGroup> groups;
+  for (const TestDigest& test : tests) {
+    for (const NightRun* run : test.runs) {
+      const RunStatus status = test.StatusOf(*run);
+      if (status == RunStatus::kPassed || status == RunStatus::kMissed) continue;
+      const auto [place, fresh] =
+          places.try_emplace({status, run->causes.at(0), run->ticket}, groups.size());
+      if (fresh) groups.push_back({status, run->causes[0], run->ticket, {}, 0});
+      RunGroup& group = groups[place->second];
+      if (fresh || group.tests.back().test != test.test) {
+        group.tests.push_back({test.test, {}, {}, test.too_rare});
+      }
+      group.tests.back().runs.push_back(run);
+      ++group.runs;
+    }
+  }
+  std::stable_sort(groups.begin(), groups.end(), [](const RunGroup& a, const RunGroup& b) {
+    return std::tie(a.status, a.runs) > std::tie(b.status, b.runs);
+  });
+  return groups;
+}
+
+std::string NightHeadline(const NightDigest& digest) {
+  constexpr std::pair<RunStatus, const char*> kPhrases[] = {
+      {RunStatus::kFailed, " failed"},
+      {RunStatus::kError, " ended with an error of the environment"},
+      {RunStatus::kUndecided, " stayed undecided"},
+      {RunStatus::kPassed, " passed"},
+      {RunStatus::kKnown, " showed a known failure"},
+      {RunStatus::kMissed, " missed an expected anomaly"},
+      {RunStatus::kOtherVersion, " had a version without the expected anomaly"}};
+  std::vector<std::string> parts;
+  const auto add = [&parts](size_t count, const char* phrase) {
+    if (count > 0)
+      parts.push_back((parts.empty() ? CountOf(count, "run") : Grouped(count)) + phrase);
+  };
+  for (const auto& [status, phrase] : kPhrases) add(digest.Count(status), phrase);
+  const bool whole = digest.night->problems.empty();
+  add(digest.not_run,
+      whole && digest.night->out_of_budget ? " did not fit into the budget" : " did not finish");
+  if (parts.empty()) return "This shard has no runs.";
+  return (whole && !digest.incomplete ? "" : "Incomplete: ") + Join(parts) + ".";
+}
+
+/// With `all`, also the anomalies beside the first of each run.
+std::set<std::string> FailureCauses(const TestDigest& test, bool all) {
+  std::set<std::string> causes;
+  for (const NightRun* run : test.runs) {
+    if (!test.Fails(*run)) continue;
+    causes.insert(run->causes.begin(), all ? run->causes.end() : run->causes.begin() + 1);
+  }
+  return causes;
+}
+
+std::string FailureWords(const TestDigest& test) {
+  if (test.decided() == 0) return test.runs.empty() ? "not run" : "no verdict";
+  const std::set<std::string> causes = FailureCauses(test, false);
+  return Grouped(test.failures()) + " of " + Grouped(test.decided()) + " failed" +
+         (causes.empty() ? "" : ": " + Join({causes.begin(), causes.end()}));
+}
+
+std::string_view ChangeOf(const TestDigest& before, const TestDigest& now) {
+  if (now.failures() == 0) {
+    if (before.failures() == 0) return "";
+    const bool clear = now.decided() > 0 && now.decided() == now.runs.size();
+    return clear ? "fixed" : "not judged";
+  }
+  // One defect shows as different anomalies from run to run, so one old anomaly is enough. But a
+  // test that was green by its tickets is new as soon as something else makes it red.
+  const std::set<std::string> old = FailureCauses(before, true), causes = FailureCauses(now, true);
+  const size_t shared =
+      std::count_if(causes.begin(), causes.end(),
+                    [&old](const std::string& cause) { return old.contains(cause); });
+  const bool turned_red = now.worst() == RunStatus::kFailed && before.worst() != RunStatus::kFailed;
+  return shared == 0 || (turned_red && shared < causes.size()) ? "new" : "still failing";
+}
+
+std::vector<TestChange> ChangesSince(const Night& earlier, const std::vector<TestDigest>& tests) {
+  std::map<std::string, std::pair<TestDigest, TestDigest>> pairs;
+  for (const TestDigest& test : DigestTests(earlier)) pairs[test.test->name].first = test;
+  for (const TestDigest& test : tests) pairs[test.test->name].second = test;
+  std::vector<TestChange> changes;
+  for (const char* change : {"new", "fixed", "still failing", "not judged"}) {
+    for (const auto& [name, pair] : pairs) {
+      if (ChangeOf(pair.first, pair.second) != change) continue;
+      changes.push_back({change, name, FailureWords(pair.first), FailureWords(pair.second)});
+    }
+  }
+  return changes;
+}
+
+int NightExitCode(const NightDigest& digest) {
+  if (digest.Count(RunStatus::kFailed) > 0) return 1;
+  if (digest.Count(RunStatus::kError) > 0 || !digest.night->problems.empty()) return 255;
+  return digest.Count(RunStatus::kUndecided) > 0 || digest.incomplete ? 2 : 0;
+}
+
+}  // namespace
+
+RunStatus TestDigest::StatusOf(const NightRun& run) const {
+  return run.status == RunStatus::kMissed && too_rare ? RunStatus::kFailed : run.status;
+}
+
+bool TestDigest::Fails(const NightRun& run) const {
+  return StatusOf(run) == RunStatus::kFailed || run.status == RunStatus::kKnown;
+}
+
+size_t TestDigest::failures() const {
+  return std::count_if(runs.begin(), runs.end(), [this](const auto* run) { return Fails(*run); });
+}
+
+size_t TestDigest::decided() const {
+  return std::count_if(runs.begin(), runs.end(), [](const NightRun* run) {
+    return run->status != RunStatus::kError && run->status != RunStatus::kUndecided;
+  });
+}
+
+RunStatus TestDigest::worst() const {
+  RunStatus worst = runs.empty() ? RunStatus::kUndecided : RunStatus::kPassed;
+  for (const NightRun* run : runs) worst = std::max(worst, StatusOf(*run));
+  return worst;
+}
+
+std::string TestDigest::Command(const NightRun& run) const {
+  return test->command + " --seed " + std::to_string(run.seed);
+}
+
+size_t NightDigest::Count(RunStatus status) const {
+  return counts.contains(status) ? counts.at(status) : 0;
+}
+
+const char* NightDigest::verdict() const {
+  return exit_code == 0 ? "valid" : exit_code == 1 ? "invalid" : "unknown";
+}
+
+NightDigest DigestNight(const Night& night, const Night* earlier) {
+  NightDigest digest;
+  digest.night = &night;
+  digest.tests = DigestTests(night);
+  digest.groups = GroupRuns(digest.tests);
+  for (const TestDigest& test : digest.tests) {
+    for (const NightRun* run : test.runs) ++digest.counts[test.StatusOf(*run)];
+    digest.not_run += test.not_run.size();
+    digest.incomplete |= night.out_of_budget ? test.runs.empty() : !test.not_run.empty();
+  }
+  digest.exit_code = NightExitCode(digest);
+  digest.title = "Suite " + night.suite;
+  if (night.shards > 1) {
+    digest.title += ", shard " + std::to_string(night.shard) + "/" + std::to_string(night.shards);
+  }
+  digest.headline = NightHeadline(digest);
+  if (earlier != nullptr) {
+    digest.against = StartOf(*earlier);
+    digest.changes = ChangesSince(*earlier, digest.tests);
+  }
+  return digest;
+}
+
+const char* StatusHeading(RunStatus status) {
+  constexpr std::array kHeadings = {
+      "Passed",    "Not in this version",       "Missed",  "Known failures",
+      "Undecided", "Errors of the environment", "Failures"};
+  return kHeadings.at(static_cast<size_t>(status));
+}
+
+std::string CountOf(size_t count, const std::string& noun) {
+  return Grouped(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
+std::string StartOf(const Night& night) {
+  std::string minute = night.started.substr(0, 16);
+  std::replace(minute.begin(), minute.end(), 'T', ' ');
+  return minute + " UTC";
+}
+
+std::string EvidencePath(const RunAttempt& attempt) {
+  return attempt.directory + (attempt.has_report ? "/report.html" : "/output.log");
+}
+
+}  // namespace cleave

@@ -1,0 +1,72 @@
+// What the runs of a night add up to. Every output uses this, so that all of them agree.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "reports/suite/night.h"
+
+namespace cleave {
+
+struct TestDigest {
+  const NightTest* test = nullptr;
+  std::vector<const NightRun*> runs;  // by seed
+  std::vector<uint64_t> not_run;
+  bool too_rare = false;  // too few runs show the expected anomaly
+
+  /// The status of a run, where a miss is a failure if the anomaly was too rare.
+  RunStatus StatusOf(const NightRun& run) const;
+  /// Whether the store failed in this run, with a ticket or without.
+  bool Fails(const NightRun& run) const;
+  size_t failures() const;
+  size_t decided() const;  // runs that say something about the store
+  RunStatus worst() const;
+  std::string Command(const NightRun& run) const;
+};
+
+/// Runs that have the same status, first cause and ticket.
+struct RunGroup {
+  RunStatus status = RunStatus::kFailed;
+  std::string cause, ticket;
+  std::vector<TestDigest> tests;  // each with only these runs
+  size_t runs = 0;
+};
+
+/// A test that failed in this night or in the earlier one.
+struct TestChange {
+  std::string change;  // "new", "fixed", "still failing" or "not judged"
+  std::string test;
+  std::string before, now;  // "2 of 3 failed: stale-read"
+};
+
+/// Points into the night, which must outlive it.
+struct NightDigest {
+  const Night* night = nullptr;
+  std::vector<TestDigest> tests;  // those that have seeds in the night's shard
+  std::vector<RunGroup> groups;   // the worst first, and none for runs that are as expected
+  std::map<RunStatus, size_t> counts;
+  size_t not_run = 0;
+  bool incomplete = false;  // runs are missing, and the budget is no excuse
+  int exit_code = 0;        // as of one run: 1 outranks 255, which outranks 2
+  std::string title, headline;
+  std::string against;  // when the earlier night started; "" without one
+  std::vector<TestChange> changes;
+
+  size_t Count(RunStatus status) const;
+  /// "valid", "invalid" or "unknown".
+  const char* verdict() const;
+};
+
+NightDigest DigestNight(const Night& night, const Night* earlier = nullptr);
+
+/// The heading of all groups with this status: "Known failures".
+const char* StatusHeading(RunStatus status);
+/// "1 run", "1,200 runs".
+std::string CountOf(size_t count, const std::string& noun);
+/// "2026-11-20 20:56 UTC".
+std::string StartOf(const Night& night);
+/// The file to open for a run, relative to the night: its report, or else what it printed.
+std::string EvidencePath(const RunAttempt& attempt);
+
+}  // namespace cleave

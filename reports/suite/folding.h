@@ -1,0 +1,37 @@
+// Keeps pages of thousands of items usable: a browser does not lay out what is folded.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "reports/html.h"
+
+namespace cleave {
+
+/// `summary` is text, and `body` is HTML.
+inline std::string Fold(const std::string& summary, const std::string& body) {
+  return "<details><summary>" + Escape(summary) + "</summary>" + body + "</details>";
+}
+
+/// Shows the first `open` items, and folds the others in parts. `render` makes the HTML of a part.
+template <class Item, class Render>
+std::string InParts(const std::vector<Item>& items, size_t open, const Render& render) {
+  constexpr size_t kPart = 500;
+  std::string html;
+  for (size_t begin = 0, end = 0; begin < items.size(); begin = end) {
+    end = std::min(items.size(), begin == 0 ? open : begin + kPart);
+    const std::string part = render(std::vector<Item>(items.data() + begin, items.data() + end));
+    html += begin == 0 ? part : Fold("Tests " + Grouped(begin + 1) + " to " + Grouped(end), part);
+  }
+  return html;
+}
+
+/// A table with a row for each test.
+inline std::string TableOfTests(const Row& header, const std::vector<Row>& rows,
+                                const std::string& caption) {
+  return InParts(rows, 50,
+                 [&](const std::vector<Row>& part) { return TableOfKnown(header, part, caption); });
+}
+
+}  // namespace cleave

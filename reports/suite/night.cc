@@ -1,0 +1,158 @@
+// See night.h. One list of members serves both directions of JSON.
+#include "reports/suite/night.h"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <stdexcept>
+
+namespace cleave {
+namespace {
+
+constexpr int kNightVersion = 1;
+constexpr std::array kStatusNames = {"passed",    "other-version", "missed", "known",
+                                     "undecided", "error",         "failed"};
+
+auto Into(Json& json) {
+  return [&json](const char* name, const auto& value) { json[name] = value; };
+}
+
+auto OutOf(const Json& json) {
+  return [&json](const char* name, auto& value) { json.at(name).get_to(value); };
+}
+
+void AnomalyMembers(auto& anomaly, const auto& visit) {
+  visit("name", anomaly.name);
+  visit("kind", anomaly.kind);
+  visit("sentence", anomaly.sentence);
+}
+
+void AttemptMembers(auto& attempt, const auto& visit) {
+  visit("directory", attempt.directory);
+  visit("has_report", attempt.has_report);
+  visit("verdict", attempt.verdict);
+  visit("error", attempt.error);
+  visit("reason", attempt.reason);
+  visit("store_version", attempt.store_version);
+  visit("seconds", attempt.seconds);
+  visit("load", attempt.load);
+  visit("jobs", attempt.jobs);
+  visit("p50_ms", attempt.p50);
+  visit("p99_ms", attempt.p99);
+  visit("recovery_ms", attempt.recovery);
+}
+
+void RunMembers(auto& run, const auto& visit) {
+  visit("test", run.test);
+  visit("seed", run.seed);
+  visit("causes", run.causes);
+  visit("sentence", run.sentence);
+  visit("ticket", run.ticket);
+}
+
+void TestMembers(auto& test, const auto& visit) {
+  visit("name", test.name);
+  visit("args", test.arguments);
+  visit("command", test.command);
+  visit("expect", test.expect);
+  visit("at_least", test.at_least);
+  visit("seeds", test.seeds);
+}
+
+void NightMembers(auto& night, const auto& visit) {
+  visit("suite", night.suite);
+  visit("cleave", night.cleave);
+  visit("started", night.started);
+  visit("seed", night.seed);
+  visit("shard", night.shard);
+  visit("shards", night.shards);
+  visit("merged", night.merged);
+  visit("out_of_budget", night.out_of_budget);
+  visit("problems", night.problems);
+}
+
+void AddAttempt(const RunAttempt& attempt, Json& json) {
+  AttemptMembers(attempt, Into(json));
+  Json& anomalies = json["anomalies"] = Json::array();
+  for (const SeenAnomaly& seen : attempt.anomalies) {
+    AnomalyMembers(seen, Into(anomalies.emplace_back()));
+  }
+}
+
+RunAttempt AttemptFromJson(const Json& json) {
+  RunAttempt attempt;
+  AttemptMembers(attempt, OutOf(json));
+  for (const Json& seen : json.at("anomalies")) {
+    AnomalyMembers(attempt.anomalies.emplace_back(), OutOf(seen));
+  }
+  // Nights are downloaded, and a merge writes to this path.
+  const std::filesystem::path path = attempt.directory;
+  if (path.empty() || path.is_absolute() || attempt.directory.find(':') != std::string::npos ||
+      std::find(path.begin(), path.end(), "..") != path.end()) {
+    throw std::runtime_error("'" + attempt.directory + "' is not inside the night's directory");
+  }
+  return attempt;
+}
+
+}  // namespace
+
+const char* StatusName(RunStatus status) { return kStatusNames.at(static_cast<size_t>(status)); }
+
+std::vector<std::vector<uint64_t>> SeedsOfShard(const Night& night) {
+  std::vector<std::vector<uint64_t>> seeds;
+  size_t dealt = 0;
+  for (const NightTest& test : night.tests) {
+    seeds.emplace_back();
+    for (const uint64_t seed : test.seeds) {
+      if (dealt++ % night.shards == night.shard - 1) seeds.back().push_back(seed);
+    }
+  }
+  return seeds;
+}
+
+Json ToJson(const Night& night) {
+  Json json = {{"version", kNightVersion}};
+  NightMembers(night, Into(json));
+  Json& tests = json["tests"] = Json::array();
+  for (const NightTest& test : night.tests) TestMembers(test, Into(tests.emplace_back()));
+  return json;
+}
+
+Json ToJson(const NightRun& run) {
+  Json json = {{"status", StatusName(run.status)}};
+  RunMembers(run, Into(json));
+  AddAttempt(run.first, json);
+  if (run.alone) AddAttempt(*run.alone, json["alone"]);
+  return json;
+}
+
+Night NightFromJson(const Json& json) {
+  if (json.at("version") != kNightVersion) {
+    throw std::runtime_error("its version " + DumpJson(json.at("version")) +
+                             " needs a newer Cleave");
+  }
+  Night night;
+  NightMembers(night, OutOf(json));
+  if (night.shard < 1 || night.shard > night.shards || night.shards > kMostShards) {
+    throw std::runtime_error("there is no such shard");
+  }
+  for (const Json& test : json.at("tests")) TestMembers(night.tests.emplace_back(), OutOf(test));
+  return night;
+}
+
+NightRun NightRunFromJson(const Json& json) {
+  NightRun run;
+  RunMembers(run, OutOf(json));
+  const auto status = json.at("status").get<std::string>();
+  const auto* named = std::find(kStatusNames.begin(), kStatusNames.end(), status);
+  if (named == kStatusNames.end()) throw std::runtime_error("unknown status '" + status + "'");
+  run.status = static_cast<RunStatus>(named - kStatusNames.begin());
+  if (run.status != RunStatus::kPassed && run.causes.empty()) {
+    throw std::runtime_error("the run has not passed, but has no cause");
+  }
+  run.first = AttemptFromJson(json);
+  if (json.contains("alone")) run.alone = AttemptFromJson(json.at("alone"));
+  return run;
+}
+
+}  // namespace cleave

@@ -1,0 +1,94 @@
+// A night is one execution of a suite: its tests, and the result of every finished run. All pages
+// about suites are written from this alone, without a look into the directories of the runs.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/base/json.h"
+
+namespace cleave {
+
+struct SeenAnomaly {
+  std::string name;  // the checker's: "G2-item"
+  std::string kind;  // the field's: "write skew"
+  std::string sentence;
+};
+
+/// What one `cleave test` showed.
+struct RunAttempt {
+  std::string directory;  // relative to the night's
+  bool has_report = false;
+  std::string verdict;  // "" if there is none
+  std::string error;    // "environment", "timeout" or "crash"; "" if the run came to its end
+  std::string reason;   // for the error, or else for the verdict
+  std::string store_version;
+  std::vector<SeenAnomaly> anomalies;  // one of each name and kind
+  double seconds = 0;
+  double load = 0;  // the machine's highest load average during the run, per core
+  int jobs = 1;     // how many runs the suite allowed at once
+  double p50 = -1, p99 = -1, recovery = -1;  // milliseconds; -1: not measured
+};
+
+/// What a run means for the night, from best to worst.
+enum class RunStatus : uint8_t {
+  kPassed,        // valid, or invalid as expected
+  kOtherVersion,  // the expected anomaly is not known in this version of the store
+  kMissed,        // valid although an anomaly was expected: the test's other runs decide
+  kKnown,         // a failure with a ticket
+  kUndecided,     // unknown or vacuous, or a failure that load may have caused
+  kError,         // the environment failed
+  kFailed,
+};
+/// "passed", "other-version", "missed", "known", "undecided", "error" or "failed".
+const char* StatusName(RunStatus status);
+
+struct NightRun {
+  std::string test;
+  uint64_t seed = 0;
+  RunStatus status = RunStatus::kError;
+  /// Why it did not pass: names of anomalies, the error, or the verdict. Pages group by the first.
+  std::vector<std::string> causes;
+  std::string sentence;
+  std::string ticket;
+  RunAttempt first;
+  std::optional<RunAttempt> alone;  // the repetition after "did not recover" on a busy machine
+};
+
+struct NightTest {
+  std::string name;
+  std::string arguments;  // as the suite file has them, so equal on all machines
+  std::string command;    // repeats a run, if --seed is added
+  std::vector<std::string> expect;
+  double at_least = 0;          // the share of runs that must show `expect`; one always must
+  std::vector<uint64_t> seeds;  // of all shards
+};
+
+inline constexpr uint32_t kMostShards = 10'000;
+
+struct Night {
+  std::string suite;
+  std::string cleave;   // its version
+  std::string started;  // UTC
+  std::string seed;     // from which the runs' seeds are derived
+  uint32_t shard = 1, shards = 1;
+  bool merged = false;
+  bool out_of_budget = false;  // that is why runs are missing
+  std::vector<NightTest> tests;
+  std::vector<NightRun> runs;
+  std::vector<std::string> problems;  // of the night as a whole, such as a missing shard
+};
+
+/// For each test, the seeds that belong to the night's shard. Runs are dealt out like cards.
+std::vector<std::vector<uint64_t>> SeedsOfShard(const Night& night);
+
+/// A night's JSON leaves out its runs. The readers throw std::exception for anything that the
+/// writers cannot have written.
+Json ToJson(const Night& night);
+Json ToJson(const NightRun& run);
+Night NightFromJson(const Json& json);
+NightRun NightRunFromJson(const Json& json);
+
+}  // namespace cleave

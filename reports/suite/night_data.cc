@@ -1,0 +1,99 @@
+// Writes a night for programs: junit.xml and summary.json.
+#include "harness/base/words.h"
+#include "reports/html.h"
+#include "reports/suite/night_pages.h"
+
+namespace cleave {
+namespace {
+
+struct JUnitCase {
+  std::string name;
+  std::string element;  // "failure", "error" or "skipped"; "" if it passed
+  std::string message, text;
+  double seconds = 0;
+};
+
+const char* JUnitElement(RunStatus status) {
+  if (status == RunStatus::kFailed) return "failure";
+  if (status > RunStatus::kKnown) return "error";
+  return status == RunStatus::kKnown || status == RunStatus::kOtherVersion ? "skipped" : "";
+}
+
+JUnitCase CaseOf(const TestDigest& test) {
+  const RunStatus worst = test.worst();
+  JUnitCase result{test.test->name, JUnitElement(worst), test.runs.empty() ? "not run" : "", "", 0};
+  for (const NightRun* run : test.runs) {
+    result.seconds += run->first.seconds;
+    if (run->status == RunStatus::kPassed) continue;
+    const std::string message =
+        (run->ticket.empty() ? "" : run->ticket + ": ") + run->causes.at(0) + ": " + run->sentence;
+    if (result.message.empty() && test.StatusOf(*run) == worst) result.message = message;
+    result.text += message + "\n  " + test.Command(*run) + "\n  " + EvidencePath(run->first) + "\n";
+  }
+  return result;
+}
+
+std::string CaseXml(const JUnitCase& test, const std::string& suite) {
+  const std::string head = "    <testcase classname=\"" + suite + "\" name=\"" +
+                           EscapeXml(test.name) + "\" time=\"" + std::to_string(test.seconds) +
+                           "\"";
+  if (test.element.empty()) return head + "/>\n";
+  return head + ">\n      <" + test.element + " message=\"" + EscapeXml(test.message) + "\">" +
+         EscapeXml(test.text) + "</" + test.element + ">\n    </testcase>\n";
+}
+
+}  // namespace
+
+std::string NightJUnit(const NightDigest& digest) {
+  std::vector<JUnitCase> cases;
+  cases.reserve(digest.tests.size() + 1);
+  for (const TestDigest& test : digest.tests) cases.push_back(CaseOf(test));
+  if (digest.incomplete || !digest.night->problems.empty()) {
+    cases.push_back(
+        {"the night is complete", "error", digest.headline, Join(digest.night->problems, "\n"), 0});
+  }
+  const std::string suite = EscapeXml("cleave." + digest.night->suite);
+  std::map<std::string, size_t> counts;
+  std::string body;
+  double seconds = 0;
+  for (const JUnitCase& test : cases) {
+    ++counts[test.element];
+    seconds += test.seconds;
+    body += CaseXml(test, suite);
+  }
+  const std::string totals = " name=\"" + suite + "\" tests=\"" + std::to_string(cases.size()) +
+                             "\" failures=\"" + std::to_string(counts["failure"]) + "\" errors=\"" +
+                             std::to_string(counts["error"]) + "\" time=\"" +
+                             std::to_string(seconds) + "\"";
+  return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites" + totals + ">\n  <testsuite" +
+         totals + " skipped=\"" + std::to_string(counts["skipped"]) + "\">\n" + body +
+         "  </testsuite>\n</testsuites>\n";
+}
+
+std::string NightJson(const NightDigest& digest) {
+  Json json = ToJson(*digest.night);
+  json["verdict"] = digest.verdict();
+  json["exit_code"] = digest.exit_code;
+  json["headline"] = digest.headline;
+  for (int i = 0; i <= static_cast<int>(RunStatus::kFailed); ++i) {
+    const auto status = static_cast<RunStatus>(i);
+    json["counts"][StatusName(status)] = digest.Count(status);
+  }
+  json["counts"]["not-run"] = digest.not_run;
+  if (!digest.against.empty()) json["changes"] = Json::array();
+  for (const TestChange& test : digest.changes) {
+    json["changes"].push_back(
+        {{"change", test.change}, {"test", test.test}, {"before", test.before}, {"now", test.now}});
+  }
+  Json& runs = json["runs"] = Json::array();
+  for (const TestDigest& test : digest.tests) {
+    for (const NightRun* run : test.runs) {
+      Json& item = runs.emplace_back(ToJson(*run));
+      item["status"] = StatusName(test.StatusOf(*run));
+      item["command"] = test.Command(*run);
+    }
+  }
+  return DumpJson(json, 1) + "\n";
+}
+
+}  // namespace cleave

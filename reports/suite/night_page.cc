@@ -1,0 +1,155 @@
+// Writes index.html of a night: the verdict, what has changed, the failures by anomaly, all tests.
+#include <algorithm>
+
+#include "harness/base/words.h"
+#include "reports/frame.h"
+#include "reports/html.h"
+#include "reports/run_figures.h"
+#include "reports/suite/folding.h"
+#include "reports/suite/night_pages.h"
+
+namespace cleave {
+namespace {
+
+std::string LinkTo(const std::string& address, const std::string& text) {
+  return "<a href=\"" + Escape(address) + "\">" + Escape(text) + "</a>";
+}
+
+const char* StatusStyle(RunStatus status) {
+  if (status == RunStatus::kPassed) return "badge valid";
+  if (status == RunStatus::kFailed) return "badge invalid";
+  return status > RunStatus::kKnown ? "badge unknown" : "badge";
+}
+
+std::string NightBanner(const NightDigest& digest) {
+  const Night& night = *digest.night;
+  std::string html = std::string("<div class=\"banner ") + digest.verdict() +
+                     "\"><p class=\"what\">" + Escape(digest.title + " · " + StartOf(night)) +
+                     "</p><h1>" + VerdictBadge(digest.verdict()) + Escape(digest.headline) +
+                     "</h1>";
+  for (const std::string& problem : night.problems) {
+    html += "<p class=\"note\">" + Escape(problem) + "</p>";
+  }
+  if (digest.incomplete && !night.merged) {
+    html += night.out_of_budget
+                ? "<p class=\"note\">The budget ended before every test had run once.</p>"
+                : "<p class=\"note\">The suite is still running, or it was stopped. The same "
+                  "command resumes it.</p>";
+  }
+  double seconds = 0;
+  for (const NightRun& run : night.runs) seconds += run.first.seconds;
+  return html + "<div class=\"figures\">" + Figure(Grouped(digest.tests.size()), "tests") +
+         Figure(Grouped(night.runs.size()), "finished runs") +
+         Figure(ShortTime(seconds * 1000), "of all runs together") + "</div></div>";
+}
+
+std::string ChangeTable(const NightDigest& digest) {
+  const std::string since = "Compared with the night of " + digest.against;
+  if (digest.changes.empty()) return "<p>" + Escape(since) + ": no test failed in either.</p>";
+  std::vector<Row> rows;
+  for (const TestChange& test : digest.changes) {
+    const char* style = test.change == "new"     ? "badge invalid"
+                        : test.change == "fixed" ? "badge valid"
+                                                 : "badge";
+    rows.push_back({Span(style, test.change), Span("test-name", test.test), Escape(test.before),
+                    Escape(test.now)});
+  }
+  return TableOfTests({"Change", "Test", "Before", "Now"}, rows, since);
+}
+
+/// A link to each run. With `status`, those that did not pass say so.
+std::string SeedLinks(const TestDigest& test, bool status) {
+  constexpr size_t kMostOpen = 6;
+  std::vector<std::string> links;
+  for (const NightRun* run : test.runs) {
+    std::string link = LinkTo(EvidencePath(run->first), std::to_string(run->seed));
+    if (status && run->status != RunStatus::kPassed) {
+      link += "&nbsp;" + Span("quiet", StatusName(test.StatusOf(*run)));
+    }
+    if (run->alone) {
+      const RunAttempt& alone = *run->alone;
+      link += " (" +
+              LinkTo(EvidencePath(alone),
+                     "repeated alone: " + (alone.error.empty() ? alone.verdict : alone.error)) +
+              ")";
+    }
+    links.push_back(std::move(link));
+  }
+  return links.size() <= kMostOpen ? Join(links) : Fold(CountOf(links.size(), "seed"), Join(links));
+}
+
+std::string FailingTests(const std::vector<TestDigest>& tests) {
+  std::string html;
+  for (const TestDigest& test : tests) {
+    const NightRun& run = *test.runs.front();
+    html += "<div class=\"failing\"><h4>" + Escape(test.test->name) + "</h4><p class=\"why\">" +
+            Escape(run.sentence) + " " +
+            LinkTo(EvidencePath(run.first), run.first.has_report ? "Report" : "Output") + "</p>";
+    if (run.causes.size() > 1) {
+      html +=
+          "<p class=\"quiet\">Also: " + Escape(Join({run.causes.begin() + 1, run.causes.end()})) +
+          "</p>";
+    }
+    html += "<div class=\"command\"><pre>" + Escape(test.Command(run)) + "</pre></div>";
+    if (test.runs.size() > 1 || run.alone) {
+      html += "<div class=\"quiet\">By seed: " + SeedLinks(test, false) + "</div>";
+    }
+    html += "</div>";
+  }
+  return html;
+}
+
+std::string GroupArticle(const RunGroup& group) {
+  const bool address = group.ticket.starts_with("https://") || group.ticket.starts_with("http://");
+  return std::string("<article class=\"anomaly status-") + StatusName(group.status) +
+         "\"><header><h3>" + Escape(group.cause) + "</h3>" +
+         Span("quiet", CountOf(group.runs, "run") + " of " + CountOf(group.tests.size(), "test")) +
+         "<p>" + (address ? LinkTo(group.ticket, group.ticket) : Escape(group.ticket)) +
+         "</p></header>" + InParts(group.tests, 5, FailingTests) + "</article>";
+}
+
+std::string AllTests(std::vector<TestDigest> tests) {
+  std::stable_sort(tests.begin(), tests.end(),
+                   [](const TestDigest& a, const TestDigest& b) { return a.worst() > b.worst(); });
+  std::vector<Row> rows;
+  for (const TestDigest& test : tests) {
+    size_t passed = 0;
+    for (const NightRun* run : test.runs) passed += run->status == RunStatus::kPassed;
+    const bool shown = test.worst() == RunStatus::kMissed && passed > 0;
+    const RunStatus status = shown ? RunStatus::kPassed : test.worst();
+    rows.push_back({Span(StatusStyle(status), test.runs.empty() ? "not run" : StatusName(status)),
+                    Span("test-name", test.test->name),
+                    Grouped(passed) + " of " + Grouped(test.runs.size()),
+                    test.not_run.empty() ? "" : Grouped(test.not_run.size()),
+                    Escape(Join(test.test->expect, " or ")), SeedLinks(test, true)});
+  }
+  return TableOfTests({"Result", "Test", "Passed", "Not run", "Expected", "Reports, by seed"}, rows,
+                      "The worst results come first");
+}
+
+}  // namespace
+
+std::string NightPage(const NightDigest& digest) {
+  Frame frame;
+  frame.title = digest.title;
+  frame.body = NightBanner(digest);
+  const auto section = [&frame](const std::string& id, const std::string& title,
+                                const std::string& html) {
+    frame.navigation += LinkTo("#" + id, title);
+    frame.body +=
+        "<section class=\"night\" id=\"" + id + "\"><h2>" + title + "</h2>" + html + "</section>";
+  };
+  if (!digest.against.empty()) section("changes", "Changes", ChangeTable(digest));
+  std::map<RunStatus, std::string, std::greater<>> articles;
+  for (const RunGroup& group : digest.groups) articles[group.status] += GroupArticle(group);
+  for (const auto& [status, html] : articles)
+    section(StatusName(status), StatusHeading(status), html);
+  section("tests", "All tests", AllTests(digest.tests));
+  frame.footer = "Written by Cleave " + Escape(digest.night->cleave) +
+                 " · the night's seed: <code>" + Escape(digest.night->seed) + "</code>";
+  for (const char* file : {"summary.json", "summary.md", "junit.xml"})
+    frame.footer += " · " + LinkTo(file, file);
+  return RenderFrame(frame);
+}
+
+}  // namespace cleave

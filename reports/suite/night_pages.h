@@ -1,0 +1,21 @@
+// The outputs of a night. Their links are relative to its directory.
+#pragma once
+
+#include <string>
+
+#include "reports/suite/digest.h"
+
+namespace cleave {
+
+/// index.html. It needs no script, and folds long lists so that the browser need not lay them out.
+std::string NightPage(const NightDigest& digest);
+/// junit.xml: a test case for each test, whose name is the same every night.
+std::string NightJUnit(const NightDigest& digest);
+/// summary.json, with every run.
+std::string NightJson(const NightDigest& digest);
+/// summary.md, which stays far below the 1 MiB that a job summary of GitHub may have.
+std::string NightMarkdown(const NightDigest& digest);
+/// For a terminal.
+std::string NightText(const NightDigest& digest);
+
+}  // namespace cleave

@@ -1,0 +1,119 @@
+// Tests what the runs of a night add up to, and that all outputs say so.
+#include <gmock/gmock.h>
+
+#include "reports/suite/night_pages.h"
+#include "reports/suite/sample_night_test.h"
+#include "reports/suite/trend.h"
+
+namespace cleave {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+
+TEST(Night, TheWorstRunDecidesTheExitCodeAndJUnitAgrees) {
+  const std::map<std::string, int> codes = {{"pp", 0},   {"pk", 0}, {"oo", 0}, {"pm", 0},
+                                            {"mm", 1},   {"m-", 2}, {"p-", 2}, {"pu", 2},
+                                            {"ue", 255}, {"ef-", 1}};
+  for (const auto& [runs, code] : codes) {
+    const Night night = SampleNight({runs});
+    EXPECT_EQ(DigestNight(night).exit_code, code) << runs;
+    EXPECT_EQ(
+        NightJUnit(DigestNight(night)).find(R"(failures="0" errors="0")") != std::string::npos,
+        code == 0)
+        << runs;
+  }
+}
+
+TEST(Night, TheBudgetMayCutSeedsButNoTest) {
+  for (const auto& [runs, code] : std::map<std::string, int>{{"p-", 0}, {"--", 2}, {"m-", 1}}) {
+    Night night = SampleNight({"pp", runs});
+    night.out_of_budget = true;
+    EXPECT_EQ(DigestNight(night).exit_code, code) << runs;
+  }
+}
+
+TEST(Night, ACanaryMayDemandAShareOfItsRuns) {
+  for (const auto& [runs, code] : std::map<std::string, int>{{"ppppm", 0}, {"pppmm", 1}}) {
+    Night night = SampleNight({runs});
+    night.tests[0].at_least = 0.8;
+    EXPECT_EQ(DigestNight(night).exit_code, code) << runs;
+  }
+}
+
+TEST(Night, ShardsShareAllRunsEvenly) {
+  Night night = SampleNight({"---", "-", "-----", "--"});
+  for (night.shards = 1; night.shards < 14; ++night.shards) {
+    std::set<std::pair<size_t, uint64_t>> all;
+    for (night.shard = 1; night.shard <= night.shards; ++night.shard) {
+      const size_t before = all.size();
+      const auto seeds = SeedsOfShard(night);
+      for (size_t test = 0; test < seeds.size(); ++test) {
+        for (const uint64_t seed : seeds[test]) EXPECT_TRUE(all.emplace(test, seed).second);
+      }
+      EXPECT_LE(all.size() - before, (10 + night.shards) / night.shards);
+    }
+    EXPECT_EQ(all.size(), 11U);
+  }
+}
+
+TEST(Night, ATestIsFixedOnlyIfItsRunsSaySo) {
+  const Night before = SampleNight({"pp", "pp", "fp", "ff", "kk", "ff", "ff"});
+  const Night now = SampleNight({"pp", "pf", "pp", "kg", "kg", "pe"});
+  std::vector<std::string> changes;
+  for (const TestChange& test : DigestNight(now, &before).changes)
+    changes.push_back(test.test + " " + test.change);
+  EXPECT_THAT(changes, ElementsAre("t1 new", "t4 new", "t2 fixed", "t3 still failing",
+                                   "t5 not judged", "t6 not judged"));
+}
+
+TEST(Night, EveryOutputHasTheSentenceTheReportAndTheCommand) {
+  const Night night = SampleNight({"pf", "fg", "ke"});
+  const NightDigest digest = DigestNight(night);
+  ASSERT_EQ(digest.groups.size(), 4U);
+  EXPECT_EQ(digest.groups[0].cause, "stale-read");
+  EXPECT_EQ(digest.groups[0].tests.size(), 2U);
+  for (const auto render : {NightPage, NightJUnit, NightMarkdown}) {
+    for (const char* text : {"A read returned", "runs/t0/1/report.html", "runs/t2/1/output.log",
+                             "cleave test raft --seed 1", "tracker.example/7"}) {
+      EXPECT_THAT(render(digest), HasSubstr(text));
+    }
+    EXPECT_THAT(render(digest), Not(HasSubstr("returned <b>")));
+  }
+  EXPECT_EQ(ParseJson(NightJson(digest))["counts"]["failed"], 3);
+}
+
+TEST(Night, ARunSurvivesJsonUnlessItPointsOutOfItsNight) {
+  NightRun run = SampleNight({"k"}).runs[0];
+  run.first.anomalies = {{"lost", "lost write", "It is gone."}};
+  run.alone = run.first;
+  EXPECT_EQ(DumpJson(ToJson(NightRunFromJson(ToJson(run)))), DumpJson(ToJson(run)));
+  for (const char* directory : {"", "/runs", "runs/../..", "https://tracker.example"}) {
+    run.first.directory = directory;
+    EXPECT_THROW(NightRunFromJson(ToJson(run)), std::runtime_error) << directory;
+  }
+}
+
+TEST(Trend, TheEndsOfTheIntervalAreWhereTheScoreTestBeginsToReject) {
+  EXPECT_NEAR(FailureRate(0, 10).high, 0.2775, 1e-4);
+  EXPECT_LT(FailureRate(0, 0).value, 0);
+  for (size_t failures = 1; failures < 30; ++failures) {
+    const TrendPoint rate = FailureRate(failures, 30);
+    const auto score = [&rate](double p) { return (rate.value - p) / std::sqrt(p * (1 - p) / 30); };
+    EXPECT_NEAR(score(rate.low), 1.96, 1e-3);
+    EXPECT_NEAR(score(rate.high), -1.96, 1e-3);
+  }
+}
+
+TEST(Trend, CountsOnlyRunsWithAVerdictAndSortsTheNights) {
+  const TrendNight last = TrendOf(SampleNight({"pfkpu"}), "last/index.html");
+  EXPECT_EQ(TrendWords(last.all.points[2], TrendUnit::kMilliseconds), "3.0 ms (2.0 ms to 4.0 ms)");
+  TrendNight first = TrendOf(SampleNight({"e"}), "");
+  first.started = "2025";
+  EXPECT_THAT(TrendPage({last, first}),
+              HasSubstr("last night 2 of 4 runs failed, 50 % (15 % to 85 %)"));
+}
+
+}  // namespace
+}  // namespace cleave

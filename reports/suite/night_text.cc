@@ -1,0 +1,103 @@
+// Writes the summary of a night as Markdown, and for a terminal.
+#include <algorithm>
+#include <span>
+
+#include "reports/html.h"
+#include "reports/suite/night_pages.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kMostChanges = 50, kMostGroups = 20, kMostTestsOfGroup = 3;
+
+template <class Item>
+std::span<const Item> FirstOf(const std::vector<Item>& items, size_t most) {
+  return {items.data(), std::min(items.size(), most)};
+}
+
+std::string LeftOut(size_t all, size_t most, const std::string& noun) {
+  return all <= most ? "" : "\nindex.html has " + CountOf(all - most, "more " + noun) + ".\n";
+}
+
+std::string OneLine(const std::string& text) {
+  std::string line = Printable(Shorten(text, 2000));
+  std::replace(line.begin(), line.end(), '\n', ' ');
+  return line;
+}
+
+/// A sentence may quote whatever a store has returned.
+std::string Markdown(const std::string& text) {
+  std::string out;
+  for (const char c : OneLine(text)) {
+    if (std::string_view("\\`*_[]<>|&~$").find(c) != std::string_view::npos) out += '\\';
+    out += c;
+  }
+  return out;
+}
+
+std::string GroupTitle(const RunGroup& group) {
+  return std::string(StatusHeading(group.status)) + ": " + group.cause + ", " +
+         CountOf(group.runs, "run") + (group.ticket.empty() ? "" : ", " + group.ticket);
+}
+
+std::string ChangesMarkdown(const NightDigest& digest) {
+  std::string text = "\n### Changes since " + Markdown(digest.against) + "\n\n";
+  if (digest.changes.empty()) return text + "No test failed in either night.\n";
+  text += "| change | test | before | now |\n|---|---|---|---|\n";
+  for (const TestChange& test : FirstOf(digest.changes, kMostChanges)) {
+    text += "| " + test.change + " | " + Markdown(test.test) + " | " + Markdown(test.before) +
+            " | " + Markdown(test.now) + " |\n";
+  }
+  return text + LeftOut(digest.changes.size(), kMostChanges, "test");
+}
+
+}  // namespace
+
+std::string NightMarkdown(const NightDigest& digest) {
+  std::string text =
+      "## " + Markdown(digest.title) + ": " + digest.verdict() + "\n\n" + digest.headline + "\n";
+  for (const std::string& problem : digest.night->problems)
+    text += "\n> " + Markdown(problem) + "\n";
+  if (!digest.against.empty()) text += ChangesMarkdown(digest);
+  for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
+    text += "\n### " + Markdown(GroupTitle(group)) + "\n";
+    for (const TestDigest& test : FirstOf(group.tests, kMostTestsOfGroup)) {
+      const NightRun& run = *test.runs.front();
+      text += "\n**" + Markdown(test.test->name) + "**: " + Markdown(run.sentence) + " See " +
+              Markdown(EvidencePath(run.first)) + ".\n\n    " + OneLine(test.Command(run)) + "\n";
+    }
+    text += LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
+  }
+  return text + LeftOut(digest.groups.size(), kMostGroups, "group");
+}
+
+std::string NightText(const NightDigest& digest) {
+  std::string text;
+  for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
+    text += "\n" + OneLine(GroupTitle(group)) + "\n";
+    for (const TestDigest& test : FirstOf(group.tests, kMostTestsOfGroup)) {
+      const NightRun& run = *test.runs.front();
+      text += "  " + OneLine(test.test->name + ": " + run.sentence) + "\n    " +
+              OneLine(test.Command(run)) + "\n";
+    }
+    text += LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
+  }
+  text += LeftOut(digest.groups.size(), kMostGroups, "group");
+  if (!digest.against.empty()) {
+    text +=
+        "\nChanges since " + OneLine(digest.against) + (digest.changes.empty() ? ": none\n" : "\n");
+  }
+  for (const TestChange& test : FirstOf(digest.changes, kMostChanges)) {
+    text += OneLine("  " + test.change + ": " + test.test + " (before: " + test.before +
+                    "; now: " + test.now) +
+            ")\n";
+  }
+  text += LeftOut(digest.changes.size(), kMostChanges, "test");
+  std::string verdict = digest.verdict();
+  for (char& c : verdict) c = static_cast<char>(std::toupper(c));
+  text += "\n" + verdict + ": " + digest.headline + "\n";
+  for (const std::string& problem : digest.night->problems) text += "  " + OneLine(problem) + "\n";
+  return text;
+}
+
+}  // namespace cleave

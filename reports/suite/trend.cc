@@ -1,0 +1,168 @@
+// See trend.h.
+#include "reports/suite/trend.h"
+
+#include <algorithm>
+#include <cmath>
+#include <span>
+
+#include "reports/frame.h"
+#include "reports/html.h"
+#include "reports/suite/digest.h"
+#include "reports/suite/folding.h"
+
+namespace cleave {
+namespace {
+
+constexpr std::array kTrendTitles = {"Failure rate", "Recovery time", "Latency, p50",
+                                     "Latency, p99"};
+constexpr size_t kMostChartedPoints = 20'000;  // tests × nights: about 10 MB of charts
+
+TrendUnit UnitOfFigure(size_t figure) {
+  return figure == 0 ? TrendUnit::kShare : TrendUnit::kMilliseconds;
+}
+
+/// The median and the quartiles over all runs that have measured it, by the nearest rank.
+TrendPoint Quartiles(std::span<const TestDigest> tests, double RunAttempt::*figure) {
+  std::vector<double> values;
+  for (const TestDigest& test : tests) {
+    for (const NightRun* run : test.runs) {
+      if (run->first.error.empty() && run->first.*figure >= 0) values.push_back(run->first.*figure);
+    }
+  }
+  if (values.empty()) return {};
+  std::sort(values.begin(), values.end());
+  const auto quartile = [&values](size_t q) { return values[(values.size() * q + 3) / 4 - 1]; };
+  return {quartile(2), quartile(1), quartile(3)};
+}
+
+TrendFigures FiguresOfTests(std::span<const TestDigest> tests) {
+  TrendFigures figures;
+  for (const TestDigest& test : tests) {
+    figures.failures += test.failures();
+    figures.decided += test.decided();
+  }
+  figures.points = {FailureRate(figures.failures, figures.decided),
+                    Quartiles(tests, &RunAttempt::recovery), Quartiles(tests, &RunAttempt::p50),
+                    Quartiles(tests, &RunAttempt::p99)};
+  return figures;
+}
+
+/// Of one test, or with "" of all.
+std::string TrendCharts(const std::vector<TrendNight>& nights, const std::string& test) {
+  std::string html;
+  for (size_t figure = 0; figure < kTrendTitles.size(); ++figure) {
+    std::vector<std::string> labels;
+    std::vector<TrendPoint> points;
+    for (const TrendNight& night : nights) {
+      labels.push_back(night.label);
+      points.push_back(test.empty()                 ? night.all.points[figure]
+                       : night.tests.contains(test) ? night.tests.at(test).points[figure]
+                                                    : TrendPoint());
+    }
+    html += TrendChart(kTrendTitles[figure], UnitOfFigure(figure), labels, points);
+  }
+  return "<div class=\"trend\">" + html + "</div>";
+}
+
+std::string RateWords(const TrendFigures& figures) {
+  if (figures.decided == 0) return "no run has a verdict";
+  return Grouped(figures.failures) + " of " + CountOf(figures.decided, "run") + " failed, " +
+         TrendWords(FailureRate(figures.failures, figures.decided), TrendUnit::kShare);
+}
+
+std::string NightTable(const std::vector<TrendNight>& nights) {
+  std::vector<Row> rows;
+  for (auto night = nights.rbegin(); night != nights.rend(); ++night) {
+    const TrendFigures& all = night->all;
+    rows.push_back({night->link.empty() ? Span("mark", night->label)
+                                        : "<a class=\"mark\" href=\"" + Escape(night->link) +
+                                              "\">" + Escape(night->label) + "</a>",
+                    VerdictBadge(night->verdict),
+                    Grouped(all.failures) + " of " + Grouped(all.decided),
+                    night->undecided == 0 ? "" : Grouped(night->undecided),
+                    Span("mark", TrendWords(all.points[0], TrendUnit::kShare))});
+    for (size_t figure = 1; figure < all.points.size(); ++figure) {
+      rows.back().push_back(TrendValue(all.points[figure].value, TrendUnit::kMilliseconds));
+    }
+  }
+  return TableOfKnown(
+      {"Night", "Verdict", "Failed", "No verdict", "Failure rate", "Recovery", "p50", "p99"}, rows,
+      "The newest night comes first");
+}
+
+std::string TrendsByTest(const std::vector<TrendNight>& nights) {
+  std::map<std::string, TrendFigures> sums;
+  for (const TrendNight& night : nights) {
+    for (const auto& [name, figures] : night.tests) {
+      sums[name].failures += figures.failures;
+      sums[name].decided += figures.decided;
+    }
+  }
+  std::vector<std::pair<std::string, TrendFigures>> tests(sums.begin(), sums.end());
+  std::stable_sort(tests.begin(), tests.end(), [](const auto& a, const auto& b) {
+    return a.second.failures > b.second.failures;
+  });
+  size_t charted = 0;
+  return InParts(tests, 50, [&](const auto& part) {
+    std::string html;
+    for (const auto& [name, sum] : part) {
+      charted += std::max<size_t>(nights.size(), 20);  // the axes take room too
+      const std::string words = name + ": " + RateWords(sum);
+      html += charted <= kMostChartedPoints ? Fold(words, TrendCharts(nights, name))
+                                            : "<p>" + Escape(words) + "</p>";
+    }
+    return html;
+  });
+}
+
+}  // namespace
+
+TrendPoint FailureRate(size_t failures, size_t runs) {
+  if (runs == 0) return {};
+  constexpr double kZ = 1.959964;
+  const auto n = static_cast<double>(runs), k = static_cast<double>(failures);
+  const double middle = (k + kZ * kZ / 2) / (n + kZ * kZ);
+  const double half = kZ * std::sqrt(k * (n - k) / n + kZ * kZ / 4) / (n + kZ * kZ);
+  return {k / n, failures == 0 ? 0 : middle - half, failures == runs ? 1 : middle + half};
+}
+
+TrendNight TrendOf(const Night& night, const std::string& link) {
+  const NightDigest digest = DigestNight(night);
+  TrendNight trend{night.suite,
+                   night.started,
+                   StartOf(night),
+                   link,
+                   digest.verdict(),
+                   0,
+                   FiguresOfTests(digest.tests),
+                   {}};
+  trend.undecided = night.runs.size() - trend.all.decided;
+  for (const TestDigest& test : digest.tests)
+    trend.tests[test.test->name] = FiguresOfTests({&test, 1});
+  return trend;
+}
+
+std::string TrendPage(std::vector<TrendNight> nights) {
+  std::stable_sort(nights.begin(), nights.end(),
+                   [](const TrendNight& a, const TrendNight& b) { return a.started < b.started; });
+  const TrendNight& last = nights.back();
+  Frame frame;
+  frame.title = "Trend of " + last.suite;
+  frame.navigation =
+      R"(<a href="#all">All tests</a><a href="#tests">By test</a><a href="#nights">Nights</a>)";
+  frame.body =
+      "<div class=\"banner " + last.verdict + "\"><p class=\"what\">" +
+      Escape(frame.title + " · " + CountOf(nights.size(), "night")) + "</p><h1>In the last night " +
+      RateWords(last.all) +
+      ".</h1></div><section id=\"all\"><h2>All tests</h2><p class=\"quiet\">The bars of the "
+      "failure rate "
+      "show its 95 % confidence interval. Known failures count, and runs without a verdict do not. "
+      "Times are medians over the runs of a night, with bars between the quartiles.</p>" +
+      TrendCharts(nights, "") + "</section><section id=\"tests\"><h2>By test</h2>" +
+      TrendsByTest(nights) + "</section><section id=\"nights\"><h2>Nights</h2>" +
+      NightTable(nights) + "</section>";
+  frame.footer = "Written by <code>cleave trend</code>.";
+  return RenderFrame(frame);
+}
+
+}  // namespace cleave
