@@ -3,6 +3,7 @@ add_subdirectory(history)
 add_subdirectory(run)
 add_subdirectory(cluster)
 add_subdirectory(controller)
+add_subdirectory(suite)
 add_subdirectory(cli)
 
 if(CLEAVE_TESTS)

@@ -88,6 +88,7 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       {"harness/controller",
        {"harness/history", "harness/run", "harness/cluster", "checkers", "workloads", "targets",
         "nemesis", "reports"}},
+      {"harness/suite", {"harness/history", "harness/run", "reports"}},
       // The precompiled headers.
       {"harness", {"harness/history", "harness/run"}},
   };

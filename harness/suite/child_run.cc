@@ -1,0 +1,202 @@
+// See child_run.h. The child has a store of its own below running/. Its run is moved into place
+// when the child has ended.
+#include "harness/suite/child_run.h"
+
+#include <sys/mman.h>
+#include <sys/prctl.h>
+
+#include <csignal>
+#include <cstdlib>
+#include <thread>
+
+#include "harness/base/child_process.h"
+#include "harness/base/random.h"
+#include "harness/base/write_file.h"
+#include "harness/run/run_directory.h"
+#include "harness/run/secrets.h"
+#include "harness/suite/run_files.h"
+#include "harness/suite/stopwatch.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// How long a run that is stopped may take to judge what it has recorded. Schedulers usually wait
+/// for 30 s between SIGTERM and SIGKILL.
+constexpr double kGraceSeconds = 20;
+
+struct ChildEnd {
+  std::string how, output;
+  double seconds = 0, load = 0;
+  bool timed_out = false, disk_full = false;
+};
+
+std::map<std::string, std::string> OwnEnvironment() {
+  std::map<std::string, std::string> variables;
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string text = *entry;
+    variables.emplace(text.substr(0, text.find('=')), text.substr(text.find('=') + 1));
+  }
+  return variables;
+}
+
+void WatchMachine(const fs::path& directory, ChildEnd* end) {
+  double load = 0;
+  getloadavg(&load, 1);
+  end->load = std::max(end->load, load / std::max(1U, std::thread::hardware_concurrency()));
+  std::error_code unknown;
+  end->disk_full |= fs::space(directory, unknown).available < RunDirectory::kMinimumSpace;
+}
+
+ChildEnd RunProgram(std::vector<std::string> words, double timeout, const NightDirectory& night,
+                    const std::atomic<bool>& stop) {
+  static const std::string program = fs::read_symlink("/proc/self/exe");
+  words.insert(words.begin(), program);
+  // The output stays in memory until its secrets are taken out.
+  const ScopedFd output(Checked(memfd_create("output", MFD_CLOEXEC), "memfd_create"));
+  // The lock is the child's standard input, so nobody resumes the night while a child still lives.
+  ChildProcess child({words, OwnEnvironment(), ".", night.lock(), output.get(), output.get()});
+  const Stopwatch running;
+  Stopwatch stopping;
+  ChildEnd end;
+  for (int64_t tick = 0, signals = 0; child.Running(); ++tick) {
+    if (tick % 25 == 0) WatchMachine(night.path(), &end);
+    if (signals == 0) {
+      stopping = Stopwatch();
+      end.timed_out = timeout > 0 && running.seconds() > timeout;
+    }
+    // The first signal ends the run early, and the second skips its final reads.
+    if (signals == 0 ? stop || end.timed_out || end.disk_full
+                     : signals == 1 && stopping.seconds() > 1) {
+      kill(child.pid(), SIGINT);
+      ++signals;
+    }
+    if (signals > 0 && stopping.seconds() > (end.timed_out ? std::clamp(timeout, 3.0, kGraceSeconds)
+                                                           : kGraceSeconds))
+      break;
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  }
+  WatchMachine(night.path(), &end);
+  end.how = child.End();
+  end.seconds = running.seconds();
+  end.output = ReadFileEnd("/proc/self/fd/" + std::to_string(output.get()), uint64_t{1} << 20);
+  return end;
+}
+
+/// Returns where the run was, or "" if the store has none.
+std::string MoveRun(const fs::path& store, const fs::path& to) {
+  std::error_code ignored;
+  fs::path from;
+  // The link `latest` is no help on a file system without links.
+  for (const auto& family : fs::directory_iterator(store, ignored)) {
+    if (family.is_symlink()) continue;
+    for (const auto& run : fs::directory_iterator(family, ignored)) {
+      if (!run.is_symlink()) from = run;
+    }
+  }
+  if (!from.empty()) {
+    fs::create_directories(to.parent_path());
+    fs::rename(from, to);
+  }
+  fs::remove_all(store, ignored);
+  return from;
+}
+
+/// Servers stop on a full disk, and when a scheduler signals every process of a job. Neither
+/// excuses wrong data.
+bool ShowsWrongData(const RunAttempt& attempt) {
+  return std::any_of(attempt.anomalies.begin(), attempt.anomalies.end(),
+                     [](const SeenAnomaly& seen) {
+                       return seen.name != "did-not-recover" && seen.name != "crashed";
+                     });
+}
+
+/// Whether the run has a verdict that a repetition must not replace.
+bool IsFinished(const RunAttempt& attempt, bool disk_full = false) {
+  if (attempt.verdict == "valid" || ShowsWrongData(attempt)) return true;
+  return !disk_full && !attempt.verdict.empty() && attempt.error.empty();
+}
+
+void ExplainEnd(const ChildEnd& end, double timeout, RunAttempt* attempt) {
+  attempt->seconds = end.seconds;
+  attempt->load = end.load;
+  if (!attempt->verdict.empty() && attempt->error != kInterruptedRun) return;
+  if (end.timed_out) {
+    attempt->error = "timeout";
+    attempt->reason = "The run was stopped after " + Duration(static_cast<int64_t>(timeout * 1e9)) +
+                      ". If it needs longer, give its row a \"timeout\".";
+    return;
+  }
+  const bool killed = (end.how + end.output).find("killed by signal") != std::string::npos;
+  attempt->error = killed ? "crash" : "environment";
+  attempt->reason = "The run did not come to its end: " + end.how + ".\n" + end.output;
+}
+
+/// Makes texts fit for the night's files: without secrets, and with paths that still exist.
+void CleanTexts(const ChildRun& run, const std::string& old_path, RunAttempt* attempt,
+                std::string* output) {
+  const auto clean = [&](std::string& text, size_t most) {
+    for (size_t at = 0; !old_path.empty() && (at = text.find(old_path, at)) != std::string::npos;) {
+      text.replace(at, old_path.size(), run.directory);
+    }
+    text = Shorten(run.redact(text), most);
+  };
+  constexpr size_t kLongestSentence = 600;
+  clean(*output, SIZE_MAX);
+  clean(attempt->reason, kLongestSentence);
+  clean(attempt->store_version, kLongestSentence);
+  for (SeenAnomaly& seen : attempt->anomalies) clean(seen.sentence, kLongestSentence);
+}
+
+std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store) {
+  std::vector<std::string> words = {
+      "test",          "--quiet", "--seed",      std::to_string(run.seed),
+      "--suite-store", store,     "--suite-pid", std::to_string(getpid())};
+  words.insert(words.end(), run.test->words.begin(), run.test->words.end());
+  return words;
+}
+
+}  // namespace
+
+std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& night,
+                                   const std::atomic<bool>& stop) {
+  const fs::path directory = night.path() / run.directory;
+  const fs::path store =
+      night.path() / "running" / std::to_string(Random::For(0, run.directory).Next());
+  std::string old_path = MoveRun(store, directory);
+  RunAttempt attempt = ReadAttempt(directory);
+  ChildEnd end;
+  if (!IsFinished(attempt)) {
+    fs::remove_all(directory);
+    end = RunProgram(TestCommand(run, store), run.test->timeout, night, stop);
+    old_path = MoveRun(store, directory);
+    attempt = ReadAttempt(directory);
+    if ((end.disk_full || (stop && !end.timed_out)) && !IsFinished(attempt, end.disk_full)) {
+      fs::remove_all(directory);
+      if (!end.disk_full) return std::nullopt;
+      throw std::runtime_error("the disk of " + night.path().string() + " is full");
+    }
+  } else if (!fs::exists(directory / "junit.xml")) {  // the last file that a run writes
+    RunProgram({"report", directory}, run.test->timeout, night, stop);
+    attempt = ReadAttempt(directory);
+  }
+  // A violation needs no end of its run.
+  if (attempt.verdict == "invalid" && attempt.error == kInterruptedRun && !end.timed_out)
+    attempt.error.clear();
+  if (attempt.verdict.empty()) RedactLogs(directory / "nodes");  // the run did not get that far
+  ExplainEnd(end, run.test->timeout, &attempt);
+  CleanTexts(run, old_path, &attempt, &end.output);
+  attempt.directory = run.directory;
+  fs::create_directories(directory);
+  if (!fs::exists(directory / "output.log")) ReplaceFile(directory / "output.log", end.output);
+  return attempt;
+}
+
+void DieWithSuite(int suite_pid) {
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (getppid() != suite_pid) std::raise(SIGKILL);  // it died before
+}
+
+}  // namespace cleave

@@ -1,0 +1,31 @@
+// Runs one `cleave test` as a child process with a deadline, so that a hang or a crash costs only
+// this run. The child dies with the thread that started it.
+#pragma once
+
+#include <atomic>
+#include <optional>
+#include <string>
+
+#include "harness/suite/night_directory.h"
+#include "harness/suite/suite.h"
+
+namespace cleave {
+
+struct ChildRun {
+  const SuiteTest* test = nullptr;
+  uint64_t seed = 0;
+  std::string directory;  // where its files end up, relative to the night
+  Redactor redact;
+};
+
+/// Blocks until the run is over; several threads may call it. If an earlier call was killed after
+/// the run had its verdict, returns this verdict without a new run. Returns nothing if `stop` ended
+/// the run before it found a violation. Throws if the disk is full. In these two cases the run's
+/// files are removed.
+std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& night,
+                                   const std::atomic<bool>& stop);
+
+/// The child's side: asks the kernel to kill this process when the suite dies.
+void DieWithSuite(int suite_pid);
+
+}  // namespace cleave

@@ -1,0 +1,113 @@
+// See classify.h. Invariant: an anomaly that the suite does not account for never ends up green.
+#include "harness/suite/classify.h"
+
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <cstdio>
+
+#include "harness/base/words.h"
+
+namespace cleave {
+namespace {
+
+using Patterns = std::vector<std::string>;
+
+std::string Hyphenated(std::string text) {
+  std::replace(text.begin(), text.end(), ' ', '-');
+  return text;
+}
+
+bool IsAmong(const SeenAnomaly& seen, const Patterns& patterns) {
+  return std::any_of(patterns.begin(), patterns.end(), [&seen](const std::string& pattern) {
+    const auto matches = [&pattern](const std::string& word) {
+      return fnmatch(Hyphenated(pattern).c_str(), Hyphenated(word).c_str(), FNM_CASEFOLD) == 0;
+    };
+    return matches(seen.name) || matches(seen.kind);
+  });
+}
+
+std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation) {
+  for (const KnownFailure& known : expectation.known) {
+    if (IsAmong(seen, known.anomalies)) return known.ticket;
+  }
+  return "";
+}
+
+/// A ticket excuses only its own anomalies.
+void Blame(std::vector<SeenAnomaly> wrong, const Expectation& expectation, NightRun* run) {
+  const auto known = [&](const SeenAnomaly& seen) { return !TicketOf(seen, expectation).empty(); };
+  const bool all_known = std::all_of(wrong.begin(), wrong.end(), known);
+  if (!all_known) std::erase_if(wrong, known);
+  run->status = all_known ? RunStatus::kKnown : RunStatus::kFailed;
+  run->ticket = TicketOf(wrong[0], expectation);
+  run->sentence = wrong[0].sentence;
+  for (const SeenAnomaly& seen : wrong) {
+    if (std::count(run->causes.begin(), run->causes.end(), seen.name) == 0)
+      run->causes.push_back(seen.name);
+  }
+}
+
+void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, NightRun* run) {
+  const auto set = [run](RunStatus status, const Patterns& causes, const std::string& sentence) {
+    run->status = status;
+    run->causes = causes;
+    run->sentence = sentence;
+    run->ticket.clear();
+  };
+  set(RunStatus::kPassed, {}, "");
+  std::vector<SeenAnomaly> wrong = attempt.anomalies;
+  const bool shown = std::any_of(wrong.begin(), wrong.end(), [&](const SeenAnomaly& seen) {
+    return IsAmong(seen, expectation.expect);
+  });
+  const bool affected = IsAffected(expectation.versions, attempt.store_version);
+  std::erase_if(wrong, [&](const SeenAnomaly& seen) {
+    if (IsAmong(seen, expectation.never)) return false;
+    // One defect shows as many anomalies, so the expected one may have company.
+    return shown || IsAmong(seen, expectation.allow) ||
+           (!affected && IsAmong(seen, expectation.versions.instead));
+  });
+  if (!wrong.empty()) return Blame(std::move(wrong), expectation, run);
+  if (!attempt.error.empty()) return set(RunStatus::kError, {attempt.error}, attempt.reason);
+  if (attempt.anomalies.empty() && attempt.verdict != "valid") {
+    return set(RunStatus::kUndecided, {attempt.verdict}, attempt.reason);
+  }
+  if (shown || expectation.expect.empty()) return;
+  const std::string expected =
+      expectation.expect[0] == "*" ? "anomaly" : Join(expectation.expect, " or ");
+  if (affected) {
+    return set(RunStatus::kMissed, {"no " + expected},
+               "The run was valid: the expected " + expected + " did not appear.");
+  }
+  set(RunStatus::kOtherVersion, {expected},
+      "This is " + attempt.store_version + ". " + VersionsInWords(expectation.versions));
+}
+
+bool OnlyDidNotRecover(const NightRun& run) {
+  return run.status == RunStatus::kFailed && run.causes == Patterns{"did-not-recover"};
+}
+
+}  // namespace
+
+void ClassifyRun(const Expectation& expectation, NightRun* run) {
+  ClassifyAttempt(expectation, run->first, run);
+  if (!run->alone || !OnlyDidNotRecover(*run)) return;
+  NightRun again;
+  ClassifyAttempt(expectation, *run->alone, &again);
+  char load[64];
+  std::snprintf(load, sizeof load, " The load was up to %.1f per core.", run->first.load);
+  run->sentence += load;
+  if (again.status > RunStatus::kKnown) {
+    run->sentence += " Repeated alone, the run did not pass either (" + Join(again.causes) + ").";
+    return;
+  }
+  // It is no pass, because a real failure does not repeat every time either.
+  run->status = RunStatus::kUndecided;
+  run->sentence += " Repeated alone, every node recovered.";
+}
+
+bool NeedsRepeatAlone(const NightRun& run) {
+  return !run.alone && OnlyDidNotRecover(run) && (run.first.jobs > 1 || run.first.load > 1);
+}
+
+}  // namespace cleave

@@ -1,0 +1,104 @@
+// Tests what a run means for its night, and when it runs.
+#include "harness/suite/classify.h"
+
+#include <gmock/gmock.h>
+
+#include "harness/suite/run_queue.h"
+#include "reports/suite/sample_night_test.h"
+
+namespace cleave {
+namespace {
+
+class Classify : public testing::Test {
+ protected:
+  /// "failed lost", for a run with these anomalies.
+  std::string Of(const std::vector<std::string>& anomalies, const char* otherwise = "valid") {
+    run_.first.verdict = anomalies.empty() ? otherwise : "invalid";
+    run_.first.anomalies.clear();
+    for (const std::string& name : anomalies)
+      run_.first.anomalies.push_back({name, name == "G2-item" ? "write skew" : name, ""});
+    ClassifyRun(expectation_, &run_);
+    return StatusName(run_.status) + (run_.causes.empty() ? "" : " " + run_.causes[0]);
+  }
+  Expectation expectation_;
+  NightRun run_;
+};
+
+TEST_F(Classify, TheEnvironmentIsToldApartFromTheStore) {
+  EXPECT_EQ(Of({}), "passed");
+  EXPECT_EQ(Of({}, "vacuous"), "undecided vacuous");
+  run_.first.error = "timeout";
+  EXPECT_EQ(Of({}, "unknown"), "error timeout");
+  EXPECT_EQ(Of({"lost"}), "failed lost");
+}
+
+TEST_F(Classify, ATicketExcusesOnlyItsOwnAnomaly) {
+  expectation_.known = {{{"G1*"}, "T-1"}};
+  EXPECT_EQ(Of({"G1a", "G1c"}), "known G1a");
+  EXPECT_EQ(run_.ticket, "T-1");
+  EXPECT_EQ(Of({"G1a", "lost"}), "failed lost");
+  EXPECT_EQ(run_.ticket, "");
+}
+
+TEST_F(Classify, ACanaryMustShowItsKindAndNothingForbidden) {
+  expectation_.expect = {"write-skew"};
+  expectation_.never = {"lost update"};
+  EXPECT_EQ(Of({"G2", "G2-item"}), "passed");
+  EXPECT_EQ(Of({"G2"}), "failed G2");
+  EXPECT_EQ(Of({"G2-item", "lost-update"}), "failed lost-update");
+  EXPECT_EQ(Of({}), "missed no write-skew");
+  EXPECT_EQ(Of({}, "unknown"), "undecided unknown");
+}
+
+TEST_F(Classify, ARunToCompareWithMayShowTheFindingAndNothingElse) {
+  expectation_.allow = {"write skew"};
+  EXPECT_EQ(Of({}), "passed");
+  EXPECT_EQ(Of({"G2-item"}), "passed");
+  EXPECT_EQ(Of({"G2-item", "G0"}), "failed G0");
+}
+
+TEST_F(Classify, AnotherVersionNeedNotShowTheAnomalyButExcusesNoOther) {
+  expectation_.expect = {"lost"};
+  expectation_.versions = {{"<11.6.2"}, "", "", {"G2*"}};
+  run_.first.store_version = "11.8.3";
+  EXPECT_EQ(Of({}), "other-version lost");
+  EXPECT_EQ(Of({"G2-item"}), "other-version lost");
+  EXPECT_EQ(Of({"G0"}), "failed G0");
+  EXPECT_EQ(Of({"lost"}), "passed");
+  run_.first.store_version = "10.11.3";
+  EXPECT_EQ(Of({"G2-item"}), "failed G2-item");
+}
+
+TEST_F(Classify, DidNotRecoverOnABusyMachineIsRepeatedAndNeverPasses) {
+  Of({"did-not-recover"});
+  EXPECT_FALSE(NeedsRepeatAlone(run_));
+  run_.first.load = 3;
+  EXPECT_TRUE(NeedsRepeatAlone(run_));
+  Of({"did-not-recover", "lost"});
+  EXPECT_FALSE(NeedsRepeatAlone(run_));
+  run_.alone = run_.first;
+  EXPECT_EQ(Of({"did-not-recover"}), "failed did-not-recover");
+  EXPECT_FALSE(NeedsRepeatAlone(run_));
+  run_.alone.emplace().verdict = "valid";
+  EXPECT_EQ(Of({"did-not-recover"}), "undecided did-not-recover");
+}
+
+TEST(RunQueue, RepeatsOnAnIdleMachineThenGoesRoundByRoundWithinTheBudget) {
+  Night night = SampleNight({"--", "--", "f-"});
+  night.runs[0].causes = {"did-not-recover"};
+  night.runs[0].first.jobs = 2;
+  night.runs[0].first.seconds = 50;
+  Suite suite;
+  suite.tests.resize(3);
+  for (SuiteTest& test : suite.tests) test.estimate = 1;
+  RunQueue queue(suite, night);
+  EXPECT_EQ(queue.WorkLeft(), 104);
+  EXPECT_FALSE(queue.Next(100, false));
+  EXPECT_TRUE(queue.Next(100, true).value_or(QueuedRun()).repeats);
+  std::vector<size_t> order;
+  while (const auto run = queue.Next(10, false)) order.push_back(run->test);
+  EXPECT_THAT(order, testing::ElementsAre(0U, 1U, 0U, 1U));
+}
+
+}  // namespace
+}  // namespace cleave

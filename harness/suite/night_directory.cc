@@ -1,0 +1,156 @@
+// See night_directory.h.
+#include "harness/suite/night_directory.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+
+#include <fstream>
+#include <thread>
+
+#include "harness/base/file_error.h"
+#include "harness/base/suggest.h"
+#include "harness/base/write_file.h"
+#include "harness/run/run_directory.h"
+#include "reports/suite/night_pages.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr char kPlanFile[] = "night.json", kRunsFile[] = "runs.jsonl";
+
+void WriteAndSync(const fs::path& file, int flags, std::string_view text) {
+  const ScopedFd fd(open(file.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | flags, 0666));
+  if (fd.get() < 0) ThrowFileError(errno, "cannot write", file);
+  const off_t before = lseek(fd.get(), 0, SEEK_END);
+  while (!text.empty()) {
+    const ssize_t written = write(fd.get(), text.data(), text.size());
+    if (written < 0) {
+      const int error = errno;
+      (void)!ftruncate(fd.get(), before);  // so that no later line follows half of this one
+      ThrowFileError(error, "cannot write", file);
+    }
+    text.remove_prefix(written);
+  }
+  if (fdatasync(fd.get()) != 0) ThrowFileError(errno, "cannot write", file);
+}
+
+void ReplaceAndSync(const fs::path& file, std::string_view text) {
+  WriteAndSync(file.string() + ".new", O_TRUNC, text);
+  fs::rename(file.string() + ".new", file);
+}
+
+/// `where` follows the line that is being read.
+void ReadRunLines(const fs::path& file, Night* night, std::string* where) {
+  constexpr size_t kNotYet = SIZE_MAX;
+  std::map<std::pair<std::string_view, uint64_t>, size_t> places;
+  const auto seeds = SeedsOfShard(*night);
+  for (size_t i = 0; i < seeds.size(); ++i) {
+    for (const uint64_t seed : seeds[i]) places[{night->tests[i].name, seed}] = kNotYet;
+  }
+  std::ifstream in(file, std::ios::binary);
+  size_t number = 0;
+  for (std::string line; std::getline(in, line) && !in.eof();) {
+    *where = file.string() + ", line " + std::to_string(++number);
+    NightRun run = NightRunFromJson(ParseJson(line));
+    const auto place = places.find({run.test, run.seed});
+    if (place == places.end()) throw std::runtime_error("the run is not one of this night");
+    if (place->second == kNotYet) {
+      place->second = night->runs.size();
+      night->runs.emplace_back();
+    }
+    night->runs[place->second] = std::move(run);
+  }
+  if (!in.eof() && fs::exists(file)) ThrowFileError(errno, "cannot read", file);
+}
+
+}  // namespace
+
+bool IsNight(const fs::path& directory) {
+  std::error_code absent;
+  return fs::exists(directory / kPlanFile, absent);
+}
+
+Night ReadNight(const fs::path& directory) {
+  if (!IsNight(directory)) {
+    throw UsageError(directory.string() + " is not the output of `cleave suite`: it has no " +
+                     kPlanFile);
+  }
+  std::string where = directory / kPlanFile;
+  try {
+    Night night = NightFromJson(ReadJson(where));
+    ReadRunLines(directory / kRunsFile, &night, &where);
+    return night;
+  } catch (const std::exception& error) {
+    throw UsageError("cannot read " + where + ": " + error.what());
+  }
+}
+
+std::string FolderName(const std::string& name) {
+  std::string folder = name.substr(0, 100);
+  for (char& c : folder) {
+    const auto byte = static_cast<unsigned char>(c);
+    c = static_cast<char>(std::isalnum(byte) != 0 ? std::tolower(byte)
+                          : c == '-' || c == '='  ? '-'
+                                                  : '_');
+  }
+  return folder;
+}
+
+fs::path MakeDatedDirectory(const fs::path& parent) {
+  fs::create_directories(parent);
+  std::string name;
+  do {
+    name = UtcName(std::chrono::system_clock::now());
+  } while (!fs::create_directory(parent / name));
+  std::error_code ignored;
+  fs::remove(parent / "latest", ignored);
+  fs::create_directory_symlink(name, parent / "latest", ignored);
+  return parent / name;
+}
+
+NightDirectory::NightDirectory(const fs::path& path) {
+  for (const char* name :
+       {"index.html", "junit.xml", "summary.json", "summary.md", "runs", "running", kRunsFile}) {
+    std::error_code absent;
+    if (!fs::exists(path / name, absent) || IsNight(path)) continue;
+    throw UsageError((path / name).string() +
+                     " exists and is not from a suite: choose another --output");
+  }
+  std::error_code error;
+  fs::create_directories(path, error);
+  if (error) ThrowFileError(error.value(), "cannot create", path);
+  path_ = fs::canonical(path);
+  lock_ = ScopedFd(open((path_ / ".night.lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666));
+  if (lock_.get() < 0) ThrowFileError(errno, "cannot write to", path);
+  // The runs of a suite that was just killed need a moment to die. Other errors are no obstacle,
+  // because some file systems of clusters have no locks.
+  for (int tries = 0; flock(lock_.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK; ++tries) {
+    if (tries == 100) {
+      throw UsageError("another suite is running in " + path.string() +
+                       ": each suite and each shard needs its own --output");
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+  }
+}
+
+void NightDirectory::Save(const Night& night) const {
+  std::string lines;
+  for (const NightRun& run : night.runs) lines += DumpJson(ToJson(run)) + "\n";
+  ReplaceAndSync(path_ / kPlanFile, DumpJson(ToJson(night), 1) + "\n");
+  ReplaceAndSync(path_ / kRunsFile, lines);
+}
+
+void NightDirectory::Append(const NightRun& run) const {
+  WriteAndSync(path_ / kRunsFile, O_APPEND, DumpJson(ToJson(run)) + "\n");
+}
+
+void NightDirectory::WritePages(const NightDigest& digest) const {
+  ReplaceFile(path_ / "index.html", NightPage(digest));
+  ReplaceFile(path_ / "junit.xml", NightJUnit(digest));
+  ReplaceFile(path_ / "summary.md", NightMarkdown(digest));
+  ReplaceFile(path_ / "summary.json", NightJson(digest));
+}
+
+}  // namespace cleave

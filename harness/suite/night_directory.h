@@ -1,0 +1,47 @@
+// The directory of a night. night.json has its plan, and runs.jsonl a line for each finished run.
+// These two are its whole state: the pages are made from them.
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+#include "harness/base/scoped_fd.h"
+#include "reports/suite/digest.h"
+
+namespace cleave {
+
+bool IsNight(const std::filesystem::path& directory);
+
+/// Ignores a last line that a crash has torn. A later line about a run replaces the earlier one.
+/// Throws UsageError if there is no night, or if it is damaged.
+Night ReadNight(const std::filesystem::path& directory);
+
+/// A name that is safe in a path, in a link and in the artifacts of CI services.
+std::string FolderName(const std::string& name);
+
+/// Makes PARENT/<UTC time>, and points PARENT/latest to it.
+std::filesystem::path MakeDatedDirectory(const std::filesystem::path& parent);
+
+/// The right to write to a night. Methods throw std::system_error if that fails.
+class NightDirectory {
+ public:
+  /// Creates and locks the directory. Throws UsageError if another process holds it, or if a night
+  /// would overwrite files that are not its own.
+  explicit NightDirectory(const std::filesystem::path& path);
+
+  const std::filesystem::path& path() const { return path_; }
+  /// An empty file. Whoever has this descriptor open holds the lock.
+  int lock() const { return lock_.get(); }
+
+  /// Replaces the state.
+  void Save(const Night& night) const;
+  /// Returns once the run is on disk.
+  void Append(const NightRun& run) const;
+  void WritePages(const NightDigest& digest) const;
+
+ private:
+  std::filesystem::path path_;
+  ScopedFd lock_;
+};
+
+}  // namespace cleave

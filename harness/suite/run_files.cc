@@ -1,0 +1,160 @@
+// See run_files.h.
+#include "harness/suite/run_files.h"
+
+#include <fcntl.h>
+#include <zlib.h>
+
+#include <fstream>
+#include <set>
+
+#include "harness/base/scoped_fd.h"
+#include "harness/base/write_file.h"
+#include "reports/facts.h"
+#include "reports/html.h"
+#include "reports/run_figures.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+double FigureAt(const Json& json, std::string_view key) {
+  return At(json, key).is_number() ? At(json, key).get<double>() : -1;
+}
+
+void ReadChecker(const Json& checker, RunAttempt* attempt) {
+  const std::string name = TextAt(checker, "checker"), verdict = TextAt(checker, "verdict");
+  const std::string reason = TextAt(checker, "reason");
+  if (verdict == attempt->verdict && attempt->reason.empty()) attempt->reason = reason;
+  if (name == "environment" || name == kInterruptedRun) {
+    attempt->error = name;
+    attempt->reason = reason;
+  }
+  if (name == "stats") {
+    const Json& total = At(At(checker, "data"), "total");
+    attempt->p50 = FigureAt(At(At(total, "latency-ms"), "ok"), "p50");
+    attempt->p99 = FigureAt(At(At(total, "latency-ms"), "ok"), "p99");
+  }
+  if (verdict != "invalid") return;
+  std::set<std::pair<std::string, std::string>> seen;
+  for (const Json& anomaly : ListAt(checker, "anomalies")) {
+    const auto [named, fresh] = seen.emplace(TextAt(anomaly, "name"), KindOf(anomaly));
+    if (fresh)
+      attempt->anomalies.push_back(
+          {named->first, named->second, WhatHappened(TextAt(anomaly, "explanation"))});
+  }
+  if (seen.empty()) attempt->anomalies.push_back({name, name, reason});
+}
+
+/// The longest time from the end of a fault until every node served again; -1 without faults.
+double LongestRecovery(const Json& results, const Json& test) {
+  const RunFigures figures = FiguresOf(results);
+  const double at_end = FigureAt(At(test, "recovery"), "waited");
+  double longest = figures.faults.empty() || at_end < 0 ? -1 : at_end / 1e6;
+  for (const FaultFigures& fault : figures.faults) {
+    for (const double time : fault.Recovery()) longest = std::max(longest, time);
+  }
+  return longest;
+}
+
+/// Level 1 keeps up with the fastest runs, and histories compress well anyway.
+bool WriteGzip(const fs::path& from, const fs::path& to) {
+  gzFile out = gzopen(to.c_str(), "wb1e");
+  if (out == nullptr) return false;
+  std::ifstream in(from, std::ios::binary);
+  std::vector<char> block(size_t{1} << 18);
+  bool whole = true;
+  while (whole && in.read(block.data(), std::ssize(block)).gcount() > 0) {
+    whole = gzwrite(out, block.data(), static_cast<unsigned>(in.gcount())) > 0;
+  }
+  if (gzclose(out) != Z_OK || !whole || !in.eof()) return false;
+  return fsync(ScopedFd(open(to.c_str(), O_RDONLY | O_CLOEXEC)).get()) == 0;
+}
+
+void LinkCompressedHistory(const fs::path& report) {
+  constexpr std::string_view kLink = "<a href=\"history.jsonl\">history.jsonl</a>";
+  std::string page = ReadFileEnd(report);
+  const size_t at = page.find(kLink);
+  if (at == std::string::npos) return;
+  ReplaceFile(report,
+              page.replace(at, kLink.size(), "<a href=\"history.jsonl.gz\">history.jsonl.gz</a>"));
+}
+
+}  // namespace
+
+std::string KindOf(const Json& anomaly) {
+  const std::string name = TextAt(anomaly, "name");
+  // After a migration a row of the new store can be stale, whoever reads it.
+  if (name == "stale" && At(anomaly, "detail").contains("row")) return "stale row";
+  if (name == "stale-read" || name == "stale") return "stale read";
+  if (name == "lost" || name == "lost-write") return "lost write";
+  // Two cas succeeded from the same value, so the second overwrote the result of the first.
+  if (name == "lost-update" || name == "double-cas") return "lost update";
+  if (name == "two-holders") return "two holders";
+  if (name == "duplicated") return "duplicate";
+  // Cycles of transactions and anomalies of g2 have their kind only in the explanation.
+  for (const char* kind : {"write skew", "read-only anomaly"}) {
+    const std::string said = std::string("This is a ") + kind;
+    if (TextAt(anomaly, "explanation").find(said) != std::string::npos) return kind;
+  }
+  return name;
+}
+
+RunAttempt ReadAttempt(const fs::path& run) {
+  const Json results = TryParseJson(ReadFileEnd(run / "results.json"));
+  const Json test = TryParseJson(ReadFileEnd(run / "test.json"));
+  RunAttempt attempt;
+  attempt.has_report = fs::exists(run / "report.html");
+  attempt.verdict = TextAt(results, "verdict");
+  attempt.store_version = TextAt(At(test, "target"), "version");
+  attempt.recovery = LongestRecovery(results, test);
+  for (const Json& checker : ListAt(results, "checkers")) ReadChecker(checker, &attempt);
+  return attempt;
+}
+
+void RemoveServerData(const fs::path& run) {
+  std::error_code ignored;
+  for (const auto& node : fs::directory_iterator(run / "nodes", ignored)) {
+    fs::remove_all(node.path() / "data", ignored);
+  }
+}
+
+void TrimNodeFiles(const fs::path& run) {
+  constexpr uint64_t kLongLog = uint64_t{1} << 20, kKeptOfLog = kLongLog / 4;
+  std::error_code ignored;
+  for (const auto& node : fs::directory_iterator(run / "nodes", ignored)) {
+    fs::remove(node.path() / "packets.pcap", ignored);
+    for (const auto& file : fs::directory_iterator(node, ignored)) {
+      if (file.path().extension() != ".log" || !fs::is_regular_file(file.symlink_status()) ||
+          file.file_size() <= kLongLog)
+        continue;
+      ReplaceFile(file, "[The run passed, so Cleave kept only the end of this log.]\n" +
+                            ReadFileEnd(file, kKeptOfLog));
+    }
+  }
+}
+
+void CompressHistory(const fs::path& run) {
+  const fs::path plain = run / "history.jsonl", fresh = run / "history.jsonl.gz.new";
+  if (!fs::exists(plain)) return;
+  if (!WriteGzip(plain, fresh)) {
+    fs::remove(fresh);
+    return;
+  }
+  fs::rename(fresh, run / "history.jsonl.gz");
+  LinkCompressedHistory(run / "report.html");
+  fs::remove(plain);
+}
+
+std::string ReadFileEnd(const fs::path& file, uint64_t most) {
+  std::error_code error;
+  const uint64_t size = fs::file_size(file, error);
+  if (error) return "";
+  std::string text(std::min(size, most), '\0');
+  std::ifstream in(file, std::ios::binary);
+  in.seekg(static_cast<std::streamoff>(size - text.size()));
+  text.resize(in.read(text.data(), std::ssize(text)).gcount());
+  return text;
+}
+
+}  // namespace cleave

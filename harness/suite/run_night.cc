@@ -1,0 +1,199 @@
+// See run_night.h. Each run has a thread, which waits for the child and then tidies its files.
+// Only the calling thread touches the night.
+#include "harness/suite/run_night.h"
+
+#include <cmath>
+#include <future>
+#include <list>
+#include <set>
+#include <thread>
+
+#include "harness/base/suggest.h"
+#include "harness/suite/child_run.h"
+#include "harness/suite/classify.h"
+#include "harness/suite/run_files.h"
+#include "harness/suite/run_queue.h"
+#include "harness/suite/stopwatch.h"
+
+namespace cleave {
+namespace {
+
+constexpr double kSecondsBetweenPages = 30;
+
+std::vector<std::string> TestFolders(const Suite& suite, const Night& night) {
+  std::vector<std::string> folders;
+  std::set<std::string> taken;
+  for (size_t i = 0; i < suite.tests.size(); ++i) {
+    std::string folder = suite.tests[i].folder;
+    if (folder.empty()) folder = "runs/" + FolderName(night.tests[i].name);
+    folders.push_back(taken.insert(folder).second ? folder : folder + "." + std::to_string(i + 1));
+  }
+  return folders;
+}
+
+class NightRunner {
+ public:
+  NightRunner(const Suite& suite, const NightDirectory& directory, const NightOptions& options,
+              Night* night)
+      : suite_(suite),
+        directory_(directory),
+        options_(options),
+        night_(*night),
+        folders_(TestFolders(suite, *night)),
+        queue_(suite, *night) {}
+  ~NightRunner() { stop_ = true; }
+
+  void Run() {
+    Publish(true);
+    bool interrupted = false;
+    for (;; std::this_thread::sleep_for(std::chrono::milliseconds(20))) {
+      jobs_.remove_if([this](Job& job) { return Collect(job); });
+      interrupted |= options_.should_stop && options_.should_stop();
+      if (interrupted || SecondsLeft() <= 0) stop_ = true;
+      Guarded([this] { StartJobs(); });
+      if (jobs_.empty()) break;
+      if (options_.on_progress) options_.on_progress(Progress());
+      if (unpublished_ && published_.seconds() > kSecondsBetweenPages) Publish(false);
+    }
+    night_.out_of_budget =
+        !interrupted && night_.problems.empty() && night_.runs.size() < queue_.planned();
+    Publish(true);
+    std::error_code not_empty;
+    std::filesystem::remove(directory_.path() / "running", not_empty);
+  }
+
+ private:
+  struct Job {
+    QueuedRun queued;
+    Stopwatch age;
+    std::future<std::optional<NightRun>> result;
+  };
+
+  double SecondsLeft() const {
+    return options_.budget > 0 ? options_.budget - age_.seconds() : HUGE_VAL;
+  }
+
+  /// Every further run would meet the same error, so the night stops and can be resumed.
+  void Guarded(const std::function<void()>& step) {
+    try {
+      step();
+    } catch (const std::exception& error) {
+      if (night_.problems.empty())
+        night_.problems.push_back("The suite stopped: " + suite_.redact(error.what()));
+      stop_ = true;
+    }
+  }
+
+  void Publish(bool state) {
+    if (state) Guarded([this] { directory_.Save(night_); });
+    // Without night.json, a later suite would take the pages for somebody else's files.
+    if (IsNight(directory_.path()))
+      Guarded([this] { directory_.WritePages(DigestNight(night_, options_.earlier)); });
+    published_ = Stopwatch();
+    unpublished_ = false;
+  }
+
+  void StartJobs() {
+    while (!stop_ && std::ssize(jobs_) < options_.jobs &&
+           (jobs_.empty() || !jobs_.front().queued.repeats)) {
+      const std::optional<QueuedRun> next = queue_.Next(SecondsLeft(), jobs_.empty());
+      if (!next) return;
+      NightRun run = next->repeats ? night_.runs[*next->repeats] : NightRun();
+      run.test = night_.tests[next->test].name;
+      run.seed = next->seed;
+      jobs_.push_back(
+          {*next, Stopwatch(),
+           std::async(std::launch::async, &NightRunner::Work, this, *next, std::move(run))});
+    }
+  }
+
+  std::optional<NightRun> Work(const QueuedRun& queued, NightRun run) const {
+    const SuiteTest& test = suite_.tests[queued.test];
+    const std::string folder =
+        folders_[queued.test] + "/" + std::to_string(run.seed) + (queued.repeats ? "-alone" : "");
+    const auto attempt = RunChild({&test, run.seed, folder, suite_.redact}, directory_, stop_);
+    if (!attempt) return std::nullopt;
+    if (queued.repeats) {
+      run.alone = attempt;
+    } else {
+      run.first = *attempt;
+      run.first.jobs = options_.jobs;
+    }
+    ClassifyRun(test.expectation, &run);
+    const std::filesystem::path files = directory_.path() / folder;
+    const bool passed = run.status <= RunStatus::kOtherVersion;
+    if (passed) RemoveServerData(files);
+    if (passed && options_.compact) TrimNodeFiles(files);
+    if (!attempt->verdict.empty() && options_.compact) CompressHistory(files);
+    return run;
+  }
+
+  /// Returns whether the job is over.
+  bool Collect(Job& job) {
+    if (job.result.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return false;
+    Guarded([&] {
+      const std::optional<NightRun> run = job.result.get();
+      if (!run) return;
+      const size_t place = job.queued.repeats.value_or(night_.runs.size());
+      if (!job.queued.repeats) night_.runs.emplace_back();
+      night_.runs[place] = *run;
+      unpublished_ = true;
+      directory_.Append(*run);
+      queue_.Finished(job.queued.test, *run, place);
+      if (options_.on_result) options_.on_result(job.queued.test, *run);
+    });
+    return true;
+  }
+
+  NightProgress Progress() const {
+    NightProgress progress{night_.runs.size(), queue_.planned(), {}, 0};
+    double work = queue_.WorkLeft(), longest = 0;
+    for (const Job& job : jobs_) {
+      progress.running.push_back(night_.tests[job.queued.test].name +
+                                 (job.queued.repeats ? " (again, alone)" : ""));
+      const double left = std::max(1.0, queue_.Estimate(job.queued.test) - job.age.seconds());
+      work += left;
+      longest = std::max(longest, left);
+    }
+    progress.seconds_left =
+        std::min(std::max(longest, work / options_.jobs), std::max(0.0, SecondsLeft()));
+    return progress;
+  }
+
+  const Suite& suite_;
+  const NightDirectory& directory_;
+  const NightOptions& options_;
+  Night& night_;
+  const std::vector<std::string> folders_;
+  RunQueue queue_;
+  Stopwatch age_, published_;
+  bool unpublished_ = false;
+  std::atomic<bool> stop_ = false;
+  std::list<Job> jobs_;  // last, because its destructor waits for threads that use the rest
+};
+
+}  // namespace
+
+void ResumeNight(const Suite& suite, Night stored, Night* night) {
+  std::string difference =
+      stored.merged ? "it was merged from shards" : PlanDifference(stored, *night);
+  if (difference.empty() && stored.shard != night->shard)
+    difference = "it is shard " + std::to_string(stored.shard);
+  if (!difference.empty()) {
+    throw UsageError("the output directory holds another night: " + difference +
+                     ". Choose another --output");
+  }
+  night->started = stored.started;
+  night->runs = std::move(stored.runs);
+  std::map<std::string, const Expectation*> expectations;
+  for (size_t i = 0; i < suite.tests.size(); ++i)
+    expectations[night->tests[i].name] = &suite.tests[i].expectation;
+  for (NightRun& run : night->runs) ClassifyRun(*expectations.at(run.test), &run);
+}
+
+void RunNight(const Suite& suite, const NightDirectory& directory, const NightOptions& options,
+              Night* night) {
+  NightRunner(suite, directory, options, night).Run();
+}
+
+}  // namespace cleave

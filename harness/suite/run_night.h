@@ -1,0 +1,40 @@
+// Runs the tests of a suite, several at once, and records each result as it comes.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "harness/suite/night_directory.h"
+#include "harness/suite/suite.h"
+
+namespace cleave {
+
+struct NightProgress {
+  size_t finished = 0, planned = 0;
+  std::vector<std::string> running;  // names of tests
+  double seconds_left = 0;
+};
+
+/// The functions are called on the thread of RunNight, and each may be empty.
+struct NightOptions {
+  int jobs = 1;
+  double budget = 0;               // seconds; 0: none
+  bool compact = true;             // compress histories, and cut the logs of passed runs
+  const Night* earlier = nullptr;  // to compare with
+  std::function<bool()> should_stop;
+  std::function<void(size_t test, const NightRun&)> on_result;
+  std::function<void(const NightProgress&)> on_progress;
+};
+
+/// Takes over the runs that `stored` has finished, and judges them by the suite's present tickets.
+/// Throws UsageError if it has another plan than `night`.
+void ResumeNight(const Suite& suite, Night stored, Night* night);
+
+/// Adds the runs that the night lacks, and keeps its state and pages in `directory` up to date.
+/// `night` comes from PlanNight(suite). If something cannot be written, it stops and adds to the
+/// night's problems. No child is left when it returns.
+void RunNight(const Suite& suite, const NightDirectory& directory, const NightOptions& options,
+              Night* night);
+
+}  // namespace cleave

@@ -1,0 +1,67 @@
+// A suite: the tests of a night, and what each must show. A file or a program may make one.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "harness/suite/versions.h"
+#include "reports/suite/night.h"
+
+namespace cleave {
+
+struct KnownFailure {
+  std::vector<std::string> anomalies;
+  std::string ticket;
+};
+
+/// Anomalies are given by name or kind, with a shell's wildcards.
+struct Expectation {
+  std::vector<std::string> expect;  // one of these must appear; empty: the run must be valid
+  std::vector<std::string> never;   // must not appear beside it
+  std::vector<std::string> allow;   // may appear in a run that should otherwise be valid
+  double at_least = 0;              // see NightTest
+  AffectedVersions versions;
+  std::vector<KnownFailure> known;
+};
+
+struct SuiteTest {
+  std::string name;                  // unique in its suite
+  std::vector<std::string> words;    // of `cleave test`
+  std::vector<std::string> written;  // the same, with paths as the suite file has them
+  Expectation expectation;
+  size_t fresh_seeds = 1;
+  std::vector<uint64_t> seeds;  // if not empty, in place of fresh ones
+  double estimate = 0;          // seconds that a run will probably take
+  double timeout = 0;           // seconds after which it is stopped; 0: never
+  std::string folder;           // of its runs within the night; "": derived from the name
+  std::string control_of;       // the name of the test whose control it is
+  Json about;                   // texts for the gallery
+};
+
+/// Takes passwords and tokens out of a text.
+using Redactor = std::function<std::string(const std::string&)>;
+
+struct Suite {
+  std::string name;
+  std::vector<SuiteTest> tests;
+  Redactor redact = [](const std::string& text) { return text; };
+};
+
+/// Reads a file in the format of docs/suites.md, and expands matrices and controls. It does not
+/// know the options of `cleave test`. Throws UsageError, which names the file and the row.
+Suite ReadSuite(const std::filesystem::path& file);
+
+/// Whether a pattern with wildcards names this test, or the row that it comes from.
+bool NamesTest(const std::string& pattern, const std::string& name);
+
+/// A night without runs, whose tests are in the order of the suite's. The seeds of a test depend
+/// only on its name and on `seed`.
+Night PlanNight(const Suite& suite, const std::string& seed);
+
+/// Why runs of the two nights must not be mixed; "" if they have the same tests and seeds.
+std::string PlanDifference(const Night& a, const Night& b);
+
+}  // namespace cleave

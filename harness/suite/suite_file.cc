@@ -1,0 +1,202 @@
+// Reads a suite file. Unknown keys are errors, because a misspelt one would go unnoticed.
+#include <set>
+
+#include "harness/base/duration.h"
+#include "harness/base/suggest.h"
+#include "harness/base/user_json.h"
+#include "harness/suite/suite.h"
+#include "harness/suite/suite_values.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr size_t kMostTests = 100'000, kMostRuns = 1'000'000;
+
+void ReadSeeds(const Json& seeds, SuiteTest* test) {
+  test->seeds.clear();
+  if (seeds.is_number_unsigned() && seeds >= 1 && seeds.get<uint64_t>() <= kMostRuns) {
+    test->fresh_seeds = seeds.get<size_t>();
+    return;
+  }
+  std::set<uint64_t> seen;
+  for (const Json& seed : seeds) {
+    if (seed.is_number_unsigned() && seen.insert(seed.get<uint64_t>()).second)
+      test->seeds.push_back(seed.get<uint64_t>());
+  }
+  if (!seeds.is_array() || seeds.empty() || seen.size() != seeds.size()) {
+    throw UsageError("\"seeds\" must be a number from 1 to " + Grouped(kMostRuns) +
+                     ", or a list of different seeds");
+  }
+}
+
+/// The keys that the suite sets for all rows, and a row for itself.
+void ReadDefaults(const Json& json, SuiteTest* test) {
+  if (json.contains("seeds")) ReadSeeds(json.at("seeds"), test);
+  if (json.contains("timeout")) {
+    const Json& timeout = json.at("timeout");
+    test->timeout = static_cast<double>(ParseDuration(
+                        timeout.is_number() ? DumpJson(timeout) : SuiteText(json, "timeout"))) /
+                    1e9;
+    if (test->timeout == 0) throw UsageError("\"timeout\" must be more than 0");
+  }
+  if (!json.contains("at_least")) return;
+  const Json& share = json.at("at_least");
+  if (!share.is_number() || share < 0 || share > 1)
+    throw UsageError("\"at_least\" must be a share from 0 to 1");
+  test->expectation.at_least = share.get<double>();
+}
+
+void ReadExpectation(const Json& row, Expectation* expectation) {
+  const std::string word = TextAt(row, "expect");
+  if (word != "valid") expectation->expect = SuiteTexts(row, "expect");
+  if (word == "invalid") expectation->expect = {"*"};
+  for (const std::string key : {"never", "versions", "at_least", "compare"}) {
+    if (row.contains(key) && expectation->expect.empty())
+      throw UsageError("\"" + key + "\" needs an anomaly in \"expect\"");
+  }
+  expectation->never = SuiteTexts(row, "never");
+  if (!row.contains("versions")) return;
+  const Json& json = row.at("versions");
+  RequireKeys(json, "\"versions\"", {"affected"}, {"of", "note", "instead"});
+  expectation->versions = {SuiteTexts(json, "affected"), SuiteText(json, "of"),
+                           Join(SuiteTexts(json, "note"), " "), SuiteTexts(json, "instead")};
+  for (const std::string& range : expectation->versions.ranges) InVersionRange("", range);
+}
+
+SuiteTest WithOption(SuiteTest test, const std::string& option, const Json& value) {
+  if (value.is_structured() || value.is_null()) {
+    throw UsageError("the values of \"" + option + "\" must be strings, numbers, true or false");
+  }
+  const std::string text = value.is_string() ? value.get<std::string>() : DumpJson(value);
+  test.name += "/" + option + "=" + text;
+  if (value != false) test.written.push_back("--" + option);
+  if (!value.is_boolean()) test.written.push_back(text);
+  return test;
+}
+
+std::vector<SuiteTest> ExpandMatrix(const SuiteTest& row, const Json& matrix) {
+  if (!matrix.is_object() && !matrix.is_null())
+    throw UsageError(R"("matrix" must be like {"nodes": [3, 5]})");
+  std::vector<SuiteTest> tests = {row};
+  for (const auto& axis : matrix.items()) {
+    const Json& values = axis.value();
+    if (!values.is_array() || values.empty())
+      throw UsageError("\"" + axis.key() + "\" of the matrix must be a list of values");
+    if (tests.size() * values.size() > kMostTests)
+      throw UsageError("the matrix has more than " + Grouped(kMostTests) + " tests");
+    const std::string option = axis.key().substr(axis.key().starts_with("--") ? 2 : 0);
+    std::vector<SuiteTest> more;
+    for (const SuiteTest& test : tests) {
+      for (const Json& value : values) more.push_back(WithOption(test, option, value));
+    }
+    tests = std::move(more);
+  }
+  return tests;
+}
+
+void ReadKnown(const Json& json, std::vector<SuiteTest>* tests) {
+  if (!json.contains("known")) return;
+  const Json& list = json.at("known");
+  for (const Json& known : list.is_array() ? list : Json::array({list})) {
+    RequireKeys(known, "a known failure", {"anomaly", "ticket"}, {"test"});
+    const KnownFailure failure{SuiteTexts(known, "anomaly"), SuiteText(known, "ticket")};
+    const std::string pattern = SuiteText(known, "test");
+    bool used = false;
+    for (SuiteTest& test : *tests) {
+      if (!pattern.empty() && !NamesTest(pattern, test.name)) continue;
+      test.expectation.known.push_back(failure);
+      used = true;
+    }
+    if (!used)
+      throw UsageError("a known failure names '" + pattern + "', but there is no such test");
+  }
+}
+
+std::vector<SuiteTest> ReadRow(const Json& row, SuiteTest test) {
+  RequireKeys(row, "a test", {"name", "args"},
+              {"matrix", "seeds", "timeout", "expect", "never", "at_least", "versions", "known",
+               "control", "compare", "about"});
+  test.name = SuiteText(row, "name");
+  test.written = SuiteWords(row, "args");
+  ReadDefaults(row, &test);
+  ReadExpectation(row, &test.expectation);
+  test.about = At(row, "about");
+  std::vector<SuiteTest> tests = ExpandMatrix(test, At(row, "matrix"));
+  for (const std::string key : {"control", "compare"}) {
+    if (!row.contains(key)) continue;
+    SuiteTest control = test;
+    control.control_of = test.name;
+    control.name += "/" + key;
+    control.written = SuiteWords(row, key);
+    control.expectation = {};
+    if (key == "compare") control.expectation.allow = test.expectation.expect;
+    for (SuiteTest& one : ExpandMatrix(control, At(row, "matrix"))) tests.push_back(std::move(one));
+  }
+  ReadKnown(row, &tests);
+  return tests;
+}
+
+/// Descriptions, schedules and programs beside the suite file are found from every directory.
+std::vector<std::string> WithPathsFrom(const fs::path& folder, std::vector<std::string> words) {
+  for (size_t i = 0; i < words.size(); ++i) {
+    std::string& word = words[i];
+    const size_t value = word.starts_with("--") ? word.find('=') + 1 : 0;
+    const std::string option = value > 0 ? word.substr(0, value - 1) : i > 0 ? words[i - 1] : "";
+    if (!word.ends_with(".json") && option != "--schedule" && option != "--bin") continue;
+    const fs::path beside = folder / word.substr(value);
+    std::error_code absent;
+    if (fs::exists(beside, absent)) word = word.substr(0, value) + beside.string();
+  }
+  return words;
+}
+
+void ReadRows(const Json& rows, const SuiteTest& defaults, const fs::path& folder, Suite* suite) {
+  if (!rows.is_array() || rows.empty())
+    throw UsageError("\"tests\" must be a list of one test or more");
+  std::set<std::string> names;
+  size_t runs = 0;
+  for (size_t i = 0; i < rows.size(); ++i) {
+    try {
+      for (SuiteTest& test : ReadRow(rows[i], defaults)) {
+        if (!names.insert(test.name).second)
+          throw UsageError("its name, or a value of its matrix, is used twice");
+        runs += test.seeds.empty() ? test.fresh_seeds : test.seeds.size();
+        test.words = WithPathsFrom(folder, test.written);
+        suite->tests.push_back(std::move(test));
+      }
+    } catch (const UsageError& error) {
+      throw UsageError("row " + std::to_string(i + 1) + " (" + TextAt(rows[i], "name", "no name") +
+                       "): " + error.what());
+    }
+    if (runs > kMostRuns)
+      throw UsageError("the suite has more than " + Grouped(kMostRuns) + " runs");
+  }
+}
+
+}  // namespace
+
+Suite ReadSuite(const fs::path& file) {
+  try {
+    const Json json = ReadUserJson(file);
+    if (json.contains("version") && json.at("version") != 1)
+      throw UsageError("this Cleave reads only suites of \"version\" 1");
+    RequireKeys(json, "a suite", {"tests"},
+                {"version", "name", "seeds", "timeout", "at_least", "known"});
+    Suite suite;
+    suite.name = json.contains("name") ? SuiteText(json, "name") : file.stem().string();
+    SuiteTest defaults;
+    ReadDefaults(json, &defaults);
+    ReadRows(json.at("tests"), defaults, file.parent_path(), &suite);
+    ReadKnown(json, &suite.tests);
+    return suite;
+  } catch (const UsageError& error) {
+    throw UsageError(file.string() + ": " + error.what());
+  } catch (const std::runtime_error& unreadable) {
+    throw UsageError(unreadable.what());
+  }
+}
+
+}  // namespace cleave
