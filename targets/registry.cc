@@ -17,14 +17,6 @@
 namespace cleave {
 namespace {
 
-/// The folder with the targets that JSON files describe: the installed one, or the one in the
-/// sources.
-std::filesystem::path TargetsFolder() {
-  const auto program = std::filesystem::read_symlink("/proc/self/exe").parent_path();
-  const auto installed = (program / "../share/cleave/targets").lexically_normal();
-  return std::filesystem::exists(installed) ? installed : CLEAVE_TARGETS_SOURCE;
-}
-
 std::vector<TargetInfo> AllTargets() {
   std::vector<TargetInfo> targets = EmbeddedTargets();
   std::vector<TargetInfo> others = {
@@ -45,6 +37,12 @@ std::vector<TargetInfo> AllTargets() {
 }
 
 }  // namespace
+
+std::filesystem::path TargetsFolder() {
+  const auto program = std::filesystem::read_symlink("/proc/self/exe").parent_path();
+  const auto installed = (program / "../share/cleave/targets").lexically_normal();
+  return std::filesystem::exists(installed) ? installed : CLEAVE_TARGETS_SOURCE;
+}
 
 std::span<const TargetInfo> Targets() {
   static const std::vector<TargetInfo> kTargets = AllTargets();

@@ -11,6 +11,9 @@
 
 namespace cleave {
 
+/// The folder with the targets' files: the installed one, or the one in the sources.
+std::filesystem::path TargetsFolder();
+
 /// All targets. The compiled ones come first, in the order in which people should read them. The
 /// targets that JSON files describe follow (see DescribedTargets), including those whose file is
 /// wrong.

@@ -14,6 +14,8 @@ int ListGallery() {
               << "cleave test " << finding.target << " " << finding.holds
               << (finding.no_control.empty() ? "" : "\n  control:  none: " + finding.no_control)
               << "\n  source:   " << finding.source << " " << finding.link << "\n";
+    const AffectedVersions& versions = finding.test.expectation.versions;
+    if (!versions.ranges.empty()) std::cout << "  versions: " << VersionsInWords(versions) << "\n";
   }
   return 0;
 }
@@ -43,6 +45,9 @@ void AddRun(CLI::App* gallery, Action* action) {
       ->check(CLI::Range(1, 1000))
       ->capture_default_str();
   command->add_option("--seed", options->seed, "the first seed")->capture_default_str();
+  command->add_option("-j,--jobs", options->jobs, "runs at once")
+      ->check(CLI::Range(1, 256))
+      ->capture_default_str();
   command->add_option("--only", options->only, "run only one of the two commands of each finding")
       ->check(CLI::IsMember({"finding", "control"}));
   command->add_option("--store", options->store, "directory for the runs")->capture_default_str();
@@ -53,8 +58,10 @@ void AddRun(CLI::App* gallery, Action* action) {
       "and the runs beside it. The servers' data is removed if a run went as expected.\n"
       "Exit: 0 every finding appeared in at least four of five runs and every control was valid,\n"
       "1 otherwise, 130 after Ctrl-C, 254 bad usage, 255 a run failed, e.g. a store is not\n"
-      "installed.\n\n"
-      "Examples:\n  cleave gallery run etcd-stale-reads\n  cleave gallery run all --seeds 5");
+      "installed. A finding need not appear in a version of its store that is not known to have "
+      "it.\n\n"
+      "Examples:\n  cleave gallery run etcd-stale-reads\n  cleave gallery run all --seeds 5\n"
+      "  cleave gallery run all --only control --jobs 4");
   command->callback([action, names, options] {
     *action = [names, options] { return RunGallery(Chosen(*names), *options); };
   });

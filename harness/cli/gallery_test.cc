@@ -6,7 +6,8 @@
 #include "harness/cli/gallery/finding.h"
 #include "harness/cli/program_test.h"
 #include "harness/cli/run_gallery.h"
-#include "harness/controller/plan.h"
+#include "harness/cli/suite_rows.h"
+#include "targets/registry.h"
 
 namespace cleave {
 namespace {
@@ -20,12 +21,39 @@ TEST(Gallery, TheCommandsOfEveryFindingAndControlAreAccepted) {
     EXPECT_EQ(FindFinding(finding.name), &finding);
     EXPECT_NE(finding.breaks, finding.holds) << finding.name;
     EXPECT_FALSE(finding.why.empty() || finding.source.empty()) << finding.name;
-    for (const std::string& arguments : {finding.breaks, finding.holds}) {
-      const Plan plan = MakePlan(GalleryTestOptions(finding.target, arguments));
+    for (const SuiteTest* test : {&finding.test, &finding.control}) {
+      const Plan plan = PlanOfRow(test->words);
       EXPECT_GT(plan.options.time_limit, 0) << finding.name;
       EXPECT_LE(plan.options.time_limit, kLongest) << finding.name;
     }
   }
+}
+
+TEST(Gallery, EverySeededBugHasARowThatTheProgramAccepts) {
+  std::set<std::string> bugs, rows;
+  for (const TargetInfo& target : Targets()) {
+    if (target.bugs.empty()) continue;
+    for (const auto& bug : target.bugs) bugs.insert(bug.name);
+    for (const SuiteTest& test : ReadSuite(TargetsFolder() / target.name / "bugs.json").tests) {
+      const std::string bug = PlanOfRow(test.words).options.bug;
+      EXPECT_EQ(bug.empty(), test.expectation.expect.empty()) << test.name;
+      if (!bug.empty()) rows.insert(bug);
+    }
+  }
+  EXPECT_EQ(rows, bugs);
+}
+
+TEST(Gallery, FindingsKnowTheirVersions) {
+  const auto affected = [](const char* name, const char* version) {
+    return IsAffected(FindFinding(name)->test.expectation.versions, version);
+  };
+  for (const char* name : {"mariadb-lost-update", "galera-lost-update"}) {
+    EXPECT_TRUE(affected(name, "10.11.19-MariaDB-0+deb12u1"));
+    EXPECT_FALSE(affected(name, "11.8.3-MariaDB-0+deb13u1"));
+  }
+  EXPECT_TRUE(affected("etcd-stale-linearizable-read", "3.5.16"));
+  EXPECT_FALSE(affected("etcd-stale-linearizable-read", "3.4.42"));
+  EXPECT_TRUE(affected("mariadb-forgets-prepared", "postgres 15.20 → mariadb 10.11.19"));
 }
 
 TEST(Gallery, IsListedWithItsCommands) {

@@ -1,19 +1,16 @@
 // See run_gallery.h.
 #include "harness/cli/run_gallery.h"
 
-#include <chrono>
+#include <cmath>
 #include <iomanip>
 #include <iostream>
-#include <sstream>
 
-#include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/cli/gallery/page.h"
-#include "harness/cli/test_arguments.h"
-#include "harness/controller/judge.h"
-#include "harness/controller/plan.h"
+#include "harness/cli/suite_console.h"
+#include "harness/cli/suite_rows.h"
 #include "harness/controller/run_plan.h"
-#include "harness/run/run_directory.h"
+#include "targets/registry.h"
 
 namespace cleave {
 namespace {
@@ -22,33 +19,37 @@ namespace fs = std::filesystem;
 
 constexpr int kNotAsExpected = 1;
 
-/// Runs one of the two commands with one seed. `store` is used by this command alone, so its link
-/// `latest` points to this run.
-GalleryRun RunOnce(const Finding& finding, const std::string& arguments, uint64_t seed,
-                   const fs::path& store, bool quiet, bool* interrupted) {
-  TestOptions options = GalleryTestOptions(finding.target, arguments);
-  options.seed = seed;
-  options.store = store;
-  options.quiet = quiet;
-  Plan plan = MakePlan(options);
-  plan.brief = true;
-  const auto start = std::chrono::steady_clock::now();
-  const PlanOutcome outcome = RunPlan(plan);
-  *interrupted = outcome.interrupted;
-  std::error_code none;
-  GalleryRun run = ReadGalleryRun(fs::canonical(store / "latest", none));
-  run.seed = seed;
-  run.failed = run.failed || outcome.exit_code == kEnvironment;
-  run.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
-  return run;
+/// One of the two commands of a finding.
+struct GalleryArm {
+  const Finding* finding;
+  std::string what;  // "finding", "control" or "comparison"
+  std::vector<GalleryRun>* runs;
+};
+
+std::vector<GalleryArm> ArmsOf(std::vector<GalleryEntry>* entries, const std::string& only) {
+  std::vector<GalleryArm> arms;
+  for (GalleryEntry& entry : *entries) {
+    const char* second = entry.finding->no_control.empty() ? "control" : "comparison";
+    if (only != "control") arms.push_back({entry.finding, "finding", &entry.broken});
+    if (only != "finding") arms.push_back({entry.finding, second, &entry.clean});
+  }
+  return arms;
 }
 
-/// Removes the servers' data. It is large, and nobody needs it after a run that went as expected.
-void RemoveData(const fs::path& run) {
-  std::error_code ignored;
-  for (const auto& node : fs::directory_iterator(run / "nodes", ignored)) {
-    fs::remove_all(node.path() / "data", ignored);
+/// A test for each arm, in their order.
+Suite SuiteOfArms(const std::vector<GalleryArm>& arms, const GalleryOptions& options) {
+  Suite suite;
+  suite.name = "gallery";
+  for (const GalleryArm& arm : arms) {
+    SuiteTest& test =
+        suite.tests.emplace_back(arm.what == "finding" ? arm.finding->test : arm.finding->control);
+    test.folder = FolderName(arm.finding->name) + "/" + arm.what;
+    test.seeds.clear();
+    for (int i = 0; i < options.seeds; ++i)
+      test.seeds.push_back(options.seed + static_cast<uint64_t>(i));
   }
+  CheckSuiteRows(&suite);
+  return suite;
 }
 
 std::string SeenIn(const Finding& finding, const GalleryRun& run) {
@@ -57,47 +58,56 @@ std::string SeenIn(const Finding& finding, const GalleryRun& run) {
   return run.verdict == "valid" ? std::to_string(run.ok) + " operations ok" : run.reason;
 }
 
-void PrintRun(const Finding& finding, const char* what, const GalleryRun& run) {
-  std::cout << "  " << what << ", seed " << run.seed << ", " << std::setprecision(0) << std::fixed
-            << run.seconds << " s: " << (run.as_expected ? "as expected" : "NOT AS EXPECTED")
-            << ": " << run.verdict << ", " << SeenIn(finding, run)
-            << (run.directory.empty() ? "" : "\n    " + (run.directory / "report.html").string())
-            << std::endl;
+std::string GalleryRunText(const GalleryArm& arm, const GalleryRun& run) {
+  const bool other = !run.other_version.empty();
+  const char* outcome = run.as_expected ? "as expected"
+                        : other         ? "not in this version"
+                                        : "NOT AS EXPECTED";
+  return (arm.what == "comparison" && arm.runs->empty()
+              ? "  there is no control: " + arm.finding->no_control + "\n"
+              : "") +
+         "  " + arm.what + ", seed " + std::to_string(run.seed) + ", " +
+         std::to_string(std::lround(run.seconds)) + " s: " + outcome + ": " + run.verdict + ", " +
+         SeenIn(*arm.finding, run) + (other ? "\n    " + run.other_version : "") + "\n";
 }
 
-/// Runs one of a finding's two commands with all seeds. Returns false if the user interrupted it.
-bool RunArm(const Finding& finding, bool control, const fs::path& directory,
-            const GalleryOptions& options, std::vector<GalleryRun>* runs) {
-  const char* what = !control ? "finding" : finding.no_control.empty() ? "control" : "comparison";
-  const fs::path store = directory / finding.name / what;
-  for (int i = 0; i < options.seeds; ++i) {
-    bool interrupted = false;
-    GalleryRun run =
-        RunOnce(finding, control ? finding.holds : finding.breaks,
-                options.seed + static_cast<uint64_t>(i), store, options.quiet, &interrupted);
-    if (interrupted) return false;
-    run.as_expected = control ? IsClean(finding, run) : ShowsFinding(finding, run);
-    if (run.as_expected) RemoveData(run.directory);
-    PrintRun(finding, what, run);
-    runs->push_back(run);
-    if (run.failed) break;  // the next run would fail as well
-  }
-  return true;
+void AddGalleryRun(const GalleryArm& arm, GalleryRun run) {
+  std::error_code ignored;
+  const fs::path latest = run.directory.parent_path() / "latest";
+  fs::remove(latest, ignored);
+  fs::create_directory_symlink(run.directory.filename(), latest, ignored);
+  const auto later = [&run](const GalleryRun& other) { return other.seed > run.seed; };
+  const auto place = std::find_if(arm.runs->begin(), arm.runs->end(), later);
+  arm.runs->insert(place, std::move(run));
 }
 
-bool RunBoth(const fs::path& directory, const GalleryOptions& options, GalleryEntry* entry) {
-  const Finding& finding = *entry->finding;
-  std::cout << finding.name << ": " << finding.title << std::endl;
-  if (options.only != "control" && !RunArm(finding, false, directory, options, &entry->broken)) {
-    return false;
-  }
-  // If the environment failed, e.g. the store is not installed, the control would fail as well.
-  const bool failed = !entry->broken.empty() && entry->broken.back().failed;
-  if (options.only == "finding" || failed) return true;
-  if (!finding.no_control.empty()) {
-    std::cout << "  there is no control: " << finding.no_control << std::endl;
-  }
-  return RunArm(finding, true, directory, options, &entry->clean);
+/// Returns the problems of the night.
+std::vector<std::string> RunArms(const std::vector<GalleryArm>& arms, const GalleryOptions& options,
+                                 const fs::path& directory) {
+  const Suite suite = SuiteOfArms(arms, options);
+  Night night = PlanNight(suite, std::to_string(options.seed));
+  NightOptions how;
+  how.jobs = options.jobs;
+  how.compact = false;  // people come to the gallery to read histories and logs
+  SuiteConsole console(options.quiet, &how);
+  const Finding* last = nullptr;
+  how.on_result = [&](size_t test, const NightRun& result) {
+    const GalleryArm& arm = arms[test];
+    if (std::exchange(last, arm.finding) != arm.finding)
+      console.Print(last->name + ": " + last->title + "\n");
+    if (result.alone) {
+      console.Print("  " + result.sentence + "\n");
+    } else {
+      GalleryRun run = ReadGalleryRun(directory, result);
+      console.Print(GalleryRunText(arm, run));
+      AddGalleryRun(arm, std::move(run));
+    }
+    console.Print("    " +
+                  (directory / EvidencePath(result.alone.value_or(result.first))).string() + "\n");
+  };
+  RunNight(suite, NightDirectory(directory), how, &night);
+  console.Print("\n");
+  return night.problems;
 }
 
 std::string Count(const std::vector<GalleryRun>& runs) {
@@ -120,10 +130,11 @@ void PrintTable(const std::vector<GalleryEntry>& entries) {
     std::cout << std::left << std::setw(static_cast<int>(width) + 2) << name << std::setw(19)
               << kind << std::setw(8) << found << clean << "\n";
   };
-  std::cout << "\n";
   row("finding", "expected", "found", "control valid");
   for (const GalleryEntry& entry : entries) {
-    row(entry.finding->name, entry.finding->kind, Count(entry.broken), CountControls(entry));
+    row(entry.finding->name, entry.finding->kind, Count(entry.broken),
+        CountControls(entry) +
+            (entry.OtherVersion().empty() ? "" : "; not in this version of the store"));
   }
 }
 
@@ -132,7 +143,8 @@ int ExitCodeOf(const std::vector<GalleryEntry>& entries) {
   for (const GalleryEntry& entry : entries) {
     if (entry.Holds()) continue;
     const auto failed = [](const std::vector<GalleryRun>& runs) {
-      return !runs.empty() && runs.back().failed;
+      return std::any_of(runs.begin(), runs.end(),
+                         [](const GalleryRun& run) { return run.failed; });
     };
     if (!failed(entry.broken) && !failed(entry.clean)) return kNotAsExpected;
     code = kEnvironment;
@@ -140,46 +152,45 @@ int ExitCodeOf(const std::vector<GalleryEntry>& entries) {
   return code;
 }
 
-fs::path MakeDirectory(const fs::path& store) {
-  const fs::path gallery = fs::absolute(store) / "gallery";
-  const std::string name = UtcName(std::chrono::system_clock::now());
-  fs::create_directories(gallery / name);
-  std::error_code ignored;
-  fs::remove(gallery / "latest", ignored);
-  fs::create_directory_symlink(name, gallery / "latest", ignored);
-  return gallery / name;
-}
-
 }  // namespace
 
-TestOptions GalleryTestOptions(const std::string& target, const std::string& arguments) {
-  CLI::App app;
-  TestArguments parsed;
-  parsed.options.target = target;
-  AddTestOptions(&app, &parsed);
-  try {
-    app.parse(arguments);
-  } catch (const CLI::ParseError& error) {
-    throw UsageError("cleave test " + target + " " + arguments + ": " + error.what());
+std::span<const Finding> Findings() {
+  static const std::vector<Finding> kFindings = [] {
+    std::vector<Finding> all = ReadFindings(TargetsFolder());
+    std::stable_sort(all.begin(), all.end(), [](const Finding& a, const Finding& b) {
+      return std::less<>()(FindTarget(a.target), FindTarget(b.target));
+    });
+    return all;
+  }();
+  return kFindings;
+}
+
+const Finding* FindFinding(std::string_view name) {
+  for (const Finding& finding : Findings()) {
+    if (finding.name == name) return &finding;
   }
-  return ToTestOptions(parsed);
+  return nullptr;
 }
 
 int RunGallery(const std::vector<const Finding*>& findings, const GalleryOptions& options) {
-  const fs::path directory = MakeDirectory(options.store);
+  const fs::path directory = MakeDatedDirectory(fs::absolute(options.store) / "gallery");
   std::vector<GalleryEntry> entries;
-  bool interrupted = false;
-  for (const Finding* finding : findings) {
+  for (const Finding* finding : findings)
     entries.push_back({.finding = finding, .broken = {}, .clean = {}});
-    interrupted = !RunBoth(directory, options, &entries.back());
-    if (interrupted) break;
-  }
+  const std::vector<std::string> problems =
+      RunArms(ArmsOf(&entries, options.only), options, directory);
+  for (const std::string& problem : problems) std::cerr << "cleave: " << problem << "\n";
+  std::erase_if(entries, [](const GalleryEntry& entry) {
+    return entry.broken.empty() && entry.clean.empty();
+  });
   PrintTable(entries);
   WriteFile(directory / "gallery.json", DumpJson(ToJson(entries), 1) + "\n");
   WriteFile(directory / "gallery.html", RenderGallery(entries, directory));
   std::cout << "page: " << (directory / "gallery.html").string() << std::endl;
-  if (interrupted) std::cerr << "cleave: interrupted; the page shows the runs that were finished\n";
-  return ExitCodeOf(entries);
+  if (SuiteConsole::Interrupted())
+    std::cerr << "cleave: interrupted; the page shows the runs that were finished\n";
+  const int code = ExitCodeOf(entries);
+  return SuiteConsole::Finish(code == 0 && !problems.empty() ? kEnvironment : code);
 }
 
 }  // namespace cleave

@@ -4,9 +4,27 @@
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/plan.h"
 #include "harness/controller/run_plan.h"
+#include "harness/suite/child_run.h"
 #include "targets/registry.h"
 
 namespace cleave {
+namespace {
+
+/// What a suite tells its runs, by options that the help does not show.
+struct FromSuite {
+  int pid = 0;
+  std::string store;
+};
+
+int RunOneTest(const TestArguments& arguments, const FromSuite& suite) {
+  if (suite.pid != 0) DieWithSuite(suite.pid);
+  Plan plan = MakePlan(ToTestOptions(arguments));
+  // Only now, so that the recorded command does not repeat the run into the suite's directory.
+  if (!suite.store.empty()) plan.options.store = suite.store;
+  return RunPlan(plan).exit_code;
+}
+
+}  // namespace
 
 void AddTest(CLI::App& app, Action* action) {
   CLI::App* command =
@@ -18,6 +36,9 @@ void AddTest(CLI::App& app, Action* action) {
                    "your own store")
       ->required();
   AddTestOptions(command, arguments.get());
+  auto suite = std::make_shared<FromSuite>();
+  command->add_option("--suite-pid", suite->pid)->group("");
+  command->add_option("--suite-store", suite->store)->group("");
   command->footer(
       "Starts a cluster of private Linux namespaces, without root. Ctrl-C ends the run early and "
       "judges\n"
@@ -34,8 +55,8 @@ void AddTest(CLI::App& app, Action* action) {
       "  cleave test example-store --nemesis partition --set quorum=2\n"
       "  cleave test --target mystore.json --nemesis partition\n"
       "  cleave test raft --schedule store/latest/schedule.json");
-  command->callback([action, arguments] {
-    *action = [arguments] { return RunPlan(MakePlan(ToTestOptions(*arguments))).exit_code; };
+  command->callback([action, arguments, suite] {
+    *action = [arguments, suite] { return RunOneTest(*arguments, *suite); };
   });
 }
 

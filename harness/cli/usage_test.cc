@@ -98,7 +98,7 @@ TEST(Usage, NumbersAndDurationsOutOfRangeAreRefused) {
 TEST(Usage, EveryCommandHasHelpWithAnExample) {
   for (const char* command :
        {"demo", "test", "check", "verify", "report", "compare", "list", "doctor", "gallery",
-        "gallery run", "install", "selftest", "bench", "fuzz"}) {
+        "gallery run", "install", "selftest", "bench", "fuzz", "suite", "suite merge", "trend"}) {
     const ProgramResult result = RunCleave(std::string(command) + " --help");
     EXPECT_EQ(result.exit_code, 0) << command;
     EXPECT_NE(result.output.find("Example"), std::string::npos) << result.output;

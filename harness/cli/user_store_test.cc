@@ -6,7 +6,7 @@
 #include <regex>
 
 #include "harness/cli/program_test.h"
-#include "harness/cli/run_gallery.h"
+#include "harness/cli/suite_rows.h"
 #include "harness/cluster/machine_test.h"
 #include "harness/controller/plan.h"
 #include "harness/run/test_record.h"
@@ -216,7 +216,7 @@ TEST_F(UserStoreEndToEnd, AWrongFileIsRefusedBeforeAnythingStarts) {
 TEST_F(UserStoreEndToEnd, AScheduleIsFoundBesideTheFileFromEveryDirectory) {
   const std::string file = StoreWithClient("true");
   const std::string schedule = directory_.Write("faults.json", R"({"faults": []})");
-  EXPECT_EQ(MakePlan(GalleryTestOptions(file, "--schedule faults.json")).options.schedule,
+  EXPECT_EQ(PlanOfRow({file, "--schedule", "faults.json"}).options.schedule,
             std::filesystem::canonical(schedule));
   const ProgramResult result = Run("test " + file + " --schedule fautls.json");
   EXPECT_EQ(result.exit_code, 254);

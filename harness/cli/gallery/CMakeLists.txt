@@ -1,1 +1,1 @@
-cleave_library(cleave_gallery cleave_pch_core LINK cleave_reports cleave_history)
+cleave_library(cleave_gallery cleave_pch_core LINK cleave_suite)

@@ -1,35 +1,32 @@
 // The findings of the gallery: known anomalies of real stores, and the settings that prevent them.
 #pragma once
 
-#include <span>
+#include <filesystem>
 #include <string>
-#include <string_view>
 #include <vector>
+
+#include "harness/suite/suite.h"
 
 namespace cleave {
 
-/// A row of findings.cc: two commands, and what each must show.
+/// A row of a gallery.json: two commands, and what each must show.
 struct Finding {
-  std::string name;                     // "redis-sentinel-lost-writes"
-  std::string title;                    // one line: what happens
-  std::string kind;                     // the expected anomaly, in the words of KindOf
-  std::string target;                   // see targets/registry.h
-  std::string breaks;                   // arguments of `cleave test TARGET`, with which it happens
-  std::string holds;                    // the same with the clean setting: the control
-  std::vector<std::string> never = {};  // kinds that must not appear beside it
-  std::string why;                      // for the reader: why it happens, and what prevents it
-  std::string source;                   // who found it first
-  std::string link = {};                // where to read about it
+  std::string name;       // "redis-sentinel-lost-writes"
+  std::string title;      // one line: what happens
+  std::string kind;       // the expected anomaly, in the words of KindOf
+  std::string target;     // see targets/registry.h
+  std::string breaks;     // arguments of `cleave test TARGET`, with which it happens
+  std::string holds;      // the same with the clean setting: the control
+  std::string why;        // for the reader: why it happens, and what prevents it
+  std::string source;     // who found it first
+  std::string link = {};  // where to read about it
   /// Why there is no control, if no setting prevents the anomaly. `holds` is then a command to
   /// compare with. It may show the same anomaly, but no other.
   std::string no_control = {};
+  SuiteTest test = {}, control = {};  // the two commands, as the suite file has them
 };
 
-/// Those in migrations.
-std::vector<Finding> MigrationFindings();
-/// All findings, in the order in which people should read them.
-std::span<const Finding> Findings();
-/// Returns nullptr if no finding has this name.
-const Finding* FindFinding(std::string_view name);
+/// From the gallery.json in the folder of each target. Throws UsageError if one is wrong.
+std::vector<Finding> ReadFindings(const std::filesystem::path& targets);
 
 }  // namespace cleave

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "harness/run/run_directory.h"
-#include "reports/facts.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -12,20 +11,6 @@ namespace {
 
 /// Some findings depend on races. A finding counts if at least this part of its runs shows it.
 constexpr size_t kFound = 4, kOf = 5;
-
-std::string ReasonOf(const Json& results, const std::string& verdict) {
-  for (const Json& checker : At(results, "checkers")) {
-    if (TextAt(checker, "verdict") == verdict) return TextAt(checker, "reason");
-  }
-  return "";
-}
-
-bool EnvironmentFailed(const Json& results) {
-  const Json& checkers = At(results, "checkers");
-  return std::any_of(checkers.begin(), checkers.end(), [](const Json& checker) {
-    return TextAt(checker, "checker") == "environment";
-  });
-}
 
 Json ToJson(const std::vector<GalleryRun>& runs) {
   Json list = Json::array();
@@ -45,24 +30,6 @@ Json ToJson(const std::vector<GalleryRun>& runs) {
 
 }  // namespace
 
-std::string KindOf(const Json& anomaly) {
-  const std::string name = TextAt(anomaly, "name");
-  // After a migration a row of the new store can be stale, whoever reads it.
-  if (name == "stale" && At(anomaly, "detail").contains("row")) return "stale row";
-  if (name == "stale-read" || name == "stale") return "stale read";
-  if (name == "lost" || name == "lost-write") return "lost write";
-  // Two cas succeeded from the same value, so the second overwrote the result of the first.
-  if (name == "lost-update" || name == "double-cas") return "lost update";
-  if (name == "two-holders") return "two holders";
-  if (name == "duplicated") return "duplicate";
-  // Cycles of transactions and anomalies of g2 have their kind only in the explanation.
-  for (const char* kind : {"write skew", "read-only anomaly"}) {
-    const std::string said = std::string("This is a ") + kind;
-    if (TextAt(anomaly, "explanation").find(said) != std::string::npos) return kind;
-  }
-  return name;
-}
-
 GalleryRun ReadGalleryRun(const std::filesystem::path& directory) {
   GalleryRun run;
   run.directory = directory;
@@ -74,31 +41,28 @@ GalleryRun ReadGalleryRun(const std::filesystem::path& directory) {
     run.reason = damaged.what();
     return run;
   }
-  const Json& results = run.results;
-  run.verdict = TextAt(results, "verdict");
-  run.reason = ReasonOf(results, run.verdict);
-  run.failed = run.verdict.empty() || EnvironmentFailed(results);
-  run.ok = CountAt(At(results, "counts"), "ok");
-  for (const CitedAnomaly& cited : AnomaliesOf(results)) {
-    const std::string kind = KindOf(*cited.anomaly);
-    if (std::find(run.kinds.begin(), run.kinds.end(), kind) == run.kinds.end()) {
-      run.kinds.push_back(kind);
+  const RunAttempt attempt = ReadAttempt(directory);
+  run.verdict = attempt.verdict;
+  run.reason = attempt.reason;
+  run.failed = run.verdict.empty() || !attempt.error.empty();
+  run.ok = CountAt(At(run.results, "counts"), "ok");
+  for (const SeenAnomaly& seen : attempt.anomalies) {
+    if (std::find(run.kinds.begin(), run.kinds.end(), seen.kind) == run.kinds.end()) {
+      run.kinds.push_back(seen.kind);
     }
   }
   return run;
 }
 
-bool ShowsFinding(const Finding& finding, const GalleryRun& run) {
-  const auto seen = [&run](const std::string& kind) {
-    return std::find(run.kinds.begin(), run.kinds.end(), kind) != run.kinds.end();
-  };
-  return !run.failed && run.verdict == "invalid" && seen(finding.kind) &&
-         std::none_of(finding.never.begin(), finding.never.end(), seen);
-}
-
-bool IsClean(const Finding& finding, const GalleryRun& run) {
-  if (!run.failed && run.verdict == "valid") return true;
-  return !finding.no_control.empty() && ShowsFinding(finding, run) && run.kinds.size() == 1;
+GalleryRun ReadGalleryRun(const std::filesystem::path& directory, const NightRun& result) {
+  GalleryRun run = ReadGalleryRun(directory / result.first.directory);
+  run.seed = result.seed;
+  run.seconds = result.first.seconds;
+  run.failed = !result.first.error.empty();
+  if (run.verdict.empty() || result.first.error == "timeout") run.reason = result.first.reason;
+  run.as_expected = result.status == RunStatus::kPassed;
+  if (result.status == RunStatus::kOtherVersion) run.other_version = result.sentence;
+  return run;
 }
 
 std::string KindsInWords(const Finding& finding, const GalleryRun& run) {
@@ -120,14 +84,22 @@ size_t AsExpected(const std::vector<GalleryRun>& runs) {
 }
 
 size_t Showing(const Finding& finding, const std::vector<GalleryRun>& runs) {
-  return static_cast<size_t>(std::count_if(
-      runs.begin(), runs.end(), [&](const GalleryRun& run) { return ShowsFinding(finding, run); }));
+  return static_cast<size_t>(std::count_if(runs.begin(), runs.end(), [&](const GalleryRun& run) {
+    return !run.failed && std::count(run.kinds.begin(), run.kinds.end(), finding.kind) > 0;
+  }));
 }
 
 bool GalleryEntry::Found() const {
   const auto failed = [](const GalleryRun& run) { return run.failed; };
+  const size_t affected = std::count_if(broken.begin(), broken.end(), [](const GalleryRun& run) {
+    return run.other_version.empty();
+  });
   return std::none_of(broken.begin(), broken.end(), failed) &&
-         AsExpected(broken) * kOf >= broken.size() * kFound;
+         AsExpected(broken) * kOf >= affected * kFound;
+}
+
+std::string GalleryEntry::OtherVersion() const {
+  return !broken.empty() && Found() && AsExpected(broken) == 0 ? broken[0].other_version : "";
 }
 
 bool GalleryEntry::Clean() const { return AsExpected(clean) == clean.size(); }
@@ -149,6 +121,7 @@ Json ToJson(const std::vector<GalleryEntry>& entries) {
                    {"runs", ToJson(entry.clean)}}},
                  {"holds", entry.Holds()}};
     if (compares) item["no-control"] = finding.no_control;
+    if (!entry.OtherVersion().empty()) item["other-version"] = entry.OtherVersion();
     list.push_back(std::move(item));
   }
   return list;

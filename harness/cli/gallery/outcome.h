@@ -10,13 +10,9 @@
 #include "harness/base/json.h"
 #include "harness/cli/gallery/finding.h"
 #include "harness/run/test_record.h"
+#include "harness/suite/run_files.h"
 
 namespace cleave {
-
-/// The kind of an anomaly in results.json: "stale read", "stale row", "lost write", "duplicate",
-/// "lost update", "write skew", "read-only anomaly" or "two holders". Any other anomaly keeps its
-/// own name.
-std::string KindOf(const Json& anomaly);
 
 /// One run, as its directory describes it.
 struct GalleryRun {
@@ -29,19 +25,16 @@ struct GalleryRun {
   uint64_t ok = 0;                 // operations
   bool failed = false;             // the environment failed: the run says nothing about the store
   bool as_expected = false;
-  Json results;  // the content of results.json; null if there is none
+  std::string
+      other_version;  // why this version of the store need not show the finding, and did not
+  Json results;       // the content of results.json; null if there is none
   std::optional<TestRecord> test;
 };
 
 /// Reads results.json and test.json. The run failed if it has no results, or if a file is damaged.
 GalleryRun ReadGalleryRun(const std::filesystem::path& directory);
-
-/// Whether the run is invalid, shows an anomaly of the finding's kind, and none of the kinds that
-/// must not appear.
-bool ShowsFinding(const Finding& finding, const GalleryRun& run);
-/// Whether the control is valid. If the finding has no control: whether the comparison run is
-/// valid, or shows the finding and nothing else.
-bool IsClean(const Finding& finding, const GalleryRun& run);
+/// The same for a run of the night in `directory`, with what the suite has made of it.
+GalleryRun ReadGalleryRun(const std::filesystem::path& directory, const NightRun& result);
 
 /// "lost update, G-cursor, G-single and 8 more": the kinds of a run's anomalies, the expected one
 /// first, and only three by name.
@@ -52,9 +45,11 @@ struct GalleryEntry {
   const Finding* finding = nullptr;
   std::vector<GalleryRun> broken, clean;
   /// Found: at least four of five runs show the finding, and none failed. Clean: every control is
-  /// valid. Both are true if nothing was run.
+  /// valid. Both are true if nothing was run. Runs of a version without the finding do not count.
   bool Found() const;
   bool Clean() const;
+  /// Why no run needed to show the finding; "" if one did show it, or should have.
+  std::string OtherVersion() const;
   /// Whether all runs together are as expected.
   bool Holds() const { return Found() && Clean(); }
 };

@@ -36,32 +36,24 @@ GalleryRun RunThatSaw(const std::vector<std::string>& kinds) {
   return run;
 }
 
-TEST(GalleryOutcome, AFindingMustBeNamedAsItsKindAndNothingForbiddenSeen) {
-  Finding finding;
-  finding.kind = "write skew";
-  finding.never = {"lost update"};
-  EXPECT_TRUE(ShowsFinding(finding, RunThatSaw({"G2-item", "write skew"})));
-  EXPECT_FALSE(ShowsFinding(finding, RunThatSaw({"G2-item"})));
-  EXPECT_FALSE(ShowsFinding(finding, RunThatSaw({"write skew", "lost update"})));
-  EXPECT_FALSE(ShowsFinding(finding, RunThatSaw({})));
-  EXPECT_TRUE(IsClean(finding, RunThatSaw({})));
-  EXPECT_FALSE(IsClean(finding, RunThatSaw({"write skew"})));
-  GalleryRun failed = RunThatSaw({});
-  failed.failed = true;
-  EXPECT_FALSE(IsClean(finding, failed));
+TEST(GalleryOutcome, AVersionWithoutTheFindingSaysSoAndHolds) {
+  GalleryRun fixed;
+  fixed.other_version = "This is 11.8.";
+  GalleryEntry entry;
+  entry.broken = {fixed, fixed};
+  EXPECT_TRUE(entry.Holds());
+  EXPECT_EQ(entry.OtherVersion(), "This is 11.8.");
+  entry.broken.push_back(RunThatSaw({"G0"}));
+  EXPECT_FALSE(entry.Holds());
+  EXPECT_EQ(entry.OtherVersion(), "");
 }
 
-TEST(GalleryOutcome, ARunToCompareWithMayShowTheFindingAndNothingElse) {
+TEST(GalleryOutcome, RunsToCompareWithAreCountedAndAreNoControl) {
   Finding finding;
   finding.kind = "write skew";
   finding.no_control = "no setting prevents it";
-  EXPECT_TRUE(IsClean(finding, RunThatSaw({})));
-  EXPECT_TRUE(IsClean(finding, RunThatSaw({"write skew"})));
-  EXPECT_FALSE(IsClean(finding, RunThatSaw({"G0"})));
-  EXPECT_FALSE(IsClean(finding, RunThatSaw({"write skew", "G0"})));
   GalleryRun failed = RunThatSaw({"write skew"});
   failed.failed = true;
-  EXPECT_FALSE(IsClean(finding, failed));
   EXPECT_EQ(Showing(finding, {RunThatSaw({}), RunThatSaw({"write skew"}), failed}), 1u);
 
   GalleryEntry entry;

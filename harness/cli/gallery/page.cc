@@ -44,7 +44,9 @@ std::string Overview(const std::vector<GalleryEntry>& entries) {
   for (const GalleryEntry& entry : entries) {
     const Finding& finding = *entry.finding;
     rows.push_back({"<a href=\"#" + Escape(finding.name) + "\">" + Escape(finding.title) + "</a>",
-                    Escape(finding.target), Escape(finding.kind), Mark(entry.broken, entry.Found()),
+                    Escape(finding.target), Escape(finding.kind),
+                    entry.OtherVersion().empty() ? Mark(entry.broken, entry.Found())
+                                                 : Span("quiet", "not in this version"),
                     SecondsOf(entry.broken), MarkOfControl(entry), SecondsOf(entry.clean)});
   }
   return Table({"Finding", "Store", "Expected", "Found", "a run", "Control valid", "a run"}, rows,
@@ -55,14 +57,14 @@ std::string Banner(const std::vector<GalleryEntry>& entries) {
   size_t found = 0, clean = 0, broken_runs = 0, clean_runs = 0, holds = 0;
   for (const GalleryEntry& entry : entries) {
     found += AsExpected(entry.broken);
-    broken_runs += entry.broken.size();
+    if (entry.OtherVersion().empty()) broken_runs += entry.broken.size();
     if (entry.finding->no_control.empty()) {
       clean += AsExpected(entry.clean);
       clean_runs += entry.clean.size();
     }
     holds += entry.Holds();
   }
-  const bool all = holds == entries.size();
+  const bool all = holds > 0 && holds == entries.size();
   const std::string controls =
       clean_runs == 0
           ? ""
@@ -98,8 +100,9 @@ std::string Runs(const Finding& finding, const std::vector<GalleryRun>& runs,
     rows.push_back({std::to_string(run.seed),
                     VerdictBadge(run.failed ? "did not run" : run.verdict),
                     Escape(Shorten(seen, 300)),
-                    run.as_expected ? Span("mark good", "✓ as expected")
-                                    : Span("mark bad", "✗ not as expected"),
+                    run.as_expected              ? Span("mark good", "✓ as expected")
+                    : !run.other_version.empty() ? Span("quiet", "not in this version")
+                                                 : Span("mark bad", "✗ not as expected"),
                     "<a href=\"" + Escape(ReportOf(run, directory)) + "\">report</a>"});
   }
   return rows.empty() ? "" : Table({"Seed", "Verdict", "Seen", "", ""}, rows, "Runs");
@@ -159,10 +162,13 @@ std::string RenderEntry(const GalleryEntry& entry, const fs::path& directory) {
   if (!finding.link.empty()) {
     source = "<a href=\"" + Escape(finding.link) + "\" rel=\"noreferrer\">" + source + "</a>";
   }
+  const std::string version = entry.OtherVersion().empty()
+                                  ? ""
+                                  : "<p class=\"note\">" + Escape(entry.OtherVersion()) + "</p>";
   return "<section id=\"" + Escape(finding.name) + "\"><h2>" + Escape(finding.title) +
          "</h2><p class=\"quiet\">" + Escape(VersionOf(entry)) +
          " · expected: " + Escape(finding.kind) + " · " + source + "</p><p class=\"explanation\">" +
-         Escape(finding.why) + "</p>" + Command(finding, finding.breaks) +
+         Escape(finding.why) + "</p>" + version + Command(finding, finding.breaks) +
          Runs(finding, entry.broken, directory) + Evidence(entry, directory) +
          HeadOfControl(entry) + Command(finding, finding.holds) +
          Runs(finding, entry.clean, directory) + "</section>";

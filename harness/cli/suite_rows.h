@@ -1,0 +1,19 @@
+// Checks the rows of a suite with the parser and the planner of `cleave test`.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/controller/plan.h"
+#include "harness/suite/suite.h"
+
+namespace cleave {
+
+/// The plan of `cleave test WORDS`. Throws UsageError if that command would refuse them.
+Plan PlanOfRow(const std::vector<std::string>& words);
+
+/// Gives every test its estimate and its deadline, and the suite its redactor. Starts nothing.
+/// Throws UsageError with all rows that are wrong.
+void CheckSuiteRows(Suite* suite);
+
+}  // namespace cleave
