@@ -48,6 +48,7 @@ asio::awaitable<void> MakeMariadbData(Node& node, MariadbPrograms programs) {
   }
   install.log = "install.log";
   install.not_root = true;
+  install.environment["TMPDIR"] = node.data_directory();  // for the reason of --tmpdir below
   co_await MakeDataDirectory(node, data, "mariadb-" + programs.version, install);
 }
 
