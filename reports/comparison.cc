@@ -95,7 +95,7 @@ void NameDifferences(const std::vector<Parts>& parts, Comparison* comparison) {
     }
     if (name == "workload") {
       comparison->notes.emplace_back(
-          "The workloads differ, so times and answers a second do not measure the same.");
+          "The workloads differ, so latency and throughput are not comparable.");
     }
   }
   for (ComparedColumn& column : comparison->columns) DropAbsentParts(&column.title);
@@ -165,23 +165,23 @@ void AddFaultRows(const std::string& name, Rows* rows) {
     return fault == nullptr ? FaultFigures() : *fault;
   };
   rows->Title("During " + name);
-  rows->Add("how often", [&](const RunFigures& f) {
+  rows->Add("injected", [&](const RunFigures& f) {
     const FaultFigures fault = of(f);
     if (fault.strikes.empty()) return std::string("–");
     return std::to_string(fault.strikes.size()) + " ×" + (fault.never_alone() ? " *" : "");
   });
   const auto unserved = [&](const RunFigures& f) { return of(f).Unserved(); };
   const auto recovery = [&](const RunFigures& f) { return of(f).Recovery(); };
-  rows->Add("nothing served, longest", unserved, Longest, ShortTime);
-  rows->Add("nothing served, usually", unserved, MedianOf, ShortTime);
-  rows->Add("all well after it, latest", recovery, Longest, ShortTime);
-  rows->Add("all well after it, usually", recovery, MedianOf, ShortTime);
+  rows->Add("downtime, max", unserved, Longest, ShortTime);
+  rows->Add("downtime, median", unserved, MedianOf, ShortTime);
+  rows->Add("recovery time, max", recovery, Longest, ShortTime);
+  rows->Add("recovery time, median", recovery, MedianOf, ShortTime);
   rows->Add(
-      "usual answer", [&](const RunFigures& f) { return of(f).latency.median; }, MedianOf,
+      "median latency", [&](const RunFigures& f) { return of(f).latency.median; }, MedianOf,
       ShortTime);
   rows->Add(
-      "slowest 1 % of answers", [&](const RunFigures& f) { return of(f).latency.slowest; },
-      MedianOf, ShortTime);
+      "p99 latency", [&](const RunFigures& f) { return of(f).latency.slowest; }, MedianOf,
+      ShortTime);
 }
 
 void AddRows(Comparison* comparison) {
@@ -201,17 +201,15 @@ void AddRows(Comparison* comparison) {
   rows.Add("strongest consistency that held", LevelWords);
   rows.Add("lost or wrong", WrongWords);
   rows.Add(
-      "time in which somebody was served", [](const RunFigures& f) { return f.served_share; },
-      MedianOf, Percent, false);
+      "availability", [](const RunFigures& f) { return f.served_share; }, MedianOf, Percent, false);
   rows.Add(
-      "answers a second", [](const RunFigures& f) { return f.answers_per_second; }, MedianOf,
+      "throughput (ops/s)", [](const RunFigures& f) { return f.answers_per_second; }, MedianOf,
       Rounded);
   rows.Title("Without faults");
   rows.Add(
-      "usual answer", [](const RunFigures& f) { return f.latency.median; }, MedianOf, ShortTime);
+      "median latency", [](const RunFigures& f) { return f.latency.median; }, MedianOf, ShortTime);
   rows.Add(
-      "slowest 1 % of answers", [](const RunFigures& f) { return f.latency.slowest; }, MedianOf,
-      ShortTime);
+      "p99 latency", [](const RunFigures& f) { return f.latency.slowest; }, MedianOf, ShortTime);
   for (const std::string& fault : faults) AddFaultRows(fault, &rows);
   if (shared) {
     comparison->notes.emplace_back(

@@ -81,8 +81,8 @@ std::string ComparisonPage(const Comparison& comparison, const std::vector<Compa
       " runs side by side</p><h1>" + Escape(titles) + "</h1>" +
       (comparison.same.empty() ? "" : "<p>All: " + Escape(Join(comparison.same, " · ")) + "</p>") +
       notes + "</div><section id=\"held\"><h2>What held</h2>" + FigureTable(comparison) +
-      "<p class=\"quiet\">Usually: the median. Nothing served: no client got any answer. All well: "
-      "every server has answered again; the time counts from the end of the fault. Bars compare "
+      "<p class=\"quiet\">Downtime: no client got any answer. Recovery time: from the end of the "
+      "fault until every node had answered again. Bars compare "
       "the columns of a row.</p></section><section id=\"runs\"><h2>The runs</h2>" +
       RunTable(comparison, runs) + "</section>";
   frame.footer = "Written by <code>cleave compare</code>.";

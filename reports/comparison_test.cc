@@ -53,11 +53,11 @@ TEST(Comparison, OtherWorkloadsAreComparedWithANote) {
 
 TEST(Comparison, TheTextIsATableWhoseColumnsAreAligned) {
   const std::string text = ComparisonText(Compare({MakeRun("raft"), MakeRun("two-phase-commit")}));
-  EXPECT_THAT(text, HasSubstr("\n                                     raft 0.1.0  "
+  EXPECT_THAT(text, HasSubstr("\n                                   raft 0.1.0  "
                               "two-phase-commit 0.1.0\n"));
-  EXPECT_THAT(text, HasSubstr("\n  answers a second                   900         900\n"));
+  EXPECT_THAT(text, HasSubstr("\n  throughput (ops/s)               900         900\n"));
   EXPECT_THAT(text, HasSubstr("\nDuring kill\n"));
-  EXPECT_THAT(text, HasSubstr("\n  nothing served, longest            0.81 s      0.81 s\n"));
+  EXPECT_THAT(text, HasSubstr("\n  downtime, max                    0.81 s      0.81 s\n"));
 }
 
 TEST(Comparison, ColumnsThatDoNotFitFollowBelow) {

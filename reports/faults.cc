@@ -153,7 +153,7 @@ std::string RenderFaults(const ReportInput& input) {
                                     "then a sample of the others. The history file has all");
   return note +
          TableOfKnown({"Fault", "Description", "Injected", "Duration", "Effect", "First error",
-                       "Healed", "All nodes answered", "Evidence"},
+                       "Healed", "Recovery time", "Evidence"},
                       rows, "Faults in the order of their injection") +
          planned;
 }

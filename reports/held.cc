@@ -23,7 +23,7 @@ std::string LongestCell(const std::vector<double>& times) {
   const std::string longest = ShortTime(*std::max_element(times.begin(), times.end()));
   const std::string usual = ShortTime(MedianOf(times));
   return "<b class=\"mark\">" + Escape(longest) + "</b>" +
-         (usual == longest ? "" : "<br>" + Span("quiet mark", "usually " + usual));
+         (usual == longest ? "" : "<br>" + Span("quiet mark", "median " + usual));
 }
 
 std::string Struck(const FaultFigures& fault) {
@@ -44,14 +44,13 @@ std::string StrikeTable(const RunFigures& figures) {
   }
   if (rows.empty()) return "";
   std::string notes =
-      "Nothing served: no client got any answer. All well again: from the end of the fault until "
-      "every server had answered again. Answers: without faults → during this one.";
+      "Downtime: no client got any answer. Recovery time: from the end of the fault until "
+      "every node had answered again. Latency: without faults → during this one.";
   if (unseen) notes += " Not seen: the run ended before.";
   if (shared) {
     notes += " *: other faults were in force at the same time, and may have caused this as well.";
   }
-  return Table({"Fault", "Nothing served for", "All well again after", "Usual answer",
-                "Slowest 1 % of answers"},
+  return Table({"Fault", "Max downtime", "Max recovery time", "Median latency", "p99 latency"},
                rows, "What each fault did") +
          "<p class=\"quiet\">" + Escape(notes) + "</p>";
 }
@@ -65,10 +64,10 @@ std::string RenderHeld(const ReportInput& input) {
   std::string html =
       Figure(LevelWords(figures), "strongest consistency that held") +
       Figure(WrongWords(figures), "lost or wrong") +
-      Figure(Percent(figures.served_share[0]), "of the time, somebody was served") +
-      Figure(Grouped(std::llround(figures.answers_per_second[0])), "answers a second");
+      Figure(Percent(figures.served_share[0]), "availability") +
+      Figure(Grouped(std::llround(figures.answers_per_second[0])), "throughput (ops/s)");
   if (!figures.latency.median.empty()) {
-    html += Figure(ShortTime(figures.latency.median[0]), "usual answer without faults");
+    html += Figure(ShortTime(figures.latency.median[0]), "median latency without faults");
   }
   return "<div class=\"figures\">" + html + "</div>" + StrikeTable(figures);
 }

@@ -9,7 +9,7 @@ namespace cleave {
 std::string RenderLatency(const ReportInput& input) {
   if (input.history.operations().empty() || !Clock(input.history).has_times()) return "";
   return "<p class=\"quiet\">The latency of every operation by outcome, on a logarithmic scale. "
-         "The lines show the median and the 99th percentile of ok operations. Shaded areas show "
+         "The lines show the median and p99 latency of ok operations. Shaded areas show "
          "faults, from injection to heal; hatched areas end when every node has answered "
          "again.</p><div class=\"legend\"><span class=\"outcome ok\">ok</span> <span "
          "class=\"outcome fail\">fail</span> <span class=\"outcome "

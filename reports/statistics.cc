@@ -27,7 +27,7 @@ std::string FunctionTable(const History& history) {
   Row header = {"Function", "ok", "fail", "info"};
   std::vector<uint32_t> percentiles;
   if (clock.has_times()) {
-    header.insert(header.end(), {"Median", "95 %", "99 %", "Longest"});
+    header.insert(header.end(), {"Median", "p95", "p99", "Max"});
     percentiles = {500, 950, 990, 1000};
   }
   std::vector<Row> rows;

@@ -42,7 +42,7 @@ std::string Reason(const std::vector<FaultSpan>& spans, const ServiceTimes& all,
     time += std::max<int64_t>(0, stopped - std::max(begun, until));
     until = std::max(until, stopped);
   }
-  const std::string gap = "the longest time without an ok operation was " + Duration(longest_gap);
+  const std::string gap = "the longest downtime was " + Duration(longest_gap);
   if (silent == 0) return gap + ", through " + NumberOf("fault", faults);
   std::string by_kind;
   for (const auto& [kind, count] : kinds) {

@@ -116,7 +116,7 @@ TEST(Availability, AFaultThatIsShorterThanAnElectionSaysNothing) {
       CheckAvailability(ParseNotation("p0: w1 ok\nnemesis: info start-pause {} | +268ms\n"
                                       "nemesis: invoke stop-pause null\n"),
                         {});
-  EXPECT_THAT(result.reason, StartsWith("the longest time without an ok operation"));
+  EXPECT_THAT(result.reason, StartsWith("the longest downtime"));
 }
 
 // n2 answers soon after the kill, n1 only 700 ms after the heal.

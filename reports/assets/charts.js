@@ -127,7 +127,7 @@ const drawQuantiles = (context, source, scale, yOf, height) => {
     }
     context.stroke();
     if (label) {
-      const text = line.perMille === 500 ? 'median' : '99 %', width = context.measureText(text).width;
+      const text = line.perMille === 500 ? 'median' : 'p99', width = context.measureText(text).width;
       const top = label[1] + (line.perMille === 500 ? 4 : -17);  // the median is never the upper line
       context.fillStyle = palette.surface;
       context.globalAlpha = 0.8;
