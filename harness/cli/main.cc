@@ -9,6 +9,7 @@
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/guards.h"
+#include "harness/cli/help_markdown.h"
 #include "harness/cluster/node_init.h"
 #include "harness/cluster/relay_signals.h"
 #include "harness/controller/run_plan.h"
@@ -100,6 +101,7 @@ int Main(int argc, char** argv) {
       "255 the environment failed.");
   Action action;
   for (const auto add : kCommands) add(app, &action);
+  AddHelpMarkdown(app);
   if (argc == 1) {
     std::cout << app.help();
     return kBadUsage;  // 0 would mean that a store is valid

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "harness/base/suggest.h"
+#include "harness/cli/target_help.h"
 #include "harness/controller/plan.h"
 #include "targets/registry.h"
 
@@ -47,7 +48,7 @@ void AddTargetFlag(CLI::App& command, const std::string& target, const TargetFla
   } else if (!flag.number.empty()) {
     command.add_option(name, value, target + meaning)
         ->type_name(flag.number)
-        ->check(CLI::Range(1, kMostOfAFlag));
+        ->check(CLI::Range(1, kMostOfAFlag).description(""));
   } else if (!flag.folder.empty()) {
     command.add_option(name, value, target + meaning)
         ->type_name(flag.folder)
@@ -66,6 +67,7 @@ void AddTargetOptions(CLI::App* command, TestArguments* a) {
                    "repeated")
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
+  command->option_defaults()->group(kTargetFlagsGroup);
   for (const TargetInfo& target : Targets()) {
     if (!target.file.empty()) continue;  // its settings are given by --set
     for (const TargetFlag& flag : target.flags) AddTargetFlag(*command, target.name, flag, *a);

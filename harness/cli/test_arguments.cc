@@ -8,6 +8,7 @@
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/target_arguments.h"
+#include "harness/cli/target_help.h"
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/plan.h"
 #include "harness/history/requested_fault.h"
@@ -71,19 +72,56 @@ void GoBeyondQuorum(std::vector<std::string>* faults) {
   if (!damage) throw UsageError("--beyond-quorum needs --nemesis damage");
 }
 
-}  // namespace
-
-void AddTestOptions(CLI::App* command, TestArguments* a) {
+void AddRunGroup(CLI::App* command, TestArguments* a) {
   TestOptions& o = a->options;
+  command->option_defaults()->group("Run");
+  command->add_option("--time-limit", a->time_limit, "length of the main phase (30s, 5m)")
+      ->capture_default_str();
+  command->add_option("--ops", o.ops, "end the main phase after this many operations; 0: no limit")
+      ->capture_default_str();
+  command->add_option("--nodes", a->nodes,
+                      "nodes of the cluster (default: " + std::to_string(o.nodes) +
+                          ", or the only number that the target runs on)");
+  command->add_option("--seed", o.seed, "decides every random choice of the run")
+      ->capture_default_str();
+  command->add_option("--store", o.store, "directory for the runs")->capture_default_str();
+  command->add_flag("--capture", o.capture,
+                    "write every packet of a node into nodes/NODE/packets.pcap, for Wireshark");
+  command->add_flag("--quiet", o.quiet, "no progress line");
+}
+
+void AddWorkloadGroup(CLI::App* command, TestArguments* a) {
+  TestOptions& o = a->options;
+  command->option_defaults()->group("Workload");
   command->add_option("--workload", a->workload,
                       "what the clients do: see `cleave list workloads` (default: register; for a "
                       "migration: rows)");
+  command->add_option("--concurrency", o.concurrency, "concurrent clients")->capture_default_str();
+  command->add_option("--rate", o.rate, "operations per second over all clients; 0: no limit")
+      ->capture_default_str();
+  command->add_option("--op-timeout", a->op_timeout, "how long a client waits for an answer")
+      ->capture_default_str();
   command
-      ->add_option("--consistency", o.consistency,
-                   "what the store promises: linearizable, sequential, causal, snapshot-isolation, "
-                   "read-committed, …; a run is invalid if the store breaks this promise (default: "
-                   "see `cleave list targets`)")
-      ->type_name("LEVEL");
+      ->add_option("--key-count", o.key_count,
+                   "independent keys at once; 0: the workload's default")
+      ->capture_default_str();
+  command
+      ->add_option("--ops-per-key", o.ops_per_key,
+                   "operations before a key retires; 0: the workload's default")
+      ->capture_default_str();
+  command
+      ->add_option("--max-txn-length", o.max_txn_length,
+                   "the most micro-operations in a transaction")
+      ->capture_default_str();
+  command
+      ->add_option("--key-skew", o.key_skew,
+                   "Zipf exponent for the keys of transactions; 0: uniform")
+      ->capture_default_str();
+}
+
+void AddFaultGroup(CLI::App* command, TestArguments* a) {
+  TestOptions& o = a->options;
+  command->option_defaults()->group("Faults");
   command->add_option(
       "--nemesis", a->nemesis,
       "faults, each with an optional shape: partition:halves,kill,pause; packages of faults: " +
@@ -115,59 +153,48 @@ void AddTestOptions(CLI::App* command, TestArguments* a) {
       ->add_option("--during", o.during,
                    "faults start only during this step of a migration: see `cleave list targets`")
       ->type_name("STEP");
-  command->add_option("--bug", o.bug,
-                      "switch on a seeded bug of the target: see `cleave list targets`");
   command
       ->add_option("--upgrade", a->upgrade,
                    "the options with which the fault upgrade starts nodes again, e.g. "
                    "\"--bin /opt/etcd-3.5/bin\" or \"--set quorum=2\"")
       ->type_name("OPTIONS");
-  command->add_option("--seed", o.seed, "decides every random choice of the run")
-      ->capture_default_str();
-  command->add_option("--nodes", a->nodes,
-                      "nodes of the cluster (default: " + std::to_string(o.nodes) +
-                          ", or the only number that the target runs on)");
-  command->add_option("--concurrency", o.concurrency, "client processes at once")
-      ->capture_default_str();
-  command->add_option("--rate", o.rate, "operations a second over all clients; 0: no limit")
-      ->capture_default_str();
-  command->add_option("--time-limit", a->time_limit, "length of the main phase (30s, 5m)")
-      ->capture_default_str();
-  command->add_option("--ops", o.ops, "end the main phase after this many operations; 0: no limit")
-      ->capture_default_str();
-  command->add_option("--op-timeout", a->op_timeout, "how long a client waits for an answer")
-      ->capture_default_str();
+}
+
+void AddVerdictGroup(CLI::App* command, TestArguments* a) {
+  TestOptions& o = a->options;
+  command->option_defaults()->group("Verdict");
+  command
+      ->add_option("--consistency", o.consistency,
+                   "what the store promises: linearizable, sequential, causal, snapshot-isolation, "
+                   "read-committed, …; a run is invalid if the store breaks this promise (default: "
+                   "see `cleave list targets`)")
+      ->type_name("LEVEL");
   command
       ->add_option("--recovery-time", a->recovery_time,
                    "how long the nodes may take until all of them serve again after the last "
                    "fault, or the run is invalid; on a slow machine at least ten times as long as "
                    "they took to start; 0: do not wait, and do not judge")
       ->capture_default_str();
-  command
-      ->add_option("--key-count", o.key_count,
-                   "independent keys at once; 0: the workload's default")
-      ->capture_default_str();
-  command
-      ->add_option("--ops-per-key", o.ops_per_key,
-                   "operations before a key retires; 0: the workload's default")
-      ->capture_default_str();
-  command
-      ->add_option("--max-txn-length", o.max_txn_length,
-                   "the most micro-operations in a transaction")
-      ->capture_default_str();
-  command
-      ->add_option("--key-skew", o.key_skew,
-                   "how unevenly transactions choose keys, as an exponent of Zipf; 0: uniformly")
-      ->capture_default_str();
-  command->add_option("--store", o.store, "directory for the runs")->capture_default_str();
   command->add_flag("--online,!--no-online", o.online,
                     "judge during the run (the default if the checker can: see `cleave list "
                     "checkers`)");
   command->add_flag("--keep-going", o.keep_going, "do not stop at the first violation");
-  command->add_flag("--capture", o.capture,
-                    "write every packet of a node into nodes/NODE/packets.pcap, for Wireshark");
-  command->add_flag("--quiet", o.quiet, "no progress line");
+}
+
+}  // namespace
+
+void AddTestOptions(CLI::App* command, TestArguments* a) {
+  const std::string usual_group = command->option_defaults()->get_group();
+  AddRunGroup(command, a);
+  AddWorkloadGroup(command, a);
+  AddFaultGroup(command, a);
+  AddVerdictGroup(command, a);
+  command->option_defaults()->group("Target");
+  command->add_option("--bug", a->options.bug,
+                      "switch on a seeded bug of the target: see `cleave list targets`");
   AddTargetOptions(command, a);
+  command->option_defaults()->group(usual_group);
+  NarrowHelpToTarget(command);
 }
 
 TestOptions ToTestOptions(const TestArguments& arguments) {

@@ -1,0 +1,80 @@
+// See target_help.h.
+#include "harness/cli/target_help.h"
+
+#include "harness/base/suggest.h"
+#include "harness/controller/plan.h"
+
+namespace cleave {
+namespace {
+
+/// Null if no target is named or it cannot be read: somebody who asks for help should get it.
+std::shared_ptr<const TargetInfo> TargetAskedAbout(const CLI::App& command) {
+  const CLI::Option* option = command.get_option_no_throw("--target");
+  if (option == nullptr || option->results().empty()) return nullptr;
+  try {
+    return RequireTarget(option->results().front());
+  } catch (const UsageError&) {
+    return nullptr;
+  }
+}
+
+std::string ChoicesOfFlag(const TargetFlag& flag) {
+  return Join(flag.values, "|") + " (default: " + flag.values.front() + ")";
+}
+
+void ShowOnlyOptionsOf(const TargetInfo& target, CLI::App* command) {
+  const std::string own = "Options of " + target.name;
+  // CLI11 hides an option without a group.
+  for (CLI::Option* option : command->get_options()) {
+    if (option->get_group() == kTargetFlagsGroup) option->group("");
+  }
+  std::vector<std::string> settings, bugs;
+  for (const TargetFlag& flag : target.flags) {
+    if (!target.file.empty() && !flag.values.empty()) {
+      settings.push_back(flag.name + "=" + ChoicesOfFlag(flag));
+    } else if (CLI::Option* option = command->get_option_no_throw("--" + flag.name)) {
+      option->group(own)->description(flag.summary +
+                                      (flag.values.empty() ? "" : ": " + ChoicesOfFlag(flag)));
+    }
+  }
+  bugs.reserve(target.bugs.size());
+  for (const TargetBug& bug : target.bugs) bugs.push_back(bug.name + ": " + bug.summary);
+  const auto offer = [&](const char* name, const std::string& meaning,
+                         const std::vector<std::string>& choices) {
+    CLI::Option* option = command->get_option(name);
+    option->group(choices.empty() ? "" : own);
+    option->description(meaning + ":\n  " + Join(choices, "\n  "));
+  };
+  offer("--set", "change a setting; may be repeated", settings);
+  offer("--bug", "switch on a seeded bug", bugs);
+  offer("--during", "faults start only during this step", target.steps);
+  command->description("Test " + target.name + (target.summary.empty() ? "" : ": ") +
+                       target.summary);
+}
+
+/// Keeps the examples that test this target, because the others use options that it lacks.
+std::string FooterFor(const std::string& footer, const std::string& target) {
+  const std::string plain = "  cleave test " + target;
+  std::string text, examples = plain;
+  std::istringstream lines(footer);
+  for (std::string line; std::getline(lines, line);) {
+    if (!line.starts_with("  cleave test ")) text.append(line).append("\n");
+    if (line.starts_with(plain + " ")) examples.append("\n").append(line);
+  }
+  return text + examples;
+}
+
+}  // namespace
+
+void NarrowHelpToTarget(CLI::App* command) {
+  command->formatter_fn([command](const CLI::App*, std::string name, CLI::AppFormatMode mode) {
+    if (const auto target = TargetAskedAbout(*command)) {
+      ShowOnlyOptionsOf(*target, command);
+      command->footer(
+          FooterFor(command->get_footer(), command->get_option("--target")->results().front()));
+    }
+    return CLI::Formatter().make_help(command, std::move(name), mode);
+  });
+}
+
+}  // namespace cleave
