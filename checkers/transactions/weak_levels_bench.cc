@@ -1,5 +1,5 @@
 // Measures how fast weak isolation levels are judged. The histories have 4.5 operations per
-// transaction, half of them reads, 50 sessions and 1,000 keys. checkers/BENCHMARKS.md compares the
+// transaction, half of them reads, 50 sessions and 1,000 keys. docs/benchmarks.md compares the
 // results with AWDIT.
 #include <benchmark/benchmark.h>
 

@@ -56,7 +56,7 @@ void ListTargets() {
     if (!target.steps.empty()) Row("", "--during " + Join(target.steps, "|"));
     if (!target.packages.empty()) Row("", "packages: " + Join(target.packages));
   }
-  Row("FILE.json", "your own store, described by a file: see targets/user/README.md");
+  Row("FILE.json", "your own store, described by a file: see docs/your-own-store.md");
 }
 
 /// Names the functions that the workload cannot do without, then the others.

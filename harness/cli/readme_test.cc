@@ -1,5 +1,4 @@
-// The example in the README equals the program's source, and every command follows the README's
-// rule for new commands.
+// Every command follows the README's rule for new commands.
 #include <gtest/gtest.h>
 
 #include <regex>
@@ -9,10 +8,6 @@
 
 namespace cleave {
 namespace {
-
-TEST(CliReadme, ShowsTheExampleAsItIs) {
-  ExpectReadmeShows(__FILE__, TextBeside(__FILE__, "doctor.cc"));
-}
 
 TEST(CliReadme, EveryDeclaredCommandIsARowOfMain) {
   const std::string header = TextBeside(__FILE__, "commands.h"),

@@ -74,9 +74,9 @@ TEST_P(GuideEndToEnd, TheCommandsHaveTheVerdictsThatItPromises) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Guides, GuideEndToEnd,
-                         testing::Values(Guide{"targets/user/README.md", 4, 2,
+                         testing::Values(Guide{"docs/your-own-store.md", 4, 2,
                                                "stale-read: A (failed cas|read) of key "},
-                                         Guide{"targets/migration/README.md", 1, 1,
+                                         Guide{"docs/migrations.md", 1, 1,
                                                "half-transaction: Order "}),
                          [](const auto& info) { return info.index == 0 ? "Store" : "Migration"; });
 

@@ -11,7 +11,10 @@
 namespace cleave {
 namespace {
 
-std::string UserGuide() { return TextBeside(__FILE__, "README.md"); }
+std::string UserGuide() {
+  return TextBeside(__FILE__, "../../docs/descriptions.md") +
+         TextBeside(__FILE__, "../../docs/client-protocol.md");
+}
 
 TEST(UserReadme, SaysForEveryErrorCodeWhetherItIsDefinite) {
   const std::string guide = UserGuide();
