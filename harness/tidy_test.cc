@@ -12,6 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/manual_pages_test.h"
+
 namespace cleave {
 namespace {
 
@@ -240,10 +242,8 @@ std::set<std::string> Anchors(const fs::path& page) {
 }
 
 TEST(Tidy, EveryLinkBetweenPagesLeadsSomewhere) {
-  std::vector<fs::path> pages = {kRoot / "README.md", kRoot / ".github/CONTRIBUTING.md"};
-  for (const fs::path& page : Files({".md"})) pages.push_back(page);
   const std::regex link(R"(\]\(([^)# ]*)#?([^) ]*)\))");
-  for (const fs::path& page : pages) {
+  for (const fs::path& page : ManualPages(kRoot)) {
     for (const std::string& line : Lines(page)) {
       for (std::sregex_iterator it(line.begin(), line.end(), link), end; it != end; ++it) {
         const std::string path = (*it)[1], anchor = (*it)[2];
@@ -253,6 +253,26 @@ TEST(Tidy, EveryLinkBetweenPagesLeadsSomewhere) {
         if (anchor.empty() || target.extension() != ".md") continue;
         EXPECT_TRUE(Anchors(target).contains(anchor)) << page << ": " << path << "#" << anchor;
       }
+    }
+  }
+}
+
+TEST(Tidy, TheReadmeLinksToEveryPageOfTheManual) {
+  std::string readme;
+  for (const std::string& line : Lines(kRoot / "README.md")) readme += line;
+  for (const fs::path& page : ManualPages(kRoot)) {
+    if (page.parent_path() != kRoot / "docs") continue;
+    EXPECT_NE(readme.find("](docs/" + page.filename().string()), std::string::npos) << page;
+  }
+}
+
+TEST(Tidy, PagesThatTheSourcesNameExist) {
+  const std::regex page(R"(\b(docs|harness|checkers|targets|nemesis|reports)/[\w/-]+\.md)");
+  for (const Source& source : Sources()) {
+    for (const std::string& line : source.lines) {
+      std::smatch match;
+      if (line.find(".md") == std::string::npos || !std::regex_search(line, match, page)) continue;
+      EXPECT_TRUE(fs::exists(kRoot / match.str())) << source.path << " names " << match.str();
     }
   }
 }
