@@ -1,5 +1,5 @@
 // A migration that a JSON file describes: two stores, and the commands that move data from one to
-// the other. targets/migration/README.md documents the file.
+// the other. docs/migrations.md documents the file.
 #pragma once
 
 #include <filesystem>

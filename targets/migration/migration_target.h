@@ -1,5 +1,5 @@
 // A migration as a target: two stores, the procedure that moves data from one to the other, and
-// clients that move with the data. targets/migration/README.md is the guide.
+// clients that move with the data. docs/migrations.md is the guide.
 #pragma once
 
 #include <filesystem>
