@@ -11,7 +11,7 @@
 namespace cleave {
 namespace {
 
-constexpr double kLongest = 1e9;  // milliseconds
+constexpr double kLongestCue = 1e9;  // milliseconds
 
 [[noreturn]] void Wrong(const std::string& member, const std::string& must, const Json& value) {
   throw std::invalid_argument("\"" + member + "\" must be " + must + ", not " + DumpJson(value));
@@ -48,7 +48,7 @@ void Read(const std::string& member, const Json& value, Cue* cue) {
   } else if (member == "node") {
     cue->node = Text(member, value);
   } else if (member == "ms") {
-    if (!value.is_number() || !(value >= 0 && value <= kLongest)) {
+    if (!value.is_number() || !(value >= 0 && value <= kLongestCue)) {
       Wrong(member, "0 to 1e9 milliseconds", value);
     }
     cue->delay = std::llround(value.get<double>() * kMillisecond);

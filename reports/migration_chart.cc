@@ -10,9 +10,9 @@
 namespace cleave {
 namespace {
 
-constexpr int kWidth = 1080, kLeft = 118, kRight = 12;
+constexpr int kWidth = 1080, kAxisX = 118, kRight = 12;
 constexpr int kRowHeight = 30, kBandHeight = 22, kCurveHeight = 84, kAxisHeight = 24;
-constexpr double kCharWidth = 6.6;
+constexpr double kLetterWidth = 6.6;
 
 std::string Number(double value) {
   return std::to_string(static_cast<int64_t>(std::lround(value)));
@@ -37,7 +37,7 @@ class Chart {
              Number(left) + "\" y=\"" + std::to_string(row_) + "\" width=\"" +
              std::to_string(width).substr(0, 6) + "\" height=\"" + std::to_string(kBandHeight) +
              "\" rx=\"3\"/>";
-    if (static_cast<double>(label.size()) * kCharWidth + 8 < width) {
+    if (static_cast<double>(label.size()) * kLetterWidth + 8 < width) {
       body_ += "<text x=\"" + Number(left + 5) + "\" y=\"" + std::to_string(row_ + 15) + "\">" +
                Escape(label) + "</text>";
     }
@@ -59,7 +59,7 @@ class Chart {
       points += Number(X(static_cast<int64_t>(Value(point, 0) * 1e6))) + "," + Number(y) + " ";
     }
     const std::string base = std::to_string(bottom_ + kCurveHeight - 8);
-    body_ += "<line class=\"life\" x1=\"" + std::to_string(kLeft) + "\" x2=\"" +
+    body_ += "<line class=\"life\" x1=\"" + std::to_string(kAxisX) + "\" x2=\"" +
              std::to_string(kWidth - kRight) + "\" y1=\"" + base + "\" y2=\"" + base +
              "\"/><polyline class=\"curve\" points=\"" + points + "\"/>";
     bottom_ += kCurveHeight;
@@ -80,7 +80,7 @@ class Chart {
   double X(int64_t time) const {
     const double share = static_cast<double>(std::clamp(time, begin_, end_) - begin_) /
                          static_cast<double>(end_ - begin_);
-    return kLeft + share * (kWidth - kLeft - kRight);
+    return kAxisX + share * (kWidth - kAxisX - kRight);
   }
   /// Whole seconds, as many as have room.
   void AddAxis() {

@@ -19,7 +19,7 @@ using asio::ip::tcp;
 using boost::system::error_code;
 using ResponseParser = http::response_parser<http::string_body>;
 
-constexpr size_t kReadSize = 64 << 10;
+constexpr size_t kHttpChunk = 64 << 10;
 
 /// Never returns. Passes operation_aborted on unchanged, so that the runner recognises its own
 /// deadline.
@@ -119,7 +119,7 @@ asio::awaitable<HttpReply> HttpClient::Receive() {
   while (!parser.is_done()) {
     error_code parse_error;
     if (read_more) {
-      auto space = connection.buffer.prepare(kReadSize);
+      auto space = connection.buffer.prepare(kHttpChunk);
       auto [error, size] = co_await connection.socket->async_read_some(space, kAwaitTuple);
       if (error == asio::error::eof && parser.got_some()) {
         parser.put_eof(parse_error);

@@ -39,7 +39,7 @@ int64_t PlausibleValue(uint64_t seed, int64_t n, Random& random) {
   return 0;
 }
 
-Op MakeOp(uint64_t seed, int64_t n, bool has_cas, Random& random) {
+Op NthOp(uint64_t seed, int64_t n, bool has_cas, Random& random) {
   Op op;
   const int64_t value = n + 1;
   const Kind kind = KindOf(seed, n);
@@ -59,7 +59,7 @@ Op MakeOp(uint64_t seed, int64_t n, bool has_cas, Random& random) {
 GeneratorPtr KeyGenerator(uint64_t seed, int64_t key, int64_t operations, bool has_cas) {
   const uint64_t key_seed = Random::For(seed, "register " + KeyName(key)).Next();
   return gen::Limit(operations, gen::Fn(key_seed, [key_seed, has_cas](int64_t n, Random& random) {
-                      return MakeOp(key_seed, n, has_cas, random);
+                      return NthOp(key_seed, n, has_cas, random);
                     }));
 }
 

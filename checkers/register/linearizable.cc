@@ -59,7 +59,7 @@ uint32_t Concurrency(const RegisterKey& key) {
   return most;
 }
 
-std::string KeyName(const History& history, KeyId key) {
+std::string KeyLabel(const History& history, KeyId key) {
   return key == kNoKey ? "the register"
                        : "key " + history.values().ToShortText(history.keys()[key]);
 }
@@ -128,7 +128,7 @@ class KeyJudge {
       result->frontier = found;
     } else if (found.decision != Decision::kLinearizable) {
       result->verdict = Verdict::kUnknown;
-      result->undecided = UndecidedWords(KeyName(history_, key.key), found);
+      result->undecided = UndecidedWords(KeyLabel(history_, key.key), found);
     }
   }
 

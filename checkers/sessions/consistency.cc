@@ -12,35 +12,35 @@
 namespace cleave {
 namespace {
 
-using Level = ConsistencyLevel;
+using Asked = ConsistencyLevel;
 using Clock = std::chrono::steady_clock;
 
 constexpr ConsistencyLevelInfo kLevels[] = {
-    {Level::kSequential, "sequential", "sequential-consistency",
+    {Asked::kSequential, "sequential", "sequential-consistency",
      "one order of all operations keeps the order of each session"},
-    {Level::kCausal, "causal", "causal-consistency", "a session sees no effect before its causes"},
-    {Level::kPram, "pram", "pram-consistency",
+    {Asked::kCausal, "causal", "causal-consistency", "a session sees no effect before its causes"},
+    {Asked::kPram, "pram", "pram-consistency",
      "every session sees each session's writes in their order"},
-    {Level::kReadYourWrites, "read-your-writes", "read-your-writes",
+    {Asked::kReadYourWrites, "read-your-writes", "read-your-writes",
      "a session sees what it wrote"},
-    {Level::kMonotonicWrites, "monotonic-writes", "monotonic-writes",
+    {Asked::kMonotonicWrites, "monotonic-writes", "monotonic-writes",
      "a session's writes are seen in their order"},
-    {Level::kWritesFollowReads, "writes-follow-reads", "writes-follow-reads",
+    {Asked::kWritesFollowReads, "writes-follow-reads", "writes-follow-reads",
      "a write is seen after the value that its session had read"},
-    {Level::kMonotonicReads, "monotonic-reads", "monotonic-reads",
+    {Asked::kMonotonicReads, "monotonic-reads", "monotonic-reads",
      "a session never sees an older value again"},
 };
 
 /// Causal consistency does not imply pram, but stands for it in a summary: pram takes much longer.
-bool Implies(Level strong, Level weak) {
+bool Implies(Asked strong, Asked weak) {
   switch (strong) {
-    case Level::kSequential:
-    case Level::kCausal: return weak > strong;
-    case Level::kPram: return weak > strong && weak != Level::kWritesFollowReads;
-    case Level::kMonotonicWrites:
-    case Level::kWritesFollowReads: return weak == Level::kMonotonicReads;
-    case Level::kReadYourWrites:
-    case Level::kMonotonicReads: break;
+    case Asked::kSequential:
+    case Asked::kCausal: return weak > strong;
+    case Asked::kPram: return weak > strong && weak != Asked::kWritesFollowReads;
+    case Asked::kMonotonicWrites:
+    case Asked::kWritesFollowReads: return weak == Asked::kMonotonicReads;
+    case Asked::kReadYourWrites:
+    case Asked::kMonotonicReads: break;
   }
   return false;
 }
@@ -59,9 +59,9 @@ class SessionLevels {
   /// Adds the evidence to `result` if the level does not hold.
   bool Holds(const ConsistencyLevelInfo& info, CheckResult* result) {
     switch (info.level) {
-      case Level::kSequential: return HasOrder(history_, info, result);
-      case Level::kCausal: return IsCausal(history_, info, result);
-      case Level::kPram: return IsPram(info, result);
+      case Asked::kSequential: return HasOrder(history_, info, result);
+      case Asked::kCausal: return IsCausal(history_, info, result);
+      case Asked::kPram: return IsPram(info, result);
       default: return Keeps(info, result);
     }
   }
@@ -252,7 +252,7 @@ CheckResult CheckConsistency(ConsistencyLevel level, const History& history,
 std::optional<std::vector<std::string>> StrongestConsistency(const History& history,
                                                              CheckOptions options) {
   options.max_anomalies = 0;  // only the verdicts are of interest
-  std::vector<Level> holding;
+  std::vector<Asked> holding;
   std::vector<std::string> names;
   std::optional<ConsistencyJudge> judge;
   try {
@@ -261,7 +261,7 @@ std::optional<std::vector<std::string>> StrongestConsistency(const History& hist
     return std::nullopt;
   }
   for (const ConsistencyLevelInfo& info : kLevels) {
-    const auto implies = [&](Level held) { return Implies(held, info.level); };
+    const auto implies = [&](Asked held) { return Implies(held, info.level); };
     if (std::any_of(holding.begin(), holding.end(), implies)) continue;
     const Verdict verdict = judge->Judge(info).verdict;
     if (verdict == Verdict::kUnknown) return std::nullopt;

@@ -29,7 +29,7 @@ std::vector<std::string_view> Split(std::string_view text, std::string_view sepa
 }
 
 /// The meaning of one word: an invocation, and the value that its ok completion will have.
-struct Word {
+struct Term {
   FunctionId function = kRead;
   ValueId key = kNoValue;
   ValueId input = kNull;
@@ -50,7 +50,7 @@ class Parser {
  private:
   struct Open {
     int32_t process;
-    Word word;
+    Term word;
   };
 
   /// Where the comment of a line begins. Its # stands after a blank or at the start; the # of WORD#
@@ -107,7 +107,7 @@ class Parser {
     if (words.size() < 2) Bad(step, "a process without an operation");
     size_t next = 1;
     if (!IsOutcome(words[1])) {
-      const Word word = Operation(words[1]);
+      const Term word = Operation(words[1]);
       open_[process] = {process, word};
       Invoke(process, word, node, step);
       if (word.at_once) Complete(process, EventType::kOk, word.output, kNoValue, kNoValue, step);
@@ -155,7 +155,7 @@ class Parser {
     if (last != '!' && last != '~' && last != '#') {
       int32_t process = 0;
       while (busy_.contains(process)) ++process;
-      const Word parsed = Operation(word);
+      const Term parsed = Operation(word);
       busy_.insert(process);
       free_[std::string(word)].push_back({process, parsed});
       Invoke(process, parsed, kNoValue, word);
@@ -178,7 +178,7 @@ class Parser {
     if (type != EventType::kInfo) busy_.erase(open.process);
   }
 
-  void Invoke(int32_t process, const Word& word, ValueId node, std::string_view step) {
+  void Invoke(int32_t process, const Term& word, ValueId node, std::string_view step) {
     RawEvent event;
     event.process = process;
     event.function = word.function;
@@ -206,8 +206,8 @@ class Parser {
     if (const auto problem = builder_.Add(event)) Bad(step, *problem);
   }
 
-  Word Operation(std::string_view text) {
-    Word word;
+  Term Operation(std::string_view text) {
+    Term word;
     std::string_view rest = text;
     if (const size_t dot = text.find('.');
         dot != std::string_view::npos && IsName(text.substr(0, dot))) {
@@ -234,7 +234,7 @@ class Parser {
     return !text.empty();
   }
 
-  void Call(std::string_view text, size_t paren, Word* word) {
+  void Call(std::string_view text, size_t paren, Term* word) {
     const size_t close = text.rfind(')');
     if (close == std::string_view::npos || close < paren) Bad(text, "a ) is missing");
     word->function = builder_.Function(text.substr(0, paren));
@@ -247,7 +247,7 @@ class Parser {
     }
   }
 
-  void Simple(std::string_view text, Word* word) {
+  void Simple(std::string_view text, Term* word) {
     const std::string_view rest = text.substr(1);
     switch (text[0]) {
       case 'r':
@@ -273,7 +273,7 @@ class Parser {
     }
   }
 
-  void Transaction(std::string_view text, Word* word) {
+  void Transaction(std::string_view text, Term* word) {
     std::vector<ValueId> asked, seen;
     for (size_t i = 0; i < text.size();) {
       const char kind = text[i];

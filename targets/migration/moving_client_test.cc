@@ -13,9 +13,9 @@ namespace {
 using namespace std::chrono_literals;
 
 /// Says where it is, or fails like a server that is gone.
-class Store : public Client {
+class OneSide : public Client {
  public:
-  Store(std::string place, const bool* gone) : place_(std::move(place)), gone_(gone) {}
+  OneSide(std::string place, const bool* gone) : place_(std::move(place)), gone_(gone) {}
   asio::awaitable<Completion> Invoke(const Invocation&) override {
     if (*gone_) throw StoreError("connection-refused", place_ + " is down", true);
     co_return Succeeded(place_);
@@ -30,8 +30,8 @@ class MovingClientTest : public testing::Test {
  protected:
   MovingClientTest() {
     MovingClientOptions options;
-    options.source = [this] { return std::make_unique<Store>("a", &gone_); };
-    options.destination = [this] { return std::make_unique<Store>("b", &gone_); };
+    options.source = [this] { return std::make_unique<OneSide>("a", &gone_); };
+    options.destination = [this] { return std::make_unique<OneSide>("b", &gone_); };
     options.destination_node = "n2";
     client_ = MakeMovingClient(traffic_, options);
   }

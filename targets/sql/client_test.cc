@@ -77,7 +77,7 @@ SqlMessages PostgresMessages(bool confirm_reads = false) {
 SqlMessages MariadbMessages() {
   using namespace mariadb_messages;
   SqlMessages sent;
-  sent.greeting = Greeting();
+  sent.greeting = mariadb_messages::Greeting();
   sent.connected = {Fine(false, 2), Fine(false)};  // the login, and the isolation level
   sent.begun = sent.inserted = Fine(true);
   sent.committed = sent.rolled_back = sent.written = Fine(false);

@@ -16,13 +16,13 @@ namespace {
 constexpr size_t kShown = 200;  // bytes of a wrong line that messages show
 
 /// Thrown when a line is wrong, and caught in ReadAnswer.
-class Nonsense : public std::runtime_error {
+class BadAnswer : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
 void RequireSense(bool sense, const char* otherwise) {
-  if (!sense) throw Nonsense(otherwise);
+  if (!sense) throw BadAnswer(otherwise);
 }
 
 std::string OptionalText(const Json& answer, const char* field, const char* otherwise) {
@@ -141,7 +141,7 @@ UserAnswer ReadAnswer(std::string_view line, int64_t id, const std::string& inte
     answer.completion.node = OptionalText(json, "host", "\"host\" is not a text");
     RequireSense(!IsNonsense(answer.completion), "nested too deeply to be data");
     answer.kind = UserAnswer::Kind::kAnswer;
-  } catch (const Nonsense& error) {
+  } catch (const BadAnswer& error) {
     answer.why = std::string(error.what()) + ": " + std::string(line.substr(0, kShown));
   }
   return answer;

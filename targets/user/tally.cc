@@ -7,9 +7,9 @@
 namespace cleave {
 namespace {
 
-constexpr int64_t kPatience = 20;
+constexpr int64_t kSilence = 20;
 
-std::string Times(int64_t n) { return n == 1 ? "once" : std::to_string(n) + " times"; }
+std::string HowOften(int64_t n) { return n == 1 ? "once" : std::to_string(n) + " times"; }
 
 }  // namespace
 
@@ -19,12 +19,12 @@ void ClientTally::Throw(const std::string& what) {
 }
 
 void ClientTally::ThrowIfHopeless() {
-  if (answered == 0 && nonsense + ended >= kPatience) {
+  if (answered == 0 && nonsense + ended >= kSilence) {
     Throw(nonsense > 0 ? "the client never answered as its protocol says: " + last_nonsense
                        : "the client never answered: " + last_end);
   }
-  if (nonsense >= kPatience && nonsense * 10 >= answered) {
-    Throw("the client answered nonsense " + Times(nonsense) + "; the last time: " + last_nonsense);
+  if (nonsense >= kSilence && nonsense * 10 >= answered) {
+    Throw("the client answered nonsense " + HowOften(nonsense) + "; the last time: " + last_nonsense);
   }
 }
 
@@ -53,28 +53,28 @@ std::vector<std::string> ClientTally::Warnings() const {
   if (answered == 0 && silent > 0) {
     lines.push_back(Silence() + Program());
   } else if (late > 0) {
-    lines.push_back("the client answered " + Times(late) +
+    lines.push_back("the client answered " + HowOften(late) +
                     " too late, when the operation's time was over (--op-timeout): that was "
                     "ignored; it is slow to start, or needs more time");
   }
   if (nonsense > 0) {
-    lines.push_back("the client answered nonsense " + Times(nonsense) +
+    lines.push_back("the client answered nonsense " + HowOften(nonsense) +
                     ": the operation's outcome is unknown (a read failed), and the client was "
                     "restarted; the last time: " +
                     last_nonsense + errors);
   }
   if (ended > 0) {
-    lines.push_back("the client ended " + Times(ended) +
+    lines.push_back("the client ended " + HowOften(ended) +
                     " before it answered: the operation's outcome is unknown (a read failed); the "
                     "last time: " +
                     last_end + errors);
   }
   if (repeated > 0) {
-    lines.push_back("the client answered " + Times(repeated) +
+    lines.push_back("the client answered " + HowOften(repeated) +
                     " for an operation that it had answered before: that was ignored");
   }
   if (overruled > 0) {
-    lines.push_back("the client reported " + Times(overruled) +
+    lines.push_back("the client reported " + HowOften(overruled) +
                     " a failure that may have happened, e.g. a timeout: recorded as unknown");
   }
   return lines;
