@@ -23,6 +23,8 @@ find_package(PkgConfig REQUIRED)
 cleave_package(nlohmann_json)
 cleave_package(simdjson)
 cleave_package(ZLIB)
+find_library(ZSTD zstd)
+cleave_needs(ZSTD zstd)
 find_library(CADICAL cadical)  # it has no package file
 cleave_needs(CADICAL cadical)
 if(NOT CLEAVE_FUZZ)

@@ -11,6 +11,7 @@
 #include "harness/base/readme_text_test.h"
 #include "harness/cli/program_test.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/cluster/machine_test.h"
 #include "harness/controller/plan.h"
 
 namespace cleave {
@@ -122,7 +123,7 @@ TEST(Manual, EveryCommandAndOptionOnAPageExists) {
 }
 
 TEST(Manual, EveryTestOnAPageHasAPlan) {
-  if (RunCleave("doctor").exit_code != 0) GTEST_SKIP() << "no local cluster here";
+  if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
   ASSERT_THAT(WhyNotPlanned("etcd --wait 2"), HasSubstr("has no --wait"));
   int planned = 0;
   for (const auto& page : ManualPages(ManualRoot())) {
@@ -151,7 +152,7 @@ class ManualEndToEnd : public testing::TestWithParam<std::string> {
 };
 
 TEST_P(ManualEndToEnd, TheCommandsEndAsThePageSays) {
-  if (RunCleave("doctor").exit_code != 0) GTEST_SKIP() << "no local cluster here";
+  if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
   const char* nightly = std::getenv("CLEAVE_NIGHTLY");
   const bool full = nightly != nullptr && std::string(nightly) == "1";
   const TemporaryDirectory directory;

@@ -5,6 +5,7 @@
 
 #include "harness/base/random.h"
 #include "harness/cli/program_test.h"
+#include "harness/cluster/machine_test.h"
 #include "harness/suite/night_directory.h"
 #include "harness/suite/run_files.h"
 
@@ -42,9 +43,7 @@ class SuiteCommand : public testing::Test {
 class SuiteEndToEnd : public SuiteCommand {
  protected:
   void SetUp() override {
-    const ProgramResult probe = RunShell("unshare -rmnpf --mount-proc true");
-    if (probe.exit_code != 0)
-      GTEST_SKIP() << "this machine cannot run a local cluster:\n" << probe.output;
+    if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
   }
   static constexpr char kCaught[] = "--bug lost-update-cas --rate 0 --key-count 1";
 };
@@ -178,7 +177,7 @@ TEST_F(SuiteEndToEnd, SecretsOfARowReachNoFileOfTheSuite) {
   EXPECT_THAT(ReadFileEnd(top_ / "out/index.html"), HasSubstr("refused password=***"));
   EXPECT_EQ(ReadNight(top_ / "out").runs.size(), 2U);
   EXPECT_EQ(Shell("find out >names; "
-                  "grep -lE 'sesame|q[~_]z' names printed out/*.* out/runs/*/*/output.log",
+                  "grep -rlE 'sesame|q[~_]z' names printed out",
                   1),
             "");
 }

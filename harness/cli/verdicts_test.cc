@@ -4,6 +4,7 @@
 
 #include "harness/base/json.h"
 #include "harness/cli/program_test.h"
+#include "harness/cluster/machine_test.h"
 
 namespace cleave {
 namespace {
@@ -26,8 +27,7 @@ done)sh";
 class VerdictEndToEnd : public testing::Test {
  protected:
   void SetUp() override {
-    const ProgramResult namespaces = RunShell("unshare -Urnmpf --mount-proc true");
-    if (namespaces.exit_code != 0) GTEST_SKIP() << "no local cluster here: " << namespaces.output;
+    if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
   }
   /// The server does this once, in the main phase, and the client waits for it.
   void ServerDoes(const std::string& what) {

@@ -1,4 +1,3 @@
-find_library(ZSTD zstd REQUIRED)
 cleave_library(cleave_history cleave_pch_core
   LINK nlohmann_json::nlohmann_json simdjson::simdjson ZLIB::ZLIB ${ZSTD} Threads::Threads)
 # Programs that embed Cleave link this one archive, so it holds the helpers too.

@@ -1,5 +1,5 @@
 // Keeps passwords and tokens out of the files of a run. The process has one list of secrets,
-// because any text may quote one. Only the main thread may use it.
+// because any text may quote one. Add all secrets before a second thread redacts.
 #pragma once
 
 #include <filesystem>
