@@ -21,6 +21,8 @@ namespace {
 constexpr auto kRedraw = std::chrono::milliseconds(250);
 constexpr auto kStopTime = std::chrono::milliseconds(2'000);
 constexpr auto kBetweenRounds = std::chrono::milliseconds(250);  // of final reads
+/// An interrupted run cannot pass, and a CI job that sent SIGTERM soon sends SIGKILL.
+constexpr int64_t kWaitAfterSignal = 7 * kSecond;
 constexpr int kHealAttempts = 2;
 /// A machine on which the nodes need long to start needs long for their recovery, too.
 constexpr int64_t kRecoveryPerStart = 10;
@@ -386,10 +388,19 @@ class Test : public std::enable_shared_from_this<Test> {
     // A closing terminal sends SIGHUP more than once: its shell does, and the kernel.
     if (outcome_.interrupted && signal != SIGHUP) hurry_ = true;
     outcome_.interrupted = true;
+    interrupted_at_ = runner_.Now();
     Log("interrupted by signal " + std::to_string(signal) + (hurry_ ? " again" : ""));
     // Only a second signal stops final reads.
     if (phase_ != "final" || hurry_) StopClients();
     AwaitSignal();
+  }
+
+  void HurryAfterSignal() {
+    if (hurry_ || !outcome_.interrupted) return;
+    if (runner_.Now() - interrupted_at_ < kWaitAfterSignal) return;
+    Log("interrupted: waits no longer for the store");
+    hurry_ = true;
+    StopClients();
   }
 
   void TickLater() {
@@ -398,6 +409,7 @@ class Test : public std::enable_shared_from_this<Test> {
       auto self = weak.lock();
       if (error || !self || self->phase_ == "done") return;
       if (self->start_time_ > 0) self->crashes_.ReadLogs();
+      self->HurryAfterSignal();
       if (self->progress_.shown()) self->Draw();
       self->TickLater();
     });
@@ -433,6 +445,7 @@ class Test : public std::enable_shared_from_this<Test> {
   std::string phase_ = "setup";
   bool prepared_ = false, hurry_ = false;
   int64_t start_time_ = 0;  // nanoseconds until all nodes were ready
+  int64_t interrupted_at_ = 0;
   int64_t drawn_at_ = 0, drawn_completed_ = 0;
 };
 
