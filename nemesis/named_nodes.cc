@@ -40,7 +40,7 @@ void ForEachWord(Json* parameters, const std::function<void(std::string* word)>&
   }
 }
 
-void PutNodes(const Nodes& nodes, Json* parameters) {
+void Substitute(const Nodes& nodes, Json* parameters) {
   ForEachWord(parameters, [&](std::string* word) {
     const auto node = nodes.find(*word);
     if (node != nodes.end()) *word = node->second;
@@ -77,7 +77,7 @@ Json SupposeNodes(const NodeNameRoles& roles, int nodes, Json parameters) {
     if (next > nodes) break;
     supposed[word] = "n" + std::to_string(next++);
   }
-  PutNodes(supposed, &parameters);
+  Substitute(supposed, &parameters);
   return parameters;
 }
 
@@ -94,7 +94,7 @@ asio::awaitable<Json> NamedNodes::PutNodes(FaultContext& context, Json parameter
   for (const std::string& word : words) now[word] = word;
   if (!now.empty()) co_await Choose(context, &now);
   now.insert(chosen_.begin(), chosen_.end());
-  PutNodes(now, &parameters);
+  Substitute(now, &parameters);
   co_return parameters;
 }
 

@@ -10,7 +10,8 @@
 namespace cleave {
 namespace {
 
-constexpr CycleOrder kCycleOrders[] = {CycleOrder::kNone, CycleOrder::kProcess, CycleOrder::kRealtime};
+constexpr CycleOrder kEveryOrder[] = {CycleOrder::kNone, CycleOrder::kProcess,
+                                      CycleOrder::kRealtime};
 constexpr CycleKind kKinds[] = {CycleKind::kG0, CycleKind::kG1c, CycleKind::kSingle,
                                 CycleKind::kNonadjacent, CycleKind::kG2};
 
@@ -173,7 +174,7 @@ class ComponentClasses {
   /// Calls `found` with each class that no other class implies, and with its seeds.
   template <class Found>
   void Run(const Found& found) {
-    for (const CycleOrder order : kCycleOrders) {
+    for (const CycleOrder order : kEveryOrder) {
       const size_t o = static_cast<size_t>(order);
       step_(graph_.edges.size());
       if (!ComponentsOf(graph_, WalkOf({CycleKind::kG2, order})).Closed()) continue;
@@ -237,7 +238,7 @@ void CycleSearch::Run(const std::function<void(CycleClass, const Evidence&)>& fo
       found(cycle,
             [&] { return Named(ShortestClosedWalk(graph, WalkOf(cycle), seeds, step_), names); });
     });
-    for (const CycleOrder order : kCycleOrders) {
+    for (const CycleOrder order : kEveryOrder) {
       if (!classes.Has(CycleKind::kG2, order) || classes.Has(CycleKind::kSingle, order)) continue;
       const auto groups = GroupsInside(names, &place);
       if (groups.empty()) break;

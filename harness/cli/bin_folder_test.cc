@@ -24,8 +24,8 @@ TEST_P(BinFolderEndToEnd, AnEmptyFolderIsRefusedAndAFullOneIsUsed) {
                            " --nemesis none --rate 20 --time-limit 1s --bin " + folder +
                            " --store " + folder + "/store";
   // Each stand-in leaves a line in the log, and becomes the installed program.
-  const std::string fill = "cd " + folder + "; chmod 755 .; for name in " + server + " " +
-                           GetParam().others + R"(; do
+  const std::string fill =
+      "cd " + folder + "; chmod 755 .; for name in " + server + " " + GetParam().others + R"(; do
     real=$(PATH=$PATH:/usr/sbin; command -v $name) || exit
     printf '#!/bin/sh\necho "wrapped %s" >&2; exec %s "$@"\n' $name $real >$name
     chmod 755 $name; done)";
@@ -41,11 +41,11 @@ TEST_P(BinFolderEndToEnd, AnEmptyFolderIsRefusedAndAFullOneIsUsed) {
   EXPECT_EQ(RunShell("grep -q -e --bin " + run + "test.json").exit_code, 0);
 }
 
-INSTANTIATE_TEST_SUITE_P(
-    Stores, BinFolderEndToEnd,
-    testing::Values(StoreInFolder{"mariadb", "mariadbd", "mariadb-install-db"},
-                    StoreInFolder{"redis-sentinel --nodes 3", "redis-server", "redis-sentinel"},
-                    StoreInFolder{"ovsdb", "ovsdb-server", ""}));
+INSTANTIATE_TEST_SUITE_P(Stores, BinFolderEndToEnd,
+                         testing::Values(StoreInFolder{"mariadb", "mariadbd", "mariadb-install-db"},
+                                         StoreInFolder{"redis-sentinel --nodes 3", "redis-server",
+                                                       "redis-sentinel"},
+                                         StoreInFolder{"ovsdb", "ovsdb-server", ""}));
 
 }  // namespace
 }  // namespace cleave

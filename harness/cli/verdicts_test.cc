@@ -56,6 +56,7 @@ class VerdictEndToEnd : public testing::Test {
   /// Replaces n2, and cuts its power as soon as it follows the leader again.
   void ExpectToRejoin(const std::string& target, const std::string& follows,
                       const char* file) const {
+    if (!WhyNoFuse().empty()) GTEST_SKIP() << WhyNoFuse();
     const std::string faults = Schedule(R"(
         {"after": {"ok": 20}, "f": "start-replace", "value": {"nodes": ["n2"]}},
         {"after": {"ms": 0}, "f": "stop-replace"},
@@ -65,9 +66,7 @@ class VerdictEndToEnd : public testing::Test {
         {"after": {"ms": 500}, "f": "stop-power-loss"})");
     const ProgramResult result =
         RunCleave("test " + target + " --workload set --rate 30" + faults + Store());
-    for (const char* lack : {"is not installed", "is impossible on this machine"}) {
-      if (result.output.find(lack) != std::string::npos) GTEST_SKIP() << result.output;
-    }
+    if (result.output.find("is not installed") != std::string::npos) GTEST_SKIP() << result.output;
     EXPECT_THAT(result.output, HasSubstr("recovery: valid (every node"));
     EXPECT_GT(std::filesystem::file_size(Latest() + "nodes/n2/data/" + file), 0u);
   }

@@ -36,8 +36,8 @@ MigrationCommands::MigrationCommands(std::shared_ptr<const MigrationDescription>
                                      const StoreSide& destination)
     : description_(std::move(description)),
       folder_(BinFolder(options, description_->settings)),
-      commands_(description_->file,
-                WithBinFolder(description_->environment, folder_), description_->hint),
+      commands_(description_->file, WithBinFolder(description_->environment, folder_),
+                description_->hint),
       source_(source),
       destination_(destination),
       values_(ValuesOf(*description_, options)) {}

@@ -24,7 +24,8 @@ void ClientTally::ThrowIfHopeless() {
                        : "the client never answered: " + last_end);
   }
   if (nonsense >= kSilence && nonsense * 10 >= answered) {
-    Throw("the client answered nonsense " + HowOften(nonsense) + "; the last time: " + last_nonsense);
+    Throw("the client answered nonsense " + HowOften(nonsense) +
+          "; the last time: " + last_nonsense);
   }
 }
 
