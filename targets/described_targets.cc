@@ -2,6 +2,7 @@
 #include "targets/described_targets.h"
 
 #include <algorithm>
+#include <cctype>
 
 #include "harness/base/piped.h"
 #include "targets/migration/description.h"
@@ -13,7 +14,9 @@
 namespace cleave {
 
 bool IsTargetFile(std::string_view target) {
-  return target.ends_with(".json") || target.ends_with(".jsonc") || IsPiped(target);
+  std::string name(target);
+  for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return name.ends_with(".json") || name.ends_with(".jsonc") || IsPiped(target);
 }
 
 TargetInfo DescribedTarget(const std::filesystem::path& file, std::span<const TargetInfo> stores) {

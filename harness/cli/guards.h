@@ -9,8 +9,8 @@ namespace cleave {
 /// From now on std::cout and std::cerr escape all control characters but newline and tab.
 void GuardTerminal();
 
-/// From now on, a lack of memory that nobody can catch (in a destructor, on another thread) ends the
-/// program with a message and 255.
+/// From now on, a lack of memory that nobody can catch (in a destructor, on another thread) ends
+/// the program with a message and 255.
 void GuardMemory();
 
 /// what(), but a sentence with `subject` for std::bad_alloc.

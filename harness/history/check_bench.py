@@ -106,7 +106,7 @@ def main() -> None:
             file.flush()
             os.fsync(file.fileno())  # writing back would disturb the first runs
             print(f"{workload.__name__}, {file.tell() / 1e6:.0f} MB")
-            for flags in (named, []):
+            for flags in (named, list[str]()):
                 ratios = compare([options.older, options.newer], [*flags, file.name], options.runs)
                 print(f"  {' '.join(flags) or 'no options'}: {ratios}", flush=True)
 

@@ -238,6 +238,7 @@ TEST_F(UserTargetTest, ItsRowHoldsWhatTheFileSays) {
   EXPECT_EQ(info.flags[0].values.front(), "slow");
   EXPECT_EQ(target->Description(), json_);
   EXPECT_TRUE(IsTargetFile("a/b.json"));
+  EXPECT_TRUE(IsTargetFile("B.JSON"));
   EXPECT_FALSE(IsTargetFile("raft"));
 }
 
