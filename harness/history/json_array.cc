@@ -82,7 +82,7 @@ class ArraySplitter {
     const char c = SkipSpace();
     if (c != wanted) {
       collector_->Abort(line_,
-                        std::string("malformed JSON array: a ") + wanted + " is missing here");
+                        "malformed JSON array: a " + std::string(1, wanted) + " is missing here");
     }
     source_->Consume(1);
   }
