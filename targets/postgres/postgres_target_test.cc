@@ -8,6 +8,7 @@
 #include <fstream>
 
 #include "targets/postgres/connection.h"
+#include "targets/postgres/server.h"
 #include "targets/target_test_fixture.h"
 
 namespace cleave {
@@ -171,6 +172,18 @@ TEST_F(PostgresRowsTest, IsolationIsTheDatabasesOwnDefaultUnlessTheFlagIsGiven) 
   EXPECT_THAT(level(), testing::HasSubstr("ERROR:  read committed\n"));
   flags_["isolation"] = "serializable";
   EXPECT_THAT(level(), testing::HasSubstr("ERROR:  serializable\n"));
+}
+
+TEST(PostgresLog, APanicThatAStandbyQuotesIsNotItsOwn) {
+  LoopbackCluster cluster(1);
+  const Program program = PostgresProgram({}, *cluster.nodes()[0], nullptr);
+  const auto is_failure = [&program](const std::string& line) {
+    return std::any_of(program.failures.begin(), program.failures.end(),
+                       [&line](const auto& text) { return line.find(text) != std::string::npos; });
+  };
+  EXPECT_TRUE(is_failure("03:22:47.541 UTC [29] PANIC:  could not write to log file"));
+  EXPECT_FALSE(is_failure("pg_basebackup: error: could not initiate base backup: PANIC:  could"));
+  EXPECT_FALSE(is_failure("03:22:47.541 UTC [17] FATAL:  could not receive data: PANIC:  could"));
 }
 
 }  // namespace

@@ -92,8 +92,9 @@ Program PostgresProgram(const PostgresSetup& setup, const Node& node, const Node
     program.argv.insert(program.argv.end(), {"-c", setting});
   }
   program.log = "postgres.log";
-  // The postmaster survives the crash of a backend.
-  program.failures = {"PANIC:  ", "TRAP: ", "was terminated by signal 11:",
+  // The postmaster survives the crash of a backend. The bracket ends the prefix of the server's own
+  // lines: a standby also quotes the PANIC of its primary.
+  program.failures = {"] PANIC:  ", "TRAP: ", "was terminated by signal 11:",
                       "was terminated by signal 6:", "was terminated by signal 7:"};
   program.not_root = true;
   program.stop_signal = SIGINT;  // PostgreSQL's "fast" shutdown, which does not wait for clients
