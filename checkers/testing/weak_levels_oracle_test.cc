@@ -105,6 +105,7 @@ bool EdgeHolds(const IsolationHistory& h, WeakLevel level, const WeakStep& step)
              ReadsLater(h, e.reader, e.key, e.to, e.from);
     case WeakKind::kReadAtomic: return step.seen_by.size() == 1;
     case WeakKind::kCausal: return true;
+    case WeakKind::kNoG1c: return false;  // it infers no edges
   }
   return false;
 }
