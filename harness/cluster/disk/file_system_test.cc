@@ -1,5 +1,6 @@
 // Random file operations on a node's disk and on the machine's own file system must agree.
 #include <sys/mman.h>
+#include <sys/wait.h>
 #include <sys/xattr.h>
 
 #include "harness/cluster/disk/disk_test_fixture.h"
@@ -94,11 +95,19 @@ class RandomFileUser {
 
   static long Poke(int file, off_t at, bool synced) {
     if (lseek(file, 0, SEEK_END) <= at) return 0;
-    void* const mapped = mmap(nullptr, at + 1, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-    if (mapped == MAP_FAILED) return -1;
-    static_cast<char*>(mapped)[at] = '!';
-    if (synced) Checked(msync(mapped, at + 1, MS_SYNC), "msync");
-    return munmap(mapped, at + 1);
+    // In a child: munmap locks the address space while it waits for the disk, whose thread is in
+    // this process and may need memory.
+    const pid_t child = Checked(fork(), "fork");
+    if (child == 0) {
+      void* const mapped = mmap(nullptr, at + 1, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+      if (mapped == MAP_FAILED) _exit(1);
+      static_cast<char*>(mapped)[at] = '!';
+      if (synced && msync(mapped, at + 1, MS_SYNC) < 0) _exit(2);
+      _exit(munmap(mapped, at + 1));
+    }
+    int status = 0;
+    Checked(waitpid(child, &status, 0), "waitpid");
+    return status;
   }
 
   std::filesystem::path root_;
