@@ -199,7 +199,11 @@ TEST_F(LocalFaults, AProcessorCanBeFreedWhileTheNodeIsPaused) {
   Do("start-cpu", R"({"nodes":["n1"],"percent":50})");
   Do("start-pause", R"({"nodes":["n1"]})");
   EXPECT_EQ(Evidence("stop-cpu")["healed"], true);
-  for (const ProcessState& process : node(0).Processes()) EXPECT_EQ(process.state, 'T');
+  // A stopped shell reaps no zombie, and one that waits in vfork for a stopped child shows D.
+  std::string states;
+  for (const ProcessState& process : node(0).Processes()) states += process.state;
+  EXPECT_NE(states.find('T'), std::string::npos) << states;
+  EXPECT_EQ(states.find_first_not_of("TZD"), std::string::npos) << states;
   EXPECT_EQ(Evidence("stop-pause")["healed"], true);
 }
 
