@@ -65,6 +65,8 @@ std::string JsonErrorCause(const Json::exception& error) {
   if (cause.starts_with("syntax error")) cause.erase(0, cause.find("- ") + 2);
   // What follows is the input, of any length.
   cause.resize(std::min({cause.find("; last read"), cause.size(), size_t{200}}));
+  // Newer versions of the library give advice to programmers here.
+  if (cause.starts_with("attempting to parse an empty input")) return "unexpected end of input";
   if (cause == "invalid literal") cause += " (names and strings need double quotes)";
   return cause;
 }

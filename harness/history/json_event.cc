@@ -13,7 +13,11 @@ namespace {
 using simdjson::dom::element;
 using simdjson::dom::element_type;
 
-const char* Reason(simdjson::error_code code) {
+template <class Error>  // because only newer versions of simdjson have BIGINT_ERROR
+const char* Reason(Error code) {
+  if constexpr (requires { Error::BIGINT_ERROR; }) {
+    if (code == Error::BIGINT_ERROR) code = Error::NUMBER_ERROR;
+  }
   switch (code) {
     case simdjson::DEPTH_ERROR: return "nested deeper than 1,024 levels";
     case simdjson::UTF8_ERROR: return "not UTF-8";
