@@ -17,6 +17,15 @@ namespace {
 
 using boost::system::error_code;
 
+/// hiredis limits the nesting only before version 1, and CopyReply recurses.
+bool NestsTooDeeply(const redisReply& reply, int levels = 8) {
+  if (reply.type != REDIS_REPLY_ARRAY) return false;
+  for (size_t i = 0; i < reply.elements; ++i) {
+    if (levels == 0 || NestsTooDeeply(*reply.element[i], levels - 1)) return true;
+  }
+  return false;
+}
+
 RedisReply CopyReply(const redisReply& from) {
   RedisReply reply;
   switch (from.type) {
@@ -103,10 +112,15 @@ struct RedisConnection::State : std::enable_shared_from_this<State> {
   /// `reply` is null when the connection has ended.
   static void OnReply(redisAsyncContext* context, void* reply, void*) {
     State& self = *static_cast<State*>(context->data);
+    if (self.loss) return;
     if (reply == nullptr) {
       self.loss.emplace(SymbolOfLoss(context->err),
                         context->errstr != nullptr ? context->errstr : "");
       return;
+    }
+    if (NestsTooDeeply(*static_cast<redisReply*>(reply))) {
+      self.loss.emplace("nonsense", "arrays are nested too deeply");
+      return redisAsyncFree(context);
     }
     self.replies.push_back(CopyReply(*static_cast<redisReply*>(reply)));
     if (--self.awaited > 0) return;
