@@ -207,7 +207,7 @@ TEST_F(RunnerTest, AClientThatIgnoresCancellationIsAbandoned) {
   config_.op_timeout = 5 * kMillisecond;
   config_.grace = 5 * kMillisecond;
   behaviour_ = [](const Invocation& i) {
-    return i.process == 0 ? IgnoreCancellation(std::chrono::milliseconds(100))
+    return i.process == 0 ? IgnoreCancellation(std::chrono::milliseconds(1000))
                           : IgnoreCancellation(std::chrono::milliseconds(0));
   };
   Run(Writes(2));  // io_.run() goes on until the late answer has come, and nobody writes it down
