@@ -317,11 +317,7 @@ TEST_F(RunnerTest, AnOperationMayHaveALongerDeadlineThanTheRun) {
   config_.concurrency = 1;
   config_.op_timeout = kMillisecond;
   config_.grace = 0;
-  // The second answer must stay late even if the machine stalls.
-  int calls = 0;
-  behaviour_ = [&calls](const Invocation&) {
-    return IgnoreCancellation(std::chrono::milliseconds(++calls == 1 ? 30 : 2000));
-  };
+  behaviour_ = [](const Invocation&) { return IgnoreCancellation(std::chrono::seconds(1)); };
   Op slow = MakeOp("read");
   slow.timeout = 60 * kSecond;
   Run(gen::Sequence({gen::Once(slow), gen::Once(MakeOp("read"))}));
