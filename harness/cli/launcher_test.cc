@@ -281,7 +281,7 @@ TEST_F(LauncherFuzz, OnlyTheNightlySelftestFuzzes) {
 }
 
 TEST_F(Launcher, ATestThatPassedOnlyAtTheSecondAttemptIsNamed) {
-  FailOnce("etcd");
+  FailOnce("etcd", "Start 2: Launcher.SanitizersRun");
   const ProgramResult result = Launch("selftest");
   EXPECT_EQ(result.exit_code, 0) << result.output;
   EXPECT_THAT(result.output, HasSubstr("passed only at the second attempt: etcd\n"));
