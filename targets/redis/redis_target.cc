@@ -102,6 +102,10 @@ class RedisSentinel : public Target {
       RedisConnection server(address, kRedisPort);
       co_await server.Open(kRedisProbeTimeout);
       const RedisRole role = co_await AskForRole(server, kRedisProbeTimeout);
+      // ROLE is answered while the data still loads, and PING is not.
+      const std::vector<RedisCommand> ping(1, RedisCommand{"PING"});
+      const std::vector<RedisReply> pong = co_await server.Call(ping, kRedisProbeTimeout);
+      if (pong.at(0).text.starts_with("LOADING")) co_return false;
       const bool leads = view.master.address == address;
       if (role.master) co_return (leads && role.replicas == others);
       co_return !leads && role.follows == view.master && role.connected;
