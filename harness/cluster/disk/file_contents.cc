@@ -140,13 +140,14 @@ struct FileSystem::Listing {
 };
 
 void FileSystem::OpenFolder(fuse_req_t request, fuse_ino_t inode, fuse_file_info* file) {
-  file->fh = reinterpret_cast<uint64_t>(new Listing(*At(inode)));
+  file->fh = ++handles_;
+  listings_[file->fh] = std::make_shared<Listing>(*At(inode));
   fuse_reply_open(request, file);
 }
 
 void FileSystem::ReadFolder(fuse_req_t request, fuse_ino_t inode, size_t size, off_t offset,
                             fuse_file_info* file) {
-  Listing& listing = *reinterpret_cast<Listing*>(file->fh);
+  Listing& listing = *listings_.at(file->fh);
   if (offset == 0) listing = Listing(*At(inode));  // also after rewinddir
   std::string answer(size, '\0');
   size_t used = 0;
@@ -161,7 +162,7 @@ void FileSystem::ReadFolder(fuse_req_t request, fuse_ino_t inode, size_t size, o
 }
 
 void FileSystem::ReleaseFolder(fuse_req_t request, fuse_ino_t, fuse_file_info* file) {
-  delete reinterpret_cast<Listing*>(file->fh);
+  listings_.erase(file->fh);
   fuse_reply_err(request, 0);
 }
 

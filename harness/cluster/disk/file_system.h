@@ -89,6 +89,8 @@ class FileSystem {
   fuse_session* session_ = nullptr;
   std::unordered_map<ino_t, InodePtr> inodes_;                // that the kernel knows
   std::unordered_map<uint64_t, uint64_t> reported_failures_;  // of syncs, by open file
+  // Owned here, because an unmount drops the releases that the kernel has not sent yet.
+  std::unordered_map<uint64_t, std::shared_ptr<Listing>> listings_;
   uint64_t handles_ = 0;
   bool mapped_writes_ = false;  // see kSyncDiskRequest
 };
