@@ -12,6 +12,14 @@ namespace {
 
 namespace fs = std::filesystem;
 
+// The kernel never releases this folder, so LeakSanitizer sees whether the disk frees its listing.
+TEST_F(DiskTest, LosesPowerWhileAFolderIsOpen) {
+  Write("log", 0, "synced", fsync);
+  const ScopedFd folder(Checked(open(folder_.c_str(), O_RDONLY | O_DIRECTORY), "the folder"));
+  LosePower();
+  EXPECT_EQ(Read("log"), "synced");
+}
+
 TEST_F(DiskTest, KeepsWhatWasSyncedAndLosesTheRest) {
   Write("log", 0, "synced ", fsync);
   Write("log", 7, "lost");
