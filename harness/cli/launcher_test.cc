@@ -64,7 +64,7 @@ class Launcher : public testing::Test {
   /// A ctest in which these tests fail once. Only "etcd" has the label.
   void FailOnce(const std::string& tests, const std::string& output = "") {
     Tool("ctest",
-         "case $* in *-L*) echo '  Test #1: etcd' ;; *--rerun-failed*) ;; *) echo '" + output +
+         "case $* in *' -L '*) echo '  Test #1: etcd' ;; *--rerun-failed*) ;; *) echo '" + output +
              "\n0% tests passed\nThe following tests FAILED:'; printf '\\t1 - %s (Failed)\\n' " +
              tests + "; exit 8 ;; esac");
   }
