@@ -87,6 +87,12 @@ void AddRunGroup(CLI::App* command, TestArguments* a) {
   command->add_option("--store", o.store, "directory for the runs")->capture_default_str();
   command->add_flag("--capture", o.capture,
                     "write every packet of a node into nodes/NODE/packets.pcap, for Wireshark");
+  command
+      ->add_option("--connect", o.connect,
+                   "test a store that is running, in a schema or under a key prefix of the run's "
+                   "own; commas separate its nodes; no faults unless --nemesis names some")
+      ->type_name("URL");
+  command->add_flag("--yes,-y", o.yes, "do not ask before using a running store or other machines");
   command->add_flag("--quiet", o.quiet, "no progress line");
 }
 

@@ -321,8 +321,9 @@ Plan MakePlan(const TestOptions& options_given) {
   return plan;
 }
 
-std::unique_ptr<Target> MakeTarget(const Plan& plan) {
+std::unique_ptr<Target> MakeTarget(const Plan& plan, ClientRoute route) {
   TargetOptions options;
+  options.route = std::move(route);
   options.bug = plan.options.bug;
   options.flags = plan.options.target_flags;
   options.seed = plan.options.seed;

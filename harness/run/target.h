@@ -13,6 +13,7 @@
 
 #include "harness/run/client.h"
 #include "harness/run/cluster.h"
+#include "harness/run/host_port.h"
 #include "harness/run/roles.h"
 
 namespace cleave {
@@ -33,6 +34,12 @@ struct TargetOptions {
   std::string interface;
   /// The target makes no tables: a migration brings them.
   bool empty = false;
+  /// Only for TargetInfo::connect: the URL of each node. Empty: its address, with the usual port.
+  std::vector<std::string> urls = {};
+  /// Only for TargetInfo::connect: the name of the run's own schema or key prefix, of [a-z0-9_].
+  std::string scope = {};
+  /// Empty: clients dial their servers directly.
+  ClientRoute route = {};
 
   /// The value of a flag that may not have been given.
   std::string Flag(const std::string& name, const std::string& otherwise) const {
@@ -76,6 +83,9 @@ class Target {
   virtual asio::awaitable<void> Stop(Node& node, std::chrono::milliseconds grace) {
     return node.Stop(grace);
   }
+  /// Removes what the run has put into a store that was running before. Called on every way out,
+  /// also if Prepare threw. Throws with what is left, and how to remove it.
+  virtual asio::awaitable<void> CleanUp() { co_return; }
   /// Probes once whether this node serves operations now. Never throws, returns within a second.
   virtual asio::awaitable<bool> Ready(Node& node) = 0;
   /// Whether the store is wrong if this node is not ready again after every fault was healed. Not
@@ -136,6 +146,16 @@ struct TargetBug {
   std::string summary;
 };
 
+/// How a target tests a store that is running already: see docs/connect.md.
+struct ConnectInfo {
+  /// Empty: it cannot. The target's Start(node) calls node.Start with an empty program.
+  std::function<std::unique_ptr<Target>(const TargetOptions& options)> make = {};
+  std::vector<std::string> schemes = {};  // of its URLs, the usual one first; empty: any
+  std::vector<std::string> flags = {};    // those of TargetInfo::flags that need no own server
+  std::string writes = {};                // what a run does to the store; {scope} is filled in
+  bool only = false;                      // the target cannot start a store
+};
+
 /// What the command line knows of a target: see targets/registry.h.
 struct TargetInfo {
   std::string name;
@@ -175,6 +195,7 @@ struct TargetInfo {
   std::vector<InstallCommand> install = {};
   /// What is wrong with `file`. Only the name is known then.
   std::string problem = {};
+  ConnectInfo connect = {};
 };
 
 }  // namespace cleave

@@ -215,7 +215,7 @@ class Test : public std::enable_shared_from_this<Test> {
       return setup_.target.Start(node);
     };
     const int64_t begin = runner_.Now();
-    co_await ForEachNode(setup_.cluster, start);
+    if (!setup_.options.running) co_await ForEachNode(setup_.cluster, start);
     auto waiting = co_await WaitUntilReady(setup_.cluster, setup_.target, setup_.setup_time,
                                            &outcome_.interrupted, false);
     if (outcome_.interrupted) co_return;
@@ -332,7 +332,12 @@ class Test : public std::enable_shared_from_this<Test> {
     std::function<asio::awaitable<void>(Node&)> stop = [this, hurry](Node& node) {
       return hurry ? node.Kill() : setup_.target.Stop(node, kStopTime);
     };
-    co_await ForEachNode(setup_.cluster, stop);
+    if (!setup_.options.running) co_await ForEachNode(setup_.cluster, stop);
+    try {
+      co_await setup_.target.CleanUp();
+    } catch (const std::exception& left) {
+      Warn(left.what());  // The verdict does not depend on it.
+    }
     for (const std::string& warning : setup_.target.Warnings()) Warn(warning);
   }
 

@@ -42,6 +42,10 @@ struct TestOptions {
   bool keep_going = false;         // do not stop at the first violation
   bool capture = false;            // write every packet of the nodes into files
   bool quiet = false;
+  std::string connect;   // URLs of a running store, with commas between its nodes
+  bool running = false;  // the store is neither set up nor stopped: --connect, or adopted nodes
+  std::string scope;     // if `running`: the run's own schema or key prefix; MakePlan chooses it
+  bool yes = false;      // do not ask before touching other machines; never part of `command`
   std::vector<std::string> command;   // argv, to repeat the run
   std::vector<std::string> warnings;  // what the options ask for and this machine cannot do
 };

@@ -74,6 +74,9 @@ void OptionFields(Options& o, const Visit& visit) {
   visit("keep_going", o.keep_going);
   visit("capture", o.capture);
   visit("quiet", o.quiet);
+  visit("connect", o.connect);
+  visit("running", o.running);
+  visit("scope", o.scope);
   visit("command", o.command);
 }
 
