@@ -21,6 +21,13 @@ namespace cleave {
 struct InstallCommand {
   std::vector<std::string> command;
   std::filesystem::path folder;  // where it runs
+  std::string store = {};        // it may install into the ProgramsFolder of this store
+};
+
+/// Packages of conda-forge, which `cleave install` puts into the ProgramsFolder of `store`.
+struct CondaPackages {
+  std::string store;
+  std::vector<std::string> packages;
 };
 
 /// What the command line says about the target. `flags` holds the target's own flags
@@ -86,8 +93,11 @@ class Target {
   /// Removes what the run has put into a store that was running before. Called on every way out,
   /// also if Prepare threw. Throws with what is left, and how to remove it.
   virtual asio::awaitable<void> CleanUp() { co_return; }
-  /// Probes once whether this node serves operations now. Never throws, returns within a second.
+  /// Probes once whether this node serves operations now. Returns within a second, unless a
+  /// description allows more. Throws only before the first operation, if the setup has failed.
   virtual asio::awaitable<bool> Ready(Node& node) = 0;
+  /// What the last probe of this node said, if it failed; otherwise "".
+  virtual std::string WhyNotReady(const Node&) const { return ""; }
   /// Whether the store is wrong if this node is not ready again after every fault was healed. Not
   /// if something else than the store decides that: the commands of a migration, or an operator.
   virtual bool MustRecover(const Node&) const { return true; }
@@ -121,6 +131,7 @@ class Target {
 struct Offer {
   std::string interface;
   std::vector<std::string> functions;
+  std::string promises = {};  // replaces TargetInfo::promises for this data type
 };
 
 /// A switch, unless it has values, a number or a folder.
@@ -139,6 +150,8 @@ struct TargetFlag {
   std::string folder = {};
   /// Whether servers of one cluster may have different values of it, as in a rolling upgrade.
   bool may_differ = false;
+  /// "TEXT" or "PATH" for a setting that takes any value. `values` then holds only the default.
+  std::string any = {};
 };
 
 struct TargetBug {
@@ -193,6 +206,8 @@ struct TargetInfo {
   std::function<void()> require_installed = {};
   /// The commands that get what no Debian package has.
   std::vector<InstallCommand> install = {};
+  /// Installed if `packages` cannot be had, or if `require_installed` still throws after them.
+  std::vector<CondaPackages> conda = {};
   /// What is wrong with `file`. Only the name is known then.
   std::string problem = {};
   ConnectInfo connect = {};
