@@ -41,6 +41,7 @@ class Nemesis : public NemesisDriver {
   void MainPhaseBegan(int64_t time) override;
 
   const Schedule& schedule() const { return schedule_; }
+  FaultContext& context() { return context_; }
   NamedNodes& names() { return names_; }
   /// From now on, operations take effect when `cues` has planned them. It must outlive the last
   /// operation.

@@ -89,6 +89,7 @@ class Test : public std::enable_shared_from_this<Test> {
     config.op_timeout = options.op_timeout;
     config.seed = options.seed;
     config.open = [this](int32_t process, int32_t thread) {
+      if (setup_.open) return setup_.open(NodeOf(thread), process);
       return setup_.target.Open(NodeOf(thread), process);
     };
     config.node_of = [this](int32_t thread) { return NodeOf(thread).name(); };

@@ -44,6 +44,8 @@ struct TestSetup {
   /// The verdict for the live line if there is no `online`: see InterimVerdict. If this is empty
   /// too, the line has no verdict.
   std::function<std::string(uint64_t bytes)> judge_so_far = nullptr;
+  /// Opens a client in place of Target::Open. May be empty.
+  std::function<std::unique_ptr<Client>(Node& node, int32_t process)> open = nullptr;
 };
 
 struct TestOutcome {

@@ -22,6 +22,9 @@ struct TestOptions {
   std::string bug;
   std::map<std::string, std::string> target_flags;
   std::map<std::string, std::string> upgrade_flags;  // of nodes that the fault upgrade has struck
+  /// The shell commands of the fault `command`, and the nanoseconds that each may take.
+  std::string fault_inject, fault_heal, fault_prove;
+  int64_t fault_timeout = 15'000'000'000;
   uint64_t seed = 1;
   int nodes = 5;
   int concurrency = 10;
