@@ -37,8 +37,9 @@ struct TestOptions {
   int64_t recovery_time = 120'000'000'000;  // nanoseconds until every healed node must serve again
   int64_t key_count = 0;
   int64_t ops_per_key = 0;
-  int64_t max_txn_length = 4;  // micro-operations of a transaction
-  double key_skew = 0.8;       // of the Zipf distribution by which transactions choose keys
+  int64_t max_txn_length = 4;     // micro-operations of a transaction
+  double key_skew = 0.8;          // of the Zipf distribution by which transactions choose keys
+  std::filesystem::path cluster;  // the file that names the machines; "": local namespaces
   std::filesystem::path store = "store";
   std::filesystem::path schedule;  // replay this schedule.json in place of --nemesis
   bool online = true;              // judge while the run goes on, if the workload's checker can

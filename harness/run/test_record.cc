@@ -68,6 +68,7 @@ void OptionFields(Options& o, const Visit& visit) {
   visit("ops_per_key", o.ops_per_key);
   visit("max_txn_length", o.max_txn_length);
   visit("key_skew", o.key_skew);
+  visit("cluster", o.cluster);
   visit("store", o.store);
   visit("schedule", o.schedule);
   visit("online", o.online);
@@ -96,6 +97,7 @@ void RecordFields(Record& r, const Visit& visit) {
     target("description", r.target_description);
   });
   visit("nodes", r.nodes);
+  visit("machines", r.machines);
   visit("roles", r.roles);
   visit("functions", r.functions);
   visit("violation", r.violation);
