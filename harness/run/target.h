@@ -210,6 +210,11 @@ struct TargetInfo {
   std::vector<CondaPackages> conda = {};
   /// What is wrong with `file`. Only the name is known then.
   std::string problem = {};
+  /// A store must survive the faults of the packages. These faults, each with an optional shape,
+  /// are added to them and taken from them.
+  std::vector<std::string> survives = {}, avoid = {};
+  /// Further options with which the promise holds, for `cleave explore`: "--datagrams".
+  std::vector<std::string> variants = {};
   ConnectInfo connect = {};
 };
 

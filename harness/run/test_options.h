@@ -19,6 +19,10 @@ struct TestOptions {
   std::vector<std::string> packages;         // that --nemesis named: `nemesis` has their faults
   std::string nemesis_overlap = "minority";  // of different faults: none, minority or any
   std::string during;  // faults start only during this step of the target; "": at any time
+  /// The order in which the faults of `nemesis` strike: see nemesis/sequences.h. Empty: at random.
+  std::vector<std::string> sequences;
+  int rounds = 0;  // the main phase ends when each sequence was played so often; 0: no limit
+  bool keep_asking = false;  // see spare_clients.h
   std::string bug;
   std::map<std::string, std::string> target_flags;
   std::map<std::string, std::string> upgrade_flags;  // of nodes that the fault upgrade has struck

@@ -51,6 +51,9 @@ void OptionFields(Options& o, const Visit& visit) {
   visit("packages", o.packages);
   visit("nemesis_overlap", o.nemesis_overlap);
   visit("during", o.during);
+  visit("sequences", o.sequences);
+  visit("rounds", o.rounds);
+  visit("keep_asking", o.keep_asking);
   visit("bug", o.bug);
   visit("target_flags", o.target_flags);
   visit("upgrade_flags", o.upgrade_flags);

@@ -50,6 +50,8 @@ struct Workload {
   /// These two are for workloads whose keys retire, and may be empty.
   std::function<void()> after_fault = nullptr;
   std::function<KeyCoverage()> coverage = nullptr;
+  /// Whether any client may repeat any read at any time, without misleading the checker.
+  bool repeatable_reads = false;
 };
 
 /// A row of workloads/registry.cc.
