@@ -7,7 +7,7 @@
 #include <stdexcept>
 
 #include "harness/base/environment.h"
-#include "targets/user/command.h"
+#include "harness/run/command.h"
 
 namespace cleave {
 

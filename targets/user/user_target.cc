@@ -7,12 +7,12 @@
 #include <charconv>
 
 #include "harness/base/words.h"
+#include "harness/run/command.h"
 #include "harness/run/nodes.h"
 #include "harness/run/run_until_done.h"
 #include "targets/http_client.h"
 #include "targets/programs.h"
 #include "targets/user/client.h"
-#include "targets/user/command.h"
 #include "targets/user/described_commands.h"
 #include "targets/user/description.h"
 #include "targets/user/placeholders.h"

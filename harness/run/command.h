@@ -1,4 +1,4 @@
-// Runs a command once on the controller's side, for example to ask whether a node is ready.
+// Runs a command once on this machine, for example to ask whether a node is ready.
 #pragma once
 
 #include <chrono>

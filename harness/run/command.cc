@@ -1,5 +1,5 @@
 // The output goes to a file in memory. So a command with much output never blocks on a full pipe.
-#include "targets/user/command.h"
+#include "harness/run/command.h"
 
 #include <fcntl.h>
 #include <sys/mman.h>

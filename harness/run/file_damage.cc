@@ -1,11 +1,10 @@
 // See file_damage.h.
-#include "nemesis/file_damage.h"
+#include "harness/run/file_damage.h"
 
 #include <algorithm>
 #include <fstream>
 
-#include "harness/base/words.h"
-#include "nemesis/choice.h"
+#include "harness/run/durable_file.h"
 
 namespace cleave {
 namespace {
@@ -60,9 +59,9 @@ void CompleteNumber(const char* name, uint64_t most, uint64_t choice, Json* para
   if (value.is_null()) value = choice;
   const bool whole = value.is_number_integer() && value >= 0;
   if (whole && value.get<uint64_t>() <= most) return;
-  throw FaultError("\"" + std::string(name) + "\" must be a whole number from 0" +
-                   (most < INT64_MAX ? " to " + std::to_string(most) : "") + ", not " +
-                   DumpJson(value));
+  throw std::runtime_error("\"" + std::string(name) + "\" must be a whole number from 0" +
+                           (most < INT64_MAX ? " to " + std::to_string(most) : "") + ", not " +
+                           DumpJson(value));
 }
 
 }  // namespace
@@ -77,7 +76,8 @@ void CompleteDamage(const fs::path& folder, Random& random, Json* parameters) {
   const Json file = p.value("file", Json(""));
   const fs::path path = file.is_string() ? file.get<std::string>() : "/";
   if (path.is_absolute() || std::count(path.begin(), path.end(), "..") > 0) {
-    throw FaultError("\"file\" must be a file in the data directory, not " + DumpJson(file));
+    throw std::runtime_error("\"file\" must be a file in the data directory, not " +
+                             DumpJson(file));
   }
   const Place place = ChoosePlace(folder, path, random);
   if (!place.file.empty()) p["file"] = place.file;
@@ -97,7 +97,7 @@ void CompleteDamage(const fs::path& folder, Random& random, Json* parameters) {
 void DamageFile(const fs::path& file, const fs::path& old_copy, const Json& parameters) {
   const std::string kind = parameters.at("kind");
   const uint64_t size = fs::exists(file) ? fs::file_size(file) : 0;
-  if (size == 0) throw FaultError(file.string() + " is missing or empty");
+  if (size == 0) throw std::runtime_error(file.string() + " is missing or empty");
   if (kind == "old-copy") {
     if (fs::exists(old_copy)) fs::copy_file(old_copy, file, fs::copy_options::overwrite_existing);
     return;
@@ -118,12 +118,25 @@ void DamageFile(const fs::path& file, const fs::path& old_copy, const Json& para
   content.seekp(static_cast<std::streamoff>(to));
   content.write(chunk.data(), static_cast<std::streamsize>(chunk.size()));
   content.close();
-  if (!content) throw FaultError("cannot change " + file.string());
+  if (!content) throw std::runtime_error("cannot change " + file.string());
+}
+
+Json DamageAndCompare(const fs::path& file, const fs::path& copy, const Json& parameters) {
+  const fs::path before = copy.string() + ".new";
+  fs::create_directories(copy.parent_path());
+  fs::copy_file(file, before, fs::copy_options::overwrite_existing);
+  DamageFile(file, copy, parameters);
+  const bool synced = SyncWithName(file);
+  fs::rename(before, copy);
+  const std::optional<uint64_t> difference = FirstDifference(copy, file);
+  return {{"size", fs::file_size(file)},
+          {"differs-at", difference ? Json(*difference) : Json()},
+          {"synced", synced}};
 }
 
 std::optional<uint64_t> FirstDifference(const fs::path& a, const fs::path& b) {
   std::ifstream first(a, std::ios::binary), second(b, std::ios::binary);
-  if (!first || !second) throw FaultError("cannot read " + (first ? b : a).string());
+  if (!first || !second) throw std::runtime_error("cannot read " + (first ? b : a).string());
   std::string left(1 << 16, '\0'), right = left;
   for (uint64_t at = 0;; at += left.size()) {
     first.read(left.data(), static_cast<std::streamsize>(left.size()));
