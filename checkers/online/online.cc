@@ -7,6 +7,7 @@
 #include "checkers/queue/online_queue.h"
 #include "checkers/register/online_register.h"
 #include "checkers/set/online_set.h"
+#include "checkers/transactions/online_append.h"
 
 namespace cleave {
 namespace {
@@ -32,6 +33,7 @@ const OnlineRow kOnline[] = {
      [](const CheckOptions& o) {
        return ForbidsStaleReads(o.consistency_models) ? ForEachKey(OnlineSet()) : nullptr;
      }},
+    {"append", [](const CheckOptions& o) { return MakeOnlineAppend(o); }},
     {"counter", [](const CheckOptions&) { return ForEachKey(OnlineCounter()); }},
     {"queue", [](const CheckOptions&) { return ForEachKey(OnlineQueue(false)); }},
     {"total-queue", [](const CheckOptions&) { return ForEachKey(OnlineQueue(false)); }},

@@ -72,7 +72,7 @@ TEST_F(EndToEnd, PostgresAtAWeakLevelRecoversFromKillsAndIsInvalid) {
   if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
   const ProgramResult result = RunCleave(
       "test postgres --workload append --isolation read-committed --nemesis kill"
-      " --nemesis-interval 2s --time-limit 8s --seed 3" +
+      " --nemesis-interval 2s --time-limit 8s --seed 3 --keep-going" +
       Store());
   EXPECT_EQ(result.exit_code, 1) << result.output;
   EXPECT_TRUE(Has(result, "G-single")) << result.output;
