@@ -321,9 +321,8 @@ Plan MakePlan(const TestOptions& options_given) {
   return plan;
 }
 
-std::unique_ptr<Target> MakeTarget(const Plan& plan, ClientRoute route) {
+std::unique_ptr<Target> MakeTarget(const Plan& plan) {
   TargetOptions options;
-  options.route = std::move(route);
   options.bug = plan.options.bug;
   options.flags = plan.options.target_flags;
   options.seed = plan.options.seed;

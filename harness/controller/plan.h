@@ -40,7 +40,7 @@ std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name);
 Plan MakePlan(const TestOptions& options);
 
 /// The target with the plan's options.
-std::unique_ptr<Target> MakeTarget(const Plan& plan, ClientRoute route = {});
+std::unique_ptr<Target> MakeTarget(const Plan& plan);
 Workload WorkloadOf(const Plan& plan);
 
 }  // namespace cleave

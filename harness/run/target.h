@@ -13,7 +13,6 @@
 
 #include "harness/run/client.h"
 #include "harness/run/cluster.h"
-#include "harness/run/host_port.h"
 #include "harness/run/roles.h"
 
 namespace cleave {
@@ -45,8 +44,6 @@ struct TargetOptions {
   std::vector<std::string> urls = {};
   /// Only for TargetInfo::connect: the name of the run's own schema or key prefix, of [a-z0-9_].
   std::string scope = {};
-  /// Empty: clients dial their servers directly.
-  ClientRoute route = {};
 
   /// The value of a flag that may not have been given.
   std::string Flag(const std::string& name, const std::string& otherwise) const {
@@ -167,6 +164,8 @@ struct ConnectInfo {
   std::vector<std::string> flags = {};    // those of TargetInfo::flags that need no own server
   std::string writes = {};                // what a run does to the store; {scope} is filled in
   bool only = false;                      // the target cannot start a store
+  /// Why a run with these options is impossible; "" if it is possible. Connects to nothing.
+  std::function<std::string(const TargetOptions& options)> why_not = {};
 };
 
 /// What the command line knows of a target: see targets/registry.h.
