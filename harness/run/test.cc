@@ -110,7 +110,11 @@ class Test : public std::enable_shared_from_this<Test> {
       crashes_.NoteFaults();
       if (setup_.workload.after_fault) setup_.workload.after_fault();
     } else if (event.type != EventType::kInvoke) {
-      answers_.Take(event, NodeOf(event.process % setup_.options.concurrency), phase_ == "final");
+      const int32_t thread = event.process % setup_.options.concurrency;
+      answers_.Take(event, NodeOf(thread), phase_ == "final");
+      const auto& on_result = setup_.workload.on_result;
+      if (on_result && event.type == EventType::kOk)
+        on_result(thread, event.f, event.key, event.value);
     }
     if (setup_.observe) setup_.observe(event);
     if (!setup_.online.take || !outcome_.violation.empty()) return;
