@@ -49,12 +49,14 @@ class AgentLink {
   asio::awaitable<void> Settle();
   /// A member for each Agent::AddState, as of the last Settle.
   const Json& state() const { return state_; }
+  void ForgetState(const std::string& name) { state_.erase(name); }
   /// Adds a handler for what Agent::Push sends. The link itself raises "down" and "reconnected".
   void OnEvent(const std::string& event, std::function<void(const Json&)> handler);
 
   /// While this is on, the agent may be silent or gone without being lost, because its container
   /// is paused or killed. Settle then returns at once, and Send drops what it cannot send.
   void ExpectAbsence(bool expected);
+  bool absent() const { return absent_; }
   bool connected() const;
   /// Why the link went down unexpectedly, with the machine's title; "" if it did not.
   const std::string& lost() const { return lost_; }
