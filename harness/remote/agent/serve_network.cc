@@ -2,6 +2,7 @@
 #include "harness/remote/agent/serve_network.h"
 
 #include "harness/cluster/host_network.h"
+#include "harness/cluster/port_guard.h"
 
 namespace cleave {
 namespace {
@@ -45,9 +46,22 @@ Json StateOfNetwork(const Network& network) {
   return {{"links", links}, {"packets", packets}, {"held", held}};
 }
 
+void ServePortGuard(Agent& agent) {
+  auto admitted = agent.session().at("controller").get<std::vector<std::string>>();
+  for (const Json& node : agent.session().at("nodes")) {
+    admitted.push_back(node.at("address").get<std::string>());
+  }
+  const auto guard = std::make_shared<PortGuard>(agent.folder().filename(), admitted);
+  agent.Add("guard-ports", [guard](const Json& request) {
+    guard->Close(request.at("ports").get<std::vector<uint16_t>>());
+    return Json();
+  });
+}
+
 }  // namespace
 
 void ServeNetwork(Agent& agent) {
+  ServePortGuard(agent);
   std::shared_ptr<HostNetwork> network;
   try {
     network = NetworkOfSession(agent.session());

@@ -1,5 +1,5 @@
 // The agent's methods "cut" and "disturb", and its state "network": a HostNetwork for a
-// RemoteNetwork.
+// RemoteNetwork. And "guard-ports": a PortGuard.
 #pragma once
 
 #include "harness/remote/agent/agent.h"
