@@ -14,6 +14,7 @@
 #include <stdexcept>
 
 #include "harness/base/environment.h"
+#include "targets/cache.h"
 
 namespace cleave {
 namespace {
@@ -68,6 +69,8 @@ std::filesystem::path FindProgram(const std::string& name, const std::string& ta
     throw std::runtime_error("there is no program `" + name + "` in " + folder.string() +
                              ", the folder of --bin");
   }
+  std::filesystem::path fetched = ProgramsFolder(target) / "bin" / name;
+  if (fetched.is_absolute() && access(fetched.c_str(), X_OK) == 0) return fetched;
   const char* path = std::getenv("PATH");
   // On Debian, /usr/sbin is not in the PATH of ordinary users, but some servers are there.
   std::istringstream folders(std::string(path != nullptr ? path : "") + ":/usr/sbin:/usr/libexec");

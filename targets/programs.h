@@ -28,9 +28,9 @@ std::string BinFolder(const TargetOptions& options, const std::vector<TargetFlag
 std::map<std::string, std::string> WithBinFolder(std::map<std::string, std::string> environment,
                                                  const std::string& folder);
 
-/// Returns the first program of this name in PATH, /usr/sbin or /usr/libexec, or throws
-/// NotInstalled. If --bin names a `folder`, the program must be there, or in one of the folders
-/// beside it over which a build spreads its programs.
+/// Returns the first program of this name in the target's ProgramsFolder, PATH, /usr/sbin or
+/// /usr/libexec, or throws NotInstalled. If --bin names a `folder`, the program must be there, or
+/// in one of the folders beside it over which a build spreads its programs.
 std::filesystem::path FindProgram(const std::string& name, const std::string& target,
                                   const std::filesystem::path& folder = {});
 

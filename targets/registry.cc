@@ -75,4 +75,19 @@ bool IsSetting(const TargetInfo& target, const std::string& flag) {
   return !target.file.empty() && std::none_of(target.flags.begin(), target.flags.end(), is_folder);
 }
 
+std::string PromiseOf(const TargetInfo& target, const std::string& interface) {
+  for (const Offer& offer : target.offers) {
+    if (offer.interface == interface && !offer.promises.empty()) return offer.promises;
+  }
+  return target.promises;
+}
+
+void MakePathsAbsolute(const TargetInfo& target, std::map<std::string, std::string>* settings) {
+  for (const TargetFlag& flag : target.flags) {
+    const auto given = settings->find(flag.name);
+    if (flag.any != "PATH" || given == settings->end() || given->second.empty()) continue;
+    given->second = std::filesystem::absolute(given->second);
+  }
+}
+
 }  // namespace cleave

@@ -23,7 +23,8 @@ void ListFlags(const TargetInfo& target) {
   for (const TargetFlag& flag : target.flags) {
     const std::string values = Join(flag.values, "|");
     if (IsSetting(target, flag.name)) {
-      Row("", "--set " + flag.name + "=" + values);
+      Row("", "--set " + flag.name + "=" +
+                  (flag.any.empty() ? values : flag.any + " (default: " + values + ")"));
       continue;
     }
     const std::string& placeholder = flag.number.empty() ? flag.folder : flag.number;
@@ -41,7 +42,8 @@ void ListTargets() {
   for (const TargetInfo& target : Targets()) {
     Row(target.name, target.summary);
     for (const Offer& offer : target.offers) {
-      Row("", offer.interface + ": " + Join(offer.functions));
+      Row("", offer.interface + ": " + Join(offer.functions) +
+                  (offer.promises.empty() ? "" : "; promises " + offer.promises));
     }
     for (const TargetBug& bug : target.bugs) Row("", "--bug " + bug.name + ": " + bug.summary);
     ListFlags(target);
@@ -55,6 +57,7 @@ void ListTargets() {
     }
     if (!target.steps.empty()) Row("", "--during " + Join(target.steps, "|"));
     if (!target.packages.empty()) Row("", "packages: " + Join(target.packages));
+    if (!target.conda.empty()) Row("", "conda-forge: " + Join(target.conda.front().packages));
   }
   Row("FILE.json", "your own store, described by a file: see docs/your-own-store.md");
 }

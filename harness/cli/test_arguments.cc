@@ -100,8 +100,8 @@ void AddWorkloadGroup(CLI::App* command, TestArguments* a) {
   TestOptions& o = a->options;
   command->option_defaults()->group("Workload");
   command->add_option("--workload", a->workload,
-                      "what the clients do: see `cleave list workloads` (default: register; for a "
-                      "migration: rows)");
+                      "what the clients do: see `cleave list workloads` (default: register, or "
+                      "the first that the target offers)");
   command->add_option("--concurrency", o.concurrency, "concurrent clients")->capture_default_str();
   command->add_option("--rate", o.rate, "operations per second over all clients; 0: no limit")
       ->capture_default_str();

@@ -74,7 +74,8 @@ void RequireOffer(const TargetInfo& target, const std::string& workload_name,
 /// throws UsageError with the levels that it can judge, and with the workloads that would do.
 std::string RequirePromise(const TargetInfo& target, const TestOptions& options,
                            const Workload& workload) {
-  const std::string level = options.consistency.empty() ? target.promises : options.consistency;
+  const std::string level =
+      options.consistency.empty() ? PromiseOf(target, workload.interface) : options.consistency;
   if (FindConsistencyModel(level) == nullptr) {
     const std::string where =
         options.consistency.empty() ? " that " + target.name + " promises" : "";
@@ -128,6 +129,7 @@ void RequireFlags(const TargetInfo& target, const std::map<std::string, std::str
       throw UsageError("target " + target.name + " has no --" + flag +
                        "; its flags: " + (names.empty() ? "none" : "--" + Join(names, ", --")));
     }
+    if (!target.flags[named - names.begin()].any.empty()) continue;
     const auto& values = target.flags[named - names.begin()].values;
     if (values.empty() || std::find(values.begin(), values.end(), value) != values.end()) continue;
     const std::string kind = target.file.empty() ? "--" : "setting ";
@@ -302,6 +304,8 @@ Plan MakePlan(const TestOptions& options_given) {
   if (IsTargetFile(options.target) && !IsPiped(options.target)) {
     options.target = std::filesystem::canonical(options.target);
   }
+  MakePathsAbsolute(*plan.target, &options.target_flags);
+  MakePathsAbsolute(*plan.target, &options.upgrade_flags);
   options.command = ToCommand(options);
   plan.options = options;
   plan.workload = &RequireWorkload(options.workload);

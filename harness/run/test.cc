@@ -4,6 +4,9 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <cstdio>
+
 #include "harness/run/answers.h"
 #include "harness/run/asio.h"
 #include "harness/run/crash_watch.h"
@@ -13,6 +16,7 @@
 #include "harness/run/progress.h"
 #include "harness/run/recovery.h"
 #include "harness/run/secrets.h"
+#include "harness/run/start_notice.h"
 #include "harness/run/test_record.h"
 
 namespace cleave {
@@ -225,8 +229,13 @@ class Test : public std::enable_shared_from_this<Test> {
                                            &outcome_.interrupted, false);
     if (outcome_.interrupted) co_return;
     if (!waiting.empty()) {
+      // The others may only wait for the node whose probe fails.
+      const auto failing = std::find_if(waiting.begin(), waiting.end(), [this](const Node* node) {
+        return !setup_.target.WhyNotReady(*node).empty();
+      });
+      if (failing != waiting.end()) waiting.front() = *failing;
       throw std::runtime_error("not ready after " + std::to_string(setup_.setup_time / kSecond) +
-                               " s: node " + DescribeNode(*waiting.front()));
+                               " s: node " + DescribeNode(*waiting.front(), setup_.target));
     }
     start_time_ = runner_.Now() - begin;
     co_await setup_.target.BeforeClients(Notes());
@@ -413,12 +422,21 @@ class Test : public std::enable_shared_from_this<Test> {
     StopClients();
   }
 
+  void ExplainWait() {
+    const std::string notice = start_notice_.Take(setup_.cluster, setup_.target, runner_.Now());
+    if (notice.empty()) return;
+    Log(notice);
+    progress_.Clear();
+    std::fprintf(stderr, "cleave: %s\n", notice.c_str());
+  }
+
   void TickLater() {
     redraw_.expires_after(kRedraw);
     redraw_.async_wait([weak = weak_from_this()](boost::system::error_code error) {
       auto self = weak.lock();
       if (error || !self || self->phase_ == "done") return;
       if (self->start_time_ > 0) self->crashes_.ReadLogs();
+      if (self->phase_ == "setup") self->ExplainWait();
       self->HurryAfterSignal();
       if (self->progress_.shown()) self->Draw();
       self->TickLater();
@@ -451,6 +469,7 @@ class Test : public std::enable_shared_from_this<Test> {
   asio::steady_timer redraw_;
   Progress progress_;
   InterimVerdict verdict_;
+  StartNotice start_notice_;
   TestOutcome outcome_;
   std::string phase_ = "setup";
   bool prepared_ = false, hurry_ = false;

@@ -4,6 +4,7 @@
 #include "targets/migration/migration.h"
 #include "targets/migration/procedure.h"
 #include "targets/programs.h"
+#include "targets/user/described_environment.h"
 
 namespace cleave {
 namespace {
@@ -23,7 +24,8 @@ Placeholders ValuesOf(const MigrationDescription& description, const TargetOptio
 asio::awaitable<void> CheckCommands(std::shared_ptr<const MigrationDescription> description,
                                     Placeholders values, std::string folder) {
   const DescribedCommands commands(
-      description->file, WithBinFolder(description->environment, folder), description->hint);
+      description->file, DescribedEnvironment(description->environment, description->name, folder),
+      description->hint);
   values.emplace("ip", "");
   for (const MigrationStep& step : description->Commands()) {
     commands.Argv(step.name, step.command, values);
@@ -36,7 +38,8 @@ MigrationCommands::MigrationCommands(std::shared_ptr<const MigrationDescription>
                                      const StoreSide& destination)
     : description_(std::move(description)),
       folder_(BinFolder(options, description_->settings)),
-      commands_(description_->file, WithBinFolder(description_->environment, folder_),
+      commands_(description_->file,
+                DescribedEnvironment(description_->environment, description_->name, folder_),
                 description_->hint),
       source_(source),
       destination_(destination),

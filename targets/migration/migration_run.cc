@@ -91,6 +91,11 @@ class MigrationRun : public Target {
     co_return !procedure_ || !begun_ || procedure_->finished();
   }
 
+  std::string WhyNotReady(const Node& node) const override {
+    const StoreSide* const side = SideWithServer(node);
+    return side != nullptr ? side->target().WhyNotReady(node) : "";
+  }
+
   /// The user's commands stop servers and change them. What became of the data is judged instead.
   bool MustRecover(const Node&) const override { return false; }
 

@@ -125,14 +125,24 @@ std::string DescriptionReader::Name() const {
 }
 
 std::vector<TargetFlag> DescriptionReader::Settings() const {
-  const std::string what = R"(the values of each setting, the default first, e.g. )"
-                           R"({"quorum": ["1", "2"]})";
+  const std::string what = R"(the values of each setting, the default first, or the default of )"
+                           R"(a free text or path, e.g. {"quorum": ["1", "2"], "cache": "64m", )"
+                           R"("config": {"path": "my.conf"}})";
   std::vector<TargetFlag> settings;
   for (const auto& [name, values] : Object("settings", what).items()) {
     if (!IsName(name)) Expect("settings", what, name);
     TargetFlag& setting = settings.emplace_back();
     setting.name = name;
-    setting.values = Words("settings", what, values);
+    if (values.is_string()) {
+      setting.any = "TEXT";
+      setting.values = {values.get<std::string>()};
+    } else if (values.size() == 1 && values.contains("path") && values["path"].is_string()) {
+      const auto path = values["path"].get<std::string>();
+      setting.any = "PATH";
+      setting.values = {path.empty() ? "" : (DescriptionPath(file_).parent_path() / path).string()};
+    } else {
+      setting.values = Words("settings", what, values);
+    }
   }
   return settings;
 }

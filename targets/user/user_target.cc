@@ -10,13 +10,14 @@
 #include "harness/run/command.h"
 #include "harness/run/nodes.h"
 #include "harness/run/run_until_done.h"
-#include "targets/http_client.h"
 #include "targets/programs.h"
 #include "targets/user/client.h"
 #include "targets/user/described_commands.h"
+#include "targets/user/described_environment.h"
 #include "targets/user/description.h"
+#include "targets/user/description_secrets.h"
 #include "targets/user/placeholders.h"
-#include "targets/user/tcp_probe.h"
+#include "targets/user/readiness.h"
 
 namespace cleave {
 namespace {
@@ -24,10 +25,6 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
-/// The limit for connecting, and again for the reply. Together they must stay below the second
-/// within which Ready must answer.
-constexpr auto kProbeTime = 450ms;
-constexpr auto kProbeCommandTime = 900ms;
 constexpr auto kStopPoll = 10ms;
 /// How long the others may take to serve before a node is replaced.
 constexpr auto kOthersTime = 20s;
@@ -46,19 +43,26 @@ class User : public Target {
  public:
   User(std::shared_ptr<const UserDescription> description, const TargetOptions& options)
       : description_(std::move(description)),
-        environment_(
-            WithBinFolder(description_->environment, BinFolder(options, description_->settings))),
+        environment_(DescribedEnvironment(description_->environment, description_->name,
+                                          BinFolder(options, description_->settings))),
         commands_(description_->file, environment_, description_->hint) {
     common_ = {{"dir", description_->file.parent_path()}, {"interface", options.interface}};
     for (const auto& [name, port] : description_->ports) common_[name] = std::to_string(port);
     for (const TargetFlag& setting : description_->settings) {
       common_[setting.name] = options.Flag(setting.name, setting.values.front());
     }
+    AddSecretSettings();
   }
 
   std::string Version() const override { return version_; }
   Json Description() const override { return description_->json; }
-  std::vector<std::string> Warnings() const override { return clients_.tally().Warnings(); }
+  std::vector<std::string> Warnings() const override {
+    std::vector<std::string> warnings = clients_.tally().Warnings();
+    if (!led_ && !leader_failure_.empty()) {
+      warnings.push_back("no leader was ever found: \"leader\" " + leader_failure_);
+    }
+    return warnings;
+  }
 
   asio::awaitable<void> Prepare(Cluster& cluster) override {
     cluster_ = &cluster;
@@ -83,16 +87,19 @@ class User : public Target {
          std::map<std::string, Command>{{"start", description_->start},
                                         {"replace", description_->replace},
                                         {"client", description_->client},
+                                        {"setup", description_->setup},
+                                        {"up", description_->up},
                                         {"ready", description_->ready},
                                         {"leader", description_->leader},
                                         {"stop", description_->stop}}) {
       if (!command.empty()) commands_.Argv(field, command, any);
     }
-    for (const auto& [name, values] : values_) UrlOf(values);
+    readiness_.RequirePorts();
     co_await commands_.RequireCheck(description_->check, any);
   }
 
   asio::awaitable<void> Start(Node& node) override {
+    readiness_.NeedsSetup(FirstWithClients());
     return Run(node, "start", description_->start);
   }
 
@@ -120,7 +127,7 @@ class User : public Target {
     if (description_->stop.empty() || !node.Running()) co_return co_await node.Stop(grace);
     const auto end = steady_clock::now() + grace;
     node.ExpectExit();
-    co_await Succeeds("stop", description_->stop, node, grace);
+    co_await Ask("stop", description_->stop, node, grace);
     asio::steady_timer pause(co_await asio::this_coro::executor);
     while (node.Running() && steady_clock::now() < end) {
       pause.expires_after(kStopPoll);
@@ -129,23 +136,8 @@ class User : public Target {
     co_await node.Kill();
   }
 
-  asio::awaitable<bool> Ready(Node& node) override {
-    if (!description_->ready.empty()) {
-      const auto said = co_await Succeeds("ready", description_->ready, node, kProbeCommandTime);
-      co_return said.has_value();
-    }
-    const Url url = UrlOf(values_.at(node.name()));
-    try {
-      if (url.path.empty())
-        co_return co_await AcceptsConnections(node.address(), url.port, kProbeTime);
-      static const std::string kGet = "GET", kNoBody;
-      HttpClient http(node.address(), url.port, kProbeTime);
-      const HttpReply reply = co_await http.Request(kGet, url.path, kNoBody);
-      co_return reply.status / 100 == 2;
-    } catch (const std::exception&) {
-      co_return false;
-    }
-  }
+  asio::awaitable<bool> Ready(Node& node) override { return readiness_.Ready(node); }
+  std::string WhyNotReady(const Node& node) const override { return readiness_.WhyNot(node); }
 
   /// Asks all nodes. Among the nodes whose command exits with 0, the one that prints the highest
   /// number leads.
@@ -153,10 +145,15 @@ class User : public Target {
     std::map<std::string, int64_t> terms;  // by node
     if (description_->leader.empty()) co_return std::nullopt;
     std::function<asio::awaitable<void>(Node&)> ask = [&](Node& node) -> asio::awaitable<void> {
-      const auto said = co_await Succeeds("leader", description_->leader, node, kProbeCommandTime);
-      if (!said) co_return;
+      const auto said =
+          co_await Ask("leader", description_->leader, node, description_->probe_timeout);
+      if (!said.succeeded) {
+        leader_failure_ = ProbeFailure(said);
+        co_return;
+      }
+      led_ = true;
       int64_t& term = terms[node.name()];
-      std::from_chars(said->data(), said->data() + said->size(), term);
+      std::from_chars(said.output.data(), said.output.data() + said.output.size(), term);
     };
     co_await ForEachNode(*cluster_, ask);
     std::optional<std::string> leader;
@@ -202,11 +199,6 @@ class User : public Target {
     co_await node.Start(program);
   }
 
-  struct Url {
-    uint16_t port = 0;
-    std::string path;  // "" for tcp://
-  };
-
   /// The placeholders of the node at places[of].
   Placeholders ValuesOf(const std::vector<Place>& places, size_t of) const {
     Placeholders values = common_;
@@ -237,29 +229,26 @@ class User : public Target {
     return values;
   }
 
-  /// Runs a command. Returns its output when it exited with 0 in time, otherwise nullopt. Throws
-  /// only when it is cancelled.
-  asio::awaitable<std::optional<std::string>> Succeeds(const char* field, const Command& command,
-                                                       Node& node,
-                                                       std::chrono::milliseconds limit) const {
-    const ChildOptions options = commands_.OnController(field, command, values_.at(node.name()));
-    const CommandResult result = co_await RunCommand(options, limit);
-    if (!result.succeeded) co_return std::nullopt;
-    co_return result.output;
+  /// Runs a command about this node. Throws only when it is cancelled.
+  asio::awaitable<CommandResult> Ask(const char* field, const Command& command, const Node& node,
+                                     std::chrono::milliseconds limit) const {
+    return RunCommand(commands_.OnController(field, command, values_.at(node.name())), limit);
   }
 
-  Url UrlOf(const Placeholders& values) const {
-    Url url;
-    if (description_->ready_url.empty()) return url;
-    const std::string text = Fill(description_->ready_url, values);
-    const size_t port = text.find("://") + 3 + values.at("ip").size() + 1;
-    const size_t path = std::min(text.find('/', port), text.size());
-    const auto [end, error] = std::from_chars(text.data() + port, text.data() + path, url.port);
-    if (error != std::errc() || end != text.data() + path || url.port == 0) {
-      commands_.Fail("\"ready\": there is no port in " + text);
+  /// The file's own values are known as secrets already, but not those of --set.
+  void AddSecretSettings() const {
+    Json json = description_->json;
+    for (const TargetFlag& setting : description_->settings) {
+      if (setting.any == "TEXT") json["settings"][setting.name] = common_.at(setting.name);
     }
-    url.path = text.substr(path);
-    return url;
+    AddSecretsOf(json);
+  }
+
+  const Node& FirstWithClients() const {
+    const auto roles = RolesOfNodes(description_->roles, cluster_->nodes().size());
+    size_t first = 0;
+    while (first + 1 < roles.size() && !roles[first].clients) ++first;
+    return *cluster_->nodes()[first];
   }
 
   const std::shared_ptr<const UserDescription> description_;
@@ -269,7 +258,9 @@ class User : public Target {
   Placeholders common_;                         // the same for all nodes
   std::map<std::string, Placeholders> values_;  // by node
   Cluster* cluster_ = nullptr;
-  std::string version_;
+  Readiness readiness_{*description_, commands_, values_};
+  std::string version_, leader_failure_;
+  bool led_ = false;  // "leader" has succeeded at least once
 };
 
 /// Checks on this machine what every run checks first. Starts no server.
@@ -300,7 +291,15 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   AddBinFlag(&info, true);
   info.packages = description->packages;
   if (!description->install.empty())
-    info.install = {{description->install, description->file.parent_path()}};
+    info.install = {{description->install, description->file.parent_path(), info.name}};
+  if (!description->conda.empty()) info.conda = {{info.name, description->conda}};
+  const auto is_usual = [&](const Offer& offer) { return offer.interface == info.workload; };
+  if (std::none_of(info.offers.begin(), info.offers.end(), is_usual)) {
+    info.workload = info.offers.front().interface;
+  }
+  info.survives = description->survives;
+  info.avoid = description->avoid;
+  info.variants = description->variants;
   info.nodes = description->nodes;
   info.replaces_nodes = !description->replace.empty();
   info.promises = description->promises;
