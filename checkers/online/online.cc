@@ -19,6 +19,11 @@ Made ForEachKey(Object fresh) {
   return std::make_unique<OnlineKeys<Object>>(std::move(fresh));
 }
 
+/// The online form forgets an element that came out, so it cannot recognise a redelivery.
+Made OnlineQueueInAnyOrder(const CheckOptions& options) {
+  return AllowsDuplicates(options.consistency_models) ? nullptr : ForEachKey(OnlineQueue(false));
+}
+
 struct OnlineRow {
   const char* checker;
   Made (*make)(const CheckOptions& options);
@@ -35,8 +40,8 @@ const OnlineRow kOnline[] = {
      }},
     {"append", [](const CheckOptions& o) { return MakeOnlineAppend(o); }},
     {"counter", [](const CheckOptions&) { return ForEachKey(OnlineCounter()); }},
-    {"queue", [](const CheckOptions&) { return ForEachKey(OnlineQueue(false)); }},
-    {"total-queue", [](const CheckOptions&) { return ForEachKey(OnlineQueue(false)); }},
+    {"queue", OnlineQueueInAnyOrder},
+    {"total-queue", OnlineQueueInAnyOrder},
     {"fifo-queue", [](const CheckOptions&) { return ForEachKey(OnlineQueue(true)); }},
     {"lock", [](const CheckOptions&) { return ForEachKey(OnlineTwoHolders()); }},
     {"mutex", [](const CheckOptions&) { return ForEachKey(OnlineLock(1)); }},

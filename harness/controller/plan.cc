@@ -52,6 +52,8 @@ WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
   workload.ops_per_key = options.ops_per_key;
   workload.max_txn_length = options.max_txn_length;
   workload.key_skew = options.key_skew;
+  workload.reads_may_lag = FindConsistencyModel(options.consistency) != nullptr &&
+                           !ForbidsStaleReads({options.consistency});
   return workload;
 }
 
@@ -76,10 +78,10 @@ std::string RequirePromise(const TargetInfo& target, const TestOptions& options,
                            const Workload& workload) {
   const std::string level =
       options.consistency.empty() ? PromiseOf(target, workload.interface) : options.consistency;
-  if (FindConsistencyModel(level) == nullptr) {
+  if (std::ranges::count(PromiseNames(), level) == 0) {
     const std::string where =
         options.consistency.empty() ? " that " + target.name + " promises" : "";
-    throw UsageError(UnknownWord("consistency level" + where, level, ConsistencyModelNames()));
+    throw UsageError(UnknownWord("consistency level" + where, level, PromiseNames()));
   }
   const auto judged = [&level](const Workload& by) -> std::string {
     const std::string& checker = by.checkers.front();

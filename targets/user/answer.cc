@@ -67,6 +67,14 @@ void RequireTables(const Json& tables) {
   }
 }
 
+bool IsLogOffset(const Json& offset) {
+  return offset.is_number_integer() && offset.get<uint64_t>() < uint64_t{INT64_MAX};
+}
+
+bool IsLogRecord(const Json& record) {
+  return record.is_array() && record.size() == 2 && IsLogOffset(record[0]);
+}
+
 Json ValueOf(const Json& answer, const std::string& interface, const Invocation& invocation) {
   const AnswerShape shape = AnswerShapeOf(interface, invocation.f).value_or(AnswerShape::kNothing);
   if (shape == AnswerShape::kNothing) return nullptr;
@@ -84,6 +92,13 @@ Json ValueOf(const Json& answer, const std::string& interface, const Invocation&
     case AnswerShape::kTransaction:
       return TransactionRead(invocation.value, *found, interface == "append");
     case AnswerShape::kTables: RequireTables(*found); break;
+    case AnswerShape::kOffset:
+      RequireSense(IsLogOffset(*found), "\"value\" is not an offset: a whole number from 0");
+      return Json::array({*found, invocation.value});
+    case AnswerShape::kRecords:
+      RequireSense(found->is_array() && std::all_of(found->begin(), found->end(), IsLogRecord),
+                   "\"value\" is not a list of [offset, value]");
+      break;
     case AnswerShape::kAny:
     case AnswerShape::kOptional:
     case AnswerShape::kNothing: break;

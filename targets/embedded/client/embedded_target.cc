@@ -9,6 +9,7 @@
 
 #include "targets/embedded/client/blocked_keys.h"
 #include "targets/embedded/client/embedded_client.h"
+#include "targets/embedded/client/log_client.h"
 #include "targets/embedded/protocols.h"
 #include "targets/embedded/server/options.h"
 
@@ -148,6 +149,7 @@ class Embedded : public Target {
     client.id = "p" + std::to_string(process) + "." + std::to_string(++opened_);
     client.interface = options_.interface;
     client.retry = !options_.flags.contains("no-retry");
+    if (options_.interface == "log") return MakeEmbeddedLogClient(client, segments_);
     if (options_.interface == "bank" || options_.interface == "g2" ||
         options_.interface == "counter") {
       return std::make_unique<EmbeddedTransactionClient>(client);
@@ -179,6 +181,7 @@ class Embedded : public Target {
   std::vector<std::string> addresses_;
   std::string members_;  // --cluster
   int opened_ = 0;
+  std::shared_ptr<OpenSegments> segments_ = std::make_shared<OpenSegments>();
   std::vector<Json> blocks_;  // see blocked_keys.h
 };
 
@@ -204,6 +207,7 @@ std::vector<TargetInfo> EmbeddedTargets() {
     info.name = protocol.name;
     info.summary = protocol.summary;
     info.offers = UsualOffers();
+    info.offers.push_back({"log", {"send", "poll"}});
     info.workload = protocol.workload;
     for (const embedded::BugInfo& bug : protocol.bugs) {
       info.bugs.push_back({std::string(bug.name), std::string(bug.summary)});
