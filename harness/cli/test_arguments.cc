@@ -164,6 +164,11 @@ void AddFaultGroup(CLI::App* command, TestArguments* a) {
                    "the options with which the fault upgrade starts nodes again, e.g. "
                    "\"--bin /opt/etcd-3.5/bin\" or \"--set quorum=2\"")
       ->type_name("OPTIONS");
+  command->add_option("--fault-inject", o.fault_inject, "shell line that starts the fault command");
+  command->add_option("--fault-heal", o.fault_heal, "shell line that ends it");
+  command->add_option("--fault-prove", o.fault_prove, "shell line that succeeds only meanwhile");
+  command->add_option("--fault-timeout", a->fault_timeout, "time for each of these")
+      ->capture_default_str();
 }
 
 void AddVerdictGroup(CLI::App* command, TestArguments* a) {
@@ -225,6 +230,7 @@ TestOptions ToTestOptions(const TestArguments& arguments) {
   if (options.calm > 0 && !options.schedule.empty()) {
     throw UsageError("--calm is for --nemesis: a schedule says itself when its faults end");
   }
+  options.fault_timeout = ParseDuration(arguments.fault_timeout);
   options.op_timeout = ParseDuration(arguments.op_timeout);
   options.recovery_time = ParseDuration(arguments.recovery_time);
   if (options.op_timeout == 0) throw UsageError("--op-timeout must be more than 0");

@@ -22,6 +22,7 @@ struct TestArguments {
   std::string time_limit = "60s";
   std::string nemesis_interval;  // "": chosen from the time limit
   std::string calm = "0s";
+  std::string fault_timeout = "15s";
   std::string op_timeout = "2s";
   std::string recovery_time = "2m";
   std::string upgrade;                       // options of the target, as on the command line

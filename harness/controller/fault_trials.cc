@@ -9,6 +9,7 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/cluster/private_namespaces.h"
+#include "harness/controller/controller_trials.h"
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/trial_cluster.h"
 #include "harness/history/verdict_words.h"
@@ -189,6 +190,7 @@ asio::awaitable<void> Sleep(milliseconds time) {
 
 /// Injects the fault, looks, and heals it. Throws with what went wrong.
 asio::awaitable<std::string> Try(TrialCluster& cluster, const std::string& fault) {
+  if (WorksOnController(*FindFault(fault))) co_return co_await TryOnController(cluster, fault);
   const auto require = [](const Completion& done, const char* step) {
     if (!done.error.empty()) throw std::runtime_error(std::string(step) + ": " + done.text);
   };
@@ -225,7 +227,7 @@ asio::awaitable<void> TryOn(TrialCluster& cluster, std::string fault, std::strin
 }
 
 void PrintFault(const char* state, const std::string& fault, const std::string& words) {
-  constexpr size_t kWidth = 14;
+  constexpr size_t kWidth = 17;
   const std::string name = fault + std::string(kWidth - std::min(kWidth - 1, fault.size()), ' ');
   std::cout << "  " << state << "  " << name << words << std::endl;
 }

@@ -8,6 +8,7 @@
 #include "checkers/promise.h"
 #include "harness/base/piped.h"
 #include "harness/base/suggest.h"
+#include "harness/controller/controller_faults.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/two_configurations.h"
@@ -322,6 +323,7 @@ Plan MakePlan(const TestOptions& options_given) {
   if (const auto problem = ValidateNemesis(options.nemesis, options.nodes,
                                            RolesOfNodes(plan.target->roles, options.nodes)))
     throw UsageError(*problem);
+  RequireFaultCommands(options);
   RequireReplacements(*plan.target, options);
   RequireUpgrade(*plan.target, options);
   return plan;

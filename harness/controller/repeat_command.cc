@@ -78,6 +78,12 @@ std::vector<std::string> ToCommand(const TestOptions& options) {
     if (word.find(' ') != std::string::npos) word = "'" + word + "'";
   }
   if (!upgrade.empty()) add("--upgrade", Join(upgrade, " "));
+  if (!options.fault_inject.empty()) {
+    add("--fault-inject", options.fault_inject);
+    add("--fault-heal", options.fault_heal);
+    add("--fault-prove", options.fault_prove);
+    add("--fault-timeout", FormatDuration(options.fault_timeout));
+  }
   add("--seed", std::to_string(options.seed));
   add("--nodes", std::to_string(options.nodes));
   add("--concurrency", std::to_string(options.concurrency));

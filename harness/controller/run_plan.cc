@@ -11,6 +11,7 @@
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/private_namespaces.h"
 #include "harness/cluster/relay_signals.h"
+#include "harness/controller/controller_faults.h"
 #include "harness/controller/judge.h"
 #include "harness/controller/judge_run.h"
 #include "harness/controller/judge_unmodelled.h"
@@ -131,6 +132,8 @@ TestOutcome Execute(const Plan& plan, RunDirectory& directory) {
   setup.judge_so_far = [history = directory.history(), judges](uint64_t bytes) {
     return JudgeSoFar(history, bytes, judges);
   };
+  nemesis.context().commands = plan.guard;
+  RelayClients(io, &setup, &nemesis.context());
   TestOutcome outcome = RunToEnd(io, setup);
   if (!cues.Waiting().empty()) outcome.warnings.push_back(cues.Waiting());
   return outcome;
@@ -198,7 +201,10 @@ int RunInside(const Plan& plan) {
 
 }  // namespace
 
-PlanOutcome RunPlan(const Plan& plan) {
+PlanOutcome RunPlan(const Plan& planned) {
+  Plan plan = planned;
+  const std::unique_ptr<CommandGuard> guard = GuardFaultCommands(plan.options);
+  plan.guard = guard.get();
   // The reader of the output may leave early, as `head` does. Unlike SIG_IGN, a handler is not
   // passed on to the programs that the run starts.
   std::signal(SIGPIPE, [](int) {});

@@ -37,6 +37,7 @@ class TrialCluster {
   }
   /// What is not as it should be between healthy nodes, in words; "" if all is well.
   asio::awaitable<std::string> WhatIsWrong();
+  FaultContext& context() { return nemesis_.context(); }
   /// Starts or stops a fault, as in a run.
   asio::awaitable<Completion> Do(const std::string& f, const Json& parameters = nullptr);
 

@@ -119,6 +119,11 @@ void RedactRecord(TestRecord* record) {
       value = hidden;
     }
   }
+  for (std::string* line : {&options.fault_inject, &options.fault_heal, &options.fault_prove}) {
+    const std::string hidden = RedactWord(*line);
+    std::ranges::replace(options.command, *line, hidden);
+    *line = hidden;
+  }
   record->target_version = Redact(record->target_version);
   Json& description = record->target_description;
   ChangeStrings(RedactWord, &description);

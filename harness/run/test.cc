@@ -91,6 +91,8 @@ class Test : public std::enable_shared_from_this<Test> {
     const TestOptions& options = setup_.options;
     config.concurrency = options.concurrency;
     config.op_timeout = options.op_timeout;
+    // `command` runs a proof, the injection, and proofs of which the last may begin at the limit.
+    if (!options.fault_inject.empty()) config.nemesis_timeout += 4 * options.fault_timeout;
     config.seed = options.seed;
     config.open = [this](int32_t process, int32_t thread) {
       if (setup_.open) return setup_.open(NodeOf(thread), process);

@@ -57,6 +57,10 @@ void OptionFields(Options& o, const Visit& visit) {
   visit("bug", o.bug);
   visit("target_flags", o.target_flags);
   visit("upgrade_flags", o.upgrade_flags);
+  visit("fault_inject", o.fault_inject);
+  visit("fault_heal", o.fault_heal);
+  visit("fault_prove", o.fault_prove);
+  visit("fault_timeout", o.fault_timeout);
   visit("seed", o.seed);
   visit("nodes", o.nodes);
   visit("concurrency", o.concurrency);
