@@ -24,7 +24,7 @@ TEST(FatalFaults, OnlyFaultsOfDisksAndMemoryExplainAnExit) {
   EXPECT_EQ(active, (Names{"", "command", "damage", "disk-errors", "disk-full", "disk-lies",
                            "oom-kill", "replace"}));
   EXPECT_EQ(healed, (Names{"", "damage", "disk-lies"}));
-  EXPECT_EQ(elsewhere, (Names{"", "disk-lies"}));
+  EXPECT_EQ(elsewhere, (Names{"", "command", "disk-lies"}));
 }
 
 }  // namespace
