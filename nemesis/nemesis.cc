@@ -6,6 +6,7 @@
 #include "harness/run/secrets.h"
 #include "nemesis/choice.h"
 #include "nemesis/cues.h"
+#include "nemesis/settle.h"
 
 namespace cleave {
 namespace {
@@ -88,6 +89,7 @@ Nemesis::State* Nemesis::FindState(const FaultOperation& operation) {
 
 asio::awaitable<Json> Nemesis::Choose(State& state, Json parameters) {
   parameters = co_await names_.PutNodes(context_, std::move(parameters));
+  if (state.info->strikes == Strikes::kNodes) co_await SettleCluster(cluster_);
   parameters = co_await state.fault->Choose(context_, std::move(parameters));
   const char* struck = state.info->strikes == Strikes::kLinks ? "links" : "nodes";
   for (const State& other : states_) {
@@ -147,6 +149,7 @@ asio::awaitable<Completion> Nemesis::Stop(State& state, const Invocation& invoca
 asio::awaitable<Evidence> Nemesis::InjectAndObserve(State& state, std::optional<Failure>* failure) {
   try {
     co_await state.fault->Inject(context_, state.parameters);
+    co_await SettleCluster(cluster_);
   } catch (...) {
     *failure = Failure{"inject", ExceptionText(std::current_exception())};
   }
@@ -158,6 +161,7 @@ asio::awaitable<Evidence> Nemesis::InjectAndObserve(State& state, std::optional<
 asio::awaitable<Evidence> Nemesis::HealAndObserve(State& state, std::optional<Failure>* failure) {
   try {
     co_await state.fault->Heal(context_);
+    co_await SettleCluster(cluster_);
   } catch (...) {
     *failure = Failure{"heal", ExceptionText(std::current_exception())};
   }
@@ -170,6 +174,7 @@ asio::awaitable<Evidence> Nemesis::HealAndObserve(State& state, std::optional<Fa
 asio::awaitable<Evidence> Nemesis::TryObserve(State& state) {
   Evidence evidence;
   try {
+    co_await SettleCluster(cluster_);
     evidence = co_await state.fault->Observe(context_);
   } catch (...) {
     evidence = Evidence::object();

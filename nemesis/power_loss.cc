@@ -3,6 +3,7 @@
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 #include "nemesis/kill_first.h"
+#include "harness/run/on_node.h"
 
 namespace cleave {
 namespace {
@@ -50,7 +51,7 @@ class PowerLossFault : public KillFirst {
     loss.torn = parameters["unsynced"] == kTorn;
     loss.strict = parameters.value("strict", false);
     loss.seed = Random::For(parameters["seed"].get<uint64_t>(), node.name()).Next();
-    const LostData lost = node.LosePower(loss);
+    const LostData lost = co_await LosePowerOn(node, loss);
     Json shown = {{"bytes", lost.bytes}, {"files", lost.files}, {"names", lost.names}};
     co_return shown;
   }

@@ -1,4 +1,4 @@
-// See file_tasks.h. The callers in on_node.cc and transfer.cc show the members of each task.
+// See file_tasks.h. The callers in on_node.cc and targets/upload.cc show the members of a task.
 #include "harness/run/file_tasks.h"
 
 #include <fcntl.h>
@@ -90,6 +90,28 @@ Json Wipe(const OwnFolders& own, const Json&) {
   return {{"files", files}, {"synced", false}};
 }
 
+/// A piece is a part of a file, a link, or a folder.
+Json Unpack(const OwnFolders& own, const Json& task) {
+  for (const Json& piece : task.at("pieces")) {
+    const fs::path path = PathIn(piece);
+    fs::create_directories(Owned(own, path.parent_path()));
+    if (piece.contains("bytes")) {
+      const std::string bytes = Decoded(piece);
+      const off_t offset = piece.at("offset");
+      const int flags = O_WRONLY | O_CREAT | O_CLOEXEC | (offset == 0 ? O_TRUNC : 0);
+      const int mode = piece.at("mode").get<int>() | S_IWUSR;
+      const ScopedFd fd(Checked(open(Owned(own, path).c_str(), flags, mode), path));
+      const ssize_t written = Checked(pwrite(fd.get(), bytes.data(), bytes.size(), offset), path);
+      if (written != std::ssize(bytes)) ThrowErrno(path, ENOSPC);
+    } else if (!piece.contains("link")) {
+      fs::create_directory(path);
+    } else if (!fs::is_symlink(path)) {
+      fs::create_symlink(PathIn(piece, "link"), path);
+    }
+  }
+  return nullptr;
+}
+
 /// Where files are kept as they were before they were damaged.
 fs::path Copies(const OwnFolders& own) { return own.scratch / "before-damage"; }
 
@@ -122,7 +144,8 @@ Json DoFileTask(const OwnFolders& own, const Json& task) {
   static const std::map<std::string, decltype(&DoFileTask)> kTasks = {
       {"look", file_tasks::Look},     {"read", file_tasks::Read},
       {"write", file_tasks::Write},   {"remove", file_tasks::Remove},
-      {"wipe", file_tasks::Wipe},     {"choose-damage", file_tasks::ChooseDamage},
+      {"unpack", file_tasks::Unpack},
+{"wipe", file_tasks::Wipe},     {"choose-damage", file_tasks::ChooseDamage},
       {"damage", file_tasks::Damage}, {"undo-damage", file_tasks::UndoDamage}};
   const auto found = kTasks.find(task.at("do").get<std::string>());
   if (found == kTasks.end())
