@@ -20,7 +20,8 @@ namespace {
 std::vector<TargetInfo> AllTargets() {
   std::vector<TargetInfo> targets = EmbeddedTargets();
   std::vector<TargetInfo> others = {
-      EtcdTarget(), RedisSentinelTarget(), PostgresTarget(), MariadbTarget(), GaleraTarget(),
+      EtcdTarget(),    RedisSentinelTarget(), ValkeyTarget(), PostgresTarget(),
+      MariadbTarget(), GaleraTarget(),        MysqlTarget(),
   };
   std::move(others.begin(), others.end(), std::back_inserter(targets));
   const std::filesystem::path folder = TargetsFolder();

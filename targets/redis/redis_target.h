@@ -8,5 +8,6 @@ namespace cleave {
 
 /// The row for targets/registry.cc.
 TargetInfo RedisSentinelTarget();
+TargetInfo ValkeyTarget();
 
 }  // namespace cleave

@@ -7,11 +7,13 @@
 #include <cstdlib>
 #include <stdexcept>
 
+#include "harness/run/nodes.h"
 #include "targets/embedded/client/blocked_keys.h"
 #include "targets/embedded/client/embedded_client.h"
 #include "targets/embedded/client/log_client.h"
 #include "targets/embedded/protocols.h"
 #include "targets/embedded/server/options.h"
+#include "targets/upload.h"
 
 namespace cleave {
 namespace {
@@ -67,14 +69,18 @@ class Embedded : public Target {
       if (!members_.empty()) members_ += ',';
       members_ += node->name() + "=" + Endpoint(node->address(), kPeerPort);
     }
-    co_return;
+    const std::function<asio::awaitable<void>(Node&)> upload = [this](Node& node) {
+      return Upload(node, server_);
+    };
+    co_await ForEachNode(cluster, upload);
   }
 
   asio::awaitable<void> Start(Node& node) override {
     Program program;
     program.log = protocol_.name + ".log";
     program.failures = {"ERROR: AddressSanitizer", "WARNING: ThreadSanitizer", ": runtime error: "};
-    program.argv = {server_.string(),
+    program.ports = {kClientPort, kPeerPort};
+    program.argv = {UploadedPath(node, server_),
                     "--protocol",
                     protocol_.name,
                     "--node",
