@@ -38,7 +38,7 @@ void KeepTemplate(const fs::path& data, const fs::path& kept) {
 
 asio::awaitable<void> MakeDataDirectory(Node& node, fs::path data, std::string name,
                                         Program install) {
-  const fs::path kept = CachePath(name);
+  const fs::path kept = node.site().remote ? fs::path() : CachePath(name);
   std::error_code error;
   if (!kept.empty() && fs::exists(kept, error)) {
     fs::copy(kept, data, fs::copy_options::recursive);

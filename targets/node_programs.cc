@@ -18,11 +18,27 @@ asio::awaitable<fs::path> FirstProgramOn(Node& node, std::vector<fs::path> paths
   co_return fs::path();
 }
 
+asio::awaitable<std::string> ProgramsFolderOn(Node& node, std::string store) {
+  const std::string cache = co_await VariableOn(node, "XDG_CACHE_HOME");
+  const std::string home = co_await VariableOn(node, "HOME");
+  const std::string user = co_await VariableOn(node, "SUDO_USER");
+  const std::vector<fs::path> caches = {cache, home + "/.cache", "/home/" + user + "/.cache"};
+  for (const fs::path& folder : caches) {
+    if (!folder.is_absolute()) continue;
+    std::string programs = folder / "cleave/programs" / store;
+    const bool exists = co_await ExistsOn(node, programs);
+    if (exists) co_return programs;
+  }
+  co_return std::string();
+}
+
 asio::awaitable<fs::path> FindProgramOn(Node& node, std::string name, std::string target,
                                         std::string folder) {
   if (!node.site().remote) co_return FindProgram(name, target, folder);
   const std::string path = co_await VariableOn(node, "PATH");
-  const std::string all = path + ":" + MinimalEnvironment({}).at("PATH");
+  const std::string fetched = co_await ProgramsFolderOn(node, target);
+  const std::string all =
+      (fetched.empty() ? "" : fetched + "/bin:") + path + ":" + MinimalEnvironment({}).at("PATH");
   fs::path found = co_await FirstProgramOn(node, PlacesOfProgram(name, folder, all));
   if (!found.empty()) co_return found;
   if (!folder.empty()) {

@@ -16,6 +16,10 @@ namespace cleave {
 asio::awaitable<std::filesystem::path> FirstProgramOn(Node& node,
                                                       std::vector<std::filesystem::path> paths);
 
+/// What `cleave install` has fetched on another machine, as root or as the user who logs in there:
+/// see ProgramsFolder. "" if there is nothing.
+asio::awaitable<std::string> ProgramsFolderOn(Node& node, std::string store);
+
 /// FindProgram on the node's machine.
 asio::awaitable<std::filesystem::path> FindProgramOn(Node& node, std::string name,
                                                      std::string target, std::string folder);

@@ -36,15 +36,6 @@ std::vector<Offer> ReadOffers(const DescriptionReader& in) {
   return offers;
 }
 
-void ReadPorts(const DescriptionReader& in, UserDescription* out) {
-  const std::string what = R"(port numbers by the placeholder that is to stand for them, e.g. )"
-                           R"({"port": 7000})";
-  for (const auto& [name, port] : in.Object("ports", what).items()) {
-    if (!DescriptionReader::IsName(name)) in.Expect("ports", what, name);
-    out->ports[name] = in.Number("ports", port, 65535);
-  }
-}
-
 /// Reads the roles. Without a "rest" they determine the number of nodes.
 void ReadRoles(const DescriptionReader& in, UserDescription* out) {
   const std::string what =
@@ -289,7 +280,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   if (const Json* nodes = in.Find("nodes")) out.nodes = in.Number("nodes", *nodes, kMostNodes);
   ReadRoles(in, &out);
   ReadServes(in, &out);
-  ReadPorts(in, &out);
+  out.ports = in.Ports();
   out.settings = in.Settings();
   ReadPeers(in, &out);
   out.environment = in.Environment();

@@ -172,6 +172,17 @@ std::map<std::string, std::string> DescriptionReader::Environment() const {
   return environment;
 }
 
+std::map<std::string, int> DescriptionReader::Ports() const {
+  const std::string what = R"(port numbers by the placeholder that is to stand for them, e.g. )"
+                           R"({"port": 7000})";
+  std::map<std::string, int> ports;
+  for (const auto& [name, port] : Object("ports", what).items()) {
+    if (!IsName(name)) Expect("ports", what, name);
+    ports[name] = Number("ports", port, 65535);
+  }
+  return ports;
+}
+
 std::vector<std::string> DescriptionReader::Packages() const {
   const Json* packages = Find("packages");
   if (packages == nullptr) return {};

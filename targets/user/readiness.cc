@@ -7,6 +7,7 @@
 #include <charconv>
 
 #include "harness/base/scoped_fd.h"
+#include "harness/base/write_file.h"
 #include "harness/run/nodes.h"
 #include "harness/run/secrets.h"
 #include "targets/http_client.h"
@@ -44,12 +45,17 @@ asio::awaitable<bool> Readiness::Ready(const Node& node) {
     const bool up = co_await Passes(node, description_.HasUp());
     if (up) up_.insert(node.name());
   }
-  if (AwaitsSetup() && up_.size() == values_.size()) AdvanceSetup();
+  if (AwaitsSetup() && up_.size() == values_.size()) {
+    const auto executor = co_await asio::this_coro::executor;
+    commands_.RemoteFor(*first_, "setup") != nullptr ? AdvanceRemoteSetup(executor)
+                                                     : AdvanceSetup();
+  }
   if (AwaitsSetup()) co_return false;
   co_return co_await Passes(node, false);
 }
 
 std::string Readiness::WhyNot(const Node& node) const {
+  if (remote_setup_ && !set_up_) return "\"setup\" has not ended.";
   if (setup_ && !set_up_) return "\"setup\" has not ended. " + EndOfLog(SetupLog());
   const auto last = last_.find(node.name());
   if (last == last_.end() || last->second.failure.empty()) return "";
@@ -75,6 +81,25 @@ void Readiness::AdvanceSetup() {
   set_up_ = true;
 }
 
+void Readiness::AdvanceRemoteSetup(const asio::any_io_executor& executor) {
+  if (!remote_setup_) {
+    constexpr std::chrono::hours kLimit{1};  // the caller gives up earlier
+    remote_setup_ = std::make_shared<CommandResult>();
+    const ChildOptions child =
+        commands_.OnNode(*first_, "setup", description_.setup, values_.at(first_->name()));
+    asio::co_spawn(executor, commands_.Run(*first_, "setup", child, kLimit),
+                   [kept = remote_setup_](const std::exception_ptr&, CommandResult result) {
+                     *kept = std::move(result);
+                   });
+  }
+  const std::string& ending = remote_setup_->ending;
+  if (ending.empty()) return;
+  WriteFile(SetupLog(), remote_setup_->output);
+  if (!remote_setup_->succeeded)
+    commands_.Fail("\"setup\" " + ending + ". " + EndOfLog(SetupLog()));
+  set_up_ = true;
+}
+
 asio::awaitable<bool> Readiness::Passes(const Node& node, bool up) {
   const std::string field = up ? "up" : "ready";
   const Command& command = up ? description_.up : description_.ready;
@@ -82,8 +107,8 @@ asio::awaitable<bool> Readiness::Passes(const Node& node, bool up) {
   const Placeholders& values = values_.at(node.name());
   std::string failure;
   if (!command.empty()) {
-    const ChildOptions child = commands_.OnController(field, command, values);
-    failure = co_await AskCommand(node, child);
+    const ChildOptions child = commands_.OnNode(node, field, command, values);
+    failure = co_await AskCommand(node, field, child);
   } else if (!url.empty()) {
     const Url parts = UrlOf(field, url, values);
     failure = co_await AskUrl(node, parts);
@@ -93,11 +118,13 @@ asio::awaitable<bool> Readiness::Passes(const Node& node, bool up) {
   co_return failure.empty();
 }
 
-asio::awaitable<std::string> Readiness::AskCommand(const Node& node, ChildOptions command) {
+asio::awaitable<std::string> Readiness::AskCommand(const Node& node, std::string field,
+                                                   ChildOptions command) {
   asio::steady_timer pause(co_await asio::this_coro::executor);
   pause.expires_at(last_[node.name()].next);
   co_await pause.async_wait(asio::use_awaitable);
-  const CommandResult result = co_await RunCommand(command, description_.probe_timeout);
+  const CommandResult result =
+      co_await commands_.Run(node, field, command, description_.probe_timeout);
   if (result.succeeded) co_return std::string();
   // Probes without a pause would take the processor from a server that starts.
   last_[node.name()].next = std::chrono::steady_clock::now() +

@@ -46,12 +46,14 @@ class Readiness {
 
   bool AwaitsSetup() const { return first_ != nullptr && !description_.setup.empty() && !set_up_; }
   void AdvanceSetup();
+  void AdvanceRemoteSetup(const asio::any_io_executor& executor);
   std::filesystem::path SetupLog() const { return first_->log_directory() / "setup.log"; }
 
   /// Probes by "up" or by "ready".
   asio::awaitable<bool> Passes(const Node& node, bool up);
   /// These two return why the probe failed, or "".
-  asio::awaitable<std::string> AskCommand(const Node& node, ChildOptions command);
+  asio::awaitable<std::string> AskCommand(const Node& node, std::string field,
+                                          ChildOptions command);
   asio::awaitable<std::string> AskUrl(const Node& node, Url url) const;
   Url UrlOf(const std::string& field, const std::string& url, const Placeholders& values) const;
 
@@ -62,6 +64,7 @@ class Readiness {
   std::map<std::string, LastProbe> last_;  // by node
   std::set<std::string> up_;
   std::optional<ChildProcess> setup_;
+  std::shared_ptr<CommandResult> remote_setup_;  // without an ending while it runs
   bool set_up_ = false;
 };
 

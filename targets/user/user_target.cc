@@ -1,5 +1,5 @@
 // Runs the commands of the file. The server runs on its node. All other commands run on the
-// controller's side, as the clients of every target do. Placeholders are computed once, before the
+// controller's side, as the clients of every target do, unless the node is another machine. Placeholders are computed once, before the
 // first start.
 #include "targets/user/user_target.h"
 
@@ -11,6 +11,7 @@
 #include "harness/run/nodes.h"
 #include "harness/run/run_until_done.h"
 #include "targets/programs.h"
+#include "targets/upload.h"
 #include "targets/user/client.h"
 #include "targets/user/described_commands.h"
 #include "targets/user/described_environment.h"
@@ -45,7 +46,8 @@ class User : public Target {
       : description_(std::move(description)),
         environment_(DescribedEnvironment(description_->environment, description_->name,
                                           BinFolder(options, description_->settings))),
-        commands_(description_->file, environment_, description_->hint) {
+        commands_(description_->file, environment_, description_->hint),
+        bin_(BinFolder(options, description_->settings)) {
     common_ = {{"dir", description_->file.parent_path()}, {"interface", options.interface}};
     for (const auto& [name, port] : description_->ports) common_[name] = std::to_string(port);
     for (const TargetFlag& setting : description_->settings) {
@@ -68,20 +70,26 @@ class User : public Target {
     cluster_ = &cluster;
     std::vector<Place> places;
     for (const auto& node : cluster.nodes()) {
-      places.push_back(
-          {node->name(), node->address(), node->data_directory(), node->log_directory()});
+      // These are the folders that commands on the controller see.
+      const auto& data = node->site().remote ? node->log_directory() : node->data_directory();
+      places.push_back({node->name(), node->address(), data, node->log_directory()});
     }
     co_await RequireInstallation(places);
     if (description_->version.empty()) co_return;
-    const Placeholders& any = values_.begin()->second;
-    const CommandResult said = co_await RunCommand(
-        commands_.OnController("version", description_->version, any), kCheckTime);
+    const CommandResult said =
+        co_await Ask("version", description_->version, *cluster.nodes()[0], kCheckTime);
     version_ = FirstLine(said.output);
   }
 
   /// Throws with the file's hint if a program is missing or "check" fails.
   asio::awaitable<void> RequireInstallation(std::vector<Place> places) {
     for (size_t i = 0; i < places.size(); ++i) values_[places[i].name] = ValuesOf(places, i);
+    if (cluster_ != nullptr && TakesUploads(*cluster_->nodes()[0])) {
+      const std::function<asio::awaitable<void>(Node&)> deploy = [this](Node& node) {
+        return Deploy(node);
+      };
+      co_return co_await ForEachNode(*cluster_, deploy);
+    }
     const Placeholders& any = values_.begin()->second;
     for (const auto& [field, command] :
          std::map<std::string, Command>{{"start", description_->start},
@@ -185,12 +193,34 @@ class User : public Target {
   }
 
  private:
+  /// RequireInstallation for a node on another machine.
+  asio::awaitable<void> Deploy(Node& node) {
+    const UserDescription& file = *description_;
+    const Placeholders& values = values_.at(node.name());
+    commands_.Argv("client", file.client, values);
+    readiness_.RequirePorts();
+    if (file.ports.empty() && !node.site().admitted.empty()) {
+      commands_.Fail(
+          "\"ports\" must name the ports of the server, such as {\"port\": 7000}, so that other "
+          "machines can close them to strangers");
+    }
+    Deployment what = {.store = file.name, .bin = bin_, .environment = file.environment};
+    what.programs = {{"start", file.start}, {"replace", file.replace}};
+    what.questions = {{"setup", file.setup},    {"up", file.up},     {"ready", file.ready},
+                      {"leader", file.leader},  {"stop", file.stop}, {"check", file.check},
+                      {"version", file.version}};
+    what.client = file.client;
+    co_await commands_.Deploy(node, what, values);
+    co_await commands_.RequireCheckOn(node, file.check, values);
+  }
+
   /// Runs the server by the command of this field.
   asio::awaitable<void> Run(Node& node, const char* field, const Command& command) const {
-    const Placeholders& values = values_.at(node.name());
+    const ChildOptions child = commands_.OnNode(node, field, command, values_.at(node.name()));
     Program program;
-    program.argv = commands_.Argv(field, command, values);
-    program.environment = Fill(environment_, values);
+    program.argv = child.argv;
+    program.environment = child.environment;
+    for (const auto& [name, port] : description_->ports) program.ports.push_back(port);
     program.log = description_->log;
     program.not_root = description_->not_root;
     program.stop_signal = description_->stop_signal;
@@ -232,7 +262,8 @@ class User : public Target {
   /// Runs a command about this node. Throws only when it is cancelled.
   asio::awaitable<CommandResult> Ask(const char* field, const Command& command, const Node& node,
                                      std::chrono::milliseconds limit) const {
-    return RunCommand(commands_.OnController(field, command, values_.at(node.name())), limit);
+    const ChildOptions child = commands_.OnNode(node, field, command, values_.at(node.name()));
+    return commands_.Run(node, field, child, limit);
   }
 
   /// The file's own values are known as secrets already, but not those of --set.
@@ -253,7 +284,8 @@ class User : public Target {
 
   const std::shared_ptr<const UserDescription> description_;
   const std::map<std::string, std::string> environment_;
-  const DescribedCommands commands_;
+  DescribedCommands commands_;
+  const std::string bin_;
   UserClients clients_;
   Placeholders common_;                         // the same for all nodes
   std::map<std::string, Placeholders> values_;  // by node

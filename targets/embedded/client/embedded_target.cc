@@ -13,6 +13,7 @@
 #include "targets/embedded/client/log_client.h"
 #include "targets/embedded/protocols.h"
 #include "targets/embedded/server/options.h"
+#include "targets/node_programs.h"
 #include "targets/upload.h"
 
 namespace cleave {
@@ -177,8 +178,7 @@ class Embedded : public Target {
   }
 
   static std::string Endpoint(const std::string& address, uint16_t port) {
-    const bool v6 = address.find(':') != std::string::npos;
-    return (v6 ? "[" + address + "]" : address) + ":" + std::to_string(port);
+    return BeforePort(address) + ":" + std::to_string(port);
   }
 
   const embedded::ProtocolInfo& protocol_;
