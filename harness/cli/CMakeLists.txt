@@ -5,6 +5,7 @@ add_executable(cleave main.cc)
 cleave_use_pch(cleave cleave_pch_cli)
 target_link_libraries(cleave PRIVATE cleave_cli)
 set_target_properties(cleave PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+add_dependencies(cleave cleave-agent)
 install(TARGETS cleave RUNTIME DESTINATION bin)
 if(TARGET cleave_cli_test)
   # These run the program itself, and the embedded store with it.

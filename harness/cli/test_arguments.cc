@@ -11,6 +11,7 @@
 #include "harness/cli/target_help.h"
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/plan.h"
+#include "harness/controller/remote_plan.h"
 #include "harness/history/requested_fault.h"
 #include "nemesis/package.h"
 #include "targets/registry.h"
@@ -30,6 +31,9 @@ std::vector<std::string> SplitCommas(const std::string& text) {
 int NodesOf(const TestArguments& arguments, const TargetInfo& target) {
   if (arguments.nodes) return *arguments.nodes;
   const int only = OnlyNodes(target, arguments.flags);
+  if (only == 0 && !arguments.options.cluster.empty()) {
+    return static_cast<int>(ClusterFileAt(arguments.options.cluster).machines.size());
+  }
   return only > 0 ? only : arguments.options.nodes;
 }
 
@@ -46,6 +50,7 @@ std::vector<std::string> FaultsOf(const std::string& nemesis, TestOptions* optio
   std::copy_if(words.begin(), words.end(), std::back_inserter(options->packages), IsPackage);
   std::vector<std::string> faults =
       ExpandPackages(words, options->nodes, [options](const FaultInfo& fault) {
+        if (!options->cluster.empty()) return true;  // ConnectCluster asks the machines.
         const std::string why = WhyImpossible(fault);
         if (!why.empty()) {
           options->warnings.push_back("the fault " + fault.name +
@@ -92,6 +97,11 @@ void AddRunGroup(CLI::App* command, TestArguments* a) {
                    "test a store that is running, in a schema or under a key prefix of the run's "
                    "own; commas separate its nodes; no faults unless --nemesis names some")
       ->type_name("URL");
+  command
+      ->add_option(
+          "--cluster", o.cluster,
+          "run on the ssh hosts or containers that this file names; --nodes takes the first ones")
+      ->type_name("FILE");
   command->add_flag("--yes,-y", o.yes, "do not ask before using a running store or other machines");
   command->add_flag("--quiet", o.quiet, "no progress line");
 }

@@ -9,6 +9,7 @@
 #include "harness/base/piped.h"
 #include "harness/base/suggest.h"
 #include "harness/controller/controller_faults.h"
+#include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/two_configurations.h"
@@ -303,6 +304,7 @@ Plan MakePlan(const TestOptions& options_given) {
   Plan plan;
   plan.target = RequireTarget(options.target);
   plan.schedule = TakeFaultsFromSchedule(*plan.target, &options);
+  TakeClusterFile(&options);
   // An absolute path, so that the recorded command works in every directory.
   if (IsTargetFile(options.target) && !IsPiped(options.target)) {
     options.target = std::filesystem::canonical(options.target);

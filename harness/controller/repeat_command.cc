@@ -85,6 +85,7 @@ std::vector<std::string> ToCommand(const TestOptions& options) {
     add("--fault-timeout", FormatDuration(options.fault_timeout));
   }
   add("--seed", std::to_string(options.seed));
+  if (!options.cluster.empty()) add("--cluster", options.cluster.string());
   add("--nodes", std::to_string(options.nodes));
   add("--concurrency", std::to_string(options.concurrency));
   add("--rate", Exact(options.rate));

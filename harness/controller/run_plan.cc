@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "checkers/online/online.h"
+#include "harness/base/consent.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/private_namespaces.h"
 #include "harness/cluster/relay_signals.h"
@@ -16,6 +17,7 @@
 #include "harness/controller/judge_run.h"
 #include "harness/controller/judge_unmodelled.h"
 #include "harness/controller/mechanisms.h"
+#include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/asio.h"
@@ -91,12 +93,24 @@ void RequireMechanisms(const Plan& plan) {
   }
 }
 
-TestOutcome Execute(const Plan& plan, RunDirectory& directory) {
-  asio::io_context io(1);
+std::unique_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
+                                      const RunDirectory& directory,
+                                      std::unique_ptr<RemoteCluster> remote) {
+  if (remote) {
+    remote->MakeNodes(directory.path());
+    return remote;
+  }
   LocalClusterOptions nodes =
       ClusterFor(plan.options.nemesis, plan.options.nodes, directory.path());
   nodes.capture = plan.options.capture;
-  const std::unique_ptr<Cluster> cluster = MakeLocalCluster(io, nodes);
+  return MakeLocalCluster(io, nodes);
+}
+
+/// `connected`: the machines of --cluster, or nullptr.
+TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& directory,
+                    std::unique_ptr<RemoteCluster> connected) {
+  RemoteCluster* const remote = connected.get();
+  const std::unique_ptr<Cluster> cluster = ClusterOfRun(io, plan, directory, std::move(connected));
   const std::unique_ptr<Target> target = MakeTarget(plan);
   Nemesis nemesis(*cluster, *target, plan.options.seed, directory.path() / "schedule.json",
                   Faults(), plan.schedule.names);
@@ -111,6 +125,7 @@ TestOutcome Execute(const Plan& plan, RunDirectory& directory) {
                   .nemesis = &nemesis,
                   .nemesis_generator = NemesisGeneratorOf(plan, *target, &cues),
                   .roles = RolesOfNodes(plan.target->roles, plan.options.nodes)};
+  if (remote != nullptr) WatchMachines(*remote, &setup);
   const Judges judges = JudgesOf(setup.workload.checkers, {plan.options.consistency});
   const std::unique_ptr<OnlineChecker> online =
       plan.options.online ? MakeOnlineChecker(judges.checkers.front(), judges.options) : nullptr;
@@ -177,9 +192,12 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   return judged ? ExitCode(judgement.verdict) : kEnvironment;
 }
 
-int RunInside(const Plan& plan) {
+int RunInside(Plan plan) {
+  std::optional<asio::io_context> io(std::in_place, 1);
+  std::unique_ptr<RemoteCluster> remote = ConnectCluster(*io, &plan);
   RunDirectory directory(plan.options.store, plan.target->name, plan.options.workload);
-  const TestOutcome outcome = Execute(plan, directory);
+  const TestOutcome outcome = Execute(*io, plan, directory, std::move(remote));
+  io.reset();  // ends abandoned clients
   for (const std::string& log : RedactLogs(directory.path() / "nodes")) {
     std::cerr << "cleave: cannot remove secrets from " << log << "\n";
   }
@@ -208,19 +226,23 @@ PlanOutcome RunPlan(const Plan& planned) {
   // The reader of the output may leave early, as `head` does. Unlike SIG_IGN, a handler is not
   // passed on to the programs that the run starts.
   std::signal(SIGPIPE, [](int) {});
-  RequireMechanisms(plan);
+  const bool local = plan.options.cluster.empty();
+  if (local) RequireMechanisms(plan);
   if (!plan.brief) {
     for (const std::string& note : plan.options.warnings)
       std::cerr << "cleave: note: " << note << "\n";
   }
-  const int code = EnterPrivateNamespaces([&plan] {
+  if (!local) RequireConsent(ClusterActions(plan), plan.options.yes);
+  const auto run = [&plan] {
     try {
       return RunInside(plan);
     } catch (const std::exception& error) {
       std::cerr << "cleave: " << Redact(error.what()) << "\n";
       return kEnvironment;
     }
-  });
+  };
+  // Namespaces would keep ssh and container engines from their work.
+  const int code = local ? EnterPrivateNamespaces(run) : RunInChild(run);
   return {code, RelayedInterrupt() != 0};
 }
 

@@ -67,6 +67,9 @@ class AgentLink {
 
   std::shared_ptr<Pending> Request(const std::string& method, Json arguments);
   asio::awaitable<Json> Await(std::shared_ptr<Pending> pending);
+  std::shared_ptr<Pending> Expect(int64_t id);
+  std::string ErrorOf(const Json& answer) const;
+  void Listen();
   void Take(Json message);
   void Raise(const std::string& event, const Json& body);
   void Down(const std::string& why);
@@ -77,7 +80,7 @@ class AgentLink {
   std::multimap<std::string, std::function<void(const Json&)>> handlers_;
   Json session_, opened_, state_ = Json::object();
   std::string lost_, send_error_;
-  bool absent_ = false;
+  bool absent_ = false, cleaned_ = false;
 };
 
 }  // namespace cleave

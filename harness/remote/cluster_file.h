@@ -23,6 +23,7 @@ struct Machine {
   std::string agent = {};                // the path of an agent that is there; "": upload one
   /// An object if the store runs already, which says how to find it. Otherwise null.
   Json running = nullptr;
+  bool private_network = false;  // nobody else can reach it, so its ports need no guard
 
   /// "n1 (ssh db1)".
   std::string Title() const { return name + " (" + label + ")"; }

@@ -77,6 +77,8 @@ class Test : public std::enable_shared_from_this<Test> {
     if (outcome_.error.empty() && prepared_ && !hurry_ && WantsMore()) co_await Guarded(after);
     co_await Guarded(stop);
     for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(nullptr);
+    NoticeLostMachine();
+    if (setup_.release) co_await setup_.release(&outcome_.warnings);
     Phase("done");
     std::function<asio::awaitable<void>()> note = [this] { return NoteEnd(); };
     co_await Guarded(note);
@@ -375,6 +377,7 @@ class Test : public std::enable_shared_from_this<Test> {
     for (size_t i = 0; i < setup_.roles.size(); ++i) {
       record.roles[setup_.roles[i].name].push_back(record.nodes[i]);
     }
+    record.machines = setup_.machines;
     record.violation = outcome_.violation;
     record.error = outcome_.error;
     // Until the end says otherwise: this process may be killed.
@@ -432,6 +435,15 @@ class Test : public std::enable_shared_from_this<Test> {
     std::fprintf(stderr, "cleave: %s\n", notice.c_str());
   }
 
+  /// The loss is the cause of all other failures, and the store cannot recover from it.
+  void NoticeLostMachine() {
+    if (!setup_.lost || setup_.lost().empty()) return;
+    outcome_.error = Redact(setup_.lost());
+    outcome_.recovery = Recovery{};
+    hurry_ = true;
+    StopClients();
+  }
+
   void TickLater() {
     redraw_.expires_after(kRedraw);
     redraw_.async_wait([weak = weak_from_this()](boost::system::error_code error) {
@@ -440,6 +452,7 @@ class Test : public std::enable_shared_from_this<Test> {
       if (self->start_time_ > 0) self->crashes_.ReadLogs();
       if (self->phase_ == "setup") self->ExplainWait();
       self->HurryAfterSignal();
+      self->NoticeLostMachine();
       if (self->progress_.shown()) self->Draw();
       self->TickLater();
     });

@@ -50,6 +50,8 @@ struct TestSetup {
   /// Why a machine is out of reach; "" while none is. That ends the test as a failure of the
   /// environment. May be empty.
   std::function<std::string()> lost = nullptr;
+  /// Gives the machines back once the nodes are stopped, and adds warnings. May be empty.
+  std::function<asio::awaitable<void>(std::vector<std::string>*)> release = nullptr;
 };
 
 struct TestOutcome {
