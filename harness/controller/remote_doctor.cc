@@ -65,8 +65,7 @@ int ExamineCluster(const std::filesystem::path& file, bool trials, bool yes) {
   const ClusterFile& machines = ClusterFileAt(file);
   std::vector<std::string> faults, announced;
   for (const FaultInfo& fault : Faults()) {
-    // These happen on the controller.
-    if (fault.package == "clients" || fault.name == "command") continue;
+    if (WorksOnController(fault)) continue;
     faults.push_back(fault.name);
     if (trials && (!machines.running() || WhyNotWhileRunning(fault).empty())) {
       announced.push_back(fault.name);

@@ -17,7 +17,7 @@
 #include "harness/run/recovery.h"
 #include "harness/run/secrets.h"
 #include "harness/run/start_notice.h"
-#include "harness/run/test_record.h"
+#include "harness/run/write_record.h"
 
 namespace cleave {
 namespace {
@@ -365,30 +365,7 @@ class Test : public std::enable_shared_from_this<Test> {
     co_return;
   }
 
-  void WriteTestJson() {
-    TestRecord record = NewTestRecord(setup_.options);
-    record.cleave = setup_.version;
-    record.started = UtcText(setup_.directory.started());
-    record.target_version = setup_.target.Version();
-    record.target_description = setup_.target.Description();
-    if (!record.target_description.is_null()) record.target = record.target_description.at("name");
-    record.functions = setup_.workload.functions;
-    for (const auto& node : setup_.cluster.nodes()) record.nodes.push_back(node->name());
-    for (size_t i = 0; i < setup_.roles.size(); ++i) {
-      record.roles[setup_.roles[i].name].push_back(record.nodes[i]);
-    }
-    record.machines = setup_.machines;
-    record.violation = outcome_.violation;
-    record.error = outcome_.error;
-    // Until the end says otherwise: this process may be killed.
-    record.interrupted = outcome_.interrupted || phase_ != "done";
-    record.recovery = outcome_.recovery;
-    record.warnings = setup_.options.warnings;
-    record.warnings.insert(record.warnings.end(), outcome_.warnings.begin(),
-                           outcome_.warnings.end());
-    RedactRecord(&record);
-    setup_.directory.WriteFile("test.json", DumpJson(ToJson(record), 2) + "\n");
-  }
+  void WriteTestJson() { RecordTest(setup_, outcome_, phase_ == "done"); }
 
   void Close() {
     redraw_.cancel();
