@@ -117,6 +117,10 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
     failure = Failure{"choose", ExceptionText(std::current_exception())};
   }
   if (failure) co_return Complete(Json::object(), failure);
+  const std::chrono::nanoseconds patience = TimeToAsk(invocation);
+  if (names_.leader().empty() && patience.count() > 0) {
+    co_await leaders_.Ask(target_, schedule_.faults.size(), patience);
+  }
   co_await Record(invocation, parameters);
   state.parameters = parameters;
   state.active = true;
@@ -194,12 +198,28 @@ asio::awaitable<void> Nemesis::Record(const Invocation& invocation, const Json& 
     cues_->TakesEffect(time);
   }
   schedule_.faults.push_back({std::max<int64_t>(0, time - epoch_), invocation.f, value});
+  if (!value.is_null()) schedule_.faults.back().leader = names_.leader();
+  schedule_.faults.back().early = IsTrue(invocation.value, "early");
+  leaders_.MoveInto(&schedule_);
   try {
     WriteSchedule();
     schedule_error_.clear();
   } catch (const std::exception& error) {
     schedule_error_ = error.what();
   }
+}
+
+/// A schedule's times are exact, and a fault that follows another one closely may be in a race.
+std::chrono::nanoseconds Nemesis::TimeToAsk(const Invocation& invocation) const {
+  using std::chrono::nanoseconds;
+  constexpr int64_t kAtEase = 250 * kMillisecond, kInARace = 5 * kMillisecond;
+  if (cues_ != nullptr) {
+    return invoked_ + nanoseconds(cues_->planned() - invocation.time) -
+           std::chrono::steady_clock::now();
+  }
+  const bool rested =
+      schedule_.faults.empty() || invocation.time - epoch_ - schedule_.faults.back().at > kAtEase;
+  return nanoseconds(rested && HealOps().empty() ? kAtEase : kInARace);
 }
 
 /// Faults are rare, so writing the whole schedule each time costs little.
@@ -228,6 +248,7 @@ std::vector<Op> Nemesis::HealOps() const {
   for (const State& state : states_) {
     if (!state.active) continue;
     ops.push_back(MakeOp(FaultOperation{false, state.info->name, state.which}.name()));
+    ops.back().value["early"] = true;
   }
   return ops;
 }

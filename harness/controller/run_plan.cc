@@ -21,6 +21,7 @@
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/asio.h"
+#include "harness/run/log_times.h"
 #include "harness/run/secrets.h"
 #include "harness/run/test.h"
 #include "nemesis/calm.h"
@@ -149,6 +150,9 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   };
   nemesis.context().commands = plan.guard;
   RelayClients(io, &setup, &nemesis.context());
+  if (!plan.options.schedule.empty())
+    directory.WriteFile(kRequestedSchedule, ToText(plan.schedule));
+  const std::jthread log_times = WatchLogTimes(directory.path());
   TestOutcome outcome = RunToEnd(io, setup);
   if (!cues.Waiting().empty()) outcome.warnings.push_back(cues.Waiting());
   return outcome;
