@@ -4,6 +4,7 @@ add_subdirectory(run)
 add_subdirectory(cluster)
 add_subdirectory(remote)
 add_subdirectory(controller)
+add_subdirectory(shrink)
 add_subdirectory(suite)
 add_subdirectory(cli)
 

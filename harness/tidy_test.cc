@@ -91,6 +91,9 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       {"harness/controller",
        {"harness/history", "harness/run", "harness/cluster", "checkers", "workloads", "targets",
         "nemesis", "reports", "harness/remote"}},
+      {"harness/shrink",
+       {"harness/history", "harness/run", "harness/controller", "harness/suite", "nemesis",
+        "reports"}},
       {"harness/suite", {"harness/history", "harness/run", "reports"}},
       // The precompiled headers.
       {"harness", {"harness/history", "harness/run"}},

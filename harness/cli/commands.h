@@ -15,6 +15,8 @@ void AddDemo(CLI::App& app, Action* action);
 void AddTest(CLI::App& app, Action* action);
 void AddSuite(CLI::App& app, Action* action);
 void AddTrend(CLI::App& app, Action* action);
+void AddReplay(CLI::App& app, Action* action);
+void AddShrink(CLI::App& app, Action* action);
 void AddGallery(CLI::App& app, Action* action);
 void AddCheck(CLI::App& app, Action* action);
 void AddVerify(CLI::App& app, Action* action);
