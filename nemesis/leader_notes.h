@@ -14,8 +14,8 @@ namespace cleave {
 
 class LeaderNotes {
  public:
-  /// Asks for the sake of faults[entry] of the schedule. An answer that comes after `patience`
-  /// still counts. `target` must outlive the run of the executor.
+  /// Asks for the sake of faults[entry] of the schedule. An answer counts until shortly after
+  /// `patience`: a later one may name the successor. `target` must outlive the run of the executor.
   asio::awaitable<void> Ask(Target& target, size_t entry, std::chrono::nanoseconds patience);
   /// Moves the answers so far into the schedule, which must have their entries by now.
   void MoveInto(Schedule* schedule);

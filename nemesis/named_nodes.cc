@@ -105,6 +105,8 @@ asio::awaitable<Json> NamedNodes::PutNodes(FaultContext& context, Json parameter
   const Json as_leader = TakeMember(kAsLeader, &parameters);
   if (as_leader.is_string()) co_await AskForLeader(context, true);
   if (!leader_.empty()) TradeWithLeader(context.cluster, as_leader.get<std::string>());
+  const Json led_by = TakeMember(kLedBy, &parameters);
+  if (led_by.is_string()) leader_ = led_by.get<std::string>();
   Substitute(traded_, &parameters);
   std::vector<std::string> words = WordsFor(roles_, parameters);
   if (chosen_.empty() && HaveName(roles_, parameters)) {

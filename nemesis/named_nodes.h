@@ -17,6 +17,8 @@ inline constexpr char kOtherNodes[] = "others";
 /// A parameter of every fault. The node that it names trades names with the node that leads, for
 /// this fault and all later ones.
 inline constexpr char kAsLeader[] = "as-leader";
+/// With this parameter, a generator that has just asked who leads tells the recorded schedule.
+inline constexpr char kLedBy[] = "led-by";
 
 /// Calls `change` with each word that stands for a node. Leaves other types alone: the fault
 /// reports them.

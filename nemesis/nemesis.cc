@@ -118,7 +118,8 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
   }
   if (failure) co_return Complete(Json::object(), failure);
   const std::chrono::nanoseconds patience = TimeToAsk(invocation);
-  if (names_.leader().empty() && patience.count() > 0) {
+  const bool aimed = parameters.contains("shape") && parameters["shape"] == "leader";
+  if (!aimed && names_.leader().empty() && patience.count() > 0) {
     co_await leaders_.Ask(target_, schedule_.faults.size(), patience);
   }
   co_await Record(invocation, parameters);
@@ -212,7 +213,7 @@ asio::awaitable<void> Nemesis::Record(const Invocation& invocation, const Json& 
 /// A schedule's times are exact, and a fault that follows another one closely may be in a race.
 std::chrono::nanoseconds Nemesis::TimeToAsk(const Invocation& invocation) const {
   using std::chrono::nanoseconds;
-  constexpr int64_t kAtEase = 250 * kMillisecond, kInARace = 5 * kMillisecond;
+  constexpr int64_t kAtEase = 250 * kMillisecond, kInARace = 20 * kMillisecond;
   if (cues_ != nullptr) {
     return invoked_ + nanoseconds(cues_->planned() - invocation.time) -
            std::chrono::steady_clock::now();

@@ -54,7 +54,7 @@ void TidyRecordedFault(int nodes, ScheduledFault* fault) {
   Json& value = fault->value;
   if (CountNodeWords(value) == 0) return;
   const std::string shape = TextAt(value, "shape");
-  if (shape == "leader" && StruckNodes(value).size() == 1 && (nodes > 2 || fault->leader.empty())) {
+  if (shape == "leader" && StruckNodes(value).size() == 1) {
     fault->leader = StruckNodes(value)[0].get<std::string>();
   }
   for (const char* derived : {"shape", "which", "instead-of"}) value.erase(derived);

@@ -56,6 +56,15 @@ Scenario Impatient(const Original& original, Scenario scenario) {
   return scenario;
 }
 
+Scenario Busier(const Original& original, Scenario scenario) {
+  constexpr int kManyClients = 40;
+  constexpr double kHighRate = 2000;
+  if (original.about_time || original.shared) return scenario;
+  scenario.rate = std::max(scenario.rate, std::min(2 * scenario.rate, kHighRate));
+  scenario.clients = std::max(scenario.clients, std::min(2 * scenario.clients, kManyClients));
+  return scenario;
+}
+
 /// Only for a single fault: several might then strike more nodes at once than they did.
 Scenario AimedAtLeader(const Original& original, Scenario scenario) {
   if (original.has_roles || HasLastingFault(scenario) || FaultCount(scenario) != 1) return scenario;
@@ -95,9 +104,17 @@ Scenarios WholeRuns(const Original& original) {
   return list;
 }
 
+Scenario Pressed(const Original& original, const Scenario& scenario) {
+  constexpr int64_t kShortRun = 12 * kSecond;
+  Scenario pressed = Retimed(Busier(original, Impatient(original, scenario)),
+                             [](const Gap& gap) { return std::min(gap.length, kShortGap); });
+  if (FaultCount(pressed) > 0) pressed = Repeated(pressed, 1);
+  pressed.time = std::max({pressed.time, scenario.time, pressed.schedule.repeat ? kShortRun : 0});
+  pressed.change = "quick rounds under load";
+  return pressed;
+}
+
 Scenarios Amplified(const Original& original, const Scenario& scenario) {
-  constexpr int kManyClients = 40;
-  constexpr double kHighRate = 2000;
   Scenarios list;
   Propose("impatient clients", Impatient(original, scenario), &list);
   Propose("aimed at the leader", AimedAtLeader(original, scenario), &list);
@@ -107,17 +124,10 @@ Scenarios Amplified(const Original& original, const Scenario& scenario) {
   const auto longer = [](const Gap& gap) {
     return gap.length < kShortGap / 5 ? gap.length : 2 * gap.length;
   };
-  if (!original.about_time && !original.shared) {
-    Scenario& busy = Propose("more load", scenario, &list);
-    busy.rate = std::max(busy.rate, std::min(3 * busy.rate, kHighRate));
-    busy.clients = std::max(busy.clients, std::min(2 * busy.clients, kManyClients));
-  }
+  Propose("more load", Busier(original, scenario), &list);
   Propose("more time", Retimed(scenario, longer), &list);
   Propose("more rounds", Repeated(scenario, scenario.schedule.repeat ? 2 : 3), &list);
-  if (!scenario.schedule.repeat) {
-    const auto quick = [](const Gap& gap) { return std::min(gap.length, kShortGap); };
-    Propose("quick rounds", Repeated(Retimed(Impatient(original, scenario), quick), 6), &list);
-  }
+  list.push_back(Pressed(original, scenario));
   const int64_t longest = std::max(original.recorded.time, 90 * kSecond);
   std::erase_if(list, [longest](const Scenario& other) { return other.time > longest; });
   return list;

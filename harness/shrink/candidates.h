@@ -11,6 +11,8 @@ using Scenarios = std::vector<Scenario>;
 Scenarios Excerpts(const Original& original);
 Scenarios WholeRuns(const Original& original);
 
+/// Quick rounds for many impatient clients: as many chances for a race as fit into a short run.
+Scenario Pressed(const Original& original, const Scenario& scenario);
 /// Scenarios that may fail more often.
 Scenarios Amplified(const Original& original, const Scenario& scenario);
 

@@ -146,6 +146,8 @@ void PlanRepetitions(const TestRecord& test, Original* original) {
   const bool stopped = !test.violation.empty() && !options.keep_going;
   const int64_t extra = std::clamp(2 * options.op_timeout, 3 * kSecond, 10 * kSecond);
   original->recorded = Outlasting(original->as_run, stopped ? extra : 0);
+  // Another anomaly must not stop a run now, if none did then.
+  if (!stopped && original->result.anomalies.size() > 1) original->recorded.keep_going = true;
   const int64_t once = original->recorded.time;
   const int64_t limit = options.time_limit > 0 ? options.time_limit : kRounds * once;
   const int64_t time = stopped ? std::min(limit, kRounds * once) : once;

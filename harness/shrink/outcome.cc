@@ -36,7 +36,7 @@ std::string ShrinkSummary(const ShrinkOutcome& outcome) {
   const FailureTally& tally = fresh ? outcome.fresh : last.tally;
   return anomaly + " with " + SizeInWords(last.scenario) + ": failed " +
          std::to_string(tally.failed) + " of " + CountOf(tally.runs, fresh ? "fresh run" : "run") +
-         (fresh ? "." : " of the search; no time was left for fresh runs.") + cut;
+         (fresh ? "." : " of the search, without fresh runs.") + cut;
 }
 
 std::string ShownWords(const ShrinkOutcome& outcome, const std::string& schedule_file) {

@@ -11,7 +11,7 @@ namespace {
 // less a step gains, the less of the failure rate it may cost.
 constexpr Hurdle kFrequent = {0.95, 0.5, 2.5, 2.2};
 constexpr Hurdle kAsFrequent = {0.97, 0.7, 2.6, 1};
-constexpr Hurdle kReliable = {0.97, 0.75, 4, 1.5};
+constexpr Hurdle kReliable = {0.97, 0.75, 4, 2.2};
 constexpr size_t kRunsToConfirm = 16;
 
 struct ShrinkPass {
@@ -63,48 +63,59 @@ class ShrinkSearch {
   }
 
   /// Until the failure has come back, there is nothing else to spend the budget on.
-  bool TryFrequent(const Scenarios& candidates) {
-    const double share = contest_.Failing().empty() ? 0.8 : 0.55;
-    return Take(contest_.Winner(candidates, kFrequent, share * options_.budget));
+  double EndOfAmplifying() const {
+    return (contest_.Failing().empty() ? 0.8 : 0.55) * options_.budget;
   }
 
-  /// Amplifies the smallest scenario that has failed, and the most frequent one.
-  bool Amplify() {
-    constexpr int kRounds = 3;
-    for (int round = 0; round < kRounds; ++round) {
+  bool TryFrequent(const Scenarios& candidates) {
+    return Take(contest_.Winner(candidates, kFrequent, EndOfAmplifying()));
+  }
+
+  /// Climbs from the smallest scenario that has failed, and from the most frequent one.
+  bool Amplify(int rounds) {
+    for (std::string last; rounds > 0; --rounds) {
       const Scenarios failing = contest_.Failing();
       if (failing.empty()) return false;
       const Scenario& smallest = *std::ranges::min_element(failing, {}, FaultCount);
+      const Scenarios next = Amplified(original_, failing[0]);
+      // One valid run puts a candidate out, although it may be a step in the right direction.
+      const std::string key = ScenarioKey(failing[0]);
+      if (std::exchange(last, key) == key) contest_.Sample(next, EndOfAmplifying());
       if (TryFrequent(failing) || TryFrequent(Amplified(original_, smallest)) ||
-          TryFrequent(Amplified(original_, failing[0]))) {
+          TryFrequent(next)) {
         return true;
       }
     }
     return false;
   }
 
-  /// Cheap scenarios come first, because the whole run may have taken hours.
-  bool MakeFrequent() {
-    constexpr size_t kFewFaults = 3, kRetries = 6;
-    Scenarios small, large = WholeRuns(original_);
-    for (const Scenario& excerpt : Excerpts(original_)) {
-      (FaultCount(excerpt) <= kFewFaults ? small : large).push_back(excerpt);
-    }
-    if (TryFrequent(small) || Amplify() || TryFrequent(large) || Amplify()) return true;
-    Scenarios again;
-    for (const Scenario& start : Joined(small, large)) {
+  /// Goes on until one run fails.
+  void Insist(const Scenarios& starts) {
+    constexpr size_t kRounds = 6;
+    Scenarios again = {WholeRuns(original_)[0]};
+    again[0].seed = original_.seed;
+    again[0].change = "with the original seed";
+    for (const Scenario& start : starts) {
       again.push_back(start.time < 20 * kSecond ? Repeated(start, 3) : start);
     }
-    again.push_back(large[0]);
-    again.back().seed = original_.seed;
-    again.back().change = "with the original seed";
-    const Scenarios starts = Joined(small, large);
-    for (size_t round = 0; round < kRetries && contest_.Failing().empty(); ++round) {
-      contest_.Sample(again, options_.budget);
-      if (!contest_.Failing().empty()) break;
-      contest_.Sample(Amplified(original_, starts[(round + 1) % starts.size()]), options_.budget);
+    for (size_t round = 1; round <= kRounds && contest_.Failing().empty(); ++round) {
+      contest_.Sample(Amplified(original_, starts[round % starts.size()]), options_.budget);
+      if (contest_.Failing().empty()) contest_.Sample(again, options_.budget);
     }
-    return Amplify();
+  }
+
+  /// Cheap scenarios come first, because the whole run may have taken hours.
+  bool MakeFrequent() {
+    constexpr size_t kFewFaults = 3;
+    Scenarios small, pressed, large = WholeRuns(original_);
+    for (const Scenario& excerpt : Excerpts(original_)) {
+      const size_t faults = FaultCount(excerpt);
+      (faults <= kFewFaults ? small : large).push_back(excerpt);
+      if (faults <= kFewFaults) pressed.push_back(Pressed(original_, excerpt));
+    }
+    if (TryFrequent(small) || Amplify(2) || TryFrequent(pressed) || TryFrequent(large)) return true;
+    Insist(Joined(small, large));
+    return Amplify(12);
   }
 
   /// Leaves time for so many runs of the best scenario, but at most this share of the budget.
@@ -141,10 +152,13 @@ class ShrinkSearch {
     if (contest_.Winner({best()}, kReliable, DeadlineBefore(options_.fresh_runs, 0.3))) return;
     for (int round = 0; round < kRounds && kReliable.Rejects(contest_.TallyOf(best())); ++round) {
       Scenarios candidates = Amplified(original_, best());
+      const Scenario longer = Repeated(best(), 2);
       for (const ShrinkStep& step : steps_) {
         if (FaultCount(step.scenario) == faults) candidates.push_back(step.scenario);
       }
       std::ranges::stable_sort(candidates, {}, &Scenario::time);
+      // What repeats already is a race, and more rounds are sure to help.
+      candidates.insert(best().schedule.repeat ? candidates.begin() : candidates.end(), longer);
       const double deadline = DeadlineBefore(3 * options_.fresh_runs, 0.3);
       std::optional<Scenario> next = contest_.Winner(candidates, kReliable, deadline);
       if (!next) {

@@ -44,9 +44,9 @@ WordList WithoutOptions(std::span<const std::string> words,
 
 bool IsSetForEachRun(const std::string& name) {
   static const std::set<std::string> kNames = {
-      "--calm",  "--schedule", "--sequences",  "--rounds",     "--nodes",       "--concurrency",
-      "--rate",  "--ops",      "--op-timeout", "--time-limit", "--keep-asking", "--keep-going",
-      "--store", "--seed",     "--quiet",      "--yes"};
+      "--calm",  "--schedule", "--sequences",  "--rounds",     "--nodes",         "--concurrency",
+      "--rate",  "--ops",      "--op-timeout", "--time-limit", "--keep-asking",   "--keep-going",
+      "--store", "--seed",     "--quiet",      "--yes",        "--no-keep-asking"};
   return kNames.contains(name) || name.starts_with("--nemesis");
 }
 
