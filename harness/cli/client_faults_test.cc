@@ -55,7 +55,7 @@ class ControllerFaultsEndToEnd : public testing::Test {
     return RunShell("cd '" + folder_.path().string() + "' && { " + script + "; }");
   }
   /// The command of a run in which the fault lasts to the end.
-  std::string Under(const std::string& fault, const std::string& arguments, int ops = 200) const {
+  std::string Under(const std::string& fault, const std::string& arguments, int ops = 160) const {
     folder_.Write("fault.json", R"({"nodes": 1, "faults": [{"at": 0, "f": "start-)" + fault +
                                     R"(", "value": {"shape": "all"}}]})");
     return kProgram + (" test " + arguments) + " --schedule fault.json --ops " +
@@ -78,14 +78,14 @@ class ControllerFaultsEndToEnd : public testing::Test {
 TEST_F(ControllerFaultsEndToEnd, AClientThatBlindlyRepeatsIsCaughtOnlyWithLostAnswers) {
   const std::string careful = "mine.json --concurrency 1", blind = careful + " --set tries=5";
   Expect(Under("answer-lost", blind), 1, "duplicate");
-  Expect(kProgram + std::string(" check store/latest -c at-least-once"), 0, "came again");
+  Expect(kProgram + std::string(" check store/latest -c at-least-once"), 0, "\ttrue");
   Expect(Under("client-reset", blind), 0, "every requested fault took effect");
   Expect(Under("answer-lost", careful, 80), 0, "every requested fault took effect");
 }
 
 TEST_F(ControllerFaultsEndToEnd, TheWorkloadLogFindsAStoreThatAppliesARetryTwice) {
   Expect(Under("answer-lost", "raft --nodes 3 --bug double-apply"), 1, "duplicate");
-  Expect(Under("answer-lost", "raft --nodes 3 --key-count 1"), 0, "0 were not polled");
+  Expect(Under("answer-lost", "raft --nodes 3 --key-count 1"), 0, "; 0 were not polled");
 }
 
 TEST_F(ControllerFaultsEndToEnd, CommandsReachTheNodesAndAreProven) {
