@@ -21,7 +21,7 @@ std::vector<TargetInfo> AllTargets() {
   std::vector<TargetInfo> targets = EmbeddedTargets();
   std::vector<TargetInfo> others = {
       EtcdTarget(),    RedisSentinelTarget(), ValkeyTarget(), PostgresTarget(),
-      MariadbTarget(), GaleraTarget(),        MysqlTarget(),
+      MariadbTarget(), GaleraTarget(),        MysqlTarget(),  RunningRedisTarget(),
   };
   std::move(others.begin(), others.end(), std::back_inserter(targets));
   const std::filesystem::path folder = TargetsFolder();

@@ -18,11 +18,14 @@ namespace {
 class EtcdClient : public Client {
  public:
   explicit EtcdClient(const EtcdClientOptions& options)
-      : etcd_(options.address, options.port), serializable_(options.serializable) {}
+      : etcd_(options.address, options.port, std::nullopt, options.login),
+        serializable_(options.serializable),
+        prefix_(options.prefix) {}
 
  protected:
   EtcdGateway etcd_;
   const bool serializable_;
+  const std::string prefix_;
 };
 
 /// Stores each register under one etcd key, as JSON text.
@@ -31,7 +34,7 @@ class RegisterClient : public EtcdClient {
   using EtcdClient::EtcdClient;
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
-    const std::string key = StoreKey("register", invocation.key);
+    const std::string key = prefix_ + StoreKey("register", invocation.key);
     if (invocation.f == "read") {
       EtcdKeyValue found = co_await etcd_.Get(key, serializable_);
       co_return Succeeded(std::move(found.value));
@@ -66,7 +69,7 @@ class SetClient : public EtcdClient {
   using EtcdClient::EtcdClient;
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
-    const std::string prefix = StoreKey("set", invocation.key) + "/";
+    const std::string prefix = prefix_ + StoreKey("set", invocation.key) + "/";
     if (invocation.f == "add") {
       const std::string key = prefix + DumpJson(invocation.value);
       co_await etcd_.Put(key, invocation.value);
@@ -94,7 +97,8 @@ class TransactionClient : public EtcdClient, private ConditionalStore {
       : EtcdClient(options), interface_(options.interface) {}
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
-    const StoreTransaction transaction = MakeTransaction(interface_, invocation);
+    StoreTransaction transaction = MakeTransaction(interface_, invocation);
+    for (std::string& key : transaction.keys) key.insert(0, prefix_);
     co_return co_await RunTransaction(transaction, *this);
   }
 

@@ -81,6 +81,8 @@ asio::awaitable<void> ConnectToMariadb(MariadbServer server,
 
 }  // namespace
 
+const SqlStatements& MariadbStatements() { return kMariadbStatements; }
+
 asio::awaitable<void> MakeMariadbTables(SqlConnection& connection, const std::string& interface) {
   return MakeSqlTables(connection, kMariadbStatements, interface);
 }

@@ -11,6 +11,7 @@
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/galera_operator.h"
 #include "targets/mariadb/galera_state.h"
+#include "targets/mariadb/running.h"
 #include "targets/mariadb/server.h"
 #include "targets/node_programs.h"
 #include "targets/programs.h"
@@ -242,6 +243,7 @@ TargetInfo GaleraTarget() {
                  .may_differ = true}};
   AddBinFlag(&info, false);
   info.make = [](const TargetOptions& options) { return std::make_unique<Galera>(options); };
+  info.connect = GaleraConnect();
   info.packages = {"mariadb-server", "rsync"};  // the server's package depends on Galera's
   info.nodes = 3;
   info.replaces_nodes = true;

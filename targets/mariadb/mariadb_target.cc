@@ -3,6 +3,7 @@
 #include "targets/mariadb/mariadb_target.h"
 
 #include "targets/mariadb/clients.h"
+#include "targets/mariadb/running.h"
 #include "targets/mariadb/server.h"
 #include "targets/programs.h"
 #include "targets/sql/client.h"
@@ -87,6 +88,7 @@ TargetInfo MariadbTarget() {
   info.make = [](const TargetOptions& options) {
     return std::make_unique<Mariadb>(options, "mariadb");
   };
+  info.connect = MariadbConnect();
   info.packages = {"mariadb-server"};
   info.nodes = 1;
   return info;

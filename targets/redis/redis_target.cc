@@ -11,6 +11,7 @@
 #include "targets/programs.h"
 #include "targets/redis/clients.h"
 #include "targets/redis/configuration.h"
+#include "targets/redis/running.h"
 #include "targets/redis/sentinel.h"
 #include "targets/transactions.h"
 
@@ -205,6 +206,7 @@ TargetInfo RedisSentinelTarget() {
   info.make = [](const TargetOptions& options) {
     return std::make_unique<RedisSentinel>(options, false);
   };
+  info.connect = RedisConnect();
   info.packages = {"redis-server", "redis-sentinel"};
   info.replaces_nodes = true;
   return info;
@@ -220,6 +222,19 @@ TargetInfo ValkeyTarget() {
   info.packages = {"valkey-server", "valkey-sentinel"};
   info.conda = {{"valkey", {"valkey-server"}}};
   info.require_installed = [] { FindProgram("valkey-sentinel", "valkey"); };
+  return info;
+}
+
+TargetInfo RunningRedisTarget() {
+  const TargetInfo started = RedisSentinelTarget();
+  TargetInfo info;
+  info.name = "redis";
+  info.summary = "Redis or Valkey that is running: only with --connect";
+  info.offers = started.offers;
+  info.flags = {started.flags.front()};
+  info.connect = RedisConnect();
+  info.connect.only = true;
+  info.make = info.connect.make;
   return info;
 }
 

@@ -9,5 +9,6 @@ namespace cleave {
 /// The row for targets/registry.cc.
 TargetInfo RedisSentinelTarget();
 TargetInfo ValkeyTarget();
+TargetInfo RunningRedisTarget();
 
 }  // namespace cleave

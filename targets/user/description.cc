@@ -8,6 +8,7 @@
 #include "harness/base/words.h"
 #include "targets/user/data_types.h"
 #include "targets/user/description_reader.h"
+#include "targets/user/running.h"
 
 namespace cleave {
 namespace {
@@ -218,6 +219,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   };
   for (const auto& [name, port] : out.ports) add("ports", name);
   for (const TargetFlag& setting : out.settings) add("settings", setting.name);
+  for (const std::string& name : ConnectPlaceholders(out)) all.push_back(name);
   peer.insert(peer.end(), all.begin() + UserPlaceholders().size(), all.end());
   for (const NodeRole& role : out.roles) add("roles", role.name);
   const auto require = [&](const std::string& field, const Command& texts,
@@ -239,6 +241,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
                                                     {"leader", out.leader},
                                                     {"client", out.client},
                                                     {"setup", out.setup},
+                                                    {"cleanup", out.cleanup},
                                                     {"up", out.up},
                                                     {"up", {out.up_url}},
                                                     {"ready", out.ready},
@@ -258,7 +261,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "nodes",    "roles",   "serves",        "ports",  "peers",    "settings", "environment",
       "log",      "stop",    "not_root",      "leader", "check",    "hint",     "version",
       "setup",    "up",      "probe_timeout", "conda",  "survives", "avoid",    "variants",
-      "packages", "install", "replace",       "exits",  "failures"};
+      "packages", "install", "replace",       "exits",  "failures", "cleanup"};
   return kFields;
 }
 
@@ -294,12 +297,13 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   ReadConda(in, &out);
   out.install = in.CommandOf("install");
   out.version = in.CommandOf("version");
-  out.start = in.CommandOf("start", in.Require("start", kCommandExpected));
+  out.start = in.CommandOf("start");
+  out.cleanup = in.CommandOf("cleanup");
   if (const Json* replace = in.Find("replace")) {
     out.replace = *replace == true ? out.start : in.CommandOf("replace", *replace);
   }
   ReadStop(in, &out);
-  ReadProbe(in, "ready", &out.ready, &out.ready_url);
+  if (!out.start.empty() || in.Find("ready")) ReadProbe(in, "ready", &out.ready, &out.ready_url);
   ReadSetup(in, &out);
   ReadProbeTimeout(in, &out);
   ReadExits(in, &out);

@@ -55,6 +55,7 @@ struct UserDescription {
   std::vector<std::string> failures;  // see Program
   std::vector<std::string> conda;     // packages of conda-forge for `cleave install`
   Command setup;                      // runs once, when all nodes are up
+  Command cleanup;                    // removes the keys of a run from a running store
   Command up;                         // the probe that `setup` waits for; default: `ready`
   std::string up_url;                 // instead of `up`
   std::chrono::milliseconds probe_timeout = kUsualProbeTimeout;

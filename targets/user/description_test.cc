@@ -94,7 +94,7 @@ TEST_F(UserDescriptionTest, FourFieldsAndAClientAreEnough) {
 }
 
 TEST_F(UserDescriptionTest, AMissingFieldIsReportedWithWhatItMustBe) {
-  for (const char* field : {"name", "offers", "start", "ready", "client"}) {
+  for (const char* field : {"name", "offers", "ready", "client"}) {
     EXPECT_THAT(Refusal(field, nullptr),
                 HasSubstr("mine.json: \"" + std::string(field) + "\" is missing: it must be "));
   }

@@ -19,6 +19,7 @@
 #include "targets/user/description_secrets.h"
 #include "targets/user/placeholders.h"
 #include "targets/user/readiness.h"
+#include "targets/user/running.h"
 
 namespace cleave {
 namespace {
@@ -40,10 +41,12 @@ struct Place {
   std::filesystem::path data, logs;
 };
 
-class User : public Target {
+class User : public DescribedStore {
  public:
-  User(std::shared_ptr<const UserDescription> description, const TargetOptions& options)
+  User(std::shared_ptr<const UserDescription> description, const TargetOptions& options,
+       std::vector<Placeholders> connected = {})
       : description_(std::move(description)),
+        connected_(std::move(connected)),
         environment_(DescribedEnvironment(description_->environment, description_->name,
                                           BinFolder(options, description_->settings))),
         commands_(description_->file, environment_, description_->hint),
@@ -102,7 +105,7 @@ class User : public Target {
                                         {"stop", description_->stop}}) {
       if (!command.empty()) commands_.Argv(field, command, any);
     }
-    readiness_.RequirePorts();
+    if (!description_->start.empty() || !connected_.empty()) readiness_.RequirePorts();
     co_await commands_.RequireCheck(description_->check, any);
   }
 
@@ -192,6 +195,11 @@ class User : public Target {
     return access;
   }
 
+  ChildOptions CommandAbout(const Node& node, const std::string& field,
+                            const Command& command) const override {
+    return commands_.OnController(field, command, values_.at(node.name()));
+  }
+
  private:
   /// RequireInstallation for a node on another machine.
   asio::awaitable<void> Deploy(Node& node) {
@@ -231,7 +239,7 @@ class User : public Target {
 
   /// The placeholders of the node at places[of].
   Placeholders ValuesOf(const std::vector<Place>& places, size_t of) const {
-    Placeholders values = common_;
+    Placeholders values;
     std::vector<std::string> peers, others;
     std::map<std::string, std::vector<std::string>> by_role;
     const auto roles = RolesOfNodes(description_->roles, places.size());
@@ -241,6 +249,12 @@ class User : public Target {
       peer["role"] = roles.empty() ? "" : roles[i].name;
       peer["id"] = std::to_string(i + 1);
       peer["ip"] = places[i].address;
+      for (const std::string& name : ConnectPlaceholders(*description_)) {
+        peer[name] = name == "host" ? places[i].address : "";
+      }
+      for (const auto& [name, value] : connected_.empty() ? Placeholders() : connected_[i]) {
+        peer[name] = value;
+      }
       peers.push_back(Fill(description_->peer, peer));
       by_role[peer["role"]].push_back(peers.back());
       if (i != of) {
@@ -283,6 +297,7 @@ class User : public Target {
   }
 
   const std::shared_ptr<const UserDescription> description_;
+  const std::vector<Placeholders> connected_;  // see MakeDescribedStore
   const std::map<std::string, std::string> environment_;
   DescribedCommands commands_;
   const std::string bin_;
@@ -312,6 +327,13 @@ void RequireInstalled(const std::shared_ptr<const UserDescription>& description)
 
 }  // namespace
 
+std::unique_ptr<DescribedStore> MakeDescribedStore(UserDescription description,
+                                                   const TargetOptions& options,
+                                                   std::vector<Placeholders> connected) {
+  return std::make_unique<User>(std::make_shared<UserDescription>(std::move(description)), options,
+                                std::move(connected));
+}
+
 TargetInfo UserTarget(const std::filesystem::path& file) {
   const auto description = std::make_shared<const UserDescription>(ReadUserDescription(file));
   TargetInfo info;
@@ -340,6 +362,7 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   info.make = [description](const TargetOptions& options) {
     return std::make_unique<User>(description, options);
   };
+  info.connect = DescribedConnect(*description);
   info.require_installed = [description] { RequireInstalled(description); };
   return info;
 }
