@@ -1,8 +1,10 @@
 // See suite_rows.h.
 #include "harness/cli/suite_rows.h"
 
+#include "harness/base/consent.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/controller/run_plan.h"
 #include "harness/run/secrets.h"
 #include "harness/run/test_record.h"
 
@@ -53,6 +55,7 @@ void AddHiddenSettings(const TestOptions& options, HiddenSettings* settings) {
   TestRecord record;
   record.options = options;
   RedactRecord(&record);
+  if (!options.connect.empty()) (*settings)[Redact(options.connect)] = record.options.connect;
   for (const auto flags : {&TestOptions::target_flags, &TestOptions::upgrade_flags}) {
     for (const auto& [name, value] : options.*flags) {
       const std::string hidden = (record.options.*flags).at(name), setting = name + "=";
@@ -113,6 +116,21 @@ void CheckSuiteRows(Suite* suite) {
   if (errors.empty()) return;
   throw UsageError("nothing was run, because the suite has errors:\n" +
                    suite->redact(Join(errors, "\n")));
+}
+
+void RequireSuiteConsent(Suite* suite, bool yes) {
+  std::vector<std::string> actions;
+  for (SuiteTest& test : suite->tests) {
+    Plan plan = PlanOfRow(test.words);
+    if (plan.options.yes) continue;
+    plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
+    const std::vector<std::string> of_row = ActionsOf(plan);
+    if (!of_row.empty()) test.words.emplace_back("--yes");
+    for (const std::string& action : of_row) {
+      if (std::ranges::count(actions, action) == 0) actions.push_back(action);
+    }
+  }
+  if (!actions.empty()) RequireConsent(actions, yes);
 }
 
 }  // namespace cleave

@@ -149,6 +149,8 @@ int RunSuiteFile(const SuiteArguments& arguments) {
   const Suite suite = ChosenSuite(arguments);
   Night night = PlanShard(suite, arguments, NewNightSeed(!arguments.shard.empty()));
   if (arguments.list) return ListSuiteRuns(suite, night, arguments.jobs);
+  Suite agreed = suite;  // The commands on the page ask again.
+  RequireSuiteConsent(&agreed, arguments.yes);
 
   const NightDirectory directory(arguments.output.empty() ? DefaultNightDirectory(suite, arguments)
                                                           : fs::path(arguments.output));
@@ -163,7 +165,7 @@ int RunSuiteFile(const SuiteArguments& arguments) {
   options.on_result = [&console](size_t, const NightRun& run) {
     console.Print(SuiteResultLine(run));
   };
-  RunNight(suite, directory, options, &night);
+  RunNight(agreed, directory, options, &night);
   const NightDigest digest = DigestNight(night, options.earlier);
   console.Print(NightEnding(digest, directory.path()));
   if (digest.not_run > 0 && !night.out_of_budget) {

@@ -11,7 +11,7 @@ struct SuiteArguments {
   std::string file, output, against, budget, shard, seed;
   std::vector<std::string> only, shards;
   int jobs = 1;
-  bool list = false, quiet = false;
+  bool list = false, quiet = false, yes = false;
 };
 
 /// Both return the exit code.

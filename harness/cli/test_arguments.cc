@@ -9,11 +9,14 @@
 #include "harness/base/suggest.h"
 #include "harness/cli/target_arguments.h"
 #include "harness/cli/target_help.h"
+#include "harness/controller/connect_plan.h"
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/plan.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/history/requested_fault.h"
+#include "harness/run/store_url.h"
 #include "nemesis/package.h"
+#include "nemesis/registry.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -30,9 +33,12 @@ std::vector<std::string> SplitCommas(const std::string& text) {
 
 int NodesOf(const TestArguments& arguments, const TargetInfo& target) {
   if (arguments.nodes) return *arguments.nodes;
+  const std::string& urls = arguments.options.connect;
+  if (!urls.empty()) return static_cast<int>(ParseStoreUrls(urls).size());
   const int only = OnlyNodes(target, arguments.flags);
-  if (only == 0 && !arguments.options.cluster.empty()) {
-    return static_cast<int>(ClusterFileAt(arguments.options.cluster).machines.size());
+  if (!arguments.options.cluster.empty()) {
+    const ClusterFile& file = ClusterFileAt(arguments.options.cluster);
+    if (only == 0 || file.running()) return static_cast<int>(file.machines.size());
   }
   return only > 0 ? only : arguments.options.nodes;
 }
@@ -46,11 +52,15 @@ std::vector<std::string> UsualFaults(int nodes) {
 /// The faults that --nemesis names. Adds a warning for each fault of a package that this machine
 /// cannot inject.
 std::vector<std::string> FaultsOf(const std::string& nemesis, TestOptions* options) {
-  const std::vector<std::string> words = SplitCommas(nemesis);
+  std::vector<std::string> words = SplitCommas(nemesis);
+  for (std::string& word : words) {
+    if (word == "all" && OnlyConnects(*options)) word = "clients";
+  }
   std::copy_if(words.begin(), words.end(), std::back_inserter(options->packages), IsPackage);
   std::vector<std::string> faults =
       ExpandPackages(words, options->nodes, [options](const FaultInfo& fault) {
         if (!options->cluster.empty()) return true;  // ConnectCluster asks the machines.
+        if (OnlyConnects(*options)) return WorksOnController(fault);
         const std::string why = WhyImpossible(fault);
         if (!why.empty()) {
           options->warnings.push_back("the fault " + fault.name +
@@ -59,6 +69,10 @@ std::vector<std::string> FaultsOf(const std::string& nemesis, TestOptions* optio
         return why.empty();
       });
   if (!faults.empty() || words.empty()) return faults;
+  if (OnlyConnects(*options)) {
+    throw UsageError("--nemesis " + nemesis + " is impossible with --connect, because it needs " +
+                     "the store's machines (--cluster); --nemesis clients is possible");
+  }
   throw UsageError("none of the faults of --nemesis " + nemesis + " is possible here" +
                    (options->warnings.empty() ? " on --nodes " + std::to_string(options->nodes)
                                               : ":\n" + Join(options->warnings, "\n")));
@@ -96,6 +110,7 @@ void AddRunGroup(CLI::App* command, TestArguments* a) {
       ->add_option("--connect", o.connect,
                    "test a store that is running, in a schema or under a key prefix of the run's "
                    "own; commas separate its nodes; no faults unless --nemesis names some")
+      ->check([](const std::string& url) { return url.empty() ? "the URL is empty" : ""; })
       ->type_name("URL");
   command
       ->add_option(
@@ -226,7 +241,7 @@ TestOptions ToTestOptions(const TestArguments& arguments) {
   if (!options.schedule.empty()) {
     options.nemesis.clear();
   } else if (!arguments.nemesis) {
-    if (target->faults) options.nemesis = UsualFaults(options.nodes);
+    if (target->faults && !OnlyConnects(options)) options.nemesis = UsualFaults(options.nodes);
   } else if (*arguments.nemesis != "none") {
     options.nemesis = FaultsOf(*arguments.nemesis, &options);
   }

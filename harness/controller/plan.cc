@@ -8,6 +8,7 @@
 #include "checkers/promise.h"
 #include "harness/base/piped.h"
 #include "harness/base/suggest.h"
+#include "harness/controller/connect_plan.h"
 #include "harness/controller/controller_faults.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
@@ -142,7 +143,8 @@ void RequireFlags(const TargetInfo& target, const std::map<std::string, std::str
 }
 
 void RequireNodes(const TargetInfo& target, const TestOptions& options) {
-  const int only = OnlyNodes(target, options.target_flags);
+  const bool any = options.running && target.roles.empty();
+  const int only = any ? 0 : OnlyNodes(target, options.target_flags);
   const int fewest = FewestNodes(target.roles);
   if (only != 0 && only != options.nodes) {
     throw UsageError("target " + target.name + " runs on --nodes " + std::to_string(only) +
@@ -321,7 +323,8 @@ Plan MakePlan(const TestOptions& options_given) {
   RequireFlags(*plan.target, options.target_flags);
   RequireFlags(*plan.target, options.upgrade_flags);
   RequireStep(*plan.target, options.during);
-  RequireNodes(*plan.target, options);
+  PlanRunningStore(&plan);
+  RequireNodes(*plan.target, plan.options);
   if (const auto problem = ValidateNemesis(options.nemesis, options.nodes,
                                            RolesOfNodes(plan.target->roles, options.nodes)))
     throw UsageError(*problem);
@@ -332,6 +335,7 @@ Plan MakePlan(const TestOptions& options_given) {
 }
 
 std::unique_ptr<Target> MakeTarget(const Plan& plan) {
+  if (plan.options.running) return plan.target->connect.make(RunningTargetOptions(plan));
   TargetOptions options;
   options.bug = plan.options.bug;
   options.flags = plan.options.target_flags;

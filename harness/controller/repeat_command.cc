@@ -9,6 +9,7 @@
 #include "harness/base/environment.h"
 #include "harness/base/words.h"
 #include "harness/controller/plan.h"
+#include "harness/run/store_url.h"
 #include "nemesis/package.h"
 #include "targets/registry.h"
 
@@ -54,6 +55,7 @@ std::vector<std::string> ToCommand(const TestOptions& options) {
     command.push_back(name);
     command.push_back(value);
   };
+  if (!options.connect.empty()) add("--connect", PublicStoreUrls(options.connect));
   add("--workload", options.workload);
   if (!options.consistency.empty()) add("--consistency", options.consistency);
   if (options.schedule.empty()) {

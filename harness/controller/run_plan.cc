@@ -9,9 +9,11 @@
 
 #include "checkers/online/online.h"
 #include "harness/base/consent.h"
+#include "harness/cluster/connected_cluster.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/private_namespaces.h"
 #include "harness/cluster/relay_signals.h"
+#include "harness/controller/connect_plan.h"
 #include "harness/controller/controller_faults.h"
 #include "harness/controller/judge.h"
 #include "harness/controller/judge_run.h"
@@ -101,6 +103,7 @@ std::unique_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
     remote->MakeNodes(directory.path());
     return remote;
   }
+  if (plan.options.running) return MakeConnectedCluster(plan.options.connect, directory.path());
   LocalClusterOptions nodes =
       ClusterFor(plan.options.nemesis, plan.options.nodes, directory.path());
   nodes.capture = plan.options.capture;
@@ -200,12 +203,15 @@ int RunInside(Plan plan) {
   std::optional<asio::io_context> io(std::in_place, 1);
   std::unique_ptr<RemoteCluster> remote = ConnectCluster(*io, &plan);
   RunDirectory directory(plan.options.store, plan.target->name, plan.options.workload);
+  std::optional<OutliveCaller> to_clean_up;
+  if (OnlyConnects(plan.options)) to_clean_up.emplace();
   const TestOutcome outcome = Execute(*io, plan, directory, std::move(remote));
   io.reset();  // ends abandoned clients
   for (const std::string& log : RedactLogs(directory.path() / "nodes")) {
     std::cerr << "cleave: cannot remove secrets from " << log << "\n";
   }
   for (const std::string& warning : outcome.warnings) std::cerr << "cleave: " << warning << "\n";
+  to_clean_up.reset();
   if (!outcome.error.empty()) {
     std::cerr << "cleave: " << outcome.error << "\n  recorded so far: " << directory.path().string()
               << "\n";
@@ -223,6 +229,12 @@ int RunInside(Plan plan) {
 
 }  // namespace
 
+std::vector<std::string> ActionsOf(const Plan& plan) {
+  std::vector<std::string> actions = ClusterActions(plan);
+  for (const std::string& action : ConnectActions(plan)) actions.push_back(action);
+  return actions;
+}
+
 PlanOutcome RunPlan(const Plan& planned) {
   Plan plan = planned;
   const std::unique_ptr<CommandGuard> guard = GuardFaultCommands(plan.options);
@@ -230,13 +242,13 @@ PlanOutcome RunPlan(const Plan& planned) {
   // The reader of the output may leave early, as `head` does. Unlike SIG_IGN, a handler is not
   // passed on to the programs that the run starts.
   std::signal(SIGPIPE, [](int) {});
-  const bool local = plan.options.cluster.empty();
+  const bool local = plan.options.cluster.empty() && !plan.options.running;
   if (local) RequireMechanisms(plan);
   if (!plan.brief) {
     for (const std::string& note : plan.options.warnings)
       std::cerr << "cleave: note: " << note << "\n";
   }
-  if (!local) RequireConsent(ClusterActions(plan), plan.options.yes);
+  if (!local) RequireConsent(ActionsOf(plan), plan.options.yes);
   const auto run = [&plan] {
     try {
       return RunInside(plan);

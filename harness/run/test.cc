@@ -62,6 +62,7 @@ class Test : public std::enable_shared_from_this<Test> {
         progress_(STDERR_FILENO, !setup.options.quiet),
         verdict_(progress_.shown() && !setup.online.take ? setup.judge_so_far : nullptr) {
     if (!HangupIsIgnored()) signals_.add(SIGHUP);
+    if (setup.options.running) signals_.add(SIGQUIT);  // to clean up
   }
 
   asio::awaitable<TestOutcome> Run() {
@@ -301,6 +302,10 @@ class Test : public std::enable_shared_from_this<Test> {
                         .warn = [this](const std::string& what) { Warn(what); }};
     if (setup_.nemesis != nullptr) phase.unhealed = setup_.nemesis->Active();
     outcome_.recovery = co_await AwaitRecovery(phase);
+    if (setup_.options.running && setup_.options.cluster.empty()) {
+      outcome_.recovery.excuses.emplace_back(
+          "the network between Cleave and the store may be down");
+    }
     if (hurry_) co_return;
     if (setup_.workload.final_generator == nullptr) co_return;
     Phase("final");
@@ -387,7 +392,7 @@ class Test : public std::enable_shared_from_this<Test> {
 
   void OnSignal(int signal) {
     // A closing terminal sends SIGHUP more than once: its shell does, and the kernel.
-    if (outcome_.interrupted && signal != SIGHUP) hurry_ = true;
+    if (signal == SIGQUIT || (outcome_.interrupted && signal != SIGHUP)) hurry_ = true;
     outcome_.interrupted = true;
     interrupted_at_ = runner_.Now();
     Log("interrupted by signal " + std::to_string(signal) + (hurry_ ? " again" : ""));
