@@ -155,6 +155,9 @@ UserAnswer ReadAnswer(std::string_view line, int64_t id, const std::string& inte
     answer.completion = CompletionOf(json, interface, invocation, &answer.overruled);
     answer.completion.node = OptionalText(json, "host", "\"host\" is not a text");
     RequireSense(!IsNonsense(answer.completion), "nested too deeply to be data");
+    answer.reusable = answer.completion.outcome == Outcome::kInfo &&
+                      !IsRead(invocation.f, invocation.value) &&
+                      json.value("reusable", Json()) == true;
     answer.kind = UserAnswer::Kind::kAnswer;
   } catch (const BadAnswer& error) {
     answer.why = std::string(error.what()) + ": " + std::string(line.substr(0, kShown));

@@ -202,6 +202,7 @@ class UserClient : public Client {
       conversation_->answered = true;
       ++tally_->answered;
       tally_->overruled += answer.overruled ? 1 : 0;
+      if (answer.reusable) state_->starting[options_.node].push_back(std::move(conversation_));
       co_return std::move(answer.completion);
     }
   }

@@ -55,11 +55,12 @@ asio::awaitable<bool> Readiness::Ready(const Node& node) {
 }
 
 std::string Readiness::WhyNot(const Node& node) const {
-  if (remote_setup_ && !set_up_) return "\"setup\" has not ended.";
-  if (setup_ && !set_up_) return "\"setup\" has not ended. " + EndOfLog(SetupLog());
+  if (remote_setup_ && !set_up_) return "\"setup\" is running.";
+  if (setup_ && !set_up_) return "\"setup\" is running. " + EndOfLog(SetupLog());
   const auto last = last_.find(node.name());
   if (last == last_.end() || last->second.failure.empty()) return "";
-  if (!AwaitsSetup() || description_.HasUp()) return last->second.failure;
+  const bool may_need_setup = !description_.HasUp() && !description_.ready_url.starts_with("tcp");
+  if (!AwaitsSetup() || !may_need_setup) return last->second.failure;
   return last->second.failure +
          "\n  \"setup\" waits for this probe. If the probe needs the setup, add the probe \"up\".";
 }
