@@ -31,7 +31,7 @@ class AdoptedNode : public Node {
     if (running.contains("unit"))
       follow.argv = {"journalctl", "-fn0", "-u", running.value("unit", "")};
     if (running.contains("log")) follow.argv = {"tail", "-n0", "-F", running.value("log", "")};
-    if (!follow.argv.empty()) follower_.emplace(follow, logs_ / "stdout.log");
+    if (!follow.argv.empty()) follower_.emplace(follow, logs_ / "store.log");
   }
 
   const std::string& name() const override { return name_; }
