@@ -97,7 +97,7 @@ class Kill : public Fault {
 
   Evidence Killed(const Cluster& cluster) const {
     Json pids = Json::object(), already_down = Json::array(), alive = Json::object();
-    Json ended = Json::object();
+    Json ended = Json::object(), restarted = Json::object();
     for (const auto& [name, before] : killed_) {
       if (before.empty()) {
         already_down.push_back(name);
@@ -105,13 +105,17 @@ class Kill : public Fault {
         pids[name] = before;
       }
       const std::vector<int> now = Pids(FindNode(cluster, name));
-      if (!now.empty()) alive[name] = now;
+      // A store that Cleave did not start may have a supervisor.
+      const bool replaced = FindNode(cluster, name).data_directory().empty() &&
+                            std::ranges::find_first_of(now, before) == now.end();
+      if (!now.empty()) (replaced ? restarted : alive)[name] = now;
       if (gently_) ended[name] = FindNode(cluster, name).ExitDescription();
     }
     Evidence evidence;
     evidence["pids"] = pids;
     evidence["gone"] = alive.empty();
     if (!alive.empty()) evidence["alive"] = alive;
+    if (!restarted.empty()) evidence["restarted"] = restarted;
     if (!already_down.empty()) evidence["already-down"] = already_down;
     if (gently_) evidence["ended"] = ended;
     evidence["effective"] = !pids.empty() && alive.empty();

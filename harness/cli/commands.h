@@ -25,6 +25,7 @@ void AddCompare(CLI::App& app, Action* action);
 void AddList(CLI::App& app, Action* action);
 void AddDoctor(CLI::App& app, Action* action);
 void AddInit(CLI::App& app, Action* action);
+void AddHeal(CLI::App& app, Action* action);
 void AddInstall(CLI::App& app, Action* action);
 /// Commands that only the launcher can run, such as "selftest": the program has their help.
 void AddLauncherCommands(CLI::App& app, Action* action);

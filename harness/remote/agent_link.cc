@@ -226,7 +226,15 @@ void AgentLink::Raise(const std::string& event, const Json& body) {
   for (auto [each, end] = handlers_.equal_range(event); each != end; ++each) each->second(body);
 }
 
+void AgentLink::Lose(const std::string& why) {
+  absent_ = restarts_ = false;
+  lost_ = "lost the agent of " +
+          (why.starts_with(machine_.Title()) ? "" : machine_.Title() + ": ") + why;
+  connected() ? Down(why) : Raise("down", lost_);
+}
+
 void AgentLink::Down(const std::string& why) {
+  if (restarts_ && connected()) ExpectAbsence(true);
   const std::unique_ptr<Connection> ended = std::move(connection_);
   if (!ended) return;
   const std::string words = ended->LastWords();

@@ -56,6 +56,13 @@ class AgentLink {
   /// While this is on, the agent may be silent or gone without being lost, because its container
   /// is paused or killed. Settle then returns at once, and Send drops what it cannot send.
   void ExpectAbsence(bool expected);
+  /// From now on, a link that goes down is absent and not lost, until Lose says otherwise.
+  void ExpectRestarts() { restarts_ = true; }
+  void Lose(const std::string& why);
+  /// Adds to "lacks" of opened(), unless `why` is "".
+  void Lacks(const std::string& mechanism, const std::string& why) {
+    if (!why.empty()) opened_["lacks"][mechanism] = why;
+  }
   bool absent() const { return absent_; }
   bool connected() const;
   /// Why the link went down unexpectedly, with the machine's title; "" if it did not.
@@ -80,7 +87,7 @@ class AgentLink {
   std::multimap<std::string, std::function<void(const Json&)>> handlers_;
   Json session_, opened_, state_ = Json::object();
   std::string lost_, send_error_;
-  bool absent_ = false, cleaned_ = false;
+  bool absent_ = false, restarts_ = false, cleaned_ = false;
 };
 
 }  // namespace cleave

@@ -117,6 +117,28 @@ Machine WayIn(const Json& node, const std::filesystem::path& folder) {
   return machine;
 }
 
+/// Adds "pid_1" for a container that names no other process.
+Json RunningOf(Json running, const Machine& machine) {
+  if (running == true) running = Json::object();
+  const Keys keys = {"pid_file", "unit", "start", "log"};
+  for (const auto& member : running.items()) {
+    const std::string& key = member.key();
+    Demand(std::ranges::count(keys, key) > 0, UnknownWord("key", key, keys));
+    if (key == "start") WordsAt(running, key);
+    if (key != "pid_file" && key != "log") continue;
+    Demand(TextAt(running, key)[0] == '/', '"' + key + "\" must be an absolute path");
+  }
+  const size_t named = running.count("pid_file") + running.count("unit");
+  Demand(named == 1 || (named == 0 && !running.contains("start")),
+         R"(give "running" either "pid_file" or "unit")");
+  if (running.contains("unit")) {
+    const std::string unit = PlainAt(running, "unit", "@:._-");
+    if (!unit.ends_with(".service")) running["unit"] = unit + ".service";
+  }
+  if (named == 0 && !machine.container.empty()) running["pid_1"] = true;
+  return running;
+}
+
 Machine MachineOf(Json node, const Json& file, const std::filesystem::path& folder) {
   for (const std::string& key : kInheritedKeys) {
     if (node.is_object() && file.contains(key) && !node.contains(key)) node[key] = file[key];
@@ -130,7 +152,7 @@ Machine MachineOf(Json node, const Json& file, const std::filesystem::path& fold
   const Json running = node.value("running", Json(file.contains("compose")));
   Demand(running.is_boolean() || running.is_object(),
          "\"running\" must be true, false or an object");
-  if (running != false) machine.running = running == true ? Json::object() : running;
+  if (running != false) machine.running = RunningOf(running, machine);
   for (const std::string hidden : {"/run/", "/var/run/", "/dev/shm/"}) {
     Demand(running != false || !(machine.directory + "/").starts_with(hidden),
            "\"directory\" must not be in " + hidden + ", which servers find empty");

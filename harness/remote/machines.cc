@@ -56,6 +56,8 @@ asio::awaitable<void> GreetMachine(AgentLink& link, Machines* machines) {
     throw std::runtime_error(machine.Title() + " does not have the address " + machine.address +
                              ", but " + (own.empty() ? "only loopback" : Join(own)));
   }
+  const std::string ssh = greeting.value("ssh", "");
+  AddOnce(ssh.substr(0, ssh.find(' ')), &machines->ssh_clients);
   Json& facts = machines->facts[machine.name];
   facts = {{"via", machine.label}, {"address", machine.address}};
   facts.update(greeting.at("facts"));
@@ -94,6 +96,7 @@ Json SessionOf(const Machines& machines, const AgentLink& link,
   Json session = {{"run", "pid " + std::to_string(getpid()) + " on " +
                               std::string(host).substr(0, 40) + ", id " + std::to_string(kBegan)},
                   {"controller", machines.controller},
+                  {"ssh_clients", machines.ssh_clients},
                   {"running", link.machine().running},
                   {"directory", link.machine().directory},
                   {"mechanisms", mechanisms}};

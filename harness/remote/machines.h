@@ -12,8 +12,9 @@ namespace cleave {
 
 struct Machines {
   std::vector<std::unique_ptr<AgentLink>> links = {};
-  std::vector<std::string> controller = {};  // its addresses, as the machines see it
-  Json facts = Json::object();               // of each node, for test.json
+  std::vector<std::string> controller = {};   // its addresses, as the machines see it
+  std::vector<std::string> ssh_clients = {};  // where the logins came from, e.g. a jump host
+  Json facts = Json::object();                // of each node, for test.json
 };
 
 /// Starts an agent on each machine, finds the addresses, and opens the sessions. The agents try the

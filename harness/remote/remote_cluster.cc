@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "harness/remote/agent/channel.h"
+#include "harness/remote/container_node.h"
 #include "harness/remote/remote_network.h"
 #include "harness/remote/remote_node.h"
 #include "harness/run/run_until_done.h"
@@ -16,6 +17,7 @@ RemoteCluster::RemoteCluster(asio::io_context& io, const ClusterFile& file,
   if (!file.running()) mechanisms.emplace_back(kStartsServers);
   try {
     RunUntilDone(io, ConnectMachines(io, file, std::move(mechanisms), &machines_));
+    RunUntilDone(io, ForEachLink(machines_, FindContainerLimits));
   } catch (...) {
     Close();
     throw;
@@ -43,6 +45,10 @@ void RemoteCluster::MakeNodes(const std::filesystem::path& run_directory) {
   for (const auto& link : machines_.links) {
     const Machine& machine = link->machine();
     const std::filesystem::path logs = absolute(run_directory) / "nodes" / machine.name;
+    if (StoreIsContainer(machine)) {
+      nodes_.push_back(std::make_unique<ContainerNode>(io_, *link, logs));
+      continue;
+    }
     nodes_.push_back(std::make_unique<RemoteNode>(
         *link, logs, machine.private_network ? std::vector<std::string>() : admitted));
   }
@@ -57,6 +63,10 @@ std::string RemoteCluster::Lost() const {
 }
 
 void RemoteCluster::Close() {
+  for (const auto& node : nodes_) {
+    auto* container = dynamic_cast<ContainerNode*>(node.get());
+    if (container != nullptr) RunUntilDone(io_, container->Release());
+  }
   std::vector<std::string> warnings;
   RunUntilDone(io_, CloseMachines(machines_, &warnings));
   for (const std::string& warning : warnings) std::cerr << "cleave: " << warning << "\n";

@@ -8,12 +8,15 @@ namespace cleave {
 namespace {
 
 std::shared_ptr<HostNetwork> NetworkOfSession(const Json& session) {
+  Json ways_in = session.value("ssh_clients", Json::array());
+  for (const Json& address : session.at("controller")) ways_in.push_back(address);
   std::vector<std::string> addresses;
   for (const Json& node : session.at("nodes")) {
     addresses.push_back(node.at("address").get<std::string>());
-    for (const Json& controller : session.at("controller")) {
-      if (controller != node.at("address")) continue;
-      throw std::runtime_error("the controller shares the address " + addresses.back() +
+    for (const Json& way_in : ways_in) {
+      if (way_in != node.at("address")) continue;
+      throw std::runtime_error("the controller or its jump host shares the address " +
+                               addresses.back() +
                                " with a node, so a fault would cut its own way in");
     }
   }

@@ -7,6 +7,7 @@
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
+#include "harness/remote/agent/running_store.h"
 
 namespace cleave {
 namespace {
@@ -15,7 +16,8 @@ namespace {
 using Undo = std::string (*)(const Json& details);
 
 Undo UndoOf(const std::string& kind) {
-  const std::map<std::string, Undo> kinds = {};
+  const std::map<std::string, Undo> kinds = {
+      {"pause", ContinueStore}, {"cpu", ContinueStore}, {"kill", RestartStore}};
   if (!kinds.contains(kind)) throw std::runtime_error("another version of Cleave did it");
   return kinds.at(kind);
 }

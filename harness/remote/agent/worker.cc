@@ -14,6 +14,7 @@
 #include "harness/cluster/local_node.h"
 #include "harness/cluster/private_namespaces.h"
 #include "harness/cluster/relay_signals.h"
+#include "harness/remote/agent/adopted_node.h"
 #include "harness/remote/agent/agent.h"
 #include "harness/remote/agent/channel.h"
 #include "harness/remote/agent/serve_network.h"
@@ -103,6 +104,7 @@ int ServeSession(const Json& session, const std::filesystem::path& folder, const
   Agent agent(io, session, folder);
   ServeNetwork(agent);
   if (InPrivateNamespaces()) ServeStartedNode(agent, opened.at("result").at("lacks"));
+  if (!session.at("running").is_null()) ServeAdoptedNode(agent);
   agent.Serve(opened);
   Watchdog::seconds_left = kTeardownSeconds;
   return 0;
