@@ -54,6 +54,7 @@ Workload MakeSet(const WorkloadOptions& options) {
   workload.final_time = nodes * kPatience;
   if (options.reads_may_lag) AddCatchUp(read, &workload);
   workload.checkers = {"set", "stats", "availability", "vacuous"};
+  workload.repeatable_reads = true;
   return workload;
 }
 

@@ -8,6 +8,7 @@
 #include "harness/cli/commands.h"
 #include "harness/controller/plan.h"
 #include "nemesis/registry.h"
+#include "nemesis/sequences.h"
 #include "targets/registry.h"
 #include "workloads/registry.h"
 
@@ -134,13 +135,17 @@ int List(const std::string& what) {
     ListWorkloads();
   } else if (what == "faults") {
     ListFaults();
+  } else if (what == "sequences") {
+    for (const FaultSequence& sequence : FaultSequences()) {
+      Row(sequence.name, sequence.summary + (sequence.usual ? " (usual)" : ""), 21);
+    }
   } else if (what == "checkers") {
     ListCheckers();
   } else if (what == "matrix") {
     ListMatrix();
   } else {
-    throw UsageError(
-        UnknownWord("list", what, {"targets", "workloads", "matrix", "faults", "checkers"}));
+    throw UsageError(UnknownWord(
+        "list", what, {"targets", "workloads", "matrix", "faults", "checkers", "sequences"}));
   }
   return 0;
 }
@@ -152,8 +157,8 @@ void AddList(CLI::App& app, Action* action) {
   auto what = std::make_shared<std::string>();
   command
       ->add_option("what", *what,
-                   "targets, workloads, matrix (which target runs which workload), faults or "
-                   "checkers")
+                   "targets, workloads, matrix (which target runs which workload), faults, "
+                   "sequences or checkers")
       ->required();
   command->footer("Example:\n  cleave list matrix");
   command->callback([action, what] { *action = [what] { return List(*what); }; });

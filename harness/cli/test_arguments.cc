@@ -13,10 +13,12 @@
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/plan.h"
 #include "harness/controller/remote_plan.h"
+#include "harness/controller/play_sequences.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/store_url.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
+#include "nemesis/sequences.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -78,6 +80,28 @@ std::vector<std::string> FaultsOf(const std::string& nemesis, TestOptions* optio
                                               : ":\n" + Join(options->warnings, "\n")));
 }
 
+/// The default faults come in the usual sequences, unless an option gives them another rhythm, or
+/// the run is too short to wait for the store.
+void AddSequences(const TestArguments& arguments, const TargetInfo& target, TestOptions* options) {
+  const bool usual = options->schedule.empty() && !arguments.nemesis && !options->nemesis.empty();
+  const bool rhythm = !arguments.nemesis_interval.empty() || ParseDuration(arguments.calm) > 0 ||
+                      options->nemesis_overlap != TestOptions{}.nemesis_overlap ||
+                      !options->during.empty();
+  if (arguments.sequences) {
+    if (*arguments.sequences != "none") options->sequences = SplitCommas(*arguments.sequences);
+    if (!options->sequences.empty() && !arguments.nemesis) {
+      options->nemesis = FaultsOfSequences(target, *options);
+    }
+  } else if (usual && !rhythm &&
+             (options->time_limit == 0 || options->time_limit >= 10 * kSecond)) {
+    options->sequences = {kUsualSequences};
+  }
+  if (usual) LeaveOutAvoided(target, options);
+  // The reads of spare clients would not count for --ops.
+  options->keep_asking =
+      arguments.keep_asking.value_or(!options->sequences.empty() && options->ops == 0);
+}
+
 /// Turns "damage:flip" into "damage:flip-beyond-quorum".
 void GoBeyondQuorum(std::vector<std::string>* faults) {
   bool damage = false;
@@ -132,6 +156,9 @@ void AddWorkloadGroup(CLI::App* command, TestArguments* a) {
       ->capture_default_str();
   command->add_option("--op-timeout", a->op_timeout, "how long a client waits for an answer")
       ->capture_default_str();
+  command->add_flag_function(
+      "--keep-asking,!--no-keep-asking", [a](int64_t count) { a->keep_asking = count > 0; },
+      "one client of a node that is cut off or paused keeps reading (the default with sequences)");
   command
       ->add_option("--key-count", o.key_count,
                    "independent keys at once; 0: the workload's default")
@@ -159,6 +186,14 @@ void AddFaultGroup(CLI::App* command, TestArguments* a) {
           Join(Packages()) +
           "; or none (default: partition,kill,pause; on a single node kill,pause; for a migration "
           "none)");
+  command->add_option(
+      "--sequences", a->sequences,
+      "the order of the faults: names from `cleave list sequences`, usual, all, or "
+      "none for a random order (default: usual, if no other option chooses faults)");
+  command
+      ->add_option("--rounds", o.rounds,
+                   "end the main phase when each sequence was played so often")
+      ->check(CLI::Range(0, 1'000'000));
   command->add_option("--nemesis-interval", a->nemesis_interval,
                       "mean time between a fault's start and stop (default: 5s, less in short "
                       "runs; for a migration 3s)");
@@ -247,6 +282,7 @@ TestOptions ToTestOptions(const TestArguments& arguments) {
   }
   if (arguments.beyond_quorum) GoBeyondQuorum(&options.nemesis);
   options.time_limit = ParseDuration(arguments.time_limit);
+  AddSequences(arguments, *target, &options);
   options.nemesis_interval =
       !arguments.nemesis_interval.empty() ? ParseDuration(arguments.nemesis_interval)
       : target->nemesis_interval > 0      ? target->nemesis_interval

@@ -11,6 +11,7 @@
 #include "harness/controller/connect_plan.h"
 #include "harness/controller/controller_faults.h"
 #include "harness/controller/remote_plan.h"
+#include "harness/controller/play_sequences.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/two_configurations.h"
@@ -313,6 +314,7 @@ Plan MakePlan(const TestOptions& options_given) {
   }
   MakePathsAbsolute(*plan.target, &options.target_flags);
   MakePathsAbsolute(*plan.target, &options.upgrade_flags);
+  PlanSequences(*plan.target, &options);
   options.command = ToCommand(options);
   plan.options = options;
   plan.workload = &RequireWorkload(options.workload);

@@ -67,6 +67,8 @@ std::vector<std::string> ToCommand(const TestOptions& options) {
       add("--nemesis-overlap", options.nemesis_overlap);
     }
     if (options.calm > 0) add("--calm", FormatDuration(options.calm));
+    if (!options.sequences.empty()) add("--sequences", Join(options.sequences, ","));
+    if (options.rounds > 0) add("--rounds", std::to_string(options.rounds));
   } else {
     add("--schedule", options.schedule.string());
   }
@@ -101,6 +103,9 @@ std::vector<std::string> ToCommand(const TestOptions& options) {
     add("--max-txn-length", std::to_string(options.max_txn_length));
   }
   if (options.key_skew != TestOptions{}.key_skew) add("--key-skew", Exact(options.key_skew));
+  if (options.keep_asking || !options.sequences.empty()) {
+    command.emplace_back(options.keep_asking ? "--keep-asking" : "--no-keep-asking");
+  }
   if (!options.online) command.emplace_back("--no-online");
   if (options.keep_going) command.emplace_back("--keep-going");
   if (options.capture) command.emplace_back("--capture");

@@ -20,6 +20,7 @@
 #include "harness/controller/judge_unmodelled.h"
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/remote_plan.h"
+#include "harness/controller/play_sequences.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/asio.h"
@@ -148,6 +149,8 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
     setup.nemesis_generator = OnlyWhile(
         [&] { return gate.Open() || WaitsInVain(*cluster, nemesis); }, setup.nemesis_generator);
   }
+  SetUpSequences(io.get_executor(), *plan.target, &setup);
+  SetUpSpareClients(&setup);
   setup.judge_so_far = [history = directory.history(), judges](uint64_t bytes) {
     return JudgeSoFar(history, bytes, judges);
   };

@@ -77,6 +77,8 @@ void AddSecret(const std::string& value) {
        {"", "0", "1", "true", "false", "yes", "no", "on", "off", "none", "trust"}) {
     if (value == word) return;
   }
+  // A search plans runs while other threads read the list.
+  if (IsKnownSecret(value) && IsKnownSecret(PercentDecoded(value))) return;
   const std::string quoted = DumpJson(value);
   for (const std::string& form :
        {value, PercentDecoded(value), quoted.substr(1, quoted.size() - 2)}) {

@@ -39,15 +39,6 @@ bool HangupIsIgnored() {
   return now.sa_handler == SIG_IGN;
 }
 
-std::vector<Node*> NodesWithClients(const TestSetup& setup) {
-  std::vector<Node*> nodes;
-  for (size_t i = 0; i < setup.cluster.nodes().size(); ++i) {
-    if (setup.roles.empty() || setup.roles[i].clients)
-      nodes.push_back(setup.cluster.nodes()[i].get());
-  }
-  return nodes;
-}
-
 // Shared, because a handler of signals_ or redraw_ may be queued already when the test ends.
 class Test : public std::enable_shared_from_this<Test> {
  public:
@@ -247,8 +238,8 @@ class Test : public std::enable_shared_from_this<Test> {
     prepared_ = true;
     Phase("main");
     if (setup_.nemesis != nullptr) setup_.nemesis->MainPhaseBegan(runner_.Now());
-    GeneratorPtr generator =
-        MainGenerator(setup_.options, setup_.workload.generator, setup_.nemesis_generator);
+    GeneratorPtr generator = MainGenerator(setup_.options, setup_.workload.generator,
+                                           setup_.nemesis_generator, setup_.spare.get());
     if (!Convicted()) co_await runner_.Run(generator);
   }
 

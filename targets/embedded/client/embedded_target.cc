@@ -222,6 +222,8 @@ std::vector<TargetInfo> EmbeddedTargets() {
     info.flags.push_back(
         {"no-retry", "clients report an unknown outcome and do not repeat the request"});
     info.flags.push_back({"datagrams", "nodes send each other short messages over UDP, not TCP"});
+    info.survives = {"corrupt:undetected"};  // messages have checksums
+    info.variants = {"--datagrams"};
     info.knows_snapshots = protocol.sends_snapshots;
     info.make = [&protocol](const TargetOptions& options) {
       return std::make_unique<Embedded>(protocol, options);
