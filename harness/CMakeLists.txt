@@ -6,6 +6,7 @@ add_subdirectory(remote)
 add_subdirectory(controller)
 add_subdirectory(shrink)
 add_subdirectory(suite)
+add_subdirectory(explore)
 add_subdirectory(cli)
 
 if(CLEAVE_TESTS)

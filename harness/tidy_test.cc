@@ -95,6 +95,9 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
        {"harness/history", "harness/run", "harness/controller", "harness/suite", "nemesis",
         "reports"}},
       {"harness/suite", {"harness/history", "harness/run", "reports"}},
+      {"harness/explore",
+       {"harness/history", "harness/run", "harness/controller", "harness/suite", "workloads",
+        "nemesis", "reports"}},
       // The precompiled headers.
       {"harness", {"harness/history", "harness/run"}},
   };

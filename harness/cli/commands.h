@@ -14,6 +14,7 @@ using Action = std::function<int()>;
 void AddDemo(CLI::App& app, Action* action);
 void AddTest(CLI::App& app, Action* action);
 void AddSuite(CLI::App& app, Action* action);
+void AddExplore(CLI::App& app, Action* action);
 void AddTrend(CLI::App& app, Action* action);
 void AddReplay(CLI::App& app, Action* action);
 void AddShrink(CLI::App& app, Action* action);

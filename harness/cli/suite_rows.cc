@@ -3,6 +3,7 @@
 
 #include "harness/base/consent.h"
 #include "harness/base/suggest.h"
+#include "harness/cli/explore_rows.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/run_plan.h"
 #include "harness/run/secrets.h"
@@ -23,7 +24,9 @@ void RefuseExtraWords(const CLI::App& app) {
 
 void SetTimes(const TestOptions& options, SuiteTest* test) {
   constexpr double kToStartAndJudge = 600, kWithoutTimeLimit = 6 * 3600;
-  const double limit = static_cast<double>(options.time_limit) / 1e9;
+  constexpr double kLongestTrial = 900;
+  const double limit = std::max(static_cast<double>(options.time_limit) / 1e9,
+                                test->explore > 0 ? kLongestTrial : 0);
   const double paced = options.rate > 0 ? static_cast<double>(options.ops) / options.rate : 0;
   test->estimate =
       1 + (limit > 0 && options.ops > 0 ? std::min(limit, paced) : std::max(limit, paced));
@@ -100,6 +103,7 @@ void CheckSuiteRows(Suite* suite) {
   HiddenSettings settings;
   for (SuiteTest& test : suite->tests) {
     try {
+      if (test.explore > 0) SeparateSearchWords(&test);
       AddSecretsOfRow(test.words);
       const TestOptions options = PlanOfRow(test.words).options;
       AddHiddenSettings(options, &settings);
