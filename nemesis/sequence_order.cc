@@ -25,18 +25,21 @@ SequenceOrder::SequenceOrder(const TestOptions& options, const std::vector<std::
 }
 
 std::deque<Json> SequenceOrder::Next() {
-  const bool all_struck = unused_.empty() && (played_ + 1) / 2 >= backgrounds_.size();
+  const bool all_struck = unused_.empty() && played_ / 2 >= backgrounds_.size();
   if (rounds_ > 0 && played_ >= rounds_ * sequences_.size() && all_struck) return {};
   if (played_ > 0 && played_ % sequences_.size() == 0) random_.Shuffle(sequences_);
   const FaultSequence& sequence = *sequences_[played_ % sequences_.size()];
   std::deque<Json> steps;
   steps.push_back({{"beats", 0.7}});
   for (int i = 0; i < sequence.times; ++i) AddOnce(sequence, &steps);
-  if (!backgrounds_.empty() && played_ % 2 == 0) {
+  if (!backgrounds_.empty() && played_ % 2 == 1) {
     const RequestedFault background(backgrounds_[played_ / 2 % backgrounds_.size()]);
     steps.push_front({{"start", background.fault}});
     if (background.shape) steps.front()["shape"] = *background.shape;
-    if (played_ == 0) steps.push_front({{"beats", 0.3}});
+    // The background may keep the store from reacting, which says nothing about its pace.
+    for (Json& step : steps) {
+      if (step.value("wait", "") == "failover") step.emplace("within", 5);
+    }
     steps.push_back({{"stop", background.fault}});
   }
   steps.push_back({{"wait", "service"}});

@@ -6,6 +6,8 @@
 #include "harness/base/suggest.h"
 #include "harness/cli/suite_rows.h"
 #include "harness/controller/mechanisms.h"
+#include "harness/controller/remote_plan.h"
+#include "harness/controller/run_plan.h"
 #include "harness/explore/explorer.h"
 #include "harness/suite/night_directory.h"
 #include "nemesis/registry.h"
@@ -31,13 +33,21 @@ ExploreSetup SetupOfRow(const SuiteTest& test, const Suite& suite,
   return setup;
 }
 
-void AskMachines(const SearchSpace& space, bool yes, ExploreSetup* setup) {
-  (void)space;
-  (void)yes;
-  for (const FaultInfo& fault : Faults()) {
-    const std::string why = WhyImpossible(fault);
-    if (!why.empty()) setup->impossible[fault.name] = why;
+/// The faults of the plan that its machines cannot inject, with the reasons.
+std::map<std::string, std::string> AskMachines(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  asio::io_context io(1);
+  std::unique_ptr<RemoteCluster> cluster;
+  if (!options.cluster.empty())
+    cluster = ConnectFor(io, FirstMachines(options.cluster, options.nodes), options.nemesis);
+  std::map<std::string, std::string> impossible;
+  for (const std::string& name : options.nemesis) {
+    const FaultInfo& fault = *FindFault(name);
+    const std::string why = cluster ? WhyImpossibleOn(*cluster, fault) : WhyImpossible(fault);
+    if (!why.empty()) impossible[name] = why;
   }
+  if (cluster) cluster->Close();
+  return impossible;
 }
 
 }  // namespace
@@ -69,8 +79,15 @@ void AddSearches(const SuiteArguments& arguments, Suite* suite) {
     if (IsPiped(options.target) || IsPiped(options.schedule) || IsPiped(options.cluster)) {
       throw UsageError("a search makes many runs, so it cannot read its files from a pipe");
     }
-    test.alone = !options.cluster.empty() || !options.fault_inject.empty();
-    if (!arguments.list) AskMachines(space, arguments.yes, &setup);
+    Plan widest = space.base();
+    widest.options.nemesis.clear();
+    for (const auto& fault : space.Values("fault")) widest.options.nemesis.push_back(fault.first);
+    widest.options.scope = "cleave_DATE_ID";  // Each run has another one.
+    if (const auto actions = ActionsOf(widest); !arguments.list && !actions.empty()) {
+      RequireConsent(actions, arguments.yes || options.yes);
+      test.agreed = true;
+    }
+    if (!arguments.list) setup.impossible = AskMachines(widest);
     test.search = MakeExplorer(std::move(setup));
   }
 }

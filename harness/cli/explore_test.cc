@@ -45,8 +45,8 @@ class Exploring : public testing::Test {
   size_t remembered_ = 0;
 };
 
-TEST_F(Exploring, TenRunsTryEverySequenceAndTheBroadWorkloads) {
-  const std::string words = Trials("raft", 10);
+TEST_F(Exploring, TwentyRunsTryEverySequenceAndTheBroadWorkloads) {
+  const std::string words = Trials("raft", 20);
   for (const FaultSequence& sequence : FaultSequences())
     EXPECT_THAT(words, HasSubstr(sequence.name));
   for (const char* text : {"d append", "d set", "d register", "--nodes 3", "--nodes 5",

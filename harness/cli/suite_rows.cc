@@ -108,6 +108,7 @@ void CheckSuiteRows(Suite* suite) {
       const TestOptions options = PlanOfRow(test.words).options;
       AddHiddenSettings(options, &settings);
       SetTimes(options, &test);
+      test.alone = !options.cluster.empty() || (test.explore > 0 && !options.fault_inject.empty());
     } catch (const UsageError& error) {
       errors.push_back("test '" + test.name + "': " + error.what());
       if (errors.size() == kMostErrors) break;
@@ -126,7 +127,7 @@ void RequireSuiteConsent(Suite* suite, bool yes) {
   std::vector<std::string> actions;
   for (SuiteTest& test : suite->tests) {
     Plan plan = PlanOfRow(test.words);
-    if (plan.options.yes) continue;
+    if (plan.options.yes || test.agreed) continue;
     plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
     const std::vector<std::string> of_row = ActionsOf(plan);
     if (!of_row.empty()) test.words.emplace_back("--yes");

@@ -158,6 +158,10 @@ int RunSuiteFile(const SuiteArguments& arguments) {
 int RunSuite(Suite suite, const SuiteArguments& arguments) {
   NightOptions options;
   options.jobs = arguments.jobs;
+  if (options.jobs > 1 && std::ranges::any_of(suite.tests, &SuiteTest::alone)) {
+    std::cerr << "cleave: note: one job, because the faults of one run would strike the others\n";
+    options.jobs = 1;
+  }
   if (!arguments.budget.empty())
     options.budget = static_cast<double>(ParseDuration(arguments.budget)) / 1e9;
   const std::optional<Night> earlier = EarlierNight(arguments);

@@ -23,7 +23,7 @@ class Explorer : public RunSearch {
       for (const NightRun& run : earlier) memory_.Add(run);
       for (const NightRun& run : resumed) memory_.Add(run);
     }
-    for (const NightRun& run : resumed) Count(run.explored);
+    for (const NightRun& run : resumed) CountTrial(run.explored, &tonight_);
     for (const auto& [anomaly, finding] : memory_.findings) {
       if (resumed.empty() && StillAllowed(finding))
         again_.push_back({finding.words, finding.chosen});
@@ -32,21 +32,21 @@ class Explorer : public RunSearch {
   }
 
   std::optional<ExploredRun> Next(uint64_t seed, double seconds_left) override {
-    constexpr double kShortestRun = 4;  // seconds
+    constexpr double kShortestRun = 3;  // seconds
     // Until the store has run once, its start may take half of the time.
     const double most =
-        memory_.runs > 0 ? seconds_left - 1.5 * memory_.overhead - 1 : seconds_left / 2;
+        memory_.runs > 0 ? seconds_left - 1.2 * memory_.overhead - 1 : seconds_left / 2;
     if (most < kShortestRun && !tonight_.empty()) return std::nullopt;
     if (!again_.empty()) {
       ExploredRun run = std::move(again_.back());
       again_.pop_back();
-      Count(run);
+      CountTrial(run, &tonight_);
       return run;
     }
     Random random = Random::For(seed, "explore");
     for (int attempts = 1;; ++attempts) {
       ExploredRun run = ChooseTrial(space_, memory_, tonight_, std::max(1.0, most), random);
-      Count(run);
+      CountTrial(run, &tonight_);
       const std::string refusal = space_.Refusal(run.words);
       if (refusal.empty()) return run;
       if (attempts == 50) throw std::runtime_error(refusal);
@@ -63,10 +63,6 @@ class Explorer : public RunSearch {
   }
 
  private:
-  void Count(const ExploredRun& run) {
-    for (const std::string& choice : run.chosen) ++tonight_[choice];
-  }
-
   /// The target's declarations may have changed, and an earlier night may come from anywhere. So
   /// only what could be chosen tonight is repeated.
   bool StillAllowed(const SearchMemory::Finding& finding) const {

@@ -48,7 +48,7 @@ void AddLogTemplates(const fs::path& directory, std::set<std::string>* signs) {
   }
 }
 
-const Json& DataOfChecker(const Json& results, const std::string& name) {
+const Json& DataOfChecker(const Json& results, std::string_view name) {
   for (const Json& checker : ListAt(results, "checkers")) {
     if (TextAt(checker, "checker") == name) return At(checker, "data");
   }

@@ -63,9 +63,10 @@ std::string SearchSpace::Refusal(const std::vector<std::string>& words) const {
   }
 }
 
-const Weighted& SearchSpace::Values(const std::string& dimension) const {
+const Weighted& SearchSpace::Values(std::string_view dimension) const {
   static const Weighted kNone;
-  return values_.contains(dimension) ? values_.at(dimension) : kNone;
+  const auto found = values_.find(std::string(dimension));
+  return found != values_.end() ? found->second : kNone;
 }
 
 void SearchSpace::Add(const std::string& dimension, const std::string& value, double weight,
@@ -88,9 +89,9 @@ void SearchSpace::AddWorkloads() {
   if (Fixed("workload")) return;
   for (const WorkloadInfo& info : Workloads()) {
     const bool offered = Offers(*base_.target, MakeWorkload(info, *base_.target, {}));
-    const double weight = info.name == base_.options.workload ? 14
-                          : broad.contains(info.name)         ? broad.at(info.name)
-                                                              : 1;
+    // A target that names its own workload knows where its difficulties lie.
+    const bool own = info.name == base_.options.workload && info.name != TargetInfo{}.workload;
+    const double weight = own ? 30 : broad.contains(info.name) ? broad.at(info.name) : 1;
     Add("workload", info.name, weight,
         !offered                              ? "the target does not offer it"
         : IsAvoided(limits_.avoid, info.name) ? kNeedNotSurvive

@@ -40,7 +40,7 @@ class SearchSpace {
 
   /// A dimension is an option of `cleave test`, or "order", "sequence", "fault", "shape",
   /// "rhythm" or "variant". It has no values if it does not vary.
-  const Weighted& Values(const std::string& dimension) const;
+  const Weighted& Values(std::string_view dimension) const;
   /// For the fewest nodes.
   const SequenceLimits& limits() const { return limits_; }
   /// Each "DIMENSION=VALUE", with the reason if it is left out.

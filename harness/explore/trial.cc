@@ -20,6 +20,11 @@ double CountIn(const ChoiceCounts& counts, const std::string& choice) {
   return counts.contains(choice) ? counts.at(choice) : 0;
 }
 
+/// Whether every lost write shows. In a register, the next write hides it.
+bool KeepsEveryWrite(const std::string& choice) {
+  return choice == "workload=set" || choice == "workload=append";
+}
+
 class Trial {
  public:
   Trial(const SearchSpace& space, const SearchMemory& memory, const ChoiceCounts& tonight,
@@ -62,10 +67,10 @@ class Trial {
   /// round, so that a value that is new does not take over.
   double Turn(const std::string& choice, double weight) {
     const double tonight = CountIn(tonight_, choice), ever = CountIn(memory_.tries, choice);
-    const double earlier = std::max(0.0, ever - tonight);
+    const double earlier = std::max(0.0, ever - 2 * tonight);
     if (space_.setup().favour_new)
       weight *= 0.5 + (CountIn(memory_.fruitful, choice) + 1) / (ever + 2);
-    const double tries = tonight == 0 ? (1 + random_.Unit()) / 2 : tonight + 1 + random_.Unit();
+    const double tries = tonight + (1 + random_.Unit()) / (tonight < 1 ? 2 : 1);
     return tries / weight + earlier / (earlier + weight);
   }
 
@@ -139,8 +144,13 @@ class Trial {
 
   /// Adds sequences for about so many seconds. Returns a time limit that they will hardly reach.
   double AddSequences(double seconds) {
-    const auto count = static_cast<size_t>(
-        std::clamp(seconds / (kBeatsPerSequence * std::max(beat_, kShortestBeat)), 4.0, 12.0));
+    const bool better = std::ranges::none_of(run_.chosen, KeepsEveryWrite) &&
+                        std::ranges::any_of(space_.Values("workload"), [](const auto& other) {
+                          return KeepsEveryWrite("workload=" + other.first);
+                        });
+    if (better) seconds /= 2;
+    const auto count = static_cast<size_t>(std::clamp(
+        seconds / (kBeatsPerSequence * std::max(beat_, kShortestBeat)), better ? 2.0 : 5.0, 12.0));
     std::vector<std::string> names;
     while (names.size() < count) {
       const std::string name =
@@ -174,6 +184,13 @@ class Trial {
 };
 
 }  // namespace
+
+void CountTrial(const ExploredRun& run, ChoiceCounts* counts) {
+  const bool thorough = std::ranges::any_of(run.chosen, KeepsEveryWrite);
+  for (const std::string& choice : run.chosen) {
+    (*counts)[choice] += thorough || !choice.starts_with("sequence=") ? 1 : 0.5;
+  }
+}
 
 ExploredRun ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
                         const ChoiceCounts& tonight, double most, Random& random) {

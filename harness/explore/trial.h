@@ -10,6 +10,9 @@ namespace cleave {
 /// How often each "DIMENSION=VALUE" was chosen.
 using ChoiceCounts = std::map<std::string, double>;
 
+/// A sequence counts half if the workload can hide a lost write.
+void CountTrial(const ExploredRun& run, ChoiceCounts* counts);
+
 /// In each dimension, takes the value that is furthest behind its share, with some chance. So few
 /// runs cover all values, and many runs their combinations. The main phase takes `most` seconds at
 /// the most, unless the user has fixed it. `cleave test` may refuse the combination.

@@ -154,6 +154,7 @@ std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store)
   std::vector<std::string> words = {
       "test",          "--quiet", "--seed",      std::to_string(run.seed),
       "--suite-store", store,     "--suite-pid", std::to_string(getpid())};
+  if (run.test->agreed) words.emplace_back("--yes");
   words.insert(words.end(), run.test->words.begin(), run.test->words.end());
   return words;
 }

@@ -79,7 +79,6 @@ class NightRunner {
   static bool WantsToExplore(const NightTest& test) {
     return test.explore.budget > 0 && !test.explore.finished;
   }
-  int JobsFor(size_t test) const { return suite_.tests[test].alone ? 1 : options_.jobs; }
 
   /// Searches follow the other tests, one after the other. They share what is left of the night's budget.
   void Explore(size_t test) {
@@ -125,8 +124,7 @@ class NightRunner {
 
   void StartJobs() {
     while (!stop_ && std::ssize(jobs_) < options_.jobs &&
-           (jobs_.empty() ||
-            (!jobs_.front().queued.repeats && JobsFor(jobs_.front().queued.test) > 1))) {
+           (jobs_.empty() || !jobs_.front().queued.repeats)) {
       const std::optional<QueuedRun> next =
           search_ ? search_->Next(jobs_.empty()) : queue_.Next(SecondsLeft(), jobs_.empty());
       if (!next) return;
@@ -144,7 +142,7 @@ class NightRunner {
     SuiteTest test = suite_.tests[queued.test];
     if (queued.shrink > 0) {
       run.explored.shrunk = ShrinkChild({&test, run.seed, run.first.directory, suite_.redact},
-                                        queued.shrink, JobsFor(queued.test), directory_, stop_);
+                                        queued.shrink, options_.jobs, directory_, stop_);
       return run.explored.shrunk.is_null() ? std::nullopt : std::optional(run);
     }
     test.words.insert(test.words.end(), run.explored.words.begin(), run.explored.words.end());
@@ -158,7 +156,7 @@ class NightRunner {
       run.alone = attempt;
     } else {
       run.first = *attempt;
-      run.first.jobs = JobsFor(queued.test);
+      run.first.jobs = options_.jobs;
     }
     ClassifyRun(test.expectation, &run);
     if (test.search && !queued.repeats) {

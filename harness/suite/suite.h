@@ -46,7 +46,8 @@ struct SuiteTest {
   std::vector<std::pair<std::string, std::string>> search_words = {};  // its options and values
   std::shared_ptr<RunSearch> search = nullptr;
   bool first_only = false;  // the first finding ends the search
-  bool alone = false;       // its faults would strike other runs, so it has one job
+  bool alone = false;       // its faults would strike other runs, so its night has one job
+  bool agreed = false;      // the user has allowed all that its search may do to other machines
 };
 
 /// Takes passwords and tokens out of a text.
