@@ -23,6 +23,7 @@
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
+#include "harness/remote/lost_agent.h"
 #include "harness/run/asio.h"
 #include "harness/run/log_times.h"
 #include "harness/run/secrets.h"
@@ -198,7 +199,8 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   if (!brief && std::filesystem::exists(report, ignored)) {
     std::cout << "  report: " << report.string() << std::endl;
   }
-  const bool judged = error.empty() || judgement.verdict == Verdict::kInvalid;
+  const bool judged =
+      error.empty() || error.starts_with(kLostAgent) || judgement.verdict == Verdict::kInvalid;
   return judged ? ExitCode(judgement.verdict) : kEnvironment;
 }
 
