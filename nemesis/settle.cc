@@ -10,15 +10,10 @@ namespace cleave {
 asio::awaitable<void> SettleCluster(Cluster& cluster) {
   const auto remote = [](const auto& node) { return node->site().remote; };
   const std::function<asio::awaitable<void>(Node&)> settle = &Node::Settle;
-  std::exception_ptr error;
-  try {
-    // A local cluster is always settled, and its faults need not queue behind the clients.
-    if (std::ranges::any_of(cluster.nodes(), remote)) co_await ForEachNode(cluster, settle);
-  } catch (...) {
-    error = std::current_exception();
-  }
-  co_await cluster.network().Settle();
-  if (error) std::rethrow_exception(error);
+  // A remote node settles its part of the network too, which saves a round trip. A local node is
+  // always settled, and its faults need not queue behind the clients.
+  if (std::ranges::any_of(cluster.nodes(), remote)) return ForEachNode(cluster, settle);
+  return cluster.network().Settle();
 }
 
 asio::awaitable<void> ForNamedNodes(Cluster& cluster, std::vector<std::string> names,
