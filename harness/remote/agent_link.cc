@@ -9,6 +9,7 @@
 
 #include "harness/remote/agent/channel.h"
 #include "harness/remote/agent_command.h"
+#include "harness/remote/lost_agent.h"
 
 namespace cleave {
 
@@ -69,7 +70,7 @@ struct AgentLink::Connection {
   std::map<int64_t, std::shared_ptr<Pending>> pending;
   int64_t last_id = 0;
   std::string upload, ssh;
-  bool open = false;
+  bool greeted = false, open = false;
 };
 
 AgentLink::AgentLink(asio::io_context& io, Machine machine)
@@ -199,7 +200,9 @@ void AgentLink::ExpectAbsence(bool expected) {
 }
 
 void AgentLink::Take(Json message) {
-  const std::string event = message.value("event", "");
+  const std::string event = message["event"].is_string() ? message.value("event", "") : "";
+  if (event == "greeting") connection_->greeted = true;
+  if (!connection_->greeted && event != "shell") return;  // A login script may print JSON, too.
   if (event == "shell") {
     connection_->ssh = message["body"].value("ssh", "");
     return connection_->channel->SendBytes(std::exchange(connection_->upload, ""));
@@ -228,7 +231,7 @@ void AgentLink::Raise(const std::string& event, const Json& body) {
 
 void AgentLink::Lose(const std::string& why) {
   absent_ = restarts_ = false;
-  lost_ = "lost the agent of " +
+  lost_ = std::string(kLostAgent) +
           (why.starts_with(machine_.Title()) ? "" : machine_.Title() + ": ") + why;
   connected() ? Down(why) : Raise("down", lost_);
 }
@@ -239,7 +242,7 @@ void AgentLink::Down(const std::string& why) {
   if (!ended) return;
   const std::string words = ended->LastWords();
   std::string text = machine_.Title() + ": " + why + (words.empty() ? "" : ": " + words);
-  if (ended->open && !absent_) text = lost_ = "lost the agent of " + text;
+  if (ended->open && !absent_) text = lost_ = std::string(kLostAgent) + text;
   for (const auto& [id, pending] : ended->pending) {
     if (pending->answer.is_null()) pending->Finish({{"down", text}});
   }

@@ -9,6 +9,7 @@
 #include "harness/base/user_json.h"
 #include "harness/remote/compose_project.h"
 #include "harness/run/asio.h"
+#include "harness/run/secrets.h"
 
 namespace cleave {
 namespace {
@@ -111,7 +112,8 @@ Machine WayIn(const Json& node, const std::filesystem::path& folder) {
     machine.directory = "/tmp";  // Small images have no /var/tmp.
   } else {
     machine.exec = WordsAt(node, form);
-    machine.label = Join(machine.exec, " ");
+    for (const std::string& secret : SecretsIn(Join(machine.exec, " "))) AddSecret(secret);
+    machine.label = Redact(Join(machine.exec, " "));
     if (machine.exec[0].find('/') != std::string::npos) machine.exec[0] = folder / machine.exec[0];
   }
   return machine;

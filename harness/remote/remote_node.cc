@@ -3,6 +3,7 @@
 
 #include "harness/remote/agent/log_tail.h"
 #include "harness/remote/agent/node_messages.h"
+#include "harness/run/free_port.h"
 
 namespace cleave {
 
@@ -50,8 +51,11 @@ asio::awaitable<Json> RemoteNode::Perform(Json task) {
 
 asio::awaitable<void> RemoteNode::Guard(const std::vector<uint16_t>& ports) {
   std::set<uint16_t> all = guarded_;
-  all.insert(ports.begin(), ports.end());
-  if (site_.admitted.empty() || all == guarded_) co_return;
+  for (const uint16_t port : ports) {
+    if (all.insert(port).second) co_await RequireFreePort(*this, port);
+  }
+  if (site_.admitted.empty()) guarded_ = all;
+  if (all == guarded_) co_return;
   auto call = link_.Call("guard-ports", {{"ports", all}});
   try {
     co_await std::move(call);

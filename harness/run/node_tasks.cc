@@ -63,6 +63,17 @@ Json DoVariableTask(const Json& task) {
   return value == nullptr ? "" : value;
 }
 
+Json DoPortTask(const Node& node, const Json& task) {
+  const asio::ip::tcp::endpoint end(asio::ip::make_address(node.address()),
+                                    task.at("port").get<uint16_t>());
+  const ScopedFd trial(socket(end.protocol().family(), SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const int on = 1;  // The connections of an earlier run may linger.
+  setsockopt(trial.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  if (bind(trial.get(), end.data(), end.size()) == 0 || errno != EADDRINUSE) return nullptr;
+  throw std::runtime_error("another program listens on port " + std::to_string(end.port()) +
+                           "; stop it, or test it with \"running\" in the cluster file");
+}
+
 }  // namespace
 
 asio::awaitable<void> Node::Settle() { co_return; }
@@ -73,6 +84,7 @@ asio::awaitable<Json> Node::Perform(Json task) {
   const std::string what = task.at("do");
   if (what == "lose-power") co_return DoPowerTask(*this, task);
   if (what == "shift-clock") co_return DoClockTask(*this, task);
+  if (what == "free-port") co_return DoPortTask(*this, task);
   if (what == "variable") co_return DoVariableTask(task);
   if (what == "run") co_return co_await DoCommandTask(std::move(task));
   const OwnFolders own = {data_directory(), site().scratch};

@@ -2,6 +2,7 @@
 #include "targets/mariadb/server.h"
 
 #include "harness/base/random.h"
+#include "harness/run/free_port.h"
 #include "harness/run/on_node.h"
 #include "targets/data_directory.h"
 #include "targets/node_programs.h"
@@ -77,6 +78,7 @@ asio::awaitable<void> MariadbOnNodes::Find(Cluster& cluster, std::string target,
                                            std::string folder) {
   std::set<std::string> versions;
   for (const auto& node : cluster.nodes()) {
+    co_await RequireFreePort(*node, kMariadbPort);
     MariadbPrograms found = co_await FindMariadbOn(*node, target, folder);
     found.admitted = AdmittedAddresses(cluster);
     if (versions.insert(found.version).second) {
