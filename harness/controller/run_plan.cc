@@ -9,7 +9,6 @@
 
 #include "checkers/online/online.h"
 #include "harness/base/consent.h"
-#include "harness/cluster/connected_cluster.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/private_namespaces.h"
 #include "harness/cluster/relay_signals.h"
@@ -23,6 +22,7 @@
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
+#include "harness/remote/connected_cluster.h"
 #include "harness/remote/lost_agent.h"
 #include "harness/run/asio.h"
 #include "harness/run/log_times.h"

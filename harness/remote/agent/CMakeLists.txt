@@ -7,6 +7,7 @@ endif()
 add_executable(cleave-agent agent_main.cc)
 cleave_use_pch(cleave-agent cleave_pch_asio)
 target_compile_definitions(cleave-agent PRIVATE CLEAVE_VERSION="${PROJECT_VERSION}")
+# These libraries may call only those that follow them.
 cleave_uploaded_program(cleave-agent
   OWN cleave_agent cleave_cluster cleave_disk cleave_node_tasks cleave_base
   SYSTEM fuse3 boost_filesystem ${process})

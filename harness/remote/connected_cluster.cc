@@ -1,5 +1,5 @@
 // See connected_cluster.h.
-#include "harness/cluster/connected_cluster.h"
+#include "harness/remote/connected_cluster.h"
 
 #include <sys/prctl.h>
 #include <unistd.h>
