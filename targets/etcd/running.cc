@@ -16,7 +16,9 @@ std::string WithEtcdAdvice(const StoreError& error, const StoreUrl& url) {
     return "with authentication, etcd's JSON gateway refuses a client certificate that has a "
            "common name: use one without, and a password";
   }
-  if (error.symbol == "login-needed") return text + "; give a user and a password";
+  if (error.symbol == "login-needed" || (error.symbol == "not-allowed" && url.user.empty())) {
+    return text + "; give a user and a password";
+  }
   if (error.symbol == "not-allowed") return text + "; ?prefix=/KEYS/ names keys that you may use";
   if (text.find("HTTP 404") != std::string::npos) return text + "; is enable-grpc-gateway on?";
   if (error.definite || error.symbol == "timeout") return text;

@@ -84,7 +84,17 @@ class RunningDescribed : public RunningStore {
     if (url.port == 0 && values.contains(port) && UsesPlaceholder(description_.client, port)) {
       throw std::runtime_error("the port is missing");
     }
+    if (ports.contains(port) && url.port != ports.at(port) && !ClientLearns(port)) {
+      throw std::runtime_error("\"client\" gets no {" + port + "}, so it would use another server");
+    }
     if (url.scheme == "https") description_.ready_url.clear();  // That probe speaks no TLS.
+  }
+
+  bool ClientLearns(const std::string& port) const {
+    Command words = description_.client;
+    words.push_back(description_.peer);
+    for (const auto& [name, value] : description_.environment) words.push_back(value);
+    return UsesPlaceholder(words, port) || UsesPlaceholder(words, "url");
   }
 
   /// The placeholder that gets the port of the URL.
