@@ -35,6 +35,7 @@ struct HttpClient::Connection {
 
   StoreSocket socket;
   boost::beast::flat_buffer buffer;
+  std::optional<ResponseParser> parser;  // of the reply that is being read
 };
 
 HttpClient::HttpClient(std::string address, uint16_t port,
@@ -57,11 +58,17 @@ asio::awaitable<void> HttpClient::Connect() {
 
 asio::awaitable<HttpReply> HttpClient::Receive() {
   Connection& connection = *connection_;
-  ResponseParser parser;
+  ResponseParser& parser = connection.parser ? *connection.parser : connection.parser.emplace();
   parser.body_limit(kMaxReplyBytes);
   parser.eager(true);
-  bool read_more = true;
+  bool read_more = connection.buffer.size() == 0;
   while (!parser.is_done()) {
+    std::string& body = parser.get().body();
+    if (const size_t end = by_lines_ ? body.find('\n') : body.npos; end != body.npos) {
+      HttpReply line = {static_cast<int>(parser.get().result_int()), body.substr(0, end)};
+      body.erase(0, end + 1);
+      co_return line;
+    }
     error_code parse_error;
     if (read_more) {
       auto space = connection.buffer.prepare(kHttpChunk);
@@ -90,8 +97,15 @@ asio::awaitable<HttpReply> HttpClient::Receive() {
   HttpReply reply;
   reply.status = static_cast<int>(parser.get().result_int());
   reply.body = std::move(parser.get().body());
+  connection.parser.reset();
   if (!keep) connection_.reset();
   co_return reply;
+}
+
+asio::awaitable<HttpReply> HttpClient::NextLine() {
+  if (!connection_ || !connection_->parser)
+    throw StoreError("connection-closed", "the reply ended");
+  return Receive();
 }
 
 asio::awaitable<HttpReply> HttpClient::Post(const std::string& path, const std::string& body) {

@@ -46,6 +46,10 @@ class HttpClient {
   asio::awaitable<HttpReply> Post(const std::string& path, const std::string& body);
   /// The header of later requests; "": none.
   void SetAuthorization(std::string value) { authorization_ = std::move(value); }
+  /// For a reply that never ends: the next request is the last, and returns its first line.
+  void ReadByLines() { by_lines_ = true; }
+  /// Waits for another line of that reply. Throws like Request, also if the reply has ended.
+  asio::awaitable<HttpReply> NextLine();
 
  private:
   struct Connection;
@@ -57,6 +61,7 @@ class HttpClient {
   TlsContext tls_;
   std::string authorization_;
   std::unique_ptr<Connection> connection_;
+  bool by_lines_ = false;
 };
 
 }  // namespace cleave

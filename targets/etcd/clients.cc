@@ -10,6 +10,7 @@
 #include "targets/client_parts.h"
 #include "targets/etcd/gateway.h"
 #include "targets/etcd/lock_client.h"
+#include "targets/etcd/watch_client.h"
 #include "targets/transactions.h"
 
 namespace cleave {
@@ -145,6 +146,7 @@ std::unique_ptr<Client> MakeEtcdClient(const EtcdClientOptions& options) {
   const std::string& interface = options.interface;
   if (interface == "register") return std::make_unique<RegisterClient>(options);
   if (interface == "set") return std::make_unique<SetClient>(options);
+  if (interface == "log") return MakeEtcdWatchClient(options);
   if (interface == "lock") return MakeEtcdLockClient(options);
   for (const char* transactional : {"append", "wr", "bank", "g2", "counter"}) {
     if (interface == transactional) return std::make_unique<TransactionClient>(options);

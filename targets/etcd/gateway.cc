@@ -31,19 +31,36 @@ int64_t Number(const Json& object, const char* name) {
   return number;
 }
 
-/// The result of a range over one key: the key, or an absent key.
-EtcdKeyValue Single(const Json& range) {
+EtcdKeyValue KeyValueOf(const Json& kv) {
   EtcdKeyValue found;
-  if (!range.is_object()) throw Nonsense(DumpJson(range));
-  const auto kvs = range.find("kvs");
-  if (kvs == range.end() || kvs->empty()) return found;
-  const Json& kv = kvs->at(0);
+  found.create_revision = Number(kv, "create_revision");
   found.key = Decode(kv.at("key"));
   const auto value = kv.find("value");
   if (value != kv.end()) found.value = ParseJson(Decode(*value));
   found.mod_revision = Number(kv, "mod_revision");
   if (found.mod_revision <= 0) throw Nonsense("a key without mod_revision");
   return found;
+}
+
+/// The result of a range over one key: the key, or an absent key.
+EtcdKeyValue Single(const Json& range) {
+  if (!range.is_object()) throw Nonsense(DumpJson(range));
+  const auto kvs = range.find("kvs");
+  return kvs == range.end() || kvs->empty() ? EtcdKeyValue() : KeyValueOf(kvs->at(0));
+}
+
+std::vector<EtcdKeyValue> WatchedEvents(const Json& result) {
+  if (Number(result, "compact_revision") > 0) {
+    throw EnvironmentError(
+        "etcd has compacted records of the workload log: keep the run shorter "
+        "than its --auto-compaction-retention");
+  }
+  if (result.value("canceled", false)) throw StoreError("watch-ended", DumpJson(result));
+  std::vector<EtcdKeyValue> events;
+  for (const Json& event : result.value("events", Json::array())) {
+    events.push_back(KeyValueOf(event.at("kv")));
+  }
+  return events;
 }
 
 EtcdTxnReply TxnReply(const Json& reply) {
@@ -203,6 +220,28 @@ asio::awaitable<int64_t> EtcdGateway::DeleteKeys(const std::string& prefix) {
   request["range_end"] = Base64Encode(PrefixEnd(prefix));
   const Json reply = co_await Call("/v3/kv/deleterange", DumpJson(request));
   co_return Understand(reply, [](const Json& range) { return Number(range, "deleted"); });
+}
+
+asio::awaitable<int64_t> EtcdGateway::PutForRevision(const std::string& key, const Json& value) {
+  const Json reply = co_await Call("/v3/kv/put", DumpJson(PutRequest(key, value)));
+  co_return Understand(reply, [](const Json& put) { return Number(put.at("header"), "revision"); });
+}
+
+asio::awaitable<void> EtcdGateway::Watch(const std::string& key, int64_t from) {
+  Json request;
+  request["create_request"] = {{"key", Base64Encode(key)},
+                               {"start_revision", std::to_string(from)}};
+  if (login_) co_await LogIn();
+  http_.ReadByLines();
+  const Json created = co_await Call("/v3/watch", DumpJson(request));
+  Understand(created, WatchedEvents);  // it has no events, but may be a refusal
+}
+
+asio::awaitable<std::vector<EtcdKeyValue>> EtcdGateway::NextEvents() {
+  const HttpReply line = co_await http_.NextLine();
+  const Json message = TryParseJson(line.body);
+  if (!message.contains("result")) throw StoreError("watch-ended", line.body.substr(0, 200));
+  co_return Understand(message["result"], WatchedEvents);
 }
 
 asio::awaitable<EtcdTxnReply> EtcdGateway::Txn(const Json& txn) {

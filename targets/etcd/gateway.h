@@ -25,6 +25,7 @@ struct EtcdKeyValue {
   std::string key;
   Json value;  // stored as JSON text
   int64_t mod_revision = 0;
+  int64_t create_revision = 0;
 };
 
 /// The reply to a transaction: which branch was executed, and what each range in it found.
@@ -62,6 +63,11 @@ class EtcdGateway {
   asio::awaitable<void> Put(const std::string& key, const Json& value);
   /// Deletes all keys with this prefix, and returns their number.
   asio::awaitable<int64_t> DeleteKeys(const std::string& prefix);
+  asio::awaitable<int64_t> PutForRevision(const std::string& key, const Json& value);
+  /// Watches a key from this revision on. The gateway then takes no other call than NextEvents.
+  asio::awaitable<void> Watch(const std::string& key, int64_t from);
+  /// Waits for the watch's next message. Throws EnvironmentError if its revisions were compacted.
+  asio::awaitable<std::vector<EtcdKeyValue>> NextEvents();
   /// `txn` is {"compare": […], "success": […], "failure": […]}, built with the functions below.
   asio::awaitable<EtcdTxnReply> Txn(const Json& txn);
   /// Creates a lease of `ttl` seconds and returns its identifier.
