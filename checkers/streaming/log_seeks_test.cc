@@ -61,6 +61,17 @@ TEST(LogSeeks, AReplicaThatLacksRecordsHasDivergedWhicheverIsPolledLast) {
   }
 }
 
+TEST(LogSeeks, ManyAnomaliesOfOneKindDoNotHideAnother) {
+  CheckOptions options;
+  options.max_anomalies = 2;
+  const std::string poll = "| p1: k.poll(3)=[[4,9],[5,9],[6,9],[7,9]]";
+  std::set<std::string> names;
+  const CheckResult result = ResultOf("log", kThreeSends + poll, options);
+  for (const Anomaly& anomaly : result.anomalies) names.insert(anomaly.name);
+  EXPECT_EQ(names, (std::set<std::string>{"duplicate", "poll-skip"}));
+  EXPECT_EQ(result.anomalies.size(), 2u);
+}
+
 TEST(LogSeeks, AReplicaMayLag) {
   const std::string lags = "p2: k.poll(0)=[[1,7]] | p2: k.poll(2)=[]";
   EXPECT_EQ(AfterSends(lags + "| +30000ms | p2: k.poll(2)=[]"), "valid");
