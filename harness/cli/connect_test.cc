@@ -65,9 +65,16 @@ class ConnectEndToEnd : public SecuredStoreTest {
     ExpectEnd(Line(Url("no..host")), 255, "cannot resolve the host name no..host");
   }
 
+  void ExpectValidWithLostAnswers() const {
+    directory_.Write("lost.json", R"({"nodes": 1, "faults": [
+        {"at": 0, "f": "start-answer-lost", "value": {"percent": 10}}]})");
+    ExpectEnd(Line(Url(), "--ops 150 --workload set --schedule lost.json"), 0, "fault took effect");
+  }
+
   void ExpectAll(const SecuredStore& store) {
     Serve(store);
     ExpectValidRuns();
+    ExpectValidWithLostAnswers();
     ExpectNamedMistakes();
     ExpectNoTrace();
   }
