@@ -1,5 +1,5 @@
 // What targets do differently for a node that shares no files with the controller. Whole runs over
-// ssh are in harness/cli/targets_on_hosts_test.cc.
+// ssh are in harness/remote/lab/targets_test.py.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -115,6 +115,14 @@ TEST_F(OtherMachine, RunsProbesExceptThoseOfTheClient) {
   EXPECT_EQ(folder_of("ready"), fs::canonical(There("store")).string() + "\n");
   EXPECT_EQ(folder_of("leader"), fs::canonical(here_ / "store").string() + "\n");
   EXPECT_FALSE(fs::exists(There("unused")));
+}
+
+TEST_F(OtherMachine, NeedsNoInterpreterForScriptsInTheClientsLanguage) {
+  Put("store/setup.js", "");
+  const Deployment what = {.questions = {{"setup", {"no-such-node", "setup.js"}}},
+                           .client = {"no-such-node", "client.js"}};
+  RunAwaitable(io_, commands_.Deploy(node_, what, values_));
+  EXPECT_EQ(commands_.RemoteFor(node_, "setup"), nullptr);
 }
 
 TEST_F(OtherMachine, GetsNoFolderThatNoCommandUses) {

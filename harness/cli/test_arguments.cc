@@ -299,7 +299,7 @@ TestOptions ToTestOptions(const TestArguments& arguments) {
     throw UsageError("--nemesis-interval must be more than 0");
   }
   options.target_flags = TargetFlagsOf(arguments);
-  options.upgrade_flags = UpgradeFlagsOf(arguments.upgrade);
+  options.upgrade_flags = UpgradeFlagsOf(arguments);
   return options;
 }
 

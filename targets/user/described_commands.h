@@ -24,7 +24,7 @@ struct Deployment {
   std::string store = {}, bin = {};  // the name of the target, and the folder of --bin there
   std::map<std::string, std::string> environment = {};  // of the file
   Commands programs = {};                               // that run on the node
-  /// These run beside them, unless they run the script of `client`.
+  /// These run beside them, unless they need the libraries of `client`.
   Commands questions = {};
   std::vector<std::string> client = {};
   std::set<std::filesystem::path> uploads = {};  // beyond what the commands name

@@ -50,15 +50,19 @@ std::set<fs::path> UploadsFor(const std::vector<std::string>& words, const fs::p
   return uploads;
 }
 
-/// Whether the command runs the client's own script or program. Then it needs the client's
-/// libraries, which only the controller must have.
+/// Whether the command runs the client's own file, or another script of the folder by the client's
+/// interpreter. Then it needs the client's libraries, which only the controller must have. A shell
+/// has no libraries, and its scripts call the store's tools.
 bool RunsTheClient(const std::vector<std::string>& command, const std::vector<std::string>& client,
                    const fs::path& folder) {
   if (AnyWordHas(command, "{data}") || AnyWordHas(command, "{logs}")) return false;
-  for (size_t i = 0; i < std::min(command.size(), client.size()) && command[i] == client[i]; ++i) {
+  for (size_t i = 0; i < std::min(command.size(), client.size()); ++i) {
     std::error_code none;
-    const bool own = !client[i].starts_with('/') && fs::is_regular_file(folder / client[i], none);
-    if (own || client[i].starts_with("{dir}/")) return true;
+    const std::string& word = command[i];
+    const bool own = word.starts_with("{dir}/") ||
+                     (!word.starts_with('/') && fs::is_regular_file(folder / word, none));
+    if (word != client[i]) return own && i > 0 && !client[0].ends_with("sh");
+    if (own) return true;
   }
   return false;
 }

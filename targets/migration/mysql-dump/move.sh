@@ -18,7 +18,7 @@ catch_up() {
     # Replication stops at the first change that it cannot apply.
     mysql "${destination[@]}" --vertical --execute="SHOW REPLICA STATUS" >status
     if grep --quiet "_Running: No" status; then
-      grep "_Error:" status
+      grep -E "(IO|SQL)_Error: ." status
       exit 1
     fi
   done
