@@ -116,13 +116,24 @@ TEST(FetchedStoresEndToEnd, AreInstalledAndValid) {
       " --nemesis none --ops 200 --concurrency 3 --op-timeout 20s --store " + runs.path().string();
   for (const std::string test :
        {"nats --workload log", "nats --workload set", "nats --workload queue", "nats",
-        "mongodb --workload append", "mongodb --workload set", "mongodb", "rabbitmq"}) {
+        "mongodb --workload append", "mongodb --workload set", "mongodb", "rabbitmq", "valkey",
+        "mysql"}) {
     const auto installed = RunShell(kProgram + (" install " + test.substr(0, test.find(' '))));
     if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
     const ProgramResult result = RunCleave(("test " + test).append(options));
     EXPECT_EQ(result.exit_code, 0) << test << "\n" << result.output;
     if (std::getenv("CLEAVE_NIGHTLY") == nullptr) break;
   }
+}
+
+TEST(FetchedStoresEndToEnd, MysqlIsMovedByADump) {
+  if (std::getenv("CLEAVE_NIGHTLY") == nullptr) GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";
+  if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
+  const auto installed = RunShell(kProgram + std::string(" install mysql-dump"));
+  if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
+  const TemporaryDirectory runs;
+  const ProgramResult result = RunCleave("test mysql-dump --store " + runs.path().string());
+  EXPECT_EQ(result.exit_code, 0) << result.output;
 }
 
 }  // namespace

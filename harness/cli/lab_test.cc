@@ -21,8 +21,10 @@ TEST_P(LabEndToEnd, LeavesTheMachinesAsTheyWere) {
   }
   const std::string lab = std::filesystem::path(__FILE__).parent_path() / "../remote/lab";
   const char* kind = GetParam().starts_with("Hosts") ? "ssh" : "podman";
+  const char* file =
+      GetParam().starts_with("HostsWithTargets") ? "targets_test.py " : "lab_test.py ";
   const ProgramResult result = RunShell("cd \"" + lab + "\" && CLEAVE=" + kProgram + " ./lab.sh " +
-                                        kind + " python3 lab_test.py " + GetParam());
+                                        kind + " python3 -B " + file + GetParam());
   EXPECT_EQ(result.exit_code, 0) << result.output;
 }
 
@@ -43,6 +45,13 @@ INSTANTIATE_TEST_SUITE_P(Nightly, LabEndToEnd,
                                          "Containers.test_restart", "Containers.test_abandoned",
                                          "Containers.test_unit", "Containers.test_guide"),
                          LabTestName);
+INSTANTIATE_TEST_SUITE_P(
+    NightlyTargets, LabEndToEnd,
+    testing::Values("HostsWithTargets.test_raft", "HostsWithTargets.test_etcd",
+                    "HostsWithTargets.test_redis", "HostsWithTargets.test_postgres",
+                    "HostsWithTargets.test_mariadb", "HostsWithTargets.test_galera",
+                    "HostsWithTargets.test_described", "HostsWithTargets.test_migrations"),
+    LabTestName);
 
 }  // namespace
 }  // namespace cleave

@@ -141,7 +141,7 @@ class Galera : public Target {
       co_await AllowGaleraBootstrap(node, data);
       program.argv.emplace_back("--wsrep-new-cluster");
     }
-    co_await node.Start(program);
+    if (!node.Running()) co_await node.Start(program);
   }
 
   /// Whether the server waits for the others. While it does that after its start, it accepts no

@@ -36,7 +36,8 @@ class Mariadb : public Target {
       // MariaDB always has global transaction ids.
       program.argv.insert(program.argv.end(), {"--gtid-mode=ON", "--enforce-gtid-consistency=ON"});
     }
-    co_await node.Start(program);
+    // A migration and the end of a fault may start it at the same time.
+    if (!node.Running()) co_await node.Start(program);
   }
 
   asio::awaitable<bool> Ready(Node& node) override {

@@ -21,15 +21,16 @@ class HostsWithTargets(lab_test.Lab):
     def answer_to(self, source, port, request):
         """What the first node says to a client at this address; None if it cannot connect."""
         try:
-            with socket.create_connection(("10.77.0.1", port), 3, (source, 0)) as connection:
-                connection.settimeout(60)
-                connection.sendall(request)
-                return connection.recv(1000)
+            connection = socket.create_connection(("10.77.0.1", port), 3, (source, 0))
         except TimeoutError:
             return None
+        with connection:
+            connection.settimeout(60)
+            connection.sendall(request)
+            return connection.recv(1000)
 
-    def survives(self, target, node, faults, ports, request=b"\r\n\r\nx\r\n", refusal=None):
-        """Before the faults, a stranger tries each port."""
+    def survives(self, target, node, faults, ports, request=b"", refusal=None):
+        """Meanwhile a stranger tries each port."""
         began = self.await_fault
 
         def try_ports(run, last):
@@ -48,8 +49,8 @@ class HostsWithTargets(lab_test.Lab):
         self.await_fault = try_ports
         self.one_by_one(target, [(fault, {"nodes": [node]}) for fault in faults],
                         {"ms": 2000})
-        self.assertRegex(json.loads(Path("store/latest/test.json").read_text())["target"]["version"],
-                         r"\d+\.\d+")
+        record = json.loads(Path("store/latest/test.json").read_text())
+        self.assertRegex(record["target"]["version"], r"\d+\.\d+")
 
     def test_raft(self):
         self.survives("raft", "n2", ["pause", "cpu", "clock", "oom-kill", "power-loss", "damage"],
@@ -58,9 +59,9 @@ class HostsWithTargets(lab_test.Lab):
     def test_etcd(self):
         """Only the hosts have the folder of --bin."""
         for host in HOSTS:
-            sh(f"on {host} sh", "mkdir /opt; ln -s /usr/bin/etcd /opt")
+            sh(f"on {host} sh", "mkdir /build; ln -s /usr/bin/etcd /build")
         self.cleave("test etcd --bin /srv", 255, "no program `etcd` in /srv on n1")
-        self.survives("etcd --bin /opt", "n2", ["replace"], [2379, 2380])
+        self.survives("etcd --bin /build", "n2", ["replace"], [2379, 2380])
 
     def test_redis(self):
         self.survives("redis-sentinel", "n2", ["replace"], [6379, 26379])
