@@ -42,12 +42,11 @@ class ConnectEndToEnd : public SecuredStoreTest {
     ExpectEnd(secured_.usual_login + Line(Url("localhost", "me@")), 0);
     const std::string longer = Line(Url(), "--ops 100 --rate 100");
     ExpectEnd(longer + " & " + longer + " && wait $!", 0);
-    // One for each kind of client.
-    std::vector<std::string> workloads = {"set",  "append", "bank",    "queue",
-                                          "lock", "log",    "rows-ddl"};
+    // One for each kind of client. Locks are held for seconds, so they wait for the night.
+    std::vector<std::string> workloads = {"set", "append", "bank", "queue", "log", "rows-ddl"};
     if (EnvironmentVariable("CLEAVE_NIGHTLY") == "1") {
       workloads.insert(workloads.end(),
-                       {"wr", "g2", "counter", "long-fork", "lock-fenced", "rows"});
+                       {"wr", "g2", "counter", "long-fork", "lock", "lock-fenced", "rows"});
     }
     for (const std::string& workload : workloads) {
       const ProgramResult run = Shell(Line(Url(), "--ops 100 --rate 200 --workload " + workload));
@@ -68,7 +67,7 @@ class ConnectEndToEnd : public SecuredStoreTest {
   void ExpectValidWithLostAnswers() const {
     directory_.Write("lost.json", R"({"nodes": 1, "faults": [
         {"at": 0, "f": "start-answer-lost", "value": {"percent": 10}}]})");
-    ExpectEnd(Line(Url(), "--ops 150 --workload set --schedule lost.json"), 0, "fault took effect");
+    ExpectEnd(Line(Url(), "--ops 250 --workload set --schedule lost.json"), 0, "fault took effect");
   }
 
   void ExpectAll(const SecuredStore& store) {
@@ -114,7 +113,7 @@ TEST_F(ConnectEndToEnd, ARunThatIsStoppedOrKilledRemovesItsKeys) {
 
 TEST_F(ConnectEndToEnd, AStoreThatVanishesIsNotBlamedAndWhatIsLeftIsNamed) {
   Serve(kSecuredRedis);
-  ExpectEnd(WhileItWrites("--ops 150 --recovery-time 1s") + "kill -9 " +
+  ExpectEnd(WhileItWrites("--ops 250 --recovery-time 1s") + "kill -9 " +
                 std::to_string(server_->pid()) + "; wait $!",
             2, "please remove the keys that begin with cleave_");
 }
