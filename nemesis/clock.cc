@@ -5,10 +5,10 @@
 #include <cmath>
 
 #include "harness/run/nodes.h"
+#include "harness/run/on_node.h"
 #include "nemesis/choice.h"
 #include "nemesis/clock_change.h"
 #include "nemesis/faults.h"
-#include "harness/run/on_node.h"
 #include "nemesis/settle.h"
 
 namespace cleave {
@@ -44,7 +44,9 @@ class Clock : public Fault {
       nodes_.push_back(context.cluster.nodes()[index]->name());
       shifts_[nodes_.back()] = shift_;
     }
-    const std::function<asio::awaitable<void>(Node&)> shift = [this](Node& node) { return Shift(node); };
+    const std::function<asio::awaitable<void>(Node&)> shift = [this](Node& node) {
+      return Shift(node);
+    };
     co_await ForNamedNodes(context.cluster, nodes_, shift);
   }
 

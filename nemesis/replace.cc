@@ -3,10 +3,10 @@
 // the disk had held.
 #include <set>
 
+#include "harness/run/on_node.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 #include "nemesis/kill_first.h"
-#include "harness/run/on_node.h"
 
 namespace cleave {
 namespace {

@@ -15,7 +15,8 @@ bool TakesUploads(const Node& node);
 std::filesystem::path UploadedPath(const Node& node, const std::filesystem::path& path);
 
 /// Uploads a file or a folder. A folder goes without its hidden entries, such as .git and .env, and
-/// without stored runs. Throws std::runtime_error before it sends anything if the rest is too large.
+/// without stored runs. Throws std::runtime_error before it sends anything if the rest is too
+/// large.
 asio::awaitable<void> Upload(Node& node, std::filesystem::path path);
 
 }  // namespace cleave

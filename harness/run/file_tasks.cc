@@ -142,11 +142,15 @@ Json UndoDamage(const OwnFolders& own, const Json& task) {
 
 Json DoFileTask(const OwnFolders& own, const Json& task) {
   static const std::map<std::string, decltype(&DoFileTask)> kTasks = {
-      {"look", file_tasks::Look},     {"read", file_tasks::Read},
-      {"write", file_tasks::Write},   {"remove", file_tasks::Remove},
+      {"look", file_tasks::Look},
+      {"read", file_tasks::Read},
+      {"write", file_tasks::Write},
+      {"remove", file_tasks::Remove},
       {"unpack", file_tasks::Unpack},
-{"wipe", file_tasks::Wipe},     {"choose-damage", file_tasks::ChooseDamage},
-      {"damage", file_tasks::Damage}, {"undo-damage", file_tasks::UndoDamage}};
+      {"wipe", file_tasks::Wipe},
+      {"choose-damage", file_tasks::ChooseDamage},
+      {"damage", file_tasks::Damage},
+      {"undo-damage", file_tasks::UndoDamage}};
   const auto found = kTasks.find(task.at("do").get<std::string>());
   if (found == kTasks.end())
     throw std::runtime_error("there is no task " + DumpJson(task.at("do")));

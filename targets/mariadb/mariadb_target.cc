@@ -1,5 +1,5 @@
-// MariaDB or MySQL as a target: one server on the only node. It restarts on its data directory, where InnoDB
-// recovers by itself. No setting makes it less safe than it is by default.
+// MariaDB or MySQL as a target: one server on the only node. It restarts on its data directory,
+// where InnoDB recovers by itself. No setting makes it less safe than it is by default.
 #include "targets/mariadb/mariadb_target.h"
 
 #include "targets/mariadb/clients.h"

@@ -25,7 +25,8 @@ class MigrationCommands {
                     const TargetOptions& options, const StoreSide& source,
                     const StoreSide& destination);
 
-  /// All commands share the data directory of `first`. The application has an address if the file has one.
+  /// All commands share the data directory of `first`. The application has an address if the file
+  /// has one.
   void SetPlaces(const Node& first, const std::string& application);
   asio::awaitable<void> Check() const { return CheckCommands(description_, values_, folder_); }
   /// Check for a node on another machine. Scripts may use the files in the folders `stores`.

@@ -1,6 +1,6 @@
 // Runs the commands of the file. The server runs on its node. All other commands run on the
-// controller's side, as the clients of every target do, unless the node is another machine. Placeholders are computed once, before the
-// first start.
+// controller's side, as the clients of every target do, unless the node is another machine.
+// Placeholders are computed once, before the first start.
 #include "targets/user/user_target.h"
 
 #include <algorithm>
