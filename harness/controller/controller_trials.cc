@@ -82,10 +82,7 @@ asio::awaitable<std::string> TryFaultCommands(TrialCluster& cluster) {
   co_return "three commands made a folder, found it and removed it";
 }
 
-}  // namespace
-
-asio::awaitable<std::string> TryOnController(TrialCluster& cluster, std::string fault) {
-  if (fault == "command") co_return co_await TryFaultCommands(cluster);
+asio::awaitable<std::string> TryClientFault(TrialCluster& cluster, std::string fault) {
   asio::io_context io;
   DivertedClients clients(io);
   cluster.context().clients = clients.relay();
@@ -101,6 +98,12 @@ asio::awaitable<std::string> TryOnController(TrialCluster& cluster, std::string 
   if (!after.starts_with("gets an answer"))
     throw std::runtime_error("not healed: " + client + after);
   co_return client + during + "; healed";
+}
+
+}  // namespace
+
+asio::awaitable<std::string> TryOnController(TrialCluster& cluster, std::string fault) {
+  return fault == "command" ? TryFaultCommands(cluster) : TryClientFault(cluster, std::move(fault));
 }
 
 }  // namespace cleave
