@@ -218,7 +218,7 @@ class Hosts(Lab):
         self.assertIn("etcd", Path("store/latest/nodes/n1/store.log").read_text())
 
     def test_verdicts(self):
-        for target in ["raft", "etcd", "ovsdb"]:
+        for target in ["raft", "etcd", "example-store --set quorum=2 --set sync=yes"]:
             self.cleave(f"test {target} --nemesis all --time-limit 120s --rate 50")
 
     def test_stale_reads(self):
