@@ -20,6 +20,7 @@ def declare(ip: str, **options: Any) -> None:
 
 nodes = sys.argv[2].split()
 # By default the queue drops a message after 20 deliveries, which would look like a loss.
-declare(nodes[0], durable=True, arguments={"x-queue-type": "quorum", "x-delivery-limit": 10**9})
+declare(nodes[0], durable=True, arguments={"x-queue-type": "quorum", "x-delivery-limit": 10**9,
+                                           "x-quorum-initial-group-size": len(nodes)})
 for node in nodes:  # This fails unless the nodes form one cluster.
     declare(node, passive=True)
