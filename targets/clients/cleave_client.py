@@ -44,6 +44,12 @@ def seconds_left() -> float:
     return max(0.0, _end - time.monotonic())
 
 
+def interrupt_in(seconds: float) -> None:
+    """Gives the operation's next step only this long, within the time that is left."""
+    # The alarm repeats, because a driver may wait again while it cleans up.
+    signal.setitimer(signal.ITIMER_REAL, max(min(seconds, seconds_left()), 0.001), 0.05)
+
+
 def _interrupt(*_: object) -> None:
     raise Deadline("no answer in time")
 
@@ -53,8 +59,7 @@ def _within(seconds: float) -> Iterator[None]:
     global _end
     _end = time.monotonic() + seconds
     try:
-        # The alarm repeats, because a driver may wait again while it cleans up.
-        signal.setitimer(signal.ITIMER_REAL, max(seconds, 0.001), 0.05)
+        interrupt_in(seconds)
         yield
     finally:
         signal.setitimer(signal.ITIMER_REAL, 0)
