@@ -116,8 +116,8 @@ TEST(FetchedStoresEndToEnd, AreInstalledAndValid) {
       " --nemesis none --ops 200 --concurrency 3 --op-timeout 20s --store " + runs.path().string();
   for (const std::string test :
        {"nats --workload log", "nats --workload set", "nats --workload queue", "nats",
-        "mongodb --workload append", "mongodb --workload set", "mongodb", "rabbitmq", "valkey",
-        "mysql"}) {
+        "mongodb --workload append", "mongodb --workload set", "mongodb", "rabbitmq --nodes 3",
+        "valkey", "mysql"}) {
     const auto installed = RunShell(kProgram + (" install " + test.substr(0, test.find(' '))));
     if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
     const ProgramResult result = RunCleave(("test " + test).append(options));
