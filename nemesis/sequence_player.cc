@@ -14,6 +14,7 @@ namespace cleave {
 namespace {
 
 constexpr int64_t kSequencePoll = 5 * kMillisecond;
+constexpr int64_t kLongestWaitForACall = 2500 * kMillisecond;  // beyond the default --op-timeout
 
 class SequencePlayer {
  public:
@@ -44,10 +45,12 @@ class SequencePlayer {
 
   void Take(const Event& event) {
     watch_.Take(event);
+    if (event.process != kNemesis && event.type == EventType::kInvoke) met_.merge(unmet_);
     if (event.process != kNemesis || event.type == EventType::kInvoke) return;
     if (!op_ || op_->f != event.f) return;
     const std::string started = steps_.front().value("start", "");
     pace_.Started(started);
+    if (!started.empty() && !met_.contains(started)) unmet_.insert(started);
     op_.reset();
     EndStep(event.time);
     const auto starts = [](const Json& step) { return step.contains("start"); };
@@ -77,7 +80,12 @@ class SequencePlayer {
       return true;
     }
     if (step.contains("stop")) {
-      op_ = MakeOp(FaultOperation{false, step.value("stop", "")}.name());
+      // A run is vacuous if no operation begins during a fault, and all clients may be waiting.
+      const std::string fault = step.value("stop", "");
+      if (unmet_.contains(fault) && now - since_ < pace_.Fit(kLongestWaitForACall, since_))
+        return false;
+      unmet_.erase(fault);
+      op_ = MakeOp(FaultOperation{false, fault}.name());
     } else if (Cast(NamesOfStep(step), now)) {
       op_ = MakeOp(FaultOperation{true, step.value("start", "")}.name(),
                    ParametersOfStep(step, cast_, leader_));
@@ -171,6 +179,7 @@ class SequencePlayer {
   StorePace pace_;
   Random random_;
   ServiceWatch watch_;
+  std::set<std::string> met_, unmet_;  // faults during which an operation began; other active ones
   std::deque<Json> steps_;
   std::optional<Op> op_;            // of the first step
   int64_t since_ = 0, limit_ = -1;  // when that step began, and how long its beats last

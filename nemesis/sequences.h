@@ -65,8 +65,8 @@ std::map<std::string, std::vector<std::string>> FaultsFor(const FaultSequence& s
 std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>& names,
                                                   const SequenceLimits& limits);
 
-/// The parameters of a step's fault. `cast` has all nodes: "old" first, then "a". The step's choices
-/// must have been made.
+/// The parameters of a step's fault. `cast` has all nodes: "old" first, then "a". The step's
+/// choices must have been made.
 Json ParametersOfStep(Json step, const std::vector<std::string>& cast, const std::string& leader);
 /// The NAMES of a step; "" if it has none.
 std::string NamesOfStep(const Json& step);

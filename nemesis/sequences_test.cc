@@ -129,6 +129,15 @@ TEST_F(Sequences, EveryFaultStrikesAStoreThatNeverReacts) {
   EXPECT_LT(strikes_[4].at, 8.5);
 }
 
+TEST_F(Sequences, ABriefFaultLastsOnceUntilAClientCalls) {
+  election_ = 2 * kSecond;
+  options_.sequences = {"crash-loop"};
+  options_.nemesis = {"kill"};
+  Play();
+  EXPECT_NEAR(strikes_.at(1).at - strikes_[0].at, 2, 0.1);
+  EXPECT_LT(strikes_.at(3).at - strikes_[2].at, 0.2);
+}
+
 TEST_F(Sequences, AnUnknownLeaderIsStruckWithinOneTurnOfTheNodes) {
   names_leader_ = false;
   options_.sequences = {"isolate-leader"};

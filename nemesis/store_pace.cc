@@ -37,7 +37,6 @@ int64_t StorePace::Beats(double beats) const {
   return static_cast<int64_t>(beats * static_cast<double>(beat));
 }
 
-/// Leaves time for the faults that have not struck yet, because the run is vacuous without them.
 int64_t StorePace::Fit(int64_t time, int64_t since) const {
   time = std::min(time, std::max(kLongestStep, interval_));
   if (unstarted_.empty() || time_limit_ == 0) return time;

@@ -82,6 +82,14 @@ void AddSearches(const SuiteArguments& arguments, Suite* suite) {
     Plan widest = space.base();
     widest.options.nemesis.clear();
     for (const auto& fault : space.Values("fault")) widest.options.nemesis.push_back(fault.first);
+    widest.options.time_limit = static_cast<int64_t>(test.explore * 1e9);
+    if (const Weighted& clients = space.Values("concurrency"); !clients.empty()) {
+      widest.options.concurrency = std::stoi(clients.back().first);
+    }
+    if (!test.alone) {
+      widest.options.concurrency *= arguments.jobs;
+      widest.options.rate *= arguments.jobs;
+    }
     widest.options.scope = "cleave_DATE_ID";  // Each run has another one.
     if (const auto actions = ActionsOf(widest); !arguments.list && !actions.empty()) {
       RequireConsent(actions, arguments.yes || options.yes);

@@ -44,10 +44,10 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   const bool own = options.cluster.empty() && !options.running;
   if (own && !Fixed("schedule")) AddOption("nodes", {{"3", 6}, {"4", 1}, {"5", 6}});
   if (!Values("nodes").empty()) limits_.nodes = std::stoi(Values("nodes")[0].first);
-  AddOption("rate", {{"30", 1}, {"300", 4}, {"1000", 8}});
+  AddOption("rate", {{"30", 0.4}, {"300", 4}, {"1000", 8}});
   if (!options.running) AddOption("rate", {{"3000", 1}});  // others may be using a running store
-  AddOption("concurrency", {{"5", 1}, {"10", 8}, {"20", 4}});
-  AddOption("op-timeout", {{"500ms", 4}, {"2s", 8}, {"10s", 1}});
+  AddOption("concurrency", {{"5", 0.6}, {"10", 8}, {"20", 4}});
+  AddOption("op-timeout", {{"500ms", 4}, {"2s", 8}, {"10s", 0.5}});
   AddWorkloads();
   AddVariants();
   AddFaults();
@@ -172,7 +172,7 @@ void SearchSpace::AddOrders() {
   });
   if (!careful) AddOption("nemesis-overlap", {{"any", 4}});
   if (!Fixed("nemesis-interval")) {
-    for (const auto& [rhythm, weight] : Weighted{{"fast", 3}, {"usual", 8}, {"slow", 1}})
+    for (const auto& [rhythm, weight] : Weighted{{"fast", 3}, {"usual", 8}, {"slow", 0.3}})
       Add("rhythm", rhythm, weight);
   }
   std::string why_not;

@@ -80,7 +80,8 @@ class NightRunner {
     return test.explore.budget > 0 && !test.explore.finished;
   }
 
-  /// Searches follow the other tests, one after the other. They share what is left of the night's budget.
+  /// Searches follow the other tests, one after the other. They share what is left of the night's
+  /// budget.
   void Explore(size_t test) {
     if (Halted() || SecondsLeft() <= 0) return;
     double wanted = 0;

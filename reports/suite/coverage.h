@@ -7,7 +7,8 @@
 
 namespace cleave {
 
-/// "Covered 4 of 9 workloads, 12 of 26 sequences, 7 of 20 faults."; "" if the test does not explore.
+/// "Covered 4 of 9 workloads, 12 of 26 sequences, 7 of 20 faults."; "" if the test does not
+/// explore.
 std::string CoverageSentence(const TestDigest& test);
 std::string CoverageHtml(const TestDigest& test);
 /// The small schedule of a finding; "" if nobody has tried to shrink it.
