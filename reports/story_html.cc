@@ -66,15 +66,9 @@ class StoryChart {
     }
   }
 
-  /// Whether an earlier fault is still in force. Its label has the upper line then.
-  bool BeginsDuringAnother(size_t index) const {
-    return std::any_of(story_.events.data(), &story_.events[index], [&](const StoryEvent& other) {
-      return other.type == StoryEvent::kFault && other.end > story_.events[index].time;
-    });
-  }
-
   void DrawEvent(std::ostream& out, size_t index, size_t number) const {
     const StoryEvent& event = story_.events[index];
+    const bool lower = number % 2 == 0;  // neighbours must not hide each other
     const std::string x = Share(event.time - from_);
     const std::string width = Share(std::max(event.end - event.time, span_ / 400));
     out << "<a tabindex=\"-1\" href=\"#story-" << index << "\"><title>" << Escape(event.text)
@@ -84,13 +78,13 @@ class StoryChart {
       if (event.type == StoryEvent::kFault) {
         out << "<svg class=\"" << event.style << "\" x=\"" << x << "\" y=\"" << top + 3
             << "\" width=\"" << width << "\" height=\"31\"><rect width=\"100%\" height=\"31\"/>"
-            << "<text x=\"4\" y=\"" << (BeginsDuringAnother(index) ? 27 : 13) << "\">"
+            << "<text x=\"4\" y=\"" << (lower ? 27 : 13) << "\">"
             << Escape(event.text.substr(0, event.text.find_first_of(" :"))) << "</text></svg>";
       } else if (event.type == StoryEvent::kLog) {
         out << "<rect class=\"said\" width=\"2\" height=\"9\" x=\"" << x << "\" y=\"" << top + 35
             << "\"/>";
       } else {
-        const int y = top + (number % 2 == 1 ? 12 : 28);  // neighbours must not hide each other
+        const int y = top + (lower ? 28 : 12);
         out << "<g class=\"blamed\"><rect height=\"4\" x=\"" << x << "\" y=\"" << y - 2
             << "\" width=\"" << width << "\"/><circle r=\"9\" cx=\"" << x << "\" cy=\"" << y
             << "\"/><text x=\"" << x << "\" y=\"" << y + 4 << "\">" << number << "</text></g>";

@@ -46,7 +46,7 @@ def shrink(cleave: str, folder: Path, bug: str, seed: int) -> tuple[bool, str]:
                   "--output", folder / "control", "--", "--bug", "")
     few = result["after"]["faults"] <= (6 if "--schedule" in CASES[bug] else 3)
     return (few and result["fresh"]["failed"] >= 8 and control.returncode in (0, 2),
-            f"{seconds:.0f} s, {result['runs']} runs, from {result['before']['words']} to "
+            f"{seconds:.0f} s, {result['runs']} runs, from {result['before']['words']}. "
             f"{result['summary']} Without the bug: exit {control.returncode}.")
 
 

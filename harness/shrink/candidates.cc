@@ -24,7 +24,9 @@ std::set<size_t> NumbersIn(size_t begin, size_t end) {
 }
 
 Scenario Excerpt(const Scenario& scenario, const std::set<size_t>& episodes, int64_t rest) {
-  return Retimed(WithOnly(scenario, episodes), [rest](const Gap& gap) {
+  return Retimed(WithOnly(scenario, episodes), [&](const Gap& gap) {
+    if (gap.quiet && gap.index == 2 * episodes.size())
+      return std::clamp(gap.length, kShortGap, rest);
     return gap.quiet ? std::min(gap.length, rest) : gap.length;
   });
 }
@@ -213,7 +215,7 @@ Scenarios LessTime(const Original&, const Scenario& scenario) {
   return list;
 }
 
-Scenarios LessLoad(const Original&, const Scenario& scenario) {
+Scenarios LessLoad(const Original& original, const Scenario& scenario) {
   constexpr int kFewOperations = 100;  // in all, or a second
   const int nodes = scenario.schedule.nodes;
   Scenarios list;
@@ -228,6 +230,9 @@ Scenarios LessLoad(const Original&, const Scenario& scenario) {
     Scenario& fewer = Propose("fewer clients", scenario, &list);
     fewer.clients = clients;
     fewer.keep_asking &= clients >= 2 * nodes;
+    // If all clients sat out a fault, the run would be vacuous once the bug is fixed.
+    if (original.about_time || scenario.schedule.faults.empty()) continue;
+    fewer.op_timeout = std::min(fewer.op_timeout, kShortGap / 2);
   }
   return list;
 }

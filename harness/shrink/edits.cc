@@ -5,10 +5,7 @@ namespace cleave {
 namespace {
 
 int64_t RoundedGap(int64_t length) {
-  const int64_t unit = (length >= 500 * kMillisecond  ? 100
-                        : length >= 50 * kMillisecond ? 10
-                                                      : 1) *
-                       kMillisecond;
+  const int64_t unit = (length >= 500 * kMillisecond ? 100 : 10) * kMillisecond;
   return (length + unit / 2) / unit * unit;
 }
 

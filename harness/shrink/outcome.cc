@@ -22,7 +22,7 @@ Json SizeJson(const Scenario& scenario) {
 }
 
 std::string ShrinkSummary(const ShrinkOutcome& outcome) {
-  const std::string& anomaly = outcome.original.result.anomalies[0].name;
+  const std::string anomaly = "\"" + outcome.original.result.anomalies[0].name + "\"";
   const std::string cut = outcome.interrupted           ? " Shrinking was interrupted."
                           : outcome.trail.out_of_budget ? " A larger --budget may get further."
                                                         : "";
@@ -34,7 +34,7 @@ std::string ShrinkSummary(const ShrinkOutcome& outcome) {
   const ShrinkStep& last = outcome.trail.steps.back();
   const bool fresh = outcome.fresh.runs > 0;
   const FailureTally& tally = fresh ? outcome.fresh : last.tally;
-  return anomaly + " with " + SizeInWords(last.scenario) + ": failed " +
+  return "Shrunk " + anomaly + " to " + SizeInWords(last.scenario) + ": failed " +
          std::to_string(tally.failed) + " of " + CountOf(tally.runs, fresh ? "fresh run" : "run") +
          (fresh ? "." : " of the search, without fresh runs.") + cut;
 }

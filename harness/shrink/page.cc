@@ -63,7 +63,7 @@ std::string ShrinkPage(const Json& result, const std::filesystem::path& director
   add("schedule", "Schedule", ShrinkRecipe(result));
   add("story", "Step by step",
       "<p>This is <a href=\"run/report.html\">one run</a> of the schedule. Its times include the "
-      "store's start.</p>" +
+      "store's start, and other nodes may have the roles.</p>" +
           StoryHtml(StoryOf(input, anomaly)));
   add("evidence", "Evidence", RenderAnomaly(input, shown, "run/report.html"));
   add("trail", "How it shrank",
