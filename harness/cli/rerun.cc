@@ -13,6 +13,7 @@
 #include "harness/base/write_file.h"
 #include "harness/cli/suite_console.h"
 #include "harness/cli/suite_rows.h"
+#include "harness/controller/remote_plan.h"
 #include "harness/shrink/test_words.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -85,7 +86,7 @@ void AddRerunOptions(CLI::App* command, RerunArguments* a) {
           "--output", a->output,
           "a new or empty directory (default: store/" + command->get_name() + "/<UTC time>)")
       ->type_name("DIR");
-  command->add_flag("--yes", a->yes,
+  command->add_flag("--yes,-y", a->yes,
                     "do not ask before touching other machines or a running store");
   command->add_flag("--quiet", a->quiet, "print only the result");
   command->add_option("--suite-pid", a->parent)->group("");
@@ -109,8 +110,10 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
   const TestOptions& options = plan.options;
   original->shared = options.running || !options.cluster.empty() || !options.fault_inject.empty();
   if (original->shared) {
-    RequireConsent({Printable(rerun.redact("test many times: " + CommandLine(original->words)))},
-                   arguments.yes);
+    std::vector<std::string> actions = ClusterActions(plan);
+    actions.insert(actions.begin(),
+                   Printable(rerun.redact("test many times: " + CommandLine(original->words))));
+    RequireConsent(actions, arguments.yes);
   }
   rerun.limits = {RerunJobs(arguments, original->shared), static_cast<double>(budget) / 1e9,
                   arguments.runs};

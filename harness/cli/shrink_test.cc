@@ -56,6 +56,19 @@ TEST_F(ShrinkEndToEnd, MistakesAreRefusedBeforeAnythingIsWritten) {
   EXPECT_FALSE(std::filesystem::exists(folder_.path() / "store"));
 }
 
+TEST_F(ShrinkEndToEnd, TheCommandsOfARunNeedConsentAgainAndOneJob) {
+  folder_.Write("faults.json", R"({"faults": [{"at":0.1,"f":"start-command"}]})");
+  const std::string mark = (folder_.path() / "struck").string();
+  Shell(std::string(kProgram) + " test raft --nodes 1 --rate 50 --time-limit 2s --yes" +
+        " --schedule faults.json --fault-inject 'echo >>" + mark +
+        "; touch on' --fault-heal 'rm -f on' --fault-prove 'test -e on'");
+  EXPECT_THAT(Run(254, "replay store/latest"), HasSubstr("--fault-inject 'echo"));
+  EXPECT_EQ(ReadFileEnd(mark), "\n");
+  EXPECT_THAT(Shell(std::string(kProgram) + " replay store/latest --yes --runs 1 -j 2").output,
+              HasSubstr("one job"));
+  EXPECT_EQ(ReadFileEnd(mark), "\n\n");
+}
+
 TEST_F(ShrinkEndToEnd, CtrlCLeavesTheCulpritWithAReportAndARowThatFails) {
   folder_.Write("faults.json", R"({"faults": [
     {"at":0.2,"f":"start-pause","value":{"nodes":["follower"]}}, {"at":0.4,"f":"stop-pause"},
