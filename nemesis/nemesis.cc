@@ -213,14 +213,14 @@ asio::awaitable<void> Nemesis::Record(const Invocation& invocation, const Json& 
 /// A schedule's times are exact, and a fault that follows another one closely may be in a race.
 std::chrono::nanoseconds Nemesis::TimeToAsk(const Invocation& invocation) const {
   using std::chrono::nanoseconds;
-  constexpr int64_t kAtEase = 250 * kMillisecond, kInARace = 20 * kMillisecond;
+  constexpr int64_t kAtEase = 250 * kMillisecond, kUnderFaults = 20 * kMillisecond;
   if (cues_ != nullptr) {
     return invoked_ + nanoseconds(cues_->planned() - invocation.time) -
            std::chrono::steady_clock::now();
   }
-  const bool rested =
-      schedule_.faults.empty() || invocation.time - epoch_ - schedule_.faults.back().at > kAtEase;
-  return nanoseconds(rested && HealOps().empty() ? kAtEase : kInARace);
+  if (schedule_.faults.empty()) return nanoseconds(kAtEase);
+  const int64_t rest = invocation.time - epoch_ - schedule_.faults.back().at;
+  return nanoseconds(std::min(rest / 4, HealOps().empty() ? kAtEase : kUnderFaults));
 }
 
 /// Faults are rare, so writing the whole schedule each time costs little.

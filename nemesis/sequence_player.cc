@@ -7,6 +7,7 @@
 #include "harness/history/requested_fault.h"
 #include "harness/run/generator_parts.h"
 #include "harness/run/service_watch.h"
+#include "nemesis/named_nodes.h"
 #include "nemesis/sequence_order.h"
 #include "nemesis/store_pace.h"
 
@@ -89,6 +90,7 @@ class SequencePlayer {
     } else if (Cast(NamesOfStep(step), now)) {
       op_ = MakeOp(FaultOperation{true, step.value("start", "")}.name(),
                    ParametersOfStep(step, cast_, leader_));
+      if (std::exchange(just_asked_, false) && leads_) op_->value[kLedBy] = leader_;
     }
     return false;
   }
@@ -116,6 +118,7 @@ class SequencePlayer {
       leader_ = leads_ ? *leader : stand_ins_.back();
       if (!leads_) stand_ins_.pop_back();
     }
+    just_asked_ = true;
     if (names.ends_with("leader")) return true;
     random_.Shuffle(cast_);
     std::iter_swap(cast_.begin(), std::ranges::find(cast_, leader_));
@@ -188,6 +191,7 @@ class SequencePlayer {
   std::vector<std::string> cast_;       // see ParametersOfStep
   std::vector<std::string> stand_ins_;  // take turns, so that an unknown leader is struck soon
   std::string leader_;
+  bool just_asked_ = false;
   bool leads_ = false;    // the store has named `leader_`
   bool elected_ = false;  // it has done so just now
   bool has_cast_ = false, done_ = false;

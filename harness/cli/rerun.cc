@@ -13,7 +13,7 @@
 #include "harness/base/write_file.h"
 #include "harness/cli/suite_console.h"
 #include "harness/cli/suite_rows.h"
-#include "harness/controller/remote_plan.h"
+#include "harness/controller/run_plan.h"
 #include "harness/shrink/test_words.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -106,11 +106,12 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
     throw UsageError(arguments.output + " is not an empty directory: choose another --output");
   }
   original->words = ChangedWords(original->words, arguments.changes);
-  const Plan plan = PlanOfOriginal(*original, &rerun.redact);
+  Plan plan = PlanOfOriginal(*original, &rerun.redact);
+  plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
   const TestOptions& options = plan.options;
   original->shared = options.running || !options.cluster.empty() || !options.fault_inject.empty();
   if (original->shared) {
-    std::vector<std::string> actions = ClusterActions(plan);
+    std::vector<std::string> actions = ActionsOf(plan);
     actions.insert(actions.begin(),
                    Printable(rerun.redact("test many times: " + CommandLine(original->words))));
     RequireConsent(actions, arguments.yes);
