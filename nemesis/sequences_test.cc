@@ -54,6 +54,10 @@ class Sequences : public testing::Test {
 
   void Inject(const PlayedSequences& player, const Op& op, int64_t now) {
     strikes_.push_back({static_cast<double>(now) / kSecond, op, leader_});
+    if (op.value.contains("led-by")) {
+      EXPECT_EQ(op.value.value("led-by", ""), leader_);
+      strikes_.back().op.value.erase("led-by");
+    }
     Event event;
     event.process = kNemesis;
     event.type = EventType::kInfo;

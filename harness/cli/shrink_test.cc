@@ -79,7 +79,7 @@ TEST_F(ShrinkEndToEnd, CtrlCLeavesTheCulpritWithAReportAndARowThatFails) {
   const ProgramResult shrunk = Shell(
       std::string(kProgram) +
       " shrink store/latest --anomaly lost --output out 2>log & "
-      "until grep -qs '1 fault,' log || ! kill -0 $!; do sleep 0.1; done; kill -INT $!; wait $!");
+      "until grep -qs ': 1 fault' log || ! kill -0 $!; do sleep 0.1; done; kill -INT $!; wait $!");
   ASSERT_EQ(shrunk.exit_code, 130) << shrunk.output;
   EXPECT_THAT(shrunk.output, HasSubstr(" s: kill all"));
   EXPECT_EQ(Result()["status"], "interrupted");

@@ -161,6 +161,7 @@ class ShrinkSearch {
       candidates.insert(best().schedule.repeat ? candidates.begin() : candidates.end(), longer);
       const double deadline = DeadlineBefore(3 * options_.fresh_runs, 0.3);
       std::optional<Scenario> next = contest_.Winner(candidates, kReliable, deadline);
+      if (!next && best().schedule.repeat && contest_.TallyOf(longer).failed > 0) next = longer;
       if (!next) {
         next = std::ranges::max(candidates, {},
                                 [this](const Scenario& s) { return contest_.TallyOf(s).rate(); });

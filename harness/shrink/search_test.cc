@@ -86,7 +86,11 @@ TEST(ShrinkSearch, ARaceBecomesFewFaultsThatFailReliably) {
     const auto steps = Shrink(RunWith(std::vector<std::string>(12, "kill")), trials, {4}).steps;
     ASSERT_FALSE(steps.empty()) << seed;
     EXPECT_LE(FaultCount(steps.back().scenario), 3u) << seed;
-    EXPECT_GE(race(steps.back().scenario), 0.8) << seed;
+    std::ostringstream trail;
+    for (const auto& [scenario, tally] : steps) {
+      trail << "\n" << SizeInWords(scenario) << ": " << tally.failed << " of " << tally.runs;
+    }
+    EXPECT_GE(race(steps.back().scenario), 0.8) << seed << " " << trials.Now() << trail.str();
     EXPECT_EQ(MeasureFresh(steps.back().scenario, trials, {4}).runs, 10) << seed;
   }
 }
