@@ -77,7 +77,7 @@ void AddReplay(CLI::App& app, Action* action) {
   auto arguments = std::make_shared<RerunArguments>();
   AddRerunOptions(command, arguments.get());
   command->footer(
-      R"(Exit: 0 all runs valid, 1 one was invalid, 2 undecided or incomplete, 130 interrupted by Ctrl-C,
+      R"(Exit: 0 all valid, 1 one was invalid, 2 undecided or incomplete, 130 interrupted by Ctrl-C,
 254 bad usage, 255 the environment failed.
 
 Examples:

@@ -1,6 +1,8 @@
 // See by_role.h.
 #include "harness/shrink/by_role.h"
 
+#include <set>
+
 #include "harness/shrink/scenario.h"
 #include "reports/html.h"
 
