@@ -45,6 +45,15 @@ def wait_for(condition, seconds=90):
     return True
 
 
+def signal_controller(run, name):
+    """The command has a child, which would heal in the ordinary way if it were spared."""
+    if run.poll() is not None:
+        return
+    run.send_signal(signal.SIGSTOP)
+    for pid in [*map(int, sh(f"pgrep -P {run.pid}").split()), run.pid]:
+        os.kill(pid, signal.Signals[name])
+
+
 def fault_events():
     history = Path("store/latest/history.jsonl")
     lines = history.read_text().split("\n")[:-1] if history.exists() else []
@@ -129,13 +138,13 @@ class Lab(unittest.TestCase):
             sh("nft -f -", "table inet cut { chain c { type filter hook input priority 0; drop; }; "
                            "chain d { type filter hook output priority 0; drop; }; }")
         else:
-            run.send_signal(signal.Signals[how])
+            signal_controller(run, how)
         self.assert_as_before(30 if NIGHTLY else 90)
         print(f"{target}, {how}: as before after {time.monotonic() - began:.1f} s", flush=True)
         if how == "cut":
             sh("nft delete table inet cut")
             self.end(run, 2, "lost the agent")
-        run.kill()
+        signal_controller(run, "SIGKILL")
         run.wait()
 
     def follow_guide(self, section):
@@ -181,10 +190,10 @@ class Hosts(Lab):
         self.start_etcd()
         self.abandon("etcd", "SIGKILL")
         run = self.in_the_middle()
-        run.send_signal(signal.SIGSTOP)
+        signal_controller(run, "SIGSTOP")
         for host in HOSTS:
             sh(f"on {host} sh", "p=$(pgrep -x cleave-agent); kill -STOP $p; kill -KILL $p")
-        run.send_signal(signal.SIGCONT)
+        signal_controller(run, "SIGCONT")
         self.end(run, 2, "lost the agent")
         self.assertIn("1 tester etcd", self.state())
         self.cleave("heal", says="(ssh h3): started the store again")
@@ -274,10 +283,10 @@ class Containers(Lab):
         self.abandon("etcd", "SIGKILL")
         self.abandon("etcd", "SIGSTOP")
         run = self.in_the_middle()
-        run.send_signal(signal.SIGSTOP)
+        signal_controller(run, "SIGSTOP")
         for note in Path("cleave").iterdir():
             os.kill(int(note.read_text().split()[1]), signal.SIGKILL)
-        run.kill()
+        signal_controller(run, "SIGKILL")
         run.wait()
         self.assertIn("paused", self.state())
         self.cleave("heal", says="(container c3): started the container again")
