@@ -1,5 +1,5 @@
 // One host's part of a network: it drops or disturbs the packets that arrive from other nodes.
-// The sender notices nothing, as on a real network. Methods take the links of the whole cluster, and
+// The sender notices nothing, as on a real network. Methods take all links of the cluster, and
 // report those that end here.
 //
 // Invariant: nothing outlives this process. The kernel removes the table and the queue with their

@@ -44,7 +44,7 @@ class Nftables {
   void CreateOnHost(const std::vector<std::string>& sets, uint32_t peers, std::string_view own);
   void DropArrivals(const std::string& set, std::string_view own);
   void QueueArrivals(const std::string& set, std::string_view own, uint16_t queue);
-  /// In place of Create. Drops TCP and UDP to the ports in the set "ports" (big-endian), unless they
+  /// In place of Create. Drops TCP and UDP to ports in the set "ports" (big-endian), unless they
   /// come from this host or an admitted address.
   void CreatePortFilter(std::span<const std::string> admitted);
   void ReplaceKeys(const std::string& set, std::span<const std::string> keys);

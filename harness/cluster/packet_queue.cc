@@ -1,4 +1,4 @@
-// See packet_queue.h. Without NFQA_CFG_F_GSO, the kernel queues packets as they are on a wire: small
+// See packet_queue.h. Without NFQA_CFG_F_GSO, the kernel queues packets as on a wire: small
 // and with a checksum. So the interface's offloading stays as it is.
 #include "harness/cluster/packet_queue.h"
 

@@ -1,4 +1,4 @@
-// The packets that a host's rules hand to this process as they arrive (NFQUEUE). An unchanged packet
+// The packets that a host's rules hand to this process on arrival (NFQUEUE). An unchanged packet
 // goes on from where it waited, so the host's firewall and NAT treat it as always. A copy or a
 // changed packet is sent through a raw socket, and arrives on the loopback interface.
 #pragma once

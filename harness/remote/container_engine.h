@@ -20,7 +20,7 @@ asio::awaitable<Json> InspectContainer(const Machine& machine);
 /// death takes the same path as an ordinary heal, and cannot come between two steps.
 class EngineFault {
  public:
-  /// `deed` is "pause", "kill" or "stop"; the last one kills after `grace`. `id` is the container's.
+  /// `deed` is "pause", "kill" or "stop"; the last kills after `grace`. `id` is the container's.
   EngineFault(const Machine& machine, const std::string& id, const std::string& deed,
               std::chrono::seconds grace);
   /// Heals, and blocks until that is done.

@@ -9,7 +9,7 @@ namespace cleave {
 
 class RemoteCluster : public Cluster {
  public:
-  /// Connects: see ConnectMachines. If it throws, the agents have cleaned up. Destroy it before `io`.
+  /// Connects: see ConnectMachines. If it throws, agents have cleaned up. Destroy it before `io`.
   RemoteCluster(asio::io_context& io, const ClusterFile& file, std::vector<std::string> mechanisms);
 
   /// "n2 (ssh db2): WHY" for the first machine that lacks the mechanism; "" if none does.
