@@ -12,3 +12,9 @@ if(TARGET cleave_cli_test)
   target_compile_definitions(cleave_cli_test PRIVATE CLEAVE_PROGRAM="$<TARGET_FILE:cleave>")
   add_dependencies(cleave_cli_test cleave cleave-node)
 endif()
+if(CLEAVE_TESTS)
+  # The system's Python comes first, because its packages have jsonschema.
+  find_program(SYSTEM_PYTHON python3 HINTS /usr/bin)
+  add_test(NAME cleave_cli:SchemasEndToEnd
+    COMMAND ${SYSTEM_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/schemas_test.py $<TARGET_FILE:cleave>)
+endif()
