@@ -28,7 +28,7 @@ void RequireStoreName(const std::string& name) {
     throw UsageError("'" + name + "' cannot name a store: use up to 64 letters, digits, '.', '_' " +
                      "and '-', and begin with a letter or digit");
   }
-  if (name == "suite" || name == "package") {
+  if (name == "suite" || name == "package" || name.ends_with(".schema")) {
     throw UsageError(name + ".json has another meaning: choose another name");
   }
 }
@@ -79,6 +79,10 @@ int InitStore(const InitArguments& arguments) {
       {name + ".json", FilledTemplate("store.json", words)}};
   for (const char* file : {client.c_str(), "suite.json", "server.py"}) {
     files[file] = FilledTemplate(file, words);
+  }
+  // Copies, so that editors find them wherever the folder is checked out.
+  for (const std::string schema : {"description.schema.json", "suite.schema.json"}) {
+    files[schema] = FilledTemplate("../../schemas/" + schema, {});
   }
   // Otherwise a project around the folder could make the client an ES module.
   if (!python) files["package.json"] = "{\"private\": true, \"type\": \"commonjs\"}\n";
