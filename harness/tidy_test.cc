@@ -82,7 +82,6 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       {"harness/history", {}},
       {"harness/run", {"harness/history"}},
       {"harness/cluster", {"harness/history", "harness/run"}},
-      {"harness/remote", {"harness/history", "harness/run", "harness/cluster"}},
       {"checkers", {"harness/history"}},
       {"workloads", {"harness/history", "harness/run"}},
       {"targets", {"harness/history", "harness/run"}},
@@ -90,14 +89,8 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       {"reports", {"harness/history", "harness/run"}},
       {"harness/controller",
        {"harness/history", "harness/run", "harness/cluster", "checkers", "workloads", "targets",
-        "nemesis", "reports", "harness/remote"}},
-      {"harness/shrink",
-       {"harness/history", "harness/run", "harness/controller", "harness/suite", "nemesis",
-        "reports"}},
-      {"harness/suite", {"harness/history", "harness/run", "reports"}},
-      {"harness/explore",
-       {"harness/history", "harness/run", "harness/controller", "harness/suite", "workloads",
         "nemesis", "reports"}},
+      {"harness/suite", {"harness/history", "harness/run", "reports"}},
       // The precompiled headers.
       {"harness", {"harness/history", "harness/run"}},
   };

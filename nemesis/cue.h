@@ -26,6 +26,5 @@ struct Cue {
 
 /// Throws std::invalid_argument with the first mistake: "\"ok\" must be …".
 Cue CueFromJson(const Json& json);
-Json ToJson(const Cue& cue);
 
 }  // namespace cleave

@@ -57,8 +57,7 @@ TEST(Report, LoadsNothing) {
 TEST(Report, HasEverySection) {
   const TemporaryDirectory directory;
   WriteSampleLogs({}, directory.path());
-  const std::string page =
-      Render(MakeSampleRun({.operations = 300, .verdict = "invalid"}), directory.path());
+  const std::string page = Render(MakeSampleRun({.operations = 300}), directory.path());
   for (const Section& section : Sections()) {
     if (section.name == std::string_view("migration")) continue;  // the sample is none
     EXPECT_THAT(page, HasSubstr("<section id=\"" + std::string(section.name) + "\""))

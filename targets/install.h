@@ -1,5 +1,4 @@
-// Installs what a target needs: Debian packages, without letting their services start, and packages
-// of conda-forge in the user's cache.
+// Installs the Debian packages of a target without letting their services start.
 #pragma once
 
 #include <filesystem>
@@ -23,9 +22,5 @@ int InstallPackages(const TargetInfo& target,
 /// Runs the target's `install` commands, if it has any, with this process' environment. With
 /// CLEAVE_NO_INSTALL=1 it only names the first. Returns the exit code, as above.
 int RunInstallCommands(const TargetInfo& target);
-
-/// Tries the target's Debian packages, its packages of conda-forge and its commands, until it finds
-/// its programs. Returns the exit code, or throws what `require_installed` throws in the end.
-int InstallTarget(const TargetInfo& target);
 
 }  // namespace cleave

@@ -3,7 +3,6 @@
 #include <filesystem>
 #include <iostream>
 
-#include "checkers/promise.h"
 #include "checkers/transactions/consistency_models.h"
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
@@ -63,7 +62,7 @@ void RequireKnown(const char* what, const std::vector<std::string>& words,
 
 CheckOptions OptionsFrom(const CheckArguments& arguments) {
   CheckOptions options = arguments.options;
-  RequireKnown("consistency level", arguments.consistency, PromiseNames());
+  RequireKnown("consistency level", arguments.consistency, ConsistencyModelNames());
   RequireKnown("anomaly", options.anomalies, TransactionAnomalyNames());
   options.timeout = std::chrono::milliseconds(ParseDuration(arguments.timeout) / 1'000'000);
   options.memory = arguments.memory_mib << 20;
@@ -116,7 +115,7 @@ void ExtendLists(const CLI::App& command, CheckArguments* arguments) {
       list = levels                             ? &arguments->consistency
              : option->check_lname("anomalies") ? &arguments->options.anomalies
                                                 : nullptr;
-      known = levels ? PromiseNames() : TransactionAnomalyNames();
+      known = levels ? ConsistencyModelNames() : TransactionAnomalyNames();
     } else if (next < arguments->files.size()) {
       const std::string& word = arguments->files[next++];
       const std::vector<std::string> names = CLI::detail::split(word, ',');

@@ -10,7 +10,6 @@
 #include "targets/client_parts.h"
 #include "targets/etcd/gateway.h"
 #include "targets/etcd/lock_client.h"
-#include "targets/etcd/watch_client.h"
 #include "targets/transactions.h"
 
 namespace cleave {
@@ -19,14 +18,11 @@ namespace {
 class EtcdClient : public Client {
  public:
   explicit EtcdClient(const EtcdClientOptions& options)
-      : etcd_(options.address, options.port, std::nullopt, options.login),
-        serializable_(options.serializable),
-        prefix_(options.prefix) {}
+      : etcd_(options.address, options.port), serializable_(options.serializable) {}
 
  protected:
   EtcdGateway etcd_;
   const bool serializable_;
-  const std::string prefix_;
 };
 
 /// Stores each register under one etcd key, as JSON text.
@@ -35,7 +31,7 @@ class RegisterClient : public EtcdClient {
   using EtcdClient::EtcdClient;
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
-    const std::string key = prefix_ + StoreKey("register", invocation.key);
+    const std::string key = StoreKey("register", invocation.key);
     if (invocation.f == "read") {
       EtcdKeyValue found = co_await etcd_.Get(key, serializable_);
       co_return Succeeded(std::move(found.value));
@@ -70,7 +66,7 @@ class SetClient : public EtcdClient {
   using EtcdClient::EtcdClient;
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
-    const std::string prefix = prefix_ + StoreKey("set", invocation.key) + "/";
+    const std::string prefix = StoreKey("set", invocation.key) + "/";
     if (invocation.f == "add") {
       const std::string key = prefix + DumpJson(invocation.value);
       co_await etcd_.Put(key, invocation.value);
@@ -98,8 +94,7 @@ class TransactionClient : public EtcdClient, private ConditionalStore {
       : EtcdClient(options), interface_(options.interface) {}
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
-    StoreTransaction transaction = MakeTransaction(interface_, invocation);
-    for (std::string& key : transaction.keys) key.insert(0, prefix_);
+    const StoreTransaction transaction = MakeTransaction(interface_, invocation);
     co_return co_await RunTransaction(transaction, *this);
   }
 
@@ -146,7 +141,6 @@ std::unique_ptr<Client> MakeEtcdClient(const EtcdClientOptions& options) {
   const std::string& interface = options.interface;
   if (interface == "register") return std::make_unique<RegisterClient>(options);
   if (interface == "set") return std::make_unique<SetClient>(options);
-  if (interface == "log") return MakeEtcdWatchClient(options);
   if (interface == "lock") return MakeEtcdLockClient(options);
   for (const char* transactional : {"append", "wr", "bank", "g2", "counter"}) {
     if (interface == transactional) return std::make_unique<TransactionClient>(options);

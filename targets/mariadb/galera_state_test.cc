@@ -5,9 +5,7 @@
 
 #include <stdexcept>
 
-#include "harness/base/write_file.h"
-#include "targets/loopback_cluster.h"
-#include "targets/run_awaitable.h"
+#include "harness/base/temporary_directory_test.h"
 
 namespace cleave {
 namespace {
@@ -27,17 +25,14 @@ TEST(GaleraState, ALogWithoutAPositionIsAnError) {
 }
 
 TEST(GaleraState, OnlyACoordinatorLogThatWasClosedIsRemoved) {
-  asio::io_context io;
-  const LoopbackCluster cluster(1);
-  Node& node = *cluster.nodes()[0];
-  const std::filesystem::path& data = node.data_directory();
-  WriteFile(data / "tc.log", "\xfe\x23\x05\x74 prepared transactions");
-  RunAwaitable(io, RemoveClosedCoordinatorLog(node, data));
+  const TemporaryDirectory data;
+  data.Write("tc.log", "\xfe\x23\x05\x74 prepared transactions");
+  RemoveClosedCoordinatorLog(data);
   EXPECT_TRUE(std::filesystem::exists(data / "tc.log"));
-  WriteFile(data / "tc.log", "A\x23\x05\x74");
-  RunAwaitable(io, RemoveClosedCoordinatorLog(node, data));
+  data.Write("tc.log", "A\x23\x05\x74");
+  RemoveClosedCoordinatorLog(data);
   EXPECT_FALSE(std::filesystem::exists(data / "tc.log"));
-  RunAwaitable(io, RemoveClosedCoordinatorLog(node, data));
+  RemoveClosedCoordinatorLog(data);
 }
 
 }  // namespace

@@ -7,6 +7,5 @@ namespace cleave {
 
 /// The row for targets/registry.cc.
 TargetInfo MariadbTarget();
-TargetInfo MysqlTarget();
 
 }  // namespace cleave

@@ -82,8 +82,6 @@ constexpr const char* kConfirmation = "pg_logical_emit_message(true, 'cleave', '
 
 }  // namespace
 
-const SqlStatements& PostgresStatements() { return kPostgresStatements; }
-
 asio::awaitable<void> MakePostgresTables(SqlConnection& connection, const std::string& interface) {
   return MakeSqlTables(connection, kPostgresStatements, interface);
 }

@@ -10,9 +10,6 @@
 
 namespace cleave {
 
-struct SqlStatements;
-const SqlStatements& PostgresStatements();
-
 /// See MakeSqlTables.
 asio::awaitable<void> MakePostgresTables(SqlConnection& connection, const std::string& interface);
 

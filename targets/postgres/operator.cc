@@ -118,8 +118,7 @@ asio::awaitable<void> PostgresOperator::Promote() {
 asio::awaitable<void> PostgresOperator::TakeIn() {
   const bool answers = co_await Answers(*primary_, *standby_);
   if (!answers) co_return;
-  const bool follows = co_await HasStandbyData(*standby_);
-  if (follows) {
+  if (HasStandbyData(*standby_)) {
     taking_in_ = false;
     Note(standby_->name() + " follows " + primary_->name());
     co_return;

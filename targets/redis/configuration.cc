@@ -4,8 +4,7 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "harness/base/random.h"
-#include "harness/run/on_node.h"
+#include "harness/base/write_file.h"
 #include "targets/redis/sentinel.h"
 
 namespace cleave {
@@ -18,7 +17,7 @@ fs::path DataOf(const Node& node) { return fs::absolute(node.data_directory()); 
 /// 40 hexadecimal digits.
 std::string IdOf(const Node& node) {
   std::ostringstream id;
-  id << std::hex << Random::For(0, node.address()).Next();
+  for (const char c : node.address()) id << std::hex << static_cast<int>(c);
   return id.str() + std::string(40 - id.str().size(), '0');
 }
 
@@ -49,7 +48,7 @@ std::string SentinelText(const Node& node, const RedisNodeOptions& options) {
        << "protected-mode no\n"
        << "port " << kSentinelPort << "\n"
        << "dir " << DataOf(node) << "\n"
-       << "logfile " << fs::absolute(node.site().logs / "sentinel.log") << "\n"
+       << "logfile " << fs::absolute(node.log_directory() / "sentinel.log") << "\n"
        << "sentinel announce-ip " << node.address()
        << "\n"
        // The others never forget a sentinel, so one that lost its disk must come back as the same.
@@ -69,9 +68,11 @@ std::string SentinelText(const Node& node, const RedisNodeOptions& options) {
   return text.str();
 }
 
-asio::awaitable<void> WriteOnce(Node& node, fs::path path, std::string text) {
-  const bool exists = co_await ExistsOn(node, path);
-  if (!exists) co_await WriteOn(node, path, text);
+/// The disk is new if the file is missing, so it has nothing that the server left unsynced.
+void WriteOnce(Node& node, const fs::path& path, const std::string& text) {
+  if (fs::exists(path)) return;
+  ReplaceFile(path, text);
+  node.SyncDisk();
 }
 
 }  // namespace
@@ -80,9 +81,9 @@ fs::path RedisConfiguration(const Node& node) { return DataOf(node) / "redis.con
 
 fs::path SentinelConfiguration(const Node& node) { return DataOf(node) / "sentinel.conf"; }
 
-asio::awaitable<void> WriteConfigurations(Node& node, const RedisNodeOptions& options) {
-  co_await WriteOnce(node, RedisConfiguration(node), ServerText(node, options));
-  co_await WriteOnce(node, SentinelConfiguration(node), SentinelText(node, options));
+void WriteConfigurations(Node& node, const RedisNodeOptions& options) {
+  WriteOnce(node, RedisConfiguration(node), ServerText(node, options));
+  WriteOnce(node, SentinelConfiguration(node), SentinelText(node, options));
 }
 
 }  // namespace cleave

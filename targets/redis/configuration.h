@@ -22,6 +22,6 @@ std::filesystem::path SentinelConfiguration(const Node& node);
 
 /// Writes the files that do not exist yet. Throws std::runtime_error with the path of a file that
 /// it cannot write.
-asio::awaitable<void> WriteConfigurations(Node& node, const RedisNodeOptions& options);
+void WriteConfigurations(Node& node, const RedisNodeOptions& options);
 
 }  // namespace cleave

@@ -1,4 +1,5 @@
-// One connection to a Redis server or sentinel.
+// One connection to a Redis server or sentinel. It runs libhiredis's asynchronous interface on
+// Asio's event loop.
 #pragma once
 
 #include <chrono>
@@ -9,7 +10,6 @@
 #include <vector>
 
 #include "targets/redis/errors.h"
-#include "targets/tls.h"
 
 namespace cleave {
 
@@ -30,8 +30,8 @@ using RedisCommand = std::vector<std::string>;
 /// connection and throws boost::system::system_error with operation_aborted.
 class RedisConnection {
  public:
-  /// `address` may be a name.
-  RedisConnection(std::string address, uint16_t port, TlsContext tls = nullptr);
+  /// `address` is an IP address.
+  RedisConnection(std::string address, uint16_t port);
   ~RedisConnection();
   RedisConnection(const RedisConnection&) = delete;
   RedisConnection& operator=(const RedisConnection&) = delete;
@@ -55,11 +55,11 @@ class RedisConnection {
 
  private:
   struct State;
+  asio::awaitable<void> Connect(std::chrono::milliseconds timeout);
 
   const std::string address_;
   const uint16_t port_;
-  const TlsContext tls_;
-  std::unique_ptr<State> state_;  // nullptr: closed
+  std::shared_ptr<State> state_;  // shared with the event loop's handlers
 };
 
 }  // namespace cleave

@@ -8,7 +8,5 @@ namespace cleave {
 
 /// The row for targets/registry.cc.
 TargetInfo RedisSentinelTarget();
-TargetInfo ValkeyTarget();
-TargetInfo RunningRedisTarget();
 
 }  // namespace cleave

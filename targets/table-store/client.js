@@ -3,7 +3,7 @@
 // Each request is sent once. Tables are made when the first write needs them.
 'use strict';
 
-const {Fail, millisecondsLeft, serve} = require('cleave_client');
+const readline = require('readline');
 const TableStore = require('tablestore');
 const {codeOf, connect, isBusy} = require('./connect');
 const orders = require('./orders');
@@ -36,12 +36,16 @@ function holds(value) {
 const registers = {
   create: () => orders.createTable(client, REGISTERS, [{name: 'name', type: 'STRING'}]),
   absent: null,
-  read: getRegister,
-  write: (key, value) => setRegister(key, value, orders.always()),
+  read: async (key) => ({type: 'ok', value: await getRegister(key)}),
+  write: async (key, value) => {
+    await setRegister(key, value, orders.always());
+    return {type: 'ok'};
+  },
   cas: async (key, [old, value]) => {
     const observed = await getRegister(key);
-    if (observed !== old) throw new Fail('mismatch', {observed});
+    if (observed !== old) return {type: 'fail', error: 'mismatch', observed};
     await setRegister(key, value, holds(old));
+    return {type: 'ok'};
   },
 };
 
@@ -50,7 +54,7 @@ const ELSEWHERE = {payments: null, tickets: null, products: null};
 
 async function scan() {
   const rows = [...await orders.readOrders(client)].flat();
-  return {[orders.TABLE]: rows, ...ELSEWHERE};
+  return {type: 'ok', value: {[orders.TABLE]: rows, ...ELSEWHERE}};
 }
 
 const rows = {
@@ -63,30 +67,47 @@ const rows = {
       ? orders.deleteOrder(id)
       : orders.putOrder({id, version, time: Date.now() * 1000});
     await client[version === null ? 'deleteRow' : 'putRow']({tableName: orders.TABLE, ...row});
+    return {type: 'ok'};
   },
 };
 
 const functions = {register: registers, rows}[type];
 
-function definite(error) {
+function failure(error) {
   const code = codeOf(error), text = code || error.message;
-  if (code === 'OTSConditionCheckFail') return 'conflict';
-  if (isBusy(error)) return 'temporarily-unavailable';
-  if (code && error.code < 500) return 'abort';
-  if (/ECONNREFUSED/.test(text)) return 'connection-refused';
-  if (/EHOSTUNREACH|ENETUNREACH/.test(text)) return 'unreachable';
+  if (code === 'OTSConditionCheckFail') return {type: 'fail', error: 'conflict', text};
+  if (isBusy(error)) return {type: 'fail', error: 'temporarily-unavailable', text};
+  if (code && error.code < 500) return {type: 'fail', error: 'abort', text};
+  if (/ECONNREFUSED/.test(text)) return {type: 'fail', error: 'connection-refused', text};
+  if (/EHOSTUNREACH|ENETUNREACH/.test(text)) return {type: 'fail', error: 'unreachable', text};
+  if (error.code === 'TimeoutError') return {type: 'info', error: 'timeout', text};
+  if (error.code === 'NetworkingError') return {type: 'info', error: 'connection-closed', text};
+  return {type: 'info', error: 'crash', text};
 }
 
-const withTable = (f) => async (key, value) => {
-  client.config.httpOptions.timeout = millisecondsLeft();
+async function answer({f, key, value}) {
   try {
     return await functions[f](key, value);
   } catch (error) {
-    if (codeOf(error) !== 'OTSObjectNotExist') throw error;
+    if (codeOf(error) !== 'OTSObjectNotExist') return failure(error);
   }
-  if (!['write', 'cas'].includes(f)) return functions.absent;
-  await functions.create();
-  return functions[f](key, value);
-};
+  if (!['write', 'cas'].includes(f)) return {type: 'ok', value: functions.absent};
+  try {
+    await functions.create();
+    return await functions[f](key, value);
+  } catch (error) {
+    return failure(error);
+  }
+}
 
-serve(() => Object.fromEntries(Object.keys(functions).map((f) => [f, withTable(f)])), definite);
+async function main() {
+  for await (const line of readline.createInterface({input: process.stdin})) {
+    const request = JSON.parse(line);
+    // Earlier than Cleave's own deadline, because Cleave replaces a client that answers late.
+    client.config.httpOptions.timeout = 0.8 * request.timeout_ms;
+    console.log(JSON.stringify({id: request.id, ...await answer(request)}));
+  }
+  process.exit();
+}
+
+main();

@@ -21,8 +21,7 @@ constexpr DataTypeFunction kDataTypeFunctions[] = {
     {"lock", "release", AnswerShape::kOptional}, {"lock", "commit", AnswerShape::kOptional},
     {"rows", "write", AnswerShape::kNothing},    {"rows", "insert", AnswerShape::kNothing},
     {"rows", "scan", AnswerShape::kTables},      {"rows", "watch", AnswerShape::kTables},
-    {"rows", "alter", AnswerShape::kNothing},    {"log", "send", AnswerShape::kOffset},
-    {"log", "poll", AnswerShape::kRecords},
+    {"rows", "alter", AnswerShape::kNothing},
 };
 
 }  // namespace
