@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "harness/history/convergence.h"
+
 namespace cleave {
 
 bool MarksFinalReads(const History& history) {
@@ -25,6 +27,34 @@ std::vector<uint32_t> FinalReads(const History& history, std::span<const uint32_
     if (marks ? op.final : last[op.process] == i && op.call >= updated) reads.push_back(i);
   }
   return reads;
+}
+
+Position FinalPhase(const History& history) {
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != "phase" || event.value == kNoValue) continue;
+    const Json value = history.values().ToJson(event.value);
+    if (value.contains("phase") && value.at("phase") == "final") return event.position;
+  }
+  return kNever;
+}
+
+bool HadTimeToConverge(const History& history, uint32_t first, uint32_t last) {
+  const int64_t from = history.times()[first].ret, to = history.times()[last].call;
+  return from >= 0 && to >= from && to - from >= kConvergenceTime;
+}
+
+std::vector<ReplicaReads> ReadsOfReplicas(const History& history, std::span<const uint32_t> reads,
+                                          Position begin) {
+  std::vector<ReplicaReads> replicas;
+  boost::unordered_flat_map<uint16_t, size_t> places;  // by node
+  for (const uint32_t read : reads) {
+    const uint16_t node = history.nodes()[read];
+    if (node == 0 || history.operations()[read].call < begin) continue;
+    const auto [place, fresh] = places.try_emplace(node, replicas.size());
+    if (fresh) replicas.push_back({read, read});
+    replicas[place->second].last = read;
+  }
+  return replicas;
 }
 
 }  // namespace cleave

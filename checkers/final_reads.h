@@ -17,4 +17,19 @@ bool MarksFinalReads(const History& history);
 std::vector<uint32_t> FinalReads(const History& history, std::span<const uint32_t> operations,
                                  bool marks);
 
+/// Where the final reads of one of Cleave's runs begin; kNever if the history has none.
+Position FinalPhase(const History& history);
+
+/// Whether kConvergenceTime lies between the return of one operation and the call of another.
+bool HadTimeToConverge(const History& history, uint32_t first, uint32_t last);
+
+struct ReplicaReads {
+  uint32_t first, last;
+};
+
+/// The first and the last of `reads` on each node, of those that were called after `begin`.
+/// `reads` are in call order.
+std::vector<ReplicaReads> ReadsOfReplicas(const History& history, std::span<const uint32_t> reads,
+                                          Position begin);
+
 }  // namespace cleave

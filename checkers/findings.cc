@@ -20,6 +20,12 @@ std::string WithCapitals(const std::string& explanation) {
 }  // namespace
 
 bool Findings::Counted(const char* name) {
+  // The first of a kind takes the place of an anomaly whose kind is explained already.
+  std::vector<Anomaly>& kept = result_.anomalies;
+  for (auto one = kept.end(); Full() && one != kept.begin() && Count(name) == 0;) {
+    --one;
+    if (std::ranges::count(kept, one->name, &Anomaly::name) > 1) one = kept.erase(one);
+  }
   CountMore(name, 1);
   return !Full();
 }

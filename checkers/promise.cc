@@ -23,6 +23,7 @@ struct Question {
   const char* checker;
   bool transactions;
   NameSet weakest;
+  bool delivers = false;  // it also judges kAtLeastOnce
 };
 
 const std::vector<Question>& Questions() {
@@ -34,8 +35,9 @@ const std::vector<Question>& Questions() {
        {"read-committed", "read-your-writes", "monotonic-reads", "monotonic-writes",
         "writes-follow-reads"}},
       // Whether an element comes out once does not depend on real time.
-      {"queue", false, {"serializable"}},
-      {"total-queue", false, {"serializable"}},
+      {"queue", false, {"serializable"}, true},
+      {"total-queue", false, {"serializable"}, true},
+      {"log", false, {"serializable"}, true},
       // Transfers lose no update, and a read sees all that a transaction it saw had seen.
       {"bank", true, {"parallel-snapshot-isolation"}},
       {"long-fork", true, {"prefix"}},
@@ -84,7 +86,10 @@ NameSet LevelsOf(const std::string& checker) {
     return ImpliedModels({"strict-serializable"});
   }
   for (const Question& question : Questions()) {
-    if (question.checker == checker) return StrongerModels(question.weakest);
+    if (question.checker != checker) continue;
+    NameSet levels = StrongerModels(question.weakest);
+    if (question.delivers) levels.insert(kAtLeastOnce);
+    return levels;
   }
   for (const ConsistencyLevelInfo& info : ConsistencyLevels()) {
     if (info.checker == checker) return {ModelName(info.name)};
@@ -104,6 +109,16 @@ std::string CheckerOfRegisters(const std::string& checker, const std::string& le
 }
 
 }  // namespace
+
+std::vector<std::string> PromiseNames() {
+  std::vector<std::string> names = ConsistencyModelNames();
+  names.emplace_back(kAtLeastOnce);
+  return names;
+}
+
+bool AllowsDuplicates(const std::vector<std::string>& levels) {
+  return !levels.empty() && std::ranges::count(levels, kAtLeastOnce) == std::ssize(levels);
+}
 
 NameSet PromisesOf(std::string_view name) {
   const std::string checker = CanonicalChecker(name);

@@ -12,6 +12,15 @@
 
 namespace cleave {
 
+/// The promise of a queue or a log that may deliver a message more than once. It is no consistency
+/// model, so it implies none and follows from none.
+inline constexpr const char* kAtLeastOnce = "at-least-once";
+
+/// The names and aliases of all promises.
+std::vector<std::string> PromiseNames();
+/// Whether the levels promise nothing but kAtLeastOnce.
+bool AllowsDuplicates(const std::vector<std::string>& levels);
+
 /// The levels that a checker can judge: each of them promises what the checker asks. Checkers of
 /// transactions call `linearizable` and `sequential` by the names `strict-serializable` and
 /// `strong-session-serializable`.

@@ -37,6 +37,7 @@ if(NOT CLEAVE_FUZZ)
   cleave_needs(CLI11_HEADERS CLI11)
   cleave_module(POSTGRES libpq)
   cleave_module(MARIADB libmariadb)
+  cleave_module(OPENSSL openssl)
   cleave_module(FUSE fuse3)
   cleave_module(GRAPHVIZ libgvc)
   # Link only its library: it defines _FILE_OFFSET_BITS, with which no precompiled header would do.

@@ -82,6 +82,7 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       {"harness/history", {}},
       {"harness/run", {"harness/history"}},
       {"harness/cluster", {"harness/history", "harness/run"}},
+      {"harness/remote", {"harness/history", "harness/run", "harness/cluster"}},
       {"checkers", {"harness/history"}},
       {"workloads", {"harness/history", "harness/run"}},
       {"targets", {"harness/history", "harness/run"}},
@@ -89,8 +90,14 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       {"reports", {"harness/history", "harness/run"}},
       {"harness/controller",
        {"harness/history", "harness/run", "harness/cluster", "checkers", "workloads", "targets",
-        "nemesis", "reports"}},
+        "nemesis", "reports", "harness/remote"}},
+      {"harness/shrink",
+       {"harness/history", "harness/run", "harness/controller", "harness/suite", "nemesis",
+        "reports"}},
       {"harness/suite", {"harness/history", "harness/run", "reports"}},
+      {"harness/explore",
+       {"harness/history", "harness/run", "harness/controller", "harness/suite", "workloads",
+        "nemesis", "reports"}},
       // The precompiled headers.
       {"harness", {"harness/history", "harness/run"}},
   };

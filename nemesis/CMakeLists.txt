@@ -1,1 +1,8 @@
-cleave_library(cleave_nemesis cleave_pch_asio LINK cleave_run TEST_LINK cleave_cluster_test_main)
+cleave_library(cleave_nemesis cleave_pch_asio GLOB *.cc clients/*.cc command/*.cc
+  LINK cleave_run TEST_LINK cleave_cluster_test_main)
+
+# Embeds sequences.json.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS sequences.json)
+file(READ sequences.json sequences)
+file(CONFIGURE OUTPUT sequences.inc CONTENT "R\"~(@sequences@)~\"\n" @ONLY)
+target_include_directories(cleave_nemesis PRIVATE ${CMAKE_CURRENT_BINARY_DIR})

@@ -5,20 +5,17 @@
 #include <cmath>
 
 #include "harness/run/nodes.h"
+#include "harness/run/on_node.h"
 #include "nemesis/choice.h"
 #include "nemesis/clock_change.h"
 #include "nemesis/faults.h"
+#include "nemesis/settle.h"
 
 namespace cleave {
 namespace {
 
 // A reading that differs less than this from what was asked agrees with it.
 constexpr int64_t kPrecision = 100'000;
-
-int64_t Now() {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return std::chrono::duration_cast<std::chrono::nanoseconds>(now).count();
-}
 
 /// With microseconds.
 double Milliseconds(int64_t nanoseconds) {
@@ -40,14 +37,17 @@ class Clock : public Fault {
 
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
     shift_ = ClockShiftOf(parameters);
-    shift_.begin = Now();
+    shifts_.clear();
     injected_ = true;
     nodes_.clear();
     for (int index : NodesFromJson(context.cluster, parameters["nodes"], "nodes")) {
       nodes_.push_back(context.cluster.nodes()[index]->name());
-      context.cluster.nodes()[index]->SetClock(shift_);
+      shifts_[nodes_.back()] = shift_;
     }
-    co_return;
+    const std::function<asio::awaitable<void>(Node&)> shift = [this](Node& node) {
+      return Shift(node);
+    };
+    co_await ForNamedNodes(context.cluster, nodes_, shift);
   }
 
   asio::awaitable<void> Heal(FaultContext& context) override {
@@ -66,6 +66,11 @@ class Clock : public Fault {
   }
 
  private:
+  asio::awaitable<void> Shift(Node& node) {
+    const ClockShift shift = co_await ShiftClockOn(node, shift_);
+    shifts_[node.name()] = shift;
+  }
+
   /// Reads the clock if the fault has struck this node.
   asio::awaitable<void> Read(Node& node, std::map<std::string, ClockReport>* reports) const {
     if (std::count(nodes_.begin(), nodes_.end(), node.name()) == 0) co_return;
@@ -76,9 +81,9 @@ class Clock : public Fault {
   }
 
   /// The reading at which the clock should be the most wrong.
-  ClockReading Farthest(const ClockReport& report) const {
+  static ClockReading Farthest(const ClockShift& shift, const ClockReport& report) {
     const auto asked = [&](const ClockReading& reading) {
-      return std::abs(OffsetAt(shift_, reading.true_time));
+      return std::abs(OffsetAt(shift, reading.true_time));
     };
     if (report.readings.empty()) throw FaultError("the clock could not be read");
     return *std::max_element(report.readings.begin(), report.readings.end(),
@@ -90,8 +95,8 @@ class Clock : public Fault {
     Json unaffected = Json::object(), already_down = Json::array();
     bool agree = true;
     for (const auto& [name, report] : reports) {
-      const ClockReading reading = Farthest(report);
-      const int64_t asked = OffsetAt(shift_, reading.true_time);
+      const ClockReading reading = Farthest(shifts_.at(name), report);
+      const int64_t asked = OffsetAt(shifts_.at(name), reading.true_time);
       evidence["asked-ms"][name] = Milliseconds(asked);
       evidence["measured-ms"][name] = Milliseconds(reading.offset);
       agree =
@@ -122,6 +127,7 @@ class Clock : public Fault {
 
   std::vector<std::string> nodes_;  // of the last Inject
   ClockShift shift_;
+  std::map<std::string, ClockShift> shifts_;  // by node: each begins by its own machine's clock
   bool injected_ = false;
 };
 

@@ -79,4 +79,17 @@ Cue CueFromJson(const Json& json) {
   return cue;
 }
 
+Json ToJson(const Cue& cue) {
+  Json json = Json::object();
+  if (cue.ok > 0) json["ok"] = cue.ok;
+  if (!cue.f.empty()) json["f"] = cue.f;
+  if (cue.new_leader) json["leader"] = "new";
+  if (!cue.log.empty()) json["log"] = cue.log;
+  if (cue.needs_snapshot) json["snapshot"] = "needed";
+  if (!cue.node.empty()) json["node"] = cue.node;
+  if (cue.delay > 0 || json.empty()) json["ms"] = cue.delay / kMillisecond;
+  if (cue.delay % kMillisecond != 0) json["ms"] = static_cast<double>(cue.delay) / kMillisecond;
+  return json;
+}
+
 }  // namespace cleave

@@ -26,5 +26,6 @@ struct Cue {
 
 /// Throws std::invalid_argument with the first mistake: "\"ok\" must be …".
 Cue CueFromJson(const Json& json);
+Json ToJson(const Cue& cue);
 
 }  // namespace cleave

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "harness/base/temporary_directory_test.h"
+#include "harness/run/file_damage.h"
 #include "nemesis/fault_test_fixture.h"
-#include "nemesis/file_damage.h"
 
 namespace cleave {
 namespace {

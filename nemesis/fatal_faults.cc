@@ -15,7 +15,7 @@ void FatalFaults::Starts(const std::string& fault, const std::string& which,
   } else if (fault == "damage") {
     for (const Json& node : nodes) lasting_[node.get<std::string>()] = fault;
   } else if (fault == "oom-kill" || fault == "disk-full" || fault == "disk-errors" ||
-             fault == "replace") {
+             fault == "replace" || fault == "command") {
     active_[{fault, which}] = nodes;
   }
 }
@@ -26,6 +26,7 @@ void FatalFaults::Heals(const std::string& fault, const std::string& which) {
 
 std::string FatalFaults::On(const std::string& node) const {
   for (const auto& [fault, nodes] : active_) {
+    if (fault.first == "command") return fault.first;  // it may strike any node
     if (std::find(nodes.begin(), nodes.end(), Json(node)) != nodes.end()) return fault.first;
   }
   for (const auto& [struck, fault] : lasting_) {

@@ -21,10 +21,10 @@ TEST(FatalFaults, OnlyFaultsOfDisksAndMemoryExplainAnExit) {
     healed.insert(fatal.On("n1"));
   }
   using Names = std::set<std::string>;
-  EXPECT_EQ(active,
-            (Names{"", "damage", "disk-errors", "disk-full", "disk-lies", "oom-kill", "replace"}));
+  EXPECT_EQ(active, (Names{"", "command", "damage", "disk-errors", "disk-full", "disk-lies",
+                           "oom-kill", "replace"}));
   EXPECT_EQ(healed, (Names{"", "damage", "disk-lies"}));
-  EXPECT_EQ(elsewhere, (Names{"", "disk-lies"}));
+  EXPECT_EQ(elsewhere, (Names{"", "command", "disk-lies"}));
 }
 
 }  // namespace

@@ -33,5 +33,10 @@ std::unique_ptr<Fault> MakeUpgrade();
 std::unique_ptr<Fault> MakeClock();
 /// How clocks go wrong, and the shapes that choose nodes.
 std::vector<std::string> ClockShapes();
+std::unique_ptr<Fault> MakeAnswerLost();
+std::unique_ptr<Fault> MakeRequestDelayed();
+std::unique_ptr<Fault> MakeClientReset();
+std::unique_ptr<Fault> MakeClientCut();
+std::unique_ptr<Fault> MakeCommandFault();
 
 }  // namespace cleave

@@ -9,6 +9,7 @@
 
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
+#include "nemesis/settle.h"
 
 namespace cleave {
 namespace {
@@ -40,15 +41,16 @@ class Kill : public Fault {
       killed_[node->name()] = Pids(*node);
       down_.insert(node->name());
     }
-    if (chosen.size() > 1 && !gently_) StopAll(chosen);
+    if (!gently_) {
+      if (chosen.size() > 1) co_await StopAll(context.cluster, chosen);
+      const std::vector<std::string> names = parameters["nodes"];
+      const std::function<asio::awaitable<void>(Node&)> kill = &Node::Kill;
+      co_return co_await ForNamedNodes(context.cluster, names, kill);
+    }
     std::exception_ptr first_error;
     for (Node* node : chosen) {
       try {
-        if (gently_) {
-          co_await context.target.Stop(*node, kGrace);
-        } else {
-          co_await node->Kill();
-        }
+        co_await context.target.Stop(*node, kGrace);
       } catch (...) {
         if (!first_error) first_error = std::current_exception();
       }
@@ -79,7 +81,7 @@ class Kill : public Fault {
  private:
   /// Stops all nodes before the first is killed, so that no node can see the others die one by one.
   /// A node that does not stop in time is killed all the same.
-  void StopAll(const std::vector<Node*>& nodes) {
+  asio::awaitable<void> StopAll(Cluster& cluster, const std::vector<Node*>& nodes) {
     for (Node* node : nodes) {
       stopped_.insert(node->name());
       try {
@@ -87,11 +89,15 @@ class Kill : public Fault {
       } catch (const std::exception&) {  // it dies a moment before or after the others
       }
     }
+    try {
+      co_await SettleCluster(cluster);
+    } catch (const std::exception&) {  // the same on another machine
+    }
   }
 
   Evidence Killed(const Cluster& cluster) const {
     Json pids = Json::object(), already_down = Json::array(), alive = Json::object();
-    Json ended = Json::object();
+    Json ended = Json::object(), restarted = Json::object();
     for (const auto& [name, before] : killed_) {
       if (before.empty()) {
         already_down.push_back(name);
@@ -99,13 +105,17 @@ class Kill : public Fault {
         pids[name] = before;
       }
       const std::vector<int> now = Pids(FindNode(cluster, name));
-      if (!now.empty()) alive[name] = now;
+      // A store that Cleave did not start may have a supervisor.
+      const bool replaced = FindNode(cluster, name).data_directory().empty() &&
+                            std::ranges::find_first_of(now, before) == now.end();
+      if (!now.empty()) (replaced ? restarted : alive)[name] = now;
       if (gently_) ended[name] = FindNode(cluster, name).ExitDescription();
     }
     Evidence evidence;
     evidence["pids"] = pids;
     evidence["gone"] = alive.empty();
     if (!alive.empty()) evidence["alive"] = alive;
+    if (!restarted.empty()) evidence["restarted"] = restarted;
     if (!already_down.empty()) evidence["already-down"] = already_down;
     if (gently_) evidence["ended"] = ended;
     evidence["effective"] = !pids.empty() && alive.empty();

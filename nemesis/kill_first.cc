@@ -3,6 +3,7 @@
 
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
+#include "nemesis/settle.h"
 
 namespace cleave {
 
@@ -16,6 +17,7 @@ asio::awaitable<void> KillFirst::Inject(FaultContext& context, const Json& param
   injected_ = true;
   struck_ = Json::object();
   co_await kill_->Inject(context, parameters);
+  co_await SettleCluster(context.cluster);
   for (int index : NodesFromJson(context.cluster, parameters["nodes"], "nodes")) {
     Node& node = *context.cluster.nodes()[index];
     Json shown = co_await Strike(node, parameters);

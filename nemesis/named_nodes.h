@@ -12,6 +12,18 @@ namespace cleave {
 /// What each name of a schedule stands for: {"old": "leader", "asker": "follower"}.
 using NodeNameRoles = std::map<std::string, std::string>;
 
+/// In "nodes" and "groups": every node that the fault does not name.
+inline constexpr char kOtherNodes[] = "others";
+/// A parameter of every fault. The node that it names trades names with the node that leads, for
+/// this fault and all later ones.
+inline constexpr char kAsLeader[] = "as-leader";
+/// With this parameter, a generator that has just asked who leads tells the recorded schedule.
+inline constexpr char kLedBy[] = "led-by";
+
+/// Calls `change` with each word that stands for a node. Leaves other types alone: the fault
+/// reports them.
+void ForEachWord(Json* parameters, const std::function<void(std::string* word)>& change);
+
 /// Whether the word is "leader" or "follower".
 bool IsNodeRole(const std::string& word);
 
@@ -30,18 +42,24 @@ class NamedNodes {
   explicit NamedNodes(NodeNameRoles roles = {}) : roles_(std::move(roles)) {}
 
   /// Replaces roles and names in the lists "nodes", "groups" and "links". Throws FaultError if
-  /// nobody has the role now.
+  /// nobody has the role, even after the time for an election.
   asio::awaitable<Json> PutNodes(FaultContext& context, Json parameters);
   /// The node with this name, or `word` itself if it is no name that was chosen.
   const std::string& NodeOf(const std::string& word) const;
   /// The next fault chooses all names anew.
   void Forget() { chosen_.clear(); }
+  /// Who led according to the last PutNodes; "" if it did not find out.
+  const std::string& leader() const { return leader_; }
 
  private:
+  asio::awaitable<void> AskForLeader(FaultContext& context, bool needed);
+  void TradeWithLeader(const Cluster& cluster, const std::string& name);
   asio::awaitable<void> Choose(FaultContext& context, std::map<std::string, std::string>* roles);
 
   NodeNameRoles roles_;
   std::map<std::string, std::string> chosen_;  // the node of each name
+  std::map<std::string, std::string> traded_;  // the node that n1, n2, … mean; empty: themselves
+  std::string leader_;
 };
 
 }  // namespace cleave

@@ -55,6 +55,34 @@ TEST_F(NamedHarm, ARoleThatNobodyHasIsAnError) {
   EXPECT_EQ(harm_.Do("start-pause", R"({"nodes":["old"]})").value["nodes"], Json({"n1"}));
 }
 
+TEST_F(NamedHarm, OthersAreTheNodesThatTheFaultDoesNotName) {
+  const Json value = harm_.Do("start-partition", R"({"groups":[["leader"],["others"]]})").value;
+  EXPECT_EQ(DumpJson(value["groups"]), R"([["n2"],["n1","n3"]])");
+}
+
+TEST_F(NamedHarm, ANodeThatStandsForTheLeaderTradesNamesWithItForGood) {
+  EXPECT_EQ(harm_.Do("start-pause", R"({"nodes":["n1"],"as-leader":"n1"})").value["nodes"],
+            Json({"n2"}));
+  EXPECT_EQ(Links("partition", R"(["n2>n3"])"), Json({"n1>n3"}));
+  harm_.target.leader = "n3";
+  EXPECT_EQ(harm_.Do("start-kill", R"({"nodes":["n2"],"as-leader":"n2"})").value["nodes"],
+            Json({"n3"}));
+  EXPECT_EQ(Links("partition", R"(["n1>n3"])"), Json({"n2>n1"}));
+}
+
+TEST_F(NamedHarm, TheScheduleNotesWhoLedAndWhichStopsCameEarly) {
+  Links("partition", R"(["n1>n3"])");
+  harm_.target.leader = "n3";
+  harm_.Do("start-pause", R"({"nodes":["leader"]})");
+  for (const Op& op : harm_.nemesis.HealOps()) harm_.Do(op.f, DumpJson(op.value));
+  const auto faults = ParseSchedule(ToText(harm_.nemesis.schedule()), "s").faults;
+  ASSERT_EQ(faults.size(), 4u);
+  EXPECT_EQ(faults[0].leader, "n2");
+  EXPECT_FALSE(faults[1].early);
+  EXPECT_EQ(faults[2].leader, "n3");
+  EXPECT_TRUE(faults[3].early);
+}
+
 TEST(NamedNodes, TooFewFollowersAreAnError) {
   Harm harm(2, 1, {}, Faults(), {{"a", "follower"}, {"b", "follower"}});
   harm.target.leader = "n1";

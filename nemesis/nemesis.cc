@@ -6,6 +6,7 @@
 #include "harness/run/secrets.h"
 #include "nemesis/choice.h"
 #include "nemesis/cues.h"
+#include "nemesis/settle.h"
 
 namespace cleave {
 namespace {
@@ -88,6 +89,7 @@ Nemesis::State* Nemesis::FindState(const FaultOperation& operation) {
 
 asio::awaitable<Json> Nemesis::Choose(State& state, Json parameters) {
   parameters = co_await names_.PutNodes(context_, std::move(parameters));
+  if (state.info->strikes == Strikes::kNodes) co_await SettleCluster(cluster_);
   parameters = co_await state.fault->Choose(context_, std::move(parameters));
   const char* struck = state.info->strikes == Strikes::kLinks ? "links" : "nodes";
   for (const State& other : states_) {
@@ -115,6 +117,11 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
     failure = Failure{"choose", ExceptionText(std::current_exception())};
   }
   if (failure) co_return Complete(Json::object(), failure);
+  const std::chrono::nanoseconds patience = TimeToAsk(invocation);
+  const bool aimed = parameters.contains("shape") && parameters["shape"] == "leader";
+  if (!aimed && names_.leader().empty() && patience.count() > 0) {
+    co_await leaders_.Ask(target_, schedule_.faults.size(), patience);
+  }
   co_await Record(invocation, parameters);
   state.parameters = parameters;
   state.active = true;
@@ -147,6 +154,7 @@ asio::awaitable<Completion> Nemesis::Stop(State& state, const Invocation& invoca
 asio::awaitable<Evidence> Nemesis::InjectAndObserve(State& state, std::optional<Failure>* failure) {
   try {
     co_await state.fault->Inject(context_, state.parameters);
+    co_await SettleCluster(cluster_);
   } catch (...) {
     *failure = Failure{"inject", ExceptionText(std::current_exception())};
   }
@@ -158,6 +166,7 @@ asio::awaitable<Evidence> Nemesis::InjectAndObserve(State& state, std::optional<
 asio::awaitable<Evidence> Nemesis::HealAndObserve(State& state, std::optional<Failure>* failure) {
   try {
     co_await state.fault->Heal(context_);
+    co_await SettleCluster(cluster_);
   } catch (...) {
     *failure = Failure{"heal", ExceptionText(std::current_exception())};
   }
@@ -170,6 +179,7 @@ asio::awaitable<Evidence> Nemesis::HealAndObserve(State& state, std::optional<Fa
 asio::awaitable<Evidence> Nemesis::TryObserve(State& state) {
   Evidence evidence;
   try {
+    co_await SettleCluster(cluster_);
     evidence = co_await state.fault->Observe(context_);
   } catch (...) {
     evidence = Evidence::object();
@@ -189,12 +199,28 @@ asio::awaitable<void> Nemesis::Record(const Invocation& invocation, const Json& 
     cues_->TakesEffect(time);
   }
   schedule_.faults.push_back({std::max<int64_t>(0, time - epoch_), invocation.f, value});
+  if (!value.is_null()) schedule_.faults.back().leader = names_.leader();
+  schedule_.faults.back().early = IsTrue(invocation.value, "early");
+  leaders_.MoveInto(&schedule_);
   try {
     WriteSchedule();
     schedule_error_.clear();
   } catch (const std::exception& error) {
     schedule_error_ = error.what();
   }
+}
+
+/// A schedule's times are exact, and a fault that follows another one closely may be in a race.
+std::chrono::nanoseconds Nemesis::TimeToAsk(const Invocation& invocation) const {
+  using std::chrono::nanoseconds;
+  constexpr int64_t kAtEase = 250 * kMillisecond, kUnderFaults = 20 * kMillisecond;
+  if (cues_ != nullptr) {
+    return invoked_ + nanoseconds(cues_->planned() - invocation.time) -
+           std::chrono::steady_clock::now();
+  }
+  if (schedule_.faults.empty()) return nanoseconds(kAtEase);
+  const int64_t rest = invocation.time - epoch_ - schedule_.faults.back().at;
+  return nanoseconds(std::min(rest / 4, HealOps().empty() ? kAtEase : kUnderFaults));
 }
 
 /// Faults are rare, so writing the whole schedule each time costs little.
@@ -223,6 +249,7 @@ std::vector<Op> Nemesis::HealOps() const {
   for (const State& state : states_) {
     if (!state.active) continue;
     ops.push_back(MakeOp(FaultOperation{false, state.info->name, state.which}.name()));
+    ops.back().value["early"] = true;
   }
   return ops;
 }

@@ -15,6 +15,7 @@
 #include "harness/run/fault.h"
 #include "harness/run/nemesis_driver.h"
 #include "nemesis/fatal_faults.h"
+#include "nemesis/leader_notes.h"
 #include "nemesis/named_nodes.h"
 #include "nemesis/registry.h"
 #include "nemesis/schedule.h"
@@ -41,6 +42,7 @@ class Nemesis : public NemesisDriver {
   void MainPhaseBegan(int64_t time) override;
 
   const Schedule& schedule() const { return schedule_; }
+  FaultContext& context() { return context_; }
   NamedNodes& names() { return names_; }
   /// From now on, operations take effect when `cues` has planned them. It must outlive the last
   /// operation.
@@ -73,6 +75,8 @@ class Nemesis : public NemesisDriver {
   /// Waits until the operation should take effect. Then records it, so that the schedule has it
   /// even if the controller crashes.
   asio::awaitable<void> Record(const Invocation& invocation, const Json& value);
+  /// How long a start may wait to learn who leads.
+  std::chrono::nanoseconds TimeToAsk(const Invocation& invocation) const;
   void WriteSchedule() const;
   Completion Complete(Json value, const std::optional<Failure>& failure);
 
@@ -87,6 +91,7 @@ class Nemesis : public NemesisDriver {
   Cues* cues_ = nullptr;
   std::chrono::steady_clock::time_point invoked_;  // the last operation
   NamedNodes names_;
+  LeaderNotes leaders_;
   FatalFaults fatal_;
   std::list<State> states_;  // in the order of healing
 };

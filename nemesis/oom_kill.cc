@@ -7,12 +7,12 @@
 #include "harness/run/secrets.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
+#include "nemesis/settle.h"
 
 namespace cleave {
 namespace {
 
-constexpr std::chrono::milliseconds kDeathPoll{5};
-constexpr int kMostDeathPolls = 400;
+constexpr std::chrono::milliseconds kDeathTime{3000};
 
 class OomKill : public Fault {
  public:
@@ -34,11 +34,8 @@ class OomKill : public Fault {
       victim = Victim{*largest, largest == processes.begin()};
       node.KillProcess(victim->pid);
     }
-    asio::steady_timer timer(co_await asio::this_coro::executor);
-    for (int i = 0; i < kMostDeathPolls && Dies(context.cluster); ++i) {
-      timer.expires_after(kDeathPoll);
-      co_await timer.async_wait(asio::use_awaitable);
-    }
+    const std::function<bool()> dead = [&] { return !Dies(context.cluster); };
+    co_await PollCluster(context.cluster, dead, kDeathTime);
   }
 
   asio::awaitable<void> Heal(FaultContext& context) override {

@@ -167,7 +167,7 @@ Json OnRole(const FaultInfo& fault, const std::string& name, const std::vector<N
     (roles[i].name == name ? with : others).push_back("n" + std::to_string(i + 1));
   }
   const bool nodes = fault.strikes == Strikes::kNodes || fault.strikes == Strikes::kClocks;
-  if (nodes) return {{"nodes", with}};
+  if (nodes || StrikesClients(fault)) return {{"nodes", with}};
   return {{"groups", {with, others}}};
 }
 
@@ -264,7 +264,7 @@ std::vector<std::string> ExpandPackages(const std::vector<std::string>& faults, 
     }
     for (const FaultInfo& info : Faults()) {
       const bool belongs = word == "all" || info.package == word || info.also_in == word;
-      if (info.only_by_name) continue;
+      if (info.only_by_name || (word == "all" && StrikesClients(info))) continue;
       if (belongs && !ValidateNemesis({info.name}, nodes) && usable(info)) add(info.name);
     }
   }

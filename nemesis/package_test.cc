@@ -260,6 +260,12 @@ TEST(ExpandPackages, NameTheirFaultsThatTheNodesAllow) {
   EXPECT_THAT(ExpandPackages({"all"}, 1), Not(Contains("partition")));
 }
 
+TEST(ExpandPackages, AllLeavesClientsAlone) {
+  EXPECT_EQ(ExpandPackages({"all"}, 3).size(), 20u);
+  EXPECT_THAT(ExpandPackages({"clients"}, 1),
+              ElementsAre("answer-lost", "request-delayed", "client-reset", "client-cut"));
+}
+
 TEST(ExpandPackages, CrashNamesTheFaultsThatLetServersDie) {
   const auto crash = ExpandPackages({"crash"}, 3);
   EXPECT_THAT(crash, IsSupersetOf({"kill", "oom-kill"}));

@@ -7,13 +7,13 @@
 #include "harness/run/asio.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
+#include "nemesis/settle.h"
 
 namespace cleave {
 namespace {
 
 // A process in an uninterruptible system call stops only when the call ends.
 constexpr std::chrono::milliseconds kStateDeadline{2000};
-constexpr std::chrono::milliseconds kStatePoll{2};
 
 class Pause : public Fault {
  public:
@@ -73,13 +73,9 @@ class Pause : public Fault {
 
   /// Waits until every process is stopped, or none is, or the deadline has passed. Observe then
   /// reports the actual states.
-  asio::awaitable<void> WaitUntil(const Cluster& cluster, bool stopped) const {
-    const auto deadline = std::chrono::steady_clock::now() + kStateDeadline;
-    asio::steady_timer timer(co_await asio::this_coro::executor);
-    while (!All(cluster, stopped) && std::chrono::steady_clock::now() < deadline) {
-      timer.expires_after(kStatePoll);
-      co_await timer.async_wait(asio::use_awaitable);
-    }
+  asio::awaitable<void> WaitUntil(Cluster& cluster, bool stopped) const {
+    const auto reached = [this, &cluster, stopped] { return All(cluster, stopped); };
+    return PollCluster(cluster, reached, kStateDeadline);
   }
 
   std::vector<std::string> paused_;  // the nodes of the last Inject

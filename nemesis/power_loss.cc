@@ -1,5 +1,6 @@
 // power-loss: chosen nodes lose power at the same moment, and start again later. Their disks lose
 // what was written and not synced. The evidence is that of a kill, and what each disk has lost.
+#include "harness/run/on_node.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 #include "nemesis/kill_first.h"
@@ -50,7 +51,7 @@ class PowerLossFault : public KillFirst {
     loss.torn = parameters["unsynced"] == kTorn;
     loss.strict = parameters.value("strict", false);
     loss.seed = Random::For(parameters["seed"].get<uint64_t>(), node.name()).Next();
-    const LostData lost = node.LosePower(loss);
+    const LostData lost = co_await LosePowerOn(node, loss);
     Json shown = {{"bytes", lost.bytes}, {"files", lost.files}, {"names", lost.names}};
     co_return shown;
   }

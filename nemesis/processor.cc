@@ -7,13 +7,13 @@
 #include "harness/run/asio.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
+#include "nemesis/settle.h"
 
 namespace cleave {
 namespace {
 
 constexpr Number kPercent = {"percent", 5, 50, 99};
-constexpr std::chrono::milliseconds kLookPoll{10};
-constexpr int kMostLookPolls = 50;
+constexpr std::chrono::milliseconds kLookTime{1000};
 
 double Rounded(double number) { return std::round(number * 10) / 10; }
 
@@ -39,11 +39,8 @@ class Processor : public Fault {
       node.LimitProcessor(asked_);
     }
     // Until somebody has looked, so that even a short fault has evidence.
-    asio::steady_timer timer(co_await asio::this_coro::executor);
-    for (int i = 0; i < kMostLookPolls && !Looked(context.cluster); ++i) {
-      timer.expires_after(kLookPoll);
-      co_await timer.async_wait(asio::use_awaitable);
-    }
+    const std::function<bool()> looked = [&] { return Looked(context.cluster); };
+    co_await PollCluster(context.cluster, looked, kLookTime);
   }
 
   asio::awaitable<void> Heal(FaultContext& context) override {

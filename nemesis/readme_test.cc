@@ -15,7 +15,7 @@ TEST(Readme, ShowsTheExampleAsItIs) {
 
 TEST(Readme, NamesEveryFaultAndShape) {
   std::string text;
-  for (const std::string page : {"", "-network", "-process", "-disk", "-clock"}) {
+  for (const std::string page : {"", "-network", "-process", "-disk", "-clock", "-clients"}) {
     text += TextBeside(__FILE__, "../docs/faults" + page + ".md");
   }
   for (const FaultInfo& fault : Faults()) {

@@ -118,6 +118,20 @@ std::span<const FaultInfo> Faults() {
        .make = MakeUpgrade,
        .only_by_name = true,
        .one_by_one = true},
+      {"answer-lost", "clients", "requests of clients arrive, and some answers are lost",
+       NodeShapes(), MakeAnswerLost, Strikes::kPackets},
+      {"request-delayed", "clients", "some requests arrive late, even after their client gave up",
+       NodeShapes(), MakeRequestDelayed, Strikes::kPackets},
+      {"client-reset", "clients", "connections of clients break", NodeShapes(), MakeClientReset,
+       Strikes::kPackets},
+      {"client-cut", "clients", "the clients of nodes cannot reach the store", NodeShapes(),
+       MakeClientCut, Strikes::kPackets},
+      {.name = "command",
+       .package = "process",
+       .summary = "runs your --fault-inject, later --fault-heal; --fault-prove shows the effect",
+       .shapes = {"one", "leader"},
+       .make = MakeCommandFault,
+       .only_by_name = true},
   };
   return kFaults;
 }
@@ -137,6 +151,14 @@ const FaultInfo* FindFault(std::string_view name) {
   return nullptr;
 }
 
-bool MayBeSeveral(const FaultInfo& fault) { return fault.strikes != Strikes::kPackets; }
+bool MayBeSeveral(const FaultInfo& fault) {
+  return fault.strikes != Strikes::kPackets && !WorksOnController(fault);
+}
+
+bool StrikesClients(const FaultInfo& fault) { return fault.package == "clients"; }
+
+bool WorksOnController(const FaultInfo& fault) {
+  return StrikesClients(fault) || fault.name == "command";
+}
 
 }  // namespace cleave

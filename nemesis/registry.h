@@ -17,5 +17,9 @@ const FaultInfo* FindFault(std::string_view name);
 /// Whether the fault can be in force several times at once, on different nodes or links. The faults
 /// of packets have only one state.
 bool MayBeSeveral(const FaultInfo& fault);
+/// Whether it lies between clients and the store. The package "all" leaves these faults out.
+bool StrikesClients(const FaultInfo& fault);
+/// Whether it needs nothing of the nodes' machines.
+bool WorksOnController(const FaultInfo& fault);
 
 }  // namespace cleave

@@ -1,29 +1,15 @@
 // replace: a node is lost together with its disk. Healing puts an empty machine in its place, and
 // the target makes it a member of the cluster again. The evidence is that of a kill, and how much
 // the disk had held.
-#include <filesystem>
 #include <set>
 
+#include "harness/run/on_node.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 #include "nemesis/kill_first.h"
 
 namespace cleave {
 namespace {
-
-namespace fs = std::filesystem;
-
-/// Returns how many files there were, in all folders.
-int64_t Empty(const fs::path& folder) {
-  int64_t files = 0;
-  for (const fs::directory_entry& entry : fs::recursive_directory_iterator(folder)) {
-    files += entry.is_regular_file();
-  }
-  std::vector<fs::path> entries;
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder)) entries.push_back(entry);
-  for (const fs::path& entry : entries) fs::remove_all(entry);
-  return files;
-}
 
 class Replace : public KillFirst {
  public:
@@ -48,8 +34,7 @@ class Replace : public KillFirst {
  private:
   asio::awaitable<Json> Strike(Node& node, const Json&) override {
     lost_.insert(node.name());
-    const int64_t files = Empty(node.data_directory());
-    node.SyncDisk();  // a power loss must not bring the old files back
+    const int64_t files = co_await WipeOn(node);
     co_return files;
   }
 

@@ -18,9 +18,15 @@ constexpr double kLongest = 1e9;  // seconds; beyond it nanoseconds overflow
 
 Json FaultToJson(const ScheduledFault& fault) {
   Json json;
-  json["at"] = static_cast<double>(fault.at / kMicrosecond) / 1e6;
+  if (fault.after) {
+    json["after"] = ToJson(*fault.after);
+  } else {
+    json["at"] = static_cast<double>(fault.at / kMicrosecond) / 1e6;
+  }
   json["f"] = fault.f;
   if (!fault.value.is_null()) json["value"] = fault.value;
+  if (!fault.leader.empty()) json["leader"] = fault.leader;
+  if (fault.early) json["early"] = true;
   return json;
 }
 
@@ -130,7 +136,7 @@ class Reader {
 };
 
 ScheduledFault ReadFault(const Reader& reader, const Json& json, const std::string& where) {
-  reader.RequireMembers(json, where, {"at", "after", "f", "value"});
+  reader.RequireMembers(json, where, {"at", "after", "f", "value", "leader", "early"});
   ScheduledFault fault;
   if (json.contains("after")) {
     if (json.contains("at")) reader.Fail(where, "has \"at\" and \"after\": choose one");
@@ -143,6 +149,11 @@ ScheduledFault ReadFault(const Reader& reader, const Json& json, const std::stri
   if (!fault.value.is_null() && !fault.value.is_object()) {
     reader.Fail(where + ".value", "must be an object, not " + DumpJson(fault.value));
   }
+  const Json leader = json.value("leader", Json("")), early = json.value("early", Json(false));
+  if (!leader.is_string()) reader.Fail(where + ".leader", "must be a node");
+  if (!early.is_boolean()) reader.Fail(where + ".early", "must be true or false");
+  fault.leader = leader.get<std::string>();
+  fault.early = early.get<bool>();
   return fault;
 }
 
@@ -164,7 +175,10 @@ void PutNodes(const std::vector<NodeRole>& roles, Json* parameters) {
 }  // namespace
 
 std::string ToText(const Schedule& schedule) {
-  std::string text = "{\"nodes\": " + std::to_string(schedule.nodes) + ", \"faults\": [";
+  std::string text = "{\"nodes\": " + std::to_string(schedule.nodes);
+  if (!schedule.names.empty()) text += ", \"names\": " + DumpJson(schedule.names);
+  if (schedule.repeat) text += ", \"repeat\": true";
+  text += ", \"faults\": [";
   const char* separator = "\n  ";
   for (const ScheduledFault& fault : schedule.faults) {
     text += separator + DumpJson(FaultToJson(fault));
@@ -231,6 +245,12 @@ void ValidateSchedule(const Schedule& schedule, int nodes, const std::string& na
     chosen = chosen || HaveName(schedule.names, fault.value);
     const auto operation = FaultOperation::Parse(fault.f);
     if (!operation || !operation->starts) continue;
+    if (fault.value.contains(kAsLeader) &&
+        std::none_of(names.begin(), names.end(), [&](const std::string& node) {
+          return fault.value[kAsLeader] == Json(node);
+        })) {
+      Reader(name).Fail(place + ".value", "\"as-leader\" must be one of " + Join(names));
+    }
     const FaultInfo* info = FindFault(operation->fault);
     CHECK(info != nullptr) << fault.f << " was read from a schedule";
     const auto problem = Rehearse(*info, SupposeNodes(schedule.names, nodes, fault.value), nodes);

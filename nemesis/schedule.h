@@ -23,6 +23,9 @@ struct ScheduledFault {
   std::string f;
   Json value;  // the fault's parameters, complete if recorded; null for a stop
   std::optional<Cue> after = std::nullopt;  // replaces `at`
+  // Notes of a recorded schedule, for `cleave replay`. --schedule ignores them.
+  std::string leader = "";  // who led at this start; "": unknown
+  bool early = false;       // this stop came only because the main phase ended
 };
 
 struct Schedule {
@@ -32,6 +35,9 @@ struct Schedule {
   NodeNameRoles names = {};
   bool repeat = false;  // begins again after the last fault
 };
+
+/// Where a run keeps the schedule that --schedule gave it.
+inline constexpr char kRequestedSchedule[] = "requested-schedule.json";
 
 /// "FILE: faults[3].at: must be a number of seconds, not \"x\"".
 class ScheduleError : public std::runtime_error {

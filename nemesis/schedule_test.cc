@@ -33,6 +33,24 @@ TEST(Schedule, ReadsWhatItWrites) {
   EXPECT_EQ(ToText(ParseSchedule(ToText(empty), "s")), ToText(empty));
 }
 
+TEST(Schedule, WritesNamesEventsAndRepetition) {
+  const std::string text = R"({"nodes": 3, "names": {"a":"leader"}, "repeat": true, "faults": [
+  {"after":{"ok":5,"f":"write","node":"n1","ms":0.5},"f":"start-kill","value":{"nodes":["a"]}},
+  {"after":{"leader":"new"},"f":"stop-kill"},
+  {"after":{"log":"up","ms":200},"f":"start-pause"},
+  {"after":{"ms":0},"f":"stop-pause"}
+]}
+)";
+  EXPECT_EQ(ToText(ParseSchedule(text, "s")), text);
+}
+
+TEST(Schedule, OnlyANodeCanStandForTheLeader) {
+  const Schedule schedule =
+      ParseSchedule(R"({"faults":[{"at":1,"f":"start-kill","value":{"as-leader":"n4"}}]})", "s");
+  EXPECT_THROW(ValidateSchedule(schedule, 3, "s"), ScheduleError);
+  EXPECT_NO_THROW(ValidateSchedule(schedule, 4, "s"));
+}
+
 TEST(Schedule, ARoleStandsForItsNodesWhereverNodesAreListed) {
   Schedule schedule = ParseSchedule(R"({"faults":[
     {"at":1,"f":"start-kill","value":{"nodes":["data"]}},

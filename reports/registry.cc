@@ -10,6 +10,7 @@ constexpr Section kSections[] = {
     {"held", "What held", RenderHeld},
     {"migration", "Migration", RenderMigration},
     {"evidence", "Evidence", RenderEvidence},
+    {"story", "Step by step", RenderStory},
     {"run", "What was tested", RenderRun},
     {"checkers", "Checkers", RenderCheckers},
     {"timeline", "Timeline", RenderTimeline},

@@ -57,7 +57,8 @@ TEST(Report, LoadsNothing) {
 TEST(Report, HasEverySection) {
   const TemporaryDirectory directory;
   WriteSampleLogs({}, directory.path());
-  const std::string page = Render(MakeSampleRun({.operations = 300}), directory.path());
+  const std::string page =
+      Render(MakeSampleRun({.operations = 300, .verdict = "invalid"}), directory.path());
   for (const Section& section : Sections()) {
     if (section.name == std::string_view("migration")) continue;  // the sample is none
     EXPECT_THAT(page, HasSubstr("<section id=\"" + std::string(section.name) + "\""))

@@ -5,27 +5,13 @@
 #include <stdlib.h>  // mkdtemp
 #include <unistd.h>
 
-#include <cstdlib>
-
+#include "targets/cache.h"
 #include "targets/programs.h"
 
 namespace cleave {
 namespace {
 
 namespace fs = std::filesystem;
-
-/// The path of the kept copy; empty when this user has no cache folder.
-fs::path TemplatePath(const std::string& name) {
-  const char* cache = std::getenv("XDG_CACHE_HOME");
-  const char* home = std::getenv("HOME");
-  fs::path folder;
-  if (cache != nullptr && *cache == '/') {
-    folder = cache;
-  } else if (home != nullptr && *home == '/') {
-    folder = fs::path(home) / ".cache";
-  }
-  return folder.empty() ? folder : folder / "cleave" / name;
-}
 
 /// Writes the copy to disk before it gets its final name. Otherwise a crash of the machine could
 /// leave an incomplete copy under that name for good.
@@ -52,7 +38,7 @@ void KeepTemplate(const fs::path& data, const fs::path& kept) {
 
 asio::awaitable<void> MakeDataDirectory(Node& node, fs::path data, std::string name,
                                         Program install) {
-  const fs::path kept = TemplatePath(name);
+  const fs::path kept = node.site().remote ? fs::path() : CachePath(name);
   std::error_code error;
   if (!kept.empty() && fs::exists(kept, error)) {
     fs::copy(kept, data, fs::copy_options::recursive);

@@ -14,7 +14,8 @@ namespace cleave {
 /// The copy is kept in $XDG_CACHE_HOME/cleave/<name>, or in ~/.cache/cleave/<name>. `name` must
 /// contain the store, its version, and whatever else the result of `install` depends on. The copy
 /// appears there atomically, so two runs may make it at the same time; if the folder cannot be
-/// written, no copy is kept. Throws std::runtime_error with the output of `install`.
+/// written, no copy is kept. Nor is one left on another machine. Throws std::runtime_error with the
+/// output of `install`.
 asio::awaitable<void> MakeDataDirectory(Node& node, std::filesystem::path data, std::string name,
                                         Program install);
 

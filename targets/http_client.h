@@ -8,6 +8,7 @@
 #include <string>
 
 #include "harness/run/client.h"
+#include "targets/tls.h"
 
 namespace cleave {
 
@@ -27,11 +28,12 @@ inline constexpr uint64_t kMaxReplyBytes = 512 << 20;
 /// time. Cancelling the awaiting coroutine (terminal cancellation) closes the connection.
 class HttpClient {
  public:
-  /// `address` is an IP address. `reply_timeout` bounds the wait for each reply, and also
+  /// `address` may be a name. `reply_timeout` bounds the wait for each reply, and also
   /// connecting if it is shorter than kConnectTimeout. Without it the only bound is the runner's
   /// deadline for the operation, which cancels the coroutine.
   HttpClient(std::string address, uint16_t port,
-             std::optional<std::chrono::milliseconds> reply_timeout = std::nullopt);
+             std::optional<std::chrono::milliseconds> reply_timeout = std::nullopt,
+             TlsContext tls = nullptr);
   ~HttpClient();
   HttpClient(HttpClient&&) noexcept;
   /// The arguments must live until the request ends. Without a reply it throws a StoreError:
@@ -42,16 +44,24 @@ class HttpClient {
   asio::awaitable<HttpReply> Request(const std::string& method, const std::string& path,
                                      const std::string& body);
   asio::awaitable<HttpReply> Post(const std::string& path, const std::string& body);
+  /// The header of later requests; "": none.
+  void SetAuthorization(std::string value) { authorization_ = std::move(value); }
+  /// For a reply that never ends: the next request is the last, and returns its first line.
+  void ReadByLines() { by_lines_ = true; }
+  /// Waits for another line of that reply. Throws like Request, also if the reply has ended.
+  asio::awaitable<HttpReply> NextLine();
 
  private:
   struct Connection;
   asio::awaitable<void> Connect();
-  asio::awaitable<void> Send(const std::string& head, const std::string& body);
   asio::awaitable<HttpReply> Receive();
   std::string address_;
   uint16_t port_;
   std::optional<std::chrono::milliseconds> reply_timeout_;
+  TlsContext tls_;
+  std::string authorization_;
   std::unique_ptr<Connection> connection_;
+  bool by_lines_ = false;
 };
 
 }  // namespace cleave

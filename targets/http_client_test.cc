@@ -96,7 +96,7 @@ TEST_F(HttpClientTest, ARefusedConnectionMeansNothingWasSent) {
 }
 
 TEST_F(HttpClientTest, AnInvalidAddressMeansNothingWasSent) {
-  HttpClient client("n1", 80);
+  HttpClient client("no..name", 80);
   const Ended ended = Request(client);
   EXPECT_EQ(ended.symbol, "unreachable");
   EXPECT_TRUE(ended.definite);

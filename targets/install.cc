@@ -2,15 +2,22 @@
 // and the script's trap restores the policy file on every way out.
 #include "targets/install.h"
 
+#include <fcntl.h>
+#include <sys/file.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstdlib>
+#include <fstream>
 #include <iostream>
 #include <string>
 #include <system_error>
 #include <vector>
+
+#include "harness/base/scoped_fd.h"
+#include "harness/base/words.h"
+#include "targets/cache.h"
 
 namespace cleave {
 namespace {
@@ -69,6 +76,9 @@ bool Exists(const std::string& program) {
 int RunCommand(const InstallCommand& install) {
   const std::string folder = install.folder;
   std::vector<std::string> argv = {"env", "--chdir=" + folder};
+  if (!install.store.empty()) {
+    argv.push_back("CLEAVE_PROGRAMS=" + ProgramsFolder(install.store).string());
+  }
   argv.insert(argv.end(), install.command.begin(), install.command.end());
   std::string words = "cd " + folder + " &&";
   for (const std::string& word : install.command) words += " " + word;
@@ -80,6 +90,82 @@ int RunCommand(const InstallCommand& install) {
   if (Run(argv, false) == 0) return 0;
   std::cerr << "cleave: that failed\n";
   return kFailed;
+}
+
+/// Micromamba's own installer makes it a function of the shell, which calls $MAMBA_EXE.
+std::string FindMicromamba() {
+  if (Exists("micromamba")) return "micromamba";
+  const char* named = std::getenv("MAMBA_EXE");
+  return named != nullptr && access(named, X_OK) == 0 ? named : "";
+}
+
+/// Makes the folder anew, unless it is complete. Packages contain their folder's path, so they
+/// cannot be installed aside and renamed.
+int CreateCondaFolder(const std::filesystem::path& folder, const std::string& packages,
+                      const std::vector<std::string>& command) {
+  std::filesystem::create_directories(folder.parent_path());
+  const ScopedFd lock(Checked(open(folder.parent_path().c_str(), O_RDONLY | O_CLOEXEC), folder));
+  flock(lock.get(), LOCK_EX);
+  const std::filesystem::path mark = folder / "cleave-packages";
+  std::string present;
+  std::getline(std::ifstream(mark), present);
+  if (present == packages) {
+    std::cerr << "cleave: " << folder.string() << " has " << packages
+              << "; remove it to fetch them again\n";
+    return 0;
+  }
+  std::filesystem::remove_all(folder);
+  std::cerr << "cleave: " << Join(command, " ") << "\n";
+  if (Run(command, false) == 0 && (std::ofstream(mark) << packages << "\n")) return 0;
+  std::filesystem::remove_all(folder);
+  std::cerr << "cleave: micromamba could not install " << packages << "\n";
+  return kFailed;
+}
+
+int InstallFromConda(const CondaPackages& conda) {
+  const std::filesystem::path folder = ProgramsFolder(conda.store);
+  if (folder.empty()) throw std::runtime_error("there is no cache folder: set XDG_CACHE_HOME");
+  const std::string program = FindMicromamba(), packages = Join(conda.packages, " ");
+  std::vector<std::string> command = {
+      "create", "-q", "-y", "-p", folder, "--override-channels", "-c", "conda-forge"};
+  command.insert(command.end(), conda.packages.begin(), conda.packages.end());
+  if (!program.empty() && !OnlyReports()) {
+    command.insert(command.begin(), program);
+    return CreateCondaFolder(folder, packages, command);
+  }
+  if (program.empty()) {
+    std::cerr << "cleave: " << conda.store << " comes from conda-forge, and micromamba is missing. "
+              << "Do one of these:\n"
+              << "  put micromamba into PATH (one file, no root: see the manual of Mamba), and "
+              << "repeat this command\n"
+              << "  conda " << Join(command, " ") << "\n"
+              << "  get " << packages << " in another way, and give `cleave test` --bin DIR\n";
+  } else {
+    std::cerr << "cleave: install with: micromamba " << Join(command, " ") << "\n";
+  }
+  return kFailed;
+}
+
+bool FindsItsPrograms(const TargetInfo& target) {
+  if (!target.require_installed) return false;
+  try {
+    target.require_installed();
+    return true;
+  } catch (const std::runtime_error&) {
+    return false;
+  }
+}
+
+/// The system's packages are only one way, so it is no failure if they cannot be had.
+int InstallFromSystemOrConda(const TargetInfo& target) {
+  if (FindsItsPrograms(target)) return 0;
+  const bool offered =
+      !target.packages.empty() && Run(PackagesScript({"offered"}, target.packages), true) == 0;
+  if (offered && InstallPackages(target) == 0 && FindsItsPrograms(target)) return 0;
+  for (const CondaPackages& conda : target.conda) {
+    if (const int exit_code = InstallFromConda(conda); exit_code != 0) return exit_code;
+  }
+  return 0;
 }
 
 }  // namespace
@@ -126,6 +212,18 @@ int RunInstallCommands(const TargetInfo& target) {
   for (const InstallCommand& install : target.install) {
     if (const int exit_code = RunCommand(install); exit_code != 0) return exit_code;
   }
+  return 0;
+}
+
+int InstallTarget(const TargetInfo& target) {
+  int exit_code = target.conda.empty() ? InstallPackages(target) : InstallFromSystemOrConda(target);
+  if (exit_code != 0 || !target.require_installed) return exit_code;
+  if (!FindsItsPrograms(target)) {
+    exit_code = RunInstallCommands(target);
+    if (exit_code != 0) return exit_code;
+    target.require_installed();
+  }
+  std::cerr << "cleave: target " << target.name << ": found its programs\n";
   return 0;
 }
 

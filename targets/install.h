@@ -1,4 +1,5 @@
-// Installs the Debian packages of a target without letting their services start.
+// Installs what a target needs: Debian packages, without letting their services start, and packages
+// of conda-forge in the user's cache.
 #pragma once
 
 #include <filesystem>
@@ -22,5 +23,9 @@ int InstallPackages(const TargetInfo& target,
 /// Runs the target's `install` commands, if it has any, with this process' environment. With
 /// CLEAVE_NO_INSTALL=1 it only names the first. Returns the exit code, as above.
 int RunInstallCommands(const TargetInfo& target);
+
+/// Tries the target's Debian packages, its packages of conda-forge and its commands, until it finds
+/// its programs. Returns the exit code, or throws what `require_installed` throws in the end.
+int InstallTarget(const TargetInfo& target);
 
 }  // namespace cleave

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Debian packages, for the launcher and for `cleave install`.
 #   packages.sh installed PACKAGE         exits with 0 if it is installed
+#   packages.sh offered PACKAGE…          exits with 0 if apt has them all
 #   packages.sh names PACKAGE…            prints their names on this system
 #   packages.sh install POLICY PACKAGE…   installs them as root, with their services off
 # VERSION in a name stands for a number: any that is installed, or else the newest that apt offers.
@@ -31,6 +32,12 @@ names() {
     all="$all $name"
   done
   echo "${all# }"
+}
+
+offered() {
+  for name in $(names "$@"); do
+    apt-cache show "$name" | grep -q '^Package:' || return 1
+  done
 }
 
 # Debian's maintainer scripts ask the policy before they start a service. The user's own policy may

@@ -4,9 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
-#include <cstdio>
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
@@ -14,6 +12,7 @@
 #include <stdexcept>
 
 #include "harness/base/environment.h"
+#include "targets/cache.h"
 
 namespace cleave {
 namespace {
@@ -56,40 +55,37 @@ std::map<std::string, std::string> WithBinFolder(std::map<std::string, std::stri
   return environment;
 }
 
-std::filesystem::path FindProgram(const std::string& name, const std::string& target,
-                                  const std::filesystem::path& folder) {
+std::vector<std::filesystem::path> PlacesOfProgram(const std::string& name,
+                                                   const std::filesystem::path& folder,
+                                                   const std::string& path) {
+  std::vector<std::filesystem::path> places;
   if (!folder.empty()) {
-    if (access((folder / name).c_str(), X_OK) == 0) return folder / name;
+    places.push_back(folder / name);
+    if (folder.filename() != "bin" && folder.filename() != "sbin") return places;
     for (const char* beside : {"bin", "sbin", "scripts"}) {
-      const std::filesystem::path program = folder.parent_path() / beside / name;
-      const bool in_prefix = folder.filename() == "bin" || folder.filename() == "sbin";
-      if (in_prefix && access(program.c_str(), X_OK) == 0) return program;
+      places.push_back(folder.parent_path() / beside / name);
     }
-    throw std::runtime_error("there is no program `" + name + "` in " + folder.string() +
-                             ", the folder of --bin");
+    return places;
   }
-  const char* path = std::getenv("PATH");
   // On Debian, /usr/sbin is not in the PATH of ordinary users, but some servers are there.
-  std::istringstream folders(std::string(path != nullptr ? path : "") + ":/usr/sbin:/usr/libexec");
+  std::istringstream folders(path + ":/usr/sbin:/usr/libexec");
   for (std::string in_path; std::getline(folders, in_path, ':');) {
-    const std::filesystem::path program = std::filesystem::path(in_path) / name;
-    if (!in_path.empty() && access(program.c_str(), X_OK) == 0) return program;
+    if (!in_path.empty()) places.push_back(std::filesystem::path(in_path) / name);
   }
-  throw NotInstalled(name, target);
+  return places;
 }
 
-std::string VersionAfter(const std::string& label, const std::filesystem::path& program) {
-  const std::string command = "'" + program.string() + "' --version 2>/dev/null";
-  FILE* output = popen(command.c_str(), "r");
-  if (output == nullptr) return "";
-  std::array<char, 256> line{};
-  const bool any = fgets(line.data(), line.size(), output) != nullptr;
-  pclose(output);
-  const std::string text = any ? line.data() : "";
-  const size_t found = text.find(label);
-  if (found == std::string::npos) return "";
-  const size_t word = found + label.size();
-  return text.substr(word, text.find_first_of(" \r\n", word) - word);
+std::filesystem::path FindProgram(const std::string& name, const std::string& target,
+                                  const std::filesystem::path& folder) {
+  const std::string fetched = ProgramsFolder(target);
+  std::string path = fetched.empty() ? "" : fetched + "/bin:";
+  if (const char* usual = std::getenv("PATH")) path += usual;
+  for (const std::filesystem::path& program : PlacesOfProgram(name, folder, path)) {
+    if (access(program.c_str(), X_OK) == 0) return program;
+  }
+  if (folder.empty()) throw NotInstalled(name, target);
+  throw std::runtime_error("there is no program `" + name + "` in " + folder.string() +
+                           ", the folder of --bin");
 }
 
 asio::awaitable<std::string> RunToEnd(Node& node, Program program) {

@@ -1,4 +1,4 @@
-// Finds the programs of installed packages and asks them for their versions.
+// Finds the programs of installed packages on this machine. See also node_programs.h.
 #pragma once
 
 #include <filesystem>
@@ -28,14 +28,16 @@ std::string BinFolder(const TargetOptions& options, const std::vector<TargetFlag
 std::map<std::string, std::string> WithBinFolder(std::map<std::string, std::string> environment,
                                                  const std::string& folder);
 
-/// Returns the first program of this name in PATH, /usr/sbin or /usr/libexec, or throws
-/// NotInstalled. If --bin names a `folder`, the program must be there, or in one of the folders
-/// beside it over which a build spreads its programs.
+/// Returns the first program of this name in the target's ProgramsFolder, PATH, /usr/sbin or
+/// /usr/libexec, or throws NotInstalled. If --bin names a `folder`, the program must be there, or
+/// in one of the folders beside it over which a build spreads its programs.
 std::filesystem::path FindProgram(const std::string& name, const std::string& target,
                                   const std::filesystem::path& folder = {});
 
-/// The word after `label` in the first line that `program --version` prints; "" when there is none.
-std::string VersionAfter(const std::string& label, const std::filesystem::path& program);
+/// Where a program may be: in or beside the `folder` of --bin, or else in the folders of `path`.
+std::vector<std::filesystem::path> PlacesOfProgram(const std::string& name,
+                                                   const std::filesystem::path& folder,
+                                                   const std::string& path);
 
 /// Runs a program that ends by itself within two minutes, on a node that runs no other program.
 /// Returns its log. Throws std::runtime_error with that log when it does not exit with 0.

@@ -20,7 +20,8 @@ namespace {
 std::vector<TargetInfo> AllTargets() {
   std::vector<TargetInfo> targets = EmbeddedTargets();
   std::vector<TargetInfo> others = {
-      EtcdTarget(), RedisSentinelTarget(), PostgresTarget(), MariadbTarget(), GaleraTarget(),
+      EtcdTarget(),    RedisSentinelTarget(), ValkeyTarget(), PostgresTarget(),
+      MariadbTarget(), GaleraTarget(),        MysqlTarget(),  RunningRedisTarget(),
   };
   std::move(others.begin(), others.end(), std::back_inserter(targets));
   const std::filesystem::path folder = TargetsFolder();
@@ -73,6 +74,21 @@ int OnlyNodes(const TargetInfo& target, const std::map<std::string, std::string>
 bool IsSetting(const TargetInfo& target, const std::string& flag) {
   const auto is_folder = [&](const TargetFlag& f) { return f.name == flag && !f.folder.empty(); };
   return !target.file.empty() && std::none_of(target.flags.begin(), target.flags.end(), is_folder);
+}
+
+std::string PromiseOf(const TargetInfo& target, const std::string& interface) {
+  for (const Offer& offer : target.offers) {
+    if (offer.interface == interface && !offer.promises.empty()) return offer.promises;
+  }
+  return target.promises;
+}
+
+void MakePathsAbsolute(const TargetInfo& target, std::map<std::string, std::string>* settings) {
+  for (const TargetFlag& flag : target.flags) {
+    const auto given = settings->find(flag.name);
+    if (flag.any != "PATH" || given == settings->end() || given->second.empty()) continue;
+    given->second = std::filesystem::absolute(given->second);
+  }
 }
 
 }  // namespace cleave

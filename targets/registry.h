@@ -27,4 +27,10 @@ int OnlyNodes(const TargetInfo& target, const std::map<std::string, std::string>
 /// Whether the flag is given as --set NAME=VALUE, and not as --NAME.
 bool IsSetting(const TargetInfo& target, const std::string& flag);
 
+/// The consistency level that the target promises for this data type.
+std::string PromiseOf(const TargetInfo& target, const std::string& interface);
+
+/// Servers run in another folder than the caller, and so may a repetition of the run.
+void MakePathsAbsolute(const TargetInfo& target, std::map<std::string, std::string>* settings);
+
 }  // namespace cleave

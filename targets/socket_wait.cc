@@ -2,10 +2,13 @@
 #include "targets/socket_wait.h"
 
 #include <fcntl.h>
+#include <sys/eventfd.h>
 #include <sys/socket.h>
 
 #include <cerrno>
 #include <system_error>
+
+#include "harness/base/scoped_fd.h"
 
 namespace cleave {
 
@@ -35,6 +38,15 @@ asio::awaitable<void> WaitUntil(WatchedSocket socket,
   auto [error] = co_await socket->async_wait(type, kAwaitTuple);
   if (*passed) throw StoreError("timeout", "no answer in time");
   if (error) throw boost::system::system_error(error);
+}
+
+SideThread StartSideThread(const asio::any_io_executor& executor, std::function<void()> work) {
+  ScopedFd event(Checked(eventfd(0, EFD_CLOEXEC), "eventfd"));
+  WatchedSocket done = Watch(executor, event.get());
+  return {std::move(done), std::thread([event = std::move(event), work = std::move(work)] {
+            work();
+            eventfd_write(event.get(), 1);
+          })};
 }
 
 bool IsSilent(int socket) {

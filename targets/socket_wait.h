@@ -2,8 +2,10 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <thread>
 
 #include "harness/run/client.h"
 
@@ -19,6 +21,13 @@ WatchedSocket Watch(const asio::any_io_executor& executor, int socket);
 asio::awaitable<void> WaitUntil(WatchedSocket socket,
                                 asio::posix::stream_descriptor::wait_type type,
                                 std::optional<std::chrono::steady_clock::time_point> deadline);
+
+/// For a call of a library that blocks. The owner joins or detaches the thread.
+struct SideThread {
+  WatchedSocket done;  // becomes readable when the work has ended
+  std::thread thread;
+};
+SideThread StartSideThread(const asio::any_io_executor& executor, std::function<void()> work);
 
 /// Whether a connection without an open request can carry one: the server did not close it, and no
 /// unread bytes are left.

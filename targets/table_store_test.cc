@@ -7,9 +7,9 @@
 #include <filesystem>
 
 #include "harness/base/environment.h"
+#include "harness/run/command.h"
 #include "targets/install.h"
 #include "targets/target_test_fixture.h"
-#include "targets/user/command.h"
 #include "targets/user/user_target.h"
 
 namespace cleave {

@@ -12,6 +12,7 @@ namespace {
 constexpr int64_t kRevisitUsually = 50, kRevisitAfterFault = 10;
 /// A fault is recent until the store has answered this many operations.
 constexpr int64_t kAnswersAfterFault = 500;
+constexpr int64_t kRecentGroups = 6;
 constexpr int64_t kSweepTime = 120 * kSecond;
 
 struct ReadBackState {
@@ -33,7 +34,10 @@ class Revisits : public gen::Wrapper {
     const int64_t every = state_->alert > 0 ? kRevisitAfterFault : kRevisitUsually;
     if (state_->revisit && old > 0 && state_->invoked % every == 0 && !context.free.empty()) {
       Random random(state_->seed + static_cast<uint64_t>(state_->invoked));
-      return gen::Emit(context, state_->sweep.Read(random.Between(0, old - 1)), self);
+      // A fault loses the newest writes most often.
+      const bool recent = state_->alert > 0 && old > kRecentGroups && random.Chance(0.5);
+      const int64_t group = random.Between(recent ? old - kRecentGroups : 0, old - 1);
+      return gen::Emit(context, state_->sweep.Read(group), self);
     }
     Step step = gen::Ask(g_, context);
     step.next = With(std::move(step.next));

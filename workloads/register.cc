@@ -84,6 +84,7 @@ Workload MakeRegister(const WorkloadOptions& options) {
   const auto read = [](int64_t key, int64_t) { return MakeOp("read", nullptr, KeyName(key)); };
   AddReadBack(options, {.live = keys_at_once, .read = read}, &workload);
   workload.checkers = {"linearizable", "stats", "availability", "vacuous"};
+  workload.repeatable_reads = true;
   return workload;
 }
 

@@ -6,6 +6,7 @@
 #include "workloads/counter.h"
 #include "workloads/g2.h"
 #include "workloads/lock.h"
+#include "workloads/log.h"
 #include "workloads/long_fork.h"
 #include "workloads/queue.h"
 #include "workloads/read_only_anomaly.h"
@@ -30,6 +31,7 @@ std::span<const WorkloadInfo> Workloads() {
        MakeReadOnlyAnomaly},
       {"counter", "adds to a counter and reads of it", MakeCounter},
       {"queue", "enqueues and dequeues of unique elements, a final drain", MakeQueue},
+      {"log", "sends to append-only logs, polls from offsets, final polls of every node", MakeLog},
       {"lock", "clients acquire a lock, hold it for a while and release it", MakeLock},
       {"lock-fenced", "like lock, but ends with a commit that fails if the lock is lost",
        MakeFencedLock},

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "workloads/catch_up.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {
@@ -21,10 +22,7 @@ constexpr int64_t kPatience = 10 * kSecond;
 
 /// Threads are assigned to the nodes in turn, so each of the first `nodes` threads has a different
 /// node.
-GeneratorPtr FinalReadsByNode(int nodes) {
-  Op read;
-  read.f = "read";
-  read.timeout = kFinalRead;
+GeneratorPtr FinalReadsByNode(const Op& read, int nodes) {
   std::vector<GeneratorPtr> reads;
   for (int32_t node = 0; node < nodes; ++node) {
     reads.push_back(gen::TimeLimit(
@@ -50,9 +48,13 @@ Workload MakeSet(const WorkloadOptions& options) {
     op.value = n;
     return op;
   });
-  workload.final_generator = FinalReadsByNode(nodes);
+  Op read = MakeOp("read");
+  read.timeout = kFinalRead;
+  workload.final_generator = FinalReadsByNode(read, nodes);
   workload.final_time = nodes * kPatience;
+  if (options.reads_may_lag) AddCatchUp(read, &workload);
   workload.checkers = {"set", "stats", "availability", "vacuous"};
+  workload.repeatable_reads = true;
   return workload;
 }
 

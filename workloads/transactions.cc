@@ -101,6 +101,7 @@ Workload TransactionWorkload(const WorkloadOptions& options, const char* name, c
   workload.generator = std::make_shared<Transactions>(options, name, write, pool);
   const int64_t width = std::min(kKeysReadTogether, options.max_txn_length);
   AddReadBack(options, ReadByTransactions(width, (pool + width - 1) / width), &workload);
+  workload.repeatable_reads = true;
   return workload;
 }
 

@@ -52,10 +52,10 @@ class EveryWorkload : public ::testing::TestWithParam<const char*> {};
 INSTANTIATE_TEST_SUITE_P(Registry, EveryWorkload,
                          ::testing::Values("register", "set", "append", "wr", "bank", "long-fork",
                                            "g2", "read-only-anomaly", "counter", "queue", "lock",
-                                           "lock-fenced", "rows", "rows-ddl"),
+                                           "lock-fenced", "rows", "rows-ddl", "log"),
                          TestName);
 
-TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 14u); }
+TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 15u); }
 
 TEST_P(EveryWorkload, DoesTheSameFromTheSameSeed) {
   EXPECT_EQ(Text(Invocations(Make(GetParam(), 5), 2000)),

@@ -7,6 +7,7 @@
 #include "checkers/queue/online_queue.h"
 #include "checkers/register/online_register.h"
 #include "checkers/set/online_set.h"
+#include "checkers/transactions/online_append.h"
 
 namespace cleave {
 namespace {
@@ -16,6 +17,11 @@ using Made = std::unique_ptr<OnlineChecker>;
 template <class Object>
 Made ForEachKey(Object fresh) {
   return std::make_unique<OnlineKeys<Object>>(std::move(fresh));
+}
+
+/// The online form forgets an element that came out, so it cannot recognise a redelivery.
+Made OnlineQueueInAnyOrder(const CheckOptions& options) {
+  return AllowsDuplicates(options.consistency_models) ? nullptr : ForEachKey(OnlineQueue(false));
 }
 
 struct OnlineRow {
@@ -32,9 +38,10 @@ const OnlineRow kOnline[] = {
      [](const CheckOptions& o) {
        return ForbidsStaleReads(o.consistency_models) ? ForEachKey(OnlineSet()) : nullptr;
      }},
+    {"append", [](const CheckOptions& o) { return MakeOnlineAppend(o); }},
     {"counter", [](const CheckOptions&) { return ForEachKey(OnlineCounter()); }},
-    {"queue", [](const CheckOptions&) { return ForEachKey(OnlineQueue(false)); }},
-    {"total-queue", [](const CheckOptions&) { return ForEachKey(OnlineQueue(false)); }},
+    {"queue", OnlineQueueInAnyOrder},
+    {"total-queue", OnlineQueueInAnyOrder},
     {"fifo-queue", [](const CheckOptions&) { return ForEachKey(OnlineQueue(true)); }},
     {"lock", [](const CheckOptions&) { return ForEachKey(OnlineTwoHolders()); }},
     {"mutex", [](const CheckOptions&) { return ForEachKey(OnlineLock(1)); }},

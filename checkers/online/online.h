@@ -53,6 +53,8 @@ class OnlineChecker {
 ///                                                         written again; of a failed cas only
 ///                                                         that its value was there all the time
 ///   set                      elements, overlapping reads  every violation
+///   append                   lists, the latest events     wrong reads of a key, and cycles among
+///                                                         the latest transactions
 ///   counter                  sums                         every violation
 ///   queue, total-queue       how often elements came      elements that come out too often, or
 ///                                                         never went in

@@ -119,5 +119,33 @@ void OnlineFifoQueue(benchmark::State& state) {
 }
 BENCHMARK(OnlineFifoQueue)->Unit(benchmark::kMillisecond);
 
+/// As the workload: up to four steps on eight keys, which retire after 32 appends.
+void OnlineAppends(benchmark::State& state) {
+  TestRandom random(5);
+  int64_t appends[8] = {};
+  std::map<std::string, Json> lists;
+  const auto run = [&](Event* event, bool returns) {
+    event->key = nullptr;
+    event->f = "txn";
+    if (returns) {
+      event->type = EventType::kOk;
+      for (Json& step : event->value) {
+        Json& list = lists[step[1].get<std::string>()];
+        if (step[0] == "append") list.push_back(step[2]);
+        if (step[0] == "r") step[2] = list;
+      }
+      return;
+    }
+    for (uint32_t steps = 1 + random.Below(4); steps > 0; --steps) {
+      const uint32_t slot = random.Below(8);
+      const std::string key = "k" + std::to_string(appends[slot] / 32 * 8 + slot);
+      event->value.push_back(random.Below(2) == 0 ? Json{"r", key, nullptr}
+                                                  : Json{"append", key, ++appends[slot]});
+    }
+  };
+  Judge(state, "append", Stream(1, run));
+}
+BENCHMARK(OnlineAppends)->Unit(benchmark::kMillisecond);
+
 }  // namespace
 }  // namespace cleave

@@ -311,7 +311,7 @@ TEST(OnlineRegister, RemembersLittleOfALongRun) {
 TEST(OnlineCheckers, AreFoundByNameAndAlias) {
   for (const std::string& name : OnlineCheckerNames()) EXPECT_NE(MakeOnlineChecker(name), nullptr);
   EXPECT_NE(MakeOnlineChecker("cas-register"), nullptr);
-  EXPECT_EQ(MakeOnlineChecker("append"), nullptr);
+  EXPECT_EQ(MakeOnlineChecker("bank"), nullptr);
 }
 
 TEST(Online, ASetWhoseReadsMayBeStaleIsJudgedOnlyAtTheEnd) {

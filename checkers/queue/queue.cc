@@ -5,6 +5,7 @@
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
 #include "checkers/moments.h"
+#include "checkers/promise.h"
 #include "checkers/words.h"
 
 namespace cleave {
@@ -24,6 +25,7 @@ struct QueueFigures {
   uint64_t attempts = 0, acknowledged = 0, out = 0, recovered = 0, excused = 0;
   uint64_t not_sought = 0;  // missing elements that nobody looked for
   uint64_t may_be_drained = 0;
+  uint64_t redelivered = 0;  // as the promise allows
   Json lost = Json::array(), unexpected = Json::array(), duplicated = Json::object();
 };
 
@@ -131,6 +133,10 @@ class QueueOfKey {
     const uint32_t before = e.dequeue;
     e.dequeue = i;
     if (++e.out <= e.attempts) return;
+    if (e.attempts > 0 && AllowsDuplicates(findings_.options().consistency_models)) {
+      ++figures_.redelivered;
+      return;
+    }
     e.attempts == 0 ? Unexpected(i, v, e) : Duplicated(i, before, v, e);
   }
 
@@ -281,6 +287,10 @@ Shown LookAtQueues(Findings* findings, bool total) {
       "all " + std::to_string(f.out) + " elements that came out had been enqueued" +
       (total ? ", and none of the " + std::to_string(f.acknowledged) + " acknowledged ones is lost"
              : "");
+  if (AllowsDuplicates(findings->options().consistency_models)) {
+    shown.data["redelivered"] = f.redelivered;
+    shown.valid += "; " + std::to_string(f.redelivered) + " came again, as the promise allows";
+  }
   return shown;
 }
 

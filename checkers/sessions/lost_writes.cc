@@ -5,6 +5,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "checkers/final_reads.h"
 #include "checkers/no_index.h"
 #include "checkers/words.h"
 
@@ -30,17 +31,6 @@ struct KeyWrites {
     return found == replaced.end() ? kNone : found->second;
   }
 };
-
-/// When the final reads of a run began; kNever if it had none.
-Position FinalPhase(const History& history) {
-  for (const FaultEvent& event : history.faults()) {
-    if (history.functions()[event.function] == "phase" &&
-        history.values().ToText(event.value) == R"({"phase":"final"})") {
-      return event.position;
-    }
-  }
-  return kNever;
-}
 
 Anomaly LostWrite(const History& history, uint32_t write, uint32_t read) {
   const Operation &lost = history.operations()[write], &seen = history.operations()[read];

@@ -30,6 +30,8 @@ struct Element {
   uint32_t times = 0;             // how often that read has it
   uint32_t repeated = kNone;      // the first read that has it more than once
   uint32_t copies = 0;            // how often the repeated read has it
+  uint32_t kept = kNone;          // the last read of a node, if one of these has it
+  bool diverged = false;          // the last read of another node lacks it
 };
 
 /// Elements that are missing in the same read. They are one anomaly, which explains the element
@@ -62,12 +64,15 @@ class SetOfKey {
         broadcast_(FunctionNamed(findings->history(), "broadcast")),
         stale_allowed_(!ForbidsStaleReads(findings->options().consistency_models)) {}
 
-  /// `converged` are the reads that must not be stale, whatever the promise allows.
-  void Run(std::span<const uint32_t> operations, std::span<const uint32_t> converged) {
+  /// `converged` are the reads that must not be stale, whatever the promise allows. Replicas are
+  /// compared from `end` on, or after the last add if that is kNever.
+  void Run(std::span<const uint32_t> operations, std::span<const uint32_t> converged,
+           Position end) {
     for (const uint32_t i : operations) Gather(i);
     while (final_ < reads_.size() && op(reads_[final_]).call < last_add_) ++final_;
     figures_.final_reads += reads_.size() - final_;
     for (uint32_t rank = static_cast<uint32_t>(reads_.size()); rank-- > 0;) Read(rank);
+    if (converged.empty()) CompareReplicas(end);
     for (const ValueId v : touched_) Judge(v);
     for (const auto& [read, missing] : lost_) Lost(read, missing);
     for (const auto& [read, missing] : stale_) Stale(read, missing);
@@ -169,6 +174,37 @@ class SetOfKey {
     });
   }
 
+  /// The operation after which the element must be there, or kNone.
+  uint32_t Known(const Element& e) const {
+    if (e.first_seen == kNone || e.acknowledged == kNone) {
+      return std::min(e.first_seen, e.acknowledged);
+    }
+    return op(e.first_seen).ret < op(e.acknowledged).ret ? e.first_seen : e.acknowledged;
+  }
+
+  /// Comes before Judge, which would call the same damage lost or stale, by the order of the reads.
+  void CompareReplicas(Position end) {
+    if (end == kNever && stale_allowed_) return;  // a fault may still keep the nodes apart
+    const Position begin = end == kNever ? last_add_ : end;
+    const std::vector<ReplicaReads> replicas = ReadsOfReplicas(findings_.history(), reads_, begin);
+    if (replicas.size() < 2) return;
+    for (const ReplicaReads& replica : replicas) {
+      for (const ValueId v : Seen(replica.last)) elements_[v].kept = replica.last;
+    }
+    for (const auto& [first, last] : replicas) {
+      if (stale_allowed_ && !HadTimeToConverge(findings_.history(), first, last)) continue;
+      const Position due = op(stale_allowed_ ? first : last).call;
+      MissingTogether m{};
+      for (const ValueId v : Lacking(last)) {
+        Element& e = elements_[v];
+        if (e.kept == kNone || op(Known(e)).ret > due) continue;
+        e.diverged = true;
+        Miss(v, Known(e), e.kept, &m);
+      }
+      Diverged(last, m);
+    }
+  }
+
   void Judge(ValueId v) {
     const Element& e = elements_[v];
     figures_.attempts += e.add != kNone || e.failed != kNone;
@@ -178,9 +214,8 @@ class SetOfKey {
       return Unexpected(v, e);
     }
     figures_.recovered += e.acknowledged == kNone && e.first_seen != kNone;
-    uint32_t known = e.acknowledged;
-    if (e.first_seen != kNone && (known == kNone || op(e.first_seen).ret < op(known).ret))
-      known = e.first_seen;
+    if (e.diverged) return;
+    const uint32_t known = Known(e);
     if (known == kNone) return;  // its add crashed or failed, and nobody saw it
     const uint32_t run = e.run == kNone ? static_cast<uint32_t>(reads_.size()) : e.run;
     const uint32_t absent = run == 0 ? kNone : run - 1;  // the last read without it
@@ -269,24 +304,40 @@ class SetOfKey {
     });
   }
 
-  /// Reports the known elements that a final read lacks.
-  void Complete(uint32_t read) {
+  /// The elements that somebody added and that a read lacks.
+  std::vector<ValueId> Lacking(uint32_t read) {
     findings_.Step(touched_.size(), read);
     for (const ValueId v : touched_) elements_[v].times = 0;
     for (const ValueId v : Seen(read)) elements_[v].times = 1;
-    MissingTogether m{};
+    std::vector<ValueId> lacking;
     for (const ValueId v : touched_) {
+      if (elements_[v].times == 0 && elements_[v].add != kNone) lacking.push_back(v);
+    }
+    return lacking;
+  }
+
+  /// Reports the known elements that a final read lacks.
+  void Complete(uint32_t read) {
+    MissingTogether m{};
+    for (const ValueId v : Lacking(read)) {
       const Element& e = elements_[v];
       const uint32_t known = e.acknowledged != kNone ? e.acknowledged : e.first_seen;
-      if (e.times == 0 && e.add != kNone && known != kNone && op(known).ret < op(read).call)
-        Miss(v, known, kNone, &m);
+      if (known != kNone && op(known).ret < op(read).call) Miss(v, known, kNone, &m);
     }
+    Diverged(read, m);
+  }
+
+  void Diverged(uint32_t read, const MissingTogether& m) {
     if (m.count == 0) return;
     const Element& e = elements_[m.element];
-    Report("diverged", m.count, m.element, {e.add, m.known, read}, [&] {
+    Report("diverged", m.count, m.element, {e.add, m.known, read, m.later}, [&] {
+      const std::string unlike = m.later == kNone ? "."
+                                                  : ", unlike " + ReadAt(m.later) +
+                                                        OnNode(findings_.history(), m.later) + ".";
       return "A final read" + OfKey() + OnNode(findings_.history(), read) + " lacks " +
              Elements(m) + ", so the store did not converge.\nElement " + Text(m.element) + ": " +
-             HowKnown(e, m.known) + ", and " + ReadAt(read) + " does not have it." + Others(m);
+             HowKnown(e, m.known) + ", and " + ReadAt(read) + " does not have it" + unlike +
+             Others(m);
     });
   }
 
@@ -366,10 +417,11 @@ CheckResult JudgeSets(const History& history, const CheckOptions& options, bool 
     std::vector<Element> elements(history.values().size());
     SetFigures f;
     const ByKey keys(history);
+    const Position end = FinalPhase(history);
     for (size_t i = 0; i < keys.size(); ++i) {
       std::vector<uint32_t> converged;
       if (marks || converges) converged = FinalReads(history, keys.Operations(i), marks);
-      SetOfKey(findings, &elements, &f, keys.key(i)).Run(keys.Operations(i), converged);
+      SetOfKey(findings, &elements, &f, keys.key(i)).Run(keys.Operations(i), converged, end);
     }
     Shown shown;
     shown.data = {
@@ -390,6 +442,7 @@ CheckResult JudgeSets(const History& history, const CheckOptions& options, bool 
         {"never-read-elements", f.not_read},
         {"unexpected-elements", f.unexpected},
         {"duplicated-elements", f.duplicated}};
+    if (findings->Count("diverged") > 0) shown.data["diverged"] = findings->Count("diverged");
     if (f.stable == 0) {
       shown.unknown = f.reads == 0 ? "no read of the set completed, so there was nothing to judge"
                       : f.final_reads == 0 && !ForbidsStaleReads(options.consistency_models)

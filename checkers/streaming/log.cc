@@ -5,7 +5,9 @@
 #include <algorithm>
 
 #include "checkers/findings.h"
+#include "checkers/promise.h"
 #include "checkers/streaming/log_history.h"
+#include "checkers/streaming/log_seeks.h"
 
 namespace cleave {
 namespace {
@@ -23,26 +25,35 @@ class Logs {
   Shown Run() {
     Order();
     for (const LogMessage& m : log_.messages) Origin(m);
-    LostWrites();
+    Shown shown;
+    if (log_.seeks.empty()) {
+      LostWrites();
+    } else {
+      shown.unknown = JudgeSeeks(log_, &findings_);
+    }
     for (const LogOperation& o : log_.operations) Follow(o);
     uint64_t unseen = 0;
     for (const LogMessage& m : log_.messages) {
       const bool ok = m.send != kNone && findings_.op(m.send).outcome == Outcome::kOk;
       unseen += ok && m.polled == kNone;
     }
-    Shown shown;
     shown.data = {{"logs", log_.keys.size()},      {"messages", log_.messages.size()},
                   {"polled", log_.polls},          {"unseen", unseen},
                   {"int-send-skips", send_skips_}, {"rebalanced-polls", rebalanced_}};
     if (log_.polls == 0) shown.unknown = "no message was polled, so there was nothing to judge";
     shown.valid = "all " + std::to_string(log_.polls) + " polled messages were sent, and come in " +
                   "the order of their offsets; " + std::to_string(unseen) + " were not polled yet";
+    if (at_least_once_) {
+      shown.data["redelivered"] = redelivered_;
+      shown.valid += "; " + std::to_string(redelivered_) + " came again, as the promise allows";
+    }
     return shown;
   }
 
  private:
   std::string Text(const LogMessage& m) const {
-    return findings_.Text(m.value) + " of log " + findings_.Text(log_.keys[m.key].name) +
+    const ValueId name = log_.keys[m.key].name;
+    return findings_.Text(m.value) + (name == kNull ? "" : " of log " + findings_.Text(name)) +
            findings_.Of(log_.keys[m.key].independent);
   }
   KeyId Independent(const LogMessage& m) const { return log_.keys[m.key].independent; }
@@ -70,6 +81,8 @@ class Logs {
         m.index = static_cast<uint32_t>(at_.size() - 1);
         first_place_.resize(std::max<size_t>(first_place_.size(), place.message + 1));
         first_place_[place.message] = place;
+      } else if (at_least_once_) {
+        ++redelivered_;
       } else if (m.places > std::max(m.sends, 1u)) {
         Duplicate(first_place_[place.message], place, m);
       }
@@ -190,6 +203,7 @@ class Logs {
   /// How many places `b` comes after `a`; 1 if that is not known.
   int64_t Delta(const LogMessage& a, const LogMessage& b) const {
     if (a.index == kNone || b.index == kNone) return 1;
+    if (at_least_once_ && (a.places > 1 || b.places > 1)) return 1;
     return int64_t{b.index} - int64_t{a.index};
   }
 
@@ -198,6 +212,10 @@ class Logs {
     const int64_t delta = Delta(a, b);
     if (delta == 1) return;
     const bool inside = before.operation == operation;
+    if (!inside && delta < 1 && at_least_once_) {
+      ++redelivered_;
+      return;
+    }
     if (!inside && subscribed) {
       ++rebalanced_;
       return;
@@ -241,7 +259,8 @@ class Logs {
   std::vector<LogPlace> first_place_;  // by message
   boost::unordered_flat_map<int32_t, LogProcess> processes_;
   boost::unordered_flat_map<uint64_t, Reached> polled_, sent_;  // by (process, log)
-  uint64_t send_skips_ = 0, rebalanced_ = 0;
+  uint64_t send_skips_ = 0, rebalanced_ = 0, redelivered_ = 0;
+  const bool at_least_once_ = AllowsDuplicates(findings_.options().consistency_models);
 };
 
 }  // namespace

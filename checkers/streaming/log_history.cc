@@ -57,6 +57,8 @@ void LogHistory::Take(uint32_t i) {
   if (op.function != send_ && op.function != poll_ && op.function != kTxn) {
     UnknownFunction(findings_.history(), i, "send, poll, txn, assign, subscribe, crash");
   }
+  const bool plain = op.function != kTxn && op.input != kNoValue && values_.IsInt(op.input);
+  if (plain) return TakePlain(i);
   const bool answered = op.outcome == Outcome::kOk && values_.IsList(op.output);
   const ValueId asked = values_.IsList(op.input) ? op.input : kNoValue;
   if (asked == kNoValue && !answered) return;  // a poll without content
@@ -108,16 +110,41 @@ void LogHistory::Poll(uint32_t i, ValueId logs) {
     if (!values_.IsList(pairs[at + 1])) Bad(i, logs);
     const auto polled = values_.Elements(pairs[at + 1]);
     findings_.Step(polled.size(), i);
-    for (const ValueId entry : polled) {
-      if (!values_.IsList(entry) || values_.Elements(entry).size() != 2) Bad(i, entry);
-      const ValueId offset = values_.Elements(entry)[0];
-      const uint32_t id = Message(key, values_.Elements(entry)[1]);
-      if (messages[id].polled == kNone) messages[id].polled = i;
-      mops.push_back({id, true});
-      ++polls;
-      if (offset != kNull) Place(i, id, offset);
-    }
+    for (const ValueId entry : polled) mops.push_back({Polled(i, key, entry), true});
   }
+}
+
+/// Returns the message of an [offset, value].
+uint32_t LogHistory::Polled(uint32_t i, uint32_t key, ValueId entry) {
+  if (!values_.IsList(entry) || values_.Elements(entry).size() != 2) Bad(i, entry);
+  const ValueId offset = values_.Elements(entry)[0];
+  const uint32_t id = Message(key, values_.Elements(entry)[1]);
+  if (messages[id].polled == kNone) messages[id].polled = i;
+  ++polls;
+  if (offset != kNull) Place(i, id, offset);
+  return id;
+}
+
+/// The form of the workload log, whose logs are independent keys: a send of a number is answered
+/// [offset, number], and a poll of an offset [[offset, number]…].
+void LogHistory::TakePlain(uint32_t i) {
+  const Operation& op = findings_.op(i);
+  if (op.function == send_) {
+    const ValueId asked[] = {kNull, kNull, op.input}, answer[] = {kNull, kNull, op.output};
+    const auto begin = static_cast<uint32_t>(mops.size());
+    Send(i, asked, answer);
+    if (op.outcome != Outcome::kFail) operations.push_back({i, begin, begin + 1});
+    return;
+  }
+  if (op.outcome != Outcome::kOk || op.output == kNoValue) return;
+  if (!values_.IsList(op.output)) Bad(i, op.output);
+  const uint32_t key = Key(op.key, kNull);
+  findings_.Step(values_.Elements(op.output).size(), i);
+  for (const ValueId entry : values_.Elements(op.output)) {
+    Polled(i, key, entry);
+    if (values_.Elements(entry)[0] == kNull) Bad(i, entry);
+  }
+  seeks.push_back({i, key, values_.AsInt(op.input)});
 }
 
 void LogHistory::Place(uint32_t i, uint32_t message, ValueId offset) {

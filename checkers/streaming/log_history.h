@@ -46,6 +46,13 @@ struct LogPlace {
   uint32_t operation;
 };
 
+/// An ok poll that names the offset from which it reads.
+struct LogSeek {
+  uint32_t operation;
+  uint32_t key;
+  int64_t from;
+};
+
 class LogHistory {
  public:
   /// Throws std::invalid_argument if an operation is malformed, and OutOfTime. `findings` must
@@ -59,6 +66,8 @@ class LogHistory {
   std::vector<LogOperation> operations;
   /// Sorted by key, then offset. The same message at the same offset may occur more than once.
   std::vector<LogPlace> places;
+  /// In call order. They are not among `operations`, because their process keeps no position.
+  std::vector<LogSeek> seeks;
   uint64_t polls = 0;  // messages of ok polls
 
   FunctionId assign, subscribe;
@@ -69,6 +78,8 @@ class LogHistory {
   void Take(uint32_t operation);
   void Send(uint32_t operation, std::span<const ValueId> asked, std::span<const ValueId> answer);
   void Poll(uint32_t operation, ValueId logs);
+  void TakePlain(uint32_t operation);
+  uint32_t Polled(uint32_t operation, uint32_t key, ValueId entry);
   uint32_t Key(KeyId independent, ValueId name);
   uint32_t Message(uint32_t key, ValueId value);
   void Place(uint32_t operation, uint32_t message, ValueId offset);

@@ -11,6 +11,11 @@ std::map<std::string, std::string> MinimalEnvironment(const std::filesystem::pat
           {"LANG", "C.UTF-8"}};
 }
 
+std::string EnvironmentVariable(const char* name) {
+  const char* value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
+
 std::string CleaveAsCalled() {
   const char* called = std::getenv("CLEAVE_COMMAND");
   return called != nullptr ? called : "cleave";

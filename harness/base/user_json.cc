@@ -107,7 +107,9 @@ Json ReadUserJson(const std::filesystem::path& path) {
       throw std::runtime_error(path.string() + " is larger than the limit of 64 MiB");
     }
   }
-  return ParseUserJson(std::move(text), path.string());
+  Json json = ParseUserJson(std::move(text), path.string());
+  if (json.is_object()) json.erase("$schema");
+  return json;
 }
 
 }  // namespace cleave

@@ -10,6 +10,7 @@ namespace cleave {
 
 /// Reads a file or a pipe of at most 64 MiB, in UTF-8 or UTF-16, with or without a byte order mark.
 /// The text may have comments: `//` or `#` to the end of the line, and `/* … */`.
+/// "$schema" is for editors, and is left out.
 /// Throws std::runtime_error: "store.json: line 3, column 14: unexpected '}'; expected ':'".
 Json ReadUserJson(const std::filesystem::path& path);
 

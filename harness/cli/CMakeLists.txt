@@ -1,13 +1,20 @@
 add_subdirectory(gallery)
 cleave_library(cleave_cli cleave_pch_cli TEST_PCH cleave_pch_asio_test EXCLUDE main.cc
-  LINK cleave_controller cleave_gallery)
+  LINK cleave_controller cleave_explore cleave_gallery cleave_shrink)
 add_executable(cleave main.cc)
 cleave_use_pch(cleave cleave_pch_cli)
 target_link_libraries(cleave PRIVATE cleave_cli)
 set_target_properties(cleave PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+add_dependencies(cleave cleave-agent)
 install(TARGETS cleave RUNTIME DESTINATION bin)
 if(TARGET cleave_cli_test)
   # These run the program itself, and the embedded store with it.
   target_compile_definitions(cleave_cli_test PRIVATE CLEAVE_PROGRAM="$<TARGET_FILE:cleave>")
   add_dependencies(cleave_cli_test cleave cleave-node)
+endif()
+if(CLEAVE_TESTS)
+  # The system's Python comes first, because its packages have jsonschema.
+  find_program(SYSTEM_PYTHON python3 HINTS /usr/bin)
+  add_test(NAME cleave_cli:SchemasEndToEnd
+    COMMAND ${SYSTEM_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/schemas_test.py $<TARGET_FILE:cleave>)
 endif()

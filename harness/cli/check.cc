@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <iostream>
 
+#include "checkers/promise.h"
 #include "checkers/transactions/consistency_models.h"
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
@@ -62,7 +63,7 @@ void RequireKnown(const char* what, const std::vector<std::string>& words,
 
 CheckOptions OptionsFrom(const CheckArguments& arguments) {
   CheckOptions options = arguments.options;
-  RequireKnown("consistency level", arguments.consistency, ConsistencyModelNames());
+  RequireKnown("consistency level", arguments.consistency, PromiseNames());
   RequireKnown("anomaly", options.anomalies, TransactionAnomalyNames());
   options.timeout = std::chrono::milliseconds(ParseDuration(arguments.timeout) / 1'000'000);
   options.memory = arguments.memory_mib << 20;
@@ -115,7 +116,7 @@ void ExtendLists(const CLI::App& command, CheckArguments* arguments) {
       list = levels                             ? &arguments->consistency
              : option->check_lname("anomalies") ? &arguments->options.anomalies
                                                 : nullptr;
-      known = levels ? ConsistencyModelNames() : TransactionAnomalyNames();
+      known = levels ? PromiseNames() : TransactionAnomalyNames();
     } else if (next < arguments->files.size()) {
       const std::string& word = arguments->files[next++];
       const std::vector<std::string> names = CLI::detail::split(word, ',');

@@ -72,7 +72,7 @@ TEST_F(EndToEnd, PostgresAtAWeakLevelRecoversFromKillsAndIsInvalid) {
   if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
   const ProgramResult result = RunCleave(
       "test postgres --workload append --isolation read-committed --nemesis kill"
-      " --nemesis-interval 2s --time-limit 8s --seed 3" +
+      " --nemesis-interval 2s --time-limit 8s --seed 3 --keep-going" +
       Store());
   EXPECT_EQ(result.exit_code, 1) << result.output;
   EXPECT_TRUE(Has(result, "G-single")) << result.output;
@@ -114,8 +114,9 @@ TEST_F(EndToEnd, EveryTransactionBugIsReportedAsTheRightAnomaly) {
            {"write-skew", "read-only-anomaly", "This is a read-only anomaly"},
            {"fractured-read", "wr", "read-committed holds"},
            {"dirty-read", "wr", "G1a"}}) {
-    const ProgramResult result = RunCleave("test raft --bug " + bug + " --workload " + workload +
-                                           " --time-limit 5s --nemesis none --nodes 3" + Store());
+    const ProgramResult result =
+        RunCleave("test raft --bug " + bug + " --workload " + workload +
+                  " --time-limit 5s --nemesis none --nodes 3 --keep-going" + Store());
     EXPECT_EQ(result.exit_code, 1) << bug << "\n" << result.output;
     EXPECT_TRUE(Has(result, anomaly)) << bug << "\n" << result.output;
   }

@@ -1,40 +1,15 @@
-// cleave install: the Debian packages of a target; and the commands that only the launcher has.
+// cleave install: the programs of a target; and the commands that only the launcher has.
 #include "targets/install.h"
-
-#include <iostream>
 
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
 #include "harness/controller/plan.h"
 
 namespace cleave {
-namespace {
-
-bool IsInstalled(const TargetInfo& target) {
-  try {
-    target.require_installed();
-    return true;
-  } catch (const std::runtime_error&) {
-    return false;
-  }
-}
-
-int Install(const std::string& name) {
-  const auto target = RequireTarget(name);
-  int exit_code = InstallPackages(*target);
-  if (exit_code != 0 || target->file.empty()) return exit_code;
-  if (!IsInstalled(*target)) exit_code = RunInstallCommands(*target);
-  if (exit_code != 0) return exit_code;
-  target->require_installed();
-  std::cerr << "cleave: target " << target->name << ": found its programs\n";
-  return 0;
-}
-
-}  // namespace
 
 void AddInstall(CLI::App& app, Action* action) {
-  CLI::App* command = app.add_subcommand(
-      "install", "Install a target's Debian packages, without starting services");
+  CLI::App* command =
+      app.add_subcommand("install", "Install a target's programs, without starting services");
   auto name = std::make_shared<std::string>();
   command
       ->add_option("target", *name,
@@ -42,12 +17,15 @@ void AddInstall(CLI::App& app, Action* action) {
                    "store")
       ->required();
   command->footer(
+      "They come from Debian's packages, or with micromamba from conda-forge into\n"
+      "~/.cache/cleave/programs. `cleave test --bin DIR` takes any other build.\n"
       "If a JSON file describes the target, its \"install\" command runs too, unless\n"
       "its \"check\" succeeds already. When the check still fails, its \"hint\" says what to do.\n"
       "With CLEAVE_NO_INSTALL=1 it only says what is missing.\n"
       "Exit: 0 installed, 254 bad usage, 255 something is missing.\n\n"
       "Examples:\n  cleave install etcd\n  cleave install mystore.json");
-  command->callback([action, name] { *action = [name] { return Install(*name); }; });
+  command->callback(
+      [action, name] { *action = [name] { return InstallTarget(*RequireTarget(*name)); }; });
 }
 
 void AddLauncherCommands(CLI::App& app, Action* action) {

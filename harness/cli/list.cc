@@ -8,6 +8,7 @@
 #include "harness/cli/commands.h"
 #include "harness/controller/plan.h"
 #include "nemesis/registry.h"
+#include "nemesis/sequences.h"
 #include "targets/registry.h"
 #include "workloads/registry.h"
 
@@ -23,7 +24,8 @@ void ListFlags(const TargetInfo& target) {
   for (const TargetFlag& flag : target.flags) {
     const std::string values = Join(flag.values, "|");
     if (IsSetting(target, flag.name)) {
-      Row("", "--set " + flag.name + "=" + values);
+      Row("", "--set " + flag.name + "=" +
+                  (flag.any.empty() ? values : flag.any + " (default: " + values + ")"));
       continue;
     }
     const std::string& placeholder = flag.number.empty() ? flag.folder : flag.number;
@@ -41,7 +43,8 @@ void ListTargets() {
   for (const TargetInfo& target : Targets()) {
     Row(target.name, target.summary);
     for (const Offer& offer : target.offers) {
-      Row("", offer.interface + ": " + Join(offer.functions));
+      Row("", offer.interface + ": " + Join(offer.functions) +
+                  (offer.promises.empty() ? "" : "; promises " + offer.promises));
     }
     for (const TargetBug& bug : target.bugs) Row("", "--bug " + bug.name + ": " + bug.summary);
     ListFlags(target);
@@ -55,6 +58,7 @@ void ListTargets() {
     }
     if (!target.steps.empty()) Row("", "--during " + Join(target.steps, "|"));
     if (!target.packages.empty()) Row("", "packages: " + Join(target.packages));
+    if (!target.conda.empty()) Row("", "conda-forge: " + Join(target.conda.front().packages));
   }
   Row("FILE.json", "your own store, described by a file: see docs/your-own-store.md");
 }
@@ -131,13 +135,17 @@ int List(const std::string& what) {
     ListWorkloads();
   } else if (what == "faults") {
     ListFaults();
+  } else if (what == "sequences") {
+    for (const FaultSequence& sequence : FaultSequences()) {
+      Row(sequence.name, sequence.summary + (sequence.usual ? " (usual)" : ""), 21);
+    }
   } else if (what == "checkers") {
     ListCheckers();
   } else if (what == "matrix") {
     ListMatrix();
   } else {
-    throw UsageError(
-        UnknownWord("list", what, {"targets", "workloads", "matrix", "faults", "checkers"}));
+    throw UsageError(UnknownWord(
+        "list", what, {"targets", "workloads", "matrix", "faults", "checkers", "sequences"}));
   }
   return 0;
 }
@@ -149,8 +157,8 @@ void AddList(CLI::App& app, Action* action) {
   auto what = std::make_shared<std::string>();
   command
       ->add_option("what", *what,
-                   "targets, workloads, matrix (which target runs which workload), faults or "
-                   "checkers")
+                   "targets, workloads, matrix (which target runs which workload), faults, "
+                   "sequences or checkers")
       ->required();
   command->footer("Example:\n  cleave list matrix");
   command->callback([action, what] { *action = [what] { return List(*what); }; });

@@ -21,8 +21,9 @@ namespace {
 constexpr int kBadUsage = 254;
 
 constexpr void (*kCommands[])(CLI::App&, Action*) = {
-    AddDemo,    AddTest,  AddSuite, AddGallery, AddCheck,   AddVerify,           AddReport,
-    AddCompare, AddTrend, AddList,  AddDoctor,  AddInstall, AddLauncherCommands,
+    AddDemo,    AddTest,   AddExplore, AddReplay, AddShrink,  AddSuite,
+    AddGallery, AddCheck,  AddVerify,  AddReport, AddCompare, AddTrend,
+    AddList,    AddDoctor, AddHeal,    AddInit,   AddInstall, AddLauncherCommands,
 };
 
 /// The subcommand that was parsed, or the program itself if none was recognised.
@@ -48,7 +49,7 @@ std::vector<std::string> SubcommandNames(const CLI::App& command) {
 std::vector<std::string> OptionNames(const CLI::App& command) {
   std::vector<std::string> names;
   for (const CLI::Option* option : command.get_options()) {
-    if (option->get_group().empty()) continue;  // hidden
+    if (option->get_description().empty()) continue;  // not for users
     for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
   }
   return names;

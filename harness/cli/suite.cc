@@ -54,6 +54,7 @@ void AddSuite(CLI::App& app, Action* action) {
       ->type_name("PATTERN")
       ->allow_extra_args(false);
   command->add_flag("--list", a->list, "check the suite and print its runs, but start none");
+  command->add_flag("--yes,-y", a->yes, "do not ask before using running stores or other machines");
   command->add_flag("--quiet", a->quiet, "no progress line");
   command->require_subcommand(0, 1);
   AddSuiteMerge(command, a.get());

@@ -40,8 +40,9 @@ SuiteConsole::SuiteConsole(bool quiet, NightOptions* options)
 }
 
 void SuiteConsole::Show(const NightProgress& progress) {
-  const std::string count =
-      Grouped(progress.finished) + " of " + Grouped(progress.planned) + " done";
+  const std::string count = Grouped(progress.finished) +
+                            (progress.planned > 0 ? " of " + Grouped(progress.planned) : "") +
+                            " done";
   const std::string running =
       (Interrupted() ? "; stopping: " : "; running: ") + Printable(Join(progress.running));
   const std::string line =

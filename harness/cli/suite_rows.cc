@@ -1,8 +1,11 @@
 // See suite_rows.h.
 #include "harness/cli/suite_rows.h"
 
+#include "harness/base/consent.h"
 #include "harness/base/suggest.h"
+#include "harness/cli/explore_rows.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/controller/run_plan.h"
 #include "harness/run/secrets.h"
 #include "harness/run/test_record.h"
 
@@ -21,7 +24,9 @@ void RefuseExtraWords(const CLI::App& app) {
 
 void SetTimes(const TestOptions& options, SuiteTest* test) {
   constexpr double kToStartAndJudge = 600, kWithoutTimeLimit = 6 * 3600;
-  const double limit = static_cast<double>(options.time_limit) / 1e9;
+  constexpr double kLongestTrial = 900;
+  const double limit = std::max(static_cast<double>(options.time_limit) / 1e9,
+                                test->explore > 0 ? kLongestTrial : 0);
   const double paced = options.rate > 0 ? static_cast<double>(options.ops) / options.rate : 0;
   test->estimate =
       1 + (limit > 0 && options.ops > 0 ? std::min(limit, paced) : std::max(limit, paced));
@@ -53,6 +58,7 @@ void AddHiddenSettings(const TestOptions& options, HiddenSettings* settings) {
   TestRecord record;
   record.options = options;
   RedactRecord(&record);
+  if (!options.connect.empty()) (*settings)[Redact(options.connect)] = record.options.connect;
   for (const auto flags : {&TestOptions::target_flags, &TestOptions::upgrade_flags}) {
     for (const auto& [name, value] : options.*flags) {
       const std::string hidden = (record.options.*flags).at(name), setting = name + "=";
@@ -97,10 +103,12 @@ void CheckSuiteRows(Suite* suite) {
   HiddenSettings settings;
   for (SuiteTest& test : suite->tests) {
     try {
+      if (test.explore > 0) SeparateSearchWords(&test);
       AddSecretsOfRow(test.words);
       const TestOptions options = PlanOfRow(test.words).options;
       AddHiddenSettings(options, &settings);
       SetTimes(options, &test);
+      test.alone = !options.cluster.empty() || (test.explore > 0 && !options.fault_inject.empty());
     } catch (const UsageError& error) {
       errors.push_back("test '" + test.name + "': " + error.what());
       if (errors.size() == kMostErrors) break;
@@ -113,6 +121,21 @@ void CheckSuiteRows(Suite* suite) {
   if (errors.empty()) return;
   throw UsageError("nothing was run, because the suite has errors:\n" +
                    suite->redact(Join(errors, "\n")));
+}
+
+void RequireSuiteConsent(Suite* suite, bool yes) {
+  std::vector<std::string> actions;
+  for (SuiteTest& test : suite->tests) {
+    Plan plan = PlanOfRow(test.words);
+    if (plan.options.yes || test.agreed) continue;
+    plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
+    const std::vector<std::string> of_row = ActionsOf(plan);
+    if (!of_row.empty()) test.words.emplace_back("--yes");
+    for (const std::string& action : of_row) {
+      if (std::ranges::count(actions, action) == 0) actions.push_back(action);
+    }
+  }
+  if (!actions.empty()) RequireConsent(actions, yes);
 }
 
 }  // namespace cleave

@@ -16,4 +16,8 @@ Plan PlanOfRow(const std::vector<std::string>& words);
 /// Throws UsageError with all rows that are wrong.
 void CheckSuiteRows(Suite* suite);
 
+/// Asks once for all rows that use a running store or other machines, and have no --yes of their
+/// own. Then it gives them one. See RequireConsent.
+void RequireSuiteConsent(Suite* suite, bool yes);
+
 }  // namespace cleave

@@ -6,12 +6,14 @@
 
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
+#include "harness/cli/explore_rows.h"
 #include "harness/cli/suite_console.h"
 #include "harness/cli/suite_rows.h"
 #include "harness/run/run_directory.h"
 #include "harness/suite/merge.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
+#include "reports/suite/coverage.h"
 #include "reports/suite/night_pages.h"
 #include "targets/registry.h"
 
@@ -84,7 +86,7 @@ bool WaitsToBeResumed(const fs::path& directory, const Suite& suite,
 
 fs::path DefaultNightDirectory(const Suite& suite, const SuiteArguments& arguments) {
   const fs::path parent =
-      fs::path("store/suites") /
+      fs::path(arguments.store) / "suites" /
       (FolderName(suite.name) +
        (arguments.shard.empty() ? "" : "-shard-" + FolderName(arguments.shard)));
   return WaitsToBeResumed(parent / "latest", suite, arguments) ? parent / "latest"
@@ -106,6 +108,12 @@ int ListSuiteRuns(const Suite& suite, const Night& night, int jobs) {
   size_t runs = 0;
   double seconds = 0;
   for (size_t i = 0; i < seeds.size(); ++i) {
+    if (const double budget = suite.tests[i].explore; budget > 0) {
+      std::cout << night.tests[i].name << ": explores " << night.tests[i].arguments << " for "
+                << ShortTime(1000 * budget) << "\n";
+      seconds += budget * jobs;
+      continue;
+    }
     for (const uint64_t seed : seeds[i]) {
       std::cout << night.tests[i].name << ": " << night.tests[i].command << " --seed " << seed
                 << "\n";
@@ -126,7 +134,11 @@ void SayResumed(const Night& night, const fs::path& directory) {
 }
 
 std::string SuiteResultLine(const NightRun& run) {
-  return Printable(std::string(StatusName(run.status)) + ": " + run.test + ", seed " +
+  if (!run.explored.shrunk.is_null())
+    return Printable("shrinking: " + TextAt(run.explored.shrunk, "summary")) + "\n";
+  const std::string trial = TrialInBrief(run.explored);
+  return Printable(std::string(StatusName(run.status)) + ": " + run.test +
+                   (trial.empty() ? "" : " (" + trial + ")") + ", seed " +
                    std::to_string(run.seed) + (run.alone ? ", repeated alone" : "") + ", " +
                    ShortTime(1000 * run.alone.value_or(run.first).seconds) +
                    (run.causes.empty() ? "" : ": " + run.causes[0])) +
@@ -140,15 +152,25 @@ std::string NightEnding(const NightDigest& digest, const fs::path& directory) {
 }  // namespace
 
 int RunSuiteFile(const SuiteArguments& arguments) {
+  return RunSuite(ChosenSuite(arguments), arguments);
+}
+
+int RunSuite(Suite suite, const SuiteArguments& arguments) {
   NightOptions options;
   options.jobs = arguments.jobs;
+  if (options.jobs > 1 && std::ranges::any_of(suite.tests, &SuiteTest::alone)) {
+    std::cerr << "cleave: note: one job, because the faults of one run would strike the others\n";
+    options.jobs = 1;
+  }
   if (!arguments.budget.empty())
     options.budget = static_cast<double>(ParseDuration(arguments.budget)) / 1e9;
   const std::optional<Night> earlier = EarlierNight(arguments);
   if (earlier) options.earlier = &*earlier;
-  const Suite suite = ChosenSuite(arguments);
+  AddSearches(arguments, &suite);
   Night night = PlanShard(suite, arguments, NewNightSeed(!arguments.shard.empty()));
   if (arguments.list) return ListSuiteRuns(suite, night, arguments.jobs);
+  Suite agreed = suite;  // The commands on the page ask again.
+  RequireSuiteConsent(&agreed, arguments.yes);
 
   const NightDirectory directory(arguments.output.empty() ? DefaultNightDirectory(suite, arguments)
                                                           : fs::path(arguments.output));
@@ -163,7 +185,7 @@ int RunSuiteFile(const SuiteArguments& arguments) {
   options.on_result = [&console](size_t, const NightRun& run) {
     console.Print(SuiteResultLine(run));
   };
-  RunNight(suite, directory, options, &night);
+  RunNight(agreed, directory, options, &night);
   const NightDigest digest = DigestNight(night, options.earlier);
   console.Print(NightEnding(digest, directory.path()));
   if (digest.not_run > 0 && !night.out_of_budget) {

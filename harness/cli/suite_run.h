@@ -4,17 +4,21 @@
 #include <string>
 #include <vector>
 
+#include "harness/suite/suite.h"
+
 namespace cleave {
 
 /// As the user typed them; "": not given.
 struct SuiteArguments {
   std::string file, output, against, budget, shard, seed;
+  std::string store = "store";
   std::vector<std::string> only, shards;
   int jobs = 1;
-  bool list = false, quiet = false;
+  bool list = false, quiet = false, yes = false;
 };
 
-/// Both return the exit code.
+/// These return the exit code. The suite must have passed CheckSuiteRows.
+int RunSuite(Suite suite, const SuiteArguments& arguments);
 int RunSuiteFile(const SuiteArguments& arguments);
 int MergeSuiteShards(const SuiteArguments& arguments);
 

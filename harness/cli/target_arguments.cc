@@ -14,17 +14,22 @@ namespace {
 constexpr int kMostOfAFlag = 1'000'000;
 
 /// A run may be repeated from elsewhere, so its command names folders from the root.
-const CLI::Validator& AbsoluteFolder() {
-  static const CLI::Validator kAbsolute(
-      [](std::string& folder) {
-        std::error_code error;
-        const auto path = std::filesystem::canonical(folder, error);
-        if (error || !std::filesystem::is_directory(path)) return "there is no folder " + folder;
-        folder = path;
-        return std::string();
-      },
-      "");
-  return kAbsolute;
+/// With --cluster the folder is on the nodes, and the target looks for it there.
+CLI::Validator AbsoluteFolder(const CLI::App& command, const TestArguments& arguments) {
+  const auto complete = [&command, &arguments](std::string& folder) {
+    const CLI::Option* cluster = command.get_option_no_throw("--cluster");
+    if (cluster != nullptr ? cluster->count() > 0 : !arguments.options.cluster.empty()) {
+      if (!folder.starts_with('/')) return "give the whole path of " + folder + " on the nodes";
+      folder = (std::filesystem::path(folder) / "").parent_path();
+      return std::string();
+    }
+    std::error_code error;
+    const auto path = std::filesystem::canonical(folder, error);
+    if (error || !std::filesystem::is_directory(path)) return "there is no folder " + folder;
+    folder = path;
+    return std::string();
+  };
+  return {complete, ""};
 }
 
 /// Adds the option for a target's flag. Targets that share a flag share one option, whose help
@@ -52,7 +57,7 @@ void AddTargetFlag(CLI::App& command, const std::string& target, const TargetFla
   } else if (!flag.folder.empty()) {
     command.add_option(name, value, target + meaning)
         ->type_name(flag.folder)
-        ->transform(AbsoluteFolder());
+        ->transform(AbsoluteFolder(command, arguments));
   } else {
     command.add_flag(name, value, target + meaning);
   }
@@ -89,11 +94,13 @@ std::map<std::string, std::string> TargetFlagsOf(const TestArguments& arguments)
   return flags;
 }
 
-std::map<std::string, std::string> UpgradeFlagsOf(const std::string& options) {
+std::map<std::string, std::string> UpgradeFlagsOf(const TestArguments& given) {
+  const std::string& options = given.upgrade;
   if (options.empty()) return {};
   CLI::App command;
   command.set_help_flag();
   TestArguments arguments;
+  arguments.options.cluster = given.options.cluster;
   AddTargetOptions(&command, &arguments);
   try {
     command.parse(options);

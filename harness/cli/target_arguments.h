@@ -17,6 +17,6 @@ void AddTargetOptions(CLI::App* command, TestArguments* arguments);
 std::map<std::string, std::string> TargetFlagsOf(const TestArguments& arguments);
 
 /// The same for the text of --upgrade, e.g. "--bin /opt/etcd-3.5". Throws UsageError.
-std::map<std::string, std::string> UpgradeFlagsOf(const std::string& options);
+std::map<std::string, std::string> UpgradeFlagsOf(const TestArguments& given);
 
 }  // namespace cleave

@@ -19,7 +19,8 @@ std::shared_ptr<const TargetInfo> TargetAskedAbout(const CLI::App& command) {
 }
 
 std::string ChoicesOfFlag(const TargetFlag& flag) {
-  return Join(flag.values, "|") + " (default: " + flag.values.front() + ")";
+  return (flag.any.empty() ? Join(flag.values, "|") : flag.any) +
+         " (default: " + flag.values.front() + ")";
 }
 
 void ShowOnlyOptionsOf(const TargetInfo& target, CLI::App* command) {

@@ -52,6 +52,7 @@ void AddTest(CLI::App& app, Action* action) {
       "  cleave test etcd --serializable --seed 7\n"
       "  cleave test redis-sentinel --nodes 3 --workload set --wait 2\n"
       "  cleave test postgres --workload append --isolation repeatable-read\n"
+      "  cleave test postgres --connect postgresql://me@db1/scratch --workload append\n"
       "  cleave test example-store --nemesis partition --set quorum=2\n"
       "  cleave test --target mystore.json --nemesis partition\n"
       "  cleave test raft --schedule store/latest/schedule.json");

@@ -96,9 +96,9 @@ TEST(Usage, NumbersAndDurationsOutOfRangeAreRefused) {
 }
 
 TEST(Usage, EveryCommandHasHelpWithAnExample) {
-  for (const char* command :
-       {"demo", "test", "check", "verify", "report", "compare", "list", "doctor", "gallery",
-        "gallery run", "install", "selftest", "bench", "fuzz", "suite", "suite merge", "trend"}) {
+  for (const char* command : {"demo", "test", "check", "verify", "report", "compare", "list",
+                              "doctor", "gallery", "gallery run", "install", "selftest", "bench",
+                              "fuzz", "suite", "suite merge", "trend", "replay", "shrink"}) {
     const ProgramResult result = RunCleave(std::string(command) + " --help");
     EXPECT_EQ(result.exit_code, 0) << command;
     EXPECT_NE(result.output.find("Example"), std::string::npos) << result.output;

@@ -3,8 +3,11 @@
 #include "harness/cluster/cluster_test_main.h"
 
 #include <gtest/gtest.h>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
 
 #include "harness/cluster/machine_test.h"
+#include "harness/cluster/netlink.h"
 #include "harness/cluster/node_init.h"
 #include "harness/cluster/private_namespaces.h"
 
@@ -12,6 +15,16 @@ namespace cleave {
 namespace {
 
 std::string why_no_cluster;
+
+/// Loopback is down in a new namespace, and not every test makes a cluster that brings it up.
+int RunWithLoopback() {
+  ifinfomsg link = {};
+  link.ifi_index = 1;
+  link.ifi_flags = link.ifi_change = IFF_UP;
+  NetlinkRequest request(RTM_NEWLINK, 0, link);
+  NetlinkSocket().Send(request, "bringing loopback up");
+  return RUN_ALL_TESTS();
+}
 
 }  // namespace
 
@@ -24,7 +37,7 @@ int main(int argc, char** argv) {
   testing::InitGoogleTest(&argc, argv);
   if (GTEST_FLAG_GET(list_tests)) return RUN_ALL_TESTS();
   try {
-    return cleave::EnterPrivateNamespaces([] { return RUN_ALL_TESTS(); });
+    return cleave::EnterPrivateNamespaces(cleave::RunWithLoopback);
   } catch (const cleave::NamespaceError& error) {
     if (cleave::WhyNoNamespaces().empty()) throw;
     cleave::why_no_cluster = error.what();

@@ -9,11 +9,13 @@
 
 namespace cleave {
 
+inline constexpr size_t kEthernetHeader = 14;
+
 /// Flips one bit behind the Ethernet header. The checksum no longer fits, so the receiver drops the
 /// packet.
 void FlipBit(std::span<uint8_t> frame, Random& random);
 
-/// Exchanges two neighbouring 16-bit words of what a TCP segment or UDP datagram over IPv4 carries.
+/// Exchanges two neighbouring 16-bit words of what a TCP segment or UDP datagram carries.
 /// The checksum is their sum and still fits, so the receiver takes the data as it is. Returns false
 /// if no two neighbours differ.
 bool SwapWords(std::span<uint8_t> frame, Random& random);

@@ -30,6 +30,24 @@ void SetOffloading(const std::vector<ScopedFd>& namespaces, bool on) {
   }
 }
 
+/// Copies of what enters the bridge, which must drop the originals.
+class BridgeWire : public Wire {
+ public:
+  int fd() const override { return socket_.fd(); }
+  std::optional<Frame> Next() override {
+    const auto frame = socket_.Next();
+    if (!frame) return std::nullopt;
+    return Frame{frame->interface - LocalNetwork::Port(0), frame->bytes, nullptr};
+  }
+  bool IsFor(int node, Bytes frame) const override { return LocalNetwork::IsFor(node, frame); }
+  void Send(int to, Bytes frame, const Ticket&) override {
+    socket_.Send(LocalNetwork::Port(to), frame);
+  }
+
+ private:
+  PacketSocket socket_;
+};
+
 }  // namespace
 
 /// The bridge drops the originals before the relay sees copies, and until it sees no more. So no
@@ -42,7 +60,7 @@ void LocalNetwork::Disturb(const Disturbance& disturbance, std::span<const Link>
     relayed.insert(links.begin(), links.end());
     SetLinks("relayed", std::vector<Link>(relayed.begin(), relayed.end()));
     if (!relay_) {
-      relay_ = std::make_unique<PacketRelay>(disturbed_);
+      relay_ = std::make_unique<PacketRelay>(disturbed_, std::make_shared<BridgeWire>());
       relay_->Cut(CutLinks());
     }
   }

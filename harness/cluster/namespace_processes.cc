@@ -55,15 +55,20 @@ std::optional<ProcessStat> ReadStat(const fs::path& task) {
   const size_t end = text.rfind(") ");
   if (end == std::string::npos) return std::nullopt;
   char state = 0;
-  long user = 0, system = 0, pages = 0;
-  const int fields = sscanf(
-      text.c_str() + end + 2,
-      "%c %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %ld %ld %*s %*s %*s %*s %*s %*s %*s %*s %ld",
-      &state, &user, &system, &pages);
-  if (fields != 4) return std::nullopt;
+  long user = 0, system = 0, pages = 0, started = 0;
+  int parent = 0, threads = 0;
+  const int fields =
+      sscanf(text.c_str() + end + 2,
+             "%c %d %*s %*s %*s %*s %*s %*s %*s %*s %*s %ld %ld %*s %*s %*s %*s %d %*s %ld %*s %ld",
+             &state, &parent, &user, &system, &threads, &started, &pages);
+  if (fields != 7) return std::nullopt;
   static const long kTicks = sysconf(_SC_CLK_TCK), kPage = sysconf(_SC_PAGESIZE);
-  return ProcessStat{state, std::chrono::nanoseconds((user + system) * (1'000'000'000 / kTicks)),
-                     static_cast<uint64_t>(pages) * kPage};
+  return ProcessStat{state,
+                     std::chrono::nanoseconds((user + system) * (1'000'000'000 / kTicks)),
+                     static_cast<uint64_t>(pages) * kPage,
+                     parent,
+                     threads,
+                     started};
 }
 
 /// The process, with the state of a thread that is not stopped if there is one.
@@ -107,11 +112,17 @@ std::vector<pid_t> ProcessesIn(ino_t pid_namespace) {
   return members;
 }
 
+std::vector<pid_t> AllProcesses() { return Numbers("/proc"); }
+
 std::optional<ProcessStat> StatOf(pid_t pid) { return ReadStat(Proc(pid)); }
 
 std::vector<ProcessState> NamespaceProcesses(pid_t init) {
+  return StatesOfProcesses(Members(init));
+}
+
+std::vector<ProcessState> StatesOfProcesses(const std::vector<pid_t>& pids) {
   std::vector<ProcessState> processes;
-  for (pid_t pid : Members(init)) {
+  for (pid_t pid : pids) {
     const std::optional<ProcessStat> process = StatOfAllThreads(pid);
     if (process) processes.push_back({pid, process->state, CommandOf(pid), process->memory});
   }
@@ -119,10 +130,15 @@ std::vector<ProcessState> NamespaceProcesses(pid_t init) {
 }
 
 void StopNamespace(pid_t init, std::chrono::milliseconds deadline) {
+  StopProcesses([init] { return Members(init); }, deadline);
+}
+
+void StopProcesses(const std::function<std::vector<pid_t>()>& list,
+                   std::chrono::milliseconds deadline) {
   const auto end = std::chrono::steady_clock::now() + deadline;
   for (;;) {
     bool all_stopped = true;
-    for (pid_t pid : Members(init)) {
+    for (pid_t pid : list()) {
       const std::optional<ProcessStat> process = StatOfAllThreads(pid);
       const char state = process ? process->state : 'X';
       if (state == 'T' || state == 'Z' || state == 'X') continue;

@@ -63,6 +63,13 @@ void NetlinkSocket::Send(NetlinkRequest& request, const std::string& what) {
   Exchange({&request, 1}, what);
 }
 
+void NetlinkSocket::Post(NetlinkRequest& request) {
+  std::vector<char>& message = request.Finish();
+  const uint16_t flags = NLM_F_REQUEST;
+  memcpy(&message[offsetof(nlmsghdr, nlmsg_flags)], &flags, sizeof flags);
+  (void)!send(fd_.get(), message.data(), message.size(), 0);
+}
+
 /// The kernel answers within send, and queues the next part of a dump within recv. So an empty
 /// queue means the end, however many acknowledgements this kernel sends for a batch.
 std::vector<std::string> NetlinkSocket::Exchange(std::span<NetlinkRequest> requests,

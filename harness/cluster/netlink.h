@@ -51,6 +51,9 @@ class NetlinkSocket {
   void Send(NetlinkRequest& request, const std::string& what);
   /// Sends the requests in one datagram, and returns the payloads of all answers that have data.
   std::vector<std::string> Exchange(std::span<NetlinkRequest> requests, const std::string& what);
+  /// Sends without asking for an acknowledgement, and leaves the answers to the reader of fd().
+  void Post(NetlinkRequest& request);
+  int fd() const { return fd_.get(); }
 
  private:
   ScopedFd fd_;

@@ -6,6 +6,7 @@
 #include <endian.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nf_tables_compat.h>
 #include <linux/netfilter/nfnetlink.h>
 
 #include <algorithm>
@@ -19,45 +20,39 @@ constexpr size_t kLinksPerMessage = 3000;
 constexpr size_t kLinksPerTransaction = 3 * kLinksPerMessage;
 constexpr uint32_t kBridgeForwardHook = 2;  // NF_BR_FORWARD, whose header clashes with glibc's
 
-NetlinkRequest TableMessage(uint16_t type, uint16_t flags = 0) {
-  NetlinkRequest request(NFNL_SUBSYS_NFTABLES << 8 | type, flags,
-                         nfgenmsg{NFPROTO_BRIDGE, NFNETLINK_V0, 0});
-  request.Add(NFTA_TABLE_NAME, "cleave");  // every kind of message names its table by attribute 1
-  return request;
+/// Two calls of End close it.
+NetlinkRequest& Expression(NetlinkRequest& rule, const char* name) {
+  return rule.Begin(NFTA_LIST_ELEM).Add(NFTA_EXPR_NAME, name).Begin(NFTA_EXPR_DATA);
 }
 
-NetlinkRequest ElementMessage(uint16_t type, uint16_t flags, const std::string& set) {
-  return TableMessage(type, flags).Add(NFTA_SET_ELEM_LIST_SET, set);
-}
-
-NetlinkRequest DropRule(const std::string& set) {
-  NetlinkRequest rule = TableMessage(NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND);
-  const auto expression = [&rule](const char* name) -> NetlinkRequest& {
-    return rule.Begin(NFTA_LIST_ELEM).Add(NFTA_EXPR_NAME, name).Begin(NFTA_EXPR_DATA);
-  };
-  const auto load = [&](uint32_t key, uint32_t into) {
-    expression("meta").Add(NFTA_META_KEY, htonl(key)).Add(NFTA_META_DREG, htonl(into)).End().End();
-  };
-  rule.Add(NFTA_RULE_CHAIN, set).Begin(NFTA_RULE_EXPRESSIONS);
-  load(NFT_META_IIF, NFT_REG32_00);
-  load(NFT_META_OIF, NFT_REG32_01);
-  expression("lookup").Add(NFTA_LOOKUP_SET, set).Add(NFTA_LOOKUP_SREG, htonl(NFT_REG32_00));
+void LoadMeta(NetlinkRequest& rule, uint32_t key, uint32_t into = NFT_REG32_00) {
+  Expression(rule, "meta").Add(NFTA_META_KEY, htonl(key)).Add(NFTA_META_DREG, htonl(into));
   rule.End().End();
-  expression("counter").End().End();
-  expression("immediate").Add(NFTA_IMMEDIATE_DREG, htonl(NFT_REG_VERDICT));
-  rule.Begin(NFTA_IMMEDIATE_DATA).Begin(NFTA_DATA_VERDICT).Add(NFTA_VERDICT_CODE, htonl(NF_DROP));
+}
+
+void LoadFromHeader(NetlinkRequest& rule, uint32_t offset, uint32_t size,
+                    uint32_t header = NFT_PAYLOAD_NETWORK_HEADER) {
+  Expression(rule, "payload").Add(NFTA_PAYLOAD_BASE, htonl(header));
+  rule.Add(NFTA_PAYLOAD_OFFSET, htonl(offset)).Add(NFTA_PAYLOAD_LEN, htonl(size));
+  rule.Add(NFTA_PAYLOAD_DREG, htonl(NFT_REG32_00)).End().End();
+}
+
+void CompareLoaded(NetlinkRequest& rule, uint32_t relation, const void* value, size_t size) {
+  Expression(rule, "cmp").Add(NFTA_CMP_SREG, htonl(NFT_REG32_00)).Add(NFTA_CMP_OP, htonl(relation));
+  rule.Begin(NFTA_CMP_DATA).Add(NFTA_DATA_VALUE, value, size).End().End().End();
+}
+
+void LookUpLoaded(NetlinkRequest& rule, const std::string& set) {
+  Expression(rule, "lookup").Add(NFTA_LOOKUP_SET, set).Add(NFTA_LOOKUP_SREG, htonl(NFT_REG32_00));
+  rule.End().End();
+}
+
+NetlinkRequest EndRule(NetlinkRequest rule, uint32_t verdict) {
+  Expression(rule, "counter").End().End();
+  Expression(rule, "immediate").Add(NFTA_IMMEDIATE_DREG, htonl(NFT_REG_VERDICT));
+  rule.Begin(NFTA_IMMEDIATE_DATA).Begin(NFTA_DATA_VERDICT).Add(NFTA_VERDICT_CODE, htonl(verdict));
   rule.End().End().End().End();
   return rule.End();
-}
-
-NetlinkRequest NewElements(const std::string& set, std::span<const PortPair> links) {
-  NetlinkRequest request = ElementMessage(NFT_MSG_NEWSETELEM, NLM_F_CREATE, set);
-  request.Begin(NFTA_SET_ELEM_LIST_ELEMENTS);
-  for (const PortPair& link : links) {
-    request.Begin(NFTA_LIST_ELEM).Begin(NFTA_SET_ELEM_KEY);
-    request.Add(NFTA_DATA_VALUE, &link, sizeof link).End().End();
-  }
-  return request.End();
 }
 
 template <class T>
@@ -70,6 +65,53 @@ T AttributeAs(std::string_view bytes) {
 
 }  // namespace
 
+NetlinkRequest Nftables::TableMessage(uint16_t type, uint16_t flags) const {
+  NetlinkRequest request(NFNL_SUBSYS_NFTABLES << 8 | type, flags,
+                         nfgenmsg{family_, NFNETLINK_V0, 0});
+  request.Add(NFTA_TABLE_NAME, table_);  // every kind of message names its table by attribute 1
+  return request;
+}
+
+NetlinkRequest Nftables::ElementMessage(uint16_t type, uint16_t flags,
+                                        const std::string& set) const {
+  return TableMessage(type, flags).Add(NFTA_SET_ELEM_LIST_SET, set);
+}
+
+NetlinkRequest Nftables::NewElements(const std::string& set,
+                                     std::span<const std::string> keys) const {
+  NetlinkRequest request = ElementMessage(NFT_MSG_NEWSETELEM, NLM_F_CREATE, set);
+  request.Begin(NFTA_SET_ELEM_LIST_ELEMENTS);
+  for (const std::string& key : keys) {
+    request.Begin(NFTA_LIST_ELEM).Begin(NFTA_SET_ELEM_KEY);
+    request.Add(NFTA_DATA_VALUE, key.data(), key.size()).End().End();
+  }
+  return request.End();
+}
+
+NetlinkRequest Nftables::NewOwnedTable() const {
+  return TableMessage(NFT_MSG_NEWTABLE, NLM_F_CREATE | NLM_F_EXCL)
+      .Add(NFTA_TABLE_FLAGS, htonl(NFT_TABLE_F_OWNER));
+}
+
+NetlinkRequest Nftables::NewSet(const std::string& name, uint32_t id, size_t key,
+                                uint32_t size) const {
+  NetlinkRequest set = TableMessage(NFT_MSG_NEWSET, NLM_F_CREATE);
+  set.Add(NFTA_SET_NAME, name).Add(NFTA_SET_ID, htonl(id)).Add(NFTA_SET_KEY_LEN, htonl(key));
+  // A set without a size is rehashed in the background, and a dump may then miss elements.
+  return set.Begin(NFTA_SET_DESC).Add(NFTA_SET_DESC_SIZE, htonl(size)).End();
+}
+
+NetlinkRequest Nftables::NewChain(const std::string& name, uint32_t hook, uint32_t priority) const {
+  NetlinkRequest chain = TableMessage(NFT_MSG_NEWCHAIN, NLM_F_CREATE);
+  chain.Add(NFTA_CHAIN_NAME, name).Add(NFTA_CHAIN_TYPE, "filter").Begin(NFTA_CHAIN_HOOK);
+  return chain.Add(NFTA_HOOK_HOOKNUM, htonl(hook)).Add(NFTA_HOOK_PRIORITY, htonl(priority)).End();
+}
+
+NetlinkRequest Nftables::BeginRule(const std::string& set) const {
+  NetlinkRequest rule = TableMessage(NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND);
+  return rule.Add(NFTA_RULE_CHAIN, set).Begin(NFTA_RULE_EXPRESSIONS);
+}
+
 void Nftables::Commit(std::vector<NetlinkRequest> changes, const std::string& what) {
   const nfgenmsg batch = {AF_UNSPEC, NFNETLINK_V0, htons(NFNL_SUBSYS_NFTABLES)};
   changes.emplace(changes.begin(), NFNL_MSG_BATCH_BEGIN, 0, batch);
@@ -80,44 +122,144 @@ void Nftables::Commit(std::vector<NetlinkRequest> changes, const std::string& wh
 void Nftables::Create(const std::vector<std::string>& sets, uint32_t most_links) {
   std::vector<NetlinkRequest> changes = {TableMessage(NFT_MSG_NEWTABLE, NLM_F_CREATE)};
   for (uint32_t i = 0; i < sets.size(); ++i) {
-    NetlinkRequest set = TableMessage(NFT_MSG_NEWSET, NLM_F_CREATE);
-    set.Add(NFTA_SET_NAME, sets[i]).Add(NFTA_SET_ID, htonl(i + 1));
-    set.Add(NFTA_SET_KEY_LEN, htonl(sizeof(PortPair)));
-    // A set without a size is rehashed in the background, and a dump may then miss elements.
-    set.Begin(NFTA_SET_DESC).Add(NFTA_SET_DESC_SIZE, htonl(most_links)).End();
-    NetlinkRequest chain = TableMessage(NFT_MSG_NEWCHAIN, NLM_F_CREATE);
-    chain.Add(NFTA_CHAIN_NAME, sets[i]).Add(NFTA_CHAIN_TYPE, "filter").Begin(NFTA_CHAIN_HOOK);
-    chain.Add(NFTA_HOOK_HOOKNUM, htonl(kBridgeForwardHook)).Add(NFTA_HOOK_PRIORITY, htonl(i)).End();
-    changes.insert(changes.end(), {set, chain, DropRule(sets[i])});
+    NetlinkRequest rule = BeginRule(sets[i]);
+    LoadMeta(rule, NFT_META_IIF);
+    LoadMeta(rule, NFT_META_OIF, NFT_REG32_01);
+    LookUpLoaded(rule, sets[i]);
+    changes.push_back(NewSet(sets[i], i + 1, sizeof(PortPair), most_links));
+    changes.push_back(NewChain(sets[i], kBridgeForwardHook, i));
+    changes.push_back(EndRule(rule, NF_DROP));
   }
   Commit(std::move(changes), "making a table of the bridge family");
+}
+
+void Nftables::CreateOnHost(const std::vector<std::string>& sets, uint32_t peers,
+                            std::string_view own) {
+  constexpr int kPriority = -450;  // before connection tracking and NAT
+  family_ = own.size() == 4 ? NFPROTO_IPV4 : NFPROTO_IPV6;
+  const uint32_t type = own.size() == 4 ? 7 : 8;  // by which `nft list` prints addresses
+  std::vector<NetlinkRequest> changes = {NewOwnedTable()};
+  for (uint32_t i = 0; i < sets.size(); ++i) {
+    changes.push_back(
+        NewSet(sets[i], i + 1, own.size(), peers).Add(NFTA_SET_KEY_TYPE, htonl(type)));
+    changes.push_back(NewChain(sets[i], NF_INET_PRE_ROUTING, kPriority + i));
+  }
+  Commit(std::move(changes), "making a table");
+}
+
+NetlinkRequest Nftables::MatchArrivals(const std::string& set, std::string_view own) const {
+  NetlinkRequest rule = BeginRule(set);
+  const uint32_t loopback = 1, size = own.size(), source = size == 4 ? 12 : 8;
+  LoadMeta(rule, NFT_META_IIF);
+  CompareLoaded(rule, NFT_CMP_NEQ, &loopback, sizeof loopback);
+  if (family_ == NFPROTO_IPV6) {  // Without neighbour discovery, a one-way cut would cut both ways.
+    const uint8_t icmp = IPPROTO_ICMPV6;
+    LoadMeta(rule, NFT_META_L4PROTO);
+    CompareLoaded(rule, NFT_CMP_NEQ, &icmp, sizeof icmp);
+  }
+  LoadFromHeader(rule, source + size, size);
+  CompareLoaded(rule, NFT_CMP_EQ, own.data(), own.size());
+  LoadFromHeader(rule, source, size);
+  LookUpLoaded(rule, set);
+  return rule;
+}
+
+void Nftables::DropArrivals(const std::string& set, std::string_view own) {
+  Commit({EndRule(MatchArrivals(set, own), NF_DROP)}, "adding a rule");
+}
+
+/// A kernel may have the target of iptables, the expression of nftables, or both.
+void Nftables::QueueArrivals(const std::string& set, std::string_view own, uint16_t queue) {
+  NetlinkRequest target = MatchArrivals(set, own), native = target;
+  const uint16_t padded[4] = {queue}, number = htons(queue);
+  Expression(target, "target").Add(NFTA_TARGET_NAME, "NFQUEUE").Add(NFTA_TARGET_REV, uint32_t{0});
+  target.Add(NFTA_TARGET_INFO, padded, sizeof padded).End().End().End();
+  Expression(native, "queue").Add(NFTA_QUEUE_NUM, &number, sizeof number).End().End().End();
+  try {
+    Commit({target}, "queueing packets");
+  } catch (const std::system_error&) {
+    Commit({native}, "queueing packets");
+  }
+}
+
+/// What this table accepts, the host's other tables may still drop.
+void Nftables::CreatePortFilter(std::span<const std::string> admitted) {
+  constexpr uint32_t kPortType = 13, kMostPorts = 1024, kLoopbackIndex = 1;
+  const std::string name = "ports";
+  family_ = NFPROTO_INET;
+  std::vector<NetlinkRequest> changes = {NewOwnedTable(), NewChain(name, NF_INET_LOCAL_IN, 0)};
+  changes.push_back(NewSet(name, 1, 2, kMostPorts).Add(NFTA_SET_KEY_TYPE, htonl(kPortType)));
+  const auto match = [&](uint32_t key, auto value) {
+    NetlinkRequest rule = BeginRule(name);
+    LoadMeta(rule, key);
+    CompareLoaded(rule, NFT_CMP_EQ, &value, sizeof value);
+    return rule;
+  };
+  changes.push_back(EndRule(match(NFT_META_IIF, kLoopbackIndex), NF_ACCEPT));
+  for (const std::string& address : admitted) {
+    const uint8_t family = address.size() == 4 ? NFPROTO_IPV4 : NFPROTO_IPV6;
+    NetlinkRequest rule = match(NFT_META_NFPROTO, family);
+    LoadFromHeader(rule, address.size() == 4 ? 12 : 8, address.size());
+    CompareLoaded(rule, NFT_CMP_EQ, address.data(), address.size());
+    changes.push_back(EndRule(rule, NF_ACCEPT));
+  }
+  for (const uint8_t protocol : {IPPROTO_TCP, IPPROTO_UDP}) {
+    NetlinkRequest rule = match(NFT_META_L4PROTO, protocol);
+    LoadFromHeader(rule, 2, 2, NFT_PAYLOAD_TRANSPORT_HEADER);
+    LookUpLoaded(rule, name);
+    changes.push_back(EndRule(rule, NF_DROP));
+  }
+  Commit(std::move(changes), "making a table");
+}
+
+bool Nftables::Exists() {
+  NetlinkRequest request = TableMessage(NFT_MSG_GETTABLE);
+  try {
+    return !netlink_.Exchange({&request, 1}, "looking for the table").empty();
+  } catch (const std::system_error&) {
+    return false;
+  }
 }
 
 void Nftables::Delete() { Commit({TableMessage(NFT_MSG_DELTABLE)}, "deleting the table"); }
 
 void Nftables::Replace(const std::string& set, std::span<const PortPair> links) {
+  std::vector<std::string> keys;
+  for (const PortPair& link : links) {
+    keys.emplace_back(reinterpret_cast<const char*>(&link), sizeof link);
+  }
+  ReplaceKeys(set, keys);
+}
+
+void Nftables::ReplaceKeys(const std::string& set, std::span<const std::string> keys) {
   const std::string what = "changing the set " + set;
   // A deletion without elements flushes the set.
   std::vector<NetlinkRequest> changes = {ElementMessage(NFT_MSG_DELSETELEM, 0, set)};
-  for (size_t at = 0; at < links.size(); at += kLinksPerMessage) {
+  for (size_t at = 0; at < keys.size(); at += kLinksPerMessage) {
     if (at > 0 && at % kLinksPerTransaction == 0) Commit(std::exchange(changes, {}), what);
-    const size_t count = std::min(kLinksPerMessage, links.size() - at);
-    changes.push_back(NewElements(set, links.subspan(at, count)));
+    const size_t count = std::min(kLinksPerMessage, keys.size() - at);
+    changes.push_back(NewElements(set, keys.subspan(at, count)));
   }
   Commit(std::move(changes), what);
 }
 
 std::vector<PortPair> Nftables::List(const std::string& set) {
-  NetlinkRequest request = ElementMessage(NFT_MSG_GETSETELEM, NLM_F_DUMP, set);
   std::vector<PortPair> links;
+  for (const std::string& key : ListKeys(set)) links.push_back(AttributeAs<PortPair>(key));
+  return links;
+}
+
+std::vector<std::string> Nftables::ListKeys(const std::string& set) {
+  NetlinkRequest request = ElementMessage(NFT_MSG_GETSETELEM, NLM_F_DUMP, set);
+  std::vector<std::string> keys;
   for (const std::string_view answer : netlink_.Exchange({&request, 1}, "listing " + set)) {
     for (const std::string_view key : NetlinkAttributes(
              answer.substr(sizeof(nfgenmsg)),
              {NFTA_SET_ELEM_LIST_ELEMENTS, NFTA_LIST_ELEM, NFTA_SET_ELEM_KEY, NFTA_DATA_VALUE})) {
-      links.push_back(AttributeAs<PortPair>(key));
+      keys.emplace_back(key);
     }
   }
-  return links;
+  return keys;
 }
 
 uint64_t Nftables::DroppedPackets(const std::string& set) {

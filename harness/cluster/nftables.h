@@ -4,6 +4,11 @@
 //
 //   set NAME { type iface_index . iface_index; }
 //   chain NAME { type filter hook forward priority N; iif . oif @NAME counter drop; }
+//
+// On a host, the table has the flag "owner", so it ends with this object. Each set of peers is:
+//
+//   set NAME { type ipv4_addr; }
+//   chain NAME { type filter hook prerouting priority N; iif != lo ip daddr OWN ip saddr @NAME … }
 #pragma once
 
 #include <cstdint>
@@ -24,6 +29,8 @@ struct PortPair {
 /// methods throw std::system_error when the kernel refuses.
 class Nftables {
  public:
+  explicit Nftables(std::string table = "cleave") : table_(std::move(table)) {}
+
   /// Makes the table with these empty sets. The first set that holds a packet's link counts it.
   void Create(const std::vector<std::string>& sets, uint32_t most_links);
   void Delete();
@@ -32,10 +39,34 @@ class Nftables {
   std::vector<PortPair> List(const std::string& set);
   uint64_t DroppedPackets(const std::string& set);
 
+  /// In place of Create. `own` is the host's address, and the keys are those of peers: 4 or 16
+  /// bytes. The sets do nothing until they get a rule.
+  void CreateOnHost(const std::vector<std::string>& sets, uint32_t peers, std::string_view own);
+  void DropArrivals(const std::string& set, std::string_view own);
+  void QueueArrivals(const std::string& set, std::string_view own, uint16_t queue);
+  /// In place of Create. Drops TCP and UDP to ports in the set "ports" (big-endian), unless they
+  /// come from this host or an admitted address.
+  void CreatePortFilter(std::span<const std::string> admitted);
+  void ReplaceKeys(const std::string& set, std::span<const std::string> keys);
+  std::vector<std::string> ListKeys(const std::string& set);
+  /// Whether the table is there, whoever made it.
+  bool Exists();
+
  private:
+  NetlinkRequest TableMessage(uint16_t type, uint16_t flags = 0) const;
+  NetlinkRequest ElementMessage(uint16_t type, uint16_t flags, const std::string& set) const;
+  NetlinkRequest NewElements(const std::string& set, std::span<const std::string> keys) const;
+  NetlinkRequest NewOwnedTable() const;
+  NetlinkRequest NewSet(const std::string& name, uint32_t id, size_t key, uint32_t size) const;
+  NetlinkRequest NewChain(const std::string& name, uint32_t hook, uint32_t priority) const;
+  /// These leave the list of expressions open.
+  NetlinkRequest BeginRule(const std::string& set) const;
+  NetlinkRequest MatchArrivals(const std::string& set, std::string_view own) const;
   void Commit(std::vector<NetlinkRequest> changes, const std::string& what);
 
+  std::string table_;
   NetlinkSocket netlink_{NETLINK_NETFILTER};
+  uint8_t family_ = 7;  // NFPROTO_BRIDGE
 };
 
 }  // namespace cleave

@@ -11,6 +11,7 @@
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 
 #include <filesystem>
 #include <string>
@@ -106,6 +107,13 @@ void MountOwnRun(int report) {
   for (const fs::path& folder : folders) fs::create_directory(folder, ignored);
 }
 
+/// An agent without root may not join even the net namespace that it is in.
+int JoinNetwork(int net_namespace) {
+  struct stat own = {}, wanted = {};
+  const bool known = stat("/proc/self/ns/net", &own) == 0 && fstat(net_namespace, &wanted) == 0;
+  return known && own.st_ino == wanted.st_ino ? 0 : setns(net_namespace, CLONE_NEWNET);
+}
+
 /// The main function of the node's pid 1.
 [[noreturn]] void RunInit(char** argv, int report) {
   const bool not_root = strcmp(argv[4], "user") == 0;
@@ -143,7 +151,7 @@ int NodeInitMain(int argc, char** argv) {
   const int net_namespace = atoi(argv[2]);
   const int report = atoi(argv[3]);
   fcntl(report, F_SETFD, FD_CLOEXEC);
-  Require(setns(net_namespace, CLONE_NEWNET), report, "joining the node's net namespace");
+  Require(JoinNetwork(net_namespace), report, "joining the node's net namespace");
   close(net_namespace);
   const int own_pid_namespace = open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC);
   Require(unshare(CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWIPC), report,

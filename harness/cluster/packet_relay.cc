@@ -8,7 +8,6 @@
 #include <limits>
 
 #include "harness/cluster/corrupt_packet.h"
-#include "harness/cluster/local_network.h"
 
 namespace cleave {
 namespace {
@@ -28,8 +27,9 @@ int64_t Nanoseconds(std::chrono::nanoseconds time) { return time.count(); }
 
 }  // namespace
 
-PacketRelay::PacketRelay(DisturbedCounts& counts)
+PacketRelay::PacketRelay(DisturbedCounts& counts, std::shared_ptr<Wire> wire)
     : counts_(counts),
+      wire_(std::move(wire)),
       stop_(Checked(eventfd(0, EFD_CLOEXEC), "eventfd")),
       thread_([this] { Run(); }) {}
 
@@ -96,13 +96,13 @@ size_t PacketRelay::Held(std::span<const Link> links) const {
 }
 
 void PacketRelay::Run() {
-  pollfd events[] = {{socket_.fd(), POLLIN, 0}, {stop_.get(), POLLIN, 0}};
+  pollfd events[] = {{wire_->fd(), POLLIN, 0}, {stop_.get(), POLLIN, 0}};
   while (events[1].revents == 0) {
     int64_t wait = kSecond;
     {
       const std::lock_guard lock(mutex_);
       for (int i = 0; i < kBatch; ++i) {
-        const auto frame = socket_.Next();
+        const auto frame = wire_->Next();
         if (!frame) break;
         Take(*frame);
       }
@@ -115,26 +115,25 @@ void PacketRelay::Run() {
 }
 
 /// A frame to all nodes goes to each over its own link.
-void PacketRelay::Take(const PacketSocket::Frame& frame) {
+void PacketRelay::Take(const Wire::Frame& frame) {
   const bool to_all = (frame.bytes[0] & 1) != 0;
   for (auto& [link, state] : links_) {
-    if (LocalNetwork::Port(link.first) != frame.interface || cut_.contains(link)) continue;
-    if (to_all || LocalNetwork::IsFor(link.second, frame.bytes)) Pass(link, state, frame.bytes);
+    if (link.first != frame.from || cut_.contains(link)) continue;
+    if (to_all || wire_->IsFor(link.second, frame.bytes)) Pass(link, state, frame);
   }
 }
 
-void PacketRelay::Pass(const Link& link, State& state, Bytes frame) {
+void PacketRelay::Pass(const Link& link, State& state, const Wire::Frame& frame) {
   const int64_t now = Now();
-  const std::optional<int64_t> due = Due(state, now, frame.size());
+  const std::optional<int64_t> due = Due(state, now, frame.bytes.size());
   if (!due) return;
-  Packet packet = {*due, ++packets_, link, false, {frame.begin(), frame.end()}};
+  Packet packet = {*due,        ++packets_, link, false, {frame.bytes.begin(), frame.bytes.end()},
+                   frame.ticket};
   if (Strikes(state, Disturbance::kReset) != nullptr && TurnIntoReset(packet.frame)) {
     ++counts_[Disturbance::kReset];
     std::vector<uint8_t> back = packet.frame;
     TurnAround(back);
-    if (!cut_.contains({link.second, link.first})) {
-      socket_.Send(LocalNetwork::Port(link.first), back);
-    }
+    if (!cut_.contains({link.second, link.first})) wire_->Send(link.first, back, nullptr);
   }
   if (const Disturbance* corrupt = Strikes(state, Disturbance::kCorrupt)) {
     Random& random = state.rules[Disturbance::kCorrupt]->random;
@@ -228,7 +227,7 @@ void PacketRelay::Release() {
 }
 
 void PacketRelay::Send(const Packet& packet) {
-  socket_.Send(LocalNetwork::Port(packet.link.second), packet.frame);
+  wire_->Send(packet.link.second, packet.frame, packet.ticket);
   uint64_t& newest = links_.at(packet.link).newest_sent;
   if (packet.held_back && packet.number < newest) ++counts_[Disturbance::kReorder];
   newest = std::max(newest, packet.number);

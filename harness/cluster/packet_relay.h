@@ -1,5 +1,4 @@
 // Carries the packets of disturbed links, and delays, loses, repeats or changes them on the way.
-// While it lives, the bridge must drop the originals.
 #pragma once
 
 #include <array>
@@ -14,7 +13,7 @@
 #include <vector>
 
 #include "harness/base/random.h"
-#include "harness/cluster/packet_socket.h"
+#include "harness/cluster/wire.h"
 #include "harness/run/cluster.h"
 
 namespace cleave {
@@ -25,8 +24,8 @@ using DisturbedCounts = std::array<std::atomic<uint64_t>, Disturbance::kKinds>;
 /// A thread of its own does the work. All functions may be called while it runs.
 class PacketRelay {
  public:
-  /// Adds to `counts`. Throws std::system_error if the kernel refuses a packet socket.
-  explicit PacketRelay(DisturbedCounts& counts);
+  /// Adds to `counts`.
+  PacketRelay(DisturbedCounts& counts, std::shared_ptr<Wire> wire);
   /// Sends what still waits, unless it is held back.
   ~PacketRelay();
 
@@ -60,14 +59,15 @@ class PacketRelay {
     Link link;
     bool held_back;
     std::vector<uint8_t> frame;
+    Wire::Ticket ticket;
     bool operator<(const Packet& other) const {  // the queue's top is its largest element
       return std::pair(due, number) > std::pair(other.due, other.number);
     }
   };
 
   void Run();
-  void Take(const PacketSocket::Frame& frame);
-  void Pass(const Link& link, State& state, Bytes frame);
+  void Take(const Wire::Frame& frame);
+  void Pass(const Link& link, State& state, const Wire::Frame& frame);
   /// When the packet is due, after the disturbances that keep the order; nothing if it is lost.
   std::optional<int64_t> Due(State& state, int64_t now, size_t size);
   /// Whether the link flaps and is down now.
@@ -80,7 +80,7 @@ class PacketRelay {
   void Send(const Packet& packet);
 
   DisturbedCounts& counts_;
-  PacketSocket socket_;
+  std::shared_ptr<Wire> wire_;
   ScopedFd stop_;             // an eventfd
   mutable std::mutex mutex_;  // for everything below
   std::map<Link, State> links_;

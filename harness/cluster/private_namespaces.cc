@@ -148,7 +148,6 @@ int ExitCode(int status, const char* who) {
 [[noreturn]] void RunController(const std::function<int()>& inner, const sigset_t& mask) {
   sigprocmask(SIG_SETMASK, &mask, nullptr);
   signal(SIGTTOU, SIG_IGN);  // lets it print from a process group of its own
-  in_private_namespaces = true;
   exit(inner());
 }
 
@@ -170,6 +169,7 @@ int ExitCode(int status, const char* who) {
   problem.Close();
   if (controller == 0) {
     go.Close();
+    in_private_namespaces = true;
     RunController(inner, mask);
   }
   if (controller < 0) _exit(kKilledExitCode);
@@ -183,11 +183,12 @@ std::string ReadAll(int fd) {
   return text;
 }
 
-}  // namespace
+pid_t CloneOnThisNetwork() {
+  const pid_t pid = CloneInto(CLONE_NEWNS | CLONE_NEWPID);
+  return pid >= 0 ? pid : CloneInto(CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUSER);
+}
 
-bool InPrivateNamespaces() { return in_private_namespaces; }
-
-int EnterPrivateNamespaces(const std::function<int()>& inner) {
+int EnterNamespaces(pid_t (*make)(), const std::function<int()>& inner) {
   int go[2], problem[2];
   Checked(pipe2(go, O_CLOEXEC), "pipe");
   ScopedFd go_read(go[0]), go_write(go[1]);
@@ -197,7 +198,7 @@ int EnterPrivateNamespaces(const std::function<int()>& inner) {
   const BlockedSignals blocked;
   signal(SIGCHLD, SIG_DFL);  // if it were ignored, children could not be waited for
 
-  const pid_t pid = CloneIntoPrivateNamespaces();
+  const pid_t pid = make();
   if (pid < 0) Fail(strerror(errno));
   if (pid == 0) {
     go_write.Close();
@@ -218,6 +219,30 @@ int EnterPrivateNamespaces(const std::function<int()>& inner) {
     Fail(failure);
   }
   return ExitCode(RelaySignals(pid), "the first process of the namespaces");
+}
+
+}  // namespace
+
+bool InPrivateNamespaces() { return in_private_namespaces; }
+
+int EnterPrivateNamespaces(const std::function<int()>& inner) {
+  return EnterNamespaces(CloneIntoPrivateNamespaces, inner);
+}
+
+int EnterNamespacesOnThisNetwork(const std::function<int()>& inner) {
+  return EnterNamespaces(CloneOnThisNetwork, inner);
+}
+
+int RunInChild(const std::function<int()>& inner) {
+  fflush(nullptr);
+  const BlockedSignals blocked;
+  signal(SIGCHLD, SIG_DFL);
+  const pid_t caller = getpid(), pid = Checked(fork(), "fork");
+  if (pid != 0) return ExitCode(RelaySignals(pid), "the controller");
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (getppid() != caller) _exit(kKilledExitCode);
+  setpgid(0, 0);
+  RunController(inner, blocked.mask());
 }
 
 }  // namespace cleave

@@ -27,7 +27,14 @@ class NamespaceError : public std::runtime_error {
 /// before any thread starts.
 int EnterPrivateNamespaces(const std::function<int()>& inner);
 
-/// Whether this process runs inside EnterPrivateNamespaces.
+/// The same without a net namespace. Root also stays in its user namespace if it can, and so keeps
+/// its rights over the network.
+int EnterNamespacesOnThisNetwork(const std::function<int()>& inner);
+
+/// The same without any namespace. The child dies with the caller, but its own children do not.
+int RunInChild(const std::function<int()>& inner);
+
+/// Whether this process runs in the namespaces of one of the above.
 bool InPrivateNamespaces();
 
 }  // namespace cleave

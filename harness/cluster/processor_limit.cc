@@ -49,6 +49,16 @@ void ProcessorLimit::Follow(pid_t init) {
   number_ = lives ? status.st_ino : 0;
   init_ = init;
   namespace_ = std::move(opened);
+  NoteUse();
+}
+
+void ProcessorLimit::Follow(std::function<std::vector<pid_t>()> list) {
+  const std::lock_guard lock(mutex_);
+  list_ = std::move(list);
+  NoteUse();
+}
+
+void ProcessorLimit::NoteUse() {
   used_before_.clear();
   for (const pid_t pid : Processes()) {
     if (const auto process = StatOf(pid)) used_before_[pid] = process->used;
@@ -129,6 +139,7 @@ void ProcessorLimit::Look() {
 }
 
 std::vector<pid_t> ProcessorLimit::Processes() const {
+  if (list_) return list_();
   if (number_ == 0) return {};
   std::vector<pid_t> pids = ProcessesIn(number_);
   std::erase(pids, init_);

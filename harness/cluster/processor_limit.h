@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <condition_variable>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <thread>
@@ -30,6 +31,8 @@ class ProcessorLimit {
   /// From now on limits the processes in the pid namespace of which `init` is the first one, and
   /// not `init` itself.
   void Follow(pid_t init);
+  /// The same for the processes that `list` returns. One thread at a time calls it.
+  void Follow(std::function<std::vector<pid_t>()> list);
   /// While somebody else keeps the processes stopped, the rhythm sends them nothing.
   void Hold(bool held);
   ProcessorUse Measure() const;
@@ -41,6 +44,7 @@ class ProcessorLimit {
   /// Waits, and looks in between whether the processes can run. Returns false at the end.
   bool Wait(Clock::time_point until);
   void Look();
+  void NoteUse();
   std::vector<pid_t> Processes() const;
 
   const double share_;
@@ -48,6 +52,7 @@ class ProcessorLimit {
   mutable std::mutex mutex_;  // guards everything below
   std::condition_variable ended_changed_;
   bool ended_ = false, held_ = false;
+  std::function<std::vector<pid_t>()> list_;
   pid_t init_ = 0;
   ScopedFd namespace_;  // keeps the namespace's number from being given to another one
   ino_t number_ = 0;

@@ -9,6 +9,7 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/cluster/private_namespaces.h"
+#include "harness/controller/controller_trials.h"
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/trial_cluster.h"
 #include "harness/history/verdict_words.h"
@@ -103,13 +104,14 @@ asio::awaitable<Noticed> WallClock(TrialCluster& cluster) {
     const auto time = std::chrono::system_clock::now().time_since_epoch();
     return std::chrono::duration<double, std::milli>(time).count();
   };
-  const double before = now();
+  const double before = now(), skew = 1000 * cluster.skew();
   const Json time = co_await cluster.Ask("time");
-  const double seen = time.is_number() ? 1000 * time.get<double>() - (before + now()) / 2 : 0;
+  const double seen =
+      time.is_number() ? 1000 * time.get<double>() - (before + now()) / 2 - skew : 0;
   co_return Noticed{seen > 400 && seen < 600, Print("its programs see %+.1f ms", seen)};
 }
 
-constexpr const char* kFromN1 = R"({"groups":[["n1"],["n2","n3"]]})";
+constexpr const char* kFromN1 = R"({"groups":[["n1"],[]]})";  // Try adds the others
 constexpr const char* kOnN1 = R"({"nodes":["n1"]})";
 
 const FaultTrial kTrials[] = {
@@ -189,18 +191,23 @@ asio::awaitable<void> Sleep(milliseconds time) {
 
 /// Injects the fault, looks, and heals it. Throws with what went wrong.
 asio::awaitable<std::string> Try(TrialCluster& cluster, const std::string& fault) {
+  if (WorksOnController(*FindFault(fault))) co_return co_await TryOnController(cluster, fault);
   const auto require = [](const Completion& done, const char* step) {
     if (!done.error.empty()) throw std::runtime_error(std::string(step) + ": " + done.text);
   };
-  const FaultTrial* const trial = TrialOf(fault);
-  const Json parameters = trial != nullptr ? ParseJson(trial->parameters) : Json();
+  const FaultTrial* trial = TrialOf(fault);
+  Json parameters = trial != nullptr ? ParseJson(trial->parameters) : Json();
+  for (int i = 2; i <= cluster.nodes() && parameters.contains("groups"); ++i) {
+    parameters["groups"][1].push_back("n" + std::to_string(i));
+  }
+  if (!cluster.answers()) trial = nullptr;
   const Completion start = co_await cluster.Do("start-" + fault, parameters);
   require(start, "injecting");
   Noticed noticed{true, ""};
   if (trial != nullptr) {
     noticed = co_await trial->look(cluster);
   } else {
-    co_await Sleep(milliseconds(1000));
+    co_await Sleep(milliseconds(cluster.answers() ? 1000 : 3000));
   }
   const auto begin = steady_clock::now();
   const Completion stop = co_await cluster.Do("stop-" + fault);
@@ -214,6 +221,7 @@ asio::awaitable<std::string> Try(TrialCluster& cluster, const std::string& fault
   }
   std::string wrong = co_await cluster.WhatIsWrong();
   while (!wrong.empty() && steady_clock::now() - begin < kRecovery) {
+    co_await Sleep(milliseconds(5));
     wrong = co_await cluster.WhatIsWrong();
   }
   if (!wrong.empty()) throw std::runtime_error(words + "; not healed: " + wrong);
@@ -224,20 +232,21 @@ asio::awaitable<void> TryOn(TrialCluster& cluster, std::string fault, std::strin
   *words = co_await Try(cluster, fault);
 }
 
+}  // namespace
+
 void PrintFault(const char* state, const std::string& fault, const std::string& words) {
-  constexpr size_t kWidth = 14;
+  constexpr size_t kWidth = 17;
   const std::string name = fault + std::string(kWidth - std::min(kWidth - 1, fault.size()), ' ');
   std::cout << "  " << state << "  " << name << words << std::endl;
 }
 
-/// The faults share a cluster until one of them fails, because it may not be healed.
-int TryAll(const std::vector<std::string>& faults) {
+int TryAll(asio::io_context& io, const std::vector<std::string>& faults,
+           const std::function<std::unique_ptr<TrialCluster>()>& make) {
   int code = 0;
-  asio::io_context io;
   std::unique_ptr<TrialCluster> cluster;
   for (const std::string& fault : faults) {
     if (!cluster) {
-      cluster = std::make_unique<TrialCluster>(io, faults, kScratch);
+      cluster = make();
       RunUntilDone(io, cluster->Start());
     }
     try {
@@ -252,8 +261,6 @@ int TryAll(const std::vector<std::string>& faults) {
   }
   return code;
 }
-
-}  // namespace
 
 std::vector<std::string> FaultsWithTrials() {
   std::vector<std::string> names;
@@ -272,7 +279,11 @@ int TryFaults() {
     try {
       // Nothing of it is left on the disk, however this process ends.
       Checked(mount("tmpfs", kScratch, "tmpfs", 0, nullptr), "mounting a tmpfs");
-      return TryAll(possible);
+      asio::io_context io;
+      return TryAll(io, possible, [&] {
+        return std::make_unique<TrialCluster>(
+            MakeLocalCluster(io, ClusterFor(possible, 3, kScratch)));
+      });
     } catch (const std::exception& error) {
       std::cerr << "cleave: the trials need a cluster and perl (package perl): " << error.what()
                 << "\n";

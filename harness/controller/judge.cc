@@ -21,6 +21,7 @@
 #include "harness/controller/repeat_command.h"
 #include "harness/history/spill.h"
 #include "harness/history/verdict_words.h"
+#include "harness/remote/lost_agent.h"
 #include "harness/run/history_file.h"
 #include "harness/run/run_directory.h"
 #include "nemesis/package.h"
@@ -115,6 +116,10 @@ void AddEnd(const RunEnd& end, Judgement* judgement) {
   };
   if (end.recovery.waited >= 0) add(JudgeRecovery(end.recovery, !end.error.empty()));
   if (!end.error.empty()) doubt("environment", end.error);
+  // The loss is the reason why faults or operations are missing.
+  if (end.error.starts_with(kLostAgent) && judgement->verdict == Verdict::kVacuous) {
+    judgement->verdict = Verdict::kUnknown;
+  }
   if (end.interrupted) doubt("interrupted", "the run did not go to its end");
 }
 

@@ -27,6 +27,15 @@ TEST(LostKeys, AKeyIsLostIfEveryFinalReadMissesAnOldAcknowledgedWrite) {
   EXPECT_EQ(OfFinalReads("p0: ax1 ok | +6000ms", "p1: rx ok"), Verdict::kInvalid);
 }
 
+TEST(LostAgent, MakesEveryVerdictUnknownButAViolation) {
+  for (const Verdict before : {Verdict::kValid, Verdict::kVacuous, Verdict::kInvalid}) {
+    Judgement judgement;
+    judgement.verdict = before;
+    AddEnd({"lost the agent of n1 (ssh a): the connection ended", false, {}}, &judgement);
+    EXPECT_EQ(judgement.verdict, before == Verdict::kInvalid ? before : Verdict::kUnknown);
+  }
+}
+
 /// The store answers for `up` seconds. Then each of `down` seconds has the operation `then`.
 History UpThenDown(int up, int down, const std::string& then = "p0: r fail | ") {
   std::string text;

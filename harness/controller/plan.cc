@@ -8,6 +8,10 @@
 #include "checkers/promise.h"
 #include "harness/base/piped.h"
 #include "harness/base/suggest.h"
+#include "harness/controller/connect_plan.h"
+#include "harness/controller/controller_faults.h"
+#include "harness/controller/play_sequences.h"
+#include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/two_configurations.h"
@@ -52,6 +56,8 @@ WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
   workload.ops_per_key = options.ops_per_key;
   workload.max_txn_length = options.max_txn_length;
   workload.key_skew = options.key_skew;
+  workload.reads_may_lag = FindConsistencyModel(options.consistency) != nullptr &&
+                           !ForbidsStaleReads({options.consistency});
   return workload;
 }
 
@@ -74,11 +80,12 @@ void RequireOffer(const TargetInfo& target, const std::string& workload_name,
 /// throws UsageError with the levels that it can judge, and with the workloads that would do.
 std::string RequirePromise(const TargetInfo& target, const TestOptions& options,
                            const Workload& workload) {
-  const std::string level = options.consistency.empty() ? target.promises : options.consistency;
-  if (FindConsistencyModel(level) == nullptr) {
+  const std::string level =
+      options.consistency.empty() ? PromiseOf(target, workload.interface) : options.consistency;
+  if (std::ranges::count(PromiseNames(), level) == 0) {
     const std::string where =
         options.consistency.empty() ? " that " + target.name + " promises" : "";
-    throw UsageError(UnknownWord("consistency level" + where, level, ConsistencyModelNames()));
+    throw UsageError(UnknownWord("consistency level" + where, level, PromiseNames()));
   }
   const auto judged = [&level](const Workload& by) -> std::string {
     const std::string& checker = by.checkers.front();
@@ -128,6 +135,7 @@ void RequireFlags(const TargetInfo& target, const std::map<std::string, std::str
       throw UsageError("target " + target.name + " has no --" + flag +
                        "; its flags: " + (names.empty() ? "none" : "--" + Join(names, ", --")));
     }
+    if (!target.flags[named - names.begin()].any.empty()) continue;
     const auto& values = target.flags[named - names.begin()].values;
     if (values.empty() || std::find(values.begin(), values.end(), value) != values.end()) continue;
     const std::string kind = target.file.empty() ? "--" : "setting ";
@@ -136,7 +144,8 @@ void RequireFlags(const TargetInfo& target, const std::map<std::string, std::str
 }
 
 void RequireNodes(const TargetInfo& target, const TestOptions& options) {
-  const int only = OnlyNodes(target, options.target_flags);
+  const bool any = options.running && target.roles.empty();
+  const int only = any ? 0 : OnlyNodes(target, options.target_flags);
   const int fewest = FewestNodes(target.roles);
   if (only != 0 && only != options.nodes) {
     throw UsageError("target " + target.name + " runs on --nodes " + std::to_string(only) +
@@ -298,10 +307,14 @@ Plan MakePlan(const TestOptions& options_given) {
   Plan plan;
   plan.target = RequireTarget(options.target);
   plan.schedule = TakeFaultsFromSchedule(*plan.target, &options);
+  TakeClusterFile(&options);
   // An absolute path, so that the recorded command works in every directory.
   if (IsTargetFile(options.target) && !IsPiped(options.target)) {
     options.target = std::filesystem::canonical(options.target);
   }
+  MakePathsAbsolute(*plan.target, &options.target_flags);
+  MakePathsAbsolute(*plan.target, &options.upgrade_flags);
+  PlanSequences(*plan.target, &options);
   options.command = ToCommand(options);
   plan.options = options;
   plan.workload = &RequireWorkload(options.workload);
@@ -312,16 +325,19 @@ Plan MakePlan(const TestOptions& options_given) {
   RequireFlags(*plan.target, options.target_flags);
   RequireFlags(*plan.target, options.upgrade_flags);
   RequireStep(*plan.target, options.during);
-  RequireNodes(*plan.target, options);
+  PlanRunningStore(&plan);
+  RequireNodes(*plan.target, plan.options);
   if (const auto problem = ValidateNemesis(options.nemesis, options.nodes,
                                            RolesOfNodes(plan.target->roles, options.nodes)))
     throw UsageError(*problem);
+  RequireFaultCommands(options);
   RequireReplacements(*plan.target, options);
   RequireUpgrade(*plan.target, options);
   return plan;
 }
 
 std::unique_ptr<Target> MakeTarget(const Plan& plan) {
+  if (plan.options.running) return plan.target->connect.make(RunningTargetOptions(plan));
   TargetOptions options;
   options.bug = plan.options.bug;
   options.flags = plan.options.target_flags;

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/fault.h"
 #include "harness/run/target.h"
 #include "harness/run/test_options.h"
 #include "harness/run/workload.h"
@@ -21,6 +22,7 @@ struct Plan {
   Schedule schedule;
   /// Print errors only: the caller reads the results from the run directory.
   bool brief = false;
+  CommandGuard* guard = nullptr;  // RunPlan sets it for the fault `command`
 };
 
 /// The workload as this target can run it: without functions that the target does not offer, if the

@@ -9,6 +9,7 @@
 #include "harness/base/environment.h"
 #include "harness/base/words.h"
 #include "harness/controller/plan.h"
+#include "harness/run/store_url.h"
 #include "nemesis/package.h"
 #include "targets/registry.h"
 
@@ -54,6 +55,7 @@ std::vector<std::string> ToCommand(const TestOptions& options) {
     command.push_back(name);
     command.push_back(value);
   };
+  if (!options.connect.empty()) add("--connect", PublicStoreUrls(options.connect));
   add("--workload", options.workload);
   if (!options.consistency.empty()) add("--consistency", options.consistency);
   if (options.schedule.empty()) {
@@ -65,6 +67,8 @@ std::vector<std::string> ToCommand(const TestOptions& options) {
       add("--nemesis-overlap", options.nemesis_overlap);
     }
     if (options.calm > 0) add("--calm", FormatDuration(options.calm));
+    if (!options.sequences.empty()) add("--sequences", Join(options.sequences, ","));
+    if (options.rounds > 0) add("--rounds", std::to_string(options.rounds));
   } else {
     add("--schedule", options.schedule.string());
   }
@@ -78,7 +82,14 @@ std::vector<std::string> ToCommand(const TestOptions& options) {
     if (word.find(' ') != std::string::npos) word = "'" + word + "'";
   }
   if (!upgrade.empty()) add("--upgrade", Join(upgrade, " "));
+  if (!options.fault_inject.empty()) {
+    add("--fault-inject", options.fault_inject);
+    add("--fault-heal", options.fault_heal);
+    add("--fault-prove", options.fault_prove);
+    add("--fault-timeout", FormatDuration(options.fault_timeout));
+  }
   add("--seed", std::to_string(options.seed));
+  if (!options.cluster.empty()) add("--cluster", options.cluster.string());
   add("--nodes", std::to_string(options.nodes));
   add("--concurrency", std::to_string(options.concurrency));
   add("--rate", Exact(options.rate));
@@ -92,6 +103,9 @@ std::vector<std::string> ToCommand(const TestOptions& options) {
     add("--max-txn-length", std::to_string(options.max_txn_length));
   }
   if (options.key_skew != TestOptions{}.key_skew) add("--key-skew", Exact(options.key_skew));
+  if (options.keep_asking || !options.sequences.empty()) {
+    command.emplace_back(options.keep_asking ? "--keep-asking" : "--no-keep-asking");
+  }
   if (!options.online) command.emplace_back("--no-online");
   if (options.keep_going) command.emplace_back("--keep-going");
   if (options.capture) command.emplace_back("--capture");

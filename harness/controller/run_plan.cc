@@ -8,16 +8,24 @@
 #include <stdexcept>
 
 #include "checkers/online/online.h"
+#include "harness/base/consent.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/private_namespaces.h"
 #include "harness/cluster/relay_signals.h"
+#include "harness/controller/connect_plan.h"
+#include "harness/controller/controller_faults.h"
 #include "harness/controller/judge.h"
 #include "harness/controller/judge_run.h"
 #include "harness/controller/judge_unmodelled.h"
 #include "harness/controller/mechanisms.h"
+#include "harness/controller/play_sequences.h"
+#include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
+#include "harness/remote/connected_cluster.h"
+#include "harness/remote/lost_agent.h"
 #include "harness/run/asio.h"
+#include "harness/run/log_times.h"
 #include "harness/run/secrets.h"
 #include "harness/run/test.h"
 #include "nemesis/calm.h"
@@ -90,12 +98,25 @@ void RequireMechanisms(const Plan& plan) {
   }
 }
 
-TestOutcome Execute(const Plan& plan, RunDirectory& directory) {
-  asio::io_context io(1);
+std::unique_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
+                                      const RunDirectory& directory,
+                                      std::unique_ptr<RemoteCluster> remote) {
+  if (remote) {
+    remote->MakeNodes(directory.path());
+    return remote;
+  }
+  if (plan.options.running) return MakeConnectedCluster(plan.options.connect, directory.path());
   LocalClusterOptions nodes =
       ClusterFor(plan.options.nemesis, plan.options.nodes, directory.path());
   nodes.capture = plan.options.capture;
-  const std::unique_ptr<Cluster> cluster = MakeLocalCluster(io, nodes);
+  return MakeLocalCluster(io, nodes);
+}
+
+/// `connected`: the machines of --cluster, or nullptr.
+TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& directory,
+                    std::unique_ptr<RemoteCluster> connected) {
+  RemoteCluster* const remote = connected.get();
+  const std::unique_ptr<Cluster> cluster = ClusterOfRun(io, plan, directory, std::move(connected));
   const std::unique_ptr<Target> target = MakeTarget(plan);
   Nemesis nemesis(*cluster, *target, plan.options.seed, directory.path() / "schedule.json",
                   Faults(), plan.schedule.names);
@@ -110,6 +131,7 @@ TestOutcome Execute(const Plan& plan, RunDirectory& directory) {
                   .nemesis = &nemesis,
                   .nemesis_generator = NemesisGeneratorOf(plan, *target, &cues),
                   .roles = RolesOfNodes(plan.target->roles, plan.options.nodes)};
+  if (remote != nullptr) WatchMachines(*remote, &setup);
   const Judges judges = JudgesOf(setup.workload.checkers, {plan.options.consistency});
   const std::unique_ptr<OnlineChecker> online =
       plan.options.online ? MakeOnlineChecker(judges.checkers.front(), judges.options) : nullptr;
@@ -128,9 +150,16 @@ TestOutcome Execute(const Plan& plan, RunDirectory& directory) {
     setup.nemesis_generator = OnlyWhile(
         [&] { return gate.Open() || WaitsInVain(*cluster, nemesis); }, setup.nemesis_generator);
   }
+  SetUpSequences(io.get_executor(), *plan.target, &setup);
+  SetUpSpareClients(&setup);
   setup.judge_so_far = [history = directory.history(), judges](uint64_t bytes) {
     return JudgeSoFar(history, bytes, judges);
   };
+  nemesis.context().commands = plan.guard;
+  RelayClients(io, &setup, &nemesis.context());
+  if (!plan.options.schedule.empty())
+    directory.WriteFile(kRequestedSchedule, ToText(plan.schedule));
+  const std::jthread log_times = WatchLogTimes(directory.path());
   TestOutcome outcome = RunToEnd(io, setup);
   if (!cues.Waiting().empty()) outcome.warnings.push_back(cues.Waiting());
   return outcome;
@@ -170,17 +199,24 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   if (!brief && std::filesystem::exists(report, ignored)) {
     std::cout << "  report: " << report.string() << std::endl;
   }
-  const bool judged = error.empty() || judgement.verdict == Verdict::kInvalid;
+  const bool judged =
+      error.empty() || error.starts_with(kLostAgent) || judgement.verdict == Verdict::kInvalid;
   return judged ? ExitCode(judgement.verdict) : kEnvironment;
 }
 
-int RunInside(const Plan& plan) {
+int RunInside(Plan plan) {
+  std::optional<asio::io_context> io(std::in_place, 1);
+  std::unique_ptr<RemoteCluster> remote = ConnectCluster(*io, &plan);
   RunDirectory directory(plan.options.store, plan.target->name, plan.options.workload);
-  const TestOutcome outcome = Execute(plan, directory);
+  std::optional<OutliveCaller> to_clean_up;
+  if (OnlyConnects(plan.options)) to_clean_up.emplace();
+  const TestOutcome outcome = Execute(*io, plan, directory, std::move(remote));
+  io.reset();  // ends abandoned clients
   for (const std::string& log : RedactLogs(directory.path() / "nodes")) {
     std::cerr << "cleave: cannot remove secrets from " << log << "\n";
   }
   for (const std::string& warning : outcome.warnings) std::cerr << "cleave: " << warning << "\n";
+  to_clean_up.reset();
   if (!outcome.error.empty()) {
     std::cerr << "cleave: " << outcome.error << "\n  recorded so far: " << directory.path().string()
               << "\n";
@@ -198,23 +234,36 @@ int RunInside(const Plan& plan) {
 
 }  // namespace
 
-PlanOutcome RunPlan(const Plan& plan) {
+std::vector<std::string> ActionsOf(const Plan& plan) {
+  std::vector<std::string> actions = ClusterActions(plan);
+  for (const std::string& action : ConnectActions(plan)) actions.push_back(action);
+  return actions;
+}
+
+PlanOutcome RunPlan(const Plan& planned) {
+  Plan plan = planned;
+  const std::unique_ptr<CommandGuard> guard = GuardFaultCommands(plan.options);
+  plan.guard = guard.get();
   // The reader of the output may leave early, as `head` does. Unlike SIG_IGN, a handler is not
   // passed on to the programs that the run starts.
   std::signal(SIGPIPE, [](int) {});
-  RequireMechanisms(plan);
+  const bool local = plan.options.cluster.empty() && !plan.options.running;
+  if (local) RequireMechanisms(plan);
   if (!plan.brief) {
     for (const std::string& note : plan.options.warnings)
       std::cerr << "cleave: note: " << note << "\n";
   }
-  const int code = EnterPrivateNamespaces([&plan] {
+  if (!local) RequireConsent(ActionsOf(plan), plan.options.yes);
+  const auto run = [&plan] {
     try {
       return RunInside(plan);
     } catch (const std::exception& error) {
       std::cerr << "cleave: " << Redact(error.what()) << "\n";
       return kEnvironment;
     }
-  });
+  };
+  // Namespaces would keep ssh and container engines from their work.
+  const int code = local ? EnterPrivateNamespaces(run) : RunInChild(run);
   return {code, RelayedInterrupt() != 0};
 }
 

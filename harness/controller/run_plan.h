@@ -19,6 +19,9 @@ struct PlanOutcome {
   bool interrupted = false;
 };
 
+/// What the run does to the user's machines and stores, for RequireConsent. Empty if it is local.
+std::vector<std::string> ActionsOf(const Plan& plan);
+
 /// Runs the plan in private namespaces: cluster, target, workload and nemesis, then the checkers
 /// and the report. Prints the verdict, the evidence and the path of the report; errors go to
 /// standard error. If the environment fails, the history recorded so far is still judged and

@@ -5,7 +5,6 @@
 #include <optional>
 #include <stdexcept>
 
-#include "harness/controller/mechanisms.h"
 #include "harness/run/generator.h"
 #include "harness/run/nodes.h"
 #include "harness/run/two_configurations.h"
@@ -14,15 +13,15 @@
 namespace cleave {
 namespace {
 
-constexpr int kNodes = 3;
-constexpr uint16_t kQuestions = 8;
+constexpr uint16_t kEchoes = 24707, kQuestions = 24708;
 constexpr int64_t kStartTime = 20 * kSecond;
 constexpr double kLongRoundTrip = 5;  // milliseconds
 constexpr double kWrongTime = 0.2;    // seconds, which a busy machine may need for an answer
 
 constexpr const char* kServer = R"(
-  use strict; use IO::Socket::INET; use POSIX 'WNOHANG'; use Time::HiRes qw(time sleep);
-  my ($version, $restarts, %work) = (shift, 0);
+  use strict; use IO::Socket::IP; use POSIX 'WNOHANG'; use Time::HiRes qw(time sleep);
+  my ($version, $self, $restarts, %work) = (shift, shift, 0);
+  sub socket_with { IO::Socket::IP->new(LocalHost => $self, GetAddrInfoFlags => 0, @_) }
   sub begin {
     my $work = shift;
     my $pid = fork // die $!;
@@ -33,18 +32,18 @@ constexpr const char* kServer = R"(
   $SIG{CHLD} = sub {
     while ((my $pid = waitpid -1, WNOHANG) > 0) { $restarts++; begin(delete $work{$pid}) }
   };
-  my $echo = IO::Socket::INET->new(LocalPort => 7, Proto => 'udp') or die $!;
-  my $questions = IO::Socket::INET->new(LocalPort => 8, Listen => 9, ReuseAddr => 1) or die $!;
+  my $echo = socket_with(LocalPort => 24707, Proto => 'udp') or die $!;
+  my $questions = socket_with(LocalPort => 24708, Listen => 9, ReuseAddr => 1) or die $!;
   begin(sub { while (1) { $echo->send($_) if defined $echo->recv($_, 9000) } });
   begin(sub {
     my $memory = 'x' x 30_000_000;  # the largest process
-    my @others = map { IO::Socket::INET->new(PeerAddr => $_, PeerPort => 7, Proto => 'udp') } @ARGV;
+    my @others = map { socket_with(PeerHost => $_, PeerPort => 24707, Proto => 'udp') } @ARGV;
     while (1) { $_->send('hello') for @others; sleep 0.01 }
   });
 
   sub ping {
     my ($node, $count, $bytes) = @_;
-    my $udp = IO::Socket::INET->new(PeerAddr => $node, PeerPort => 7, Proto => 'udp') or die $!;
+    my $udp = socket_with(PeerHost => $node, PeerPort => 24707, Proto => 'udp') or die $!;
     vec(my $set, $udp->fileno, 1) = 1;
     my ($begin, $end, $answers, $overtaken, $last, $best) = (time, time, 0, 0, 0, 1e6);
     my $take = sub {
@@ -80,7 +79,7 @@ constexpr const char* kServer = R"(
     sprintf '{"ms":%.1f,"error":"%s"}', 1000 * (time - $begin), $error;
   }
   sub connection {
-    my $tcp = IO::Socket::INET->new(PeerAddr => $_[0], PeerPort => 8, Timeout => 1);
+    my $tcp = socket_with(PeerHost => $_[0], PeerPort => 24708, Timeout => 1);
     local $SIG{PIPE} = 'IGNORE';
     print $tcp "GET /time HTTP/1.1\r\n\r\n" if $tcp;
     $tcp && defined <$tcp> ? 'true' : 'false';
@@ -99,15 +98,19 @@ constexpr const char* kServer = R"(
 
 class Answerer : public Target {
  public:
-  explicit Answerer(const char* version) : version_(version) {}
+  Answerer(const char* version, int nodes, bool running)
+      : version_(version), nodes_(nodes), running_(running) {}
   asio::awaitable<void> Prepare(Cluster&) override { co_return; }
   asio::awaitable<void> Start(Node& node) override {
     Program program;
-    program.argv = {"perl", "-e", kServer, version_};
-    for (int i = 1; i <= kNodes; ++i) program.argv.push_back("n" + std::to_string(i));
+    program.argv = {"perl", "-e", kServer, version_, node.address()};
+    program.ports = {kEchoes, kQuestions};
+    for (int i = 1; i <= nodes_; ++i) program.argv.push_back("n" + std::to_string(i));
+    if (running_) program = Program();
     co_await node.Start(program);
   }
   asio::awaitable<bool> Ready(Node& node) override {
+    if (running_) co_return node.Running();
     const Json time = co_await Question(node, "time", std::chrono::milliseconds(900));
     co_return !time.is_null();
   }
@@ -128,6 +131,8 @@ class Answerer : public Target {
 
  private:
   const char* const version_;
+  const int nodes_;
+  const bool running_;
 };
 
 double SystemTime() {
@@ -137,14 +142,16 @@ double SystemTime() {
 
 }  // namespace
 
-TrialCluster::TrialCluster(asio::io_context& io, const std::vector<std::string>& faults,
-                           const std::filesystem::path& directory)
-    : cluster_(MakeLocalCluster(io, ClusterFor(faults, kNodes, directory))),
-      target_(
-          WithTwoConfigurations(std::make_unique<Answerer>("1"), std::make_unique<Answerer>("2"))),
+TrialCluster::TrialCluster(std::shared_ptr<Cluster> cluster, bool running)
+    : cluster_(std::move(cluster)),
+      running_(running),
+      usual_(nodes()),
+      target_(WithTwoConfigurations(std::make_unique<Answerer>("1", nodes(), running),
+                                    std::make_unique<Answerer>("2", nodes(), running))),
       nemesis_(*cluster_, *target_, 1, "") {}
 
 asio::awaitable<void> TrialCluster::Start() {
+  if (running_) co_return;
   std::function<asio::awaitable<void>(Node&)> start = [this](Node& node) {
     return target_->Start(node);
   };
@@ -152,6 +159,17 @@ asio::awaitable<void> TrialCluster::Start() {
   const bool never = false;
   const auto waiting = co_await WaitUntilReady(*cluster_, *target_, kStartTime, &never, false);
   if (!waiting.empty()) throw std::runtime_error("node " + DescribeNode(*waiting.front()));
+  for (int i = 0; i < nodes() && cluster_->nodes()[i]->site().remote; ++i) {
+    const std::string question = "ping/" + NextName(i) + "/20/0";
+    const Json pings = co_await Ask(i, question, kPatience);
+    const double before = SystemTime();
+    const Json time = co_await Ask(i, "time", kPatience);
+    if (!time.is_number() || !pings.is_object() || pings["answers"] == 0) {
+      throw std::runtime_error(cluster_->nodes()[i]->name() + " does not reach UDP port " +
+                               std::to_string(kEchoes) + " of " + NextName(i));
+    }
+    usual_[i] = {time.get<double>() - (before + SystemTime()) / 2, pings["ms"].get<double>()};
+  }
 }
 
 asio::awaitable<Json> TrialCluster::Ask(int node, std::string question,
@@ -161,19 +179,21 @@ asio::awaitable<Json> TrialCluster::Ask(int node, std::string question,
 
 asio::awaitable<std::string> TrialCluster::WhatIsWrong() {
   constexpr int kPings = 20;
-  for (int i = 0; i < kNodes; ++i) {
+  for (int i = 0; i < nodes(); ++i) {
     const std::string from = "n" + std::to_string(i + 1);
-    const std::string to = "n" + std::to_string((i + 1) % kNodes + 1);
+    const std::string to = NextName(i);
+    if (running_ && cluster_->nodes()[i]->Running()) continue;
+    if (running_) co_return from + " does not run";
     const Json time = co_await Ask(i, "time", kPatience);
     if (time.is_null()) co_return from + " does not answer";
-    const double ahead = time.get<double>() - SystemTime();
+    const double ahead = time.get<double>() - SystemTime() - usual_[i].skew;
     if (std::abs(ahead) > kWrongTime) co_return "the clock of " + from + " is wrong";
     const Json disk = co_await Ask(i, "disk", kPatience);
     if (disk.value("error", "") != "") co_return from + " cannot write: " + DumpJson(disk["error"]);
     const std::string question = "ping/" + to + "/" + std::to_string(kPings) + "/0";
     const Json pings = co_await Ask(i, question, kPatience);
     const bool well = pings.is_object() && pings["answers"] == kPings && pings["overtaken"] == 0 &&
-                      pings["ms"] < kLongRoundTrip;
+                      pings["ms"] < kLongRoundTrip + usual_[i].round_trip;
     if (!well) co_return from + " does not reach " + to + " as it should: " + DumpJson(pings);
   }
   co_return "";

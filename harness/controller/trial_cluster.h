@@ -2,7 +2,6 @@
 #pragma once
 
 #include <chrono>
-#include <filesystem>
 #include <memory>
 #include <string>
 #include <vector>
@@ -14,14 +13,18 @@
 
 namespace cleave {
 
-/// Three nodes. On each runs a perl program that echoes datagrams, sends some to the others all the
+/// On each node runs a perl program that echoes datagrams, sends some to the others all the
 /// time, and answers questions of the controller. It has several processes, and starts those again
 /// that are killed.
 class TrialCluster {
  public:
-  /// `faults` are those that must be possible on it. Throws if the cluster cannot be made.
-  TrialCluster(asio::io_context& io, const std::vector<std::string>& faults,
-               const std::filesystem::path& directory);
+  /// `running`: a store runs there in place of the program, so nobody answers questions.
+  explicit TrialCluster(std::shared_ptr<Cluster> cluster, bool running = false);
+
+  bool answers() const { return !running_; }
+  int nodes() const { return static_cast<int>(cluster_->nodes().size()); }
+  /// Seconds by which the clock of n1 is ahead of the controller's without any fault.
+  double skew() const { return usual_.front().skew; }
 
   /// Returns once all nodes answer. Throws if they do not.
   asio::awaitable<void> Start();
@@ -37,6 +40,7 @@ class TrialCluster {
   }
   /// What is not as it should be between healthy nodes, in words; "" if all is well.
   asio::awaitable<std::string> WhatIsWrong();
+  FaultContext& context() { return nemesis_.context(); }
   /// Starts or stops a fault, as in a run.
   asio::awaitable<Completion> Do(const std::string& f, const Json& parameters = nullptr);
 
@@ -44,7 +48,16 @@ class TrialCluster {
   static constexpr std::chrono::milliseconds kPatience{5'000};
   asio::awaitable<Json> Ask(int node, std::string question, std::chrono::milliseconds patience);
 
-  std::unique_ptr<Cluster> cluster_;
+  std::string NextName(int node) const { return cluster_->nodes()[(node + 1) % nodes()]->name(); }
+
+  struct Usual {
+    double skew = 0;        // seconds
+    double round_trip = 0;  // milliseconds, to the next node
+  };
+
+  std::shared_ptr<Cluster> cluster_;
+  bool running_;
+  std::vector<Usual> usual_;
   std::unique_ptr<Target> target_;
   Nemesis nemesis_;
 };

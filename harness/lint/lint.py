@@ -75,7 +75,9 @@ def shellcheck(files: list[Path], _: Path) -> list[Command]:
 
 
 def flake8_and_mypy(files: list[Path], build: Path) -> list[Command]:
-    mypy = ["mypy", "--strict", "--follow-imports=silent", f"--cache-dir={build}/mypy"]
+    # The drivers of stores are not installed, or have no types.
+    mypy = ["env", "MYPYPATH=targets/clients", "mypy", "--strict", "--ignore-missing-imports",
+            "--follow-imports=silent", f"--cache-dir={build}/mypy"]
     sources = [file for file in files
                if not file.stem.endswith("_test") and not {"testing", "testdata"} & {*file.parts}]
     return [["flake8", "--max-line-length=100", *map(str, files)],

@@ -1,4 +1,4 @@
-# What is installed beside the two programs. package.sh packs the same files.
+# What is installed beside the programs. package.sh packs the same files.
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/targets DESTINATION share/cleave USE_SOURCE_PERMISSIONS
   REGEX "\\.(cc|h|md|png)$|/(CMakeLists\\.txt|packages\\.sh|node_modules|__pycache__)$" EXCLUDE)
 
@@ -15,10 +15,14 @@ install(FILES completions/cleave.bash DESTINATION share/bash-completion/completi
 install(FILES completions/cleave.zsh DESTINATION share/zsh/vendor-completions RENAME _cleave)
 install(FILES completions/cleave.fish DESTINATION share/fish/vendor_completions.d)
 
+get_property(archives GLOBAL PROPERTY CLEAVE_ARCHIVES)
+list(REMOVE_DUPLICATES archives)
+list(TRANSFORM archives REPLACE ".+" "\"\\0\"")
+list(JOIN archives " " archives)
 install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND
   \"${CMAKE_CURRENT_SOURCE_DIR}/finish_install.sh\" \"$<TARGET_FILE:cleave>\"
   \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\" \"${CADICAL}\" \"${CLI11_HEADERS}/CLI/CLI.hpp\"
-  \"${Boost_INCLUDE_DIRS}/boost/version.hpp\" \"${nlohmann_json_CONFIG}\")")
+  \"${Boost_INCLUDE_DIRS}/boost/version.hpp\" \"${nlohmann_json_CONFIG}\" ${archives})")
 
 if(CLEAVE_TESTS AND NOT CLEAVE_SANITIZE)
   add_test(NAME cleave_package:PackagesEndToEnd

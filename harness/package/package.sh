@@ -7,7 +7,7 @@ here=$(dirname "$(realpath "$0")") build=$1 output=$(realpath "$2")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 version=$("$build/cleave" --version | cut -d ' ' -f 2)
-programs=(bin/cleave libexec/cleave/cleave-node)
+programs=(bin/cleave)  # those in libexec are static
 # Graphviz opens its plugins at run time, so ldd does not show them.
 graphviz=$(pkg-config --variable=libdir libgvc)/graphviz
 plugins=("$graphviz"/libgvplugin_{core,dot_layout}.so.?)
@@ -55,7 +55,7 @@ make_tarball() {
   done
   "$here/licences.sh" . "${libraries[@]}" "${plugins[@]}"
   patchelf --set-rpath "\$ORIGIN/../lib" "${programs[0]}" lib/*.so*
-  patchelf --set-rpath "\$ORIGIN/../../lib" "${programs[1]}" lib/graphviz/*.so*
+  patchelf --set-rpath "\$ORIGIN/../../lib" lib/graphviz/*.so*
   tar -C .. --owner=0 --group=0 -czf "$output/$name.tar.gz" "$name"
   echo "$output/$name.tar.gz"
 }
@@ -63,6 +63,10 @@ make_tarball() {
 CLEAVE_PACKAGING=1 cmake --install "$build" --strip --prefix "$work/root/usr" >/dev/null
 rm -f "$output"/cleave_*.deb "$output"/cleave-*.tar.gz
 cd "$work"
+if ldd root/usr/libexec/cleave/cleave-agent &>/dev/null; then
+  echo "cleave: the agent of a package must be static: see CMake's warning" >&2
+  exit 1
+fi
 chmod -R u+w,go=u-w root
 make_deb
 make_tarball

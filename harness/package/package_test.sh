@@ -30,6 +30,13 @@ grep -i 'eclipse public' "$prefix"/share/doc/cleave/licences/libgvc*.txt
 grep cadical deb/usr/share/doc/cleave/licences/SOURCES
 dpkg-deb --field cleave_*.deb Depends | grep libpq
 
+# What is uploaded needs no library.
+for program in cleave-agent cleave-node; do
+  "$prefix/libexec/cleave/$program" --version
+  [ "$(ldd "$prefix/libexec/cleave/$program" | grep -c '=>')" = 0 ]
+done
+grep fuse3 deb/usr/share/doc/cleave/licences/SOURCES
+
 cleave check --model list-append --report report.html "$here/write_skew.edn" || [ $? = 1 ]
 grep -q 'class="edge' report.html
 zgrep -x '.SS cleave gallery run' deb/usr/share/man/man1/cleave.1.gz

@@ -10,7 +10,7 @@ namespace {
 constexpr int kDeepest = 64;
 
 bool IsReadName(const std::string& f) {
-  return f == "read" || f == "get" || f == "r" || f == "scan" || f == "watch";
+  return f == "read" || f == "get" || f == "r" || f == "scan" || f == "watch" || f == "poll";
 }
 
 /// Walks level by level instead of recursing, to need no stack.

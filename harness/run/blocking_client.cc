@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "harness/run/asio.h"
+#include "harness/run/client_link.h"
 
 namespace cleave {
 namespace {
@@ -17,6 +18,8 @@ namespace {
 struct Call {
   explicit Call(Invocation in) : invocation(std::move(in)) {}
   const Invocation invocation;
+  const std::shared_ptr<ClientLink> link =
+      CurrentClientLink() == nullptr ? nullptr : CurrentClientLink()->shared_from_this();
   std::mutex mutex;
   asio::steady_timer* waiter = nullptr;
   bool done = false;
@@ -80,6 +83,7 @@ BlockingClient::BlockingClient(std::unique_ptr<SyncClient> client)
       std::exception_ptr error;
       Completion completion;
       try {
+        const OnClientLink on(call->link.get());
         completion = client->Invoke(call->invocation);
       } catch (...) {
         error = std::current_exception();

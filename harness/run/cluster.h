@@ -1,5 +1,9 @@
 // The machines of a test and the network between them, as targets and faults see them.
 // harness/cluster implements this for local Linux namespaces.
+//
+// A node may be another machine. There, a synchronous function that changes something only sends
+// a request, and one that reads something returns what the node said last. Settle brings both up to
+// date. Files and commands go through on_node.h.
 #pragma once
 
 #include <signal.h>
@@ -16,6 +20,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/base/json.h"
 #include "harness/run/asio.h"
 #include "harness/run/clock_shift.h"
 #include "harness/run/server_exit.h"
@@ -32,11 +37,14 @@ struct Program {
   bool server = true;         // false: a command such as initdb, whose end is no crash
   std::vector<ExpectedExit> exits = {};
   std::vector<std::string> failures = {};  // a line of a log with one of these texts is a crash
+  /// The TCP and UDP ports on which it would serve anybody. Before it starts on another machine,
+  /// that machine's firewall closes them to all but NodeSite::admitted.
+  std::vector<uint16_t> ports = {};
 };
 
 /// One process as /proc shows it.
 struct ProcessState {
-  int pid;     // as the controller sees it
+  int pid;     // as the node's machine sees it
   char state;  // R, S, D, T (stopped), Z, …
   std::string command;
   uint64_t memory = 0;  // bytes in RAM, with those that it shares
@@ -81,6 +89,16 @@ struct DiskTrouble {
   std::string files = {};               // only files and folders whose path contains this; "": all
 };
 
+/// Where a node is. The paths are those that programs on the node use.
+struct NodeSite {
+  bool remote = false;                 // it shares no files with the controller
+  std::filesystem::path logs = {};     // files in it arrive in Node::log_directory()
+  std::filesystem::path scratch = {};  // for uploads and copies; no fault strikes it
+  /// The addresses of all nodes, and that of the controller as this node sees it. Servers must
+  /// admit no others. Empty if nobody else can reach the node.
+  std::vector<std::string> admitted = {};
+};
+
 class Node;
 
 /// Hears of every start of a program on a node, and then once of its end.
@@ -100,8 +118,17 @@ class Node {
   virtual const std::string& name() const = 0;  // "n1"
   /// An IP address that the controller and the other nodes reach.
   virtual const std::string& address() const = 0;
-  virtual const std::filesystem::path& data_directory() const = 0;  // survives Kill and Start
-  virtual const std::filesystem::path& log_directory() const = 0;   // nodes/<name>/ of the run
+  /// A folder on the node's machine. It survives Kill and Start.
+  virtual const std::filesystem::path& data_directory() const = 0;
+  /// A folder on the controller: nodes/<name>/ of the run.
+  virtual const std::filesystem::path& log_directory() const = 0;
+  virtual NodeSite site() const { return {.logs = log_directory(), .scratch = log_directory()}; }
+  /// Waits until the node has done all that it was asked, and until Processes, MeasureProcessor and
+  /// DiskTroubles are up to date. Throws the first error of these requests, once.
+  virtual asio::awaitable<void> Settle();
+  /// Does a task of on_node.h on the node's machine, and returns the result. A node on another
+  /// machine passes both on unchanged. Several tasks may go on at once.
+  virtual asio::awaitable<Json> Perform(Json task);
   /// Starts a program in the node's namespaces. Throws if it cannot be executed. If the program
   /// exits at once, Running() and ExitDescription() show that.
   virtual asio::awaitable<void> Start(const Program& program) = 0;
@@ -142,6 +169,7 @@ class Node {
 
   /// Undoes what programs have changed in the data directory and not synced. Nothing may run on the
   /// node. This and the functions below throw if the cluster was made without disks of its own.
+  /// Only the node's own machine can answer at once: faults call LosePowerOn.
   virtual LostData LosePower(const PowerLoss&) { throw NoDisk(); }
   /// Makes durable what was written until now, as it would be on a machine that runs for long.
   virtual void SyncDisk() {}
@@ -178,6 +206,8 @@ struct Disturbance {
 class Network {
  public:
   virtual ~Network() = default;
+  /// Like Node::Settle: waits for Cut and Disturb, and updates what the other functions return.
+  virtual asio::awaitable<void> Settle();
   /// From now on, drops every packet on these links, and on no others. One transaction.
   virtual void Cut(std::span<const Link> links) = 0;
   /// The links that the kernel says are cut now.

@@ -3,14 +3,10 @@
 #pragma once
 
 #include <filesystem>
-#include <string_view>
 
 namespace cleave {
 
 /// Syncs a file and its name. Returns whether the disk did that.
 bool SyncWithName(const std::filesystem::path& file);
-
-/// Replaces a file in one step, and syncs it. Throws std::system_error.
-void WriteDurably(const std::filesystem::path& file, std::string_view text);
 
 }  // namespace cleave

@@ -15,10 +15,16 @@ namespace cleave {
 /// What can be seen of a fault, as JSON: {"cut": ["n1>n3"], "dropped": 41, "effective": true}.
 using Evidence = Json;
 
+class ClientRelay;
+class CommandGuard;
+
 struct FaultContext {
   Cluster& cluster;
   Target& target;
   Random& random;  // the nemesis's stream
+  /// These exist only if a fault of the run needs them.
+  ClientRelay* clients = nullptr;
+  CommandGuard* commands = nullptr;
 };
 
 /// Breaks the cluster in one way, and proves it.

@@ -104,6 +104,11 @@ std::string DescribeNode(const Node& node) {
   return text + " " + EndOfNewestLog(node);
 }
 
+std::string DescribeNode(const Node& node, const Target& target) {
+  const std::string why = node.Running() ? target.WhyNotReady(node) : "";
+  return DescribeNode(node) + (why.empty() ? "" : "\n" + why);
+}
+
 std::string EndOfNewestLog(const Node& node) {
   fs::path log = NewestLog(node.log_directory());
   if (log.empty()) return "It wrote no log to " + node.log_directory().string();

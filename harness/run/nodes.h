@@ -24,6 +24,8 @@ asio::awaitable<std::vector<Node*>> WaitUntilReady(Cluster& cluster, Target& tar
 
 /// "n2 exited with 1. The end of stdout.log:\n…": describes a node that does not serve.
 std::string DescribeNode(const Node& node);
+/// The same, followed by what the node's last probe said.
+std::string DescribeNode(const Node& node, const Target& target);
 
 /// "The end of client.log:\n…", with the last lines of the file, or that there is nothing in it.
 std::string EndOfLog(const std::filesystem::path& log);

@@ -20,6 +20,8 @@ struct Op {
   Kind kind = Kind::kInvoke;
   int64_t sleep = 0;    // kSleep: nanoseconds
   int64_t timeout = 0;  // kInvoke: nanoseconds; counts only if it is longer than the run's
+  /// kInvoke: nanoseconds; shortens the run's timeout unless it is 0.
+  int64_t patience = 0;
 };
 
 inline Op MakeOp(std::string f, Json value = nullptr, Json key = nullptr) {

@@ -61,7 +61,7 @@ asio::awaitable<Recovery> AwaitRecovery(RecoveryPhase phase) {
   } while (!waiting.empty() && !*phase.give_up && recovery.waited < phase.limit);
   if (*phase.give_up) co_return Recovery{};
   for (const Node* node : waiting) {
-    const std::string seen = DescribeNode(*node);
+    const std::string seen = DescribeNode(*node, phase.target);
     phase.warn("did not recover: " + seen);
     if (!HasClients(phase, node) || !phase.target.MustRecover(*node)) continue;
     recovery.missing[node->name()] = seen;

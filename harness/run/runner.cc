@@ -244,6 +244,7 @@ void Runner::Invoke(Step step) {
   }
   int64_t timeout = worker.thread < 0 ? config_.nemesis_timeout : config_.op_timeout;
   timeout = std::max(timeout, worker.op.timeout);
+  if (worker.op.patience > 0) timeout = std::min(timeout, worker.op.patience);
   worker.deadline = now + (is_invocation ? timeout : worker.op.sleep);
   next_deadline_ = std::min(next_deadline_, worker.deadline);
   if (is_invocation) Start(worker);

@@ -2,10 +2,10 @@
 #include "harness/run/secrets.h"
 
 #include <algorithm>
-#include <charconv>
 #include <fstream>
 #include <sstream>
 
+#include "harness/run/store_url.h"
 #include "harness/run/test_record.h"
 
 namespace cleave {
@@ -23,17 +23,6 @@ std::vector<std::string>& KnownSecrets() {
 }
 
 bool IsKnownSecret(const std::string& text) { return std::ranges::count(KnownSecrets(), text) > 0; }
-
-std::string PercentDecoded(std::string text) {
-  for (size_t at = 0; at + 2 < text.size(); ++at) {
-    unsigned byte = 0;
-    const char* digits = text.data() + at + 1;
-    if (text[at] != '%' || std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2)
-      continue;
-    text.replace(at, 3, 1, static_cast<char>(byte));
-  }
-  return text;
-}
 
 bool Overwrite(const std::string& secret, const std::string& with, std::string* text) {
   size_t at = text->find(secret);
@@ -88,6 +77,8 @@ void AddSecret(const std::string& value) {
        {"", "0", "1", "true", "false", "yes", "no", "on", "off", "none", "trust"}) {
     if (value == word) return;
   }
+  // A search plans runs while other threads read the list.
+  if (IsKnownSecret(value) && IsKnownSecret(PercentDecoded(value))) return;
   const std::string quoted = DumpJson(value);
   for (const std::string& form :
        {value, PercentDecoded(value), quoted.substr(1, quoted.size() - 2)}) {
@@ -112,12 +103,18 @@ void RedactStrings(Json* json) { ChangeStrings(Redact, json); }
 
 void RedactRecord(TestRecord* record) {
   TestOptions& options = record->options;
+  options.connect = PublicStoreUrls(options.connect);
   for (auto* flags : {&options.target_flags, &options.upgrade_flags}) {
     for (auto& [name, value] : *flags) {
       const std::string hidden = RedactWord(value), setting = name + "=";
       for (std::string& word : options.command) Overwrite(setting + value, setting + hidden, &word);
       value = hidden;
     }
+  }
+  for (std::string* line : {&options.fault_inject, &options.fault_heal, &options.fault_prove}) {
+    const std::string hidden = RedactWord(*line);
+    std::ranges::replace(options.command, *line, hidden);
+    *line = hidden;
   }
   record->target_version = Redact(record->target_version);
   Json& description = record->target_description;

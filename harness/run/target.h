@@ -20,6 +20,13 @@ namespace cleave {
 struct InstallCommand {
   std::vector<std::string> command;
   std::filesystem::path folder;  // where it runs
+  std::string store = {};        // it may install into the ProgramsFolder of this store
+};
+
+/// Packages of conda-forge, which `cleave install` puts into the ProgramsFolder of `store`.
+struct CondaPackages {
+  std::string store;
+  std::vector<std::string> packages;
 };
 
 /// What the command line says about the target. `flags` holds the target's own flags
@@ -33,6 +40,10 @@ struct TargetOptions {
   std::string interface;
   /// The target makes no tables: a migration brings them.
   bool empty = false;
+  /// Only for TargetInfo::connect: the URL of each node. Empty: its address, with the usual port.
+  std::vector<std::string> urls = {};
+  /// Only for TargetInfo::connect: the name of the run's own schema or key prefix, of [a-z0-9_].
+  std::string scope = {};
 
   /// The value of a flag that may not have been given.
   std::string Flag(const std::string& name, const std::string& otherwise) const {
@@ -76,8 +87,14 @@ class Target {
   virtual asio::awaitable<void> Stop(Node& node, std::chrono::milliseconds grace) {
     return node.Stop(grace);
   }
-  /// Probes once whether this node serves operations now. Never throws, returns within a second.
+  /// Removes what the run has put into a store that was running before. Called on every way out,
+  /// also if Prepare threw. Throws with what is left, and how to remove it.
+  virtual asio::awaitable<void> CleanUp() { co_return; }
+  /// Probes once whether this node serves operations now. Returns within a second, unless a
+  /// description allows more. Throws only before the first operation, if the setup has failed.
   virtual asio::awaitable<bool> Ready(Node& node) = 0;
+  /// What the last probe of this node said, if it failed; otherwise "".
+  virtual std::string WhyNotReady(const Node&) const { return ""; }
   /// Whether the store is wrong if this node is not ready again after every fault was healed. Not
   /// if something else than the store decides that: the commands of a migration, or an operator.
   virtual bool MustRecover(const Node&) const { return true; }
@@ -111,6 +128,7 @@ class Target {
 struct Offer {
   std::string interface;
   std::vector<std::string> functions;
+  std::string promises = {};  // replaces TargetInfo::promises for this data type
 };
 
 /// A switch, unless it has values, a number or a folder.
@@ -129,11 +147,25 @@ struct TargetFlag {
   std::string folder = {};
   /// Whether servers of one cluster may have different values of it, as in a rolling upgrade.
   bool may_differ = false;
+  /// "TEXT" or "PATH" for a setting that takes any value. `values` then holds only the default.
+  std::string any = {};
 };
 
 struct TargetBug {
   std::string name;
   std::string summary;
+};
+
+/// How a target tests a store that is running already: see docs/connect.md.
+struct ConnectInfo {
+  /// Empty: it cannot. The target's Start(node) calls node.Start with an empty program.
+  std::function<std::unique_ptr<Target>(const TargetOptions& options)> make = {};
+  std::vector<std::string> schemes = {};  // of its URLs, the usual one first; empty: any
+  std::vector<std::string> flags = {};    // those of TargetInfo::flags that need no own server
+  std::string writes = {};                // what a run does to the store; {scope} is filled in
+  bool only = false;                      // the target cannot start a store
+  /// Why a run with these options is impossible; "" if it is possible. Connects to nothing.
+  std::function<std::string(const TargetOptions& options)> why_not = {};
 };
 
 /// What the command line knows of a target: see targets/registry.h.
@@ -173,8 +205,16 @@ struct TargetInfo {
   std::function<void()> require_installed = {};
   /// The commands that get what no Debian package has.
   std::vector<InstallCommand> install = {};
+  /// Installed if `packages` cannot be had, or if `require_installed` still throws after them.
+  std::vector<CondaPackages> conda = {};
   /// What is wrong with `file`. Only the name is known then.
   std::string problem = {};
+  /// A store must survive the faults of the packages. These faults, each with an optional shape,
+  /// are added to them and taken from them.
+  std::vector<std::string> survives = {}, avoid = {};
+  /// Further options with which the promise holds, for `cleave explore`: "--datagrams".
+  std::vector<std::string> variants = {};
+  ConnectInfo connect = {};
 };
 
 }  // namespace cleave

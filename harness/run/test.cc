@@ -4,6 +4,9 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <cstdio>
+
 #include "harness/run/answers.h"
 #include "harness/run/asio.h"
 #include "harness/run/crash_watch.h"
@@ -13,7 +16,8 @@
 #include "harness/run/progress.h"
 #include "harness/run/recovery.h"
 #include "harness/run/secrets.h"
-#include "harness/run/test_record.h"
+#include "harness/run/start_notice.h"
+#include "harness/run/write_record.h"
 
 namespace cleave {
 namespace {
@@ -35,15 +39,6 @@ bool HangupIsIgnored() {
   return now.sa_handler == SIG_IGN;
 }
 
-std::vector<Node*> NodesWithClients(const TestSetup& setup) {
-  std::vector<Node*> nodes;
-  for (size_t i = 0; i < setup.cluster.nodes().size(); ++i) {
-    if (setup.roles.empty() || setup.roles[i].clients)
-      nodes.push_back(setup.cluster.nodes()[i].get());
-  }
-  return nodes;
-}
-
 // Shared, because a handler of signals_ or redraw_ may be queued already when the test ends.
 class Test : public std::enable_shared_from_this<Test> {
  public:
@@ -58,6 +53,7 @@ class Test : public std::enable_shared_from_this<Test> {
         progress_(STDERR_FILENO, !setup.options.quiet),
         verdict_(progress_.shown() && !setup.online.take ? setup.judge_so_far : nullptr) {
     if (!HangupIsIgnored()) signals_.add(SIGHUP);
+    if (setup.options.running) signals_.add(SIGQUIT);  // to clean up
   }
 
   asio::awaitable<TestOutcome> Run() {
@@ -73,6 +69,8 @@ class Test : public std::enable_shared_from_this<Test> {
     if (outcome_.error.empty() && prepared_ && !hurry_ && WantsMore()) co_await Guarded(after);
     co_await Guarded(stop);
     for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(nullptr);
+    NoticeLostMachine();
+    if (setup_.release) co_await setup_.release(&outcome_.warnings);
     Phase("done");
     std::function<asio::awaitable<void>()> note = [this] { return NoteEnd(); };
     co_await Guarded(note);
@@ -87,8 +85,11 @@ class Test : public std::enable_shared_from_this<Test> {
     const TestOptions& options = setup_.options;
     config.concurrency = options.concurrency;
     config.op_timeout = options.op_timeout;
+    // `command` runs a proof, the injection, and proofs of which the last may begin at the limit.
+    if (!options.fault_inject.empty()) config.nemesis_timeout += 4 * options.fault_timeout;
     config.seed = options.seed;
     config.open = [this](int32_t process, int32_t thread) {
+      if (setup_.open) return setup_.open(NodeOf(thread), process);
       return setup_.target.Open(NodeOf(thread), process);
     };
     config.node_of = [this](int32_t thread) { return NodeOf(thread).name(); };
@@ -109,7 +110,11 @@ class Test : public std::enable_shared_from_this<Test> {
       crashes_.NoteFaults();
       if (setup_.workload.after_fault) setup_.workload.after_fault();
     } else if (event.type != EventType::kInvoke) {
-      answers_.Take(event, NodeOf(event.process % setup_.options.concurrency), phase_ == "final");
+      const int32_t thread = event.process % setup_.options.concurrency;
+      answers_.Take(event, NodeOf(thread), phase_ == "final");
+      const auto& on_result = setup_.workload.on_result;
+      if (on_result && event.type == EventType::kOk)
+        on_result(thread, event.f, event.key, event.value);
     }
     if (setup_.observe) setup_.observe(event);
     if (!setup_.online.take || !outcome_.violation.empty()) return;
@@ -215,21 +220,26 @@ class Test : public std::enable_shared_from_this<Test> {
       return setup_.target.Start(node);
     };
     const int64_t begin = runner_.Now();
-    co_await ForEachNode(setup_.cluster, start);
+    if (!setup_.options.running) co_await ForEachNode(setup_.cluster, start);
     auto waiting = co_await WaitUntilReady(setup_.cluster, setup_.target, setup_.setup_time,
                                            &outcome_.interrupted, false);
     if (outcome_.interrupted) co_return;
     if (!waiting.empty()) {
+      // The others may only wait for the node whose probe fails.
+      const auto failing = std::find_if(waiting.begin(), waiting.end(), [this](const Node* node) {
+        return !setup_.target.WhyNotReady(*node).empty();
+      });
+      if (failing != waiting.end()) waiting.front() = *failing;
       throw std::runtime_error("not ready after " + std::to_string(setup_.setup_time / kSecond) +
-                               " s: node " + DescribeNode(*waiting.front()));
+                               " s: node " + DescribeNode(*waiting.front(), setup_.target));
     }
     start_time_ = runner_.Now() - begin;
     co_await setup_.target.BeforeClients(Notes());
     prepared_ = true;
     Phase("main");
     if (setup_.nemesis != nullptr) setup_.nemesis->MainPhaseBegan(runner_.Now());
-    GeneratorPtr generator =
-        MainGenerator(setup_.options, setup_.workload.generator, setup_.nemesis_generator);
+    GeneratorPtr generator = MainGenerator(setup_.options, setup_.workload.generator,
+                                           setup_.nemesis_generator, setup_.spare.get());
     if (!Convicted()) co_await runner_.Run(generator);
   }
 
@@ -283,6 +293,10 @@ class Test : public std::enable_shared_from_this<Test> {
                         .warn = [this](const std::string& what) { Warn(what); }};
     if (setup_.nemesis != nullptr) phase.unhealed = setup_.nemesis->Active();
     outcome_.recovery = co_await AwaitRecovery(phase);
+    if (setup_.options.running && setup_.options.cluster.empty()) {
+      outcome_.recovery.excuses.emplace_back(
+          "the network between Cleave and the store may be down");
+    }
     if (hurry_) co_return;
     if (setup_.workload.final_generator == nullptr) co_return;
     Phase("final");
@@ -332,7 +346,12 @@ class Test : public std::enable_shared_from_this<Test> {
     std::function<asio::awaitable<void>(Node&)> stop = [this, hurry](Node& node) {
       return hurry ? node.Kill() : setup_.target.Stop(node, kStopTime);
     };
-    co_await ForEachNode(setup_.cluster, stop);
+    if (!setup_.options.running) co_await ForEachNode(setup_.cluster, stop);
+    try {
+      co_await setup_.target.CleanUp();
+    } catch (const std::exception& left) {
+      Warn(left.what());  // The verdict does not depend on it.
+    }
     for (const std::string& warning : setup_.target.Warnings()) Warn(warning);
   }
 
@@ -342,29 +361,7 @@ class Test : public std::enable_shared_from_this<Test> {
     co_return;
   }
 
-  void WriteTestJson() {
-    TestRecord record = NewTestRecord(setup_.options);
-    record.cleave = setup_.version;
-    record.started = UtcText(setup_.directory.started());
-    record.target_version = setup_.target.Version();
-    record.target_description = setup_.target.Description();
-    if (!record.target_description.is_null()) record.target = record.target_description.at("name");
-    record.functions = setup_.workload.functions;
-    for (const auto& node : setup_.cluster.nodes()) record.nodes.push_back(node->name());
-    for (size_t i = 0; i < setup_.roles.size(); ++i) {
-      record.roles[setup_.roles[i].name].push_back(record.nodes[i]);
-    }
-    record.violation = outcome_.violation;
-    record.error = outcome_.error;
-    // Until the end says otherwise: this process may be killed.
-    record.interrupted = outcome_.interrupted || phase_ != "done";
-    record.recovery = outcome_.recovery;
-    record.warnings = setup_.options.warnings;
-    record.warnings.insert(record.warnings.end(), outcome_.warnings.begin(),
-                           outcome_.warnings.end());
-    RedactRecord(&record);
-    setup_.directory.WriteFile("test.json", DumpJson(ToJson(record), 2) + "\n");
-  }
+  void WriteTestJson() { RecordTest(setup_, outcome_, phase_ == "done"); }
 
   void Close() {
     redraw_.cancel();
@@ -386,7 +383,7 @@ class Test : public std::enable_shared_from_this<Test> {
 
   void OnSignal(int signal) {
     // A closing terminal sends SIGHUP more than once: its shell does, and the kernel.
-    if (outcome_.interrupted && signal != SIGHUP) hurry_ = true;
+    if (signal == SIGQUIT || (outcome_.interrupted && signal != SIGHUP)) hurry_ = true;
     outcome_.interrupted = true;
     interrupted_at_ = runner_.Now();
     Log("interrupted by signal " + std::to_string(signal) + (hurry_ ? " again" : ""));
@@ -403,13 +400,32 @@ class Test : public std::enable_shared_from_this<Test> {
     StopClients();
   }
 
+  void ExplainWait() {
+    const std::string notice = start_notice_.Take(setup_.cluster, setup_.target, runner_.Now());
+    if (notice.empty()) return;
+    Log(notice);
+    progress_.Clear();
+    std::fprintf(stderr, "cleave: %s\n", notice.c_str());
+  }
+
+  /// The loss is the cause of all other failures, and the store cannot recover from it.
+  void NoticeLostMachine() {
+    if (!setup_.lost || setup_.lost().empty()) return;
+    outcome_.error = Redact(setup_.lost());
+    outcome_.recovery = Recovery{};
+    hurry_ = true;
+    StopClients();
+  }
+
   void TickLater() {
     redraw_.expires_after(kRedraw);
     redraw_.async_wait([weak = weak_from_this()](boost::system::error_code error) {
       auto self = weak.lock();
       if (error || !self || self->phase_ == "done") return;
       if (self->start_time_ > 0) self->crashes_.ReadLogs();
+      if (self->phase_ == "setup") self->ExplainWait();
       self->HurryAfterSignal();
+      self->NoticeLostMachine();
       if (self->progress_.shown()) self->Draw();
       self->TickLater();
     });
@@ -441,6 +457,7 @@ class Test : public std::enable_shared_from_this<Test> {
   asio::steady_timer redraw_;
   Progress progress_;
   InterimVerdict verdict_;
+  StartNotice start_notice_;
   TestOutcome outcome_;
   std::string phase_ = "setup";
   bool prepared_ = false, hurry_ = false;

@@ -18,6 +18,8 @@
 
 namespace cleave {
 
+class SpareClients;
+
 /// What a test is made of. Everything that it refers to must outlive the test.
 struct TestSetup {
   TestOptions options;
@@ -44,6 +46,15 @@ struct TestSetup {
   /// The verdict for the live line if there is no `online`: see InterimVerdict. If this is empty
   /// too, the line has no verdict.
   std::function<std::string(uint64_t bytes)> judge_so_far = nullptr;
+  /// Opens a client in place of Target::Open. May be empty.
+  std::function<std::unique_ptr<Client>(Node& node, int32_t process)> open = nullptr;
+  Json machines = Json::object();  // see TestRecord
+  /// Why a machine is out of reach; "" while none is. That ends the test as a failure of the
+  /// environment. May be empty.
+  std::function<std::string()> lost = nullptr;
+  /// Gives the machines back once the nodes are stopped, and adds warnings. May be empty.
+  std::function<asio::awaitable<void>(std::vector<std::string>*)> release = nullptr;
+  std::shared_ptr<SpareClients> spare = nullptr;  // `observe` must give it the events
 };
 
 struct TestOutcome {
@@ -66,8 +77,13 @@ struct TestOutcome {
 /// reads. No signal cuts healing short. A fault that is not healed after two attempts is a warning.
 asio::awaitable<TestOutcome> RunTest(TestSetup& setup);
 
+/// Threads are dealt out to these nodes in turn.
+std::vector<Node*> NodesWithClients(const TestSetup& setup);
+
 /// The generator of the main phase: the workload's generator, bounded and paced as the options say,
-/// together with the nemesis's. It is exhausted when the clients' part is.
-GeneratorPtr MainGenerator(const TestOptions& options, GeneratorPtr clients, GeneratorPtr nemesis);
+/// together with the nemesis's. It is exhausted when the clients' part is, and with
+/// options.rounds also when the nemesis's is.
+GeneratorPtr MainGenerator(const TestOptions& options, GeneratorPtr clients, GeneratorPtr nemesis,
+                           SpareClients* spare = nullptr);
 
 }  // namespace cleave

@@ -19,9 +19,16 @@ struct TestOptions {
   std::vector<std::string> packages;         // that --nemesis named: `nemesis` has their faults
   std::string nemesis_overlap = "minority";  // of different faults: none, minority or any
   std::string during;  // faults start only during this step of the target; "": at any time
+  /// The order in which the faults of `nemesis` strike: see nemesis/sequences.h. Empty: at random.
+  std::vector<std::string> sequences;
+  int rounds = 0;  // the main phase ends when each sequence was played so often; 0: no limit
+  bool keep_asking = false;  // see spare_clients.h
   std::string bug;
   std::map<std::string, std::string> target_flags;
   std::map<std::string, std::string> upgrade_flags;  // of nodes that the fault upgrade has struck
+  /// The shell commands of the fault `command`, and the nanoseconds that each may take.
+  std::string fault_inject, fault_heal, fault_prove;
+  int64_t fault_timeout = 15'000'000'000;
   uint64_t seed = 1;
   int nodes = 5;
   int concurrency = 10;
@@ -34,14 +41,19 @@ struct TestOptions {
   int64_t recovery_time = 120'000'000'000;  // nanoseconds until every healed node must serve again
   int64_t key_count = 0;
   int64_t ops_per_key = 0;
-  int64_t max_txn_length = 4;  // micro-operations of a transaction
-  double key_skew = 0.8;       // of the Zipf distribution by which transactions choose keys
+  int64_t max_txn_length = 4;     // micro-operations of a transaction
+  double key_skew = 0.8;          // of the Zipf distribution by which transactions choose keys
+  std::filesystem::path cluster;  // the file that names the machines; "": local namespaces
   std::filesystem::path store = "store";
   std::filesystem::path schedule;  // replay this schedule.json in place of --nemesis
   bool online = true;              // judge while the run goes on, if the workload's checker can
   bool keep_going = false;         // do not stop at the first violation
   bool capture = false;            // write every packet of the nodes into files
   bool quiet = false;
+  std::string connect;   // URLs of a running store, with commas between its nodes
+  bool running = false;  // the store is neither set up nor stopped: --connect, or adopted nodes
+  std::string scope;     // if `running`: the run's own schema or key prefix; MakePlan chooses it
+  bool yes = false;      // do not ask before touching other machines; never part of `command`
   std::vector<std::string> command;   // argv, to repeat the run
   std::vector<std::string> warnings;  // what the options ask for and this machine cannot do
 };

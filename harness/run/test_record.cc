@@ -51,9 +51,16 @@ void OptionFields(Options& o, const Visit& visit) {
   visit("packages", o.packages);
   visit("nemesis_overlap", o.nemesis_overlap);
   visit("during", o.during);
+  visit("sequences", o.sequences);
+  visit("rounds", o.rounds);
+  visit("keep_asking", o.keep_asking);
   visit("bug", o.bug);
   visit("target_flags", o.target_flags);
   visit("upgrade_flags", o.upgrade_flags);
+  visit("fault_inject", o.fault_inject);
+  visit("fault_heal", o.fault_heal);
+  visit("fault_prove", o.fault_prove);
+  visit("fault_timeout", o.fault_timeout);
   visit("seed", o.seed);
   visit("nodes", o.nodes);
   visit("concurrency", o.concurrency);
@@ -68,12 +75,16 @@ void OptionFields(Options& o, const Visit& visit) {
   visit("ops_per_key", o.ops_per_key);
   visit("max_txn_length", o.max_txn_length);
   visit("key_skew", o.key_skew);
+  visit("cluster", o.cluster);
   visit("store", o.store);
   visit("schedule", o.schedule);
   visit("online", o.online);
   visit("keep_going", o.keep_going);
   visit("capture", o.capture);
   visit("quiet", o.quiet);
+  visit("connect", o.connect);
+  visit("running", o.running);
+  visit("scope", o.scope);
   visit("command", o.command);
 }
 
@@ -93,6 +104,7 @@ void RecordFields(Record& r, const Visit& visit) {
     target("description", r.target_description);
   });
   visit("nodes", r.nodes);
+  visit("machines", r.machines);
   visit("roles", r.roles);
   visit("functions", r.functions);
   visit("violation", r.violation);

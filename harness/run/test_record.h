@@ -44,6 +44,8 @@ struct TestRecord {
   std::vector<std::string> warnings;
   /// What the workload called. It leaves out what the target does not offer, e.g. cas.
   std::vector<std::string> functions;
+  /// With --cluster: the address, host name, kernel, cores and memory of each node.
+  Json machines = Json::object();
 };
 
 /// What is known before anything starts: the options and this machine.

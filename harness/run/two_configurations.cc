@@ -32,6 +32,7 @@ class TwoConfigurations : public Target {
     return first_->Stop(node, grace);
   }
   asio::awaitable<bool> Ready(Node& node) override { return first_->Ready(node); }
+  std::string WhyNotReady(const Node& node) const override { return first_->WhyNotReady(node); }
   bool MustRecover(const Node& node) const override { return first_->MustRecover(node); }
   bool ClientsFollowLeader() const override { return first_->ClientsFollowLeader(); }
   asio::awaitable<void> BeforeClients(RunNotes notes) override {

@@ -26,6 +26,7 @@ struct WorkloadOptions {
   /// Functions that the target does not offer. A workload does without them if it can.
   std::vector<std::string> missing = {};
   bool revisit = true;  // whether retired keys are read again during the run
+  bool reads_may_lag = false;  // whether the store's promise allows stale reads
   bool Misses(std::string_view function) const {
     return std::find(missing.begin(), missing.end(), function) != missing.end();
   }
@@ -50,6 +51,11 @@ struct Workload {
   /// These two are for workloads whose keys retire, and may be empty.
   std::function<void()> after_fault = nullptr;
   std::function<KeyCoverage()> coverage = nullptr;
+  /// Hears the key and the result of each ok operation, before the generators do. May be empty.
+  std::function<void(int32_t thread, const std::string& f, const Json& key, const Json& result)>
+      on_result = nullptr;
+  /// Whether any client may repeat any read at any time, without misleading the checker.
+  bool repeatable_reads = false;
 };
 
 /// A row of workloads/registry.cc.

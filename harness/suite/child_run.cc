@@ -154,6 +154,7 @@ std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store)
   std::vector<std::string> words = {
       "test",          "--quiet", "--seed",      std::to_string(run.seed),
       "--suite-store", store,     "--suite-pid", std::to_string(getpid())};
+  if (run.test->agreed) words.emplace_back("--yes");
   words.insert(words.end(), run.test->words.begin(), run.test->words.end());
   return words;
 }
@@ -192,6 +193,36 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
   fs::create_directories(directory);
   if (!fs::exists(directory / "output.log")) ReplaceFile(directory / "output.log", end.output);
   return attempt;
+}
+
+Json ShrinkChild(const ChildRun& run, double budget, int jobs, const NightDirectory& night,
+                 const std::atomic<bool>& stop) {
+  const fs::path output = night.path() / (run.directory + kShrunkSuffix);
+  fs::remove_all(output);
+  std::vector<std::string> words = {"shrink",      night.path() / run.directory,
+                                    "--quiet",     "--yes",
+                                    "--output",    output,
+                                    "--budget",    std::to_string(static_cast<int>(budget)),
+                                    "--jobs",      std::to_string(jobs),
+                                    "--suite-pid", std::to_string(getpid())};
+  // The files of the run lack its secrets.
+  const std::vector<std::string>& fixed = run.test->words;
+  for (size_t i = 1, secrets = 0; i < fixed.size(); ++i) {
+    if (run.redact(fixed[i]) == fixed[i]) continue;
+    if (secrets++ == 0) words.emplace_back("--");
+    if (!fixed[i].starts_with("--")) words.push_back(fixed[i - 1]);
+    words.push_back(fixed[i]);
+  }
+  const ChildEnd end = RunProgram(words, budget + kGraceSeconds, night, stop);
+  const Json result = TryParseJson(ReadFileEnd(output / "shrink.json"));
+  if (stop && !result.contains("command")) return nullptr;
+  if (!result.is_object())
+    return {{"summary", Shorten(run.redact("It failed: " + end.output), 600)}};
+  Json brief = Json::object();
+  for (const char* key : {"status", "summary", "fresh", "steps", "command"}) {
+    if (result.contains(key)) brief[key] = result.at(key);
+  }
+  return brief;
 }
 
 void DieWithSuite(int suite_pid) {

@@ -25,6 +25,11 @@ struct ChildRun {
 std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& night,
                                    const std::atomic<bool>& stop);
 
+/// Runs `cleave shrink` on a finished run. Returns its shrink.json, or only a "summary" of what
+/// went wrong; null if `stop` ended it without a result.
+Json ShrinkChild(const ChildRun& run, double budget, int jobs, const NightDirectory& night,
+                 const std::atomic<bool>& stop);
+
 /// The child's side: asks the kernel to kill this process when the suite dies.
 void DieWithSuite(int suite_pid);
 

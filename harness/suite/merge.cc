@@ -84,6 +84,9 @@ void AddShard(const Shard& shard, const fs::path& output, Night* whole) {
     whole->runs.push_back(run);
     try {
       LinkOrCopy(shard.directory / run.first.directory, output / run.first.directory);
+      const std::string shrunk = run.first.directory + kShrunkSuffix;
+      if (fs::exists(shard.directory / shrunk))
+        LinkOrCopy(shard.directory / shrunk, output / shrunk);
       if (run.alone)
         LinkOrCopy(shard.directory / run.alone->directory, output / run.alone->directory);
     } catch (const std::runtime_error& error) {

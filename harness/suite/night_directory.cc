@@ -5,6 +5,7 @@
 #include <sys/file.h>
 
 #include <fstream>
+#include <set>
 #include <thread>
 
 #include "harness/base/file_error.h"
@@ -45,15 +46,19 @@ void ReplaceAndSync(const fs::path& file, std::string_view text) {
 void ReadRunLines(const fs::path& file, Night* night, std::string* where) {
   constexpr size_t kNotYet = SIZE_MAX;
   std::map<std::pair<std::string_view, uint64_t>, size_t> places;
+  std::set<std::string_view> exploring;
   const auto seeds = SeedsOfShard(*night);
   for (size_t i = 0; i < seeds.size(); ++i) {
     for (const uint64_t seed : seeds[i]) places[{night->tests[i].name, seed}] = kNotYet;
+    if (night->tests[i].explore.budget > 0) exploring.insert(night->tests[i].name);
   }
   std::ifstream in(file, std::ios::binary);
   size_t number = 0;
   for (std::string line; std::getline(in, line) && !in.eof();) {
     *where = file.string() + ", line " + std::to_string(++number);
     NightRun run = NightRunFromJson(ParseJson(line));
+    const auto explores = exploring.find(run.test);
+    if (explores != exploring.end()) places.try_emplace({*explores, run.seed}, kNotYet);
     const auto place = places.find({run.test, run.seed});
     if (place == places.end()) throw std::runtime_error("the run is not one of this night");
     if (place->second == kNotYet) {

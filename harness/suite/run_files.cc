@@ -134,6 +134,12 @@ void TrimNodeFiles(const fs::path& run) {
   }
 }
 
+void KeepOnlyRecords(const fs::path& run) {
+  std::error_code ignored;
+  for (const char* name : {"nodes", "history.jsonl", "report.html", "junit.xml"})
+    fs::remove_all(run / name, ignored);
+}
+
 void CompressHistory(const fs::path& run) {
   const fs::path plain = run / "history.jsonl", fresh = run / "history.jsonl.gz.new";
   if (!fs::exists(plain)) return;

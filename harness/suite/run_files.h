@@ -25,6 +25,9 @@ void RemoveServerData(const std::filesystem::path& run);
 /// Removes captured packets, and cuts the nodes' long logs down to their ends.
 void TrimNodeFiles(const std::filesystem::path& run);
 
+/// Leaves options, faults and verdict. A search makes thousands of runs that show nothing.
+void KeepOnlyRecords(const std::filesystem::path& run);
+
 /// Replaces history.jsonl by history.jsonl.gz, also in the report's link. One of them is whole at
 /// every moment. If the disk is full, the history stays as it is.
 void CompressHistory(const std::filesystem::path& run);

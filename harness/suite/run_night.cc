@@ -11,6 +11,7 @@
 #include "harness/base/suggest.h"
 #include "harness/suite/child_run.h"
 #include "harness/suite/classify.h"
+#include "harness/suite/explore_queue.h"
 #include "harness/suite/run_files.h"
 #include "harness/suite/run_queue.h"
 #include "harness/suite/stopwatch.h"
@@ -45,18 +46,11 @@ class NightRunner {
 
   void Run() {
     Publish(true);
-    bool interrupted = false;
-    for (;; std::this_thread::sleep_for(std::chrono::milliseconds(20))) {
-      jobs_.remove_if([this](Job& job) { return Collect(job); });
-      interrupted |= options_.should_stop && options_.should_stop();
-      if (interrupted || SecondsLeft() <= 0) stop_ = true;
-      Guarded([this] { StartJobs(); });
-      if (jobs_.empty()) break;
-      if (options_.on_progress) options_.on_progress(Progress());
-      if (unpublished_ && published_.seconds() > kSecondsBetweenPages) Publish(false);
+    RunJobs();
+    for (size_t test = 0; test < suite_.tests.size(); ++test) {
+      if (WantsToExplore(night_.tests[test])) Guarded([&] { Explore(test); });
     }
-    night_.out_of_budget =
-        !interrupted && night_.problems.empty() && night_.runs.size() < queue_.planned();
+    night_.out_of_budget = !Halted() && DigestNight(night_).not_run > 0;
     Publish(true);
     std::error_code not_empty;
     std::filesystem::remove(directory_.path() / "running", not_empty);
@@ -69,7 +63,43 @@ class NightRunner {
     std::future<std::optional<NightRun>> result;
   };
 
+  void RunJobs() {
+    for (;; std::this_thread::sleep_for(std::chrono::milliseconds(20))) {
+      jobs_.remove_if([this](Job& job) { return Collect(job); });
+      interrupted_ |= options_.should_stop && options_.should_stop();
+      if (interrupted_ || SecondsLeft() <= 0) stop_ = true;
+      Guarded([this] { StartJobs(); });
+      if (jobs_.empty()) break;
+      if (options_.on_progress) options_.on_progress(Progress());
+      if (unpublished_ && published_.seconds() > kSecondsBetweenPages) Publish(false);
+    }
+  }
+
+  bool Halted() const { return interrupted_ || !night_.problems.empty(); }
+  static bool WantsToExplore(const NightTest& test) {
+    return test.explore.budget > 0 && !test.explore.finished;
+  }
+
+  /// Searches follow the other tests, one after the other. They share what is left of the night's
+  /// budget.
+  void Explore(size_t test) {
+    if (Halted() || SecondsLeft() <= 0) return;
+    double wanted = 0;
+    for (const NightTest& other : night_.tests)
+      wanted += WantsToExplore(other) ? other.explore.budget : 0;
+    const double share = SecondsLeft() * suite_.tests[test].explore / wanted;
+    // A run that was killed had other options than the next one with its seed.
+    std::error_code ignored;
+    std::filesystem::remove_all(directory_.path() / "running", ignored);
+    search_ = std::make_unique<ExploreQueue>(suite_, test, share, options_.earlier, &night_);
+    stop_ = false;
+    RunJobs();
+    night_.tests[test].explore.finished = !Halted();
+    search_.reset();
+  }
+
   double SecondsLeft() const {
+    if (search_) return search_->SecondsLeft();
     return options_.budget > 0 ? options_.budget - age_.seconds() : HUGE_VAL;
   }
 
@@ -96,11 +126,13 @@ class NightRunner {
   void StartJobs() {
     while (!stop_ && std::ssize(jobs_) < options_.jobs &&
            (jobs_.empty() || !jobs_.front().queued.repeats)) {
-      const std::optional<QueuedRun> next = queue_.Next(SecondsLeft(), jobs_.empty());
+      const std::optional<QueuedRun> next =
+          search_ ? search_->Next(jobs_.empty()) : queue_.Next(SecondsLeft(), jobs_.empty());
       if (!next) return;
       NightRun run = next->repeats ? night_.runs[*next->repeats] : NightRun();
       run.test = night_.tests[next->test].name;
       run.seed = next->seed;
+      if (!next->repeats) run.explored = next->explored;
       jobs_.push_back(
           {*next, Stopwatch(),
            std::async(std::launch::async, &NightRunner::Work, this, *next, std::move(run))});
@@ -108,9 +140,17 @@ class NightRunner {
   }
 
   std::optional<NightRun> Work(const QueuedRun& queued, NightRun run) const {
-    const SuiteTest& test = suite_.tests[queued.test];
+    SuiteTest test = suite_.tests[queued.test];
+    if (queued.shrink > 0) {
+      run.explored.shrunk = ShrinkChild({&test, run.seed, run.first.directory, suite_.redact},
+                                        queued.shrink, options_.jobs, directory_, stop_);
+      return run.explored.shrunk.is_null() ? std::nullopt : std::optional(run);
+    }
+    test.words.insert(test.words.end(), run.explored.words.begin(), run.explored.words.end());
     const std::string folder =
         folders_[queued.test] + "/" + std::to_string(run.seed) + (queued.repeats ? "-alone" : "");
+    const std::filesystem::path files = directory_.path() / folder;
+    if (test.search) std::filesystem::remove_all(files);
     const auto attempt = RunChild({&test, run.seed, folder, suite_.redact}, directory_, stop_);
     if (!attempt) return std::nullopt;
     if (queued.repeats) {
@@ -120,7 +160,16 @@ class NightRunner {
       run.first.jobs = options_.jobs;
     }
     ClassifyRun(test.expectation, &run);
-    const std::filesystem::path files = directory_.path() / folder;
+    if (test.search && !queued.repeats) {
+      run.explored.overhead = attempt->seconds;
+      test.search->Observe(files, &run.explored);
+      if (attempt->error.empty() &&
+          (attempt->verdict == "valid" || attempt->verdict == "vacuous")) {
+        KeepOnlyRecords(files);
+        run.first.has_report = false;
+      }
+      if (queued.seen_enough) RemoveServerData(files);
+    }
     const bool passed = run.status <= RunStatus::kOtherVersion;
     if (passed) RemoveServerData(files);
     if (passed && options_.compact) TrimNodeFiles(files);
@@ -138,23 +187,27 @@ class NightRunner {
       if (!job.queued.repeats) night_.runs.emplace_back();
       night_.runs[place] = *run;
       unpublished_ = true;
-      directory_.Append(*run);
-      queue_.Finished(job.queued.test, *run, place);
+      if (search_) search_->Finished(place, job.queued.repeats.has_value());
+      directory_.Append(night_.runs[place]);
+      if (!search_) queue_.Finished(job.queued.test, *run, place);
       if (options_.on_result) options_.on_result(job.queued.test, *run);
     });
     return true;
   }
 
   NightProgress Progress() const {
-    NightProgress progress{night_.runs.size(), queue_.planned(), {}, 0};
+    NightProgress progress{night_.runs.size(), search_ ? 0 : queue_.planned(), {}, 0};
     double work = queue_.WorkLeft(), longest = 0;
     for (const Job& job : jobs_) {
       progress.running.push_back(night_.tests[job.queued.test].name +
-                                 (job.queued.repeats ? " (again, alone)" : ""));
+                                 (job.queued.shrink > 0 ? " (shrinking)"
+                                  : job.queued.repeats  ? " (again, alone)"
+                                                        : ""));
       const double left = std::max(1.0, queue_.Estimate(job.queued.test) - job.age.seconds());
       work += left;
       longest = std::max(longest, left);
     }
+    if (search_) longest = SecondsLeft();
     progress.seconds_left =
         std::min(std::max(longest, work / options_.jobs), std::max(0.0, SecondsLeft()));
     return progress;
@@ -166,8 +219,9 @@ class NightRunner {
   Night& night_;
   const std::vector<std::string> folders_;
   RunQueue queue_;
+  std::unique_ptr<ExploreQueue> search_;  // takes the place of `queue_`
   Stopwatch age_, published_;
-  bool unpublished_ = false;
+  bool unpublished_ = false, interrupted_ = false;
   std::atomic<bool> stop_ = false;
   std::list<Job> jobs_;  // last, because its destructor waits for threads that use the rest
 };

@@ -11,7 +11,7 @@
 namespace cleave {
 
 struct NightProgress {
-  size_t finished = 0, planned = 0;
+  size_t finished = 0, planned = 0;  // a search has no planned runs
   std::vector<std::string> running;  // names of tests
   double seconds_left = 0;
 };

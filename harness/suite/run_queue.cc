@@ -14,6 +14,7 @@ RunQueue::RunQueue(const Suite& suite, const Night& night) : tests_(suite.tests.
   const auto seeds = SeedsOfShard(night);
   std::multimap<size_t, QueuedRun> rounds;
   for (size_t test = 0; test < seeds.size(); ++test) {
+    if (suite.tests[test].explore > 0) continue;
     tests_[test].mean = suite.tests[test].estimate;
     planned_ += seeds[test].size();
     for (size_t round = 0; round < seeds[test].size(); ++round) {

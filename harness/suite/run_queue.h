@@ -13,6 +13,9 @@ struct QueuedRun {
   size_t test = 0;
   uint64_t seed = 0;
   std::optional<size_t> repeats;  // the place in Night::runs of the run that it repeats alone
+  ExploredRun explored = {};
+  double shrink = 0;         // seconds in which it shrinks that run, in place of repeating it
+  bool seen_enough = false;  // the search has kept the servers' data of many failures
 };
 
 /// Every test gets its first seed before any gets its second, so a budget cuts seeds, not tests.

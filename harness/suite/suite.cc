@@ -49,6 +49,10 @@ Night PlanNight(const Suite& suite, const std::string& seed) {
         {name, CommandLine(written), CommandLine(command), test.expectation.expect,
          test.expectation.at_least,
          test.seeds.empty() ? FreshSeeds(seed, name, test.fresh_seeds) : test.seeds});
+    if (test.search == nullptr) continue;
+    Exploration& explore = night.tests.back().explore = test.search->Describe();
+    explore.budget = test.explore;
+    for (auto& item : explore.space) item.second = suite.redact(item.second);
   }
   return night;
 }
@@ -66,7 +70,8 @@ std::string PlanDifference(const Night& a, const Night& b) {
   for (size_t i = 0; i < a.tests.size(); ++i) {
     const NightTest &x = a.tests[i], &y = b.tests[i];
     if (x.name != y.name) return "it has the test '" + x.name + "' in place of '" + y.name + "'";
-    if (x.arguments != y.arguments || x.seeds != y.seeds || x.expect != y.expect) {
+    if (x.arguments != y.arguments || x.seeds != y.seeds || x.expect != y.expect ||
+        (x.explore.budget > 0) != (y.explore.budget > 0)) {
       return "its test '" + x.name + "' has other arguments, seeds or expected anomalies";
     }
   }

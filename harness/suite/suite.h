@@ -4,9 +4,11 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
+#include "harness/suite/search.h"
 #include "harness/suite/versions.h"
 #include "reports/suite/night.h"
 
@@ -39,6 +41,13 @@ struct SuiteTest {
   std::string folder;           // of its runs within the night; "": derived from the name
   std::string control_of;       // the name of the test whose control it is
   Json about;                   // texts for the gallery
+  /// Seconds in which `search` chooses runs, by adding to `words`; 0: the test does not explore.
+  double explore = 0;
+  std::vector<std::pair<std::string, std::string>> search_words = {};  // its options and values
+  std::shared_ptr<RunSearch> search = nullptr;
+  bool first_only = false;  // the first finding ends the search
+  bool alone = false;       // its faults would strike other runs, so its night has one job
+  bool agreed = false;      // the user has allowed all that its search may do to other machines
 };
 
 /// Takes passwords and tokens out of a text.

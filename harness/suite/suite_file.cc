@@ -49,6 +49,20 @@ void ReadDefaults(const Json& json, SuiteTest* test) {
   test->expectation.at_least = share.get<double>();
 }
 
+void ReadExplore(const Json& row, SuiteTest* test) {
+  if (!row.contains("explore")) return;
+  if (row.contains("seeds")) throw UsageError(R"(a row with "explore" chooses its "seeds" itself)");
+  const Json& budget = row.at("explore");
+  if (budget.is_number() || budget.is_string()) {
+    const std::string text = budget.is_number() ? DumpJson(budget) : SuiteText(row, "explore");
+    test->explore = static_cast<double>(ParseDuration(text)) / 1e9;
+  }
+  if (test->explore == 0) throw UsageError(R"("explore" must be a budget such as "10m")");
+  test->seeds.clear();
+  test->fresh_seeds = 1;
+  if (!row.contains("at_least")) test->expectation.at_least = 0;
+}
+
 void ReadExpectation(const Json& row, Expectation* expectation) {
   const std::string word = TextAt(row, "expect");
   if (word != "valid") expectation->expect = SuiteTexts(row, "expect");
@@ -118,10 +132,11 @@ void ReadKnown(const Json& json, std::vector<SuiteTest>* tests) {
 std::vector<SuiteTest> ReadRow(const Json& row, SuiteTest test) {
   RequireKeys(row, "a test", {"name", "args"},
               {"matrix", "seeds", "timeout", "expect", "never", "at_least", "versions", "known",
-               "control", "compare", "about"});
+               "control", "compare", "about", "explore"});
   test.name = SuiteText(row, "name");
   test.written = SuiteWords(row, "args");
   ReadDefaults(row, &test);
+  ReadExplore(row, &test);
   ReadExpectation(row, &test.expectation);
   test.about = At(row, "about");
   std::vector<SuiteTest> tests = ExpandMatrix(test, At(row, "matrix"));

@@ -8,6 +8,7 @@
 
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
+#include "reports/facts.h"
 
 namespace cleave {
 namespace {
@@ -16,6 +17,7 @@ bool IsTooRare(const TestDigest& test, const Night& night) {
   // The runs of other shards, and those that are still to come, may show the anomaly.
   const size_t final_runs = test.runs.size() + (night.out_of_budget ? test.not_run.size() : 0);
   if (final_runs < test.test->seeds.size()) return false;
+  if (test.test->explore.budget > 0 && (night.shards > 1 || !test.not_run.empty())) return false;
   double shown = 0, missed = 0;
   for (const NightRun* run : test.runs) {
     shown += run->status == RunStatus::kPassed;
@@ -42,6 +44,7 @@ std::vector<TestDigest> DigestTests(const Night& night) {
       }
     }
     test.too_rare = IsTooRare(test, night);
+    test.searched = test.test->explore.budget > 0 && 2 * test.decided() >= test.runs.size();
   }
   return tests;
 }
@@ -53,6 +56,7 @@ std::vector<RunGroup> GroupRuns(const std::vector<TestDigest>& tests) {
     for (const NightRun* run : test.runs) {
       const RunStatus status = test.StatusOf(*run);
       if (status == RunStatus::kPassed || status == RunStatus::kMissed) continue;
+      if (status == RunStatus::kVacuous) continue;
       const auto [place, fresh] =
           places.try_emplace({status, run->causes.at(0), run->ticket}, groups.size());
       if (fresh) groups.push_back({status, run->causes[0], run->ticket, {}, 0});
@@ -61,6 +65,9 @@ std::vector<RunGroup> GroupRuns(const std::vector<TestDigest>& tests) {
         group.tests.push_back({test.test, {}, {}, test.too_rare});
       }
       group.tests.back().runs.push_back(run);
+      // The first run stands for the others.
+      std::vector<const NightRun*>& runs = group.tests.back().runs;
+      if (run->explored.shrunk.contains("command")) std::swap(runs.front(), runs.back());
       ++group.runs;
     }
   }
@@ -76,6 +83,7 @@ std::string NightHeadline(const NightDigest& digest) {
       {RunStatus::kError, " ended with an error of the environment"},
       {RunStatus::kUndecided, " stayed undecided"},
       {RunStatus::kPassed, " passed"},
+      {RunStatus::kVacuous, " tested too little"},
       {RunStatus::kKnown, " showed a known failure"},
       {RunStatus::kMissed, " missed an expected anomaly"},
       {RunStatus::kOtherVersion, " had a version without the expected anomaly"}};
@@ -112,7 +120,7 @@ std::string FailureWords(const TestDigest& test) {
 std::string_view ChangeOf(const TestDigest& before, const TestDigest& now) {
   if (now.failures() == 0) {
     if (before.failures() == 0) return "";
-    const bool clear = now.decided() > 0 && now.decided() == now.runs.size();
+    const bool clear = now.decided() > 0 && (now.searched || now.decided() == now.runs.size());
     return clear ? "fixed" : "not judged";
   }
   // One defect shows as different anomalies from run to run, so one old anomaly is enough. But a
@@ -148,6 +156,8 @@ int NightExitCode(const NightDigest& digest) {
 }  // namespace
 
 RunStatus TestDigest::StatusOf(const NightRun& run) const {
+  if (searched && run.status == RunStatus::kUndecided && run.first.verdict == "vacuous")
+    return RunStatus::kVacuous;
   return run.status == RunStatus::kMissed && too_rare ? RunStatus::kFailed : run.status;
 }
 
@@ -167,12 +177,16 @@ size_t TestDigest::decided() const {
 
 RunStatus TestDigest::worst() const {
   RunStatus worst = runs.empty() ? RunStatus::kUndecided : RunStatus::kPassed;
-  for (const NightRun* run : runs) worst = std::max(worst, StatusOf(*run));
+  for (const NightRun* run : runs) {
+    if (StatusOf(*run) != RunStatus::kVacuous) worst = std::max(worst, StatusOf(*run));
+  }
   return worst;
 }
 
 std::string TestDigest::Command(const NightRun& run) const {
-  return test->command + " --seed " + std::to_string(run.seed);
+  const std::vector<std::string>& words = run.explored.words;
+  return test->command + (words.empty() ? "" : " " + CommandLine(words)) + " --seed " +
+         std::to_string(run.seed);
 }
 
 size_t NightDigest::Count(RunStatus status) const {
@@ -195,6 +209,8 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
   }
   digest.exit_code = NightExitCode(digest);
   digest.title = "Suite " + night.suite;
+  if (night.tests.size() == 1 && night.tests[0].explore.budget > 0)
+    digest.title = "Exploration of " + night.tests[0].name;
   if (night.shards > 1) {
     digest.title += ", shard " + std::to_string(night.shard) + "/" + std::to_string(night.shards);
   }
@@ -208,7 +224,7 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
 
 const char* StatusHeading(RunStatus status) {
   constexpr std::array kHeadings = {
-      "Passed",    "Not in this version",       "Missed",  "Known failures",
+      "Passed",    "Not in this version",       "Missed",  "Vacuous", "Known failures",
       "Undecided", "Errors of the environment", "Failures"};
   return kHeadings.at(static_cast<size_t>(status));
 }

@@ -14,6 +14,7 @@ struct TestDigest {
   std::vector<const NightRun*> runs;  // by seed
   std::vector<uint64_t> not_run;
   bool too_rare = false;  // too few runs show the expected anomaly
+  bool searched = false;  // it explores, and at least half of its runs are decided
 
   /// The status of a run, where a miss is a failure if the anomaly was too rare.
   RunStatus StatusOf(const NightRun& run) const;

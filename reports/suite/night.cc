@@ -10,8 +10,8 @@ namespace cleave {
 namespace {
 
 constexpr int kNightVersion = 1;
-constexpr std::array kStatusNames = {"passed",    "other-version", "missed", "known",
-                                     "undecided", "error",         "failed"};
+constexpr std::array kStatusNames = {"passed", "other-version", "missed", "vacuous",
+                                     "known",  "undecided",     "error",  "failed"};
 
 auto Into(Json& json) {
   return [&json](const char* name, const auto& value) { json[name] = value; };
@@ -59,6 +59,35 @@ void TestMembers(auto& test, const auto& visit) {
   visit("seeds", test.seeds);
 }
 
+void ExploredMembers(auto& run, const auto& visit) {
+  visit("words", run.words);
+  visit("chosen", run.chosen);
+  visit("covered", run.covered);
+  visit("news", run.news);
+  visit("overhead", run.overhead);
+  visit("failover", run.failover);
+  visit("spent", run.spent);
+  visit("shrunk", run.shrunk);
+}
+
+void ExplorationMembers(auto& explore, const auto& visit) {
+  visit("budget", explore.budget);
+  visit("finished", explore.finished);
+  visit("earlier_runs", explore.earlier_runs);
+  visit("space", explore.space);
+}
+
+std::vector<uint64_t> ExploredSeeds(const Night& night, const NightTest& test) {
+  std::vector<uint64_t> seeds;
+  for (const NightRun& run : night.runs) {
+    if (run.test == test.name) seeds.push_back(run.seed);
+  }
+  std::sort(seeds.begin(), seeds.end());
+  if (seeds.empty()) return test.seeds;
+  if (!test.explore.finished) seeds.push_back(seeds.back() + night.shards);
+  return seeds;
+}
+
 void NightMembers(auto& night, const auto& visit) {
   visit("suite", night.suite);
   visit("cleave", night.cleave);
@@ -102,6 +131,10 @@ std::vector<std::vector<uint64_t>> SeedsOfShard(const Night& night) {
   std::vector<std::vector<uint64_t>> seeds;
   size_t dealt = 0;
   for (const NightTest& test : night.tests) {
+    if (test.explore.budget > 0) {
+      seeds.push_back(ExploredSeeds(night, test));
+      continue;
+    }
     seeds.emplace_back();
     for (const uint64_t seed : test.seeds) {
       if (dealt++ % night.shards == night.shard - 1) seeds.back().push_back(seed);
@@ -114,7 +147,10 @@ Json ToJson(const Night& night) {
   Json json = {{"version", kNightVersion}};
   NightMembers(night, Into(json));
   Json& tests = json["tests"] = Json::array();
-  for (const NightTest& test : night.tests) TestMembers(test, Into(tests.emplace_back()));
+  for (const NightTest& test : night.tests) {
+    TestMembers(test, Into(tests.emplace_back()));
+    if (test.explore.budget > 0) ExplorationMembers(test.explore, Into(tests.back()["explore"]));
+  }
   return json;
 }
 
@@ -123,6 +159,7 @@ Json ToJson(const NightRun& run) {
   RunMembers(run, Into(json));
   AddAttempt(run.first, json);
   if (run.alone) AddAttempt(*run.alone, json["alone"]);
+  if (run.explored.spent > 0) ExploredMembers(run.explored, Into(json["explored"]));
   return json;
 }
 
@@ -136,7 +173,11 @@ Night NightFromJson(const Json& json) {
   if (night.shard < 1 || night.shard > night.shards || night.shards > kMostShards) {
     throw std::runtime_error("there is no such shard");
   }
-  for (const Json& test : json.at("tests")) TestMembers(night.tests.emplace_back(), OutOf(test));
+  for (const Json& test : json.at("tests")) {
+    TestMembers(night.tests.emplace_back(), OutOf(test));
+    if (test.contains("explore"))
+      ExplorationMembers(night.tests.back().explore, OutOf(test.at("explore")));
+  }
   return night;
 }
 
@@ -152,6 +193,7 @@ NightRun NightRunFromJson(const Json& json) {
   }
   run.first = AttemptFromJson(json);
   if (json.contains("alone")) run.alone = AttemptFromJson(json.at("alone"));
+  if (json.contains("explored")) ExploredMembers(run.explored, OutOf(json.at("explored")));
   return run;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -37,13 +38,34 @@ enum class RunStatus : uint8_t {
   kPassed,        // valid, or invalid as expected
   kOtherVersion,  // the expected anomaly is not known in this version of the store
   kMissed,        // valid although an anomaly was expected: the test's other runs decide
+  kVacuous,       // vacuous, in a search whose runs mostly were not; only in a digest
   kKnown,         // a failure with a ticket
   kUndecided,     // unknown or vacuous, or a failure that load may have caused
   kError,         // the environment failed
   kFailed,
 };
-/// "passed", "other-version", "missed", "known", "undecided", "error" or "failed".
+/// "passed", "other-version", "missed", "vacuous", "known", "undecided", "error" or "failed".
 const char* StatusName(RunStatus status);
+
+/// A run of a test that explores.
+struct ExploredRun {
+  std::vector<std::string> words = {};                 // beside those of the test
+  std::vector<std::string> chosen = {}, covered = {};  // items of Exploration::space
+  std::vector<std::string> news = {};                  // errors and templates of log lines
+  /// Seconds: outside the main phase; of a failover, or 0; of the test's budget until its end.
+  double overhead = 0, failover = 0, spent = 0;
+  Json shrunk = nullptr;  // shrink.json
+};
+/// The files of `cleave shrink` lie beside those of the run.
+inline constexpr char kShrunkSuffix[] = "-shrunk";
+
+struct Exploration {
+  double budget = 0;  // seconds for each shard; 0: the test does not explore
+  bool finished = false;
+  size_t earlier_runs = 0;
+  /// Each "DIMENSION=VALUE", such as "workload=set", with the reason if it is left out.
+  std::map<std::string, std::string> space = {};
+};
 
 struct NightRun {
   std::string test;
@@ -55,6 +77,7 @@ struct NightRun {
   std::string ticket;
   RunAttempt first;
   std::optional<RunAttempt> alone;  // the repetition after "did not recover" on a busy machine
+  ExploredRun explored = {};
 };
 
 struct NightTest {
@@ -64,6 +87,7 @@ struct NightTest {
   std::vector<std::string> expect;
   double at_least = 0;          // the share of runs that must show `expect`; one always must
   std::vector<uint64_t> seeds;  // of all shards
+  Exploration explore = {};     // it counts its seeds up from the only one
 };
 
 inline constexpr uint32_t kMostShards = 10'000;
@@ -82,6 +106,7 @@ struct Night {
 };
 
 /// For each test, the seeds that belong to the night's shard. Runs are dealt out like cards.
+/// A test that explores has those of its runs, and one more until it has finished.
 std::vector<std::vector<uint64_t>> SeedsOfShard(const Night& night);
 
 /// A night's JSON leaves out its runs. The readers throw std::exception for anything that the

@@ -5,6 +5,7 @@
 #include "reports/frame.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
+#include "reports/suite/coverage.h"
 #include "reports/suite/folding.h"
 #include "reports/suite/night_pages.h"
 
@@ -36,9 +37,12 @@ std::string NightBanner(const NightDigest& digest) {
                 : "<p class=\"note\">The suite is still running, or it was stopped. The same "
                   "command resumes it.</p>";
   }
+  const std::string covered = digest.tests.size() == 1 ? CoverageSentence(digest.tests[0]) : "";
+  if (!covered.empty()) html += "<p>" + covered + "</p>";
   double seconds = 0;
   for (const NightRun& run : night.runs) seconds += run.first.seconds;
-  return html + "<div class=\"figures\">" + Figure(Grouped(digest.tests.size()), "tests") +
+  return html + "<div class=\"figures\">" +
+         (covered.empty() ? Figure(Grouped(digest.tests.size()), "tests") : "") +
          Figure(Grouped(night.runs.size()), "finished runs") +
          Figure(ShortTime(seconds * 1000), "of all runs together") + "</div></div>";
 }
@@ -94,7 +98,7 @@ std::string FailingTests(const std::vector<TestDigest>& tests) {
     if (test.runs.size() > 1 || run.alone) {
       html += "<div class=\"quiet\">By seed: " + SeedLinks(test, false) + "</div>";
     }
-    html += "</div>";
+    html += ShrunkHtml(run) + "</div>";
   }
   return html;
 }
@@ -144,7 +148,13 @@ std::string NightPage(const NightDigest& digest) {
   for (const RunGroup& group : digest.groups) articles[group.status] += GroupArticle(group);
   for (const auto& [status, html] : articles)
     section(StatusName(status), StatusHeading(status), html);
-  section("tests", "All tests", AllTests(digest.tests));
+  std::string coverage;
+  for (const TestDigest& test : digest.tests) {
+    if (test.test->explore.budget > 0) coverage += CoverageHtml(test);
+  }
+  if (!coverage.empty()) section("coverage", "Coverage", coverage);
+  if (coverage.empty() || digest.tests.size() > 1)
+    section("tests", "All tests", AllTests(digest.tests));
   frame.footer = "Written by Cleave " + Escape(digest.night->cleave) +
                  " · the night's seed: <code>" + Escape(digest.night->seed) + "</code>";
   for (const char* file : {"summary.json", "summary.md", "junit.xml"})

@@ -3,6 +3,7 @@
 #include <span>
 
 #include "reports/html.h"
+#include "reports/suite/coverage.h"
 #include "reports/suite/night_pages.h"
 
 namespace cleave {
@@ -40,6 +41,16 @@ std::string GroupTitle(const RunGroup& group) {
          CountOf(group.runs, "run") + (group.ticket.empty() ? "" : ", " + group.ticket);
 }
 
+std::string CoverageLines(const NightDigest& digest, const std::string& before,
+                          std::string (*escape)(const std::string&)) {
+  std::string text;
+  for (const TestDigest& test : digest.tests) {
+    const std::string covered = CoverageSentence(test);
+    if (!covered.empty()) text += before + escape(test.test->name + ": " + covered) + "\n";
+  }
+  return text;
+}
+
 std::string ChangesMarkdown(const NightDigest& digest) {
   std::string text = "\n### Changes since " + Markdown(digest.against) + "\n\n";
   if (digest.changes.empty()) return text + "No test failed in either night.\n";
@@ -58,6 +69,7 @@ std::string NightMarkdown(const NightDigest& digest) {
       "## " + Markdown(digest.title) + ": " + digest.verdict() + "\n\n" + digest.headline + "\n";
   for (const std::string& problem : digest.night->problems)
     text += "\n> " + Markdown(problem) + "\n";
+  text += CoverageLines(digest, "\n", Markdown);
   if (!digest.against.empty()) text += ChangesMarkdown(digest);
   for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
     text += "\n### " + Markdown(GroupTitle(group)) + "\n";
@@ -79,6 +91,10 @@ std::string NightText(const NightDigest& digest) {
       const NightRun& run = *test.runs.front();
       text += "  " + OneLine(test.test->name + ": " + run.sentence) + "\n    " +
               OneLine(test.Command(run)) + "\n";
+      const Json& shrunk = run.explored.shrunk;
+      if (!shrunk.contains("command")) continue;
+      text += "  " + OneLine(TextAt(shrunk, "summary")) + "\n    " +
+              OneLine(TextAt(shrunk, "command")) + "\n";
     }
     text += LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
   }
@@ -97,7 +113,7 @@ std::string NightText(const NightDigest& digest) {
   for (char& c : verdict) c = static_cast<char>(std::toupper(c));
   text += "\n" + verdict + ": " + digest.headline + "\n";
   for (const std::string& problem : digest.night->problems) text += "  " + OneLine(problem) + "\n";
-  return text;
+  return text + CoverageLines(digest, "  ", OneLine);
 }
 
 }  // namespace cleave

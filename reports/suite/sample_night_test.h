@@ -26,7 +26,7 @@ inline Night SampleNight(const std::vector<std::string>& tests) {
       run.test = name;
       run.seed = seed;
       run.status =
-          static_cast<RunStatus>(std::string_view("pomkuef").find(letter == 'g' ? 'f' : letter));
+          static_cast<RunStatus>(std::string_view("pomvkuef").find(letter == 'g' ? 'f' : letter));
       run.first.directory = "runs/" + name + "/" + std::to_string(seed);
       run.first.has_report = letter != 'e';
       run.first.p50 = static_cast<double>(seed + 1);

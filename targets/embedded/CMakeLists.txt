@@ -8,7 +8,4 @@ cleave_library(cleave_embedded cleave_pch_asio
 target_compile_definitions(cleave_embedded PRIVATE CLEAVE_VERSION="${PROJECT_VERSION}")
 add_executable(cleave-node server/node_main.cc)
 cleave_use_pch(cleave-node cleave_pch_asio)
-target_link_libraries(cleave-node PRIVATE cleave_embedded)
-# Beside the program cleave, which looks for it there; when installed, in libexec/cleave.
-set_target_properties(cleave-node PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
-install(TARGETS cleave-node RUNTIME DESTINATION libexec/cleave)
+cleave_uploaded_program(cleave-node OWN cleave_embedded cleave_base SYSTEM z)

@@ -10,6 +10,7 @@
 #include "targets/client_parts.h"
 #include "targets/etcd/gateway.h"
 #include "targets/etcd/lock_client.h"
+#include "targets/etcd/watch_client.h"
 #include "targets/transactions.h"
 
 namespace cleave {
@@ -18,11 +19,14 @@ namespace {
 class EtcdClient : public Client {
  public:
   explicit EtcdClient(const EtcdClientOptions& options)
-      : etcd_(options.address, options.port), serializable_(options.serializable) {}
+      : etcd_(options.address, options.port, std::nullopt, options.login),
+        serializable_(options.serializable),
+        prefix_(options.prefix) {}
 
  protected:
   EtcdGateway etcd_;
   const bool serializable_;
+  const std::string prefix_;
 };
 
 /// Stores each register under one etcd key, as JSON text.
@@ -31,7 +35,7 @@ class RegisterClient : public EtcdClient {
   using EtcdClient::EtcdClient;
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
-    const std::string key = StoreKey("register", invocation.key);
+    const std::string key = prefix_ + StoreKey("register", invocation.key);
     if (invocation.f == "read") {
       EtcdKeyValue found = co_await etcd_.Get(key, serializable_);
       co_return Succeeded(std::move(found.value));
@@ -66,7 +70,7 @@ class SetClient : public EtcdClient {
   using EtcdClient::EtcdClient;
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
-    const std::string prefix = StoreKey("set", invocation.key) + "/";
+    const std::string prefix = prefix_ + StoreKey("set", invocation.key) + "/";
     if (invocation.f == "add") {
       const std::string key = prefix + DumpJson(invocation.value);
       co_await etcd_.Put(key, invocation.value);
@@ -94,7 +98,8 @@ class TransactionClient : public EtcdClient, private ConditionalStore {
       : EtcdClient(options), interface_(options.interface) {}
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
-    const StoreTransaction transaction = MakeTransaction(interface_, invocation);
+    StoreTransaction transaction = MakeTransaction(interface_, invocation);
+    for (std::string& key : transaction.keys) key.insert(0, prefix_);
     co_return co_await RunTransaction(transaction, *this);
   }
 
@@ -141,6 +146,7 @@ std::unique_ptr<Client> MakeEtcdClient(const EtcdClientOptions& options) {
   const std::string& interface = options.interface;
   if (interface == "register") return std::make_unique<RegisterClient>(options);
   if (interface == "set") return std::make_unique<SetClient>(options);
+  if (interface == "log") return MakeEtcdWatchClient(options);
   if (interface == "lock") return MakeEtcdLockClient(options);
   for (const char* transactional : {"append", "wr", "bank", "g2", "counter"}) {
     if (interface == transactional) return std::make_unique<TransactionClient>(options);

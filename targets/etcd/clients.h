@@ -9,6 +9,8 @@
 
 namespace cleave {
 
+struct EtcdLogin;
+
 struct EtcdClientOptions {
   std::string interface;  // "register", "set", "append", "wr", "bank", "g2", "counter", "lock"
   std::string address;    // of the client's node
@@ -17,6 +19,8 @@ struct EtcdClientOptions {
   bool serializable = false;
   /// For "lock": a lease expires after this many seconds without a renewal.
   int lease = 60;
+  std::shared_ptr<EtcdLogin> login = nullptr;
+  std::string prefix = {};  // of every key
 };
 
 /// Throws std::invalid_argument for any other data type.

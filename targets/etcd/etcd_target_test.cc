@@ -25,6 +25,18 @@ TEST_F(EtcdTest, EveryFunctionIsServed) {
   ExpectUsualOffersToBeServed();
 }
 
+TEST_F(EtcdTest, AWatchDeliversALogFromAnyOffset) {
+  START_NODES(1);
+  const auto client = Open("log");
+  EXPECT_EQ(Ok(*client, "poll", 0, "k"), Json::array());
+  const Json first = Ok(*client, "send", 7, "k");
+  EXPECT_EQ(Ok(*client, "poll", 0, "k"), Json::array({first}));
+  Ok(*client, "send", 1, "another");
+  const Json second = Ok(*client, "send", 8, "k"), third = Ok(*client, "send", 9, "k");
+  EXPECT_EQ(Ok(*client, "poll", third[0], "k"), Json::array({third}));
+  EXPECT_EQ(Ok(*client, "poll", 0, "k"), Json::array({first, second, third}));
+}
+
 TEST_F(EtcdTest, AReplacedNodeHasTheDataOfTheOthers) {
   START_NODES(3);
   Ok(*Open("register"), "write", 7, "k");

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "harness/base/base64.h"
+#include "targets/client_parts.h"
 
 namespace cleave {
 namespace {
@@ -30,19 +31,36 @@ int64_t Number(const Json& object, const char* name) {
   return number;
 }
 
-/// The result of a range over one key: the key, or an absent key.
-EtcdKeyValue Single(const Json& range) {
+EtcdKeyValue KeyValueOf(const Json& kv) {
   EtcdKeyValue found;
-  if (!range.is_object()) throw Nonsense(DumpJson(range));
-  const auto kvs = range.find("kvs");
-  if (kvs == range.end() || kvs->empty()) return found;
-  const Json& kv = kvs->at(0);
+  found.create_revision = Number(kv, "create_revision");
   found.key = Decode(kv.at("key"));
   const auto value = kv.find("value");
   if (value != kv.end()) found.value = ParseJson(Decode(*value));
   found.mod_revision = Number(kv, "mod_revision");
   if (found.mod_revision <= 0) throw Nonsense("a key without mod_revision");
   return found;
+}
+
+/// The result of a range over one key: the key, or an absent key.
+EtcdKeyValue Single(const Json& range) {
+  if (!range.is_object()) throw Nonsense(DumpJson(range));
+  const auto kvs = range.find("kvs");
+  return kvs == range.end() || kvs->empty() ? EtcdKeyValue() : KeyValueOf(kvs->at(0));
+}
+
+std::vector<EtcdKeyValue> WatchedEvents(const Json& result) {
+  if (Number(result, "compact_revision") > 0) {
+    throw EnvironmentError(
+        "etcd has compacted records of the workload log: keep the run shorter "
+        "than its --auto-compaction-retention");
+  }
+  if (result.value("canceled", false)) throw StoreError("watch-ended", DumpJson(result));
+  std::vector<EtcdKeyValue> events;
+  for (const Json& event : result.value("events", Json::array())) {
+    events.push_back(KeyValueOf(event.at("kv")));
+  }
+  return events;
 }
 
 EtcdTxnReply TxnReply(const Json& reply) {
@@ -103,6 +121,11 @@ constexpr ErrorMeaning kMeanings[] = {
     {"request is too large", "too-large", true},
     // etcd attaches nothing to an expired lease, and neither renews nor revokes it.
     {"requested lease not found", "lease-not-found", true},
+    {"permission denied", "not-allowed", true},
+    {"user name is empty", "login-needed", true},
+    {"invalid auth token", "login-needed", false},  // A lock checks it at each of its steps.
+    {"revision of auth store is old", "login-needed", false},
+    {"revision in header is old", "login-needed", false},
     // The request was proposed, but its result did not arrive in time: it may still be committed.
     {"request timed out", "timeout", false},
     {"context deadline exceeded", "timeout", false},
@@ -134,8 +157,31 @@ StoreError EtcdErrorOf(const HttpReply& reply) {
   return StoreError(refused ? "invalid" : "etcd-error", text, refused);
 }
 
+asio::awaitable<void> EtcdGateway::LogIn() {
+  if (!login_->user.empty() && login_->token.empty()) {
+    const std::string path = "/v3/auth/authenticate";
+    const std::string body = DumpJson({{"name", login_->user}, {"password", login_->password}});
+    http_.SetAuthorization("");
+    const HttpReply reply = co_await http_.Post(path, body);
+    if (reply.body.find("authentication is not enabled") != std::string::npos) {
+      login_->user.clear();  // etcdctl goes on, too
+      co_return;
+    }
+    if (reply.status != 200) throw EtcdErrorOf(reply);
+    login_->token = Understand(TryParseJson(reply.body), [](const Json& json) {
+      return json.at("token").get<std::string>();
+    });
+  }
+  http_.SetAuthorization(login_->token);
+}
+
 asio::awaitable<Json> EtcdGateway::Call(std::string path, std::string body) {
+  if (login_) co_await WithoutEffect(LogIn());
   const HttpReply reply = co_await http_.Post(path, body);
+  // A token expires, and a member forgets it when it restarts.
+  if (reply.status != 200 && login_ && EtcdErrorOf(reply).symbol == "login-needed") {
+    login_->token.clear();
+  }
   if (reply.status != 200) throw EtcdErrorOf(reply);
   Json json = TryParseJson(reply.body);
   // Answers of a stream, such as a lease's renewals, are wrapped in "result". Each stream here has
@@ -167,6 +213,35 @@ asio::awaitable<std::vector<std::string>> EtcdGateway::Keys(const std::string& p
 
 asio::awaitable<void> EtcdGateway::Put(const std::string& key, const Json& value) {
   co_await Call("/v3/kv/put", DumpJson(PutRequest(key, value)));
+}
+
+asio::awaitable<int64_t> EtcdGateway::DeleteKeys(const std::string& prefix) {
+  Json request = RangeRequest(prefix, false);
+  request["range_end"] = Base64Encode(PrefixEnd(prefix));
+  const Json reply = co_await Call("/v3/kv/deleterange", DumpJson(request));
+  co_return Understand(reply, [](const Json& range) { return Number(range, "deleted"); });
+}
+
+asio::awaitable<int64_t> EtcdGateway::PutForRevision(const std::string& key, const Json& value) {
+  const Json reply = co_await Call("/v3/kv/put", DumpJson(PutRequest(key, value)));
+  co_return Understand(reply, [](const Json& put) { return Number(put.at("header"), "revision"); });
+}
+
+asio::awaitable<void> EtcdGateway::Watch(const std::string& key, int64_t from) {
+  Json request;
+  request["create_request"] = {{"key", Base64Encode(key)},
+                               {"start_revision", std::to_string(from)}};
+  if (login_) co_await LogIn();
+  http_.ReadByLines();
+  const Json created = co_await Call("/v3/watch", DumpJson(request));
+  Understand(created, WatchedEvents);  // it has no events, but may be a refusal
+}
+
+asio::awaitable<std::vector<EtcdKeyValue>> EtcdGateway::NextEvents() {
+  const HttpReply line = co_await http_.NextLine();
+  const Json message = TryParseJson(line.body);
+  if (!message.contains("result")) throw StoreError("watch-ended", line.body.substr(0, 200));
+  co_return Understand(message["result"], WatchedEvents);
 }
 
 asio::awaitable<EtcdTxnReply> EtcdGateway::Txn(const Json& txn) {
@@ -222,6 +297,14 @@ asio::awaitable<void> EtcdGateway::ReplaceMember(std::string peer_url) {
 
 asio::awaitable<Json> EtcdGateway::Status() {
   co_return co_await Call("/v3/maintenance/status", "{}");
+}
+
+asio::awaitable<std::optional<int64_t>> EtcdGateway::LeadsInTerm() {
+  const Json reply = co_await Status();
+  co_return Understand(reply, [](const Json& status) -> std::optional<int64_t> {
+    if (status.at("header").at("member_id") != status.value("leader", Json())) return std::nullopt;
+    return Number(status, "raftTerm");
+  });
 }
 
 Json EtcdRange(const std::string& key, bool serializable) {

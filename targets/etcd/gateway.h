@@ -25,6 +25,7 @@ struct EtcdKeyValue {
   std::string key;
   Json value;  // stored as JSON text
   int64_t mod_revision = 0;
+  int64_t create_revision = 0;
 };
 
 /// The reply to a transaction: which branch was executed, and what each range in it found.
@@ -39,19 +40,34 @@ struct EtcdLock {
   int64_t revision = 0;  // the store's revision when the lock was granted
 };
 
+/// What the connections to one member of a running etcd share.
+struct EtcdLogin {
+  TlsContext tls;
+  std::string user, password;  // without a user, nobody logs in
+  std::string token;           // shared, because etcd checks a password with bcrypt
+};
+
 /// The gateway of one node. It takes one call at a time. Every call throws StoreError, or
 /// operation_aborted when it is cancelled. A reply that etcd cannot have sent is the error
 /// "nonsense", which is not definite.
 class EtcdGateway {
  public:
   explicit EtcdGateway(const std::string& address, uint16_t port = kEtcdClientPort,
-                       std::optional<std::chrono::milliseconds> timeout = std::nullopt)
-      : http_(address, port, timeout) {}
+                       std::optional<std::chrono::milliseconds> timeout = std::nullopt,
+                       std::shared_ptr<EtcdLogin> login = nullptr)
+      : http_(address, port, timeout, login ? login->tls : nullptr), login_(std::move(login)) {}
 
   asio::awaitable<EtcdKeyValue> Get(const std::string& key, bool serializable);
   /// All keys with this prefix, in order and without their values.
   asio::awaitable<std::vector<std::string>> Keys(const std::string& prefix, bool serializable);
   asio::awaitable<void> Put(const std::string& key, const Json& value);
+  /// Deletes all keys with this prefix, and returns their number.
+  asio::awaitable<int64_t> DeleteKeys(const std::string& prefix);
+  asio::awaitable<int64_t> PutForRevision(const std::string& key, const Json& value);
+  /// Watches a key from this revision on. The gateway then takes no other call than NextEvents.
+  asio::awaitable<void> Watch(const std::string& key, int64_t from);
+  /// Waits for the watch's next message. Throws EnvironmentError if its revisions were compacted.
+  asio::awaitable<std::vector<EtcdKeyValue>> NextEvents();
   /// `txn` is {"compare": […], "success": […], "failure": […]}, built with the functions below.
   asio::awaitable<EtcdTxnReply> Txn(const Json& txn);
   /// Creates a lease of `ttl` seconds and returns its identifier.
@@ -66,11 +82,16 @@ class EtcdGateway {
   asio::awaitable<void> ReplaceMember(std::string peer_url);
   /// Returns the reply of /v3/maintenance/status.
   asio::awaitable<Json> Status();
+  /// The term in which this member says that it leads, or nullopt when it does not lead.
+  asio::awaitable<std::optional<int64_t>> LeadsInTerm();
 
  private:
   asio::awaitable<Json> Call(std::string path, std::string body);
+  /// Gives the next request a token.
+  asio::awaitable<void> LogIn();
 
   HttpClient http_;
+  std::shared_ptr<EtcdLogin> login_;
 };
 
 /// These functions build the parts of a transaction.

@@ -18,7 +18,7 @@ constexpr std::chrono::milliseconds kLeaseRetry{500};
 struct EtcdLease::State {
   State(const asio::any_io_executor& executor, const Where& where, std::string id,
         std::chrono::milliseconds ttl)
-      : etcd(where.address, where.port, ttl / 3),
+      : etcd(where.address, where.port, ttl / 3, where.login),
         id(std::move(id)),
         ttl(ttl),
         timer(executor),

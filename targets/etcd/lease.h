@@ -10,6 +10,8 @@
 
 namespace cleave {
 
+struct EtcdLogin;
+
 /// Renews a lease over a connection of its own, every third of the lease's time, as etcd's Go
 /// client does. It stops when the lease has expired, and does not tell its owner. When the owner
 /// destroys this object, the lease is revoked in the background. That is repeated until it succeeds
@@ -19,6 +21,7 @@ class EtcdLease {
   struct Where {
     std::string address;
     uint16_t port = 0;
+    std::shared_ptr<EtcdLogin> login = nullptr;
   };
   /// `id` is a lease that was just granted for `ttl`. The background work runs on `executor` and
   /// may outlive this object.

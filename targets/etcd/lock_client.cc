@@ -15,15 +15,16 @@ namespace {
 class LockClient : public Client {
  public:
   explicit LockClient(const EtcdClientOptions& options)
-      : etcd_(options.address, options.port),
-        where_{options.address, options.port},
-        ttl_(options.lease) {}
+      : etcd_(options.address, options.port, std::nullopt, options.login),
+        where_{options.address, options.port, options.login},
+        ttl_(options.lease),
+        prefix_(options.prefix) {}
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
     const std::string key = KeyText(invocation.key);
-    if (invocation.f == "acquire") return Acquire("lock/" + key);
+    if (invocation.f == "acquire") return Acquire(prefix_ + "lock/" + key);
     if (invocation.f == "release") return Release();
-    if (invocation.f == "commit") return Commit("locked/" + key);
+    if (invocation.f == "commit") return Commit(prefix_ + "locked/" + key);
     ThrowUnknownFunction("lock", invocation.f);
   }
 
@@ -69,6 +70,7 @@ class LockClient : public Client {
   EtcdGateway etcd_;
   const EtcdLease::Where where_;
   const std::chrono::seconds ttl_;
+  const std::string prefix_;
   std::unique_ptr<EtcdLease> lease_;
   EtcdLock lock_;
 };

@@ -1,34 +1,29 @@
 #!/usr/bin/env python3
-"""The client of the example store for Cleave. It reads operations from standard input, one per line,
-sends each to the node for which it was started, and writes the results to standard output."""
+"""client.py IP PORT: sends each operation to one node of the example store, as a line of JSON."""
+import functools
 import json
 import socket
 import sys
 
-
-def main():
-    address = (sys.argv[1], int(sys.argv[2]))
-    connection = None
-    for line in sys.stdin:
-        request = json.loads(line)
-        sent = False
-        try:
-            if connection is None:
-                connection = socket.create_connection(address, timeout=1)
-                lines = connection.makefile("r")
-            connection.settimeout(request["timeout_ms"] / 1000)
-            sent = True
-            connection.sendall(json.dumps(request).encode() + b"\n")
-            reply = lines.readline()
-            if not reply:
-                raise ConnectionError("the node closed the connection")
-            answer = json.loads(reply)
-        except OSError as error:
-            connection = None
-            answer = {"type": "info", "error": "connection-closed", "text": str(error)}
-            if not sent:  # it certainly did not happen
-                answer = {"type": "fail", "error": "connection-refused", "text": str(error)}
-        print(json.dumps({**answer, "id": request["id"]}), flush=True)
+from cleave_client import Fail, serve
 
 
-main()
+class Client:
+    def __init__(self) -> None:
+        self.node = socket.create_connection((sys.argv[1], int(sys.argv[2]))).makefile("rw")
+
+    def ask(self, f: str, key: str, value: object) -> object:
+        print(json.dumps({"f": f, "key": key, "value": value}), file=self.node, flush=True)
+        if not (line := self.node.readline()):
+            raise ConnectionError("the node closed the connection")
+        reply = json.loads(line)
+        if reply["type"] != "ok":
+            raise Fail(**reply) if reply["type"] == "fail" else RuntimeError(line)
+        return reply.get("value")
+
+    read = functools.partialmethod(ask, "read")
+    write = functools.partialmethod(ask, "write")
+    cas = functools.partialmethod(ask, "cas")
+
+
+serve(Client)

@@ -24,11 +24,12 @@ constexpr const char* kCreateMariadbRows[] = {
     "CREATE TABLE IF NOT EXISTS shop.products "
     "(id BIGINT PRIMARY KEY, version BIGINT NOT NULL, description TEXT NOT NULL)"};
 
+// Only MariaDB reads the comments. MySQL refuses a change that was made already.
 constexpr const char* kAlterMariadbRows[] = {
-    "ALTER TABLE shop.orders ADD COLUMN IF NOT EXISTS note VARCHAR(20)",
-    "CREATE INDEX IF NOT EXISTS versions ON shop.orders (version)",
-    "DROP INDEX IF EXISTS versions ON shop.orders",
-    "ALTER TABLE shop.orders DROP COLUMN IF EXISTS note"};
+    "ALTER TABLE shop.orders ADD COLUMN /*M! IF NOT EXISTS */ note VARCHAR(20)",
+    "CREATE INDEX /*M! IF NOT EXISTS */ versions ON shop.orders (version)",
+    "DROP INDEX /*M! IF EXISTS */ versions ON shop.orders",
+    "ALTER TABLE shop.orders DROP COLUMN /*M! IF EXISTS */ note"};
 
 // The isolation level comes first, because at SERIALIZABLE every SELECT would lock what it reads.
 constexpr const char* kBeginMariadbSnapshot[] = {
@@ -38,8 +39,9 @@ constexpr const char* kBeginMariadbSnapshot[] = {
 constexpr SqlRowStatements kMariadbRows = {
     .create = kCreateMariadbRows,
     .add_products =
-        "INSERT IGNORE INTO shop.products SELECT seq, 1, REPEAT(MD5(seq), $3 DIV 32) "
-        "FROM seq_1_to_1000000 WHERE seq BETWEEN $1 AND $2",
+        "INSERT IGNORE INTO shop.products WITH RECURSIVE ids (n) AS "
+        "(SELECT CAST($1 AS SIGNED) UNION ALL SELECT n + 1 FROM ids WHERE n < $2) "
+        "SELECT n, 1, REPEAT(LEFT(SHA2(n, 256), 32), $3 DIV 32) FROM ids",
     .replace =
         "(id, version, updated_at) VALUES ($1, $2, NOW(6)) ON DUPLICATE KEY UPDATE "
         "version = VALUES(version), updated_at = VALUES(updated_at)",
@@ -78,6 +80,8 @@ asio::awaitable<void> ConnectToMariadb(MariadbServer server,
 }
 
 }  // namespace
+
+const SqlStatements& MariadbStatements() { return kMariadbStatements; }
 
 asio::awaitable<void> MakeMariadbTables(SqlConnection& connection, const std::string& interface) {
   return MakeSqlTables(connection, kMariadbStatements, interface);

@@ -9,6 +9,9 @@
 
 namespace cleave {
 
+struct SqlStatements;
+const SqlStatements& MariadbStatements();
+
 /// See MakeSqlTables.
 asio::awaitable<void> MakeMariadbTables(SqlConnection& connection, const std::string& interface);
 

@@ -4,6 +4,7 @@
 
 #include <errmsg.h>
 #include <mysql.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <cerrno>
@@ -11,6 +12,7 @@
 #include <utility>
 
 #include "targets/mariadb/errors.h"
+#include "targets/mariadb/login.h"
 #include "targets/socket_wait.h"
 
 namespace cleave {
@@ -34,6 +36,33 @@ SqlResult CopyRows(MYSQL_RES* from) {
   return result;
 }
 
+void SetLoginOptions(MYSQL* connection, const MariadbServer& server) {
+  using Tls = MariadbLogin::Tls;
+  const MariadbLogin& login = *server.login;
+  const size_t stack = size_t{512} << 10;  // The resolver and OpenSSL run on it.
+  mysql_optionsv(connection, MYSQL_OPT_NONBLOCK, &stack);
+  const unsigned tcp = MYSQL_PROTOCOL_TCP, no = 0;
+  mysql_optionsv(connection, MYSQL_OPT_LOCAL_INFILE, &no);
+  if (!server.address.empty() && login.Option("socket") == nullptr) {
+    mysql_optionsv(connection, MYSQL_OPT_PROTOCOL, &tcp);
+  }
+  const my_bool encrypts = login.tls != Tls::kDisabled ? 1 : 0;
+  // From version 3.4, the library checks either the CA and the name, or nothing.
+  const Tls verified = mysql_get_client_version() >= 30400 ? Tls::kVerifyCa : Tls::kVerifyIdentity;
+  const my_bool verifies = login.tls >= verified ? 1 : 0;
+  mysql_optionsv(connection, MYSQL_OPT_SSL_ENFORCE, &encrypts);
+  mysql_optionsv(connection, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verifies);
+  if (encrypts == 0) return;
+  const std::pair<mysql_option, const char*> files[] = {{MYSQL_OPT_SSL_CA, "ssl-ca"},
+                                                        {MYSQL_OPT_SSL_CAPATH, "ssl-capath"},
+                                                        {MYSQL_OPT_SSL_CERT, "ssl-cert"},
+                                                        {MYSQL_OPT_SSL_KEY, "ssl-key"},
+                                                        {MYSQL_OPT_SSL_CRL, "ssl-crl"}};
+  for (const auto& [option, name] : files) {
+    if (const char* file = login.Option(name)) mysql_optionsv(connection, option, file);
+  }
+}
+
 }  // namespace
 
 MariadbConnection::MariadbConnection(std::optional<TimePoint> deadline)
@@ -47,6 +76,7 @@ MariadbConnection::~MariadbConnection() {
   // mysql_close sends a farewell. It would block while an unfinished request fills the socket's
   // buffer.
   if (socket_ && unfinished_) shutdown(socket_->native_handle(), SHUT_RDWR);
+  if (login_.joinable()) login_.join();
   mysql_close(connection_);
 }
 
@@ -55,7 +85,11 @@ asio::awaitable<std::unique_ptr<MariadbConnection>> MariadbConnection::Open(
   std::optional<TimePoint> deadline;
   if (time) deadline = std::chrono::steady_clock::now() + *time;
   std::unique_ptr<MariadbConnection> connection(new MariadbConnection(deadline));
-  co_await connection->Connect(server);
+  if (server.login) {
+    co_await connection->LogIn(server);
+  } else {
+    co_await connection->Connect(server);
+  }
   co_await connection->Run("SET SESSION TRANSACTION ISOLATION LEVEL " + server.isolation);
   if (server.sync_wait) {
     co_await connection->Run("SET SESSION wsrep_sync_wait = " + std::to_string(*server.sync_wait));
@@ -73,6 +107,50 @@ asio::awaitable<void> MariadbConnection::Connect(const MariadbServer& server) {
   };
   co_await Finish(wanted, proceed);
   if (connected == nullptr) throw Error();
+}
+
+/// The library blocks during a TLS handshake, even in its non-blocking interface. So a thread does
+/// everything after the TCP connection is made. The destructor's shutdown ends that thread.
+asio::awaitable<void> MariadbConnection::LogIn(const MariadbServer& server) {
+  const auto executor = co_await asio::this_coro::executor;
+  const MariadbLogin& login = *server.login;
+  SetLoginOptions(connection_, server);
+  const char* host = login.Option("socket") != nullptr ? "localhost" : server.address.c_str();
+  unfinished_ = true;
+  int wanted = mysql_real_connect_start(&logged_in_, connection_, host, login.Option("user"),
+                                        login.Option("password"), login.Option("database"),
+                                        server.port, login.Option("socket"), 0);
+  // Each address of a host gets a new socket.
+  for (; wanted != 0; wanted = mysql_real_connect_cont(&logged_in_, connection_, wanted)) {
+    socket_.reset();
+    wanted = co_await Wait(wanted);
+    sockaddr_storage peer;
+    socklen_t size = sizeof peer;
+    if (getpeername(socket_->native_handle(), reinterpret_cast<sockaddr*>(&peer), &size) == 0)
+      break;
+  }
+  if (wanted != 0) {
+    const std::function<void()> finish = [this, wanted] { FinishLogin(wanted); };
+    SideThread side = StartSideThread(executor, finish);
+    login_ = std::move(side.thread);
+    co_await WaitUntil(side.done, Socket::wait_read, deadline_);
+    login_.join();
+  }
+  unfinished_ = false;
+  socket_.reset();
+  if (logged_in_ == nullptr) throw Error();
+  if (login.tls >= MariadbLogin::Tls::kRequired && mysql_get_ssl_cipher(connection_) == nullptr) {
+    throw StoreError("tls", "TLS is required, and the server does not offer it", true);
+  }
+}
+
+void MariadbConnection::FinishLogin(int came) {
+  while (const int wanted = mysql_real_connect_cont(&logged_in_, connection_, came)) {
+    const bool reads = (wanted & MYSQL_WAIT_READ) != 0;
+    pollfd watched = {socket_->native_handle(), static_cast<short>(reads ? POLLIN : POLLOUT), 0};
+    poll(&watched, 1, -1);
+    came = reads ? MYSQL_WAIT_READ : MYSQL_WAIT_WRITE;
+  }
 }
 
 asio::awaitable<void> MariadbConnection::Finish(int wanted, std::function<int(int)> proceed) {
@@ -121,8 +199,8 @@ StoreError MariadbConnection::Error() {
   alive_ = alive_ && !MariadbDisconnects(number);
   const bool refused = text.find("(" + std::to_string(ECONNREFUSED) + ")") != std::string::npos;
   const bool unconnected = number >= CR_MIN_ERROR && refused;
-  return {unconnected ? "connection-refused" : MariadbSymbol(number), text,
-          MariadbRolledBack(number)};
+  return {unconnected ? "connection-refused" : MariadbSymbol(number),
+          unconnected ? text + ": connection refused" : text, MariadbRolledBack(number)};
 }
 
 std::string MariadbConnection::Fill(const std::string& sql,

@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "harness/run/asio.h"
@@ -23,8 +24,10 @@ inline constexpr uint16_t kMariadbPort = 3306;
 /// the data directory.
 inline constexpr const char* kMariadbUser = "cleave";
 
+struct MariadbLogin;
+
 struct MariadbServer {
-  std::string address;  // an IP address
+  std::string address;  // may be a name
   uint16_t port = kMariadbPort;
   /// The isolation level of every transaction: "READ COMMITTED", "REPEATABLE READ" or
   /// "SERIALIZABLE".
@@ -32,6 +35,8 @@ struct MariadbServer {
   /// Galera's wsrep_sync_wait: before which statements the node waits until it has applied what the
   /// cluster committed. Bits: 1 reads, 2 UPDATE and DELETE, 4 INSERT. nullopt: do not set it.
   std::optional<int> sync_wait;
+  /// nullptr: kMariadbUser, without TLS.
+  std::shared_ptr<const MariadbLogin> login = nullptr;
 };
 
 class MariadbConnection : public SqlConnection {
@@ -55,6 +60,9 @@ class MariadbConnection : public SqlConnection {
 
   explicit MariadbConnection(std::optional<TimePoint> deadline);
   asio::awaitable<void> Connect(const MariadbServer& server);
+  /// `server` must outlive the connection if this is cancelled.
+  asio::awaitable<void> LogIn(const MariadbServer& server);
+  void FinishLogin(int came);
   /// Runs a call of the library to its end. `wanted` says what the started call waits for.
   /// `proceed` continues the call; it gets the event that has arrived and returns what to wait for
   /// next.
@@ -67,6 +75,8 @@ class MariadbConnection : public SqlConnection {
   st_mysql* connection_;
   std::optional<TimePoint> deadline_;
   std::shared_ptr<Socket> socket_;
+  std::thread login_;  // uses connection_ and logged_in_ until it is joined
+  st_mysql* logged_in_ = nullptr;
   bool alive_ = true;        // no error has ended it
   bool unfinished_ = false;  // a call of the library has not ended
 };

@@ -28,13 +28,19 @@ constexpr ErrorNumber kNumbers[] = {
     {1020, "record-changed", Effect::kNone},        // ER_CHECKREAD: innodb_snapshot_isolation
     {1021, "disk-full", Effect::kUnknown},          // ER_DISK_FULL: perhaps of the binary log
     {1040, "too-many-connections", Effect::kNone},  // ER_CON_COUNT_ERROR
+    {1044, "access-denied", Effect::kNone},         // ER_DBACCESS_DENIED_ERROR
     {1045, "access-denied", Effect::kNone},         // ER_ACCESS_DENIED_ERROR
+    {1046, "no-such-database", Effect::kNone},      // ER_NO_DB_ERROR
     {1047, "not-prepared", Effect::kNone},      // ER_UNKNOWN_COM_ERROR: a node without its cluster
     {1049, "no-such-database", Effect::kNone},  // ER_BAD_DB_ERROR
     {1053, "shutdown", Effect::kLost},          // ER_SERVER_SHUTDOWN
+    {1060, "column-exists", Effect::kNone},     // ER_DUP_FIELDNAME
+    {1061, "index-exists", Effect::kNone},      // ER_DUP_KEYNAME
     {1062, "duplicate-key", Effect::kNone},     // ER_DUP_ENTRY
     {1064, "syntax-error", Effect::kNone},      // ER_PARSE_ERROR
+    {1091, "nothing-to-drop", Effect::kNone},   // ER_CANT_DROP_FIELD_OR_KEY
     {1114, "table-full", Effect::kNone},        // ER_RECORD_FILE_FULL
+    {1142, "access-denied", Effect::kNone},     // ER_TABLEACCESS_DENIED_ERROR
     {1146, "no-such-table", Effect::kNone},     // ER_NO_SUCH_TABLE
     {1158, "network-error", Effect::kLost},     // ER_NET_READ_ERROR
     {1159, "network-error", Effect::kLost},     // ER_NET_READ_INTERRUPTED

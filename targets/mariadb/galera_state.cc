@@ -1,12 +1,10 @@
 // See galera_state.h.
 #include "targets/mariadb/galera_state.h"
 
-#include <fstream>
-#include <iterator>
 #include <sstream>
 #include <stdexcept>
 
-#include "harness/run/durable_file.h"
+#include "harness/run/on_node.h"
 
 namespace cleave {
 namespace {
@@ -22,7 +20,8 @@ std::string MemberId(int index) {
 
 }  // namespace
 
-void WriteGaleraState(const std::filesystem::path& data, int index, int members) {
+asio::awaitable<void> WriteGaleraState(Node& node, std::filesystem::path data, int index,
+                                       int members) {
   std::ostringstream position;
   position << "# GALERA saved state\nversion: 2.1\nuuid:    " << kGaleraHistory
            << "\nseqno:   0\nsafe_to_bootstrap: 0\n";
@@ -31,22 +30,21 @@ void WriteGaleraState(const std::filesystem::path& data, int index, int members)
        << " 1\nbootstrap: 0\n";
   for (int i = 0; i < members; ++i) view << "member: " << MemberId(i) << " 0\n";
   view << "#vwend\n";
-  WriteDurably(data / "grastate.dat", position.str());
-  WriteDurably(data / "gvwstate.dat", view.str());
+  co_await WriteOn(node, data / "grastate.dat", position.str());
+  co_await WriteOn(node, data / "gvwstate.dat", view.str());
 }
 
-void AllowGaleraBootstrap(const std::filesystem::path& data) {
-  std::ifstream before(data / "grastate.dat");
-  std::string state((std::istreambuf_iterator<char>(before)), {});
+asio::awaitable<void> AllowGaleraBootstrap(Node& node, std::filesystem::path data) {
+  std::string state = co_await ReadOn(node, data / "grastate.dat");
   const std::string forbidden = "safe_to_bootstrap: 0";
   const size_t found = state.find(forbidden);
   if (found != std::string::npos) state[found + forbidden.size() - 1] = '1';
-  WriteDurably(data / "grastate.dat", state);
+  co_await WriteOn(node, data / "grastate.dat", state);
 }
 
-void RemoveClosedCoordinatorLog(const std::filesystem::path& data) {
-  std::ifstream log(data / "tc.log", std::ios::binary);
-  if (log.get() == 'A') std::filesystem::remove(data / "tc.log");
+asio::awaitable<void> RemoveClosedCoordinatorLog(Node& node, std::filesystem::path data) {
+  const std::string log = co_await ReadOn(node, data / "tc.log");
+  if (log.starts_with('A')) co_await RemoveOn(node, data / "tc.log");
 }
 
 std::string FirstGaleraPosition() { return std::string(kGaleraHistory) + ":0"; }

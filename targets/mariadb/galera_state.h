@@ -5,6 +5,8 @@
 #include <filesystem>
 #include <string>
 
+#include "harness/run/cluster.h"
+
 namespace cleave {
 
 /// Writes these files into a data directory that was never in a cluster. Afterwards it looks like
@@ -12,18 +14,19 @@ namespace cleave {
 /// killed before their first transaction. When all of them start, they form the cluster again. So
 /// no node needs to bootstrap it, and no data is copied between nodes.
 /// Files: https://galeracluster.com/library/documentation/restarting-cluster.html
-void WriteGaleraState(const std::filesystem::path& data, int index, int members);
+asio::awaitable<void> WriteGaleraState(Node& node, std::filesystem::path data, int index,
+                                       int members);
 
 /// The position before the first transaction of that cluster: "UUID:0".
 std::string FirstGaleraPosition();
 
 /// Says that this node has the newest data, so that it may begin the cluster again.
-void AllowGaleraBootstrap(const std::filesystem::path& data);
+asio::awaitable<void> AllowGaleraBootstrap(Node& node, std::filesystem::path data);
 
 /// Deletes tc.log if the server had closed it. A server that stops spoils the file's first byte and
 /// deletes it. A power loss can bring the file back, and then the server refuses to start until a
 /// person deletes it again.
-void RemoveClosedCoordinatorLog(const std::filesystem::path& data);
+asio::awaitable<void> RemoveClosedCoordinatorLog(Node& node, std::filesystem::path data);
 
 /// The last position in a log of `mariadbd --wsrep-recover`. Throws std::runtime_error when the log
 /// has none.

@@ -5,7 +5,9 @@
 
 #include <stdexcept>
 
-#include "harness/base/temporary_directory_test.h"
+#include "harness/base/write_file.h"
+#include "targets/loopback_cluster.h"
+#include "targets/run_awaitable.h"
 
 namespace cleave {
 namespace {
@@ -25,14 +27,17 @@ TEST(GaleraState, ALogWithoutAPositionIsAnError) {
 }
 
 TEST(GaleraState, OnlyACoordinatorLogThatWasClosedIsRemoved) {
-  const TemporaryDirectory data;
-  data.Write("tc.log", "\xfe\x23\x05\x74 prepared transactions");
-  RemoveClosedCoordinatorLog(data);
+  asio::io_context io;
+  const LoopbackCluster cluster(1);
+  Node& node = *cluster.nodes()[0];
+  const std::filesystem::path& data = node.data_directory();
+  WriteFile(data / "tc.log", "\xfe\x23\x05\x74 prepared transactions");
+  RunAwaitable(io, RemoveClosedCoordinatorLog(node, data));
   EXPECT_TRUE(std::filesystem::exists(data / "tc.log"));
-  data.Write("tc.log", "A\x23\x05\x74");
-  RemoveClosedCoordinatorLog(data);
+  WriteFile(data / "tc.log", "A\x23\x05\x74");
+  RunAwaitable(io, RemoveClosedCoordinatorLog(node, data));
   EXPECT_FALSE(std::filesystem::exists(data / "tc.log"));
-  RemoveClosedCoordinatorLog(data);
+  RunAwaitable(io, RemoveClosedCoordinatorLog(node, data));
 }
 
 }  // namespace

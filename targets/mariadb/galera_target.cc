@@ -7,10 +7,13 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "harness/run/on_node.h"
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/galera_operator.h"
 #include "targets/mariadb/galera_state.h"
+#include "targets/mariadb/running.h"
 #include "targets/mariadb/server.h"
+#include "targets/node_programs.h"
 #include "targets/programs.h"
 #include "targets/sql/client.h"
 #include "targets/transactions.h"
@@ -21,20 +24,22 @@ namespace {
 constexpr std::chrono::milliseconds kGaleraReadyTimeout{900};
 
 /// Galera's library: the one that came with the server, or else the system's.
-std::string FindProvider(const MariadbPrograms& programs) {
-  namespace fs = std::filesystem;
-  for (const fs::path& prefix : {programs.server.parent_path().parent_path(), fs::path("/usr")}) {
-    for (const char* folder : {"lib/galera", "lib64/galera", "lib", "lib64"}) {
-      const fs::path library = prefix / folder / "libgalera_smm.so";
-      if (fs::exists(library)) return library;
+asio::awaitable<std::string> FindProvider(Node& node, std::filesystem::path server) {
+  static constexpr const char* kFolders[] = {"lib/galera", "lib64/galera", "lib", "lib64"};
+  const std::filesystem::path prefixes[] = {server.parent_path().parent_path(), "/usr"};
+  for (const std::filesystem::path& prefix : prefixes) {
+    for (const char* folder : kFolders) {
+      std::string library = prefix / folder / "libgalera_smm.so";
+      const bool exists = co_await ExistsOn(node, library);
+      if (exists) co_return library;
     }
   }
-  throw NotInstalled("galera", "galera");
+  throw NotInstalled("galera" + OnMachine(node), "galera");
 }
 
 /// The settings that differ from Galera's defaults.
 std::string ProviderOptions(const Node& node) {
-  return "gmcast.listen_addr=tcp://" + node.address() + ":4567" +
+  return "gmcast.listen_addr=tcp://" + BeforePort(node.address()) + ":4567" +
          // A node that starts first waits this long for the others.
          ";pc.wait_prim_timeout=PT300S" +
          // Shorter than the defaults of 1, 5, 15 and 7.5 s, because the faults of a test are short.
@@ -49,18 +54,18 @@ class Galera : public Target {
   explicit Galera(const TargetOptions& options)
       : options_(options), flush_(options.Flag("flush-log-at-trx-commit", "1")) {}
 
-  std::string Version() const override { return programs_.version; }
+  std::string Version() const override { return programs_.version(); }
 
   asio::awaitable<void> Prepare(Cluster& cluster) override {
     cluster_ = &cluster;
-    programs_ = FindMariadb("galera", BinFolder(options_));
-    FindProgram("rsync", "galera");
-    provider_ = FindProvider(programs_);
+    co_await programs_.Find(cluster, "galera", BinFolder(options_));
     for (const auto& node : cluster.nodes()) {
-      members_ += (members_.empty() ? "" : ",") + node->address();
+      co_await FindProgramOn(*node, "rsync", "galera", "");
+      const std::string provider = co_await FindProvider(*node, programs_.On(*node).server);
+      providers_[node->name()] = provider;
+      members_ += (members_.empty() ? "" : ",") + BeforePort(node->address());
       names_.push_back(node->name());
     }
-    co_return;
   }
 
   asio::awaitable<void> Start(Node& node) override { return Start(node, false); }
@@ -81,7 +86,7 @@ class Galera : public Target {
 
   /// Without a position in the cluster's history, the node copies all data from another one.
   asio::awaitable<void> Replace(Node& node) override {
-    co_await MakeMariadbData(node, programs_);
+    co_await MakeMariadbData(node, programs_.On(node));
     co_await node.Start(Member(node));
   }
 
@@ -118,23 +123,25 @@ class Galera : public Target {
     if (node.Running()) co_return;
     const std::filesystem::path data = MariadbDataDirectory(node);
     std::string position = FirstGaleraPosition();
-    if (std::filesystem::exists(data / "gvwstate.dat")) {
+    const bool was_member = co_await ExistsOn(node, data / "gvwstate.dat");
+    if (node.Running()) co_return;
+    if (was_member) {
       position = co_await Recover(node);
     } else {
-      co_await MakeMariadbData(node, programs_);
-      WriteGaleraState(data, IndexOf(node), static_cast<int>(names_.size()));
+      co_await MakeMariadbData(node, programs_.On(node));
+      co_await WriteGaleraState(node, data, IndexOf(node), static_cast<int>(names_.size()));
     }
     Program program = Member(node);
     program.argv.push_back("--wsrep-start-position=" + position);
     // Left by a kill: another process may have the same number now. Then Galera's script takes it
     // for a copy that still goes on, and the node never joins.
-    for (const char* left : {"wsrep_sst.pid", "rsync_sst.pid"})
-      std::filesystem::remove(data / left);
+    co_await RemoveOn(node, data / "wsrep_sst.pid");
+    co_await RemoveOn(node, data / "rsync_sst.pid");
     if (first) {
-      AllowGaleraBootstrap(data);
+      co_await AllowGaleraBootstrap(node, data);
       program.argv.emplace_back("--wsrep-new-cluster");
     }
-    co_await node.Start(program);
+    if (!node.Running()) co_await node.Start(program);
   }
 
   /// Whether the server waits for the others. While it does that after its start, it accepts no
@@ -154,7 +161,8 @@ class Galera : public Target {
 
   /// How many transactions a stopped node has; -1 if it was killed while it copied another node.
   asio::awaitable<int64_t> Transactions(Node& node) {
-    if (std::filesystem::exists(MariadbDataDirectory(node) / "sst_in_progress")) co_return -1;
+    const bool copied = co_await ExistsOn(node, MariadbDataDirectory(node) / "sst_in_progress");
+    if (copied) co_return -1;
     const std::string position = co_await Recover(node);
     co_return std::stoll(position.substr(position.find(':') + 1));
   }
@@ -170,16 +178,17 @@ class Galera : public Target {
   }
 
   Program Member(const Node& node) const {
-    Program program = MariadbProgram(node, programs_);
+    Program program = MariadbProgram(node, programs_.On(node));
+    program.ports = {4444, 4567, 4568};  // full state transfer, replication, incremental transfer
     // Galera aborts on purpose when a state transfer breaks off, or when it cannot join.
     for (const char* words :
          {"Need to abort", "mariadbd: Terminated.", "[ERROR] Aborting", "SST failed"}) {
       program.exits.push_back({.log = words});
     }
     for (const std::string& setting :
-         {std::string("--wsrep-on=ON"), "--wsrep-provider=" + provider_,
+         {std::string("--wsrep-on=ON"), "--wsrep-provider=" + providers_.at(node.name()),
           std::string("--wsrep-cluster-name=cleave"), "--wsrep-cluster-address=gcomm://" + members_,
-          "--wsrep-node-name=" + node.name(), "--wsrep-node-address=" + node.address(),
+          "--wsrep-node-name=" + node.name(), "--wsrep-node-address=" + BeforePort(node.address()),
           std::string("--wsrep-sst-method=rsync"),
           "--wsrep-provider-options=" + ProviderOptions(node),
           // Galera requires these two.
@@ -193,7 +202,7 @@ class Galera : public Target {
   /// Asks InnoDB for the position of its last transaction. After a kill the cluster's files do not
   /// contain it. Without it, the node would copy all data from another node.
   asio::awaitable<std::string> Recover(Node& node) {
-    RemoveClosedCoordinatorLog(MariadbDataDirectory(node));
+    co_await RemoveClosedCoordinatorLog(node, MariadbDataDirectory(node));
     Program program = Member(node);
     program.argv.push_back("--wsrep-recover");
     program.log = "recover.log";
@@ -208,8 +217,8 @@ class Galera : public Target {
 
   const TargetOptions options_;
   const std::string flush_;  // innodb_flush_log_at_trx_commit
-  MariadbPrograms programs_;
-  std::string provider_;
+  MariadbOnNodes programs_;
+  std::map<std::string, std::string> providers_;  // by node
   Cluster* cluster_ = nullptr;
   std::string members_;             // all addresses, with commas
   std::vector<std::string> names_;  // the nodes' names
@@ -234,6 +243,7 @@ TargetInfo GaleraTarget() {
                  .may_differ = true}};
   AddBinFlag(&info, false);
   info.make = [](const TargetOptions& options) { return std::make_unique<Galera>(options); };
+  info.connect = GaleraConnect();
   info.packages = {"mariadb-server", "rsync"};  // the server's package depends on Galera's
   info.nodes = 3;
   info.replaces_nodes = true;

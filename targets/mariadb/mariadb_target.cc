@@ -1,8 +1,9 @@
-// MariaDB as a target: one server on the only node. It restarts on its data directory, where InnoDB
-// recovers by itself. No setting makes it less safe than it is by default.
+// MariaDB or MySQL as a target: one server on the only node. It restarts on its data directory,
+// where InnoDB recovers by itself. No setting makes it less safe than it is by default.
 #include "targets/mariadb/mariadb_target.h"
 
 #include "targets/mariadb/clients.h"
+#include "targets/mariadb/running.h"
 #include "targets/mariadb/server.h"
 #include "targets/programs.h"
 #include "targets/sql/client.h"
@@ -15,23 +16,28 @@ constexpr std::chrono::milliseconds kMariadbReadyTimeout{900};
 
 class Mariadb : public Target {
  public:
-  explicit Mariadb(const TargetOptions& options) : options_(options) {}
+  Mariadb(const TargetOptions& options, std::string name)
+      : options_(options), name_(std::move(name)) {}
 
-  std::string Version() const override { return programs_.version; }
+  std::string Version() const override { return programs_.version(); }
 
   asio::awaitable<void> Prepare(Cluster& cluster) override {
-    programs_ = FindMariadb("mariadb", BinFolder(options_));
+    co_await programs_.Find(cluster, name_, BinFolder(options_));
     server_ = cluster.nodes()[0]->name();
-    co_return;
   }
 
   asio::awaitable<void> Start(Node& node) override {
-    co_await MakeMariadbData(node, programs_);
-    Program program = MariadbProgram(node, programs_);
+    co_await MakeMariadbData(node, programs_.On(node));
+    Program program = MariadbProgram(node, programs_.On(node));
     const std::string binary_log = options_.Flag("binary-log", "off");
     if (options_.interface == "rows" || binary_log != "off") KeepBinaryLog(node, &program);
     if (binary_log == "unsynced") program.argv.push_back("--sync-binlog=0");
-    co_await node.Start(program);
+    if (options_.interface == "rows" && programs_.On(node).mysql) {
+      // MariaDB always has global transaction ids.
+      program.argv.insert(program.argv.end(), {"--gtid-mode=ON", "--enforce-gtid-consistency=ON"});
+    }
+    // A migration and the end of a fault may start it at the same time.
+    if (!node.Running()) co_await node.Start(program);
   }
 
   asio::awaitable<bool> Ready(Node& node) override {
@@ -55,12 +61,15 @@ class Mariadb : public Target {
   }
 
   std::map<std::string, std::string> Access(const Node& node) const override {
-    return MariadbAccess(node);
+    std::map<std::string, std::string> access = MariadbAccess(node);
+    access["BIN"] = programs_.On(node).server.parent_path();
+    return access;
   }
 
  private:
   const TargetOptions options_;
-  MariadbPrograms programs_;
+  const std::string name_;  // of the target
+  MariadbOnNodes programs_;
   std::string server_;  // the node's name
   bool has_tables_ = false;
 };
@@ -77,9 +86,31 @@ TargetInfo MariadbTarget() {
                  "a log of all changes, as for replicas: synced at each commit, or by the kernel",
                  {"off", "synced", "unsynced"}}};
   AddBinFlag(&info, false);
-  info.make = [](const TargetOptions& options) { return std::make_unique<Mariadb>(options); };
+  info.make = [](const TargetOptions& options) {
+    return std::make_unique<Mariadb>(options, "mariadb");
+  };
+  info.connect = MariadbConnect();
   info.packages = {"mariadb-server"};
   info.nodes = 1;
+  return info;
+}
+
+TargetInfo MysqlTarget() {
+  TargetInfo info = MariadbTarget();
+  info.name = "mysql";
+  info.summary = "Oracle's MySQL: one server";
+  // MySQL keeps and syncs a binary log by default.
+  std::erase_if(info.flags, [](const TargetFlag& flag) { return flag.name == "binary-log"; });
+  info.make = [](const TargetOptions& options) {
+    return std::make_unique<Mariadb>(options, "mysql");
+  };
+  // Debian has no package, and Ubuntu's would remove MariaDB.
+  info.packages = {};
+  info.conda = {{"mysql", {"mysql-server", "mysql-client"}}};
+  info.require_installed = [] {
+    const auto server = std::filesystem::canonical(FindProgram("mysqld", "mysql"));
+    if (server.filename() == "mariadbd") throw NotInstalled("MySQL", "mysql");
+  };
   return info;
 }
 

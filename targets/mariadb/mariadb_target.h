@@ -7,5 +7,6 @@ namespace cleave {
 
 /// The row for targets/registry.cc.
 TargetInfo MariadbTarget();
+TargetInfo MysqlTarget();
 
 }  // namespace cleave

@@ -1,9 +1,10 @@
-// How mariadbd runs on a node: its programs, data and settings. A single server and a Galera
-// cluster share this.
+// How the server runs on a node: its programs, data and settings. MariaDB, Galera and Oracle's
+// MySQL share this.
 #pragma once
 
 #include <filesystem>
 #include <map>
+#include <set>
 #include <string>
 
 #include "harness/run/target.h"
@@ -12,14 +13,27 @@
 namespace cleave {
 
 struct MariadbPrograms {
-  std::filesystem::path server;   // mariadbd
-  std::filesystem::path install;  // mariadb-install-db
-  std::string version;            // "10.11.19-MariaDB-0+deb12u1"
-  std::string folder;             // of --bin, or ""
+  bool mysql = false;              // Oracle's
+  std::filesystem::path server;    // mariadbd or mysqld
+  std::filesystem::path install;   // mariadb-install-db
+  std::filesystem::path base;      // the prefix of a build that may have been moved, or empty
+  std::string version;             // "10.11.19-MariaDB-0+deb12u1"
+  std::string folder;              // of --bin, or ""
+  std::set<std::string> admitted;  // see AdmittedAddresses
 };
 
-/// Throws std::runtime_error with the command that installs `target`.
-MariadbPrograms FindMariadb(const std::string& target, const std::string& folder);
+class MariadbOnNodes {
+ public:
+  /// `target` is "mariadb", "galera" or "mysql". Throws std::runtime_error with the command that
+  /// installs it.
+  asio::awaitable<void> Find(Cluster& cluster, std::string target, std::string folder);
+  const MariadbPrograms& On(const Node& node) const { return programs_.at(node.name()); }
+  const std::string& version() const { return version_; }
+
+ private:
+  std::map<std::string, MariadbPrograms> programs_;  // by node
+  std::string version_;
+};
 
 std::filesystem::path MariadbDataDirectory(const Node& node);
 
@@ -27,7 +41,7 @@ std::filesystem::path MariadbDataDirectory(const Node& node);
 /// user and database kMariadbUser. Throws std::runtime_error.
 asio::awaitable<void> MakeMariadbData(Node& node, MariadbPrograms programs);
 
-/// mariadbd on the node's data, address and kMariadbPort, to which more arguments may be added.
+/// The server on the node's data, address and kMariadbPort, to which more arguments may be added.
 Program MariadbProgram(const Node& node, const MariadbPrograms& programs);
 
 /// Makes the binary log tell everything that happens, so that a migration can replay it.

@@ -16,7 +16,7 @@ const std::vector<std::string> kOtherCommands = {"run",         "prepare", "cuto
                                                  "application", "ready",   "client"};
 const std::vector<std::string> kOtherFields = {"name",     "summary",     "source",   "destination",
                                                "settings", "environment", "packages", "hint",
-                                               "promises", "recovery"};
+                                               "promises", "recovery",    "ports"};
 
 std::vector<std::string> Fields() {
   std::vector<std::string> fields = kOtherFields;
@@ -60,6 +60,11 @@ void RequireUse(const DescriptionReader& in, const MigrationDescription& out) {
 void RequirePlaceholders(const DescriptionReader& in, const MigrationDescription& out) {
   std::vector<std::string> known = {"dir", "ip", "application"};
   for (const TargetFlag& setting : out.settings) known.push_back(setting.name);
+  for (const auto& [name, port] : out.ports) {
+    if (std::ranges::count(known, name) > 0)
+      in.Fail("\"ports\": {" + name + "} means something else");
+    known.push_back(name);
+  }
   const auto require = [&](const std::string& field, const std::string& text) {
     for (const std::string& name : PlaceholdersIn(text)) {
       if (std::find(known.begin(), known.end(), name) != known.end()) continue;
@@ -118,6 +123,7 @@ MigrationDescription ReadMigration(const std::filesystem::path& file) {
   out.settings = in.Settings();
   out.environment = in.Environment();
   out.packages = in.Packages();
+  out.ports = in.Ports();
   out.hint = in.Text("hint", "");
   out.recovery = in.Flag("recovery");
   ReadSteps(in, &out);

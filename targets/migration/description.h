@@ -26,6 +26,7 @@ struct MigrationDescription {
   std::vector<TargetFlag> settings;
   std::map<std::string, std::string> environment;
   std::vector<std::string> packages;
+  std::map<std::string, int> ports;  // of the application, by placeholder
   std::string hint;
   /// In their order. Clients write to the source meanwhile.
   std::vector<MigrationStep> steps;

@@ -4,6 +4,7 @@
 #include "targets/migration/migration.h"
 #include "targets/migration/procedure.h"
 #include "targets/programs.h"
+#include "targets/user/described_environment.h"
 
 namespace cleave {
 namespace {
@@ -14,6 +15,7 @@ constexpr std::chrono::milliseconds kAskTime{900};
 
 Placeholders ValuesOf(const MigrationDescription& description, const TargetOptions& options) {
   Placeholders values = {{"dir", description.file.parent_path()}};
+  for (const auto& [name, port] : description.ports) values[name] = std::to_string(port);
   for (const TargetFlag& setting : description.settings) {
     values[setting.name] = options.Flag(setting.name, setting.values.front());
   }
@@ -23,7 +25,8 @@ Placeholders ValuesOf(const MigrationDescription& description, const TargetOptio
 asio::awaitable<void> CheckCommands(std::shared_ptr<const MigrationDescription> description,
                                     Placeholders values, std::string folder) {
   const DescribedCommands commands(
-      description->file, WithBinFolder(description->environment, folder), description->hint);
+      description->file, DescribedEnvironment(description->environment, description->name, folder),
+      description->hint);
   values.emplace("ip", "");
   for (const MigrationStep& step : description->Commands()) {
     commands.Argv(step.name, step.command, values);
@@ -36,16 +39,38 @@ MigrationCommands::MigrationCommands(std::shared_ptr<const MigrationDescription>
                                      const StoreSide& destination)
     : description_(std::move(description)),
       folder_(BinFolder(options, description_->settings)),
-      commands_(description_->file, WithBinFolder(description_->environment, folder_),
+      commands_(description_->file,
+                DescribedEnvironment(description_->environment, description_->name, folder_),
                 description_->hint),
       source_(source),
       destination_(destination),
       values_(ValuesOf(*description_, options)) {}
 
-void MigrationCommands::SetPlaces(const std::filesystem::path& work,
-                                  const std::string& application) {
-  values_["data"] = work;
+void MigrationCommands::SetPlaces(const Node& first, const std::string& application) {
+  first_ = &first;
+  values_["data"] = first.site().remote ? first.log_directory() : first.data_directory();
   values_[kApplication] = application;
+}
+
+asio::awaitable<void> MigrationCommands::Deploy(Node& node,
+                                                std::set<std::filesystem::path> stores) {
+  const MigrationDescription& file = *description_;
+  const Placeholders values = ValuesOn(node);
+  if (!file.client.empty()) commands_.Argv("client", file.client, values);
+  if (!file.application.empty() && file.ports.empty() && !node.site().admitted.empty()) {
+    commands_.Fail(
+        "\"ports\" must name the ports of the application, such as {\"port\": 7000}, so that other "
+        "machines can close them to strangers");
+  }
+  Deployment what = {.store = file.name, .bin = folder_, .environment = file.environment};
+  for (const MigrationStep& step : file.Commands()) what.programs[step.name] = step.command;
+  what.programs["check"] = file.check;
+  what.programs.erase("client");
+  // The other nodes may be cut off from the application, and the controller is not.
+  what.programs.erase("ready");
+  what.uploads = std::move(stores);
+  co_await commands_.Deploy(node, what, values);
+  co_await commands_.RequireCheckOn(node, file.check, values);
 }
 
 Placeholders MigrationCommands::ValuesOn(const Node& node) const {
@@ -54,10 +79,9 @@ Placeholders MigrationCommands::ValuesOn(const Node& node) const {
   return values;
 }
 
-std::map<std::string, std::string> MigrationCommands::Environment(
-    const Placeholders& values) const {
-  auto environment = commands_.EnvironmentOf(values);
-  environment["WORK"] = values_.at("data");
+std::map<std::string, std::string> MigrationCommands::WithStores(
+    std::map<std::string, std::string> environment) const {
+  environment["WORK"] = first_->data_directory();
   for (const auto& [prefix, side] :
        {std::pair{"SOURCE_", &source_}, {"DESTINATION_", &destination_}}) {
     for (const auto& [name, value] : side->target().Access(*side->nodes()[0])) {
@@ -70,10 +94,11 @@ std::map<std::string, std::string> MigrationCommands::Environment(
 Program MigrationCommands::On(const Node& node, const std::string& field,
                               const std::vector<std::string>& command,
                               const std::map<std::string, std::string>& more) const {
-  const Placeholders values = ValuesOn(node);
+  const ChildOptions child = commands_.OnNode(node, field, command, ValuesOn(node));
   Program program;
-  program.argv = commands_.Argv(field, command, values);
-  program.environment = Environment(values);
+  program.argv = child.argv;
+  program.environment = WithStores(child.environment);
+  for (const auto& [name, port] : description_->ports) program.ports.push_back(port);
   for (const auto& [name, value] : more) program.environment[name] = value;
   program.log = kProcedureLog;
   return program;
@@ -81,9 +106,9 @@ Program MigrationCommands::On(const Node& node, const std::string& field,
 
 asio::awaitable<std::optional<std::string>> MigrationCommands::Ask(
     std::string field, std::vector<std::string> command) const {
-  ChildOptions child = commands_.OnController(field, command, values_);
-  child.environment = Environment(values_);
-  CommandResult said = co_await RunCommand(child, kAskTime);
+  ChildOptions child = commands_.OnNode(*first_, field, command, values_);
+  child.environment = WithStores(child.environment);
+  CommandResult said = co_await commands_.Run(*first_, field, child, kAskTime);
   if (!said.succeeded) co_return std::nullopt;
   co_return std::move(said.output);
 }
@@ -93,7 +118,7 @@ std::unique_ptr<Client> MigrationCommands::OpenApplication(const Node& node) {
   const ChildOptions child = commands_.OnController("client", description_->client, values);
   return clients_.Open({node.name(),
                         child.argv,
-                        Environment(values),
+                        WithStores(child.environment),
                         child.directory,
                         node.log_directory() / "client.log",
                         kRows,

@@ -25,9 +25,12 @@ class MigrationCommands {
                     const TargetOptions& options, const StoreSide& source,
                     const StoreSide& destination);
 
-  /// All commands share the folder `work`. The application has an address if the file has one.
-  void SetPlaces(const std::filesystem::path& work, const std::string& application);
+  /// All commands share the data directory of `first`. The application has an address if the file
+  /// has one.
+  void SetPlaces(const Node& first, const std::string& application);
   asio::awaitable<void> Check() const { return CheckCommands(description_, values_, folder_); }
+  /// Check for a node on another machine. Scripts may use the files in the folders `stores`.
+  asio::awaitable<void> Deploy(Node& node, std::set<std::filesystem::path> stores);
 
   /// `more` is what this command needs to know beyond the stores.
   Program On(const Node& node, const std::string& field, const std::vector<std::string>& command,
@@ -41,11 +44,13 @@ class MigrationCommands {
 
  private:
   Placeholders ValuesOn(const Node& node) const;
-  std::map<std::string, std::string> Environment(const Placeholders& values) const;
+  std::map<std::string, std::string> WithStores(
+      std::map<std::string, std::string> environment) const;
 
   const std::shared_ptr<const MigrationDescription> description_;
   const std::string folder_;  // of --bin
-  const DescribedCommands commands_;
+  DescribedCommands commands_;
+  const Node* first_ = nullptr;
   const StoreSide &source_, &destination_;
   Placeholders values_;
   UserClients clients_;  // of the application

@@ -2,9 +2,12 @@
 #include "targets/migration/migration_run.h"
 
 #include "harness/run/generator.h"
+#include "harness/run/on_node.h"
 #include "targets/migration/migration_commands.h"
 #include "targets/migration/procedure.h"
+#include "targets/migration/shared_files.h"
 #include "targets/programs.h"
+#include "targets/upload.h"
 
 namespace cleave {
 namespace {
@@ -48,11 +51,15 @@ class MigrationRun : public Target {
       nodes_.emplace(roles[i].name, node);
       if (roles[i].name == kApplication) application_address = node.address();
     }
-    commands_.SetPlaces(first_command->data_directory(), application_address);
-    co_await commands_.Check();
+    commands_.SetPlaces(*first_command, application_address);
+    if (TakesUploads(*first_command)) {
+      co_await Deploy();
+    } else {
+      co_await commands_.Check();
+    }
     co_await source_.Prepare(cluster, 0);
     co_await destination_.Prepare(cluster, source_.nodes().size());
-    if (description_->recovery) std::filesystem::remove_all(DataOf(destination_));
+    if (description_->recovery) co_await RemoveOn(*destination_.nodes()[0], DataOf(destination_));
     CommandNode* const application = Find(kApplication);
     if (application == nullptr) co_return;
     application->WillServe([this, application] {
@@ -91,6 +98,11 @@ class MigrationRun : public Target {
     co_return !procedure_ || !begun_ || procedure_->finished();
   }
 
+  std::string WhyNotReady(const Node& node) const override {
+    const StoreSide* const side = SideWithServer(node);
+    return side != nullptr ? side->target().WhyNotReady(node) : "";
+  }
+
   /// The user's commands stop servers and change them. What became of the data is judged instead.
   bool MustRecover(const Node&) const override { return false; }
 
@@ -125,6 +137,20 @@ class MigrationRun : public Target {
   }
 
  private:
+  asio::awaitable<void> Deploy() {
+    const std::string shares = WhyItNeedsSharedFiles(*description_, nodes_.size());
+    if (!shares.empty()) {
+      throw std::runtime_error(description_->name +
+                               " cannot run on machines that share no files: " + shares +
+                               ". Run it without --cluster");
+    }
+    std::set<std::filesystem::path> stores;
+    for (const TargetInfo* store : {&migration_->source, &migration_->destination}) {
+      if (!store->file.empty()) stores.insert(store->file.parent_path());
+    }
+    for (auto& [role, command] : nodes_) co_await commands_.Deploy(command.node(), stores);
+  }
+
   std::unique_ptr<Target> Make(const TargetInfo& store, const TargetOptions& given,
                                bool empty) const {
     TargetOptions options;

@@ -47,8 +47,10 @@ TargetInfo MigrationTarget(const std::filesystem::path& file, std::span<const Ta
   info.flags = description.settings;
   AddBinFlag(&info, false);
   info.packages = PackagesOf(*migration);
-  for (const TargetInfo* store : {&migration->source, &migration->destination})
+  for (const TargetInfo* store : {&migration->source, &migration->destination}) {
     info.install.insert(info.install.end(), store->install.begin(), store->install.end());
+    info.conda.insert(info.conda.end(), store->conda.begin(), store->conda.end());
+  }
   info.roles = migration->Roles();
   info.nodes = FewestNodes(info.roles);
   info.promises = description.promises;

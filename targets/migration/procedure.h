@@ -7,10 +7,10 @@
 #include <memory>
 #include <string>
 
+#include "harness/run/command.h"
 #include "targets/migration/command_node.h"
 #include "targets/migration/description.h"
 #include "targets/migration/moving_client.h"
-#include "targets/user/command.h"
 
 namespace cleave {
 

@@ -82,6 +82,8 @@ constexpr const char* kConfirmation = "pg_logical_emit_message(true, 'cleave', '
 
 }  // namespace
 
+const SqlStatements& PostgresStatements() { return kPostgresStatements; }
+
 asio::awaitable<void> MakePostgresTables(SqlConnection& connection, const std::string& interface) {
   return MakeSqlTables(connection, kPostgresStatements, interface);
 }

@@ -10,6 +10,9 @@
 
 namespace cleave {
 
+struct SqlStatements;
+const SqlStatements& PostgresStatements();
+
 /// See MakeSqlTables.
 asio::awaitable<void> MakePostgresTables(SqlConnection& connection, const std::string& interface);
 

@@ -37,7 +37,7 @@ StoreError ConnectError(const std::string& text) {
   if (fatal != std::string::npos && text.size() > fatal + kFatal.size() + 5 &&
       text[fatal + kFatal.size() + 5] == ':') {
     const std::string sqlstate = text.substr(fatal + kFatal.size(), 5);
-    return {PostgresSymbol(sqlstate), text.substr(0, text.find('\n')), RolledBack(sqlstate)};
+    return {PostgresSymbol(sqlstate), text.substr(0, text.find('\n', fatal)), RolledBack(sqlstate)};
   }
   const bool refused = text.find(std::strerror(ECONNREFUSED)) != std::string::npos;
   return {refused ? "connection-refused" : "connection-failed", text};
@@ -68,6 +68,11 @@ SqlResult Copy(const PGresult* from) {
 }
 
 pg_conn* BeginToConnect(const PostgresServer& server) {
+  if (!server.url.empty()) {
+    const char* names[] = {"dbname", "fallback_application_name", "target_session_attrs", nullptr};
+    const char* values[] = {server.url.c_str(), "cleave", "any", nullptr};
+    return PQconnectStartParams(names, values, 1);
+  }
   const std::string port = std::to_string(server.port);
   std::string options = "-c default_transaction_isolation=";
   for (const char c : server.isolation)
@@ -105,6 +110,7 @@ asio::awaitable<std::unique_ptr<PostgresConnection>> PostgresConnection::Open(
   pg_conn* started = BeginToConnect(server);
   if (started == nullptr) throw std::bad_alloc();
   std::unique_ptr<PostgresConnection> connection(new PostgresConnection(started, deadline));
+  if (!server.url.empty()) connection->isolation_ = server.isolation;
   co_await connection->Connect();
   if (server.advisory_locks > 0) {
     const std::vector<std::string> count(1, std::to_string(server.advisory_locks));
@@ -151,6 +157,20 @@ asio::awaitable<void> PostgresConnection::Flush() {
 
 asio::awaitable<SqlResult> PostgresConnection::Run(std::string sql,
                                                    std::vector<std::string> parameters) {
+  const bool begins = sql.starts_with("BEGIN") || sql == "START TRANSACTION";
+  if (begins && !isolation_.empty()) return Begin(std::move(sql));
+  return Send(std::move(sql), std::move(parameters));
+}
+
+asio::awaitable<SqlResult> PostgresConnection::Begin(std::string sql) {
+  SqlResult result = co_await Send(sql + " ISOLATION LEVEL " + isolation_);
+  // Each deadlock would stall the clients for a second, and only a superuser may shorten that.
+  if (sql == "BEGIN") co_await Send("SET LOCAL lock_timeout = '100ms'");
+  co_return result;
+}
+
+asio::awaitable<SqlResult> PostgresConnection::Send(std::string sql,
+                                                    std::vector<std::string> parameters) {
   std::vector<const char*> values;
   for (const std::string& parameter : parameters) values.push_back(parameter.c_str());
   if (PQsendQueryParams(connection_, sql.c_str(), static_cast<int>(values.size()), nullptr,

@@ -29,6 +29,9 @@ struct PostgresServer {
   std::string isolation = "serializable";
   /// The connection holds this many advisory locks for as long as it lives.
   int64_t advisory_locks = 0;
+  /// Of a server that was running before; replaces address, port, user and database. The session
+  /// gets no settings, because a pooler may share it: each BEGIN names `isolation` instead.
+  std::string url = {};
 };
 
 /// A standby does not support serializable transactions.
@@ -55,6 +58,8 @@ class PostgresConnection : public SqlConnection {
 
   PostgresConnection(pg_conn* connection, std::optional<TimePoint> deadline);
   asio::awaitable<void> Connect();
+  asio::awaitable<SqlResult> Send(std::string sql, std::vector<std::string> parameters = {});
+  asio::awaitable<SqlResult> Begin(std::string sql);
   asio::awaitable<void> Wait(Socket::wait_type type);
   asio::awaitable<void> Flush();
   StoreError Lost() const;
@@ -62,6 +67,7 @@ class PostgresConnection : public SqlConnection {
   pg_conn* connection_;
   std::optional<TimePoint> deadline_;
   std::shared_ptr<Socket> socket_;
+  std::string isolation_;  // "": the session has it
 };
 
 }  // namespace cleave

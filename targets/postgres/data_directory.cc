@@ -1,21 +1,10 @@
 // See data_directory.h.
 #include "targets/postgres/data_directory.h"
 
-#include <chrono>
-
+#include "harness/run/on_node.h"
 #include "targets/data_directory.h"
 
 namespace cleave {
-namespace {
-
-/// When the program was built. It is part of the name of the kept copy, because a server may refuse
-/// the data of another build of the same version.
-std::string BuildTime(const std::filesystem::path& program) {
-  const auto time = std::chrono::file_clock::to_sys(std::filesystem::last_write_time(program));
-  return std::to_string(std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count());
-}
-
-}  // namespace
 
 asio::awaitable<void> MakePostgresData(Node& node, std::filesystem::path data,
                                        PostgresInstallation installation) {
@@ -25,8 +14,11 @@ asio::awaitable<void> MakePostgresData(Node& node, std::filesystem::path data,
                  "--encoding",        "UTF8", "--locale", "C"};
   initdb.log = "initdb.log";
   initdb.not_root = true;
+  // The time of the build is part of the name of the kept copy, because a server may refuse the
+  // data of another build of the same version.
+  const FileFacts server = co_await LookOn(node, programs / "postgres");
   const std::string name =
-      "postgres-" + installation.version + "-" + BuildTime(programs / "postgres");
+      "postgres-" + installation.version + "-" + std::to_string(server.modified);
   co_await MakeDataDirectory(node, data, name, initdb);
 }
 

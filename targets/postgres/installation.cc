@@ -1,12 +1,13 @@
 // See installation.h.
 #include "targets/postgres/installation.h"
 
-#include <unistd.h>
-
+#include <algorithm>
 #include <cstdlib>
 #include <sstream>
 #include <stdexcept>
 
+#include "harness/run/on_node.h"
+#include "targets/node_programs.h"
 #include "targets/programs.h"
 
 namespace cleave {
@@ -14,30 +15,34 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool HasProgram(const fs::path& folder, const char* name) {
-  return access((folder / name).c_str(), F_OK) == 0;
+bool HasProgram(const FileFacts& folder, const char* name) {
+  return std::ranges::count(folder.entries, name) > 0;
 }
 
 /// Debian has a folder for each version. Other systems have the programs in PATH.
-fs::path NewestInstalled() {
+asio::awaitable<fs::path> NewestInstalled(Node& node) {
+  const fs::path debian = "/usr/lib/postgresql";
   int newest = 0;
   fs::path programs;
-  std::error_code error;
-  for (const auto& entry : fs::directory_iterator("/usr/lib/postgresql", error)) {
-    const int version = std::atoi(entry.path().filename().c_str());
-    const fs::path folder = entry.path() / "bin";
-    if (version <= newest || !HasProgram(folder, "postgres")) continue;
+  const FileFacts versions = co_await LookOn(node, debian);
+  for (const std::string& entry : versions.entries) {
+    const int version = std::atoi(entry.c_str());
+    const fs::path folder = debian / entry / "bin";
+    const FileFacts facts = co_await LookOn(node, folder);
+    if (version <= newest || !HasProgram(facts, "postgres")) continue;
     newest = version;
     programs = folder;
   }
-  return newest > 0 ? programs : fs::canonical(FindProgram("postgres", "postgres")).parent_path();
+  if (newest > 0) co_return programs;
+  const fs::path in_path = co_await FindProgramOn(node, "postgres", "postgres", "");
+  const FileFacts server = co_await LookOn(node, in_path);
+  co_return server.resolved.parent_path();
 }
 
-void RequirePrograms(const fs::path& folder) {
+void RequirePrograms(const FileFacts& folder, const std::string& where) {
   for (const char* name : {"postgres", "initdb"}) {
     if (HasProgram(folder, name)) continue;
-    throw std::runtime_error("there is no program `" + std::string(name) + "` in " +
-                             folder.string() +
+    throw std::runtime_error("there is no program `" + std::string(name) + "` in " + where +
                              ": --bin takes the folder that holds PostgreSQL's programs, such as "
                              "/usr/lib/postgresql/VERSION/bin");
   }
@@ -47,8 +52,11 @@ void RequirePrograms(const fs::path& folder) {
 
 asio::awaitable<PostgresInstallation> FindPostgres(Node& node, std::string folder) {
   PostgresInstallation found;
-  found.programs = folder.empty() ? NewestInstalled() : fs::path(folder);
-  RequirePrograms(found.programs);
+  found.programs = folder;
+  if (folder.empty()) found.programs = co_await NewestInstalled(node);
+  const FileFacts facts = co_await LookOn(node, found.programs);
+  RequirePrograms(facts, found.programs.string() + OnMachine(node));
+  found.has_basebackup = HasProgram(facts, "pg_basebackup");
   Program ask;
   ask.argv = {found.programs / "postgres", "--version"};
   ask.log = "version.log";
@@ -75,7 +83,7 @@ void RequireReplication(const PostgresInstallation& installation) {
     throw std::runtime_error("a primary and its standby need PostgreSQL 14 or later, not " +
                              installation.version);
   }
-  if (!HasProgram(installation.programs, "pg_basebackup")) {
+  if (!installation.has_basebackup) {
     throw std::runtime_error("a standby needs pg_basebackup, which is not in " +
                              installation.programs.string());
   }

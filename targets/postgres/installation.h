@@ -12,6 +12,7 @@ struct PostgresInstallation {
   std::filesystem::path programs;  // the folder of postgres, initdb, …
   std::string version;             // "15.20"
   int major = 0;                   // 15
+  bool has_basebackup = false;
 };
 
 /// Returns the installation whose programs are in `folder`, or Debian's newest when `folder` is "".

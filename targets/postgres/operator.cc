@@ -118,7 +118,8 @@ asio::awaitable<void> PostgresOperator::Promote() {
 asio::awaitable<void> PostgresOperator::TakeIn() {
   const bool answers = co_await Answers(*primary_, *standby_);
   if (!answers) co_return;
-  if (HasStandbyData(*standby_)) {
+  const bool follows = co_await HasStandbyData(*standby_);
+  if (follows) {
     taking_in_ = false;
     Note(standby_->name() + " follows " + primary_->name());
     co_return;

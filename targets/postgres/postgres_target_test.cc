@@ -176,7 +176,9 @@ TEST_F(PostgresRowsTest, IsolationIsTheDatabasesOwnDefaultUnlessTheFlagIsGiven) 
 
 TEST(PostgresLog, APanicThatAStandbyQuotesIsNotItsOwn) {
   LoopbackCluster cluster(1);
-  const Program program = PostgresProgram({}, *cluster.nodes()[0], nullptr);
+  PostgresSetup setup;
+  setup.installations["n1"] = {};
+  const Program program = PostgresProgram(setup, *cluster.nodes()[0], nullptr);
   const auto is_failure = [&program](const std::string& line) {
     return std::any_of(program.failures.begin(), program.failures.end(),
                        [&line](const auto& text) { return line.find(text) != std::string::npos; });

@@ -2,9 +2,9 @@
 // servers always get the same settings.
 #include "targets/postgres/server.h"
 
-#include <fstream>
 #include <vector>
 
+#include "harness/run/on_node.h"
 #include "targets/postgres/connection.h"
 
 namespace cleave {
@@ -40,7 +40,8 @@ std::vector<std::string> Settings(const PostgresSetup& setup, const Node& node, 
       // A connection that a client gave up stays open while it waits for a lock.
       "max_connections=1000"};
   // Used after a kill. It is as safe as the default, which opens and syncs a thousand files.
-  if (setup.installation.major >= 14) settings.push_back("recovery_init_sync_method=syncfs");
+  if (setup.installations.at(node.name()).major >= 14)
+    settings.push_back("recovery_init_sync_method=syncfs");
   if (setup.advisory_locks > 0) {
     // Makes the server's table of locks large enough for 40 clients that hold all of them.
     settings.push_back("max_locks_per_transaction=" +
@@ -74,9 +75,25 @@ std::vector<std::string> Settings(const PostgresSetup& setup, const Node& node, 
 
 fs::path PostgresData(const Node& node) { return node.data_directory() / "postgres"; }
 
-bool HasStandbyData(const Node& node) { return fs::exists(PostgresData(node) / "standby.signal"); }
+asio::awaitable<bool> HasStandbyData(Node& node) {
+  return ExistsOn(node, PostgresData(node) / "standby.signal");
+}
 
-void MakeStandbyData(const Node& node) { std::ofstream(PostgresData(node) / "standby.signal"); }
+asio::awaitable<void> MakeStandbyData(Node& node) {
+  return WriteOn(node, PostgresData(node) / "standby.signal", "");
+}
+
+std::string PostgresAccessRules(const std::set<std::string>& admitted) {
+  const auto rule = [](const std::string& from) {
+    return "host all,replication all " + from + " trust\n";
+  };
+  if (admitted.empty()) return rule("all");
+  std::string rules;
+  for (const std::string& address : admitted) {
+    rules += rule(address + (address.find(':') == std::string::npos ? "/32" : "/128"));
+  }
+  return rules;
+}
 
 std::string ConnectionString(const Node& node) {
   return "hostaddr=" + node.address() + " port=" + std::to_string(kPostgresPort) +
@@ -87,7 +104,8 @@ std::string ConnectionString(const Node& node) {
 
 Program PostgresProgram(const PostgresSetup& setup, const Node& node, const Node* other) {
   Program program;
-  program.argv = {setup.installation.programs / "postgres", "-D", PostgresData(node)};
+  program.argv = {setup.installations.at(node.name()).programs / "postgres", "-D",
+                  PostgresData(node)};
   for (const std::string& setting : Settings(setup, node, other)) {
     program.argv.insert(program.argv.end(), {"-c", setting});
   }
@@ -103,13 +121,14 @@ Program PostgresProgram(const PostgresSetup& setup, const Node& node, const Node
 
 Program FollowAnewProgram(const PostgresSetup& setup, const Node& node, const Node& other) {
   Program program = PostgresProgram(setup, node, &other);
-  const std::vector<std::string> script = {"/bin/sh",
-                                           "-c",
-                                           kFollowAnew,
-                                           "sh",
-                                           PostgresData(node),
-                                           setup.installation.programs / "pg_basebackup",
-                                           ConnectionString(other) + kPatientServer};
+  const std::vector<std::string> script = {
+      "/bin/sh",
+      "-c",
+      kFollowAnew,
+      "sh",
+      PostgresData(node),
+      setup.installations.at(node.name()).programs / "pg_basebackup",
+      ConnectionString(other) + kPatientServer};
   program.argv.insert(program.argv.begin(), script.begin(), script.end());
   return program;
 }

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
+#include <set>
 #include <string>
 
 #include "harness/run/cluster.h"
@@ -11,7 +13,7 @@ namespace cleave {
 
 /// The settings that all servers of a run share.
 struct PostgresSetup {
-  PostgresInstallation installation;
+  std::map<std::string, PostgresInstallation> installations;  // by node
   /// A commit is acknowledged only when the other server also has it on disk.
   bool synchronous = false;
   /// Every other client holds this many advisory locks.
@@ -23,9 +25,13 @@ struct PostgresSetup {
 /// The path of the node's PostgreSQL data directory.
 std::filesystem::path PostgresData(const Node& node);
 /// Whether the node's data belongs to a standby. A promotion changes that.
-bool HasStandbyData(const Node& node);
+asio::awaitable<bool> HasStandbyData(Node& node);
 /// Makes the data a standby's. The server must not run.
-void MakeStandbyData(const Node& node);
+asio::awaitable<void> MakeStandbyData(Node& node);
+
+/// A pg_hba.conf that trusts these addresses. Without any, the network is private, and it trusts
+/// everyone.
+std::string PostgresAccessRules(const std::set<std::string>& admitted);
 
 /// How to connect to the server on `node`. The connection fails when that machine is silent for 2
 /// s.

@@ -50,7 +50,7 @@ Json Values(const RedisReply& reply) {
 class RedisClient : public Client {
  public:
   explicit RedisClient(const RedisClientOptions& options)
-      : interface_(options.interface), master_(options.sentinel, options.wait) {}
+      : interface_(options.interface), prefix_(options.prefix), master_(options) {}
 
  protected:
   asio::awaitable<RedisReply> Execute(RedisCommand command, RedisEffect effect) {
@@ -81,7 +81,7 @@ class RedisClient : public Client {
     return versions;
   }
 
-  const std::string interface_;
+  const std::string interface_, prefix_;
   RedisMaster master_;
 };
 
@@ -127,7 +127,7 @@ class RedisObjectClient : public RedisClient {
   using RedisClient::RedisClient;
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
-    const std::string key = StoreKey(interface_, invocation.key);
+    const std::string key = prefix_ + StoreKey(interface_, invocation.key);
     if (interface_ == "register" && invocation.f == "cas") return Cas(key, invocation.value);
     if (interface_ == "queue" && invocation.f == "drain") return Drain(key);
     for (const RedisFunction& function : kRedisFunctions) {
@@ -184,7 +184,7 @@ class RedisMultiClient : public RedisClient {
 
  private:
   RedisCommand CommandOf(const Json& op) const {
-    const std::string f = op.at(0), key = StoreKey(interface_, op.at(1));
+    const std::string f = op.at(0), key = prefix_ + StoreKey(interface_, op.at(1));
     if (f == "r" && Lists()) return {"LRANGE", key, "0", "-1"};
     if (f == "r") return {"GET", key};
     if (f == "append" && Lists()) return {"RPUSH", key, DumpJson(op.at(2))};
@@ -207,7 +207,8 @@ class RedisSwapClient : public RedisClient, private ConditionalStore {
   using RedisClient::RedisClient;
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
-    const StoreTransaction transaction = MakeTransaction(interface_, invocation);
+    StoreTransaction transaction = MakeTransaction(interface_, invocation);
+    for (std::string& key : transaction.keys) key.insert(0, prefix_);
     co_return co_await RunTransaction(transaction, *this);
   }
 

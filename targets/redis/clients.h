@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -15,6 +16,9 @@ struct RedisClientOptions {
   RedisEndpoint sentinel;
   /// How many replicas must acknowledge each operation (WAIT). 0: no replica is asked.
   int wait = 0;
+  /// Connects to the master, in the place of the sentinel. Throws a definite StoreError.
+  std::function<asio::awaitable<std::unique_ptr<RedisConnection>>()> connect = {};
+  std::string prefix = {};  // of every key
 };
 
 /// Makes a client that talks to the master which the sentinel names. Throws std::invalid_argument

@@ -4,7 +4,8 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "harness/base/write_file.h"
+#include "harness/base/random.h"
+#include "harness/run/on_node.h"
 #include "targets/redis/sentinel.h"
 
 namespace cleave {
@@ -17,7 +18,7 @@ fs::path DataOf(const Node& node) { return fs::absolute(node.data_directory()); 
 /// 40 hexadecimal digits.
 std::string IdOf(const Node& node) {
   std::ostringstream id;
-  for (const char c : node.address()) id << std::hex << static_cast<int>(c);
+  id << std::hex << Random::For(0, node.address()).Next();
   return id.str() + std::string(40 - id.str().size(), '0');
 }
 
@@ -48,7 +49,7 @@ std::string SentinelText(const Node& node, const RedisNodeOptions& options) {
        << "protected-mode no\n"
        << "port " << kSentinelPort << "\n"
        << "dir " << DataOf(node) << "\n"
-       << "logfile " << fs::absolute(node.log_directory() / "sentinel.log") << "\n"
+       << "logfile " << fs::absolute(node.site().logs / "sentinel.log") << "\n"
        << "sentinel announce-ip " << node.address()
        << "\n"
        // The others never forget a sentinel, so one that lost its disk must come back as the same.
@@ -68,11 +69,9 @@ std::string SentinelText(const Node& node, const RedisNodeOptions& options) {
   return text.str();
 }
 
-/// The disk is new if the file is missing, so it has nothing that the server left unsynced.
-void WriteOnce(Node& node, const fs::path& path, const std::string& text) {
-  if (fs::exists(path)) return;
-  ReplaceFile(path, text);
-  node.SyncDisk();
+asio::awaitable<void> WriteOnce(Node& node, fs::path path, std::string text) {
+  const bool exists = co_await ExistsOn(node, path);
+  if (!exists) co_await WriteOn(node, path, text);
 }
 
 }  // namespace
@@ -81,9 +80,9 @@ fs::path RedisConfiguration(const Node& node) { return DataOf(node) / "redis.con
 
 fs::path SentinelConfiguration(const Node& node) { return DataOf(node) / "sentinel.conf"; }
 
-void WriteConfigurations(Node& node, const RedisNodeOptions& options) {
-  WriteOnce(node, RedisConfiguration(node), ServerText(node, options));
-  WriteOnce(node, SentinelConfiguration(node), SentinelText(node, options));
+asio::awaitable<void> WriteConfigurations(Node& node, const RedisNodeOptions& options) {
+  co_await WriteOnce(node, RedisConfiguration(node), ServerText(node, options));
+  co_await WriteOnce(node, SentinelConfiguration(node), SentinelText(node, options));
 }
 
 }  // namespace cleave

@@ -22,6 +22,6 @@ std::filesystem::path SentinelConfiguration(const Node& node);
 
 /// Writes the files that do not exist yet. Throws std::runtime_error with the path of a file that
 /// it cannot write.
-void WriteConfigurations(Node& node, const RedisNodeOptions& options);
+asio::awaitable<void> WriteConfigurations(Node& node, const RedisNodeOptions& options);
 
 }  // namespace cleave

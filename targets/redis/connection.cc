@@ -1,21 +1,17 @@
-// Connects hiredis to Asio: hiredis asks to be told when its socket can be read or written.
-// Invariant: hiredis reads only while answers are awaited. Bytes that arrive at other times, or
-// after the last awaited answer, close the connection and are not taken for an answer.
+// StoreSocket moves the bytes and hiredis only parses them, because older versions have no TLS.
+// Invariant: bytes that arrive after the last awaited answer close the connection and are not taken
+// for an answer.
 #include "targets/redis/connection.h"
 
-#include <hiredis/async.h>
 #include <hiredis/hiredis.h>
 
-#include <cerrno>
-#include <csignal>
+#include <array>
 #include <utility>
 
-#include "targets/socket_wait.h"
+#include "targets/store_socket.h"
 
 namespace cleave {
 namespace {
-
-using boost::system::error_code;
 
 /// hiredis limits the nesting only before version 1, and CopyReply recurses.
 bool NestsTooDeeply(const redisReply& reply, int levels = 8) {
@@ -52,202 +48,77 @@ RedisReply CopyReply(const redisReply& from) {
   return reply;
 }
 
-const char* SymbolOfLoss(int hiredis_error) {
-  if (hiredis_error == REDIS_ERR_EOF) return "connection-closed";
-  if (hiredis_error == REDIS_ERR_PROTOCOL) return "nonsense";
-  return "connection-reset";
+std::string EncodeCommands(const std::vector<RedisCommand>& commands) {
+  std::string bytes;
+  for (const RedisCommand& command : commands) {
+    bytes.append("*").append(std::to_string(command.size())).append("\r\n");
+    for (const std::string& word : command) {
+      bytes.append("$").append(std::to_string(word.size())).append("\r\n");
+      bytes.append(word).append("\r\n");
+    }
+  }
+  return bytes;
 }
 
 }  // namespace
 
-struct RedisConnection::State : std::enable_shared_from_this<State> {
-  explicit State(const asio::any_io_executor& executor) : socket(executor), wake(executor) {}
+struct RedisConnection::State {
+  explicit State(const asio::any_io_executor& executor) : socket(executor) {}
 
-  /// hiredis calls Forget before it frees the context and closes the socket.
-  void Adopt(redisAsyncContext* adopted) {
-    context = adopted;
-    socket.assign(context->c.fd);
-    context->data = context->ev.data = this;
-    context->ev.addWrite = [](void* self) { static_cast<State*>(self)->WantToWrite(true); };
-    context->ev.delWrite = [](void* self) { static_cast<State*>(self)->WantToWrite(false); };
-    context->ev.cleanup = [](void* self) { static_cast<State*>(self)->Forget(); };
-  }
-  void Forget() {
-    context = nullptr;
-    socket.release();
-    wake.cancel();
-  }
-  void Close() {
-    if (context != nullptr) redisAsyncFree(context);
-  }
-
-  void WantToWrite(bool want) {
-    wants_to_write = want;
-    if (!want || write_waits) return;
-    write_waits = true;
-    socket.async_wait(socket.wait_write, [self = shared_from_this()](const error_code& error) {
-      self->write_waits = false;
-      if (error || self->context == nullptr || !self->wants_to_write) return;
-      redisAsyncHandleWrite(self->context);
-      if (self->context != nullptr) self->WantToWrite(self->wants_to_write);
-    });
-  }
-  void ReadAnswers() {
-    if (read_waits || awaited == 0) return;
-    read_waits = true;
-    socket.async_wait(socket.wait_read, [self = shared_from_this()](const error_code& error) {
-      self->read_waits = false;
-      if (error || self->context == nullptr) return;
-      redisAsyncHandleRead(self->context);
-      if (self->context != nullptr) self->ReadAnswers();
-    });
-  }
-
-  static void OnConnect(const redisAsyncContext* context, int status) {
-    State& self = *static_cast<State*>(context->data);
-    self.connected = status == REDIS_OK;
-    self.connect_error = self.connected ? 0 : errno;
-    self.wake.cancel();
-  }
-  /// `reply` is null when the connection has ended.
-  static void OnReply(redisAsyncContext* context, void* reply, void*) {
-    State& self = *static_cast<State*>(context->data);
-    if (self.loss) return;
-    if (reply == nullptr) {
-      self.loss.emplace(SymbolOfLoss(context->err),
-                        context->errstr != nullptr ? context->errstr : "");
-      return;
-    }
-    if (NestsTooDeeply(*static_cast<redisReply*>(reply))) {
-      self.loss.emplace("nonsense", "arrays are nested too deeply");
-      return redisAsyncFree(context);
-    }
-    self.replies.push_back(CopyReply(*static_cast<redisReply*>(reply)));
-    if (--self.awaited > 0) return;
-    self.wake.cancel();
-    // More bytes than were asked for: the next call would take them for its answer, and hiredis
-    // would abort the process.
-    const redisReader& reader = *context->c.reader;
-    if (reader.len > reader.pos) redisAsyncFree(context);
-  }
-
-  /// Waits until `done`, or until the connection is gone. Returns false when the deadline passed
-  /// first. Passes cancellation on.
-  template <class Done>
-  asio::awaitable<bool> Wait(std::chrono::steady_clock::time_point deadline, Done done) {
-    while (!done() && context != nullptr) {
-      wake.expires_at(deadline);
-      const auto [error] = co_await wake.async_wait(kAwaitTuple);
-      if (!error) co_return done() || context == nullptr;
-      const asio::cancellation_state state = co_await asio::this_coro::cancellation_state;
-      if (state.cancelled() != asio::cancellation_type::none) {
-        throw boost::system::system_error(error);
+  asio::awaitable<RedisReply> NextReply() {
+    for (;;) {
+      void* parsed = nullptr;
+      if (redisReaderGetReply(reader.get(), &parsed) != REDIS_OK) {
+        throw StoreError("nonsense", reader->errstr);
       }
+      if (parsed != nullptr) {
+        const std::unique_ptr<void, void (*)(void*)> owner(parsed, freeReplyObject);
+        const auto& reply = *static_cast<const redisReply*>(parsed);
+        if (NestsTooDeeply(reply)) throw StoreError("nonsense", "arrays are nested too deeply");
+        co_return CopyReply(reply);
+      }
+      const size_t size = co_await socket.Read(bytes);
+      if (size == 0) throw StoreError("connection-closed", "Server closed the connection");
+      redisReaderFeed(reader.get(), bytes.data(), size);
     }
-    co_return true;
   }
 
-  redisAsyncContext* context = nullptr;   // owned by hiredis, which frees it after an error
-  asio::posix::stream_descriptor socket;  // borrowed from hiredis
-  asio::steady_timer wake;                // cancelled when the state has changed
-  bool wants_to_write = false, write_waits = false, read_waits = false;
-  bool connected = false;
-  int connect_error = 0;
-  size_t awaited = 0;  // how many answers are still awaited
-  std::vector<RedisReply> replies;
-  std::optional<StoreError> loss;
+  StoreSocket socket;
+  std::unique_ptr<redisReader, void (*)(redisReader*)> reader{redisReaderCreate(), redisReaderFree};
+  std::array<char, 16 << 10> bytes;
 };
 
-RedisConnection::RedisConnection(std::string address, uint16_t port)
-    : address_(std::move(address)), port_(port) {
-  // hiredis uses write(2). Writing to a closed connection must return an error and not kill this
-  // process.
-  static const auto ignored = std::signal(SIGPIPE, SIG_IGN);
-  (void)ignored;
-}
+RedisConnection::RedisConnection(std::string address, uint16_t port, TlsContext tls)
+    : address_(std::move(address)), port_(port), tls_(std::move(tls)) {}
 
-RedisConnection::~RedisConnection() {
-  if (state_) state_->Close();
-}
+RedisConnection::~RedisConnection() = default;
 
 asio::awaitable<void> RedisConnection::Open(std::chrono::milliseconds timeout) {
-  if (state_) state_->Close();
-  state_ = std::make_shared<State>(co_await asio::this_coro::executor);
-  try {
-    co_await Connect(timeout);
-  } catch (...) {
-    state_->Close();
-    throw;
-  }
+  state_.reset();
+  auto state = std::make_unique<State>(co_await asio::this_coro::executor);
+  co_await state->socket.Connect(address_, port_, tls_, timeout);
+  state_ = std::move(state);
 }
 
-asio::awaitable<void> RedisConnection::Connect(std::chrono::milliseconds timeout) {
-  const std::string doing = "connecting to " + address_ + ":" + std::to_string(port_) + ": ";
-  redisAsyncContext* context = redisAsyncConnect(address_.c_str(), port_);
-  if (context == nullptr) throw std::bad_alloc();
-  if (context->err != 0) {
-    const StoreError error("unreachable", doing + context->errstr, true);
-    redisAsyncFree(context);
-    throw error;
-  }
-  State& state = *state_;
-  state.Adopt(context);
-  redisAsyncSetConnectCallback(context, State::OnConnect);  // returns when the socket is writable
-  const bool in_time = co_await state.Wait(std::chrono::steady_clock::now() + timeout,
-                                           [&state] { return state.connected; });
-  if (!in_time) throw StoreError("connect-timeout", doing + "no answer", true);
-  if (state.connected && state.context != nullptr) co_return;
-  const bool refused = state.connect_error == ECONNREFUSED;
-  throw StoreError(
-      refused ? "connection-refused" : "unreachable",
-      doing + error_code(state.connect_error, boost::system::system_category()).message(), true);
-}
-
-bool RedisConnection::Idle() const {
-  return state_ && state_->context != nullptr && state_->connected && state_->awaited == 0 &&
-         IsSilent(state_->context->c.fd);
-}
+bool RedisConnection::Idle() const { return state_ && state_->socket.Idle(); }
 
 asio::awaitable<std::vector<RedisReply>> RedisConnection::Call(
     std::vector<RedisCommand> commands, std::optional<std::chrono::milliseconds> timeout) {
-  if (!state_ || state_->context == nullptr) {
-    throw StoreError("connection-closed", "the connection is not open", true);
-  }
-  State& state = *state_;
-  state.replies.clear();
-  state.loss.reset();
-  state.awaited = commands.size();
-  for (const RedisCommand& command : commands) {
-    std::vector<const char*> words;
-    std::vector<size_t> sizes;
-    for (const std::string& word : command) {
-      words.push_back(word.data());
-      sizes.push_back(word.size());
-    }
-    redisAsyncCommandArgv(state.context, State::OnReply, nullptr, static_cast<int>(words.size()),
-                          words.data(), sizes.data());
-  }
-  redisAsyncHandleWrite(state.context);
-  if (state.context == nullptr) {
-    // The first write failed, so no byte was sent.
-    throw StoreError("connection-closed", state.loss ? state.loss->what() : "", true);
-  }
-  state.ReadAnswers();
-  const auto deadline = timeout ? std::chrono::steady_clock::now() + *timeout
-                                : std::chrono::steady_clock::time_point::max();
-  bool in_time = false;
+  // Given back after success: a late answer must not be taken for the answer to another call.
+  std::unique_ptr<State> state = std::move(state_);
+  if (!state) throw StoreError("connection-closed", "the connection is not open", true);
+  std::optional<StoreSocket::Deadline> deadline;
+  if (timeout) deadline.emplace(state->socket, *timeout);
+  std::vector<RedisReply> replies(commands.size());
   try {
-    in_time = co_await state.Wait(deadline, [&state] { return state.awaited == 0; });
+    co_await state->socket.Write(EncodeCommands(commands));
+    for (RedisReply& reply : replies) reply = co_await state->NextReply();
   } catch (...) {
-    state.Close();  // a late answer must not be taken for the answer to another call
+    if (deadline && deadline->Passed()) throw StoreError("timeout", "no answer in time");
     throw;
   }
-  if (!in_time) {
-    state.Close();
-    throw StoreError("timeout", "no answer in time");
-  }
-  if (state.awaited > 0) throw state.loss.value_or(StoreError("connection-closed", ""));
-  co_return std::move(state.replies);
+  if (state->reader->len == state->reader->pos) state_ = std::move(state);
+  co_return replies;
 }
 
 }  // namespace cleave

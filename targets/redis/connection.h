@@ -1,5 +1,4 @@
-// One connection to a Redis server or sentinel. It runs libhiredis's asynchronous interface on
-// Asio's event loop.
+// One connection to a Redis server or sentinel.
 #pragma once
 
 #include <chrono>
@@ -10,6 +9,7 @@
 #include <vector>
 
 #include "targets/redis/errors.h"
+#include "targets/tls.h"
 
 namespace cleave {
 
@@ -30,8 +30,8 @@ using RedisCommand = std::vector<std::string>;
 /// connection and throws boost::system::system_error with operation_aborted.
 class RedisConnection {
  public:
-  /// `address` is an IP address.
-  RedisConnection(std::string address, uint16_t port);
+  /// `address` may be a name.
+  RedisConnection(std::string address, uint16_t port, TlsContext tls = nullptr);
   ~RedisConnection();
   RedisConnection(const RedisConnection&) = delete;
   RedisConnection& operator=(const RedisConnection&) = delete;
@@ -55,11 +55,11 @@ class RedisConnection {
 
  private:
   struct State;
-  asio::awaitable<void> Connect(std::chrono::milliseconds timeout);
 
   const std::string address_;
   const uint16_t port_;
-  std::shared_ptr<State> state_;  // shared with the event loop's handlers
+  const TlsContext tls_;
+  std::unique_ptr<State> state_;  // nullptr: closed
 };
 
 }  // namespace cleave

@@ -29,14 +29,16 @@ struct RedisPipeline {
   bool marked = false;
 };
 
-RedisPipeline MakeRedisPipeline(std::vector<RedisCommand> commands, RedisEffect effect, int wait) {
+RedisPipeline MakeRedisPipeline(std::vector<RedisCommand> commands, RedisEffect effect,
+                                const RedisClientOptions& options) {
+  const int wait = options.wait;
   RedisPipeline pipeline;
   pipeline.asked = commands.size();
   pipeline.marked = wait > 0 && effect != RedisEffect::kWrites;
   pipeline.atomic = commands.size() > 1 || pipeline.marked;
   if (pipeline.atomic) pipeline.commands.push_back({"MULTI"});
   for (RedisCommand& command : commands) pipeline.commands.push_back(std::move(command));
-  if (pipeline.marked) pipeline.commands.push_back({"SET", kMarker, ""});
+  if (pipeline.marked) pipeline.commands.push_back({"SET", options.prefix + kMarker, ""});
   if (pipeline.atomic) pipeline.commands.push_back({"EXEC"});
   if (wait > 0) {
     pipeline.commands.push_back({"WAIT", std::to_string(wait), std::to_string(kWaitTime.count())});
@@ -83,7 +85,7 @@ asio::awaitable<void> RedisMaster::AskSentinel() {
   const auto now = std::chrono::steady_clock::now();
   if (master_ && now - asked_at_ < kBeforeAskingAgain) co_return;
   if (!asked_ || !asked_->Idle()) {
-    asked_ = std::make_unique<RedisConnection>(sentinel_.address, sentinel_.port);
+    asked_ = std::make_unique<RedisConnection>(options_.sentinel.address, options_.sentinel.port);
     co_await asked_->Open(kRedisPatience);
   }
   RedisEndpoint named = co_await AskForMaster(*asked_, kRedisPatience);
@@ -106,6 +108,10 @@ asio::awaitable<void> RedisMaster::Connect() {
 
 asio::awaitable<void> RedisMaster::Find() {
   if (master_ && !master_->Idle()) master_.reset();
+  if (options_.connect) {
+    if (!master_) master_ = co_await options_.connect();
+    co_return;
+  }
   try {
     co_await AskSentinel();
   } catch (const StoreError& error) {
@@ -118,10 +124,10 @@ asio::awaitable<std::vector<RedisReply>> RedisMaster::Execute(std::vector<RedisC
                                                               RedisEffect effect) {
   co_await Find();
   std::unique_ptr<RedisConnection> master = std::move(master_);  // given back after success
-  RedisPipeline pipeline = MakeRedisPipeline(std::move(commands), effect, wait_);
+  RedisPipeline pipeline = MakeRedisPipeline(std::move(commands), effect, options_);
   std::vector<RedisReply> replies = co_await master->Call(std::move(pipeline.commands));
   RedisReply confirmed;
-  if (wait_ > 0) {
+  if (options_.wait > 0) {
     confirmed = std::move(replies.back());
     replies.pop_back();
   }
@@ -130,7 +136,7 @@ asio::awaitable<std::vector<RedisReply>> RedisMaster::Execute(std::vector<RedisC
     if (reply.kind == Kind::kError) throw RedisErrorOf(reply.text);
   }
   replies.resize(pipeline.asked);
-  if (wait_ > 0) RequireConfirmed(confirmed, wait_);
+  if (options_.wait > 0) RequireConfirmed(confirmed, options_.wait);
   master_ = std::move(master);
   co_return replies;
 }

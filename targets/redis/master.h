@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "targets/redis/sentinel.h"
+#include "targets/redis/clients.h"
 
 namespace cleave {
 
@@ -15,7 +15,7 @@ enum class RedisEffect : uint8_t { kReads, kMayWrite, kWrites };
 /// A connection to the master that a sentinel names. It takes one execution at a time.
 class RedisMaster {
  public:
-  RedisMaster(const RedisEndpoint& sentinel, int wait) : sentinel_(sentinel), wait_(wait) {}
+  explicit RedisMaster(RedisClientOptions options) : options_(std::move(options)) {}
 
   /// Executes the commands and returns an answer for each, none of which is an error. Several
   /// commands become one transaction (MULTI). Throws StoreError. The connection is not used again
@@ -28,8 +28,7 @@ class RedisMaster {
   asio::awaitable<void> AskSentinel();
   asio::awaitable<void> Connect();
 
-  const RedisEndpoint sentinel_;
-  const int wait_;
+  const RedisClientOptions options_;
   std::unique_ptr<RedisConnection> asked_;  // the connection to the sentinel
   std::chrono::steady_clock::time_point asked_at_;
   RedisEndpoint named_;

@@ -2,12 +2,16 @@
 // sentinels for the master. It uses Redis's own ports on each node's address.
 #include "targets/redis/redis_target.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 
+#include "harness/run/on_node.h"
+#include "targets/node_programs.h"
 #include "targets/programs.h"
 #include "targets/redis/clients.h"
 #include "targets/redis/configuration.h"
+#include "targets/redis/running.h"
 #include "targets/redis/sentinel.h"
 #include "targets/transactions.h"
 
@@ -27,8 +31,9 @@ constexpr const char* kStartBoth = R"(setpriv --pdeathsig KILL "$1" "$2" & shift
 
 class RedisSentinel : public Target {
  public:
-  explicit RedisSentinel(const TargetOptions& options)
-      : interface_(options.interface),
+  RedisSentinel(const TargetOptions& options, bool valkey)
+      : valkey_(valkey),
+        interface_(options.interface),
         folder_(BinFolder(options)),
         wait_(std::stoi(options.Flag("wait", "0"))) {
     // Not in the file, because a server may start again with other values.
@@ -42,28 +47,27 @@ class RedisSentinel : public Target {
   std::string Version() const override { return version_; }
 
   asio::awaitable<void> Prepare(Cluster& cluster) override {
-    server_ = FindProgram("redis-server", "redis-sentinel", folder_);
-    sentinel_ = FindProgram("redis-sentinel", "redis-sentinel", folder_);
-    version_ = VersionAfter("Redis server v=", server_);
+    co_await FindPrograms(cluster);
     for (const auto& node : cluster.nodes()) {
       node_options_.servers.push_back(node->address());
       names_[node->address()] = node->name();
     }
     node_options_.master = cluster.nodes().front()->address();
     node_options_.quorum = static_cast<int>(Majority());
-    co_return;
   }
 
   asio::awaitable<void> Start(Node& node) override {
-    WriteConfigurations(node, node_options_);
+    co_await WriteConfigurations(node, node_options_);
     Program program;
     program.argv = {"/bin/sh",          "-c",
                     kStartBoth,         "sh",
-                    sentinel_.string(), SentinelConfiguration(node).string(),
-                    server_.string(),   RedisConfiguration(node).string()};
+                    sentinel_.On(node), SentinelConfiguration(node).string(),
+                    server_.On(node),   RedisConfiguration(node).string()};
     program.argv.insert(program.argv.end(), arguments_.begin(), arguments_.end());
     program.log = "redis.log";
-    program.failures = {"REDIS BUG REPORT START"};  // also of the sentinel, and of a child
+    program.ports = {kRedisPort, kSentinelPort};
+    // Also of the sentinel, and of a child.
+    program.failures = {"REDIS BUG REPORT START", "VALKEY BUG REPORT START"};
     co_await node.Start(program);
   }
 
@@ -83,7 +87,7 @@ class RedisSentinel : public Target {
       timer.expires_after(std::chrono::milliseconds(200));
       co_await timer.async_wait(asio::use_awaitable);
     }
-    WriteConfigurations(node, options);
+    co_await WriteConfigurations(node, options);
     co_await Start(node);
   }
 
@@ -134,6 +138,24 @@ class RedisSentinel : public Target {
   }
 
  private:
+  /// Valkey's programs have names of their own, and often Redis's names too.
+  asio::awaitable<void> FindPrograms(Cluster& cluster) {
+    bool valkey = valkey_;
+    if (!valkey && !folder_.empty()) {
+      const FileFacts folder = co_await LookOn(*cluster.nodes().front(), folder_);
+      valkey = std::ranges::count(folder.entries, "redis-server") <
+               std::ranges::count(folder.entries, "valkey-server");
+    }
+    const std::string prefix = valkey ? "valkey" : "redis";
+    const std::string target = valkey ? "valkey" : "redis-sentinel";
+    co_await server_.Find(cluster, prefix + "-server", target, folder_);
+    co_await sentinel_.Find(cluster, prefix + "-sentinel", target, folder_);
+    version_ = co_await server_.Version(cluster, "Redis server v=");
+    if (!version_.empty()) co_return;
+    version_ = co_await server_.Version(cluster, " v=");
+    if (!version_.empty() && !valkey_) version_ += " (Valkey)";
+  }
+
   /// The address of the master that a node's sentinel names, or "" when it names none.
   static asio::awaitable<std::string> MasterBy(const std::string& address) {
     std::string named;
@@ -150,11 +172,12 @@ class RedisSentinel : public Target {
 
   size_t Majority() const { return names_.size() / 2 + 1; }
 
+  const bool valkey_;
   const std::string interface_;
   const std::string folder_;  // of --bin
   const int wait_;
   std::vector<std::string> arguments_;  // of the server
-  std::filesystem::path server_, sentinel_;
+  ProgramOnNodes server_, sentinel_;
   std::string version_;
   std::map<std::string, std::string> names_;  // the nodes' names by their addresses
   RedisNodeOptions node_options_;
@@ -180,9 +203,38 @@ TargetInfo RedisSentinelTarget() {
        .values = {"everysec", "always", "no"},
        .may_differ = true}};
   AddBinFlag(&info, true);
-  info.make = [](const TargetOptions& options) { return std::make_unique<RedisSentinel>(options); };
+  info.make = [](const TargetOptions& options) {
+    return std::make_unique<RedisSentinel>(options, false);
+  };
+  info.connect = RedisConnect();
   info.packages = {"redis-server", "redis-sentinel"};
   info.replaces_nodes = true;
+  return info;
+}
+
+TargetInfo ValkeyTarget() {
+  TargetInfo info = RedisSentinelTarget();
+  info.name = "valkey";
+  info.summary = "Valkey: the target redis-sentinel with Valkey's programs";
+  info.make = [](const TargetOptions& options) {
+    return std::make_unique<RedisSentinel>(options, true);
+  };
+  info.packages = {"valkey-server", "valkey-sentinel"};
+  info.conda = {{"valkey", {"valkey-server"}}};
+  info.require_installed = [] { FindProgram("valkey-sentinel", "valkey"); };
+  return info;
+}
+
+TargetInfo RunningRedisTarget() {
+  const TargetInfo started = RedisSentinelTarget();
+  TargetInfo info;
+  info.name = "redis";
+  info.summary = "Redis or Valkey that is running: only with --connect";
+  info.offers = started.offers;
+  info.flags = {started.flags.front()};
+  info.connect = RedisConnect();
+  info.connect.only = true;
+  info.make = info.connect.make;
   return info;
 }
 

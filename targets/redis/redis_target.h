@@ -8,5 +8,7 @@ namespace cleave {
 
 /// The row for targets/registry.cc.
 TargetInfo RedisSentinelTarget();
+TargetInfo ValkeyTarget();
+TargetInfo RunningRedisTarget();
 
 }  // namespace cleave

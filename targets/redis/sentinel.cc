@@ -24,7 +24,8 @@ Number ParseRedisNumber(const std::string& text, const std::string& what) {
   return number;
 }
 
-/// Sends one question and returns its answer.
+}  // namespace
+
 asio::awaitable<RedisReply> AskRedis(RedisConnection& connection, RedisCommand question,
                                      std::chrono::milliseconds timeout) {
   std::vector<RedisCommand> commands;
@@ -35,8 +36,6 @@ asio::awaitable<RedisReply> AskRedis(RedisConnection& connection, RedisCommand q
   if (replies[0].kind == Kind::kError) throw StoreError(RedisErrorOf(text).symbol, text, true);
   co_return std::move(replies[0]);
 }
-
-}  // namespace
 
 asio::awaitable<RedisEndpoint> AskForMaster(RedisConnection& sentinel,
                                             std::chrono::milliseconds timeout) {

@@ -21,6 +21,10 @@ struct RedisEndpoint {
   bool operator==(const RedisEndpoint&) const = default;
 };
 
+/// Sends one question and returns its answer. Throws StoreError, which is always definite.
+asio::awaitable<RedisReply> AskRedis(RedisConnection& connection, RedisCommand question,
+                                     std::chrono::milliseconds timeout);
+
 /// Asks a sentinel for the master (SENTINEL GET-MASTER-ADDR-BY-NAME). The arguments must outlive
 /// the call. Throws StoreError, which is always definite; "no-master" when the sentinel names none.
 asio::awaitable<RedisEndpoint> AskForMaster(RedisConnection& sentinel,

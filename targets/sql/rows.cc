@@ -13,10 +13,6 @@ namespace {
 
 constexpr int64_t kPortion = 1'000;  // products
 
-constexpr const char* kExistingTables =
-    "SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables "
-    "WHERE table_schema IN ('shop', 'bank')";
-
 std::string FullName(const RowsTable& table) {
   return std::string(table.schema) + "." + table.name;
 }

@@ -9,6 +9,10 @@
 
 namespace cleave {
 
+inline constexpr const char* kExistingTables =
+    "SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables "
+    "WHERE table_schema IN ('shop', 'bank')";
+
 /// The statements that differ between databases.
 struct SqlRowStatements {
   /// Create the schemas and tables of kRowsTables that do not exist yet.

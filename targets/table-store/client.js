@@ -3,7 +3,7 @@
 // Each request is sent once. Tables are made when the first write needs them.
 'use strict';
 
-const readline = require('readline');
+const {Fail, millisecondsLeft, serve} = require('cleave_client');
 const TableStore = require('tablestore');
 const {codeOf, connect, isBusy} = require('./connect');
 const orders = require('./orders');
@@ -36,16 +36,12 @@ function holds(value) {
 const registers = {
   create: () => orders.createTable(client, REGISTERS, [{name: 'name', type: 'STRING'}]),
   absent: null,
-  read: async (key) => ({type: 'ok', value: await getRegister(key)}),
-  write: async (key, value) => {
-    await setRegister(key, value, orders.always());
-    return {type: 'ok'};
-  },
+  read: getRegister,
+  write: (key, value) => setRegister(key, value, orders.always()),
   cas: async (key, [old, value]) => {
     const observed = await getRegister(key);
-    if (observed !== old) return {type: 'fail', error: 'mismatch', observed};
+    if (observed !== old) throw new Fail('mismatch', {observed});
     await setRegister(key, value, holds(old));
-    return {type: 'ok'};
   },
 };
 
@@ -54,7 +50,7 @@ const ELSEWHERE = {payments: null, tickets: null, products: null};
 
 async function scan() {
   const rows = [...await orders.readOrders(client)].flat();
-  return {type: 'ok', value: {[orders.TABLE]: rows, ...ELSEWHERE}};
+  return {[orders.TABLE]: rows, ...ELSEWHERE};
 }
 
 const rows = {
@@ -67,47 +63,30 @@ const rows = {
       ? orders.deleteOrder(id)
       : orders.putOrder({id, version, time: Date.now() * 1000});
     await client[version === null ? 'deleteRow' : 'putRow']({tableName: orders.TABLE, ...row});
-    return {type: 'ok'};
   },
 };
 
 const functions = {register: registers, rows}[type];
 
-function failure(error) {
+function definite(error) {
   const code = codeOf(error), text = code || error.message;
-  if (code === 'OTSConditionCheckFail') return {type: 'fail', error: 'conflict', text};
-  if (isBusy(error)) return {type: 'fail', error: 'temporarily-unavailable', text};
-  if (code && error.code < 500) return {type: 'fail', error: 'abort', text};
-  if (/ECONNREFUSED/.test(text)) return {type: 'fail', error: 'connection-refused', text};
-  if (/EHOSTUNREACH|ENETUNREACH/.test(text)) return {type: 'fail', error: 'unreachable', text};
-  if (error.code === 'TimeoutError') return {type: 'info', error: 'timeout', text};
-  if (error.code === 'NetworkingError') return {type: 'info', error: 'connection-closed', text};
-  return {type: 'info', error: 'crash', text};
+  if (code === 'OTSConditionCheckFail') return 'conflict';
+  if (isBusy(error)) return 'temporarily-unavailable';
+  if (code && error.code < 500) return 'abort';
+  if (/ECONNREFUSED/.test(text)) return 'connection-refused';
+  if (/EHOSTUNREACH|ENETUNREACH/.test(text)) return 'unreachable';
 }
 
-async function answer({f, key, value}) {
+const withTable = (f) => async (key, value) => {
+  client.config.httpOptions.timeout = millisecondsLeft();
   try {
     return await functions[f](key, value);
   } catch (error) {
-    if (codeOf(error) !== 'OTSObjectNotExist') return failure(error);
+    if (codeOf(error) !== 'OTSObjectNotExist') throw error;
   }
-  if (!['write', 'cas'].includes(f)) return {type: 'ok', value: functions.absent};
-  try {
-    await functions.create();
-    return await functions[f](key, value);
-  } catch (error) {
-    return failure(error);
-  }
-}
+  if (!['write', 'cas'].includes(f)) return functions.absent;
+  await functions.create();
+  return functions[f](key, value);
+};
 
-async function main() {
-  for await (const line of readline.createInterface({input: process.stdin})) {
-    const request = JSON.parse(line);
-    // Earlier than Cleave's own deadline, because Cleave replaces a client that answers late.
-    client.config.httpOptions.timeout = 0.8 * request.timeout_ms;
-    console.log(JSON.stringify({id: request.id, ...await answer(request)}));
-  }
-  process.exit();
-}
-
-main();
+serve(() => Object.fromEntries(Object.keys(functions).map((f) => [f, withTable(f)])), definite);

@@ -1,5 +1,5 @@
 // An owner of keys: runs what needs no other node, and prepares parts of transactions.
-#include "harness/history/verdict_words.h"
+#include "harness/base/duration.h"
 #include "targets/two-phase-commit/bugs.h"
 #include "targets/two-phase-commit/node.h"
 
@@ -83,8 +83,9 @@ void Node::Finish(const Id& id, bool commit) {
   Value record = {{"f", "finish"}, {"id", id}, {"commit", commit}};
   if (now_ - prepared.heard >= patience_) {
     record["block"] = Block(id, prepared);
-    notes_.push_back("keys are free again after " + Duration((now_ - prepared.heard) * 1'000'000) +
-                     ": " + record["block"]["keys"].dump());
+    notes_.push_back("keys are free again after " +
+                     FormatDuration((now_ - prepared.heard) * 1'000'000) + ": " +
+                     record["block"]["keys"].dump());
   }
   if (options_.bug == kPrepareNotPersisted) {
     Change({{"f", "prepare"}, {"id", id}, {"part", Value(prepared.part)}});
@@ -125,7 +126,7 @@ Answer Node::WhyNot(const Waiting& waiting) const {
     const std::string text = "the key " + key +
                              " is blocked: " + options_.names[lock->second.first] +
                              ", which coordinates its transaction, has been silent for " +
-                             Duration((now_ - prepared.heard) * 1'000'000);
+                             FormatDuration((now_ - prepared.heard) * 1'000'000);
     return embedded::ErrorAnswer(503, "blocked", text, true);
   }
   return embedded::ErrorAnswer(503, "busy", "other transactions need the same keys", true);

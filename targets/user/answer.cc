@@ -67,6 +67,14 @@ void RequireTables(const Json& tables) {
   }
 }
 
+bool IsLogOffset(const Json& offset) {
+  return offset.is_number_integer() && offset.get<uint64_t>() < uint64_t{INT64_MAX};
+}
+
+bool IsLogRecord(const Json& record) {
+  return record.is_array() && record.size() == 2 && IsLogOffset(record[0]);
+}
+
 Json ValueOf(const Json& answer, const std::string& interface, const Invocation& invocation) {
   const AnswerShape shape = AnswerShapeOf(interface, invocation.f).value_or(AnswerShape::kNothing);
   if (shape == AnswerShape::kNothing) return nullptr;
@@ -84,6 +92,13 @@ Json ValueOf(const Json& answer, const std::string& interface, const Invocation&
     case AnswerShape::kTransaction:
       return TransactionRead(invocation.value, *found, interface == "append");
     case AnswerShape::kTables: RequireTables(*found); break;
+    case AnswerShape::kOffset:
+      RequireSense(IsLogOffset(*found), "\"value\" is not an offset: a whole number from 0");
+      return Json::array({*found, invocation.value});
+    case AnswerShape::kRecords:
+      RequireSense(found->is_array() && std::all_of(found->begin(), found->end(), IsLogRecord),
+                   "\"value\" is not a list of [offset, value]");
+      break;
     case AnswerShape::kAny:
     case AnswerShape::kOptional:
     case AnswerShape::kNothing: break;
@@ -140,6 +155,9 @@ UserAnswer ReadAnswer(std::string_view line, int64_t id, const std::string& inte
     answer.completion = CompletionOf(json, interface, invocation, &answer.overruled);
     answer.completion.node = OptionalText(json, "host", "\"host\" is not a text");
     RequireSense(!IsNonsense(answer.completion), "nested too deeply to be data");
+    answer.reusable = answer.completion.outcome == Outcome::kInfo &&
+                      !IsRead(invocation.f, invocation.value) &&
+                      json.value("reusable", Json()) == true;
     answer.kind = UserAnswer::Kind::kAnswer;
   } catch (const BadAnswer& error) {
     answer.why = std::string(error.what()) + ": " + std::string(line.substr(0, kShown));

@@ -24,6 +24,7 @@ struct UserAnswer {
   std::string why;        // of kNonsense: what is wrong
   /// The client answered "fail" with an indefinite error code to an operation that may have changed
   /// something. That was taken as kInfo.
+  bool reusable = false;  // its process ends, and its program can serve the next one
   bool overruled = false;
 };
 

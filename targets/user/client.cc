@@ -14,6 +14,7 @@
 #include "harness/base/child_process.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/words.h"
+#include "harness/run/client_link.h"
 #include "targets/user/answer.h"
 
 namespace cleave {
@@ -49,8 +50,9 @@ class Conversation {
     Pipe to, from;
     const ScopedFd log(Checked(
         open(options.log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644), options.log));
-    process_.emplace(ChildOptions{options.argv, options.environment, options.directory,
-                                  to.read.get(), from.write.get(), log.get()});
+    const ChildOptions child{options.argv,  options.environment, options.directory,
+                             to.read.get(), from.write.get(),    log.get()};
+    StartClientProgram([&] { process_.emplace(child); });
     to_.assign(to.write.Release());
     from_.assign(from.read.Release());
     from_.non_blocking(true);
@@ -200,6 +202,7 @@ class UserClient : public Client {
       conversation_->answered = true;
       ++tally_->answered;
       tally_->overruled += answer.overruled ? 1 : 0;
+      if (answer.reusable) state_->starting[options_.node].push_back(std::move(conversation_));
       co_return std::move(answer.completion);
     }
   }

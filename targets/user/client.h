@@ -39,7 +39,7 @@ class UserClients {
   /// ended or answered nonsense. The program is killed with the client, and also when an operation
   /// is cancelled, so that its late answer is never read. There is one exception: a program that
   /// has not answered anything yet may still be starting. It is kept for the node's next client,
-  /// which ignores the late answer.
+  /// which ignores the late answer. So is a program whose `info` says that it is "reusable".
   ///
   /// Without a usable answer, Invoke throws StoreError. It throws EnvironmentError when the program
   /// cannot be executed, and when the tally says that the clients are hopeless.

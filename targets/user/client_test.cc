@@ -91,6 +91,16 @@ TEST_F(UserClientTest, OneProcessGetsOneLineForEachOperation) {
   EXPECT_TRUE(clients_->tally().Warnings().empty());
 }
 
+TEST_F(UserClientTest, OnlyAProgramThatSaysSoServesTheNextProcess) {
+  const std::string script = R"(
+      info() { ask; printf '{"id":%s,"type":"info","text":"%s"%s}\n' "$id" "$1" "$2"; }
+      info first ',"reusable":true'; info second; info third)";
+  for (const char* text : {"first", "second", "first"}) {
+    Open(script);
+    EXPECT_EQ(Ask("write", 5).text, text);
+  }
+}
+
 TEST_F(UserClientTest, TheHostInAnAnswerBecomesTheOperationsNode) {
   Open(R"(answer() { ask; printf '{"id":%s,"type":"ok","value":1,"host":"%s"}\n' "$id" "$1"; }
           answer 10.0.0.2; answer n2; answer elsewhere)");

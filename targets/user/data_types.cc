@@ -21,7 +21,8 @@ constexpr DataTypeFunction kDataTypeFunctions[] = {
     {"lock", "release", AnswerShape::kOptional}, {"lock", "commit", AnswerShape::kOptional},
     {"rows", "write", AnswerShape::kNothing},    {"rows", "insert", AnswerShape::kNothing},
     {"rows", "scan", AnswerShape::kTables},      {"rows", "watch", AnswerShape::kTables},
-    {"rows", "alter", AnswerShape::kNothing},
+    {"rows", "alter", AnswerShape::kNothing},    {"log", "send", AnswerShape::kOffset},
+    {"log", "poll", AnswerShape::kRecords},
 };
 
 }  // namespace

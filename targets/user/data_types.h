@@ -19,6 +19,8 @@ enum class AnswerShape : uint8_t {
   kObject,       // an object: the balance of each account
   kTransaction,  // the requested micro-operations; each "r" has its value
   kTables,       // an object of kRowsTables, or null
+  kOffset,       // a whole number from 0
+  kRecords,      // a list of [offset, value]
 };
 
 /// The names of all data types, and the functions of one data type (none when it is unknown).

@@ -7,7 +7,7 @@
 #include <stdexcept>
 
 #include "harness/base/environment.h"
-#include "targets/user/command.h"
+#include "harness/run/command.h"
 
 namespace cleave {
 
@@ -23,6 +23,10 @@ std::vector<std::string> DescribedCommands::Argv(const std::string& field,
   if (argv[0].find('/') != std::string::npos) {
     tried.push_back((file_.parent_path() / argv[0]).lexically_normal());
   } else {
+    // The fetched Python has the client's libraries, which one in the folder of --bin may lack.
+    if (argv[0] == "python3" && environment_.contains("CLEAVE_PROGRAMS")) {
+      tried.emplace_back(EnvironmentOf(values).at("CLEAVE_PROGRAMS") + "/bin/python3");
+    }
     std::istringstream folders(EnvironmentOf(values).at("PATH"));
     for (std::string folder; std::getline(folders, folder, ':');) {
       tried.push_back(std::filesystem::path(folder) / argv[0]);

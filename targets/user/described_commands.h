@@ -5,16 +5,30 @@
 #include <chrono>
 #include <filesystem>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
-#include "harness/base/child_process.h"
-#include "harness/run/asio.h"
+#include "harness/run/cluster.h"
+#include "harness/run/command.h"
 #include "targets/user/placeholders.h"
 
 namespace cleave {
 
 inline constexpr std::chrono::seconds kCheckTime{30};
+
+/// What a node on another machine needs of a description.
+struct Deployment {
+  using Commands = std::map<std::string, std::vector<std::string>>;  // by field
+
+  std::string store = {}, bin = {};  // the name of the target, and the folder of --bin there
+  std::map<std::string, std::string> environment = {};  // of the file
+  Commands programs = {};                               // that run on the node
+  /// These run beside them, unless they need the libraries of `client`.
+  Commands questions = {};
+  std::vector<std::string> client = {};
+  std::set<std::filesystem::path> uploads = {};  // beyond what the commands name
+};
 
 class DescribedCommands {
  public:
@@ -41,7 +55,33 @@ class DescribedCommands {
   asio::awaitable<void> RequireCheck(const std::vector<std::string>& check,
                                      const Placeholders& values) const;
 
+  /// Uploads what the commands need to a node that TakesUploads, and finds their programs there.
+  /// Throws like Argv.
+  asio::awaitable<void> Deploy(Node& node, Deployment what, Placeholders values);
+  /// The node, if the command of this field was deployed on it; otherwise nullptr.
+  Node* RemoteFor(const Node& node, const std::string& field) const;
+  /// Like OnController, but a deployed command gets the paths of the node's machine.
+  ChildOptions OnNode(const Node& node, const std::string& field,
+                      const std::vector<std::string>& command, Placeholders values) const;
+  /// Runs what OnNode has returned, on the machine that it is meant for.
+  asio::awaitable<CommandResult> Run(const Node& node, std::string field, ChildOptions command,
+                                     std::chrono::milliseconds limit) const;
+  /// A check may ask for the server or for the client's libraries. So it must pass on the node or
+  /// on the controller.
+  asio::awaitable<void> RequireCheckOn(const Node& node, const std::vector<std::string>& check,
+                                       const Placeholders& values) const;
+
  private:
+  struct Remote {
+    Node* node = nullptr;
+    std::filesystem::path folder;  // {dir}
+    std::map<std::string, std::string> environment;
+    std::map<std::string, std::string> programs;  // by field
+  };
+
+  asio::awaitable<std::string> FindOn(Node& node, std::string field, ChildOptions asked) const;
+
+  std::map<std::string, Remote> remotes_;  // by node
   const std::filesystem::path file_;
   const std::map<std::string, std::string> environment_;
   const std::string hint_;

@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <regex>
 
+#include "harness/base/duration.h"
 #include "harness/base/words.h"
 #include "targets/user/data_types.h"
 #include "targets/user/description_reader.h"
+#include "targets/user/running.h"
 
 namespace cleave {
 namespace {
@@ -33,15 +35,6 @@ std::vector<Offer> ReadOffers(const DescriptionReader& in) {
     offers.push_back(std::move(offer));
   }
   return offers;
-}
-
-void ReadPorts(const DescriptionReader& in, UserDescription* out) {
-  const std::string what = R"(port numbers by the placeholder that is to stand for them, e.g. )"
-                           R"({"port": 7000})";
-  for (const auto& [name, port] : in.Object("ports", what).items()) {
-    if (!DescriptionReader::IsName(name)) in.Expect("ports", what, name);
-    out->ports[name] = in.Number("ports", port, 65535);
-  }
 }
 
 /// Reads the roles. Without a "rest" they determine the number of nodes.
@@ -110,17 +103,71 @@ void ReadStop(const DescriptionReader& in, UserDescription* out) {
   }
 }
 
-void ReadReady(const DescriptionReader& in, UserDescription* out) {
+void ReadProbe(const DescriptionReader& in, const std::string& field, Command* command,
+               std::string* url) {
   const std::string what = R"("tcp://{ip}:{port}", "http://{ip}:{port}/path", or a command that )"
                            "exits with 0 once a node serves";
-  const Json& json = in.Require("ready", what);
+  const Json& json = in.Require(field, what);
   if (!json.is_string()) {
-    out->ready = in.CommandOf("ready", json);
+    *command = in.CommandOf(field, json);
     return;
   }
   static const std::regex kUrl(R"((tcp://\{ip\}:(\d+|\{\w+\})|http://\{ip\}:(\d+|\{\w+\})/.*))");
-  out->ready_url = json.get<std::string>();
-  if (!std::regex_match(out->ready_url, kUrl)) in.Expect("ready", what, json);
+  *url = json.get<std::string>();
+  if (!std::regex_match(*url, kUrl)) in.Expect(field, what, json);
+}
+
+void ReadSetup(const DescriptionReader& in, UserDescription* out) {
+  out->setup = in.CommandOf("setup");
+  if (in.Find("up") == nullptr) return;
+  if (out->setup.empty()) in.Fail(R"("up" says when "setup" can run, and there is no "setup")");
+  ReadProbe(in, "up", &out->up, &out->up_url);
+}
+
+void ReadProbeTimeout(const DescriptionReader& in, UserDescription* out) {
+  const std::string what = R"(a time from "1ms" to "30s", e.g. "5s")";
+  const Json* json = in.Find("probe_timeout");
+  if (json == nullptr) return;
+  int64_t milliseconds = 0;
+  try {
+    milliseconds = ParseDuration(json->get<std::string>()) / 1'000'000;
+  } catch (const std::exception&) {
+    in.Expect("probe_timeout", what, *json);
+  }
+  if (milliseconds < 1 || milliseconds > 30'000) in.Expect("probe_timeout", what, *json);
+  out->probe_timeout = std::chrono::milliseconds(milliseconds);
+}
+
+void ReadPromises(const DescriptionReader& in, UserDescription* out) {
+  const std::string what =
+      R"(a consistency level, or one for each data type, e.g. {"append": "snapshot-isolation"})";
+  if (const Json* json = in.Find("promises"); json == nullptr || json->is_string()) {
+    out->promises = in.Text("promises", out->promises);
+    return;
+  }
+  std::vector<std::string> offered;
+  for (const Offer& offer : out->offers) offered.push_back(offer.interface);
+  for (const auto& [interface, level] : in.Object("promises", what).items()) {
+    const auto at = std::find(offered.begin(), offered.end(), interface);
+    if (at == offered.end()) in.Fail(UnknownWord("data type in \"promises\"", interface, offered));
+    if (!level.is_string() || level == "") in.Expect("promises", what, level);
+    out->offers[at - offered.begin()].promises = level.get<std::string>();
+  }
+}
+
+std::vector<std::string> OptionalWords(const DescriptionReader& in, const std::string& field,
+                                       const std::string& what) {
+  const Json* json = in.Find(field);
+  if (json == nullptr || *json == Json::array()) return {};
+  return in.Words(field, what, *json);
+}
+
+void ReadConda(const DescriptionReader& in, UserDescription* out) {
+  const std::string what = R"(a list of packages of conda-forge, e.g. ["mongodb=8", "pymongo"])";
+  out->conda = OptionalWords(in, "conda", what);
+  for (const std::string& package : out->conda) {
+    if (package.empty() || package[0] == '-') in.Expect("conda", what, package);
+  }
 }
 
 void ReadExits(const DescriptionReader& in, UserDescription* out) {
@@ -172,6 +219,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   };
   for (const auto& [name, port] : out.ports) add("ports", name);
   for (const TargetFlag& setting : out.settings) add("settings", setting.name);
+  for (const std::string& name : ConnectPlaceholders(out)) all.push_back(name);
   peer.insert(peer.end(), all.begin() + UserPlaceholders().size(), all.end());
   for (const NodeRole& role : out.roles) add("roles", role.name);
   const auto require = [&](const std::string& field, const Command& texts,
@@ -192,6 +240,10 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
                                                     {"stop", out.stop},
                                                     {"leader", out.leader},
                                                     {"client", out.client},
+                                                    {"setup", out.setup},
+                                                    {"cleanup", out.cleanup},
+                                                    {"up", out.up},
+                                                    {"up", {out.up_url}},
                                                     {"ready", out.ready},
                                                     {"ready", {out.ready_url}}}) {
     require(field, texts, all);
@@ -205,10 +257,11 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
 
 const std::vector<std::string>& UserDescriptionFields() {
   static const std::vector<std::string> kFields = {
-      "name",     "offers",  "start",    "ready",  "client",  "summary",  "promises",
-      "nodes",    "roles",   "serves",   "ports",  "peers",   "settings", "environment",
-      "log",      "stop",    "not_root", "leader", "check",   "hint",     "version",
-      "packages", "install", "replace",  "exits",  "failures"};
+      "name",     "offers",  "start",         "ready",  "client",   "summary",  "promises",
+      "nodes",    "roles",   "serves",        "ports",  "peers",    "settings", "environment",
+      "log",      "stop",    "not_root",      "leader", "check",    "hint",     "version",
+      "setup",    "up",      "probe_timeout", "conda",  "survives", "avoid",    "variants",
+      "packages", "install", "replace",       "exits",  "failures", "cleanup"};
   return kFields;
 }
 
@@ -230,22 +283,29 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   if (const Json* nodes = in.Find("nodes")) out.nodes = in.Number("nodes", *nodes, kMostNodes);
   ReadRoles(in, &out);
   ReadServes(in, &out);
-  ReadPorts(in, &out);
+  out.ports = in.Ports();
   out.settings = in.Settings();
   ReadPeers(in, &out);
   out.environment = in.Environment();
-  out.promises = in.Text("promises", out.promises);
+  ReadPromises(in, &out);
+  out.survives = OptionalWords(in, "survives", R"(a list of faults, e.g. ["corrupt:undetected"])");
+  out.avoid = OptionalWords(in, "avoid", R"(a list of faults, e.g. ["clock", "kill:all"])");
+  out.variants = OptionalWords(in, "variants", R"(a list of options, e.g. ["--set sync=yes"])");
   out.check = in.CommandOf("check");
   out.hint = in.Text("hint", "");
   out.packages = in.Packages();
+  ReadConda(in, &out);
   out.install = in.CommandOf("install");
   out.version = in.CommandOf("version");
-  out.start = in.CommandOf("start", in.Require("start", kCommandExpected));
+  out.start = in.CommandOf("start");
+  out.cleanup = in.CommandOf("cleanup");
   if (const Json* replace = in.Find("replace")) {
     out.replace = *replace == true ? out.start : in.CommandOf("replace", *replace);
   }
   ReadStop(in, &out);
-  ReadReady(in, &out);
+  if (!out.start.empty() || in.Find("ready")) ReadProbe(in, "ready", &out.ready, &out.ready_url);
+  ReadSetup(in, &out);
+  ReadProbeTimeout(in, &out);
   ReadExits(in, &out);
   ReadFailures(in, &out);
   out.leader = in.CommandOf("leader");

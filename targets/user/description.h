@@ -4,6 +4,7 @@
 
 #include <signal.h>
 
+#include <chrono>
 #include <filesystem>
 #include <map>
 #include <stdexcept>
@@ -26,6 +27,8 @@ class DescriptionError : public std::runtime_error {
 /// A program with its arguments, before placeholders are filled in. Empty when the file has no such
 /// command.
 using Command = std::vector<std::string>;
+
+inline constexpr std::chrono::milliseconds kUsualProbeTimeout{900};
 
 struct UserDescription {
   std::filesystem::path file;  // an absolute path
@@ -50,6 +53,15 @@ struct UserDescription {
   bool not_root = false;  // the server refuses to run as root
   std::vector<ExpectedExit> exits;
   std::vector<std::string> failures;  // see Program
+  std::vector<std::string> conda;     // packages of conda-forge for `cleave install`
+  Command setup;                      // runs once, when all nodes are up
+  Command cleanup;                    // removes the keys of a run from a running store
+  Command up;                         // the probe that `setup` waits for; default: `ready`
+  std::string up_url;                 // instead of `up`
+  std::chrono::milliseconds probe_timeout = kUsualProbeTimeout;
+  std::vector<std::string> survives, avoid, variants;  // see TargetInfo
+
+  bool HasUp() const { return !up.empty() || !up_url.empty(); }
 };
 
 /// The names of all fields, and of the placeholders that are always available.

@@ -125,14 +125,24 @@ std::string DescriptionReader::Name() const {
 }
 
 std::vector<TargetFlag> DescriptionReader::Settings() const {
-  const std::string what = R"(the values of each setting, the default first, e.g. )"
-                           R"({"quorum": ["1", "2"]})";
+  const std::string what = R"(the values of each setting, the default first, or the default of )"
+                           R"(a free text or path, e.g. {"quorum": ["1", "2"], "cache": "64m", )"
+                           R"("config": {"path": "my.conf"}})";
   std::vector<TargetFlag> settings;
   for (const auto& [name, values] : Object("settings", what).items()) {
     if (!IsName(name)) Expect("settings", what, name);
     TargetFlag& setting = settings.emplace_back();
     setting.name = name;
-    setting.values = Words("settings", what, values);
+    if (values.is_string()) {
+      setting.any = "TEXT";
+      setting.values = {values.get<std::string>()};
+    } else if (values.size() == 1 && values.contains("path") && values["path"].is_string()) {
+      const auto path = values["path"].get<std::string>();
+      setting.any = "PATH";
+      setting.values = {path.empty() ? "" : (DescriptionPath(file_).parent_path() / path).string()};
+    } else {
+      setting.values = Words("settings", what, values);
+    }
   }
   return settings;
 }
@@ -160,6 +170,17 @@ std::map<std::string, std::string> DescriptionReader::Environment() const {
     environment[name] = taken ? FromCaller(text) : text;
   }
   return environment;
+}
+
+std::map<std::string, int> DescriptionReader::Ports() const {
+  const std::string what = R"(port numbers by the placeholder that is to stand for them, e.g. )"
+                           R"({"port": 7000})";
+  std::map<std::string, int> ports;
+  for (const auto& [name, port] : Object("ports", what).items()) {
+    if (!IsName(name)) Expect("ports", what, name);
+    ports[name] = Number("ports", port, 65535);
+  }
+  return ports;
 }
 
 std::vector<std::string> DescriptionReader::Packages() const {

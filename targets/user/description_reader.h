@@ -51,6 +51,7 @@ class DescriptionReader {
   std::vector<TargetFlag> Settings() const;
   std::map<std::string, std::string> Environment() const;
   std::vector<std::string> Packages() const;
+  std::map<std::string, int> Ports() const;
 
  private:
   std::string FromCaller(const std::string& variable) const;

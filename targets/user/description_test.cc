@@ -94,7 +94,7 @@ TEST_F(UserDescriptionTest, FourFieldsAndAClientAreEnough) {
 }
 
 TEST_F(UserDescriptionTest, AMissingFieldIsReportedWithWhatItMustBe) {
-  for (const char* field : {"name", "offers", "start", "ready", "client"}) {
+  for (const char* field : {"name", "offers", "ready", "client"}) {
     EXPECT_THAT(Refusal(field, nullptr),
                 HasSubstr("mine.json: \"" + std::string(field) + "\" is missing: it must be "));
   }
@@ -109,6 +109,7 @@ TEST_F(UserDescriptionTest, AnUnknownWordIsRefusedWithTheMostSimilarKnownOne) {
               HasSubstr("unknown data type in \"offers\" 'registre': did you mean 'register'?"));
   EXPECT_THAT(Refusal("offers", {{"register", {"raed"}}}),
               HasSubstr("unknown function of \"register\" in \"offers\" 'raed': did you mean"));
+  EXPECT_THAT(Refusal("promises", {{"sett", "causal"}}), HasSubstr("did you mean 'set'?"));
   EXPECT_THAT(Refusal("stop", "SIGTREM"), HasSubstr("did you mean 'SIGTERM'?"));
   EXPECT_THAT(Refusal("client", Json::array({"./c", "{prot}"})),
               AllOf(HasSubstr("unknown placeholder in \"client\" 'prot': did you mean 'port'?"),
@@ -141,6 +142,15 @@ TEST_F(UserDescriptionTest, AFieldOfTheWrongTypeIsReportedWithTheExpectedAndTheA
       {"start", Json::array()},
       {"start", Json::array({""})},
       {"start", Json::array({"./mine", 5})},
+      {"settings", {{"quorum", {{"path", 1}}}}},
+      {"setup", "./mine init"},
+      {"probe_timeout", 5},
+      {"probe_timeout", "soon"},
+      {"probe_timeout", "0s"},
+      {"probe_timeout", "1h"},
+      {"promises", {{"set", 1}}},
+      {"conda", Json::array({"--channel=other"})},
+      {"avoid", "clock"},
       {"packages", "mine"},
       {"log", "logs/mine.log"},
       {"not_root", "yes"},

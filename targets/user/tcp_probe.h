@@ -10,7 +10,7 @@
 namespace cleave {
 
 /// Whether the address accepts a TCP connection within `limit`. The connection is closed at once.
-/// `address` is an IP address.
+/// `address` may be a name.
 asio::awaitable<bool> AcceptsConnections(const std::string& address, uint16_t port,
                                          std::chrono::milliseconds limit);
 

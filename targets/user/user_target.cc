@@ -1,22 +1,25 @@
 // Runs the commands of the file. The server runs on its node. All other commands run on the
-// controller's side, as the clients of every target do. Placeholders are computed once, before the
-// first start.
+// controller's side, as the clients of every target do, unless the node is another machine.
+// Placeholders are computed once, before the first start.
 #include "targets/user/user_target.h"
 
 #include <algorithm>
 #include <charconv>
 
 #include "harness/base/words.h"
+#include "harness/run/command.h"
 #include "harness/run/nodes.h"
 #include "harness/run/run_until_done.h"
-#include "targets/http_client.h"
 #include "targets/programs.h"
+#include "targets/upload.h"
 #include "targets/user/client.h"
-#include "targets/user/command.h"
 #include "targets/user/described_commands.h"
+#include "targets/user/described_environment.h"
 #include "targets/user/description.h"
+#include "targets/user/description_secrets.h"
 #include "targets/user/placeholders.h"
-#include "targets/user/tcp_probe.h"
+#include "targets/user/readiness.h"
+#include "targets/user/running.h"
 
 namespace cleave {
 namespace {
@@ -24,10 +27,6 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
-/// The limit for connecting, and again for the reply. Together they must stay below the second
-/// within which Ready must answer.
-constexpr auto kProbeTime = 450ms;
-constexpr auto kProbeCommandTime = 900ms;
 constexpr auto kStopPoll = 10ms;
 /// How long the others may take to serve before a node is replaced.
 constexpr auto kOthersTime = 20s;
@@ -42,57 +41,76 @@ struct Place {
   std::filesystem::path data, logs;
 };
 
-class User : public Target {
+class User : public DescribedStore {
  public:
-  User(std::shared_ptr<const UserDescription> description, const TargetOptions& options)
+  User(std::shared_ptr<const UserDescription> description, const TargetOptions& options,
+       std::vector<Placeholders> connected = {})
       : description_(std::move(description)),
-        environment_(
-            WithBinFolder(description_->environment, BinFolder(options, description_->settings))),
-        commands_(description_->file, environment_, description_->hint) {
+        connected_(std::move(connected)),
+        environment_(DescribedEnvironment(description_->environment, description_->name,
+                                          BinFolder(options, description_->settings))),
+        commands_(description_->file, environment_, description_->hint),
+        bin_(BinFolder(options, description_->settings)) {
     common_ = {{"dir", description_->file.parent_path()}, {"interface", options.interface}};
     for (const auto& [name, port] : description_->ports) common_[name] = std::to_string(port);
     for (const TargetFlag& setting : description_->settings) {
       common_[setting.name] = options.Flag(setting.name, setting.values.front());
     }
+    AddSecretSettings();
   }
 
   std::string Version() const override { return version_; }
   Json Description() const override { return description_->json; }
-  std::vector<std::string> Warnings() const override { return clients_.tally().Warnings(); }
+  std::vector<std::string> Warnings() const override {
+    std::vector<std::string> warnings = clients_.tally().Warnings();
+    if (!led_ && !leader_failure_.empty()) {
+      warnings.push_back("no leader was ever found: \"leader\" " + leader_failure_);
+    }
+    return warnings;
+  }
 
   asio::awaitable<void> Prepare(Cluster& cluster) override {
     cluster_ = &cluster;
     std::vector<Place> places;
     for (const auto& node : cluster.nodes()) {
-      places.push_back(
-          {node->name(), node->address(), node->data_directory(), node->log_directory()});
+      // These are the folders that commands on the controller see.
+      const auto& data = node->site().remote ? node->log_directory() : node->data_directory();
+      places.push_back({node->name(), node->address(), data, node->log_directory()});
     }
     co_await RequireInstallation(places);
     if (description_->version.empty()) co_return;
-    const Placeholders& any = values_.begin()->second;
-    const CommandResult said = co_await RunCommand(
-        commands_.OnController("version", description_->version, any), kCheckTime);
+    const CommandResult said =
+        co_await Ask("version", description_->version, *cluster.nodes()[0], kCheckTime);
     version_ = FirstLine(said.output);
   }
 
   /// Throws with the file's hint if a program is missing or "check" fails.
   asio::awaitable<void> RequireInstallation(std::vector<Place> places) {
     for (size_t i = 0; i < places.size(); ++i) values_[places[i].name] = ValuesOf(places, i);
+    if (cluster_ != nullptr && TakesUploads(*cluster_->nodes()[0])) {
+      const std::function<asio::awaitable<void>(Node&)> deploy = [this](Node& node) {
+        return Deploy(node);
+      };
+      co_return co_await ForEachNode(*cluster_, deploy);
+    }
     const Placeholders& any = values_.begin()->second;
     for (const auto& [field, command] :
          std::map<std::string, Command>{{"start", description_->start},
                                         {"replace", description_->replace},
                                         {"client", description_->client},
+                                        {"setup", description_->setup},
+                                        {"up", description_->up},
                                         {"ready", description_->ready},
                                         {"leader", description_->leader},
                                         {"stop", description_->stop}}) {
       if (!command.empty()) commands_.Argv(field, command, any);
     }
-    for (const auto& [name, values] : values_) UrlOf(values);
+    if (!description_->start.empty() || !connected_.empty()) readiness_.RequirePorts();
     co_await commands_.RequireCheck(description_->check, any);
   }
 
   asio::awaitable<void> Start(Node& node) override {
+    readiness_.NeedsSetup(FirstWithClients());
     return Run(node, "start", description_->start);
   }
 
@@ -120,7 +138,7 @@ class User : public Target {
     if (description_->stop.empty() || !node.Running()) co_return co_await node.Stop(grace);
     const auto end = steady_clock::now() + grace;
     node.ExpectExit();
-    co_await Succeeds("stop", description_->stop, node, grace);
+    co_await Ask("stop", description_->stop, node, grace);
     asio::steady_timer pause(co_await asio::this_coro::executor);
     while (node.Running() && steady_clock::now() < end) {
       pause.expires_after(kStopPoll);
@@ -129,23 +147,8 @@ class User : public Target {
     co_await node.Kill();
   }
 
-  asio::awaitable<bool> Ready(Node& node) override {
-    if (!description_->ready.empty()) {
-      const auto said = co_await Succeeds("ready", description_->ready, node, kProbeCommandTime);
-      co_return said.has_value();
-    }
-    const Url url = UrlOf(values_.at(node.name()));
-    try {
-      if (url.path.empty())
-        co_return co_await AcceptsConnections(node.address(), url.port, kProbeTime);
-      static const std::string kGet = "GET", kNoBody;
-      HttpClient http(node.address(), url.port, kProbeTime);
-      const HttpReply reply = co_await http.Request(kGet, url.path, kNoBody);
-      co_return reply.status / 100 == 2;
-    } catch (const std::exception&) {
-      co_return false;
-    }
-  }
+  asio::awaitable<bool> Ready(Node& node) override { return readiness_.Ready(node); }
+  std::string WhyNotReady(const Node& node) const override { return readiness_.WhyNot(node); }
 
   /// Asks all nodes. Among the nodes whose command exits with 0, the one that prints the highest
   /// number leads.
@@ -153,10 +156,15 @@ class User : public Target {
     std::map<std::string, int64_t> terms;  // by node
     if (description_->leader.empty()) co_return std::nullopt;
     std::function<asio::awaitable<void>(Node&)> ask = [&](Node& node) -> asio::awaitable<void> {
-      const auto said = co_await Succeeds("leader", description_->leader, node, kProbeCommandTime);
-      if (!said) co_return;
+      const auto said =
+          co_await Ask("leader", description_->leader, node, description_->probe_timeout);
+      if (!said.succeeded) {
+        leader_failure_ = ProbeFailure(said);
+        co_return;
+      }
+      led_ = true;
       int64_t& term = terms[node.name()];
-      std::from_chars(said->data(), said->data() + said->size(), term);
+      std::from_chars(said.output.data(), said.output.data() + said.output.size(), term);
     };
     co_await ForEachNode(*cluster_, ask);
     std::optional<std::string> leader;
@@ -187,13 +195,40 @@ class User : public Target {
     return access;
   }
 
+  ChildOptions CommandAbout(const Node& node, const std::string& field,
+                            const Command& command) const override {
+    return commands_.OnController(field, command, values_.at(node.name()));
+  }
+
  private:
+  /// RequireInstallation for a node on another machine.
+  asio::awaitable<void> Deploy(Node& node) {
+    const UserDescription& file = *description_;
+    const Placeholders& values = values_.at(node.name());
+    commands_.Argv("client", file.client, values);
+    readiness_.RequirePorts();
+    if (file.ports.empty() && !node.site().admitted.empty()) {
+      commands_.Fail(
+          "\"ports\" must name the ports of the server, such as {\"port\": 7000}, so that other "
+          "machines can close them to strangers");
+    }
+    Deployment what = {.store = file.name, .bin = bin_, .environment = file.environment};
+    what.programs = {{"start", file.start}, {"replace", file.replace}};
+    what.questions = {{"setup", file.setup},    {"up", file.up},     {"ready", file.ready},
+                      {"leader", file.leader},  {"stop", file.stop}, {"check", file.check},
+                      {"version", file.version}};
+    what.client = file.client;
+    co_await commands_.Deploy(node, what, values);
+    co_await commands_.RequireCheckOn(node, file.check, values);
+  }
+
   /// Runs the server by the command of this field.
   asio::awaitable<void> Run(Node& node, const char* field, const Command& command) const {
-    const Placeholders& values = values_.at(node.name());
+    const ChildOptions child = commands_.OnNode(node, field, command, values_.at(node.name()));
     Program program;
-    program.argv = commands_.Argv(field, command, values);
-    program.environment = Fill(environment_, values);
+    program.argv = child.argv;
+    program.environment = child.environment;
+    for (const auto& [name, port] : description_->ports) program.ports.push_back(port);
     program.log = description_->log;
     program.not_root = description_->not_root;
     program.stop_signal = description_->stop_signal;
@@ -202,14 +237,9 @@ class User : public Target {
     co_await node.Start(program);
   }
 
-  struct Url {
-    uint16_t port = 0;
-    std::string path;  // "" for tcp://
-  };
-
   /// The placeholders of the node at places[of].
   Placeholders ValuesOf(const std::vector<Place>& places, size_t of) const {
-    Placeholders values = common_;
+    Placeholders values;
     std::vector<std::string> peers, others;
     std::map<std::string, std::vector<std::string>> by_role;
     const auto roles = RolesOfNodes(description_->roles, places.size());
@@ -219,6 +249,12 @@ class User : public Target {
       peer["role"] = roles.empty() ? "" : roles[i].name;
       peer["id"] = std::to_string(i + 1);
       peer["ip"] = places[i].address;
+      for (const std::string& name : ConnectPlaceholders(*description_)) {
+        peer[name] = name == "host" ? places[i].address : "";
+      }
+      for (const auto& [name, value] : connected_.empty() ? Placeholders() : connected_[i]) {
+        peer[name] = value;
+      }
       peers.push_back(Fill(description_->peer, peer));
       by_role[peer["role"]].push_back(peers.back());
       if (i != of) {
@@ -237,39 +273,41 @@ class User : public Target {
     return values;
   }
 
-  /// Runs a command. Returns its output when it exited with 0 in time, otherwise nullopt. Throws
-  /// only when it is cancelled.
-  asio::awaitable<std::optional<std::string>> Succeeds(const char* field, const Command& command,
-                                                       Node& node,
-                                                       std::chrono::milliseconds limit) const {
-    const ChildOptions options = commands_.OnController(field, command, values_.at(node.name()));
-    const CommandResult result = co_await RunCommand(options, limit);
-    if (!result.succeeded) co_return std::nullopt;
-    co_return result.output;
+  /// Runs a command about this node. Throws only when it is cancelled.
+  asio::awaitable<CommandResult> Ask(const char* field, const Command& command, const Node& node,
+                                     std::chrono::milliseconds limit) const {
+    const ChildOptions child = commands_.OnNode(node, field, command, values_.at(node.name()));
+    return commands_.Run(node, field, child, limit);
   }
 
-  Url UrlOf(const Placeholders& values) const {
-    Url url;
-    if (description_->ready_url.empty()) return url;
-    const std::string text = Fill(description_->ready_url, values);
-    const size_t port = text.find("://") + 3 + values.at("ip").size() + 1;
-    const size_t path = std::min(text.find('/', port), text.size());
-    const auto [end, error] = std::from_chars(text.data() + port, text.data() + path, url.port);
-    if (error != std::errc() || end != text.data() + path || url.port == 0) {
-      commands_.Fail("\"ready\": there is no port in " + text);
+  /// The file's own values are known as secrets already, but not those of --set.
+  void AddSecretSettings() const {
+    Json json = description_->json;
+    for (const TargetFlag& setting : description_->settings) {
+      if (setting.any == "TEXT") json["settings"][setting.name] = common_.at(setting.name);
     }
-    url.path = text.substr(path);
-    return url;
+    AddSecretsOf(json);
+  }
+
+  const Node& FirstWithClients() const {
+    const auto roles = RolesOfNodes(description_->roles, cluster_->nodes().size());
+    size_t first = 0;
+    while (first + 1 < roles.size() && !roles[first].clients) ++first;
+    return *cluster_->nodes()[first];
   }
 
   const std::shared_ptr<const UserDescription> description_;
+  const std::vector<Placeholders> connected_;  // see MakeDescribedStore
   const std::map<std::string, std::string> environment_;
-  const DescribedCommands commands_;
+  DescribedCommands commands_;
+  const std::string bin_;
   UserClients clients_;
   Placeholders common_;                         // the same for all nodes
   std::map<std::string, Placeholders> values_;  // by node
   Cluster* cluster_ = nullptr;
-  std::string version_;
+  Readiness readiness_{*description_, commands_, values_};
+  std::string version_, leader_failure_;
+  bool led_ = false;  // "leader" has succeeded at least once
 };
 
 /// Checks on this machine what every run checks first. Starts no server.
@@ -289,6 +327,13 @@ void RequireInstalled(const std::shared_ptr<const UserDescription>& description)
 
 }  // namespace
 
+std::unique_ptr<DescribedStore> MakeDescribedStore(UserDescription description,
+                                                   const TargetOptions& options,
+                                                   std::vector<Placeholders> connected) {
+  return std::make_unique<User>(std::make_shared<UserDescription>(std::move(description)), options,
+                                std::move(connected));
+}
+
 TargetInfo UserTarget(const std::filesystem::path& file) {
   const auto description = std::make_shared<const UserDescription>(ReadUserDescription(file));
   TargetInfo info;
@@ -300,7 +345,15 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   AddBinFlag(&info, true);
   info.packages = description->packages;
   if (!description->install.empty())
-    info.install = {{description->install, description->file.parent_path()}};
+    info.install = {{description->install, description->file.parent_path(), info.name}};
+  if (!description->conda.empty()) info.conda = {{info.name, description->conda}};
+  const auto is_usual = [&](const Offer& offer) { return offer.interface == info.workload; };
+  if (std::none_of(info.offers.begin(), info.offers.end(), is_usual)) {
+    info.workload = info.offers.front().interface;
+  }
+  info.survives = description->survives;
+  info.avoid = description->avoid;
+  info.variants = description->variants;
   info.nodes = description->nodes;
   info.replaces_nodes = !description->replace.empty();
   info.promises = description->promises;
@@ -309,6 +362,7 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   info.make = [description](const TargetOptions& options) {
     return std::make_unique<User>(description, options);
   };
+  info.connect = DescribedConnect(*description);
   info.require_installed = [description] { RequireInstalled(description); };
   return info;
 }

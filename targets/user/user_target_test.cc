@@ -8,6 +8,7 @@
 #include <fstream>
 
 #include "harness/base/temporary_directory_test.h"
+#include "harness/run/nodes.h"
 #include "targets/described_targets.h"
 #include "targets/target_test_fixture.h"
 #include "targets/user/description.h"
@@ -224,6 +225,45 @@ TEST_F(UserTargetTest, AFailedInstallationCheckIsReportedWithItsOutputAndTheHint
   json_["hint"] = "install a newer one";
   EXPECT_THAT(Refusal(), AllOf(HasSubstr("\"check\" exited with 4: too old"),
                                HasSubstr("install a newer one")));
+}
+
+TEST_F(UserTargetTest, TheSetupRunsOnceWhenAllNodesAreUp) {
+  json_["up"] = {"sh", "-c", "test -e {data}/up && touch {node}.up"};
+  json_["setup"] = {"sh", "-c", "printf '%s ' {node} *.up >>done"};
+  json_["ready"] = {"test", "-e", "done"};
+  cluster_.emplace(2);
+  target_ = Make();
+  Run(target_->Prepare(*cluster_));
+  const bool never = false;
+  for (int start = 0; start < 2; ++start) {
+    for (int node : {0, 1}) Run(target_->Start(NodeOf(node)));
+    EXPECT_TRUE(Run(WaitUntilReady(*cluster_, *target_, 30'000'000'000, &never, false)).empty());
+    for (int node : {0, 1}) Run(NodeOf(node).Kill());
+  }
+  std::string done;
+  std::getline(std::ifstream(directory_ / "done"), done);
+  EXPECT_EQ(done, "n1 n1.up n2.up ");
+}
+
+TEST_F(UserTargetTest, AProbeGetsTheTimeThatTheFileAllows) {
+  json_["ready"] = json_["leader"] = {"sleep", "1.1"};
+  json_["probe_timeout"] = "30s";
+  ASSERT_EQ(Refusal(), "");
+  EXPECT_TRUE(Ready());
+  EXPECT_EQ(Run(target_->Leader()), "n1");
+  json_["ready"] = {"sleep", "100"};
+  json_["probe_timeout"] = "10ms";
+  ASSERT_EQ(Refusal(), "");
+  EXPECT_FALSE(Ready());
+  EXPECT_THAT(target_->WhyNotReady(NodeOf(0)), HasSubstr("within 10 ms (\"probe_timeout\""));
+}
+
+TEST_F(UserTargetTest, AProbeThatNeverFindsALeaderIsQuoted) {
+  json_["leader"] = {"sh", "-c", "echo no driver; exit 3"};
+  json_["probe_timeout"] = "30s";
+  ASSERT_EQ(Refusal(), "");
+  Run(target_->Leader());
+  EXPECT_THAT(target_->Warnings(), testing::ElementsAre(HasSubstr("exited with 3: no driver")));
 }
 
 TEST_F(UserTargetTest, ItsRowHoldsWhatTheFileSays) {

@@ -7,23 +7,23 @@ leader before each read.
 import json
 import logging
 import sys
-import time
 
+from cleave_client import Fail, seconds_left, serve
 from kazoo.client import KazooClient
-from kazoo.exceptions import BadVersionError, KazooException, NodeExistsError, NoNodeError
-from kazoo.handlers.threading import KazooTimeoutError
+from kazoo.exceptions import BadVersionError, NodeExistsError, NoNodeError
 
 logging.basicConfig(level=logging.ERROR)
 ip, port, interface, sync = sys.argv[1:]
 forever = {"max_tries": -1, "delay": 0.05, "backoff": 1}
 zookeeper = KazooClient(f"{ip}:{port}", timeout=4, connection_retry=forever)
 started = zookeeper.start_async()
-deadline = 0.0
 
 
 def ask(request, *arguments, **options):
     """Sends one request, once. Its answer must come before the deadline of the operation."""
-    return request(*arguments, **options).get(timeout=max(0.0, deadline - time.monotonic()))
+    if not zookeeper.connected:
+        raise Fail("unreachable")  # Only an operation's last request changes something.
+    return request(*arguments, **options).get(timeout=0.9 * seconds_left())
 
 
 def fresh(request, path):
@@ -43,56 +43,45 @@ def write(path, data):
                 pass
 
 
-def register(f, key, value):
-    path = f"/{key}"
-    if f == "write":
-        write(path, json.dumps(value).encode())
-        return {"type": "ok"}
+def get(key):
     try:
-        data, status = fresh(zookeeper.get_async, path)
-        held = json.loads(data)
+        data, status = fresh(zookeeper.get_async, f"/{key}")
+        return json.loads(data), status
     except NoNodeError:
-        held = status = None
-    if f == "read":
-        return {"type": "ok", "value": held}
-    if held != value[0]:
-        return {"type": "fail", "error": "mismatch", "observed": held}
-    new = json.dumps(value[1]).encode()
-    try:
+        return None, None
+
+
+class Register:
+    def read(self, key, _):
+        return get(key)[0]
+
+    def write(self, key, value):
+        write(f"/{key}", json.dumps(value).encode())
+
+    def cas(self, key, value):
+        held, status = get(key)
+        if held != value[0]:
+            raise Fail("mismatch", observed=held)
+        new = json.dumps(value[1]).encode()
         if status is None:
-            ask(zookeeper.create_async, path, new)
+            ask(zookeeper.create_async, f"/{key}", new)
         else:  # while the version is the same, the value is too
-            ask(zookeeper.set_async, path, new, version=status.version)
-        return {"type": "ok"}
-    except (BadVersionError, NodeExistsError):
-        return {"type": "fail", "error": "conflict"}
+            ask(zookeeper.set_async, f"/{key}", new, version=status.version)
 
 
-def elements(f, _, value):
-    if f == "add":
+class Set:
+    def add(self, _, value):
         ask(zookeeper.create_async, f"/set/{value}", makepath=True)
-        return {"type": "ok"}
-    try:
-        names = fresh(zookeeper.get_children_async, "/set")
-        return {"type": "ok", "value": [int(name) for name in names]}
-    except NoNodeError:
-        return {"type": "ok", "value": []}
+
+    def read(self, *_):
+        try:
+            return [int(name) for name in fresh(zookeeper.get_children_async, "/set")]
+        except NoNodeError:
+            return []
 
 
-def answer(f, key, value):
-    if not zookeeper.connected:
-        return {"type": "fail", "error": "unreachable"}  # nothing was sent
-    try:
-        return {"register": register, "set": elements}[interface](f, key, value)
-    except KazooTimeoutError:
-        return {"type": "info", "error": "timeout"}
-    except KazooException as error:  # the connection or the session was lost
-        return {"type": "info", "error": "connection-closed", "text": type(error).__name__}
-
-
-for line in sys.stdin:
-    request = json.loads(line)
-    deadline = time.monotonic() + 0.8 * request["timeout_ms"] / 1000
-    started.wait(deadline - time.monotonic())
-    result = answer(request["f"], request["key"], request["value"])
-    print(json.dumps({"id": request["id"], **result}), flush=True)
+started.wait(1)
+if interface == "register":
+    serve(Register, {BadVersionError: "conflict", NodeExistsError: "conflict"})
+else:
+    serve(Set)

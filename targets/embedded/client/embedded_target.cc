@@ -7,10 +7,14 @@
 #include <cstdlib>
 #include <stdexcept>
 
+#include "harness/run/nodes.h"
 #include "targets/embedded/client/blocked_keys.h"
 #include "targets/embedded/client/embedded_client.h"
+#include "targets/embedded/client/log_client.h"
 #include "targets/embedded/protocols.h"
 #include "targets/embedded/server/options.h"
+#include "targets/node_programs.h"
+#include "targets/upload.h"
 
 namespace cleave {
 namespace {
@@ -66,14 +70,18 @@ class Embedded : public Target {
       if (!members_.empty()) members_ += ',';
       members_ += node->name() + "=" + Endpoint(node->address(), kPeerPort);
     }
-    co_return;
+    const std::function<asio::awaitable<void>(Node&)> upload = [this](Node& node) {
+      return Upload(node, server_);
+    };
+    co_await ForEachNode(cluster, upload);
   }
 
   asio::awaitable<void> Start(Node& node) override {
     Program program;
     program.log = protocol_.name + ".log";
     program.failures = {"ERROR: AddressSanitizer", "WARNING: ThreadSanitizer", ": runtime error: "};
-    program.argv = {server_.string(),
+    program.ports = {kClientPort, kPeerPort};
+    program.argv = {UploadedPath(node, server_),
                     "--protocol",
                     protocol_.name,
                     "--node",
@@ -148,6 +156,7 @@ class Embedded : public Target {
     client.id = "p" + std::to_string(process) + "." + std::to_string(++opened_);
     client.interface = options_.interface;
     client.retry = !options_.flags.contains("no-retry");
+    if (options_.interface == "log") return MakeEmbeddedLogClient(client, segments_);
     if (options_.interface == "bank" || options_.interface == "g2" ||
         options_.interface == "counter") {
       return std::make_unique<EmbeddedTransactionClient>(client);
@@ -169,8 +178,7 @@ class Embedded : public Target {
   }
 
   static std::string Endpoint(const std::string& address, uint16_t port) {
-    const bool v6 = address.find(':') != std::string::npos;
-    return (v6 ? "[" + address + "]" : address) + ":" + std::to_string(port);
+    return BeforePort(address) + ":" + std::to_string(port);
   }
 
   const embedded::ProtocolInfo& protocol_;
@@ -179,6 +187,7 @@ class Embedded : public Target {
   std::vector<std::string> addresses_;
   std::string members_;  // --cluster
   int opened_ = 0;
+  std::shared_ptr<OpenSegments> segments_ = std::make_shared<OpenSegments>();
   std::vector<Json> blocks_;  // see blocked_keys.h
 };
 
@@ -204,6 +213,7 @@ std::vector<TargetInfo> EmbeddedTargets() {
     info.name = protocol.name;
     info.summary = protocol.summary;
     info.offers = UsualOffers();
+    info.offers.push_back({"log", {"send", "poll"}});
     info.workload = protocol.workload;
     for (const embedded::BugInfo& bug : protocol.bugs) {
       info.bugs.push_back({std::string(bug.name), std::string(bug.summary)});
@@ -212,6 +222,8 @@ std::vector<TargetInfo> EmbeddedTargets() {
     info.flags.push_back(
         {"no-retry", "clients report an unknown outcome and do not repeat the request"});
     info.flags.push_back({"datagrams", "nodes send each other short messages over UDP, not TCP"});
+    info.survives = {"corrupt:undetected"};  // messages have checksums
+    info.variants = {"--datagrams"};
     info.knows_snapshots = protocol.sends_snapshots;
     info.make = [&protocol](const TargetOptions& options) {
       return std::make_unique<Embedded>(protocol, options);

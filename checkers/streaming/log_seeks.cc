@@ -1,0 +1,191 @@
+// See log_seeks.h.
+#include "checkers/streaming/log_seeks.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "checkers/final_reads.h"
+#include "checkers/words.h"
+#include "harness/history/verdict_words.h"
+
+namespace cleave {
+namespace {
+
+class Seeks {
+ public:
+  Seeks(const LogHistory& log, Findings* findings)
+      : log_(log),
+        findings_(*findings),
+        values_(findings->values()),
+        final_(FinalPhase(findings->history())),
+        kept_(log.messages.size(), kNone) {}
+
+  std::string Run() {
+    for (const LogSeek& poll : log_.seeks) Judge(poll);
+    std::string undecided;
+    for (const auto& [reader, wait] : waits_) {
+      if (JudgeEnd(*wait.first, *wait.second)) continue;
+      undecided = findings_.Name(wait.second->operation) +
+                  " lacks the end of its log, but the replica had no time to catch up";
+    }
+    ReportLacking();
+    return undecided;
+  }
+
+ private:
+  using Record = std::pair<int64_t, ValueId>;   // offset and value
+  using Reader = std::pair<int32_t, uint32_t>;  // process and log
+  struct Lack {
+    const LogPlace* place;
+    uint32_t poll;
+  };
+
+  Reader ReaderOf(const LogSeek& poll) const {
+    return {findings_.op(poll.operation).process, poll.key};
+  }
+  /// The known records of the poll's log, from its offset up to `last`.
+  std::span<const LogPlace> Known(const LogSeek& poll, int64_t last) const {
+    const auto where = [](const LogPlace& place) { return std::pair(place.key, place.offset); };
+    const auto begin =
+        std::ranges::lower_bound(log_.places, std::pair(poll.key, poll.from), {}, where);
+    return {begin, std::ranges::upper_bound(begin, log_.places.end(), std::pair(poll.key, last), {},
+                                            where)};
+  }
+  std::string Poll(uint32_t poll) const {
+    return findings_.Name(poll) + OnNode(findings_.history(), poll);
+  }
+  std::string Proof(const LogPlace& place) const {
+    return "Offset " + std::to_string(place.offset) + " holds " +
+           findings_.Text(log_.messages[place.message].value) + " according to " +
+           findings_.Name(place.operation);
+  }
+
+  void Judge(const LogSeek& poll) {
+    const bool final = findings_.op(poll.operation).call > final_;
+    const std::vector<Record> records = SortedRecords(poll);
+    if (final) NoteWait(poll, records.empty());
+    if (records.empty()) return;
+    const auto known = Known(poll, records.back().first);
+    findings_.Step(known.size(), poll.operation);
+    for (const LogPlace& place : known) {
+      if (!final) {
+        if (std::ranges::binary_search(records, place.offset, {}, &Record::first)) continue;
+        return Skipped(poll, place, place.offset > records.front().first);
+      }
+      const Record record(place.offset, log_.messages[place.message].value);
+      if (std::ranges::binary_search(records, record)) {
+        kept_[place.message] = poll.operation;
+      } else {
+        lacking_[ReaderOf(poll)].push_back({&place, poll.operation});
+      }
+    }
+  }
+
+  /// Reports the first record that is out of order.
+  std::vector<Record> SortedRecords(const LogSeek& poll) {
+    std::vector<Record> records;
+    const Operation& op = findings_.op(poll.operation);
+    bool ordered = true;
+    for (const ValueId entry : values_.Elements(op.output)) {
+      const int64_t offset = values_.AsInt(values_.Elements(entry)[0]);
+      const bool first = records.empty();
+      if (ordered && (first ? offset < poll.from : offset <= records.back().first)) {
+        ordered = false;
+        const std::string text = Poll(poll.operation) + " returned offset " +
+                                 std::to_string(offset) + findings_.Of(op.key) +
+                                 (first ? ", but asked for those from " : " after offset ") +
+                                 std::to_string(first ? poll.from : records.back().first) + ".";
+        findings_.Report(first ? "nonmonotonic-poll" : "int-nonmonotonic-poll", op.key,
+                         {poll.operation}, [&] {
+                           return Explained{text, {{"offset", offset}}};
+                         });
+      }
+      records.emplace_back(offset, values_.Elements(entry)[1]);
+    }
+    if (!ordered) std::ranges::sort(records);
+    return records;
+  }
+
+  void Skipped(const LogSeek& poll, const LogPlace& place, bool inside) {
+    const KeyId key = log_.keys[poll.key].independent;
+    const char* name = inside ? "int-poll-skip" : "poll-skip";
+    findings_.Report(name, key, {place.operation, poll.operation}, [&] {
+      return Explained{"A poll" + findings_.Of(key) + " skipped a record.\n" + Proof(place) +
+                           ", but " + Poll(poll.operation) + " asked from offset " +
+                           std::to_string(poll.from) + " and passed over it.",
+                       {{"offset", place.offset}}};
+    });
+  }
+
+  void NoteWait(const LogSeek& poll, bool empty) {
+    if (!empty) {
+      waits_.erase(ReaderOf(poll));
+      return;
+    }
+    auto& [first, last] = waits_[ReaderOf(poll)];
+    if (first == nullptr || first->from != poll.from) first = &poll;
+    last = &poll;
+  }
+
+  /// Returns false if records are missing that may only be late.
+  bool JudgeEnd(const LogSeek& first, const LogSeek& last) {
+    for (const LogPlace& place : Known(last, INT64_MAX)) {
+      if (findings_.op(place.operation).ret > findings_.op(first.operation).call) continue;
+      if (!HadTimeToConverge(findings_.history(), first.operation, last.operation)) return false;
+      lacking_[ReaderOf(last)].push_back({&place, last.operation});
+    }
+    return true;
+  }
+
+  void ReportLacking() {
+    std::set<uint32_t> lost_before;
+    for (const auto& [reader, lacks] : lacking_) {
+      std::vector<Lack> lost, diverged;
+      std::set<uint32_t> diverged_before;
+      for (const Lack& lack : lacks) {
+        const bool kept = kept_[lack.place->message] != kNone;
+        if (!(kept ? diverged_before : lost_before).insert(lack.place->message).second) continue;
+        (kept ? diverged : lost).push_back(lack);
+      }
+      if (!lost.empty()) Lacks("lost-write", lost.front(), lost.size());
+      if (!diverged.empty()) Lacks("diverged", diverged.front(), diverged.size());
+    }
+  }
+
+  void Lacks(const char* name, const Lack& lack, size_t count) {
+    const LogPlace& place = *lack.place;
+    const KeyId key = log_.keys[place.key].independent;
+    const uint32_t kept = kept_[place.message];
+    findings_.Report(name, key, {place.operation, lack.poll, kept}, [&] {
+      const std::string log = "At the end the log" + findings_.Of(key);
+      const std::string records = NumberOf("record", count);
+      const std::string what = kept == kNone
+                                   ? log + " has lost " + records
+                                   : log + OnNode(findings_.history(), lack.poll) + " lacks " +
+                                         records + " that another replica has";
+      return Explained{what + ".\n" + Proof(place) + ", but " + Poll(lack.poll) + " lacks it" +
+                           (kept == kNone ? ", and no final poll" : ", while " + Poll(kept)) +
+                           " returned it.",
+                       {{"offset", place.offset}, {"count", count}}};
+    });
+    findings_.CountMore(name, count - 1);
+  }
+
+  const LogHistory& log_;
+  Findings& findings_;
+  const ValueTable& values_;
+  const Position final_;
+  std::vector<uint32_t> kept_;  // by message: a final poll that returned it
+  std::map<Reader, std::vector<Lack>> lacking_;
+  /// The first and the last of the empty polls with which a reader ends.
+  std::map<Reader, std::pair<const LogSeek*, const LogSeek*>> waits_;
+};
+
+}  // namespace
+
+std::string JudgeSeeks(const LogHistory& log, Findings* findings) {
+  return Seeks(log, findings).Run();
+}
+
+}  // namespace cleave

@@ -1,0 +1,14 @@
+// Asks before Cleave does something to machines or stores that are not its own.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace cleave {
+
+/// Prints "Cleave will" and the actions, one a line, to standard error. Unless `yes`, it then asks.
+/// Throws UsageError if the answer is not yes, and at once if standard input is no terminal: a job
+/// that nobody watches must neither wait nor go ahead.
+void RequireConsent(const std::vector<std::string>& actions, bool yes);
+
+}  // namespace cleave

@@ -1,0 +1,103 @@
+// See explore_rows.h.
+#include "harness/cli/explore_rows.h"
+
+#include "harness/base/consent.h"
+#include "harness/base/piped.h"
+#include "harness/base/suggest.h"
+#include "harness/cli/suite_rows.h"
+#include "harness/controller/mechanisms.h"
+#include "harness/controller/remote_plan.h"
+#include "harness/controller/run_plan.h"
+#include "harness/explore/explorer.h"
+#include "harness/suite/night_directory.h"
+#include "nemesis/registry.h"
+
+namespace cleave {
+namespace {
+
+ExploreSetup SetupOfRow(const SuiteTest& test, const Suite& suite,
+                        const std::filesystem::path& store) {
+  ExploreSetup setup;
+  setup.words = test.words;
+  setup.plan = PlanOfRow;
+  for (const auto& [option, value] : test.search_words) {
+    setup.favour_new |= option == "--favour-new";
+    for (const std::string& word : Alternatives(value, ',')) {
+      (option == "--avoid" ? setup.avoid : setup.survives).push_back(word);
+    }
+  }
+  // Other options may make another store of it.
+  const uint64_t hash = Random::For(0, suite.redact(Join(test.written, " "))).Below(1'000'000'000);
+  setup.memory = store / "explore" /
+                 (FolderName(suite.redact(test.name)) + "-" + std::to_string(hash) + ".json");
+  return setup;
+}
+
+/// The faults of the plan that its machines cannot inject, with the reasons.
+std::map<std::string, std::string> AskMachines(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  asio::io_context io(1);
+  std::unique_ptr<RemoteCluster> cluster;
+  if (!options.cluster.empty())
+    cluster = ConnectFor(io, FirstMachines(options.cluster, options.nodes), options.nemesis);
+  std::map<std::string, std::string> impossible;
+  for (const std::string& name : options.nemesis) {
+    const FaultInfo& fault = *FindFault(name);
+    const std::string why = cluster ? WhyImpossibleOn(*cluster, fault) : WhyImpossible(fault);
+    if (!why.empty()) impossible[name] = why;
+  }
+  if (cluster) cluster->Close();
+  return impossible;
+}
+
+}  // namespace
+
+void SeparateSearchWords(SuiteTest* test) {
+  const std::vector<std::string> words = std::exchange(test->words, {});
+  for (size_t i = 0; i < words.size(); ++i) {
+    const std::string option = words[i].substr(0, words[i].find('='));
+    if (words[i] == "--favour-new") {
+      test->search_words.emplace_back(option, "");
+    } else if (option != "--avoid" && option != "--survives") {
+      test->words.push_back(words[i]);
+    } else if (option != words[i]) {
+      test->search_words.emplace_back(option, words[i].substr(option.size() + 1));
+    } else if (++i < words.size()) {
+      test->search_words.emplace_back(option, words[i]);
+    } else {
+      throw UsageError(option + " needs a list of faults");
+    }
+  }
+}
+
+void AddSearches(const SuiteArguments& arguments, Suite* suite) {
+  for (SuiteTest& test : suite->tests) {
+    if (test.explore == 0) continue;
+    ExploreSetup setup = SetupOfRow(test, *suite, arguments.store);
+    const SearchSpace space(setup);
+    const TestOptions& options = space.base().options;
+    if (IsPiped(options.target) || IsPiped(options.schedule) || IsPiped(options.cluster)) {
+      throw UsageError("a search makes many runs, so it cannot read its files from a pipe");
+    }
+    Plan widest = space.base();
+    widest.options.nemesis.clear();
+    for (const auto& fault : space.Values("fault")) widest.options.nemesis.push_back(fault.first);
+    widest.options.time_limit = static_cast<int64_t>(test.explore * 1e9);
+    if (const Weighted& clients = space.Values("concurrency"); !clients.empty()) {
+      widest.options.concurrency = std::stoi(clients.back().first);
+    }
+    if (!test.alone) {
+      widest.options.concurrency *= arguments.jobs;
+      widest.options.rate *= arguments.jobs;
+    }
+    widest.options.scope = "cleave_DATE_ID";  // Each run has another one.
+    if (const auto actions = ActionsOf(widest); !arguments.list && !actions.empty()) {
+      RequireConsent(actions, arguments.yes || options.yes);
+      test.agreed = true;
+    }
+    if (!arguments.list) setup.impossible = AskMachines(widest);
+    test.search = MakeExplorer(std::move(setup));
+  }
+}
+
+}  // namespace cleave

@@ -1,0 +1,16 @@
+// Gives the rows that explore their search.
+#pragma once
+
+#include "harness/cli/suite_run.h"
+#include "harness/suite/suite.h"
+
+namespace cleave {
+
+/// Moves the options that `cleave test` does not know from the row's words to its `search_words`.
+void SeparateSearchWords(SuiteTest* test);
+
+/// Follows CheckSuiteRows. Unless the suite is only listed, it asks for consent, and then asks the
+/// machines which faults they can inject. Throws UsageError.
+void AddSearches(const SuiteArguments& arguments, Suite* suite);
+
+}  // namespace cleave

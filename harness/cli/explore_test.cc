@@ -1,0 +1,192 @@
+// Tests which runs a search chooses, and whole searches with very light runs.
+#include <gmock/gmock.h>
+
+#include "harness/base/words.h"
+#include "harness/cli/program_test.h"
+#include "harness/cli/suite_rows.h"
+#include "harness/cluster/machine_test.h"
+#include "harness/explore/explorer.h"
+#include "harness/explore/observe.h"
+#include "harness/suite/night_directory.h"
+#include "harness/suite/run_files.h"
+
+namespace cleave {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+
+class Exploring : public testing::Test {
+ protected:
+  std::shared_ptr<RunSearch> Search(const std::string& words) {
+    setup_.words = Alternatives(words, ' ');
+    setup_.memory = top_ / "memory.json";
+    setup_.plan = PlanOfRow;
+    auto search = MakeExplorer(setup_);
+    remembered_ = search->Begin({}, {});
+    return search;
+  }
+  /// The words of so many runs. Each has passed the planner of `cleave test`.
+  std::string Trials(const std::string& words, uint64_t runs) {
+    const auto search = Search(words);
+    std::string all;
+    for (uint64_t seed = 0; seed < runs; ++seed)
+      all += Join(search->Next(seed, 1000).value().words, " ") + "\n";
+    return all;
+  }
+  std::string Cleave(const std::string& arguments, int exit_code) {
+    const ProgramResult result =
+        RunShell("cd '" + (top_ / ".").string() + "' && timeout 200 " + kProgram + " " + arguments);
+    EXPECT_EQ(result.exit_code, exit_code) << arguments << "\n" << result.output;
+    return result.output;
+  }
+  TemporaryDirectory top_;
+  ExploreSetup setup_;
+  size_t remembered_ = 0;
+};
+
+TEST_F(Exploring, TwentyRunsTryEverySequenceAndTheBroadWorkloads) {
+  const std::string words = Trials("raft", 20);
+  for (const FaultSequence& sequence : FaultSequences())
+    EXPECT_THAT(words, HasSubstr(sequence.name));
+  for (const char* text : {"d append", "d set", "d register", "--nodes 3", "--nodes 5",
+                           "--datagrams", "--nemesis-overlap"}) {
+    EXPECT_THAT(words, HasSubstr(text));
+  }
+}
+
+TEST_F(Exploring, GivenOptionsStayFixed) {
+  const std::string words =
+      Trials("raft --nodes=3 --rate 50 --nemesis pause --time-limit 9s --datagrams", 12);
+  EXPECT_THAT(words, HasSubstr("long-pause"));
+  for (const char* text :
+       {"--nodes", "--rate", "--nemesis ", "--time-limit", "--rounds", "--datagrams", "crash"}) {
+    EXPECT_THAT(words, Not(HasSubstr(text)));
+  }
+}
+
+TEST_F(Exploring, ItStaysWithinWhatTheStoreMustSurviveAndTheMachineCanDo) {
+  setup_.avoid = {"clock", "kill:all", "lock", "lock-fenced"};
+  setup_.survives = {"replace"};
+  setup_.impossible["hold"] = "no packet sockets";
+  const std::string words = Trials("etcd", 150);
+  EXPECT_THAT(words, HasSubstr("--nemesis replace:"));
+  for (const char* text : {"lock", "kill:all", "power-loss:all", "crash-all", "blackout", "hold",
+                           "damage", "lies", "strict", "undetected", "overlap any", ",replace"}) {
+    EXPECT_THAT(words, Not(HasSubstr(text)));
+  }
+}
+
+TEST_F(Exploring, TheNextNightKnowsTheFindingsTheLogLinesAndThePace) {
+  const auto first = Search("raft");
+  NightRun failed, slow;
+  failed.explored = first->Next(1, 1000).value();
+  failed.status = RunStatus::kFailed;
+  failed.causes = {"lost"};
+  slow.first.verdict = "valid";
+  slow.explored = {.news = {"log: old"}, .overhead = 40, .failover = 7};
+  first->Learn(&failed);
+  first->Learn(&slow);
+
+  const auto second = Search("raft");
+  EXPECT_EQ(remembered_, 2U);
+  EXPECT_EQ(second->Next(2, 1000).value().words, failed.explored.words);
+  std::vector<std::string> words = second->Next(3, 1000).value().words;
+  words.emplace_back("raft");
+  EXPECT_GT(PlanOfRow(words).options.nemesis_interval, 7 * kSecond);
+  EXPECT_FALSE(second->Next(4, 30));
+  slow.explored.news = {"log: old", "log: new"};
+  second->Learn(&slow);
+  EXPECT_THAT(slow.explored.news, testing::ElementsAre("log: new"));
+
+  setup_.avoid = {"network", "process", "disk"};
+  EXPECT_NE(Search("raft")->Next(2, 1000).value().words, failed.explored.words);
+}
+
+TEST_F(Exploring, ADamagedMemoryIsLeftAlone) {
+  top_.Write("memory.json", "{\"version\": 2}");
+  NightRun run;
+  Search("raft")->Learn(&run);
+  EXPECT_EQ(ReadFileEnd(top_ / "memory.json"), "{\"version\": 2}");
+}
+
+TEST_F(Exploring, LinesThatDifferInNumbersAndPathsHaveOneTemplate) {
+  EXPECT_EQ(LogTemplate("12:01:07.5 n2 leads term 7 (id=9fa3, /tmp/x)"), "leads term id");
+}
+
+TEST_F(Exploring, VacuousRunsMakeItUndecidedOnlyIfTheyAreTheMajority) {
+  Night night;
+  night.tests.push_back({"t", "", "", {}, 0, {0}, {.budget = 1, .finished = true}});
+  EXPECT_EQ(DigestNight(night).exit_code, 2);
+  for (uint64_t seed = 0; seed < 3; ++seed) {
+    NightRun& run = night.runs.emplace_back();
+    run.test = "t";
+    run.seed = seed;
+    run.status = seed == 0 ? RunStatus::kPassed : RunStatus::kUndecided;
+    run.causes = {run.first.verdict = seed == 0 ? "valid" : "vacuous"};
+    EXPECT_EQ(DigestNight(night).exit_code, seed < 2 ? 0 : 2);
+  }
+}
+
+TEST_F(Exploring, WrongWordsAreRefusedBeforeAnythingIsWritten) {
+  EXPECT_THAT(Cleave("explore raft --avoid clokc", 254), HasSubstr("'clock'?"));
+  EXPECT_THAT(Cleave("explore raft --survives damge", 254), HasSubstr("'damage'?"));
+  EXPECT_THAT(Cleave("explore raft --wrokload set", 254), HasSubstr("'--workload'?"));
+  EXPECT_THAT(Cleave("explore raft --bug x", 254), testing::StartsWith("cleave: unknown bug"));
+  Cleave("explore raft --budget 0", 254);
+  Cleave("test raft --rounds 1 --nemesis kill", 254);
+  Cleave("test raft --sequences usual --nemesis kill,damage", 254);
+  EXPECT_FALSE(exists(top_ / "store"));
+}
+
+TEST(DefaultFaults, OnlyTheyComeInSequencesAndTheirCommandSaysSo) {
+  EXPECT_THAT(Join(PlanOfRow({"raft"}).options.command, " "), HasSubstr("--sequences usual"));
+  for (const char* other : {"--nemesis=kill", "--nemesis-interval=1s", "--calm=1s",
+                            "--time-limit=5s", "--sequences=none"}) {
+    const TestOptions options = PlanOfRow({"raft", other}).options;
+    EXPECT_TRUE(options.sequences.empty() && !options.keep_asking) << other;
+  }
+}
+
+class ExploringEndToEnd : public Exploring {
+ protected:
+  void SetUp() override {
+    if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
+  }
+};
+
+TEST_F(ExploringEndToEnd, TheDefaultFaultsCatchADeposedLeader) {
+  EXPECT_THAT(Cleave("test raft --bug stale-read --nodes 3 --rate 200 --time-limit 2m", 1),
+              HasSubstr("stale"));
+}
+
+TEST_F(ExploringEndToEnd, ShardsFindABugResumeAndMerge) {
+  const std::string search =
+      "explore raft --bug log-not-persisted --nodes 1 --workload set --rate 200 --op-timeout 5s "
+      "--nemesis kill --no-online --first --seed 1 ";
+  for (const char* shard : {"--shard 1/2 --output a", "--shard 2/2 --output b"})
+    Cleave(search + shard, 1);
+  const size_t runs = ReadNight(top_ / "a").runs.size() + ReadNight(top_ / "b").runs.size();
+  EXPECT_THAT(Cleave(search + "--shard 1/2 --output a", 1), HasSubstr("resuming"));
+  EXPECT_THAT(Cleave("suite merge a b --output whole", 1), HasSubstr("1 of 1 faults"));
+  const Night whole = ReadNight(top_ / "whole");
+  EXPECT_EQ(whole.runs.size(), runs);
+  EXPECT_THAT(whole.problems, testing::IsEmpty());
+  EXPECT_THAT(whole.tests.at(0).command, HasSubstr("--no-online"));
+  EXPECT_TRUE(exists(top_ / "whole" / whole.runs.back().first.directory / "report.html"));
+  EXPECT_THAT(ReadFileEnd(top_ / "whole/index.html"), HasSubstr("it needs more nodes"));
+}
+
+TEST_F(ExploringEndToEnd, ARowOfASuiteExploresUntilItsCanarySings) {
+  top_.Write("night.json", R"({"tests": [
+    {"name": "canary", "explore": "3m", "expect": "invalid", "args": ["raft", "--nodes=1",
+     "--bug=lost-update-cas", "--workload=register", "--rate=0", "--nemesis=none"]},
+    {"name": "plain", "args": "raft --nodes 1 --nemesis none --op-timeout 20s --ops 100"}]})");
+  Cleave("suite night.json --output out", 0);
+  const Night night = ReadNight(top_ / "out");
+  EXPECT_EQ(night.runs.at(0).test, "plain");
+  EXPECT_EQ(night.runs.back().first.verdict, "invalid");
+}
+
+}  // namespace
+}  // namespace cleave

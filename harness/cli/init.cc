@@ -1,0 +1,114 @@
+// cleave init: copies the templates of targets/clients/template into a new folder.
+#include <algorithm>
+#include <cctype>
+#include <filesystem>
+#include <fstream>
+#include <iostream>
+#include <iterator>
+#include <map>
+
+#include "harness/base/environment.h"
+#include "harness/base/suggest.h"
+#include "harness/cli/commands.h"
+#include "targets/registry.h"
+
+namespace cleave {
+namespace {
+
+struct InitArguments {
+  std::string folder;
+  std::string language = "python";
+};
+
+void RequireStoreName(const std::string& name) {
+  const auto plain = [](unsigned char c) { return std::isalnum(c) != 0; };
+  const auto allowed = [&](char c) { return plain(c) || c == '.' || c == '_' || c == '-'; };
+  if (name.empty() || name.size() > 64 || !plain(name[0]) ||
+      !std::all_of(name.begin(), name.end(), allowed)) {
+    throw UsageError("'" + name + "' cannot name a store: use up to 64 letters, digits, '.', '_' " +
+                     "and '-', and begin with a letter or digit");
+  }
+  if (name == "suite" || name == "package" || name.ends_with(".schema")) {
+    throw UsageError(name + ".json has another meaning: choose another name");
+  }
+}
+
+std::string FilledTemplate(const std::string& name,
+                           const std::map<std::string, std::string>& words) {
+  const std::filesystem::path file = TargetsFolder() / "clients/template" / name;
+  std::ifstream in(file);
+  if (!in) throw std::runtime_error("cannot read " + file.string());
+  std::string text(std::istreambuf_iterator<char>(in), {});
+  for (const auto& [mark, word] : words) {
+    for (size_t at = 0; (at = text.find(mark, at)) != std::string::npos; at += word.size()) {
+      text.replace(at, mark.size(), word);
+    }
+  }
+  return text;
+}
+
+/// Writes nothing if one of the files exists.
+void WriteNewFiles(const std::filesystem::path& folder,
+                   const std::map<std::string, std::string>& files) {
+  if (exists(folder) && !is_directory(folder)) {
+    throw UsageError(folder.string() + " exists and is no folder: choose another name");
+  }
+  for (const auto& [name, text] : files) {
+    if (!exists(symlink_status(folder / name))) continue;
+    throw UsageError((folder / name).string() + " exists already, so nothing was written");
+  }
+  create_directories(folder);
+  for (const auto& [name, text] : files) {
+    std::ofstream out(folder / name);
+    out << text << std::flush;
+    if (!out) throw std::runtime_error("cannot write " + (folder / name).string());
+    std::cout << "wrote " << (folder / name).string() << "\n";
+  }
+}
+
+int InitStore(const InitArguments& arguments) {
+  std::filesystem::path folder = arguments.folder;
+  if (!folder.has_filename()) folder = folder.parent_path();
+  const std::string name = folder.filename();
+  RequireStoreName(name);
+  const bool python = arguments.language == "python";
+  const std::string client = python ? "client.py" : "client.js";
+  const std::map<std::string, std::string> words = {
+      {"@NAME@", name}, {"@CLIENT@", client}, {"@INTERPRETER@", python ? "python3" : "node"}};
+  std::map<std::string, std::string> files = {
+      {name + ".json", FilledTemplate("store.json", words)}};
+  for (const char* file : {client.c_str(), "suite.json", "server.py"}) {
+    files[file] = FilledTemplate(file, words);
+  }
+  // Copies, so that editors find them wherever the folder is checked out.
+  for (const std::string schema : {"description.schema.json", "suite.schema.json"}) {
+    files[schema] = FilledTemplate("../../schemas/" + schema, {});
+  }
+  // Otherwise a project around the folder could make the client an ES module.
+  if (!python) files["package.json"] = "{\"private\": true, \"type\": \"commonjs\"}\n";
+  WriteNewFiles(folder, files);
+  std::cout << "\nThese run at once, against the small store in server.py:\n  " << CleaveAsCalled()
+            << " test " << (folder / name).string() << ".json --time-limit 10s\n  "
+            << CleaveAsCalled() << " suite " << (folder / "suite.json").string()
+            << "\nThen put your server into \"start\", and your driver into " << client
+            << ": see docs/your-own-store.md.\n";
+  return 0;
+}
+
+}  // namespace
+
+void AddInit(CLI::App& app, Action* action) {
+  CLI::App* command =
+      app.add_subcommand("init", "Write a description, a client and a suite for your own store");
+  auto arguments = std::make_shared<InitArguments>();
+  command->add_option("name", arguments->folder, "the store's name, and the folder for its files")
+      ->required();
+  command->add_option("--language", arguments->language, "of the client")
+      ->check(CLI::IsMember({"python", "javascript"}))
+      ->capture_default_str();
+  command->footer("It never overwrites a file.\n\nExample:\n  cleave init mystore");
+  command->callback(
+      [action, arguments] { *action = [arguments] { return InitStore(*arguments); }; });
+}
+
+}  // namespace cleave

@@ -1,0 +1,57 @@
+// Starts each test of harness/remote/lab/lab_test.py in a lab of its own.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "harness/cli/program_test.h"
+
+namespace cleave {
+namespace {
+
+class LabEndToEnd : public testing::TestWithParam<std::string> {};
+
+TEST_P(LabEndToEnd, LeavesTheMachinesAsTheyWere) {
+  const std::string suite = testing::UnitTest::GetInstance()->current_test_suite()->name();
+  const char* nightly = std::getenv("CLEAVE_NIGHTLY");
+  if (suite.starts_with("Nightly") && (nightly == nullptr || std::string(nightly) != "1")) {
+    GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";
+  }
+  if (RunShell("(command -v apt-get && unshare --mount --net true)").exit_code != 0) {
+    GTEST_SKIP() << "the lab needs root and apt";
+  }
+  const std::string lab = std::filesystem::path(__FILE__).parent_path() / "../remote/lab";
+  const char* kind = GetParam().starts_with("Hosts") ? "ssh" : "podman";
+  const char* file =
+      GetParam().starts_with("HostsWithTargets") ? "targets_test.py " : "lab_test.py ";
+  const ProgramResult result = RunShell("cd \"" + lab + "\" && CLEAVE=" + kProgram + " ./lab.sh " +
+                                        kind + " python3 -B " + file + GetParam());
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+}
+
+std::string LabTestName(const testing::TestParamInfo<std::string>& test) {
+  std::string name = test.param;
+  std::ranges::replace(name, '.', '_');
+  return name;
+}
+
+INSTANTIATE_TEST_SUITE_P(Quick, LabEndToEnd,
+                         testing::Values("Hosts.test_started", "Hosts.test_heal",
+                                         "Hosts.test_refusals"),
+                         LabTestName);
+INSTANTIATE_TEST_SUITE_P(Nightly, LabEndToEnd,
+                         testing::Values("Hosts.test_running", "Hosts.test_verdicts",
+                                         "Hosts.test_stale_reads", "Hosts.test_abandoned",
+                                         "Hosts.test_guide", "Containers.test_faults",
+                                         "Containers.test_restart", "Containers.test_abandoned",
+                                         "Containers.test_unit", "Containers.test_guide"),
+                         LabTestName);
+INSTANTIATE_TEST_SUITE_P(
+    NightlyTargets, LabEndToEnd,
+    testing::Values("HostsWithTargets.test_raft", "HostsWithTargets.test_etcd",
+                    "HostsWithTargets.test_redis", "HostsWithTargets.test_postgres",
+                    "HostsWithTargets.test_mariadb", "HostsWithTargets.test_galera",
+                    "HostsWithTargets.test_described", "HostsWithTargets.test_migrations"),
+    LabTestName);
+
+}  // namespace
+}  // namespace cleave

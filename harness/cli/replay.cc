@@ -1,0 +1,90 @@
+// cleave replay: repeats a run with its faults by role, and counts how often it fails.
+#include <iostream>
+
+#include "harness/base/words.h"
+#include "harness/cli/commands.h"
+#include "harness/cli/rerun.h"
+#include "harness/cli/suite_console.h"
+#include "harness/controller/run_plan.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+using ReplayEnds = std::map<TrialEnd, size_t>;
+
+std::string ReplayResult(const RunAttempt& attempt) {
+  std::set<std::string> names;
+  for (const SeenAnomaly& seen : attempt.anomalies) names.insert(seen.name);
+  if (!names.empty()) return "invalid (" + Join({names.begin(), names.end()}) + ")";
+  if (attempt.verdict == "valid") return "valid";
+  if (attempt.verdict.empty() && attempt.error.empty()) return "not judged";
+  return (attempt.error.empty() ? attempt.verdict : attempt.error) + " (" +
+         Shorten(WhatHappened(attempt.reason), 200) + ")";
+}
+
+std::string ReplayEnding(ReplayEnds ends, size_t done, size_t planned) {
+  std::string text = "failed " + Grouped(ends[TrialEnd::kFailed]) + " of " + Grouped(done);
+  const auto add = [&text](size_t count, const char* what) {
+    if (count > 0) text += "; " + Grouped(count) + " " + what;
+  };
+  add(ends[TrialEnd::kOther], "more showed only other anomalies");
+  add(ends[TrialEnd::kUndecided], "undecided");
+  add(ends[TrialEnd::kError], "ended by an error");
+  add(planned - done,
+      SuiteConsole::Interrupted() ? "left out after the interruption" : "did not fit the budget");
+  return text + "\n";
+}
+
+int ReplayRun(const RerunArguments& arguments) {
+  Original original = ReadOriginal(arguments.run, "");
+  Rerun rerun = PrepareRerun("replay", arguments, &original);
+  const NightDirectory directory(rerun.output);
+  NightOptions unused;
+  SuiteConsole console(true, &unused);
+  const auto say = [&](const std::string& line) {
+    if (!arguments.quiet) console.Print(Printable(line) + "\n");
+  };
+  ReplayEnds ends;
+  std::string example;
+  rerun.trials.keep_all = true;
+  rerun.trials.on_result = [&](TrialEnd end, const RunAttempt& attempt) {
+    ++ends[end];
+    if (end == TrialEnd::kFailed) example = rerun.output / attempt.directory / "report.html";
+    say("  " + attempt.directory + ": " + ReplayResult(attempt));
+  };
+  ChildTrials trials(rerun.trials, directory);
+  trials.Publish(original.replay);
+  say("The run was " + ReplayResult(original.result) + ". Replaying it " +
+      CountOf(arguments.runs, "time") + ": " + SizeInWords(original.replay) + ".");
+  MeasureFresh(original.replay, trials, rerun.limits);
+  console.Print(ReplayEnding(ends, trials.runs(), arguments.runs) +
+                "  runs: " + rerun.output.string() + "\n");
+  if (!example.empty()) console.Print("  report: " + example + "\n");
+  if (example.empty() && trials.runs() > 0 && !original.result.anomalies.empty()) {
+    say("  A rare failure may still be there: `cleave shrink` tries harder to bring it back.");
+  }
+  if (ends[TrialEnd::kFailed] + ends[TrialEnd::kOther] > 0) return SuiteConsole::Finish(1);
+  if (ends[TrialEnd::kError] > 0) return SuiteConsole::Finish(kEnvironment);
+  return SuiteConsole::Finish(ends[TrialEnd::kValid] == arguments.runs ? 0 : 2);
+}
+
+}  // namespace
+
+void AddReplay(CLI::App& app, Action* action) {
+  CLI::App* command =
+      app.add_subcommand("replay", "Repeat a run with its faults by role, and count the failures");
+  auto arguments = std::make_shared<RerunArguments>();
+  AddRerunOptions(command, arguments.get());
+  command->footer(
+      R"(Exit: 0 all valid, 1 one was invalid, 2 undecided or incomplete, 130 interrupted by Ctrl-C,
+254 bad usage, 255 the environment failed.
+
+Examples:
+  cleave replay store/latest
+  cleave replay store/latest --runs 30 -- --bin /opt/fixed/bin)");
+  command->callback(
+      [action, arguments] { *action = [arguments] { return ReplayRun(*arguments); }; });
+}
+
+}  // namespace cleave

@@ -1,0 +1,130 @@
+// See rerun.h.
+#include "harness/cli/rerun.h"
+
+#include <sys/mman.h>
+
+#include <iostream>
+#include <thread>
+
+#include "harness/base/consent.h"
+#include "harness/base/duration.h"
+#include "harness/base/piped.h"
+#include "harness/base/suggest.h"
+#include "harness/base/write_file.h"
+#include "harness/cli/suite_console.h"
+#include "harness/cli/suite_rows.h"
+#include "harness/controller/run_plan.h"
+#include "harness/shrink/test_words.h"
+#include "reports/facts.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+void RequireOutsideOf(const fs::path& run, const fs::path& output) {
+  const fs::path full = fs::weakly_canonical(fs::absolute(output));
+  if (*full.lexically_relative(run).begin() == "..") return;
+  throw UsageError(output.string() +
+                   " lies in the run, which stays as it is: choose another --output");
+}
+
+/// Plans the replay, with its schedule in memory.
+Plan PlanOfOriginal(const Original& original, Redactor* redact) {
+  const std::string& target = original.words[0];
+  if (IsPiped(target) || (target.ends_with(".json") && !fs::exists(target))) {
+    throw UsageError("the run's description " + target +
+                     " is gone. Name it at the end: -- --target FILE");
+  }
+  const ScopedFd schedule(Checked(memfd_create("schedule", MFD_CLOEXEC), "memfd_create"));
+  const std::string file = "/dev/fd/" + std::to_string(schedule.get());
+  WriteFile(file, ScheduleText(original.replay));
+  Suite suite;
+  SuiteTest& test = suite.tests.emplace_back();
+  test.words = TestWords(original.words, original.replay, file);
+  test.words.emplace_back("--yes");  // nothing runs yet
+  try {
+    CheckSuiteRows(&suite);
+  } catch (const UsageError& error) {
+    const std::string text = error.what();
+    throw UsageError("cannot repeat the run" + text.substr(text.find("': ") + 1));
+  }
+  *redact = suite.redact;
+  return PlanOfRow(test.words);
+}
+
+/// Runs mostly wait, so there may be more than cores.
+size_t RerunJobs(const RerunArguments& arguments, bool shared) {
+  if (shared && arguments.jobs > 1) {
+    std::cerr << "cleave: note: one job, because the runs share their machines\n";
+  }
+  if (shared) return 1;
+  if (arguments.jobs > 0) return arguments.jobs;
+  return std::thread::hardware_concurrency() > 1 ? 4 : 2;
+}
+
+}  // namespace
+
+void AddRerunOptions(CLI::App* command, RerunArguments* a) {
+  command->add_option("run", a->run, "a run directory; it stays as it is")->required();
+  command->add_option("changes", a->changes,
+                      "after --: options of `cleave test` that replace the run's, such as --bin, "
+                      "--set or --target; an empty value removes one");
+  command->add_option("--runs", a->runs, "fresh runs that measure the failure rate")
+      ->check(CLI::Range(1, 100'000))
+      ->capture_default_str();
+  command->add_option("--budget", a->budget, "end after this time")
+      ->type_name("TIME")
+      ->capture_default_str();
+  command
+      ->add_option("-j,--jobs", a->jobs,
+                   "runs at once (default: 4; always 1 with --connect or --cluster)")
+      ->check(CLI::Range(1, 256));
+  command
+      ->add_option(
+          "--output", a->output,
+          "a new or empty directory (default: store/" + command->get_name() + "/<UTC time>)")
+      ->type_name("DIR");
+  command->add_flag("--yes,-y", a->yes,
+                    "do not ask before touching other machines or a running store");
+  command->add_flag("--quiet", a->quiet, "print only the result");
+  command->add_option("--suite-pid", a->parent)->group("");
+}
+
+Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
+                   Original* original) {
+  if (arguments.parent != 0) DieWithSuite(arguments.parent);
+  Rerun rerun;
+  const int64_t budget = arguments.budget.empty() ? INT64_MAX : ParseDuration(arguments.budget);
+  if (budget == 0) throw UsageError("--budget must be more than 0");
+  const bool dated = arguments.output.empty();
+  rerun.output = dated ? "store/" + command : arguments.output;
+  RequireOutsideOf(original->directory, rerun.output);
+  if (!dated && fs::exists(rerun.output) &&
+      !(fs::is_directory(rerun.output) && fs::is_empty(rerun.output))) {
+    throw UsageError(arguments.output + " is not an empty directory: choose another --output");
+  }
+  original->words = ChangedWords(original->words, arguments.changes);
+  Plan plan = PlanOfOriginal(*original, &rerun.redact);
+  plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
+  const TestOptions& options = plan.options;
+  original->shared = options.running || !options.cluster.empty() || !options.fault_inject.empty();
+  if (original->shared) {
+    std::vector<std::string> actions = ActionsOf(plan);
+    actions.insert(actions.begin(),
+                   Printable(rerun.redact("test many times: " + CommandLine(original->words))));
+    RequireConsent(actions, arguments.yes);
+  }
+  rerun.limits = {RerunJobs(arguments, original->shared), static_cast<double>(budget) / 1e9,
+                  arguments.runs};
+  rerun.trials.words = original->words;
+  rerun.trials.wanted = original->result.anomalies;
+  rerun.trials.check = CheckSuiteRows;
+  rerun.trials.should_stop = SuiteConsole::Interrupted;
+  rerun.trials.consent = original->shared;
+  if (dated) rerun.output = MakeDatedDirectory(rerun.output);
+  return rerun;
+}
+
+}  // namespace cleave

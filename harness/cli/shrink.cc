@@ -1,0 +1,106 @@
+// cleave shrink: turns a failed run into a small schedule that fails often.
+#include <iostream>
+
+#include "harness/base/suggest.h"
+#include "harness/base/write_file.h"
+#include "harness/cli/commands.h"
+#include "harness/cli/rerun.h"
+#include "harness/cli/suite_console.h"
+#include "harness/shrink/outcome.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+int NothingToShrink(const std::string& run, const std::string& verdict) {
+  if (verdict.empty()) {
+    throw UsageError(run + " has no verdict. Judge it first: cleave check " + run);
+  }
+  std::cout << "The run is " << Printable(verdict) << ": it has no anomaly to shrink.\n";
+  return verdict == "valid" ? 0 : 2;
+}
+
+/// Prints each step, and a sign of life when there has been none for a while.
+void ShowShrinking(const Original& original, const std::string& budget, Rerun* rerun) {
+  constexpr double kSilence = 30;
+  std::cerr << "Shrinking " << Printable(original.result.anomalies[0].name) << " for up to "
+            << budget << ", from " << SizeInWords(original.as_run) << ".\n";
+  const auto silent = std::make_shared<Stopwatch>();
+  const auto say = [silent, age = Stopwatch()](const std::string& text) {
+    std::cerr << std::setw(6) << static_cast<int64_t>(age.seconds()) << " s  " << text << "\n";
+    *silent = Stopwatch();
+  };
+  rerun->limits.on_step = [say](const ShrinkStep& step) {
+    say(step.scenario.change + ": " + SizeInWords(step.scenario) + "; failed " +
+        std::to_string(step.tally.failed) + " of " + std::to_string(step.tally.runs));
+  };
+  rerun->trials.on_result = [say, silent, all = FailureTally()](TrialEnd end,
+                                                                const RunAttempt&) mutable {
+    ++all.runs;
+    all.failed += end == TrialEnd::kFailed;
+    if (silent->seconds() < kSilence) return;
+    say(CountOf(all.runs, "run") + " so far, " + std::to_string(all.failed) + " with the anomaly");
+  };
+}
+
+void WriteShrinkFiles(const Json& result, const std::filesystem::path& directory) {
+  ReplaceFile(directory / "shrink.json", DumpJson(result, 2) + "\n");
+  if (!result.contains("row")) return;
+  ReplaceFile(directory / "suite.json",
+              "{\"version\": 1, \"tests\": [\n  " + DumpJson(result["row"]) + "\n]}\n");
+  ReplaceFile(directory / "report.html", ShrinkPage(result, directory));
+}
+
+int ShrinkRun(const RerunArguments& arguments) {
+  Original original = ReadOriginal(arguments.run, arguments.anomaly);
+  if (original.result.anomalies.empty()) {
+    return NothingToShrink(arguments.run, original.result.verdict);
+  }
+  Rerun rerun = PrepareRerun("shrink", arguments, &original);
+  rerun.trials.wanted.resize(1);
+  const NightDirectory directory(rerun.output);
+  NightOptions unused;
+  SuiteConsole console(true, &unused);
+  if (!arguments.quiet) ShowShrinking(original, arguments.budget, &rerun);
+  ChildTrials trials(rerun.trials, directory);
+  ShrinkOutcome outcome{original, directory.path(), rerun.redact,
+                        Shrink(original, trials, rerun.limits)};
+  std::optional<Scenario> smallest;
+  if (!outcome.trail.steps.empty()) {
+    smallest = outcome.trail.steps.back().scenario;
+    trials.Publish(*smallest);
+    outcome.fresh = MeasureFresh(*smallest, trials, rerun.limits);
+    outcome.trail.out_of_budget |= std::cmp_less(outcome.fresh.runs, arguments.runs);
+  }
+  trials.KeepOnly(smallest);
+  outcome.runs = trials.runs();
+  outcome.interrupted = SuiteConsole::Interrupted();
+  outcome.others = trials.others();
+  const Json result = ShrinkJson(outcome);
+  console.Print(ShrinkText(result, rerun.output));
+  WriteShrinkFiles(result, directory.path());
+  return SuiteConsole::Finish(smallest ? 1 : 2);
+}
+
+}  // namespace
+
+void AddShrink(CLI::App& app, Action* action) {
+  CLI::App* command =
+      app.add_subcommand("shrink", "Turn a failed run into a small schedule that fails often");
+  auto arguments = std::make_shared<RerunArguments>();
+  arguments->budget = "10m";
+  AddRerunOptions(command, arguments.get());
+  command->add_option("--anomaly", arguments->anomaly, "the one to keep (default: the run's first)")
+      ->type_name("NAME");
+  command->footer(
+      R"(Writes schedule.json, suite.json, shrink.json and report.html, also after Ctrl-C.
+Exit: 0 the run is valid, 1 its failure came back, 2 it did not, 130 interrupted by Ctrl-C,
+254 bad usage, 255 the environment failed.
+
+Example:
+  cleave shrink store/latest --budget 5m --output small)");
+  command->callback(
+      [action, arguments] { *action = [arguments] { return ShrinkRun(*arguments); }; });
+}
+
+}  // namespace cleave

@@ -1,0 +1,149 @@
+// See connect_plan.h.
+#include "harness/controller/connect_plan.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <iomanip>
+#include <sstream>
+
+#include "harness/base/scoped_fd.h"
+#include "harness/base/suggest.h"
+#include "harness/history/requested_fault.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/run_directory.h"
+#include "harness/run/secrets.h"
+#include "harness/run/store_url.h"
+#include "nemesis/registry.h"
+#include "targets/registry.h"
+#include "targets/user/placeholders.h"
+
+namespace cleave {
+namespace {
+
+/// It does not come from the seed, because two runs with one seed must not meet. The date tells the
+/// age of what a crashed machine has left.
+std::string NewScope() {
+  uint64_t number = 0;
+  Checked(getentropy(&number, sizeof number), "getentropy");
+  std::string date = UtcText(std::chrono::system_clock::now()).substr(0, 10);
+  std::erase(date, '-');
+  std::ostringstream name;
+  name << "cleave_" << date << "_" << std::hex << std::setfill('0') << std::setw(12)
+       << (number >> 16);
+  return name.str();
+}
+
+void RequireUrls(const TargetInfo& target, const TestOptions& options) {
+  const std::vector<StoreUrl> urls = ParseStoreUrls(options.connect);
+  const std::vector<std::string>& schemes = target.connect.schemes;
+  for (const StoreUrl& url : urls) {
+    AddSecretsOfUrl(url);
+    if (url.scheme.empty() || schemes.empty() || std::ranges::count(schemes, url.scheme) > 0) {
+      continue;
+    }
+    throw UsageError("--connect: a URL of " + target.name + " begins with " +
+                     Join(schemes, ":// or ") + "://, not with " + url.scheme + "://");
+  }
+  if (std::ssize(urls) == options.nodes) return;
+  throw UsageError("--connect must name one server for each node, and names " +
+                   std::to_string(urls.size()) + " for " + std::to_string(options.nodes));
+}
+
+void RequireClientSideFaults(const TestOptions& options) {
+  std::vector<std::string> possible;
+  for (const FaultInfo& fault : Faults()) {
+    if (WorksOnController(fault)) possible.push_back(fault.name);
+  }
+  for (const std::string& word : options.nemesis) {
+    const FaultInfo* fault = FindFault(RequestedFault(word).fault);
+    if (fault == nullptr || WorksOnController(*fault)) continue;
+    throw UsageError("the fault " + fault->name +
+                     " is impossible with --connect, because it needs the store's machines "
+                     "(--cluster)\n  possible: " +
+                     Join(possible));
+  }
+  if (options.capture) {
+    throw UsageError("--capture is impossible with --connect, because it needs the nodes' network");
+  }
+}
+
+std::string ServersOf(const TestOptions& options) {
+  if (options.connect.empty()) return "the store on these machines";
+  std::vector<std::string> servers;
+  for (StoreUrl url : ParseStoreUrls(options.connect)) {
+    // These parameters lead to another server than the host.
+    std::erase_if(url.parameters, [](const auto& parameter) {
+      const std::string& name = parameter.first;
+      return !name.starts_with("host") && name != "port" && name != "service" && name != "socket";
+    });
+    const bool unnamed = url.host.empty() && url.parameters.empty() && OnlyConnects(options);
+    servers.push_back(url.PublicText() + (unnamed ? " (the default host of your driver)" : ""));
+  }
+  return Join(servers);
+}
+
+}  // namespace
+
+void PlanRunningStore(Plan* plan) {
+  const TargetInfo& target = *plan->target;
+  TestOptions& options = plan->options;
+  options.running = options.running || OnlyConnects(options);
+  if (!options.running) {
+    if (!target.connect.only) return;
+    throw UsageError((target.file.empty() ? "target " + target.name + " starts no server"
+                                          : target.file.string() + ": \"start\" is missing") +
+                     ", so it needs --connect URL");
+  }
+  if (!target.connect.make) {
+    throw UsageError("target " + target.name +
+                     " only tests servers that Cleave starts; docs/connect.md lists the others");
+  }
+  for (const auto& [flag, value] : options.target_flags) {
+    if (std::ranges::count(target.connect.flags, flag) > 0) continue;
+    throw UsageError((IsSetting(target, flag) ? "--set " : "--") + flag +
+                     " configures a server that Cleave starts, and this store is running already");
+  }
+  if (!options.connect.empty()) RequireUrls(target, options);
+  if (OnlyConnects(options)) RequireClientSideFaults(options);
+  options.scope = NewScope();
+  if (!target.connect.why_not) return;
+  const std::string why = target.connect.why_not(RunningTargetOptions(*plan));
+  if (!why.empty()) throw UsageError(why);
+}
+
+TargetOptions RunningTargetOptions(const Plan& plan) {
+  TargetOptions options;
+  options.flags = plan.options.target_flags;
+  options.seed = plan.options.seed;
+  options.interface = WorkloadOf(plan).interface;
+  options.scope = plan.options.scope;
+  if (plan.options.connect.empty()) return options;
+  for (const StoreUrl& url : ParseStoreUrls(plan.options.connect)) {
+    options.urls.push_back(url.Text());
+  }
+  return options;
+}
+
+std::vector<std::string> ConnectActions(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  if (!options.running) return {};
+  std::ostringstream load;
+  load << "connect " << options.concurrency << " clients to " << ServersOf(options) << " for ";
+  if (options.time_limit > 0) load << Duration(options.time_limit);
+  if (options.time_limit == 0) load << options.ops << " operations";
+  if (options.rate > 0) load << ", at up to " << options.rate << " operations a second";
+  if (options.rate == 0) load << ", as fast as the store answers";
+  const Placeholders scope = {{"scope", options.scope}};
+  std::vector<std::string> actions = {load.str(), Fill(plan.target->connect.writes, scope)};
+  if (!OnlyConnects(options)) return actions;
+  std::vector<std::string> faults = options.nemesis;
+  if (faults.empty()) actions.emplace_back("inject no faults");
+  if (std::erase(faults, "command") > 0) {
+    actions.push_back("run your command as a fault: " + Redact(options.fault_inject));
+  }
+  if (!faults.empty()) actions.push_back("disturb its own clients' connections: " + Join(faults));
+  return actions;
+}
+
+}  // namespace cleave

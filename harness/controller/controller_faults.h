@@ -1,0 +1,22 @@
+// Sets up the faults that work on the controller alone, with any cluster: those between clients
+// and the store, and the user's commands.
+#pragma once
+
+#include <memory>
+
+#include "harness/run/fault.h"
+#include "harness/run/test.h"
+#include "nemesis/command/command_guard.h"
+
+namespace cleave {
+
+/// Throws UsageError unless the fault `command` has its three commands. Notes their secrets.
+void RequireFaultCommands(const TestOptions& options);
+
+/// nullptr if the run has no fault `command`.
+std::unique_ptr<CommandGuard> GuardFaultCommands(const TestOptions& options);
+
+/// Leads the clients of `setup` through a relay, if one of its faults needs that.
+void RelayClients(asio::io_context& io, TestSetup* setup, FaultContext* context);
+
+}  // namespace cleave

@@ -1,0 +1,28 @@
+// Connects the sequences of faults to the options and the store of a run.
+#pragma once
+
+#include "harness/run/test.h"
+
+namespace cleave {
+
+/// Leaves out of the default faults what the target need not survive.
+void LeaveOutAvoided(const TargetInfo& target, TestOptions* options);
+
+/// The faults of --sequences, for a run that has no --nemesis.
+std::vector<std::string> FaultsOfSequences(const TargetInfo& target, const TestOptions& options);
+
+/// Throws UsageError if a word of `avoid` is no fault, package or sequence.
+void RequireAvoidable(const std::vector<std::string>& avoid);
+
+/// Throws UsageError if the sequences cannot be played with the other options. Clears them if the
+/// run has a schedule, or no fault that a usual sequence could use.
+void PlanSequences(const TargetInfo& target, TestOptions* options);
+
+/// Replaces the setup's faults and its observer, if its options have sequences that can be played.
+void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& info,
+                    TestSetup* setup);
+
+/// Gives the setup its spare clients, if options and workload allow them.
+void SetUpSpareClients(TestSetup* setup);
+
+}  // namespace cleave

@@ -1,0 +1,163 @@
+// See remote_plan.h.
+#include "harness/controller/remote_plan.h"
+
+#include <algorithm>
+#include <iostream>
+
+#include "harness/base/suggest.h"
+#include "harness/controller/repeat_command.h"
+#include "harness/history/requested_fault.h"
+#include "nemesis/registry.h"
+
+namespace cleave {
+namespace {
+
+/// Returns why the run is impossible, or "".
+std::string KeepPossibleFaults(const std::function<std::string(const FaultInfo&)>& why_not,
+                               TestOptions* options) {
+  const std::vector<std::string> named = FaultsByName(*options);
+  std::map<std::string, std::vector<std::string>> left_out;  // by the reason
+  std::vector<std::string> kept;
+  for (const std::string& word : options->nemesis) {
+    const FaultInfo* fault = FindFault(RequestedFault(word).fault);
+    const std::string why = fault != nullptr ? why_not(*fault) : "";
+    if (!why.empty() && std::ranges::count(named, word) > 0) {
+      return "the fault " + word + " is impossible on this cluster: " + why;
+    }
+    (why.empty() ? kept : left_out[why]).push_back(word);
+  }
+  for (const auto& [why, faults] : left_out) {
+    if (kept.empty()) return "none of the faults is possible on this cluster: " + why;
+    options->warnings.push_back(Join(faults) + (faults.size() > 1 ? " are" : " is") +
+                                " left out: " + why);
+  }
+  options->nemesis = kept;
+  return "";
+}
+
+std::string AgentAction(const Machine& machine) {
+  std::string text = "run its agent on " + machine.Title();
+  if (!machine.container.empty()) {
+    text += " as root, with all privileges";
+  } else if (machine.sudo.value_or(machine.agent.empty())) {
+    text += machine.sudo ? " with sudo" : " with sudo if that is allowed";
+  }
+  return text + ", in a temporary folder in " + machine.directory;
+}
+
+}  // namespace
+
+const ClusterFile& ClusterFileAt(const std::filesystem::path& path) {
+  static std::map<std::filesystem::path, ClusterFile> files;
+  const std::filesystem::path key = absolute(path);
+  if (!files.contains(key)) files[key] = ReadClusterFile(path);
+  return files[key];
+}
+
+ClusterFile FirstMachines(const std::filesystem::path& path, int nodes) {
+  ClusterFile file = ClusterFileAt(path);
+  if (nodes > std::ssize(file.machines)) {
+    throw UsageError("this needs " + std::to_string(nodes) + " nodes, and " + path.string() +
+                     " names " + std::to_string(file.machines.size()));
+  }
+  file.machines.resize(nodes);
+  return file;
+}
+
+std::string WhyNotWhileRunning(const FaultInfo& fault) {
+  const std::string running = "the store is running already, and ";
+  if (fault.name == "damage" || fault.name == "replace") {
+    return running + "Cleave harms only data that it has made";
+  }
+  if (fault.name == "upgrade") return running + "Cleave does not choose its options";
+  if (fault.needs == "FUSE") return running + "only a server that Cleave starts gets a faulty disk";
+  return fault.strikes == Strikes::kClocks ? running + "Cleave never sets a machine's clock" : "";
+}
+
+void TakeClusterFile(TestOptions* options) {
+  if (options->cluster.empty()) return;
+  options->running = FirstMachines(options->cluster, options->nodes).running();
+  options->cluster = absolute(options->cluster);
+  if (options->capture) {
+    throw UsageError("--capture is for local clusters: elsewhere it would record others' traffic");
+  }
+  if (!options->running && !options->connect.empty()) {
+    throw UsageError("--connect with --cluster needs \"running\" in " + options->cluster.string());
+  }
+  if (!options->running) return;
+  const std::string why = KeepPossibleFaults(WhyNotWhileRunning, options);
+  if (!why.empty()) throw UsageError(why);
+}
+
+std::vector<std::string> ClusterActions(const ClusterFile& file, const std::string& server,
+                                        const std::vector<std::string>& faults) {
+  std::vector<std::string> actions;
+  std::ranges::transform(file.machines, std::back_inserter(actions), AgentAction);
+  if (!file.running() && !server.empty()) {
+    actions.push_back(
+        "start " + server + " there, with its data in that folder" +
+        (file.machines[0].private_network ? "" : " and its ports closed to other machines"));
+  }
+  if (faults.empty()) return actions;
+  actions.push_back((file.running() ? "strike the running " : "strike ") + server +
+                    " with: " + Join(faults));
+  if (std::ranges::any_of(faults, [](const std::string& word) {
+        return FindFault(RequestedFault(word).fault)->package == "network";
+      })) {
+    actions.emplace_back("disturb the traffic between these machines, that of other programs too");
+  }
+  return actions;
+}
+
+std::vector<std::string> ClusterActions(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  if (options.cluster.empty()) return {};
+  return ClusterActions(FirstMachines(options.cluster, options.nodes), plan.target->name,
+                        options.nemesis);
+}
+
+std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFile& file,
+                                          const std::vector<std::string>& faults) {
+  std::vector<std::string> needs;
+  for (const std::string& word : faults) {
+    const std::string& need = FindFault(RequestedFault(word).fault)->needs;
+    if (!file.running() && std::ranges::count(needs, need) == 0) needs.push_back(need);
+  }
+  return std::make_unique<RemoteCluster>(io, file, needs);
+}
+
+std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
+  const bool running = !cluster.machines().links.front()->machine().running.is_null();
+  std::string why = running ? WhyNotWhileRunning(fault) : "";
+  for (const std::string& mechanism : {fault.package, fault.needs, "fault " + fault.name}) {
+    if (why.empty()) why = cluster.WhyNot(mechanism);
+  }
+  return why;
+}
+
+std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan) {
+  TestOptions& options = plan->options;
+  if (options.cluster.empty()) return nullptr;
+  auto cluster = ConnectFor(io, FirstMachines(options.cluster, options.nodes), options.nemesis);
+  const size_t known = options.warnings.size();
+  const std::string why = KeepPossibleFaults(
+      [&](const FaultInfo& fault) { return WhyImpossibleOn(*cluster, fault); }, &options);
+  if (!why.empty()) {
+    cluster->Close();
+    throw std::runtime_error(why);
+  }
+  for (size_t i = known; i < options.warnings.size() && !plan->brief; ++i) {
+    std::cerr << "cleave: note: " << options.warnings[i] << "\n";
+  }
+  return cluster;
+}
+
+void WatchMachines(RemoteCluster& cluster, TestSetup* setup) {
+  setup->machines = cluster.machines().facts;
+  setup->lost = [&cluster] { return cluster.Lost(); };
+  setup->release = [&cluster](std::vector<std::string>* warnings) {
+    return CloseMachines(cluster.machines(), warnings);
+  };
+}
+
+}  // namespace cleave

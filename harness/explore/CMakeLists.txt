@@ -1,0 +1,1 @@
+cleave_library(cleave_explore cleave_pch_asio LINK cleave_controller cleave_suite)

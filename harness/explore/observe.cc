@@ -1,0 +1,107 @@
+// See observe.h.
+#include "harness/explore/observe.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <set>
+
+#include "harness/base/words.h"
+#include "harness/history/requested_fault.h"
+#include "harness/suite/run_files.h"
+#include "nemesis/sequence_player.h"
+#include "nemesis/sequences.h"
+#include "reports/html.h"
+#include "reports/run_figures.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::vector<std::string> LastLinesOf(const fs::path& log) {
+  constexpr uint64_t kMostBytes = uint64_t{256} << 10;
+  const std::string text = ReadFileEnd(log, kMostBytes);
+  return Alternatives(text.size() < kMostBytes ? text : text.substr(text.find('\n') + 1), '\n');
+}
+
+std::vector<std::string> TextsAfter(const std::string& mark,
+                                    const std::vector<std::string>& lines) {
+  std::vector<std::string> texts;
+  for (const std::string& line : lines) {
+    const size_t at = line.find(mark);
+    if (at != std::string::npos) texts.push_back(line.substr(at + mark.size()));
+  }
+  return texts;
+}
+
+void AddLogTemplates(const fs::path& directory, std::set<std::string>* signs) {
+  constexpr size_t kMostSigns = 1000;
+  std::error_code absent;
+  for (const auto& node : fs::directory_iterator(directory / "nodes", absent)) {
+    for (const auto& file : fs::directory_iterator(node, absent)) {
+      if (file.path().extension() != ".log") continue;
+      for (const std::string& line : LastLinesOf(file)) {
+        const std::string words = LogTemplate(line);
+        if (!words.empty() && signs->size() < kMostSigns) signs->insert("log: " + words);
+      }
+    }
+  }
+}
+
+const Json& DataOfChecker(const Json& results, std::string_view name) {
+  for (const Json& checker : ListAt(results, "checkers")) {
+    if (TextAt(checker, "checker") == name) return At(checker, "data");
+  }
+  return At(results, "data");
+}
+
+}  // namespace
+
+std::string LogTemplate(const std::string& line) {
+  constexpr size_t kMostWords = 10, kLongestWord = 30;
+  std::string plain = line;
+  std::ranges::replace_if(
+      plain, [](unsigned char c) { return std::isalnum(c) == 0 && c != '-' && c != '/'; }, ' ');
+  std::vector<std::string> words = Alternatives(plain, ' ');
+  std::erase_if(words, [](const std::string& word) {
+    return word.size() > kLongestWord || word.find_first_of("0123456789/") != std::string::npos;
+  });
+  words.resize(std::min(words.size(), kMostWords));
+  return Join(words, " ");
+}
+
+void ObserveRun(const fs::path& directory, ExploredRun* run) {
+  const Json results = TryParseJson(ReadFileEnd(directory / "results.json"));
+  const Json& availability = DataOfChecker(results, "availability");
+  const Json& total = At(DataOfChecker(results, "stats"), "total");
+  const std::vector<std::string> log = LastLinesOf(directory / "harness.log");
+  std::set<std::string> covered, signs;
+  for (const Json& fault : ListAt(availability, "faults")) {
+    if (At(fault, "effective") == true) covered.insert("fault=" + TextAt(fault, "fault"));
+  }
+  for (const std::string& name : TextsAfter(kPlayedSequence, log))
+    covered.insert("sequence=" + name);
+  for (const std::string& choice : run->chosen) {
+    if (choice.starts_with("fault=") || choice.starts_with("sequence=")) continue;
+    const std::string fault = RequestedFault(choice.substr(choice.find('=') + 1)).fault;
+    if (!choice.starts_with("shape=") || covered.contains("fault=" + fault)) covered.insert(choice);
+  }
+  if (CountAt(total, "ok") > 0) run->covered.assign(covered.begin(), covered.end());
+
+  std::vector<double> failovers;
+  for (const std::string& ms : TextsAfter(kFailoverTook, log)) {
+    failovers.push_back(std::strtod(ms.c_str(), nullptr) / 1000);
+  }
+  if (!failovers.empty()) {
+    run->failover = MedianOf(failovers);
+    signs.insert("failovers: " + std::to_string(failovers.size()));
+  }
+  const Json& asked = At(availability, "asked-ms");
+  if (asked.is_number()) run->overhead -= asked.get<double>() / 1000;
+  for (const auto& error : At(total, "errors").items())
+    signs.insert("error: " + Shorten(error.key(), 80));
+  AddLogTemplates(directory, &signs);
+  run->news.assign(signs.begin(), signs.end());
+}
+
+}  // namespace cleave

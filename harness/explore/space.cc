@@ -1,0 +1,193 @@
+// See space.h. The planner of `cleave test` decides what is possible.
+#include "harness/explore/space.h"
+
+#include <algorithm>
+
+#include "harness/base/suggest.h"
+#include "harness/controller/play_sequences.h"
+#include "harness/history/requested_fault.h"
+#include "nemesis/package.h"
+#include "nemesis/registry.h"
+#include "workloads/registry.h"
+
+namespace cleave {
+namespace {
+
+constexpr char kNeedNotSurvive[] = "the store need not survive it";
+
+/// "rate" of "--rate=5", and "quorum" of "--set quorum=2".
+std::set<std::string> OptionsAmong(const std::vector<std::string>& words) {
+  std::set<std::string> names;
+  for (const std::string& word : words) {
+    const size_t begin = word.starts_with("--set=") ? 6 : word.starts_with("--") ? 2 : 0;
+    if (word == "--set" || (begin == 0 && word.find('=') == std::string::npos)) continue;
+    names.insert((begin == 2 ? "" : "set ") + word.substr(begin, word.find('=', begin) - begin));
+  }
+  return names;
+}
+
+std::vector<std::string> Both(std::vector<std::string> first,
+                              const std::vector<std::string>& second) {
+  first.insert(first.end(), second.begin(), second.end());
+  return first;
+}
+
+}  // namespace
+
+SearchSpace::SearchSpace(ExploreSetup setup)
+    : setup_(std::move(setup)),
+      base_(setup_.plan(setup_.words)),
+      fixed_(OptionsAmong(setup_.words)) {
+  const TestOptions& options = base_.options;
+  limits_ = {options.nodes, {}, Both(base_.target->avoid, setup_.avoid)};
+  RequireAvoidable(limits_.avoid);
+  const bool own = options.cluster.empty() && !options.running;
+  if (own && !Fixed("schedule")) AddOption("nodes", {{"3", 6}, {"4", 1}, {"5", 6}});
+  if (!Values("nodes").empty()) limits_.nodes = std::stoi(Values("nodes")[0].first);
+  AddOption("rate", {{"30", 0.4}, {"300", 4}, {"1000", 8}});
+  if (!options.running) AddOption("rate", {{"3000", 1}});  // others may be using a running store
+  AddOption("concurrency", {{"5", 0.6}, {"10", 8}, {"20", 4}});
+  AddOption("op-timeout", {{"500ms", 4}, {"2s", 8}, {"10s", 0.5}});
+  AddWorkloads();
+  AddVariants();
+  AddFaults();
+  AddOrders();
+}
+
+std::string SearchSpace::Refusal(const std::vector<std::string>& words) const {
+  try {
+    setup_.plan(Both(setup_.words, words));
+    return "";
+  } catch (const UsageError& error) {
+    return error.what();
+  }
+}
+
+const Weighted& SearchSpace::Values(std::string_view dimension) const {
+  static const Weighted kNone;
+  const auto found = values_.find(std::string(dimension));
+  return found != values_.end() ? found->second : kNone;
+}
+
+void SearchSpace::Add(const std::string& dimension, const std::string& value, double weight,
+                      const std::string& why_not) {
+  items_[dimension + "=" + value] = why_not.substr(0, why_not.find('\n'));
+  if (why_not.empty()) values_[dimension].emplace_back(value, weight);
+}
+
+void SearchSpace::AddOption(const std::string& option, const Weighted& values) {
+  if (Fixed(option)) return;
+  for (const auto& [value, weight] : values) {
+    if (Refusal({"--" + option, value}).empty()) Add(option, value, weight);
+  }
+}
+
+void SearchSpace::AddWorkloads() {
+  // These see most kinds of anomaly. The others look for one each.
+  const std::map<std::string, double> broad = {
+      {"append", 14}, {"set", 10}, {"register", 10}, {"wr", 4}};
+  if (Fixed("workload")) return;
+  for (const WorkloadInfo& info : Workloads()) {
+    const bool offered = Offers(*base_.target, MakeWorkload(info, *base_.target, {}));
+    // A target that names its own workload knows where its difficulties lie.
+    const bool own = info.name == base_.options.workload && info.name != TargetInfo{}.workload;
+    const double weight = own ? 30 : broad.contains(info.name) ? broad.at(info.name) : 1;
+    Add("workload", info.name, weight,
+        !offered                              ? "the target does not offer it"
+        : IsAvoided(limits_.avoid, info.name) ? kNeedNotSurvive
+                                              : Refusal({"--workload", info.name}));
+  }
+}
+
+void SearchSpace::AddVariants() {
+  for (const std::string& variant : base_.target->variants) {
+    const std::vector<std::string> words = Alternatives(variant, ' ');
+    const auto fixed = [this](const std::string& option) { return Fixed(option); };
+    if (base_.options.running || std::ranges::any_of(OptionsAmong(words), fixed)) continue;
+    const std::string refusal = Refusal(words);
+    if (!refusal.empty())
+      throw UsageError(Join({"the target's variant", variant, "is wrong:", refusal}, " "));
+    Add("variant", variant, 1);
+  }
+  if (!Values("variant").empty()) Add("variant", "none", 1);
+}
+
+void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string>& survives) {
+  const bool usual =
+      (!fault.only_by_name && base_.target->faults) || std::ranges::count(survives, fault.name) > 0;
+  std::vector<std::string> shapes;
+  if (usual) shapes = ShapesLeft(fault.name, limits_);
+  const size_t usual_shapes = shapes.size();
+  for (const std::string& word : survives) {
+    const RequestedFault declared(word);
+    if (declared.fault != fault.name || !declared.shape || std::ranges::count(shapes, word) > 0)
+      continue;
+    if (!IsAvoided(limits_.avoid, fault.name, *declared.shape)) shapes.push_back(word);
+  }
+  std::string why_not;
+  if (usual || !shapes.empty()) {
+    why_not = setup_.impossible.contains(fault.name)
+                  ? setup_.impossible.at(fault.name)
+                  : Refusal({"--nemesis", shapes.empty() ? fault.name : shapes[0]});
+  }
+  if (why_not.empty() && shapes.empty()) why_not = kNeedNotSurvive;
+  // A declared shape is something that few stores claim, so it is tried soon.
+  constexpr double kDeclared = 8;
+  const bool common = fault.name == "partition" || fault.name == "kill" || fault.name == "pause";
+  Add("fault", fault.name, common || shapes.size() > usual_shapes ? 4 : 1, why_not);
+  if (!why_not.empty()) return;
+  if (usual) limits_.faults.push_back(fault.name);
+  for (size_t i = 0; i < shapes.size(); ++i)
+    Add("shape", shapes[i], i < usual_shapes ? 1 : kDeclared);
+}
+
+void SearchSpace::AddFaults() {
+  const std::vector<std::string> survives =
+      ExpandPackages(Both(base_.target->survives, setup_.survives), limits_.nodes);
+  constexpr int kEnoughForEveryShape = 5;
+  const auto roles = RolesOfNodes(base_.target->roles, base_.options.nodes);
+  const auto problem =
+      ValidateNemesis(survives, std::max(kEnoughForEveryShape, base_.options.nodes), roles);
+  if (problem) throw UsageError("in \"survives\": " + *problem);
+  if (!Fixed("nemesis") && !Fixed("schedule") && base_.options.rounds == 0 &&
+      !(Fixed("sequences") && !base_.options.sequences.empty())) {
+    for (const FaultInfo& fault : Faults()) AddFault(fault, survives);
+    return;
+  }
+  fixed_.insert("nemesis");
+  limits_.faults = base_.options.nemesis;
+  for (const std::string& word : limits_.faults) Add("fault", RequestedFault(word).fault, 1);
+}
+
+void SearchSpace::AddOrders() {
+  const bool given = Fixed("nemesis") && !base_.options.sequences.empty();
+  if (Fixed("schedule") || given || Values("fault").empty()) return;
+  Add("order", "random", 1);
+  AddOption("nemesis-overlap", {{"none", 1}, {"minority", 3}});
+  // Faults that overlap freely can add up to one that the store need not survive.
+  const bool careful = std::ranges::any_of(limits_.faults, [this](const std::string& word) {
+    const std::string fault = RequestedFault(word).fault;
+    return IsAvoided(limits_.avoid, fault, "all") ||
+           (Fixed("nemesis") && FindFault(fault)->only_by_name);
+  });
+  if (!careful) AddOption("nemesis-overlap", {{"any", 4}});
+  if (!Fixed("nemesis-interval")) {
+    for (const auto& [rhythm, weight] : Weighted{{"fast", 3}, {"usual", 8}, {"slow", 0.3}})
+      Add("rhythm", rhythm, weight);
+  }
+  std::string why_not;
+  for (const std::string option : {"sequences", "nemesis-overlap", "calm", "during"}) {
+    if (Fixed(option)) why_not = "--" + option + " asks for random faults";
+  }
+  if (why_not.empty() && Fixed("nemesis")) why_not = Refusal({"--sequences", "all"});
+  for (const FaultSequence& sequence : FaultSequences()) {
+    Add("sequence", sequence.name, sequence.weight,
+        !why_not.empty() || !FaultsFor(sequence, limits_).empty() ? why_not
+        : limits_.nodes < sequence.nodes                          ? "it needs more nodes"
+        : IsAvoided(limits_.avoid, sequence.name)                 ? kNeedNotSurvive
+                                                  : "it needs a fault that is left out");
+  }
+  if (!Values("sequence").empty()) Add("order", "sequences", 5);
+}
+
+}  // namespace cleave

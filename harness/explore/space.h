@@ -1,0 +1,67 @@
+// What an exploration may vary: all that the user has left open, that is possible, and that the
+// store must survive.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/controller/plan.h"
+#include "nemesis/sequences.h"
+
+namespace cleave {
+
+struct ExploreSetup {
+  std::vector<std::string> words;                 // of `cleave test`; they stay fixed
+  std::vector<std::string> survives, avoid;       // beside those of TargetInfo
+  std::map<std::string, std::string> impossible;  // faults, with the reason
+  std::filesystem::path memory;
+  bool favour_new = false;
+  /// The plan of `cleave test WORDS`. Throws UsageError.
+  std::function<Plan(const std::vector<std::string>& words)> plan;
+};
+
+/// Values, each with its share of the runs.
+using Weighted = std::vector<std::pair<std::string, double>>;
+
+class SearchSpace {
+ public:
+  /// Throws UsageError for wrong words, also in the target's declarations.
+  explicit SearchSpace(ExploreSetup setup);
+
+  const ExploreSetup& setup() const { return setup_; }
+  /// The plan of the fixed words alone.
+  const Plan& base() const { return base_; }
+  bool Fixed(const std::string& option) const { return fixed_.contains(option); }
+  /// Why `cleave test` refuses these further words; "" if it does not.
+  std::string Refusal(const std::vector<std::string>& words) const;
+
+  /// A dimension is an option of `cleave test`, or "order", "sequence", "fault", "shape",
+  /// "rhythm" or "variant". It has no values if it does not vary.
+  const Weighted& Values(std::string_view dimension) const;
+  /// For the fewest nodes.
+  const SequenceLimits& limits() const { return limits_; }
+  /// Each "DIMENSION=VALUE", with the reason if it is left out.
+  const std::map<std::string, std::string>& items() const { return items_; }
+
+ private:
+  void Add(const std::string& dimension, const std::string& value, double weight,
+           const std::string& why_not = "");
+  void AddOption(const std::string& option, const Weighted& values);
+  void AddWorkloads();
+  void AddVariants();
+  void AddFault(const FaultInfo& fault, const std::vector<std::string>& survives);
+  void AddFaults();
+  void AddOrders();
+
+  ExploreSetup setup_;
+  Plan base_;
+  std::set<std::string> fixed_;
+  SequenceLimits limits_;
+  std::map<std::string, Weighted> values_;
+  std::map<std::string, std::string> items_;
+};
+
+}  // namespace cleave

@@ -1,0 +1,185 @@
+// See adopted_node.h. Invariant: the journal knows of each signal before it is sent.
+#include "harness/remote/agent/adopted_node.h"
+
+#include <algorithm>
+
+#include "harness/base/environment.h"
+#include "harness/cluster/namespace_processes.h"
+#include "harness/cluster/processor_limit.h"
+#include "harness/remote/agent/log_follower.h"
+#include "harness/remote/agent/running_store.h"
+#include "harness/remote/agent/serve_node.h"
+
+namespace cleave {
+namespace {
+
+bool NamesProcesses(const Json& running) {
+  return running.contains("pid_file") || running.contains("unit") || running.contains("pid_1");
+}
+
+class AdoptedNode : public Node {
+ public:
+  AdoptedNode(Agent& agent, const Json& self, const Json& running)
+      : journal_(agent.journal()),
+        name_(self.value("name", "")),
+        address_(self.value("address", "")),
+        logs_(agent.folder() / "logs"),
+        visible_(NamesProcesses(running)),
+        store_(running) {
+    create_directory(logs_);
+    ChildOptions follow = {{}, MinimalEnvironment("/"), "/", -1, -1, -1};
+    if (running.contains("unit"))
+      follow.argv = {"journalctl", "-fn0", "-u", running.value("unit", "")};
+    if (running.contains("log")) follow.argv = {"tail", "-n0", "-F", running.value("log", "")};
+    if (!follow.argv.empty()) follower_.emplace(follow, logs_ / "store.log");
+  }
+
+  const std::string& name() const override { return name_; }
+  const std::string& address() const override { return address_; }
+  const std::filesystem::path& data_directory() const override { return no_data_; }
+  const std::filesystem::path& log_directory() const override { return logs_; }
+  NodeSite site() const override { return {.logs = logs_}; }
+  bool Running() const override { return !visible_ || !store_.Pids().empty(); }
+  std::string ExitDescription() const override { return Running() ? "" : "ended"; }
+  std::vector<ProcessState> Processes() const override { return StatesOfProcesses(store_.Pids()); }
+
+  asio::awaitable<void> Start(const Program&) override {
+    if (!Running()) {
+      if (!store_.WhyNoStart().empty()) throw std::runtime_error(store_.WhyNoStart());
+      RecordEnd({});
+      store_.Launch();
+      for (const auto end = Clock::now() + kStartTime; !Running();) {
+        if (Clock::now() > end) throw std::runtime_error("its start command started no store");
+        co_await Nap();
+      }
+    }
+    journal_.Forget("kill");
+  }
+
+  asio::awaitable<void> Kill() override {
+    const std::vector<pid_t> pids = store_.Pids();
+    if (pids.empty()) co_return;
+    RecordEnd(pids);
+    for (const pid_t pid : pids) kill(pid, SIGKILL);
+    const bool ended = co_await End(pids, kDeathTime);
+    Resume();
+    if (!ended) throw std::runtime_error("its processes have outlived SIGKILL");
+  }
+
+  asio::awaitable<void> Stop(std::chrono::milliseconds grace) override {
+    const std::vector<pid_t> pids = store_.Pids();
+    if (pids.empty()) co_return;
+    RecordEnd(pids);
+    kill(pids.front(), SIGTERM);
+    Resume();
+    const bool ended = co_await End(pids, grace);
+    if (!ended) co_await Kill();
+  }
+
+  void KillProcess(int pid) override {
+    if (!store_.Lives(pid)) return;
+    RecordEnd({pid});
+    kill(pid, SIGKILL);
+  }
+
+  void Pause() override {
+    journal_.Record("pause", store_.Describe());
+    paused_ = true;
+    if (limit_) limit_->Hold(true);
+    StopProcesses([this] { return store_.Pids(); }, std::chrono::seconds(2));
+  }
+
+  void Resume() override {
+    if (!std::exchange(paused_, false)) return;
+    ContinueStore(store_.Describe());
+    if (limit_) limit_->Hold(false);
+    journal_.Forget("pause");
+  }
+  bool Paused() const override { return paused_; }
+
+  void LimitProcessor(double share) override {
+    limit_.reset();
+    if (share >= 1) return journal_.Forget("cpu");
+    journal_.Record("cpu", store_.Describe());
+    limit_ = std::make_unique<ProcessorLimit>(share);
+    limit_->Hold(paused_);
+    limit_->Follow([store = store_]() mutable { return store.Pids(); });
+  }
+  ProcessorUse MeasureProcessor() const override {
+    return limit_ ? limit_->Measure() : ProcessorUse{};
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  static constexpr std::chrono::seconds kStartTime{30}, kDeathTime{10};
+
+  void RecordEnd(const std::vector<pid_t>& pids) {
+    Json description = store_.Describe();
+    description["ending"] = pids;
+    journal_.Record("kill", std::move(description));
+  }
+
+  static asio::awaitable<void> Nap() {
+    const auto executor = co_await asio::this_coro::executor;
+    asio::steady_timer timer(executor, std::chrono::milliseconds(10));
+    co_await timer.async_wait(asio::use_awaitable);
+  }
+
+  /// Whether they end in time. A supervisor may start others meanwhile.
+  asio::awaitable<bool> End(const std::vector<pid_t>& pids, std::chrono::milliseconds limit) {
+    const auto end = Clock::now() + limit;
+    for (const pid_t pid : pids) {
+      while (store_.Lives(pid)) {
+        if (Clock::now() > end) co_return false;
+        co_await Nap();
+      }
+    }
+    co_return true;
+  }
+
+  UndoJournal& journal_;
+  const std::string name_, address_;
+  const std::filesystem::path logs_, no_data_;
+  const bool visible_;
+  mutable RunningStore store_;
+  bool paused_ = false;
+  std::unique_ptr<ProcessorLimit> limit_;
+  std::optional<LogFollower> follower_;
+};
+
+std::string WhyNoSignals(const Json& running) {
+  if (!NamesProcesses(running)) return "\"running\" names no \"pid_file\" and no \"unit\"";
+  const std::vector<pid_t> pids = RunningStore(running).Pids();
+  const std::string named = running.value("pid_file", running.value("unit", ""));
+  if (pids.empty()) {
+    throw std::runtime_error(
+        "the store does not run: " + named +
+        (running.contains("unit") ? " has no process" : " is missing, unreadable or stale"));
+  }
+  for (const pid_t pid : pids) {
+    if (pid == 1) return "the store is pid 1, which only a container's engine can stop or kill";
+    if (pid == getpid()) return "the agent itself runs under " + named;
+    if (kill(pid, 0) != 0 && errno == EPERM) return "the store is another user's: allow sudo";
+  }
+  return "";
+}
+
+}  // namespace
+
+void ServeAdoptedNode(Agent& agent) {
+  const Json& session = agent.session();
+  const Json& running = session.at("running");
+  const std::string no_signals = WhyNoSignals(running);
+  const std::string no_start = RunningStore(running).WhyNoStart();
+  if (!no_signals.empty()) {
+    // A ContainerNode makes the other process faults.
+    agent.Lacks(running.contains("pid_1") ? "fault cpu" : "process", no_signals);
+  } else if (!no_start.empty()) {
+    for (const char* fault : {"fault kill", "fault oom-kill", "fault shutdown"})
+      agent.Lacks(fault, no_start);
+  }
+  const Json& self = session.at("nodes").at(session.at("node").get<size_t>());
+  ServeNode(agent, std::make_shared<AdoptedNode>(agent, self, running));
+}
+
+}  // namespace cleave

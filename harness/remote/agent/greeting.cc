@@ -1,0 +1,57 @@
+// See greeting.h.
+#include "harness/remote/agent/greeting.h"
+
+#include <arpa/inet.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <sys/sysinfo.h>
+#include <sys/utsname.h>
+
+#include <thread>
+
+#include "harness/remote/agent/channel.h"
+
+namespace cleave {
+namespace {
+
+Json OuterAddresses() {
+  Json addresses = Json::array();
+  ifaddrs* all = nullptr;
+  if (getifaddrs(&all) != 0) return addresses;
+  for (const ifaddrs* each = all; each != nullptr; each = each->ifa_next) {
+    if (each->ifa_addr == nullptr || (each->ifa_flags & (IFF_UP | IFF_LOOPBACK)) != IFF_UP)
+      continue;
+    char text[INET6_ADDRSTRLEN] = {};
+    if (each->ifa_addr->sa_family == AF_INET) {
+      const in_addr& address = reinterpret_cast<sockaddr_in*>(each->ifa_addr)->sin_addr;
+      inet_ntop(AF_INET, &address, text, sizeof text);
+    } else if (each->ifa_addr->sa_family == AF_INET6) {
+      const in6_addr& address = reinterpret_cast<sockaddr_in6*>(each->ifa_addr)->sin6_addr;
+      if (!IN6_IS_ADDR_LINKLOCAL(&address)) inet_ntop(AF_INET6, &address, text, sizeof text);
+    }
+    if (text[0] != 0) addresses.push_back(text);
+  }
+  freeifaddrs(all);
+  return addresses;
+}
+
+}  // namespace
+
+Json AgentGreeting() {
+  utsname machine = {};
+  uname(&machine);
+  struct sysinfo info = {};
+  sysinfo(&info);
+  const Json facts = {{"hostname", machine.nodename},
+                      {"kernel", std::string(machine.sysname) + " " + machine.release},
+                      {"architecture", machine.machine},
+                      {"cores", std::thread::hardware_concurrency()},
+                      {"memory", static_cast<uint64_t>(info.totalram) * info.mem_unit},
+                      {"uid", geteuid()}};
+  return {{"protocol", kAgentProtocol},
+          {"version", CLEAVE_VERSION},
+          {"facts", facts},
+          {"addresses", OuterAddresses()}};
+}
+
+}  // namespace cleave

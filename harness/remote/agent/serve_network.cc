@@ -1,0 +1,88 @@
+// See serve_network.h.
+#include "harness/remote/agent/serve_network.h"
+
+#include "harness/cluster/host_network.h"
+#include "harness/cluster/port_guard.h"
+
+namespace cleave {
+namespace {
+
+std::shared_ptr<HostNetwork> NetworkOfSession(const Json& session) {
+  Json ways_in = session.value("ssh_clients", Json::array());
+  for (const Json& address : session.at("controller")) ways_in.push_back(address);
+  std::vector<std::string> addresses;
+  for (const Json& node : session.at("nodes")) {
+    addresses.push_back(node.at("address").get<std::string>());
+    for (const Json& way_in : ways_in) {
+      if (way_in != node.at("address")) continue;
+      throw std::runtime_error("the controller or its jump host shares the address " +
+                               addresses.back() +
+                               " with a node, so a fault would cut its own way in");
+    }
+  }
+  return std::make_shared<HostNetwork>(addresses, session.at("node").get<int>());
+}
+
+Disturbance DisturbanceOfRequest(const Json& request) {
+  return {.kind = static_cast<Disturbance::Kind>(request.at("kind").get<int>()),
+          .share = request.at("share").get<double>(),
+          .delay = std::chrono::milliseconds(request.at("delay").get<int64_t>()),
+          .jitter = std::chrono::milliseconds(request.at("jitter").get<int64_t>()),
+          .kilobits = request.at("kilobits").get<uint64_t>(),
+          .checksum_fits = request.at("checksum_fits").get<bool>(),
+          .seed = request.at("seed").get<uint64_t>()};
+}
+
+/// "links" and "packets" have an entry for each kind of disturbance, and a last one for cuts.
+Json StateOfNetwork(const Network& network) {
+  Json links, packets, held = Json::array();
+  for (int i = 0; i < Disturbance::kKinds; ++i) {
+    const auto kind = static_cast<Disturbance::Kind>(i);
+    links.push_back(network.DisturbedLinks(kind));
+    packets.push_back(network.DisturbedPackets(kind));
+  }
+  links.push_back(network.CutLinks());
+  packets.push_back(network.DroppedPackets());
+  for (const Link& link : network.DisturbedLinks(Disturbance::kHold)) {
+    held.push_back({{"link", link}, {"packets", network.HeldPackets({&link, 1})}});
+  }
+  return {{"links", links}, {"packets", packets}, {"held", held}};
+}
+
+void ServePortGuard(Agent& agent) {
+  auto admitted = agent.session().at("controller").get<std::vector<std::string>>();
+  for (const Json& node : agent.session().at("nodes")) {
+    admitted.push_back(node.at("address").get<std::string>());
+  }
+  const auto guard = std::make_shared<PortGuard>(agent.folder().filename(), admitted);
+  agent.Add("guard-ports", [guard](const Json& request) {
+    guard->Close(request.at("ports").get<std::vector<uint16_t>>());
+    return Json();
+  });
+}
+
+}  // namespace
+
+void ServeNetwork(Agent& agent) {
+  ServePortGuard(agent);
+  std::shared_ptr<HostNetwork> network;
+  try {
+    network = NetworkOfSession(agent.session());
+  } catch (const std::exception& error) {
+    agent.Lacks("network", error.what());
+    agent.Lacks("packet sockets", error.what());
+    return;
+  }
+  if (!network->why_no_relay().empty()) agent.Lacks("packet sockets", network->why_no_relay());
+  agent.Add("cut", [network](const Json& request) {
+    network->Cut(request.at("links").get<std::vector<Link>>());
+    return Json();
+  });
+  agent.Add("disturb", [network](const Json& request) {
+    network->Disturb(DisturbanceOfRequest(request), request.at("links").get<std::vector<Link>>());
+    return Json();
+  });
+  agent.AddState("network", [network] { return StateOfNetwork(*network); });
+}
+
+}  // namespace cleave

@@ -1,0 +1,101 @@
+// See agent_command.h.
+#include "harness/remote/agent_command.h"
+
+#include <unistd.h>
+
+#include <fstream>
+#include <sstream>
+#include <utility>
+
+namespace cleave {
+namespace {
+
+/// ssh takes the first value of an option, so these beat the user's configuration. Keep-alives end
+/// an ssh whose controller was killed while the link was silent.
+constexpr const char* kSshOptions[] = {"-T",
+                                       "-oBatchMode=yes",
+                                       "-oStrictHostKeyChecking=yes",
+                                       "-oConnectTimeout=15",
+                                       "-oServerAliveInterval=10",
+                                       "-oClearAllForwardings=yes",
+                                       "-oForwardAgent=no",
+                                       "-oForwardX11=no",
+                                       "-oRemoteCommand=none"};
+
+/// The shell reads a whole group before it runs any of it. The controller sends nothing unasked, so
+/// neither the shell nor `head` can swallow what is meant for the next reader.
+constexpr const char* kUploadSteps = R"sh(
+fail() { echo "$1" >&2; exit 1; }
+f=$(mktemp "$directory/cleave-agent.XXXXXX") ||
+  fail "cannot write to $directory: name another \"directory\" in the cluster file"
+trap 'rm -f "$f"' EXIT
+trap 'exit 1' HUP INT TERM PIPE
+printf '\n{"event":"shell","body":{"ssh":"%s"}}\n' "$SSH_CONNECTION"
+head -c $bytes >"$f" && [ $(wc -c <"$f") = $bytes ] && chmod 700 "$f" || fail "the upload failed"
+"$f" --version >/dev/null 2>&1 </dev/null || fail "the agent does not run on this $(uname -sm). \
+Name a \"directory\" without noexec, or an \"agent\" that was built for the machine"
+as='sudo -n'
+if [ $sudo = no ] || [ "$(id -u)" = 0 ]; then as=; fi
+if [ $sudo = try ]; then $as "$f" --version >/dev/null 2>&1 </dev/null || as=; fi
+$as "$f" serve-and-vanish
+exit
+)sh";
+
+}  // namespace
+
+std::string FindUserProgram(const std::string& name) {
+  if (name.find('/') != std::string::npos) return name;
+  const char* path = std::getenv("PATH");
+  std::istringstream folders(path != nullptr ? path : "/usr/bin:/bin");
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    const std::filesystem::path program = std::filesystem::path(folder) / name;
+    if (access(program.c_str(), X_OK) == 0 && !is_directory(program)) return program;
+  }
+  return "";
+}
+
+ChildOptions UserCommand(std::vector<std::string> argv) {
+  ChildOptions options = {};
+  for (char** variable = environ; *variable != nullptr; ++variable) {
+    const std::string text = *variable;
+    options.environment[text.substr(0, text.find('='))] = text.substr(text.find('=') + 1);
+  }
+  const std::string name = std::exchange(argv.at(0), FindUserProgram(argv.at(0)));
+  if (argv[0].empty()) throw std::runtime_error("there is no program `" + name + "` in PATH");
+  options.argv = std::move(argv);
+  options.directory = ".";
+  return options;
+}
+
+std::vector<std::string> AgentCommand(const Machine& machine) {
+  std::vector<std::string> words = machine.exec;
+  if (std::filesystem::path(words.at(0)).filename() == "ssh") {
+    words.insert(words.begin() + 1, std::begin(kSshOptions), std::end(kSshOptions));
+  }
+  if (machine.agent.empty()) {
+    words.emplace_back("sh");
+    return words;
+  }
+  if (machine.sudo == true) words.insert(words.end(), {"sudo", "-n"});
+  words.insert(words.end(), {machine.agent, "serve"});
+  return words;
+}
+
+std::string UploadScript(const Machine& machine, size_t bytes) {
+  const char* sudo = !machine.sudo ? "try" : *machine.sudo ? "yes" : "no";
+  // ReadClusterFile admits only plain characters in the directory.
+  return "{ directory='" + machine.directory + "' bytes=" + std::to_string(bytes) +
+         " sudo=" + sudo + kUploadSteps + "}\n";
+}
+
+std::string AgentProgram() {
+  const auto folder = std::filesystem::read_symlink("/proc/self/exe").parent_path();
+  std::filesystem::path file = folder / "cleave-agent";
+  if (!exists(file)) file = folder.parent_path() / "libexec/cleave/cleave-agent";
+  if (const char* named = std::getenv("CLEAVE_AGENT")) file = named;
+  std::ostringstream bytes;
+  if (bytes << std::ifstream(file, std::ios::binary).rdbuf()) return std::move(bytes).str();
+  throw std::runtime_error("cannot read the agent " + file.string());
+}
+
+}  // namespace cleave

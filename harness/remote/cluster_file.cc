@@ -1,0 +1,219 @@
+// See cluster_file.h. Short forms become entries of "nodes" first. No name may look like an option,
+// and what reaches a remote shell has only plain characters.
+#include "harness/remote/cluster_file.h"
+
+#include <algorithm>
+#include <set>
+
+#include "harness/base/suggest.h"
+#include "harness/base/user_json.h"
+#include "harness/remote/compose_project.h"
+#include "harness/run/asio.h"
+#include "harness/run/secrets.h"
+
+namespace cleave {
+namespace {
+
+using Keys = std::vector<std::string>;
+
+/// At the top level, these are the defaults of all nodes.
+const Keys kInheritedKeys = {"ssh_config", "engine",  "sudo",   "directory",
+                             "agent",      "running", "private"};
+
+void Demand(bool right, const std::string& otherwise) {
+  if (!right) throw UsageError(otherwise);
+}
+
+/// Returns the one of `forms` that the object has.
+std::string FormOf(const Json& object, const Keys& forms, Keys others) {
+  Demand(object.is_object(), "expected an object with one of " + Join(forms));
+  others.insert(others.begin(), forms.begin(), forms.end());
+  others.insert(others.end(), kInheritedKeys.begin(), kInheritedKeys.end());
+  Keys found;
+  for (const auto& member : object.items()) {
+    Demand(std::ranges::count(others, member.key()) > 0, UnknownWord("key", member.key(), others));
+    if (std::ranges::count(forms, member.key()) > 0) found.push_back(member.key());
+  }
+  Demand(found.size() == 1, "give exactly one of " + Join(forms));
+  return found[0];
+}
+
+std::string TextAt(const Json& object, const std::string& key) {
+  Demand(object.at(key).is_string() && object.at(key) != "", '"' + key + "\" must be a text");
+  return object.at(key);
+}
+
+bool SwitchAt(const Json& object, const std::string& key) {
+  Demand(object.at(key).is_boolean(), '"' + key + "\" must be true or false");
+  return object.at(key);
+}
+
+Keys WordsAt(const Json& object, const std::string& key) {
+  const Json& list = object.at(key);
+  const auto is_text = [](const Json& word) { return word.is_string(); };
+  Demand(list.is_array() && !list.empty() && std::all_of(list.begin(), list.end(), is_text),
+         '"' + key + "\" must be a list of one or more texts");
+  return list;
+}
+
+std::string PlainAt(const Json& object, const std::string& key, const std::string& signs) {
+  std::string text = TextAt(object, key);
+  const auto plain = [&](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) || signs.find(c) != std::string::npos;
+  };
+  Demand(text[0] != '-' && std::ranges::all_of(text, plain),
+         '"' + key + "\" may have only letters, digits and " + signs +
+             ", and must not begin with -: " + DumpJson(text));
+  return text;
+}
+
+std::string RemotePathAt(const Json& object, const std::string& key) {
+  const std::filesystem::path path = PlainAt(object, key, "/._+-");
+  Demand(path.is_absolute(), '"' + key + "\" must be an absolute path");
+  return path.lexically_normal();
+}
+
+std::string AddressAt(const Json& object, const std::string& key) {
+  if (!object.contains(key)) return "";
+  const std::string text = PlainAt(object, key, ".:_-");
+  boost::system::error_code error;
+  asio::ip::address address = asio::ip::make_address(text, error);
+  if (error) {
+    asio::io_context io;
+    const auto found = asio::ip::tcp::resolver(io).resolve(text, "", error);
+    Demand(!error, '"' + key + "\": " + text + " is no IP address and no known host name");
+    address = found.begin()->endpoint().address();
+  }
+  Demand(!address.is_unspecified() && !address.is_multicast(), text + " is no machine's address");
+  return address.to_string();
+}
+
+Keys EngineOf(const Json& object) {
+  if (!object.contains("engine")) return {InstalledEngine()};
+  return object["engine"].is_array() ? WordsAt(object, "engine") : Keys{TextAt(object, "engine")};
+}
+
+Machine WayIn(const Json& node, const std::filesystem::path& folder) {
+  const std::string form = FormOf(node, {"ssh", "container", "exec"}, {"address"});
+  Machine machine;
+  if (form == "ssh") {
+    const std::string host = PlainAt(node, form, "@._:/[]-");
+    machine.label = "ssh " + host;
+    machine.exec = {"ssh", "--", host};
+    if (node.contains("ssh_config")) {
+      machine.exec = {"ssh", "-F", folder / TextAt(node, "ssh_config"), "--", host};
+    }
+  } else if (form == "container") {
+    machine.container = PlainAt(node, form, "._-");
+    machine.label = "container " + machine.container;
+    machine.exec = machine.engine = EngineOf(node);
+    machine.exec.insert(machine.exec.end(),
+                        {"exec", "-i", "--privileged", "--user", "0", machine.container});
+    machine.directory = "/tmp";  // Small images have no /var/tmp.
+  } else {
+    machine.exec = WordsAt(node, form);
+    for (const std::string& secret : SecretsIn(Join(machine.exec, " "))) AddSecret(secret);
+    machine.label = Redact(Join(machine.exec, " "));
+    if (machine.exec[0].find('/') != std::string::npos) machine.exec[0] = folder / machine.exec[0];
+  }
+  return machine;
+}
+
+/// Adds "pid_1" for a container that names no other process.
+Json RunningOf(Json running, const Machine& machine) {
+  if (running == true) running = Json::object();
+  const Keys keys = {"pid_file", "unit", "start", "log"};
+  for (const auto& member : running.items()) {
+    const std::string& key = member.key();
+    Demand(std::ranges::count(keys, key) > 0, UnknownWord("key", key, keys));
+    if (key == "start") WordsAt(running, key);
+    if (key != "pid_file" && key != "log") continue;
+    Demand(TextAt(running, key)[0] == '/', '"' + key + "\" must be an absolute path");
+  }
+  const size_t named = running.count("pid_file") + running.count("unit");
+  Demand(named == 1 || (named == 0 && !running.contains("start")),
+         R"(give "running" either "pid_file" or "unit")");
+  if (running.contains("unit")) {
+    const std::string unit = PlainAt(running, "unit", "@:._-");
+    if (!unit.ends_with(".service")) running["unit"] = unit + ".service";
+  }
+  if (named == 0 && !machine.container.empty()) running["pid_1"] = true;
+  return running;
+}
+
+Machine MachineOf(Json node, const Json& file, const std::filesystem::path& folder) {
+  for (const std::string& key : kInheritedKeys) {
+    if (node.is_object() && file.contains(key) && !node.contains(key)) node[key] = file[key];
+  }
+  Machine machine = WayIn(node, folder);
+  machine.address = AddressAt(node, "address");
+  if (node.contains("sudo")) machine.sudo = SwitchAt(node, "sudo");
+  if (node.contains("private")) machine.private_network = SwitchAt(node, "private");
+  if (node.contains("directory")) machine.directory = RemotePathAt(node, "directory");
+  if (node.contains("agent")) machine.agent = RemotePathAt(node, "agent");
+  const Json running = node.value("running", Json(file.contains("compose")));
+  Demand(running.is_boolean() || running.is_object(),
+         "\"running\" must be true, false or an object");
+  if (running != false) machine.running = RunningOf(running, machine);
+  for (const std::string hidden : {"/run/", "/var/run/", "/dev/shm/"}) {
+    Demand(running != false || !(machine.directory + "/").starts_with(hidden),
+           "\"directory\" must not be in " + hidden + ", which servers find empty");
+  }
+  return machine;
+}
+
+Json NodesOfFile(const Json& file) {
+  const std::string form = FormOf(file, {"nodes", "ssh", "containers", "compose"},
+                                  {"version", "controller", "services"});
+  Demand(form == "compose" || !file.contains("services"), "\"services\" needs \"compose\"");
+  if (form == "nodes") return file[form];
+  const Keys services = file.contains("services") ? WordsAt(file, "services") : Keys{};
+  const Keys names = form == "compose"
+                         ? ContainersOfProject(EngineOf(file), PlainAt(file, form, "._-"), services)
+                         : WordsAt(file, form);
+  Json nodes = Json::array();
+  for (const std::string& name : names)
+    nodes.push_back({{form == "ssh" ? form : "container", name}});
+  return nodes;
+}
+
+ClusterFile ClusterOfJson(const Json& file, const std::filesystem::path& folder) {
+  const Json version = file.is_object() ? file.value("version", Json(1)) : Json(1);
+  Demand(version == 1, "it has version " + DumpJson(version) + ", and this Cleave reads version 1");
+  const Json nodes = NodesOfFile(file);
+  Demand(nodes.is_array() && !nodes.empty() && nodes.size() <= 50, "give a list of 1 to 50 nodes");
+  ClusterFile cluster = {.controller = AddressAt(file, "controller")};
+  std::set<std::string> seen;
+  for (const Json& node : nodes) {
+    const std::string name = "n" + std::to_string(cluster.machines.size() + 1);
+    try {
+      Machine& machine = cluster.machines.emplace_back(MachineOf(node, file, folder));
+      machine.name = name;
+      const std::string& identity = machine.address.empty() ? machine.label : machine.address;
+      Demand(seen.insert(identity).second, identity + " is named twice");
+      Demand(machine.running.is_null() != cluster.running(),
+             "all nodes must be \"running\", or none");
+    } catch (const UsageError& error) {
+      throw UsageError("node " + name + ": " + error.what());
+    }
+  }
+  return cluster;
+}
+
+}  // namespace
+
+ClusterFile ReadClusterFile(const std::filesystem::path& path) {
+  Json file;
+  try {
+    file = ReadUserJson(path);
+  } catch (const std::runtime_error& error) {
+    throw UsageError(error.what());
+  }
+  try {
+    return ClusterOfJson(file, absolute(path).parent_path());
+  } catch (const UsageError& error) {
+    throw UsageError(path.string() + ": " + error.what() + "\n  see docs/cluster-files.md");
+  }
+}
+
+}  // namespace cleave

@@ -1,0 +1,44 @@
+// The file of --cluster: the machines of a test, and how to run a command on each of them.
+// docs/cluster-files.md describes the format.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/base/json.h"
+
+namespace cleave {
+
+struct Machine {
+  std::string name = {};                 // "n1": by its place in the file, so that schedules fit
+  std::string label = {};                // for messages: "ssh db1", "podman container c1"
+  std::vector<std::string> exec = {};    // runs the words that follow on the machine
+  std::string container = {};            // "": it is no container that `engine` knows
+  std::vector<std::string> engine = {};  // {"podman"}, {"sudo", "docker"}
+  std::string address = {};              // numeric; "": ConnectMachines asks the machine
+  std::optional<bool> sudo = {};         // not set: if it works without a password
+  std::string directory = "/var/tmp";    // the agent makes its own folder in it
+  std::string agent = {};                // the path of an agent that is there; "": upload one
+  /// An object if the store runs already, which says how to find it. Otherwise null.
+  Json running = nullptr;
+  bool private_network = false;  // nobody else can reach it, so its ports need no guard
+
+  /// "n1 (ssh db1)".
+  std::string Title() const { return name + " (" + label + ")"; }
+};
+
+struct ClusterFile {
+  std::vector<Machine> machines = {};
+  std::string controller = {};  // its address as the machines see it; "": found out
+
+  /// The store runs already, on all machines.
+  bool running() const { return !machines.front().running.is_null(); }
+};
+
+/// Touches no machine, but asks the container engine for the containers of a Compose project.
+/// Throws UsageError for a wrong file, and std::runtime_error if the engine fails.
+ClusterFile ReadClusterFile(const std::filesystem::path& path);
+
+}  // namespace cleave

@@ -1,0 +1,51 @@
+// See heal.h. Every agent replays the journal of the one before, so it is enough to start one.
+#include "harness/remote/heal.h"
+
+#include "harness/base/words.h"
+#include "harness/remote/container_node.h"
+#include "harness/remote/machines.h"
+#include "harness/run/run_until_done.h"
+
+namespace cleave {
+namespace {
+
+asio::awaitable<void> VisitToHeal(asio::io_context& io, Machine machine, Machines* visited,
+                                  std::vector<std::string>* done) {
+  if (StoreIsContainer(machine)) {
+    const std::string words = co_await HealContainer(machine);
+    if (!words.empty()) done->push_back(words);
+  }
+  machine.running = Json::object();  // The journal says what to start. The store need not run.
+  ClusterFile alone;
+  alone.machines.push_back(machine);
+  const std::vector<std::string> no_mechanisms;
+  co_await ConnectMachines(io, alone, no_mechanisms, visited);
+  for (const Json& words : visited->links[0]->opened().at("healed")) {
+    done->push_back(words.get<std::string>());
+  }
+}
+
+}  // namespace
+
+bool HealMachines(const ClusterFile& file, std::ostream& out) {
+  bool all = true;
+  for (const Machine& machine : file.machines) {
+    asio::io_context io;
+    Machines visited;
+    std::vector<std::string> done, failures;
+    try {
+      RunUntilDone(io, VisitToHeal(io, machine, &visited, &done));
+    } catch (const std::runtime_error& error) {
+      failures.emplace_back(error.what());
+    }
+    RunUntilDone(io, CloseMachines(visited, &failures));
+    if (done.empty() && failures.empty()) done.emplace_back("nothing was left");
+    if (!done.empty()) out << machine.Title() << ": " << Join(done, "; ") << "\n";
+    for (const std::string& failure : failures) out << "NOT HEALED: " << failure << "\n";
+    out.flush();
+    all = all && failures.empty();
+  }
+  return all;
+}
+
+}  // namespace cleave

@@ -1,0 +1,75 @@
+// See remote_cluster.h.
+#include "harness/remote/remote_cluster.h"
+
+#include <iostream>
+
+#include "harness/remote/agent/channel.h"
+#include "harness/remote/container_node.h"
+#include "harness/remote/remote_network.h"
+#include "harness/remote/remote_node.h"
+#include "harness/run/run_until_done.h"
+
+namespace cleave {
+
+RemoteCluster::RemoteCluster(asio::io_context& io, const ClusterFile& file,
+                             std::vector<std::string> mechanisms)
+    : io_(io) {
+  if (!file.running()) mechanisms.emplace_back(kStartsServers);
+  try {
+    RunUntilDone(io, ConnectMachines(io, file, std::move(mechanisms), &machines_));
+    RunUntilDone(io, ForEachLink(machines_, FindContainerLimits));
+  } catch (...) {
+    Close();
+    throw;
+  }
+  for (const auto& link : machines_.links) {
+    for (const Json& done : link->opened().at("healed")) {
+      std::cerr << "cleave: note: " << link->machine().Title()
+                << " had the remains of a killed agent: " << done.get<std::string>() << "\n";
+    }
+  }
+  network_ = MakeRemoteNetwork(machines_);
+}
+
+std::string RemoteCluster::WhyNot(const std::string& mechanism) const {
+  for (const auto& link : machines_.links) {
+    const std::string why = link->opened().at("lacks").value(mechanism, "");
+    if (!why.empty()) return link->machine().Title() + ": " + why;
+  }
+  return "";
+}
+
+void RemoteCluster::MakeNodes(const std::filesystem::path& run_directory) {
+  std::vector<std::string> admitted = machines_.controller;
+  for (const auto& link : machines_.links) admitted.push_back(link->machine().address);
+  for (const auto& link : machines_.links) {
+    const Machine& machine = link->machine();
+    const std::filesystem::path logs = absolute(run_directory) / "nodes" / machine.name;
+    if (StoreIsContainer(machine)) {
+      nodes_.push_back(std::make_unique<ContainerNode>(io_, *link, logs));
+      continue;
+    }
+    nodes_.push_back(std::make_unique<RemoteNode>(
+        *link, logs, machine.private_network ? std::vector<std::string>() : admitted));
+  }
+  RunUntilDone(io_, ForEachLink(machines_, [](AgentLink& link) { return link.Settle(); }));
+}
+
+std::string RemoteCluster::Lost() const {
+  for (const auto& link : machines_.links) {
+    if (!link->lost().empty()) return link->lost();
+  }
+  return "";
+}
+
+void RemoteCluster::Close() {
+  for (const auto& node : nodes_) {
+    auto* container = dynamic_cast<ContainerNode*>(node.get());
+    if (container != nullptr) RunUntilDone(io_, container->Release());
+  }
+  std::vector<std::string> warnings;
+  RunUntilDone(io_, CloseMachines(machines_, &warnings));
+  for (const std::string& warning : warnings) std::cerr << "cleave: " << warning << "\n";
+}
+
+}  // namespace cleave

@@ -1,0 +1,126 @@
+// See child_trials.h. Each run has a thread that waits for it.
+#include "harness/shrink/child_trials.h"
+
+#include <cmath>
+#include <future>
+
+#include "harness/base/suggest.h"
+#include "harness/base/write_file.h"
+#include "harness/run/run_directory.h"
+#include "harness/shrink/test_words.h"
+#include "harness/suite/run_files.h"
+
+namespace cleave {
+
+ChildTrials::ChildTrials(ChildTrialOptions options, const NightDirectory& directory)
+    : options_(std::move(options)),
+      directory_(directory),
+      seeds_(Random::For(0, UtcName(std::chrono::system_clock::now()))) {}
+
+const Suite& ChildTrials::SuiteOf(const Scenario& scenario) {
+  const std::string key = ScenarioKey(scenario);
+  if (suites_.contains(key)) return suites_[key];
+  const std::filesystem::path file =
+      directory_.path() /
+      (key == published_ ? "schedule.json" : "tried/" + std::to_string(++files_) + ".json");
+  std::filesystem::create_directories(file.parent_path());
+  ReplaceFile(file, ScheduleText(scenario));
+  Suite suite;
+  SuiteTest& test = suite.tests.emplace_back();
+  test.name = "replay";
+  test.words = TestWords(options_.words, scenario, file);
+  if (options_.consent) test.words.emplace_back("--yes");
+  options_.check(&suite);
+  return suites_[key] = std::move(suite);
+}
+
+bool ChildTrials::Possible(const Scenario& scenario) {
+  try {
+    SuiteOf(scenario);
+    return true;
+  } catch (const UsageError&) {
+    return false;
+  }
+}
+
+void ChildTrials::Publish(const Scenario& scenario) {
+  published_ = ScenarioKey(scenario);
+  suites_.erase(published_);
+  SuiteOf(scenario);
+}
+
+double ChildTrials::Now() const { return options_.should_stop() ? HUGE_VAL : age_.seconds(); }
+
+std::vector<TrialEnd> ChildTrials::Run(const std::vector<const Scenario*>& batch, double deadline) {
+  // All are planned first: that adds secrets to a list which the threads read.
+  std::vector<ChildRun> runs;
+  for (const Scenario* scenario : batch) {
+    const Suite& suite = SuiteOf(*scenario);
+    runs.push_back({suite.tests.data(), scenario->seed.value_or(seeds_.Below(1'000'000'000)),
+                    "runs/" + std::to_string(++started_), suite.redact});
+  }
+  std::atomic<bool> stop = false;
+  std::vector<std::future<std::optional<RunAttempt>>> jobs;
+  jobs.reserve(runs.size());
+  for (const ChildRun& run : runs) {
+    jobs.push_back(std::async(std::launch::async, [&] { return RunChild(run, directory_, stop); }));
+  }
+  for (const auto& job : jobs) {
+    while (job.wait_for(std::chrono::milliseconds(20)) != std::future_status::ready) {
+      if (Now() >= deadline) stop = true;
+    }
+  }
+  std::error_code not_empty;
+  std::filesystem::remove(directory_.path() / "running", not_empty);
+  std::vector<TrialEnd> ends;
+  for (size_t i = 0; i < jobs.size(); ++i) {
+    const std::optional<RunAttempt> attempt = jobs[i].get();
+    ends.push_back(attempt ? Collect(*batch[i], *attempt) : TrialEnd::kStopped);
+  }
+  return ends;
+}
+
+TrialEnd ChildTrials::EndOf(const RunAttempt& attempt) const {
+  for (const SeenAnomaly& seen : attempt.anomalies) {
+    const auto same = [&seen](const SeenAnomaly& wanted) { return wanted.name == seen.name; };
+    if (options_.wanted.empty() || std::ranges::any_of(options_.wanted, same)) {
+      return TrialEnd::kFailed;
+    }
+  }
+  if (!attempt.anomalies.empty()) return TrialEnd::kOther;
+  if (!attempt.error.empty()) return TrialEnd::kError;
+  return attempt.verdict == "valid" ? TrialEnd::kValid : TrialEnd::kUndecided;
+}
+
+TrialEnd ChildTrials::Collect(const Scenario& scenario, const RunAttempt& attempt) {
+  constexpr size_t kHopeless = 3;
+  const TrialEnd end = EndOf(attempt);
+  const std::filesystem::path run = directory_.path() / attempt.directory;
+  ++runs_;
+  if (end == TrialEnd::kError && ++errors_ == runs_ && errors_ >= kHopeless) {
+    throw std::runtime_error("no run came to its end: " + attempt.reason + "\n  see " +
+                             run.string());
+  }
+  if (options_.on_result) options_.on_result(end, attempt);
+  std::string needless = attempt.directory;
+  if (end == TrialEnd::kFailed) needless.swap(examples_[ScenarioKey(scenario)]);
+  if (end == TrialEnd::kOther) needless.swap(others_[attempt.anomalies[0].name]);
+  if (end == TrialEnd::kError) needless.swap(others_[attempt.error + " error"]);
+  if (end != TrialEnd::kFailed || ScenarioKey(scenario) != published_) RemoveServerData(run);
+  std::error_code ignored;
+  if (!options_.keep_all && !needless.empty()) {
+    std::filesystem::remove_all(directory_.path() / needless, ignored);
+  }
+  return end;
+}
+
+void ChildTrials::KeepOnly(const std::optional<Scenario>& scenario) {
+  const std::filesystem::path& output = directory_.path();
+  if (scenario)
+    std::filesystem::rename(output / examples_.at(ScenarioKey(*scenario)), output / "run");
+  std::error_code ignored;
+  for (const auto& [key, run] : examples_) std::filesystem::remove_all(output / run, ignored);
+  std::filesystem::remove(output / "runs", ignored);  // if it is empty
+}
+
+}  // namespace cleave

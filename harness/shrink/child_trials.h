@@ -1,0 +1,58 @@
+// Trials that are child processes, as the runs of a suite are.
+#pragma once
+
+#include <functional>
+#include <map>
+
+#include "harness/shrink/trials.h"
+#include "harness/suite/child_run.h"
+#include "harness/suite/stopwatch.h"
+
+namespace cleave {
+
+struct ChildTrialOptions {
+  std::vector<std::string> words;     // see Original
+  std::vector<SeenAnomaly> wanted;    // a run fails if it shows one of these; empty: any
+  std::function<void(Suite*)> check;  // CheckSuiteRows
+  std::function<bool()> should_stop;
+  bool consent = false;
+  bool keep_all = false;  // otherwise only one run that shows each thing stays
+  std::function<void(TrialEnd, const RunAttempt&)> on_result;
+};
+
+class ChildTrials : public Trials {
+ public:
+  /// Runs lie in runs/ of the directory, which must outlive this.
+  ChildTrials(ChildTrialOptions options, const NightDirectory& directory);
+
+  bool Possible(const Scenario& scenario) override;
+  /// Throws if the environment has failed in several runs, and in all so far.
+  std::vector<TrialEnd> Run(const std::vector<const Scenario*>& batch, double deadline) override;
+  double Now() const override;
+
+  /// Writes the scenario to schedule.json, which its runs use from now on.
+  void Publish(const Scenario& scenario);
+  /// Moves the last run in which the scenario failed to run/, and removes those of the others.
+  void KeepOnly(const std::optional<Scenario>& scenario);
+  /// A run for each other anomaly, and for each kind of error.
+  const std::map<std::string, std::string>& others() const { return others_; }
+  size_t runs() const { return runs_; }
+
+ private:
+  /// Throws UsageError if the scenario is impossible.
+  const Suite& SuiteOf(const Scenario& scenario);
+  TrialEnd EndOf(const RunAttempt& attempt) const;
+  TrialEnd Collect(const Scenario& scenario, const RunAttempt& attempt);
+
+  ChildTrialOptions options_;
+  const NightDirectory& directory_;
+  Stopwatch age_;
+  Random seeds_;
+  std::string published_;                        // a scenario's key, as in the next two
+  std::map<std::string, Suite> suites_;          // of one test each
+  std::map<std::string, std::string> examples_;  // directories of runs
+  std::map<std::string, std::string> others_;
+  size_t files_ = 0, started_ = 0, runs_ = 0, errors_ = 0;
+};
+
+}  // namespace cleave

@@ -1,0 +1,217 @@
+// See original.h.
+#include "harness/shrink/original.h"
+
+#include "harness/base/suggest.h"
+#include "harness/controller/judge.h"
+#include "harness/run/run_directory.h"
+#include "harness/shrink/by_role.h"
+#include "harness/shrink/edits.h"
+#include "harness/shrink/test_words.h"
+#include "harness/suite/run_files.h"
+#include "nemesis/choice.h"
+#include "reports/facts.h"
+#include "reports/html.h"
+#include "reports/story.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct MainPhase {
+  int64_t begin = 0, length = 0;
+  std::optional<int64_t> step;  // when that of --during began; a schedule then counts from there
+  bool has_steps = false;
+};
+
+MainPhase MainPhaseOf(const History& history, const std::string& during) {
+  MainPhase phase;
+  int64_t end = Clock(history).end();
+  for (const FaultEvent& event : history.faults()) {
+    const std::string_view f = history.FunctionName(event.function);
+    if (f != "phase" && f != "begin-step") continue;
+    const Json value = history.values().ToJson(event.value);
+    if (TextAt(value, "phase") == "main") phase.begin = event.time;
+    if (TextAt(value, "phase") == "heal") end = event.time;
+    if (f == "phase") continue;
+    phase.has_steps = true;
+    if (!phase.step && TextAt(value, "step") == during) phase.step = event.time;
+  }
+  phase.length = end - phase.begin;
+  return phase;
+}
+
+Schedule ReadCheckedSchedule(const fs::path& file, int nodes) {
+  try {
+    Schedule schedule = ReadSchedule(file);
+    ValidateSchedule(schedule, nodes, file);
+    schedule.nodes = nodes;
+    return schedule;
+  } catch (const std::exception& error) {
+    throw UsageError(error.what());
+  }
+}
+
+/// Leaves only pairs of a start and a stop, and none that begins after the run.
+Scenario Paired(Scenario scenario) {
+  std::vector<ScheduledFault>& faults = scenario.schedule.faults;
+  std::set<size_t> kept;
+  for (const Episode& episode : Episodes(scenario.schedule)) {
+    if (faults[episode.start].at > scenario.time) break;
+    kept.insert(kept.size());
+    if (episode.stop) continue;
+    const std::string stop = "stop" + faults[episode.start].f.substr(std::strlen("start"));
+    faults.push_back({std::max(scenario.time, faults.back().at), stop, nullptr, {}, "", true});
+  }
+  return WithOnly(scenario, kept);
+}
+
+Scenario AsRun(const fs::path& run, const TestOptions& options, const MainPhase& phase) {
+  constexpr int64_t kTenth = kSecond / 10;
+  Scenario scenario{.schedule = ReadCheckedSchedule(run / "schedule.json", options.nodes),
+                    .time = (phase.length / kTenth + 1) * kTenth,
+                    .clients = options.concurrency,
+                    .rate = options.rate,
+                    .op_timeout = options.op_timeout,
+                    .keep_going = options.keep_going,
+                    .keep_asking = options.keep_asking};
+  if (options.time_limit > 0) scenario.time = std::min(scenario.time, options.time_limit);
+  if (scenario.schedule.faults.empty()) scenario.ops = options.ops;
+  scenario.ends_itself = phase.has_steps || scenario.ops > 0;
+  const int64_t shift = std::max<int64_t>(0, phase.step.value_or(0) - phase.begin);
+  for (ScheduledFault& fault : scenario.schedule.faults) {
+    // Older runs have no marks. The nemesis starts its clock a moment after the history's mark.
+    fault.early |= fault.f.starts_with("stop-") && fault.at > phase.length - 5 * kMillisecond;
+    fault.at = std::max<int64_t>(0, fault.at - shift);
+    TidyRecordedFault(options.nodes, &fault);
+  }
+  return Paired(std::move(scenario));
+}
+
+/// The next run may need longer to show the violation than the one that was stopped for it.
+Scenario Outlasting(Scenario scenario, int64_t extra) {
+  bool early = false;
+  for (ScheduledFault& fault : scenario.schedule.faults) {
+    early = std::exchange(fault.early, false) || early;
+    if (early) fault.at += extra;
+  }
+  if (extra > 0) scenario.time += extra + kSecond;
+  return scenario;
+}
+
+/// Older runs kept only the path of their schedule, whose file may have changed since.
+std::optional<Schedule> RequestedSchedule(const Original& original, const TestOptions& options) {
+  const fs::path copy = original.directory / kRequestedSchedule;
+  if (fs::exists(copy)) return ReadCheckedSchedule(copy, options.nodes);
+  try {
+    if (!fs::is_regular_file(options.schedule)) return std::nullopt;
+    Schedule schedule = ReadCheckedSchedule(options.schedule, options.nodes);
+    const Schedule& done = original.as_run.schedule;
+    const std::vector<Episode> asked = Episodes(schedule), happened = Episodes(done);
+    for (size_t i = 0; i < happened.size() && !asked.empty(); ++i) {
+      if (schedule.faults[asked[i % asked.size()].start].f != done.faults[happened[i].start].f) {
+        return std::nullopt;
+      }
+    }
+    if (!asked.empty()) return schedule;
+  } catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): the recorded one will do
+  }
+  return std::nullopt;
+}
+
+std::optional<Scenario> AsWritten(const Original& original, const TestOptions& options,
+                                  int64_t time) {
+  const std::optional<Schedule> schedule = RequestedSchedule(original, options);
+  if (!schedule) return std::nullopt;
+  Scenario scenario = original.recorded;
+  scenario.schedule = *schedule;
+  scenario.time = time;
+  int64_t before = 0;
+  for (ScheduledFault& fault : scenario.schedule.faults) {
+    // It was recorded itself, so its nodes had other roles in this run.
+    if (!fault.leader.empty() || (fault.value.contains("shape") && fault.value.contains("nodes"))) {
+      return std::nullopt;
+    }
+    const Json leader = TakeMember(kAsLeader, &fault.value);
+    if (leader.is_string()) fault.leader = leader.get<std::string>();
+    before = fault.at = fault.after ? before + fault.after->delay : std::max(before, fault.at);
+  }
+  return Outlasting(Paired(std::move(scenario)), 0);
+}
+
+/// A run that stopped at its violation gets up to three times as long, within its time limit.
+void PlanRepetitions(const TestRecord& test, Original* original) {
+  constexpr int64_t kRounds = 3;
+  const TestOptions& options = test.options;
+  const bool stopped = !test.violation.empty() && !options.keep_going;
+  const int64_t extra = std::clamp(2 * options.op_timeout, 3 * kSecond, 10 * kSecond);
+  original->recorded = Outlasting(original->as_run, stopped ? extra : 0);
+  // Another anomaly must not stop a run now, if none did then.
+  if (!stopped && original->result.anomalies.size() > 1) original->recorded.keep_going = true;
+  const int64_t once = original->recorded.time;
+  const int64_t limit = options.time_limit > 0 ? options.time_limit : kRounds * once;
+  const int64_t time = stopped ? std::min(limit, kRounds * once) : once;
+  original->written = AsWritten(*original, options, time);
+  Scenario& replay = original->replay;
+  replay = original->written.value_or(original->recorded);
+  if (!original->written && time > once && !replay.ends_itself && !HasLastingFault(replay)) {
+    replay = Repeated(replay, 1);
+    replay.time = time;
+  }
+  replay.seed = options.seed;
+}
+
+void PutAnomalyFirst(const std::string& name, std::vector<SeenAnomaly>* anomalies) {
+  if (name.empty() || anomalies->empty()) return;
+  std::vector<std::string> names;
+  for (SeenAnomaly& seen : *anomalies) {
+    if (seen.name == name || seen.kind == name) return std::swap(seen, anomalies->front());
+    names.push_back(seen.name);
+  }
+  throw UsageError(UnknownWord("anomaly of this run", name, names));
+}
+
+std::vector<int64_t> AccusedTimes(const RecordedRun& run, const std::string& name,
+                                  const MainPhase& phase) {
+  std::vector<int64_t> times;
+  const Json results = TryParseJson(ReadFileEnd(run.directory / "results.json"));
+  for (const CitedAnomaly& cited : AnomaliesOf(results)) {
+    if (TextAt(*cited.anomaly, "name") != name || !times.empty()) continue;
+    for (const StoryEvent& event : AccusedEvents(run.history, *cited.anomaly)) {
+      // Final reads only reveal what went wrong before.
+      if (event.time - phase.begin > phase.length) continue;
+      times.push_back(event.end - phase.step.value_or(phase.begin));
+    }
+  }
+  if (times.empty()) times.push_back(phase.length);
+  return times;
+}
+
+}  // namespace
+
+Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
+  const RecordedRun stored = ReadRun(run);
+  if (!stored.test || stored.test->options.command.size() < 3 || stored.test->options.nodes < 1 ||
+      stored.test->options.nodes > 1000) {
+    throw UsageError(run.string() + " is no run of `cleave test`: it has no test.json that says " +
+                     "how to repeat it");
+  }
+  const TestOptions& options = stored.test->options;
+  const MainPhase phase = MainPhaseOf(stored.history, options.during);
+  Original original;
+  original.directory = fs::canonical(run);
+  original.result = ReadAttempt(run);
+  std::vector<SeenAnomaly>& anomalies = original.result.anomalies;
+  PutAnomalyFirst(anomaly, &anomalies);
+  const std::string name = anomalies.empty() ? "" : anomalies[0].name;
+  original.seed = options.seed;
+  original.as_run = AsRun(run, options, phase);
+  original.words = FixedWords(options.command, original.as_run.ends_itself);
+  original.accused = AccusedTimes(stored, name, phase);
+  original.has_roles = !stored.test->roles.empty();
+  original.about_time = name == "did-not-recover";
+  PlanRepetitions(*stored.test, &original);
+  return original;
+}
+
+}  // namespace cleave

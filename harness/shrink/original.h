@@ -1,0 +1,35 @@
+// The run that is replayed or shrunk. Its directory is only read.
+#pragma once
+
+#include <filesystem>
+
+#include "harness/shrink/scenario.h"
+#include "reports/suite/night.h"
+
+namespace cleave {
+
+struct Original {
+  std::filesystem::path directory;
+  RunAttempt result;
+  /// The target and the options of `cleave test` that no scenario changes. Never --yes.
+  std::vector<std::string> words;
+  uint64_t seed = 0;
+  Scenario as_run;    // what happened
+  Scenario recorded;  // the same by role, and with time for the faults that were stopped early
+  std::optional<Scenario> written;  // what --schedule had asked for
+  Scenario replay;
+  std::vector<int64_t> accused;  // times of the anomaly's operations in the main phase; not empty
+  /// Runs that share machines or a store need consent and come one at a time. They keep their
+  /// nodes, and get no more load.
+  bool shared = false;
+  bool has_roles = false;  // so its nodes are not interchangeable
+  /// The anomaly is that the store is slow or stuck. More load, shorter timeouts and fewer nodes
+  /// could make a correct store look like that.
+  bool about_time = false;
+};
+
+/// Moves the anomaly with this name to the front of the result's; "" leaves the first one there.
+/// Throws UsageError if there is none, or if this is no run of `cleave test`.
+Original ReadOriginal(const std::filesystem::path& run, const std::string& anomaly);
+
+}  // namespace cleave

@@ -1,0 +1,82 @@
+// Tests what becomes of a stored run's schedule and command.
+#include "harness/shrink/original.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/base/suggest.h"
+#include "harness/base/temporary_directory_test.h"
+#include "harness/shrink/test_words.h"
+
+namespace cleave {
+namespace {
+
+using ::testing::ElementsAre;
+
+/// A run on three nodes that a violation stopped after 5 s.
+class StoppedRun : public ::testing::Test {
+ protected:
+  Original Read(const std::string& faults) {
+    run_.Write("test.json", R"({"violation": "stale-read", "options": {"target": "raft", "nodes": 3,
+      "time_limit": 20000000000, "op_timeout": 2000000000, "command": ["cleave", "test", "raft",
+      "--nemesis", "kill", "--yes", "--upgrade", "--bin x", "--datagrams", "--seed", "7"]}})");
+    const std::string phase = R"({"process":"nemesis","type":"info","f":"phase",)";
+    run_.Write("history.jsonl", phase + R"("time":1000000000,"value":{"phase":"main"}})" + "\n" +
+                                    phase + R"("time":6000000000,"value":{"phase":"heal"}})" +
+                                    "\n");
+    run_.Write("schedule.json", R"({"faults": [)" + faults + "]}");
+    return ReadOriginal(run_.path(), "");
+  }
+
+  TemporaryDirectory run_;
+};
+
+TEST_F(StoppedRun, ARunWithoutNotesStrikesTheLeaderAndOutlastsItsStop) {
+  const Original original = Read(R"({"at":4,"f":"start-partition","value":{"shape":"leader",
+    "groups":[["n2"],["n1","n3"]],"links":["n1>n2","n2>n1","n2>n3","n3>n2"],"nodes":["n2"]}},
+    {"at":5,"f":"stop-partition"})");
+  EXPECT_THAT(StepsInWords(original.replay),
+              ElementsAre("at 4 s: partition leader|others", "at 9 s: end partition",
+                          "and again, until the run ends"));
+  EXPECT_EQ(original.replay.time, 20 * kSecond);
+}
+
+TEST_F(StoppedRun, AFollowerThatLeadsLaterKeepsItsName) {
+  const Original original = Read(R"(
+    {"at":1,"f":"start-pause","value":{"shape":"one","nodes":["n3"]},"leader":"n1"},
+    {"at":2,"f":"stop-pause"}, {"at":3,"f":"start-kill","value":{"nodes":["n3"]},"leader":"n3"},
+    {"at":4,"f":"stop-kill"})");
+  EXPECT_THAT(StepsInWords(original.recorded),
+              ElementsAre("at 1 s: pause n3 (n1 leads)", "at 2 s: end pause",
+                          "at 3 s: kill n3 (n3 leads)", "at 4 s: end kill"));
+}
+
+TEST_F(StoppedRun, ABridgeKeepsItsLinks) {
+  const Original original = Read(R"({"at":1,"f":"start-partition","value":{"shape":"bridge",
+    "groups":[["n1"],["n2"],["n3"]],"links":["n1>n3","n3>n1"]}})");
+  EXPECT_EQ(DumpJson(original.replay.schedule.faults[0].value), R"({"links":["n1>n3","n3>n1"]})");
+}
+
+TEST_F(StoppedRun, AWrittenScheduleKeepsItsEvents) {
+  run_.Write(kRequestedSchedule,
+             R"({"faults": [{"at":1,"f":"start-kill","value":{"nodes":["leader"]}},
+    {"after":{"leader":"new","ms":200},"f":"stop-kill"}]})");
+  EXPECT_THAT(StepsInWords(Read(R"({"at":1,"f":"start-kill","value":{"nodes":["n3"]}})").replay),
+              ElementsAre("at 1 s: kill leader", "0.2 s after another node leads: end kill"));
+}
+
+TEST_F(StoppedRun, ConsentIsNotInheritedAndUnknownOptionsAre) {
+  const Original original = Read("");
+  EXPECT_THAT(original.words, ElementsAre("raft", "--upgrade", "--bin x", "--datagrams"));
+  EXPECT_EQ(TestWords(original.words, original.replay, "s.json")[1], "--datagrams");
+}
+
+TEST(ChangedWords, AHiddenSecretMustBeGivenAgain) {
+  const std::vector<std::string> words = {"a.json", "--set", "password=***", "--set", "quorum=1"};
+  EXPECT_THROW(ChangedWords(words, {}), UsageError);
+  EXPECT_THAT(ChangedWords(words, {"--set=password=x", "--target", "b.json"}),
+              ElementsAre("b.json", "--set", "quorum=1", "--set", "password=x"));
+}
+
+}  // namespace
+}  // namespace cleave

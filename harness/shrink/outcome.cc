@@ -1,0 +1,116 @@
+// See outcome.h.
+#include "harness/shrink/outcome.h"
+
+#include <cmath>
+
+#include "harness/base/environment.h"
+#include "harness/shrink/test_words.h"
+#include "reports/facts.h"
+#include "reports/html.h"
+#include "reports/suite/digest.h"
+
+namespace cleave {
+namespace {
+
+Json SizeJson(const Scenario& scenario) {
+  return {{"faults", FaultCount(scenario)},
+          {"repeat", scenario.schedule.repeat},
+          {"nodes", scenario.schedule.nodes},
+          {"clients", scenario.clients},
+          {"seconds", static_cast<double>(scenario.time) / 1e9},
+          {"words", SizeInWords(scenario)}};
+}
+
+std::string ShrinkSummary(const ShrinkOutcome& outcome) {
+  const std::string anomaly = "\"" + outcome.original.result.anomalies[0].name + "\"";
+  const std::string cut = outcome.interrupted           ? " Shrinking was interrupted."
+                          : outcome.trail.out_of_budget ? " A larger --budget may get further."
+                                                        : "";
+  if (outcome.runs == 0) return "There was no time for a whole run." + cut;
+  if (outcome.trail.steps.empty()) {
+    return anomaly + " did not come back in " + CountOf(outcome.runs, "run") +
+           ". The original verdict stands." + cut;
+  }
+  const ShrinkStep& last = outcome.trail.steps.back();
+  const bool fresh = outcome.fresh.runs > 0;
+  const FailureTally& tally = fresh ? outcome.fresh : last.tally;
+  return "Shrunk " + anomaly + " to " + SizeInWords(last.scenario) + ": failed " +
+         std::to_string(tally.failed) + " of " + CountOf(tally.runs, fresh ? "fresh run" : "run") +
+         (fresh ? "." : " of the search, without fresh runs.") + cut;
+}
+
+std::string ShownWords(const ShrinkOutcome& outcome, const std::string& schedule_file) {
+  std::vector<std::string> words =
+      TestWords(outcome.original.words, outcome.trail.steps.back().scenario, schedule_file);
+  for (std::string& word : words) word = outcome.redact(word);
+  return CommandLine(words);
+}
+
+/// It has enough seeds that about one night in a hundred misses the failure.
+Json SuiteRowOf(const ShrinkOutcome& outcome) {
+  const ShrinkStep& last = outcome.trail.steps.back();
+  const std::string& anomaly = outcome.original.result.anomalies[0].name;
+  const double rate =
+      std::clamp((outcome.fresh.runs > 0 ? outcome.fresh : last.tally).rate(), 0.1, 0.8);
+  const auto seeds = static_cast<int>(std::ceil(std::log(0.01) / std::log(1 - rate)));
+  return {{"name", anomaly},
+          {"args", ShownWords(outcome, "schedule.json")},
+          {"expect", anomaly},
+          {"seeds", last.scenario.seed ? Json::array({*last.scenario.seed}) : Json(seeds)}};
+}
+
+}  // namespace
+
+Json ShrinkJson(const ShrinkOutcome& outcome) {
+  const std::vector<ShrinkStep>& steps = outcome.trail.steps;
+  Json json = {{"version", 1},
+               {"status", outcome.interrupted           ? "interrupted"
+                          : outcome.trail.out_of_budget ? "out-of-budget"
+                          : steps.empty()               ? "not-reproduced"
+                                                        : "shrunk"},
+               {"summary", ShrinkSummary(outcome)},
+               {"original", outcome.original.directory.string()},
+               {"anomalies", Json::array({outcome.original.result.anomalies[0].name})},
+               {"runs", outcome.runs},
+               {"others", outcome.others},
+               {"before", SizeJson(outcome.original.as_run)}};
+  if (steps.empty()) return json;
+  const Scenario& result = steps.back().scenario;
+  json["after"] = SizeJson(result);
+  json["fresh"] = {{"failed", outcome.fresh.failed}, {"runs", outcome.fresh.runs}};
+  json["steps"] = StepsInWords(result);
+  json["command"] = CleaveAsCalled() + " test " +
+                    ShownWords(outcome, outcome.directory / "schedule.json") +
+                    (result.seed ? " --seed " + std::to_string(*result.seed) : "");
+  json["row"] = SuiteRowOf(outcome);
+  json["report"] = "report.html";
+  for (const ShrinkStep& step : steps) {
+    json["trail"].push_back({{"change", step.scenario.change},
+                             {"result", SizeInWords(step.scenario)},
+                             {"failed", step.tally.failed},
+                             {"runs", step.tally.runs}});
+  }
+  return json;
+}
+
+std::string ShrinkText(const Json& result, const std::filesystem::path& directory) {
+  constexpr size_t kMostSteps = 30;
+  std::ostringstream out;
+  out << TextAt(result, "summary") << "\n";
+  const Json& steps = ListAt(result, "steps");
+  for (size_t i = 0; i < steps.size() && i <= kMostSteps; ++i) {
+    out << "    " << (i < kMostSteps ? steps[i].get<std::string>() : "…") << "\n";
+  }
+  for (const auto& [name, run] : result["others"].items()) {
+    out << "  also seen: " << name << " in " << (directory / run.get<std::string>()).string()
+        << "\n";
+  }
+  if (result.contains("after")) {
+    out << "  command: " << TextAt(result, "command")
+        << "\n  row for a suite: " << (directory / "suite.json").string()
+        << "\n  report: " << (directory / "report.html").string() << "\n";
+  }
+  return Printable(out.str());
+}
+
+}  // namespace cleave

@@ -1,0 +1,26 @@
+// What came of shrinking: for the terminal, for programs, for a suite and as a page.
+#pragma once
+
+#include "harness/shrink/search.h"
+#include "harness/suite/suite.h"
+
+namespace cleave {
+
+struct ShrinkOutcome {
+  const Original& original;
+  std::filesystem::path directory;  // has schedule.json and run/ if the failure came back
+  Redactor redact;
+  ShrinkTrail trail;
+  FailureTally fresh = {};
+  size_t runs = 0;
+  bool interrupted = false;
+  std::map<std::string, std::string> others = {};  // see ChildTrials
+};
+
+/// The content of shrink.json: see docs/shrink.md.
+Json ShrinkJson(const ShrinkOutcome& outcome);
+/// These two take that content.
+std::string ShrinkText(const Json& result, const std::filesystem::path& directory);
+std::string ShrinkPage(const Json& result, const std::filesystem::path& directory);
+
+}  // namespace cleave

@@ -1,0 +1,77 @@
+// The page of a shrunk failure: the recipe, and what happened in one run of it.
+#include "harness/controller/judge.h"
+#include "harness/run/run_directory.h"
+#include "harness/shrink/outcome.h"
+#include "reports/evidence.h"
+#include "reports/facts.h"
+#include "reports/frame.h"
+#include "reports/html.h"
+#include "reports/story.h"
+
+namespace cleave {
+namespace {
+
+std::string ShrinkBanner(const Json& result, const ReportInput& input,
+                         const std::string& happened) {
+  std::string figures;
+  for (const char* what : {"faults", "nodes", "clients", "seconds"}) {
+    figures +=
+        Figure(DumpJson(result["before"][what]) + " → " + DumpJson(result["after"][what]), what);
+  }
+  const std::string test =
+      input.test ? input.test->target + " · " + input.test->options.workload : "";
+  return "<div class=\"banner invalid\"><p class=\"what\">" + Escape(test) + "</p><h1>" +
+         VerdictBadge("invalid") + " " + Span("headline", Shorten(happened, 400)) + "</h1><p>" +
+         Escape(TextAt(result, "summary")) + "</p><div class=\"figures\">" + figures +
+         "</div></div>";
+}
+
+std::string ShrinkRecipe(const Json& result) {
+  std::string steps;
+  for (const Json& step : result["steps"])
+    steps += "<li>" + Escape(step.get<std::string>()) + "</li>";
+  const auto box = [](const std::string& text) {
+    return "<div class=\"night\"><div class=\"command\"><pre tabindex=\"0\">" + Escape(text) +
+           "</pre></div></div>";
+  };
+  return (steps.empty() ? "<p>The failure needs no fault.</p>" : "<ol>" + steps + "</ol>") +
+         "<h4>Command</h4>" + box(TextAt(result, "command")) + "<h4>Row for a suite</h4>" +
+         box(DumpJson(result["row"])) +
+         "<p class=\"quiet\">Put <a href=\"schedule.json\">schedule.json</a> beside the suite. "
+         "Once the bug is fixed, remove <code>expect</code>.</p>";
+}
+
+}  // namespace
+
+std::string ShrinkPage(const Json& result, const std::filesystem::path& directory) {
+  const RecordedRun run = ReadRun(directory / "run");
+  const ReportInput input{run.directory, run.history, run.test, run.schedule,
+                          ReadJson(run.directory / "results.json")};
+  const std::string name = result["anomalies"][0];
+  const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
+  size_t shown = 0;
+  while (shown < anomalies.size() && TextAt(*anomalies[shown].anomaly, "name") != name) ++shown;
+  const Json anomaly = shown < anomalies.size() ? *anomalies[shown].anomaly : Json();
+  Frame frame;
+  frame.title = "shrunk: " + name;
+  frame.body = ShrinkBanner(result, input, WhatHappened(TextAt(anomaly, "explanation", name)));
+  const auto add = [&frame](const std::string& id, const std::string& title,
+                            const std::string& html) {
+    frame.navigation += "<a href=\"#" + id + "\">" + title + "</a>";
+    frame.body += "<section id=\"" + id + "\"><h2>" + title + "</h2>" + html + "</section>";
+  };
+  add("schedule", "Schedule", ShrinkRecipe(result));
+  add("story", "Step by step",
+      "<p>This is <a href=\"run/report.html\">one run</a> of the schedule. Its times include the "
+      "store's start, and other nodes may have the roles.</p>" +
+          StoryHtml(StoryOf(input, anomaly)));
+  add("evidence", "Evidence", RenderAnomaly(input, shown, "run/report.html"));
+  add("trail", "How it shrank",
+      JsonToHtml(result["trail"], "The changes that were kept, out of " +
+                                      Grouped(CountAt(result, "runs")) + " runs"));
+  frame.footer =
+      "Written by <code>cleave shrink " + Escape(TextAt(result, "original")) + "</code>.";
+  return RenderFrame(frame);
+}
+
+}  // namespace cleave

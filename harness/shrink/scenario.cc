@@ -1,0 +1,146 @@
+// See scenario.h.
+#include "harness/shrink/scenario.h"
+
+#include "harness/base/duration.h"
+#include "harness/base/words.h"
+#include "harness/history/requested_fault.h"
+#include "harness/shrink/by_role.h"
+#include "nemesis/nemesis.h"
+#include "reports/html.h"
+#include "reports/suite/digest.h"
+
+namespace cleave {
+namespace {
+
+FaultOperation OperationOf(const ScheduledFault& fault) {
+  return FaultOperation::Parse(fault.f).value_or(FaultOperation{});
+}
+
+std::string PlainNumber(double number) {
+  std::ostringstream out;
+  out << number;
+  return out.str();
+}
+
+std::string PlainSeconds(int64_t time) {
+  const int64_t milliseconds = time / kMillisecond;
+  return PlainNumber(static_cast<double>(milliseconds) / 1000) + " s";
+}
+
+std::string TimeWord(int64_t time) {
+  return time % kSecond == 0 ? std::to_string(time / kSecond) + "s" : FormatDuration(time);
+}
+
+Schedule ScheduleToRun(const Scenario& scenario) {
+  Schedule schedule = WithRoleWords(scenario.schedule, 0).value_or(scenario.schedule);
+  AskForLeaders(&schedule);
+  int64_t before = 0;
+  for (ScheduledFault& fault : schedule.faults) {
+    if (fault.after) fault.after->delay = fault.at - before;
+    before = fault.at;
+  }
+  return schedule;
+}
+
+std::string WhenInWords(const ScheduledFault& fault) {
+  if (!fault.after) return "at " + PlainSeconds(fault.at);
+  const Cue& cue = *fault.after;
+  if (!cue.HasEvent()) return PlainSeconds(cue.delay) + " later";
+  const std::string node = cue.node.empty() ? "a node" : cue.node;
+  const std::string event = cue.new_leader       ? "another node leads"
+                            : cue.needs_snapshot ? node + " needs a snapshot"
+                            : cue.ok > 0
+                                ? CountOf(cue.ok, "ok " + (cue.f.empty() ? "operation" : cue.f))
+                                : node + " logs \"" + cue.log + "\"";
+  return (cue.delay > 0 ? PlainSeconds(cue.delay) + " after " : "after ") + event;
+}
+
+std::string WhatInWords(const ScheduledFault& fault) {
+  const std::string name = fault.f.substr(fault.f.find('-') + 1);
+  if (!OperationOf(fault).starts) return "end " + name;
+  std::string text = DescribeFault(name, fault.value);
+  if (text == name && fault.value.contains("shape")) text += " " + TextAt(fault.value, "shape");
+  std::vector<std::string> details;
+  for (const auto& [key, value] : fault.value.items()) {
+    if (key == "nodes" || key == "groups" || key == "shape" || key == "seed") continue;
+    const std::string word = value.is_string() ? value.get<std::string>() : DumpJson(value);
+    details.push_back(key == kAsLeader ? word + " leads" : Join({key, word}, " "));
+  }
+  return details.empty() ? text : text + " (" + Join(details) + ")";
+}
+
+}  // namespace
+
+std::vector<Episode> Episodes(const Schedule& schedule) {
+  std::vector<Episode> episodes;
+  std::map<std::pair<std::string, std::string>, size_t> active;
+  for (size_t i = 0; i < schedule.faults.size(); ++i) {
+    const FaultOperation operation = OperationOf(schedule.faults[i]);
+    const std::pair key(operation.fault, operation.which);
+    if (operation.starts) {
+      if (active.emplace(key, episodes.size()).second) episodes.push_back({i});
+    } else if (const auto started = active.extract(key)) {
+      episodes[started.mapped()].stop = i;
+    }
+  }
+  return episodes;
+}
+
+const FaultInfo& InfoOf(const ScheduledFault& operation) {
+  return *FindFault(OperationOf(operation).fault);
+}
+
+bool WaitsForEvents(const Schedule& schedule) {
+  return std::ranges::any_of(schedule.faults, [](const ScheduledFault& fault) {
+    return fault.after && fault.after->HasEvent();
+  });
+}
+
+bool IsLasting(const ScheduledFault& operation) { return InfoOf(operation).only_by_name; }
+
+bool HasLastingFault(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.schedule.faults, IsLasting);
+}
+
+std::string ScheduleText(const Scenario& scenario) { return ToText(ScheduleToRun(scenario)); }
+
+std::vector<std::string> ScenarioWords(const Scenario& scenario, const std::string& schedule_file) {
+  std::vector<std::string> words = {"--nodes",       std::to_string(scenario.schedule.nodes),
+                                    "--concurrency", std::to_string(scenario.clients),
+                                    "--rate",        PlainNumber(scenario.rate),
+                                    "--op-timeout",  TimeWord(scenario.op_timeout)};
+  if (!scenario.ends_itself) words.insert(words.end(), {"--time-limit", TimeWord(scenario.time)});
+  if (scenario.ops > 0) words.insert(words.end(), {"--ops", std::to_string(scenario.ops)});
+  if (scenario.keep_going) words.emplace_back("--keep-going");
+  if (scenario.keep_asking) words.emplace_back("--keep-asking");
+  words.insert(words.end(), {"--schedule", schedule_file});
+  return words;
+}
+
+std::string ScenarioKey(const Scenario& scenario) {
+  return Join(ScenarioWords(scenario, ScheduleText(scenario))) + (scenario.seed ? "seed" : "");
+}
+
+std::string SizeInWords(const Scenario& scenario) {
+  const size_t faults = FaultCount(scenario);
+  std::string text = faults == 0 ? "no faults" : CountOf(faults, "fault");
+  if (scenario.schedule.repeat) text += " (repeated)";
+  text +=
+      ", " + CountOf(scenario.schedule.nodes, "node") + ", " + CountOf(scenario.clients, "client");
+  if (scenario.ops > 0) return text + ", " + CountOf(scenario.ops, "operation");
+  return scenario.ends_itself ? text : text + ", " + PlainSeconds(scenario.time);
+}
+
+std::vector<std::string> StepsInWords(const Scenario& scenario) {
+  const Schedule schedule = ScheduleToRun(scenario);
+  std::vector<std::string> steps, names;
+  for (const auto& [name, role] : schedule.names) names.push_back(Join({name, role}, " is a "));
+  if (!names.empty()) steps.push_back("at first: " + Join(names));
+  for (const ScheduledFault& fault : schedule.faults) {
+    steps.push_back(WhenInWords(fault) + ": " + WhatInWords(fault));
+  }
+  if (schedule.repeat) steps.emplace_back("and again, until the run ends");
+  return steps;
+}
+
+}  // namespace cleave

@@ -1,0 +1,199 @@
+// See search.h.
+#include "harness/shrink/search.h"
+
+#include "harness/shrink/candidates.h"
+#include "harness/shrink/edits.h"
+
+namespace cleave {
+namespace {
+
+// These pass after 4, 8 and 16 failures in a row, or after more with a valid run among them. The
+// less a step gains, the less of the failure rate it may cost.
+constexpr Hurdle kFrequent = {0.95, 0.5, 2.5, 2.2};
+constexpr Hurdle kAsFrequent = {0.97, 0.7, 2.6, 1};
+constexpr Hurdle kReliable = {0.97, 0.75, 4, 2.2};
+constexpr size_t kRunsToConfirm = 16;
+
+struct ShrinkPass {
+  Scenarios (*propose)(const Original&, const Scenario&);
+  bool major;
+};
+constexpr ShrinkPass kShrinkPasses[] = {
+    {FewerFaults, true}, {FoldedFaults, true}, {FewerNodes, false},
+    {LessTime, false},   {LessLoad, false},    {PlainerRoles, false},
+};
+
+Scenarios Joined(Scenarios first, const Scenarios& second) {
+  first.insert(first.end(), second.begin(), second.end());
+  return first;
+}
+
+Tolerance ToleranceOf(const Original& original) {
+  Tolerance tolerance;
+  for (const Scenario& whole : WholeRuns(original)) tolerance.Include(whole);
+  return tolerance;
+}
+
+class ShrinkSearch {
+ public:
+  ShrinkSearch(const Original& original, Trials& trials, const ShrinkOptions& options)
+      : original_(original),
+        options_(options),
+        contest_(trials, ToleranceOf(original), options.jobs) {}
+
+  ShrinkTrail Run() {
+    const bool frequent = MakeFrequent();
+    if (!frequent && !contest_.Failing().empty()) Take(contest_.Failing()[0]);
+    if (!steps_.empty()) {
+      Reduce(frequent);
+      Confirm();
+    }
+    return {steps_, contest_.hurried()};
+  }
+
+ private:
+  const Scenario& best() const { return steps_.back().scenario; }
+
+  bool Take(const std::optional<Scenario>& scenario) {
+    if (!scenario) return false;
+    if (!steps_.empty() && ScenarioKey(*scenario) == ScenarioKey(best())) return true;
+    steps_.push_back({*scenario, contest_.TallyOf(*scenario)});
+    if (options_.on_step) options_.on_step(steps_.back());
+    return true;
+  }
+
+  /// Until the failure has come back, there is nothing else to spend the budget on.
+  double EndOfAmplifying() const {
+    return (contest_.Failing().empty() ? 0.8 : 0.55) * options_.budget;
+  }
+
+  bool TryFrequent(const Scenarios& candidates) {
+    return Take(contest_.Winner(candidates, kFrequent, EndOfAmplifying()));
+  }
+
+  /// Climbs from the smallest scenario that has failed, and from the most frequent one.
+  bool Amplify(int rounds) {
+    for (std::string last; rounds > 0; --rounds) {
+      const Scenarios failing = contest_.Failing();
+      if (failing.empty()) return false;
+      const Scenario& smallest = *std::ranges::min_element(failing, {}, FaultCount);
+      const Scenarios next = Amplified(original_, failing[0]);
+      // One valid run puts a candidate out, although it may be a step in the right direction.
+      const std::string key = ScenarioKey(failing[0]);
+      if (std::exchange(last, key) == key) contest_.Sample(next, EndOfAmplifying());
+      if (TryFrequent(failing) || TryFrequent(Amplified(original_, smallest)) ||
+          TryFrequent(next)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Goes on until one run fails.
+  void Insist(const Scenarios& starts) {
+    constexpr size_t kRounds = 6;
+    Scenarios again = {WholeRuns(original_)[0]};
+    again[0].seed = original_.seed;
+    again[0].change = "with the original seed";
+    for (const Scenario& start : starts) {
+      again.push_back(start.time < 20 * kSecond ? Repeated(start, 3) : start);
+    }
+    for (size_t round = 1; round <= kRounds && contest_.Failing().empty(); ++round) {
+      contest_.Sample(Amplified(original_, starts[round % starts.size()]), options_.budget);
+      if (contest_.Failing().empty()) contest_.Sample(again, options_.budget);
+    }
+  }
+
+  /// Cheap scenarios come first, because the whole run may have taken hours.
+  bool MakeFrequent() {
+    constexpr size_t kFewFaults = 3;
+    Scenarios small, pressed, large = WholeRuns(original_);
+    for (const Scenario& excerpt : Excerpts(original_)) {
+      const size_t faults = FaultCount(excerpt);
+      (faults <= kFewFaults ? small : large).push_back(excerpt);
+      if (faults <= kFewFaults) pressed.push_back(Pressed(original_, excerpt));
+    }
+    if (TryFrequent(small) || Amplify(2) || TryFrequent(pressed) || TryFrequent(large)) return true;
+    Insist(Joined(small, large));
+    return Amplify(12);
+  }
+
+  /// Leaves time for so many runs of the best scenario, but at most this share of the budget.
+  double DeadlineBefore(size_t runs, double share) const {
+    return options_.budget - std::min(1.25 * contest_.Cost(best(), runs), share * options_.budget);
+  }
+
+  /// A rare failure is held to its rate at the beginning, so that small losses do not add up.
+  void Reduce(bool frequent) {
+    const double rate = std::clamp(steps_.back().tally.rate(), 0.2, 0.8);
+    const Hurdle rare = {rate, rate / 3, 2.2, 1.2};
+    std::set<std::string> seen;
+    for (size_t before = 0; before < steps_.size();) {
+      before = steps_.size();
+      for (const ShrinkPass& pass : kShrinkPasses) {
+        const Hurdle& hurdle = !frequent ? rare : pass.major ? kFrequent : kAsFrequent;
+        for (bool gained = true; gained;) {
+          seen.insert(ScenarioKey(best()));
+          Scenarios candidates = pass.propose(original_, best());
+          std::erase_if(candidates,
+                        [&](const Scenario& s) { return seen.contains(ScenarioKey(s)); });
+          const double deadline =
+              DeadlineBefore(options_.fresh_runs + 2 * kRunsToConfirm, pass.major ? 0.3 : 0.5);
+          gained = Take(contest_.Winner(candidates, hurdle, deadline));
+        }
+      }
+    }
+  }
+
+  /// A step may have passed by luck. Then it is taken back, or the result is amplified again.
+  void Confirm() {
+    constexpr int kRounds = 3;
+    const size_t faults = FaultCount(best());
+    if (contest_.Winner({best()}, kReliable, DeadlineBefore(options_.fresh_runs, 0.3))) return;
+    for (int round = 0; round < kRounds && kReliable.Rejects(contest_.TallyOf(best())); ++round) {
+      Scenarios candidates = Amplified(original_, best());
+      const Scenario longer = Repeated(best(), 2);
+      for (const ShrinkStep& step : steps_) {
+        if (FaultCount(step.scenario) == faults) candidates.push_back(step.scenario);
+      }
+      std::ranges::stable_sort(candidates, {}, &Scenario::time);
+      // What repeats already is a race, and more rounds are sure to help.
+      candidates.insert(best().schedule.repeat ? candidates.begin() : candidates.end(), longer);
+      const double deadline = DeadlineBefore(3 * options_.fresh_runs, 0.3);
+      std::optional<Scenario> next = contest_.Winner(candidates, kReliable, deadline);
+      if (!next && best().schedule.repeat && contest_.TallyOf(longer).failed > 0) next = longer;
+      if (!next) {
+        next = std::ranges::max(candidates, {},
+                                [this](const Scenario& s) { return contest_.TallyOf(s).rate(); });
+      }
+      next->change = "more reliable";
+      Take(next);
+    }
+  }
+
+  const Original& original_;
+  const ShrinkOptions& options_;
+  Contest contest_;
+  std::vector<ShrinkStep> steps_;
+};
+
+}  // namespace
+
+ShrinkTrail Shrink(const Original& original, Trials& trials, const ShrinkOptions& options) {
+  return ShrinkSearch(original, trials, options).Run();
+}
+
+FailureTally MeasureFresh(const Scenario& scenario, Trials& trials, const ShrinkOptions& options) {
+  FailureTally tally;
+  for (size_t left = options.fresh_runs; left > 0 && trials.Now() < options.budget;) {
+    const std::vector<const Scenario*> batch(std::min(left, options.jobs), &scenario);
+    const std::vector<TrialEnd> ends = trials.Run(batch, options.budget);
+    if (std::ranges::count(ends, TrialEnd::kStopped) > 0) break;
+    left -= batch.size();
+    tally.runs += static_cast<int>(batch.size());
+    tally.failed += static_cast<int>(std::ranges::count(ends, TrialEnd::kFailed));
+  }
+  return tally;
+}
+
+}  // namespace cleave

@@ -1,0 +1,155 @@
+// Tests the search against models of bugs, which give each scenario its chance to fail.
+// harness/cli/shrink_test.cc has real runs.
+#include "harness/shrink/search.h"
+
+#include <gtest/gtest.h>
+
+#include "harness/base/random.h"
+#include "harness/shrink/edits.h"
+
+namespace cleave {
+namespace {
+
+class ModelTrials : public Trials {
+ public:
+  ModelTrials(uint64_t seed, std::function<double(const Scenario&)> chance)
+      : random_(seed), chance_(std::move(chance)) {}
+
+  bool Possible(const Scenario& scenario) override {
+    try {
+      ValidateSchedule(ParseSchedule(ScheduleText(scenario), ""), scenario.schedule.nodes, "");
+      return true;
+    } catch (const ScheduleError&) {
+      return false;
+    }
+  }
+  std::vector<TrialEnd> Run(const std::vector<const Scenario*>& batch, double deadline) override {
+    std::vector<TrialEnd> ends;
+    const double begin = now_;
+    for (const Scenario* scenario : batch) {
+      const double end = begin + 1 + static_cast<double>(scenario->time) / 1e9;
+      now_ = std::min(deadline, std::max(now_, end));
+      const bool failed = random_.Chance(chance_(*scenario));
+      ends.push_back(end > deadline ? TrialEnd::kStopped
+                     : failed       ? TrialEnd::kFailed
+                                    : TrialEnd::kValid);
+    }
+    return ends;
+  }
+  double Now() const override { return now_; }
+
+ private:
+  Random random_;
+  std::function<double(const Scenario&)> chance_;
+  double now_ = 0;
+};
+
+/// One fault of 2 s every 4 s, on n1 and n2 in turn. The anomaly shows at the end.
+Original RunWith(const std::vector<std::string>& faults) {
+  Original original;
+  Scenario& run = original.recorded;
+  run = {.schedule = {5, {}}, .clients = 10, .rate = 100, .op_timeout = 2 * kSecond};
+  for (size_t i = 0; i < faults.size(); ++i) {
+    const Json value = {{"nodes", Json::array({i % 2 == 0 ? "n1" : "n2"})}};
+    run.time += 4 * kSecond;
+    run.schedule.faults.push_back({run.time - 3 * kSecond, "start-" + faults[i], value, {}, "n1"});
+    run.schedule.faults.push_back({run.time - kSecond, "stop-" + faults[i], nullptr});
+  }
+  original.accused = {run.time};
+  return original;
+}
+
+std::vector<int64_t> StartsOf(const Scenario& scenario, const std::string& fault) {
+  std::vector<int64_t> times;
+  for (const ScheduledFault& operation : scenario.schedule.faults) {
+    if (operation.f == "start-" + fault) times.push_back(operation.at);
+  }
+  return times;
+}
+
+TEST(ShrinkSearch, KeepsTwoCulpritsThatAreFarApart) {
+  ModelTrials trials(1, [](const Scenario& s) {
+    return !StartsOf(s, "kill").empty() && !StartsOf(s, "cpu").empty();
+  });
+  const Original run = RunWith({"kill", "pause", "pause", "pause", "pause", "cpu", "pause"});
+  EXPECT_EQ(SizeInWords(Shrink(run, trials, {.jobs = 4}).steps.back().scenario),
+            "2 faults, 3 nodes, 3 clients, 5 s");
+}
+
+TEST(ShrinkSearch, ARaceBecomesFewFaultsThatFailReliably) {
+  const auto race = [](const Scenario& s) {
+    const int64_t rounds = s.schedule.repeat ? s.time / s.schedule.faults.back().at : 1;
+    return 1 - std::pow(0.7, rounds * std::ssize(StartsOf(s, "kill")));
+  };
+  for (uint64_t seed = 1; seed <= 20; ++seed) {
+    ModelTrials trials(seed, race);
+    const auto steps = Shrink(RunWith(std::vector<std::string>(12, "kill")), trials, {4}).steps;
+    ASSERT_FALSE(steps.empty()) << seed;
+    EXPECT_LE(FaultCount(steps.back().scenario), 3u) << seed;
+    std::ostringstream trail;
+    for (const auto& [scenario, tally] : steps) {
+      trail << "\n" << SizeInWords(scenario) << ": " << tally.failed << " of " << tally.runs;
+    }
+    EXPECT_GE(race(steps.back().scenario), 0.8) << seed << " " << trials.Now() << trail.str();
+    EXPECT_EQ(MeasureFresh(steps.back().scenario, trials, {4}).runs, 10) << seed;
+  }
+}
+
+TEST(ShrinkSearch, ARunThatIsLongerThanTheBudgetShrinksWithOneJob) {
+  std::vector<std::string> faults(500, "pause");
+  faults[498] = "kill";
+  ModelTrials trials(1, [](const Scenario& s) { return !StartsOf(s, "kill").empty(); });
+  EXPECT_EQ(StepsInWords(Shrink(RunWith(faults), trials, {}).steps.back().scenario),
+            (std::vector<std::string>{"at 1 s: kill leader", "at 2 s: end kill"}));
+}
+
+TEST(ShrinkSearch, GivesUpOnAFailureThatNeverComesBack) {
+  ModelTrials trials(1, [](const Scenario&) { return 0; });
+  const ShrinkTrail trail = Shrink(RunWith({"kill"}), trials, {4});
+  EXPECT_TRUE(trail.steps.empty());
+  EXPECT_FALSE(trail.out_of_budget);
+}
+
+TEST(ShrinkSearch, ASmallBudgetEndsWithTheBestSoFar) {
+  ModelTrials trials(1, [](const Scenario& s) { return FaultCount(s) > 0; });
+  const ShrinkTrail trail = Shrink(RunWith({"kill", "pause"}), trials, {4, 20});
+  EXPECT_TRUE(trail.out_of_budget);
+  EXPECT_EQ(FaultCount(trail.steps.at(0).scenario), 1u);
+  EXPECT_LT(trials.Now(), 20);
+}
+
+TEST(ShrinkSearch, AMinorityNeverBecomesAMajority) {
+  Original run = RunWith({"kill", "pause"});
+  auto& faults = run.recorded.schedule.faults;
+  std::swap(faults[1], faults[2]);  // now they overlap
+  std::swap(faults[1].at, faults[2].at);
+  ModelTrials trials(1, [](const Scenario& s) { return FaultCount(s) == 2; });
+  EXPECT_EQ(Shrink(run, trials, {4}).steps.back().scenario.schedule.nodes, 5);
+}
+
+TEST(ShrinkSearch, ReplacementsKeepTheirDistanceAndTheirNodes) {
+  for (uint64_t seed = 1; seed <= 5; ++seed) {
+    ModelTrials trials(seed, [](const Scenario& s) {
+      const std::vector<int64_t> times = StartsOf(s, "replace");
+      EXPECT_TRUE(times.empty() || (!s.schedule.repeat && s.schedule.nodes == 5));
+      EXPECT_TRUE(times.size() < 2 || times[1] - times[0] == 12 * kSecond);
+      const std::string text = ScheduleText(s);
+      EXPECT_EQ(text.find("leader", text.find("stop-replace")), std::string::npos) << text;
+      return times.size() == 2 ? 0.7 : 0;
+    });
+    EXPECT_FALSE(Shrink(RunWith({"replace", "cpu", "cpu", "replace"}), trials, {4}).steps.empty());
+  }
+}
+
+TEST(ShrinkSearch, AStoreThatDidNotRecoverIsNotHurried) {
+  Original run = RunWith({"kill"});
+  run.about_time = true;
+  ModelTrials trials(1, [](const Scenario& s) {
+    EXPECT_TRUE(s.op_timeout == 2 * kSecond && s.rate <= 100 && s.schedule.nodes == 5);
+    return 0.3;
+  });
+  EXPECT_FALSE(Shrink(run, trials, {4}).steps.empty());
+}
+
+}  // namespace
+}  // namespace cleave

@@ -1,0 +1,69 @@
+// See tolerance.h.
+#include "harness/shrink/tolerance.h"
+
+#include "nemesis/choice.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+/// The nodes of an anonymous shape get names that no other fault has.
+std::set<std::string> NodesTakenAway(const Schedule& schedule, size_t start) {
+  const Strikes strikes = InfoOf(schedule.faults[start]).strikes;
+  if (strikes != Strikes::kNodes && strikes != Strikes::kLinks) return {};
+  Json value = SupposeNodes(schedule.names, schedule.nodes, schedule.faults[start].value);
+  const std::string own = value == schedule.faults[start].value ? "" : std::to_string(start);
+  if (value.contains("links")) value.erase("links");
+  if (!ListAt(value, "groups").empty()) {
+    Json& groups = value["groups"];
+    groups.erase(std::ranges::max_element(groups, {}, [](const Json& g) { return g.size(); }));
+  }
+  std::set<std::string> nodes;
+  ForEachWord(&value, [&](std::string* word) { nodes.insert(own + *word); });
+  if (!nodes.empty()) return nodes;
+  const std::string shape = TextAt(value, "shape", strikes == Strikes::kNodes ? "one" : "");
+  for (int i = NodesTaken(shape, schedule.nodes); i > 0; --i) {
+    nodes.insert(std::to_string(start) + "/" + std::to_string(i));
+  }
+  return nodes;
+}
+
+/// By the name of the fault; "" stands for all faults at once.
+std::map<std::string, int> HarmOf(const Schedule& schedule) {
+  constexpr int64_t kToRejoin = 500 * kMillisecond;
+  std::map<std::string, int> harm;
+  const auto note = [&](const std::string& fault, size_t taken) {
+    const size_t nodes = schedule.nodes;
+    harm[fault] = std::max(harm[fault], taken == 0          ? 0
+                                        : 2 * taken < nodes ? 1
+                                        : taken < nodes     ? 2
+                                                            : 3);
+  };
+  std::map<std::string, int64_t> away_until;
+  for (const Episode& episode : Episodes(schedule)) {
+    const ScheduledFault& start = schedule.faults[episode.start];
+    const int64_t back = episode.stop ? schedule.faults[*episode.stop].at + kToRejoin : INT64_MAX;
+    std::erase_if(away_until, [&](const auto& away) { return away.second <= start.at; });
+    const std::set<std::string> nodes = NodesTakenAway(schedule, episode.start);
+    for (const std::string& node : nodes) away_until[node] = std::max(away_until[node], back);
+    note(InfoOf(start).name, nodes.size());
+    note("", away_until.size());
+  }
+  return harm;
+}
+
+}  // namespace
+
+void Tolerance::Include(const Scenario& original) {
+  for (const auto& [fault, harm] : HarmOf(original.schedule)) {
+    harm_[fault] = std::max(harm_[fault], harm);
+  }
+}
+
+bool Tolerance::Allows(const Scenario& scenario) const {
+  return std::ranges::all_of(HarmOf(scenario.schedule), [this](const auto& harm) {
+    return harm_.contains(harm.first) && harm.second <= harm_.at(harm.first);
+  });
+}
+
+}  // namespace cleave

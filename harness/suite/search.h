@@ -1,0 +1,28 @@
+// Chooses the runs of a test that explores. harness/explore has the implementation.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+
+#include "reports/suite/night.h"
+
+namespace cleave {
+
+class RunSearch {
+ public:
+  virtual ~RunSearch() = default;
+  /// What it may choose, and what it leaves out.
+  virtual Exploration Describe() const = 0;
+  /// Reads what earlier nights have learnt, and returns the number of their runs. `earlier` stands
+  /// in on a machine that has no memory. `resumed` are tonight's finished runs.
+  virtual size_t Begin(const std::vector<NightRun>& earlier,
+                       const std::vector<NightRun>& resumed) = 0;
+  /// The options of the next run; nothing if none fits into the time.
+  virtual std::optional<ExploredRun> Next(uint64_t seed, double seconds_left) = 0;
+  /// Adds what the files of the run show. Only this function is called by other threads.
+  virtual void Observe(const std::filesystem::path& directory, ExploredRun* run) const = 0;
+  /// Takes a finished run, and leaves of its `news` only what no run has shown before.
+  virtual void Learn(NightRun* run) = 0;
+};
+
+}  // namespace cleave

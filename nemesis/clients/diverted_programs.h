@@ -1,0 +1,44 @@
+// Diverts the TCP connections of programs, whatever their language and however they are linked.
+// A seccomp filter hands their calls of socket and connect to this process: see seccomp_unotify(2).
+#pragma once
+
+#include <linux/seccomp.h>
+#include <sys/types.h>
+
+#include <map>
+#include <string>
+#include <thread>
+
+#include "harness/base/scoped_fd.h"
+#include "harness/run/asio.h"
+#include "harness/run/client_link.h"
+
+namespace cleave {
+
+class DivertedPrograms {
+ public:
+  /// Throws if this machine forbids the filter. `link` must outlive this object.
+  explicit DivertedPrograms(ClientLink* link);
+  ~DivertedPrograms();
+
+  /// Calls `start` on a thread that has the filter, which its children inherit.
+  void Start(const std::function<void()>& start);
+
+ private:
+  struct Lent {
+    ScopedFd socket;
+    std::string path;  // of the program's descriptor, in /proc
+  };
+
+  void Serve();
+  bool Lend(const seccomp_notif& call);
+  std::optional<int> Connect(const seccomp_notif& call);
+
+  ClientLink* const link_;
+  asio::thread_pool starter_{1};
+  ScopedFd calls_, stop_;
+  std::map<ino_t, Lent> lent_;  // sockets that the programs have not connected yet
+  std::thread server_;
+};
+
+}  // namespace cleave

@@ -1,0 +1,74 @@
+// The sequences of sequences.json: faults in an order that has shown bugs in many stores. Unlike a
+// schedule, a sequence has neither times nor nodes, so it fits every store. A step is one of these:
+//
+//   {"start": FAULT, PLACE: NAMES, …}  other members are parameters of the fault
+//   {"stop": FAULT}                    what is still active at the end is stopped then
+//   {"beats": N}                       a beat is the time that the store needs for a failover
+//   {"wait": EVENT, "within": BEATS}   see sequence_player.h
+//
+// PLACE is "nodes", or says which links are cut: those of the nodes ("isolate"), between them
+// ("apart"), to them ("to"), or all others ("hub").
+//
+// Of the NAMES, "leader" is the present leader, and "all" is every node.
+// The others are chosen together at their first use: "old" is the leader, "followers" are the rest,
+// "a" is one of these, and "few" make the largest minority together with "old" or "a". Any node
+// stands in for an unknown leader. In every text, "x|y" is a choice.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/base/json.h"
+
+namespace cleave {
+
+struct FaultSequence {
+  std::string name, summary;
+  bool usual = false;  // one of the default faults
+  int nodes = 1;       // the fewest that it needs
+  int times = 1;       // how often it is played in a row, because it must win a race
+  double weight = 1;   // how often `cleave explore` chooses it
+  std::map<std::string, std::string> prefers = {};  // options that help it, for `cleave explore`
+  Json steps = {};
+};
+
+/// Stands for all usual sequences in --sequences.
+inline constexpr char kUsualSequences[] = "usual";
+
+const std::vector<FaultSequence>& FaultSequences();
+
+/// What a run allows.
+struct SequenceLimits {
+  int nodes = 0;
+  std::vector<std::string> faults;      // the words of --nemesis; those with a shape do not count
+  std::vector<std::string> avoid = {};  // see TargetInfo
+};
+
+/// The parts of "x|y", or of another list.
+std::vector<std::string> Alternatives(const std::string& text, char separator = '|');
+
+/// Whether `avoid` names the fault, its package, or the fault with this shape. "majority" covers
+/// "all", and "kill" covers every fault that ends servers.
+bool IsAvoided(const std::vector<std::string>& avoid, const std::string& fault,
+               const std::string& shape = "");
+/// The fault with each usual shape that is possible and not avoided: "kill:one", ….
+std::vector<std::string> ShapesLeft(const std::string& fault, const SequenceLimits& limits);
+
+/// For each "start" of the sequence, such as "kill|power-loss", the faults that the limits allow.
+/// Empty if the sequence cannot be played.
+std::map<std::string, std::vector<std::string>> FaultsFor(const FaultSequence& sequence,
+                                                          const SequenceLimits& limits);
+
+/// The sequences with these names. "usual" and "all" stand for those that can be played. Throws
+/// UsageError for an unknown name, and for a named sequence that cannot be played.
+std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>& names,
+                                                  const SequenceLimits& limits);
+
+/// The parameters of a step's fault. `cast` has all nodes: "old" first, then "a". The step's
+/// choices must have been made.
+Json ParametersOfStep(Json step, const std::vector<std::string>& cast, const std::string& leader);
+/// The NAMES of a step; "" if it has none.
+std::string NamesOfStep(const Json& step);
+
+}  // namespace cleave

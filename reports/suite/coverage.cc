@@ -1,0 +1,150 @@
+// See coverage.h.
+#include "reports/suite/coverage.h"
+
+#include <algorithm>
+
+#include "harness/base/words.h"
+#include "reports/run_figures.h"
+#include "reports/suite/folding.h"
+
+namespace cleave {
+namespace {
+
+constexpr std::pair<const char*, const char*> kDimensionTitles[] = {
+    {"workload", "Workloads"}, {"sequence", "Sequences"},    {"fault", "Faults"},
+    {"shape", "Shapes"},       {"order", "Order of faults"}, {"nemesis-overlap", "Overlap"},
+    {"rhythm", "Rhythm"},      {"nodes", "Nodes"},           {"concurrency", "Clients"},
+    {"rate", "Rate"},          {"op-timeout", "Timeout"},    {"variant", "Variants"}};
+
+struct DimensionCoverage {
+  std::vector<std::string> covered, missing;                 // HTML
+  std::map<std::string, std::vector<std::string>> left_out;  // by reason
+  std::string Share() const {
+    return Grouped(covered.size()) + " of " + Grouped(covered.size() + missing.size());
+  }
+};
+
+std::map<std::string, DimensionCoverage> CoverageOf(const TestDigest& test) {
+  std::map<std::string, size_t> runs, failures;
+  for (const NightRun* run : test.runs) {
+    for (const std::string& item : run->explored.covered) {
+      ++runs[item];
+      failures[item] += run->first.verdict == "invalid";
+    }
+  }
+  std::map<std::string, DimensionCoverage> dimensions;
+  for (const auto& [item, why_not] : test.test->explore.space) {
+    DimensionCoverage& dimension = dimensions[item.substr(0, item.find('='))];
+    const std::string value = item.substr(item.find('=') + 1);
+    if (failures[item] > 0) {
+      dimension.covered.push_back(Span(
+          "badge invalid",
+          value + " (" + Grouped(failures[item]) + " of " + Grouped(runs[item]) + " invalid)"));
+    } else if (runs[item] > 0) {
+      dimension.covered.push_back(Span("badge valid", value + " (" + Grouped(runs[item]) + ")"));
+    } else if (why_not.empty()) {
+      dimension.missing.push_back(Span("badge", value));
+    } else {
+      dimension.left_out[why_not].push_back(value);
+    }
+  }
+  return dimensions;
+}
+
+std::string FewOrFolded(const std::vector<std::string>& values) {
+  constexpr size_t kMostOpen = 30;
+  const std::string html = Join(values, " ");
+  return values.size() <= kMostOpen ? html : Fold(CountOf(values.size(), "value"), html);
+}
+
+std::string NewBehaviour(const TestDigest& test) {
+  constexpr size_t kMostShown = 200;
+  std::vector<std::string> items;
+  size_t quiet = 0;  // runs since the last news
+  for (auto run = test.runs.rbegin(); run != test.runs.rend(); ++run) {
+    for (const std::string& sign : (*run)->explored.news)
+      items.push_back("<li>" + Escape(sign) + "</li>");
+    quiet += items.empty();
+  }
+  if (items.empty()) return "<p>No run showed a new kind of error or log line.</p>";
+  const std::string title = CountOf(items.size(), "new kind") + " of errors and log lines" +
+                            (quiet > 0 ? ", none in the last " + CountOf(quiet, "run") : "");
+  items.resize(std::min(items.size(), kMostShown));
+  return Fold(title, "<ul>" + Join(items, "") + "</ul>");
+}
+
+std::string ExploredRuns(const TestDigest& test) {
+  std::vector<Row> rows;
+  rows.reserve(test.runs.size());
+  for (const NightRun* run : test.runs) {
+    rows.push_back({VerdictBadge(run->first.error.empty() ? run->first.verdict : run->first.error),
+                    "<a href=\"" + Escape(EvidencePath(run->first)) + "\">" +
+                        std::to_string(run->seed) + "</a>",
+                    ShortTime(1000 * run->first.seconds), Escape(Join(run->explored.words, " "))});
+  }
+  return Fold("All " + CountOf(rows.size(), "run"),
+              TableOfTests({"Verdict", "Seed", "Time", "Options"}, rows, ""));
+}
+
+}  // namespace
+
+std::string CoverageSentence(const TestDigest& test) {
+  const auto dimensions = CoverageOf(test);
+  std::vector<std::string> parts;
+  for (const char* name : {"workload", "sequence", "fault"}) {
+    if (!dimensions.contains(name) || dimensions.at(name).Share() == "0 of 0") continue;
+    parts.push_back(dimensions.at(name).Share() + " " + name + "s");
+  }
+  return parts.empty() ? "" : "Covered " + Join(parts) + ".";
+}
+
+std::string CoverageHtml(const TestDigest& test) {
+  const auto dimensions = CoverageOf(test);
+  std::vector<Row> rows, left_out;
+  for (const auto& [name, title] : kDimensionTitles) {
+    if (!dimensions.contains(name)) continue;
+    const DimensionCoverage& dimension = dimensions.at(name);
+    for (const auto& [why, values] : dimension.left_out)
+      left_out.push_back({title, Escape(Join(values)), Escape(why)});
+    if (dimension.covered.empty() && dimension.missing.empty()) continue;
+    rows.push_back({title + ("<br>" + Span("quiet", dimension.Share())),
+                    FewOrFolded(dimension.covered), FewOrFolded(dimension.missing)});
+  }
+  const size_t earlier = test.test->explore.earlier_runs;
+  return "<h3>" + Escape(test.test->name) + "</h3><p>Every run began with <code>" +
+         Escape(test.test->command) + "</code>." +
+         (earlier > 0 ? " The search remembered " + CountOf(earlier, "earlier run") + "." : "") +
+         "</p>" +
+         TableOfKnown({"What varied", "Covered (runs)", "Not covered"}, rows,
+                      "A fault counts only if it took effect") +
+         (left_out.empty() ? ""
+                           : Table({"What", "Left out", "Why"}, left_out,
+                                   "A longer search would not try these either")) +
+         NewBehaviour(test) + ExploredRuns(test);
+}
+
+std::string ShrunkHtml(const NightRun& run) {
+  const Json& shrunk = run.explored.shrunk;
+  if (shrunk.is_null()) return "";
+  std::string html = "<h4>Shrinking</h4><p>" + Escape(TextAt(shrunk, "summary"));
+  if (!shrunk.contains("command")) return html + "</p>";
+  const std::string folder = Escape(run.first.directory + kShrunkSuffix);
+  html += " <a href=\"" + folder + "/report.html\">Report</a> · <a href=\"" + folder +
+          "/suite.json\">Row for a suite</a></p><ol>";
+  for (const Json& step : ListAt(shrunk, "steps")) {
+    if (step.is_string()) html += "<li>" + Escape(step.get<std::string>()) + "</li>";
+  }
+  return html + "</ol><div class=\"command\"><pre>" + Escape(TextAt(shrunk, "command")) +
+         "</pre></div>";
+}
+
+std::string TrialInBrief(const ExploredRun& run) {
+  std::map<std::string, std::string> values;
+  for (size_t i = 0; i + 1 < run.words.size(); ++i) values[run.words[i]] = run.words[i + 1];
+  std::vector<std::string> parts = {
+      values["--workload"], values[values.contains("--sequences") ? "--sequences" : "--nemesis"]};
+  std::erase(parts, "");
+  return Join(parts, ": ");
+}
+
+}  // namespace cleave

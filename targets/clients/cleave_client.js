@@ -1,0 +1,89 @@
+// The loop of a client for Cleave, with its deadlines, reconnections and outcomes.
+// See docs/client-protocol.md. No operation is ever retried.
+'use strict';
+
+const readline = require('node:readline');
+
+// Cleave replaces a client that answers late, so the answer must leave before the time is over.
+const SHARE_OF_TIMEOUT = 0.85;
+const WITHOUT_VALUE = ['write', 'cas', 'add', 'enqueue', 'transfer', 'insert', 'alter'];
+const DEADLINE = new Error('no answer in time');
+
+const logged = new Set();
+let end = 0;
+
+/** The operation did not happen, and never will. `fields` may hold `text` and `observed`. */
+class Fail extends Error {
+  constructor(error, {reconnect = false, ...fields} = {}) {
+    super(error);
+    this.answer = {type: 'fail', error, ...fields};
+    this.reconnect = reconnect;
+  }
+}
+
+/** The time until the current operation is abandoned. */
+const millisecondsLeft = () => Math.max(0, Math.floor(end - performance.now()));
+
+function inTime(promise) {
+  let timer;
+  const late = new Promise((_, reject) => timer = setTimeout(reject, millisecondsLeft(), DEADLINE));
+  return Promise.race([promise, late]).finally(() => clearTimeout(timer));
+}
+
+async function invoke(client, {f, key, value}) {
+  if (typeof client?.[f] !== 'function') throw new ReferenceError(`the client has no ${f}()`);
+  const result = await client[f](key, value);
+  if (f === 'cas' && (result === false || result === 0)) throw new Fail('mismatch');
+  return WITHOUT_VALUE.includes(f) ? {type: 'ok'} : {type: 'ok', value: result ?? null};
+}
+
+function outcome(error, sent, definite) {
+  if (error instanceof Fail) return error.answer;
+  // Mistakes in the client end it. Cleave then shows their stack instead of blaming the store.
+  if (error instanceof ReferenceError) throw error;
+  if (!logged.has(error?.name)) console.error(error);
+  logged.add(error?.name);
+  const text = String(error).slice(0, 300);
+  if (!sent) return {type: 'fail', error: 'unreachable', text};
+  if (error === DEADLINE) return {type: 'info', error: 'timeout', text};
+  const code = definite(error);
+  if (code) return {type: 'fail', error: code, text};
+  const closed = ['ECONNRESET', 'EPIPE'].includes(error?.code);
+  return {type: 'info', error: closed ? 'connection-closed' : 'crash', text};
+}
+
+/**
+ * Answers requests until the input ends, and then exits.
+ *
+ * `connect` returns an object with a method (key, value) for each function, and perhaps with
+ * `close()` and `servedBy`. All may be async. `definite(error)` returns an error code if the
+ * operation certainly did not happen.
+ */
+async function serve(connect, definite = () => undefined) {
+  const write = process.stdout.write.bind(process.stdout);
+  // What the client or its driver prints belongs into the log.
+  process.stdout.write = process.stderr.write.bind(process.stderr);
+  let connection;
+  for await (const line of readline.createInterface({input: process.stdin})) {
+    const request = JSON.parse(line);
+    end = performance.now() + request.timeout_ms * SHARE_OF_TIMEOUT;
+    connection ??= Promise.resolve().then(connect);
+    let client, answer;
+    try {
+      client = await inTime(connection);
+      answer = await inTime(invoke(client, request));
+    } catch (error) {
+      answer = outcome(error, client !== undefined, definite);
+      if (!client || !(error instanceof Fail) || error.reconnect) {
+        connection.then((old) => old.close()).catch(() => {});
+        connection = undefined;
+      }
+    }
+    if (answer.type === 'info') answer.reusable = true;
+    const text = JSON.stringify({id: request.id, ...answer, host: client?.servedBy});
+    await new Promise((resolve) => write(`${text}\n`, resolve));
+  }
+  process.exit();
+}
+
+module.exports = {Fail, millisecondsLeft, serve};

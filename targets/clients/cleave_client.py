@@ -1,0 +1,150 @@
+"""The loop of a client for Cleave, with its deadlines, reconnections and outcomes.
+
+See docs/client-protocol.md. No operation is ever retried.
+"""
+from __future__ import annotations
+
+import contextlib
+import functools
+import gc
+import json
+import os
+import signal
+import sys
+import time
+import traceback
+from typing import Any, Callable, Iterator, Mapping
+
+# Cleave replaces a client that answers late, so the answer must leave before the time is over.
+_SHARE_OF_TIMEOUT = 0.85
+_CLOSE_SECONDS = 0.1
+_WITHOUT_VALUE = {"write", "cas", "add", "enqueue", "transfer", "insert", "alter"}
+# Mistakes in the client end it. Cleave then shows their traceback instead of blaming the store.
+_MISTAKES = (AttributeError, ImportError, NameError, TypeError)
+
+_end = 0.0
+_logged: set[type] = set()
+
+
+class Fail(Exception):
+    """The operation did not happen, and never will. `fields` may hold `observed`."""
+
+    def __init__(self, error: str, text: object = "", reconnect: bool = False, **fields: Any):
+        super().__init__(error)
+        self.answer = {"type": "fail", "error": error, "text": str(text)[:300], **fields}
+        self.reconnect = reconnect
+
+
+class Deadline(BaseException):
+    """Interrupts an operation. It is no Exception, so that a driver does not catch it and retry."""
+
+
+def seconds_left() -> float:
+    """The time until the current operation is interrupted."""
+    return max(0.0, _end - time.monotonic())
+
+
+def interrupt_in(seconds: float) -> None:
+    """Gives the operation's next step only this long, within the time that is left."""
+    # The alarm repeats, because a driver may wait again while it cleans up.
+    signal.setitimer(signal.ITIMER_REAL, max(min(seconds, seconds_left()), 0.001), 0.05)
+
+
+def _interrupt(*_: object) -> None:
+    raise Deadline("no answer in time")
+
+
+@contextlib.contextmanager
+def _within(seconds: float) -> Iterator[None]:
+    global _end
+    _end = time.monotonic() + seconds
+    try:
+        interrupt_in(seconds)
+        yield
+    finally:
+        signal.setitimer(signal.ITIMER_REAL, 0)
+
+
+@functools.lru_cache(maxsize=None)
+def _event_loop() -> Any:
+    import asyncio  # Most clients need not pay for this import.
+    return asyncio.new_event_loop()
+
+
+def _awaited(result: Any) -> Any:
+    if not hasattr(result, "__await__"):
+        return result
+
+    async def wait() -> Any:
+        return await result
+
+    task = _event_loop().create_task(wait())
+    try:
+        return _event_loop().run_until_complete(task)
+    finally:
+        task.cancel()
+
+
+def _invoke(client: Any, request: dict[str, Any]) -> dict[str, Any]:
+    f = request["f"]
+    value = _awaited(getattr(client, f)(request.get("key"), request.get("value")))
+    if f == "cas" and value in (False, 0):
+        raise Fail("mismatch")
+    return {"type": "ok"} if f in _WITHOUT_VALUE else {"type": "ok", "value": value}
+
+
+def _outcome(error: BaseException, sent: bool, definite: Mapping[type, str]) -> dict[str, Any]:
+    text = f"{type(error).__name__}: {error}"[:300]
+    if type(error) not in _logged:
+        _logged.add(type(error))
+        traceback.print_exc()
+    if not sent:
+        return {"type": "fail", "error": "unreachable", "text": text}
+    # A driver may turn the interruption into any error of its own.
+    if isinstance(error, Deadline) or seconds_left() == 0:
+        return {"type": "info", "error": "timeout", "text": text}
+    for kind, code in definite.items():
+        if isinstance(error, kind):
+            return {"type": "fail", "error": code, "text": text}
+    closed = isinstance(error, (ConnectionError, EOFError))
+    return {"type": "info", "error": "connection-closed" if closed else "crash", "text": text}
+
+
+def serve(connect: Callable[[], Any], definite: Mapping[type, str] | None = None) -> None:
+    """Answers requests until the input ends. Call it in the main thread.
+
+    `connect` returns an object with a method (key, value) for each function, and perhaps with
+    `close()` and `served_by`. All may be async. `definite` has the error codes of the exceptions
+    after which an operation certainly did not happen.
+    """
+    answers = os.fdopen(os.dup(1), "w")
+    os.dup2(2, 1)  # What the client or its driver prints belongs into the log.
+    sys.stdout.flush()
+    sys.stdout = sys.stderr
+    signal.signal(signal.SIGALRM, _interrupt)
+    client = None
+    for line in sys.stdin:
+        request = json.loads(line)
+        reconnect = False
+        try:
+            with _within(request["timeout_ms"] / 1000 * _SHARE_OF_TIMEOUT):
+                if client is None:
+                    client = _awaited(connect())
+                answer = _invoke(client, request)
+        except Fail as failure:
+            answer, reconnect = failure.answer, failure.reconnect
+        except (Exception, Deadline) as error:
+            signal.setitimer(signal.ITIMER_REAL, 0)  # The alarm may have struck within `finally`.
+            if isinstance(error, _MISTAKES) and seconds_left() > 0:
+                raise
+            answer, reconnect = _outcome(error, client is not None, definite or {}), True
+        if isinstance(getattr(client, "served_by", None), str):
+            answer["host"] = getattr(client, "served_by")
+        if answer["type"] == "info":
+            answer["reusable"] = True
+        print(json.dumps({"id": request["id"], **answer}), file=answers, flush=True)
+        if reconnect and client is not None:
+            with contextlib.suppress(Exception, Deadline), _within(_CLOSE_SECONDS):
+                _awaited(client.close())
+            client = None
+            gc.collect()  # This closes the sockets that `close` left open.

@@ -1,0 +1,53 @@
+// Tests how a URL and option files make a login.
+#include "targets/mariadb/login.h"
+
+#include <gtest/gtest.h>
+
+#include "harness/base/temporary_directory_test.h"
+
+namespace cleave {
+namespace {
+
+MariadbLogin LoginWithFile(const std::string& text, const std::string& file) {
+  const TemporaryDirectory directory;
+  StoreUrl url = ParseStoreUrls(text).front();
+  const std::string included = directory.Write("more/a.cnf", file);
+  url.parameters["defaults-file"] =
+      directory.Write("my.cnf", "!includedir " + included.substr(0, included.rfind('/')));
+  return ReadMariadbLogin(url);
+}
+
+TEST(MariadbLogins, TheUrlWinsOverTheClientsGroupOfTheFiles) {
+  const MariadbLogin login = LoginWithFile("mysql://me@localhost", R"(
+      [client]
+      user = you
+      password = "a#b\"c\sd"  # quoted
+      database = scratch # plain
+      socket = /another/server
+      [mysqld]
+      password = no)");
+  EXPECT_STREQ(login.Option("user"), "me");
+  EXPECT_STREQ(login.Option("password"), "a#b\"c d");
+  EXPECT_STREQ(login.Option("database"), "scratch");
+  EXPECT_EQ(login.Option("socket"), nullptr);
+}
+
+TEST(MariadbLogins, TlsThatIsAskedForIsVerifiedUnlessThatIsRefused) {
+  using Tls = MariadbLogin::Tls;
+  const std::pair<const char*, Tls> rows[] = {
+      {"", Tls::kPreferred},
+      {"ssl", Tls::kVerifyIdentity},
+      {"loose_ssl_capath=/etc", Tls::kVerifyIdentity},
+      {"ssl-mode=VERIFY_IDENTITY", Tls::kVerifyIdentity},
+      {"ssl\ndisable-ssl-verify-server-cert", Tls::kRequired},
+      {"skip-ssl", Tls::kDisabled}};
+  for (const auto& [lines, tls] : rows) {
+    EXPECT_EQ(LoginWithFile("mysql://a", std::string("[client]\n") + lines).tls, tls) << lines;
+  }
+  EXPECT_EQ(LoginWithFile("mysql://a?ssl-capath=/etc", "[client]\nskip-ssl").tls,
+            Tls::kVerifyIdentity);
+  EXPECT_THROW(LoginWithFile("mysql://a?sslca=/ca", ""), std::runtime_error);
+}
+
+}  // namespace
+}  // namespace cleave

@@ -1,0 +1,83 @@
+// A running MariaDB, MySQL or Galera cluster.
+#include "targets/mariadb/running.h"
+
+#include "targets/mariadb/clients.h"
+#include "targets/mariadb/login.h"
+#include "targets/sql/running.h"
+
+namespace cleave {
+namespace {
+
+/// The clients rely on these, whatever the server's defaults are.
+constexpr const char* kMariadbSession =
+    "SET SESSION autocommit = 1, completion_type = 0, default_storage_engine = InnoDB, "
+    "innodb_lock_wait_timeout = 1";
+
+class RunningMariadb : public RunningSql {
+ public:
+  RunningMariadb(const TargetOptions& options, bool galera)
+      : RunningSql(options, MariadbStatements()), galera_(galera) {}
+
+  bool ClientsFollowLeader() const override { return !galera_; }
+
+ private:
+  void Configure(StoreUrl& url) override {
+    MariadbServer& server = servers_.emplace_back();
+    server.login = std::make_shared<MariadbLogin>(ReadMariadbLogin(url));
+    server.address = url.host;
+    if (url.port != 0) server.port = url.port;
+    server.isolation = IsolationOf(options_, "repeatable-read");
+    if (galera_) server.sync_wait = std::stoi(options_.Flag("sync-wait", "1"));
+  }
+
+  asio::awaitable<Connection> LogIn(size_t server) override {
+    Connection connection = co_await MariadbConnection::Open(servers_[server]);
+    co_await connection->Run(kMariadbSession);
+    co_return connection;
+  }
+
+  asio::awaitable<bool> TakesWrites(SqlConnection& connection) override {
+    const std::string read_only = co_await AskSql(connection, "SELECT @@read_only");
+    co_return read_only == "0" || read_only == "OFF";
+  }
+
+  asio::awaitable<void> EnterScope(SqlConnection& connection) override {
+    if (scope_.own_schema) co_await connection.Run("USE " + scope_.name);
+  }
+
+  asio::awaitable<void> Greet(size_t server) override {
+    const Connection connection = co_await LogIn(server);
+    version_ = co_await AskSql(*connection, "SELECT VERSION()");
+    if (galera_) {
+      const std::string on = co_await AskSql(*connection, "SELECT @@global.wsrep_on");
+      if (on != "1" && on != "ON") throw std::runtime_error("it is no member of a Galera cluster");
+      co_return;
+    }
+    const bool writable = co_await TakesWrites(*connection);
+    if (!writable || ++writable_ == 1) co_return;
+    throw std::runtime_error(
+        "another server takes writes, too, and writes to a replica would stop its replication: "
+        "set read_only on replicas, name only the primary, or use the target galera");
+  }
+
+  const bool galera_;
+  std::vector<MariadbServer> servers_;
+  int writable_ = 0;
+};
+
+ConnectInfo MariadbConnectOf(bool galera) {
+  const auto make = [galera](const TargetOptions& options) {
+    return std::make_unique<RunningMariadb>(options, galera);
+  };
+  return {.make = make,
+          .schemes = {"mysql", "mariadb"},
+          .flags = {"isolation", "sync-wait"},
+          .writes = kSqlWrites};
+}
+
+}  // namespace
+
+ConnectInfo MariadbConnect() { return MariadbConnectOf(false); }
+ConnectInfo GaleraConnect() { return MariadbConnectOf(true); }
+
+}  // namespace cleave

@@ -1,0 +1,39 @@
+"""replica_set.py setup|ready|leader SERVER [MEMBERS ELECTION_MS]: the setup and the probes."""
+import sys
+import time
+
+import pymongo
+
+action, address = sys.argv[1:3]
+admin = pymongo.MongoClient(address, directConnection=True).admin
+
+
+def set_up(members: list[str], election_ms: int) -> None:
+    admin.command("replSetInitiate", {
+        "_id": "cleave", "members": [{"_id": i, "host": host} for i, host in enumerate(members)],
+        "settings": {"electionTimeoutMillis": election_ms,
+                     "heartbeatIntervalMillis": election_ms // 4}})
+    database = pymongo.MongoClient(members, w=len(members), serverSelectionTimeoutMS=100_000).cleave
+    database.setup.insert_one({})  # The driver retries this across an election.
+    database.create_collection("data")
+    # A new member has no vote until the primary has seen it catch up.
+    while admin.command("replSetGetStatus")["votingMembersCount"] < len(members):
+        time.sleep(0.2)
+
+
+def probe() -> None:
+    try:
+        with pymongo.timeout(1):
+            hello = admin.command("hello")
+    except pymongo.errors.PyMongoError as error:
+        sys.exit(str(error)[:200])
+    if hello["isWritablePrimary"]:
+        print(int.from_bytes(hello["electionId"].binary[4:], "big"))  # the term
+    elif action == "leader" or not (hello["secondary"] and "primary" in hello):
+        sys.exit(f"secondary: {hello['secondary']}, primary: {hello.get('primary')}")
+
+
+if action == "setup":
+    set_up(sys.argv[3].split(","), int(sys.argv[4]))
+else:
+    probe()

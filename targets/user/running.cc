@@ -1,0 +1,213 @@
+// See running.h. Cleave cannot know what the file's commands write. So it refuses a run unless the
+// client gets {prefix}, or all keys pass through Cleave.
+#include "targets/user/running.h"
+
+#include <algorithm>
+
+#include "targets/http_client.h"
+#include "targets/running_store.h"
+#include "targets/store_socket.h"
+#include "targets/user/prefixed_client.h"
+#include "targets/user/readiness.h"
+
+namespace cleave {
+namespace {
+
+bool UsesPlaceholder(const Command& command, const std::string& name) {
+  return std::ranges::any_of(command, [&](const std::string& word) {
+    return std::ranges::count(PlaceholdersIn(word), name) > 0;
+  });
+}
+
+/// Whether the command learns the run's prefix, by an argument or by a variable.
+bool GetsPrefix(const UserDescription& description, Command command) {
+  for (const auto& [name, value] : description.environment) command.push_back(value);
+  return std::ranges::count(ConnectPlaceholders(description), "prefix") > 0 &&
+         UsesPlaceholder(command, "prefix");
+}
+
+/// Leaves out what is meant for servers that Cleave starts.
+UserDescription WithoutOwnServers(UserDescription description) {
+  if (description.start.empty()) return description;
+  // It may form the cluster.
+  if (!UsesPlaceholder(description.setup, "prefix")) description.setup.clear();
+  for (Command* command : {&description.start, &description.replace, &description.stop,
+                           &description.check, &description.version, &description.up}) {
+    command->clear();
+  }
+  for (Command* probe : {&description.ready, &description.leader}) {
+    if (UsesPlaceholder(*probe, "data") || UsesPlaceholder(*probe, "logs")) probe->clear();
+  }
+  return description;
+}
+
+class RunningDescribed : public RunningStore {
+ public:
+  RunningDescribed(const UserDescription& description, const TargetOptions& options)
+      : RunningStore(options),
+        description_(WithoutOwnServers(description)),
+        prefix_(options.scope + "_") {
+    patience_ = 2 * kCheckTime;  // Each command has a shorter limit of its own.
+  }
+
+  Json Description() const override { return description_.json; }
+  std::vector<std::string> Warnings() const override {
+    if (!store_) return {};
+    std::vector<std::string> warnings = store_->Warnings();
+    if (opened_ && description_.cleanup.empty()) {
+      warnings.push_back(ScopeWords() + " stay in the store: the description has no \"cleanup\"");
+    }
+    return warnings;
+  }
+  asio::awaitable<bool> Ready(Node& node) override { return store_->Ready(node); }
+  std::string WhyNotReady(const Node& node) const override { return store_->WhyNotReady(node); }
+  asio::awaitable<std::optional<std::string>> Leader() override { return store_->Leader(); }
+
+  std::unique_ptr<Client> Open(Node& node, int32_t process) override {
+    opened_ = true;
+    std::unique_ptr<Client> client = store_->Open(node, process);
+    if (GetsPrefix(description_, description_.client)) return client;
+    return WithPrefixedKeys(prefix_, std::move(client));
+  }
+
+ private:
+  void Configure(StoreUrl& url) override {
+    if (url.host.empty()) throw std::runtime_error("the host is missing");
+    const Placeholders all = {{"url", url.Text()},        {"host", url.host},  {"user", url.user},
+                              {"password", url.password}, {"prefix", prefix_}, {"port", ""}};
+    Placeholders& values = values_.emplace_back();
+    for (const std::string& name : ConnectPlaceholders(description_)) values[name] = all.at(name);
+    const std::map<std::string, int>& ports = description_.ports;
+    const std::string port = ClientPort();
+    if (url.port == 0 && ports.contains(port)) url.port = ports.at(port);
+    if (url.port != 0) values[port] = std::to_string(url.port);
+    if (url.port == 0 && values.contains(port) && UsesPlaceholder(description_.client, port)) {
+      throw std::runtime_error("the port is missing");
+    }
+    if (ports.contains(port) && url.port != ports.at(port) && !ClientLearns(port)) {
+      throw std::runtime_error("\"client\" gets no {" + port + "}, so it would use another server");
+    }
+    if (url.scheme == "https") description_.ready_url.clear();  // That probe speaks no TLS.
+  }
+
+  bool ClientLearns(const std::string& port) const {
+    Command words = description_.client;
+    words.push_back(description_.peer);
+    for (const auto& [name, value] : description_.environment) words.push_back(value);
+    return UsesPlaceholder(words, port) || UsesPlaceholder(words, "url");
+  }
+
+  /// The placeholder that gets the port of the URL.
+  std::string ClientPort() const {
+    const std::map<std::string, int>& ports = description_.ports;
+    for (const auto& [name, number] : ports) {
+      if (ports.contains("port") || UsesPlaceholder(description_.client, "port")) break;
+      if (ports.size() == 1 || UsesPlaceholder(description_.client, name)) return name;
+    }
+    return "port";
+  }
+
+  asio::awaitable<void> Greet(size_t server) override {
+    const StoreUrl& url = urls_[server];
+    const std::vector<asio::ip::address> addresses = co_await LookUpHost(url.host);
+    std::string& ip = values_[server]["ip"] = addresses.at(0).to_string();
+    if (url.port == 0) co_return;
+    StoreSocket socket(co_await asio::this_coro::executor);
+    ip = co_await socket.Connect(url.host, url.port, nullptr, 2 * kConnectTimeout);
+  }
+
+  asio::awaitable<void> Claim() override {
+    store_ = MakeDescribedStore(description_, options_, values_);
+    co_await store_->Prepare(*cluster_);
+    version_ = store_->Version();
+    if (description_.cleanup.empty()) co_return;
+    store_->CommandAbout(*cluster_->nodes()[0], "cleanup", description_.cleanup);  // it must exist
+  }
+
+  asio::awaitable<void> Furnish() override { return RunField("setup", description_.setup, 0); }
+
+  asio::awaitable<bool> SeesScope(size_t server) override {
+    Node& node = *cluster_->nodes()[server];
+    const bool ready = co_await Ready(node);
+    if (!ready) throw StoreError("not-ready", WhyNotReady(node));
+    co_return true;
+  }
+
+  asio::awaitable<bool> Remove(size_t server) override {
+    if (opened_ || !description_.setup.empty()) {
+      co_await RunField("cleanup", description_.cleanup, server);
+    }
+    co_return true;
+  }
+
+  std::string ScopeWords() const override { return "the keys that begin with " + prefix_; }
+
+  /// Runs a command about the first node with clients, from `server` on.
+  asio::awaitable<void> RunField(std::string field, const Command& command, size_t server) {
+    if (command.empty()) co_return;
+    const auto roles = RolesOfNodes(description_.roles, urls_.size());
+    while (server + 1 < roles.size() && !roles[server].clients) ++server;
+    const ChildOptions child = store_->CommandAbout(*cluster_->nodes()[server], field, command);
+    const CommandResult result = co_await RunCommand(child, kCheckTime);
+    if (!result.succeeded) throw StoreError(field, "\"" + field + "\" " + ProbeFailure(result));
+  }
+
+  UserDescription description_;
+  const std::string prefix_;
+  std::vector<Placeholders> values_;
+  std::unique_ptr<DescribedStore> store_;
+  bool opened_ = false;  // a client may have written
+};
+
+std::string WhyNotSafe(const UserDescription& description, const std::string& interface) {
+  const std::string refused = description.name + " could touch your data in a running store: ";
+  if (!description.cleanup.empty() && !GetsPrefix(description, description.cleanup)) {
+    return refused + "\"cleanup\" does not get {prefix}";
+  }
+  if (GetsPrefix(description, description.client)) return "";
+  if (!description.setup.empty() && WithoutOwnServers(description).setup.empty()) {
+    return refused + "neither \"setup\" nor \"client\" gets {prefix}";
+  }
+  if (CanPrefixKeys(interface)) return "";
+  return refused + "\"client\" chooses the keys of the data type " + interface +
+         ", and does not get {prefix}";
+}
+
+}  // namespace
+
+std::vector<std::string> ConnectPlaceholders(const UserDescription& description) {
+  std::vector<std::string> names = {"url", "host", "user", "password", "prefix"};
+  if (description.start.empty()) names.emplace_back("port");
+  for (const auto& [name, port] : description.ports) std::erase(names, name);
+  for (const TargetFlag& setting : description.settings) std::erase(names, setting.name);
+  for (const NodeRole& role : description.roles) std::erase(names, role.name);
+  return names;
+}
+
+ConnectInfo DescribedConnect(const UserDescription& description) {
+  ConnectInfo info;
+  info.make = [description](const TargetOptions& options) {
+    return std::make_unique<RunningDescribed>(description, options);
+  };
+  info.why_not = [description](const TargetOptions& options) {
+    return WhyNotSafe(description, options.interface);
+  };
+  const UserDescription running = WithoutOwnServers(description);
+  Command used = {running.ready_url, running.peer};
+  for (const Command* command :
+       {&running.client, &running.setup, &running.cleanup, &running.ready, &running.leader}) {
+    used.insert(used.end(), command->begin(), command->end());
+  }
+  for (const auto& [name, value] : running.environment) used.push_back(value);
+  info.only = description.start.empty();
+  info.flags = {"bin"};
+  for (const TargetFlag& setting : description.settings) {
+    if (info.only || UsesPlaceholder(used, setting.name)) info.flags.push_back(setting.name);
+  }
+  info.writes = std::string("write keys that begin with {scope}_, and ") +
+                (description.cleanup.empty() ? "LEAVE them: the description has no \"cleanup\""
+                                             : "run \"cleanup\" at the end");
+  return info;
+}
+
+}  // namespace cleave

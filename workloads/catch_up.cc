@@ -1,0 +1,64 @@
+// See catch_up.h.
+#include "workloads/catch_up.h"
+
+#include <map>
+#include <set>
+
+#include "harness/history/convergence.h"
+#include "harness/run/generator_parts.h"
+#include "workloads/recent_keys.h"
+
+namespace cleave {
+namespace {
+
+/// Each read returns the whole set, so the pauses double.
+constexpr int64_t kFirstCatchUpPause = kConvergenceTime / 64;
+
+struct FinalSets {
+  bool begun = false;
+  std::set<Json> elements;          // of all final reads
+  std::map<int32_t, size_t> sizes;  // of each thread's last one
+};
+
+/// The reads of one thread: `wait` after `begin`, then after twice as long, and so on.
+class CatchUp : public Generator {
+ public:
+  CatchUp(std::shared_ptr<FinalSets> sets, Op read, int64_t begin, int64_t wait)
+      : sets_(std::move(sets)), read_(std::move(read)), begin_(begin), wait_(wait) {}
+
+  Step Next(const Context& context, const GeneratorPtr& self) const override {
+    Step blocked;
+    if (gen::Blocked(context, self, &blocked)) return blocked;
+    const auto size = sets_->sizes.find(context.free.front());
+    const bool lags = size != sets_->sizes.end() && size->second < sets_->elements.size();
+    if (!lags || wait_ > kConvergenceTime) return gen::Done();
+    const int64_t begin = begin_ < 0 ? context.time : begin_;
+    return gen::Emit(context, read_, std::make_shared<CatchUp>(sets_, read_, begin, 2 * wait_),
+                     begin + wait_);
+  }
+
+ private:
+  std::shared_ptr<FinalSets> sets_;
+  Op read_;
+  int64_t begin_, wait_;
+};
+
+}  // namespace
+
+void AddCatchUp(const Op& read, Workload* workload) {
+  const auto sets = std::make_shared<FinalSets>();
+  workload->on_result = [sets](int32_t thread, const std::string&, const Json&, const Json& set) {
+    if (!sets->begun) return;
+    sets->elements.insert(set.begin(), set.end());
+    sets->sizes[thread] = set.size();
+  };
+  const GeneratorPtr again =
+      gen::EachThread(std::make_shared<CatchUp>(sets, read, -1, kFirstCatchUpPause));
+  workload->final_generator = Late([sets, reads = gen::Then(workload->final_generator, again)] {
+    sets->begun = true;
+    return reads;
+  });
+  workload->final_time += 2 * kConvergenceTime;
+}
+
+}  // namespace cleave

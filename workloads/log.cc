@@ -1,0 +1,150 @@
+// log: clients send unique records to a few logs, and poll them from an offset. The workload keeps
+// the positions, one for each node and log, so a client that is replaced loses nothing. At the end
+// one client per node polls every log from its beginning, and waits if its replica lags.
+#include "workloads/log.h"
+
+#include <map>
+#include <optional>
+
+#include "harness/history/convergence.h"
+#include "harness/run/generator_parts.h"
+#include "workloads/recent_keys.h"
+
+namespace cleave {
+namespace {
+
+constexpr int64_t kUsualLogs = 4;
+constexpr int64_t kFinalPollTimeout = 10 * kSecond;
+constexpr int64_t kFinalPollPause = 100 * kMillisecond;
+constexpr int64_t kFinalPollsTime = 120 * kSecond;
+
+/// What the answers have shown of the logs.
+class LogPositions {
+ public:
+  explicit LogPositions(int nodes) : next_(nodes) {}
+
+  void Take(int32_t thread, const std::string& f, const Json& key, const Json& result) {
+    int64_t& end = End(key);
+    if (f == "send") return Pass(result, &end);
+    int64_t& next = Next(thread, key);
+    for (const Json& record : result) Pass(record, &next);
+    end = std::max(end, next);
+  }
+  /// Where the next poll of this thread begins. Threads are assigned to the nodes in turn.
+  int64_t& Next(int32_t thread, const Json& key) {
+    return next_[static_cast<size_t>(thread) % next_.size()][key.get<std::string>()];
+  }
+  /// The offset after the last record that anybody was told of.
+  int64_t& End(const Json& key) { return ends_[key.get<std::string>()]; }
+  void Rewind() { next_.assign(next_.size(), {}); }
+
+ private:
+  static void Pass(const Json& record, int64_t* position) {
+    *position = std::max(*position, record.at(0).get<int64_t>() + 1);
+  }
+
+  std::vector<std::map<std::string, int64_t>> next_;
+  std::map<std::string, int64_t> ends_;
+};
+
+/// Gives each poll the position of the thread that takes it.
+class PositionedPolls : public Generator {
+ public:
+  PositionedPolls(std::shared_ptr<LogPositions> positions, GeneratorPtr ops)
+      : positions_(std::move(positions)), ops_(std::move(ops)) {}
+
+  Step Next(const Context& context, const GeneratorPtr& self) const override {
+    Step step;
+    if (gen::Blocked(context, self, &step)) return step;
+    step = gen::Ask(ops_, context);
+    if (step.op.f == "poll") step.op.value = positions_->Next(step.thread, step.op.key);
+    step.next = std::make_shared<PositionedPolls>(positions_, std::move(step.next));
+    return step;
+  }
+
+ private:
+  std::shared_ptr<LogPositions> positions_;
+  GeneratorPtr ops_;
+};
+
+/// One thread polls the logs in turn, each until its end or until it stands still for too long.
+class FinalPolls : public Generator {
+ public:
+  FinalPolls(std::shared_ptr<LogPositions> positions, int64_t logs)
+      : positions_(std::move(positions)) {
+    for (int64_t log = 0; log < logs; ++log) unread_.push_back({log});
+  }
+
+  Step Next(const Context& context, const GeneratorPtr& self) const override {
+    Step blocked;
+    if (gen::Blocked(context, self, &blocked)) return blocked;
+    Op poll = MakeOp("poll", nullptr, KeyName(unread_.front().log));
+    poll.value = positions_->Next(context.free.front(), poll.key);
+    poll.timeout = kFinalPollTimeout;
+    return gen::Emit(context, std::move(poll), self, unread_.front().due);
+  }
+
+  GeneratorPtr Update(const Context&, const GeneratorEvent& event,
+                      const GeneratorPtr&) const override {
+    auto next = std::make_shared<FinalPolls>(*this);
+    if (event.type == EventType::kInvoke) {
+      next->called_ = event.time;
+      return next;
+    }
+    if (event.type == EventType::kOk || answered_ < 0) next->answered_ = event.time;
+    if (event.time - next->answered_ >= kFinalPollTimeout) return nullptr;
+    next->unread_.erase(next->unread_.begin());
+    if (const auto rest = RestAfter(event, unread_.front())) next->unread_.push_back(*rest);
+    return next->unread_.empty() ? nullptr : next;
+  }
+
+ private:
+  struct Unread {
+    int64_t log = 0;
+    int64_t due = 0;
+    int64_t empty_since = -1;
+  };
+
+  std::optional<Unread> RestAfter(const GeneratorEvent& poll, Unread unread) const {
+    unread.due = poll.time + kFinalPollPause;
+    if (poll.type != EventType::kOk) return unread;
+    const int64_t reached = positions_->Next(poll.thread, poll.op->key);
+    if (reached > poll.op->value.get<int64_t>()) return Unread{unread.log};
+    if (reached >= positions_->End(poll.op->key)) return std::nullopt;
+    if (unread.empty_since < 0) unread.empty_since = poll.time;
+    if (called_ - unread.empty_since >= kConvergenceTime) return std::nullopt;
+    return unread;
+  }
+
+  std::shared_ptr<LogPositions> positions_;
+  std::vector<Unread> unread_;
+  int64_t called_ = 0, answered_ = -1;  // of the last poll, and of the last one that was ok
+};
+
+}  // namespace
+
+Workload MakeLog(const WorkloadOptions& options) {
+  const int64_t logs = options.key_count > 0 ? options.key_count : kUsualLogs;
+  const int nodes = options.nodes;
+  const auto positions = std::make_shared<LogPositions>(nodes);
+  const auto send_or_poll = [logs](int64_t n, Random& random) {
+    const std::string key = KeyName(random.Between(0, logs - 1));
+    return random.Chance(0.5) ? MakeOp("send", n, key) : MakeOp("poll", 0, key);
+  };
+  Workload workload;
+  workload.interface = "log";
+  workload.functions = {"send", "poll"};
+  workload.generator = std::make_shared<PositionedPolls>(
+      positions, gen::Fn(Random::For(options.seed, "log").Next(), send_or_poll));
+  workload.on_result = std::bind_front(&LogPositions::Take, positions);
+  workload.final_generator = Late([positions, logs, nodes] {
+    positions->Rewind();
+    return gen::OnThreads([nodes](int32_t thread) { return thread < nodes; },
+                          gen::EachThread(std::make_shared<FinalPolls>(positions, logs)));
+  });
+  workload.final_time = kFinalPollsTime;
+  workload.checkers = {"log", "stats", "availability", "vacuous"};
+  return workload;
+}
+
+}  // namespace cleave
