@@ -178,6 +178,21 @@ TEST_F(LocalClusterTest, KillOfANodeThatRunsNothingHasNoEffect) {
   EXPECT_EQ(node(0).ExitDescription(), "");
 }
 
+TEST_F(LocalClusterTest, AKillThatIsFasterThanExecIsNoErrorOfTheStart) {
+  Program program;
+  program.argv = {"/bin/sleep", "1000"};
+  for (int round = 0; round < 60; ++round) {
+    std::optional<std::exception_ptr> started;
+    asio::co_spawn(io_, node(0).Start(program), [&](auto error) { started = error; });
+    io_.restart();
+    for (int step = 0; !started && (!node(0).Running() || step++ < round % 3);) io_.run_one();
+    Run(node(0).Kill());
+    Eventually(io_, [&] { return started.has_value(); });
+    ASSERT_FALSE(*started) << "round " << round;
+    ASSERT_EQ(node(0).ExitDescription(), "killed by signal 9");
+  }
+}
+
 TEST_F(LocalClusterTest, AKilledProgramsConnectionsAreClosed) {
   Shell(0, kListener);
   WaitForLog(0, "listening");

@@ -124,6 +124,8 @@ asio::awaitable<void> LocalNode::Start(const Program& program) {
     failure =
         std::make_exception_ptr(std::system_error(error.code(), name_ + ": " + run->ErrorText()));
   } catch (const std::runtime_error& error) {
+    // A fault was faster than exec. That is a start and a kill, as it would be a moment later.
+    if (!run->Running() && (killed_ || stopped_ || run != run_)) co_return;
     failure = std::make_exception_ptr(std::runtime_error(name_ + ": " + error.what()));
   }
   if (!failure && limit_) {

@@ -44,12 +44,17 @@ asio::awaitable<void> CommandNode::Replace(NextProgram next) {
 
 asio::awaitable<ServerExit> CommandNode::Run(NextProgram next,
                                              std::function<asio::awaitable<void>()> look) {
-  co_await Replace(std::move(next));
-  while (node_.Running() || WasKilled(node_)) {
+  try {
+    co_await Replace(std::move(next));
+    while (node_.Running() || WasKilled(node_)) {
+      co_await look();
+      co_await Sleep(kPoll);
+    }
     co_await look();
-    co_await Sleep(kPoll);
+  } catch (...) {
+    next_ = nullptr;  // It refers to the caller's variables.
+    throw;
   }
-  co_await look();
   const ServerExit ending = node_.Exit();
   next_ = nullptr;
   co_await Start();
