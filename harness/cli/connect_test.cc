@@ -155,6 +155,9 @@ TEST_F(ConnectEndToEnd, WhatIsImpossibleOrNotAgreedToIsRefusedBeforeAnythingStar
   const std::string connect = " --connect 127.0.0.1:" + FreePort();
   const std::pair<std::string, const char*> rows[] = {
       {"etcd" + connect, "10 clients to 127.0.0.1.*no faults.*no terminal"},
+      {"etcd --nemesis command:one,client-cut --fault-inject a --fault-prove b --fault-heal c" +
+           connect,
+       "fault: a.*prove it with: b.*heal it with: c.*connections: client-cut.*no terminal"},
       {"etcd --nemesis kill" + connect, "kill is impossible with --connect"},
       {"etcd --nemesis disk" + connect, "disk is impossible with --connect"},
       {"etcd --capture" + connect, "--capture is impossible"},

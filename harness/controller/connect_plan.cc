@@ -136,13 +136,7 @@ std::vector<std::string> ConnectActions(const Plan& plan) {
   if (options.rate == 0) load << ", as fast as the store answers";
   const Placeholders scope = {{"scope", options.scope}};
   std::vector<std::string> actions = {load.str(), Fill(plan.target->connect.writes, scope)};
-  if (!OnlyConnects(options)) return actions;
-  std::vector<std::string> faults = options.nemesis;
-  if (faults.empty()) actions.emplace_back("inject no faults");
-  if (std::erase(faults, "command") > 0) {
-    actions.push_back("run your command as a fault: " + Redact(options.fault_inject));
-  }
-  if (!faults.empty()) actions.push_back("disturb its own clients' connections: " + Join(faults));
+  if (OnlyConnects(options) && options.nemesis.empty()) actions.emplace_back("inject no faults");
   return actions;
 }
 

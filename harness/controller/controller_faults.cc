@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/suggest.h"
+#include "harness/base/words.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/secrets.h"
 #include "nemesis/clients/diverted_clients.h"
@@ -64,6 +65,22 @@ void RelayClients(asio::io_context& io, TestSetup* setup, FaultContext* context)
   setup->open = [clients, &target = setup->target](Node& node, int32_t process) {
     return clients->Open(node.name(), [&] { return target.Open(node, process); });
   };
+}
+
+std::vector<std::string> ControllerActions(const TestOptions& options) {
+  std::vector<std::string> actions, of_clients;
+  for (const std::string& word : options.nemesis) {
+    if (StrikesClients(*FindFault(RequestedFault(word).fault))) of_clients.push_back(word);
+  }
+  if (HasCommandFault(options)) {
+    actions = {"run your command as a fault: " + Redact(options.fault_inject),
+               "prove it with: " + Redact(options.fault_prove),
+               "heal it with: " + Redact(options.fault_heal)};
+  }
+  if (!of_clients.empty()) {
+    actions.push_back("disturb its own clients' connections: " + Join(of_clients));
+  }
+  return actions;
 }
 
 }  // namespace cleave

@@ -19,4 +19,7 @@ std::unique_ptr<CommandGuard> GuardFaultCommands(const TestOptions& options);
 /// Leads the clients of `setup` through a relay, if one of its faults needs that.
 void RelayClients(asio::io_context& io, TestSetup* setup, FaultContext* context);
 
+/// What these faults will do, for RequireConsent.
+std::vector<std::string> ControllerActions(const TestOptions& options);
+
 }  // namespace cleave

@@ -112,8 +112,11 @@ std::vector<std::string> ClusterActions(const ClusterFile& file, const std::stri
 std::vector<std::string> ClusterActions(const Plan& plan) {
   const TestOptions& options = plan.options;
   if (options.cluster.empty()) return {};
-  return ClusterActions(FirstMachines(options.cluster, options.nodes), plan.target->name,
-                        options.nemesis);
+  std::vector<std::string> faults = options.nemesis;
+  std::erase_if(faults, [](const std::string& word) {
+    return WorksOnController(*FindFault(RequestedFault(word).fault));
+  });
+  return ClusterActions(FirstMachines(options.cluster, options.nodes), plan.target->name, faults);
 }
 
 std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFile& file,

@@ -237,6 +237,8 @@ int RunInside(Plan plan) {
 std::vector<std::string> ActionsOf(const Plan& plan) {
   std::vector<std::string> actions = ClusterActions(plan);
   for (const std::string& action : ConnectActions(plan)) actions.push_back(action);
+  if (actions.empty()) return actions;  // a local run
+  for (const std::string& action : ControllerActions(plan.options)) actions.push_back(action);
   return actions;
 }
 
