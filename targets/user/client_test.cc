@@ -135,6 +135,15 @@ TEST_F(UserClientTest, AStartingProgramIsKeptForTheNextClientAndItsLateAnswerIsI
               testing::ElementsAre(HasSubstr("answered once too late, when the operation's time")));
 }
 
+TEST(ClientTally, AFewLateAnswersAreNoWarning) {
+  ClientTally tally;
+  tally.answered = 100;
+  tally.late = 5;
+  EXPECT_THAT(tally.Warnings(), testing::IsEmpty());
+  tally.late = 6;
+  EXPECT_THAT(tally.Warnings(), testing::ElementsAre(HasSubstr("too late")));
+}
+
 TEST_F(UserClientTest, ASecondAnswerIsIgnoredAndCounted) {
   Open(R"(while ask; do ok "$id"; ok 77; done)");
   for (int i = 1; i <= 3; ++i) {

@@ -53,7 +53,7 @@ std::vector<std::string> ClientTally::Warnings() const {
   const std::string errors = "; its errors are in " + log.string();
   if (answered == 0 && silent > 0) {
     lines.push_back(Silence() + Program());
-  } else if (late > 0) {
+  } else if (late > answered / 20) {  // Under faults, a few late answers are usual.
     lines.push_back("the client answered " + HowOften(late) +
                     " too late, when the operation's time was over (--op-timeout): that was "
                     "ignored; it is slow to start, or needs more time");
