@@ -7,6 +7,7 @@
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/run/run_directory.h"
+#include "harness/shrink/original.h"
 #include "harness/shrink/test_words.h"
 #include "harness/suite/run_files.h"
 
@@ -82,7 +83,9 @@ std::vector<TrialEnd> ChildTrials::Run(const std::vector<const Scenario*>& batch
 
 TrialEnd ChildTrials::EndOf(const RunAttempt& attempt) const {
   for (const SeenAnomaly& seen : attempt.anomalies) {
-    const auto same = [&seen](const SeenAnomaly& wanted) { return wanted.name == seen.name; };
+    const auto same = [&seen](const SeenAnomaly& wanted) {
+      return std::ranges::count(NamesOfFailure(wanted.name), seen.name) > 0;
+    };
     if (options_.wanted.empty() || std::ranges::any_of(options_.wanted, same)) {
       return TrialEnd::kFailed;
     }

@@ -214,4 +214,11 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
   return original;
 }
 
+// Whether some replica still has a missing write at the end is often chance.
+std::vector<std::string> NamesOfFailure(const std::string& anomaly) {
+  if (anomaly == "lost" || anomaly == "lost-write") return {anomaly, "diverged"};
+  if (anomaly == "diverged") return {anomaly, "lost", "lost-write"};
+  return {anomaly};
+}
+
 }  // namespace cleave

@@ -32,4 +32,7 @@ struct Original {
 /// Throws UsageError if there is none, or if this is no run of `cleave test`.
 Original ReadOriginal(const std::filesystem::path& run, const std::string& anomaly);
 
+/// This name, and the others that the same failure may get in another run.
+std::vector<std::string> NamesOfFailure(const std::string& anomaly);
+
 }  // namespace cleave

@@ -71,6 +71,12 @@ TEST_F(StoppedRun, ConsentIsNotInheritedAndUnknownOptionsAre) {
   EXPECT_EQ(TestWords(original.words, original.replay, "s.json")[1], "--datagrams");
 }
 
+TEST(NamesOfFailure, ALostWriteMayRemainOnAReplicaButIsNoStaleRead) {
+  EXPECT_THAT(NamesOfFailure("lost"), ElementsAre("lost", "diverged"));
+  EXPECT_THAT(NamesOfFailure("diverged"), ElementsAre("diverged", "lost", "lost-write"));
+  EXPECT_THAT(NamesOfFailure("stale"), ElementsAre("stale"));
+}
+
 TEST(ChangedWords, AHiddenSecretMustBeGivenAgain) {
   const std::vector<std::string> words = {"a.json", "--set", "password=***", "--set", "quorum=1"};
   EXPECT_THROW(ChangedWords(words, {}), UsageError);

@@ -53,9 +53,10 @@ Json SuiteRowOf(const ShrinkOutcome& outcome) {
   const double rate =
       std::clamp((outcome.fresh.runs > 0 ? outcome.fresh : last.tally).rate(), 0.1, 0.8);
   const auto seeds = static_cast<int>(std::ceil(std::log(0.01) / std::log(1 - rate)));
+  const Json names = NamesOfFailure(anomaly);
   return {{"name", anomaly},
           {"args", ShownWords(outcome, "schedule.json")},
-          {"expect", anomaly},
+          {"expect", names.size() > 1 ? names : names[0]},
           {"seeds", last.scenario.seed ? Json::array({*last.scenario.seed}) : Json(seeds)}};
 }
 

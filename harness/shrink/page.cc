@@ -49,8 +49,10 @@ std::string ShrinkPage(const Json& result, const std::filesystem::path& director
                           ReadJson(run.directory / "results.json")};
   const std::string name = result["anomalies"][0];
   const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
-  size_t shown = 0;
-  while (shown < anomalies.size() && TextAt(*anomalies[shown].anomaly, "name") != name) ++shown;
+  const auto same = [names = NamesOfFailure(name)](const CitedAnomaly& cited) {
+    return std::ranges::count(names, TextAt(*cited.anomaly, "name")) > 0;
+  };
+  const size_t shown = std::ranges::find_if(anomalies, same) - anomalies.begin();
   const Json anomaly = shown < anomalies.size() ? *anomalies[shown].anomaly : Json();
   Frame frame;
   frame.title = "shrunk: " + name;
