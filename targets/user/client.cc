@@ -4,6 +4,7 @@
 #include "targets/user/client.h"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 
 #include <csignal>
@@ -64,14 +65,22 @@ class Conversation {
     written_ += size;
     co_return std::pair(error, size);
   }
+  /// Waits until the process has read all requests, or has ended. Returns false if cancelled.
+  asio::awaitable<bool> Drained() {
+    asio::steady_timer timer(to_.get_executor());
+    pollfd closed = {to_.native_handle(), 0, 0};
+    while (BytesInPipe() > 0 && poll(&closed, 1, 0) <= 0) {
+      timer.expires_after(std::chrono::milliseconds(5));
+      const auto [error] = co_await timer.async_wait(kAwaitTuple);
+      if (error) co_return false;
+    }
+    co_return true;
+  }
   /// Whether the process has had enough time for its first answer. Call it at every timeout. A
   /// process that has not read its first request yet is still starting.
   bool HadTime() {
     const auto now = steady_clock::now();
-    stream_descriptor::bytes_readable in_pipe;
-    error_code error;
-    to_.io_control(in_pipe, error);
-    if (!reads_since_ && !error && in_pipe.get() < written_) reads_since_ = now;
+    if (!reads_since_ && BytesInPipe() < written_) reads_since_ = now;
     return now - began >= kStartTime || (reads_since_ && now - *reads_since_ >= kFirstAnswerTime);
   }
   /// Reads the next line, without its newline. The error is not_found when the line is too long,
@@ -104,6 +113,11 @@ class Conversation {
   const steady_clock::time_point began = steady_clock::now();
 
  private:
+  size_t BytesInPipe() {
+    stream_descriptor::bytes_readable bytes;
+    to_.io_control(bytes);
+    return bytes.get();
+  }
   std::string TakeLine(size_t size) {
     std::string line = unread_.substr(0, size - 1);
     unread_.erase(0, size);
@@ -174,6 +188,11 @@ class UserClient : public Client {
   }
 
   asio::awaitable<Completion> Ask(const Invocation& invocation) {
+    // A process that starts slowly would find a backlog of old requests, and stay late.
+    if (!conversation_->answered) {
+      const bool drained = co_await conversation_->Drained();
+      if (!drained) GiveUp(true);
+    }
     const int64_t id = ++conversation_->id;
     const std::string request = RequestLine(id, invocation) + "\n";
     const auto [error, sent] = co_await conversation_->Write(request);

@@ -135,6 +135,14 @@ TEST_F(UserClientTest, AStartingProgramIsKeptForTheNextClientAndItsLateAnswerIsI
               testing::ElementsAre(HasSubstr("answered once too late, when the operation's time")));
 }
 
+TEST_F(UserClientTest, AStartingProgramGetsNoBacklogOfRequests) {
+  Open(R"(until [ -e go ]; do sleep 0.01; done; while ask; do ok "$id"; done)");
+  for (int i = 0; i < 4; ++i) EXPECT_TRUE(Cancelled("read", 30ms));
+  std::ofstream(directory_ / "go").close();
+  EXPECT_EQ(Ask("read").value, Json(2));
+  EXPECT_EQ(clients_->tally().late, 1);
+}
+
 TEST(ClientTally, AFewLateAnswersAreNoWarning) {
   ClientTally tally;
   tally.answered = 100;
