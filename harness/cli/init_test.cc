@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <cstdlib>
+#include <fstream>
 
 #include "harness/base/user_json.h"
 #include "harness/cli/program_test.h"
@@ -123,6 +124,39 @@ TEST(FetchedStoresEndToEnd, AreInstalledAndValid) {
     const ProgramResult result = RunCleave(("test " + test).append(options));
     EXPECT_EQ(result.exit_code, 0) << test << "\n" << result.output;
     if (std::getenv("CLEAVE_NIGHTLY") == nullptr) break;
+  }
+}
+
+// Faults bring these states about only rarely, so a patch of the driver does it here.
+TEST(FetchedStoresEndToEnd, AreNotBlamedForLateDeliveriesOrABrokenPool) {
+  if (std::getenv("CLEAVE_NIGHTLY") == nullptr) GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";
+  if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
+  const std::pair<std::string, const char*> patches[] = {
+      {"S=rabbitmq W=queue", R"(
+from pika.adapters.blocking_connection import BlockingChannel as Channel
+consume = Channel.basic_consume
+Channel.basic_consume = lambda self, queue, _: consume(self, queue, lambda *_: None)
+)"},
+      {"S=mongodb W=append", R"(
+import pymongo
+pools, update = [], pymongo.collection.Collection.update_one
+def update_unless_first_pool(self, *args, **options):
+    pools.append(self.database.client)
+    if pools[0] is pools[-1]:
+        raise pymongo.errors.ConfigurationError("Sessions are not supported")
+    return update(self, *args, **options)
+pymongo.collection.Collection.update_one = update_unless_first_pool
+)"}};
+  for (const auto& [variables, patch] : patches) {
+    const TemporaryDirectory folder;
+    std::ofstream(folder / "patch") << patch;
+    const ProgramResult result =
+        RunShell(variables + " C=" + kProgram + "; cd " + folder.path().string() +
+                 " && T=$(dirname " __FILE__ R"()/../../targets/$S && cp -r $T . && $C install $S &&
+      cat patch $T/client.py >$S/client.py &&
+      $C test $S/$S.json --workload $W --nemesis none --ops 200 --concurrency 3 \
+        --op-timeout 20s && grep -qE '"ok".*(append|drain)' store/latest/history.jsonl)");
+    EXPECT_EQ(result.exit_code, 0) << variables << "\n" << result.output;
   }
 }
 

@@ -35,6 +35,11 @@ class Client:
         self.server, self.data = server(primary), server(primary).cleave.data
         self.served_by = primary.split(":")[0]
 
+    def close(self) -> None:
+        """After faults, a pooled connection can refuse all sessions. So the pool goes too."""
+        server.cache_clear()
+        self.server.close()
+
     def read(self, key: str, _: None) -> object:
         # With find() on a direct connection, the driver would allow a secondary to answer.
         cursor = self.server.cleave.command({
