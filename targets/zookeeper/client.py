@@ -10,7 +10,7 @@ import sys
 
 from cleave_client import Fail, seconds_left, serve
 from kazoo.client import KazooClient
-from kazoo.exceptions import BadVersionError, NodeExistsError, NoNodeError
+from kazoo.exceptions import BadVersionError, ConnectionLoss, NodeExistsError, NoNodeError
 
 logging.basicConfig(level=logging.ERROR)
 ip, port, interface, sync = sys.argv[1:]
@@ -23,7 +23,14 @@ def ask(request, *arguments, **options):
     """Sends one request, once. Its answer must come before the deadline of the operation."""
     if not zookeeper.connected:
         raise Fail("unreachable")  # Only an operation's last request changes something.
-    return request(*arguments, **options).get(timeout=0.9 * seconds_left())
+    try:
+        return request(*arguments, **options).get(timeout=0.9 * seconds_left())
+    except ConnectionLoss:
+        if request in (zookeeper.set_async, zookeeper.create_async):
+            # A new process follows, which has seen nothing. A server that lost data would refuse
+            # the old one for ever, and so hide the loss.
+            zookeeper.last_zxid = 0
+        raise
 
 
 def fresh(request, path):
