@@ -71,6 +71,11 @@ TEST_F(FinalAnswersTest, ClientsThatNeverGotAnAnswerExcuseTheStore) {
               testing::ElementsAre("its clients never got an answer"));
 }
 
+TEST_F(FinalAnswersTest, RecoveryTimeThatWasNotGivenIsNotReported) {
+  setup_.options.recovery_time = 3'600 * kSecond;
+  EXPECT_LT(RunWith([](const std::string&, bool) { return false; }).waited, 3'600 * kSecond);
+}
+
 TEST_F(FinalAnswersTest, ANodeIsNotCreditedWithTheAnswersOfTheLeader) {
   target_.follow_leader = true;
   const Recovery recovery = RunWith([this](const std::string&, bool) {

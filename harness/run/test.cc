@@ -300,7 +300,8 @@ class Test : public std::enable_shared_from_this<Test> {
     if (hurry_) co_return;
     if (setup_.workload.final_generator == nullptr) co_return;
     Phase("final");
-    const int64_t waited = co_await ReadUntilAnswered(phase.limit);
+    const int64_t begin = runner_.Now() - std::max<int64_t>(0, outcome_.recovery.waited);
+    const int64_t waited = co_await ReadUntilAnswered(begin, phase.limit);
     std::optional<std::string> leader;
     if (setup_.target.ClientsFollowLeader()) leader = co_await setup_.target.Leader();
     Recovery& recovery = outcome_.recovery;
@@ -308,8 +309,8 @@ class Test : public std::enable_shared_from_this<Test> {
     if (hurry_ || phase.limit == 0) co_return;
     answers_.Judge(phase, leader.value_or(""), Coverage(), &recovery);
     const bool failed = !recovery.missing.empty() || !recovery.unreadable.empty();
-    if (recovery.waited >= 0 || failed)
-      recovery.waited = failed ? std::max(waited, phase.limit) : waited;
+    const int64_t given = std::min(phase.limit, runner_.Now() - begin);
+    if (recovery.waited >= 0 || failed) recovery.waited = failed ? std::max(waited, given) : waited;
   }
 
   KeyCoverage Coverage() const {
@@ -318,8 +319,7 @@ class Test : public std::enable_shared_from_this<Test> {
 
   /// A store may open its ports long before it serves. So the final reads are repeated for the rest
   /// of the recovery time. Returns how much of that had passed before their last round.
-  asio::awaitable<int64_t> ReadUntilAnswered(int64_t limit) {
-    const int64_t begin = runner_.Now() - std::max<int64_t>(0, outcome_.recovery.waited);
+  asio::awaitable<int64_t> ReadUntilAnswered(int64_t begin, int64_t limit) {
     GeneratorPtr reads = setup_.workload.final_generator;
     asio::steady_timer pause(redraw_.get_executor());
     for (;;) {
