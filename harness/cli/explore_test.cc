@@ -177,6 +177,15 @@ TEST_F(ExploringEndToEnd, ShardsFindABugResumeAndMerge) {
   EXPECT_THAT(ReadFileEnd(top_ / "whole/index.html"), HasSubstr("it needs more nodes"));
 }
 
+TEST_F(ExploringEndToEnd, AVacuousRunKeepsItsLogs) {
+  Cleave("explore raft --nodes 1 --workload set --nemesis none --ops 1 --concurrency 1 "
+         "--budget 3s --output out",
+         2);
+  const auto run = top_ / "out" / ReadNight(top_ / "out").runs.at(0).first.directory;
+  EXPECT_TRUE(exists(run / "nodes/n1/raft.log"));
+  EXPECT_FALSE(exists(run / "nodes/n1/data"));
+}
+
 TEST_F(ExploringEndToEnd, ARowOfASuiteExploresUntilItsCanarySings) {
   top_.Write("night.json", R"({"tests": [
     {"name": "canary", "explore": "3m", "expect": "invalid", "args": ["raft", "--nodes=1",

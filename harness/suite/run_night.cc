@@ -163,12 +163,12 @@ class NightRunner {
     if (test.search && !queued.repeats) {
       run.explored.overhead = attempt->seconds;
       test.search->Observe(files, &run.explored);
-      if (attempt->error.empty() &&
-          (attempt->verdict == "valid" || attempt->verdict == "vacuous")) {
+      if (attempt->error.empty() && attempt->verdict == "valid") {
         KeepOnlyRecords(files);
         run.first.has_report = false;
       }
-      if (queued.seen_enough) RemoveServerData(files);
+      // Only its logs tell whether a vacuous run met an idle fault or a dead store.
+      if (queued.seen_enough || attempt->verdict == "vacuous") RemoveServerData(files);
     }
     const bool passed = run.status <= RunStatus::kOtherVersion;
     if (passed) RemoveServerData(files);
