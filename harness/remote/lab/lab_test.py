@@ -94,7 +94,9 @@ class Lab(unittest.TestCase):
 
     def interrupt(self, run):
         run.send_signal(signal.SIGINT)
-        self.end(run, -signal.SIGINT, "UNKNOWN")
+        self.end(run, -signal.SIGINT)
+        # It is vacuous if no operation was ok between the last fault and the signal.
+        self.assertRegex(Path("output").read_text(), "UNKNOWN|VACUOUS")
         self.assertNotIn("lost the agent", Path("output").read_text())
 
     def cleave(self, arguments, code=0, says=""):
