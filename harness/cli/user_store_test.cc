@@ -90,12 +90,17 @@ TEST_F(UserStoreEndToEnd, AMigrationWithoutItsProgramDoesNotCrash) {
 }
 
 TEST_F(UserStoreEndToEnd, AMigrationThatIsKilledAgainAndAgainEndsWithTheSameData) {
-  const ProgramResult result =
-      Run("test mariadb-dump --nemesis kill:procedure --nemesis-interval 2s --time-limit 40s");
-  if (result.output.find("cleave install") != std::string::npos) GTEST_SKIP() << result.output;
-  EXPECT_EQ(result.exit_code, 0) << result.output;
-  EXPECT_THAT(FileText(directory_.path() / "store/mariadb-dump-rows/latest/history.jsonl"),
-              HasSubstr("\"attempt\":2"));
+  // All kills of a run may fall between its steps.
+  for (int seed = 1; seed <= 5; ++seed) {
+    const ProgramResult result =
+        Run("test mariadb-dump --seed " + std::to_string(seed) +
+            " --nemesis kill:procedure --nemesis-interval 2s --time-limit 40s");
+    if (result.output.find("cleave install") != std::string::npos) GTEST_SKIP() << result.output;
+    ASSERT_EQ(result.exit_code, 0) << result.output;
+    const auto history = directory_.path() / "store/mariadb-dump-rows/latest/history.jsonl";
+    if (FileText(history).find("\"attempt\":2") != std::string::npos) return;
+  }
+  FAIL() << "no kill met a step";
 }
 
 TEST_F(UserStoreEndToEnd, TheRunKeepsTheDescriptionAndTheCommandThatRepeatsIt) {
