@@ -11,6 +11,8 @@ cleave_moved_headers(harness/history harness/base
   base64 check file_error json percentile readme_text_test temporary_directory_test words write_file)
 cleave_moved_headers(harness/run harness/base environment random scoped_fd unprivileged)
 cleave_moved_headers(targets/user harness/base child_process)
+cleave_moved_headers(targets/user harness/run command)
+cleave_moved_headers(nemesis harness/run file_damage)
 cleave_moved_headers(harness/cli harness/base duration suggest)
 cleave_moved_headers(harness/cli harness/controller
   fault_trials guess_model judge judge_recovery mechanisms plan run_plan trial_cluster)
