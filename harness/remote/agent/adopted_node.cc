@@ -141,7 +141,7 @@ class AdoptedNode : public Node {
   const std::string name_, address_;
   const std::filesystem::path logs_, no_data_;
   const bool visible_;
-  mutable RunningStore store_;
+  mutable AdoptedStore store_;
   bool paused_ = false;
   std::unique_ptr<ProcessorLimit> limit_;
   std::optional<LogFollower> follower_;
@@ -149,7 +149,7 @@ class AdoptedNode : public Node {
 
 std::string WhyNoSignals(const Json& running) {
   if (!NamesProcesses(running)) return "\"running\" names no \"pid_file\" and no \"unit\"";
-  const std::vector<pid_t> pids = RunningStore(running).Pids();
+  const std::vector<pid_t> pids = AdoptedStore(running).Pids();
   const std::string named = running.value("pid_file", running.value("unit", ""));
   if (pids.empty()) {
     throw std::runtime_error(
@@ -170,7 +170,7 @@ void ServeAdoptedNode(Agent& agent) {
   const Json& session = agent.session();
   const Json& running = session.at("running");
   const std::string no_signals = WhyNoSignals(running);
-  const std::string no_start = RunningStore(running).WhyNoStart();
+  const std::string no_start = AdoptedStore(running).WhyNoStart();
   if (!no_signals.empty()) {
     // A ContainerNode makes the other process faults.
     agent.Lacks(running.contains("pid_1") ? "fault cpu" : "process", no_signals);

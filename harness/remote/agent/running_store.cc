@@ -85,19 +85,19 @@ bool HoldsWithin(int seconds, const std::function<bool()>& holds) {
 
 }  // namespace
 
-RunningStore::RunningStore(Json description) : description_(std::move(description)) {
+AdoptedStore::AdoptedStore(Json description) : description_(std::move(description)) {
   for (const Json& process : description_.value("known", Json::array())) {
     known_[process.at(0).get<pid_t>()] = process.at(1).get<int64_t>();
   }
 }
 
-Json RunningStore::Describe() const {
+Json AdoptedStore::Describe() const {
   Json description = description_;
   description["known"] = known_;
   return description;
 }
 
-std::vector<pid_t> RunningStore::Named() const {
+std::vector<pid_t> AdoptedStore::Named() const {
   if (description_.contains("pid_1")) return {1};
   if (description_.contains("pid_file")) return PidOfFile(description_.value("pid_file", ""));
   const std::string unit = description_.value("unit", "");
@@ -107,14 +107,14 @@ std::vector<pid_t> RunningStore::Named() const {
   return pids;
 }
 
-bool RunningStore::Lives(pid_t pid) const {
+bool AdoptedStore::Lives(pid_t pid) const {
   const std::optional<ProcessStat> process = StatOf(pid);
   return process && StillThere(process) && known_.contains(pid) &&
          known_.at(pid) == process->started;
 }
 
 /// Children stay known when their parent has died.
-std::vector<pid_t> RunningStore::Pids() {
+std::vector<pid_t> AdoptedStore::Pids() {
   std::erase_if(known_, [this](const auto& process) { return !Lives(process.first); });
   const std::vector<pid_t> named = Named();
   std::map<std::pair<int64_t, pid_t>, pid_t> parents;  // the oldest process first
@@ -133,7 +133,7 @@ std::vector<pid_t> RunningStore::Pids() {
   return pids;
 }
 
-std::string RunningStore::WhyNoStart() const {
+std::string AdoptedStore::WhyNoStart() const {
   if (description_.contains("start")) {
     const std::string program = description_.at("start").at(0);
     return IsOnPath(program) ? "" : "it has no program " + program + " to start the store again";
@@ -142,7 +142,7 @@ std::string RunningStore::WhyNoStart() const {
   return "\"running\" has no \"start\", so the store could not be started again";
 }
 
-void RunningStore::Launch() const {
+void AdoptedStore::Launch() const {
   std::vector<std::string> words = description_.value("start", std::vector<std::string>());
   if (words.empty()) {
     // Without the reset, systemd refuses the sixth start in ten seconds.
@@ -161,7 +161,7 @@ void RunningStore::Launch() const {
 
 std::string ContinueStore(const Json& description) {
   bool stopped = false;
-  for (const ProcessState& process : StatesOfProcesses(RunningStore(description).Pids())) {
+  for (const ProcessState& process : StatesOfProcesses(AdoptedStore(description).Pids())) {
     stopped = stopped || process.state == 'T';
     if (kill(process.pid, SIGCONT) != 0 && errno != ESRCH) ThrowErrno("continuing the store");
   }
@@ -169,7 +169,7 @@ std::string ContinueStore(const Json& description) {
 }
 
 std::string RestartStore(const Json& description) {
-  RunningStore store(description);
+  AdoptedStore store(description);
   const std::vector<pid_t> ending = description.value("ending", std::vector<pid_t>());
   const auto lives = [&](pid_t pid) { return store.Lives(pid); };
   const auto ended = [&] { return std::ranges::none_of(ending, lives); };

@@ -14,10 +14,10 @@
 
 namespace cleave {
 
-class RunningStore {
+class AdoptedStore {
  public:
   /// `description` is "running", or what Describe has returned.
-  explicit RunningStore(Json description);
+  explicit AdoptedStore(Json description);
   Json Describe() const;
 
   /// The live processes, parents before their children.
