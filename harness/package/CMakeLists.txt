@@ -27,5 +27,8 @@ install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND
 if(CLEAVE_TESTS AND NOT CLEAVE_SANITIZE)
   add_test(NAME cleave_package:PackagesEndToEnd
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package_test.sh ${PROJECT_BINARY_DIR})
+  add_test(NAME cleave_package:InRootLeavesTheKernelAlone
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/in_root_test.sh)
+  set_tests_properties(cleave_package:InRootLeavesTheKernelAlone PROPERTIES SKIP_RETURN_CODE 77)
   set_tests_properties(cleave_package:PackagesEndToEnd PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
 endif()
