@@ -15,7 +15,7 @@
 namespace cleave {
 namespace {
 
-void Row(const std::string& name, const std::string& text, size_t width = 18) {
+void Line(const std::string& name, const std::string& text, size_t width = 18) {
   std::cout << name << std::string(name.size() < width ? width - name.size() : 1, ' ') << text
             << "\n";
 }
@@ -24,8 +24,8 @@ void ListFlags(const TargetInfo& target) {
   for (const TargetFlag& flag : target.flags) {
     const std::string values = Join(flag.values, "|");
     if (IsSetting(target, flag.name)) {
-      Row("", "--set " + flag.name + "=" +
-                  (flag.any.empty() ? values : flag.any + " (default: " + values + ")"));
+      Line("", "--set " + flag.name + "=" +
+                   (flag.any.empty() ? values : flag.any + " (default: " + values + ")"));
       continue;
     }
     const std::string& placeholder = flag.number.empty() ? flag.folder : flag.number;
@@ -35,32 +35,32 @@ void ListFlags(const TargetInfo& target) {
     for (const int number : flag.nodes)
       nodes += (nodes.empty() ? "" : "|") + std::to_string(number);
     if (!nodes.empty()) nodes = "; nodes: " + nodes;
-    Row("", "--" + flag.name + value + ": " + flag.summary + nodes);
+    Line("", "--" + flag.name + value + ": " + flag.summary + nodes);
   }
 }
 
 void ListTargets() {
   for (const TargetInfo& target : Targets()) {
-    Row(target.name, target.summary);
+    Line(target.name, target.summary);
     for (const Offer& offer : target.offers) {
-      Row("", offer.interface + ": " + Join(offer.functions) +
-                  (offer.promises.empty() ? "" : "; promises " + offer.promises));
+      Line("", offer.interface + ": " + Join(offer.functions) +
+                   (offer.promises.empty() ? "" : "; promises " + offer.promises));
     }
-    for (const TargetBug& bug : target.bugs) Row("", "--bug " + bug.name + ": " + bug.summary);
+    for (const TargetBug& bug : target.bugs) Line("", "--bug " + bug.name + ": " + bug.summary);
     ListFlags(target);
-    if (!target.problem.empty()) Row("", target.problem);
-    if (target.promises != TargetInfo{}.promises) Row("", "promises: " + target.promises);
-    if (target.nodes > 0) Row("", "nodes: " + std::to_string(target.nodes));
+    if (!target.problem.empty()) Line("", target.problem);
+    if (target.promises != TargetInfo{}.promises) Line("", "promises: " + target.promises);
+    if (target.nodes > 0) Line("", "nodes: " + std::to_string(target.nodes));
     for (const NodeRole& role : target.roles) {
-      Row("",
-          "role " + role.name + ": " +
-              (role.nodes > 0 ? std::to_string(role.nodes) + " of the nodes" : "all other nodes"));
+      Line("",
+           "role " + role.name + ": " +
+               (role.nodes > 0 ? std::to_string(role.nodes) + " of the nodes" : "all other nodes"));
     }
-    if (!target.steps.empty()) Row("", "--during " + Join(target.steps, "|"));
-    if (!target.packages.empty()) Row("", "packages: " + Join(target.packages));
-    if (!target.conda.empty()) Row("", "conda-forge: " + Join(target.conda.front().packages));
+    if (!target.steps.empty()) Line("", "--during " + Join(target.steps, "|"));
+    if (!target.packages.empty()) Line("", "packages: " + Join(target.packages));
+    if (!target.conda.empty()) Line("", "conda-forge: " + Join(target.conda.front().packages));
   }
-  Row("FILE.json", "your own store, described by a file: see docs/your-own-store.md");
+  Line("FILE.json", "your own store, described by a file: see docs/your-own-store.md");
 }
 
 /// Names the functions that the workload cannot do without, then the others.
@@ -79,19 +79,19 @@ std::string Needs(const WorkloadInfo& info) {
 
 void ListWorkloads() {
   for (const WorkloadInfo& info : Workloads()) {
-    Row(info.name, info.summary);
-    Row("", Needs(info) + "; checked by " + Join(info.make(WorkloadOptions{}).checkers));
+    Line(info.name, info.summary);
+    Line("", Needs(info) + "; checked by " + Join(info.make(WorkloadOptions{}).checkers));
   }
 }
 
 void ListFaults() {
   for (const FaultInfo& fault : Faults()) {
-    Row(fault.name, fault.summary);
-    Row("", "package: " + fault.package + (fault.also_in.empty() ? "" : ", " + fault.also_in));
+    Line(fault.name, fault.summary);
+    Line("", "package: " + fault.package + (fault.also_in.empty() ? "" : ", " + fault.also_in));
     const std::vector<std::string> shapes = UsualShapes(fault);
-    if (!shapes.empty()) Row("", "shapes: " + Join(shapes));
-    if (!fault.only_named.empty()) Row("", "only if named: " + Join(fault.only_named));
-    if (fault.only_by_name) Row("", "not part of a package: name it");
+    if (!shapes.empty()) Line("", "shapes: " + Join(shapes));
+    if (!fault.only_named.empty()) Line("", "only if named: " + Join(fault.only_named));
+    if (fault.only_by_name) Line("", "not part of a package: name it");
   }
 }
 
@@ -101,13 +101,13 @@ void ListCheckers() {
     width = std::max(width, std::string_view(checker.name).size() + 2);
   }
   for (const CheckerInfo& checker : Checkers()) {
-    Row(checker.name, checker.summary, width);
+    Line(checker.name, checker.summary, width);
     std::vector<std::string> aliases;
     for (const CheckerAlias& alias : CheckerAliases()) {
       if (alias.name == checker.name) aliases.emplace_back(alias.alias);
     }
-    if (!aliases.empty()) Row("", "also called " + Join(aliases), width);
-    if (MakeOnlineChecker(checker.name)) Row("", "can judge during a run", width);
+    if (!aliases.empty()) Line("", "also called " + Join(aliases), width);
+    if (MakeOnlineChecker(checker.name)) Line("", "can judge during a run", width);
   }
 }
 
@@ -116,7 +116,7 @@ void ListMatrix() {
   std::string targets;
   for (const TargetInfo& target : Targets()) targets += target.name + "  ";
   targets.erase(targets.find_last_not_of(' ') + 1);
-  Row("workload", targets);
+  Line("workload", targets);
   for (const WorkloadInfo& info : Workloads()) {
     std::string line;
     for (const TargetInfo& target : Targets()) {
@@ -124,7 +124,7 @@ void ListMatrix() {
               std::string(target.name.size() + 1, ' ');
     }
     line.erase(line.find_last_not_of(' ') + 1);
-    Row(info.name, line);
+    Line(info.name, line);
   }
 }
 
@@ -137,7 +137,7 @@ int List(const std::string& what) {
     ListFaults();
   } else if (what == "sequences") {
     for (const FaultSequence& sequence : FaultSequences()) {
-      Row(sequence.name, sequence.summary + (sequence.usual ? " (usual)" : ""), 21);
+      Line(sequence.name, sequence.summary + (sequence.usual ? " (usual)" : ""), 21);
     }
   } else if (what == "checkers") {
     ListCheckers();

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/run/generator.h"
 #include "harness/run/run_until_done.h"
 #include "targets/migration/migration_commands.h"
 #include "targets/migration/migration_run.h"
