@@ -1,5 +1,6 @@
 add_subdirectory(gallery)
 cleave_library(cleave_cli cleave_pch_cli TEST_PCH cleave_pch_asio_test EXCLUDE main.cc
+  GLOB *.cc pinned/*.cc
   LINK cleave_controller cleave_explore cleave_gallery cleave_shrink)
 add_executable(cleave main.cc)
 cleave_use_pch(cleave cleave_pch_cli)
@@ -17,4 +18,10 @@ if(CLEAVE_TESTS)
   find_program(SYSTEM_PYTHON python3 HINTS /usr/bin)
   add_test(NAME cleave_cli:SchemasEndToEnd
     COMMAND ${SYSTEM_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/schemas_test.py $<TARGET_FILE:cleave>)
+  # Each header that was released is still found. They are only preprocessed.
+  list(TRANSFORM FUSE_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE fuse_folders)
+  add_test(NAME cleave_cli:Released.EveryHeaderCanBeIncluded
+    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -w -M -MF /dev/null
+            -I${PROJECT_SOURCE_DIR} -I${PROJECT_BINARY_DIR}/moved ${fuse_folders}
+            -x c++ ${CMAKE_CURRENT_SOURCE_DIR}/pinned/headers.txt)
 endif()
