@@ -26,6 +26,8 @@ class EventCollector {
   /// Whether every value is a pair [key value] of an operation on an independent key.
   bool independent() const { return independent_; }
   const ValueSpelling& spelling() const { return spelling_; }
+  /// For a history of several files: the name in the next messages.
+  void Rename(std::string name) { name_ = std::move(name); }
   HistoryBuilder& builder() { return builder_; }
   ValueTable& values() { return builder_.values(); }
 

@@ -2,6 +2,8 @@
 #include "harness/history/format.h"
 
 #include "harness/history/jepsen_text.h"
+#include "harness/history/records/csv_records.h"
+#include "harness/history/records/json_records.h"
 #include "harness/history/session_text.h"
 
 namespace cleave {
@@ -14,8 +16,13 @@ constexpr HistoryFormatInfo kFormats[] = {
      "JSON: an array of events, as for elle-cli, or one object after another"},
     {"edn", HistoryFormat::kEdn, "EDN maps: Jepsen, Knossos, Elle; Porcupine's key-value files"},
     {"jepsen-txt", HistoryFormat::kJepsenText, "Jepsen's history.txt"},
-    {"jepsen-log", HistoryFormat::kJepsenLog, "jepsen.log, or what Jepsen printed to the console"},
+    {"jepsen-log", HistoryFormat::kJepsenLog, "jepsen.log, also as JSON, or Jepsen's console"},
     {"etcd-log", HistoryFormat::kPorcupineEtcd, "Jepsen's log, as in Porcupine's etcd histories"},
+    {"records", HistoryFormat::kRecords,
+     "JSON: an object for each operation, with call and return time; Porcupine's structs"},
+    {"csv", HistoryFormat::kCsv, "CSV or TSV: a row for each operation, with call and return time"},
+    {"etcd-report", HistoryFormat::kEtcdReport,
+     "etcd's robustness tests: the folder of a report, or one operations.json"},
     {"awdit-test", HistoryFormat::kAwditTest, "AWDIT's test format: lines like r KEY VALUE"},
     {"plume", HistoryFormat::kPlume, "Plume, PolySI: lines like r(KEY,VALUE,SESSION,TRANSACTION)"},
     {"dbcop", HistoryFormat::kDbcop, "dbcop: its JSON, or history.bincode or the folder of it"},
@@ -62,6 +69,9 @@ HistoryFormat DetectJepsenText(std::string_view text) {
     if (IsJepsenEvent(line)) return HistoryFormat::kJepsenText;
     if (line.find("jepsen.util - ") != line.npos) return HistoryFormat::kPorcupineEtcd;
     if (IsJepsenEvent(JepsenLogMessage(line))) return HistoryFormat::kJepsenLog;
+    if (line.starts_with('{') && line.find("\"logger_name\"") != line.npos) {
+      return HistoryFormat::kJepsenLog;
+    }
     rest.remove_prefix(std::min(line.size() + 1, rest.size()));
   }
   const bool log = text.find(" jepsen.") != text.npos && text.find("INFO") != text.npos;
@@ -73,6 +83,8 @@ HistoryFormat DetectJepsenText(std::string_view text) {
 std::span<const HistoryFormatInfo> HistoryFormats() { return kFormats; }
 
 std::optional<HistoryFormat> FindHistoryFormat(std::string_view name) {
+  if (name == "tsv") return HistoryFormat::kCsv;
+  if (name == "porcupine") return HistoryFormat::kRecords;
   for (const HistoryFormatInfo& info : kFormats) {
     if (name == info.name) return info.format;
   }
@@ -80,8 +92,16 @@ std::optional<HistoryFormat> FindHistoryFormat(std::string_view name) {
 }
 
 HistoryFormat DetectFormat(std::string_view text) {
+  const std::string_view whole = text;
   text = WithoutBlanks(text);
   if (IsDbcopJson(text)) return HistoryFormat::kDbcop;
+  const std::string_view object = text.starts_with('[') ? WithoutBlanks(text.substr(1)) : text;
+  if (object.starts_with('{') && !IsEdnMap(object)) {
+    const HistoryFormat records = DetectJsonRecords(object);
+    if (records != HistoryFormat::kDetect) return records;
+  }
+  // A title may begin with anything, and an empty row of semicolons looks like a comment of EDN.
+  if (!object.starts_with('{') && HasRecordHeader(whole)) return HistoryFormat::kCsv;
   if (IsEdnMap(text) || (IsEdnOnly(text) && text[0] != ':')) return HistoryFormat::kEdn;
   if (text.starts_with('[')) {
     const std::string_view first = WithoutBlanks(text.substr(1));
@@ -94,7 +114,8 @@ HistoryFormat DetectFormat(std::string_view text) {
   const std::string_view line = text.substr(0, text.find('\n'));
   if (IsAwditTestLine(line)) return HistoryFormat::kAwditTest;
   if (IsPlumeLine(line)) return HistoryFormat::kPlume;
-  return DetectJepsenText(text);
+  const HistoryFormat log = DetectJepsenText(text);
+  return log == HistoryFormat::kDetect && LooksLikeTable(whole) ? HistoryFormat::kCsv : log;
 }
 
 }  // namespace cleave

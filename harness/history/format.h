@@ -19,6 +19,9 @@ enum class HistoryFormat {
   kCobra,
   kJepsenText,
   kJepsenLog,
+  kRecords,
+  kCsv,
+  kEtcdReport,
 };
 
 /// A row of the table of formats: `name` is what --format says.

@@ -12,7 +12,7 @@ namespace {
 constexpr uint32_t kClosed = UINT32_MAX;
 constexpr const char* kFunctionNames[] = {"read",    "write",    "cas",     "add",   "txn",
                                           "append",  "enqueue",  "dequeue", "drain", "acquire",
-                                          "release", "transfer", "get",     "put"};
+                                          "release", "transfer", "get",     "put",   "delete"};
 static_assert(std::size(kFunctionNames) == kWellKnownFunctions);
 
 /// Whether both are lists of [f key value], and the second at most fills in values that are null.
@@ -225,6 +225,14 @@ Json History::ProcessJson(int32_t process) const {
   return number.is_number_integer() ? number : Json(named->second);
 }
 
+std::string History::OriginOf(size_t operation) const {
+  if (operation >= origins_.size()) return "";
+  const Origin& origin = origins_[operation];
+  if (origin.record != 0) return "record " + std::to_string(origin.record);
+  const std::string file = origin.file == 0 ? "line " : VisibleText(files_[origin.file - 1]) + ":";
+  return file + std::to_string(origin.line);
+}
+
 size_t History::MemoryUse() const {
   return values_.MemoryUse() + operations_.size() * sizeof(Operation) +
          times_.size() * sizeof(Times) + nodes_.size() * sizeof(uint16_t) +
@@ -253,13 +261,14 @@ std::string History::Describe(size_t operation) const {
     const bool seen = op.outcome == Outcome::kOk && op.output != kNoValue && op.output != kNull;
     text += " " + values_.ToShortText(seen ? op.output : op.input);
   } else if (op.outcome == Outcome::kOk && op.output != kNoValue &&
-             (op.output != op.input || op.function == kRead)) {
+             (op.output != op.input || op.function == kRead || op.function == kGet)) {
     text += " = " + values_.ToShortText(op.output);
   }
   if (op.mismatch) text += " (mismatch)";
   if (op.has_observed) text += " (saw " + values_.ToShortText(op.output) + ")";
   if (op.outcome == Outcome::kFail && !op.mismatch && !op.has_observed) text += " (failed)";
   if (op.outcome == Outcome::kInfo) text += " (unknown outcome)";
+  if (operation < origins_.size()) text += " [" + OriginOf(operation) + "]";
   return text;
 }
 

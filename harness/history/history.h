@@ -52,6 +52,13 @@ struct RawEvent {
   bool final = false;
 };
 
+/// Where a file has an operation, if it has one record for each and no events to count.
+struct Origin {
+  uint32_t line = 0;
+  uint32_t record = 0;  // from 1, if several records share a line; otherwise 0
+  uint32_t file = 0;    // from 1, if the history is a folder; otherwise 0
+};
+
 /// Signs that a file can be read in more than one way (see readings.h).
 struct Irregularities {
   bool early_call = false;        // by its time, an invocation precedes a completion above it
@@ -87,7 +94,7 @@ class History {
   size_t MemoryUse() const;
 
   /// Describes an operation in a few words: "write 3", "cas 1→2 (mismatch)", "read = 7", "add k4
-  /// 3". Each value is Shortened.
+  /// 3". Each value is Shortened. The origin follows if there is one: "write 3 [line 7]".
   std::string Describe(size_t operation) const;
   /// A process as the file has it. Operation::process differs from that for a name, and for a
   /// number outside of 0 to 2^31 - 1.
@@ -95,6 +102,12 @@ class History {
   Json ProcessJson(int32_t process) const;
   const std::map<int32_t, std::string>& process_names() const { return process_names_; }
   const Irregularities& irregularities() const { return irregularities_; }
+  /// Whether the file has records with times, from which the reader made the events.
+  bool has_origins() const { return !origins_.empty(); }
+  /// "line 7", "record 7" or "client-2/operations.json:7"; "" without origins.
+  std::string OriginOf(size_t operation) const;
+  /// Whether the reader knows that no client of the store is missing from the history.
+  bool has_all_clients() const { return has_all_clients_; }
 
  private:
   friend class HistoryBuilder;
@@ -113,6 +126,9 @@ class History {
   bool real_time_ = true;
   std::map<int32_t, std::string> process_names_;
   Irregularities irregularities_;
+  std::vector<Origin> origins_;  // by operation, or empty
+  std::vector<std::string> files_;
+  bool has_all_clients_ = false;
 };
 
 /// Pairs events into operations. Amortised O(1) and allocation-free per event once warm.
@@ -138,6 +154,14 @@ class HistoryBuilder {
   void NameProcess(int32_t process, std::string_view name) {
     history_.process_names_.emplace(process, name);
   }
+  /// Call it after each invocation, or never.
+  void AddOrigin(Origin origin) { history_.origins_.push_back(origin); }
+  /// Returns the number for Origin::file.
+  uint32_t AddFile(std::string name) {
+    history_.files_.push_back(std::move(name));
+    return static_cast<uint32_t>(history_.files_.size());
+  }
+  void SetAllClients() { history_.has_all_clients_ = true; }
   void Warn(std::string warning) { history_.warnings_.push_back(std::move(warning)); }
 
   /// Operations still open become kInfo. The builder is empty afterwards.

@@ -127,6 +127,7 @@ void HistoryEditor::Renumber(std::vector<Moment> moments) {
   PermuteRows(order, &h_.times_);
   PermuteRows(order, &h_.nodes_);
   PermuteRows(order, &h_.errors_);
+  if (h_.has_origins()) PermuteRows(order, &h_.origins_);
   const auto moved_to = IndicesBy(order.size(), [&](uint32_t i) { return order[i]; });
   for (uint32_t& changed : h_.irregularities_.changed) changed = moved_to[changed];
   h_.irregularities_.early_call = h_.irregularities_.early_return = false;

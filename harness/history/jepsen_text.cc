@@ -44,6 +44,16 @@ std::string_view JepsenLogMessage(std::string_view line) {
   return {};
 }
 
+std::optional<std::string> PlainLogLine(std::string_view json) {
+  const Json entry = TryParseJson(json);
+  if (!entry.is_object()) return std::nullopt;
+  const auto text = [&](const char* name) {
+    return entry.contains(name) && entry[name].is_string() ? entry[name].get<std::string>() : "";
+  };
+  const std::string message = text("message");
+  return text("logger_name") + " - " + message.substr(0, message.find('\n'));
+}
+
 bool BeginsJepsenTest(std::string_view line) {
   return line.find(" Running test", line.find("jepsen.core")) != line.npos;
 }

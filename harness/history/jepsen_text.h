@@ -15,6 +15,9 @@ namespace cleave {
 bool IsJepsenEvent(std::string_view text);
 /// The message in a line of a log, if its logger is the one for events; otherwise "".
 std::string_view JepsenLogMessage(std::string_view line);
+/// A line of a log that was written with --logging-json, as "LOGGER - MESSAGE". Returns nothing if
+/// the line is not JSON.
+std::optional<std::string> PlainLogLine(std::string_view json);
 /// Whether this line of a log announces a test.
 bool BeginsJepsenTest(std::string_view line);
 

@@ -154,7 +154,8 @@ class JsonEventParser::Impl {
 
   // Checks and completes the event when all its fields are known.
   std::optional<std::string> Complete(RawEvent* event) {
-    if (!(seen_ & static_cast<unsigned>(EventField::kType))) return "the event has no type";
+    if (!(seen_ & static_cast<unsigned>(EventField::kType)))
+      return "the event has no type; for records with call and return times, give --columns";
     if (!has_process_) return "the event has no process";
     if (auto problem = SetCompoundFunction(compound_f_, collector_, event)) return problem;
     if (collector_->independent()) {

@@ -35,6 +35,7 @@ enum WellKnownFunction : FunctionId {
   kTransfer,
   kGet,
   kPut,
+  kDelete,
   kWellKnownFunctions,
 };
 

@@ -15,6 +15,9 @@
 #include "harness/history/json_event.h"
 #include "harness/history/line_blocks.h"
 #include "harness/history/porcupine_log.h"
+#include "harness/history/records/csv_records.h"
+#include "harness/history/records/etcd_report.h"
+#include "harness/history/records/json_records.h"
 #include "harness/history/session_binary.h"
 #include "harness/history/session_text.h"
 #include "harness/history/text_source.h"
@@ -104,6 +107,12 @@ class LineReader {
   }
 
   std::optional<std::string> TryLogLine(std::string_view line) {
+    std::optional<std::string> plain;
+    if (format_ == HistoryFormat::kJepsenLog && line.starts_with("{\"")) {
+      plain = PlainLogLine(line);
+      if (!plain) return "malformed JSON in a line of the log";
+      line = *plain;
+    }
     const std::string_view text = LoggedEvent(line);
     if (text.empty()) {
       if (logged_event_ && BeginsJepsenTest(line)) {
@@ -212,13 +221,21 @@ void RefuseNothing(std::string_view text, EventCollector* collector) {
 }
 
 /// `line` is the number of lines before `text`.
-HistoryFormat Detect(std::string_view text, size_t line, EventCollector* collector) {
+HistoryFormat Detect(std::string_view text, size_t line, const RecordNames& names,
+                     EventCollector* collector) {
   const HistoryFormat format = DetectFormat(text);
+  if (!names.columns.empty()) {  // the usual names are missing, by which records are recognised
+    if (format == HistoryFormat::kDetect) return HistoryFormat::kCsv;
+    if (format == HistoryFormat::kJsonLines || format == HistoryFormat::kJsonArray) {
+      return HistoryFormat::kRecords;
+    }
+  }
   if (format != HistoryFormat::kDetect) return format;
-  collector->Abort(line + 1, HasNul(text)
-                                 ? "a NUL byte: the file is binary, not a history"
-                                 : "not a history: JSON lines, a JSON array of events, EDN, a log "
-                                   "of Jepsen's or transactions by session are expected");
+  collector->Abort(line + 1,
+                   HasNul(text)
+                       ? "a NUL byte: the file is binary, not a history"
+                       : "not a history: JSON lines, a JSON array of events, EDN, a log "
+                         "of Jepsen's, CSV with a header or transactions by session are expected");
 }
 
 void ReadArray(TextSource* source, size_t lines, EventCollector* collector) {
@@ -253,8 +270,14 @@ History Read(TextSource bytes, std::string_view name, const ReadOptions& options
   const size_t blank = SkipBlankLines(source);
   RefuseNothing(source->pending(), &collector);
   HistoryFormat format = options.format;
-  if (format == HistoryFormat::kDetect) format = Detect(source->pending(), blank, &collector);
   const std::string_view text = source->pending();
+  if (format == HistoryFormat::kDetect) {
+    format = Detect(text, blank, options.records, &collector);
+  } else if (format == HistoryFormat::kJsonArray || format == HistoryFormat::kJsonLines) {
+    const HistoryFormat special = DetectJsonRecords(text);  // people say json for these too
+    if (special != HistoryFormat::kDetect) format = special;
+    if (!options.records.columns.empty()) format = HistoryFormat::kRecords;
+  }
   if (format == HistoryFormat::kJsonArray && text[text.find_first_not_of(kSpace)] != '[') {
     format = HistoryFormat::kJsonLines;  // people say json for both
   }
@@ -265,6 +288,11 @@ History Read(TextSource bytes, std::string_view name, const ReadOptions& options
     case HistoryFormat::kAwditTest: ReadAwditTest(source, blank, &collector); break;
     case HistoryFormat::kPlume: ReadPlume(source, blank, &collector); break;
     case HistoryFormat::kDbcop: ReadDbcop(source, blank, &collector); break;
+    case HistoryFormat::kRecords:
+      ReadJsonRecords(source, blank, options.records, &collector);
+      break;
+    case HistoryFormat::kCsv: ReadCsvRecords(source, blank, options.records, &collector); break;
+    case HistoryFormat::kEtcdReport: ReadEtcdOperations(source, blank, &collector); break;
     default: LineReader(source, &collector, format, blank).Run();
   }
   return collector.Finish();
@@ -299,6 +327,7 @@ History ReadHistory(const std::filesystem::path& file, const ReadOptions& option
     return ReadHistory(file / "history.bincode", options);
   }
   const bool standard_input = file == "-";
+  if (!standard_input && IsEtcdReport(file)) return ReadEtcdReport(file);
   TextSource source = standard_input ? TextSource::StandardInput() : TextSource::OpenFile(file);
   return Read(std::move(source), standard_input ? "standard input" : file.string(), options);
 }

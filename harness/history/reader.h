@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -21,6 +22,16 @@ struct ValueSpelling {
   bool usual() const { return field.empty() && !nil_is_value; }
 };
 
+/// What the user said about a file with one record for each operation.
+struct RecordNames {
+  /// A role, such as "call", and the name of the column or field that has it.
+  std::vector<std::pair<std::string, std::string>> columns = {};
+  /// The names of functions that the file writes otherwise, such as "0" for "get".
+  std::map<std::string, std::string> functions = {};
+  /// Whether the user gave the initial value, so that the reader need not guess it.
+  bool has_initial = false;
+};
+
 struct ReadOptions {
   HistoryFormat format = HistoryFormat::kDetect;
   /// Whether every value is a pair [key value], as jepsen.independent writes it. No reader can tell
@@ -28,6 +39,7 @@ struct ReadOptions {
   /// key already are not changed.
   bool independent = false;
   ValueSpelling spelling = {};
+  RecordNames records = {};
 };
 
 /// "file:line: reason". If several events are bad, there is a line for each of the first ten, and

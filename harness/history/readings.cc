@@ -84,7 +84,8 @@ std::string DoubtOfOrder(Verdict verdict, const History& history, const Rejudge&
 
 OpenQuestions ApplyReading(const Reading& reading, History* history) {
   HistoryEditor edit(history);
-  if (reading.order == Reading::Order::kTime) {
+  // The reader of records has put them in the order of their times already.
+  if (reading.order == Reading::Order::kTime && !history->has_origins()) {
     if (std::ranges::all_of(history->times(), [](Times t) { return t.call == kNoTime; })) {
       throw std::runtime_error("--order time needs events with a time, and this history has none");
     }

@@ -1,0 +1,28 @@
+// The words by which records name functions and outcomes.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "harness/history/value.h"
+
+namespace cleave {
+
+enum class RecordStatus : uint8_t {
+  kOk,
+  kNo,  // false: a mismatch for a cas, and no proof of failure for a write
+  kFail,
+  kMismatch,
+  kAbsent,  // the key was not found
+  kInfo,
+};
+
+/// Nothing if the value is not a word for an outcome.
+std::optional<RecordStatus> StatusNamed(const ValueTable& values, ValueId value);
+
+/// Cleave's name of a function: "write" for "SET", "cas" for "CompareAndSwap".
+std::string UsualFunctionName(std::string_view name);
+
+}  // namespace cleave
