@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <queue>
 #include <stdexcept>
 #include <thread>
 
@@ -44,19 +45,15 @@ struct KeyResult {
 };
 
 uint32_t Concurrency(const RegisterKey& key) {
-  std::vector<Position> returns;
-  uint32_t most = 0;
-  for (const RegisterOp& op : key.ops) {
-    if (!op.crashed()) returns.push_back(op.ret);
-  }
-  std::sort(returns.begin(), returns.end());
-  size_t returned = 0, called = 0;
+  std::priority_queue<Position, std::vector<Position>, std::greater<>> open;  // their returns
+  size_t most = 0;
   for (const RegisterOp& op : key.ops) {
     if (op.crashed()) continue;
-    while (returned < returns.size() && returns[returned] < op.call) ++returned;
-    most = std::max(most, static_cast<uint32_t>(++called - returned));
+    while (!open.empty() && open.top() < op.call) open.pop();
+    open.push(op.ret);
+    most = std::max(most, open.size());
   }
-  return most;
+  return static_cast<uint32_t>(most);
 }
 
 std::string KeyLabel(const History& history, KeyId key) {

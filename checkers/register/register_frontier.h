@@ -2,15 +2,16 @@
 // and any crashes. It is sound and complete. The problem is NP-complete: the time is exponential in
 // the concurrency at worst, but short where dominance prunes.
 //
-// A configuration is one state that the past can have led to: the register's value; for each open
-// operation whether it is done; for each open write or cas whether it can still be seen. Operations
-// are linearized just in time, when one of them returns (Lowe, "Testing for linearizability",
-// 2017). A read is done as soon as the value fits. Once a write is seen, every other open write may
-// have happened just before it, unseen: it becomes done and stays usable, which stands for both
-// cases at once.
+// A configuration is one state that the past can have led to (frontier_pass.h). Nearly all of them
+// are of no use, so the search keeps only a few promising ones: a beam. If they reach the end, the
+// register is linearizable. If they get stuck at a return, two searches near that place take turns,
+// and both grow until one succeeds:
 //
-// A configuration dominates another one of the same value if it has at least as much done, at least
-// as much usable, and used no more crashed operations. The dominated one is dropped.
+// - One goes back and tries a wider beam. If it gets past the return, the small beam goes on.
+// - The other merges configurations instead of leaving them out, and so allows too much. If even it
+//   is stuck, the register is not linearizable.
+//
+// These are the restricted and relaxed decision diagrams of discrete optimisation.
 #pragma once
 
 #include <chrono>
@@ -25,8 +26,8 @@ namespace cleave {
 struct FrontierBounds {
   std::chrono::steady_clock::time_point deadline;
   uint64_t memory;  // bytes of configurations
-  /// How many configurations the first attempt keeps. The
-  /// second keeps 32 times as many, the third all.
+  /// How many configurations are kept while all goes well. The other sizes of the search are
+  /// multiples of it.
   size_t first_beam = 8;
 };
 
