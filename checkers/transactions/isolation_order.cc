@@ -3,8 +3,6 @@
 
 #include <algorithm>
 #include <boost/unordered/unordered_flat_set.hpp>
-#include <cadical.hpp>
-#include <optional>
 
 #include "checkers/no_index.h"
 #include "checkers/transactions/certain_edges.h"
@@ -18,10 +16,10 @@ namespace {
 using Clock = std::chrono::steady_clock;
 using Level = IsolationLevel;
 
-constexpr size_t kCyclesARound = 200;
-constexpr uint64_t kStepsBetweenLooks = 1'000'000;
-// What CaDiCaL's solve returns.
-constexpr int kUnknown = 0, kSatisfiable = 10, kUnsatisfiable = 20;
+// How many rw or missed writes become clauses before the solver chooses again: so many, and one
+// more for every few transactions, so that a long history needs no more rounds than a short one.
+constexpr size_t kCyclesARound = 200, kTransactionsACycle = 8;
+constexpr uint64_t kStepsBetweenLooks = 1'000'000, kStepsForAnRw = 200;
 
 class OrderSearch {
  public:
@@ -45,42 +43,29 @@ class OrderSearch {
     }
     // No choice has been made yet, so a cycle here is already a violation.
     order_ = graph.Sorted(priority_);
-    if (order_.size() < graph.nodes()) return Contradiction(graph);
-    if (level_.IgnoresRw()) return Holds();  // the versions can follow this order
-    for (uint32_t i = 0; i < order_.size(); ++i) priority_[order_[i]] = i;
-    const std::vector<uint64_t> moments = Moments();
-    choices_.Guess([&](uint32_t chain) { return moments[chain]; });
-    while (true) {
-      graph.SetChosen(Chosen());
-      const std::vector<OrderEdge> chosen_rw = edges_.TakeRw();
-      order_ = graph.Sorted(priority_);
-      try {
-        if (order_.size() < graph.nodes())
-          Learn(graph);
-        else if (!LearnRw(graph, chosen_rw) && !LearnMissedWrites())
-          return Holds();
-      } catch (const OutOfTime&) {
-        return Late();
-      }
-      if (Clock::now() > until_) return Late();
-      int status = kUnknown;
-      while (status != kSatisfiable) {
-        Solver().limit("conflicts", 20'000);
-        status = Solver().solve();
-        if (status == kUnsatisfiable) return Violated();
-        if (Clock::now() > until_) return Late();
-        if (status == kSatisfiable && !choices_.Follow(&Solver())) status = kUnknown;
-      }
+    if (order_.size() < graph.nodes()) {
+      Note(graph.ShortCycle(edges_.Commit(static_cast<uint32_t>(h_.transactions.size()) - 1) + 1));
+      return Violated();
     }
+    if (level_.IgnoresRw()) return Holds();  // the versions can follow this order
+    moments_ = h_.real_time ? Moments(graph) : PlacesOfFirstWriters();
+    choices_.Guess(moments_);
+    try {
+      do {
+        graph.SetChosen(Chosen());
+        const std::vector<OrderEdge> chosen_rw = edges_.TakeRw();
+        const bool acyclic =
+            graph.Mend(&order_, [&](const std::vector<OrderEdge>& cycle) { Learn(cycle); });
+        if (acyclic && !LearnRw(graph, chosen_rw) && !LearnMissedWrites()) return Holds();
+      } while (choices_.Choose(until_));
+    } catch (const OutOfTime&) {
+      return Late();
+    }
+    SuspectConflict();
+    return Violated();
   }
 
  private:
-  /// Making a solver takes longer than most small searches, which need none.
-  CaDiCaL::Solver& Solver() {
-    if (!solver_) solver_.emplace().set("quiet", 1);
-    return *solver_;
-  }
-
   /// If nothing else decides, the transaction that returned first comes first.
   void Prioritise() {
     priority_.assign(edges_.nodes(), 0);
@@ -91,37 +76,79 @@ class OrderSearch {
     }
   }
 
-  /// By chain of versions: when it probably came. That is the earliest return plus the latest call
-  /// of the transactions that wrote or read its versions. For a linearizable register this is the
+  struct Interval {
+    Position from = 0, to = kNever;
+  };
+
+  /// By node: when it can have happened, if it did so between the call and the return of its
+  /// transaction and in the order of the certain edges. If these contradict real time, as weaker
+  /// levels allow, real time counts.
+  std::vector<Interval> Intervals(const OrderGraph& graph) const {
+    std::vector<Interval> own(graph.nodes());
+    for (uint32_t t = 1; t < h_.transactions.size(); ++t) {
+      std::fill(own.begin() + edges_.Begin(t), own.begin() + edges_.Commit(t) + 1,
+                Interval{h_.transactions[t].call, h_.transactions[t].ret});
+    }
+    std::vector<Interval> tight = own;
+    for (const uint32_t v : order_) {
+      const Position from = tight[v].from = std::min(tight[v].from, own[v].to);
+      graph.ForEachOut(
+          v, [&](const OrderEdge& e) { tight[e.to].from = std::max(tight[e.to].from, from); });
+    }
+    for (size_t i = order_.size(); i-- > 0;) {
+      Position& to = tight[order_[i]].to;
+      graph.ForEachOut(order_[i], [&](const OrderEdge& e) { to = std::min(to, tight[e.to].to); });
+      to = std::max(to, own[order_[i]].from);
+    }
+    return tight;
+  }
+
+  /// By chain of versions: when it probably came. That is the earliest end plus the latest start of
+  /// the transactions that wrote or read its versions. For a linearizable register this is the
   /// right order (after Gibbons & Korach, "Testing shared memories", 1997), and for most others it
-  /// is close. Without real time, the order of the first writers counts.
-  std::vector<uint64_t> Moments() const {
+  /// is close.
+  std::vector<uint64_t> Moments(const OrderGraph& graph) const {
+    const std::vector<Interval> intervals = Intervals(graph);
     std::vector<uint64_t> moments;
+    moments.reserve(chains_.chains().size());
     for (const VersionChains::Chain& chain : chains_.chains()) {
-      uint64_t earliest_return = kNever, latest_call = 0;
-      const auto used_by = [&](uint32_t t) {
-        earliest_return = std::min<uint64_t>(earliest_return, h_.transactions[t].ret);
-        latest_call = std::max<uint64_t>(latest_call, h_.transactions[t].call);
+      Interval all;
+      const auto used_by = [&](uint32_t node) {
+        all = {std::max(all.from, intervals[node].from), std::min(all.to, intervals[node].to)};
       };
-      for (uint32_t v = chain.first; v != kNone && h_.real_time; v = chains_.next(v)) {
-        used_by(chains_.owner(v));
-        for (const uint32_t reader : chains_.Readers(v)) used_by(reader);
+      for (uint32_t v = chain.first; v != kNone; v = chains_.next(v)) {
+        used_by(edges_.Commit(chains_.owner(v)));
+        for (const uint32_t reader : chains_.Readers(v)) used_by(edges_.Begin(reader));
       }
-      moments.push_back(h_.real_time ? earliest_return + latest_call
-                                     : priority_[edges_.Commit(chains_.owner(chain.first))]);
+      moments.push_back(uint64_t{all.from} + all.to);
     }
     return moments;
   }
 
+  /// By chain of versions: what stands for its moment in a history without real time.
+  std::vector<uint64_t> PlacesOfFirstWriters() {
+    for (uint32_t i = 0; i < order_.size(); ++i) priority_[order_[i]] = i;
+    std::vector<uint64_t> places;
+    for (const VersionChains::Chain& chain : chains_.chains()) {
+      places.push_back(priority_[edges_.Commit(chains_.owner(chain.first))]);
+    }
+    return places;
+  }
+
+  /// The choice of an edge is the later one of two neighbouring chains. That is never chain 0.
   std::vector<OrderEdge> Chosen() {
+    const auto chains = chains_.chains();
     for (const std::vector<uint32_t>& order : choices_.orders()) {
       for (size_t i = 1; i < order.size(); ++i) {
-        const VersionChains::Chain &a = chains_.chains()[order[i - 1]],
-                                   &b = chains_.chains()[order[i]];
-        edges_.Replaces(a.last, chains_.owner(b.first), choices_.Literal(order[i - 1], order[i]));
+        edges_.Replaces(chains[order[i - 1]].last, chains_.owner(chains[order[i]].first),
+                        static_cast<int32_t>(order[i]));
       }
     }
     return edges_.Take();
+  }
+
+  size_t CyclesARound() const {
+    return kCyclesARound + h_.transactions.size() / kTransactionsACycle;
   }
 
   /// Under parallel snapshot isolation, an rw is also a clause if the other edges lead from its
@@ -129,6 +156,22 @@ class OrderSearch {
   bool LearnRw(const OrderGraph& graph, std::vector<OrderEdge> rw) {
     rw.insert(rw.end(), certain_rw_.begin(), certain_rw_.end());
     if (rw.empty()) return false;
+    // The other edges lead forwards, so a cycle stays between the two ends of its rw.
+    std::vector<uint32_t> place(order_.size());
+    for (uint32_t i = 0; i < order_.size(); ++i) place[order_[i]] = i;
+    size_t learnt = 0;
+    const auto search = [&](const OrderEdge& e, uint64_t most) {
+      uint64_t left = most;
+      const std::vector<OrderEdge> cycle = graph.CycleBefore(e, place, &left);
+      Step(most - left);
+      if (!cycle.empty()) Learn(cycle), ++learnt;
+      return left > 0 || !cycle.empty();
+    };
+    std::erase_if(rw, [&](const OrderEdge& e) {
+      return place[e.from] < place[e.to] || learnt >= CyclesARound() || search(e, kStepsForAnRw);
+    });
+    if (learnt > 0 || rw.empty()) return learnt > 0;
+    // The remaining ones reach far, so they are searched together.
     std::vector<Edge> edges;
     for (const auto& others : {graph.certain(), graph.chosen()}) {
       for (const OrderEdge& e : others) edges.push_back({e.from, e.to, EdgeType::kWw});
@@ -139,12 +182,9 @@ class OrderSearch {
                        [&](uint64_t steps) { Step(steps); });
     boost::unordered_flat_set<uint64_t> pairs;
     for (const Edge& e : returning) pairs.insert(uint64_t{e.from} << 32 | e.to);
-    const std::vector<uint32_t> everywhere(graph.nodes(), 0);
-    size_t learnt = 0;
     for (const OrderEdge& e : rw) {
-      if (!pairs.contains(uint64_t{e.from} << 32 | e.to)) continue;
-      LearnCycle(graph.CycleThrough(e, everywhere));
-      if (++learnt >= kCyclesARound) break;
+      if (pairs.contains(uint64_t{e.from} << 32 | e.to)) search(e, UINT64_MAX);
+      if (learnt >= kCyclesARound) break;
     }
     return learnt > 0;
   }
@@ -162,7 +202,7 @@ class OrderSearch {
         const std::vector<uint32_t>& of_key = writers[read.key];
         for (size_t i = of_key.size(); i-- > 0 && of_key[i] != read.writer;) {
           Step(1);
-          if (LearnIfSeen(of_key[i], t, read) && ++learnt >= kCyclesARound) return true;
+          if (LearnIfSeen(of_key[i], t, read) && ++learnt >= CyclesARound()) return true;
         }
       }
       for (const uint32_t key : h_.WritesOf(t)) writers[key].push_back(t);
@@ -182,7 +222,10 @@ class OrderSearch {
       if (shared == keys.end()) return false;
       seen = ChoiceOf(missed, t, *shared);
     }
-    LearnCycle({{missed, t, seen}, {t, missed, ChoiceOf(read.writer, missed, read.key)}});
+    const int32_t newer = ChoiceOf(read.writer, missed, read.key);
+    std::vector<int32_t> literals{seen, newer};
+    std::erase(literals, 0);
+    Forbid(literals, {{missed, t, seen}, {t, missed, newer}});
     return true;
   }
 
@@ -201,15 +244,44 @@ class OrderSearch {
     if (Clock::now() > until_) throw OutOfTime("out of time");
   }
 
-  void LearnCycle(const std::vector<OrderEdge>& cycle) {
+  /// Forbids the choices of a cycle. Where it runs along several chains of one key, the order of the
+  /// first and the last one is enough. Then a chain can pass many others in one round.
+  void Learn(const std::vector<OrderEdge>& cycle) {
+    std::vector<std::pair<uint32_t, uint32_t>> pairs;
+    const OrderEdge* start = nullptr;  // the edge at which the last pair begins
     for (const OrderEdge& step : cycle) {
-      if (step.choice != 0) choices_.Use(step.choice, &Solver());
+      if (step.choice == 0) continue;
+      const auto later = static_cast<uint32_t>(step.choice), earlier = choices_.Before(later);
+      if (start != nullptr && pairs.back().second == earlier &&
+          LeadsToAnyLater(*start, pairs.back().first, step.to)) {
+        pairs.back().second = later;
+      } else {
+        pairs.emplace_back(earlier, later);
+        start = &step;
+      }
     }
-    for (const OrderEdge& step : cycle) {
-      if (step.choice != 0) Solver().add(-step.choice);
-    }
-    Solver().add(0);
+    // The solver gives up the variable with the lowest number first. That should be the pair of
+    // which the guess is least sure.
+    std::ranges::stable_sort(pairs, {}, [&](const std::pair<uint32_t, uint32_t>& pair) {
+      return static_cast<int64_t>(moments_[pair.second] - moments_[pair.first]);
+    });
+    std::vector<int32_t> literals;
+    for (const auto& [earlier, later] : pairs) literals.push_back(choices_.Literal(earlier, later));
+    Forbid(literals, cycle);
+  }
+
+  /// Whether the source of an edge that leaves a chain has a path to the node `to` of another
+  /// chain's first writer whenever that chain comes later, whatever lies in between.
+  bool LeadsToAnyLater(const OrderEdge& e, uint32_t chain, uint32_t to) const {
+    const VersionChains::Chain& left = chains_.chains()[chain];
+    if (e.from == edges_.Commit(chains_.owner(left.last))) return true;  // a ww
+    return to == edges_.Commit(edges_.TransactionOf(to)) &&
+           !h_.Writes(edges_.TransactionOf(e.from), left.key);
+  }
+
+  void Forbid(std::span<const int32_t> literals, const std::vector<OrderEdge>& cycle) {
     Note(cycle);
+    noted_.push_back({choices_.Forbid(literals), suspects_.size(), whole_chains_.size()});
   }
 
   void Note(const std::vector<OrderEdge>& cycle) {
@@ -234,14 +306,22 @@ class OrderSearch {
     }
   }
 
-  void Learn(const OrderGraph& graph) {
-    const std::vector<uint32_t> components = graph.Components();
-    size_t learnt = 0;
-    for (const OrderEdge& e : graph.chosen()) {
-      if (components[e.from] != components[e.to]) continue;
-      LearnCycle(graph.CycleThrough(e, components));
-      if (++learnt >= kCyclesARound) break;
+  /// Keeps only the suspects of the clauses that contradict each other.
+  void SuspectConflict() {
+    VersionChoices::Conflict conflict = choices_.Conflicting(until_);
+    std::vector<uint32_t> suspects;
+    Noted before{};
+    for (const Noted& noted : noted_) {
+      if (conflict.clauses[noted.clause]) {
+        for (size_t i = before.suspects; i < noted.suspects; ++i) suspects.push_back(suspects_[i]);
+        for (size_t i = before.chains; i < noted.chains; ++i) {
+          conflict.chains.push_back(whole_chains_[i]);
+        }
+      }
+      before = noted;
     }
+    suspects_ = std::move(suspects);
+    whole_chains_ = std::move(conflict.chains);
   }
 
   IsolationOrder Holds() {
@@ -255,30 +335,15 @@ class OrderSearch {
     return std::move(out_);
   }
 
-  IsolationOrder Contradiction(const OrderGraph& graph) {
-    const std::vector<uint32_t> components = graph.Components();
-    std::vector<OrderEdge> shortest;
-    size_t looked_at = 0;
-    for (const OrderEdge& e : graph.certain()) {
-      if (components[e.from] != components[e.to]) continue;
-      std::vector<OrderEdge> cycle = graph.CycleThrough(e, components);
-      if (shortest.empty() || cycle.size() < shortest.size()) shortest = std::move(cycle);
-      if (++looked_at >= kCyclesARound) break;
-    }
-    Note(shortest);
-    return Violated();
-  }
-
   /// The core has the transactions of the cycles, and all transactions of the chains that were put
   /// in order, because these hold a chain together. It also has the writers of all that these
   /// transactions read: without its writer, a read says nothing.
   IsolationOrder Violated() {
     out_.decision = IsolationOrder::Decision::kViolated;
-    std::vector<uint32_t> used = choices_.UsedChains();
     std::sort(whole_chains_.begin(), whole_chains_.end());
-    used.insert(used.end(), whole_chains_.begin(),
-                std::unique(whole_chains_.begin(), whole_chains_.end()));
-    for (const uint32_t c : used) {
+    whole_chains_.erase(std::unique(whole_chains_.begin(), whole_chains_.end()),
+                        whole_chains_.end());
+    for (const uint32_t c : whole_chains_) {
       for (uint32_t v = chains_.chains()[c].first; v != kNone; v = chains_.next(v)) {
         suspects_.push_back(chains_.owner(v));
       }
@@ -305,9 +370,14 @@ class OrderSearch {
   const VersionChains chains_;
   CertainEdges edges_;
   VersionChoices choices_;
-  std::optional<CaDiCaL::Solver> solver_;
   std::vector<OrderEdge> certain_rw_;
   std::vector<uint32_t> priority_, order_, suspects_, whole_chains_;
+  /// Where the entries of a clause end in suspects_ and whole_chains_.
+  struct Noted {
+    size_t clause, suspects, chains;
+  };
+  std::vector<Noted> noted_;
+  std::vector<uint64_t> moments_;  // by chain
   uint64_t steps_ = 0;
   IsolationOrder out_;
 };

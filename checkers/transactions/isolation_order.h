@@ -6,7 +6,8 @@
 //    the graph is a certificate (as in Cobra, OSDI 2020, and Viper, EuroSys 2023).
 // 2. Otherwise each cycle shows that the choices which it rests on cannot all be right. This is a
 //    clause. A SAT solver (CaDiCaL, incremental) makes other choices, until there is no cycle or no
-//    choice left (lazy clause generation, as in PolySI, VLDB 2023).
+//    choice left (lazy clause generation, as in PolySI, VLDB 2023). A round learns from all places
+//    of the history at once, so the number of rounds depends on the hardest place, not the length.
 //
 // Under parallel snapshot isolation the graph has ww, wr and whatever else must come first, but no
 // rw. There the second step also looks for each rw from whose target the graph leads back to its

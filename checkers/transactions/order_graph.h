@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -34,6 +35,19 @@ class OrderGraph {
   /// O(edges of the component). Not thread-safe.
   std::vector<OrderEdge> CycleThrough(const OrderEdge& edge,
                                       std::span<const uint32_t> components) const;
+  /// The same through an edge from outside the graph, if all edges lead forwards by `place`. Empty
+  /// if there is none, or if it would take more than `*steps`, from which it subtracts its own.
+  std::vector<OrderEdge> CycleBefore(const OrderEdge& edge, std::span<const uint32_t> place,
+                                     uint64_t* steps) const;
+  /// A short cycle of certain edges, where only the nodes below `counted` add to the length. There
+  /// must be a cycle. O(V + E). Not thread-safe.
+  std::vector<OrderEdge> ShortCycle(uint32_t counted) const;
+  /// Changes an order of all nodes that respects the certain edges, so that it also respects every
+  /// chosen edge that is on no cycle. Returns false if there are cycles, and gives `found` some
+  /// from each place that has any, with few choices. A cycle lies among the nodes that its backward
+  /// edges span, so only those are visited. O(V + E) at worst. Not thread-safe.
+  bool Mend(std::vector<uint32_t>* order,
+            const std::function<void(const std::vector<OrderEdge>&)>& found) const;
 
   template <class Visit>
   void ForEachOut(uint32_t node, const Visit& visit) const {
@@ -55,11 +69,19 @@ class OrderGraph {
     std::vector<uint32_t> begin;
   };
 
+  class Mender;
+
+  /// The cheapest cycle through `edge` among the nodes that are `inside`, where an edge costs 0 or
+  /// 1. Empty if there is none, or if `*steps` ran out.
+  template <class Inside, class Costs>
+  std::vector<OrderEdge> Cheapest(const OrderEdge& edge, const Inside& inside, const Costs& costs,
+                                  uint64_t* steps) const;
+
   const uint32_t nodes_;
   Rows certain_, chosen_;
-  // Scratch of CycleThrough. It is kept, so that a search costs no more than the nodes it visits.
+  // Scratch of Cheapest. It is kept, so that a search costs no more than the nodes it visits.
   struct Reached {
-    uint32_t round = 0, choices = 0;
+    uint32_t round = 0, cost = 0;
     OrderEdge via;
   };
   mutable std::vector<Reached> reached_;
