@@ -18,6 +18,8 @@ inline const char* Literal(const char* p, const char (&literal)[N]) {
   return std::memcmp(p, literal, N - 1) == 0 ? p + (N - 1) : nullptr;
 }
 
+inline const char* AfterBlank(const char* p) { return p + (*p == ' '); }
+
 inline bool IsDigit(char c) { return static_cast<unsigned char>(c - '0') < 10; }
 
 // Reads an integer of at most 18 digits without a leading zero. Returns null if it is longer or
@@ -162,6 +164,7 @@ class ValueLexer {
         const char c = *p++;
         if (c == ']') break;
         if (c != ',') return nullptr;
+        if (*p == ' ') ++p;
       }
     }
     if (depth >= loose_depth_) {
@@ -193,11 +196,12 @@ class ValueLexer {
     } else {
       for (;;) {
         if (*p != '"' || (p = String(p + 1)) == nullptr || *p != ':') return nullptr;
-        if ((p = Value(p + 1, depth + 1)) == nullptr) return nullptr;
+        if ((p = Value(AfterBlank(p + 1), depth + 1)) == nullptr) return nullptr;
         size += 2;
         const char c = *p++;
         if (c == '}') break;
         if (c != ',') return nullptr;
+        p = AfterBlank(p);
       }
     }
     Push(CanonicalKind::kMap, size);
@@ -224,45 +228,104 @@ class ValueLexer {
   size_t long_strings_ = 0;
 };
 
-const char* LexLine(const char* p, CanonicalLine* line, CanonicalTape* tape,
-                    RecentTriples* recent) {
-  ValueLexer lexer(p, tape, recent);
-  line->text = p;
-  line->values = tape->size;
-  if ((p = Literal(p, "{\"index\":")) == nullptr) return nullptr;
-  if ((p = Integer(p, &line->index)) == nullptr) return nullptr;
-  if ((p = Literal(p, ",\"time\":")) == nullptr) return nullptr;
-  if ((p = Integer(p, &line->time)) == nullptr) return nullptr;
-  if ((p = Literal(p, ",\"process\":")) == nullptr) return nullptr;
-  if ((p = Process(p, &line->process)) == nullptr) return nullptr;
-  if ((p = Literal(p, ",\"type\":\"")) == nullptr) return nullptr;
-  if ((p = Type(p, &line->type)) == nullptr) return nullptr;
-  if ((p = Literal(p, ",\"f\":\"")) == nullptr) return nullptr;
-  if ((p = PlainString(p, &line->function)) == nullptr) return nullptr;
-  line->short_function = line->function.size() <= kMaxShortText ? PackText(line->function) : 0;
-  const auto whole = [&](const char* q, int loose_depth) {
-    p = q == nullptr ? nullptr : lexer.Whole(q, loose_depth);
-    return p != nullptr;
+/// The fields whose values are on the tape. CanonicalLine::fields holds an index plus one.
+constexpr ValueId RawEvent::*kTapeFields[] = {&RawEvent::key, &RawEvent::value, &RawEvent::node,
+                                              &RawEvent::error, &RawEvent::observed};
+constexpr unsigned kFieldBits = 3;
+
+class LineLexer {
+ public:
+  LineLexer(const char* text, CanonicalLine* line, CanonicalTape* tape, RecentTriples* recent)
+      : line_(*line), values_(text, tape, recent) {
+    line_.text = text;
+    line_.values = tape->size;
+    line_.short_function = 0;
+    line_.time = kNoTime;
+    line_.fields = 0;
+  }
+
+  const char* Run() {
+    const char* p = line_.text;
+    if (*p != '{') return nullptr;
+    do {
+      if (*++p == ' ') ++p;
+      if (*p != '"' || (p = Field(p + 1)) == nullptr) return nullptr;
+    } while (*p == ',');
+    constexpr unsigned kNeeded = 1U << kProcess | 1U << kType | 1U << kF;
+    if (*p++ != '}' || repeated_ != 0 || (seen_ & kNeeded) != kNeeded) return nullptr;
+    if (*p == '\r') ++p;
+    if (*p != '\n') return nullptr;
+    line_.has_index = (seen_ & 1U << kIndex) != 0;
+    values_.Keep();
+    return p + 1;
+  }
+
+ private:
+  /// The first ones are in the order of kTapeFields.
+  enum Name : unsigned {
+    kKey,
+    kValue,
+    kNode,
+    kError,
+    kObserved,
+    kIndex,
+    kTime,
+    kProcess,
+    kType,
+    kF
   };
-  const char* q = Literal(p, ",\"key\":");
-  if ((line->has_key = q != nullptr) && !whole(q, 0)) return nullptr;
-  const int loose_depth = line->short_function == PackText("txn") ? kTransactionDepth : 0;
-  if (!whole(Literal(p, ",\"value\":"), loose_depth)) return nullptr;
-  q = Literal(p, ",\"node\":\"");
-  if ((line->has_node = q != nullptr) && !whole(q - 1, 0)) return nullptr;
-  q = Literal(p, ",\"error\":");
-  if ((line->has_error = q != nullptr) && (*q == 'n' || !whole(q, 0))) return nullptr;
-  q = Literal(p, ",\"observed\":");
-  if ((line->has_observed = q != nullptr) && !whole(q, 0)) return nullptr;
-  if ((p = Literal(p, "}\n")) != nullptr) lexer.Keep();
-  return p;
-}
+
+  /// If the field at *p has this name, moves *p to its value.
+  template <size_t N>
+  bool Is(const char** p, const char (&text)[N], Name name) {
+    const char* const value = Literal(*p, text);
+    if (value == nullptr) return false;
+    *p = value;
+    if (**p == ' ') ++*p;
+    repeated_ |= seen_ & 1U << name;
+    seen_ |= 1U << name;
+    return true;
+  }
+
+  /// p is the position after the opening quote of the name.
+  const char* Field(const char* p) {
+    if (Is(&p, "process\":", kProcess)) return Process(p, &line_.process);
+    if (Is(&p, "type\":", kType)) return *p == '"' ? Type(p + 1, &line_.type) : nullptr;
+    if (Is(&p, "f\":", kF)) return *p == '"' ? Function(p + 1) : nullptr;
+    if (Is(&p, "value\":", kValue)) {
+      return OnTape(p, kValue, line_.short_function == PackText("txn") ? kTransactionDepth : 0);
+    }
+    if (Is(&p, "index\":", kIndex)) return Integer(p, &line_.index);
+    if (Is(&p, "time\":", kTime)) return Integer(p, &line_.time);
+    if (Is(&p, "key\":", kKey)) return OnTape(p, kKey, 0);
+    if (Is(&p, "node\":", kNode)) return *p == 'n' ? Literal(p, "null") : OnTape(p, kNode, 0);
+    if (Is(&p, "error\":", kError)) return *p == 'n' ? Literal(p, "null") : OnTape(p, kError, 0);
+    return Is(&p, "observed\":", kObserved) ? OnTape(p, kObserved, 0) : nullptr;
+  }
+
+  const char* Function(const char* p) {
+    line_.short_function = ShortString(p);
+    if (line_.short_function == 0) return PlainString(p, &line_.function);
+    line_.function = {p, (line_.short_function & 15) - 1};
+    return p + line_.function.size() + 1;
+  }
+
+  const char* OnTape(const char* p, Name name, int loose_depth) {
+    if (repeated_ != 0) return nullptr;  // there is room for each field once
+    line_.fields = static_cast<uint16_t>(line_.fields | (name + 1) << kFieldBits * on_tape_++);
+    return values_.Whole(p, loose_depth);
+  }
+
+  CanonicalLine& line_;
+  ValueLexer values_;
+  unsigned seen_ = 0, repeated_ = 0, on_tape_ = 0;
+};
 
 }  // namespace
 
 const char* CanonicalLexer::Lex(const char* text, CanonicalLine* line, CanonicalTape* tape) {
   const uint64_t before = recent_.puts();
-  const char* const end = LexLine(text, line, tape, &recent_);
+  const char* const end = LineLexer(text, line, tape, &recent_).Run();
   // The lists of this line will never be interned, so later lines must not refer to them.
   if (end == nullptr && recent_.puts() != before) recent_.Forget();
   return end;
@@ -323,11 +386,9 @@ bool CanonicalEvents::Take(const CanonicalLine& line, const CanonicalTape& tape,
   event->time = line.time;
   const int64_t* word = tape.words.data() + line.values;
   if (stack_.size() < tape.size) stack_.resize(tape.size);  // no value needs more
-  if (line.has_key) word = Value(line.text, word, &event->key);
-  word = Value(line.text, word, &event->value);
-  if (line.has_node) word = Value(line.text, word, &event->node);
-  if (line.has_error) word = Value(line.text, word, &event->error);
-  if (line.has_observed) Value(line.text, word, &event->observed);
+  for (unsigned fields = line.fields; fields != 0; fields >>= kFieldBits) {
+    word = Value(line.text, word, &(event->*kTapeFields[fields % (1U << kFieldBits) - 1]));
+  }
   return true;
 }
 

@@ -1,8 +1,9 @@
-// The fast reader of history.jsonl: it accepts only lines in exactly the form that the Journal
-// writes. It works in two steps, which can run on two threads: CanonicalLexer scans the bytes of a
-// line once, and CanonicalEvents interns the values that it found. Invariant: JsonEventParser
-// accepts every line that this reader accepts, with the same result (tested). All other lines are
-// left to JsonEventParser.
+// The fast reader of JSON Lines. It accepts canonical lines: those that the Journal and the usual
+// JSON libraries write, with known fields in any order, integers and plain strings, and at most a
+// blank after a colon or comma. It works in two steps, which can run on two threads: CanonicalLexer
+// scans the bytes of a line once, and CanonicalEvents interns the values that it found. Invariant:
+// JsonEventParser accepts every line that this reader accepts, with the same result (tested). All
+// other lines are left to JsonEventParser.
 #pragma once
 
 #include <cstdint>
@@ -33,17 +34,18 @@ struct CanonicalTape {
   size_t size = 0;             // how many of the words are in use
 };
 
-/// The fields of one line. Its values are on the tape, in this order: key, value, node, error,
-/// observed. Only `value` is always present.
+/// The fields of one line. Those that can hold any value are on the tape.
 struct CanonicalLine {
   const char* text;  // where the line begins
   size_t values;     // where its values begin on the tape
   std::string_view function;
   uint64_t short_function;  // the same, packed by PackText; 0 if it is too long
-  int64_t index, time;
+  int64_t index, time;      // time is kNoTime if the line has none
   int32_t process;
   EventType type;
-  bool has_key, has_node, has_error, has_observed;
+  bool has_index;
+  /// Which fields are on the tape: three bits for each, the first one lowest; 0 ends them.
+  uint16_t fields;
 };
 
 /// Lexes the lines of one history, in their order.

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <random>
 
 #include "harness/history/journal.h"
@@ -53,6 +54,24 @@ std::string RandomLine(std::mt19937_64& random) {
   return line;
 }
 
+/// The line as other programs write it: some fields only, in any order, perhaps with blanks.
+std::string Respelt(std::mt19937_64& random, const std::string& line) {
+  const std::string blank = random() % 2 ? " " : "";
+  const Json event = ParseJson(line);
+  std::vector<std::string> fields;
+  for (const auto& [name, value] : event.items()) {
+    std::string text = "\"" + name + "\":" + blank;
+    for (const char c : DumpJson(value)) text += c + (c == ',' || c == ':' ? blank : "");
+    if (random() % 12 != 0) fields.push_back(text);
+    if (random() % 100 == 0) fields.push_back(text);
+  }
+  if (random() % 8 == 0) fields.push_back(random() % 2 ? R"("error":null)" : R"("node":null)");
+  std::shuffle(fields.begin(), fields.end(), random);
+  std::string text = "{";
+  for (const std::string& field : fields) text += (text.size() > 1 ? "," + blank : "") + field;
+  return text + (random() % 4 == 0 ? "}\r\n" : "}\n");
+}
+
 void Mutate(std::mt19937_64& random, std::string* line) {
   constexpr std::string_view kBytes = "0123456789{}[]\",:\\ntfe.-+ \x01\x80\xff";
   for (auto n = random() % 3 + 1; n > 0; --n) {
@@ -78,7 +97,7 @@ auto Fields(const ValueTable& values, const RawEvent& e) {
 /// Reads a line with both steps of the fast reader. `padded` is the line and its padding. Returns
 /// the position after the line, or null.
 const char* ReadFast(const std::string& padded, EventCollector* collector, RawEvent* event,
-                     int64_t* index) {
+                     std::optional<int64_t>* index) {
   CanonicalLine line;
   CanonicalTape tape;
   const char* const end = CanonicalLexer().Lex(padded.data(), &line, &tape);
@@ -86,7 +105,7 @@ const char* ReadFast(const std::string& padded, EventCollector* collector, RawEv
     EXPECT_EQ(tape.size, 0u) << padded;
     return nullptr;
   }
-  *index = line.index;
+  if (line.has_index) *index = line.index;
   return CanonicalEvents(collector).Take(line, tape, event) ? end : nullptr;
 }
 
@@ -97,11 +116,12 @@ TEST(CanonicalLine, FastAndCarefulReadersAgree) {
   size_t accepted = 0, accepted_mutants = 0;
   for (int i = 0; i < 100'000; ++i) {
     std::string line = RandomLine(random);
+    if (i % 4 >= 2) line = Respelt(random, line);
     const bool mutant = i % 2 == 1;
     if (mutant) Mutate(random, &line);
     const std::string padded = line + std::string(TextSource::kPadding, '\0');
     RawEvent quick, thorough;
-    int64_t index = -1;
+    std::optional<int64_t> index;
     const char* end = ReadFast(padded, &collector, &quick, &index);
     if (end == nullptr) continue;
     const size_t length = static_cast<size_t>(end - padded.data());
@@ -130,8 +150,20 @@ TEST(CanonicalLine, AcceptsTheJournalsLinesOfIntegerRegisters) {
   line.append(TextSource::kPadding, '\0');
   EventCollector collector("h");
   RawEvent out;
-  int64_t index;
+  std::optional<int64_t> index;
   EXPECT_EQ(ReadFast(line, &collector, &out, &index), line.data() + length);
+}
+
+TEST(CanonicalLine, AcceptsTheLinesOfAPythonScript) {
+  std::string line = R"({"type": "ok", "process": 3, "f": "txn", "value": [["r", 4, null]]})";
+  line += "\n" + std::string(TextSource::kPadding, '\0');
+  EventCollector collector("h");
+  RawEvent out;
+  std::optional<int64_t> index;
+  ASSERT_NE(ReadFast(line, &collector, &out, &index), nullptr);
+  EXPECT_EQ(collector.values().ToText(out.value), R"([["r",4,null]])");
+  EXPECT_EQ(out.time, kNoTime);
+  EXPECT_FALSE(index);
 }
 
 /// Every line of a damaged file must become an event, an error or a warning, and nothing may crash.

@@ -1,7 +1,7 @@
 // Writes an event as one line of history.jsonl, in the canonical form: fixed order of fields, no
 // spaces, and `key`, `node`, `error` and `observed` only if they say something. Invariant: a line
 // is valid UTF-8 and holds no newline, whatever a client answered. The fast reader
-// (canonical_line.h) accepts exactly this form.
+// (canonical_line.h) accepts this form.
 #include <charconv>
 
 #include "harness/history/journal.h"

@@ -81,8 +81,13 @@ class LineReader {
         collector_->Fail(line_, std::move(*problem));
         return true;
       }
+      // Equal keys need equal ids, which the loose lists of a transaction do not have.
+      if (event.function == kTxn && event.key != kNoValue &&
+          collector_->values().IsList(event.key)) {
+        return false;
+      }
     }
-    collector_->NoteIndex(line.index, line_);
+    if (line.has_index) collector_->NoteIndex(line.index, line_);
     collector_->Add(event, line_);
     return true;
   }
