@@ -2,10 +2,12 @@
 #include "targets/store_socket.h"
 
 #include <netdb.h>
+#include <sys/un.h>
 
 #include <atomic>
 #include <cstring>
 
+#include "harness/base/scoped_fd.h"
 #include "harness/run/store_url.h"
 #include "targets/socket_wait.h"
 
@@ -28,6 +30,19 @@ constexpr std::chrono::seconds kTlsHandshakeTime{5};
     throw StoreError("unreachable", text, !sent);
   }
   throw StoreError("connection-reset", text, !sent);
+}
+
+/// Such a connection is made or refused at once. Reading and writing are the same as with TCP.
+void ConnectToPath(const std::string& path, tcp::socket* into) {
+  sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = {}};
+  const size_t copied = path.copy(address.sun_path, sizeof address.sun_path - 1);
+  const int flags = SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK;
+  into->assign(tcp::v4(), Checked(socket(AF_UNIX, flags, 0), "socket"));
+  const auto* any = reinterpret_cast<const sockaddr*>(&address);
+  errno = ENAMETOOLONG;
+  if (copied == path.size() && connect(into->native_handle(), any, sizeof address) == 0) return;
+  const error_code error(errno, boost::system::system_category());
+  throw StoreError("connection-refused", "connecting to " + path + ": " + error.message(), true);
 }
 
 struct HostLookup {
@@ -86,6 +101,11 @@ bool StoreSocket::Deadline::Passed() {
 
 asio::awaitable<std::string> StoreSocket::Connect(std::string host, uint16_t port, TlsContext tls,
                                                   std::chrono::milliseconds timeout) {
+  if (host.starts_with('/')) {
+    if (tls) throw StoreError("tls", "TLS over a Unix socket is not supported", true);
+    ConnectToPath(host, socket_.get());
+    co_return host;
+  }
   const std::vector<asio::ip::address> addresses = co_await LookUpHost(host);
   tcp::endpoint endpoint;
   error_code error, ignored;

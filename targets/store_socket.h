@@ -37,7 +37,8 @@ class StoreSocket {
       : socket_(std::make_shared<asio::ip::tcp::socket>(executor)) {}
 
   /// Tries each address of the host for `timeout`, and returns the one that accepted. Every error
-  /// is definite: "connection-refused", "connect-timeout", "unreachable", "tls", ….
+  /// is definite: "connection-refused", "connect-timeout", "unreachable", "tls", …. A host that
+  /// begins with "/" is a Unix socket.
   asio::awaitable<std::string> Connect(std::string host, uint16_t port, TlsContext tls,
                                        std::chrono::milliseconds timeout);
   /// An error is definite if no byte was sent.

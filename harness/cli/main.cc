@@ -14,6 +14,8 @@
 #include "harness/cluster/relay_signals.h"
 #include "harness/controller/run_plan.h"
 #include "harness/history/verdict.h"
+#include "harness/run/logins/secret_arguments.h"
+#include "harness/run/secrets.h"
 
 namespace cleave {
 namespace {
@@ -67,7 +69,7 @@ std::string Explain(const CLI::App& app, const CLI::ParseError& error, int argc,
     if (word.starts_with("-")) return UnknownWord("option", word, OptionNames(command));
     const std::vector<std::string> subcommands = SubcommandNames(command);
     if (!subcommands.empty()) return UnknownWord("command", extra, subcommands);
-    return "unexpected argument '" + extra + "'";
+    return "unexpected argument '" + WithoutSecrets(extra) + "'";
   }
   for (const CLI::Option* option : command.get_options()) {
     if (option->get_required() && option->count() == 0) {
@@ -128,7 +130,11 @@ int main(int argc, char** argv) {
   cleave::GuardTerminal();
   cleave::GuardMemory();
   try {
-    return cleave::Main(argc, argv);
+    std::vector<std::string> words = cleave::TakeSecretArguments(argc, argv);
+    std::vector<char*> whole;
+    whole.reserve(words.size());
+    for (std::string& word : words) whole.push_back(word.data());
+    return cleave::Main(argc, whole.data());
   } catch (const cleave::UsageError& error) {
     std::cerr << "cleave: " << error.what() << "\n";
     return cleave::kBadUsage;

@@ -46,7 +46,8 @@ show_postgres() {
   ask_postgres scratch -c '\dn' -c '\dt' -c '\dti shop.*' -c 'TABLE kv' -c 'TABLE shop.orders'
 }
 
-ask_mariadb() { mariadb --no-defaults -S "$PWD/socket" -u root -Ne "$1"; }
+# From 11.4 the client verifies the certificate even on a socket, and it does not know this CA.
+ask_mariadb() { mariadb --no-defaults --skip-ssl -S "$PWD/socket" -u root -Ne "$1"; }
 serve_mariadb() {
   set -- --no-defaults --datadir="$PWD/data" --tmpdir="$PWD" --innodb-log-file-size=8M
   mariadb-install-db "$@" --auth-root-authentication-method=normal --skip-test-db --force

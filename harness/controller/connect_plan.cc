@@ -15,6 +15,7 @@
 #include "harness/run/secrets.h"
 #include "harness/run/store_url.h"
 #include "nemesis/registry.h"
+#include "targets/dialects.h"
 #include "targets/registry.h"
 #include "targets/user/placeholders.h"
 
@@ -39,15 +40,31 @@ void RequireUrls(const TargetInfo& target, const TestOptions& options) {
   const std::vector<std::string>& schemes = target.connect.schemes;
   for (const StoreUrl& url : urls) {
     AddSecretsOfUrl(url);
-    if (url.scheme.empty() || schemes.empty() || std::ranges::count(schemes, url.scheme) > 0) {
-      continue;
-    }
+    if (url.scheme.empty() || schemes.empty()) continue;
+    if (std::ranges::count(schemes, InOwnDialect(url).scheme) > 0) continue;
     throw UsageError("--connect: a URL of " + target.name + " begins with " +
                      Join(schemes, ":// or ") + "://, not with " + url.scheme + "://");
   }
   if (std::ssize(urls) == options.nodes) return;
   throw UsageError("--connect must name one server for each node, and names " +
                    std::to_string(urls.size()) + " for " + std::to_string(options.nodes));
+}
+
+/// Cleave diverts only TCP.
+void RequireTcpForClientFaults(const TargetInfo& target, const TestOptions& options) {
+  if (target.connect.schemes.empty()) return;  // A described client may make anything of a URL.
+  for (const std::string& word : options.nemesis) {
+    const FaultInfo* fault = FindFault(RequestedFault(word).fault);
+    if (fault == nullptr || !StrikesClients(*fault)) continue;
+    for (StoreUrl url : ParseStoreUrls(options.connect)) {
+      const std::string shown = url.PublicText();
+      url = InOwnDialect(url);
+      if (url.host.empty() && !options.cluster.empty()) url.host = "its machine";
+      if (!LeadsToUnixSocket(url)) continue;
+      throw UsageError("the fault " + fault->name + " works only over TCP, and " + shown +
+                       " leads to a Unix socket: name a host, such as 127.0.0.1");
+    }
+  }
 }
 
 void RequireClientSideFaults(const TestOptions& options) {
@@ -77,7 +94,8 @@ std::string ServersOf(const TestOptions& options) {
       const std::string& name = parameter.first;
       return !name.starts_with("host") && name != "port" && name != "service" && name != "socket";
     });
-    const bool unnamed = url.host.empty() && url.parameters.empty() && OnlyConnects(options);
+    const bool unnamed =
+        InOwnDialect(url).host.empty() && url.parameters.empty() && OnlyConnects(options);
     servers.push_back(url.PublicText() + (unnamed ? " (the default host of your driver)" : ""));
   }
   return Join(servers);
@@ -105,6 +123,7 @@ void PlanRunningStore(Plan* plan) {
                      " configures a server that Cleave starts, and this store is running already");
   }
   if (!options.connect.empty()) RequireUrls(target, options);
+  if (!options.connect.empty()) RequireTcpForClientFaults(target, options);
   if (OnlyConnects(options)) RequireClientSideFaults(options);
   options.scope = NewScope();
   if (!target.connect.why_not) return;
@@ -120,7 +139,7 @@ TargetOptions RunningTargetOptions(const Plan& plan) {
   options.scope = plan.options.scope;
   if (plan.options.connect.empty()) return options;
   for (const StoreUrl& url : ParseStoreUrls(plan.options.connect)) {
-    options.urls.push_back(url.Text());
+    options.urls.push_back((plan.target->connect.schemes.empty() ? url : InOwnDialect(url)).Text());
   }
   return options;
 }

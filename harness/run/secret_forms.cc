@@ -2,7 +2,9 @@
 #include <algorithm>
 #include <cctype>
 
+#include "harness/run/logins/pasted_forms.h"
 #include "harness/run/secrets.h"
+#include "harness/run/store_url.h"
 
 namespace cleave {
 namespace {
@@ -14,8 +16,12 @@ bool InSecretName(char c) {
 /// The word or the quoted text that begins at `at`.
 std::string SecretAt(const std::string& text, size_t at) {
   if (at >= text.size()) return "";
-  if (text[at] == '\'' || text[at] == '"')
-    return text.substr(at + 1, text.find(text[at], at + 1) - at - 1);
+  if (text[at] == '"') return text.substr(at + 1, text.find('"', at + 1) - at - 1);
+  if (text[at] == '\'') {
+    size_t end = at;
+    ReadLibpqValue(text, &end);  // A backslash may escape a quote.
+    return text.substr(at + 1, end - at - 2);
+  }
   return text.substr(at, text.find_first_of(" \t\n&;'\"", at) - at);
 }
 
@@ -25,7 +31,9 @@ std::string SecretOfUrl(const std::string& scheme, const std::string& text, size
   const size_t host = authority.rfind('@'), colon = authority.find(':');
   if (host == std::string::npos) return "";
   if (colon < host) return authority.substr(colon + 1, host - colon - 1);
-  return scheme.starts_with("http") ? authority.substr(0, host) : "";
+  const std::string word = authority.substr(0, host);
+  if (text.find("password=", at) != std::string::npos && !scheme.starts_with("http")) return "";
+  return scheme.starts_with("http") || IsLonePassword(scheme, PercentDecoded(word)) ? word : "";
 }
 
 }  // namespace
@@ -46,7 +54,7 @@ bool IsSecretName(std::string name) {
 }
 
 std::vector<std::string> SecretsIn(const std::string& text) {
-  std::vector<std::string> found;
+  std::vector<std::string> found = {PasswordOfGoDsn(text)};
   for (size_t begin = 0, end = 0; begin < text.size(); begin = ++end) {
     while (end < text.size() && InSecretName(text[end])) ++end;
     if (end == text.size()) break;
@@ -56,10 +64,25 @@ std::vector<std::string> SecretsIn(const std::string& text) {
       found.push_back(SecretOfUrl(name, text, end + 3));
     } else if (name == "Bearer" || ((option || text[end] == '=') && IsSecretName(name))) {
       found.push_back(SecretAt(text, end + 1));
+    } else if (text.compare(end, 2, " =") == 0 && name == "password") {  // libpq allows the blanks
+      found.push_back(SecretAt(text, text.find_first_not_of(' ', end + 2)));
     }
   }
   std::erase(found, "");
   return found;
+}
+
+std::string WithoutSecrets(std::string text) {
+  const std::string hidden = kRedacted;
+  std::vector<std::string> secrets = SecretsIn(text);
+  // One secret may contain another.
+  std::ranges::sort(secrets, std::ranges::greater(), &std::string::size);
+  for (const std::string& secret : secrets) {
+    for (size_t at = 0; (at = text.find(secret, at)) != std::string::npos; at += hidden.size()) {
+      text.replace(at, secret.size(), hidden);
+    }
+  }
+  return text;
 }
 
 }  // namespace cleave

@@ -17,8 +17,10 @@ inline constexpr const char* kRedacted = "***";
 /// Whether a variable, setting or option with this name holds a secret: DB_PASSWORD, --api-key.
 bool IsSecretName(std::string name);
 /// The secrets that a text shows by its form: scheme://user:SECRET@host, password=SECRET,
-/// --password SECRET, Bearer SECRET.
+/// --password SECRET, Bearer SECRET, user:SECRET@tcp(host)/.
 std::vector<std::string> SecretsIn(const std::string& text);
+/// The text with *** for each of these.
+std::string WithoutSecrets(std::string text);
 
 /// From now on, the functions below hide this value.
 void AddSecret(const std::string& value);

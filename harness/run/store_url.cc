@@ -4,9 +4,12 @@
 #include <algorithm>
 #include <cctype>
 #include <charconv>
+#include <iterator>
+#include <utility>
 
 #include "harness/base/environment.h"
 #include "harness/base/suggest.h"
+#include "harness/run/logins/pasted_forms.h"
 #include "harness/run/secrets.h"
 
 namespace cleave {
@@ -46,13 +49,61 @@ std::string CutUrlAt(char separator, std::string* text) {
 
 /// The length of the scheme that begins at `at`; 0: there is none.
 size_t SchemeAt(const std::string& text, size_t at) {
-  const size_t end = text.find_first_not_of(kSchemeLetters, at);
+  size_t end = text.find_first_not_of(kSchemeLetters, at);
+  // These have several parts: jdbc:mysql:replication://.
+  if (text.compare(at, 5, "jdbc:") == 0 || text.compare(at, 6, "r2dbc:") == 0) {
+    end = text.find_first_not_of(kSchemeLetters + std::string(":"), at);
+    if (end != std::string::npos) --end;
+  }
   return end != std::string::npos && text.compare(end, 3, "://") == 0 ? end - at : 0;
 }
 
-/// "ssl-key" names a file.
+std::string FamilyOfScheme(std::string scheme) {
+  for (const std::string_view wrapper : {"jdbc:", "r2dbc:", "pool:"}) {
+    if (scheme.starts_with(wrapper)) scheme.erase(0, wrapper.size());
+  }
+  return scheme.substr(0, scheme.find_first_of(":+"));
+}
+
+bool IsJdbc(const StoreUrl& url) { return url.scheme.starts_with("jdbc:"); }
+
+/// "ssl-key" names a file, and Go's "allowNativePasswords" is a switch.
 bool IsSecretParameter(const std::string& name) {
-  return IsSecretName(name) && !(name.starts_with("ssl") && name.ends_with("key"));
+  return IsSecretName(name) && !(name.starts_with("ssl") && name.ends_with("key")) &&
+         !name.starts_with("allow");
+}
+
+bool IsTlsParameter(const std::pair<const std::string, std::string>& parameter) {
+  std::string name = parameter.first;
+  for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return name.find("ssl") != std::string::npos || name.starts_with("tls") ||
+         name.find("cert") != std::string::npos || name == "key" || name == "channel_binding";
+}
+
+/// JDBC drivers take the login only as parameters. `secrets`: with the passwords.
+std::string TextOfUrl(StoreUrl url, bool secrets) {
+  // "me:@" tells a user without a password from a password alone.
+  const bool lone = url.password.empty() && !url.parameters.contains("password") &&
+                    !url.user.empty() && IsLonePassword(url.scheme, url.user);
+  if (!secrets) {
+    url.password.clear();
+    std::erase_if(url.parameters, [](const auto& entry) { return IsSecretParameter(entry.first); });
+  }
+  if (IsJdbc(url) && !url.user.empty()) url.parameters["user"] = std::exchange(url.user, "");
+  if (IsJdbc(url) && !url.password.empty()) {
+    url.parameters["password"] = std::exchange(url.password, "");
+  }
+  std::string text = (url.scheme.empty() ? "" : url.scheme + "://") + UrlEncoded(url.user);
+  if (!url.password.empty() || lone) text += ":" + UrlEncoded(url.password);
+  if (!url.user.empty() || !url.password.empty()) text += "@";
+  text += HostAndPort(UrlEncoded(url.host, ":"), url.port);
+  if (!url.path.empty()) text += "/" + UrlEncoded(url.path, "/");
+  char separator = '?';
+  for (const auto& [name, value] : url.parameters) {
+    text += separator + UrlEncoded(name) + "=" + UrlEncoded(value, "/:");
+    separator = '&';
+  }
+  return text;
 }
 
 void ReadUrlServer(std::string text, StoreUrl* url) {
@@ -75,14 +126,44 @@ void ReadUrlServer(std::string text, StoreUrl* url) {
   }
 }
 
+/// In "/shop;password=x", the password would be printed as a part of the database's name.
+void RequireNoStraySecret(const std::string& part) {
+  const size_t semicolon = part.find(';');
+  if (semicolon == std::string::npos || SecretsIn(part.substr(semicolon)).empty()) return;
+  RefuseUrl("parameters begin with ?, and & parts them, not ;");
+}
+
 void ReadUrlQuery(std::string query, StoreUrl* url) {
   while (!query.empty()) {
     std::string name = std::move(query);
     query = CutUrlAt('&', &name);
+    if (IsJdbc(*url) && name == "ssl") name = "ssl=true";
+    if (name.empty()) continue;
     if (name.find('=') >= name.find('@')) RefuseUrl("a parameter must be name=value");
-    const std::string value = PercentDecoded(CutUrlAt('=', &name));
+    std::string value = CutUrlAt('=', &name);
+    // MariaDB's JDBC driver alone leaves a plus as it is.
+    if (IsJdbc(*url) && url->Family() != "mariadb") std::ranges::replace(value, '+', ' ');
+    value = PercentDecoded(value);
     if (value != kRedacted) url->parameters[PercentDecoded(name)] = value;
+    if (!IsSecretParameter(name)) RequireNoStraySecret(value);
   }
+}
+
+void ReadUrlLogin(std::string login, StoreUrl* url) {
+  const bool lone = login.find(':') == std::string::npos && !url->parameters.contains("password");
+  url->password = PercentDecoded(CutUrlAt(':', &login));
+  url->user = PercentDecoded(login);
+  if (lone && IsLonePassword(url->scheme, url->user)) std::swap(url->user, url->password);
+  if (url->password == kRedacted) url->password.clear();  // copied from a suite's page
+}
+
+/// The password must not travel to a server without the TLS that was named beside it.
+void InheritLogin(const StoreUrl& from, StoreUrl* url) {
+  url->user = from.user;
+  url->password = from.password;
+  if (std::ranges::any_of(url->parameters, IsTlsParameter)) return;
+  std::ranges::copy_if(from.parameters, std::inserter(url->parameters, url->parameters.end()),
+                       IsTlsParameter);
 }
 
 void ReadOneUrl(std::string text, std::vector<StoreUrl>* urls) {
@@ -96,13 +177,15 @@ void ReadOneUrl(std::string text, std::vector<StoreUrl>* urls) {
   ReadUrlQuery(CutUrlAt('?', &text), &url);
   const std::string path = CutUrlAt('/', &text);
   if (path.find('@') != std::string::npos || path.starts_with("/")) RefuseUrl("a / is misplaced");
+  RequireNoStraySecret(path);
   url.path = PercentDecoded(path);
   if (const size_t at = text.rfind('@'); at != std::string::npos) {
-    std::string user = text.substr(0, at);
-    url.password = PercentDecoded(CutUrlAt(':', &user));
-    if (url.password == kRedacted) url.password.clear();  // copied from a suite's page
-    url.user = PercentDecoded(user);
+    ReadUrlLogin(text.substr(0, at), &url);
     text.erase(0, at + 1);
+  }
+  if (IsJdbc(url)) {
+    if (const auto user = url.parameters.extract("user")) url.user = user.mapped();
+    if (const auto password = url.parameters.extract("password")) url.password = password.mapped();
   }
   do {
     std::string server = std::move(text);
@@ -132,26 +215,11 @@ std::string HostAndPort(const std::string& host, uint16_t port) {
 
 std::string StoreUrl::Server() const { return HostAndPort(host, port); }
 
-std::string StoreUrl::Text() const {
-  std::string text = (scheme.empty() ? "" : scheme + "://") + UrlEncoded(user);
-  if (!password.empty()) text += ":" + UrlEncoded(password);
-  if (!user.empty() || !password.empty()) text += "@";
-  text += HostAndPort(UrlEncoded(host, ":"), port);
-  if (!path.empty()) text += "/" + UrlEncoded(path, "/");
-  char separator = '?';
-  for (const auto& [name, value] : parameters) {
-    text += separator + UrlEncoded(name) + "=" + UrlEncoded(value, "/:");
-    separator = '&';
-  }
-  return text;
-}
+std::string StoreUrl::Family() const { return FamilyOfScheme(scheme); }
 
-std::string StoreUrl::PublicText() const {
-  StoreUrl url = *this;
-  url.password.clear();
-  std::erase_if(url.parameters, [](const auto& entry) { return IsSecretParameter(entry.first); });
-  return url.Text();
-}
+std::string StoreUrl::Text() const { return TextOfUrl(*this, true); }
+
+std::string StoreUrl::PublicText() const { return TextOfUrl(*this, false); }
 
 std::string StoreUrl::Parameter(const std::string& name, const char* variable) const {
   if (const auto given = parameters.find(name); given != parameters.end()) return given->second;
@@ -165,7 +233,8 @@ void StoreUrl::RequireParameters(const std::vector<std::string>& known) const {
   }
 }
 
-std::vector<StoreUrl> ParseStoreUrls(const std::string& text) {
+std::vector<StoreUrl> ParseStoreUrls(const std::string& pasted) {
+  const std::string text = PastedAsUrls(pasted);
   std::vector<StoreUrl> urls;
   for (size_t begin = 0, end = 0; end <= text.size(); ++end) {
     if (end < text.size() && (text[end] != ',' || SchemeAt(text, end + 1) == 0)) continue;
@@ -176,12 +245,21 @@ std::vector<StoreUrl> ParseStoreUrls(const std::string& text) {
     for (const StoreUrl& other : urls) {
       if (other.scheme != url.scheme) continue;
       if (url.parameters.empty()) url.parameters = other.parameters;
-      if (!url.user.empty() || !url.password.empty()) continue;
-      url.user = other.user;
-      url.password = other.password;
+      const bool gives = !other.user.empty() || !other.password.empty();
+      if (gives && url.user.empty() && url.password.empty()) InheritLogin(other, &url);
     }
   }
   return urls;
+}
+
+bool IsLonePassword(const std::string& scheme, const std::string& word) {
+  const std::string family = FamilyOfScheme(scheme);
+  if (!family.starts_with("redis") && !family.starts_with("valkey") && family != "unix") {
+    return false;
+  }
+  const std::string own = EnvironmentVariable("CLEAVE_PASSWORD");
+  const std::string usual = EnvironmentVariable("REDISCLI_AUTH");
+  return (own.empty() && usual.empty()) || word == own || word == usual;
 }
 
 std::string PublicStoreUrls(const std::string& text) {
@@ -194,6 +272,7 @@ std::string PublicStoreUrls(const std::string& text) {
 void AddSecretsOfUrl(const StoreUrl& url) {
   AddSecret(UrlEncoded(url.password));
   AddSecret(url.password);
+  if (IsJdbc(url)) AddSecret(UrlEncoded(url.password, "/:"));
   for (const auto& [name, value] : url.parameters) {
     if (IsSecretParameter(name)) AddSecret(UrlEncoded(value, "/:"));
   }

@@ -1,5 +1,5 @@
 // The URLs of --connect: scheme://[user[:password]@]host[:port][,host…][/path][?name=value&…], or
-// only hosts with ports.
+// only hosts with ports. logins/pasted_forms.h has the connection strings that are no URLs.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +17,8 @@ struct StoreUrl {
   std::string path;  // without its first slash
   std::map<std::string, std::string> parameters;
 
+  /// The store that the scheme names: "postgresql" for jdbc:postgresql and postgresql+psycopg2.
+  std::string Family() const;
   std::string Text() const;
   /// The URL without its secrets, for files and messages.
   std::string PublicText() const;
@@ -31,7 +33,11 @@ struct StoreUrl {
 /// Parses URLs with commas between them, and returns one for each host. A URL without a login or
 /// without parameters gets those of the first URL of its scheme that has them. Throws UsageError,
 /// which never quotes the text: a password may be anywhere in a malformed URL.
-std::vector<StoreUrl> ParseStoreUrls(const std::string& text);
+std::vector<StoreUrl> ParseStoreUrls(const std::string& pasted);
+
+/// Whether WORD of scheme://WORD@host is a password, as it is for redis-cli. It is a user in other
+/// schemes, and if a variable has another password.
+bool IsLonePassword(const std::string& scheme, const std::string& word);
 
 /// The same list without its secrets.
 std::string PublicStoreUrls(const std::string& text);

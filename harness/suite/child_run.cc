@@ -12,6 +12,7 @@
 #include "harness/base/child_process.h"
 #include "harness/base/random.h"
 #include "harness/base/write_file.h"
+#include "harness/run/logins/secret_arguments.h"
 #include "harness/run/run_directory.h"
 #include "harness/run/secrets.h"
 #include "harness/suite/run_files.h"
@@ -57,7 +58,8 @@ ChildEnd RunProgram(std::vector<std::string> words, double timeout, const NightD
   // The output stays in memory until its secrets are taken out.
   const ScopedFd output(Checked(memfd_create("output", MFD_CLOEXEC), "memfd_create"));
   // The lock is the child's standard input, so nobody resumes the night while a child still lives.
-  ChildProcess child({words, OwnEnvironment(), ".", night.lock(), output.get(), output.get()});
+  ChildProcess child(WithPublicArguments(
+      {words, OwnEnvironment(), ".", night.lock(), output.get(), output.get()}));
   const Stopwatch running;
   Stopwatch stopping;
   ChildEnd end;

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "targets/mariadb/errors.h"
+#include "targets/mariadb/greeting.h"
 #include "targets/mariadb/login.h"
 #include "targets/socket_wait.h"
 
@@ -115,6 +116,7 @@ asio::awaitable<void> MariadbConnection::LogIn(const MariadbServer& server) {
   const auto executor = co_await asio::this_coro::executor;
   const MariadbLogin& login = *server.login;
   SetLoginOptions(connection_, server);
+  const bool needs_tls = login.tls >= MariadbLogin::Tls::kRequired;
   const char* host = login.Option("socket") != nullptr ? "localhost" : server.address.c_str();
   unfinished_ = true;
   int wanted = mysql_real_connect_start(&logged_in_, connection_, host, login.Option("user"),
@@ -130,7 +132,9 @@ asio::awaitable<void> MariadbConnection::LogIn(const MariadbServer& server) {
       break;
   }
   if (wanted != 0) {
-    const std::function<void()> finish = [this, wanted] { FinishLogin(wanted); };
+    // A Unix socket connects at once, so its greeting may be read already. It leaves no machine.
+    const bool peeks = needs_tls && login.Option("socket") == nullptr && !server.address.empty();
+    const std::function<void()> finish = [this, wanted, peeks] { FinishLogin(wanted, peeks); };
     SideThread side = StartSideThread(executor, finish);
     login_ = std::move(side.thread);
     co_await WaitUntil(side.done, Socket::wait_read, deadline_);
@@ -138,13 +142,19 @@ asio::awaitable<void> MariadbConnection::LogIn(const MariadbServer& server) {
   }
   unfinished_ = false;
   socket_.reset();
-  if (logged_in_ == nullptr) throw Error();
-  if (login.tls >= MariadbLogin::Tls::kRequired && mysql_get_ssl_cipher(connection_) == nullptr) {
+  if (logged_in_ == nullptr && !lacks_tls_) throw Error();
+  if (lacks_tls_ || (needs_tls && mysql_get_ssl_cipher(connection_) == nullptr)) {
     throw StoreError("tls", "TLS is required, and the server does not offer it", true);
   }
 }
 
-void MariadbConnection::FinishLogin(int came) {
+void MariadbConnection::FinishLogin(int came, bool needs_tls) {
+  if (needs_tls) {
+    const MariadbOffer offer = PeekAtGreeting(socket_->native_handle());
+    lacks_tls_ = offer == MariadbOffer::kNoTls;
+    // The library can still read a server's error, but it can send nothing.
+    if (offer != MariadbOffer::kTls) shutdown(socket_->native_handle(), SHUT_RDWR);
+  }
   while (const int wanted = mysql_real_connect_cont(&logged_in_, connection_, came)) {
     const bool reads = (wanted & MYSQL_WAIT_READ) != 0;
     pollfd watched = {socket_->native_handle(), static_cast<short>(reads ? POLLIN : POLLOUT), 0};

@@ -62,7 +62,7 @@ class MariadbConnection : public SqlConnection {
   asio::awaitable<void> Connect(const MariadbServer& server);
   /// `server` must outlive the connection if this is cancelled.
   asio::awaitable<void> LogIn(const MariadbServer& server);
-  void FinishLogin(int came);
+  void FinishLogin(int came, bool needs_tls);
   /// Runs a call of the library to its end. `wanted` says what the started call waits for.
   /// `proceed` continues the call; it gets the event that has arrived and returns what to wait for
   /// next.
@@ -75,8 +75,9 @@ class MariadbConnection : public SqlConnection {
   st_mysql* connection_;
   std::optional<TimePoint> deadline_;
   std::shared_ptr<Socket> socket_;
-  std::thread login_;  // uses connection_ and logged_in_ until it is joined
+  std::thread login_;  // uses connection_, logged_in_ and lacks_tls_ until it is joined
   st_mysql* logged_in_ = nullptr;
+  bool lacks_tls_ = false;   // the login needs it, and the server offers none
   bool alive_ = true;        // no error has ended it
   bool unfinished_ = false;  // a call of the library has not ended
 };

@@ -41,6 +41,22 @@ UserDescription WithoutOwnServers(UserDescription description) {
   return description;
 }
 
+/// "\"client\" gets {url}"; "" if no command has the password among its arguments.
+std::string PasswordAsArgument(const UserDescription& description, const StoreUrl& url) {
+  if (url.Text() == url.PublicText()) return "";
+  const std::pair<std::string, const Command*> commands[] = {{"client", &description.client},
+                                                             {"setup", &description.setup},
+                                                             {"cleanup", &description.cleanup},
+                                                             {"ready", &description.ready},
+                                                             {"leader", &description.leader}};
+  for (const auto& [field, command] : commands) {
+    for (const std::string name : {"url", "password"}) {
+      if (UsesPlaceholder(*command, name)) return '"' + field + "\" gets {" + name + "}";
+    }
+  }
+  return "";
+}
+
 class RunningDescribed : public RunningStore {
  public:
   RunningDescribed(const UserDescription& description, const TargetOptions& options)
@@ -54,6 +70,10 @@ class RunningDescribed : public RunningStore {
   std::vector<std::string> Warnings() const override {
     if (!store_) return {};
     std::vector<std::string> warnings = store_->Warnings();
+    if (const std::string shown = PasswordAsArgument(description_, urls_[0]); !shown.empty()) {
+      warnings.push_back(shown + " as an argument, so `ps` shows the password to every user of " +
+                         "this machine: pass it in \"environment\"");
+    }
     if (opened_ && description_.cleanup.empty()) {
       warnings.push_back(ScopeWords() + " stay in the store: the description has no \"cleanup\"");
     }
