@@ -56,6 +56,11 @@ size_t RunningStore::IndexOf(const Node& node) const {
   return std::ranges::find(nodes, &node, &std::unique_ptr<Node>::get) - nodes.begin();
 }
 
+bool RunningStore::HasOneUrlForAll() const {
+  const auto same = [this](const StoreUrl& url) { return url.Text() == urls_[0].Text(); };
+  return urls_.size() > 1 && std::ranges::all_of(urls_, same);
+}
+
 void RunningStore::ReadUrls() {
   for (size_t i = 0; i < cluster_->nodes().size(); ++i) {
     StoreUrl& url = urls_.emplace_back();
@@ -160,6 +165,7 @@ asio::awaitable<void> RunningStore::AskForTerm(size_t server,
 }
 
 asio::awaitable<std::optional<std::string>> RunningStore::Leader() {
+  if (HasOneUrlForAll()) co_return std::nullopt;
   // Shared, because the questions go on if this coroutine is cancelled.
   const auto terms = std::make_shared<std::vector<int64_t>>(urls_.size());
   const std::function<asio::awaitable<void>(Node&)> ask = [&](Node& node) {

@@ -51,6 +51,8 @@ class RunningStore : public Target {
   asio::awaitable<void> FindPrimary(size_t own,
                                     std::function<asio::awaitable<bool>(size_t)> is_primary);
   size_t IndexOf(const Node& node) const;
+  /// As behind a load balancer. No answer then tells which node has given it.
+  bool HasOneUrlForAll() const;
 
   const TargetOptions options_;
   Cluster* cluster_ = nullptr;

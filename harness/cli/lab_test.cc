@@ -22,7 +22,8 @@ TEST_P(LabEndToEnd, LeavesTheMachinesAsTheyWere) {
   const std::string lab = std::filesystem::path(__FILE__).parent_path() / "../remote/lab";
   const char* kind = GetParam().starts_with("Hosts") ? "ssh" : "podman";
   const char* file =
-      GetParam().starts_with("HostsWithTargets") ? "targets_test.py " : "lab_test.py ";
+      GetParam().find("With") == std::string::npos ? "lab_test.py " : "harm_test.py ";
+  if (GetParam().starts_with("HostsWithTargets")) file = "targets_test.py ";
   const ProgramResult result = RunShell("cd \"" + lab + "\" && CLEAVE=" + kProgram + " ./lab.sh " +
                                         kind + " python3 -B " + file + GetParam());
   EXPECT_EQ(result.exit_code, 0) << result.output;
@@ -36,15 +37,18 @@ std::string LabTestName(const testing::TestParamInfo<std::string>& test) {
 
 INSTANTIATE_TEST_SUITE_P(Quick, LabEndToEnd,
                          testing::Values("Hosts.test_started", "Hosts.test_heal",
-                                         "Hosts.test_refusals"),
+                                         "Hosts.test_refusals", "HostsWithStrangers.test_pid_files",
+                                         "HostsWithStrangers.test_shared_master"),
                          LabTestName);
-INSTANTIATE_TEST_SUITE_P(Nightly, LabEndToEnd,
-                         testing::Values("Hosts.test_running", "Hosts.test_verdicts",
-                                         "Hosts.test_stale_reads", "Hosts.test_abandoned",
-                                         "Hosts.test_guide", "Containers.test_faults",
-                                         "Containers.test_restart", "Containers.test_abandoned",
-                                         "Containers.test_unit", "Containers.test_guide"),
-                         LabTestName);
+INSTANTIATE_TEST_SUITE_P(
+    Nightly, LabEndToEnd,
+    testing::Values("Hosts.test_running", "Hosts.test_verdicts", "Hosts.test_stale_reads",
+                    "Hosts.test_abandoned", "Hosts.test_guide", "Containers.test_faults",
+                    "Containers.test_restart", "Containers.test_abandoned", "Containers.test_unit",
+                    "Containers.test_guide", "HostsWithStrangers.test_urls",
+                    "ContainersWithData.test_vanishing", "ContainersWithData.test_compose",
+                    "ContainersWithData.test_logout"),
+    LabTestName);
 INSTANTIATE_TEST_SUITE_P(
     NightlyTargets, LabEndToEnd,
     testing::Values("HostsWithTargets.test_raft", "HostsWithTargets.test_etcd",

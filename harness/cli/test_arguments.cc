@@ -36,7 +36,9 @@ std::vector<std::string> SplitCommas(const std::string& text) {
 int NodesOf(const TestArguments& arguments, const TargetInfo& target) {
   if (arguments.nodes) return *arguments.nodes;
   const std::string& urls = arguments.options.connect;
-  if (!urls.empty()) return static_cast<int>(ParseStoreUrls(urls).size());
+  const size_t servers = urls.empty() ? 0 : ParseStoreUrls(urls).size();
+  // With --cluster, one URL serves all machines.
+  if (servers > (arguments.options.cluster.empty() ? 0U : 1U)) return static_cast<int>(servers);
   const int only = OnlyNodes(target, arguments.flags);
   if (!arguments.options.cluster.empty()) {
     const ClusterFile& file = ClusterFileAt(arguments.options.cluster);

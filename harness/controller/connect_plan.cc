@@ -45,7 +45,7 @@ void RequireUrls(const TargetInfo& target, const TestOptions& options) {
     throw UsageError("--connect: a URL of " + target.name + " begins with " +
                      Join(schemes, ":// or ") + "://, not with " + url.scheme + "://");
   }
-  if (std::ssize(urls) == options.nodes) return;
+  if (std::ssize(urls) == options.nodes || (urls.size() == 1 && !options.cluster.empty())) return;
   throw UsageError("--connect must name one server for each node, and names " +
                    std::to_string(urls.size()) + " for " + std::to_string(options.nodes));
 }
@@ -141,6 +141,8 @@ TargetOptions RunningTargetOptions(const Plan& plan) {
   for (const StoreUrl& url : ParseStoreUrls(plan.options.connect)) {
     options.urls.push_back((plan.target->connect.schemes.empty() ? url : InOwnDialect(url)).Text());
   }
+  const std::string for_all = options.urls.front();
+  options.urls.resize(plan.options.nodes, for_all);
   return options;
 }
 

@@ -14,6 +14,8 @@
 
 namespace cleave {
 
+struct ClusterFile;
+
 struct Plan {
   TestOptions options;
   std::shared_ptr<const TargetInfo> target;
@@ -23,6 +25,8 @@ struct Plan {
   /// Print errors only: the caller reads the results from the run directory.
   bool brief = false;
   CommandGuard* guard = nullptr;  // RunPlan sets it for the fault `command`
+  /// Those of a running store, as LookAtMachines has seen them.
+  std::shared_ptr<const ClusterFile> machines = nullptr;
 };
 
 /// The workload as this target can run it: without functions that the target does not offer, if the

@@ -7,6 +7,7 @@
 #include "harness/base/scoped_fd.h"
 #include "harness/base/words.h"
 #include "harness/controller/fault_trials.h"
+#include "harness/controller/remote_look.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/run_plan.h"
 #include "nemesis/package.h"
@@ -62,7 +63,8 @@ int TryOnMachines(asio::io_context& io, const ClusterFile& file,
 }  // namespace
 
 int ExamineCluster(const std::filesystem::path& file, bool trials, bool yes) {
-  const ClusterFile& machines = ClusterFileAt(file);
+  ClusterFile machines = ClusterFileAt(file);
+  if (trials && machines.running()) machines = WithProcesses(machines);
   std::vector<std::string> faults, announced;
   for (const FaultInfo& fault : Faults()) {
     if (WorksOnController(fault)) continue;

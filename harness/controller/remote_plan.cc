@@ -45,6 +45,33 @@ std::string AgentAction(const Machine& machine) {
   return text + ", in a temporary folder in " + machine.directory;
 }
 
+ClusterFile MachinesOfPlan(const Plan& plan) {
+  return plan.machines ? *plan.machines : FirstMachines(plan.options.cluster, plan.options.nodes);
+}
+
+/// "" if the cluster file names no process.
+std::string SignalAction(const Machine& machine) {
+  const Json& running = machine.running;
+  const std::string seen = machine.process.empty() ? "" : ": " + machine.process;
+  if (running.contains("pid_1")) return "stop all of " + machine.Title() + seen;
+  const std::string name = running.value("pid_file", running.value("unit", ""));
+  return name.empty() ? "" : "signal what " + name + " names on " + machine.Title() + seen;
+}
+
+void AddUrlActions(const std::vector<Machine>& machines, std::vector<std::string>* actions) {
+  if (machines[0].url.empty() || machines.size() == 1) return;
+  const auto same = [&](const Machine& machine) { return machine.url == machines[0].url; };
+  if (std::ranges::all_of(machines, same)) {
+    return actions->push_back("reach all " + std::to_string(machines.size()) + " nodes through " +
+                              machines[0].url);
+  }
+  for (const Machine& machine : machines) {
+    if (machine.url.empty()) continue;
+    actions->push_back("reach " + machine.Title() + " through " + machine.url +
+                       (machine.url_is_checked ? "" : " (UNCHECKED: by the order of the URLs)"));
+  }
+}
+
 }  // namespace
 
 const ClusterFile& ClusterFileAt(const std::filesystem::path& path) {
@@ -98,12 +125,20 @@ std::vector<std::string> ClusterActions(const ClusterFile& file, const std::stri
         "start " + server + " there, with its data in that folder" +
         (file.machines[0].private_network ? "" : " and its ports closed to other machines"));
   }
+  AddUrlActions(file.machines, &actions);
   if (faults.empty()) return actions;
   actions.push_back((file.running() ? "strike the running " : "strike ") + server +
                     " with: " + Join(faults));
-  if (std::ranges::any_of(faults, [](const std::string& word) {
-        return FindFault(RequestedFault(word).fault)->package == "network";
-      })) {
+  const auto has_package = [&faults](const char* package) {
+    return std::ranges::any_of(faults, [package](const std::string& word) {
+      return FindFault(RequestedFault(word).fault)->package == package;
+    });
+  };
+  if (file.running() && has_package("process")) {
+    std::ranges::transform(file.machines, std::back_inserter(actions), SignalAction);
+    std::erase(actions, "");
+  }
+  if (has_package("network")) {
     actions.emplace_back("disturb the traffic between these machines, that of other programs too");
   }
   return actions;
@@ -116,7 +151,7 @@ std::vector<std::string> ClusterActions(const Plan& plan) {
   std::erase_if(faults, [](const std::string& word) {
     return WorksOnController(*FindFault(RequestedFault(word).fault));
   });
-  return ClusterActions(FirstMachines(options.cluster, options.nodes), plan.target->name, faults);
+  return ClusterActions(MachinesOfPlan(plan), plan.target->name, faults);
 }
 
 std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFile& file,
@@ -130,9 +165,12 @@ std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFil
 }
 
 std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
+  if (WorksOnController(fault)) return "";
   const bool running = !cluster.machines().links.front()->machine().running.is_null();
   std::string why = running ? WhyNotWhileRunning(fault) : "";
-  for (const std::string& mechanism : {fault.package, fault.needs, "fault " + fault.name}) {
+  const std::string restart = fault.also_in == "crash" || fault.name == "shutdown" ? "restart" : "";
+  for (const std::string& mechanism :
+       {fault.package, fault.needs, "fault " + fault.name, restart}) {
     if (why.empty()) why = cluster.WhyNot(mechanism);
   }
   return why;
@@ -141,7 +179,7 @@ std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
 std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan) {
   TestOptions& options = plan->options;
   if (options.cluster.empty()) return nullptr;
-  auto cluster = ConnectFor(io, FirstMachines(options.cluster, options.nodes), options.nemesis);
+  auto cluster = ConnectFor(io, MachinesOfPlan(*plan), options.nemesis);
   const size_t known = options.warnings.size();
   const std::string why = KeepPossibleFaults(
       [&](const FaultInfo& fault) { return WhyImpossibleOn(*cluster, fault); }, &options);

@@ -19,6 +19,7 @@
 #include "harness/controller/judge_unmodelled.h"
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/play_sequences.h"
+#include "harness/controller/remote_look.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
@@ -251,6 +252,7 @@ PlanOutcome RunPlan(const Plan& planned) {
   std::signal(SIGPIPE, [](int) {});
   const bool local = plan.options.cluster.empty() && !plan.options.running;
   if (local) RequireMechanisms(plan);
+  LookAtMachines(&plan);
   if (!plan.brief) {
     for (const std::string& note : plan.options.warnings)
       std::cerr << "cleave: note: " << note << "\n";

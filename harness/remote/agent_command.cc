@@ -11,10 +11,13 @@ namespace cleave {
 namespace {
 
 /// ssh takes the first value of an option, so these beat the user's configuration. Keep-alives end
-/// an ssh whose controller was killed while the link was silent.
+/// an ssh whose controller was killed while the link was silent. They do not work through a shared
+/// master, and as a master Cleave's ssh would take the user's other sessions along when it ends.
 constexpr const char* kSshOptions[] = {"-T",
                                        "-oBatchMode=yes",
                                        "-oStrictHostKeyChecking=yes",
+                                       "-oControlMaster=no",
+                                       "-oControlPath=none",
                                        "-oConnectTimeout=15",
                                        "-oServerAliveInterval=10",
                                        "-oClearAllForwardings=yes",

@@ -122,11 +122,14 @@ Machine WayIn(const Json& node, const std::filesystem::path& folder) {
 /// Adds "pid_1" for a container that names no other process.
 Json RunningOf(Json running, const Machine& machine) {
   if (running == true) running = Json::object();
-  const Keys keys = {"pid_file", "unit", "start", "log"};
+  const Keys keys = {"pid_file", "unit", "start", "log", "port", "disposable"};
   for (const auto& member : running.items()) {
     const std::string& key = member.key();
     Demand(std::ranges::count(keys, key) > 0, UnknownWord("key", key, keys));
-    if (key == "start") WordsAt(running, key);
+    if (key == "start" || key == "disposable") WordsAt(running, key);
+    const Json& port = member.value();
+    Demand(key != "port" || (port.is_number_unsigned() && port >= 1 && port <= 65535),
+           "\"port\" must be a number from 1 to 65535");
     if (key != "pid_file" && key != "log") continue;
     Demand(TextAt(running, key)[0] == '/', '"' + key + "\" must be an absolute path");
   }
@@ -183,6 +186,7 @@ ClusterFile ClusterOfJson(const Json& file, const std::filesystem::path& folder)
   const Json nodes = NodesOfFile(file);
   Demand(nodes.is_array() && !nodes.empty() && nodes.size() <= 50, "give a list of 1 to 50 nodes");
   ClusterFile cluster = {.controller = AddressAt(file, "controller")};
+  cluster.whole_project = file.contains("compose") && !file.contains("services");
   std::set<std::string> seen;
   for (const Json& node : nodes) {
     const std::string name = "n" + std::to_string(cluster.machines.size() + 1);

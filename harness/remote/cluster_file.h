@@ -24,6 +24,10 @@ struct Machine {
   /// An object if the store runs already, which says how to find it. Otherwise null.
   Json running = nullptr;
   bool private_network = false;  // nobody else can reach it, so its ports need no guard
+  // For the question, from a look at the machine. "": unknown.
+  std::string process = {};     // what "running" names, with its command line
+  std::string url = {};         // of --connect, without secrets
+  bool url_is_checked = false;  // it is known to lead to this machine
 
   /// "n1 (ssh db1)".
   std::string Title() const { return name + " (" + label + ")"; }
@@ -32,6 +36,7 @@ struct Machine {
 struct ClusterFile {
   std::vector<Machine> machines = {};
   std::string controller = {};  // its address as the machines see it; "": found out
+  bool whole_project = false;   // of Compose, without "services"
 
   /// The store runs already, on all machines.
   bool running() const { return !machines.front().running.is_null(); }

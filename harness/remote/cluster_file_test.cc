@@ -21,6 +21,7 @@ TEST(ClusterFile, SshHostsAreNumberedAndTheirKeysChecked) {
   EXPECT_EQ(file.machines[1].Title(), "n2 (ssh me@b)");
   const std::string command = Join(AgentCommand(file.machines[1]), "|");
   EXPECT_THAT(command, testing::HasSubstr("|-oStrictHostKeyChecking=yes|"));
+  EXPECT_THAT(command, testing::HasSubstr("|-oControlMaster=no|-oControlPath=none|"));
   EXPECT_THAT(command, testing::EndsWith("|-F|/my config|--|me@b|sh"));
 }
 
@@ -52,6 +53,7 @@ TEST(ClusterFile, NamesWhatIsWrong) {
       {R"({"nodes": [7]})", "node n1: expected an object"},
       {R"({"ssh": ["a", "a"]})", "node n2: ssh a is named twice"},
       {R"({"ssh": ["a"], "sudo": "yes"})", "true or false"},
+      {R"({"ssh": ["a"], "running": {"port": 65536}})", "1 to 65535"},
       {R"({"ssh": ["a;b"]})", "only letters"},
       {R"({"ssh": ["-V"]})", "must not begin with -"},
       {R"({"containers": ["--latest"]})", "must not begin with -"},

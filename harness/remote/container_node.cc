@@ -8,36 +8,7 @@
 #include "harness/run/run_until_done.h"
 
 namespace cleave {
-namespace {
-
-std::string WhyNoRestart(Json container, const std::string& address) {
-  if (container["HostConfig"]["AutoRemove"] == true) {
-    return "it was made with --rm, so its end would delete it and its data";
-  }
-  // Only podman has this member. It hands out a new address at each start.
-  const std::string made = DumpJson(container["Config"]["CreateCommand"]);
-  const auto has = [&](const std::string& text) { return made.find(text) != std::string::npos; };
-  if ((has("\"run\"") || has("\"create\"")) && !has(address) &&
-      container["HostConfig"]["NetworkMode"] == "bridge") {
-    return "it would start again with another address: fix one with --ip or ipv4_address";
-  }
-  return "";
-}
-
-}  // namespace
-
 bool StoreIsContainer(const Machine& machine) { return machine.running.contains("pid_1"); }
-
-asio::awaitable<void> FindContainerLimits(AgentLink& link) {
-  if (!StoreIsContainer(link.machine())) co_return;
-  Json container = co_await InspectContainer(link.machine());
-  if (container["HostConfig"]["Cgroups"] == "disabled") {
-    link.Lacks("fault pause", "a container without a cgroup cannot be paused");
-  }
-  const std::string why = WhyNoRestart(container, link.machine().address);
-  static constexpr const char* kEnding[] = {"fault kill", "fault oom-kill", "fault shutdown"};
-  for (const char* fault : kEnding) link.Lacks(fault, why);
-}
 
 ContainerNode::ContainerNode(asio::io_context& io, AgentLink& link, std::filesystem::path logs)
     : RemoteNode(link, std::move(logs)),

@@ -11,9 +11,6 @@ namespace cleave {
 
 bool StoreIsContainer(const Machine& machine);
 
-/// Tells the link which faults would fail or do harm. Does nothing unless StoreIsContainer.
-asio::awaitable<void> FindContainerLimits(AgentLink& link);
-
 /// Calls only say which fault is wanted. One coroutine at a time takes the steps that lead there.
 class ContainerNode : public RemoteNode {
  public:

@@ -7,6 +7,7 @@
 #include "harness/remote/container_node.h"
 #include "harness/remote/remote_network.h"
 #include "harness/remote/remote_node.h"
+#include "harness/remote/store_limits.h"
 #include "harness/run/run_until_done.h"
 
 namespace cleave {
@@ -17,7 +18,7 @@ RemoteCluster::RemoteCluster(asio::io_context& io, const ClusterFile& file,
   if (!file.running()) mechanisms.emplace_back(kStartsServers);
   try {
     RunUntilDone(io, ConnectMachines(io, file, std::move(mechanisms), &machines_));
-    RunUntilDone(io, ForEachLink(machines_, FindContainerLimits));
+    RunUntilDone(io, ForEachLink(machines_, FindStoreLimits));
   } catch (...) {
     Close();
     throw;

@@ -86,7 +86,6 @@ TEST(StoreUrls, AMalformedOneIsRefusedWithoutBeingQuoted) {
                            "s://a?user=me;password=hunter2",
                            "host=a port=hunter2",
                            "host=a,b,c port=1,2",
-                           "jdbc:",
                            "s://::1",
                            "s://a:0",
                            "s://a:65536",

@@ -54,7 +54,7 @@ class RunningMariadb : public RunningSql {
       co_return;
     }
     const bool writable = co_await TakesWrites(*connection);
-    if (!writable || ++writable_ == 1) co_return;
+    if (!writable || HasOneUrlForAll() || ++writable_ == 1) co_return;
     throw std::runtime_error(
         "another server takes writes, too, and writes to a replica would stop its replication: "
         "set read_only on replicas, name only the primary, or use the target galera");

@@ -2,13 +2,16 @@
 #include "harness/remote/agent/adopted_node.h"
 
 #include <algorithm>
+#include <thread>
 
 #include "harness/base/environment.h"
 #include "harness/cluster/namespace_processes.h"
 #include "harness/cluster/processor_limit.h"
+#include "harness/remote/agent/fleeting_data.h"
 #include "harness/remote/agent/log_follower.h"
 #include "harness/remote/agent/running_store.h"
 #include "harness/remote/agent/serve_node.h"
+#include "harness/remote/agent/store_identity.h"
 
 namespace cleave {
 namespace {
@@ -164,20 +167,60 @@ std::string WhyNoSignals(const Json& running) {
   return "";
 }
 
+/// The agent before this one may have left the store to be started again a moment ago.
+std::string WhyStranger(const Json& running) {
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(2);
+  for (AdoptedStore store(running);; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
+    const std::vector<pid_t> pids = store.Pids();
+    std::string why = pids.empty() ? "the store has ended" : WhyNotTheStore(running, pids);
+    if (why.empty() || std::chrono::steady_clock::now() >= end) return why;
+  }
+}
+
+/// For FindStoreLimits. `contained`: the controller has the container's engine.
+Json SurveyStore(const Json& running, bool contained, const std::filesystem::path& folder) {
+  AdoptedStore store(running);
+  const std::vector<pid_t> pids = store.Pids();
+  const bool whole = running.contains("pid_1");
+  Json survey = {{"ends_container", whole}};
+  if (pids.empty()) return survey;
+  if (whole) survey["stranger"] = WhyNotTheStore(running, pids);
+  const bool ends = whole || (contained && ContainerEndsWith(pids[0]));
+  survey["ends_container"] = ends;
+  survey["fleeting"] = FleetingMounts(pids, ends, folder);
+  if (store.DiesWithLogin()) {
+    survey["warning"] =
+        "logind has KillUserProcesses, so a store that Cleave starts again ends when Cleave logs "
+        "out: allow sudo, or name its \"unit\"";
+  }
+  return survey;
+}
+
 }  // namespace
 
 void ServeAdoptedNode(Agent& agent) {
   const Json& session = agent.session();
-  const Json& running = session.at("running");
+  Json running = session.at("running");
   const std::string no_signals = WhyNoSignals(running);
-  const std::string no_start = AdoptedStore(running).WhyNoStart();
+  const std::string stranger = no_signals.empty() ? WhyStranger(running) : "";
+  AdoptedStore store(running);
   if (!no_signals.empty()) {
     // A ContainerNode makes the other process faults.
     agent.Lacks(running.contains("pid_1") ? "fault cpu" : "process", no_signals);
-  } else if (!no_start.empty()) {
-    for (const char* fault : {"fault kill", "fault oom-kill", "fault shutdown"})
-      agent.Lacks(fault, no_start);
+  } else if (!store.WhyNoStart().empty()) {
+    agent.Lacks("restart", store.WhyNoStart());
   }
+  if (!stranger.empty()) {  // The node does not even learn of these processes.
+    running.erase("pid_file");
+    running.erase("unit");
+  } else if (no_signals.empty()) {
+    store.Confirm();
+    running = store.Describe();
+  }
+  agent.Add("survey", [running, stranger, folder = agent.folder()](const Json& contained) {
+    if (!stranger.empty()) return Json{{"stranger", stranger}};
+    return SurveyStore(running, contained == true, folder);
+  });
   const Json& self = session.at("nodes").at(session.at("node").get<size_t>());
   ServeNode(agent, std::make_shared<AdoptedNode>(agent, self, running));
 }

@@ -6,12 +6,15 @@
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <array>
+#include <cstdio>
 #include <fstream>
 #include <sstream>
 #include <thread>
 
 #include "harness/base/scoped_fd.h"
 #include "harness/cluster/namespace_processes.h"
+#include "harness/remote/agent/store_identity.h"
 
 namespace cleave {
 namespace {
@@ -75,6 +78,24 @@ bool IsOnPath(const std::string& program) {
   _exit(127);
 }
 
+/// Distributions differ in the default, so only logind knows it. Without D-Bus, its files must do.
+bool LogindKillsThisSession() {
+  if (ProcessFile(getpid(), "cgroup").find("/session-") == std::string::npos) return false;
+  constexpr const char* kAsk = R"sh({
+    busctl --timeout 2 get-property org.freedesktop.login1 /org/freedesktop/login1 \
+      org.freedesktop.login1.Manager KillUserProcesses ||
+    grep -h '^ *KillUserProcesses' /etc/systemd/logind.conf /etc/systemd/logind.conf.d/*.conf
+    } 2>/dev/null </dev/null | tail -n 1)sh";
+  const std::unique_ptr<FILE, int (*)(FILE*)> answer(popen(kAsk, "re"), pclose);
+  char line[100] = {};
+  if (!answer || std::fgets(line, sizeof line, answer.get()) == nullptr) return false;
+  const std::string text = line;
+  return std::ranges::any_of(std::array{"true\n", "yes\n", "on\n", "1\n"},
+                             [&](const char* end) { return text.ends_with(end); });
+}
+
+bool CanLeaveSession() { return geteuid() == 0 && IsOnPath("systemd-run"); }
+
 bool HoldsWithin(int seconds, const std::function<bool()>& holds) {
   for (int look = 0; look < 20 * seconds; ++look) {
     if (holds()) return true;
@@ -99,12 +120,27 @@ Json AdoptedStore::Describe() const {
 
 std::vector<pid_t> AdoptedStore::Named() const {
   if (description_.contains("pid_1")) return {1};
-  if (description_.contains("pid_file")) return PidOfFile(description_.value("pid_file", ""));
+  if (description_.contains("pid_file")) {
+    std::vector<pid_t> pids = PidOfFile(description_.value("pid_file", ""));
+    if (pids.empty() || Lives(pids[0]) || !description_.contains("program")) return pids;
+    const bool successor = description_.at("program") == ProcessFile(pids[0], "comm") &&
+                           StatOf(pids[0]).value_or(ProcessStat{}).started >=
+                               description_.value("confirmed", int64_t{0});
+    if (!successor && !WhyNotTheStore(description_, pids).empty()) pids.clear();
+    return pids;
+  }
   const std::string unit = description_.value("unit", "");
   if (unit.empty()) return {};
   std::vector<pid_t> pids = AllProcesses();
   std::erase_if(pids, [&](pid_t pid) { return !IsInUnit(pid, unit); });
   return pids;
+}
+
+void AdoptedStore::Confirm() {
+  const std::vector<pid_t> pids = Pids();
+  if (pids.empty()) return;
+  description_["program"] = ProcessFile(pids[0], "comm");
+  description_["confirmed"] = StatOf(getpid()).value_or(ProcessStat{}).started;
 }
 
 bool AdoptedStore::Lives(pid_t pid) const {
@@ -142,6 +178,10 @@ std::string AdoptedStore::WhyNoStart() const {
   return "\"running\" has no \"start\", so the store could not be started again";
 }
 
+bool AdoptedStore::DiesWithLogin() const {
+  return description_.contains("start") && !CanLeaveSession() && LogindKillsThisSession();
+}
+
 void AdoptedStore::Launch() const {
   std::vector<std::string> words = description_.value("start", std::vector<std::string>());
   if (words.empty()) {
@@ -151,6 +191,12 @@ void AdoptedStore::Launch() const {
   } else if (const char* user = std::getenv("SUDO_USER"); user != nullptr && geteuid() == 0) {
     // As root, the server would leave files that its usual user cannot write.
     words.insert(words.begin(), {"sudo", "-n", "-H", "-u", user, "--"});
+  }
+  if (description_.contains("start") && CanLeaveSession() && LogindKillsThisSession()) {
+    // A store that lives until the logout is better than none.
+    words.insert(words.begin(), {"sh", "-c", R"(s='systemd-run --scope --quiet --'
+        $s true && exec $s "$@"; exec "$@")",
+                                 "sh"});
   }
   std::vector<char*> argv(words.size() + 1);
   std::ranges::transform(words, argv.begin(), [](std::string& word) { return word.data(); });

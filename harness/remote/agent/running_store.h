@@ -22,10 +22,15 @@ class AdoptedStore {
 
   /// The live processes, parents before their children.
   std::vector<pid_t> Pids();
+  /// Says that the present processes are the store. From now on, a new number in the pid file
+  /// counts only if its process has started since and runs the same program, or serves the port.
+  void Confirm();
   /// Whether a process that Pids has listed still lives.
   bool Lives(pid_t pid) const;
   /// Why Launch cannot work, or "".
   std::string WhyNoStart() const;
+  /// Whether logind would kill a store that Launch starts, when the agent's login ends.
+  bool DiesWithLogin() const;
   /// Runs the start command, detached from the agent. Does not wait.
   void Launch() const;
 

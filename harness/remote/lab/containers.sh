@@ -3,6 +3,10 @@
 # "lab". Each has BusyBox, and this machine's etcd as its pid 1. Together they are one cluster.
 
 equip_controller
+# The guide's commands take docker if there is one. In the lab, that is podman too.
+mkdir /run/lab/bin
+ln -s /usr/bin/podman /run/lab/bin/docker
+PATH=/run/lab/bin:$PATH
 ln -sf xtables-nft-multi /usr/sbin/iptables
 ln -sf xtables-nft-multi /usr/sbin/ip6tables
 mount -t cgroup2 cgroup /sys/fs/cgroup

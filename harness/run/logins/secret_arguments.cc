@@ -49,14 +49,14 @@ std::vector<std::string> TakeSecretArguments(int argc, char** argv) {
   std::vector<std::string> words(argv, argv + argc);
   const std::vector<std::string> shown = PublicArguments(words);
   for (size_t i = 0; i < words.size(); ++i) {
-    const size_t room = words[i].size();
-    if (shown[i] != words[i]) {
-      std::memset(argv[i], ' ', room);
-      shown[i].copy(argv[i], room);
-    }
     const std::string variable = VariableOfArgument(i);
-    if (const char* moved = std::getenv(variable.c_str())) words[i] = moved;
-    unsetenv(variable.c_str());
+    if (const char* moved = std::getenv(variable.c_str())) {
+      words[i] = moved;
+      unsetenv(variable.c_str());
+    } else if (shown[i] != words[i]) {
+      std::memset(argv[i], ' ', words[i].size());
+      shown[i].copy(argv[i], words[i].size());
+    }
   }
   return words;
 }

@@ -1,0 +1,20 @@
+// Finds out, before the question, what a run on the machines of a running store will strike: which
+// process, and which machine behind which URL.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/controller/plan.h"
+#include "harness/remote/cluster_file.h"
+
+namespace cleave {
+
+/// Sets Plan::machines, and puts the URLs of --connect into the order of the machines. Throws if
+/// URLs and machines do not fit. Changes nothing on the machines: see MachineSight.
+void LookAtMachines(Plan* plan);
+
+/// The same file with Machine::process, for a look without a target.
+ClusterFile WithProcesses(ClusterFile file);
+
+}  // namespace cleave

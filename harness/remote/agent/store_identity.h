@@ -1,0 +1,22 @@
+// Checks that the processes which a cluster file names are the store. A pid file may be stale, may
+// be another server's, or may have been written in another pid namespace.
+#pragma once
+
+#include <sys/types.h>
+
+#include <string>
+#include <vector>
+
+#include "harness/base/json.h"
+
+namespace cleave {
+
+/// "" if one of `pids` listens on the store's port. That is "port" of `running`, or else the first
+/// of its "serves", [{"address", "port"}], on which anything listens. Without both, any port will
+/// do. The first of `pids` is the one that was named.
+std::string WhyNotTheStore(const Json& running, const std::vector<pid_t>& pids);
+
+/// A whole file of /proc/PID; "" if it cannot be read.
+std::string ProcessFile(pid_t pid, const std::string& name);
+
+}  // namespace cleave

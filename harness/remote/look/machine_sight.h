@@ -1,0 +1,51 @@
+// A look at a machine before the user is asked. It uploads nothing, writes nothing and uses no
+// sudo: a shell reads /proc, and the container's engine inspects. What cannot be seen stays empty,
+// and the agent reports later why a machine cannot be used.
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/base/child_process.h"
+#include "harness/base/scoped_fd.h"
+#include "harness/remote/agent/socket_table.h"
+#include "harness/remote/cluster_file.h"
+
+namespace cleave {
+
+struct PublishedPort {
+  std::string address = {};  // on the engine's machine; "": all
+  uint16_t outer = 0, inner = 0;
+};
+
+class MachineSight {
+ public:
+  /// Begins to log in, so that several machines do so at once.
+  explicit MachineSight(Machine machine);
+  /// Fills the members below.
+  void Look();
+  /// The machine's TCP sockets at this moment.
+  std::vector<ListedSocket> Sockets();
+  const Machine& machine() const { return machine_; }
+
+  std::vector<std::string> addresses;  // without loopback
+  std::vector<PublishedPort> published;
+  std::string service;  // of Compose
+  std::string pid;      // that "running" names
+  std::string command;  // of that process or of the container, shortened and without secrets
+
+ private:
+  std::string Ask(const std::string& script);
+  void AskEngine();
+
+  Machine machine_;
+  std::unique_ptr<ChildProcess> shell_;
+  ScopedFd line_;  // closed first, because a shell behind sudo ends only with its input
+};
+
+using MachineSights = std::vector<std::unique_ptr<MachineSight>>;
+MachineSights LookAt(const std::vector<Machine>& machines);
+
+}  // namespace cleave

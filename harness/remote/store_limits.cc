@@ -1,0 +1,108 @@
+// See store_limits.h.
+#include "harness/remote/store_limits.h"
+
+#include <algorithm>
+#include <iostream>
+
+#include "harness/remote/container_node.h"
+
+namespace cleave {
+namespace {
+
+/// These replace a container that has ended with a new one. Each is known by a label.
+constexpr std::pair<const char*, const char*> kReplacers[] = {
+    {"com.docker.swarm.task.id", "Swarm"},
+    {"io.kubernetes.pod.uid", "Kubernetes"},
+    {"com.hashicorp.nomad.alloc_id", "Nomad"},
+    {"com.amazonaws.ecs.task-arn", "ECS"}};
+
+/// Hardened containers have a tmpfs here. It counts only if the agent finds data in it.
+constexpr std::string_view kScratchFolders[] = {"/tmp",     "/var/tmp", "/run",      "/var/run",
+                                                "/dev/shm", "/var/log", "/var/lock", "/var/cache"};
+
+bool IsAtOrBelow(const std::string& path, std::string_view folder) {
+  while (folder.ends_with('/')) folder.remove_suffix(1);
+  return (path + "/").starts_with(std::string(folder) + "/");
+}
+
+/// Adds what the engine knows to what the agent has seen. A folder of the host outlives the
+/// container, even if it is in memory there.
+void AddMountsOfEngine(Json& container, Json* fleeting) {
+  for (const auto& tmpfs : container["HostConfig"]["Tmpfs"].items()) {
+    fleeting->push_back({{"path", tmpfs.key()}});
+  }
+  for (Json& mount : container["Mounts"]) {
+    const bool overlay = DumpJson(mount["Options"]).find("upperdir=") != std::string::npos;
+    if (mount["Type"] == "tmpfs") fleeting->push_back({{"path", mount["Destination"]}});
+    if (mount["Type"] != "bind" || overlay) continue;
+    for (Json& seen : *fleeting) {
+      if (IsAtOrBelow(seen.value("path", ""), mount.value("Destination", "?")) &&
+          !container["HostConfig"]["Tmpfs"].contains(seen.value("path", ""))) {
+        seen["lasts"] = true;
+      }
+    }
+  }
+}
+
+std::string WhyDataWouldVanish(const Json& running, const Json& fleeting, bool container) {
+  const auto disposable = running.value("disposable", std::vector<std::string>());
+  for (const Json& mount : fleeting) {
+    const std::string path = mount.value("path", ""), data = mount.value("data", "");
+    const auto holds = [&](std::string_view folder) { return IsAtOrBelow(path, folder); };
+    if (mount.contains("lasts") || std::ranges::any_of(disposable, holds)) continue;
+    if (data.empty() && (!container || std::ranges::any_of(kScratchFolders, holds))) continue;
+    return "its end would erase " + path + ", which is a tmpfs or otherwise temporary" +
+           (data.empty() ? "" : " and holds " + data) + ". Keep the data on a " +
+           (container ? "volume" : "disk") + ", or add \"disposable\": [\"" + path +
+           "\"] to \"running\"";
+  }
+  return "";
+}
+
+/// Only podman has CreateCommand. It hands out a new address at each start.
+bool GetsAnotherAddress(Json& container, const std::string& address) {
+  const std::string made = DumpJson(container["Config"]["CreateCommand"]);
+  const auto has = [&](const std::string& text) { return made.find(text) != std::string::npos; };
+  return (has("\"run\"") || has("\"create\"")) && !has(address) &&
+         container["HostConfig"]["NetworkMode"] == "bridge";
+}
+
+}  // namespace
+
+std::string WhyNoRestart(const Machine& machine, Json container, Json fleeting) {
+  if (container.is_null()) return WhyDataWouldVanish(machine.running, fleeting, false);
+  if (container["HostConfig"]["AutoRemove"] == true) {
+    return "it was made with --rm, so its end would delete it and its data";
+  }
+  for (const auto& [label, manager] : kReplacers) {
+    if (!container["Config"]["Labels"].contains(label)) continue;
+    return std::string(manager) + " would replace it with a new container, which may lack its data";
+  }
+  AddMountsOfEngine(container, &fleeting);
+  std::string why = WhyDataWouldVanish(machine.running, fleeting, true);
+  if (!why.empty() || !GetsAnotherAddress(container, machine.address)) return why;
+  return "it would start again with another address: fix one with --ip or ipv4_address";
+}
+
+asio::awaitable<void> FindStoreLimits(AgentLink& link) {
+  const Machine& machine = link.machine();
+  if (machine.running.is_null()) co_return;
+  auto call = link.Call("survey", !machine.container.empty());
+  const Json survey = co_await std::move(call);
+  Json container;
+  if (survey.value("ends_container", false)) container = co_await InspectContainer(machine);
+  if (StoreIsContainer(machine) && container["HostConfig"]["Cgroups"] == "disabled") {
+    link.Lacks("fault pause", "a container without a cgroup cannot be paused");
+  }
+  link.Lacks("restart", WhyNoRestart(machine, container, survey.value("fleeting", Json::array())));
+  if (const std::string stranger = survey.value("stranger", ""); !stranger.empty()) {
+    const std::string also = link.opened().at("lacks").value("restart", "");
+    link.Lacks("process", stranger + (also.empty() ? "" : ". Besides, " + also));
+  }
+  if (survey.contains("warning")) {
+    std::cerr << "cleave: warning: " << machine.Title() << ": " << survey.value("warning", "")
+              << "\n";
+  }
+}
+
+}  // namespace cleave
