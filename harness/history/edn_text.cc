@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "harness/base/utf16.h"
+#include "harness/history/numbers/decimal.h"
 
 namespace cleave {
 namespace {
@@ -116,9 +117,8 @@ ValueId NumberValue(std::string_view text, ValueTable* values) {
   if (integer || decimal) text.remove_suffix(1);
   if (integer && !AllDigits(text)) return kNoValue;
   if (integer) return IntegerValue(negative, text, values);
-  const auto number = Whole<double>(text, std::chars_format::general);
-  // This is the text that ValueTable::FromJson gives to the same number.
-  return number ? values->Number(DumpJson(Json(negative ? -*number : *number))) : kNoValue;
+  if (text.starts_with('-') || text.starts_with('+')) return kNoValue;
+  return InternNumber((negative ? "-" : "") + std::string(text), values);
 }
 
 }  // namespace cleave

@@ -5,6 +5,8 @@
 #include <simdjson.h>
 
 #include "harness/history/event_fields.h"
+#include "harness/history/numbers/decimal.h"
+#include "harness/history/numbers/json_numbers.h"
 #include "harness/history/text_source.h"
 
 namespace cleave {
@@ -24,7 +26,7 @@ const char* Reason(Error code) {
     case simdjson::UNESCAPED_CHARS: return "a control character inside a string";
     case simdjson::UNCLOSED_STRING: return "a string that is not closed";
     case simdjson::STRING_ERROR: return "a string with a malformed escape";
-    case simdjson::NUMBER_ERROR: return "a number that is malformed or does not fit in 64 bits";
+    case simdjson::NUMBER_ERROR: return "a malformed number";
     case simdjson::CAPACITY: return "longer than 4 GiB";
     default: return "malformed JSON";
   }
@@ -60,8 +62,28 @@ class JsonEventParser::Impl {
  public:
   explicit Impl(EventCollector* collector) : collector_(collector) {}
 
+  /// simdjson rounds fractions and refuses long integers. An event that has one is read again, with
+  /// these numbers taken out.
   std::optional<std::string> Parse(std::string_view text, RawEvent* event,
                                    std::optional<int64_t>* index) {
+    literals_.clear();
+    rounded_ = false;
+    auto problem = Read(text, text, event, index);
+    if (well_formed_ && !rounded_) return problem;
+    WithoutLongNumbers rest = TakeOutLongNumbers(text);
+    if (rest.literals.empty()) return problem;
+    literals_ = std::move(rest.literals);
+    const size_t size = rest.text.size();
+    rest.text.append(simdjson::SIMDJSON_PADDING, ' ');
+    return Read({rest.text.data(), size}, text, event, index);
+  }
+
+  bool well_formed() const { return well_formed_; }
+
+ private:
+  /// Errors point into `original`.
+  std::optional<std::string> Read(std::string_view text, std::string_view original, RawEvent* event,
+                                  std::optional<int64_t>* index) {
     element root;
     well_formed_ = false;
     // simdjson need not copy the text, because the source guarantees the padding that it wants.
@@ -69,7 +91,7 @@ class JsonEventParser::Impl {
     if (const auto code = parser_.parse(text.data(), text.size(), false).get(root)) {
       // The parser has lost its buffers, and would crash on the next line.
       if (code == simdjson::MEMALLOC) throw std::bad_alloc();
-      return Reason(code) + Place(text);
+      return Reason(code) + Place(original);
     }
     well_formed_ = true;
     simdjson::dom::object fields;
@@ -85,9 +107,11 @@ class JsonEventParser::Impl {
     return Complete(event);
   }
 
-  bool well_formed() const { return well_formed_; }
+  /// The digits of a number that was taken out.
+  std::string_view Literal(element value) const {
+    return literals_.at(static_cast<size_t>(double(value)));
+  }
 
- private:
   std::optional<std::string> Field(std::string_view name, element value, RawEvent* event,
                                    std::optional<int64_t>* index) {
     const EventField field = EventFieldByName(name, collector_->spelling(), seen_);
@@ -116,10 +140,11 @@ class JsonEventParser::Impl {
     return std::nullopt;
   }
 
-  static std::optional<std::string> Time(element value, RawEvent* event) {
+  std::optional<std::string> Time(element value, RawEvent* event) const {
     if (!value.get(event->time)) return std::nullopt;
     double time;
     if (value.get(time)) return "time must be a number of nanoseconds";
+    if (!literals_.empty()) time = std::strtod(std::string(Literal(value)).c_str(), nullptr);
     return SetTime(time, event);
   }
 
@@ -131,6 +156,9 @@ class JsonEventParser::Impl {
       SetProcess(number, collector_, event);
     } else if (value.is_uint64()) {
       event->process = collector_->ProcessByName(std::to_string(uint64_t(value)));
+    } else if (value.is_double() && !literals_.empty() &&
+               Literal(value).find_first_of(".eE") == std::string_view::npos) {
+      event->process = collector_->ProcessByName(Literal(value));
     } else if (!value.get(name)) {
       event->process = collector_->ProcessByName(name);
     } else {
@@ -172,8 +200,10 @@ class JsonEventParser::Impl {
       case element_type::BOOL: return values.Bool(bool(value));
       case element_type::NULL_VALUE: return kNull;
       case element_type::UINT64: return values.Number(std::to_string(uint64_t(value)));
-      // This is the text that ValueTable::FromJson gives to the same number.
-      case element_type::DOUBLE: return values.Number(DumpJson(Json(double(value))));
+      case element_type::DOUBLE:
+        if (!literals_.empty()) return InternNumber(Literal(value), &values);
+        rounded_ = true;
+        return kNull;
       case element_type::ARRAY: {
         const size_t base = stack_.size();
         for (const element part : simdjson::dom::array(value)) stack_.push_back(Intern(part));
@@ -199,6 +229,8 @@ class JsonEventParser::Impl {
   EventCollector* collector_;
   simdjson::dom::parser parser_;
   std::vector<ValueId> stack_;  // elements of the open lists; reused
+  std::vector<std::string_view> literals_;  // the numbers that were taken out of the event
+  bool rounded_ = false;                    // the event has such a number, and is to be read again
   unsigned seen_ = 0;
   ValueId compound_f_ = kNull;
   bool has_process_ = false;

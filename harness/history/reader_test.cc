@@ -292,11 +292,10 @@ TEST(BadInput, GiganticValueIsReadAndAGiganticMalformedOneIsReportedShortly) {
   EXPECT_LT(error.size(), 1000u);
 }
 
-TEST(BadInput, NumberBeyond64Bits) {
-  EXPECT_THAT(
-      ErrorOf(R"({"process":0,"type":"invoke","f":"write","value":123456789012345678901234})"
-              "\n"),
-      HasSubstr("does not fit in 64 bits"));
+TEST(BadInput, MalformedNumber) {
+  EXPECT_THAT(ErrorOf(R"({"process":0,"type":"invoke","f":"write","value":1.e5})"
+                      "\n"),
+              HasSubstr("a malformed number"));
 }
 
 TEST(BadInput, CompletionWithoutInvocation) {

@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "harness/base/check.h"
+#include "harness/history/numbers/decimal.h"
 
 namespace cleave {
 namespace {
@@ -49,6 +50,35 @@ uint64_t HashBytes(const void* data, size_t size, uint64_t seed) {
 std::string EntryName(const ValueTable& values, ValueId name) {
   const bool text = values.kind(name) == ValueKind::kString;
   return text ? std::string(values.AsText(name)) : values.ToText(name);
+}
+
+/// Appends compact JSON, in which numbers have all their digits. With `ends`, it leaves out the
+/// middle part that Shortened cuts from the text anyway: each byte of a string gives at least one
+/// byte of text, and so does each element of a list or map.
+void AppendValueText(const ValueTable& values, ValueId id, bool ends, std::string* text) {
+  constexpr size_t kEnd = kHalf + 8;
+  const ValueKind kind = values.kind(id);
+  if (kind == ValueKind::kInt) {
+    *text += std::to_string(values.AsInt(id));
+  } else if (kind == ValueKind::kNumber) {
+    *text += values.AsText(id);
+  } else if (kind == ValueKind::kString && ends && values.AsText(id).size() > 2 * kEnd) {
+    const std::string_view all = values.AsText(id);
+    *text += DumpJson(std::string(all.substr(0, kEnd)).append(all.substr(all.size() - kEnd)));
+  } else if (kind != ValueKind::kList && kind != ValueKind::kMap) {
+    *text += DumpJson(values.ToJson(id));
+  } else {
+    const auto parts = values.Elements(id);
+    const size_t width = kind == ValueKind::kMap ? 2 : 1, count = parts.size() / width;
+    *text += kind == ValueKind::kMap ? '{' : '[';
+    for (size_t i = 0; i < count; ++i) {
+      if (ends && i == kEnd && count > 2 * kEnd) i = count - kEnd;
+      if (i > 0) *text += ',';
+      if (kind == ValueKind::kMap) *text += DumpJson(EntryName(values, parts[2 * i])) + ':';
+      AppendValueText(values, parts[width * i + width - 1], ends, text);
+    }
+    *text += kind == ValueKind::kMap ? '}' : ']';
+  }
 }
 
 }  // namespace
@@ -293,7 +323,12 @@ Json ValueTable::ToJson(ValueId id) const {
     case ValueKind::kFalse: return false;
     case ValueKind::kTrue: return true;
     case ValueKind::kInt: return AsInt(id);
-    case ValueKind::kNumber: return TryParseJson(AsText(id));
+    case ValueKind::kNumber: {
+      Json number = TryParseJson(AsText(id));
+      const bool exact =
+          number.is_number() && ParseDecimal(DumpJson(number)) == ParseDecimal(AsText(id));
+      return exact ? number : Json(std::string(AsText(id)));
+    }
     case ValueKind::kString: return std::string(AsText(id));
     case ValueKind::kList: {
       Json list = Json::array();
@@ -314,44 +349,22 @@ Json ValueTable::ToJson(ValueId id) const {
 
 std::string ValueTable::ToText(ValueId id) const {
   if (id == kNoValue) return "-";
-  if (kind(id) == ValueKind::kInt) return std::to_string(AsInt(id));
-  return DumpJson(ToJson(id));
-}
-
-/// The value without the middle part that Shortened cuts from its text anyway. Each byte of a
-/// string gives at least one byte of text, and so does each element of a list or map.
-Json ValueTable::EndsOf(ValueId id) const {
-  constexpr size_t kEnd = kHalf + 8;
-  if (kind(id) == ValueKind::kString && AsText(id).size() > 2 * kEnd) {
-    const std::string_view text = AsText(id);
-    return std::string(text.substr(0, kEnd)) + std::string(text.substr(text.size() - kEnd));
-  }
-  if (kind(id) != ValueKind::kList && kind(id) != ValueKind::kMap) return ToJson(id);
-  const auto elements = Elements(id);
-  if (kind(id) == ValueKind::kMap) {
-    Json map = Json::object();
-    for (size_t i = 0; i + 1 < elements.size(); i += 2) {
-      if (i == 2 * kEnd && elements.size() > 4 * kEnd) i = elements.size() - 2 * kEnd;
-      map[EntryName(*this, elements[i])] = EndsOf(elements[i + 1]);
-    }
-    return map;
-  }
-  Json list = Json::array();
-  for (size_t i = 0; i < elements.size(); ++i) {
-    if (i == kEnd && elements.size() > 2 * kEnd) i = elements.size() - kEnd;
-    list.push_back(EndsOf(elements[i]));
-  }
-  return list;
+  std::string text;
+  AppendValueText(*this, id, false, &text);
+  return text;
 }
 
 std::string ValueTable::ToShortText(ValueId id) const {
-  if (id == kNoValue || kind(id) == ValueKind::kInt) return ToText(id);
-  return Shortened(DumpJson(EndsOf(id)));
+  if (id == kNoValue) return "-";
+  std::string text;
+  AppendValueText(*this, id, true, &text);
+  return Shortened(std::move(text));
 }
 
 Json ValueTable::ToShortJson(ValueId id) const {
   if (id == kNoValue) return nullptr;
-  const std::string text = DumpJson(EndsOf(id));
+  std::string text;
+  AppendValueText(*this, id, true, &text);
   return text.size() <= 2 * kHalf ? ToJson(id) : Json(Shortened(text));
 }
 
