@@ -68,8 +68,11 @@ inline std::string OfKey(const History& history, KeyId key) {
   return key == kNoKey ? "" : " of key " + history.values().ToShortText(history.keys()[key]);
 }
 
-/// Throws the exception of a checker that does not know the operation's function. The text names
-/// the function, its event and the functions that are `known`. RunChecker turns it into kUnknown.
+/// Names an operation's function, its event and the functions that are `known`.
+std::string UnknownFunctionWords(const History& history, uint32_t operation,
+                                 const std::string& known);
+/// Throws these words, for a checker that does not know the function. RunChecker turns them into
+/// kUnknown.
 [[noreturn]] void UnknownFunction(const History& history, uint32_t operation,
                                   const std::string& known);
 

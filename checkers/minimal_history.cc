@@ -7,6 +7,7 @@
 #include <numeric>
 
 #include "checkers/fewest_that.h"
+#include "checkers/shapes/forms.h"
 #include "harness/history/excerpt.h"
 #include "harness/history/journal.h"
 #include "harness/history/reader.h"
@@ -192,7 +193,7 @@ std::string MinimalHistory(const History& history, const std::string& checker,
   std::sort(cited.begin(), cited.end());
   const bool transactions =
       info.name == std::string_view("append") || info.name == std::string_view("rw-register");
-  const auto single = [](const Operation& op) { return op.function != kTxn; };
+  const auto single = [&](const Operation& op) { return !IsTransaction(history.values(), op); };
   if (!transactions || std::ranges::any_of(history.operations(), single))
     return Excerpt(history, cited);
   return TransactionShrinker(history, info, anomaly.name, options).Run(cited);

@@ -1,7 +1,10 @@
 // See nothing_checked.h.
 #include "checkers/nothing_checked.h"
 
+#include <algorithm>
+
 #include "checkers/function_named.h"
+#include "checkers/shapes/forms.h"
 #include "checkers/words.h"
 
 namespace cleave {
@@ -30,6 +33,16 @@ std::string WhyNothingWasChecked(const History& history) {
          "result";
 }
 
+std::string WhyNoTokenWasChecked(const History& history) {
+  const bool any = std::ranges::any_of(history.operations(), [&](const Operation& op) {
+    return op.function == kAcquire && op.outcome == Outcome::kOk &&
+           FencingToken(history.values(), op.output) != kNoValue;
+  });
+  return any ? ""
+             : "no acquire returned a fencing token; give --value-field NAME if another field has "
+               "it, or --model owner-mutex if the lock has none";
+}
+
 }  // namespace
 
 void DoubtIfNothingWasChecked(const History& history, CheckResult* result) {
@@ -37,7 +50,8 @@ void DoubtIfNothingWasChecked(const History& history, CheckResult* result) {
   if (name == "stats" || name == "availability" || name == "vacuous") return;
   const bool valid = result->verdict == Verdict::kValid;
   if (!valid && result->verdict != Verdict::kUnknown) return;
-  const std::string why = WhyNothingWasChecked(history);
+  std::string why = WhyNothingWasChecked(history);
+  if (why.empty() && valid && name == "fenced-mutex") why = WhyNoTokenWasChecked(history);
   if (why.empty()) return;
   result->verdict = Verdict::kUnknown;
   result->reason = valid ? why : result->reason + "; " + why;

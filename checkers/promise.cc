@@ -151,6 +151,7 @@ PromisedCheck FollowPromise(std::string_view name, const std::vector<std::string
 
 bool ForbidsStaleReads(const std::vector<std::string>& levels) {
   return std::any_of(levels.begin(), levels.end(), [](const std::string& level) {
+    if (level == kAtLeastOnce) return false;
     return ImpliedModels({level}).contains("linearizable") ||
            ProscribedAnomalies({level}).contains("G-single-realtime");
   });

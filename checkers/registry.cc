@@ -18,6 +18,7 @@
 #include "checkers/run/vacuous.h"
 #include "checkers/sessions/consistency.h"
 #include "checkers/set/set.h"
+#include "checkers/shapes/unread.h"
 #include "checkers/streaming/bank.h"
 #include "checkers/streaming/causal.h"
 #include "checkers/streaming/comments.h"
@@ -151,7 +152,7 @@ CheckResult RunChecker(const CheckerInfo& checker, const History& history,
                        const CheckOptions& options) {
   CheckResult result;
   try {
-    result = checker.check(history, options);
+    result = CheckIfReadable(checker, history, options);
     PutTheClearestFirst(history, &result.anomalies);
   } catch (const std::bad_alloc&) {
     result = {};

@@ -5,6 +5,9 @@
 #include <map>
 #include <set>
 
+#include "checkers/shapes/forms.h"
+#include "harness/history/numbers/decimal.h"
+
 namespace cleave {
 namespace {
 
@@ -277,13 +280,14 @@ class ReplayedFencedMutex : public ReplayedOwnedMutex {
   bool Do(const ReplayedOperation& op) override {
     if (!ReplayedOwnedMutex::Do(op)) return false;
     const bool fenced = op.f == "acquire" && !op.refused && op.answer;
-    if (!fenced || !op.values.IsInt(*op.answer)) return true;
-    const int64_t before = std::exchange(fence_, op.values.AsInt(*op.answer));
-    return before < fence_;
+    const ValueId token = fenced ? FencingToken(op.values, *op.answer) : kNoValue;
+    if (token == kNoValue) return true;
+    const ValueId before = std::exchange(fence_, token);
+    return before == kNoValue || CompareNumbers(op.values, before, token) < 0;
   }
 
  private:
-  int64_t fence_ = INT64_MIN;
+  ValueId fence_ = kNoValue;
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "checkers/shapes/forms.h"
 #include "checkers/witness.h"
 
 namespace cleave {
@@ -86,7 +87,7 @@ class ReplayedStore {
   /// if it is no transaction of this kind.
   bool Follow(const Operation& op) {
     program_.clear();
-    if (op.function != kTxn) return !lists_ && FollowSingle(op);
+    if (!IsTransaction(values(), op)) return !lists_ && FollowSingle(op);
     const bool answered = op.outcome == Outcome::kOk && values().IsList(op.output);
     const ValueId list = answered ? op.output : op.input;
     if (!values().IsList(list)) return false;

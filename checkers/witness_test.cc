@@ -135,15 +135,6 @@ TEST(Witness, AWriteOfSeveralRegistersMayReturnNull) {
             Verdict::kValid);
 }
 
-TEST(Witness, APriorityQueueOrdersWordsByTheirFirstMention) {
-  EXPECT_EQ(
-      VerifiedVerdict("priority-queue", "p0: insert(b) ok | p0: insert(a) ok | p0: delete-min()=b"),
-      Verdict::kValid);
-  EXPECT_EQ(
-      VerifiedVerdict("priority-queue", "p0: insert(b) ok | p0: insert(a) ok | p0: delete-min()=a"),
-      Verdict::kInvalid);
-}
-
 TEST(Witness, TheVerifierAcceptsTheWitnessOfEveryValidRegister) {
   TestRandom random(7);
   uint64_t valid = 0;

@@ -1,6 +1,7 @@
 // Models of counters and unique ids.
 #include <algorithm>
 
+#include "checkers/findings.h"
 #include "checkers/object/collection_model.h"
 
 namespace cleave {
@@ -9,7 +10,16 @@ namespace {
 /// The state is the number's two halves, the higher one first.
 class CounterModel : public Model {
  public:
-  explicit CounterModel(const ModelContext& context) : history_(*context.history) {}
+  /// Throws std::invalid_argument if the counter could leave 64 bits, where it would wrap around.
+  explicit CounterModel(const ModelContext& context) : history_(*context.history) {
+    int64_t up = 0, down = 0;
+    for (const Operation& op : history_.operations()) {
+      if (op.function == kRead || op.outcome == Outcome::kFail) continue;
+      const int64_t delta = Delta({op.function, false, op.input});
+      int64_t& bound = delta > 0 ? up : down;
+      bound = Sum(bound, delta);
+    }
+  }
   ModelState Initial() const override { return {0, 0}; }
 
   void Step(const ModelState& state, const ModelOp& op,
@@ -35,7 +45,7 @@ class CounterModel : public Model {
   /// How much the operation adds; 1 or -1 if it names no number.
   int64_t Delta(const ModelOp& op) const {
     const int64_t by = history_.values().IsInt(op.input) ? history_.values().AsInt(op.input) : 1;
-    return history_.FunctionName(op.function).starts_with("dec") ? -by : by;
+    return history_.FunctionName(op.function).starts_with("dec") ? Sum(-1 - by, 1) : by;
   }
 
   const History& history_;

@@ -5,6 +5,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/object/model.h"
+#include "checkers/shapes/unread.h"
 #include "harness/base/check.h"
 #include "harness/history/reader.h"
 
@@ -19,6 +20,7 @@ void Judge(const CheckerInfo& checker, const History& history) {
   options.timeout = std::chrono::milliseconds(200);
   options.memory = 64 << 20;
   options.witnesses = &witnesses;
+  const bool readable = FindUnread(checker.name, history).why.empty();
   CheckResult result;
   try {
     result = checker.check(history, options);
@@ -36,7 +38,7 @@ void Judge(const CheckerInfo& checker, const History& history) {
   const std::string_view name = checker.name;
   const bool orders = name == "linearizable" || name == "append" || name == "rw-register" ||
                       FindModel(name) != nullptr;
-  if (!orders || result.verdict != Verdict::kValid) return;
+  if (!orders || !readable || result.verdict != Verdict::kValid) return;
   // Some valid objects have no witness, because the search for their order is bounded.
   CHECK(!refused || refused->ends_with("is in no order")) << checker.name << ": " << *refused;
 }

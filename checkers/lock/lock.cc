@@ -7,13 +7,16 @@
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
+#include "checkers/shapes/forms.h"
 #include "checkers/words.h"
+#include "harness/history/numbers/decimal.h"
 
 namespace cleave {
 namespace {
 
 struct Holding {
   uint32_t acquire;
+  ValueId token;         // kNoValue: none
   uint32_t end = kNone;  // the release or commit
 };
 
@@ -74,10 +77,10 @@ class LockSweep {
     if (h.end == kNone) return commit_ == kNoFunction;
     return op(h.end).function != commit_ || op(h.end).outcome == Outcome::kOk;
   }
-  bool HasToken(const Holding& h) const { return findings_.values().IsInt(op(h.acquire).output); }
-  int64_t Token(const Holding& h) const { return findings_.values().AsInt(op(h.acquire).output); }
+  static bool HasToken(const Holding& h) { return h.token != kNoValue; }
   bool Larger(const Holding* a, const Holding* b) const {
-    return HasToken(*a) && (b == nullptr || Token(*a) > Token(*b));
+    return HasToken(*a) &&
+           (b == nullptr || CompareNumbers(findings_.values(), a->token, b->token) > 0);
   }
 
   /// Pairs each release or commit with the latest open acquisition of its process.
@@ -88,7 +91,7 @@ class LockSweep {
         if (op(i).outcome != Outcome::kOk) continue;
         ++figures_.acquired;
         open[op(i).process].push_back(static_cast<uint32_t>(holdings_.size()));
-        holdings_.push_back({i});
+        holdings_.push_back({i, FencingToken(findings_.values(), op(i).output)});
         continue;
       }
       const bool commits = op(i).function == commit_;
@@ -116,11 +119,11 @@ class LockSweep {
     const auto after = std::partition_point(largest_.begin(), largest_.end(),
                                             [&](const auto& entry) { return entry.first < call; });
     const Holding* before = after == largest_.begin() ? nullptr : (after - 1)->second;
-    if (before == nullptr || (largest_over != nullptr && Token(*largest_over) > Token(*before))) {
+    if (before == nullptr || (largest_over != nullptr && Larger(largest_over, before))) {
       before = largest_over;
     }
-    if (before != nullptr && Token(*before) >= Token(holding)) OldToken(*before, holding);
-    if (largest_.empty() || Token(holding) > Token(*largest_.back().second)) {
+    if (before != nullptr && !Larger(&holding, before)) OldToken(*before, holding);
+    if (largest_.empty() || Larger(&holding, largest_.back().second)) {
       largest_.emplace_back(Begin(holding), &holding);
     }
   }
@@ -141,10 +144,11 @@ class LockSweep {
     findings_.Report(
         "old-token", op(holding.acquire).key, {before.acquire, before.end, holding.acquire}, [&] {
           return Explained{Acquired(holding) + ", although " + findings_.Who(before.acquire) +
-                               " had had token " + std::to_string(Token(before)) + " before it " +
+                               " had had token " + findings_.Text(before.token) + " before it " +
                                Findings::Event(Begin(before)) +
                                ": a store that compares tokens would refuse the new holder.",
-                           {{"token", Token(holding)}, {"before", Token(before)}}};
+                           {{"token", findings_.values().ToShortJson(holding.token)},
+                            {"before", findings_.values().ToShortJson(before.token)}}};
         });
   }
 
@@ -180,7 +184,7 @@ class LockSweep {
     const std::string& node = history.node_names()[history.nodes()[h.acquire]];
     return findings_.Who(h.acquire) + " acquired it" + (node.empty() ? "" : " on " + node) +
            " (event " + std::to_string(Begin(h)) +
-           (HasToken(h) ? ", token " + std::to_string(Token(h)) : "") + ")";
+           (HasToken(h) ? ", token " + findings_.Text(h.token) : "") + ")";
   }
 
   std::string Ended(const Holding& h) const {

@@ -5,10 +5,9 @@
 
 namespace cleave {
 
-/// Each key is one lock. `acquire` returns the fencing token, a whole number; any other answer
-/// means that there is no token. `release` gives the lock back. `commit` gives it back together
-/// with the work done under it; the store refuses the commit (fail) if the process had lost the
-/// lock.
+/// Each key is one lock. `acquire` returns the fencing token (see FencingToken), or nothing.
+/// `release` gives the lock back. `commit` gives it back together with the work done under it; the
+/// store refuses the commit (fail) if the process had lost the lock.
 ///
 /// A process holds the lock from the return of its acquire to the call of its release. The outcome
 /// of the release does not matter, because the process has stopped working by then. If a commit

@@ -2,6 +2,8 @@
 // release one that is not held. If a client was refused, its operation failed. The model sees a
 // failed operation only if its error is `mismatch`: the lock's state did not allow the operation.
 #include "checkers/object/model.h"
+#include "checkers/shapes/forms.h"
+#include "harness/history/numbers/decimal.h"
 
 namespace cleave {
 namespace {
@@ -60,20 +62,25 @@ class OwnedMutexModel : public Model {
   }
 
   std::string Describe(const ModelState& state) const override {
-    if (state[0] == 0) return "free";
+    const std::string token =
+        state[2] == kNoValue ? "" : ", the last token being " + values_.ToShortText(state[2]);
+    if (state[0] == 0) return "free" + token;
     return "held by process " + history_.ProcessName(static_cast<int32_t>(state[0] - 1)) +
-           (state[1] > 1 ? ", " + std::to_string(state[1]) + " times" : "") +
-           (state[2] == kNoValue ? "" : ", the last token being " + values_.ToShortText(state[2]));
+           (state[1] > 1 ? ", " + std::to_string(state[1]) + " times" : "") + token;
   }
 
  private:
-  /// Whether `output` can be the token. A token is larger than all before it, but a holder that
-  /// acquires again gets the same one. An output that is not an integer says nothing.
+  /// Whether `output` can have the token. A token is larger than all before it, but a holder that
+  /// acquires again gets the same one.
   bool Token(ValueId output, bool again, uint32_t* last) const {
-    if (!values_.IsInt(output)) return true;
-    if (*last != kNoValue && again) return *last == output;
-    if (*last != kNoValue && values_.AsInt(output) <= values_.AsInt(*last)) return false;
-    *last = output;
+    const ValueId token = FencingToken(values_, output);
+    if (token == kNoValue) return true;
+    if (*last != kNoValue) {
+      const auto order = CompareNumbers(values_, token, *last);
+      if (again) return order == 0;
+      if (order <= 0) return false;
+    }
+    *last = token;
     return true;
   }
 

@@ -3,6 +3,8 @@
 
 #include <stdexcept>
 
+#include "harness/history/numbers/decimal.h"
+
 namespace cleave {
 namespace {
 
@@ -15,19 +17,25 @@ std::string Place(const History& history, uint32_t operation) {
 
 }  // namespace
 
+std::string UnknownFunctionWords(const History& history, uint32_t operation,
+                                 const std::string& known) {
+  const std::string& function = history.FunctionName(history.operations()[operation].function);
+  return "function \"" + Shortened(function) + "\" of " + Place(history, operation) +
+         " is not one that this checker knows: " + known;
+}
+
 void UnknownFunction(const History& history, uint32_t operation, const std::string& known) {
-  throw std::invalid_argument(
-      "function \"" + Shortened(history.FunctionName(history.operations()[operation].function)) +
-      "\" of " + Place(history, operation) + " is not one that this checker knows: " + known);
+  throw std::invalid_argument(UnknownFunctionWords(history, operation, known));
 }
 
 ValueId FindJsonText(const ValueTable& values, const std::string& text) {
   const Json json = TryParseJson(text);
   if (json.is_discarded()) throw std::invalid_argument("not a JSON value: " + text);
   if (json.is_null()) return kNull;
-  if (json.is_number_integer()) return values.FindInt(json.get<int64_t>());
+  if (json.is_number_integer() && DumpJson(json.get<int64_t>()) == DumpJson(json))
+    return values.FindInt(json.get<int64_t>());
   if (json.is_string()) return values.FindString(json.get<std::string>());
-  const std::string compact = DumpJson(json);
+  const std::string compact = ParseDecimal(text) ? NumberText(text) : DumpJson(json);
   for (ValueId id = 0; id < values.size(); ++id) {
     if (values.ToText(id) == compact) return id;
   }

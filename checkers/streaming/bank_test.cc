@@ -94,7 +94,7 @@ TEST(Bank, EachKeyIsABankOfItsOwn) {
 }
 
 TEST(Bank, AMalformedReadIsUnknown) {
-  EXPECT_THAT(ResultOf("bank", R"(p0: r={"0":1} | p0: r=7)").reason, HasSubstr("has 7"));
+  EXPECT_THAT(ResultOf("bank", R"(p0: r={"0":1} | p0: r=7)").reason, HasSubstr("value 7"));
   EXPECT_EQ(VerdictOf("bank", R"(p0: r={"0":1.5})"), "unknown");
 }
 

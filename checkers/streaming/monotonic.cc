@@ -5,6 +5,7 @@
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
+#include "harness/history/numbers/decimal.h"
 
 namespace cleave {
 namespace {
@@ -19,22 +20,6 @@ struct StampedAdd {
   uint32_t acknowledged = kNone, failed = kNone, crashed = kNone;
   uint32_t read = kNone;
 };
-
-/// Compares unsigned decimal numbers of any length, given as text: "12", "12.5".
-int CompareDecimals(std::string_view a, std::string_view b) {
-  const auto whole = [](std::string_view* text) {
-    const size_t dot = std::min(text->find('.'), text->size());
-    std::string_view digits = text->substr(0, dot);
-    while (digits.size() > 1 && digits[0] == '0') digits.remove_prefix(1);
-    *text = text->substr(std::min(dot + 1, text->size()));
-    while (text->ends_with('0')) text->remove_suffix(1);
-    return digits;
-  };
-  const std::string_view x = whole(&a), y = whole(&b);
-  if (x.size() != y.size()) return x.size() < y.size() ? -1 : 1;
-  const int digits = x.compare(y);
-  return digits != 0 ? digits : a.compare(b);
-}
 
 class MonotonicOfKey {
  public:
@@ -110,16 +95,8 @@ class MonotonicOfKey {
     return row;
   }
 
-  int CompareStamps(ValueId a, ValueId b) const {
-    if (a == b || a == kNoValue || b == kNoValue) return 0;
-    if (values().IsInt(a) && values().IsInt(b)) {
-      return values().AsInt(a) < values().AsInt(b) ? -1 : 1;
-    }
-    const auto text = [&](ValueId v) {
-      return values().kind(v) == ValueKind::kString ? std::string(values().AsText(v))
-                                                    : values().ToText(v);
-    };
-    return CompareDecimals(text(a), text(b));
+  bool StampFalls(ValueId a, ValueId b) const {
+    return a != kNoValue && b != kNoValue && CompareNumbers(values(), a, b) > 0;
   }
 
   void Read(uint32_t read) {
@@ -134,7 +111,7 @@ class MonotonicOfKey {
       if (add.read == read) Duplicate(read, row);
       add.read = read;
       if (before.value != kNoValue) {
-        if (CompareStamps(before.stamp, row.stamp) > 0) Stamps(read, before, row);
+        if (StampFalls(before.stamp, row.stamp)) Stamps(read, before, row);
         if (Falls(before, row)) Values("value-reorders", read, before, row);
       }
       before = row;

@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "checkers/by_key.h"
+#include "checkers/shapes/forms.h"
 #include "harness/base/check.h"
 
 namespace cleave {
@@ -70,8 +71,10 @@ void TransactionColumns::Refuse(uint32_t operation, const std::string& why) cons
 void TransactionColumns::Take(uint32_t operation) {
   const Operation& op = history.operations()[operation];
   const ValueTable& values = history.values();
-  if (op.function != kTxn && !lists_) return TakeSingle(operation);
-  if (op.function != kTxn) UnknownFunction(history, operation, "txn of append and r");
+  if (!IsTransaction(values, op)) {
+    if (!lists_) return TakeSingle(operation);
+    UnknownFunction(history, operation, "txn of append and r");
+  }
   PrefetchTransactions(history, operation);
   // If the completion has no value, the invocation's value counts. Its reads then assert nothing.
   const bool answered = op.outcome == Outcome::kOk && values.IsList(op.output);

@@ -37,6 +37,13 @@ void HistoryEditor::TrustInvocations(std::span<const uint32_t> operations) {
   }
 }
 
+void HistoryEditor::ForgetAnswers(std::span<const uint32_t> operations) {
+  for (const uint32_t i : operations) {
+    h_.operations_[i].output = kNoValue;
+    h_.operations_[i].has_observed = false;
+  }
+}
+
 /// The input is a list of [f key value]. A read without an answer is left out.
 ValueId HistoryEditor::AsInvoked(const Operation& op) {
   ValueTable& values = h_.values_;

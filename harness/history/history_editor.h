@@ -18,6 +18,8 @@ class HistoryEditor {
   /// The operations did what they were asked to. A transaction keeps the results of those reads
   /// that it was asked for.
   void TrustInvocations(std::span<const uint32_t> operations);
+  /// The operations have no answer any more.
+  void ForgetAnswers(std::span<const uint32_t> operations);
   /// Orders and numbers events by their times. Operations of different processes that touch are
   /// concurrent. An event without a time has that of the event above it. O(n log n).
   void OrderByTime();
