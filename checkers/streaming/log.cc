@@ -8,6 +8,7 @@
 #include "checkers/promise.h"
 #include "checkers/streaming/log_history.h"
 #include "checkers/streaming/log_seeks.h"
+#include "checkers/streaming/log_time.h"
 
 namespace cleave {
 namespace {
@@ -28,10 +29,12 @@ class Logs {
     Shown shown;
     if (log_.seeks.empty()) {
       LostWrites();
+      shown.unknown = JudgeFinalPolls(log_, &findings_);
     } else {
       shown.unknown = JudgeSeeks(log_, &findings_);
     }
     for (const LogOperation& o : log_.operations) Follow(o);
+    JudgeRealTime(log_, &findings_);
     uint64_t unseen = 0;
     for (const LogMessage& m : log_.messages) {
       const bool ok = m.send != kNone && findings_.op(m.send).outcome == Outcome::kOk;
@@ -51,16 +54,9 @@ class Logs {
   }
 
  private:
-  std::string Text(const LogMessage& m) const {
-    const ValueId name = log_.keys[m.key].name;
-    return findings_.Text(m.value) + (name == kNull ? "" : " of log " + findings_.Text(name)) +
-           findings_.Of(log_.keys[m.key].independent);
-  }
+  std::string Text(const LogMessage& m) const { return log_.Text(m); }
+  Json Detail(const LogMessage& m) const { return log_.Detail(m); }
   KeyId Independent(const LogMessage& m) const { return log_.keys[m.key].independent; }
-  Json Detail(const LogMessage& m) const {
-    return {{"log", findings_.values().ToShortJson(log_.keys[m.key].name)},
-            {"value", findings_.values().ToShortJson(m.value)}};
-  }
 
   /// Numbers the offsets of all logs. A message at several offsets gets the first of its places.
   void Order() {
@@ -134,10 +130,11 @@ class Logs {
       uint32_t& top = highest[m.key];
       if (top == kNone || log_.messages[top].index < m.index) top = i;
     }
-    for (const LogMessage& m : log_.messages) {
+    for (LogMessage& m : log_.messages) {
       if (m.polled != kNone || m.index == kNone || highest[m.key] == kNone) continue;
       const LogMessage& top = log_.messages[highest[m.key]];
       if (m.index >= top.index) continue;
+      m.lost = true;
       findings_.Report("lost-write", Independent(m), {m.send, top.polled}, [&] {
         return Explained{findings_.Name(m.send) + " of " + Text(m) +
                              " was acknowledged, but nobody ever polled it, although " +
@@ -160,6 +157,9 @@ class Logs {
         processes_.try_emplace(op.process, LogProcess{static_cast<uint32_t>(processes_.size())});
     LogProcess& process = it->second;
     if (op.function == log_.assign || op.function == log_.subscribe) return Assign(op, &process);
+    if (op.function == log_.crash) ++process.epoch;  // a new consumer takes over
+    // A send of unknown outcome may land after the later sends of its process.
+    std::vector<std::pair<uint64_t, Reached>> undo;
     for (uint32_t at = o.begin; at < o.end; ++at) {
       const LogMop& mop = log_.mops[at];
       const LogMessage& m = log_.messages[mop.message];
@@ -171,12 +171,14 @@ class Logs {
           Polled(reached, o.operation, mop.message, process.subscribed);
         }
         reached = {mop.message, o.operation, process.epoch};
-      } else {
+      } else if (m.index != kNone) {
         Reached& reached = sent_[place];
         if (reached.message != kNone) Sent(reached, o.operation, mop.message);
+        if (op.outcome != Outcome::kOk) undo.emplace_back(place, reached);
         reached = {mop.message, o.operation, 0};
       }
     }
+    for (; !undo.empty(); undo.pop_back()) sent_[undo.back().first] = undo.back().second;
   }
 
   /// In a log that stays assigned, the process must go on from where it was.

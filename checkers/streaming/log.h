@@ -11,7 +11,7 @@ namespace cleave {
 /// (int-)nonmonotonic-poll and (int-)nonmonotonic-send. This is jepsen.tests.kafka without its
 /// cycles. If a process subscribed (rather than assigned), skips and repetitions between its polls
 /// are only counted. Unknown if no message was polled. O(messages log messages).
-/// log_seeks.h judges polls that name their offset.
+/// log_seeks.h judges polls that name their offset, and log_time.h real time and the final polls.
 CheckResult CheckLog(const History& history, const CheckOptions& options);
 
 }  // namespace cleave

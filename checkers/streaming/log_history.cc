@@ -17,12 +17,12 @@ uint64_t PackedPair(uint32_t a, uint32_t b) { return uint64_t{a} << 32 | b; }
 LogHistory::LogHistory(Findings* findings)
     : assign(FunctionNamed(findings->history(), "assign")),
       subscribe(FunctionNamed(findings->history(), "subscribe")),
+      crash(FunctionNamed(findings->history(), "crash")),
       findings_(*findings),
       values_(findings->values()),
       same_(findings->values()),
       send_(FunctionNamed(findings->history(), "send")),
       poll_(FunctionNamed(findings->history(), "poll")),
-      crash_(FunctionNamed(findings->history(), "crash")),
       debug_(FunctionNamed(findings->history(), "debug-topic-partitions")) {
   const auto ops = findings_.history().operations();
   operations.reserve(ops.size());
@@ -48,9 +48,9 @@ void LogHistory::Bad(uint32_t operation, ValueId value) const {
 void LogHistory::Take(uint32_t i) {
   const Operation& op = findings_.op(i);
   findings_.Step(1, i);
-  if (op.function == crash_ || op.function == debug_) return;
+  if (op.function == debug_) return;
   const auto begin = static_cast<uint32_t>(mops.size());
-  if (op.function == assign || op.function == subscribe) {
+  if (op.function == assign || op.function == subscribe || op.function == crash) {
     if (op.outcome != Outcome::kFail) operations.push_back({i, begin, begin});
     return;
   }
@@ -97,7 +97,7 @@ void LogHistory::Send(uint32_t i, std::span<const ValueId> asked, std::span<cons
   const uint32_t id = Message(Key(findings_.op(i).key, answer[1]), value);
   LogMessage& message = messages[id];
   if (outcome != Outcome::kFail) ++message.sends;
-  if (message.sends <= 1) message.send = i;
+  if (message.sends == (outcome == Outcome::kFail ? 0u : 1u)) message.send = i;
   mops.push_back({id, false});
   if (offset != kNull) Place(i, id, offset);
 }
@@ -120,6 +120,8 @@ uint32_t LogHistory::Polled(uint32_t i, uint32_t key, ValueId entry) {
   const ValueId offset = values_.Elements(entry)[0];
   const uint32_t id = Message(key, values_.Elements(entry)[1]);
   if (messages[id].polled == kNone) messages[id].polled = i;
+  uint32_t& shown = messages[id].shown;
+  if (shown == kNone || findings_.op(i).ret < findings_.op(shown).ret) shown = i;
   ++polls;
   if (offset != kNull) Place(i, id, offset);
   return id;
@@ -164,7 +166,17 @@ uint32_t LogHistory::Key(KeyId independent, ValueId name) {
   return it->second;
 }
 
-uint32_t LogHistory::FindKey(KeyId independent, ValueId name) {
+std::string LogHistory::Text(const LogMessage& m) const {
+  const ValueId name = keys[m.key].name;
+  return findings_.Text(m.value) + (name == kNull ? "" : " of log " + findings_.Text(name)) +
+         findings_.Of(keys[m.key].independent);
+}
+
+Json LogHistory::Detail(const LogMessage& m) const {
+  return {{"log", values_.ToShortJson(keys[m.key].name)}, {"value", values_.ToShortJson(m.value)}};
+}
+
+uint32_t LogHistory::FindKey(KeyId independent, ValueId name) const {
   const auto it = key_of_name_.find(PackedPair(independent, same_(name)));
   return it == key_of_name_.end() ? kNone : it->second;
 }

@@ -17,8 +17,10 @@ struct LogMessage {
   uint32_t send = kNone;    // an operation that sent it, if possible one that did not fail
   uint32_t sends = 0;       // how many operations sent it and did not fail
   uint32_t polled = kNone;  // the first operation that polled it
+  uint32_t shown = kNone;   // of those that polled it, the first to return
   uint32_t index = kNone;   // its place among the known offsets of all logs
   uint32_t places = 0;      // at how many offsets it is
+  bool lost = false;        // it was reported as a lost-write
 };
 
 /// A message that an operation sent or polled.
@@ -62,7 +64,7 @@ class LogHistory {
   std::vector<LogKey> keys;
   std::vector<LogMessage> messages;
   std::vector<LogMop> mops;
-  /// Sends, polls and txns that did not fail, and ok or info assigns and subscribes, in call order.
+  /// Sends, polls, txns, assigns, subscribes and crashes that did not fail, in call order.
   std::vector<LogOperation> operations;
   /// Sorted by key, then offset. The same message at the same offset may occur more than once.
   std::vector<LogPlace> places;
@@ -70,9 +72,12 @@ class LogHistory {
   std::vector<LogSeek> seeks;
   uint64_t polls = 0;  // messages of ok polls
 
-  FunctionId assign, subscribe;
+  FunctionId assign, subscribe, crash;
   /// The index of the log with that name, or kNone.
-  uint32_t FindKey(KeyId independent, ValueId name);
+  uint32_t FindKey(KeyId independent, ValueId name) const;
+  /// "7 of log 0", and the same for the details of an anomaly.
+  std::string Text(const LogMessage& m) const;
+  Json Detail(const LogMessage& m) const;
 
  private:
   void Take(uint32_t operation);
@@ -88,8 +93,8 @@ class LogHistory {
 
   Findings& findings_;
   const ValueTable& values_;
-  SameNumbers same_;
-  const FunctionId send_, poll_, crash_, debug_;
+  mutable SameNumbers same_;  // a cache
+  const FunctionId send_, poll_, debug_;
   boost::unordered_flat_map<uint64_t, uint32_t> key_of_name_;  // (independent key, name)
   boost::unordered_flat_map<uint64_t, uint32_t> message_of_;   // (key, value)
   std::vector<int64_t> placed_;                                // by message: its last known offset

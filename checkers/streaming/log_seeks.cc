@@ -62,7 +62,8 @@ class Seeks {
   }
 
   void Judge(const LogSeek& poll) {
-    const bool final = findings_.op(poll.operation).call > final_;
+    const Operation& op = findings_.op(poll.operation);
+    const bool final = op.call > final_ || op.final;
     const std::vector<Record> records = SortedRecords(poll);
     if (final) NoteWait(poll, records.empty());
     if (records.empty()) return;
@@ -132,7 +133,11 @@ class Seeks {
   bool JudgeEnd(const LogSeek& first, const LogSeek& last) {
     for (const LogPlace& place : Known(last, INT64_MAX)) {
       if (findings_.op(place.operation).ret > findings_.op(first.operation).call) continue;
-      if (!HadTimeToConverge(findings_.history(), first.operation, last.operation)) return false;
+      // A test that marks its final polls decides itself how long it waits.
+      if (!findings_.op(last.operation).final &&
+          !HadTimeToConverge(findings_.history(), first.operation, last.operation)) {
+        return false;
+      }
       lacking_[ReaderOf(last)].push_back({&place, last.operation});
     }
     return true;

@@ -1,0 +1,203 @@
+// See log_time.h.
+#include "checkers/streaming/log_time.h"
+
+#include <algorithm>
+#include <map>
+
+#include "checkers/final_reads.h"
+#include "checkers/promise.h"
+#include "checkers/words.h"
+
+namespace cleave {
+namespace {
+
+/// The first operation to return that proves the message to be in its log; kNone if there is none.
+uint32_t FirstProof(const LogMessage& m, const Findings& findings) {
+  if (m.send == kNone || findings.op(m.send).outcome != Outcome::kOk) return m.shown;
+  return m.shown != kNone && findings.op(m.shown).ret < findings.op(m.send).ret ? m.shown : m.send;
+}
+
+void PolledBeforeSent(const LogHistory& log, const LogMessage& m, Findings* findings) {
+  findings->Report("future-read", log.keys[m.key].independent, {m.shown, m.send}, [&] {
+    return Explained{"A poll returned " + log.Text(m) + " before anybody had sent it.\n" +
+                         findings->Name(m.shown) + " returned it, and " + findings->Who(m.send) +
+                         " only called its send afterwards" + AtEvent(findings->op(m.send).call) +
+                         ".",
+                     log.Detail(m)};
+  });
+}
+
+void SentTooLate(const LogHistory& log, const LogMessage& m, const LogMessage& older,
+                 Findings* findings) {
+  const uint32_t proof = FirstProof(older, *findings);
+  // One process's own sends are nonmonotonic, at every level.
+  if (proof == older.send && findings->op(proof).process == findings->op(m.send).process) return;
+  const uint32_t shown = findings->op(m.send).outcome == Outcome::kOk ? kNone : m.shown;
+  findings->Report(
+      "reordered-send", log.keys[m.key].independent, {m.send, shown, older.send, proof}, [&] {
+        const std::string other = findings->Text(older.value);
+        return Explained{"Message " + log.Text(m) + " lies before " + other +
+                             ", although it was sent when " + other + " was in the log already.\n" +
+                             findings->Name(proof) + " had returned " + other + " when " +
+                             findings->Who(m.send) + " called its send" +
+                             AtEvent(findings->op(m.send).call) +
+                             ". A linearizable log would have given it a higher offset.",
+                         log.Detail(m)};
+      });
+}
+
+/// A process that was assigned logs after the last send.
+struct FinalConsumer {
+  uint32_t assign = kNone;
+  /// Jepsen's final polls follow a `crash` and seek to the beginning; Maelstrom marks its own.
+  bool announced = false;
+  std::map<uint32_t, uint32_t> began = {};  // by log: the index of the first message that it got
+  std::vector<uint32_t> empty = {};         // the polls without any message with which it ends
+};
+
+class FinalConsumers {
+ public:
+  FinalConsumers(const LogHistory& log, Findings* findings)
+      : log_(log), findings_(*findings), waiting_(log.keys.size()) {}
+
+  std::string Run() {
+    Follow();
+    std::string undecided;
+    for (const LogMessage& m : log_.messages) {
+      if (m.polled != kNone || m.send == kNone || m.lost) continue;
+      if (findings_.op(m.send).outcome != Outcome::kOk) continue;
+      findings_.Step(waiting_[m.key].size(), m.send);
+      for (const FinalConsumer* consumer : waiting_[m.key]) {
+        if (!StandsBefore(*consumer, m)) continue;
+        if (WaitedEnough(*consumer)) {
+          Lost(*consumer, m);
+          break;
+        }
+        if (!undecided.empty()) continue;
+        undecided = findings_.Name(consumer->empty.back()) + " lacks " + log_.Text(m) +
+                    ", but the consumer had no time to catch up";
+      }
+    }
+    return undecided;
+  }
+
+ private:
+  /// An empty poll is common just after an assignment, and says little.
+  static constexpr size_t kFewestEmptyPolls = 2;
+
+  void Follow() {
+    Position sent = 0;
+    for (const LogOperation& o : log_.operations) {
+      const Operation& op = findings_.op(o.operation);
+      for (uint32_t at = o.begin; at < o.end; ++at) {
+        if (!log_.mops[at].poll) sent = std::max(sent, op.ret == kNever ? op.call : op.ret);
+      }
+    }
+    bool crashed = false;
+    std::map<int32_t, size_t> current;  // by process: its place in consumers_
+    for (const LogOperation& o : log_.operations) {
+      const Operation& op = findings_.op(o.operation);
+      if (op.call <= sent) continue;
+      crashed = crashed || op.function == log_.crash;
+      if (op.function == log_.assign || op.function == log_.subscribe ||
+          op.function == log_.crash) {
+        current.erase(op.process);
+        // A subscriber does not know which of the logs its group gives it.
+        if (op.function != log_.assign || op.outcome != Outcome::kOk) continue;
+        current[op.process] = consumers_.size();
+        consumers_.push_back({o.operation, crashed});
+      } else if (op.outcome == Outcome::kOk && current.contains(op.process)) {
+        Poll(o, &consumers_[current[op.process]]);
+      }
+    }
+    for (const FinalConsumer& consumer : consumers_) {
+      const Operation& assign = findings_.op(consumer.assign);
+      if (consumer.empty.empty() || !findings_.values().IsList(assign.input)) continue;
+      for (const ValueId name : findings_.values().Elements(assign.input)) {
+        const uint32_t key = log_.FindKey(assign.key, name);
+        if (key != kNone) waiting_[key].push_back(&consumer);
+      }
+    }
+  }
+
+  void Poll(const LogOperation& poll, FinalConsumer* consumer) const {
+    consumer->announced = consumer->announced || findings_.op(poll.operation).final;
+    if (poll.begin == poll.end) return consumer->empty.push_back(poll.operation);
+    consumer->empty.clear();
+    for (uint32_t at = poll.begin; at < poll.end; ++at) {
+      const LogMessage& m = log_.messages[log_.mops[at].message];
+      consumer->began.try_emplace(m.key, m.index);
+    }
+  }
+
+  /// Any other consumer may have begun at the end of the log.
+  static bool StandsBefore(const FinalConsumer& consumer, const LogMessage& m) {
+    const auto began = consumer.began.find(m.key);
+    if (began == consumer.began.end() || m.index == kNone) return consumer.announced;
+    return began->second < m.index;
+  }
+
+  /// A test that announces its final polls decides itself how long they last.
+  bool WaitedEnough(const FinalConsumer& consumer) const {
+    const uint32_t first = consumer.empty.front(), last = consumer.empty.back();
+    if (findings_.op(last).final) return true;
+    if (consumer.empty.size() < kFewestEmptyPolls) return false;
+    return consumer.announced || findings_.history().times()[last].call == kNoTime ||
+           HadTimeToConverge(findings_.history(), first, last);
+  }
+
+  void Lost(const FinalConsumer& consumer, const LogMessage& m) {
+    const uint32_t last = consumer.empty.back();
+    findings_.Report(
+        "lost-write", log_.keys[m.key].independent, {m.send, consumer.assign, last}, [&] {
+          return Explained{"Message " + log_.Text(m) +
+                               " was acknowledged, but the final polls never returned it.\n" +
+                               findings_.Name(m.send) + " was acknowledged. " +
+                               Capital(findings_.Who(last)) + " was assigned the log afterwards" +
+                               AtEvent(findings_.op(consumer.assign).ret) + ", and ended with " +
+                               NumberOf("empty poll", consumer.empty.size()) +
+                               AtEvent(findings_.op(last).ret) + ".",
+                           log_.Detail(m)};
+        });
+  }
+
+  const LogHistory& log_;
+  Findings& findings_;
+  std::vector<FinalConsumer> consumers_;
+  std::vector<std::vector<const FinalConsumer*>> waiting_;  // by log: those that end empty
+};
+
+}  // namespace
+
+/// Sends can take effect in the order of their offsets exactly if none was called after a message
+/// behind it was known. So each message is compared with the first to be known of those behind it.
+void JudgeRealTime(const LogHistory& log, Findings* findings) {
+  std::vector<const LogMessage*> placed;
+  for (const LogMessage& m : log.messages) {
+    if (m.sends == 0) continue;
+    if (m.shown != kNone && findings->op(m.shown).ret < findings->op(m.send).call) {
+      PolledBeforeSent(log, m, findings);
+    } else if (m.sends == 1 && m.places == 1) {
+      placed.push_back(&m);
+    }
+  }
+  if (!ForbidsStaleReads(findings->options().consistency_models)) return;
+  std::ranges::stable_sort(placed, std::greater(), &LogMessage::index);
+  const auto known = [&](const LogMessage* m) {
+    return findings->op(FirstProof(*m, *findings)).ret;
+  };
+  const LogMessage* oldest = nullptr;
+  for (const LogMessage* m : placed) {
+    if (oldest == nullptr || oldest->key != m->key || known(m) < known(oldest)) {
+      oldest = m;
+    } else if (oldest->index != m->index && known(oldest) < findings->op(m->send).call) {
+      SentTooLate(log, *m, *oldest, findings);
+    }
+  }
+}
+
+std::string JudgeFinalPolls(const LogHistory& log, Findings* findings) {
+  return FinalConsumers(log, findings).Run();
+}
+
+}  // namespace cleave
