@@ -159,7 +159,7 @@ int Check(const CheckArguments& arguments) {
       const Judged judged = JudgePath(path, arguments, read, options);
       printer.Add(path, judged.judgement, judged.run.history);
       for (const std::string& note :
-           CheckNotes(model, judged.run, judged.judges, judged.judgement.verdict)) {
+           CheckNotes(model, judged.run, judged.judges, judged.judgement)) {
         std::cerr << "  " << path << ": note: " << note << "\n";
       }
       printer.Write([&] {

@@ -42,6 +42,12 @@ TEST_F(CheckModels, WithoutAnOkOperationTheVerdictIsUnknown) {
   Expect("-m fifo-queue", Op(0, "enqueue", "1", "1", "info"), 2, "no operation was ok");
 }
 
+TEST_F(CheckModels, ANoteSaysThatAnotherToolLetsAReadLag) {
+  const std::string lags = Update("add", "1") + Read(1, "[]") + Read(1, "[1]");
+  Expect("-m set", lags, 1, "elle-cli's set and set-full let a read lag");
+  Expect("-m eventual-set", lags, 0);
+}
+
 TEST_F(CheckModels, ReadsOfNilAreUnknownUntilTheOptionSettlesThem) {
   const std::string write = Update("write", "1");
   Expect("", write + Read(1, "nil"), 2, "--nil-is-value");

@@ -11,6 +11,6 @@ namespace cleave {
 /// Names the model if it was guessed, another model if that fits better, and each option that had
 /// no effect. `model` is the value of --model, or "".
 std::vector<std::string> CheckNotes(const std::string& model, const RecordedRun& run,
-                                    const Judges& judges, Verdict verdict);
+                                    const Judges& judges, const Judgement& judgement);
 
 }  // namespace cleave

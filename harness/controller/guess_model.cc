@@ -7,6 +7,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/function_named.h"
+#include "checkers/shapes/forms.h"
 #include "harness/history/event_fields.h"
 
 namespace cleave {
@@ -17,6 +18,10 @@ struct Hints {
   bool reads_number = false, reads_map = false, reads_list = false;
   bool adds_again = false;               // the same number, twice in a row
   bool appends = false, writes = false;  // in transactions
+  bool writes_many = false;              // a `write` of several keys, or ["write",k,v] in a txn
+  bool reads_subkeys = false;            // a read of k returns [k, [subkey…]]
+  bool reads_stamps = false;             // a read returns [{"val","sts"}…]
+  bool names_tokens = false;             // an acquire returns {"fence": 7}
   bool reads_many = false;               // a read of several keys: [["r",k,null],…]
 
   bool Any(std::initializer_list<WellKnownFunction> functions) const {
@@ -32,6 +37,25 @@ void LookIntoTransaction(const ValueTable& values, ValueId value, Hints* hints) 
     if (values.kind(f) != ValueKind::kString) continue;
     hints->appends = hints->appends || values.AsText(f) == "append";
     hints->writes = hints->writes || values.AsText(f) == "w";
+    hints->writes_many = hints->writes_many || values.AsText(f) == "write";
+  }
+}
+
+void LookIntoAnswer(const ValueTable& values, const Operation& op, Hints* hints) {
+  if (op.function == kAcquire && values.kind(op.output) == ValueKind::kMap) {
+    hints->names_tokens = hints->names_tokens || FencingToken(values, op.output) != kNoValue;
+  }
+  if (op.function != kRead || !values.IsList(op.output)) return;
+  const auto parts = values.Elements(op.output);
+  if (parts.empty()) return;
+  hints->reads_stamps = hints->reads_stamps || FieldOf(values, parts[0], "sts") != kNoValue;
+  if (parts.size() != 2 || op.input == kNull || parts[0] != op.input) return;
+  // The subkeys of 7 are named "7_0", "7_1" and so on.
+  const auto is_subkey = [&](ValueId part) {
+    return part == kNull || WordOf(values, part).starts_with(values.ToText(op.input) + "_");
+  };
+  if (values.IsList(parts[1]) && std::ranges::all_of(values.Elements(parts[1]), is_subkey)) {
+    hints->reads_subkeys = hints->reads_subkeys || !values.Elements(parts[1]).empty();
   }
 }
 
@@ -46,7 +70,13 @@ Hints HintsOf(const History& history) {
       hints.adds_again = hints.adds_again || (op.input == last_add && values.IsInt(op.input));
       last_add = op.input;
     }
-    if (op.function == kTxn && !hints.appends) LookIntoTransaction(values, op.input, &hints);
+    if (!hints.appends && IsTransaction(values, op)) {
+      LookIntoTransaction(values, op.input, &hints);
+      const bool many = op.function == kWrite && values.IsList(op.input) &&
+                        values.Elements(op.input).size() > 1;
+      hints.writes_many = hints.writes_many || many;
+    }
+    if (op.outcome == Outcome::kOk && op.output != kNoValue) LookIntoAnswer(values, op, &hints);
     if (op.function == kRead && values.IsList(op.input) && !values.Elements(op.input).empty()) {
       hints.reads_many = hints.reads_many || LooksLikeTransaction(values, op.input);
     }
@@ -60,13 +90,18 @@ Hints HintsOf(const History& history) {
 }
 
 const char* Guess(const Hints& hints) {
-  if (hints.seen[kTxn]) return hints.writes && !hints.appends ? "rw-register" : "append";
+  if (hints.appends) return "append";
+  if (hints.seen[kTxn] && hints.writes) return "rw-register";
+  if (hints.writes_many) return "multi-register";
+  if (hints.seen[kTxn]) return "append";
   if (hints.reads_many) return "long-fork";
   if (hints.seen[kTransfer]) return "bank";
   if (hints.seen[kAppend]) return hints.seen[kRead] ? "list" : "kv-append";
   if (hints.seen[kDrain]) return "total-queue";
   if (hints.Any({kEnqueue, kDequeue})) return "queue";
-  if (hints.Any({kAcquire, kRelease})) return "mutex";
+  if (hints.Any({kAcquire, kRelease})) return hints.names_tokens ? "fenced-mutex" : "mutex";
+  if (hints.reads_subkeys && hints.seen[kWrite]) return "sequential";
+  if (hints.reads_stamps && hints.seen[kAdd]) return "monotonic";
   if (hints.Any({kWrite, kCas, kPut})) return "linearizable";
   if (hints.reads_number && hints.seen[kAdd]) return "counter";
   if (hints.seen[kAdd]) return hints.adds_again && !hints.reads_list ? "counter" : "set";
@@ -79,6 +114,7 @@ constexpr std::pair<const char*, const char*> kTellingFunctions[] = {{"scan", "m
                                                                      {"broadcast", "eventual-set"},
                                                                      {"send", "log"},
                                                                      {"poll", "log"},
+                                                                     {"read-init", "causal"},
                                                                      {"generate", "unique-ids"}};
 
 /// The names of a history's functions also have those of the nemesis, which do not count.
@@ -110,7 +146,8 @@ bool LooksIndependent(const History& history) {
     if (answered && !IsPair(values, op.output)) return false;
     const auto pair = values.Elements(op.input);
     const bool read = op.function == kRead || op.function == kGet;
-    reads_key = reads_key || (read && !values.IsList(pair[0]) && pair[1] == kNull);
+    const bool asks = (read && pair[1] == kNull) || HasMicroOperations(values, pair[1]);
+    reads_key = reads_key || (asks && !values.IsList(pair[0]));
   }
   return reads_key;
 }

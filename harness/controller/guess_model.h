@@ -12,7 +12,7 @@ namespace cleave {
 std::string GuessModel(const History& history);
 
 /// Whether every value is a pair [key value], as jepsen.independent writes it. A read that asks for
-/// [key null] shows it, because reads of one object ask for nothing.
+/// [key null] shows it, because reads of one object ask for nothing. So does [key transaction].
 bool LooksIndependent(const History& history);
 
 }  // namespace cleave

@@ -13,6 +13,7 @@
 #include "checkers/promise.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
+#include "harness/controller/doubt_guess.h"
 #include "harness/controller/guess_model.h"
 #include "harness/controller/judge_recovery.h"
 #include "harness/controller/judge_run.h"
@@ -217,6 +218,11 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
 
 Judgement Judge(const RecordedRun& run, const Judges& judges) {
   Judgement judgement = Judge(run.history, judges);
+  const bool guessed = !run.test || FindWorkload(run.test->options.workload) == nullptr;
+  if (guessed && judgement.results.size() == 1) {
+    DoubtIfWronglyGuessed(run.history, judges.options, &judgement.results[0]);
+    judgement.verdict = judgement.results[0].verdict;
+  }
   if (run.test) AddEnd({run.test->error, run.test->interrupted, run.test->recovery}, &judgement);
   if (run.test) AddRunChecks(run.history, &judgement);
   AddUnmodelled(run.directory, &judgement);
