@@ -25,23 +25,34 @@ bool IsAtOrBelow(const std::string& path, std::string_view folder) {
   return (path + "/").starts_with(std::string(folder) + "/");
 }
 
-/// Adds what the engine knows to what the agent has seen. A folder of the host outlives the
-/// container, even if it is in memory there.
-void AddMountsOfEngine(Json& container, Json* fleeting) {
-  for (const auto& tmpfs : container["HostConfig"]["Tmpfs"].items()) {
-    fleeting->push_back({{"path", tmpfs.key()}});
+/// A folder of the host outlives the container, even if it is in memory there. Podman's overlay
+/// over such a folder does not.
+bool IsFolderOfHost(Json& container, const std::string& path) {
+  Json nearest = Json::object();
+  for (const Json& mount : container["Mounts"]) {
+    const std::string place = mount.value("Destination", "?");
+    if (IsAtOrBelow(path, place) && place > nearest.value("Destination", "")) nearest = mount;
   }
-  for (Json& mount : container["Mounts"]) {
-    const bool overlay = DumpJson(mount["Options"]).find("upperdir=") != std::string::npos;
-    if (mount["Type"] == "tmpfs") fleeting->push_back({{"path", mount["Destination"]}});
-    if (mount["Type"] != "bind" || overlay) continue;
-    for (Json& seen : *fleeting) {
-      if (IsAtOrBelow(seen.value("path", ""), mount.value("Destination", "?")) &&
-          !container["HostConfig"]["Tmpfs"].contains(seen.value("path", ""))) {
-        seen["lasts"] = true;
-      }
+  return nearest["Type"] == "bind" &&
+         DumpJson(nearest["Options"]).find("upperdir=") == std::string::npos;
+}
+
+/// What the agent has seen, corrected by what the engine knows.
+Json WithMountsOfEngine(Json& container, const Json& seen) {
+  Json fleeting = Json::array();
+  for (const Json& mount : seen) {
+    const std::string path = mount.value("path", "");
+    if (container["HostConfig"]["Tmpfs"].contains(path) || !IsFolderOfHost(container, path)) {
+      fleeting.push_back(mount);
     }
   }
+  for (const auto& tmpfs : container["HostConfig"]["Tmpfs"].items()) {
+    fleeting.push_back({{"path", tmpfs.key()}});
+  }
+  for (Json& mount : container["Mounts"]) {
+    if (mount["Type"] == "tmpfs") fleeting.push_back({{"path", mount["Destination"]}});
+  }
+  return fleeting;
 }
 
 std::string WhyDataWouldVanish(const Json& running, const Json& fleeting, bool container) {
@@ -49,7 +60,7 @@ std::string WhyDataWouldVanish(const Json& running, const Json& fleeting, bool c
   for (const Json& mount : fleeting) {
     const std::string path = mount.value("path", ""), data = mount.value("data", "");
     const auto holds = [&](std::string_view folder) { return IsAtOrBelow(path, folder); };
-    if (mount.contains("lasts") || std::ranges::any_of(disposable, holds)) continue;
+    if (std::ranges::any_of(disposable, holds)) continue;
     if (data.empty() && (!container || std::ranges::any_of(kScratchFolders, holds))) continue;
     return "its end would erase " + path + ", which is a tmpfs or otherwise temporary" +
            (data.empty() ? "" : " and holds " + data) + ". Keep the data on a " +
@@ -69,7 +80,7 @@ bool GetsAnotherAddress(Json& container, const std::string& address) {
 
 }  // namespace
 
-std::string WhyNoRestart(const Machine& machine, Json container, Json fleeting) {
+std::string WhyNoRestart(const Machine& machine, Json container, const Json& fleeting) {
   if (container.is_null()) return WhyDataWouldVanish(machine.running, fleeting, false);
   if (container["HostConfig"]["AutoRemove"] == true) {
     return "it was made with --rm, so its end would delete it and its data";
@@ -78,8 +89,8 @@ std::string WhyNoRestart(const Machine& machine, Json container, Json fleeting) 
     if (!container["Config"]["Labels"].contains(label)) continue;
     return std::string(manager) + " would replace it with a new container, which may lack its data";
   }
-  AddMountsOfEngine(container, &fleeting);
-  std::string why = WhyDataWouldVanish(machine.running, fleeting, true);
+  std::string why =
+      WhyDataWouldVanish(machine.running, WithMountsOfEngine(container, fleeting), true);
   if (!why.empty() || !GetsAnotherAddress(container, machine.address)) return why;
   return "it would start again with another address: fix one with --ip or ipv4_address";
 }

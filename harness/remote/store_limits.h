@@ -10,6 +10,6 @@ asio::awaitable<void> FindStoreLimits(AgentLink& link);
 
 /// Why the store must not be ended; "" if it may. `container`: as `inspect` has it, or null if no
 /// container ends with the store. `fleeting`: see FleetingMounts.
-std::string WhyNoRestart(const Machine& machine, Json container, Json fleeting);
+std::string WhyNoRestart(const Machine& machine, Json container, const Json& fleeting);
 
 }  // namespace cleave

@@ -22,7 +22,7 @@ TEST(StoreLimits, NoContainerEndsWhoseDataWouldVanish) {
       {R"({"Mounts": [{"Type": "volume", "Destination": "/db"}]})", R"([{"path": "/db"}])", "/db"},
       {R"({"Mounts": [{"Type": "bind", "Destination": "/db"}]})", R"([{"path": "/db"}])", ""},
       {R"({"Mounts": [{"Type": "bind", "Destination": "/db"},
-                      {"Type": "tmpfs", "Destination": "/db/wal"}]})",
+                      {"Type": "volume", "Destination": "/db/wal"}]})",
        R"([{"path": "/db/wal"}])", "erase /db/wal"},
       {R"({"HostConfig": {"Tmpfs": {"/tmp": "", "/run/db": ""}}})", R"([{"path": "/tmp"}])", ""},
       {"{}", R"([{"path": "/dev/shm", "data": "/dev/shm/db"}])", "holds /dev/shm/db"},

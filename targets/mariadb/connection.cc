@@ -205,7 +205,9 @@ asio::awaitable<SqlResult> MariadbConnection::Run(std::string sql,
 
 StoreError MariadbConnection::Error() {
   const int number = static_cast<int>(mysql_errno(connection_));
-  const std::string text = mysql_error(connection_);
+  std::string text = mysql_error(connection_);
+  // The words of version 3.4 do not say what has the name.
+  if (text.ends_with("Hostname verification failed")) text += ": the certificate has another name";
   alive_ = alive_ && !MariadbDisconnects(number);
   const bool refused = text.find("(" + std::to_string(ECONNREFUSED) + ")") != std::string::npos;
   const bool unconnected = number >= CR_MIN_ERROR && refused;

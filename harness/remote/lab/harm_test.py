@@ -88,6 +88,7 @@ class ContainersWithData(lab_test.Lab):
     def run_etcd(self, options: str, data: str) -> None:
         sh("podman rm -f -t 0 one")
         said = sh(f"podman run -d --name one --network lab --ip 10.76.0.30 {options} "
+                  "--mac-address 02:00:00:00:00:30 "
                   f"localhost/etcd {ETCD} --data-dir {data}")
         self.assertTrue(wait_for(lambda: "true" in sh(
             "busybox wget -Y off -qO- http://10.76.0.30:2379/health"), 30), said)
