@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
+#include "harness/run/answers.h"
 #include "harness/run/nodes.h"
+#include "targets/running/time_limits.h"
 #include "targets/store_socket.h"
 
 namespace cleave {
@@ -13,41 +15,26 @@ using std::chrono::steady_clock;
 
 constexpr std::chrono::seconds kRetryTime{8};
 constexpr std::chrono::minutes kFurnishTime{2};  // the workload "rows" begins with 20 MB
-
-/// Cancels `work` after `limit`, and then throws the StoreError "timeout".
-asio::awaitable<void> FinishWithin(std::chrono::nanoseconds limit, asio::awaitable<void> work) {
-  const auto executor = co_await asio::this_coro::executor;
-  const auto signal = std::make_shared<asio::cancellation_signal>();
-  asio::steady_timer timer(executor, limit);
-  timer.async_wait([weak = std::weak_ptr(signal)](boost::system::error_code error) {
-    const auto waiting = weak.lock();
-    if (!error && waiting) waiting->emit(asio::cancellation_type::terminal);
-  });
-  try {
-    auto token = asio::bind_cancellation_slot(signal->slot(), asio::use_awaitable);
-    co_await asio::co_spawn(executor, std::move(work), token);
-  } catch (const boost::system::system_error& error) {
-    if (error.code() != asio::error::operation_aborted) throw;
-    const auto seconds = std::chrono::ceil<std::chrono::seconds>(limit).count();
-    throw StoreError("timeout", "no answer within " + std::to_string(seconds) + " s");
-  }
-}
-
-template <class T>
-asio::awaitable<void> KeepResult(asio::awaitable<T> work, T* result) {
-  *result = co_await std::move(work);
-}
-
-/// Somebody else's server must not be flooded with logins.
-asio::awaitable<void> SpareTheStore() {
-  const auto executor = co_await asio::this_coro::executor;
-  asio::steady_timer timer(executor, std::chrono::milliseconds(100));
-  co_await timer.async_wait(asio::use_awaitable);
-}
+/// A load balancer may hand out the primary and its replicas in turn.
+constexpr size_t kTriesOfOneAddress = 12;
 
 std::runtime_error CannotConnect(const StoreUrl& url, const std::string& why) {
   return std::runtime_error("cannot connect to " + url.PublicText() + ": " + why);
 }
+
+/// Sends the operations that only read to another client.
+class ReadsElsewhere : public Client {
+ public:
+  ReadsElsewhere(std::unique_ptr<Client> writer, std::unique_ptr<Client> reader)
+      : writer_(std::move(writer)), reader_(std::move(reader)) {}
+
+  asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
+    return (IsRead(invocation.f, invocation.value) ? reader_ : writer_)->Invoke(invocation);
+  }
+
+ private:
+  const std::unique_ptr<Client> writer_, reader_;
+};
 
 }  // namespace
 
@@ -62,12 +49,14 @@ bool RunningStore::HasOneUrlForAll() const {
 }
 
 void RunningStore::ReadUrls() {
-  for (size_t i = 0; i < cluster_->nodes().size(); ++i) {
+  const size_t servers = cluster_ != nullptr ? cluster_->nodes().size() : options_.urls.size();
+  for (size_t i = 0; i < servers; ++i) {
     StoreUrl& url = urls_.emplace_back();
     if (!options_.urls.empty()) url = ParseStoreUrls(options_.urls.at(i)).front();
-    if (url.host.empty()) url.host = cluster_->nodes()[i]->address();
+    if (url.host.empty() && cluster_ != nullptr) url.host = cluster_->nodes()[i]->address();
     if (url.password.empty()) url.password = url.Parameter("password", "CLEAVE_PASSWORD");
     try {
+      TakeOwnParameters(url);
       Configure(url);
     } catch (const std::runtime_error& error) {
       throw CannotConnect(url, error.what());
@@ -75,6 +64,31 @@ void RunningStore::ReadUrls() {
     AddSecretsOfUrl(url);
     primaries_.push_back(i);
   }
+  replicas_ = primaries_;
+}
+
+void RunningStore::TakeOwnParameters(StoreUrl& url) {
+  for (const std::string& name : OwnParameters()) {
+    const auto given = url.parameters.extract(name);
+    if (given && !own_parameters_.emplace(name, given.mapped()).second &&
+        own_parameters_[name] != given.mapped()) {
+      throw std::runtime_error("another URL has another ?" + name + "=");
+    }
+  }
+  findings_ = StoreFindings(OwnParameter("allow"));
+  const std::string reads = OwnParameter("reads");
+  if (reads.empty() || reads == "primary" || reads == "replica") return;
+  throw std::runtime_error("?reads= must be primary or replica");
+}
+
+std::string RunningStore::OwnParameter(const std::string& name) const {
+  const auto given = own_parameters_.find(name);
+  return given == own_parameters_.end() ? "" : given->second;
+}
+
+std::string RunningStore::Explained(const StoreError& error) const {
+  const bool full = error.symbol == "too-many-connections" || error.symbol == "too-many-clients";
+  return error.what() + (full ? "; a lower --concurrency leaves more free" : AdviceFor(error));
 }
 
 asio::awaitable<void> RunningStore::Prepare(Cluster& cluster) {
@@ -85,6 +99,12 @@ asio::awaitable<void> RunningStore::Prepare(Cluster& cluster) {
   const Work reach = [this](Node& node) { return Reach(IndexOf(node)); };
   const Work await = [this](Node& node) { return AwaitScope(IndexOf(node)); };
   co_await ForEachNode(cluster, reach);
+  co_await InspectAll();
+  if (!options_.looked) {
+    for (const std::string& action : findings_.noticed()) {
+      warnings_.push_back("the question could not say that Cleave would " + action);
+    }
+  }
   co_await MakeScope();
   co_await ForEachNode(cluster, await);
   prepared_ = true;
@@ -100,6 +120,8 @@ asio::awaitable<void> RunningStore::Reach(size_t server) {
       co_await FinishWithin(kRetryTime, KeepResult(LookUpHost(host), &addresses));
     }
     co_await FinishWithin(patience_, Greet(server));
+  } catch (const StoreRefused& refusal) {
+    throw StoreRefused("cannot test " + urls_[server].PublicText() + ": " + refusal.what());
   } catch (const std::exception& error) {
     throw CannotConnect(urls_[server], error.what());
   }
@@ -114,7 +136,7 @@ asio::awaitable<void> RunningStore::MakeScope() {
     co_await FinishWithin(kFurnishTime, Furnish());
   } catch (const StoreError& error) {
     claimed_ = claimed_ || !error.definite;
-    throw std::runtime_error("cannot create " + ScopeWords() + ": " + error.what());
+    throw std::runtime_error("cannot create " + ScopeWords() + ": " + Explained(error));
   }
 }
 
@@ -128,7 +150,7 @@ asio::awaitable<void> RunningStore::AwaitScope(size_t server) {
       if (sees) co_return;
       why = "it does not show what was written to another node; all must belong to one store";
     } catch (const StoreError& error) {
-      why = error.what();
+      why = Explained(error);
     }
     co_await SpareTheStore();
   }
@@ -147,6 +169,8 @@ asio::awaitable<bool> RunningStore::Ready(Node& node) {
     co_await FinishWithin(probe_time_, KeepResult(SeesScope(server), &sees));
     not_ready_[server].clear();
     co_return true;
+  } catch (const StoreError& error) {
+    not_ready_[server] = Explained(error);
   } catch (const std::exception& error) {
     not_ready_[server] = error.what();
   }
@@ -177,25 +201,49 @@ asio::awaitable<std::optional<std::string>> RunningStore::Leader() {
   co_return cluster_->nodes()[highest - terms->begin()]->name();
 }
 
-asio::awaitable<void> RunningStore::FindPrimary(
-    size_t own, std::function<asio::awaitable<bool>(size_t)> is_primary) {
-  std::string symbol = "no-primary", text = "every server is a replica or read-only";
-  for (size_t first = primaries_[own], i = 0; i < urls_.size(); ++i) {
+asio::awaitable<void> RunningStore::FindPrimary(size_t own, Fits is_primary) {
+  return FindServer(&primaries_[own], std::move(is_primary),
+                    StoreError("no-primary", "every server is a replica or read-only", true));
+}
+
+asio::awaitable<void> RunningStore::FindReplica(size_t own, Fits is_replica) {
+  return FindServer(&replicas_[own], std::move(is_replica),
+                    StoreError("no-replica", "?reads=replica needs the URL of a replica", true));
+}
+
+asio::awaitable<void> RunningStore::FindServer(size_t* last, Fits fits, StoreError none) {
+  const bool one_address = std::ranges::all_of(
+      urls_, [this](const StoreUrl& url) { return url.Server() == urls_[0].Server(); });
+  size_t tries = one_address ? kTriesOfOneAddress : urls_.size();
+  for (size_t first = *last, i = 0; i < tries; ++i) {
     const size_t server = (first + i) % urls_.size();
     try {
-      const bool found = co_await is_primary(server);
+      const bool found = co_await fits(server);
       if (!found) continue;
-      primaries_[own] = server;
+      *last = server;
       co_return;
     } catch (const StoreError& error) {
-      symbol = error.symbol;
-      text = error.what();
+      none = StoreError(error.symbol, error.what(), true);
+      tries = urls_.size();
     } catch (const boost::system::system_error&) {
-      primaries_[own] = server + 1;  // A silent server must not use up the next deadline, too.
+      *last = server + 1;  // A silent server must not use up the next deadline, too.
       throw;
     }
   }
-  throw StoreError(symbol, text, true);
+  throw none;
+}
+
+std::unique_ptr<Client> RunningStore::WithReadsOnReplica(
+    std::unique_ptr<Client> client, const std::function<std::unique_ptr<Client>()>& reader) const {
+  // Final reads go to the primary, because a replica that lags has not lost anything.
+  if (!ReadsOnReplica() || main_phase_ended_) return client;
+  return std::make_unique<ReadsElsewhere>(std::move(client), reader());
+}
+
+bool RunningStore::AfterClients() {
+  main_phase_ended_ = true;
+  // These clients hold a lock or a position, which their workload expects them to keep.
+  return options_.interface != "lock" && options_.interface != "log";
 }
 
 asio::awaitable<void> RunningStore::CleanUp() {
@@ -210,6 +258,9 @@ asio::awaitable<void> RunningStore::CleanUp() {
       if (done) co_return;
       end = steady_clock::now() + kRetryTime;
       continue;
+    } catch (const StoreError& error) {
+      why = Explained(error);
+      ++failures;
     } catch (const std::exception& error) {
       why = error.what();
       ++failures;
@@ -217,7 +268,32 @@ asio::awaitable<void> RunningStore::CleanUp() {
     co_await SpareTheStore();
   }
   throw std::runtime_error("please remove " + ScopeWords() + " from " + urls_[0].PublicText() +
-                           ", because Cleave could not: " + why);
+                           ", because Cleave could not: " + why + HealAdvice());
+}
+
+std::string RunningStore::HealAdvice() const {
+  return prepared_ && ListsLeftovers() ? "\n  `cleave heal --connect URL` removes it later" : "";
+}
+
+asio::awaitable<std::vector<Leftover>> RunningStore::FindLeftovers() {
+  co_await ReachAll();
+  std::vector<Leftover> found;
+  try {
+    for (bool done = false; !done;) {
+      co_await FinishWithin(patience_, KeepResult(ListLeftovers(&found), &done));
+    }
+  } catch (const StoreError& error) {
+    throw std::runtime_error("cannot look at " + urls_[0].PublicText() + ": " + Explained(error));
+  }
+  std::ranges::sort(found, {}, &Leftover::scope);
+  co_return found;
+}
+
+asio::awaitable<void> RunningStore::RemoveLeftover(Leftover leftover) {
+  ReadUrls();
+  Adopt(leftover);
+  claimed_ = true;
+  co_await CleanUp();
 }
 
 }  // namespace cleave

@@ -4,11 +4,16 @@
 
 #include <chrono>
 #include <functional>
+#include <map>
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/run/store_url.h"
 #include "harness/run/target.h"
+#include "targets/running/findings.h"
+#include "targets/running/leftover.h"
 
 namespace cleave {
 
@@ -18,24 +23,62 @@ class RunningStore : public Target {
   explicit RunningStore(TargetOptions options) : options_(std::move(options)) {}
 
   std::string Version() const override { return version_; }
-  /// Logs in to every server, makes the run's scope, and waits until every server shows it.
+  std::vector<std::string> Warnings() const override { return warnings_; }
+  /// Looks at the store, makes the run's scope, and waits until every server shows it.
   asio::awaitable<void> Prepare(Cluster& cluster) override;
   asio::awaitable<void> Start(Node& node) override;
   asio::awaitable<bool> Ready(Node& node) override;
   std::string WhyNotReady(const Node& node) const override { return not_ready_[IndexOf(node)]; }
   asio::awaitable<std::optional<std::string>> Leader() override;
+  asio::awaitable<void> BeforeClients(RunNotes notes) override;
+  bool AfterClients() override;
   asio::awaitable<void> CleanUp() override;
 
+  // These take the place of a run, and need TargetOptions::urls. Call one of them, once.
+
+  /// Writes nothing. Returns what a user should know before agreeing, as actions of Cleave. Throws
+  /// StoreRefused if a run would do harm.
+  asio::awaitable<std::vector<std::string>> Look();
+  /// Everything in the store that has the name of a run, alive or dead. Needs ListsLeftovers.
+  asio::awaitable<std::vector<Leftover>> FindLeftovers();
+  /// TargetOptions::scope must be that of the leftover. Throws like CleanUp.
+  asio::awaitable<void> RemoveLeftover(Leftover leftover);
+
+  virtual bool ListsLeftovers() const { return true; }
+  /// Where FindLeftovers has looked: "keys that begin with /scratch/cleave_".
+  virtual std::string SearchedWords() const { return ""; }
+
  protected:
+  using Fits = std::function<asio::awaitable<bool>(size_t server)>;
+
+  /// The parameters of URLs that are meant for Cleave. Configure does not get them.
+  virtual std::vector<std::string> OwnParameters() const { return {}; }
+  /// What a user can do about an error, beginning with a separator; or "".
+  virtual std::string AdviceFor(const StoreError&) const { return ""; }
+  /// Makes Remove work on the data of another run.
+  virtual void Adopt(const Leftover&) {}
+
   // The coroutines throw with the reason. They are cancelled if they take too long.
 
   /// Completes the URL of the next server, and reads the files and variables that its login needs.
   virtual void Configure(StoreUrl& url) = 0;
   /// Logs in for the first time, and checks that the server can be tested. Writes nothing.
   virtual asio::awaitable<void> Greet(size_t server) = 0;
+  /// Adds to findings_ what a run would disturb through the clients of this server. Writes nothing.
+  virtual asio::awaitable<void> Inspect(size_t /*server*/) { co_return; }
+  /// Of the server that these clients write to; nullopt if it has no limit, or does not tell it.
+  virtual asio::awaitable<std::optional<DataRoom>> RoomOf(size_t /*server*/) {
+    co_return std::nullopt;
+  }
+  /// A client's connection that has been served once; nullptr if the store has no limit on them.
+  virtual asio::awaitable<std::shared_ptr<void>> HoldConnection(size_t /*server*/) {
+    co_return nullptr;
+  }
+  /// Adds some of the leftovers. Returns true once it has found all.
+  virtual asio::awaitable<bool> ListLeftovers(std::vector<Leftover>* /*found*/) { co_return true; }
   /// The run's first write. After a definite StoreError nothing is removed.
   virtual asio::awaitable<void> Claim() = 0;
-  /// Makes the tables, if there are any.
+  /// Stores the OwnerRecord, and makes the tables, if there are any.
   virtual asio::awaitable<void> Furnish() { co_return; }
   /// Whether the server shows what Claim and Furnish wrote. Throws if it does not serve.
   virtual asio::awaitable<bool> SeesScope(size_t server) = 0;
@@ -48,8 +91,16 @@ class RunningStore : public Target {
 
   /// Calls `is_primary` for one server after the other until it returns true. It begins with the
   /// server that last worked for the clients of `own`. Throws a definite StoreError.
-  asio::awaitable<void> FindPrimary(size_t own,
-                                    std::function<asio::awaitable<bool>(size_t)> is_primary);
+  asio::awaitable<void> FindPrimary(size_t own, Fits is_primary);
+  asio::awaitable<void> FindReplica(size_t own, Fits is_replica);
+  bool ReadsOnReplica() const { return OwnParameter("reads") == "replica"; }
+  /// If ReadsOnReplica, a client of `reader` gets the operations that only read.
+  std::unique_ptr<Client> WithReadsOnReplica(
+      std::unique_ptr<Client> client, const std::function<std::unique_ptr<Client>()>& reader) const;
+  /// Throws StoreRefused if the run's clients would not fit.
+  void RequireConnections(const ConnectionRoom& room);
+  /// The value of one of OwnParameters, or "".
+  std::string OwnParameter(const std::string& name) const;
   size_t IndexOf(const Node& node) const;
   /// As behind a load balancer. No answer then tells which node has given it.
   bool HasOneUrlForAll() const;
@@ -58,16 +109,35 @@ class RunningStore : public Target {
   Cluster* cluster_ = nullptr;
   std::vector<StoreUrl> urls_;
   std::string version_;
+  StoreFindings findings_;
   std::chrono::seconds patience_{8};  // for each step of Prepare and CleanUp
 
  private:
   void ReadUrls();
+  void TakeOwnParameters(StoreUrl& url);
+  std::string Explained(const StoreError& error) const;
+  std::string HealAdvice() const;
+  asio::awaitable<void> FindServer(size_t* last, Fits fits, StoreError none);
   asio::awaitable<void> Reach(size_t server);
   asio::awaitable<void> MakeScope();
   asio::awaitable<void> AwaitScope(size_t server);
   asio::awaitable<void> AskForTerm(size_t server, std::shared_ptr<std::vector<int64_t>> terms);
 
-  std::vector<size_t> primaries_;  // for each node: the server that its clients try first
+  // See running/look.cc.
+  asio::awaitable<void> ReachAll();
+  asio::awaitable<void> InspectAll();
+  size_t ServersWithClients() const;
+  int64_t ConnectionsNeeded() const;
+  std::string LackOfConnections(int64_t free, const std::string& why) const;
+  asio::awaitable<void> TryConnections(size_t server);
+  asio::awaitable<void> RequireRoom(size_t server);
+  asio::awaitable<void> WatchRoom(size_t server, RunNotes notes);
+
+  std::map<std::string, std::string> own_parameters_;
+  std::vector<size_t> primaries_, replicas_;  // for each node: the server that is tried first
+  std::vector<size_t> with_limit_;            // the servers whose room is watched
+  std::vector<std::string> warnings_;
+  bool limit_is_known_ = false, main_phase_ended_ = false;
   std::vector<std::string> not_ready_;
   std::chrono::nanoseconds probe_time_ = std::chrono::milliseconds(900);
   bool claimed_ = false, prepared_ = false;

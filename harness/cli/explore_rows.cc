@@ -91,7 +91,8 @@ void AddSearches(const SuiteArguments& arguments, Suite* suite) {
       widest.options.rate *= arguments.jobs;
     }
     widest.options.scope = "cleave_DATE_ID";  // Each run has another one.
-    if (const auto actions = ActionsOf(widest); !arguments.list && !actions.empty()) {
+    const auto actions = arguments.list ? std::vector<std::string>() : ActionsOf(widest);
+    if (!actions.empty()) {
       RequireConsent(actions, arguments.yes || options.yes);
       test.agreed = true;
     }

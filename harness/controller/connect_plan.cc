@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <iomanip>
+#include <map>
 #include <sstream>
 
 #include "harness/base/scoped_fd.h"
@@ -12,11 +13,14 @@
 #include "harness/history/requested_fault.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/run_directory.h"
+#include "harness/run/run_until_done.h"
 #include "harness/run/secrets.h"
 #include "harness/run/store_url.h"
 #include "nemesis/registry.h"
 #include "targets/dialects.h"
 #include "targets/registry.h"
+#include "targets/running/time_limits.h"
+#include "targets/running_store.h"
 #include "targets/user/placeholders.h"
 
 namespace cleave {
@@ -101,6 +105,28 @@ std::string ServersOf(const TestOptions& options) {
   return Join(servers);
 }
 
+/// Without a host, a URL stands for the address of a machine, which only its agent may know.
+bool CanLookBeforeRun(const TestOptions& options) {
+  if (!options.running || options.connect.empty()) return false;
+  return OnlyConnects(options) ||
+         std::ranges::none_of(ParseStoreUrls(options.connect),
+                              [](const StoreUrl& url) { return url.host.empty(); });
+}
+
+/// The values for ConnectInfo::writes.
+Placeholders PlaceOfData(const TargetOptions& options) {
+  std::string prefix, schema;
+  for (const std::string& text : options.urls) {
+    const StoreUrl url = ParseStoreUrls(text).front();
+    if (&text == &options.urls.front()) prefix = url.Parameter("prefix");
+    if (schema.empty()) schema = url.Parameter("schema");
+  }
+  return {{"scope", options.scope},
+          {"prefix", prefix},
+          {"schema", schema.empty() ? "(if permitted, in a new schema " + options.scope + ")"
+                                    : "in the schema " + schema}};
+}
+
 }  // namespace
 
 void PlanRunningStore(Plan* plan) {
@@ -137,6 +163,9 @@ TargetOptions RunningTargetOptions(const Plan& plan) {
   options.seed = plan.options.seed;
   options.interface = WorkloadOf(plan).interface;
   options.scope = plan.options.scope;
+  options.clients = plan.options.concurrency;
+  options.time_limit = plan.options.time_limit;
+  options.looked = CanLookBeforeRun(plan.options);
   if (plan.options.connect.empty()) return options;
   for (const StoreUrl& url : ParseStoreUrls(plan.options.connect)) {
     options.urls.push_back((plan.target->connect.schemes.empty() ? url : InOwnDialect(url)).Text());
@@ -155,10 +184,46 @@ std::vector<std::string> ConnectActions(const Plan& plan) {
   if (options.time_limit == 0) load << options.ops << " operations";
   if (options.rate > 0) load << ", at up to " << options.rate << " operations a second";
   if (options.rate == 0) load << ", as fast as the store answers";
-  const Placeholders scope = {{"scope", options.scope}};
-  std::vector<std::string> actions = {load.str(), Fill(plan.target->connect.writes, scope)};
+  const Placeholders place = PlaceOfData(RunningTargetOptions(plan));
+  std::vector<std::string> actions = {load.str(), Fill(plan.target->connect.writes, place)};
   if (OnlyConnects(options) && options.nemesis.empty()) actions.emplace_back("inject no faults");
   return actions;
+}
+
+std::vector<std::string> LookAtStore(const Plan& plan) {
+  if (!CanLookBeforeRun(plan.options)) return {};
+  TargetOptions options = RunningTargetOptions(plan);
+  options.looked = false;
+  asio::io_context io;
+  const std::unique_ptr<Target> target = plan.target->connect.make(options);
+  auto* const store = dynamic_cast<RunningStore*>(target.get());
+  std::vector<std::string> noticed;
+  try {
+    if (store != nullptr) RunUntilDone(io, KeepResult(store->Look(), &noticed));
+  } catch (const StoreRefused& refusal) {
+    throw StoreRefused(Redact(refusal.what()));
+  } catch (const std::runtime_error& error) {
+    // Without a way to agree, the command only says what it would do. And the agents of a cluster
+    // first heal what a killed run has done to the store.
+    const bool may_run = plan.options.yes || isatty(STDIN_FILENO) != 0;
+    if (may_run && OnlyConnects(plan.options)) throw std::runtime_error(Redact(error.what()));
+    return {"look at the store first, which has just failed: " + Redact(error.what())};
+  }
+  return noticed;
+}
+
+std::vector<std::string> ForeseenInStore(const Plan& plan) {
+  static std::map<std::string, std::vector<std::string>> foreseen;  // A suite has many like rows.
+  const TestOptions& options = plan.options;
+  if (!CanLookBeforeRun(options)) return {};
+  const auto [known, is_new] = foreseen.try_emplace(
+      plan.target->name + " " + std::to_string(options.concurrency) + " " + options.connect);
+  try {
+    if (is_new) known->second = LookAtStore(plan);
+  } catch (const std::runtime_error& error) {
+    known->second = {std::string("refuse each run while this holds: ") + error.what()};
+  }
+  return known->second;
 }
 
 }  // namespace cleave

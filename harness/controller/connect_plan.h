@@ -21,6 +21,14 @@ void PlanRunningStore(Plan* plan);
 TargetOptions RunningTargetOptions(const Plan& plan);
 
 /// What the run does to a running store, for RequireConsent. Empty if Cleave starts the store.
+/// In ConnectInfo::writes it fills {scope}, the URL's {prefix}, and {schema} with words for the
+/// place of tables.
 std::vector<std::string> ConnectActions(const Plan& plan);
+
+/// Inspects the store, without writing. Returns further actions for RequireConsent. Throws if the
+/// run would do harm, or if the store cannot be reached.
+std::vector<std::string> LookAtStore(const Plan& plan);
+/// The same for a question about many runs, each of which looks again. A refusal is an action.
+std::vector<std::string> ForeseenInStore(const Plan& plan);
 
 }  // namespace cleave

@@ -233,14 +233,19 @@ int RunInside(Plan plan) {
   return JudgeAndReport(directory.path(), outcome, plan.brief);
 }
 
-}  // namespace
-
-std::vector<std::string> ActionsOf(const Plan& plan) {
+std::vector<std::string> ActionsWith(const Plan& plan, const std::vector<std::string>& noticed) {
   std::vector<std::string> actions = ClusterActions(plan);
   for (const std::string& action : ConnectActions(plan)) actions.push_back(action);
   if (actions.empty()) return actions;  // a local run
   for (const std::string& action : ControllerActions(plan.options)) actions.push_back(action);
+  actions.insert(actions.end(), noticed.begin(), noticed.end());
   return actions;
+}
+
+}  // namespace
+
+std::vector<std::string> ActionsOf(const Plan& plan) {
+  return ActionsWith(plan, ForeseenInStore(plan));
 }
 
 PlanOutcome RunPlan(const Plan& planned) {
@@ -257,7 +262,7 @@ PlanOutcome RunPlan(const Plan& planned) {
     for (const std::string& note : plan.options.warnings)
       std::cerr << "cleave: note: " << note << "\n";
   }
-  if (!local) RequireConsent(ActionsOf(plan), plan.options.yes);
+  if (!local) RequireConsent(ActionsWith(plan, LookAtStore(plan)), plan.options.yes);
   const auto run = [&plan] {
     try {
       return RunInside(plan);

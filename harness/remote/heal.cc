@@ -39,7 +39,7 @@ bool HealMachines(const ClusterFile& file, std::ostream& out) {
       failures.emplace_back(error.what());
     }
     RunUntilDone(io, CloseMachines(visited, &failures));
-    if (done.empty() && failures.empty()) done.emplace_back("nothing was left");
+    if (done.empty() && failures.empty()) done.emplace_back("nothing was left of a fault or agent");
     if (!done.empty()) out << machine.Title() << ": " << Join(done, "; ") << "\n";
     for (const std::string& failure : failures) out << "NOT HEALED: " << failure << "\n";
     out.flush();

@@ -156,6 +156,14 @@ void Runner::Stop() {
   PumpSoon();
 }
 
+void Runner::CloseClients() {
+  for (const auto& worker : workers_) {
+    if (worker->thread == kNemesis || worker->session == nullptr) continue;
+    Abandon(*worker);
+    processes_[worker->thread] += config_.concurrency;
+  }
+}
+
 void Runner::PumpSoon() {
   if (pump_posted_ || !running_) return;
   pump_posted_ = true;

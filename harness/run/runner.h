@@ -63,6 +63,8 @@ class Runner {
   asio::awaitable<void> Run(GeneratorPtr generator);
   /// Ends the current Run. Nothing more is invoked, and clients get at most a second to answer.
   void Stop();
+  /// Closes all clients, between two Runs. Their threads go on with new processes.
+  void CloseClients();
 
   /// Records what neither a client nor a fault did, e.g. that a phase of the test begins.
   void Mark(std::string_view what, Json value);

@@ -44,6 +44,12 @@ struct TargetOptions {
   std::vector<std::string> urls = {};
   /// Only for TargetInfo::connect: the name of the run's own schema or key prefix, of [a-z0-9_].
   std::string scope = {};
+  /// Only for TargetInfo::connect: how many clients work, and for how many nanoseconds (0: no
+  /// limit).
+  int clients = 0;
+  int64_t time_limit = 0;
+  /// Only for TargetInfo::connect: the user has been told what a look at the store has found.
+  bool looked = false;
 
   /// The value of a flag that may not have been given.
   std::string Flag(const std::string& name, const std::string& otherwise) const {
@@ -104,6 +110,9 @@ class Target {
   /// Called once, when all nodes are ready and before the first operation. Throws with the reason
   /// if the test cannot begin.
   virtual asio::awaitable<void> BeforeClients(RunNotes) { co_return; }
+  /// Called when the main phase has ended. Returns whether its clients are to be closed, so that
+  /// probes find free connections. New processes then make the final reads.
+  virtual bool AfterClients() { return false; }
   /// Which of TargetInfo::steps goes on now; "" for none.
   virtual std::string Step() const { return ""; }
   /// The name of the leader, if the target has one and knows it.
@@ -162,7 +171,7 @@ struct ConnectInfo {
   std::function<std::unique_ptr<Target>(const TargetOptions& options)> make = {};
   std::vector<std::string> schemes = {};  // of its URLs, the usual one first; empty: any
   std::vector<std::string> flags = {};    // those of TargetInfo::flags that need no own server
-  std::string writes = {};                // what a run does to the store; {scope} is filled in
+  std::string writes = {};                // what a run does to the store: see ConnectActions
   bool only = false;                      // the target cannot start a store
   /// Why a run with these options is impossible; "" if it is possible. Connects to nothing.
   std::function<std::string(const TargetOptions& options)> why_not = {};

@@ -284,6 +284,7 @@ class Test : public std::enable_shared_from_this<Test> {
 
   asio::awaitable<void> AfterHeal() {
     Phase("recovery");
+    if (setup_.target.AfterClients()) runner_.CloseClients();
     const int64_t asked = setup_.options.recovery_time;
     RecoveryPhase phase{.cluster = setup_.cluster,
                         .target = setup_.target,
@@ -347,6 +348,7 @@ class Test : public std::enable_shared_from_this<Test> {
       return hurry ? node.Kill() : setup_.target.Stop(node, kStopTime);
     };
     if (!setup_.options.running) co_await ForEachNode(setup_.cluster, stop);
+    if (setup_.options.running) runner_.CloseClients();  // The clean-up needs a connection.
     try {
       co_await setup_.target.CleanUp();
     } catch (const std::exception& left) {

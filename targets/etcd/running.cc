@@ -1,6 +1,8 @@
 // A running etcd, with the names that etcdctl has for certificates and passwords.
 #include "targets/etcd/running.h"
 
+#include <cstdlib>
+
 #include "harness/base/environment.h"
 #include "targets/etcd/clients.h"
 #include "targets/etcd/gateway.h"
@@ -24,6 +26,13 @@ std::string WithEtcdAdvice(const StoreError& error, const StoreUrl& url) {
   if (error.definite || error.symbol == "timeout") return text;
   return text + (url.scheme == "http" ? "; does the server need TLS (https://)?"
                                       : "; does the server need another client certificate?");
+}
+
+/// The value of a gauge in Prometheus' text format; 0 if it is missing.
+int64_t EtcdGauge(const std::string& metrics, const std::string& name) {
+  const size_t line = metrics.find("\n" + name + " ");
+  if (line == std::string::npos) return 0;
+  return static_cast<int64_t>(std::strtod(metrics.c_str() + line + name.size() + 2, nullptr));
 }
 
 class RunningEtcd : public RunningStore {
@@ -73,12 +82,101 @@ class RunningEtcd : public RunningStore {
     } catch (const StoreError& error) {
       throw std::runtime_error(WithEtcdAdvice(error, urls_[server]));
     }
+    const Json status = co_await StatusOf(server);
+    version_ = status.value("version", "");
+  }
+
+  std::vector<std::string> OwnParameters() const override { return {"allow"}; }
+
+  std::string AdviceFor(const StoreError& error) const override {
+    return error.symbol == "not-allowed" ? "; ?prefix=/KEYS/ names keys that you may use" : "";
+  }
+
+  asio::awaitable<void> Inspect(size_t server) override {
+    if (prefix_.starts_with("/registry/")) {
+      findings_.Refuse(Hazard::kKubernetes,
+                       "Kubernetes fails to list its objects if /registry/ has foreign keys",
+                       "choose another ?prefix=");
+    }
+    const Json status = co_await StatusOf(server);
+    for (const Json& error : status.value("errors", Json::array())) {
+      const std::string text = error.is_string() ? error.get<std::string>() : "";
+      if (text.find("alarm:") == std::string::npos) continue;
+      throw StoreRefused("it has raised an alarm (" +
+                         text.substr(0, text.find_last_not_of(' ') + 1) +
+                         ")\n  remove its cause, and run `etcdctl alarm disarm`");
+    }
+  }
+
+  /// One member over its quota makes the whole cluster refuse writes, until somebody compacts it.
+  asio::awaitable<std::optional<DataRoom>> RoomOf(size_t server) override {
+    constexpr int64_t kUsualQuota = int64_t{2} << 30;
+    DataRoom room;
+    const std::string metrics = co_await MetricsOf(server);
+    room.used = EtcdGauge(metrics, "etcd_mvcc_db_total_size_in_bytes");
+    room.limit = EtcdGauge(metrics, "etcd_server_quota_backend_bytes");
+    if (room.used == 0 || room.limit == 0) {
+      const Json status = co_await StatusOf(server);
+      room.used = std::strtoll(status.value("dbSize", "").c_str(), nullptr, 10);
+      room.limit = std::strtoll(status.value("dbSizeQuota", "").c_str(), nullptr, 10);  // from 3.6
+    }
+    if (room.limit == 0 && room.used > 0 && room.used < kUsualQuota) {
+      findings_.Notice("assume etcd's usual quota of 2 GiB, because it does not tell its own");
+      room.limit = kUsualQuota;
+    }
+    if (room.limit == 0) findings_.Notice("write without knowing how near etcd is to its quota");
+    if (room.limit <= 0) co_return std::nullopt;
+    room.name = "quota";
+    room.harm = "make etcd refuse all writes";
+    room.remedy = "compact and defragment it, or raise --quota-backend-bytes";
+    co_return room;
+  }
+
+  /// An empty object if only administrators may ask.
+  asio::awaitable<Json> StatusOf(size_t server) {
+    EtcdGateway etcd = GatewayOf(server);
     try {
-      const Json status = co_await etcd.Status();
-      version_ = status.value("version", "");
+      co_return co_await etcd.Status();
     } catch (const StoreError& error) {
       if (error.symbol != "not-allowed") throw;
+      co_return Json::object();
     }
+  }
+
+  /// "" if a proxy hides them.
+  asio::awaitable<std::string> MetricsOf(size_t server) {
+    HttpClient http(urls_[server].host, urls_[server].port, std::nullopt, logins_[server]->tls);
+    const std::string method = "GET", path = "/metrics", body;
+    try {
+      const HttpReply reply = co_await http.Request(method, path, body);
+      co_return reply.status == 200 ? reply.body : std::string();
+    } catch (const StoreError&) {
+      co_return "";
+    }
+  }
+
+  asio::awaitable<bool> ListLeftovers(std::vector<Leftover>* found) override {
+    EtcdGateway etcd = GatewayOf(0);
+    const std::string prefix = urls_[0].Parameter("prefix"), start = prefix + "cleave_";
+    const std::vector<std::string> keys = co_await etcd.Keys(start, false);
+    AddLeftoverKeys(prefix, keys, found);
+    for (Leftover& leftover : *found) {
+      const std::string key = prefix + leftover.scope + "/" + kOwnerKey;
+      const EtcdKeyValue owner = co_await etcd.Get(key, false);
+      if (owner.mod_revision > 0) leftover.owner = DumpJson(owner.value);
+    }
+    co_return true;
+  }
+
+  std::string SearchedWords() const override {
+    return "keys that begin with " + urls_[0].Parameter("prefix") + "cleave_";
+  }
+
+  asio::awaitable<void> Furnish() override {
+    EtcdGateway etcd = GatewayOf(0);
+    const std::string key = prefix_ + kOwnerKey;
+    const Json owner = ParseJson(OwnerRecord(options_.time_limit));
+    co_await etcd.Put(key, owner);
   }
 
   asio::awaitable<void> Claim() override {
@@ -124,7 +222,7 @@ ConnectInfo EtcdConnect() {
       .schemes = {"http", "https"},
       .flags = {"serializable", "lease"},
       .writes =
-          "write keys under {scope}/ and delete them at the end; their revisions count "
+          "write keys under {prefix}{scope}/ and delete them at the end; their revisions count "
           "towards etcd's quota until you compact"};
 }
 

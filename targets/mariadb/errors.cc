@@ -47,8 +47,10 @@ constexpr ErrorNumber kNumbers[] = {
     {1160, "network-error", Effect::kLost},     // ER_NET_ERROR_ON_WRITE
     {1161, "network-error", Effect::kLost},     // ER_NET_WRITE_INTERRUPTED
     {1180, "error-during-commit", Effect::kUnknown},  // ER_ERROR_DURING_COMMIT
+    {1203, "too-many-connections", Effect::kNone},    // ER_TOO_MANY_USER_CONNECTIONS
     {1205, "lock-wait-timeout", Effect::kNone},       // ER_LOCK_WAIT_TIMEOUT: also of a causal wait
     {1213, "deadlock", Effect::kNone},                // ER_LOCK_DEADLOCK: also of certification
+    {1226, "too-many-connections", Effect::kNone},    // ER_USER_LIMIT_REACHED
     {1290, "read-only", Effect::kNone},               // ER_OPTION_PREVENTS_STATEMENT
     {1317, "interrupted", Effect::kUnknown},          // ER_QUERY_INTERRUPTED
     {1406, "data-too-long", Effect::kNone},           // ER_DATA_TOO_LONG

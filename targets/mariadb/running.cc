@@ -3,6 +3,7 @@
 
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/login.h"
+#include "targets/mariadb/neighbours.h"
 #include "targets/sql/running.h"
 
 namespace cleave {
@@ -33,6 +34,7 @@ class RunningMariadb : public RunningSql {
   asio::awaitable<Connection> LogIn(size_t server) override {
     Connection connection = co_await MariadbConnection::Open(servers_[server]);
     co_await connection->Run(kMariadbSession);
+    co_await EnterScope(*connection);
     co_return connection;
   }
 
@@ -41,8 +43,37 @@ class RunningMariadb : public RunningSql {
     co_return read_only == "0" || read_only == "OFF";
   }
 
-  asio::awaitable<void> EnterScope(SqlConnection& connection) override {
-    if (scope_.own_schema) co_await connection.Run("USE " + scope_.name);
+  /// Filters of replication judge a statement by the session's database, and a row by its table's.
+  /// If the two differ, a replica may get a row without the table, and then it stops.
+  asio::awaitable<void> EnterScope(SqlConnection& connection) {
+    const std::string& database = scope_.own_schema ? scope_.name : database_;
+    if (database.empty()) co_return;
+    try {
+      co_await connection.Run("USE " + Quoted(database));
+    } catch (const StoreError& error) {
+      // Statements name the run's own schema, so they change nothing while it is missing.
+      if (!scope_.own_schema || error.symbol != "no-such-database") throw;
+    }
+  }
+
+  std::string Quoted(const std::string& schema) const override {
+    return QuotedSqlName(schema, '`');
+  }
+  /// Statements do not name it, because replicate-rewrite-db renames only the session's database.
+  void PlaceIn(const std::string& schema) override { database_ = schema; }
+
+  asio::awaitable<void> InspectPrimary(SqlConnection& connection) override {
+    const bool logs_new_schema = co_await InspectMariadb(connection, options_, &findings_);
+    if (!logs_new_schema) places_.new_schema = false;
+  }
+
+  asio::awaitable<void> InspectSession(SqlConnection& connection) override {
+    if (!galera_) co_await RefuseWritableReplica(connection, &findings_);
+  }
+
+  asio::awaitable<std::optional<ConnectionRoom>> ConnectionsLeft(
+      SqlConnection& connection) override {
+    return MariadbConnectionsLeft(connection);
   }
 
   asio::awaitable<void> Greet(size_t server) override {
@@ -54,15 +85,19 @@ class RunningMariadb : public RunningSql {
       co_return;
     }
     const bool writable = co_await TakesWrites(*connection);
-    if (!writable || HasOneUrlForAll() || ++writable_ == 1) co_return;
-    throw std::runtime_error(
-        "another server takes writes, too, and writes to a replica would stop its replication: "
-        "set read_only on replicas, name only the primary, or use the target galera");
+    if (!writable) co_return;
+    if (!HasOneUrlForAll() && ++writable_ > 1) {
+      throw StoreRefused(
+          "another server takes writes, too, and writes to a replica would stop its replication: "
+          "set read_only on replicas, name only the primary, or use the target galera");
+    }
+    co_await RefuseWritableReplica(*connection, &findings_);
   }
 
   const bool galera_;
   std::vector<MariadbServer> servers_;
   int writable_ = 0;
+  std::string database_;  // of the tables; "": the run's own, or that of the login
 };
 
 ConnectInfo MariadbConnectOf(bool galera) {

@@ -211,6 +211,8 @@ bool PostgresConnection::InTransaction() const {
   return PQtransactionStatus(connection_) != PQTRANS_IDLE;
 }
 
+int PostgresConnection::AnnouncedProcess() const { return PQbackendPID(connection_); }
+
 bool PostgresConnection::Alive() const { return PQstatus(connection_) == CONNECTION_OK; }
 
 }  // namespace cleave

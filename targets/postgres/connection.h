@@ -51,6 +51,8 @@ class PostgresConnection : public SqlConnection {
   bool Idle() const override;
   bool InTransaction() const override;
   bool Alive() const override;
+  /// The process that the server named at the login. A pooler makes one up.
+  int AnnouncedProcess() const;
 
  private:
   using Socket = asio::posix::stream_descriptor;

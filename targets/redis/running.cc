@@ -12,8 +12,6 @@ namespace cleave {
 namespace {
 
 constexpr std::chrono::milliseconds kRedisLoginTime{4000};  // for each of its steps
-/// With less free memory than this, a run could push the user's keys out of a cache.
-constexpr int64_t kRedisRoom = int64_t{256} << 20;
 
 template <class... Words>
 asio::awaitable<RedisReply> TellRedis(RedisConnection& connection, const Words&... words) {
@@ -42,6 +40,19 @@ std::string RedisFact(const std::string& lines, const std::string& name) {
   return line == std::string::npos ? "" : lines.substr(value, lines.find('\r', value) - value);
 }
 
+int64_t RedisCount(const std::string& text) { return std::strtoll(text.c_str(), nullptr, 10); }
+
+/// "" if the server refuses CONFIG, as managed ones do.
+asio::awaitable<std::string> RedisSetting(RedisConnection& connection, const char* name) {
+  try {
+    const RedisReply reply = co_await TellRedis(connection, "CONFIG", "GET", name);
+    co_return reply.elements.size() == 2 ? reply.elements[1].text : std::string();
+  } catch (const StoreError& error) {
+    if (error.symbol != "not-allowed" && error.symbol != "redis-error") throw;
+    co_return "";
+  }
+}
+
 class RunningRedis : public RunningStore {
  public:
   using RunningStore::RunningStore;
@@ -49,11 +60,17 @@ class RunningRedis : public RunningStore {
   bool ClientsFollowLeader() const override { return true; }
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
-    return MakeRedisClient({.interface = options_.interface,
-                            .sentinel = {},
-                            .wait = std::stoi(options_.Flag("wait", "0")),
-                            .connect = [this, own = IndexOf(node)] { return ToMaster(own); },
-                            .prefix = prefix_});
+    const size_t own = IndexOf(node);
+    RedisClientOptions client = {.interface = options_.interface,
+                                 .sentinel = {},
+                                 .wait = std::stoi(options_.Flag("wait", "0")),
+                                 .connect = [this, own] { return ToMaster(own); },
+                                 .prefix = prefix_};
+    return WithReadsOnReplica(MakeRedisClient(client), [&] {
+      client.wait = 0;
+      client.connect = [this, own] { return ToReplica(own); };
+      return MakeRedisClient(client);
+    });
   }
 
  private:
@@ -93,6 +110,7 @@ class RunningRedis : public RunningStore {
 
   /// A proxy may tell no role.
   asio::awaitable<bool> IsMaster(size_t server, Connection* connection) {
+    connection->reset();
     *connection = co_await LogIn(server);
     std::string facts = co_await RedisFacts(**connection, "HELLO", "2");
     if (facts.empty()) facts = co_await RedisFacts(**connection, "INFO", "replication");
@@ -105,6 +123,18 @@ class RunningRedis : public RunningStore {
       return IsMaster(server, &connection);
     };
     co_await FindPrimary(own, is_master);
+    co_return connection;
+  }
+
+  asio::awaitable<bool> IsReplica(size_t server, Connection* connection) {
+    const bool master = co_await IsMaster(server, connection);
+    co_return !master;
+  }
+
+  asio::awaitable<Connection> ToReplica(size_t own) {
+    Connection connection;
+    const Fits is_replica = [&](size_t server) { return IsReplica(server, &connection); };
+    co_await FindReplica(own, is_replica);
     co_return connection;
   }
 
@@ -131,13 +161,58 @@ class RunningRedis : public RunningStore {
     }
     // Nothing may be written that cannot be found and removed.
     co_await TellRedis(connection, "SCAN", "0", "MATCH", Pattern());
-    const std::string memory = co_await RedisFacts(connection, "INFO", "memory");
-    const int64_t most = std::strtoll(RedisFact(memory, "maxmemory").c_str(), nullptr, 10);
-    const int64_t used = std::strtoll(RedisFact(memory, "used_memory").c_str(), nullptr, 10);
-    const bool evicts = most > 0 && RedisFact(memory, "maxmemory_policy") != "noeviction";
-    if (evicts && most - used < std::min(kRedisRoom, most / 2)) {
-      throw std::runtime_error("it is near its maxmemory, so a run could evict your keys");
+  }
+
+  std::vector<std::string> OwnParameters() const override { return {"allow", "reads"}; }
+
+  std::string AdviceFor(const StoreError& error) const override {
+    // "NOPERM … to access one of the keys used as arguments", or "NOPERM No permissions to access a
+    // key".
+    const bool of_key = std::string(error.what()).find("access") != std::string::npos;
+    return error.symbol == "not-allowed" && of_key ? "\n  ?prefix=KEYS: names keys that you may use"
+                                                   : "";
+  }
+
+  asio::awaitable<void> Inspect(size_t server) override {
+    if (ReadsOnReplica()) {
+      const Connection replica = co_await ToReplica(server);
+      findings_.Notice("send reads to a replica, and the final reads to the master");
     }
+    const Connection master = co_await ToMaster(server);
+    co_await TellRedis(*master, "GET", prefix_);  // An ACL may forbid these keys.
+    const std::string clients = co_await RedisFacts(*master, "INFO", "clients");
+    if (clients.empty()) {
+      findings_.Notice("write without knowing whether keys get evicted, because INFO is refused");
+    }
+    std::string most = RedisFact(clients, "maxclients");  // from Redis 7
+    if (most.empty()) most = co_await RedisSetting(*master, "maxclients");
+    if (!most.empty() && !clients.empty()) {
+      const int64_t left = RedisCount(most) - RedisCount(RedisFact(clients, "connected_clients"));
+      RequireConnections({left, "maxclients"});
+    }
+    const std::string events = co_await RedisSetting(*master, "notify-keyspace-events");
+    if (!events.empty()) findings_.Notice("cause keyspace notifications (" + events + ")");
+  }
+
+  asio::awaitable<std::optional<DataRoom>> RoomOf(size_t server) override {
+    const Connection master = co_await ToMaster(server);
+    const std::string memory = co_await RedisFacts(*master, "INFO", "memory");
+    DataRoom room;
+    room.limit = RedisCount(RedisFact(memory, "maxmemory"));
+    if (room.limit <= 0) co_return std::nullopt;
+    room.used = RedisCount(RedisFact(memory, "used_memory"));
+    room.name = "maxmemory";
+    const bool evicts = RedisFact(memory, "maxmemory_policy") != "noeviction";
+    room.harm = evicts ? "evict your keys" : "make Redis refuse your writes";
+    room.remedy = "raise maxmemory, or test another server";
+    co_return room;
+  }
+
+  asio::awaitable<std::shared_ptr<void>> HoldConnection(size_t server) override {
+    Connection master = co_await ToMaster(server);
+    // A full server accepts a connection, and then answers its first command with an error.
+    co_await TellRedis(*master, "GET", prefix_);
+    co_return std::shared_ptr<void>(std::move(master));
   }
 
   asio::awaitable<void> Claim() override {
@@ -147,6 +222,7 @@ class RunningRedis : public RunningStore {
 
   asio::awaitable<void> Furnish() override {
     const Connection master = co_await ToMaster(0);
+    co_await TellRedis(*master, "SET", prefix_ + kOwnerKey, OwnerRecord(options_.time_limit));
     co_await TellRedis(*master, "SET", prefix_, "true");
   }
 
@@ -162,25 +238,54 @@ class RunningRedis : public RunningStore {
     co_return master ? 1 : 0;
   }
 
-  /// Takes one step through all keys, because KEYS would stop a large server.
-  asio::awaitable<bool> Remove(size_t server) override {
+  /// Takes one step through all keys, because KEYS would stop a large server. After the last step,
+  /// cursor_ is "0". The connection is then in scanning_.
+  asio::awaitable<std::vector<std::string>> Scan(size_t server, std::string pattern) {
     Connection master = std::move(scanning_);  // given back after success
     if (!master) {
       cursor_ = "0";
       master = co_await ToMaster(server);
     }
     const RedisReply found =
-        co_await TellRedis(*master, "SCAN", cursor_, "MATCH", Pattern(), "COUNT", "2000");
-    RedisCommand remove = {"DEL"};
-    for (const RedisReply& key : found.elements.at(1).elements) {
-      if (key.text.starts_with(prefix_)) remove.push_back(key.text);
-    }
-    if (remove.size() > 1) co_await AskRedis(*master, std::move(remove), kRedisLoginTime);
+        co_await TellRedis(*master, "SCAN", cursor_, "MATCH", pattern, "COUNT", "2000");
+    std::vector<std::string> keys;
+    for (const RedisReply& key : found.elements.at(1).elements) keys.push_back(key.text);
     cursor_ = found.elements[0].text;
+    scanning_ = std::move(master);
+    co_return keys;
+  }
+
+  asio::awaitable<bool> Remove(size_t server) override {
+    const std::vector<std::string> keys = co_await Scan(server, Pattern());
+    // The owner goes last, so that `cleave heal` can finish what is interrupted here.
+    const std::string owner = prefix_ + kOwnerKey;
+    RedisCommand remove = {"DEL"};
+    for (const std::string& key : keys) {
+      if (key.starts_with(prefix_) && key != owner) remove.push_back(key);
+    }
+    if (cursor_ == "0") remove.push_back(owner);
+    Connection master = std::move(scanning_);
+    if (remove.size() > 1) co_await AskRedis(*master, std::move(remove), kRedisLoginTime);
     scanning_ = std::move(master);
     co_return cursor_ == "0";
   }
 
+  asio::awaitable<bool> ListLeftovers(std::vector<Leftover>* found) override {
+    const std::vector<std::string> keys = co_await Scan(0, "*cleave_*/*");
+    const std::string prefix = urls_[0].Parameter("prefix");
+    AddLeftoverKeys(prefix, keys, found);
+    if (cursor_ != "0") co_return false;
+    for (Leftover& leftover : *found) {
+      const RedisReply owner =
+          co_await TellRedis(*scanning_, "GET", prefix + leftover.scope + "/" + kOwnerKey);
+      leftover.owner = owner.text;
+    }
+    co_return true;
+  }
+
+  std::string SearchedWords() const override {
+    return "keys that begin with " + urls_[0].Parameter("prefix") + "cleave_";
+  }
   std::string ScopeWords() const override { return "the keys that begin with " + prefix_; }
   /// The user's part of the prefix may have special characters.
   std::string Pattern() const { return "*" + options_.scope + "/*"; }
@@ -198,7 +303,7 @@ ConnectInfo RedisConnect() {
       .make = [](const TargetOptions& options) { return std::make_unique<RunningRedis>(options); },
       .schemes = {"redis", "rediss", "valkey", "valkeys"},
       .flags = {"wait"},
-      .writes = "write keys under {scope}/ and delete them at the end"};
+      .writes = "write keys under {prefix}{scope}/ and delete them at the end"};
 }
 
 }  // namespace cleave

@@ -46,15 +46,18 @@ std::string ScopedWord(const SqlScope& scope, const std::string& word) {
 
 std::string SqlScope::Table(std::string table) const {
   std::ranges::replace(table, '.', '_');
-  return (own_schema ? name + "." : "") + name + "_" + table;
+  const std::string& in = own_schema ? name : schema;
+  return (in.empty() ? "" : in + ".") + name + "_" + table;
 }
 
-std::string SqlScope::AllTables() const {
-  std::vector<std::string> tables = {Table("kv"), Table("elements"), Table("run")};
+std::string SqlScope::AllTables() const { return Join(Tables()); }
+
+std::vector<std::string> SqlScope::Tables() const {
+  std::vector<std::string> tables = {Table("kv"), Table("elements"), Table("run"), Table("owner")};
   for (const RowsTable& table : kRowsTables) {
     tables.push_back(Table(std::string(table.schema) + "." + table.name));
   }
-  return Join(tables);
+  return tables;
 }
 
 std::string SqlScope::Rewrite(const std::string& sql) const {
@@ -73,6 +76,12 @@ std::string SqlScope::Rewrite(const std::string& sql) const {
     if (sql.starts_with(verb) && scoped == sql) throw std::logic_error("unknown table: " + sql);
   }
   return scoped;
+}
+
+std::string QuotedSqlName(const std::string& name, char quote) {
+  std::string quoted(1, quote);
+  for (const char c : name) quoted.append(c == quote ? 2 : 1, c);
+  return quoted + quote;
 }
 
 std::unique_ptr<SqlConnection> InSqlScope(SqlScope scope, std::unique_ptr<SqlConnection> inner) {

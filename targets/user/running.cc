@@ -66,6 +66,7 @@ class RunningDescribed : public RunningStore {
     patience_ = 2 * kCheckTime;  // Each command has a shorter limit of its own.
   }
 
+  bool ListsLeftovers() const override { return false; }
   Json Description() const override { return description_.json; }
   std::vector<std::string> Warnings() const override {
     if (!store_) return {};

@@ -1,0 +1,153 @@
+// Runs --connect beside real replicas, a subscriber and a pooler, which must work afterwards.
+#include "harness/cli/connect/neighbours_test.h"
+
+namespace cleave {
+namespace {
+
+struct NeighbourRow {
+  const char* arrange;  // shell; it stays in effect for the later rows
+  const char* url;      // after the scheme, with the ports of neighbours.sh
+  const char* options;
+  int exit_code;
+  const char* says;
+};
+
+struct Neighbourhood {
+  const char *store, *target, *scheme;
+  std::vector<NeighbourRow> rows;
+};
+
+void PrintTo(const Neighbourhood& neighbourhood, std::ostream* out) { *out << neighbourhood.store; }
+
+// Rows without --yes show that the look comes before the question.
+const std::vector<NeighbourRow> kBesidePostgres = {
+    {"", "app@127.0.0.1:$PRIMARY/shop", "--yes", 0, "VALID"},
+    {"publish 'ALL TABLES'", "app@127.0.0.1:$PRIMARY/shop", "--yes", 255,
+     "publication feed is FOR ALL TABLES.*another database.*allow=publication"},
+    {"", "app@127.0.0.1:$BALANCER/shop", "", 255, "publication feed"},
+    {"", "app@127.0.0.1:$PRIMARY/shop?allow=publication", "", 254, "go on although the public"},
+    {"", "admin@127.0.0.1:$PRIMARY/postgres", "--yes", 0, "VALID"},
+    {"publish 'TABLES IN SCHEMA public, \"Scratch\"'", "own@127.0.0.1:$PRIMARY/shop?schema=Scratch",
+     "--yes", 255, "publication feed has all tables of the schema Scratch"},
+    {"", "app@127.0.0.1:$PRIMARY/shop", "--yes", 0, "VALID"},
+    {"publish 'TABLE orders'", "own@127.0.0.1:$PRIMARY/shop", "--yes", 255,
+     "permission denied for schema public.*add .schema=Scratch"},
+    {"", "own@127.0.0.1:$PRIMARY/shop?schema=none", "", 255, "schema none does not exist"},
+    {"", "own@127.0.0.1:$POOLER/shared?schema=Scratch", "--yes --workload append", 0,
+     "in the schema Scratch.*share a pooler"},
+    {"", "app@127.0.0.1:$POOLER/session", "--yes --concurrency 10", 255, "--concurrency 4 or less"},
+    {"", "app@127.0.0.1:$POOLER/session", "--yes --concurrency 4 --workload set", 0, "VALID"},
+    {"", "app@127.0.0.1:$POOLER/shared", "--yes --concurrency 20", 255,
+     "max_client_conn.*--concurrency"},
+    {"", "few@127.0.0.1:$PRIMARY/shop", "--yes --concurrency 10", 255,
+     "CONNECTION LIMIT of the role few.*--concurrency"},
+    {"", "few@127.0.0.1:$PRIMARY/shop", "--yes --concurrency 3 --workload set", 0, "VALID"},
+    {"", "admin@127.0.0.1:$PRIMARY/shop", "--concurrency 40", 255, "max_connections leaves only"},
+    {"", "app@127.0.0.1:$BALANCER/shop", "--yes", 0, "VALID"},
+    {"", "app@127.0.0.1:$PRIMARY/shop?reads=replica", "--yes", 255, "needs the URL of a replica"},
+    {"", "app@127.0.0.1:$BALANCER/shop?reads=replica",
+     "--yes --workload append --consistency snapshot-isolation", 0, "send reads to a replica"},
+    {"pg $PRIMARY \"SELECT pg_create_logical_replication_slot('cdc', 'test_decoding')\"",
+     "app@127.0.0.1:$PRIMARY/shop", "--yes", 255, "logical slot cdc .test_decoding."},
+    {"", "admin@127.0.0.1:$PRIMARY/postgres", "", 254, "inactive slot cdc holds back"},
+    {R"sh(pg $PRIMARY "SELECT pg_drop_replication_slot('cdc');
+        CREATE FUNCTION add() RETURNS event_trigger LANGUAGE plpgsql SECURITY DEFINER AS 'BEGIN
+          EXECUTE (SELECT ''ALTER PUBLICATION feed ADD TABLE '' || object_identity
+            FROM pg_event_trigger_ddl_commands() WHERE object_type = ''table''); END';
+        CREATE EVENT TRIGGER adds ON ddl_command_end WHEN TAG IN ('CREATE TABLE')
+          EXECUTE FUNCTION add()")sh",
+     "app@127.0.0.1:$PRIMARY/shop", "--yes", 255,
+     "fire the event trigger adds.*new tables join the publication feed"},
+};
+
+const std::vector<NeighbourRow> kBesideMariadb = {
+    {"", "app@127.0.0.1:$BALANCER/shop", "--yes", 0, "binary log.*VALID"},
+    {"my replica 'STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 1; START SLAVE'",
+     "app@127.0.0.1:$PRIMARY,127.0.0.1:$REPLICA/shop?reads=replica", "--yes", 1, "INVALID"},
+    {"my replica 'STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 0; START SLAVE'; "
+     "filter \"replicate_do_db = 'shop'\"",
+     "app@127.0.0.1:$PRIMARY/shop", "--yes", 0, "VALID"},
+    {"", "app@127.0.0.1:$PRIMARY/shop?schema=scratch", "--yes", 0, "VALID"},
+    {"filter \"replicate_ignore_db = 'scratch'\"", "app@127.0.0.1:$PRIMARY/scratch", "--yes", 0,
+     "VALID"},
+    {"filter \"replicate_wild_do_table = 'shop.%'\"", "app@127.0.0.1:$PRIMARY/shop", "--yes", 0,
+     "VALID"},
+    {"filter \"replicate_do_table = 'shop.orders'\"", "app@127.0.0.1:$PRIMARY/shop", "--yes", 0,
+     "VALID"},
+    {"my replica 'DROP DATABASE scratch; CREATE DATABASE other'; "
+     "filter \"replicate_rewrite_db = 'scratch->other'\"",
+     "own@127.0.0.1:$PRIMARY/shop?schema=scratch", "--yes", 0, "VALID"},
+    {"my primary 'SET GLOBAL binlog_format = ROW'; filter \"replicate_do_db = 'shop'\"",
+     "app@127.0.0.1:$PRIMARY/shop", "--yes", 0, "VALID"},
+    {"my primary 'SET GLOBAL binlog_format = STATEMENT'", "app@127.0.0.1:$PRIMARY/shop",
+     "--isolation read-committed", 255, "binlog_format = STATEMENT.*--isolation"},
+    {"", "own@127.0.0.1:$PRIMARY/shop", "--yes", 255, "denied.*schema=NAME"},
+    {"", "few@127.0.0.1:$PRIMARY/shop", "--concurrency 10", 255,
+     "max_user_connections.*--concurrency"},
+    {"", "app@127.0.0.1:$PRIMARY/shop", "--concurrency 30", 255, "max_connections.*--concurrency"},
+    {"", "metered@127.0.0.1:$PRIMARY/shop", "--yes", 255, "MAX_QUERIES_PER_HOUR"},
+    {"my replica 'SET GLOBAL read_only = 0'", "app@127.0.0.1:$REPLICA/shop", "--yes", 255,
+     "a replica without read_only"},
+    {"", "app@127.0.0.1:$BALANCER/shop", "--yes", 255, "a replica without read_only"},
+};
+
+const std::vector<NeighbourRow> kBesideFilteredLog = {
+    {"", "root@127.0.0.1:$PRIMARY/shop", "--yes", 0, "into shop, because binlog-do-db.*VALID"},
+    {"", "app@127.0.0.1:$PRIMARY/shop", "--yes", 0, "VALID"},  // It cannot see the filter.
+};
+
+const std::vector<NeighbourRow> kBesideRedis = {
+    {"", "127.0.0.1:$BALANCER", "--yes", 0, "VALID"},
+    {"", "127.0.0.1:$BALANCER?reads=replica", "--yes --workload set --consistency sequential", 0,
+     "send reads to a replica"},
+    {"", "narrow:narrow-word@127.0.0.1:$PRIMARY", "--yes", 255, "NOPERM.*prefix="},
+    {"", "narrow:narrow-word@127.0.0.1:$PRIMARY?prefix=scratch:", "--yes", 0,
+     "write keys under scratch:cleave_.*INFO is refused"},
+    {"rd CONFIG SET maxclients 8", "127.0.0.1:$PRIMARY", "--concurrency 10", 255,
+     "maxclients leaves only.*--concurrency"},
+    {"", "narrow:narrow-word@127.0.0.1:$PRIMARY?prefix=scratch:", "--concurrency 10", 255,
+     "gave only.*--concurrency"},
+    {"rd CONFIG SET maxclients 100; memory 150 allkeys-lru", "127.0.0.1:$PRIMARY", "--yes", 255,
+     "could evict your keys"},
+    {"memory 150 noeviction", "127.0.0.1:$PRIMARY", "--yes", 255, "refuse your writes"},
+    {"", "127.0.0.1:$PRIMARY?allow=rom", "", 254, "did you mean 'room'"},
+};
+
+const std::vector<NeighbourRow> kBesideEtcd = {
+    {"", "127.0.0.1:$PRIMARY?prefix=/registry/pods/", "--yes", 255, "Kubernetes"},
+    {"", "127.0.0.1:$PRIMARY?prefix=/mine/", "--yes", 0, "under /mine/cleave_.*near its quota"},
+    {"", "127.0.0.1:$PRIMARY", "--yes --workload append --ops 1000000 --rate 500", 0,
+     "ended early, before it could make etcd refuse all writes"},
+    {"", "127.0.0.1:$PRIMARY", "--yes", 255, "of its quota are used.*compact and defragment"},
+};
+
+class NeighboursEndToEnd : public StoreWithNeighbours,
+                           public testing::WithParamInterface<Neighbourhood> {};
+
+TEST_P(NeighboursEndToEnd, StillWorkAfterEachRunOrRefusal) {
+  const Neighbourhood& place = GetParam();
+  Serve(place.store);
+  for (const NeighbourRow& row : place.rows) {
+    const std::string options = row.options;
+    std::string line = "\"$CLEAVE\" test " + std::string(place.target) + " --connect \"" +
+                       place.scheme + row.url + "\" --op-timeout 20s " + options;
+    if (options.find("--concurrency") == std::string::npos) line += " --concurrency 3";
+    if (options.find("--ops") == std::string::npos) line += " --ops 100 --rate 200";
+    SCOPED_TRACE(line);
+    if (*row.arrange != '\0') ExpectEnd(row.arrange, 0);
+    ExpectEnd(line, row.exit_code, row.says);
+    ExpectUnharmed();
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    Stores, NeighboursEndToEnd,
+    testing::Values(Neighbourhood{"postgres", "postgres", "postgresql://", kBesidePostgres},
+                    Neighbourhood{"mariadb", "mariadb", "mysql://", kBesideMariadb},
+                    Neighbourhood{"logged", "mariadb", "mysql://", kBesideFilteredLog},
+                    Neighbourhood{"redis", "redis", "redis://", kBesideRedis},
+                    Neighbourhood{"etcd", "etcd", "http://", kBesideEtcd}),
+    [](const auto& test) { return std::string(test.param.store); });
+
+}  // namespace
+}  // namespace cleave
