@@ -102,8 +102,9 @@ class ValueTable {
   ValueId FindInt(int64_t value) const;
   ValueId FindString(std::string_view text) const;
 
+  /// A number that a double would round becomes a string of its digits.
   Json ToJson(ValueId id) const;
-  /// Compact JSON text, "-" for kNoValue.
+  /// Compact JSON text, in which numbers have all their digits; "-" for kNoValue.
   std::string ToText(ValueId id) const;
   /// The Shortened text, for evidence that people read. The cost does not grow with the length of a
   /// list or string.
@@ -141,7 +142,6 @@ class ValueTable {
     return packed * 0x9e3779b97f4a7c15ULL >> (64 - kRecentTextBits);
   }
   ValueId FindHashedInt(int64_t value) const;
-  Json EndsOf(ValueId id) const;
   void Grow();
 
   Column<Entry> entries_;

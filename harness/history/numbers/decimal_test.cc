@@ -70,6 +70,14 @@ TEST(Decimal, KeepsItsDigitsFromJsonAndFromEdn) {
   }
 }
 
+TEST(Decimal, KeepsItsDigitsInARecord) {
+  for (const std::string value : {"15000000000000000000000000002", "[0.10000000000000000001]"}) {
+    const History h = ReadHistoryText(
+        R"({"client":0,"op":"write","call":1.5,"return":2.5,"value":)" + value + "}\n", "h");
+    EXPECT_EQ(h.values().ToText(h.operations()[0].input), value);
+  }
+}
+
 TEST(Decimal, BecomesAStringInResultsIfADoubleWouldRoundIt) {
   const History h = WriteOfNumberInJson("[1.5,15000000000000000000000000002]");
   EXPECT_EQ(DumpJson(h.values().ToShortJson(h.operations()[0].input)),

@@ -10,6 +10,8 @@
 
 #include "harness/history/json_array.h"
 #include "harness/history/json_event.h"
+#include "harness/history/numbers/decimal.h"
+#include "harness/history/numbers/json_numbers.h"
 #include "harness/history/records/record_table.h"
 
 namespace cleave {
@@ -75,7 +77,7 @@ class JsonRecordReader {
 
   void Take(std::string_view text, size_t line) {
     Element root;
-    if (const auto code = parser_.parse(text.data(), text.size(), false).get(root)) {
+    if (const auto code = Parse(text, &root)) {
       if (code == simdjson::MEMALLOC) throw std::bad_alloc();
       RawEvent event;
       std::optional<int64_t> index;
@@ -98,6 +100,23 @@ class JsonRecordReader {
   void Finish() { table_.Finish(); }
 
  private:
+  /// simdjson rounds fractions and refuses long integers, so these are taken out first.
+  simdjson::error_code Parse(std::string_view text, Element* root) {
+    literals_.clear();
+    if (text.find('.') == text.npos && !parser_.parse(text.data(), text.size(), false).get(*root)) {
+      return simdjson::SUCCESS;
+    }
+    WithoutLongNumbers rest = TakeOutLongNumbers(text);
+    literals_ = std::move(rest.literals);
+    return parser_.parse(rest.text).get(*root);
+  }
+
+  /// The digits of an element that is_double().
+  std::string Literal(Element value) const {
+    return literals_.empty() ? DumpJson(double(value))
+                             : std::string(literals_.at(static_cast<size_t>(double(value))));
+  }
+
   void Field(std::string_view outer, std::string_view name, Element value) {
     names_.append(outer).append(outer.empty() ? "" : ".").append(name).push_back('\0');
     elements_.push_back(value);
@@ -185,7 +204,8 @@ class JsonRecordReader {
     } else if (value.is_uint64()) {
       end = std::to_chars(text, std::end(text), uint64_t(value)).ptr;
     } else if (value.is_double()) {
-      end = std::to_chars(text, std::end(text), double(value), std::chars_format::scientific).ptr;
+      const double time = std::strtod(Literal(value).c_str(), nullptr);
+      end = std::to_chars(text, std::end(text), time, std::chars_format::scientific).ptr;
     } else {
       return table_.SetTime(column, simdjson::minify(value));
     }
@@ -198,18 +218,33 @@ class JsonRecordReader {
     if (value.is_string()) return values.String(std::string_view(value));
     if (value.is_null()) return kNull;
     if (value.is_bool()) return values.Bool(bool(value));
-    // pandas writes 3 as 3.0 in a column that has a null.
-    if (value.is_double() && role != RecordRole::kKey && std::abs(double(value)) < 1e15 &&
-        double(value) == std::floor(double(value))) {
-      return values.Int(static_cast<int64_t>(double(value)));
+    if (value.is_uint64()) return values.Number(std::to_string(uint64_t(value)));
+    if (value.is_double()) {
+      const ValueId number = InternNumber(Literal(value), &values);
+      // pandas writes 3 as 3.0 in a column that has a null.
+      const std::string text = values.ToText(number);
+      const bool whole = role != RecordRole::kKey && text.ends_with(".0");
+      return whole ? InternNumber(text.substr(0, text.size() - 2), &values) : number;
     }
-    return values.FromJson(ParseJson(simdjson::minify(value)));
+    std::vector<ValueId> parts;  // as exact as a key
+    if (value.is_array()) {
+      for (const Element part : simdjson::dom::array(value)) {
+        parts.push_back(Intern(part, RecordRole::kKey));
+      }
+      return values.List(parts);
+    }
+    for (const auto field : simdjson::dom::object(value)) {
+      parts.push_back(values.String(field.key));
+      parts.push_back(Intern(field.value, RecordRole::kKey));
+    }
+    return values.Map(parts);
   }
 
   EventCollector* collector_;
   RecordTable table_;
   simdjson::dom::parser parser_;
-  std::string names_;  // of the record's fields, each ended by a NUL byte
+  std::vector<std::string_view> literals_;  // the numbers that were taken out of the record
+  std::string names_;                       // of the record's fields, each ended by a NUL byte
   std::vector<Element> elements_;
   std::unordered_map<std::string, std::vector<RecordColumn>> layouts_;  // by names_
   uint32_t count_ = 0;
