@@ -29,7 +29,8 @@ TEST(LogTime, ACrashedSendMayLandAfterTheNextSendOfItsProcess) {
 
 struct LogTail : testing::Test {
   const std::string sends =
-      R"(p0: send([["send",1,7]])=[["send",1,[0,7]]] | p0: send([["send",1,8]])=[["send",1,[1,8]]])";
+      R"(p0: send([["send",1,7]])=[["send",1,[0,7]]])"
+      R"(| p0: send([["send",1,8]])=[["send",1,[1,8]]])";
   const std::string crash = "| p0: crash() info", assign = "| p5: assign([1]) ok";
   const std::string first = R"(| p5: poll([["poll"]])=[["poll",{"1":[[0,7]]}]])";
   const std::string second = R"(| p5: poll([["poll"]])=[["poll",{"1":[[1,8]]}]])";

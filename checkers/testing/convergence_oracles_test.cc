@@ -19,8 +19,8 @@ TinyAdds TinyAddsThat(const TinyRun& run, const std::function<bool(const TinyCal
   return adds;
 }
 
-/// Tries every set of adds for each read from `i` on. A read may show any that were called before it
-/// returned. A final read shows at least the `known` ones.
+/// Tries every set of adds for each read from `i` on. A read may show any that were called before
+/// it returned. A final read shows at least the `known` ones.
 bool TinyReadsConverge(const TinyRun& run, const std::function<Json(TinyAdds)>& answer, size_t i,
                        TinyAdds known) {
   if (i == run.size()) return true;

@@ -48,6 +48,12 @@ TEST_F(CheckModels, ANoteSaysThatAnotherToolLetsAReadLag) {
   Expect("-m eventual-set", lags, 0);
 }
 
+TEST_F(CheckModels, OnlyAGuessedModelIsDoubted) {
+  const std::string comments = Update("write", "1") + Read(1, "[1]");
+  Expect("", comments, 2, "the model was only guessed");
+  Expect("-m register", comments, 1);
+}
+
 TEST_F(CheckModels, ReadsOfNilAreUnknownUntilTheOptionSettlesThem) {
   const std::string write = Update("write", "1");
   Expect("", write + Read(1, "nil"), 2, "--nil-is-value");

@@ -96,7 +96,9 @@ class GuessDoubts {
       if (one || op.function == kDequeue
               ? foreign(op.output)
               : std::ranges::any_of(values_.Elements(op.output), foreign)) {
-        return Returned(op) + ", and nobody stored a value of that kind";
+        return Returned(op) + (one || op.function == kDequeue
+                                   ? ", and nobody stored a value of that kind"
+                                   : ", with an element of a kind that nobody stored");
       }
     }
     return "";

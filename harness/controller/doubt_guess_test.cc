@@ -1,8 +1,9 @@
 // The verdicts of guessed models on the histories of Jepsen's tests.
+#include "harness/controller/doubt_guess.h"
+
 #include <gtest/gtest.h>
 
 #include "harness/controller/guess_model.h"
-#include "harness/controller/judge.h"
 #include "harness/history/notation.h"
 
 namespace cleave {
@@ -10,9 +11,10 @@ namespace {
 
 /// "MODEL VERDICT".
 std::string GuessedVerdict(const std::string& notation) {
-  const RecordedRun run{{}, ParseNotation(notation), {}, {}};
-  const Judgement judgement = Judge(run, JudgesOf(run));
-  return judgement.results.at(0).checker + " " + VerdictName(judgement.verdict);
+  const History history = ParseNotation(notation);
+  CheckResult result = RunChecker(*FindChecker(GuessModel(history)), history, {});
+  DoubtIfWronglyGuessed(history, {}, &result);
+  return result.checker + " " + VerdictName(result.verdict);
 }
 
 TEST(DoubtGuess, TestsThatShareFunctionsAreToldApartByTheirValues) {
@@ -56,11 +58,6 @@ TEST(DoubtGuess, AViolationInAHistoryOfTheModelsShapeStays) {
       {"p0: acquire() ok | p1: acquire() ok", "mutex invalid"}};
   for (const auto& [history, verdict] : cases)
     EXPECT_EQ(GuessedVerdict(history), verdict) << history;
-}
-
-TEST(DoubtGuess, AModelThatWasNamedIsNotDoubted) {
-  EXPECT_EQ(Judge(ParseNotation("p0: w1 ok | p1: r=[1]"), JudgesOf({"register"}, {})).verdict,
-            Verdict::kInvalid);
 }
 
 TEST(DoubtGuess, TransactionsInPairsAreOnIndependentKeys) {
