@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 
 #include "harness/history/event_fields.h"
 #include "harness/history/records/record_table.h"
@@ -12,6 +13,7 @@ namespace {
 
 constexpr std::string_view kDelimiters = ",\t;|";
 constexpr size_t kMostTitleLines = 50;
+constexpr size_t kMostColumns = 200;
 constexpr size_t kLongestHeader = 4096;
 
 std::string_view TrimCell(std::string_view text) {
@@ -94,6 +96,7 @@ std::optional<CsvRows> FindHeader(std::string_view text, const RecordNames& name
   for (size_t line = 1; line <= kMostTitleLines && !text.empty(); ++line) {
     for (const char delimiter : kDelimiters) {
       CsvRows{text.substr(0, kLongestHeader), delimiter}.Next(&cells);
+      if (cells.size() < 3 || cells.size() > kMostColumns) continue;
       const std::vector<RecordColumn> columns = RecordColumns(cells, names);
       const auto has = [&](RecordRole role) { return HasRole(columns, role); };
       const bool named = has(RecordRole::kFunction) || has(RecordRole::kType);
@@ -128,11 +131,16 @@ void ReadRows(CsvRows rows, const std::vector<std::string>& header, RecordTable*
   ValueTable& values = collector->values();
   for (std::vector<std::string> cells; !rows.rest.empty();) {
     const size_t line = rows.line;
-    const bool comment = rows.rest.starts_with("# ") || rows.rest.starts_with("//");
+    const bool comment =
+        rows.rest.starts_with("# ") || rows.rest.starts_with("//") || rows.rest.starts_with("```");
     if (comment) rows.rest.remove_prefix(FirstLine(rows.rest).size());
     rows.Next(&cells);
     if (rows.unclosed) collector->Abort(line, "a quote in this row is never closed");
     if (SaysNothing(cells) || cells == header) continue;  // joined files repeat the header
+    if (const std::string first = PlainName(cells[0]); first == "total" || first == "sum") {
+      collector->Warn(line, "the row of totals was left out");
+      continue;
+    }
     if (cells.size() > header.size() &&
         !std::all_of(cells.begin() + std::ssize(header), cells.end(), IsEmptyCell)) {
       collector->Fail(line, "the row has " + std::to_string(cells.size()) + " cells and the " +
@@ -184,6 +192,12 @@ ValueId CellValue(std::string_view cell, ValueTable* values) {
   const bool whole = rest.empty() || rest == ".0" || rest == ",0" || rest == ".00" || rest == ",00";
   const bool padded = text.size() - rest.size() > 1 && (text[0] == '0' || text.starts_with("-0"));
   if (error == std::errc() && whole && !padded) return values->Int(number);
+  // A spreadsheet may write 1200 as 1.2E+03. It would have cut the digits of a longer number.
+  if (double real = 0; text.find("E+") != text.npos &&
+                       std::from_chars(text.begin(), text.end(), real).ptr == text.end() &&
+                       std::abs(real) < 1e11 && real == std::floor(real) && real != 0) {
+    return values->Int(static_cast<int64_t>(real));
+  }
   constexpr std::string_view kNulls[] = {"",      "null", "NULL", "Null", "nil", "<nil>",
                                          "(nil)", "None", "none", "NaN",  "nan", "NA",
                                          "N/A",   "n/a",  "#N/A", "\\N",  "-"};

@@ -122,8 +122,7 @@ class JsonRecordReader {
     elements_.push_back(value);
   }
 
-  /// Returns false if Input is a struct without fields.
-  bool Flatten(simdjson::dom::object record) {
+  void Flatten(simdjson::dom::object record) {
     names_.clear();
     elements_.clear();
     // The Value of Porcupine's Event is the input of a call (false), or the output of a return.
@@ -145,13 +144,11 @@ class JsonRecordReader {
       if (plain == "input" ||
           (plain == "output" && (structs || of_event || IsOutput(field.value)))) {
         const simdjson::dom::object inner(field.value);
-        if (plain == "input" && inner.size() == 0) return false;
         for (const auto part : inner) Field(name, part.key, part.value);
       } else {
         Field("", name, field.value);
       }
     }
-    return true;
   }
 
   /// Whether a map is the struct of an output, and not a value that was read.
@@ -177,11 +174,7 @@ class JsonRecordReader {
     ++count_;
     const Origin origin{.line = static_cast<uint32_t>(line), .record = numbered_ ? count_ : 0};
     if (!record.is_object()) return FailRecord(origin, "it is not a JSON object", collector_);
-    if (!Flatten(simdjson::dom::object(record))) {
-      collector_->Abort(line,
-                        "the input is {}: Go marshals only the fields of a struct whose "
-                        "names begin with a capital letter");
-    }
+    Flatten(simdjson::dom::object(record));
     const std::vector<RecordColumn>& columns = Layout(line);
     table_.Begin(origin);
     for (size_t i = 0; i < columns.size(); ++i) {

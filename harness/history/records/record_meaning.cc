@@ -28,6 +28,7 @@ class RecordMeaning {
   std::vector<TimedOperation> Run(const std::vector<Record>& records) {
     for (const Record& r : records) {
       has_pairs_ = has_pairs_ || r[Role::kNew] != kNoValue;
+      numbered_ = numbered_ || values_.IsInt(r[Role::kFunction]);
       versioned_ = versioned_ || r[Role::kVersion] != kNoValue;
     }
     std::vector<TimedOperation> operations(records.size());
@@ -85,17 +86,21 @@ class RecordMeaning {
 
   std::optional<FunctionId> FunctionOf(const Record& r) {
     ValueId cell = r[Role::kFunction];
-    if (!r.Has(Role::kFunction)) {
+    if (cell == kNoValue && structs_ && numbered_) cell = values_.Int(0);  // Go's omitempty
+    if (OrNull(cell) == kNull) {
       if (LooksLikeTransaction(values_, r[Role::kValue])) return kTxn;
-      Fail(r, "the operation has no function: give --columns f=NAME if a column has it");
+      Fail(r,
+           "the operation has no function: give --columns f=NAME if a column has it; Go marshals "
+           "only the fields whose names begin with a capital letter");
       return std::nullopt;
     }
     const auto [known, fresh] = functions_.try_emplace(cell);
     if (!fresh) return known->second;
     const std::string code = Text(cell);
+    const bool word = IsText(cell) && code.find_first_not_of("0123456789") != code.npos;
     const auto given = names_.functions.find(code);
     const std::string name = given != names_.functions.end() ? UsualFunctionName(given->second)
-                             : IsText(cell)                  ? UsualFunctionName(code)
+                             : word                          ? UsualFunctionName(code)
                              : names_.functions.empty()      ? NumberedFunction(r, code)
                                                              : "";
     RawEvent event;
@@ -188,8 +193,8 @@ class RecordMeaning {
     if (!r.Has(role)) return std::nullopt;
     const std::string text = Text(r[role]);
     const std::optional<Status> status = StatusNamed(values_, r[role]);
-    if (text == "1" || status == Status::kOk) return true;
-    if (text == "0" || status) return false;
+    if (text == "1" || text == "t" || PlainName(text) == "y" || status == Status::kOk) return true;
+    if (text == "0" || text == "f" || PlainName(text) == "n" || status) return false;
     Fail(r, values_.ToShortText(r[role]) + " is neither true nor false");
     return std::nullopt;
   }
@@ -217,7 +222,9 @@ class RecordMeaning {
     const std::optional<Status> error =
         IsZero(r[Role::kError]) ? Status::kOk : StatusNamed(values_, r[Role::kError]);
     if (error == Status::kMismatch || error == Status::kAbsent) return *error;
-    if (error != Status::kOk && said != Status::kFail) return Status::kInfo;
+    if (error == Status::kInfo || (error != Status::kOk && said != Status::kFail)) {
+      return Status::kInfo;
+    }
     if (said && said != Status::kOk) return *said;
     if (const auto ok = Flag(r, Role::kOk)) said = *ok ? Status::kOk : Status::kNo;
     if (const auto status = StatusInOutput(r, f); status && said != Status::kNo) said = status;
@@ -297,8 +304,9 @@ class RecordMeaning {
     if (Observes(done.function)) {
       done.function = kRead;
       op->input = Pair(kNull, kNull);
-      const bool absent = IsZero(r[Role::kSeenVersion]) && IsZero(done.value);
-      done.value = absent ? Pair(values_.Int(0), kNull) : Pair(r[Role::kSeenVersion], done.value);
+      const ValueId seen = IsZero(r[Role::kSeenVersion]) ? kNull : r[Role::kSeenVersion];
+      const bool absent = seen == kNull && IsZero(done.value);
+      done.value = absent ? Pair(values_.Int(0), kNull) : Pair(seen, done.value);
       return;
     }
     const ValueId version = r.Has(Role::kVersion) ? r[Role::kVersion] : values_.Int(0);
@@ -373,6 +381,7 @@ class RecordMeaning {
   std::set<std::string> noted_;
   const Record* stray_ = nullptr;  // a read with an unrecognised field
   Origin first_zero_;
+  bool numbered_ = false;  // functions are numbers
   bool has_pairs_ = false, versioned_ = false, deletes_answer_ = false, tells_absence_ = false;
   bool has_results_ = false, reads_output_ = false, reads_values_ = false, reads_lists_ = false;
 };

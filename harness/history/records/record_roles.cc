@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <unordered_map>
 
 #include "harness/history/event_fields.h"
 
@@ -56,15 +57,18 @@ constexpr std::pair<std::string_view, double> kUnitSuffixes[] = {
     {"milli", 1e6},     {"sec", 1e9},   {"milliseconds", 1e6}, {"secs", 1e9}, {"s", 1e9},
     {"seconds", 1e9},   {"", 0}};
 
-bool IsListed(std::string_view names, std::string_view name) {
-  return names.find(std::string(" ").append(name).append(" ")) != names.npos;
-}
-
 RecordRole UsualRole(std::string_view plain) {
-  for (const RoleRow& row : kRoleRows) {
-    if (IsListed(row.names, plain)) return row.role;
-  }
-  return RecordRole::kUnrecognised;
+  static const auto roles = [] {
+    std::unordered_map<std::string_view, RecordRole> all;
+    for (const RoleRow& row : kRoleRows) {
+      for (size_t at = 1, end; (end = row.names.find(' ', at)) != row.names.npos; at = end + 1) {
+        all.emplace(row.names.substr(at, end - at), row.role);
+      }
+    }
+    return all;
+  }();
+  const auto found = roles.find(plain);
+  return found == roles.end() ? RecordRole::kUnrecognised : found->second;
 }
 
 bool IsTimeRole(RecordRole role) { return role >= RecordRole::kCall && role <= RecordRole::kTime; }
@@ -78,7 +82,7 @@ void FindTimeRole(std::string_view plain, RecordColumn* column) {
       const size_t rest = name.size() - word.size();
       for (const std::string_view core : {name.ends_with(word) ? name.substr(0, rest) : "",
                                           name.starts_with(word) ? name.substr(word.size()) : ""}) {
-        if (!IsTimeRole(UsualRole(core))) continue;
+        if (core.empty() || !IsTimeRole(UsualRole(core))) continue;
         // "start_ts" has no unit, although it ends like "start_t_s".
         if (suffix == "s" && name.ends_with('t') && word == "t") continue;
         if (column->role == RecordRole::kUnrecognised || column->role == RecordRole::kTime) {
@@ -92,6 +96,7 @@ void FindTimeRole(std::string_view plain, RecordColumn* column) {
 
 RecordColumn UsualColumn(const std::string& name) {
   RecordColumn column{name};
+  if (!name.empty() && name != "#" && PlainName(name).empty()) return column;  // another script
   const size_t dot = name.find('.');
   const std::string outer = PlainName(name.substr(0, dot));
   const bool output = UsualRole(outer) == RecordRole::kOutput || outer == "response";
@@ -162,10 +167,12 @@ std::vector<RecordColumn> RecordColumns(std::span<const std::string> names,
   }
   for (size_t i = 0; i < columns.size(); ++i) {
     RecordColumn& column = columns[i];
-    if (named[i] || std::ranges::count(columns, column.role, &RecordColumn::role) < 2) continue;
+    if (named[i] || column.role >= RecordRole::kIgnored) continue;
+    if (std::ranges::count(columns, column.role, &RecordColumn::role) < 2) continue;
     // Beside "start" and "end", "call" is what was called and "return" is what it returned.
     const std::string plain = PlainName(column.name);
-    if (IsListed(" return returned ret response resp ", plain)) column.role = RecordRole::kOutput;
+    constexpr std::string_view kResults[] = {"return", "returned", "ret", "response", "resp"};
+    if (std::ranges::count(kResults, plain) > 0) column.role = RecordRole::kOutput;
     if (plain == "call") column.role = RecordRole::kFunction;
     if (column.role == RecordRole::kNode) column.role = RecordRole::kIgnored;
   }

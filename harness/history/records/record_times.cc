@@ -23,7 +23,9 @@ bool MeansNever(std::string_view text) {
       text == "18446744073709551615") {
     return true;  // Go's zero time, and the largest integers
   }
-  if (text.find_first_of(kDecimalDigits) != text.npos) return false;
+  if (text == "∞" || text == "–" || text == "—") return true;
+  const auto foreign = [](unsigned char c) { return c >= 0x80 || (c >= '0' && c <= '9'); };
+  if (std::ranges::any_of(text, foreign)) return false;
   constexpr std::string_view kWords[] = {"",         "null",    "nil",    "none", "nan",
                                          "na",       "n",       "nat",    "inf",  "never",
                                          "infinity", "timeout", "pending"};

@@ -10,8 +10,8 @@ namespace {
 
 constexpr std::pair<RecordStatus, std::string_view> kStatusWords[] = {
     {RecordStatus::kOk,
-     " ok okay success succeeded successful true yes y done completed committed ack acked "},
-    {RecordStatus::kNo, " false no n "},
+     " ok okay success succeeded successful true yes done completed committed ack acked "},
+    {RecordStatus::kNo, " false no "},
     {RecordStatus::kFail, " fail failed failure aborted abort rejected refused "},
     {RecordStatus::kMismatch,
      " mismatch conflict casfailed comparefailed preconditionfailed errversion "},
@@ -22,10 +22,12 @@ constexpr std::pair<RecordStatus, std::string_view> kStatusWords[] = {
 };
 
 constexpr std::pair<std::string_view, std::string_view> kFunctionWords[] = {
-    {"read", " r load "},
-    {"write", " w set store "},
-    {"delete", " del erase unset "},
-    {"cas", " compareandset compareandswap compareexchange "},
+    {"read", " read r load "},
+    {"get", " get "},
+    {"put", " put "},
+    {"write", " write w set store "},
+    {"delete", " delete del erase unset "},
+    {"cas", " cas compareandset compareandswap compareexchange "},
     {"enqueue", " enq "},
     {"dequeue", " deq "},
 };

@@ -56,6 +56,7 @@ TEST(Records, MeanTheSameInEveryDress) {
            "f\tkey\tinput\toutput\tt_invoke\tt_return\rw\ta\t1\tOK\t1\t2\rr\ta\t\t1\t3\t4",
            "sep=,\nthread,type,k,v,result,StartedAt,FinishedAt\n0,write,a,1,ok,1,2\n"
            "thread,type,k,v,result,StartedAt,FinishedAt\n1,read,a,1,ok,3,4\n",
+           "op,key,value,start,end\nWrite.,a,1.0E+00,1,2\nread,a,1,3,4\nTotal,,2,4,6\n```\n",
            "op,key,value,start,end,return\nwrite,a,1,1,2,\nread,a,,3,4,1\n",
            "process,type,f,key,value\n0,invoke,write,a,1\n0,ok,write,a,1\n1,invoke,read,a,\n"
            "1,ok,read,a,1\n",
@@ -154,12 +155,18 @@ TEST(Records, OnlyACertainFailureIsFail) {
                           "14-15 read = null", "16-17 delete = 0"));
 }
 
+TEST(Records, ATimeoutIsInfoEvenIfItIsCalledAFailure) {
+  EXPECT_THAT(RecordsIn("op,value,status,error,start,end\nwrite,1,failed,timeout,1,2\n"),
+              ElementsAre("0- write 1 (unknown outcome)"));
+}
+
 TEST(Records, PorcupinesKeyValueStructs) {
   const std::string put = GoOperation(R"({"Op":1,"Key":"k","Value":"1"})", R"({"Value":""})", 3, 4);
   const std::string get = GoOperation(R"({"Op":0,"Key":"k","Value":""})", R"({"Value":""})", 1, 2);
   const std::string append = GoOperation(R"({"Op":2,"Key":"k","Value":"2"})", "{}", 5, 6);
   EXPECT_THAT(RecordsIn(put + get), ElementsAre("0-1 get \"k\" = null", "2-3 put \"k\" \"1\""));
   EXPECT_EQ(RecordsIn(put + get, {.has_initial = true})[0], "0-1 get \"k\" = \"\"");
+  EXPECT_EQ(RecordsIn(put + GoOperation(R"({"Key":"k"})", "{}", 1, 2))[0], "0-1 get \"k\" = null");
   EXPECT_EQ(RecordsIn(put + get + append)[2], "4-5 append \"k\" \"2\"");
 }
 
