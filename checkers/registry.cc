@@ -8,6 +8,7 @@
 #include "checkers/counter/counter.h"
 #include "checkers/counter/eventual_counter.h"
 #include "checkers/counter/unique_ids.h"
+#include "checkers/etcd/etcd.h"
 #include "checkers/lock/lock.h"
 #include "checkers/migration/migration.h"
 #include "checkers/object/object.h"
@@ -35,7 +36,7 @@ namespace cleave {
 namespace {
 
 const CheckerInfo kCheckers[] = {
-    {"linearizable", "registers with read, write and cas: one order explains every answer",
+    {"linearizable", "registers with read, write, cas and delete: one order explains every answer",
      CheckLinearizable},
     {"set", "a grow-only set: every added element is there, once, from its acknowledgement on",
      CheckSet},
@@ -69,6 +70,7 @@ const CheckerInfo kCheckers[] = {
     {"log", "Kafka-style logs: sends and polls agree on messages and offsets", CheckLog},
     {"migration", "data that moved: the destination holds every acknowledged row, and no other",
      CheckMigration},
+    {"etcd", "reports of etcd's robustness tests: one order explains every answer", CheckEtcd},
     {"stats", "figures: the operations of each function by outcome, and their latency", CheckStats},
     {"availability", "figures: how long each node did not answer, during each fault and in all",
      CheckAvailability},

@@ -11,7 +11,7 @@
 namespace cleave {
 namespace {
 
-/// One value: read, write, cas.
+/// One value: read, write, cas, delete.
 class ReplayedRegister : public ReplayedObject {
  public:
   explicit ReplayedRegister(ValueId initial) : value_(initial) {}
@@ -19,6 +19,11 @@ class ReplayedRegister : public ReplayedObject {
   bool Do(const ReplayedOperation& op) override {
     if (op.f == "read" || op.f == "get") return op.Fits(value_);
     if (op.f == "cas") return Cas(op);
+    if (op.f == "delete") {  // it may answer with the number of keys that it deleted
+      const std::string answer = op.answer ? op.values.ToText(*op.answer) : "";
+      const bool found = std::exchange(value_, kNull) != kNull;
+      return found ? answer != "0" && answer != "false" : answer != "1";
+    }
     value_ = op.input;
     return true;
   }
@@ -34,6 +39,33 @@ class ReplayedRegister : public ReplayedObject {
     return true;
   }
 
+  ValueId value_;
+};
+
+/// A register that counts its updates. Values are [version, value]; null is any version.
+class ReplayedVersions : public ReplayedObject {
+ public:
+  explicit ReplayedVersions(ValueId initial) : value_(initial) {}
+
+  bool Do(const ReplayedOperation& op) override {
+    const auto parts = [&](ValueId v) {
+      const auto all = op.values.IsList(v) ? op.values.Elements(v) : std::span<const ValueId>();
+      return all.empty() ? std::vector{kNull, kNull} : std::vector(all.begin(), all.end());
+    };
+    const auto is = [&](ValueId version, int64_t number) {
+      return version == kNull || op.values.ToText(version) == std::to_string(number);
+    };
+    const auto asked = parts(op.input), told = parts(op.answer.value_or(kNull));
+    if (op.f == "read") return !op.answer || (is(told[0], version_) && told.back() == value_);
+    const auto change = op.f == "cas" ? parts(asked.back()) : std::vector{asked.back()};
+    const bool possible = is(asked[0], version_ + 1) && (change.size() == 1 || change[0] == value_);
+    if (op.refused || !possible) return op.refused && !possible;
+    value_ = change.back();
+    return is(told[0], ++version_);
+  }
+
+ private:
+  int64_t version_ = 0;
   ValueId value_;
 };
 
@@ -88,7 +120,7 @@ class ReplayedString : public ReplayedObject {
     };
     if (op.f == "get" || op.f == "read") return !op.answer || text(*op.answer) == text_;
     if (op.f != "append") text_.clear();
-    text_ += text(op.input);
+    if (op.f != "delete") text_ += text(op.input);
     return true;
   }
 
@@ -295,6 +327,7 @@ class ReplayedFencedMutex : public ReplayedOwnedMutex {
 std::unique_ptr<ReplayedObject> MakeReplayedObject(std::string_view model,
                                                    const VerifyOptions& options) {
   if (model == "cas-register") return std::make_unique<ReplayedRegister>(options.initial);
+  if (model == "versioned-register") return std::make_unique<ReplayedVersions>(options.initial);
   if (model == "multi-register") return std::make_unique<ReplayedRegisters>(options.initial);
   if (model == "kv-append") return std::make_unique<ReplayedString>();
   if (model == "linearizable-set") return std::make_unique<ReplayedSet>();

@@ -112,6 +112,8 @@ class ReplayedStore {
     }
     if (op.function == kWrite || op.function == kPut) {
       program_.push_back({true, key, op.input});
+    } else if (op.function == kDelete) {
+      program_.push_back({true, key, kNull});
     } else if (op.function == kCas && values().IsList(op.input)) {
       for (const ValueId value : values().Elements(op.input)) {
         program_.push_back({!program_.empty(), key, value});

@@ -14,6 +14,7 @@
 #include "checkers/fewest_that.h"
 #include "checkers/no_index.h"
 #include "checkers/object/object.h"
+#include "checkers/register/delete_answer.h"
 #include "checkers/register/register_frontier.h"
 #include "checkers/register/register_ops.h"
 #include "checkers/register/register_order.h"
@@ -243,9 +244,15 @@ std::vector<std::string> WhatHolds(const History& history, CheckOptions options)
   return StrongestConsistency(history, options).value_or(std::vector<std::string>());
 }
 
-}  // namespace
+/// The engines take a delete that found its key for a write of null, which says less.
+bool HasDeleteThatFoundKey(const History& history) {
+  return std::ranges::any_of(history.operations(), [&](const Operation& op) {
+    return op.function == kDelete && op.outcome == Outcome::kOk &&
+           DeleteFoundKey(history.values(), op.output) == true;
+  });
+}
 
-CheckResult CheckLinearizable(const History& history, const CheckOptions& options) {
+CheckResult CheckByEngines(const History& history, const CheckOptions& options) {
   CheckResult result;
   result.checker = "linearizable";
   const ValueId initial = FindJsonText(history.values(), options.initial);
@@ -309,6 +316,19 @@ CheckResult CheckLinearizable(const History& history, const CheckOptions& option
       result.reason = "all " + std::to_string(result.data["operations"].get<uint64_t>()) +
                       " operations that constrain " + total + " can be put in one order";
   }
+  return result;
+}
+
+}  // namespace
+
+CheckResult CheckLinearizable(const History& history, const CheckOptions& options) {
+  if (!HasDeleteThatFoundKey(history)) return CheckByEngines(history, options);
+  CheckOptions without_proof = options;
+  without_proof.witnesses = nullptr;
+  CheckResult result = CheckByEngines(history, without_proof);
+  if (result.verdict == Verdict::kInvalid) return result;
+  result = CheckObject("cas-register", history, options);
+  result.checker = "linearizable";
   return result;
 }
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "checkers/object/model.h"
+#include "checkers/register/delete_answer.h"
 
 namespace cleave {
 namespace {
@@ -18,6 +19,8 @@ class RegisterModel : public Model {
             std::vector<ModelState>* next) const override {
     if (op.function == kWrite || op.function == kPut) {
       next->push_back({op.input});
+    } else if (op.function == kDelete) {
+      if (DeleteFoundKey(values_, op.output) != (state[0] == kNull)) next->push_back({kNull});
     } else if (op.function == kCas) {
       const auto pair = values_.Elements(op.input);
       if (op.mismatch) {
@@ -35,6 +38,58 @@ class RegisterModel : public Model {
   }
 
  private:
+  const ValueTable& values_;
+  const ValueId initial_;
+};
+
+/// The state is the version, which counts the updates, and the value. Operations have [version,
+/// value], with the version that they read or make; null leaves it open. The value of a cas is
+/// [old, new], or [new] if it compares only the version.
+class VersionedRegisterModel : public Model {
+ public:
+  explicit VersionedRegisterModel(const ModelContext& context)
+      : values_(context.history->values()), initial_(context.initial) {}
+
+  ModelState Initial() const override { return {0, initial_}; }
+
+  void Step(const ModelState& state, const ModelOp& op,
+            std::vector<ModelState>* next) const override {
+    if (op.function == kRead) {
+      if (op.output == kNoValue || Shows(state, op.output)) next->push_back(state);
+      return;
+    }
+    ValueId value = Part(op.input, 1);
+    bool possible = MayBe(Part(op.input, 0), state[0] + 1);
+    if (op.function == kCas) {
+      const bool compares = values_.IsList(value) && values_.Elements(value).size() == 2;
+      possible = possible && (!compares || Part(value, 0) == state[1]);
+      value = Part(value, compares ? 1 : 0);
+    }
+    if (op.mismatch) {
+      if (!possible) next->push_back(state);
+    } else if (possible && MayBe(Part(op.output, 0), state[0] + 1)) {
+      next->push_back({state[0] + 1, value});
+    }
+  }
+
+  std::string Describe(const ModelState& state) const override {
+    return (state[1] == kNoValue ? "the initial value" : values_.ToShortText(state[1])) +
+           " in version " + std::to_string(state[0]);
+  }
+
+ private:
+  ValueId Part(ValueId list, size_t i) const {
+    const bool there = values_.IsList(list) && i < values_.Elements(list).size();
+    return there ? values_.Elements(list)[i] : kNull;
+  }
+  bool MayBe(ValueId told, uint32_t version) const {
+    return told == kNull || (values_.IsInt(told) && values_.AsInt(told) == version);
+  }
+  /// A read without a version and without a value found no key.
+  bool Shows(const ModelState& state, ValueId answer) const {
+    return MayBe(Part(answer, 0), state[0]) && Part(answer, 1) == state[1];
+  }
+
   const ValueTable& values_;
   const ValueId initial_;
 };
@@ -130,6 +185,8 @@ class StringModel : public Model {
             std::vector<ModelState>* next) const override {
     if (op.function == kPut) {
       next->push_back(Piece(op.input) ? ModelState{op.input} : ModelState{});
+    } else if (op.function == kDelete) {
+      next->emplace_back();
     } else if (op.function == kAppend) {
       next->push_back(state);
       if (Piece(op.input)) next->back().push_back(op.input);
@@ -167,10 +224,15 @@ class StringModel : public Model {
 std::vector<ModelInfo> RegisterModels() {
   return {
       {"cas-register",
-       "one value: read, write, cas",
+       "one value: read, write, cas, delete",
        "the register holds",
        MakeModel<RegisterModel>,
-       {"read", "write", "cas", "get", "put"}},
+       {"read", "write", "cas", "get", "put", "delete"}},
+      {"versioned-register",
+       "one value and the number of its updates, as [version value]",
+       "the register holds",
+       MakeModel<VersionedRegisterModel>,
+       {"read", "write", "cas"}},
       {"multi-register",
        "many registers, read and written in one operation",
        "the registers hold",
@@ -180,7 +242,7 @@ std::vector<ModelInfo> RegisterModels() {
        "a string: get, put, append",
        "the string is",
        MakeModel<StringModel>,
-       {"get", "put", "append"}},
+       {"get", "put", "append", "delete"}},
   };
 }
 

@@ -3,6 +3,7 @@
 
 #include <stdexcept>
 
+#include "checkers/register/delete_answer.h"
 #include "harness/history/numbers/decimal.h"
 
 namespace cleave {
@@ -94,6 +95,17 @@ RegisterKey ExtractRegister(const History& history, const ByKey& keys, size_t i,
         r.kind = failed ? Kind::kRead : Kind::kWrite;
         (failed ? r.a : r.b) = local(failed ? op.output : op.input);
         break;
+      case kDelete:
+        if (failed && !op.has_observed) continue;
+        if (failed) {
+          r.a = local(op.output);
+        } else if (op.outcome == Outcome::kOk && DeleteFoundKey(table, op.output) == false) {
+          r.a = local(kNull);
+        } else {
+          r.kind = Kind::kWrite;
+          r.b = local(kNull);
+        }
+        break;
       case kCas: {
         if (!table.IsList(op.input) || table.Elements(op.input).size() != 2) {
           release();
@@ -114,7 +126,7 @@ RegisterKey ExtractRegister(const History& history, const ByKey& keys, size_t i,
         }
         break;
       }
-      default: release(); UnknownFunction(history, index, "read, write, cas (or get, put)");
+      default: release(); UnknownFunction(history, index, "read, write, cas, delete (or get, put)");
     }
     out.ops.push_back(r);
   }

@@ -39,14 +39,15 @@ class Words {
     const Operation& o = history_.operations()[op.operation];
     const std::string process = ProcessOf(history_, o);
     switch (op.kind) {
-      case Kind::kWrite: return process + "write of " + Value(op.b);
+      case Kind::kWrite: return process + (Deletes(op) ? "delete" : "write of " + Value(op.b));
       case Kind::kCas: return process + "cas " + Value(op.a) + "→" + Value(op.b);
       case Kind::kDiffer: return process + "cas from " + Value(op.a) + " (a mismatch)";
       case Kind::kRead: break;
     }
     return process + (o.outcome == Outcome::kFail
                           ? "failed " + Shortened(history_.FunctionName(o.function))
-                          : "read");
+                      : Deletes(op) ? "delete that found no key"
+                                    : "read");
   }
   static std::string Called(const RegisterOp& op) { return CalledAt(op.call); }
   static std::string Returned(const RegisterOp& op) { return ReturnedAt(op.ret); }
@@ -79,13 +80,18 @@ class Words {
     return ChangeBy(op) + (op.kind == Kind::kCas ? " had succeeded" : " had been acknowledged") +
            where;
   }
+  bool Deletes(const RegisterOp& op) const {
+    return history_.operations()[op.operation].function == kDelete;
+  }
   /// "a read", or "a failed cas", which says what it saw.
   std::string ReadBy(const RegisterOp& op) const {
     const Operation& o = history_.operations()[op.operation];
     return o.outcome == Outcome::kFail ? "a failed " + Shortened(history_.FunctionName(o.function))
+           : Deletes(op)               ? "a delete that found no key"
                                        : "a read";
   }
   std::string ChangeBy(const RegisterOp& op) const {
+    if (Deletes(op)) return "a delete";
     return op.kind == Kind::kCas ? "a cas " + Value(op.a) + "→" + Value(op.b)
                                  : "a write of " + Value(op.b);
   }

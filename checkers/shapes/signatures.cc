@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <map>
 
+#include "checkers/register/delete_answer.h"
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
 #include "harness/history/event_fields.h"
 #include "harness/history/numbers/decimal.h"
+#include "harness/history/versioned_values.h"
 
 namespace cleave {
 namespace shape {
@@ -66,6 +68,35 @@ constexpr ValueShape kToken{"a fencing token: a number, also in a string or as {
                               return OnlyAcknowledges(values, v) ||
                                      FencingToken(values, v) != kNoValue;
                             }};
+
+// Deletes and versions.
+
+/// A value might be a key or a condition. Go writes "" for a value that was not set.
+constexpr ValueShape kNoArgument{
+    "no value, because the key has a field of its own", [](Values values, Op, ValueId v) {
+      return v == kNull || (values.kind(v) == ValueKind::kString && values.AsText(v).empty());
+    }};
+constexpr ValueShape kDeleted{
+    "an acknowledgement, or the number of deleted keys", [](Values values, Op, ValueId v) {
+      return OnlyAcknowledges(values, v) || DeleteFoundKey(values, v).has_value();
+    }};
+
+constexpr const char* kVersionedWords = "[version, value], or [version, [old, new]] in a cas";
+constexpr ValueShape kVersioned{kVersionedWords, [](Values values, Op op, ValueId v) {
+                                  if (!IsVersionAndValue(values, v)) return false;
+                                  const size_t size = Parts(values, values.Elements(v)[1]).size();
+                                  return op.function != kCas || size == 1 || size == 2;
+                                }};
+constexpr ValueShape kVersionMade{kVersionedWords, [](Values values, Op op, ValueId v) {
+                                    return OnlyAcknowledges(values, v) ||
+                                           (IsVersionAndValue(values, v) &&
+                                            values.Elements(v)[1] == values.Elements(op.input)[1]);
+                                  }};
+constexpr ValueShape kVersionRead{kVersionedWords, [](Values values, Op, ValueId v) {
+                                    return v == kNull || IsVersionAndValue(values, v);
+                                  }};
+constexpr ValueShape kOfEtcd{"a request or a response as etcd's robustness tests write them",
+                             [](Values values, Op, ValueId v) { return IsMap(values, v); }};
 
 // Transactions.
 
@@ -142,7 +173,7 @@ constexpr ValueShape kTransferred{"{from, to, amount}", [](Values values, Op, Va
                                     return FieldOf(values, v, "from") != kNoValue &&
                                            FieldOf(values, v, "to") != kNoValue;
                                   }};
-constexpr ValueShape kBalances{"the balances, {account: balance}",
+constexpr ValueShape kBalances{"the balances, {account: balance} or [balance…]",
                                [](Values values, Op, ValueId v) {
                                  return v == kNull || IsMap(values, v) || values.IsList(v);
                                }};
@@ -254,18 +285,24 @@ Table MakeTable() {
   add({"linearizable"}, {{{"read", "get"}, kNoTransaction, kAny},
                          {{"write", "put"}, kNoTransaction, kDone},
                          {{"cas"}, kOldAndNew, kDone},
-                         {{"delete"}, kAny, kDone}});
+                         {{"delete"}, kNoArgument, kDeleted}});
+  add({"versioned-register"},
+      {{{"read"}, kAny, kVersionRead, true}, {{"write", "cas"}, kVersioned, kVersionMade}});
+  add({"etcd"}, {{{"etcd"}, kOfEtcd, kOfEtcd}});
   const std::vector<Signature> registers = {{{"txn"}, kTransaction, kResults},
                                             {{"read", "write"}, kAny, kResultsOrValue},
                                             {{"get"}, kAny, kAny},
-                                            {{"put", "delete"}, kAny, kDone},
+                                            {{"put"}, kAny, kDone},
+                                            {{"delete"}, kNoArgument, kEcho},
                                             {{"cas"}, kOldAndNew, kDone}};
   add({"rw-register"}, registers);
   for (const ConsistencyLevelInfo& level : ConsistencyLevels()) add({level.checker}, registers);
   add({"append", "long-fork"}, {{{"txn", "read", "write"}, kTransaction, kResults}});
   add({"multi-register"},
       {{{"txn", "write"}, kAskRegisters, kRegisters}, {{"read"}, kAny, kRegisters, true}});
-  add({"kv-append"}, {{{"get"}, kAny, kText, true}, {{"put", "append"}, kText, kDone}});
+  add({"kv-append"}, {{{"get"}, kAny, kText, true},
+                      {{"put", "append"}, kText, kDone},
+                      {{"delete"}, kNoArgument, kEcho}});
 
   // If reads may lag, an element is not lost as long as any of the last reads may have it.
   add({"set", "eventual-set"}, {{{"add", "broadcast"}, kAny, kTaken}, {{"read"}, kAny, kList}});

@@ -34,7 +34,11 @@ std::map<std::string, std::string> ModelSamples() {
       R"(| p2: acquire()={"fence":<102>})";
   const std::string ids = "p0: generate()=1 | p1: generate()=2";  // any value is an identifier
   std::map<std::string, std::string> samples = {
-      {"linearizable", one},
+      {"linearizable", one + "| p0: delete(<null>)=<1>"},
+      {"versioned-register",
+       "p0: write(<[null,4]>)=<[1,4]> | p0: cas(<[null,[4,5]]>)=[<2>,[4,5]] | p1: read()=<[2,5]>"},
+      {"etcd", R"(p0: etcd(<{"Type":"range","Range":{"Start":"a"}}>)=<{"Revision":1}>)"
+               R"(| p0: etcd({"Type":"range","Range":<{}>})={"Revision":1,"Range":<{}>})"},
       {"rw-register", registers},
       {"multi-register", registers + R"(| p0: write(<{"y":2}>) ok | p1: read()=<{"y":2}>)"},
       {"append", R"(p0: txn(<[["append","x",1]]>) ok | p1: txn([["r","x",null]])=<[["r","x",[1]]]>)"

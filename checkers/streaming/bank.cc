@@ -16,7 +16,8 @@ struct BankFigures {
   int64_t total = 0;
 };
 
-/// The result of adding up the balances of one read.
+/// The result of adding up the balances of one read. In a list of balances, an account is its place
+/// and not a value of the history.
 struct Sheet {
   int64_t total = 0;
   ValueId nil = kNoValue;       // an account without a balance
@@ -56,7 +57,7 @@ class BankOfKey {
   const ValueTable& values() const { return findings_.values(); }
   [[noreturn]] void Bad(uint32_t i, const std::string& what) const {
     throw std::invalid_argument(
-        "a bank's read is {account: balance}, its transfer {from, to, "
+        "a bank's read is {account: balance} or [balance…], its transfer {from, to, "
         "amount}, a transaction [[\"r\", account, balance]…]; " +
         findings_.Name(i) + " has " + what);
   }
@@ -70,6 +71,13 @@ class BankOfKey {
       if (values().kind(f) != ValueKind::kString || values().AsText(f) != "r") return false;
     }
     return true;
+  }
+
+  /// Whether a read lists the balances of the accounts 0, 1, … in this order.
+  bool IsBalanceList(ValueId sheet) const {
+    if (!values().IsList(sheet) || values().Elements(sheet).empty()) return false;
+    return std::ranges::all_of(values().Elements(sheet),
+                               [&](ValueId v) { return v == kNull || values().IsInt(v); });
   }
 
   bool IsRead(uint32_t i) const {
@@ -97,9 +105,9 @@ class BankOfKey {
     return values().IsList(sheet) ? values().Elements(sheet).size() : 0;
   }
 
-  /// Whether a read shows all accounts. A map always does; a transaction must name every account.
+  /// Whether a read shows all accounts. Only a transaction may leave some out.
   bool Complete(ValueId sheet) const {
-    if (!values().IsList(sheet)) return true;
+    if (!values().IsList(sheet) || IsBalanceList(sheet)) return true;
     if (Size(sheet) < accounts_) return false;
     std::vector<ValueId> named;
     for (const ValueId mop : values().Elements(sheet)) {
@@ -152,6 +160,7 @@ class BankOfKey {
     const ValueId sheet = findings_.op(i).output;
     if (Add(i, sheet).nil != kNoValue || !Complete(sheet)) return;
     complete_ = i;
+    if (IsBalanceList(sheet)) return;
     Pairs(i, sheet, [&](ValueId account, ValueId) { Know(account); });
   }
   bool IsAccount(ValueId field) const {
@@ -162,8 +171,7 @@ class BankOfKey {
   Sheet Add(uint32_t i, ValueId value) {
     Sheet sheet;
     findings_.Step(Size(value), i);
-    Pairs(i, value, [&](ValueId account, ValueId balance) {
-      if (known_[account] != stamp_ && known_[same_(account)] != stamp_) sheet.foreign = account;
+    const auto add = [&](ValueId account, ValueId balance) {
       if (balance == kNull) {
         sheet.nil = account;
         return;
@@ -174,6 +182,18 @@ class BankOfKey {
       if (amount >= sheet.debt) return;
       sheet.negative = account;
       sheet.debt = amount;
+    };
+    if (IsBalanceList(value)) {
+      ValueId place = 0;
+      for (const ValueId balance : values().Elements(value)) add(place++, balance);
+      return sheet;
+    }
+    Pairs(i, value, [&](ValueId account, ValueId balance) {
+      const bool known = known_[account] == stamp_ || known_[same_(account)] == stamp_;
+      if (!known && (complete_ == kNone || !IsBalanceList(findings_.op(complete_).output))) {
+        sheet.foreign = account;
+      }
+      add(account, balance);
     });
     return sheet;
   }
@@ -205,6 +225,14 @@ class BankOfKey {
            findings_.Text(findings_.op(i).output);
   }
 
+  Json Account(uint32_t i, ValueId account) const {
+    return IsBalanceList(findings_.op(i).output) ? Json(account) : values().ToShortJson(account);
+  }
+  std::string AccountText(uint32_t i, ValueId account) const {
+    return IsBalanceList(findings_.op(i).output) ? std::to_string(account)
+                                                 : findings_.Text(account);
+  }
+
   void Foreign(uint32_t i, ValueId account) {
     findings_.Report("unexpected-key", key_, {i, complete_}, [&] {
       return Explained{ARead(i) + " shows account " + findings_.Text(account) +
@@ -215,9 +243,9 @@ class BankOfKey {
   }
   void Nil(uint32_t i, ValueId account) {
     findings_.Report("nil-balance", key_, {i}, [&] {
-      return Explained{ARead(i) + " shows no balance for account " + findings_.Text(account) +
+      return Explained{ARead(i) + " shows no balance for account " + AccountText(i, account) +
                            ".\n" + Saw(i) + ".",
-                       {{"account", values().ToShortJson(account)}}};
+                       {{"account", Account(i, account)}}};
     });
   }
   void Total(uint32_t i, int64_t total) {
@@ -233,10 +261,10 @@ class BankOfKey {
   }
   void Negative(uint32_t i, const Sheet& sheet) {
     findings_.Report("negative-value", key_, {i}, [&] {
-      return Explained{
-          ARead(i) + " shows " + std::to_string(sheet.debt) + " in account " +
-              findings_.Text(sheet.negative) + ", and none may be below zero.\n" + Saw(i) + ".",
-          {{"account", values().ToShortJson(sheet.negative)}, {"balance", sheet.debt}}};
+      return Explained{ARead(i) + " shows " + std::to_string(sheet.debt) + " in account " +
+                           AccountText(i, sheet.negative) + ", and none may be below zero.\n" +
+                           Saw(i) + ".",
+                       {{"account", Account(i, sheet.negative)}, {"balance", sheet.debt}}};
     });
   }
 

@@ -102,5 +102,18 @@ TEST(Bank, WithoutAReadTheVerdictIsUnknown) {
   EXPECT_EQ(VerdictOf("bank", R"(p1: transfer({"from":0,"to":1,"amount":3}) ok)"), "unknown");
 }
 
+TEST(Bank, AListOfBalancesHasTheVerdictOfTheirMap) {
+  const char* const balances[] = {"0", "1", "2", "-1", "null"};
+  for (int digits = 0; digits < 5 * 5 * 5 * 5; ++digits) {
+    std::string lists = R"(p1: transfer({"from":0,"to":1,"amount":1}) ok)", maps = lists;
+    for (const int read : {digits % 25, digits / 25}) {
+      const std::string a = balances[read % 5], b = balances[read / 5];
+      lists += "| p0: read()=[" + a + "," + b + "]";
+      maps += "| p0: read()={\"0\":" + a + ",\"1\":" + b + "}";
+    }
+    ASSERT_EQ(VerdictOf("bank", lists), VerdictOf("bank", maps)) << lists;
+  }
+}
+
 }  // namespace
 }  // namespace cleave

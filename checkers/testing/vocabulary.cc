@@ -28,6 +28,14 @@ Vocabulary::Vocabulary() {
   for (const char* text : {"", "a", "b", "ab", "ba", "aa", "bb"}) {
     strings_.push_back(values.String(text));
   }
+  for (const ValueId version : {kNull, kNull, ints_[1], ints_[2]}) {
+    for (const ValueId value : {ints_[0], ints_[1]}) {
+      versioned_.push_back(values.List(std::vector{version, value}));
+      for (const auto& change : {std::vector{value}, std::vector{ints_[0], value}}) {
+        versioned_cas_.push_back(values.List(std::vector{version, values.List(change)}));
+      }
+    }
+  }
   for (const ModelInfo& model : Models()) {
     for (const std::string& function : model.functions) {
       functions_[function] = builder_.Function(function);
@@ -48,6 +56,9 @@ void Vocabulary::AddLists(std::vector<ValueId> list, int more) {
 
 const std::vector<ValueId>& Vocabulary::Inputs(const ModelInfo& info,
                                                const std::string& function) const {
+  if (std::string_view(info.name) == "versioned-register") {
+    return function == "cas" ? versioned_cas_ : versioned_;
+  }
   if (function == "cas") return pairs_;
   if (std::string_view(info.name) == "kv-append") return strings_;
   if (std::string_view(info.name) == "multi-register") return transactions_;

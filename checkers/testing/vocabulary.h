@@ -33,6 +33,7 @@ class Vocabulary {
 
   HistoryBuilder builder_;
   std::vector<ValueId> ints_, pairs_, lists_, micro_, transactions_, strings_;
+  std::vector<ValueId> versioned_, versioned_cas_;
   std::map<std::string, FunctionId> functions_;
   History history_;
 };

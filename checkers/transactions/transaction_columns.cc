@@ -101,9 +101,10 @@ void TransactionColumns::Take(uint32_t operation) {
 /// answer is left out, so that it does not end the session of its process.
 void TransactionColumns::TakeSingle(uint32_t operation) {
   const Operation& op = history.operations()[operation];
-  const bool cas = op.function == kCas, write = op.function == kWrite || op.function == kPut;
+  const bool cas = op.function == kCas, deletes = op.function == kDelete;
+  const bool write = op.function == kWrite || op.function == kPut || deletes;
   if (!cas && !write && op.function != kRead && op.function != kGet)
-    UnknownFunction(history, operation, "txn of w and r, read, write, cas, get, put");
+    UnknownFunction(history, operation, "txn of w and r, read, write, cas, get, put, delete");
   single_ = true;
   const ValueTable& values = history.values();
   const ValueId name = op.key == kNoKey ? kNoValue : history.keys()[op.key];
@@ -115,7 +116,7 @@ void TransactionColumns::TakeSingle(uint32_t operation) {
   if (saw) {
     add(false, op.output);
   } else if (write) {
-    add(true, op.input);
+    add(true, deletes ? kNull : op.input);
   } else if (cas) {
     if (!values.IsList(op.input) || values.Elements(op.input).size() != 2) {
       throw std::invalid_argument("event " + std::to_string(op.call) +

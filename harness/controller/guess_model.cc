@@ -9,6 +9,7 @@
 #include "checkers/function_named.h"
 #include "checkers/shapes/forms.h"
 #include "harness/history/event_fields.h"
+#include "harness/history/versioned_values.h"
 
 namespace cleave {
 namespace {
@@ -110,12 +111,11 @@ const char* Guess(const Hints& hints) {
 }
 
 /// Functions that are not well known and belong to one model.
-constexpr std::pair<const char*, const char*> kTellingFunctions[] = {{"scan", "migration"},
-                                                                     {"broadcast", "eventual-set"},
-                                                                     {"send", "log"},
-                                                                     {"poll", "log"},
-                                                                     {"read-init", "causal"},
-                                                                     {"generate", "unique-ids"}};
+constexpr std::pair<const char*, const char*> kTellingFunctions[] = {
+    {"scan", "migration"},     {"broadcast", "eventual-set"},
+    {"send", "log"},           {"poll", "log"},
+    {"etcd", "etcd"},          {"read-init", "causal"},
+    {"generate", "unique-ids"}};
 
 /// The names of a history's functions also have those of the nemesis, which do not count.
 bool ClientsCall(const History& history, const char* name) {
@@ -133,6 +133,7 @@ std::string GuessModel(const History& history) {
   for (const auto& [function, model] : kTellingFunctions) {
     if (ClientsCall(history, function)) return model;
   }
+  if (LooksVersioned(history)) return "versioned-register";
   const std::string model = Guess(HintsOf(history));
   return FindChecker(model) == nullptr ? "" : model;
 }
@@ -146,7 +147,11 @@ bool LooksIndependent(const History& history) {
     if (answered && !IsPair(values, op.output)) return false;
     const auto pair = values.Elements(op.input);
     const bool read = op.function == kRead || op.function == kGet;
-    const bool asks = (read && pair[1] == kNull) || HasMicroOperations(values, pair[1]);
+    if (pair[0] == kNull) return false;  // an open version, not a key
+    const bool versioned = IsPair(values, pair[1]) && values.Elements(pair[1])[0] == kNull &&
+                           values.Elements(pair[1])[1] == kNull;
+    const bool asks =
+        (read && (pair[1] == kNull || versioned)) || HasMicroOperations(values, pair[1]);
     reads_key = reads_key || (asks && !values.IsList(pair[0]));
   }
   return reads_key;

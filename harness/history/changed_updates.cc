@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/history/versioned_values.h"
+
 namespace cleave {
 namespace {
 
@@ -90,7 +92,8 @@ ChangedUpdates FindChangedUpdates(const History& history) {
   ChangedUpdates found;
   if (history.irregularities().changed.empty()) return found;
   const ValueTable& values = history.values();
-  const ReadOrigins read = FindReadOrigins(history);
+  // A completion that fills in the version does not say that something else was stored.
+  const ReadOrigins read = LooksVersioned(history) ? ReadOrigins() : FindReadOrigins(history);
   for (const uint32_t i : history.irregularities().changed) {
     const Operation& op = history.operations()[i];
     if (read.completions && WrittenBy(values, op, op.output) != kNoValue) {
