@@ -32,6 +32,7 @@ struct CheckArguments {
   std::vector<std::string> consistency;
   CheckOptions options;  // timeout and memory come from the members below
   ValueSpelling spelling;
+  RecordNames records;
   std::string format = "auto";
   bool independent = false;
   Reading reading;
@@ -144,8 +145,8 @@ int Check(const CheckArguments& arguments) {
     throw UsageError(UnknownWord("model", model, CheckerNames()));
   }
   CheckOptions options = OptionsFrom(arguments);
-  const ReadOptions read{RequireFormat(arguments.format), arguments.independent,
-                         arguments.spelling};
+  const ReadOptions read{RequireFormat(arguments.format), arguments.independent, arguments.spelling,
+                         arguments.records};
   const std::vector<std::string> paths = ExpandPaths(arguments.files, MayBeFolder(read.format));
   if (paths.size() > 1 && !(arguments.proofs.witness + arguments.proofs.minimal).empty()) {
     throw UsageError("--witness and --minimal take one history at a time");
@@ -233,6 +234,7 @@ void AddCheck(CLI::App& app, Action* action) {
       ->add_option("--value-field", arguments->spelling.field,
                    "JSON, EDN: the field that stands for value in the events that have it")
       ->type_name("NAME");
+  AddRecordOptions(command, &arguments->records);
   command->add_option("--permits", options.permits, "semaphore: how many permits it has")
       ->capture_default_str();
   command->add_option("-o,--bank-total,--total-amount", options.bank_total,

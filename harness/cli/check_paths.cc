@@ -9,6 +9,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/controller/judge.h"
+#include "harness/history/records/etcd_report.h"
 
 namespace cleave {
 namespace {
@@ -46,7 +47,7 @@ std::vector<std::string> ExpandPaths(const std::vector<std::string>& words, bool
   for (const std::string& path : paths) {
     std::error_code error;
     if (path == "-" || folders || !std::filesystem::is_directory(path, error)) continue;
-    if (IsRun(path) || IsJepsenRun(path)) continue;
+    if (IsRun(path) || IsJepsenRun(path) || IsEtcdReport(path)) continue;
     throw UsageError(path + " is not a run directory: it has neither history.jsonl nor " +
                      "history.edn. For the histories in it, write " + path + "/*");
   }

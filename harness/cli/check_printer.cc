@@ -35,12 +35,26 @@ void Explain(std::string text) {
   std::cerr << "  " << Shorten(text, 400) << "\n";
 }
 
+/// " (line 3, line 7)" for a file of records, in which events have no numbers; otherwise "".
+std::string OriginsCited(const Anomaly& anomaly, const History& history) {
+  constexpr size_t kMostOrigins = 4;
+  if (!history.has_origins() || anomaly.operations.empty()) return "";
+  const size_t skipped =
+      anomaly.operations.size() - std::min(anomaly.operations.size(), kMostOrigins);
+  std::string text = skipped > 0 ? "…" : "";
+  for (const uint32_t i : std::span(anomaly.operations).subspan(skipped)) {
+    text += (text.empty() ? "" : ", ") + history.OriginOf(i);
+  }
+  return " (" + text + ")";
+}
+
 /// Why the verdict is not valid: the first anomaly, or what the checker says that could not decide.
-std::string Why(const Judgement& judgement) {
+std::string Why(const Judgement& judgement, const History& history) {
   for (const CheckResult& result : judgement.results) {
     if (result.verdict != judgement.verdict) continue;
     if (result.anomalies.empty()) return result.checker + ": " + result.reason;
-    return result.anomalies[0].name + ": " + result.anomalies[0].explanation;
+    const Anomaly& first = result.anomalies[0];
+    return first.name + OriginsCited(first, history) + ": " + first.explanation;
   }
   return "";
 }
@@ -62,7 +76,7 @@ void CheckPrinter::Add(const std::string& path, const Judgement& judgement,
   } else {
     PrintLine(path, Word(judgement.verdict));
     for (const std::string& warning : history.warnings()) Explain("note: " + warning);
-    if (judgement.verdict != Verdict::kValid) Explain(path + ": " + Why(judgement));
+    if (judgement.verdict != Verdict::kValid) Explain(path + ": " + Why(judgement, history));
   }
 }
 

@@ -1,7 +1,57 @@
 // See reading_options.h.
 #include "harness/cli/reading_options.h"
 
+#include "harness/base/suggest.h"
+#include "harness/history/records/record_roles.h"
+
 namespace cleave {
+namespace {
+
+std::pair<std::string, std::string> SidesOf(const std::string& option, const std::string& word,
+                                            const char* example) {
+  const size_t at = word.find('=');
+  if (at == 0 || at == word.npos || at + 1 == word.size()) {
+    throw CLI::ValidationError(option, "'" + word + "' is not a pair like " + example);
+  }
+  return {word.substr(0, at), word.substr(at + 1)};
+}
+
+}  // namespace
+
+void AddRecordOptions(CLI::App* command, RecordNames* names) {
+  using Words = std::vector<std::string>;
+  const auto columns = [names](const Words& words) {
+    const Words roles = RecordRoleNames();
+    for (const std::string& word : words) {
+      const auto& role = names->columns.emplace_back(SidesOf("--columns", word, "call=sent")).first;
+      if (std::ranges::count(roles, role) > 0) continue;
+      throw CLI::ValidationError("--columns", UnknownWord("role", role, roles));
+    }
+  };
+  const auto functions = [names](const Words& words) {
+    for (const std::string& word : words) {
+      names->functions.insert(SidesOf("--functions", word, "0=get"));
+    }
+  };
+  command
+      ->add_option_function<Words>("--columns", columns,
+                                   "CSV and JSON records: the columns that have unusual names; "
+                                   "the roles are " +
+                                       CLI::detail::join(RecordRoleNames(), ", "))
+      ->type_name("ROLE=NAME")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  command
+      ->add_option_function<Words>("--functions", functions,
+                                   "CSV and JSON records: what the file's functions mean, as in "
+                                   "0=get,1=put")
+      ->type_name("CODE=NAME")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  command->get_option("--initial")->each([names](const std::string&) {
+    names->has_initial = true;
+  });
+}
 
 void AddReadingOptions(CLI::App* command, Reading* reading) {
   const auto order = [reading](const std::string& word) {

@@ -1,15 +1,19 @@
-// The options that say how to read a history that contradicts itself, and the verdict without them.
+// The options that say how to read a history that is ambiguous, and the verdict without them.
 #pragma once
 
 #include <CLI/CLI.hpp>
 
 #include "harness/controller/judge.h"
+#include "harness/history/reader.h"
 #include "harness/history/readings.h"
 
 namespace cleave {
 
 /// Adds --order and --trust.
 void AddReadingOptions(CLI::App* command, Reading* reading);
+
+/// Adds --columns and --functions. The command must have the option --initial already.
+void AddRecordOptions(CLI::App* command, RecordNames* names);
 
 /// Applies the options. A run of Cleave's own leaves no question open. If it is read otherwise than
 /// it was recorded, it forgets its directory, so that its results stay as they are.

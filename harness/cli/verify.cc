@@ -18,6 +18,7 @@ struct VerifyArguments {
   std::string initial = "null";
   uint32_t permits = 1;
   std::string format = "auto";
+  RecordNames records;
   bool independent = false;
   Reading reading;
 };
@@ -45,7 +46,8 @@ void PrintVerified(const std::vector<Witness>& witnesses) {
 
 int VerifyWitness(const VerifyArguments& arguments) {
   const HistoryFormat format = RequireFormat(arguments.format);
-  History history = ReadAnyHistory(arguments.history, {format, arguments.independent});
+  History history =
+      ReadAnyHistory(arguments.history, {format, arguments.independent, {}, arguments.records});
   ApplyReading(arguments.reading, &history);
   std::ifstream file(arguments.witness);
   if (!file) throw UsageError("cannot read " + arguments.witness);
@@ -77,6 +79,7 @@ void AddVerify(CLI::App& app, Action* action) {
       ->capture_default_str();
   command->add_flag("--independent", arguments->independent, "every value is [key value]");
   AddReadingOptions(command, &arguments->reading);
+  AddRecordOptions(command, &arguments->records);
   command->footer(
       "The verifier is short and shares no code with the engines. For transactions it says which\n"
       "isolation level the order proves. Exit: 0 verified, 1 refused.\n\n"
