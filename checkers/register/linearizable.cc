@@ -252,7 +252,7 @@ bool HasDeleteThatFoundKey(const History& history) {
   });
 }
 
-CheckResult CheckByEngines(const History& history, const CheckOptions& options) {
+CheckResult JudgeByEngines(const History& history, const CheckOptions& options) {
   CheckResult result;
   result.checker = "linearizable";
   const ValueId initial = FindJsonText(history.values(), options.initial);
@@ -322,10 +322,10 @@ CheckResult CheckByEngines(const History& history, const CheckOptions& options) 
 }  // namespace
 
 CheckResult CheckLinearizable(const History& history, const CheckOptions& options) {
-  if (!HasDeleteThatFoundKey(history)) return CheckByEngines(history, options);
+  if (!HasDeleteThatFoundKey(history)) return JudgeByEngines(history, options);
   CheckOptions without_proof = options;
   without_proof.witnesses = nullptr;
-  CheckResult result = CheckByEngines(history, without_proof);
+  CheckResult result = JudgeByEngines(history, without_proof);
   if (result.verdict == Verdict::kInvalid) return result;
   result = CheckObject("cas-register", history, options);
   result.checker = "linearizable";
