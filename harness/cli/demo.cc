@@ -20,8 +20,8 @@ PlanOutcome Act(const char* title, const TestOptions& options) {
   return outcome;
 }
 
-int Demo(const TestArguments& arguments) {
-  TestOptions options = ToTestOptions(arguments);
+int Demo(const TestRequest& request) {
+  TestOptions options = ToTestOptions(request);
   const PlanOutcome healthy =
       Act("1. A five-node Raft store under partitions, crashes and pauses.", options);
   if (healthy.interrupted || healthy.exit_code == kEnvironment) return healthy.exit_code;
@@ -48,20 +48,20 @@ int Demo(const TestArguments& arguments) {
 void AddDemo(CLI::App& app, Action* action) {
   CLI::App* command =
       app.add_subcommand("demo", "A healthy store and one with a bug, in two minutes");
-  auto arguments = std::make_shared<TestArguments>();
-  arguments->options.target = "raft";
-  arguments->time_limit = "30s";
-  command->add_option("--time-limit", arguments->time_limit, "length of each run")
-      ->capture_default_str();
-  command->add_option("--seed", arguments->options.seed, "decides every random choice")
-      ->capture_default_str();
-  command->add_option("--store", arguments->options.store, "directory for the runs")
-      ->capture_default_str();
-  command->add_flag("--quiet", arguments->options.quiet, "no progress line");
+  auto request = std::make_shared<TestRequest>();
+  request->Set(&TestOptions::target, "raft");
+  request->Set(&TestOptions::time_limit, 30 * kSecond);
+  const auto add = [&](const char* name) {
+    return AddTestOption(command, TestOptionNamed(name), request.get());
+  };
+  add("time-limit")->description("length of each run")->default_str("30s");
+  add("seed")->description("decides every random choice");
+  add("store");
+  add("quiet");
   command->footer(
       "Exit: 0 when the healthy store is valid and the bug is caught, 130 after Ctrl-C.\n\n"
       "Example:\n  cleave demo");
-  command->callback([action, arguments] { *action = [arguments] { return Demo(*arguments); }; });
+  command->callback([action, request] { *action = [request] { return Demo(*request); }; });
 }
 
 }  // namespace cleave

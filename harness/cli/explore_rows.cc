@@ -5,6 +5,7 @@
 #include "harness/base/piped.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/suite_rows.h"
+#include "harness/cli/test_arguments.h"
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/run_plan.h"
@@ -18,14 +19,12 @@ namespace {
 ExploreSetup SetupOfRow(const SuiteTest& test, const Suite& suite,
                         const std::filesystem::path& store) {
   ExploreSetup setup;
-  setup.words = test.words;
-  setup.plan = PlanOfRow;
-  for (const auto& [option, value] : test.search_words) {
-    setup.favour_new |= option == "--favour-new";
-    for (const std::string& word : Alternatives(value, ',')) {
-      (option == "--avoid" ? setup.avoid : setup.survives).push_back(word);
-    }
-  }
+  setup.request = test.request;
+  setup.plan = PlanOfRequest;
+  setup.parse = [](const std::vector<std::string>& words) { return ParseTestWords(words); };
+  setup.avoid = Alternatives(Join(test.search_options.avoid, ","), ',');
+  setup.survives = Alternatives(Join(test.search_options.survives, ","), ',');
+  setup.favour_new = test.search_options.favour_new;
   // Other options may make another store of it.
   const uint64_t hash = Random::For(0, suite.redact(Join(test.written, " "))).Below(1'000'000'000);
   setup.memory = store / "explore" /
@@ -51,24 +50,6 @@ std::map<std::string, std::string> AskMachines(const Plan& plan) {
 }
 
 }  // namespace
-
-void SeparateSearchWords(SuiteTest* test) {
-  const std::vector<std::string> words = std::exchange(test->words, {});
-  for (size_t i = 0; i < words.size(); ++i) {
-    const std::string option = words[i].substr(0, words[i].find('='));
-    if (words[i] == "--favour-new") {
-      test->search_words.emplace_back(option, "");
-    } else if (option != "--avoid" && option != "--survives") {
-      test->words.push_back(words[i]);
-    } else if (option != words[i]) {
-      test->search_words.emplace_back(option, words[i].substr(option.size() + 1));
-    } else if (++i < words.size()) {
-      test->search_words.emplace_back(option, words[i]);
-    } else {
-      throw UsageError(option + " needs a list of faults");
-    }
-  }
-}
 
 void AddSearches(const SuiteArguments& arguments, Suite* suite) {
   for (SuiteTest& test : suite->tests) {

@@ -6,9 +6,6 @@
 
 namespace cleave {
 
-/// Moves the options that `cleave test` does not know from the row's words to its `search_words`.
-void SeparateSearchWords(SuiteTest* test);
-
 /// Follows CheckSuiteRows. Unless the suite is only listed, it asks for consent, and then asks the
 /// machines which faults they can inject. Throws UsageError.
 void AddSearches(const SuiteArguments& arguments, Suite* suite);

@@ -4,6 +4,7 @@
 #include "harness/base/words.h"
 #include "harness/cli/program_test.h"
 #include "harness/cli/suite_rows.h"
+#include "harness/cli/test_arguments.h"
 #include "harness/cluster/machine_test.h"
 #include "harness/explore/explorer.h"
 #include "harness/explore/observe.h"
@@ -19,9 +20,10 @@ using testing::Not;
 class Exploring : public testing::Test {
  protected:
   std::shared_ptr<RunSearch> Search(const std::string& words) {
-    setup_.words = Alternatives(words, ' ');
+    setup_.request = ParseTestLine(words);
     setup_.memory = top_ / "memory.json";
-    setup_.plan = PlanOfRow;
+    setup_.plan = PlanOfRequest;
+    setup_.parse = [](const std::vector<std::string>& some) { return ParseTestWords(some); };
     auto search = MakeExplorer(setup_);
     remembered_ = search->Begin({}, {});
     return search;
@@ -101,6 +103,27 @@ TEST_F(Exploring, TheNextNightKnowsTheFindingsTheLogLinesAndThePace) {
 
   setup_.avoid = {"network", "process", "disk"};
   EXPECT_NE(Search("raft")->Next(2, 1000).value().words, failed.explored.words);
+}
+
+TEST_F(Exploring, OnlyAFindingThatCouldBeChosenTonightIsRepeated) {
+  for (const auto& [words, repeated] : std::map<std::string, bool>{
+           {"--nodes=3 --datagrams --nemesis kill,pause --time-limit 9s", true},
+           {"--nodes 7", false},
+           {"--rate 300", false},  // which is fixed
+           {"--nemesis damage", false},
+           {"--target etcd", false},
+           {"--capture", false},
+           {"--nemesis kill --fault-inject true", false},
+           {"--unheard-of", false}}) {
+    std::filesystem::remove(top_ / "memory.json");
+    NightRun failed;
+    failed.explored.words = Alternatives(words, ' ');
+    failed.status = RunStatus::kFailed;
+    failed.causes = {"lost"};
+    Search("raft --rate 50")->Learn(&failed);
+    const ExploredRun first = Search("raft --rate 50")->Next(1, 1000).value();
+    EXPECT_EQ(first.words == failed.explored.words, repeated) << words;
+  }
 }
 
 TEST_F(Exploring, ADamagedMemoryIsLeftAlone) {

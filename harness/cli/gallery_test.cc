@@ -14,6 +14,12 @@ namespace {
 
 constexpr int64_t kLongest = 120'000'000'000;
 
+Plan PlanOfTest(const SuiteTest& test) {
+  Suite suite{"gallery", {test}};
+  CheckSuiteRows(&suite);
+  return PlanOfRequest(suite.tests[0].request);
+}
+
 TEST(Gallery, TheCommandsOfEveryFindingAndControlAreAccepted) {
   std::set<std::string> names;
   for (const Finding& finding : Findings()) {
@@ -22,7 +28,7 @@ TEST(Gallery, TheCommandsOfEveryFindingAndControlAreAccepted) {
     EXPECT_NE(finding.breaks, finding.holds) << finding.name;
     EXPECT_FALSE(finding.why.empty() || finding.source.empty()) << finding.name;
     for (const SuiteTest* test : {&finding.test, &finding.control}) {
-      const Plan plan = PlanOfRow(test->words);
+      const Plan plan = PlanOfTest(*test);
       EXPECT_GT(plan.options.time_limit, 0) << finding.name;
       EXPECT_LE(plan.options.time_limit, kLongest) << finding.name;
     }
@@ -35,7 +41,7 @@ TEST(Gallery, EverySeededBugHasARowThatTheProgramAccepts) {
     if (target.bugs.empty()) continue;
     for (const auto& bug : target.bugs) bugs.insert(bug.name);
     for (const SuiteTest& test : ReadSuite(TargetsFolder() / target.name / "bugs.json").tests) {
-      const std::string bug = PlanOfRow(test.words).options.bug;
+      const std::string bug = PlanOfTest(test).options.bug;
       EXPECT_EQ(bug.empty(), test.expectation.expect.empty()) << test.name;
       if (!bug.empty()) rows.insert(bug);
     }

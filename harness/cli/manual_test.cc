@@ -48,13 +48,8 @@ std::vector<ShownCommand> CommandsShownOn(const std::filesystem::path& page) {
 
 /// Why `cleave test ARGUMENTS` would not start; "" if it would.
 std::string WhyNotPlanned(const std::string& arguments) {
-  CLI::App app;
-  TestArguments parsed;
-  app.add_option("target,--target", parsed.options.target);
-  AddTestOptions(&app, &parsed);
   try {
-    app.parse(arguments);
-    MakePlan(ToTestOptions(parsed));
+    MakePlan(ToTestOptions(ParseTestLine(arguments)));
     return "";
   } catch (const std::exception& error) {
     return error.what();

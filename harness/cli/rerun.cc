@@ -13,6 +13,7 @@
 #include "harness/base/write_file.h"
 #include "harness/cli/suite_console.h"
 #include "harness/cli/suite_rows.h"
+#include "harness/cli/test_arguments.h"
 #include "harness/controller/run_plan.h"
 #include "harness/shrink/test_words.h"
 #include "reports/facts.h"
@@ -32,7 +33,7 @@ void RequireOutsideOf(const fs::path& run, const fs::path& output) {
 
 /// Plans the replay, with its schedule in memory.
 Plan PlanOfOriginal(const Original& original, Redactor* redact) {
-  const std::string& target = original.words[0];
+  const std::string& target = original.request.options().target;
   if (IsPiped(target) || (target.ends_with(".json") && !fs::exists(target))) {
     throw UsageError("the run's description " + target +
                      " is gone. Name it at the end: -- --target FILE");
@@ -42,16 +43,24 @@ Plan PlanOfOriginal(const Original& original, Redactor* redact) {
   WriteFile(file, ScheduleText(original.replay));
   Suite suite;
   SuiteTest& test = suite.tests.emplace_back();
-  test.words = TestWords(original.words, original.replay, file);
-  test.words.emplace_back("--yes");  // nothing runs yet
+  test.request = RequestOfScenario(original.request, original.replay, file);
   try {
     CheckSuiteRows(&suite);
   } catch (const UsageError& error) {
-    const std::string text = error.what();
-    throw UsageError("cannot repeat the run" + text.substr(text.find("': ") + 1));
+    throw UsageError(std::string("cannot repeat the run: ") + error.what());
   }
   *redact = suite.redact;
-  return PlanOfRow(test.words);
+  return PlanOfRequest(test.request);
+}
+
+std::string HelpOfChanges() {
+  std::vector<std::string> own;
+  for (const TestOption& row : TestOptionTable()) {
+    if (row.Is(TestOption::kEachRun)) own.push_back("--" + row.name);
+  }
+  return "after --: options of `cleave test` that replace the run's, such as --bin, --set or "
+         "--target; an empty value removes one; these are set for each run, and cannot be given: " +
+         Join(own);
 }
 
 /// Runs mostly wait, so there may be more than cores.
@@ -68,9 +77,7 @@ size_t RerunJobs(const RerunArguments& arguments, bool shared) {
 
 void AddRerunOptions(CLI::App* command, RerunArguments* a) {
   command->add_option("run", a->run, "a run directory; it stays as it is")->required();
-  command->add_option("changes", a->changes,
-                      "after --: options of `cleave test` that replace the run's, such as --bin, "
-                      "--set or --target; an empty value removes one");
+  command->add_option("changes", a->changes, HelpOfChanges());
   command->add_option("--runs", a->runs, "fresh runs that measure the failure rate")
       ->check(CLI::Range(1, 100'000))
       ->capture_default_str();
@@ -105,20 +112,22 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
       !(fs::is_directory(rerun.output) && fs::is_empty(rerun.output))) {
     throw UsageError(arguments.output + " is not an empty directory: choose another --output");
   }
-  original->words = ChangedWords(original->words, arguments.changes);
+  original->request =
+      FixedRequest(ParseTestWords(original->words), ParseTestChanges(arguments.changes),
+                   original->as_run.ends_itself);
   Plan plan = PlanOfOriginal(*original, &rerun.redact);
   plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
   const TestOptions& options = plan.options;
   original->shared = options.running || !options.cluster.empty() || !options.fault_inject.empty();
   if (original->shared) {
     std::vector<std::string> actions = ActionsOf(plan);
-    actions.insert(actions.begin(),
-                   Printable(rerun.redact("test many times: " + CommandLine(original->words))));
+    const std::string line = CommandLine(original->request.Words());
+    actions.insert(actions.begin(), Printable(rerun.redact("test many times: " + line)));
     RequireConsent(actions, arguments.yes);
   }
   rerun.limits = {RerunJobs(arguments, original->shared), static_cast<double>(budget) / 1e9,
                   arguments.runs};
-  rerun.trials.words = original->words;
+  rerun.trials.request = original->request;
   rerun.trials.wanted = original->result.anomalies;
   rerun.trials.check = CheckSuiteRows;
   rerun.trials.should_stop = SuiteConsole::Interrupted;

@@ -25,7 +25,7 @@ struct Rerun {
   Redactor redact;
 };
 
-/// Applies the changes to the original's words, checks that it can run again, and asks for consent.
+/// Gives the original its request, checks that it can run again, and asks for consent.
 /// The default output is store/COMMAND/<UTC time>. Throws UsageError before it writes anything.
 Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments, Original* original);
 

@@ -3,23 +3,26 @@
 
 #include "harness/base/consent.h"
 #include "harness/base/suggest.h"
-#include "harness/cli/explore_rows.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/run_plan.h"
 #include "harness/run/secrets.h"
 #include "harness/run/test_record.h"
+#include "targets/described_targets.h"
 
 namespace cleave {
 namespace {
 
-void RefuseExtraWords(const CLI::App& app) {
-  if (app.remaining().empty()) return;
-  const std::string word = app.remaining()[0].substr(0, app.remaining()[0].find('='));
-  if (!word.starts_with("-")) throw UsageError("unexpected argument '" + word + "'");
-  std::vector<std::string> names;
-  for (const CLI::Option* option : app.get_options()) names.push_back(option->get_name());
-  const std::string message = UnknownWord("option", word, names);
-  throw UsageError(message.substr(0, message.find('\n')));
+/// Descriptions, schedules and programs beside the suite file are found from every directory.
+TestRequest WithPathsFrom(const std::filesystem::path& folder, const TestRequest& request) {
+  return request.Edited([&folder](GivenOption& given) {
+    const bool name = given.option->Sets(&TestOptions::target) && !IsTargetFile(given.text);
+    std::error_code absent;
+    if (given.option->Is(TestOption::kPath) && !name && !given.text.empty() &&
+        exists(folder / given.text, absent)) {
+      given.text = folder / given.text;
+    }
+    return true;
+  });
 }
 
 void SetTimes(const TestOptions& options, SuiteTest* test) {
@@ -37,17 +40,12 @@ void SetTimes(const TestOptions& options, SuiteTest* test) {
   test->estimate = std::min(test->estimate, test->timeout);
 }
 
-/// Makes them known before the row is parsed, because an error may quote it.
-void AddSecretsOfRow(const std::vector<std::string>& words) {
-  for (std::string word : words) {
-    if (word.starts_with("--set=")) word.erase(0, word.find('=') + 1);
-    const size_t equals = word.find('=');
-    if (equals < word.find(' ') && IsSecretName(word.substr(0, equals))) {
-      AddSecret(word.substr(equals + 1));
-      continue;
-    }
-    for (const std::string& secret : SecretsIn(word)) AddSecret(secret);
+void AddSecretsOfValue(const std::string& text) {
+  const size_t equals = text.find('=');
+  if (equals < text.find(' ') && IsSecretName(text.substr(0, equals))) {
+    return AddSecret(text.substr(equals + 1));
   }
+  for (const std::string& secret : SecretsIn(text)) AddSecret(secret);
 }
 
 /// From "password=x" to "password=***". A text comes before its own prefixes.
@@ -78,23 +76,18 @@ std::string RedactSettings(const HiddenSettings& settings, std::string text) {
 
 }  // namespace
 
-Plan PlanOfRow(const std::vector<std::string>& words) {
-  CLI::App app;
-  app.set_help_flag();
-  app.allow_extras();
-  TestArguments arguments;
-  app.add_option("target,--target", arguments.options.target)->required();
-  AddTestOptions(&app, &arguments);
-  try {
-    app.parse(std::vector<std::string>(words.rbegin(), words.rend()));
-  } catch (const CLI::ParseError& error) {
-    throw UsageError(error.what());
+Plan PlanOfRequest(const TestRequest& request) {
+  for (const auto& [option, text] : request.given()) {
+    if (option->Sets(&TestOptions::seed))
+      throw UsageError("the suite sets --seed; for a fixed one, write \"seeds\": [7]");
+    if (option->Sets(&TestOptions::store))
+      throw UsageError("the suite sets --store; give it --output");
   }
-  RefuseExtraWords(app);
-  if (app.count("--seed") > 0)
-    throw UsageError("the suite sets --seed; for a fixed one, write \"seeds\": [7]");
-  if (app.count("--store") > 0) throw UsageError("the suite sets --store; give it --output");
-  return MakePlan(ToTestOptions(arguments));
+  return MakePlan(ToTestOptions(request));
+}
+
+Plan PlanOfRow(const std::vector<std::string>& words) {
+  return PlanOfRequest(ParseTestWords(words));
 }
 
 void CheckSuiteRows(Suite* suite) {
@@ -102,14 +95,22 @@ void CheckSuiteRows(Suite* suite) {
   std::vector<std::string> errors;
   HiddenSettings settings;
   for (SuiteTest& test : suite->tests) {
+    const bool from_file = test.request.given().empty();
     try {
-      if (test.explore > 0) SeparateSearchWords(&test);
-      AddSecretsOfRow(test.words);
-      const TestOptions options = PlanOfRow(test.words).options;
+      SearchOptions* search = test.explore > 0 ? &test.search_options : nullptr;
+      if (from_file)
+        test.request = WithPathsFrom(test.beside, ParseTestWords(test.written, search));
+      for (const auto& [option, text] : test.request.given()) {
+        if (option->Is(TestOption::kSecret)) AddSecretsOfValue(text);
+      }
+      const TestOptions options = PlanOfRequest(test.request).options;
       AddHiddenSettings(options, &settings);
       SetTimes(options, &test);
       test.alone = !options.cluster.empty() || (test.explore > 0 && !options.fault_inject.empty());
     } catch (const UsageError& error) {
+      // The error may quote any word, and a password may stand in the wrong place.
+      for (const std::string& word : test.written) AddSecretsOfValue(word);
+      if (!from_file) throw UsageError(Redact(error.what()));
       errors.push_back("test '" + test.name + "': " + error.what());
       if (errors.size() == kMostErrors) break;
     }
@@ -126,11 +127,11 @@ void CheckSuiteRows(Suite* suite) {
 void RequireSuiteConsent(Suite* suite, bool yes) {
   std::vector<std::string> actions;
   for (SuiteTest& test : suite->tests) {
-    Plan plan = PlanOfRow(test.words);
+    Plan plan = PlanOfRequest(test.request);
     if (plan.options.yes || test.agreed) continue;
     plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
     const std::vector<std::string> of_row = ActionsOf(plan);
-    if (!of_row.empty()) test.words.emplace_back("--yes");
+    if (!of_row.empty()) test.request.Set(&TestOptions::yes, true);
     for (const std::string& action : of_row) {
       if (std::ranges::count(actions, action) == 0) actions.push_back(action);
     }

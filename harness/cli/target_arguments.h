@@ -1,22 +1,19 @@
-// The options of `cleave test` that say how the target is configured.
+// The options of `cleave test` that belong to single targets.
 #pragma once
-
-#include <CLI/CLI.hpp>
-#include <map>
-#include <string>
-#include <vector>
 
 #include "harness/cli/test_arguments.h"
 
 namespace cleave {
 
-/// Adds --set and the flags of all targets. `arguments` must outlive the parse.
-void AddTargetOptions(CLI::App* command, TestArguments* arguments);
+/// The table of options, and a row for each flag of a target. plan.cc checks whether the chosen
+/// target accepts the flag and its value.
+const std::vector<TestOption>& TestOptionsWithTargets();
 
-/// Those that were given, by name. Throws UsageError.
-std::map<std::string, std::string> TargetFlagsOf(const TestArguments& arguments);
+/// A run may be repeated from elsewhere, so it names the folders of these flags from the root. With
+/// a cluster they are on the nodes. Throws UsageError if one is missing.
+TestRequest WithAbsoluteFolders(const TestRequest& request, bool cluster);
 
-/// The same for the text of --upgrade, e.g. "--bin /opt/etcd-3.5". Throws UsageError.
-std::map<std::string, std::string> UpgradeFlagsOf(const TestArguments& given);
+/// The flags and settings in the text of --upgrade, e.g. "--bin /opt/etcd-3.5". Throws UsageError.
+std::map<std::string, std::string> UpgradeFlagsOf(const TestRequest& request);
 
 }  // namespace cleave

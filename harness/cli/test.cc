@@ -16,9 +16,9 @@ struct FromSuite {
   std::string store;
 };
 
-int RunOneTest(const TestArguments& arguments, const FromSuite& suite) {
+int RunOneTest(const TestRequest& request, const FromSuite& suite) {
   if (suite.pid != 0) DieWithSuite(suite.pid);
-  Plan plan = MakePlan(ToTestOptions(arguments));
+  Plan plan = MakePlan(ToTestOptions(request));
   // Only now, so that the recorded command does not repeat the run into the suite's directory.
   if (!suite.store.empty()) plan.options.store = suite.store;
   return RunPlan(plan).exit_code;
@@ -29,13 +29,8 @@ int RunOneTest(const TestArguments& arguments, const FromSuite& suite) {
 void AddTest(CLI::App& app, Action* action) {
   CLI::App* command =
       app.add_subcommand("test", "Test a target: run a workload under faults, judge, report");
-  auto arguments = std::make_shared<TestArguments>();
-  command
-      ->add_option("target,--target", arguments->options.target,
-                   "the store to test: see `cleave list targets`; or a JSON file that describes "
-                   "your own store")
-      ->required();
-  AddTestOptions(command, arguments.get());
+  auto request = std::make_shared<TestRequest>();
+  AddTestOptions(command, request.get());
   auto suite = std::make_shared<FromSuite>();
   command->add_option("--suite-pid", suite->pid)->group("");
   command->add_option("--suite-store", suite->store)->group("");
@@ -56,8 +51,8 @@ void AddTest(CLI::App& app, Action* action) {
       "  cleave test example-store --nemesis partition --set quorum=2\n"
       "  cleave test --target mystore.json --nemesis partition\n"
       "  cleave test raft --schedule store/latest/schedule.json");
-  command->callback([action, arguments, suite] {
-    *action = [arguments, suite] { return RunOneTest(*arguments, *suite); };
+  command->callback([action, request, suite] {
+    *action = [request, suite] { return RunOneTest(*request, *suite); };
   });
 }
 

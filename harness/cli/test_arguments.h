@@ -1,41 +1,32 @@
-// The options of `cleave test`, which `demo` and `gallery run` share.
+// Parses the options of `cleave test` into a request, and chooses what the request leaves open.
 #pragma once
 
 #include <CLI/CLI.hpp>
-#include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/controller/repeat_command.h"
-#include "harness/run/test_options.h"
+#include "harness/run/request/test_request.h"
+#include "harness/suite/search.h"
 
 namespace cleave {
 
-/// Options as the user typed them, before ToTestOptions.
-struct TestArguments {
-  TestOptions options;
-  std::optional<std::string> workload;   // if not given: the target's
-  std::optional<std::string> nemesis;    // if not given: the usual faults that the nodes allow
-  bool beyond_quorum = false;            // damage may strike every node
-  std::optional<int> nodes;              // if not given: the target's only number, or TestOptions'
-  std::optional<std::string> sequences;  // if not given: the usual ones, with the usual faults
-  std::optional<bool> keep_asking;       // if not given: whether the run has sequences
-  std::string time_limit = "60s";
-  std::string nemesis_interval;  // "": chosen from the time limit
-  std::string calm = "0s";
-  std::string fault_timeout = "15s";
-  std::string op_timeout = "2s";
-  std::string recovery_time = "2m";
-  std::string upgrade;                       // options of the target, as on the command line
-  std::vector<std::string> settings;         // NAME=VALUE, for a target described by a file
-  std::map<std::string, std::string> flags;  // of all targets, by name; "": not given
-};
+/// These add options to a command: one row of the table, all of them with the targets' flags, or
+/// those of a search. The last argument must outlive the parse. A request gets its options in the
+/// order of the table.
+CLI::Option* AddTestOption(CLI::App* command, const TestOption& row, TestRequest* request);
+void AddTestOptions(CLI::App* command, TestRequest* request);
+void AddSearchOptions(CLI::App* command, SearchOptions* search);
 
-/// Adds every option of a test to a command. `arguments` must outlive the parse.
-void AddTestOptions(CLI::App* command, TestArguments* arguments);
+/// Parses words that do not come from the program's own command line, and keeps their order. They
+/// need not name a target. Only with `search` may they have its options. Throws UsageError.
+TestRequest ParseTestWords(const std::vector<std::string>& words, SearchOptions* search = nullptr);
+/// The same for words in one text, which may have quotes.
+TestRequest ParseTestLine(const std::string& line);
+/// The same for TestRequest::With. Here a switch may have an empty value, too.
+TestRequest ParseTestChanges(const std::vector<std::string>& words);
 
-/// Throws UsageError for an option that cannot be parsed.
-TestOptions ToTestOptions(const TestArguments& arguments);
+/// Throws UsageError for options that do not fit together.
+TestOptions ToTestOptions(const TestRequest& request);
 
 }  // namespace cleave

@@ -11,14 +11,8 @@
 namespace cleave {
 namespace {
 
-TestOptions Parse(std::vector<std::string> words) {
-  CLI::App app;
-  TestArguments arguments;
-  app.add_option("target", arguments.options.target);
-  AddTestOptions(&app, &arguments);
-  std::reverse(words.begin(), words.end());  // as CLI11 takes them
-  app.parse(words);
-  return ToTestOptions(arguments);
+TestOptions Parse(const std::vector<std::string>& words) {
+  return ToTestOptions(ParseTestWords(words));
 }
 
 std::string ExampleStore() {
@@ -106,8 +100,8 @@ TEST(TestArguments, AnUpgradeHasOptionsOfTheTarget) {
 TEST(TestArguments, AFolderExistsAndIsNamedFromTheRoot) {
   const std::string here = std::filesystem::canonical(".");
   EXPECT_EQ(Parse({"postgres", "--bin", "."}).target_flags.at("bin"), here);
-  EXPECT_THROW(Parse({"postgres", "--bin", "/no/such/folder"}), CLI::ValidationError);
-  EXPECT_THROW(Parse({"postgres", "--bin", "/etc/passwd"}), CLI::ValidationError);
+  EXPECT_THROW(Parse({"postgres", "--bin", "/no/such/folder"}), UsageError);
+  EXPECT_THROW(Parse({"postgres", "--bin", "/etc/passwd"}), UsageError);
 }
 
 TEST(TestArguments, TheDefaultNemesisIntervalIsShorterInShortRuns) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iostream>
 
+#include "harness/base/suggest.h"
 #include "harness/explore/observe.h"
 #include "harness/explore/trial.h"
 
@@ -45,9 +46,10 @@ class Explorer : public RunSearch {
     }
     Random random = Random::For(seed, "explore");
     for (int attempts = 1;; ++attempts) {
-      ExploredRun run = ChooseTrial(space_, memory_, tonight_, std::max(1.0, most), random);
+      const ChosenTrial trial = ChooseTrial(space_, memory_, tonight_, std::max(1.0, most), random);
+      ExploredRun run{trial.options.Words(), trial.chosen};
       CountTrial(run, &tonight_);
-      const std::string refusal = space_.Refusal(run.words);
+      const std::string refusal = space_.Refusal(trial.options);
       if (refusal.empty()) return run;
       if (attempts == 50) throw std::runtime_error(refusal);
     }
@@ -66,30 +68,38 @@ class Explorer : public RunSearch {
   /// The target's declarations may have changed, and an earlier night may come from anywhere. So
   /// only what could be chosen tonight is repeated.
   bool StillAllowed(const SearchMemory::Finding& finding) const {
+    try {
+      const TestRequest options = space_.setup().parse(finding.words);
+      const auto allowed = [this](const GivenOption& given) { return MayChoose(given); };
+      return std::ranges::all_of(options.given(), allowed) && space_.Refusal(options).empty();
+    } catch (const UsageError&) {
+      return false;
+    }
+  }
+
+  bool MayChoose(const GivenOption& given) const {
     const auto open = [this](const std::string& item) {
       return space_.items().contains(item) && space_.items().at(item).empty();
     };
-    std::vector<std::string> words = finding.words;
+    if (space_.setup().request.Mentions(given)) return false;
+    const TestOption& option = *given.option;
     for (const auto& variant : space_.Values("variant")) {
-      const std::vector<std::string> own = Alternatives(variant.first, ' ');
-      const auto found = std::search(words.begin(), words.end(), own.begin(), own.end());
-      if (variant.first != "none" && found != words.end())
-        words.erase(found, found + std::ssize(own));
-    }
-    for (size_t i = 0; i + 1 < words.size(); i += 2) {
-      const std::string& option = words[i];
-      if (option == "--time-limit" || option == "--rounds" || option == "--nemesis-interval")
-        continue;
-      for (const std::string& value : Alternatives(words[i + 1], ',')) {
-        const bool allowed = option == "--nemesis" ? value == "none" || open("fault=" + value) ||
-                                                         open("shape=" + value)
-                             : option == "--sequences"
-                                 ? open("sequence=" + value)
-                                 : option.starts_with("--") && open(option.substr(2) + "=" + value);
-        if (!allowed) return false;
+      const TestRequest options = space_.Variant(variant.first);
+      for (const auto& [own, text] : options.given()) {
+        if (own == &option && text == given.text) return true;
       }
     }
-    return words.size() % 2 == 0 && space_.Refusal(finding.words).empty();
+    if (option.Sets(&TestOptions::time_limit) || option.Sets(&TestOptions::rounds) ||
+        option.Sets(&TestOptions::nemesis_interval)) {
+      return true;
+    }
+    const auto allowed = [&](const std::string& value) {
+      if (option.Sets(&TestOptions::sequences)) return open("sequence=" + value);
+      if (!option.Sets(&TestOptions::nemesis)) return open(option.name + "=" + value);
+      return value == "none" || open("fault=" + value) || open("shape=" + value);
+    };
+    const std::vector<std::string> values = Alternatives(given.text, ',');
+    return !values.empty() && std::ranges::all_of(values, allowed);
   }
 
   /// A night is worth more than its memory.

@@ -15,17 +15,6 @@ namespace {
 
 constexpr char kNeedNotSurvive[] = "the store need not survive it";
 
-/// "rate" of "--rate=5", and "quorum" of "--set quorum=2".
-std::set<std::string> OptionsAmong(const std::vector<std::string>& words) {
-  std::set<std::string> names;
-  for (const std::string& word : words) {
-    const size_t begin = word.starts_with("--set=") ? 6 : word.starts_with("--") ? 2 : 0;
-    if (word == "--set" || (begin == 0 && word.find('=') == std::string::npos)) continue;
-    names.insert((begin == 2 ? "" : "set ") + word.substr(begin, word.find('=', begin) - begin));
-  }
-  return names;
-}
-
 std::vector<std::string> Both(std::vector<std::string> first,
                               const std::vector<std::string>& second) {
   first.insert(first.end(), second.begin(), second.end());
@@ -35,9 +24,8 @@ std::vector<std::string> Both(std::vector<std::string> first,
 }  // namespace
 
 SearchSpace::SearchSpace(ExploreSetup setup)
-    : setup_(std::move(setup)),
-      base_(setup_.plan(setup_.words)),
-      fixed_(OptionsAmong(setup_.words)) {
+    : setup_(std::move(setup)), base_(setup_.plan(setup_.request)) {
+  for (const GivenOption& given : setup_.request.given()) fixed_.insert(given.option->name);
   const TestOptions& options = base_.options;
   limits_ = {options.nodes, {}, Both(base_.target->avoid, setup_.avoid)};
   RequireAvoidable(limits_.avoid);
@@ -54,13 +42,19 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   AddOrders();
 }
 
-std::string SearchSpace::Refusal(const std::vector<std::string>& words) const {
+std::string SearchSpace::Refusal(const TestRequest& further) const {
   try {
-    setup_.plan(Both(setup_.words, words));
+    setup_.plan(setup_.request.With(further));
     return "";
   } catch (const UsageError& error) {
     return error.what();
   }
+}
+
+std::string SearchSpace::Refusal(const std::string& option, const std::string& value) const {
+  TestRequest further;
+  further.Add(TestOptionNamed(option), value);
+  return Refusal(further);
 }
 
 const Weighted& SearchSpace::Values(std::string_view dimension) const {
@@ -78,7 +72,7 @@ void SearchSpace::Add(const std::string& dimension, const std::string& value, do
 void SearchSpace::AddOption(const std::string& option, const Weighted& values) {
   if (Fixed(option)) return;
   for (const auto& [value, weight] : values) {
-    if (Refusal({"--" + option, value}).empty()) Add(option, value, weight);
+    if (Refusal(option, value).empty()) Add(option, value, weight);
   }
 }
 
@@ -95,18 +89,22 @@ void SearchSpace::AddWorkloads() {
     Add("workload", info.name, weight,
         !offered                              ? "the target does not offer it"
         : IsAvoided(limits_.avoid, info.name) ? kNeedNotSurvive
-                                              : Refusal({"--workload", info.name}));
+                                              : Refusal("workload", info.name));
   }
 }
 
 void SearchSpace::AddVariants() {
+  if (base_.options.running) return;
+  const auto fixed = [this](const GivenOption& given) { return setup_.request.Mentions(given); };
   for (const std::string& variant : base_.target->variants) {
-    const std::vector<std::string> words = Alternatives(variant, ' ');
-    const auto fixed = [this](const std::string& option) { return Fixed(option); };
-    if (base_.options.running || std::ranges::any_of(OptionsAmong(words), fixed)) continue;
-    const std::string refusal = Refusal(words);
-    if (!refusal.empty())
-      throw UsageError(Join({"the target's variant", variant, "is wrong:", refusal}, " "));
+    try {
+      const TestRequest options = Variant(variant);
+      if (options.Has(&TestOptions::target)) throw UsageError("it may have only options");
+      if (std::ranges::any_of(options.given(), fixed)) continue;
+      setup_.plan(setup_.request.With(options));
+    } catch (const UsageError& error) {
+      throw UsageError(Join({"the target's variant", variant, "is wrong:", error.what()}, " "));
+    }
     Add("variant", variant, 1);
   }
   if (!Values("variant").empty()) Add("variant", "none", 1);
@@ -128,7 +126,7 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
   if (usual || !shapes.empty()) {
     why_not = setup_.impossible.contains(fault.name)
                   ? setup_.impossible.at(fault.name)
-                  : Refusal({"--nemesis", shapes.empty() ? fault.name : shapes[0]});
+                  : Refusal("nemesis", shapes.empty() ? fault.name : shapes[0]);
   }
   if (why_not.empty() && shapes.empty()) why_not = kNeedNotSurvive;
   // A declared shape is something that few stores claim, so it is tried soon.
@@ -179,7 +177,7 @@ void SearchSpace::AddOrders() {
   for (const std::string option : {"sequences", "nemesis-overlap", "calm", "during"}) {
     if (Fixed(option)) why_not = "--" + option + " asks for random faults";
   }
-  if (why_not.empty() && Fixed("nemesis")) why_not = Refusal({"--sequences", "all"});
+  if (why_not.empty() && Fixed("nemesis")) why_not = Refusal("sequences", "all");
   for (const FaultSequence& sequence : FaultSequences()) {
     Add("sequence", sequence.name, sequence.weight,
         !why_not.empty() || !FaultsFor(sequence, limits_).empty() ? why_not

@@ -9,18 +9,21 @@
 #include <vector>
 
 #include "harness/controller/plan.h"
+#include "harness/run/request/test_request.h"
 #include "nemesis/sequences.h"
 
 namespace cleave {
 
 struct ExploreSetup {
-  std::vector<std::string> words;                 // of `cleave test`; they stay fixed
+  TestRequest request;                            // its options stay fixed
   std::vector<std::string> survives, avoid;       // beside those of TargetInfo
   std::map<std::string, std::string> impossible;  // faults, with the reason
   std::filesystem::path memory;
   bool favour_new = false;
-  /// The plan of `cleave test WORDS`. Throws UsageError.
-  std::function<Plan(const std::vector<std::string>& words)> plan;
+  /// The planner and the parser of `cleave test`. Both throw UsageError. Only variants and the
+  /// findings of earlier nights come as words.
+  std::function<Plan(const TestRequest&)> plan;
+  std::function<TestRequest(const std::vector<std::string>&)> parse;
 };
 
 /// Values, each with its share of the runs.
@@ -28,15 +31,19 @@ using Weighted = std::vector<std::pair<std::string, double>>;
 
 class SearchSpace {
  public:
-  /// Throws UsageError for wrong words, also in the target's declarations.
+  /// Throws UsageError for wrong options, also in the target's declarations.
   explicit SearchSpace(ExploreSetup setup);
 
   const ExploreSetup& setup() const { return setup_; }
-  /// The plan of the fixed words alone.
+  /// The plan of the fixed options alone.
   const Plan& base() const { return base_; }
   bool Fixed(const std::string& option) const { return fixed_.contains(option); }
-  /// Why `cleave test` refuses these further words; "" if it does not.
-  std::string Refusal(const std::vector<std::string>& words) const;
+  /// Why `cleave test` refuses these further options; "" if it does not.
+  std::string Refusal(const TestRequest& further) const;
+  /// The options of a value of the dimension "variant".
+  TestRequest Variant(const std::string& value) const {
+    return setup_.parse(Alternatives(value == "none" ? "" : value, ' '));
+  }
 
   /// A dimension is an option of `cleave test`, or "order", "sequence", "fault", "shape",
   /// "rhythm" or "variant". It has no values if it does not vary.
@@ -47,6 +54,7 @@ class SearchSpace {
   const std::map<std::string, std::string>& items() const { return items_; }
 
  private:
+  std::string Refusal(const std::string& option, const std::string& value) const;
   void Add(const std::string& dimension, const std::string& value, double weight,
            const std::string& why_not = "");
   void AddOption(const std::string& option, const Weighted& values);

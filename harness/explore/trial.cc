@@ -31,7 +31,7 @@ class Trial {
         Random& random)
       : space_(space), memory_(memory), tonight_(tonight), random_(random) {}
 
-  ExploredRun Choose(double most) {
+  ChosenTrial Choose(double most) {
     Set("workload", Pick("workload"));
     const std::string order = Pick("order"), rhythm = Pick("rhythm");
     beat_ = std::max(kShortestBeat, memory_.failover) * (rhythm == "slow"   ? 4
@@ -46,9 +46,7 @@ class Trial {
           Pick(option, [&](const auto& value) { return value == prefers_[option]; });
       Set(option, preferred.empty() ? Pick(option) : preferred);
     }
-    for (const std::string& word : Alternatives(Pick("variant"), ' ')) {
-      if (word != "none" || !Has("variant=none")) run_.words.push_back(word);
-    }
+    run_.options = run_.options.With(space_.Variant(Pick("variant")));
     // A migration, and faults in an order that the user has given, need their usual time.
     const Plan& base = space_.base();
     if (!base.target->steps.empty()) return run_;
@@ -87,8 +85,7 @@ class Trial {
   }
 
   void Set(const std::string& option, const std::string& value) {
-    if (!value.empty() && !space_.Fixed(option))
-      run_.words.insert(run_.words.end(), {"--" + option, value});
+    if (!value.empty() && !space_.Fixed(option)) run_.options.Add(TestOptionNamed(option), value);
   }
 
   void SetInterval(double beats) {
@@ -177,7 +174,7 @@ class Trial {
   const SearchMemory& memory_;
   const ChoiceCounts& tonight_;
   Random& random_;
-  ExploredRun run_;
+  ChosenTrial run_;
   std::vector<std::string> faults_;
   std::map<std::string, std::string> prefers_;
   double beat_ = 0;
@@ -192,7 +189,7 @@ void CountTrial(const ExploredRun& run, ChoiceCounts* counts) {
   }
 }
 
-ExploredRun ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
+ChosenTrial ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
                         const ChoiceCounts& tonight, double most, Random& random) {
   return Trial(space, memory, tonight, random).Choose(most);
 }

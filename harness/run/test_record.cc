@@ -6,6 +6,8 @@
 
 #include <thread>
 
+#include "harness/run/request/test_request.h"
+
 namespace cleave {
 namespace {
 
@@ -44,45 +46,11 @@ struct Reader {
 
 template <class Options, class Visit>
 void OptionFields(Options& o, const Visit& visit) {
-  visit("target", o.target);
-  visit("workload", o.workload);
-  visit("consistency", o.consistency);
-  visit("nemesis", o.nemesis);
+  for (const TestOption& row : TestOptionTable()) {
+    if (row.Is(TestOption::kUnstored)) continue;
+    row.Visit(o, [&](auto& value) { visit(row.key.c_str(), value); });
+  }
   visit("packages", o.packages);
-  visit("nemesis_overlap", o.nemesis_overlap);
-  visit("during", o.during);
-  visit("sequences", o.sequences);
-  visit("rounds", o.rounds);
-  visit("keep_asking", o.keep_asking);
-  visit("bug", o.bug);
-  visit("target_flags", o.target_flags);
-  visit("upgrade_flags", o.upgrade_flags);
-  visit("fault_inject", o.fault_inject);
-  visit("fault_heal", o.fault_heal);
-  visit("fault_prove", o.fault_prove);
-  visit("fault_timeout", o.fault_timeout);
-  visit("seed", o.seed);
-  visit("nodes", o.nodes);
-  visit("concurrency", o.concurrency);
-  visit("rate", o.rate);
-  visit("time_limit", o.time_limit);
-  visit("ops", o.ops);
-  visit("nemesis_interval", o.nemesis_interval);
-  visit("calm", o.calm);
-  visit("op_timeout", o.op_timeout);
-  visit("recovery_time", o.recovery_time);
-  visit("key_count", o.key_count);
-  visit("ops_per_key", o.ops_per_key);
-  visit("max_txn_length", o.max_txn_length);
-  visit("key_skew", o.key_skew);
-  visit("cluster", o.cluster);
-  visit("store", o.store);
-  visit("schedule", o.schedule);
-  visit("online", o.online);
-  visit("keep_going", o.keep_going);
-  visit("capture", o.capture);
-  visit("quiet", o.quiet);
-  visit("connect", o.connect);
   visit("running", o.running);
   visit("scope", o.scope);
   visit("command", o.command);

@@ -29,8 +29,8 @@ const Suite& ChildTrials::SuiteOf(const Scenario& scenario) {
   Suite suite;
   SuiteTest& test = suite.tests.emplace_back();
   test.name = "replay";
-  test.words = TestWords(options_.words, scenario, file);
-  if (options_.consent) test.words.emplace_back("--yes");
+  test.request = RequestOfScenario(options_.request, scenario, file);
+  test.agreed = options_.consent;
   options_.check(&suite);
   return suites_[key] = std::move(suite);
 }

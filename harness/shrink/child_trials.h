@@ -11,7 +11,7 @@
 namespace cleave {
 
 struct ChildTrialOptions {
-  std::vector<std::string> words;     // see Original
+  TestRequest request;                // see Original
   std::vector<SeenAnomaly> wanted;    // a run fails if it shows one of these; empty: any
   std::function<void(Suite*)> check;  // CheckSuiteRows
   std::function<bool()> should_stop;

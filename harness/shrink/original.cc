@@ -6,7 +6,6 @@
 #include "harness/run/run_directory.h"
 #include "harness/shrink/by_role.h"
 #include "harness/shrink/edits.h"
-#include "harness/shrink/test_words.h"
 #include "harness/suite/run_files.h"
 #include "nemesis/choice.h"
 #include "reports/facts.h"
@@ -206,7 +205,7 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
   const std::string name = anomalies.empty() ? "" : anomalies[0].name;
   original.seed = options.seed;
   original.as_run = AsRun(run, options, phase);
-  original.words = FixedWords(options.command, original.as_run.ends_itself);
+  original.words.assign(options.command.begin() + 2, options.command.end());
   original.accused = AccusedTimes(stored, name, phase);
   original.has_roles = !stored.test->roles.empty();
   original.about_time = name == "did-not-recover";

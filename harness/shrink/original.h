@@ -11,8 +11,8 @@ namespace cleave {
 struct Original {
   std::filesystem::path directory;
   RunAttempt result;
-  /// The target and the options of `cleave test` that no scenario changes. Never --yes.
-  std::vector<std::string> words;
+  std::vector<std::string> words;  // that followed `cleave test` in the recorded command
+  TestRequest request;             // what no scenario changes: see FixedRequest
   uint64_t seed = 0;
   Scenario as_run;    // what happened
   Scenario recorded;  // the same by role, and with time for the faults that were stopped early

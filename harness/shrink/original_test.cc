@@ -6,7 +6,6 @@
 
 #include "harness/base/suggest.h"
 #include "harness/base/temporary_directory_test.h"
-#include "harness/shrink/test_words.h"
 
 namespace cleave {
 namespace {
@@ -65,23 +64,10 @@ TEST_F(StoppedRun, AWrittenScheduleKeepsItsEvents) {
               ElementsAre("at 1 s: kill leader", "0.2 s after another node leads: end kill"));
 }
 
-TEST_F(StoppedRun, ConsentIsNotInheritedAndUnknownOptionsAre) {
-  const Original original = Read("");
-  EXPECT_THAT(original.words, ElementsAre("raft", "--upgrade", "--bin x", "--datagrams"));
-  EXPECT_EQ(TestWords(original.words, original.replay, "s.json")[1], "--datagrams");
-}
-
 TEST(NamesOfFailure, ALostWriteMayRemainOnAReplicaButIsNoStaleRead) {
   EXPECT_THAT(NamesOfFailure("lost"), ElementsAre("lost", "diverged"));
   EXPECT_THAT(NamesOfFailure("diverged"), ElementsAre("diverged", "lost", "lost-write"));
   EXPECT_THAT(NamesOfFailure("stale"), ElementsAre("stale"));
-}
-
-TEST(ChangedWords, AHiddenSecretMustBeGivenAgain) {
-  const std::vector<std::string> words = {"a.json", "--set", "password=***", "--set", "quorum=1"};
-  EXPECT_THROW(ChangedWords(words, {}), UsageError);
-  EXPECT_THAT(ChangedWords(words, {"--set=password=x", "--target", "b.json"}),
-              ElementsAre("b.json", "--set", "quorum=1", "--set", "password=x"));
 }
 
 }  // namespace

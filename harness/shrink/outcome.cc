@@ -41,7 +41,9 @@ std::string ShrinkSummary(const ShrinkOutcome& outcome) {
 
 std::string ShownWords(const ShrinkOutcome& outcome, const std::string& schedule_file) {
   std::vector<std::string> words =
-      TestWords(outcome.original.words, outcome.trail.steps.back().scenario, schedule_file);
+      RequestOfScenario(outcome.original.request, outcome.trail.steps.back().scenario,
+                        schedule_file)
+          .Words();
   for (std::string& word : words) word = outcome.redact(word);
   return CommandLine(words);
 }

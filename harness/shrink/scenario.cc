@@ -104,21 +104,24 @@ bool HasLastingFault(const Scenario& scenario) {
 
 std::string ScheduleText(const Scenario& scenario) { return ToText(ScheduleToRun(scenario)); }
 
-std::vector<std::string> ScenarioWords(const Scenario& scenario, const std::string& schedule_file) {
-  std::vector<std::string> words = {"--nodes",       std::to_string(scenario.schedule.nodes),
-                                    "--concurrency", std::to_string(scenario.clients),
-                                    "--rate",        PlainNumber(scenario.rate),
-                                    "--op-timeout",  TimeWord(scenario.op_timeout)};
-  if (!scenario.ends_itself) words.insert(words.end(), {"--time-limit", TimeWord(scenario.time)});
-  if (scenario.ops > 0) words.insert(words.end(), {"--ops", std::to_string(scenario.ops)});
-  if (scenario.keep_going) words.emplace_back("--keep-going");
-  if (scenario.keep_asking) words.emplace_back("--keep-asking");
-  words.insert(words.end(), {"--schedule", schedule_file});
-  return words;
+TestRequest OptionsOfScenario(const Scenario& scenario, const std::string& schedule_file) {
+  TestRequest request;
+  request.Set(&TestOptions::nodes, scenario.schedule.nodes);
+  request.Set(&TestOptions::concurrency, scenario.clients);
+  request.Set(&TestOptions::rate, scenario.rate);
+  request.Add(TestOptionOf(&TestOptions::op_timeout), TimeWord(scenario.op_timeout));
+  if (!scenario.ends_itself)
+    request.Add(TestOptionOf(&TestOptions::time_limit), TimeWord(scenario.time));
+  if (scenario.ops > 0) request.Set(&TestOptions::ops, scenario.ops);
+  request.Set(&TestOptions::keep_going, scenario.keep_going);
+  if (scenario.keep_asking) request.Set(&TestOptions::keep_asking, true);
+  request.Set(&TestOptions::schedule, schedule_file);
+  return request;
 }
 
 std::string ScenarioKey(const Scenario& scenario) {
-  return Join(ScenarioWords(scenario, ScheduleText(scenario))) + (scenario.seed ? "seed" : "");
+  return Join(OptionsOfScenario(scenario, ScheduleText(scenario)).Words()) +
+         (scenario.seed ? "seed" : "");
 }
 
 std::string SizeInWords(const Scenario& scenario) {

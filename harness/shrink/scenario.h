@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/request/test_request.h"
 #include "nemesis/schedule.h"
 
 namespace cleave {
@@ -42,7 +43,7 @@ bool HasLastingFault(const Scenario& scenario);
 /// The file for --schedule.
 std::string ScheduleText(const Scenario& scenario);
 /// Its options of `cleave test`, without the seed.
-std::vector<std::string> ScenarioWords(const Scenario& scenario, const std::string& schedule_file);
+TestRequest OptionsOfScenario(const Scenario& scenario, const std::string& schedule_file);
 /// Equal for scenarios that make the same runs.
 std::string ScenarioKey(const Scenario& scenario);
 

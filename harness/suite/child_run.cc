@@ -157,7 +157,8 @@ std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store)
       "test",          "--quiet", "--seed",      std::to_string(run.seed),
       "--suite-store", store,     "--suite-pid", std::to_string(getpid())};
   if (run.test->agreed) words.emplace_back("--yes");
-  words.insert(words.end(), run.test->words.begin(), run.test->words.end());
+  std::ranges::move(run.test->request.Words(), std::back_inserter(words));
+  std::ranges::copy(run.explored, std::back_inserter(words));
   return words;
 }
 
@@ -208,12 +209,11 @@ Json ShrinkChild(const ChildRun& run, double budget, int jobs, const NightDirect
                                     "--jobs",      std::to_string(jobs),
                                     "--suite-pid", std::to_string(getpid())};
   // The files of the run lack its secrets.
-  const std::vector<std::string>& fixed = run.test->words;
-  for (size_t i = 1, secrets = 0; i < fixed.size(); ++i) {
-    if (run.redact(fixed[i]) == fixed[i]) continue;
-    if (secrets++ == 0) words.emplace_back("--");
-    if (!fixed[i].starts_with("--")) words.push_back(fixed[i - 1]);
-    words.push_back(fixed[i]);
+  words.emplace_back("--");
+  for (const auto& [option, text] : run.test->request.given()) {
+    if (option->Is(TestOption::kEachRun) || option->IsSwitch() || run.redact(text) == text)
+      continue;
+    words.insert(words.end(), {"--" + option->name, text});
   }
   const ChildEnd end = RunProgram(words, budget + kGraceSeconds, night, stop);
   const Json result = TryParseJson(ReadFileEnd(output / "shrink.json"));

@@ -16,6 +16,7 @@ struct ChildRun {
   uint64_t seed = 0;
   std::string directory;  // where its files end up, relative to the night
   Redactor redact;
+  std::vector<std::string> explored = {};  // see ExploredRun::words
 };
 
 /// Blocks until the run is over; several threads may call it. If an earlier call was killed after

@@ -140,18 +140,18 @@ class NightRunner {
   }
 
   std::optional<NightRun> Work(const QueuedRun& queued, NightRun run) const {
-    SuiteTest test = suite_.tests[queued.test];
+    const SuiteTest& test = suite_.tests[queued.test];
     if (queued.shrink > 0) {
       run.explored.shrunk = ShrinkChild({&test, run.seed, run.first.directory, suite_.redact},
                                         queued.shrink, options_.jobs, directory_, stop_);
       return run.explored.shrunk.is_null() ? std::nullopt : std::optional(run);
     }
-    test.words.insert(test.words.end(), run.explored.words.begin(), run.explored.words.end());
     const std::string folder =
         folders_[queued.test] + "/" + std::to_string(run.seed) + (queued.repeats ? "-alone" : "");
     const std::filesystem::path files = directory_.path() / folder;
     if (test.search) std::filesystem::remove_all(files);
-    const auto attempt = RunChild({&test, run.seed, folder, suite_.redact}, directory_, stop_);
+    const auto attempt =
+        RunChild({&test, run.seed, folder, suite_.redact, run.explored.words}, directory_, stop_);
     if (!attempt) return std::nullopt;
     if (queued.repeats) {
       run.alone = attempt;

@@ -8,6 +8,13 @@
 
 namespace cleave {
 
+/// What a test that explores may say beside the options of `cleave test`.
+struct SearchOptions {
+  std::vector<std::string> avoid = {}, survives = {};  // lists with commas, beside the target's own
+  bool favour_new = false;
+  bool operator==(const SearchOptions&) const = default;
+};
+
 class RunSearch {
  public:
   virtual ~RunSearch() = default;

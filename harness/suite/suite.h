@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/request/test_request.h"
 #include "harness/suite/search.h"
 #include "harness/suite/versions.h"
 #include "reports/suite/night.h"
@@ -31,8 +32,9 @@ struct Expectation {
 
 struct SuiteTest {
   std::string name;                  // unique in its suite
-  std::vector<std::string> words;    // of `cleave test`
-  std::vector<std::string> written;  // the same, with paths as the suite file has them
+  std::vector<std::string> written;  // its arguments, by which stored nights know it
+  std::filesystem::path beside;      // where the files that they name are looked for first
+  TestRequest request;               // what they mean: see CheckSuiteRows
   Expectation expectation;
   size_t fresh_seeds = 1;
   std::vector<uint64_t> seeds;  // if not empty, in place of fresh ones
@@ -41,9 +43,9 @@ struct SuiteTest {
   std::string folder;           // of its runs within the night; "": derived from the name
   std::string control_of;       // the name of the test whose control it is
   Json about;                   // texts for the gallery
-  /// Seconds in which `search` chooses runs, by adding to `words`; 0: the test does not explore.
+  /// Seconds in which `search` chooses runs, by adding to `request`; 0: the test does not explore.
   double explore = 0;
-  std::vector<std::pair<std::string, std::string>> search_words = {};  // its options and values
+  SearchOptions search_options = {};
   std::shared_ptr<RunSearch> search = nullptr;
   bool first_only = false;  // the first finding ends the search
   bool alone = false;       // its faults would strike other runs, so its night has one job

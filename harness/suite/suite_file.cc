@@ -154,21 +154,7 @@ std::vector<SuiteTest> ReadRow(const Json& row, SuiteTest test) {
   return tests;
 }
 
-/// Descriptions, schedules and programs beside the suite file are found from every directory.
-std::vector<std::string> WithPathsFrom(const fs::path& folder, std::vector<std::string> words) {
-  for (size_t i = 0; i < words.size(); ++i) {
-    std::string& word = words[i];
-    const size_t value = word.starts_with("--") ? word.find('=') + 1 : 0;
-    const std::string option = value > 0 ? word.substr(0, value - 1) : i > 0 ? words[i - 1] : "";
-    if (!word.ends_with(".json") && option != "--schedule" && option != "--bin") continue;
-    const fs::path beside = folder / word.substr(value);
-    std::error_code absent;
-    if (fs::exists(beside, absent)) word = word.substr(0, value) + beside.string();
-  }
-  return words;
-}
-
-void ReadRows(const Json& rows, const SuiteTest& defaults, const fs::path& folder, Suite* suite) {
+void ReadRows(const Json& rows, const SuiteTest& defaults, Suite* suite) {
   if (!rows.is_array() || rows.empty())
     throw UsageError("\"tests\" must be a list of one test or more");
   std::set<std::string> names;
@@ -179,7 +165,6 @@ void ReadRows(const Json& rows, const SuiteTest& defaults, const fs::path& folde
         if (!names.insert(test.name).second)
           throw UsageError("its name, or a value of its matrix, is used twice");
         runs += test.seeds.empty() ? test.fresh_seeds : test.seeds.size();
-        test.words = WithPathsFrom(folder, test.written);
         suite->tests.push_back(std::move(test));
       }
     } catch (const UsageError& error) {
@@ -203,8 +188,9 @@ Suite ReadSuite(const fs::path& file) {
     Suite suite;
     suite.name = json.contains("name") ? SuiteText(json, "name") : file.stem().string();
     SuiteTest defaults;
+    defaults.beside = file.parent_path();
     ReadDefaults(json, &defaults);
-    ReadRows(json.at("tests"), defaults, file.parent_path(), &suite);
+    ReadRows(json.at("tests"), defaults, &suite);
     ReadKnown(json, &suite.tests);
     return suite;
   } catch (const UsageError& error) {

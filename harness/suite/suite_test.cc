@@ -26,19 +26,17 @@ TEST_F(SuiteFile, AMatrixMakesATestOfEachCombination) {
       "known": {"test": "a/nodes=5", "anomaly": "lost", "ticket": "T-1"} /* a comment */)");
   ASSERT_EQ(suite.tests.size(), 4U);
   EXPECT_EQ(suite.tests[0].name, "a/nodes=3/capture=true");
-  EXPECT_THAT(suite.tests[0].words, ElementsAre("raft", "--nodes", "3", "--capture"));
-  EXPECT_THAT(suite.tests[3].words, ElementsAre("raft", "--nodes", "5"));
+  EXPECT_THAT(suite.tests[0].written, ElementsAre("raft", "--nodes", "3", "--capture"));
+  EXPECT_THAT(suite.tests[3].written, ElementsAre("raft", "--nodes", "5"));
   EXPECT_EQ(suite.tests[0].expectation.known.size(), 0U);
   EXPECT_EQ(suite.tests[3].expectation.known.size(), 1U);
 }
 
-TEST_F(SuiteFile, ArgumentsHaveQuotesAndFindFilesBesideTheSuite) {
-  const std::string file = directory_.Write("my store.json", "");
-  EXPECT_THAT(
-      Row(R"("args": " my\\ store.json  --schedule='my store.json' \"a 'b'\" '' $HOME x.json")")
-          .tests[0]
-          .words,
-      ElementsAre(file, "--schedule=" + file, "a 'b'", "", "$HOME", "x.json"));
+TEST_F(SuiteFile, ArgumentsHaveQuotes) {
+  EXPECT_THAT(Row(R"("args": " my\\ store.json  --schedule='my s.json' \"a 'b'\" '' $HOME")")
+                  .tests[0]
+                  .written,
+              ElementsAre("my store.json", "--schedule=my s.json", "a 'b'", "", "$HOME"));
 }
 
 TEST_F(SuiteFile, AMistakeIsNamedWithItsRow) {

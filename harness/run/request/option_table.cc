@@ -1,0 +1,118 @@
+// The options of `cleave test`. A new one needs a row here, and its member of TestOptions. Keep the
+// order of the rows: a stored search is recognised by its options in this order.
+#include "harness/run/request/test_request.h"
+
+namespace cleave {
+
+const std::vector<TestOption>& TestOptionTable() {
+  using O = TestOptions;
+  using enum TestOption::Trait;
+  // Group, name, member, default, traits, place, help, kind of value, key.
+  static const std::vector<TestOption> table = {
+      {"", "target", &O::target, "", kPath | kSecret, -1,
+       "the store to test: see `cleave list targets`; or a JSON file that describes your own "
+       "store"},
+      {"Run", "time-limit", &O::time_limit, "60s", kTime | kEachRun | kAlways, 24,
+       "length of the main phase (30s, 5m)"},
+      {"Run", "ops", &O::ops, "0", kEachRun, 25,
+       "end the main phase after this many operations; 0: no limit"},
+      {"Run", "nodes", &O::nodes, "", kEachRun | kAlways, 21,
+       "nodes of the cluster (default: 5, or the only number that the target runs on)"},
+      {"Run", "seed", &O::seed, "1", kEachRun | kAlways, 19,
+       "decides every random choice of the run"},
+      {"Run", "store", &O::store, "store", kEachRun, 36, "directory for the runs"},
+      {"Run", "capture", &O::capture, "", 0, 35,
+       "write every packet of a node into nodes/NODE/packets.pcap, for Wireshark"},
+      {"Run", "connect", &O::connect, "", kSecret, 1,
+       "test a store that is running, in a schema or under a key prefix of the run's own; commas "
+       "separate its nodes; no faults unless --nemesis names some",
+       "URL"},
+      {"Run", "cluster", &O::cluster, "", kPath, 20,
+       "run on the ssh hosts or containers that this file names; --nodes takes the first ones",
+       "FILE"},
+      {"Run", "yes", &O::yes, "", kEachRun | kUnstored, 0,
+       "do not ask before using a running store or other machines"},
+      {"Run", "quiet", &O::quiet, "", kEachRun, 0, "no progress line"},
+
+      {"Workload", "workload", &O::workload, "", kAlways, 2,
+       "what the clients do: see `cleave list workloads` (default: register, or the first that the "
+       "target offers)"},
+      {"Workload", "concurrency", &O::concurrency, "10", kEachRun | kAlways, 22,
+       "concurrent clients"},
+      {"Workload", "rate", &O::rate, "1000", kEachRun | kAlways, 23,
+       "operations per second over all clients; 0: no limit"},
+      {"Workload", "op-timeout", &O::op_timeout, "2s", kTime | kEachRun | kAlways, 26,
+       "how long a client waits for an answer"},
+      {"Workload", "keep-asking", &O::keep_asking, "", kHasNo | kEachRun, 32,
+       "one client of a node that is cut off or paused keeps reading (the default with sequences)"},
+      {"Workload", "key-count", &O::key_count, "0", 0, 28,
+       "independent keys at once; 0: the workload's default"},
+      {"Workload", "ops-per-key", &O::ops_per_key, "0", 0, 29,
+       "operations before a key retires; 0: the workload's default"},
+      {"Workload", "max-txn-length", &O::max_txn_length, "4", 0, 30,
+       "the most micro-operations in a transaction"},
+      {"Workload", "key-skew", &O::key_skew, "0.8", 0, 31,
+       "Zipf exponent for the keys of transactions; 0: uniform"},
+
+      {"Faults", "nemesis", &O::nemesis, "", kOfNemesis | kEachRun | kAlways, 4,
+       "faults, each with an optional shape: partition:halves,kill,pause; packages of faults: "
+       "{packages}; or none (default: partition,kill,pause; on a single node kill,pause; for a "
+       "migration none)"},
+      {"Faults", "sequences", &O::sequences, "", kOfNemesis | kEachRun, 8,
+       "the order of the faults: names from `cleave list sequences`, usual, all, or none for a "
+       "random order (default: usual, if no other option chooses faults)"},
+      {"Faults", "rounds", &O::rounds, "", kOfNemesis | kEachRun, 9,
+       "end the main phase when each sequence was played so often"},
+      {"Faults", "nemesis-interval", &O::nemesis_interval, "",
+       kTime | kOfNemesis | kEachRun | kAlways, 5,
+       "mean time between a fault's start and stop (default: 5s, less in short runs; for a "
+       "migration 3s)"},
+      {"Faults", "nemesis-overlap", &O::nemesis_overlap, "minority", kOfNemesis | kEachRun, 6,
+       "how far different faults overlap: none: one fault at a time; minority: as long as a "
+       "majority of the nodes is left (fewer than 5 nodes: one at a time); any: without a limit"},
+      {"Faults", "calm", &O::calm, "0s", kTime | kOfNemesis | kEachRun, 7,
+       "after each fault had its turn, let all of them end, and start none for so long; 0: never"},
+      // It has no member, because it becomes a shape of the fault.
+      {"Faults", "beyond-quorum", std::monostate(), "", kEachRun | kUnstored, 0,
+       "the fault damage may strike every node, not only a minority of them"},
+      {"Faults", "schedule", &O::schedule, "", kPath | kEachRun, 10,
+       "replay the faults of this schedule.json instead of --nemesis; a relative path is also "
+       "looked for among the files of the target"},
+      {"Faults", "during", &O::during, "", 0, 11,
+       "faults start only during this step of a migration: see `cleave list targets`", "STEP"},
+      {"Faults", "upgrade", &O::upgrade_flags, "", kSecret, 14,
+       "the options with which the fault upgrade starts nodes again, e.g. "
+       "\"--bin /opt/etcd-3.5/bin\" or \"--set quorum=2\"",
+       "OPTIONS", "upgrade_flags"},
+      {"Faults", "fault-inject", &O::fault_inject, "", kOfCommand | kSecret, 15,
+       "shell line that starts the fault command"},
+      {"Faults", "fault-heal", &O::fault_heal, "", kOfCommand | kSecret, 16,
+       "shell line that ends it"},
+      {"Faults", "fault-prove", &O::fault_prove, "", kOfCommand | kSecret, 17,
+       "shell line that succeeds only meanwhile"},
+      {"Faults", "fault-timeout", &O::fault_timeout, "15s", kTime | kOfCommand | kAlways, 18,
+       "time for each of these"},
+
+      {"Verdict", "consistency", &O::consistency, "", 0, 3,
+       "what the store promises: linearizable, sequential, causal, snapshot-isolation, "
+       "read-committed, …; a run is invalid if the store breaks this promise (default: see "
+       "`cleave list targets`)",
+       "LEVEL"},
+      {"Verdict", "recovery-time", &O::recovery_time, "2m", kTime | kAlways, 27,
+       "how long the nodes may take until all of them serve again after the last fault, or the run "
+       "is invalid; on a slow machine at least ten times as long as they took to start; 0: do not "
+       "wait, and do not judge"},
+      {"Verdict", "online", &O::online, "", kHasNo, 33,
+       "judge during the run (the default if the checker can: see `cleave list checkers`)"},
+      {"Verdict", "keep-going", &O::keep_going, "", kEachRun, 34,
+       "do not stop at the first violation"},
+
+      {"Target", "bug", &O::bug, "", 0, 12,
+       "switch on a seeded bug of the target: see `cleave list targets`"},
+      {"Target", "set", &O::target_flags, "", kSecret, 13,
+       "a setting of a target described by a file: see `cleave list targets`; may be repeated",
+       "NAME=VALUE", "target_flags"}};
+  return table;
+}
+
+}  // namespace cleave
