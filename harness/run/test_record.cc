@@ -25,22 +25,30 @@ struct Writer {
 
 struct Reader {
   const Json& json;
+  std::string part = {};  // "options.", or "" at the top
   template <class T>
   void operator()(const char* name, T& value) const {
     const auto found = json.find(name);
     if (found == json.end()) return;
-    // The library would cut off a fraction, and a number like 1e300 fits no integer at all.
-    if (found->is_number_float() && !std::is_floating_point_v<T>) return;
     try {
+      // The library would cut off a fraction, and a number like 1e300 fits no integer at all.
+      if (found->is_number_float() && std::is_integral_v<T>) Refuse(name, Json(T()));
       value = found->template get<T>();
     } catch (const Json::exception&) {
-      // It has another type.
+      Refuse(name, Json(T()));
     }
+    if (std::is_integral_v<T> && Json(value).dump() != found->dump()) Refuse(name, Json(T()));
   }
   template <class Members>
   void Part(const char* name, const Members& members) const {
     const auto found = json.find(name);
-    if (found != json.end()) members(Reader{*found});
+    if (found == json.end()) return;
+    if (!found->is_object()) Refuse(name, Json::object());
+    members(Reader{*found, name + std::string(".")});
+  }
+  [[noreturn]] void Refuse(const char* name, const Json& like) const {
+    throw std::runtime_error("test.json is damaged: \"" + part + name + "\" is not the " +
+                             like.type_name() + " that Cleave wrote. Correct it, or remove it");
   }
 };
 
@@ -113,6 +121,8 @@ Json ToJson(const TestRecord& record) {
 }
 
 std::optional<TestRecord> TestRecordFromJson(const Json& json) {
+  const Json::json_pointer target("/options/target");
+  if (!json.contains(target) || !json.at(target).is_string()) return std::nullopt;
   TestRecord record;
   RecordFields(record, Reader{json});
   if (record.options.target.empty()) return std::nullopt;

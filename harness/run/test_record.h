@@ -51,9 +51,9 @@ struct TestRecord {
 /// What is known before anything starts: the options and this machine.
 TestRecord NewTestRecord(const TestOptions& options);
 
-/// The content of test.json, and back. A member that is missing or has another type gets its
-/// default, so that runs of other versions can be read. If there is no target, Cleave did not write
-/// the file: std::nullopt.
+/// The content of test.json, and back. A member that is missing gets its default, so that runs of
+/// other versions can be read. One of another type throws std::runtime_error. If there is no
+/// target, Cleave did not write the file: std::nullopt.
 Json ToJson(const TestRecord& record);
 std::optional<TestRecord> TestRecordFromJson(const Json& json);
 

@@ -1,6 +1,7 @@
 // Tests that a record survives the way into test.json and back, and what is read from other files.
 #include "harness/run/test_record.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 namespace cleave {
@@ -82,11 +83,26 @@ TEST(TestRecord, EveryMemberSurvivesTheWayThroughText) {
   }
 }
 
-TEST(TestRecord, AMemberThatIsMissingOrHasAnotherTypeGetsItsDefault) {
-  const auto read = TestRecordFromJson(ParseJson(
-      R"({"options": {"target": "etcd", "nodes": "5", "concurrency": 1e300, "nemesis": [1],
-                      "seed": 7},
-          "machine": 3, "violation": {"stopped": true}})"));
+TEST(TestRecord, AMemberOfAnotherTypeIsNamed) {
+  for (const auto& mistake : std::map<std::string, std::string>{
+           {R"("nodes": "5"})", R"("options.nodes" is not the number)"},
+           {R"("nodes": 5000000000})", "options.nodes"},
+           {R"("nodes": true})", "options.nodes"},
+           {R"("seed": -1})", "options.seed"},
+           {R"("concurrency": 1e300})", "options.concurrency"},
+           {R"("workload": null})", R"("options.workload" is not the string)"},
+           {R"("nemesis": [1]})", "options.nemesis"},
+           {R"("seed": 1}, "machine": 3)", R"("machine" is not the object)"},
+           {R"("seed": 1}, "violation": {"stopped": true})", R"("violation")"}}) {
+    const Json json = ParseJson(R"({"options": {"target": "etcd", )" + mistake.first + "}");
+    EXPECT_THAT([&json] { TestRecordFromJson(json); },
+                testing::ThrowsMessage<std::runtime_error>(testing::HasSubstr(mistake.second)));
+  }
+}
+
+TEST(TestRecord, AMemberThatIsMissingGetsItsDefault) {
+  const auto read = TestRecordFromJson(
+      ParseJson(R"({"options": {"target": "etcd", "seed": 7, "of_a_later_version": 1}})"));
   ASSERT_TRUE(read);
   TestRecord expected;
   expected.target = expected.options.target = "etcd";
