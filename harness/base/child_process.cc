@@ -98,7 +98,7 @@ const std::string& ChildProcess::End() {
   int status = 0;
   while (waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
   }
-  succeeded_ = WIFEXITED(status) && WEXITSTATUS(status) == 0;
+  if (WIFEXITED(status)) exit_code_ = WEXITSTATUS(status);
   ending_ = WIFEXITED(status) ? "exited with " + std::to_string(WEXITSTATUS(status))
                               : "killed by signal " + std::to_string(WTERMSIG(status));
   return ending_;

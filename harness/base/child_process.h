@@ -35,12 +35,14 @@ class ChildProcess {
   /// with 1" or "killed by signal 9". Later calls return the same text.
   const std::string& End();
   /// Whether the process exited by itself with 0. Call End first.
-  bool succeeded() const { return succeeded_; }
+  bool succeeded() const { return exit_code_ == 0; }
+  /// -1 if a signal killed the process. Call End first.
+  int exit_code() const { return exit_code_; }
 
  private:
   pid_t pid_;
   std::string ending_;  // "": not waited for yet
-  bool succeeded_ = false;
+  int exit_code_ = -1;
 };
 
 }  // namespace cleave

@@ -108,6 +108,29 @@ TEST_F(SuiteEndToEnd, ARunThatEndedJustBeforeTheKillIsNotRepeated) {
   EXPECT_EQ(Headline(), "1 run passed.");
 }
 
+TEST_F(SuiteEndToEnd, ARunWithUnreadableResultsIsAnErrorAndKeepsItsFiles) {
+  Write({Light("a", 1)});
+  const std::string output = Shell(R"("$c" $night; cp out/runs/a/*/test.json .
+    truncate -s 20 out/runs.jsonl out/runs/a/*/results.json; "$c" $night)",
+                                   255);
+  EXPECT_THAT(output, HasSubstr("results.json cannot be read"));
+  Shell(R"(cmp test.json out/runs/a/*/test.json && "$c" check out/runs/a/*)");
+}
+
+TEST_F(SuiteEndToEnd, AKilledControllerIsACrashButAKilledServerIsNot) {
+  top_.Write("store.json", R"({"name": "store", "offers": {"register": ["read", "write"]},
+    "nodes": 1, "start": ["sh", "-c", "echo killed by signal 9; exit 1"], "ready": ["false"],
+    "client": ["cat"]})");
+  Write({Light("crashes", 1, "--rate 5"), {{"name", "fails"}, {"args", "store.json"}}});
+  Shell(R"sh("$c" $night & await '[ -e out/running/*/latest/test.json ]'
+    pid=$(pgrep -P $!); for level in first controller; do pid=$(pgrep -oP $pid); done
+    kill -9 $pid; wait $!)sh",
+        255);
+  const Night night = ReadNight(top_ / "out");
+  EXPECT_EQ(night.runs.at(0).first.error, "crash");
+  EXPECT_EQ(night.runs.at(1).first.error, "environment");
+}
+
 TEST_F(SuiteEndToEnd, AnInterruptedRunIsNoResultAndEndsWithTheSuite) {
   Write({Light("a", 1), Light("long", 1, "--rate 5 --time-limit 1h")});
   for (const int signal : {SIGINT, SIGKILL}) {

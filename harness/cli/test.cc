@@ -2,6 +2,7 @@
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/cluster/private_namespaces.h"
 #include "harness/controller/plan.h"
 #include "harness/controller/run_plan.h"
 #include "harness/suite/child_run.h"
@@ -18,6 +19,7 @@ struct FromSuite {
 
 int RunOneTest(const TestRequest& request, const FromSuite& suite) {
   if (suite.pid != 0) DieWithSuite(suite.pid);
+  if (suite.pid != 0) SetExitCodeOfCrash(kCrashedChild);
   Plan plan = MakePlan(ToTestOptions(request));
   // Only now, so that the recorded command does not repeat the run into the suite's directory.
   if (!suite.store.empty()) plan.options.store = suite.store;

@@ -26,6 +26,7 @@ namespace cleave {
 namespace {
 
 constexpr int kKilledExitCode = 255;  // "the harness or the environment failed"
+int exit_code_of_crash = kKilledExitCode;
 bool in_private_namespaces = false;
 
 std::string ReadWord(const std::string& path) {
@@ -142,7 +143,7 @@ int ExitCode(int status, const char* who) {
   if (WIFEXITED(status)) return WEXITSTATUS(status);
   fprintf(stderr, "cleave: %s was killed by signal %d (%s)\n", who, WTERMSIG(status),
           strsignal(WTERMSIG(status)));
-  return kKilledExitCode;
+  return exit_code_of_crash;
 }
 
 [[noreturn]] void RunController(const std::function<int()>& inner, const sigset_t& mask) {
@@ -222,6 +223,8 @@ int EnterNamespaces(pid_t (*make)(), const std::function<int()>& inner) {
 }
 
 }  // namespace
+
+void SetExitCodeOfCrash(int code) { exit_code_of_crash = code; }
 
 bool InPrivateNamespaces() { return in_private_namespaces; }
 

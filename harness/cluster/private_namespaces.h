@@ -34,6 +34,9 @@ int EnterNamespacesOnThisNetwork(const std::function<int()>& inner);
 /// The same without any namespace. The child dies with the caller, but its own children do not.
 int RunInChild(const std::function<int()>& inner);
 
+/// From now on, the above return this code in place of 255 when a signal killed the inner process.
+void SetExitCodeOfCrash(int code);
+
 /// Whether this process runs in the namespaces of one of the above.
 bool InPrivateNamespaces();
 

@@ -31,7 +31,7 @@ constexpr double kGraceSeconds = 20;
 struct ChildEnd {
   std::string how, output;
   double seconds = 0, load = 0;
-  bool timed_out = false, disk_full = false;
+  bool timed_out = false, disk_full = false, crashed = false;
 };
 
 std::map<std::string, std::string> OwnEnvironment() {
@@ -82,6 +82,7 @@ ChildEnd RunProgram(std::vector<std::string> words, double timeout, const NightD
   }
   WatchMachine(night.path(), &end);
   end.how = child.End();
+  end.crashed = child.exit_code() < 0 || child.exit_code() == kCrashedChild;
   end.seconds = running.seconds();
   end.output = ReadFileEnd("/proc/self/fd/" + std::to_string(output.get()), uint64_t{1} << 20);
   return end;
@@ -131,8 +132,7 @@ void ExplainEnd(const ChildEnd& end, double timeout, RunAttempt* attempt) {
                       ". If it needs longer, give its row a \"timeout\".";
     return;
   }
-  const bool killed = (end.how + end.output).find("killed by signal") != std::string::npos;
-  attempt->error = killed ? "crash" : "environment";
+  attempt->error = end.crashed ? "crash" : "environment";
   attempt->reason = "The run did not come to its end: " + end.how + ".\n" + end.output;
 }
 
@@ -172,6 +172,17 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
   std::string old_path = MoveRun(store, directory);
   RunAttempt attempt = ReadAttempt(directory);
   ChildEnd end;
+  std::error_code unknown;
+  if (attempt.verdict.empty() && (fs::exists(directory / "results.json", unknown) || unknown)) {
+    // It may have been a violation, so its files must stay.
+    attempt.directory = run.directory;
+    attempt.error = "unreadable";
+    attempt.reason =
+        "The run was judged, but its results.json cannot be read. To judge it again: "
+        "cleave check " +
+        run.directory;
+    return attempt;
+  }
   if (!IsFinished(attempt)) {
     fs::remove_all(directory);
     end = RunProgram(TestCommand(run, store), run.test->timeout, night, stop);

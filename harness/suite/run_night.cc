@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "harness/base/suggest.h"
+#include "harness/run/run_directory.h"
 #include "harness/suite/child_run.h"
 #include "harness/suite/classify.h"
 #include "harness/suite/explore_queue.h"
@@ -30,6 +31,14 @@ std::vector<std::string> TestFolders(const Suite& suite, const Night& night) {
     folders.push_back(taken.insert(folder).second ? folder : folder + "." + std::to_string(i + 1));
   }
   return folders;
+}
+
+/// A resumed search chooses other options for this seed. What was judged before must not be lost.
+void SetUnrecordedRunAside(const std::filesystem::path& run) {
+  if (exists(run / "results.json")) {
+    rename(run, run.string() + "-unrecorded-" + UtcName(std::chrono::system_clock::now()));
+  }
+  remove_all(run);
 }
 
 class NightRunner {
@@ -149,7 +158,7 @@ class NightRunner {
     const std::string folder =
         folders_[queued.test] + "/" + std::to_string(run.seed) + (queued.repeats ? "-alone" : "");
     const std::filesystem::path files = directory_.path() / folder;
-    if (test.search) std::filesystem::remove_all(files);
+    if (test.search) SetUnrecordedRunAside(files);
     const auto attempt =
         RunChild({&test, run.seed, folder, suite_.redact, run.explored.words}, directory_, stop_);
     if (!attempt) return std::nullopt;

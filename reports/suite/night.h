@@ -23,7 +23,7 @@ struct RunAttempt {
   std::string directory;  // relative to the night's
   bool has_report = false;
   std::string verdict;  // "" if there is none
-  std::string error;    // "environment", "timeout" or "crash"; "" if the run came to its end
+  std::string error;    // "environment", "timeout", "crash" or "unreadable"; "": none
   std::string reason;   // for the error, or else for the verdict
   std::string store_version;
   std::vector<SeenAnomaly> anomalies;  // one of each name and kind
