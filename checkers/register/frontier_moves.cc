@@ -23,7 +23,7 @@ void FrontierPass::PrepareMoves() {
 }
 
 /// Does every operation that helps the wanted one to happen, or that must come before it.
-void FrontierPass::Expand(size_t index) {
+void FrontierPass::Expand(size_t index, bool with_crashed) {
   // A copy, because inserting moves the rows.
   from_.assign(work_.Row(index), work_.Row(index) + stride_);
   const auto value = static_cast<uint32_t>(from_[0]);
@@ -53,9 +53,20 @@ void FrontierPass::Expand(size_t index) {
     Arrive(op.kind, op.b, wanted);
   }
   if (crashed_ == 0) return;
+  if (!with_crashed) {
+    narrowed_ |= must_differ || !goals_.empty();
+    return;
+  }
   if (must_differ) {
     for (const uint32_t c : plan_.Takers(value)) TryCrashed(c, hides);
-    for (const uint32_t c : writes_in_stock_) TryCrashed(c, hides);
+    // Values that nobody will ask about again are alike, so one of them is enough.
+    bool tried_unasked = false;
+    for (const uint32_t c : writes_in_stock_) {
+      const bool unasked = plan_.last_asked[plan_.classes[c].b] < open_[0].ret;
+      if (unasked && (tried_unasked || !Available(c))) continue;
+      tried_unasked |= unasked;
+      TryCrashed(c, hides);
+    }
     return;
   }
   for (const uint32_t goal : goals_) {
@@ -166,7 +177,7 @@ uint32_t FrontierPass::SpareBit(uint32_t crashed_class) {
   return bit;
 }
 
-/// Gives to_ its new value. Other open writes may be hidden behind a write. Reads that fit are done.
+/// Gives to_ its new value. Open writes may be hidden behind a write. Reads that fit are done.
 void FrontierPass::Arrive(Kind kind, uint32_t value, bool is_wanted) {
   to_[0] = value;
   const uint64_t* const fitting = Fitting(value);

@@ -103,7 +103,8 @@ FrontierPass::Decision FrontierPass::Return() {
     if (!done || Has(row, Usable(slot))) work_.Insert(row);
     if (done) Keep(row);
   }
-  if (work_.rows() > 0) PrepareMoves();
+  const size_t first_steps = work_.rows();
+  if (first_steps > 0) PrepareMoves();
   for (size_t i = 0; i < work_.rows(); ++i) {
     if (work_.Dropped(i)) continue;
     if (work_.rows() / (next_.size() > 0 ? kWorkPerBeam : 8 * kWorkPerBeam) > beam_) {
@@ -116,7 +117,8 @@ FrontierPass::Decision FrontierPass::Return() {
     if (now_.MemoryUse() + next_.MemoryUse() + work_.MemoryUse() > bounds_.memory) {
       return Decision::kOutOfMemory;
     }
-    Expand(i);
+    // The first beam tries a crashed operation only as the first step, unless all else has failed.
+    Expand(i, i < first_steps || beam_ > bounds_.first_beam || next_.size() == 0);
   }
   if (next_.size() == 0) {
     Fail();

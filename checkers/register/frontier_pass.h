@@ -100,7 +100,7 @@ class FrontierPass {
 
   // frontier_moves.cc: from one configuration to the next ones.
   void PrepareMoves();
-  void Expand(size_t index);
+  void Expand(size_t index, bool with_crashed);
   bool FindGoals();
   void AddGoal(uint32_t value);
   bool Helps(uint32_t value);

@@ -12,7 +12,9 @@ namespace cleave {
 FrontierPlan::FrontierPlan(std::span<const RegisterOp> all, size_t values)
     : ops(all), other(static_cast<uint32_t>(values)), place(all.size()) {
   OrderEvents();
-  if (std::ranges::any_of(ops, &RegisterOp::crashed)) Classify();
+  if (std::ranges::none_of(ops, &RegisterOp::crashed)) return;
+  Classify();
+  FindLastAsked();
 }
 
 void FrontierPlan::OrderEvents() {
@@ -67,6 +69,25 @@ void FrontierPlan::Classify() {
   };
   index(&CrashedClass::b, true, &makers_);
   index(&CrashedClass::a, false, &takers_);
+}
+
+/// Goes back in time, so that a value is reached first by its last asker.
+void FrontierPlan::FindLastAsked() {
+  last_asked.assign(other + 1, 0);
+  std::vector<uint32_t> reached;
+  for (size_t i = happenings.size(); i-- > 0;) {
+    const RegisterOp& op = ops[happenings[i].op];
+    if (happenings[i].is_return && op.demands()) reached.push_back(op.a);
+    while (!reached.empty()) {
+      const uint32_t value = reached.back();
+      reached.pop_back();
+      if (last_asked[value] != 0) continue;
+      last_asked[value] = op.ret;
+      for (const uint32_t c : Makers(value)) {
+        if (classes[c].kind == RegisterOp::Kind::kCas) reached.push_back(classes[c].a);
+      }
+    }
+  }
 }
 
 }  // namespace cleave

@@ -40,6 +40,9 @@ class FrontierPlan {
   std::vector<uint32_t> place;
   std::vector<CrashedClass> classes;
   uint32_t slots = 0;
+  /// By value: the last return of an operation that asks about it, or about a value to which
+  /// crashed cas lead from it. Afterwards it is as good as `other`. Empty if there are no classes.
+  std::vector<Position> last_asked;
 
  private:
   struct ClassesByValue {
@@ -50,6 +53,7 @@ class FrontierPlan {
   };
   void OrderEvents();
   void Classify();
+  void FindLastAsked();
 
   ClassesByValue makers_, takers_;  // empty if there are no classes
 };

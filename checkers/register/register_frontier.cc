@@ -11,11 +11,11 @@
 namespace cleave {
 namespace {
 
-class FrontierSearch {
+class BeamSearch {
  public:
   using Decision = FrontierResult::Decision;
 
-  FrontierSearch(const FrontierPlan& plan, const FrontierBounds& bounds)
+  BeamSearch(const FrontierPlan& plan, const FrontierBounds& bounds)
       : plan_(plan), bounds_(bounds), narrow_(plan, bounds) {}
 
   FrontierResult Run() {
@@ -79,7 +79,7 @@ class FrontierSearch {
 FrontierResult CheckFrontier(std::span<const RegisterOp> ops, size_t values,
                              const FrontierBounds& bounds) {
   const FrontierPlan plan(ops, values);
-  return FrontierSearch(plan, bounds).Run();
+  return BeamSearch(plan, bounds).Run();
 }
 
 }  // namespace cleave

@@ -11,7 +11,8 @@ namespace {
 using Kind = RegisterOp::Kind;
 using Ops = std::vector<RegisterOp>;
 
-constexpr size_t kFewEnough = 400;  // longer evidence is not minimised
+constexpr size_t kFewEnough = 400;       // longer evidence is not minimised
+constexpr size_t kFewForOneValue = 100;  // longer evidence is first tried with one value alone
 constexpr size_t kMostTrials = 3000;
 constexpr int kMostRounds = 20;  // how often a window is widened; each round is linear
 
@@ -68,6 +69,32 @@ std::vector<RegisterOp> WindowSince(const std::vector<RegisterOp>& ops, Position
     since = earliest;
   }
   return ops;
+}
+
+std::vector<RegisterOp> AboutValue(const std::vector<RegisterOp>& ops, uint32_t value) {
+  std::vector<size_t> others;  // completed writes of other values, by return
+  std::vector<bool> kept(ops.size(), false);
+  for (size_t i = 0; i < ops.size(); ++i) {
+    const RegisterOp& op = ops[i];
+    const bool makes = op.changes() && op.b == value;
+    if (makes && op.kind == Kind::kCas) return ops;  // it depends on the other values
+    kept[i] = makes || (op.demands() && op.kind != Kind::kDiffer && op.a == value && !op.crashed());
+    if (!makes && op.kind == Kind::kWrite && !op.crashed()) others.push_back(i);
+  }
+  std::ranges::sort(others, {}, [&](size_t i) { return ops[i].ret; });
+  size_t returned = 0, latest = 0;
+  for (size_t i = 0; i < ops.size(); ++i) {
+    if (!kept[i] || !ops[i].demands()) continue;
+    for (; returned < others.size() && ops[others[returned]].ret < ops[i].call; ++returned) {
+      latest = std::max(latest, others[returned]);
+    }
+    if (returned > 0) kept[latest] = true;
+  }
+  Ops about;
+  for (size_t i = 0; i < ops.size(); ++i) {
+    if (kept[i]) about.push_back(ops[i]);
+  }
+  return about;
 }
 
 bool Unseen(const std::vector<RegisterOp>& ops, size_t w) {
@@ -202,13 +229,17 @@ class Shrinker {
 
 RegisterEvidence ShrinkViolation(const RegisterKey& key, const FrontierResult& violation,
                                  const FrontierBounds& bounds) {
-  const Ops prefix = Prefix(key.ops, key.ops[violation.failed].ret);
+  Ops prefix = Prefix(key.ops, key.ops[violation.failed].ret);
   RegisterEvidence evidence{prefix, violation};
   const auto failed = std::find_if(prefix.begin(), prefix.end(), [&](const RegisterOp& op) {
     return op.operation == key.ops[violation.failed].operation;
   });
   evidence.result.failed = static_cast<uint32_t>(failed - prefix.begin());
   Shrinker shrinker(key, bounds, std::move(evidence));
+  if (prefix.size() > kFewForOneValue) {
+    Ops about = AboutValue(prefix, key.ops[violation.failed].a);
+    if (about.size() < prefix.size() && shrinker.Try(about)) prefix = std::move(about);
+  }
   shrinker.ShortenFront(prefix);
   shrinker.Minimise();
   return shrinker.Take();

@@ -29,6 +29,10 @@ RegisterEvidence ShrinkViolation(const RegisterKey& key, const FrontierResult& v
 /// remaining operation looked at the register. O(n).
 std::vector<RegisterOp> WindowSince(const std::vector<RegisterOp>& ops, Position since);
 
+/// Another step: only the operations that write or ask for `value`, and before each that asks, the
+/// latest write of another value. Returns all operations if a cas makes the value. O(n log n).
+std::vector<RegisterOp> AboutValue(const std::vector<RegisterOp>& ops, uint32_t value);
+
 /// Whether the change ops[w] may be left out, because no other operation can see it. O(n²).
 bool Unseen(const std::vector<RegisterOp>& ops, size_t w);
 

@@ -35,6 +35,15 @@ TEST(RegisterShrink, AWindowOfAPossibleHistoryIsPossible) {
   }
 }
 
+TEST(RegisterShrink, WhatConcernsOneValueOfAPossibleHistoryIsPossible) {
+  TestRandom random(7);
+  for (int i = 0; i < 20'000; ++i) {
+    const RegisterKey key = RandomPossible(&random);
+    const uint32_t value = random.Below(static_cast<uint32_t>(key.values.size()));
+    ASSERT_TRUE(Possible(AboutValue(key.ops, value), key.values.size())) << "history " << i;
+  }
+}
+
 TEST(RegisterShrink, LeavingOutUnseenChangesKeepsAPossibleHistoryPossible) {
   TestRandom random(6);
   for (int i = 0; i < 20'000; ++i) {
