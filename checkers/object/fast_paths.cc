@@ -5,7 +5,9 @@
 #include <set>
 
 #include "checkers/counter/counter_path.h"
+#include "checkers/counter/ids_path.h"
 #include "checkers/lock/semaphore_path.h"
+#include "checkers/queue/bag_path.h"
 #include "checkers/queue/fifo_path.h"
 #include "checkers/queue/priority_path.h"
 #include "checkers/queue/stack_path.h"
@@ -39,8 +41,10 @@ FastResult CheckFastPath(std::string_view model, const ObjectHistory& object, ui
                          std::vector<uint32_t>* order) {
   if (model == "fifo-queue") return CheckFifoPath(object, order);
   if (model == "priority-queue") return CheckPriorityPath(object, order);
+  if (model == "unordered-queue") return CheckBagPath(object, order);
   if (model == "stack") return CheckStackPath(object, order);
   if (model == "linearizable-counter") return CheckCounterPath(object, order);
+  if (model == "linearizable-ids") return CheckIdsPath(object, order);
   if (model == "list") return CheckListPath(object, order);
   if (model == "linearizable-set") return CheckGrowSetPath(object, order);
   if (model == "mutex") return CheckSemaphorePath(object, 1, order);

@@ -44,14 +44,15 @@ struct PathTally {
 };
 
 testing::AssertionResult PathAgrees(ObjectKind kind, const ObjectHistory& object, uint32_t permits,
-                                    PathTally* tally) {
+                                    PathTally* tally, const char* name = nullptr) {
+  if (name == nullptr) name = ModelOfPath(kind);
   std::vector<uint32_t> order;
   const FastResult result =
-      CheckFastPath(ModelOfPath(kind), object, permits, tally->compared % 2 ? nullptr : &order);
+      CheckFastPath(name, object, permits, tally->compared % 2 ? nullptr : &order);
   tally->not_applicable += !result.applicable;
   if (!result.applicable) return testing::AssertionSuccess();
   ++tally->compared;
-  const auto model = FindModel(ModelOfPath(kind))->make({object.history, kNull, permits});
+  const auto model = FindModel(name)->make({object.history, kNull, permits});
   const bool expected = OracleOfModel(*model, object.ops);
   tally->invalid += !expected;
   if (result.linearizable() != expected) {
@@ -61,7 +62,7 @@ testing::AssertionResult PathAgrees(ObjectKind kind, const ObjectHistory& object
   }
   if (expected && tally->compared % 2 == 0) return testing::AssertionSuccess();
   if (expected) {
-    const std::string refused = RefusedOrder(ModelOfPath(kind), object, false, order, permits);
+    const std::string refused = RefusedOrder(name, object, false, order, permits);
     if (refused.empty()) return testing::AssertionSuccess();
     return testing::AssertionFailure() << "the verifier refuses the order: " << refused << "\n"
                                        << testing::PrintToString(order) << "\n"
@@ -89,7 +90,8 @@ void PrintTally(const char* what, const PathTally& tally) {
 uint64_t HowManyObjects() { return AskedHistories().value_or(50'000); }
 
 /// Both verdicts must be common, otherwise the comparison proves little.
-void CompareRandom(const char* what, ObjectKind kind, uint32_t crash_percent = 10) {
+void CompareRandom(const char* what, ObjectKind kind, uint32_t crash_percent = 10,
+                   const char* model = nullptr) {
   TestRandom random(2026 + static_cast<uint64_t>(kind));
   PathTally tally;
   const uint64_t count = HowManyObjects();
@@ -108,7 +110,7 @@ void CompareRandom(const char* what, ObjectKind kind, uint32_t crash_percent = 1
     options.permits = 1 + random.Below(2);
     options.down = random.Below(2) == 0;
     const OwnedObject owned = RandomObject(&random, options);
-    ASSERT_TRUE(PathAgrees(kind, owned.object, options.permits, &tally))
+    ASSERT_TRUE(PathAgrees(kind, owned.object, options.permits, &tally, model))
         << what << " number " << tally.compared;
   }
   PrintTally(what, tally);
@@ -129,6 +131,12 @@ TEST(ObjectPaths, RandomPriorityQueuesWithManyCrashesAreJudgedAlike) {
   CompareRandom("priority queue with crashes", ObjectKind::kPriority, 25);
 }
 TEST(ObjectPaths, RandomStacksAreJudgedAlike) { CompareRandom("stack", ObjectKind::kStack); }
+TEST(ObjectPaths, RandomStacksWithManyCrashesAreJudgedAlike) {
+  CompareRandom("stack with crashes", ObjectKind::kStack, 25);
+}
+TEST(ObjectPaths, RandomBagsAreJudgedAlike) {
+  CompareRandom("bag", ObjectKind::kQueue, 20, "unordered-queue");
+}
 TEST(ObjectPaths, RandomCountersAreJudgedAlike) { CompareRandom("counter", ObjectKind::kCounter); }
 TEST(ObjectPaths, RandomListsAreJudgedAlike) { CompareRandom("list", ObjectKind::kList); }
 TEST(ObjectPaths, RandomSetsAreJudgedAlike) { CompareRandom("set", ObjectKind::kSet); }

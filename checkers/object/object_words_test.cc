@@ -91,7 +91,7 @@ TEST(ObjectWords, ExplainAnomaliesOfAStack) {
                   4}));
   // The crashed pop may have taken the 2 before.
   EXPECT_EQ(say("p0: push(1) ok | p0: push(2) ok | p2: pop() | p2: info | p1: pop()=1").anomaly,
-            "not applicable");
+            "");
 }
 
 TEST(ObjectWords, ExplainAnomaliesOfACounter) {

@@ -2,6 +2,7 @@
 #include "checkers/queue/stack_path.h"
 
 #include <optional>
+#include <set>
 
 #include "checkers/object/fast_columns.h"
 #include "checkers/object/object_words.h"
@@ -203,13 +204,13 @@ std::vector<uint32_t> StackOrder(const ObjectHistory& object, const Passages& pa
   for (size_t i = 0; i < peeled.size(); ++i) {
     const Passage& p = passages.values[peeled[i].value];
     places.push_back({peeled[i].from - 1, pushes + i, p.put});
-    if (p.take == kNone) continue;
-    places.push_back({peeled[i].to, pops + peeled.size() - 1 - i, p.take});
+    if (p.take_call == kNever) continue;
+    places.push_back({peeled[i].to, pops + peeled.size() - 1 - i, TakerOf(object, p)});
   }
   for (size_t i = 0; i < brief.size(); ++i) {
     const Position gap = std::max(brief[i].put_call, brief[i].take_call);
     places.push_back({gap, empty + 1 + 2 * i, brief[i].put});
-    places.push_back({gap, empty + 2 + 2 * i, brief[i].take});
+    places.push_back({gap, empty + 2 + 2 * i, TakerOf(object, brief[i])});
   }
   for (size_t i = 0; i < empty_gaps.size(); ++i) {
     places.push_back({empty_gaps[i], empty, passages.empty_answers[i]});
@@ -217,26 +218,19 @@ std::vector<uint32_t> StackOrder(const ObjectHistory& object, const Passages& pa
   return InOrderOfPlaces(std::move(places));
 }
 
-}  // namespace
-
-FastResult CheckStackPath(const ObjectHistory& object, std::vector<uint32_t>* order) {
-  Passages passages = PairPutsAndTakes(object, FunctionNamed(*object.history, "push"),
-                                       FunctionNamed(*object.history, "pop"));
-  if (passages.decided) return std::move(passages.result);
+/// Judges the passages as they are: a crashed pop happens only if a value was given to it.
+FastResult PeelStack(const ObjectHistory& object, Passages passages, std::vector<uint32_t>* order) {
   // A value whose push and pop overlap can come and go in one moment, and is in nobody's way.
-  bool stays = false;
   BigVector<Passage> brief;  // those values, if an order is wanted
   std::erase_if(passages.values, [&](const Passage& p) {
-    stays |= p.take == kNone;
     if (order != nullptr && p.put_ret >= p.take_call) brief.push_back(p);
     return p.put_ret >= p.take_call;
   });
-  // Crashed pops need not have happened. They can only have taken values that stayed.
-  const bool doubtful = stays && !passages.crashed_takes.empty();
   BigVector<Bottom> peeled;
   StackPeeler peeler(passages.values, order == nullptr ? nullptr : &peeled);
   if (const auto stretch = peeler.Run()) {
-    if (doubtful) return NotApplicable();
+    const auto given = [](const Passage& p) { return p.take == kNone && p.take_call != kNever; };
+    if (std::ranges::any_of(passages.values, given)) return NotApplicable();  // only a guess failed
     return NoBottom(object, passages.values, peeler.Evidence(*stretch));
   }
   FastResult result;
@@ -247,9 +241,72 @@ FastResult CheckStackPath(const ObjectHistory& object, std::vector<uint32_t>* or
                       [&](uint32_t i) { return passages.values[i].put_ret; });
     result = CheckEmptyAnswers(object, passages, by_put_ret, &empty_gaps);
   }
-  if (!result.linearizable()) return doubtful ? NotApplicable() : result;
-  if (order != nullptr) *order = StackOrder(object, passages, peeled, brief, empty_gaps);
+  if (result.linearizable() && order != nullptr) {
+    *order = StackOrder(object, passages, peeled, brief, empty_gaps);
+  }
   return result;
+}
+
+/// The values that no completed pop took, each after the time by which it probably left. That is
+/// the return of the next pop that found the stack empty, or that took a value from under it;
+/// kNever if there is none. O(n log n).
+std::vector<std::pair<Position, uint32_t>> ByUrgency(const ObjectHistory& object,
+                                                     const Passages& passages) {
+  const auto& values = passages.values;
+  std::set<std::pair<Position, Position>> pops;  // call and return
+  for (const uint32_t i : passages.empty_answers) {
+    pops.emplace_hint(pops.end(), object.ops[i].call, object.ops[i].ret);
+  }
+  const BigVector<uint32_t> by_put_ret = InOrderOfTime(
+      static_cast<uint32_t>(values.size()), [&](uint32_t i) { return values[i].put_ret; });
+  std::vector<std::pair<Position, uint32_t>> urgent;
+  size_t under = 0;
+  for (uint32_t v = 0; v < values.size(); ++v) {
+    if (values[v].take != kNone) continue;
+    for (; under < by_put_ret.size() && values[by_put_ret[under]].put_ret < values[v].put_call;
+         ++under) {
+      const Passage& u = values[by_put_ret[under]];
+      if (u.take != kNone && u.take_call > values[v].put_call)
+        pops.emplace(u.take_call, u.take_ret);
+    }
+    const auto next = pops.lower_bound({values[v].put_ret, 0});
+    urgent.emplace_back(next == pops.end() ? kNever : next->second, v);
+  }
+  std::sort(urgent.begin(), urgent.end());
+  return urgent;
+}
+
+}  // namespace
+
+FastResult CheckStackPath(const ObjectHistory& object, std::vector<uint32_t>* order) {
+  Passages passages = PairPutsAndTakes(object, FunctionNamed(*object.history, "push"),
+                                       FunctionNamed(*object.history, "pop"));
+  if (passages.decided) return std::move(passages.result);
+  // Crashed pops need not have happened. They can only have taken values that stayed.
+  const auto stays = [](const Passage& p) { return p.take == kNone; };
+  if (passages.crashed_takes.empty() || std::ranges::none_of(passages.values, stays)) {
+    return PeelStack(object, std::move(passages), order);
+  }
+  if (PeelStack(object, passages, order).linearizable()) return {};
+  // What is impossible without these values is impossible wherever they went.
+  Passages without = passages;
+  std::erase_if(without.values, stays);
+  if (FastResult rest = PeelStack(object, std::move(without), nullptr); !rest.linearizable()) {
+    return rest;
+  }
+  // The first crashed pop gets the most urgent value, and so on. If that fails, those that seem
+  // free to stay get one too.
+  const auto urgent = ByUrgency(object, passages);
+  const size_t most = std::min(urgent.size(), passages.crashed_takes.size());
+  size_t given = 0;
+  for (const bool all : {false, true}) {
+    for (; given < most && (all || urgent[given].first != kNever); ++given) {
+      passages.values[urgent[given].second].take_call =
+          object.ops[passages.crashed_takes[given]].call;
+    }
+    if (PeelStack(object, passages, order).linearizable()) return {};
+  }
+  return NotApplicable();
 }
 
 }  // namespace cleave

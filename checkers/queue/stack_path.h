@@ -12,8 +12,8 @@ namespace cleave {
 
 /// Functions push(v) and pop() → v, or null if the stack was empty; it is empty at first. Not
 /// applicable if values repeat or are null, or to other functions and failures. Not applicable
-/// either if a crashed pop may have taken a completed value, unless there is a linearization
-/// without that pop.
+/// either if the verdict depends on which crashed pop took which value, and the likeliest choices
+/// fail.
 /// O(n (log n + c²)) for concurrency c, O(n log n) in practice. Anomalies: unexpected, duplicated,
 /// future, reordered, not-empty. Thread-safe.
 FastResult CheckStackPath(const ObjectHistory& object, std::vector<uint32_t>* order = nullptr);
