@@ -84,6 +84,7 @@ class SessionLevels {
   }
 
   WeakVerdict Causal(const IsolationHistory& seen) {
+    if (CausalByAnOrder(seen, true, until_)) return {};
     return CheckWeakLevel(seen, {WeakLevel::Kind::kCausal, true}, &deadline_, options_.memory);
   }
   bool IsCausal(const IsolationHistory& seen, const ConsistencyLevelInfo& info,
@@ -143,6 +144,10 @@ class SessionLevels {
   bool Keeps(const ConsistencyLevelInfo& guarantee, CheckResult* result) {
     const SessionGuarantee orders(history_, guarantee.level);
     const std::vector<AssumedOrder> listed = ListedOrders(history_);
+    // Mostly one order of versions suits all sessions, and then none needs a look of its own.
+    std::vector<AssumedOrder> all = orders.SeenByAny();
+    all.insert(all.end(), listed.begin(), listed.end());
+    if (CyclicVersions(all).empty()) return true;
     for (uint32_t session = 0; session < history_.sessions; ++session) {
       std::vector<AssumedOrder> seen = orders.SeenBy(session);
       seen.insert(seen.end(), listed.begin(), listed.end());

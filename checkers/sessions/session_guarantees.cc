@@ -40,6 +40,13 @@ std::vector<AssumedOrder> SessionGuarantee::SeenBy(uint32_t session) const {
   return orders;
 }
 
+std::vector<AssumedOrder> SessionGuarantee::SeenByAny() const {
+  std::vector<AssumedOrder> orders;
+  for (uint32_t session = 0; session < sessions_.size(); ++session) Walk(session, true, &orders);
+  for (const auto& of_key : for_all_) orders.insert(orders.end(), of_key.begin(), of_key.end());
+  return orders;
+}
+
 std::vector<AssumedOrder> SessionGuarantee::WithoutHelpers(std::vector<AssumedOrder> cycle) const {
   const auto from_version = [&](const AssumedOrder& order) {
     return order.before < history_.transactions.size();

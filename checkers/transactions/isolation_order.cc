@@ -81,24 +81,25 @@ class OrderSearch {
   };
 
   /// By node: when it can have happened, if it did so between the call and the return of its
-  /// transaction and in the order of the certain edges. If these contradict real time, as weaker
-  /// levels allow, real time counts.
+  /// transaction and in the order of the certain edges. Edges that contradict real time, as weaker
+  /// levels allow, do not count.
   std::vector<Interval> Intervals(const OrderGraph& graph) const {
-    std::vector<Interval> own(graph.nodes());
+    std::vector<Interval> tight(graph.nodes());
     for (uint32_t t = 1; t < h_.transactions.size(); ++t) {
-      std::fill(own.begin() + edges_.Begin(t), own.begin() + edges_.Commit(t) + 1,
+      std::fill(tight.begin() + edges_.Begin(t), tight.begin() + edges_.Commit(t) + 1,
                 Interval{h_.transactions[t].call, h_.transactions[t].ret});
     }
-    std::vector<Interval> tight = own;
-    for (const uint32_t v : order_) {
-      const Position from = tight[v].from = std::min(tight[v].from, own[v].to);
-      graph.ForEachOut(
-          v, [&](const OrderEdge& e) { tight[e.to].from = std::max(tight[e.to].from, from); });
-    }
     for (size_t i = order_.size(); i-- > 0;) {
-      Position& to = tight[order_[i]].to;
-      graph.ForEachOut(order_[i], [&](const OrderEdge& e) { to = std::min(to, tight[e.to].to); });
-      to = std::max(to, own[order_[i]].from);
+      const uint32_t v = order_[i];
+      graph.ForEachOut(v, [&](const OrderEdge& e) {
+        if (tight[e.to].to >= tight[v].from) tight[v].to = std::min(tight[v].to, tight[e.to].to);
+      });
+    }
+    for (const uint32_t v : order_) {
+      const Position from = tight[v].from;
+      graph.ForEachOut(v, [&](const OrderEdge& e) {
+        if (from <= tight[e.to].to) tight[e.to].from = std::max(tight[e.to].from, from);
+      });
     }
     return tight;
   }
@@ -244,8 +245,8 @@ class OrderSearch {
     if (Clock::now() > until_) throw OutOfTime("out of time");
   }
 
-  /// Forbids the choices of a cycle. Where it runs along several chains of one key, the order of the
-  /// first and the last one is enough. Then a chain can pass many others in one round.
+  /// Forbids the choices of a cycle. Where it runs along several chains of one key, the order of
+  /// the first and the last one is enough. Then a chain can pass many others in one round.
   void Learn(const std::vector<OrderEdge>& cycle) {
     std::vector<std::pair<uint32_t, uint32_t>> pairs;
     const OrderEdge* start = nullptr;  // the edge at which the last pair begins
@@ -387,6 +388,20 @@ class OrderSearch {
 IsolationOrder FindIsolationOrder(const IsolationHistory& history, const IsolationLevel& level,
                                   Clock::time_point until) {
   return OrderSearch(history, level, until).Run();
+}
+
+Clock::time_point AfterATry(const IsolationHistory& history, Clock::time_point until) {
+  const auto transactions = static_cast<int64_t>(history.transactions.size());
+  return std::min(
+      until, Clock::now() + std::chrono::seconds(2) + std::chrono::microseconds(10) * transactions);
+}
+
+bool CausalByAnOrder(const IsolationHistory& history, bool sessions, Clock::time_point until) {
+  constexpr size_t kManyChains = 1000;
+  if ((sessions ? history.sessions : history.transactions.size() / 10) < kManyChains) return false;
+  const Clock::time_point soon = AfterATry(history, Clock::now() + (until - Clock::now()) / 3);
+  return FindIsolationOrder(history, {Level::Kind::kPrefix, sessions}, soon).decision ==
+         IsolationOrder::Decision::kHolds;
 }
 
 }  // namespace cleave

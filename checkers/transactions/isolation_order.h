@@ -89,4 +89,14 @@ struct IsolationOrder {
 IsolationOrder FindIsolationOrder(const IsolationHistory& history, const IsolationLevel& level,
                                   std::chrono::steady_clock::time_point until);
 
+/// When to give up a search that is only worth a try. One that goes well ends long before.
+std::chrono::steady_clock::time_point AfterATry(const IsolationHistory& history,
+                                                std::chrono::steady_clock::time_point until);
+
+/// Tries to prove causal consistency by an order that shows prefix consistency, which is stronger.
+/// Vector clocks take time for each session, and every timeout begins a new one. So this is quicker
+/// for a long history, and only then is it tried. False says nothing.
+bool CausalByAnOrder(const IsolationHistory& history, bool sessions,
+                     std::chrono::steady_clock::time_point until);
+
 }  // namespace cleave

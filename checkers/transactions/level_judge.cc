@@ -187,7 +187,10 @@ class LevelJudge {
   }
 
   LevelDecision Strong(const LevelMethod& model, Found found) {
-    const IsolationOrder order = FindIsolationOrder(history_, model.level, until_);
+    // The verdict does not wait long for a level that nobody asked for.
+    const Clock::time_point until =
+        found == Found::kNotAsked ? AfterATry(history_, until_) : until_;
+    const IsolationOrder order = FindIsolationOrder(history_, model.level, until);
     if (order.decision == LevelDecision::kUndecided) undecided_ = order.undecided;
     if (order.decision != LevelDecision::kViolated || !Wanted(found)) return order.decision;
     const auto core = SmallerCore(history_, model.level, order.core, Clock::now() + kTimeToShrink);
@@ -196,6 +199,11 @@ class LevelJudge {
   }
 
   LevelDecision Weak(const LevelMethod& model, Found found) {
+    // A survey has tried prefix consistency already.
+    if (model.weak->kind == WeakLevel::Kind::kCausal && found != Found::kNotAsked &&
+        CausalByAnOrder(history_, model.weak->sessions, until_)) {
+      return LevelDecision::kHolds;
+    }
     const WeakVerdict verdict = CheckWeakLevel(history_, *model.weak, deadline_, options_.memory);
     if (verdict.holds) return LevelDecision::kHolds;
     if (Wanted(found)) {
