@@ -5,6 +5,8 @@
 
 #include <cstring>
 
+#include "harness/history/event_fields.h"
+
 namespace cleave {
 namespace {
 
@@ -107,6 +109,14 @@ class ValueLexer {
     loose_depth_ = loose_depth;
     p = Value(p, 0);
     Push(CanonicalKind::kConstant, kEnd);
+    return p;
+  }
+
+  /// Passes over a value, and leaves nothing of it on the tape.
+  const char* Skip(const char* p) {
+    const size_t size = Size();
+    p = Whole(p, 0);
+    next_ = tape_->words.data() + size;
     return p;
   }
 
@@ -300,7 +310,14 @@ class LineLexer {
     if (Is(&p, "key\":", kKey)) return OnTape(p, kKey, 0);
     if (Is(&p, "node\":", kNode)) return *p == 'n' ? Literal(p, "null") : OnTape(p, kNode, 0);
     if (Is(&p, "error\":", kError)) return *p == 'n' ? Literal(p, "null") : OnTape(p, kError, 0);
-    return Is(&p, "observed\":", kObserved) ? OnTape(p, kObserved, 0) : nullptr;
+    return Is(&p, "observed\":", kObserved) ? OnTape(p, kObserved, 0) : Unknown(p);
+  }
+
+  [[gnu::noinline]] const char* Unknown(const char* p) {
+    std::string_view name;
+    if ((p = PlainString(p, &name)) == nullptr || *p != ':') return nullptr;
+    if (EventFieldByName(name) != EventField::kUnknown) return nullptr;
+    return values_.Skip(AfterBlank(p + 1));
   }
 
   const char* Function(const char* p) {
@@ -368,19 +385,20 @@ const int64_t* CanonicalEvents::Value(const char* line, const int64_t* word, Val
   }
 }
 
-bool CanonicalEvents::FindFunction(const CanonicalLine& line) {
-  if (line.short_function != 0 && line.short_function == short_function_) return true;
-  const auto function = builder_->FindFunction(line.function);
-  if (!function) return false;
-  function_ = *function;
-  short_function_ = line.short_function;
+bool CanonicalEvents::FindFunction(const CanonicalLine& line, FunctionId* function) {
+  RecentFunction& recent = recent_functions_[line.short_function % kRecentFunctions];
+  if (line.short_function == 0 || line.short_function != recent.packed) {
+    const auto found = builder_->FindFunction(line.function);
+    if (!found) return false;
+    recent = {line.short_function, *found};
+  }
+  *function = recent.id;
   return true;
 }
 
 bool CanonicalEvents::Take(const CanonicalLine& line, const CanonicalTape& tape, RawEvent* event) {
-  if (!FindFunction(line)) return false;
   *event = RawEvent();
-  event->function = function_;
+  if (!FindFunction(line, &event->function)) return false;
   event->type = line.type;
   event->process = line.process;
   event->time = line.time;

@@ -1,11 +1,12 @@
 // The fast reader of JSON Lines. It accepts canonical lines: those that the Journal and the usual
-// JSON libraries write, with known fields in any order, integers and plain strings, and at most a
+// JSON libraries write, with the fields in any order, integers and plain strings, and at most a
 // blank after a colon or comma. It works in two steps, which can run on two threads: CanonicalLexer
 // scans the bytes of a line once, and CanonicalEvents interns the values that it found. Invariant:
 // JsonEventParser accepts every line that this reader accepts, with the same result (tested). All
 // other lines are left to JsonEventParser.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string_view>
 #include <vector>
@@ -75,14 +76,18 @@ class CanonicalEvents {
   /// Interns the value that begins at `word`. Returns the word after the value.
   const int64_t* Value(const char* line, const int64_t* word, ValueId* value);
 
-  /// Finds the function of the line. Reads its text only if the previous line had another function,
+  /// Finds the function of the line. Reads its text only if no recent line had this function,
   /// because the text lies in the cache of the thread that lexed it.
-  bool FindFunction(const CanonicalLine& line);
+  bool FindFunction(const CanonicalLine& line, FunctionId* function);
 
   ValueTable* values_;
   HistoryBuilder* builder_;
-  uint64_t short_function_ = 0;  // of the previous line
-  FunctionId function_ = 0;
+  struct RecentFunction {
+    uint64_t packed = 0;
+    FunctionId id = 0;
+  };
+  static constexpr size_t kRecentFunctions = 61;  // a prime, so that all letters count
+  std::array<RecentFunction, kRecentFunctions> recent_functions_;
   std::vector<ValueId> found_ = std::vector<ValueId>(RecentTriples::kPlaces + 1);  // by place
   std::vector<ValueId> stack_;  // elements of open lists; reused
 };

@@ -66,6 +66,8 @@ std::string Respelt(std::mt19937_64& random, const std::string& line) {
     if (random() % 100 == 0) fields.push_back(text);
   }
   if (random() % 8 == 0) fields.push_back(random() % 2 ? R"("error":null)" : R"("node":null)");
+  if (random() % 8 == 0) fields.push_back(R"("final?":true)");
+  if (random() % 4 == 0) fields.push_back(R"("trace":)" + DumpJson(RandomValue(random, 2)));
   std::shuffle(fields.begin(), fields.end(), random);
   std::string text = "{";
   for (const std::string& field : fields) text += (text.size() > 1 ? "," + blank : "") + field;
@@ -91,7 +93,8 @@ void Mutate(std::mt19937_64& random, std::string* line) {
 auto Fields(const ValueTable& values, const RawEvent& e) {
   const bool loose = e.function == kTxn;
   return std::tuple(e.type, e.process, e.function, e.has_function, e.key, loose ? kNull : e.value,
-                    loose ? values.ToText(e.value) : "", e.error, e.observed, e.node, e.time);
+                    loose ? values.ToText(e.value) : "", e.error, e.observed, e.node, e.time,
+                    e.final);
 }
 
 /// Reads a line with both steps of the fast reader. `padded` is the line and its padding. Returns
@@ -134,7 +137,7 @@ TEST(CanonicalLine, FastAndCarefulReadersAgree) {
     ASSERT_EQ(careful_index, index) << line;
     ++(mutant ? accepted_mutants : accepted);
   }
-  EXPECT_GT(accepted, 20'000u);
+  EXPECT_GT(accepted, 15'000u);
   EXPECT_GT(accepted_mutants, 500u);
 }
 

@@ -49,7 +49,9 @@ class LineReader {
         line_(line) {}
 
   void Run() {
-    LineBlocks blocks(source_, format_ == HistoryFormat::kJsonLines);
+    // The fast reader knows only the usual name of the value.
+    LineBlocks blocks(source_,
+                      format_ == HistoryFormat::kJsonLines && collector_->spelling().field.empty());
     while (const LineBlock* block = blocks.Next()) {
       if (block->too_long) collector_->Abort(line_ + 1, "the line is longer than 1 GiB");
       Take(*block);

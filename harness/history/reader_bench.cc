@@ -64,7 +64,7 @@ void BM_ReadForeignRegister(benchmark::State& state) {
     std::string foreign;
     for (const char c : Canonical(100)) {
       foreign += c;
-      if (c == '{') foreign += ' ';
+      if (c == '{') foreign += "  ";
     }
     return foreign;
   }();
