@@ -1,15 +1,17 @@
 #!/usr/bin/env python3
-"""Compares two programs on `cleave check` of large histories in EDN, from file to verdict."""
+"""Compares two programs on `cleave check` of large or hard histories, from file to verdict."""
 import argparse
+import functools
 import itertools
+import json
 import os
 import random
-import statistics
 import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from typing import Any, NamedTuple
 
 # The function, the value of the invocation, and that of the completion.
 Operations = Iterator[tuple[str, str, str]]
@@ -69,46 +71,166 @@ def lines(operations: Operations, count: int, shuffle: bool) -> Iterator[str]:
         yield layout_of[kind, f].format(index, index * 50_021, kind, process, f, value)
 
 
-def measure(program: str, arguments: list[str]) -> tuple[float, float, float]:
-    """Seconds on the clock, seconds of CPU, and peak memory in MiB."""
+# The fields of an invocation, and a function that applies it and returns those of its completion.
+Fields = dict[str, Any]
+Call = tuple[Fields, Callable[[], Fields]]
+
+
+def blind_writes(chance: random.Random) -> Iterator[Call]:
+    """Transactions of one to three reads and writes of registers. Six keys are in use at a time."""
+    state: dict[int, int] = {}
+    fresh = itertools.count()
+
+    def apply(steps: list[list[Any]]) -> Fields:
+        for step in steps:
+            if step[0] == "w":
+                state[step[1]] = step[2]
+            step[2] = state.get(step[1])
+        return {"type": "ok"}
+
+    for count in itertools.count():
+        keys = [count // 40 + chance.randrange(6) for _ in range(chance.randint(1, 3))]
+        steps = [["w", k, next(fresh)] if chance.random() < 0.5 else ["r", k, None] for k in keys]
+        yield {"f": "txn", "value": steps}, functools.partial(apply, steps)
+
+
+def five_values(chance: random.Random, keys: int) -> Iterator[Call]:
+    """Half are reads, the others writes and cas. A failed cas does not say what it saw."""
+    state: dict[int, int] = {}
+
+    def apply(f: str, key: int, old: int, new: int) -> Fields:
+        if f == "read":
+            return {"type": "ok", "value": state.get(key)}
+        fits = f == "write" or state.get(key) == old
+        if fits:
+            state[key] = new
+        return {"type": "ok"} if fits else {"type": "fail", "error": "mismatch"}
+
+    while True:
+        f = chance.choices(("read", "write", "cas"), (5, 3, 2))[0]
+        key, old, new = chance.randrange(keys), chance.randrange(5), chance.randrange(5)
+        value = {"read": None, "write": new, "cas": [old, new]}[f]
+        yield {"f": f, "key": key, "value": value}, functools.partial(apply, f, key, old, new)
+
+
+def lost_after_timeouts(chance: random.Random) -> Iterator[Call]:
+    """Ninety writes and cas that time out, reads of their values, and then an empty register."""
+    yield {"f": "write", "key": 0, "value": 0}, lambda: {"type": "ok"}
+    updates = (call for call, _ in five_values(chance, 1) if call["f"] != "read")
+    for call in itertools.islice(updates, 90):
+        yield call, lambda: {"type": "info"}
+    for _ in range(45):
+        yield ({"f": "read", "key": 0, "value": None},
+               lambda: {"type": "ok", "value": chance.randrange(5)})
+    yield {"f": "read", "key": 0, "value": None}, lambda: {"type": "ok"}
+
+
+def json_lines(calls: Iterator[Call], clients: int, at_once: bool = False) -> Iterator[str]:
+    """An operation takes effect at a random moment before it returns, or `at_once`."""
+    chance = random.Random(2)
+    processes = list(range(clients))
+    asked: dict[int, Call] = {}
+    done: dict[int, Fields] = {}
+    call = next(calls, None)
+    while call or asked or done:
+        client = chance.randrange(clients)
+        event = {"process": processes[client], "type": "invoke"}
+        if client in done:
+            yield json.dumps(event | done[client], separators=(",", ":")) + "\n"
+            processes[client] += clients * (done.pop(client)["type"] == "info")
+        elif client not in asked and call:
+            yield json.dumps(event | call[0], separators=(",", ":")) + "\n"
+            asked[client], call = call, next(calls, None)
+            if not at_once:
+                continue
+        if client in asked:
+            fields, apply = asked.pop(client)
+            done[client] = fields | apply()
+
+
+class Case(NamedTuple):
+    name: str
+    suffix: str
+    text: Iterator[str]
+    flags: tuple[str, ...] = ()
+    exit_code: int = 0
+
+
+def cases(group: str, count: int, shuffle: bool) -> list[Case]:
+    chance = random.Random(1)
+    if group == "edn":
+        return [Case("registers", ".edn", lines(registers(chance), count, shuffle),
+                     ("--model", "cas-register", "--independent")),
+                Case("appends", ".edn", lines(appends(random.Random(1)), count, shuffle),
+                     ("--model", "list-append"))]
+    first = itertools.islice
+    return [Case("blind writes", ".jsonl",
+                 json_lines(first(blind_writes(chance), count), 10, at_once=True)),
+            Case("impossible read after timeouts", ".jsonl",
+                 json_lines(lost_after_timeouts(chance), 1), exit_code=1),
+            Case("1,000 keys", ".jsonl", json_lines(first(five_values(chance, 1000), count), 10)),
+            Case("50 clients", ".jsonl",
+                 json_lines(first(five_values(chance, 1), count // 100), 50))]
+
+
+class Figures(NamedTuple):
+    seconds: float
+    cpu_seconds: float
+    peak_mib: float
+    decided: bool
+
+
+def measure(program: str, arguments: list[str], exit_code: int) -> Figures:
+    unknown = 2  # the exit code
     with tempfile.TemporaryFile("w+") as output:
         began = time.perf_counter()
         child = subprocess.Popen([program, "check", *arguments], stdout=output, stderr=output)
-        _, child.returncode, usage = os.wait4(child.pid, 0)
+        _, status, usage = os.wait4(child.pid, 0)
         seconds = time.perf_counter() - began
-        if child.returncode != 0:
+        child.returncode = os.waitstatus_to_exitcode(status)
+        if child.returncode not in (exit_code, unknown):
             output.seek(0)
-            sys.exit(f"{program} did not find the history valid:\n{output.read()}")
-    return seconds, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
+            sys.exit(f"{program} did not give the expected verdict:\n{output.read()}")
+    return Figures(seconds, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024,
+                   child.returncode != unknown)
 
 
-def compare(programs: list[str], arguments: list[str], runs: int) -> str:
-    """The programs take turns, so that a change of the load meets both."""
-    turns = [[measure(program, arguments) for program in programs] for _ in range(runs)]
-    old, new = ([statistics.median(figures) for figures in zip(*side)] for side in zip(*turns))
-    return (f"speed {old[0] / new[0]:.2f}x ({old[0]:.2f} s -> {new[0]:.2f} s; "
-            f"CPU {old[1]:.2f} s -> {new[1]:.2f} s), "
-            f"peak memory {new[2] / old[2]:.2f}x ({old[2]:.0f} MiB -> {new[2]:.0f} MiB)")
+def compare(programs: list[str], arguments: list[str], exit_code: int, runs: int) -> str:
+    """The programs take turns, so that a change of the load meets both. A slow one runs once."""
+    sides: list[list[Figures]] = [[], []]
+    for _ in range(runs):
+        for program, side in zip(programs, sides):
+            if not side or side[0].seconds < 10:
+                side.append(measure(program, arguments, exit_code))
+    old, new = (sorted(side)[len(side) // 2] for side in sides)
+    told = [f"{f.seconds:.2f} s, CPU {f.cpu_seconds:.2f} s, {f.peak_mib:.0f} MiB"
+            + ("" if f.decided else ", UNKNOWN") for f in (old, new)]
+    return f"speed {old.seconds / new.seconds:.2f}x ({told[0]} -> {told[1]})"
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("older", help="the program to compare with")
     parser.add_argument("newer", nargs="?", default="build/release/cleave")
+    parser.add_argument("--only", choices=("edn", "search"),
+                        help="large files in EDN, or histories that need a search")
     parser.add_argument("--operations", type=int, default=1_000_000)
     parser.add_argument("--runs", type=int, default=7, help="their median counts")
-    parser.add_argument("--shuffle", action="store_true", help="a random order of keys per event")
+    parser.add_argument("--timeout", default="30s", help="of each check")
+    parser.add_argument("--shuffle", action="store_true", help="EDN: a random order of keys")
     options = parser.parse_args()
-    for workload, named in ((registers, ["--model", "cas-register", "--independent"]),
-                            (appends, ["--model", "list-append"])):
-        with tempfile.NamedTemporaryFile("w", suffix=".edn") as file:
-            file.writelines(lines(workload(random.Random(1)), options.operations, options.shuffle))
-            file.flush()
-            os.fsync(file.fileno())  # writing back would disturb the first runs
-            print(f"{workload.__name__}, {file.tell() / 1e6:.0f} MB")
-            for flags in (named, list[str]()):
-                ratios = compare([options.older, options.newer], [*flags, file.name], options.runs)
-                print(f"  {' '.join(flags) or 'no options'}: {ratios}", flush=True)
+    for group in [options.only] if options.only else ["edn", "search"]:
+        for case in cases(group, options.operations, options.shuffle):
+            with tempfile.NamedTemporaryFile("w", suffix=case.suffix) as file:
+                file.writelines(case.text)
+                file.flush()
+                os.fsync(file.fileno())  # writing back would disturb the first runs
+                print(f"{case.name}, {file.tell() / 1e6:.3g} MB")
+                for flags in dict.fromkeys((case.flags, ())):
+                    ratios = compare([options.older, options.newer],
+                                     [*flags, "--timeout", options.timeout, file.name],
+                                     case.exit_code, options.runs)
+                    print(f"  {' '.join(flags) or 'no options'}: {ratios}", flush=True)
 
 
 if __name__ == "__main__":
