@@ -7,6 +7,7 @@
 #include "harness/cli/suite_rows.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/mechanisms.h"
+#include "harness/controller/remote_look.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/run_plan.h"
 #include "harness/explore/explorer.h"
@@ -72,6 +73,7 @@ void AddSearches(const SuiteArguments& arguments, Suite* suite) {
       widest.options.rate *= arguments.jobs;
     }
     widest.options.scope = "cleave_DATE_ID";  // Each run has another one.
+    if (!arguments.list) LookAtMachines(&widest);
     const auto actions = arguments.list ? std::vector<std::string>() : ActionsOf(widest);
     if (!actions.empty()) {
       RequireConsent(actions, arguments.yes || options.yes);

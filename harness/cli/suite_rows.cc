@@ -4,6 +4,7 @@
 #include "harness/base/consent.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/controller/remote_look.h"
 #include "harness/controller/run_plan.h"
 #include "harness/run/secrets.h"
 #include "harness/run/test_record.h"
@@ -130,6 +131,7 @@ void RequireSuiteConsent(Suite* suite, bool yes) {
     Plan plan = PlanOfRequest(test.request);
     if (plan.options.yes || test.agreed) continue;
     plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
+    LookAtMachines(&plan);
     const std::vector<std::string> of_row = ActionsOf(plan);
     if (!of_row.empty()) test.request.Set(&TestOptions::yes, true);
     for (const std::string& action : of_row) {

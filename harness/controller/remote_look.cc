@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 
 #include "harness/base/suggest.h"
 #include "harness/controller/remote_plan.h"
@@ -130,11 +131,8 @@ std::string ProcessOfSight(const MachineSight& sight) {
   return "process " + sight.pid + ", " + sight.command;
 }
 
-}  // namespace
-
-void LookAtMachines(Plan* plan) {
+void LookAfresh(Plan* plan) {
   TestOptions& options = plan->options;
-  if (options.cluster.empty() || !options.running || plan->machines) return;
   const ClusterFile& whole = ClusterFileAt(options.cluster);
   ClusterFile file = FirstMachines(options.cluster, options.nodes);
   MachineSights sights = LookAt(file.machines);
@@ -160,6 +158,23 @@ void LookAtMachines(Plan* plan) {
   }
   if (texts.size() > 1) options.connect = Join(texts, ",");
   plan->machines = std::make_shared<const ClusterFile>(std::move(file));
+}
+
+}  // namespace
+
+void LookAtMachines(Plan* plan) {
+  TestOptions& options = plan->options;
+  if (options.cluster.empty() || !options.running) return;
+  // The rows of a suite mostly have the same machines, and a look takes a login on each.
+  static std::map<std::string, std::pair<std::string, std::shared_ptr<const ClusterFile>>> seen;
+  const std::string key = Join(
+      {options.cluster.string(), options.target, std::to_string(options.nodes), options.connect},
+      "\n");
+  if (!seen.contains(key)) {
+    LookAfresh(plan);
+    seen[key] = {options.connect, plan->machines};
+  }
+  std::tie(options.connect, plan->machines) = seen[key];
 }
 
 ClusterFile WithProcesses(ClusterFile file) {

@@ -37,6 +37,10 @@ class HostsWithStrangers(lab_test.Lab):
 
         name("inside")
         self.assertIn("(ssh h1): process 5000, sleep 999\n", question("test redis --nemesis pause"))
+        row = {"name": "a", "args": "redis --nemesis pause --cluster cluster.json"}
+        Path("suite.json").write_text(json.dumps({"tests": [row]}))
+        self.assertIn("process 5000, sleep 999\n", sh(f"{CLEAVE} suite suite.json"))
+        self.assertIn("process 5000, sleep 999\n", question("explore redis"))
         self.cleave("test redis --connect redis://h1:6381 --nemesis pause", 255, "in a container")
         self.cleave("doctor", says="in a container")
         name("other")
