@@ -4,20 +4,20 @@
 #include <map>
 #include <string>
 
-#include "harness/base/json.h"
+#include "harness/run/fault.h"
 
 namespace cleave {
 
 class FatalFaults {
  public:
   /// `which` tells faults of one kind apart. `parameters` are complete.
-  void Starts(const std::string& fault, const std::string& which, const Json& parameters);
+  void Starts(const FaultInfo& fault, const std::string& which, const Json& parameters);
   void Heals(const std::string& fault, const std::string& which);
   /// The name of a fault that may end the server of this node now; "" if there is none.
   std::string On(const std::string& node) const;
 
  private:
-  std::map<std::pair<std::string, std::string>, Json> active_;  // their nodes
+  std::map<std::pair<std::string, std::string>, Json> active_;  // their nodes; null: all
   std::map<std::string, std::string> lasting_;                  // by node; "": on all nodes
 };
 

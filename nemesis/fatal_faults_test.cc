@@ -14,7 +14,7 @@ TEST(FatalFaults, OnlyFaultsOfDisksAndMemoryExplainAnExit) {
   std::set<std::string> active, healed, elsewhere;
   for (const FaultInfo& fault : Faults()) {
     FatalFaults fatal;
-    fatal.Starts(fault.name, "", ParseJson(R"({"nodes": ["n1"]})"));
+    fatal.Starts(fault, "", ParseJson(R"({"nodes": ["n1"]})"));
     active.insert(fatal.On("n1"));
     elsewhere.insert(fatal.On("n2"));
     fatal.Heals(fault.name, "");
@@ -25,6 +25,19 @@ TEST(FatalFaults, OnlyFaultsOfDisksAndMemoryExplainAnExit) {
                            "oom-kill", "replace"}));
   EXPECT_EQ(healed, (Names{"", "damage", "disk-lies"}));
   EXPECT_EQ(elsewhere, (Names{"", "command", "disk-lies"}));
+}
+
+TEST(FaultRows, NoFaultOfDataDisksClocksOrOptionsMayStrikeARunningStore) {
+  std::set<std::string> refused;
+  for (const FaultInfo& fault : Faults()) {
+    if (!fault.Has(kSparesRunningStore)) refused.insert(fault.name);
+  }
+  for (const char* name : {"clock", "damage", "disk-errors", "disk-full", "disk-lies", "disk-slow",
+                           "power-loss", "replace", "upgrade"}) {
+    EXPECT_EQ(refused.erase(name), 1u) << name;
+  }
+  for (const char* name : {"partition", "kill", "client-cut"}) EXPECT_FALSE(refused.contains(name));
+  EXPECT_FALSE((FaultInfo{"new", "process", "", {}, nullptr}.Has(kSparesRunningStore)));
 }
 
 }  // namespace

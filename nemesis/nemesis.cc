@@ -125,7 +125,7 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
   co_await Record(invocation, parameters);
   state.parameters = parameters;
   state.active = true;
-  fatal_.Starts(state.info->name, state.which, parameters);
+  fatal_.Starts(*state.info, state.which, parameters);
   state.effective = false;
   Json value = std::move(parameters);
   value["evidence"] = co_await InjectAndObserve(state, &failure);

@@ -223,7 +223,7 @@ std::vector<Stream> MakeStreams(const std::vector<std::string>& faults, int node
     }
     for (const std::string& shape : UsualShapes(info)) {
       // A crash of all nodes shows whether the store had on disk what it acknowledged.
-      const bool crash = (info.name == "kill" || info.name == "power-loss") && shape == "all";
+      const bool crash = info.Has(kMayCrashAll) && shape == "all";
       if (!all_shapes && !crash && Taken(info, shape, nodes) > LargestMinority(nodes)) continue;
       if (!WhyNot(info, shape, nodes)) add(shape);
     }

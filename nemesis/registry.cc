@@ -8,109 +8,113 @@
 #include "nemesis/faults.h"
 
 namespace cleave {
+
+// Each fault has its own file.
+using FaultMaker = std::unique_ptr<Fault>();
+FaultMaker MakePartition, MakeHold, MakePause, MakeProcessor, MakeOomKill, MakeShutdown,
+    MakeReplace, MakePowerLoss, MakeClock, MakeDamage, MakeUpgrade, MakeAnswerLost,
+    MakeRequestDelayed, MakeClientReset, MakeClientCut, MakeCommandFault;
+
 namespace {
 
 // What `cleave doctor` calls the mechanisms.
 constexpr const char* kPacketSockets = "packet sockets";
 constexpr const char* kFuse = "FUSE";
 
-std::vector<std::string> With(std::vector<std::string> shapes, const char* another) {
-  shapes.emplace_back(another);
-  return shapes;
+template <Disturbance::Kind kind>
+FaultInfo OfPackets(const char* name, const char* summary, std::vector<std::string> named = {}) {
+  std::vector<std::string> shapes = DisturbanceShapes();
+  shapes.insert(shapes.end(), named.begin(), named.end());
+  const auto make = [] { return MakeDisturber(kind); };
+  return {name, "network", summary, shapes, make, Strikes::kPackets, kPacketSockets, "", named};
+}
+
+template <DiskTrouble::Kind kind>
+FaultInfo OfDisks(const char* name, const char* summary) {
+  const auto make = [] { return MakeDiskTrouble(kind); };
+  return {name, "disk", summary, NodeShapes(), make, Strikes::kNodes, kFuse};
+}
+
+FaultInfo Having(unsigned traits, FaultInfo row, Excuses excuses = Excuses::kNothing) {
+  row.traits = traits;
+  row.excuses = excuses;
+  return row;
+}
+
+FaultInfo ByName(Excuses excuses, FaultInfo row) {
+  row.only_by_name = true;
+  return Having(0, std::move(row), excuses);
+}
+
+FaultInfo OfClients(const char* name, const char* summary, FaultMaker* make) {
+  return Having(kSparesRunningStore | kNeedsNoMachine,
+                {name, "clients", summary, NodeShapes(), make, Strikes::kPackets});
 }
 
 }  // namespace
 
 std::span<const FaultInfo> Faults() {
+  using enum Disturbance::Kind;
+  using enum DiskTrouble::Kind;
+  constexpr unsigned kSafe = kSparesRunningStore;
+  static const std::vector<std::string> one = {"one", "leader"};
   static const FaultInfo kFaults[] = {
-      {"partition", "network", "drops packets between nodes", PartitionShapes(), MakePartition,
-       Strikes::kLinks},
-      {"delay", "network", "packets between nodes arrive later", DisturbanceShapes(),
-       [] { return MakeDisturber(Disturbance::kDelay); }, Strikes::kPackets, kPacketSockets},
-      {"loss", "network", "some packets between nodes are lost", DisturbanceShapes(),
-       [] { return MakeDisturber(Disturbance::kLoss); }, Strikes::kPackets, kPacketSockets},
-      {"duplicate", "network", "some packets between nodes arrive twice", DisturbanceShapes(),
-       [] { return MakeDisturber(Disturbance::kDuplicate); }, Strikes::kPackets, kPacketSockets},
-      {"reorder", "network", "later packets between nodes overtake some", DisturbanceShapes(),
-       [] { return MakeDisturber(Disturbance::kReorder); }, Strikes::kPackets, kPacketSockets},
-      {.name = "corrupt",
-       .package = "network",
-       .summary = "some packets between nodes are damaged",
-       .shapes = With(DisturbanceShapes(), kUndetected),
-       .make = [] { return MakeDisturber(Disturbance::kCorrupt); },
-       .strikes = Strikes::kPackets,
-       .needs = kPacketSockets,
-       .only_named = {kUndetected}},
-      {"rate", "network", "links between nodes are slow", DisturbanceShapes(),
-       [] { return MakeDisturber(Disturbance::kRate); }, Strikes::kPackets, kPacketSockets},
-      {"reset", "network", "connections between nodes break", DisturbanceShapes(),
-       [] { return MakeDisturber(Disturbance::kReset); }, Strikes::kPackets, kPacketSockets},
-      {"flap", "network", "links between nodes go down and up again and again", DisturbanceShapes(),
-       [] { return MakeDisturber(Disturbance::kFlap); }, Strikes::kPackets, kPacketSockets},
-      {"hold", "network", "holds packets between nodes back, and releases them in order",
-       PartitionShapes(), MakeHold, Strikes::kLinks, kPacketSockets},
-      {"pause", "process", "stops all processes of nodes (SIGSTOP), later continues them",
-       NodeShapes(), MakePause},
-      {.name = "cpu",
-       .package = "process",
-       .summary = "lets the processes of nodes run only for a share of the time",
-       .shapes = NodeShapes(),
-       .make = MakeProcessor},
-      {.name = "kill",
-       .package = "process",
-       .summary = "kills all processes of nodes (SIGKILL), later starts them again",
-       .shapes = NodeShapes(),
-       .make = MakeKill,
-       .also_in = "crash"},
-      {.name = "oom-kill",
-       .package = "process",
-       .summary = "kills the largest process of nodes, as the kernel does without memory",
-       .shapes = NodeShapes(),
-       .make = MakeOomKill,
-       .also_in = "crash"},
-      {"shutdown", "process", "asks the servers of nodes to end (SIGTERM), later starts them again",
-       NodeShapes(), MakeShutdown},
-      {.name = "replace",
-       .package = "process",
-       .summary = "nodes are lost with their disks, later empty machines replace them",
-       .shapes = {"one", "leader"},
-       .make = MakeReplace,
-       .only_by_name = true},
-      {.name = "power-loss",
-       .package = "disk",
-       .summary = "nodes lose power, and what was not synced; later they start again",
-       .shapes = PowerLossShapes(),
-       .make = MakePowerLoss,
-       .needs = kFuse,
-       .also_in = "crash",
-       .only_named = StrictPowerLossShapes()},
-      {"disk-full", "disk", "the disks of nodes have no space left", NodeShapes(),
-       [] { return MakeDiskTrouble(DiskTrouble::kFull); }, Strikes::kNodes, kFuse},
-      {"disk-errors", "disk", "some reads, writes and syncs of nodes end with an I/O error",
-       NodeShapes(), [] { return MakeDiskTrouble(DiskTrouble::kErrors); }, Strikes::kNodes, kFuse},
-      {"disk-slow", "disk", "the disks of nodes are slow", NodeShapes(),
-       [] { return MakeDiskTrouble(DiskTrouble::kSlow); }, Strikes::kNodes, kFuse},
-      {.name = "disk-lies",
-       .package = "disk",
-       .summary = "the disks of nodes say that they have synced, and have not",
-       .shapes = NodeShapes(),
-       .make = [] { return MakeDiskTrouble(DiskTrouble::kLies); },
-       .needs = kFuse,
-       .only_by_name = true},
-      {.name = "clock",
-       .package = "clock",
-       .summary = "sets the wall clocks of nodes wrong, later right again",
-       .shapes = ClockShapes(),
-       .make = MakeClock,
-       .strikes = Strikes::kClocks,
-       .needs = "clocks of nodes"},
-      {.name = "damage",
-       .package = "disk",
-       .summary = "kills a node and damages one of its files, later starts it again",
-       .shapes = DamageShapes(),
-       .make = MakeDamage,
-       .only_named = DamageShapesBeyondQuorum(),
-       .only_by_name = true},
+      Having(kSafe | kSilencesNodes, {"partition", "network", "drops packets between nodes",
+                                      PartitionShapes(), MakePartition, Strikes::kLinks}),
+      Having(kSafe, OfPackets<kDelay>("delay", "packets between nodes arrive later")),
+      Having(kSafe, OfPackets<kLoss>("loss", "some packets between nodes are lost")),
+      Having(kSafe, OfPackets<kDuplicate>("duplicate", "some packets between nodes arrive twice")),
+      Having(kSafe, OfPackets<kReorder>("reorder", "later packets between nodes overtake some")),
+      Having(kSafe, OfPackets<kCorrupt>("corrupt", "some packets between nodes are damaged",
+                                        {kUndetected})),
+      Having(kSafe, OfPackets<kRate>("rate", "links between nodes are slow")),
+      Having(kSafe, OfPackets<kReset>("reset", "connections between nodes break")),
+      Having(kSafe, OfPackets<kFlap>("flap", "links between nodes go down and up again and again")),
+      Having(kSafe | kSilencesNodes,
+             {"hold", "network", "holds packets between nodes back, and releases them in order",
+              PartitionShapes(), MakeHold, Strikes::kLinks, kPacketSockets}),
+      Having(kSafe | kSilencesNodes,
+             {"pause", "process", "stops all processes of nodes (SIGSTOP), later continues them",
+              NodeShapes(), MakePause}),
+      Having(kSafe,
+             {"cpu", "process", "lets the processes of nodes run only for a share of the time",
+              NodeShapes(), MakeProcessor}),
+      Having(kSafe | kEndsServers | kMayCrashAll,
+             {"kill", "process", "kills all processes of nodes (SIGKILL), later starts them again",
+              NodeShapes(), MakeKill, Strikes::kNodes, "", "crash"}),
+      Having(kSafe | kEndsServers,
+             {"oom-kill", "process",
+              "kills the largest process of nodes, as the kernel does without memory", NodeShapes(),
+              MakeOomKill, Strikes::kNodes, "", "crash"},
+             Excuses::kGivingUp),
+      Having(kSafe | kEndsServers,
+             {"shutdown", "process",
+              "asks the servers of nodes to end (SIGTERM), later starts them again", NodeShapes(),
+              MakeShutdown}),
+      ByName(
+          Excuses::kGivingUp,
+          {"replace", "process",
+           "nodes are lost with their disks, later empty machines replace them", one, MakeReplace}),
+      Having(
+          kEndsServers | kMayCrashAll,
+          {"power-loss", "disk",
+           "nodes lose power, and what was not synced; later they start again", PowerLossShapes(),
+           MakePowerLoss, Strikes::kNodes, kFuse, "crash", StrictPowerLossShapes()}),
+      Having(kHealsByRestart, OfDisks<kFull>("disk-full", "the disks of nodes have no space left"),
+             Excuses::kGivingUp),
+      Having(kHealsByRestart,
+             OfDisks<kErrors>("disk-errors",
+                              "some reads, writes and syncs of nodes end with an I/O error"),
+             Excuses::kGivingUp),
+      OfDisks<kSlow>("disk-slow", "the disks of nodes are slow"),
+      ByName(Excuses::kEveryNode,
+             OfDisks<kLies>("disk-lies",
+                            "the disks of nodes say that they have synced, and have not")),
+      {"clock", "clock", "sets the wall clocks of nodes wrong, later right again", ClockShapes(),
+       MakeClock, Strikes::kClocks, "clocks of nodes"},
+      ByName(Excuses::kItsNodes,
+             {"damage", "disk", "kills a node and damages one of its files, later starts it again",
+              DamageShapes(), MakeDamage, Strikes::kNodes, "", "", DamageShapesBeyondQuorum()}),
       {.name = "upgrade",
        .package = "process",
        .summary = "restarts one node after the other with the options of --upgrade, later back",
@@ -118,20 +122,20 @@ std::span<const FaultInfo> Faults() {
        .make = MakeUpgrade,
        .only_by_name = true,
        .one_by_one = true},
-      {"answer-lost", "clients", "requests of clients arrive, and some answers are lost",
-       NodeShapes(), MakeAnswerLost, Strikes::kPackets},
-      {"request-delayed", "clients", "some requests arrive late, even after their client gave up",
-       NodeShapes(), MakeRequestDelayed, Strikes::kPackets},
-      {"client-reset", "clients", "connections of clients break", NodeShapes(), MakeClientReset,
-       Strikes::kPackets},
-      {"client-cut", "clients", "the clients of nodes cannot reach the store", NodeShapes(),
-       MakeClientCut, Strikes::kPackets},
+      OfClients("answer-lost", "requests of clients arrive, and some answers are lost",
+                MakeAnswerLost),
+      OfClients("request-delayed", "some requests arrive late, even after their client gave up",
+                MakeRequestDelayed),
+      OfClients("client-reset", "connections of clients break", MakeClientReset),
+      OfClients("client-cut", "the clients of nodes cannot reach the store", MakeClientCut),
       {.name = "command",
        .package = "process",
        .summary = "runs your --fault-inject, later --fault-heal; --fault-prove shows the effect",
-       .shapes = {"one", "leader"},
+       .shapes = one,
        .make = MakeCommandFault,
-       .only_by_name = true},
+       .only_by_name = true,
+       .traits = kSafe | kNeedsNoMachine,
+       .excuses = Excuses::kStopping},
   };
   return kFaults;
 }
@@ -156,9 +160,5 @@ bool MayBeSeveral(const FaultInfo& fault) {
 }
 
 bool StrikesClients(const FaultInfo& fault) { return fault.package == "clients"; }
-
-bool WorksOnController(const FaultInfo& fault) {
-  return StrikesClients(fault) || fault.name == "command";
-}
 
 }  // namespace cleave

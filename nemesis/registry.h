@@ -20,6 +20,6 @@ bool MayBeSeveral(const FaultInfo& fault);
 /// Whether it lies between clients and the store. The package "all" leaves these faults out.
 bool StrikesClients(const FaultInfo& fault);
 /// Whether it needs nothing of the nodes' machines.
-bool WorksOnController(const FaultInfo& fault);
+inline bool WorksOnController(const FaultInfo& fault) { return fault.Has(kNeedsNoMachine); }
 
 }  // namespace cleave

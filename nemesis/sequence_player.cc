@@ -8,6 +8,7 @@
 #include "harness/run/generator_parts.h"
 #include "harness/run/service_watch.h"
 #include "nemesis/named_nodes.h"
+#include "nemesis/registry.h"
 #include "nemesis/sequence_order.h"
 #include "nemesis/store_pace.h"
 
@@ -181,7 +182,7 @@ class SequencePlayer {
   SequenceOrder order_;
   StorePace pace_;
   Random random_;
-  ServiceWatch watch_;
+  ServiceWatch watch_{Faults()};
   std::set<std::string> met_, unmet_;  // faults during which an operation began; other active ones
   std::deque<Json> steps_;
   std::optional<Op> op_;            // of the first step

@@ -9,7 +9,6 @@
 #include "harness/base/suggest.h"
 #include "harness/base/user_json.h"
 #include "harness/history/requested_fault.h"
-#include "harness/run/service_watch.h"
 #include "nemesis/choice.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
@@ -115,8 +114,7 @@ bool IsAvoided(const std::vector<std::string>& avoid, const std::string& fault,
   return std::ranges::any_of(avoid, [&](const std::string& word) {
     if (info != nullptr && (word == info->package || word == info->also_in)) return true;
     const RequestedFault avoided(word);
-    // The healing of a bad disk restarts its server.
-    const bool restarts = EndsServers(fault) || fault == "disk-full" || fault == "disk-errors";
+    const bool restarts = info != nullptr && info->Has(kEndsServers | kHealsByRestart);
     if (avoided.fault != fault && !(avoided.fault == "kill" && restarts)) return false;
     return !avoided.shape || avoided.shape == shape ||
            (avoided.shape == "majority" && shape == "all");

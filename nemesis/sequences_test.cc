@@ -90,7 +90,7 @@ class Sequences : public testing::Test {
 
   TestOptions options_;
   SequenceStage stage_;
-  ServiceWatch away_;
+  ServiceWatch away_{Faults()};
   std::string leader_;
   bool names_leader_ = true;
   int64_t election_ = kSecond / 3, restart_ = 0, led_ = 0, serves_from_ = 0;
@@ -182,7 +182,7 @@ TEST_F(Sequences, AStoreInMemoryNeverLosesItsMajority) {
   Play();
   size_t most = 0;
   for (const Strike& strike : strikes_) {
-    if (EndsServers(strike.op.f.substr(6)))
+    if (FindFault(FaultOperation::Parse(strike.op.f)->fault)->Has(kEndsServers))
       most = std::max(most, strike.op.value.at("nodes").size());
   }
   EXPECT_EQ(most, 2U);

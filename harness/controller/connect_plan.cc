@@ -74,11 +74,11 @@ void RequireTcpForClientFaults(const TargetInfo& target, const TestOptions& opti
 void RequireClientSideFaults(const TestOptions& options) {
   std::vector<std::string> possible;
   for (const FaultInfo& fault : Faults()) {
-    if (WorksOnController(fault)) possible.push_back(fault.name);
+    if (WorksOnController(fault) && fault.Has(kSparesRunningStore)) possible.push_back(fault.name);
   }
   for (const std::string& word : options.nemesis) {
     const FaultInfo* fault = FindFault(RequestedFault(word).fault);
-    if (fault == nullptr || WorksOnController(*fault)) continue;
+    if (fault == nullptr || std::ranges::count(possible, fault->name) > 0) continue;
     throw UsageError("the fault " + fault->name +
                      " is impossible with --connect, because it needs the store's machines "
                      "(--cluster)\n  possible: " +

@@ -140,7 +140,7 @@ void SetUpSpareClients(TestSetup* setup) {
   const std::vector<Node*> nodes = NodesWithClients(*setup);
   std::vector<std::string> of_threads(setup->options.concurrency);
   for (size_t i = 0; i < of_threads.size(); ++i) of_threads[i] = nodes[i % nodes.size()]->name();
-  setup->spare = std::make_shared<SpareClients>(setup->options, of_threads);
+  setup->spare = std::make_shared<SpareClients>(setup->options, of_threads, Faults());
   setup->observe = [spare = setup->spare, before = setup->observe](const Event& event) {
     spare->Take(event);
     if (before) before(event);

@@ -92,13 +92,11 @@ ClusterFile FirstMachines(const std::filesystem::path& path, int nodes) {
 }
 
 std::string WhyNotWhileRunning(const FaultInfo& fault) {
+  if (fault.Has(kSparesRunningStore)) return "";
   const std::string running = "the store is running already, and ";
-  if (fault.name == "damage" || fault.name == "replace") {
-    return running + "Cleave harms only data that it has made";
-  }
-  if (fault.name == "upgrade") return running + "Cleave does not choose its options";
   if (fault.needs == "FUSE") return running + "only a server that Cleave starts gets a faulty disk";
-  return fault.strikes == Strikes::kClocks ? running + "Cleave never sets a machine's clock" : "";
+  if (fault.strikes == Strikes::kClocks) return running + "Cleave never sets a machine's clock";
+  return running + "Cleave risks only the data and options of a store that it has made";
 }
 
 void TakeClusterFile(TestOptions* options) {
@@ -168,7 +166,7 @@ std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
   if (WorksOnController(fault)) return "";
   const bool running = !cluster.machines().links.front()->machine().running.is_null();
   std::string why = running ? WhyNotWhileRunning(fault) : "";
-  const std::string restart = fault.also_in == "crash" || fault.name == "shutdown" ? "restart" : "";
+  const std::string restart = fault.Has(kEndsServers) ? "restart" : "";
   for (const std::string& mechanism :
        {fault.package, fault.needs, "fault " + fault.name, restart}) {
     if (why.empty()) why = cluster.WhyNot(mechanism);

@@ -46,6 +46,25 @@ class Fault {
 /// Faults of packets and clocks take no node away from the others.
 enum class Strikes { kNodes, kLinks, kPackets, kClocks };
 
+/// What the rest of Cleave must know of a fault. A row joins its traits with |.
+enum FaultTrait : unsigned {
+  kSparesRunningStore = 1 << 0,  // it may strike a user's store: it harms no data and no machine
+  kNeedsNoMachine = 1 << 1,      // it works on the controller
+  kSilencesNodes = 1 << 2,       // requests stay unanswered, and no connection closes
+  kEndsServers = 1 << 3,         // they start again with the data that they left
+  kHealsByRestart = 1 << 4,      // its healing may restart a server
+  kMayCrashAll = 1 << 5,         // its shape "all" is chosen even beside other faults
+};
+
+/// Which exits of a server a fault excuses: see docs/verdicts.md.
+enum class Excuses {
+  kNothing,
+  kGivingUp,   // of the servers that it strikes, while it is active
+  kStopping,   // of any server, while it is active
+  kItsNodes,   // every exit there, for the rest of the run
+  kEveryNode,  // the same everywhere, because wrong data may spread
+};
+
 /// A row of nemesis/registry.cc.
 struct FaultInfo {
   std::string name;     // "partition": operations start-partition, stop-partition
@@ -65,6 +84,10 @@ struct FaultInfo {
   bool only_by_name = false;
   /// At any time, at most one of its nodes is away.
   bool one_by_one = false;
+  unsigned traits = 0;
+  Excuses excuses = Excuses::kNothing;
+
+  bool Has(unsigned any_trait) const { return (traits & any_trait) != 0; }
 };
 
 }  // namespace cleave

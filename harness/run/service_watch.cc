@@ -8,12 +8,9 @@
 
 namespace cleave {
 
-bool SilencesNodes(const std::string& fault) {
-  return fault == "partition" || fault == "hold" || fault == "pause";
-}
-
-bool EndsServers(const std::string& fault) {
-  return fault == "kill" || fault == "power-loss" || fault == "shutdown" || fault == "oom-kill";
+bool ServiceWatch::Has(const std::string& fault, unsigned any_trait) const {
+  const auto row = std::ranges::find(faults_, fault, &FaultInfo::name);
+  return row != faults_.end() && row->Has(any_trait);
 }
 
 void ServiceWatch::Take(const Event& event) {
@@ -35,7 +32,7 @@ void ServiceWatch::Take(const Event& event) {
 void ServiceWatch::TakeFault(const Event& event) {
   const auto operation = FaultOperation::Parse(event.f);
   if (!operation || event.type == EventType::kInvoke) return;
-  if (!SilencesNodes(operation->fault) && !EndsServers(operation->fault)) return;
+  if (!Has(operation->fault, kSilencesNodes | kEndsServers)) return;
   if (!operation->starts) {
     away_.erase({operation->fault, operation->which});
   } else if (event.value.contains("nodes")) {
@@ -44,17 +41,14 @@ void ServiceWatch::TakeFault(const Event& event) {
 }
 
 bool ServiceWatch::Away(const std::string& node) const {
-  for (const auto& fault : away_) {
-    for (const Json& name : fault.second) {
-      if (name.is_string() && name.get_ref<const std::string&>() == node) return true;
-    }
-  }
-  return false;
+  return std::ranges::any_of(away_, [&](const auto& fault) {
+    return std::count(fault.second.begin(), fault.second.end(), node) > 0;
+  });
 }
 
 bool ServiceWatch::Silence() const {
-  return std::ranges::any_of(away_,
-                             [](const auto& fault) { return SilencesNodes(fault.first.first); });
+  return std::ranges::any_of(
+      away_, [this](const auto& fault) { return Has(fault.first.first, kSilencesNodes); });
 }
 
 }  // namespace cleave

@@ -8,13 +8,9 @@
 #include <vector>
 
 #include "harness/history/event.h"
+#include "harness/run/fault.h"
 
 namespace cleave {
-
-/// Whether the fault leaves requests unanswered, and closes no connection.
-bool SilencesNodes(const std::string& fault);
-/// Whether the fault ends servers.
-bool EndsServers(const std::string& fault);
 
 class ServiceWatch {
  public:
@@ -25,6 +21,9 @@ class ServiceWatch {
     int64_t wrote = -1;     // of the writes that the node itself acknowledged
   };
 
+  /// `faults` must outlive it.
+  explicit ServiceWatch(std::span<const FaultInfo> faults) : faults_(faults) {}
+
   void Take(const Event& event);
 
   /// The nodes that have clients.
@@ -33,6 +32,7 @@ class ServiceWatch {
   bool Away(const std::string& node) const;
   /// Whether a fault that silences nodes is active.
   bool Silence() const;
+  bool Has(const std::string& fault, unsigned any_trait) const;
 
  private:
   struct Call {
@@ -41,6 +41,7 @@ class ServiceWatch {
   };
   void TakeFault(const Event& event);
 
+  std::span<const FaultInfo> faults_;
   std::map<std::string, Service> nodes_;
   std::unordered_map<int64_t, Call> open_;                    // by process
   std::map<std::pair<std::string, std::string>, Json> away_;  // by fault and FaultOperation::which

@@ -49,8 +49,11 @@ class SpareClients::Asking : public gen::Wrapper {
   SpareClients& clients_;
 };
 
-SpareClients::SpareClients(const TestOptions& options, const std::vector<std::string>& nodes)
-    : gap_(20 * kMillisecond), patience_(std::max(options.op_timeout / 4, 250 * kMillisecond)) {
+SpareClients::SpareClients(const TestOptions& options, const std::vector<std::string>& nodes,
+                           std::span<const FaultInfo> faults)
+    : gap_(20 * kMillisecond),
+      patience_(std::max(options.op_timeout / 4, 250 * kMillisecond)),
+      watch_(faults) {
   if (options.rate > 0) {
     const double share = std::min(3600.0, options.concurrency / options.rate);
     gap_ = std::max(gap_, static_cast<int64_t>(share * kSecond));
@@ -72,7 +75,7 @@ void SpareClients::Take(const Event& event) {
   watch_.Take(event);
   if (event.process != kNemesis) return;
   const auto operation = FaultOperation::Parse(event.f);
-  if (!operation || !operation->starts || !SilencesNodes(operation->fault)) return;
+  if (!operation || !operation->starts || !watch_.Has(operation->fault, kSilencesNodes)) return;
   striking_ = event.type == EventType::kInvoke;
   struck_ = event.time;
   for (Spare& spare : spares_) spare.answered = -1;

@@ -18,7 +18,8 @@ namespace cleave {
 class SpareClients {
  public:
   /// `nodes` has the node of each thread. A node with a single client has none to spare.
-  SpareClients(const TestOptions& options, const std::vector<std::string>& nodes);
+  SpareClients(const TestOptions& options, const std::vector<std::string>& nodes,
+               std::span<const FaultInfo> faults);
 
   /// Gets every invocation and completion, before the generator does.
   void Take(const Event& event);

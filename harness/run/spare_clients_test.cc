@@ -15,7 +15,9 @@ std::map<std::string, int> CallsLateInAPartition(bool keep_asking) {
   options.concurrency = 4;
   options.time_limit = kSecond;
   const std::vector<std::string> nodes = {"n1", "n2", "n1", "n2"};
-  SpareClients spare(options, nodes);
+  FaultInfo partition{"partition", "", "", {}, nullptr};
+  partition.traits = kSilencesNodes;
+  SpareClients spare(options, nodes, {&partition, 1});
   bool cut = false;
   std::map<std::string, int> calls;
   const auto answer = [&](const SimulatedEvent& call) {
