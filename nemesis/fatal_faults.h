@@ -1,10 +1,12 @@
 // The faults under which a correct server may end by itself. Under all others that is a crash.
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <string>
 
 #include "harness/run/fault.h"
+#include "harness/run/nemesis_driver.h"
 
 namespace cleave {
 
@@ -12,12 +14,20 @@ class FatalFaults {
  public:
   /// `which` tells faults of one kind apart. `parameters` are complete.
   void Starts(const FaultInfo& fault, const std::string& which, const Json& parameters);
+  void Injected(const std::string& fault, const std::string& which);
   void Heals(const std::string& fault, const std::string& which);
-  /// The name of a fault that may end the server of this node now; "" if there is none.
-  std::string On(const std::string& node) const;
+  /// The faults that may end the server of this node now.
+  std::vector<Excuse> On(const std::string& node) const;
 
  private:
-  std::map<std::pair<std::string, std::string>, Json> active_;  // their nodes; null: all
+  using Clock = std::chrono::steady_clock;
+  struct Active {
+    Excuses excuses = Excuses::kNothing;
+    Json nodes = {};
+    Clock::time_point stopping_ends = Clock::time_point::max();
+  };
+
+  std::map<std::pair<std::string, std::string>, Active> active_;
   std::map<std::string, std::string> lasting_;                  // by node; "": on all nodes
 };
 

@@ -10,21 +10,34 @@
 namespace cleave {
 namespace {
 
-TEST(FatalFaults, OnlyFaultsOfDisksAndMemoryExplainAnExit) {
-  std::set<std::string> active, healed, elsewhere;
+using Excused = std::map<std::string, ExitKind>;
+
+void AddWorstExcused(const FatalFaults& fatal, const char* node, Excused* all) {
+  for (const Excuse& excuse : fatal.On(node)) {
+    (*all)[excuse.fault] = std::max((*all)[excuse.fault], excuse.worst);
+  }
+}
+
+TEST(FatalFaults, AFaultExcusesOnlyTheExitsThatItCanHaveCaused) {
+  using enum ExitKind;
+  Excused active, healed, elsewhere;
   for (const FaultInfo& fault : Faults()) {
     FatalFaults fatal;
     fatal.Starts(fault, "", ParseJson(R"({"nodes": ["n1"]})"));
-    active.insert(fatal.On("n1"));
-    elsewhere.insert(fatal.On("n2"));
+    AddWorstExcused(fatal, "n1", &active);
+    AddWorstExcused(fatal, "n2", &elsewhere);
     fatal.Heals(fault.name, "");
-    healed.insert(fatal.On("n1"));
+    AddWorstExcused(fatal, "n1", &healed);
   }
-  using Names = std::set<std::string>;
-  EXPECT_EQ(active, (Names{"", "command", "damage", "disk-errors", "disk-full", "disk-lies",
-                           "oom-kill", "replace"}));
-  EXPECT_EQ(healed, (Names{"", "damage", "disk-lies"}));
-  EXPECT_EQ(elsewhere, (Names{"", "command", "disk-lies"}));
+  EXPECT_EQ(active, (Excused{{"command", kError},
+                             {"damage", kMemoryError},
+                             {"disk-errors", kAborted},
+                             {"disk-full", kAborted},
+                             {"disk-lies", kMemoryError},
+                             {"oom-kill", kAborted},
+                             {"replace", kAborted}}));
+  EXPECT_EQ(healed, (Excused{{"damage", kMemoryError}, {"disk-lies", kMemoryError}}));
+  EXPECT_EQ(elsewhere, (Excused{{"command", kStopped}, {"disk-lies", kMemoryError}}));
 }
 
 TEST(FaultRows, NoFaultOfDataDisksClocksOrOptionsMayStrikeARunningStore) {

@@ -129,6 +129,7 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
   state.effective = false;
   Json value = std::move(parameters);
   value["evidence"] = co_await InjectAndObserve(state, &failure);
+  fatal_.Injected(state.info->name, state.which);
   co_return Complete(std::move(value), failure);
 }
 

@@ -38,7 +38,7 @@ class Nemesis : public NemesisDriver {
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override;
   std::vector<Op> HealOps() const override;
   std::vector<std::string> Active() const override;
-  std::string FatalFault(const std::string& node) const override { return fatal_.On(node); }
+  std::vector<Excuse> ExcusesOf(const std::string& node) const override { return fatal_.On(node); }
   void MainPhaseBegan(int64_t time) override;
 
   const Schedule& schedule() const { return schedule_; }

@@ -34,6 +34,9 @@ Anomaly CrashAnomaly(const FaultEvent& event, const Json& exit) {
          " into the run.\n";
   text += active.empty() ? "No fault was active. "
                          : "The active faults do not explain that: " + Join(active) + ". ";
+  if (!active.empty() && exit.contains("memory-error")) {
+    text += "They could excuse an orderly exit at most, and this is a memory error. ";
+  }
   text += log.empty() ? "It wrote nothing to " + file + "."
                       : (exit.contains("failure") ? "From " : "The end of ") + file + ":\n" + log;
   anomaly.detail = exit;

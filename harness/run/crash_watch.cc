@@ -61,6 +61,73 @@ bool IsCrashSignal(int signal) {
          signal == SIGFPE;
 }
 
+struct MemoryErrorText {
+  std::string_view text;
+  /// Other texts are too common for that. They only say what an exit or a failure was.
+  bool is_failure;
+};
+
+constexpr MemoryErrorText kMemoryErrorTexts[] = {
+    {"panic: runtime error: ", true},  // Go
+    {"[signal SIGSEGV: ", true},
+    {"fatal error: concurrent map ", true},
+    {"WARNING: DATA RACE", true},
+    {"A fatal error has been detected by the Java Runtime Environment", true},
+    {"ERROR: AddressSanitizer", true},
+    {"WARNING: MemorySanitizer", true},
+    {"WARNING: ThreadSanitizer", true},
+    {"SUMMARY: UndefinedBehaviorSanitizer", true},
+    {"*** stack smashing detected ***", true},  // glibc
+    {"*** buffer overflow detected ***", true},
+    {"double free or corruption", false},
+    {"free(): invalid ", false},
+    {"free(): double free", false},
+    {"malloc(): corrupted", false},
+    {"malloc(): invalid ", false},
+    {"corrupted size vs. prev_size", false},
+    {"invalid memory address or nil pointer dereference", false},  // a panic that Go caught
+    {"Segmentation fault", false},
+    {"got signal 11", false},          // MySQL and MariaDB
+    {"crashed by signal: 11", false},  // Redis
+};
+
+/// The signal, also if a shell reports it as the code 128 + signal; otherwise 0.
+int SignalBehind(ServerExit exit) {
+  return exit.code > 128 && exit.code < 160 ? exit.code - 128 : exit.signal;
+}
+
+ExitKind KindOfExit(ServerExit exit) {
+  const int signal = SignalBehind(exit);
+  if (signal == SIGSEGV || signal == SIGFPE) return ExitKind::kMemoryError;
+  if (signal == 0) return exit.code == 0 ? ExitKind::kStopped : ExitKind::kError;
+  const bool told = signal == SIGKILL || signal == SIGTERM || signal == SIGINT ||
+                    signal == SIGHUP || signal == SIGQUIT;
+  return told ? ExitKind::kStopped : ExitKind::kAborted;
+}
+
+/// The row for a line that reports a memory error; nullptr for any other line.
+const MemoryErrorText* MemoryErrorIn(const std::string& line) {
+  // GCC's UBSan prints only "store.cc:12:7: runtime error: …".
+  static constexpr MemoryErrorText kUndefined = {": runtime error: ", true};
+  for (const MemoryErrorText& known : kMemoryErrorTexts) {
+    if (line.find(known.text) != std::string::npos) return &known;
+  }
+  const size_t at = line.find(kUndefined.text);
+  if (at == std::string::npos) return nullptr;
+  const std::string_view place(line.data(), at);
+  const std::string_view file = place.substr(0, place.find_last_not_of("0123456789:") + 1);
+  const bool of_source = file.ends_with(".c") || file.ends_with(".cc") || file.ends_with(".cpp") ||
+                         file.ends_with(".h") || file.ends_with(".hpp");
+  return of_source && file.size() < place.size() ? &kUndefined : nullptr;
+}
+
+/// Whether the target declares an exit that such a report goes with.
+bool IsDeclared(const Program& program, const std::string& report) {
+  return std::ranges::any_of(program.exits, [&](const ExpectedExit& exit) {
+    return exit.log.empty() ? exit.signal == SIGSEGV : report.find(exit.log) != std::string::npos;
+  });
+}
+
 }  // namespace
 
 void CrashWatch::Starts(const Node& node, const Program& program) {
@@ -77,10 +144,21 @@ void CrashWatch::NoteFaults() {
   if (nemesis_ == nullptr) return;
   const auto now = std::chrono::steady_clock::now();
   for (auto& [node, life] : lives_) {
-    const std::string fault = nemesis_->FatalFault(node->name());
-    if (!fault.empty()) life.struck = now;
-    if (!fault.empty() || now - life.struck > kAftermath) life.fault = fault;
+    for (const Excuse& excuse : nemesis_->ExcusesOf(node->name())) {
+      if (excuse.lingers) life.excuses[excuse.worst] = {excuse.fault, now + kAftermath};
+    }
   }
+}
+
+std::string CrashWatch::FaultBehind(const Node& node, const Life& life, ExitKind ending) const {
+  if (nemesis_ == nullptr) return "";
+  for (const Excuse& excuse : nemesis_->ExcusesOf(node.name())) {
+    if (ending <= excuse.worst) return excuse.fault;
+  }
+  for (const auto& [worst, last] : life.excuses) {
+    if (ending <= worst && std::chrono::steady_clock::now() <= last.second) return last.first;
+  }
+  return "";
 }
 
 void CrashWatch::Ended(const Node& node, ServerExit exit, bool asked) {
@@ -90,19 +168,23 @@ void CrashWatch::Ended(const Node& node, ServerExit exit, bool asked) {
   NoteFaults();
   ReadLogs(node, life, true);
   const bool executed = exit.code >= 0 || exit.signal != 0;
-  if (executed && (!asked || IsCrashSignal(exit.signal))) {
+  if (executed && (!asked || IsCrashSignal(exit.signal) || SignalBehind(exit) == SIGSEGV)) {
     Json event = Json::object();
     if (exit.signal != 0) event["signal"] = exit.signal;
     if (exit.signal == 0) event["code"] = exit.code;
     event["file"] = life.program.log;
     event["log"] = QuoteLog(LastWords(node.log_directory() / life.program.log, life.log_begins));
-    Record(node, CauseOf(node, life, exit), life, std::move(event));
+    ExitKind ending = KindOfExit(exit);
+    if (life.memory_error && ending != ExitKind::kStopped) ending = ExitKind::kMemoryError;
+    const std::string fault = FaultBehind(node, life, ending);
+    Record(node, fault.empty() ? CauseOf(node, life, exit, ending) : "fault", fault, ending,
+           std::move(event));
   }
   lives_.erase(found);
 }
 
-const char* CrashWatch::CauseOf(const Node& node, const Life& life, ServerExit exit) const {
-  if (!life.fault.empty()) return "fault";
+const char* CrashWatch::CauseOf(const Node& node, const Life& life, ServerExit exit,
+                                ExitKind ending) const {
   const std::string words =
       Join(LastWords(node.log_directory() / life.program.log, life.log_begins), "\n");
   for (const ExpectedExit& expected : life.program.exits) {
@@ -110,9 +192,9 @@ const char* CrashWatch::CauseOf(const Node& node, const Life& life, ServerExit e
     if (expected.signal != 0 && expected.signal != exit.signal) continue;
     if (words.find(expected.log) != std::string::npos) return "design";
   }
-  // A shell reports the signal of its child as 128 and its number.
-  if (exit.signal == SIGKILL || exit.code == 128 + SIGKILL) return "outside";
-  return exit.signal == 0 && !target_.MustRecover(node) ? "design" : "crash";
+  if (SignalBehind(exit) == SIGKILL) return "outside";
+  const bool orderly = exit.signal == 0 && ending != ExitKind::kMemoryError;
+  return orderly && !target_.MustRecover(node) ? "design" : "crash";
 }
 
 void CrashWatch::ReadLogs() {
@@ -121,7 +203,6 @@ void CrashWatch::ReadLogs() {
 }
 
 void CrashWatch::ReadLogs(const Node& node, Life& life, bool ended) {
-  if (life.program.failures.empty()) return;
   for (const fs::path& log : ServerLogs(node, life.program)) {
     uint64_t& read = life.read[log];
     if (SizeOfLog(log) < read) read = 0;  // the log was rotated
@@ -130,23 +211,43 @@ void CrashWatch::ReadLogs(const Node& node, Life& life, bool ended) {
     // A line without its end may still grow.
     for (std::string line; std::getline(in, line) && (ended || !in.eof());
          read += line.size() + 1) {
-      for (const std::string& failure : life.program.failures) {
-        // A failure that is repeated must not fill the history.
-        if (life.logged == life.fault || line.find(failure) == std::string::npos) continue;
-        life.logged = life.fault;
-        Record(node, life.fault.empty() ? "crash" : "fault", life,
-               {{"failure", Redact(failure)},
-                {"file", log.filename().string()},
-                {"log", QuoteLog(LogLinesFrom(log, read, kQuotedLines))}});
-      }
+      TakeLine(node, life, log, line);
     }
   }
 }
 
-void CrashWatch::Record(const Node& node, const char* cause, const Life& life, Json event) const {
+void CrashWatch::TakeLine(const Node& node, Life& life, const fs::path& log,
+                          const std::string& line) {
+  const auto in_line = [&](std::string_view text) { return line.find(text) != std::string::npos; };
+  const auto declared = std::ranges::find_if(life.program.failures, in_line);
+  const MemoryErrorText* known = MemoryErrorIn(line);
+  bool of_memory = known != nullptr;
+  std::string failure = declared != life.program.failures.end() ? *declared : "";
+  if (failure.empty() && !of_memory) return;
+  // A failure that is repeated must fill neither the history nor the time.
+  const ExitKind seems = of_memory ? ExitKind::kMemoryError : ExitKind::kAborted;
+  if ((!of_memory || life.memory_error) && life.logged.contains(FaultBehind(node, life, seems))) {
+    return;
+  }
+  const std::string report = QuoteLog(LogLinesFrom(log, life.read[log], kQuotedLines));
+  // A bad disk makes a SIGBUS of the access to a mapped file, and runtimes report that alike.
+  of_memory =
+      of_memory && report.find("SIGBUS") == std::string::npos && !IsDeclared(life.program, report);
+  life.memory_error = life.memory_error || of_memory;
+  if (failure.empty() && of_memory && known->is_failure) failure = known->text;
+  const ExitKind ending = of_memory ? ExitKind::kMemoryError : ExitKind::kAborted;
+  const std::string fault = FaultBehind(node, life, ending);
+  if (failure.empty() || !life.logged.insert(fault).second) return;
+  Record(node, fault.empty() ? "crash" : "fault", fault, ending,
+         {{"failure", Redact(failure)}, {"file", log.filename().string()}, {"log", report}});
+}
+
+void CrashWatch::Record(const Node& node, const char* cause, const std::string& fault,
+                        ExitKind ending, Json event) const {
   event["node"] = node.name();
   event["cause"] = cause;
-  if (!life.fault.empty()) event["fault"] = life.fault;
+  if (!fault.empty()) event["fault"] = fault;
+  if (ending == ExitKind::kMemoryError) event["memory-error"] = true;
   if (nemesis_ != nullptr) event["active"] = nemesis_->Active();
   record_(std::move(event));
 }

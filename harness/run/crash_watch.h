@@ -5,6 +5,7 @@
 #include <chrono>
 #include <functional>
 #include <map>
+#include <set>
 
 #include "harness/run/nemesis_driver.h"
 #include "harness/run/target.h"
@@ -30,14 +31,20 @@ class CrashWatch : public NodeWatcher {
     Program program;
     uint64_t log_begins = 0;                         // in the program's log
     std::map<std::filesystem::path, uint64_t> read;  // bytes of each log
-    std::string fault;                               // the last one that may end it
-    std::chrono::steady_clock::time_point struck;    // when that was last in force
-    std::optional<std::string> logged;               // the fault of its last failure in a log
+    /// The last fault that excused each ending, and until when it does.
+    std::map<ExitKind, std::pair<std::string, std::chrono::steady_clock::time_point>> excuses;
+    std::set<std::string> logged;  // the faults of the failures in its logs; "": none
+    bool memory_error = false;     // its logs have reported one
   };
 
   void ReadLogs(const Node& node, Life& life, bool ended);
-  void Record(const Node& node, const char* cause, const Life& life, Json event) const;
-  const char* CauseOf(const Node& node, const Life& life, ServerExit exit) const;
+  void TakeLine(const Node& node, Life& life, const std::filesystem::path& log,
+                const std::string& line);
+  /// The fault that excuses this ending now; "" if there is none.
+  std::string FaultBehind(const Node& node, const Life& life, ExitKind ending) const;
+  const char* CauseOf(const Node& node, const Life& life, ServerExit exit, ExitKind ending) const;
+  void Record(const Node& node, const char* cause, const std::string& fault, ExitKind ending,
+              Json event) const;
 
   const Target& target_;
   const NemesisDriver* nemesis_;

@@ -11,7 +11,7 @@ namespace {
 
 class CrashWatchTest : public testing::Test, protected MemoryNemesis {
  protected:
-  std::string FatalFault(const std::string&) const override { return fault_; }
+  std::vector<Excuse> ExcusesOf(const std::string&) const override { return excuses_; }
   void Print(const std::string& text, const char* log = "stdout.log") const {
     std::ofstream(folder_ / log, std::ios::app) << text;
   }
@@ -28,7 +28,7 @@ class CrashWatchTest : public testing::Test, protected MemoryNemesis {
   MemoryNode node_{"n1", folder_.path()};
   MemoryTarget target_;
   Program program_;
-  std::string fault_;
+  std::vector<Excuse> excuses_;
   std::vector<Json> events_;
   CrashWatch watch_{target_, this, [this](Json event) { events_.push_back(std::move(event)); }};
 };
@@ -53,12 +53,69 @@ TEST_F(CrashWatchTest, AnExitByDesignMatchesInEveryMemberAndInThisStartsLog) {
 
 TEST_F(CrashWatchTest, AFaultExplainsTheServerThatItStruckAndNotTheNext) {
   watch_.Starts(node_, program_);
-  fault_ = "disk-full";
+  excuses_ = {{"disk-full"}};
   watch_.NoteFaults();
-  fault_.clear();
+  excuses_.clear();
   watch_.Ended(node_, {.signal = SIGABRT}, false);
   EXPECT_EQ(events_.at(0).value("cause", ""), "fault");
   EXPECT_EQ(Cause({.signal = SIGABRT}), "crash");
+}
+
+TEST_F(CrashWatchTest, ABadDiskExcusesAnOrderlyExitButNoMemoryError) {
+  excuses_ = {{"disk-full", ExitKind::kAborted}};
+  EXPECT_EQ(Cause({.code = 2}, false, "panic: no space left on device\n"), "fault");
+  EXPECT_EQ(Cause({.signal = SIGABRT}, false, "PANIC: could not write\n"), "fault");
+  EXPECT_EQ(Cause({.signal = SIGBUS}), "fault");
+  EXPECT_EQ(Cause({.code = 1}, false, "query: runtime error: disk is full\n"), "fault");
+  EXPECT_EQ(Cause({.signal = SIGSEGV}), "crash");
+  EXPECT_EQ(Cause({.code = 128 + SIGSEGV}), "crash");
+  const std::string jvm = "# A fatal error has been detected by the Java Runtime Environment:\n#\n";
+  EXPECT_EQ(Cause({.signal = SIGABRT}, false, jvm + "#  SIGBUS (0x7) at pc=0x1\n"), "fault");
+  EXPECT_EQ(Cause({.signal = SIGABRT}, false, jvm + "#  SIGSEGV (0xb) at pc=0x1\n"), "crash");
+  for (const char* report :
+       {"panic: runtime error: invalid memory address or nil pointer dereference\n",
+        "==7==ERROR: AddressSanitizer: heap-use-after-free\n", "free(): invalid pointer\n",
+        "wal.cc:12:7: runtime error: load of null pointer\n", "mysqld got signal 11 ;\n"}) {
+    EXPECT_EQ(Cause({.code = 2}, false, report + std::string(100'000, '\n')), "crash") << report;
+  }
+  excuses_ = {{"damage", ExitKind::kMemoryError}};
+  EXPECT_EQ(Cause({.signal = SIGSEGV}), "fault");
+}
+
+TEST_F(CrashWatchTest, AMemoryErrorIsACrashEvenIfTheServerLivesOn) {
+  excuses_ = {{"disk-full", ExitKind::kAborted}};
+  program_.failures = {"PANIC", "was terminated by signal"};
+  const std::string panic = "PANIC: no space\nit was terminated by signal 6: Aborted\n";
+  EXPECT_EQ(Cause({.code = 0}, true, panic), "fault");
+  EXPECT_EQ(Cause({.code = 0}, true, panic + "was terminated by signal 11: Segmentation fault\n"),
+            "crash");
+  EXPECT_EQ(Cause({.code = 0}, true, "WARNING: ThreadSanitizer: data race\n"), "crash");
+  EXPECT_EQ(Cause({.code = 0}, true, "will catch a Segmentation fault\n"), "");
+}
+
+TEST_F(CrashWatchTest, AMemoryErrorThatTheTargetDeclaresIsByDesign) {
+  program_.exits = {{.log = "in defragment"}};
+  EXPECT_EQ(Cause({.code = 2}, false, "panic: runtime error: nil\nin defragment\n"), "design");
+  EXPECT_EQ(events_.size(), 1u);
+}
+
+TEST_F(CrashWatchTest, ACommandExcusesOnlyAServerThatWasToldToStop) {
+  excuses_ = {{"command", ExitKind::kStopped}};
+  EXPECT_EQ(Cause({.signal = SIGKILL}), "fault");
+  EXPECT_EQ(Cause({.signal = SIGTERM}), "fault");
+  EXPECT_EQ(Cause({.code = 128 + SIGTERM}), "fault");
+  EXPECT_EQ(Cause({.code = 0}), "fault");
+  EXPECT_EQ(Cause({.code = 1}), "crash");
+  EXPECT_EQ(Cause({.signal = SIGABRT}), "crash");
+}
+
+TEST_F(CrashWatchTest, AnExcuseThatDoesNotLingerEndsAtOnce) {
+  excuses_ = {{"command", ExitKind::kError, false}};
+  EXPECT_EQ(Cause({.code = 1}), "fault");
+  watch_.Starts(node_, program_);
+  excuses_.clear();
+  watch_.Ended(node_, {.code = 1}, false);
+  EXPECT_EQ(events_.back().value("cause", ""), "crash");
 }
 
 TEST_F(CrashWatchTest, AFailureIsFoundOnceEvenIfItsLineComesInParts) {

@@ -59,8 +59,8 @@ enum FaultTrait : unsigned {
 /// Which exits of a server a fault excuses: see docs/verdicts.md.
 enum class Excuses {
   kNothing,
-  kGivingUp,   // of the servers that it strikes, while it is active
-  kStopping,   // of any server, while it is active
+  kGivingUp,   // all but memory errors, on the nodes that it strikes
+  kStopping,   // those of a server that was told to stop, on any node
   kItsNodes,   // every exit there, for the rest of the run
   kEveryNode,  // the same everywhere, because wrong data may spread
 };

@@ -8,6 +8,21 @@
 
 namespace cleave {
 
+/// How badly a server ended. What excuses one of these also excuses those before it.
+enum class ExitKind {
+  kStopped,      // as it does when it is told to: with code 0, or by SIGTERM or SIGKILL
+  kError,        // with another code
+  kAborted,      // by another signal, or with a failure in its log
+  kMemoryError,  // with a segfault, or the report of a runtime or a sanitizer
+};
+
+/// A fault because of which a correct server may end now.
+struct Excuse {
+  std::string fault;
+  ExitKind worst = ExitKind::kAborted;
+  bool lingers = true;  // the server may notice it some time later
+};
+
 /// Implemented by nemesis/. Invoke takes "start-<fault>" and "stop-<fault>" and never throws: a
 /// fault that could not be injected is a Completion with an error and evidence that says so.
 class NemesisDriver : public Client {
@@ -21,8 +36,7 @@ class NemesisDriver : public Client {
   /// What is active now, or can never be healed, in a few words each, for the progress line:
   /// "partition n1|n2 n3".
   virtual std::vector<std::string> Active() const = 0;
-  /// The fault because of which a correct server on this node may end now; "" if there is none.
-  virtual std::string FatalFault(const std::string& /*node*/) const { return ""; }
+  virtual std::vector<Excuse> ExcusesOf(const std::string& /*node*/) const { return {}; }
 };
 
 }  // namespace cleave
