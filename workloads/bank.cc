@@ -17,6 +17,12 @@ Op Balances() {
   return op;
 }
 
+Op Transfer(Random& random, int64_t most) {
+  const int64_t from = random.Between(0, kBankAccounts - 1);
+  const int64_t to = (from + random.Between(1, kBankAccounts - 1)) % kBankAccounts;
+  return MakeOp("transfer", {{"from", from}, {"to", to}, {"amount", random.Between(1, most)}});
+}
+
 }  // namespace
 
 Workload MakeBank(const WorkloadOptions& options) {
@@ -25,15 +31,13 @@ Workload MakeBank(const WorkloadOptions& options) {
   workload.functions = {"transfer", "read"};
   const uint64_t seed = Random::For(options.seed, "bank").Next();
   workload.generator = gen::Fn(seed, [](int64_t, Random& random) {
-    if (random.Chance(0.5)) return Balances();
-    const int64_t from = random.Between(0, kBankAccounts - 1);
-    const int64_t to = (from + random.Between(1, kBankAccounts - 1)) % kBankAccounts;
-    Op op;
-    op.f = "transfer";
-    op.value = {{"from", from}, {"to", to}, {"amount", random.Between(1, kMostMoved)}};
-    return op;
+    return random.Chance(0.5) ? Balances() : Transfer(random, kMostMoved);
   });
   workload.final_generator = gen::EachThread(UntilOkWithin(Balances()));
+  workload.write_again = [seed](int64_t n) {
+    Random random(seed + static_cast<uint64_t>(n));  // an account may be empty
+    return std::vector{Transfer(random, 1)};
+  };
   workload.checkers = {"bank", "stats", "availability", "vacuous"};
   return workload;
 }

@@ -20,6 +20,7 @@ Workload MakeCounter(const WorkloadOptions& options) {
     return random.Chance(0.5) ? MakeOp("read") : MakeOp("add", random.Between(1, kMostAdded));
   });
   workload.final_generator = gen::EachThread(UntilOkWithin(MakeOp("read")));
+  workload.write_again = [](int64_t) { return std::vector{MakeOp("add", 1)}; };
   workload.checkers = {"counter", "stats", "availability", "vacuous"};
   return workload;
 }

@@ -30,6 +30,9 @@ Workload MakeG2(const WorkloadOptions& options) {
     return MakeOp("insert", Json::array({kFirstRow + n, nullptr}), KeyName(key));
   };
   AddReadBack(options, {.live = options.concurrency, .read = again, .by_refusal = true}, &workload);
+  workload.write_again = [](int64_t n) {
+    return std::vector{MakeOp("insert", Json::array({n + 1, nullptr}), KeyName(n))};
+  };
   workload.checkers = {"g2", "stats", "availability", "vacuous"};
   return workload;
 }

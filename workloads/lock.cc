@@ -69,6 +69,9 @@ Workload LockWorkload(const WorkloadOptions& options, const char* end) {
         return gen::EachThread(std::make_shared<LockTurns>(key_seed, end));
       },
       KeyName);
+  workload.write_again = [end](int64_t n) {
+    return std::vector{MakeOp("acquire", nullptr, KeyName(n)), MakeOp(end, nullptr, KeyName(n))};
+  };
   workload.checkers = {"lock", "stats", "availability", "vacuous"};
   return workload;
 }

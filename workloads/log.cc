@@ -143,6 +143,7 @@ Workload MakeLog(const WorkloadOptions& options) {
                           gen::EachThread(std::make_shared<FinalPolls>(positions, logs)));
   });
   workload.final_time = kFinalPollsTime;
+  workload.write_again = [](int64_t n) { return std::vector{MakeOp("send", n, KeyName(0))}; };
   workload.checkers = {"log", "stats", "availability", "vacuous"};
   return workload;
 }

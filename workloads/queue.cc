@@ -47,6 +47,9 @@ Workload MakeQueue(const WorkloadOptions& options) {
     return random.Chance(kEnqueues) ? MakeOp("enqueue", n) : MakeOp("dequeue");
   });
   workload.final_generator = has_drain ? Drain() : gen::EachThread(std::make_shared<DequeueAll>());
+  workload.write_again = [](int64_t n) {
+    return std::vector{MakeOp("enqueue", n), MakeOp("dequeue")};
+  };
   workload.checkers = {"total-queue", "stats", "availability", "vacuous"};
   return workload;
 }

@@ -53,6 +53,7 @@ Workload MakeSet(const WorkloadOptions& options) {
   workload.final_generator = FinalReadsByNode(read, nodes);
   workload.final_time = nodes * kPatience;
   if (options.reads_may_lag) AddCatchUp(read, &workload);
+  workload.write_again = [](int64_t n) { return std::vector{MakeOp("add", n)}; };
   workload.checkers = {"set", "stats", "availability", "vacuous"};
   workload.repeatable_reads = true;
   return workload;

@@ -93,6 +93,12 @@ ReadBack ReadByTransactions(int64_t width, int64_t live) {
   return {.width = width, .live = live, .read = read};
 }
 
+std::vector<Op> WriteByTransaction(const char* write, int64_t n) {
+  Op op = MakeOp("txn", Json::array());
+  op.value.push_back(MicroOp(write, n, n));
+  return {op};
+}
+
 Workload TransactionWorkload(const WorkloadOptions& options, const char* name, const char* write) {
   const int64_t pool = options.key_count > 0 ? options.key_count : kPool;
   Workload workload;
@@ -101,6 +107,7 @@ Workload TransactionWorkload(const WorkloadOptions& options, const char* name, c
   workload.generator = std::make_shared<Transactions>(options, name, write, pool);
   const int64_t width = std::min(kKeysReadTogether, options.max_txn_length);
   AddReadBack(options, ReadByTransactions(width, (pool + width - 1) / width), &workload);
+  workload.write_again = std::bind_front(WriteByTransaction, write);
   workload.repeatable_reads = true;
   return workload;
 }

@@ -21,4 +21,7 @@ ReadBack ReadByTransactions(int64_t width, int64_t live);
 /// a key. All keys are read back. The caller sets the checkers.
 Workload TransactionWorkload(const WorkloadOptions& options, const char* name, const char* write);
 
+/// For Workload::write_again. `write` is "w" or "append".
+std::vector<Op> WriteByTransaction(const char* write, int64_t n);
+
 }  // namespace cleave

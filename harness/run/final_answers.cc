@@ -8,10 +8,6 @@
 #include "harness/run/nodes.h"
 
 namespace cleave {
-namespace {
-
-/// With two nodes that serve alike, every second answer is a change. With a leader, hardly any is.
-constexpr int64_t kAnswersPerChange = 4, kFewestChanges = 10;
 
 std::string ErrorInOneLine(const Json& error) {
   std::vector<std::string> parts;
@@ -21,21 +17,11 @@ std::string ErrorInOneLine(const Json& error) {
   return text.substr(0, std::min<size_t>(text.find('\n'), 300));
 }
 
-}  // namespace
-
-void FinalAnswers::Turns::Add(const Node& node) {
-  ++answers;
-  if (last == &node) return;
-  ++changes;
-  last = &node;
-  nodes.insert(last);
-}
-
-void FinalAnswers::Take(const Event& event, const Node& asked, bool final) {
+void FinalAnswers::Take(const Event& event, const Node& asked, bool final, bool struck) {
   const bool answered = StoreAnswered(event);
   if (!final) {
-    if (answered) all_.Add(asked);
-    if (answered && IsRead(event.f, event.value)) reads_.Add(asked);
+    if (answered) all_.Add(asked, struck);
+    if (answered && IsRead(event.f, event.value)) reads_.Add(asked, struck);
     return;
   }
   Reads& reads = final_[&asked];
@@ -50,14 +36,13 @@ void FinalAnswers::Take(const Event& event, const Node& asked, bool final) {
 }
 
 bool FinalAnswers::ServedBesideOthers(const Node* node) const {
-  const Turns& turns = reads_.answers > 0 ? reads_ : all_;
-  return turns.nodes.contains(node) && turns.changes >= kFewestChanges &&
-         turns.changes * kAnswersPerChange >= turns.answers;
+  const Turns& turns = reads_.nodes().empty() ? all_ : reads_;
+  return turns.nodes().contains(node) && turns.SideBySide();
 }
 
 std::set<const Node*> FinalAnswers::Owing(const Target& target) const {
   std::set<const Node*> owing;
-  if (all_.answers == 0) return owing;  // the client may be wrong
+  if (all_.nodes().empty()) return owing;  // the client may be wrong
   for (const auto& [node, reads] : final_) {
     if (reads.answered > 0 || !target.MustRecover(*node)) continue;
     if (answerers_.empty() || ServedBesideOthers(node)) owing.insert(node);
@@ -97,7 +82,7 @@ void FinalAnswers::Judge(const RecoveryPhase& phase, const std::string& leader,
   std::vector<std::string>& excuses = recovery->excuses;
   if (!must_recover && (none || keys.unreadable > 0))
     excuses.emplace_back("it may need an operator");
-  if (none && all_.answers == 0) excuses.emplace_back("its clients never got an answer");
+  if (none && all_.nodes().empty()) excuses.emplace_back("its clients never got an answer");
   if (none && !all_asked && !ServedBesideOthers(final_.begin()->first)) {
     excuses.emplace_back("not every node was asked");
   }

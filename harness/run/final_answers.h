@@ -6,15 +6,19 @@
 #include <string>
 
 #include "harness/history/event.h"
+#include "harness/run/final/turns.h"
 #include "harness/run/recovery.h"
 #include "harness/run/workload.h"
 
 namespace cleave {
 
+/// "abort: the queue is dead".
+std::string ErrorInOneLine(const Json& error);
+
 class FinalAnswers {
  public:
   /// Takes every completion of a client. `asked` is the node of its thread.
-  void Take(const Event& event, const Node& asked, bool final);
+  void Take(const Event& event, const Node& asked, bool final, bool struck);
   /// The nodes that owe an answer: all that were asked, if none has answered. Otherwise those that
   /// used to answer beside the others. The followers of a store that answers only on its leader owe
   /// nothing.
@@ -24,13 +28,6 @@ class FinalAnswers {
              Recovery* recovery) const;
 
  private:
-  /// The answers of the main phase.
-  struct Turns {
-    std::set<const Node*> nodes;
-    const Node* last = nullptr;
-    int64_t answers = 0, changes = 0;  // a change: the answer before came through another node
-    void Add(const Node& node);
-  };
   struct Reads {
     int64_t answered = 0, failed = 0;
     std::string error;  // the last one

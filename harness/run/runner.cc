@@ -135,6 +135,12 @@ asio::awaitable<void> Runner::Run(GeneratorPtr generator) {
   if (error_) std::rethrow_exception(error_);
 }
 
+asio::awaitable<void> Runner::RunUnrecorded(GeneratorPtr generator,
+                                            const std::function<void(const Event&)>& take) {
+  unrecorded_ = take;  // until the Run ends
+  return Run(std::move(generator));
+}
+
 void Runner::Exhaust() {
   if (!exhausted_) exhausted_at_ = Now();
   exhausted_ = true;
@@ -390,7 +396,6 @@ void Runner::GiveUp(Worker& worker) {
 void Runner::Record(const Worker& worker, EventType type, const Completion* completion,
                     int64_t now) {
   bool nemesis = worker.thread < 0;
-  event_.index = index_++;
   event_.time = now;
   event_.process = nemesis ? kNemesis : worker.process;
   event_.type = type;
@@ -407,6 +412,8 @@ void Runner::Record(const Worker& worker, EventType type, const Completion* comp
     event_.has_observed = type == EventType::kFail && completion->observed.has_value();
     if (event_.has_observed) event_.observed = *completion->observed;
   }
+  if (unrecorded_) return unrecorded_(event_);
+  event_.index = index_++;
   config_.journal->Append(event_);
   if (config_.observe) config_.observe(event_);
   if (nemesis) return;
@@ -446,6 +453,7 @@ void Runner::End(std::exception_ptr error) {
   running_ = false;
   error_ = error;
   generator_ = nullptr;
+  unrecorded_ = nullptr;
   held_ = Step{};
   for (const auto& worker : workers_) {
     if (error != nullptr) GiveUp(*worker);

@@ -61,6 +61,9 @@ class Runner {
   /// journal threw, or a client's EnvironmentError. Open operations then stay without completion,
   /// which readers treat as info.
   asio::awaitable<void> Run(GeneratorPtr generator);
+  /// Like Run, but the operations go only to `take`: not to the journal, `observe` or the counts.
+  asio::awaitable<void> RunUnrecorded(GeneratorPtr generator,
+                                      const std::function<void(const Event&)>& take);
   /// Ends the current Run. Nothing more is invoked, and clients get at most a second to answer.
   void Stop();
   /// Closes all clients, between two Runs. Their threads go on with new processes.
@@ -112,6 +115,7 @@ class Runner {
   Event event_;                        // reused
   int64_t index_ = 0;
   RunnerCounts counts_;
+  std::function<void(const Event&)> unrecorded_;
   asio::steady_timer timer_;
   int64_t armed_ = INT64_MAX;  // when timer_ fires
   int64_t exhausted_at_ = 0;

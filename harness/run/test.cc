@@ -10,7 +10,7 @@
 #include "harness/run/answers.h"
 #include "harness/run/asio.h"
 #include "harness/run/crash_watch.h"
-#include "harness/run/final_answers.h"
+#include "harness/run/final/write_check.h"
 #include "harness/run/interim_verdict.h"
 #include "harness/run/nodes.h"
 #include "harness/run/progress.h"
@@ -24,7 +24,6 @@ namespace {
 
 constexpr auto kRedraw = std::chrono::milliseconds(250);
 constexpr auto kStopTime = std::chrono::milliseconds(2'000);
-constexpr auto kBetweenRounds = std::chrono::milliseconds(250);  // of final reads
 /// An interrupted run cannot pass, and a CI job that sent SIGTERM soon sends SIGKILL.
 constexpr int64_t kWaitAfterSignal = 7 * kSecond;
 constexpr int kHealAttempts = 2;
@@ -46,6 +45,7 @@ class Test : public std::enable_shared_from_this<Test> {
       : setup_(setup),
         client_nodes_(NodesWithClients(setup)),
         crashes_(setup.target, setup.nemesis, [this](Json exit) { NoteExit(std::move(exit)); }),
+        writes_(setup.workload),
         journal_(setup.directory.history()),
         runner_(executor, Config()),
         signals_(executor, SIGINT, SIGTERM),
@@ -107,11 +107,13 @@ class Test : public std::enable_shared_from_this<Test> {
 
   void Observe(const Event& event) {
     if (event.process == kNemesis) {
+      struck_ = true;
       crashes_.NoteFaults();
       if (setup_.workload.after_fault) setup_.workload.after_fault();
     } else if (event.type != EventType::kInvoke) {
       const int32_t thread = event.process % setup_.options.concurrency;
-      answers_.Take(event, NodeOf(thread), phase_ == "final");
+      answers_.Take(event, NodeOf(thread), phase_ == "final", struck_);
+      if (phase_ == "main") writes_.Take(event, NodeOf(thread), struck_);
       const auto& on_result = setup_.workload.on_result;
       if (on_result && event.type == EventType::kOk)
         on_result(thread, event.f, event.key, event.value);
@@ -294,51 +296,30 @@ class Test : public std::enable_shared_from_this<Test> {
                         .warn = [this](const std::string& what) { Warn(what); }};
     if (setup_.nemesis != nullptr) phase.unhealed = setup_.nemesis->Active();
     outcome_.recovery = co_await AwaitRecovery(phase);
-    if (setup_.options.running && setup_.options.cluster.empty()) {
-      outcome_.recovery.excuses.emplace_back(
-          "the network between Cleave and the store may be down");
-    }
-    if (hurry_) co_return;
-    if (setup_.workload.final_generator == nullptr) co_return;
-    Phase("final");
-    const int64_t begin = runner_.Now() - std::max<int64_t>(0, outcome_.recovery.waited);
-    const int64_t waited = co_await ReadUntilAnswered(begin, phase.limit);
-    std::optional<std::string> leader;
-    if (setup_.target.ClientsFollowLeader()) leader = co_await setup_.target.Leader();
+    if (!hurry_) co_await ReadAndWrite(phase);
+    if (hurry_ && phase_ == "final") outcome_.recovery = Recovery{};
+  }
+
+  asio::awaitable<void> ReadAndWrite(const RecoveryPhase& phase) {
+    const Workload& workload = setup_.workload;
     Recovery& recovery = outcome_.recovery;
-    if (hurry_) recovery = Recovery{};
-    if (hurry_ || phase.limit == 0) co_return;
-    answers_.Judge(phase, leader.value_or(""), Coverage(), &recovery);
-    const bool failed = !recovery.missing.empty() || !recovery.unreadable.empty();
-    const int64_t given = std::min(phase.limit, runner_.Now() - begin);
-    if (recovery.waited >= 0 || failed) recovery.waited = failed ? std::max(waited, given) : waited;
-  }
-
-  KeyCoverage Coverage() const {
-    return setup_.workload.coverage ? setup_.workload.coverage() : KeyCoverage{};
-  }
-
-  /// A store may open its ports long before it serves. So the final reads are repeated for the rest
-  /// of the recovery time. Returns how much of that had passed before their last round.
-  asio::awaitable<int64_t> ReadUntilAnswered(int64_t begin, int64_t limit) {
-    GeneratorPtr reads = setup_.workload.final_generator;
-    asio::steady_timer pause(redraw_.get_executor());
-    for (;;) {
-      const int64_t waited = runner_.Now() - begin;
-      GeneratorPtr round = gen::TimeLimit(setup_.workload.final_time, gen::Clients(reads));
-      co_await runner_.Run(round);
-      const std::set<const Node*> owing = answers_.Owing(setup_.target);
-      const bool all = Coverage().unreadable > 0;
-      if ((owing.empty() && !all) || runner_.Now() - begin >= limit) co_return waited;
-      pause.expires_after(kBetweenRounds);
-      co_await pause.async_wait(asio::use_awaitable);
-      if (hurry_) co_return waited;
+    const LastPhase last{phase, workload, runner_, client_nodes_};
+    if (workload.final_generator || workload.write_again) Phase("final");
+    if (workload.final_generator) co_await JudgeFinalReads(last, answers_, &recovery);
+    bool reachable = false;
+    // Writes are worth the wait only if the run can still pass.
+    if (phase.limit > 0 && recovery.missing.empty() && recovery.unreadable.empty() &&
+        outcome_.violation.empty() && !outcome_.interrupted) {
+      co_await writes_.Run(last, setup_.options.concurrency, &recovery);
+      reachable = true;
+      if (!recovery.missing.empty()) runner_.CloseClients();  // a probe needs a connection
       for (Node* node : client_nodes_) {
-        if (owing.contains(node) && !node->Running()) co_await setup_.target.Start(*node);
+        if (!reachable || !recovery.missing.contains(node->name())) continue;
+        reachable = co_await setup_.target.Ready(*node);
       }
-      reads = gen::OnThreads(
-          [this, owing, all](int32_t thread) { return all || owing.contains(&NodeOf(thread)); },
-          setup_.workload.final_generator);
+    }
+    if (setup_.options.running && setup_.options.cluster.empty() && !reachable) {
+      recovery.excuses.emplace_back("the network between Cleave and the store may be down");
     }
   }
 
@@ -453,6 +434,7 @@ class Test : public std::enable_shared_from_this<Test> {
   const std::vector<Node*> client_nodes_;
   CrashWatch crashes_;
   FinalAnswers answers_;
+  WriteCheck writes_;
   Journal journal_;
   Runner runner_;
   asio::signal_set signals_;
@@ -463,6 +445,7 @@ class Test : public std::enable_shared_from_this<Test> {
   TestOutcome outcome_;
   std::string phase_ = "setup";
   bool prepared_ = false, hurry_ = false;
+  bool struck_ = false;     // the nemesis has acted
   int64_t start_time_ = 0;  // nanoseconds until all nodes were ready
   int64_t interrupted_at_ = 0;
   int64_t drawn_at_ = 0, drawn_completed_ = 0;

@@ -56,6 +56,10 @@ struct Workload {
       on_result = nullptr;
   /// Whether any client may repeat any read at any time, without misleading the checker.
   bool repeatable_reads = false;
+  /// One call of each function that changes data, the plainest first. After the final reads, they
+  /// show whether the store takes writes again. No checker sees them. `n` is new each time, and
+  /// greater than the number of operations so far. May be empty.
+  std::function<std::vector<Op>(int64_t n)> write_again = nullptr;
 };
 
 /// A row of workloads/registry.cc.

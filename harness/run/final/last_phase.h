@@ -1,0 +1,28 @@
+// The last phase of a test: the final reads, and then the question whether the store takes writes.
+// A store may open its ports long before it serves, so both are repeated for the recovery time.
+#pragma once
+
+#include <vector>
+
+#include "harness/run/final_answers.h"
+#include "harness/run/recovery.h"
+#include "harness/run/runner.h"
+#include "harness/run/workload.h"
+
+namespace cleave {
+
+struct LastPhase {
+  const RecoveryPhase& recovery;
+  const Workload& workload;
+  Runner& runner;
+  std::vector<Node*> nodes;  // that have clients: thread i talks to nodes[i % nodes.size()]
+
+  /// Pauses between two rounds, and starts those of the nodes whose servers have ended.
+  asio::awaitable<void> BeforeNextRound(const std::set<const Node*>& owing) const;
+};
+
+/// Makes the final reads, and corrects what the probes have said. `answers` must get their events.
+asio::awaitable<void> JudgeFinalReads(const LastPhase& phase, const FinalAnswers& answers,
+                                      Recovery* recovery);
+
+}  // namespace cleave

@@ -1,0 +1,134 @@
+// Which nodes must take writes again, and which need not.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/run/final/turns.h"
+#include "harness/run/memory_test.h"
+
+namespace cleave {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::Key;
+
+class WriteCheckTest : public TestTest {
+ protected:
+  using Takes = std::function<bool(const std::string& node, bool again)>;
+
+  WriteCheckTest() {
+    setup_.options.ops = 300;
+    setup_.options.recovery_time = kMillisecond;
+    setup_.workload.write_again = [](int64_t n) { return std::vector{MakeOp("write", n)}; };
+  }
+  /// Every node answers reads.
+  Recovery RunWith(const Takes& takes) {
+    target_.open = [&](Node& node) { return std::make_unique<Writer>(this, takes, node.name()); };
+    Run();
+    return Record().recovery;
+  }
+
+  class Writer : public Client {
+   public:
+    Writer(WriteCheckTest* test, const Takes& takes, std::string node)
+        : test_(*test), takes_(takes), node_(std::move(node)) {}
+    asio::awaitable<Completion> Invoke(const Invocation& op) override {
+      const bool again = !op.value.is_null();
+      used_ = used_ || !again;
+      const bool clings = again && used_ && test_.clients_cling_;
+      if (op.f == "read" || (takes_(node_, again) && !clings)) co_return Succeeded(nullptr);
+      co_return Refused("abort", "read-only");
+    }
+
+   private:
+    WriteCheckTest& test_;
+    const Takes& takes_;
+    const std::string node_;
+    bool used_ = false;
+  };
+
+  bool clients_cling_ = false;  // those of the main phase still talk to a former leader
+};
+
+TEST_F(WriteCheckTest, TheWritesStayOutOfTheHistory) {
+  int writes = 0;
+  const Recovery recovery = RunWith([&](const std::string&, bool again) {
+    writes += again;
+    return true;
+  });
+  EXPECT_THAT(recovery.missing, IsEmpty());
+  EXPECT_EQ(writes, 3);
+  EXPECT_EQ(Count("write", "invoke"), 300);
+  EXPECT_EQ(Lines().back()["index"], Lines().size() - 1);
+}
+
+TEST_F(WriteCheckTest, ReplicasThatNeverTookWritesNeedNot) {
+  EXPECT_THAT(RunWith([](const std::string& node, bool) { return node == "n1"; }).missing,
+              IsEmpty());
+}
+
+TEST_F(WriteCheckTest, AFailoverMayMoveTheOnlyWritableNode) {
+  const auto takes = [](const std::string& node, bool again) {
+    return node == (again ? "n3" : "n1");
+  };
+  EXPECT_THAT(RunWith(takes).missing, IsEmpty());
+}
+
+TEST_F(WriteCheckTest, AReadOnlyPrimaryIsBlamedAndNotItsReplicas) {
+  const Recovery recovery =
+      RunWith([](const std::string& node, bool again) { return node == "n2" && !again; });
+  ASSERT_THAT(recovery.missing, ElementsAre(Key("n2")));
+  EXPECT_THAT(recovery.missing.at("n2"), HasSubstr("attempts (abort: read-only)"));
+  EXPECT_THAT(recovery.excuses, IsEmpty());
+}
+
+TEST_F(WriteCheckTest, ANewLeaderWithoutAClientExcusesTheStore) {
+  setup_.options.concurrency = 2;
+  const auto takes = [](const std::string& node, bool again) {
+    return node == (again ? "n3" : "n1");
+  };
+  EXPECT_THAT(RunWith(takes).excuses, ElementsAre("not every node was asked"));
+}
+
+TEST_F(WriteCheckTest, AStoreThatTakesWritesLateHasTheWholeRecoveryTime) {
+  setup_.options.recovery_time = 3'600 * kSecond;
+  int refusals = 9;
+  EXPECT_THAT(
+      RunWith([&](const std::string&, bool again) { return !again || --refusals < 0; }).missing,
+      IsEmpty());
+}
+
+TEST_F(WriteCheckTest, AClientThatClingsToAFormerLeaderIsReplaced) {
+  clients_cling_ = true;
+  EXPECT_THAT(RunWith([](const std::string&, bool) { return true; }).missing, IsEmpty());
+}
+
+TEST_F(WriteCheckTest, AFunctionThatNeverWorkedIsLeftToTheVacuousCheck) {
+  EXPECT_THAT(RunWith([](const std::string&, bool) { return false; }).missing, IsEmpty());
+}
+
+TEST_F(WriteCheckTest, ARunningStoreThatCanBeReachedHasNoExcuse) {
+  setup_.options.running = true;
+  asio::io_context io;
+  for (const auto& node : cluster_.nodes())
+    asio::co_spawn(io, target_.Start(*node), asio::detached);
+  io.run();
+  const Recovery recovery = RunWith([](const std::string&, bool again) { return !again; });
+  EXPECT_EQ(recovery.missing.size(), 3u);
+  EXPECT_THAT(recovery.excuses, IsEmpty());
+}
+
+TEST_F(WriteCheckTest, TheAnswersBeforeTheFirstFaultTellEqualsFromALeader) {
+  Turns broke_early, split_brain;
+  for (int i = 0; i < 1'000; ++i) {
+    const bool struck = i >= 20;
+    broke_early.Add(cluster_.node(struck ? 0 : i % 2), struck);
+    split_brain.Add(cluster_.node(struck ? i % 2 : 0), struck);
+  }
+  EXPECT_TRUE(broke_early.SideBySide());
+  EXPECT_FALSE(split_brain.SideBySide());
+}
+
+}  // namespace
+}  // namespace cleave
