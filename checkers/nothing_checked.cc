@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "checkers/function_named.h"
+#include "checkers/run/commonest_error.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/words.h"
 
@@ -25,7 +26,9 @@ std::string WhyNothingWasChecked(const History& history) {
     if (reads && op.output != kNoValue) return "";
     dropped += reads;
   }
-  if (!answered) return "no operation was ok, so nothing was checked; look at the clients' errors";
+  if (!answered) {
+    return "no operation was ok" + QuoteCommonestError(history) + ", so nothing was checked";
+  }
   if (dropped == 0) return "";
   return "no read was checked, because the value is nil or missing in " +
          NumberOf("ok read", dropped) +

@@ -232,6 +232,29 @@ TEST(Vacuous, ACasThatNeverSucceedsIsNoProblem) {
   EXPECT_EQ(Guard(Busy(9) + "p0: c1>2 mismatch"), Verdict::kValid);
 }
 
+std::string WhyVacuous(const std::string& notation) {
+  const CheckResult result = CheckVacuous(ParseNotation(notation), {});
+  return result.verdict == Verdict::kVacuous ? result.reason : "";
+}
+
+TEST(Vacuous, ACasThatWasNeverAnsweredProvesNothing) {
+  const std::string refused = Repeated("p0: c1>2 fail noperm") + "p0: c1>2 info timeout\n";
+  EXPECT_EQ(WhyVacuous(Busy(9) + refused), "no cas was answered, of 21 (20 ended with \"noperm\")");
+  EXPECT_EQ(WhyVacuous(Busy(9) + refused + "p1: c7>8 saw=1"), "");
+  EXPECT_EQ(WhyVacuous(Busy(9) + refused + "p1: c7>8 mismatch"), "");
+}
+
+TEST(Vacuous, TransactionsThatOnlyReadDoNotStandInForThoseThatWrite) {
+  const std::string refused = Repeated("p0: rx ok") + Repeated("p0: ax1 fail read-only");
+  EXPECT_EQ(WhyVacuous(refused), "no txn that writes was ok, of 20 (20 ended with \"read-only\")");
+  EXPECT_EQ(WhyVacuous(refused + "p0: ax2 ok"), "");
+}
+
+TEST(Vacuous, ARunWithoutAnAnswerQuotesTheCommonestError) {
+  EXPECT_THAT(WhyVacuous("p0: r fail other\n" + Repeated("p0: w1 fail no-prepare")),
+              StartsWith("no operation was ok (20 ended with \"no-prepare\")"));
+}
+
 TEST(Vacuous, ARequestedFaultThatNeverStartedProvesNothing) {
   EXPECT_EQ(Guard(Busy(9), {"partition:halves"}), Verdict::kVacuous);
 }
@@ -284,7 +307,7 @@ TEST(Vacuous, AFaultThatCouldNotBeInjectedProvesNothing) {
   options.requested_faults = {"kill"};
   const CheckResult result = CheckVacuous(ParseNotation(Busy(9) + kill + Busy(1)), options);
   EXPECT_EQ(result.verdict, Verdict::kVacuous);
-  EXPECT_THAT(result.reason, HasSubstr("could not be injected"));
+  EXPECT_THAT(result.reason, HasSubstr("could not be injected (no such process)"));
 }
 
 TEST(Registry, EveryNameAndAliasIsFound) {

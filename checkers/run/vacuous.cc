@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/function_named.h"
+#include "checkers/run/commonest_error.h"
 #include "checkers/run/downtime.h"
 #include "harness/base/words.h"
 #include "harness/history/fault_spans.h"
@@ -15,6 +16,16 @@ namespace cleave {
 namespace {
 
 constexpr uint64_t kFewestOk = 10;
+
+/// " (--fault-inject exited with 1: no such pod)", of the fault's last attempt.
+std::string WhyNotInjected(const std::string& fault, const std::vector<FaultSpan>& spans) {
+  for (auto span = spans.rbegin(); span != spans.rend(); ++span) {
+    if (span->fault != fault || !span->injected.is_object()) continue;
+    const Json error = span->injected.value("error", Json());
+    if (error.is_string()) return " (" + QuotedInVerdict(error.get<std::string>()) + ")";
+  }
+  return "";
+}
 
 /// Returns "" if a fault of this kind is proven, and otherwise what is wrong with it. `last_ok` is
 /// the call of the last ok operation.
@@ -35,7 +46,7 @@ std::string Problem(const std::string& fault, const std::vector<FaultSpan>& span
     if (last_ok > span.begun.position) return "";
   }
   if (!begun) return "never started";
-  if (!injected) return "could not be injected";
+  if (!injected) return "could not be injected" + WhyNotInjected(fault, spans);
   if (!effective) return "never showed an effect";
   return met ? "was followed by no ok operation" : "met no operation";
 }
@@ -50,7 +61,7 @@ std::string Describe(const Unproven& unproven) {
   return Join(texts, "; ");
 }
 
-using Functions = std::map<FunctionId, std::pair<uint64_t, uint64_t>>;  // called, ok
+using Functions = std::map<FunctionId, std::pair<uint64_t, uint64_t>>;  // called, answered
 
 /// Whether an ok transaction contains a read.
 bool TransactionRead(const History& history) {
@@ -65,6 +76,40 @@ bool TransactionRead(const History& history) {
     if (std::any_of(mops.begin(), mops.end(), reads)) return true;
   }
   return false;
+}
+
+/// A cas may never meet the value that it expects, but then the store says so. In the histories of
+/// other tools, such a cas often has no error at all.
+bool CasWasCompared(const History& history, size_t i) {
+  const Operation& op = history.operations()[i];
+  if (op.function != kCas || op.outcome != Outcome::kFail) return false;
+  const ValueTable& values = history.values();
+  ValueId error = history.errors()[i];
+  if (op.has_observed || error == kNoValue || error == kNull) return true;
+  if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
+  if (values.kind(error) != ValueKind::kString) return false;
+  return values.AsText(error) == "mismatch" || values.AsText(error) == "key-does-not-exist";
+}
+
+/// "" unless transactions tried to write, and only those that merely read were ok.
+std::string NoTransactionWrote(const History& history) {
+  const ValueTable& values = history.values();
+  const ValueId r = values.FindString("r");
+  const auto writes = [&](const Operation& op) {
+    if (op.function != kTxn || op.input == kNoValue || !values.IsList(op.input)) return false;
+    return std::ranges::any_of(values.Elements(op.input), [&](ValueId mop) {
+      return values.IsList(mop) && !values.Elements(mop).empty() && values.Elements(mop)[0] != r;
+    });
+  };
+  uint64_t called = 0;
+  for (const Operation& op : history.operations()) {
+    if (!writes(op)) continue;
+    if (op.outcome == Outcome::kOk) return "";
+    ++called;
+  }
+  if (called == 0) return "";
+  return "no txn that writes was ok, of " + std::to_string(called) +
+         QuoteCommonestError(history, writes);
 }
 
 /// Whether operations changed the state and none read it.
@@ -90,29 +135,36 @@ CheckResult CheckVacuous(const History& history, const CheckOptions& options) {
   for (const Operation& op : history.operations()) {
     auto& [called, fine] = functions[op.function];
     ++called;
-    fine += op.outcome == Outcome::kOk;
+    const auto index = static_cast<size_t>(&op - history.operations().data());
+    fine += op.outcome == Outcome::kOk || CasWasCompared(history, index);
     ok += op.outcome == Outcome::kOk;
     if (op.outcome == Outcome::kOk) last_ok = op.call;
     if (asks_for_faults) calls.push_back(op.call);
   }
   std::vector<std::string> missing;
   if (ok == 0) {
-    missing.push_back("no operation was ok");
+    missing.push_back("no operation was ok" + QuoteCommonestError(history));
   } else if (ok < kFewestOk) {
     missing.push_back("only " + std::to_string(ok) + " operations were ok, and it takes " +
-                      std::to_string(kFewestOk) + " to call it a test");
+                      std::to_string(kFewestOk) + " to call it a test" +
+                      QuoteCommonestError(history));
   }
   for (const auto& [function, count] : functions) {
-    // A cas may never meet the value that it expects. Any other function should succeed.
-    if (count.second == 0 && function != kCas) {
-      missing.push_back("no " + Shortened(history.FunctionName(function)) + " was ok, of " +
-                        std::to_string(count.first));
-    }
+    if (count.second > 0) continue;
+    const auto same = [f = function](const Operation& op) { return op.function == f; };
+    missing.push_back("no " + Shortened(history.FunctionName(function)) + " was " +
+                      (function == kCas ? "answered" : "ok") + ", of " +
+                      std::to_string(count.first) +
+                      (ok > 0 ? QuoteCommonestError(history, same) : ""));
+  }
+  if (const auto txns = functions.find(kTxn); txns != functions.end() && txns->second.second > 0) {
+    const std::string unwritten = NoTransactionWrote(history);
+    if (!unwritten.empty()) missing.push_back(unwritten);
   }
   if (NothingRead(history, functions)) missing.push_back("nothing was ever read");
   const std::vector<FaultSpan> spans = FaultSpans(history);
   const std::string down = HardlyServed(history, spans.size());
-  if (ok > 0 && !down.empty()) missing.push_back(down);
+  if (ok > 0 && !down.empty()) missing.push_back(down + QuoteCommonestError(history));
   // One fault of a package is enough, but each that was named must take effect.
   Unproven named, of_packages;
   std::set<std::string> faults;
