@@ -6,6 +6,7 @@
 
 #include "checkers/no_index.h"
 #include "checkers/object/partial_orders.h"
+#include "checkers/register/register_blame.h"
 #include "checkers/words.h"
 #include "harness/history/verdict_words.h"
 
@@ -293,7 +294,8 @@ class ZoneExplainer {
 
 Anomaly ExplainZones(const History& history, const RegisterKey& key,
                      const ZoneViolation& violation) {
-  return ZoneExplainer(history, key, violation).Explain();
+  const ZoneViolation first = AccuseFirstWrong(key, violation);
+  return ZoneExplainer(history, key, first).Explain();
 }
 
 namespace {
