@@ -133,6 +133,31 @@ TEST_F(VerdictEndToEnd, ADeadStoreWithAnOpenPortDidNotRecover) {
   EXPECT_THAT(output, HasSubstr("final reads (abort: no queue)"));
 }
 
+TEST_F(VerdictEndToEnd, AStoreThatIsReadOnlyAfterARestartDidNotRecover) {
+  store_["start"][2] = "[ ! -e k0 ] || : >read-only; exec sleep 999";
+  store_["environment"]["HOOK"] = R"(case $line in *'"f":"write"'*) if [ -e read-only ]; then
+      echo '{"id":'$id',"type":"fail","error":"abort","text":"no space"}'; continue; fi; esac)";
+  const std::string output = Run(1, "--ops 60 --rate 100 --recovery-time 1s" + Schedule(R"(
+      {"after": {"ok": 30}, "f": "start-kill", "value": {"nodes": ["n1"]}})"));
+  EXPECT_THAT(output, HasSubstr("INVALID: did not recover"));
+  EXPECT_THAT(output, HasSubstr("attempts (abort: no space)"));
+}
+
+TEST_F(VerdictEndToEnd, ACommandExcusesTheServerThatItKillsButNoAbort) {
+  const std::string on = (folder_ / "on").string(), sign = (folder_ / "signal").string();
+  store_["start"][2] =
+      "until mv " + sign + " signal 2>/dev/null; do sleep .02; done; " + "kill -$(cat signal) $$";
+  const auto run = [&](const std::string& signal, int exit_code) {
+    folder_.Write("next", signal);
+    return Run(exit_code, "--ops 150 --rate 100 --fault-inject 'touch " + on + "; mv " +
+                              (folder_ / "next").string() + " " + sign + "' --fault-heal 'rm -f " +
+                              on + "' --fault-prove 'test -e " + on + "'" + Schedule(R"(
+        {"after": {"ok": 10}, "f": "start-command", "value": {"nodes": ["n1"]}})"));
+  };
+  EXPECT_THAT(run("KILL", 0), HasSubstr("n1 under command"));
+  EXPECT_THAT(run("ABRT", 1), HasSubstr("n1 died of SIGABRT"));
+}
+
 TEST_F(VerdictEndToEnd, NoFileHasASecret) {
   ServerDoes(R"(echo $DB_PASSWORD $URL $MINE {token}; echo "$MINE" | tr a-z A-Z; exit 1)");
   store_["settings"]["token"] = Json::array({"hush-1", "hush-2"});
