@@ -23,9 +23,9 @@ struct ChildRun {
 };
 
 /// Blocks until the run is over; several threads may call it. If an earlier call was killed after
-/// the run had its verdict, returns this verdict without a new run, or an error if it is unreadable.
-/// Returns nothing if `stop` ended the run before it found a violation. Throws if the disk is full.
-/// In these two cases the run's files are removed.
+/// the run had its verdict, returns this verdict without a new run, or an error if it cannot be
+/// read. Returns nothing if `stop` ended the run before it found a violation. Throws if the disk is
+/// full. In these two cases the run's files are removed.
 std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& night,
                                    const std::atomic<bool>& stop);
 
