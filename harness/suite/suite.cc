@@ -43,7 +43,8 @@ Night PlanNight(const Suite& suite, const std::string& seed) {
       name = suite.redact(test.name) + " #" + std::to_string(i);
     std::vector<std::string> written, command = {called != nullptr ? called : "cleave", "test"};
     for (const std::string& word : test.request.Words()) command.push_back(suite.redact(word));
-    for (const std::string& word : test.written) written.push_back(suite.redact(word));
+    for (const std::string& word : test.written.empty() ? test.request.Words() : test.written)
+      written.push_back(suite.redact(word));
     night.tests.push_back(
         {name, CommandLine(written), CommandLine(command), test.expectation.expect,
          test.expectation.at_least,
