@@ -3,9 +3,7 @@
 
 #include <cmath>
 #include <regex>
-#include <stdexcept>
 
-#include "harness/base/words.h"
 #include "harness/run/generator.h"
 
 namespace cleave {
@@ -13,68 +11,51 @@ namespace {
 
 constexpr double kLongestCue = 1e9;  // milliseconds
 
-[[noreturn]] void Wrong(const std::string& member, const std::string& must, const Json& value) {
-  throw std::invalid_argument("\"" + member + "\" must be " + must + ", not " + DumpJson(value));
-}
-
-std::string Text(const std::string& member, const Json& value) {
-  if (!value.is_string() || value == "") Wrong(member, "a text", value);
-  return value.get<std::string>();
-}
-
-void RequireExpression(const std::string& text) {
+void RequireExpression(const JsonReader& in, const std::string& text) {
   try {
     const std::regex expression(text);
   } catch (const std::regex_error& error) {
-    throw std::invalid_argument("\"log\" is no regular expression: " + std::string(error.what()));
+    in.Fail("\"log\" is no regular expression: " + std::string(error.what()));
   }
 }
 
-void Read(const std::string& member, const Json& value, Cue* cue) {
-  if (member == "ok") {
-    if (!value.is_number_unsigned() || value < 1) Wrong(member, "a whole number from 1", value);
-    cue->ok = value.get<int64_t>();
-  } else if (member == "f") {
-    cue->f = Text(member, value);
-  } else if (member == "leader") {
-    if (value != "new") Wrong(member, "\"new\"", value);
-    cue->new_leader = true;
-  } else if (member == "log") {
-    cue->log = Text(member, value);
-    RequireExpression(cue->log);
-  } else if (member == "snapshot") {
-    if (value != "needed") Wrong(member, "\"needed\"", value);
-    cue->needs_snapshot = true;
-  } else if (member == "node") {
-    cue->node = Text(member, value);
-  } else if (member == "ms") {
-    if (!value.is_number() || !(value >= 0 && value <= kLongestCue)) {
-      Wrong(member, "0 to 1e9 milliseconds", value);
-    }
-    cue->delay = std::llround(value.get<double>() * kMillisecond);
-  } else {
-    throw std::invalid_argument("unknown member \"" + member +
-                                "\"; there are ok, f, leader, log, snapshot, node, ms");
-  }
+/// Whether the key is there. `only` is the one value that it can have.
+bool HasWord(const JsonReader& in, const std::string& key, const std::string& only) {
+  const Json* found = in.Find(key);
+  if (found != nullptr && *found != only) in.Expect(key, '"' + only + '"', *found);
+  return found != nullptr;
 }
 
 }  // namespace
 
-Cue CueFromJson(const Json& json) {
-  if (!json.is_object()) throw std::invalid_argument("must be an object, not " + DumpJson(json));
+Cue ReadCue(const JsonReader& in) {
+  in.RequireKeys({"ok", "f", "leader", "log", "snapshot", "node", "ms"});
   Cue cue;
-  for (const auto& [member, value] : json.items()) Read(member, value, &cue);
+  if (const Json* ok = in.Find("ok")) {
+    if (WholeNumber(*ok).value_or(0) < 1) in.Expect("ok", "a whole number from 1", *ok);
+    cue.ok = ok->get<int64_t>();
+  }
+  cue.f = in.Text("f");
+  cue.new_leader = HasWord(in, "leader", "new");
+  cue.log = in.Text("log");
+  RequireExpression(in, cue.log);
+  cue.needs_snapshot = HasWord(in, "snapshot", "needed");
+  cue.node = in.Text("node");
+  if (const Json* ms = in.Find("ms")) {
+    if (!ms->is_number() || *ms < 0 || *ms > kLongestCue)
+      in.Expect("ms", "0 to 1e9 milliseconds", *ms);
+    cue.delay = std::llround(ms->get<double>() * kMillisecond);
+  }
   const int events = (cue.ok > 0) + cue.new_leader + !cue.log.empty() + cue.needs_snapshot;
   if (events > 1) {
-    throw std::invalid_argument("name only one of \"ok\", \"leader\", \"log\" and \"snapshot\"");
+    in.Fail("name only one of \"ok\", \"leader\", \"log\" and \"snapshot\"");
   }
-  if (json.empty()) {
-    throw std::invalid_argument(
-        "is empty: name \"ok\", \"leader\", \"log\", \"snapshot\" or \"ms\"");
+  if (in.json().empty()) {
+    in.Fail("is empty: name \"ok\", \"leader\", \"log\", \"snapshot\" or \"ms\"");
   }
-  if (!cue.f.empty() && cue.ok == 0) throw std::invalid_argument("\"f\" needs \"ok\"");
+  if (!cue.f.empty() && cue.ok == 0) in.Fail("\"f\" needs \"ok\"");
   if (!cue.node.empty() && (events == 0 || cue.new_leader)) {
-    throw std::invalid_argument("\"node\" needs \"ok\", \"log\" or \"snapshot\"");
+    in.Fail("\"node\" needs \"ok\", \"log\" or \"snapshot\"");
   }
   return cue;
 }

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "harness/base/json.h"
+#include "harness/base/json_reader.h"
 
 namespace cleave {
 
@@ -24,8 +24,8 @@ struct Cue {
   bool HasEvent() const { return ok > 0 || new_leader || !log.empty() || needs_snapshot; }
 };
 
-/// Throws std::invalid_argument with the first mistake: "\"ok\" must be …".
-Cue CueFromJson(const Json& json);
+/// Throws UsageError for the first mistake.
+Cue ReadCue(const JsonReader& in);
 Json ToJson(const Cue& cue);
 
 }  // namespace cleave

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/base/suggest.h"
 #include "harness/run/generator.h"
 #include "harness/run/roles.h"
 #include "nemesis/cue.h"
@@ -40,10 +41,7 @@ struct Schedule {
 inline constexpr char kRequestedSchedule[] = "requested-schedule.json";
 
 /// "FILE: faults[3].at: must be a number of seconds, not \"x\"".
-class ScheduleError : public std::runtime_error {
- public:
-  using std::runtime_error::runtime_error;
-};
+using ScheduleError = UsageError;
 
 /// The text of schedule.json, with a line for each fault.
 std::string ToText(const Schedule& schedule);

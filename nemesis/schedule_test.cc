@@ -70,28 +70,28 @@ TEST(Schedule, ErrorsSayFileAndPlaceAndReason) {
       {"", "s.json: "},
       {"[]", "s.json: must be an object, not []"},
       {"{}", "s.json: \"faults\" is missing"},
-      {R"({"faults":{}})", "s.json: faults: must be a list"},
-      {R"({"fault":[]})",
-       "s.json: unknown member \"fault\"; there are nodes, names, repeat, faults"},
-      {R"({"nodes":-1,"faults":[]})", "s.json: nodes: must be a whole number, not -1"},
+      {R"({"faults":{}})", "s.json: \"faults\" must be a list"},
+      {R"({"fault":[]})", "s.json: unknown key 'fault': did you mean 'faults'?"},
+      {R"({"nodes":-1,"faults":[]})",
+       "s.json: \"nodes\" must be a whole number from 0 to 1000000, not -1"},
       {R"({"faults":[1]})", "s.json: faults[0]: must be an object, not 1"},
       {R"({"faults":[{"f":"stop-kill"}]})", "s.json: faults[0]: \"at\" or \"after\" is missing"},
       {R"({"faults":[{"at":"x","f":"stop-kill"}]})",
-       "s.json: faults[0].at: must be a number of seconds"},
-      {R"({"faults":[{"at":-1,"f":"stop-kill"}]})", "s.json: faults[0].at: must be 0 to 1e9"},
+       "s.json: faults[0]: \"at\" must be 0 to 1e9 seconds"},
+      {R"({"faults":[{"at":-1,"f":"stop-kill"}]})", "s.json: faults[0]: \"at\" must be 0 to 1e9"},
       {R"({"faults":[{"at":1}]})", "s.json: faults[0]: \"f\" is missing"},
       {R"({"faults":[{"at":1,"f":"kill"}]})",
-       "s.json: faults[0].f: must be one of start-partition"},
+       "s.json: faults[0]: \"f\" must be one of start-partition"},
       {R"({"faults":[{"at":1,"f":"stop-kill","value":3}]})",
-       "s.json: faults[0].value: must be an object"},
+       "s.json: faults[0]: \"value\" must be an object"},
       {R"({"faults":[{"at":2,"f":"stop-kill"},{"at":1,"f":"stop-kill"}]})",
-       "s.json: faults[1].at: is earlier than the fault before it"},
+       "s.json: faults[1]: \"at\" is earlier than the fault before it"},
       {R"({"faults":[{"at":1,"after":{"ms":1},"f":"stop-kill"}]})",
        "s.json: faults[0]: has \"at\" and \"after\": choose one"},
       {R"({"faults":[{"at":1,"f":"start-delay#2"}]})",
-       "s.json: faults[0].f: only one delay can be in force"},
+       "s.json: faults[0]: only one delay can be in force"},
       {R"({"names":{"n2":"leader"},"faults":[]})", "s.json: names: \"n2\" already stands for"},
-      {R"({"names":{"old":"boss"},"faults":[]})", "s.json: names.old: must be \"leader\" or"},
+      {R"({"names":{"old":"boss"},"faults":[]})", "s.json: names: \"old\" must be \"leader\" or"},
   };
   for (const auto& [text, words] : kWrong) {
     try {
@@ -115,7 +115,7 @@ TEST(Schedule, ErrorsOfEventsSayWhatIsPossible) {
       {R"({"snapshot":"old"})", "\"snapshot\" must be \"needed\", not \"old\""},
       {R"({"log":"("})", "\"log\" is no regular expression: "},
       {R"({"ms":-1})", "\"ms\" must be 0 to 1e9 milliseconds"},
-      {R"({"okay":1})", "unknown member \"okay\"; there are ok, f, leader, log, snapshot, node"},
+      {R"({"okay":1})", "unknown key 'okay'"},
   };
   for (const auto& [after, words] : kWrong) {
     const std::string text =
@@ -124,7 +124,7 @@ TEST(Schedule, ErrorsOfEventsSayWhatIsPossible) {
       ParseSchedule(text, "s.json");
       ADD_FAILURE() << text << " was accepted";
     } catch (const ScheduleError& error) {
-      EXPECT_THAT(error.what(), StartsWith(std::string("s.json: faults[0].after: ") + words));
+      EXPECT_THAT(error.what(), StartsWith(std::string("s.json: faults[0]: after: ") + words));
     }
   }
 }

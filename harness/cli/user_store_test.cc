@@ -227,7 +227,7 @@ TEST_F(UserStoreEndToEnd, AWrongFileIsRefusedBeforeAnythingStarts) {
   const std::string file = directory_.Write("mine.json", R"({"name": "mine", "sart": ["x"]})");
   const ProgramResult result = Run("test " + file);
   EXPECT_EQ(result.exit_code, 254) << result.output;
-  EXPECT_THAT(result.output, HasSubstr("unknown field 'sart': did you mean 'start'?"));
+  EXPECT_THAT(result.output, HasSubstr("unknown key 'sart': did you mean 'start'?"));
   EXPECT_FALSE(std::filesystem::exists(directory_.path() / "store"));
   EXPECT_EQ(Run("test nothing.json").exit_code, 254);
 }

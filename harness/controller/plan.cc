@@ -250,11 +250,7 @@ Schedule TakeFaultsFromSchedule(const TargetInfo& target, TestOptions* options) 
                      std::to_string(schedule.nodes));
   }
   PutNodesForRoles(RolesOfNodes(target.roles, options->nodes), &schedule);
-  try {
-    ValidateSchedule(schedule, options->nodes, options->schedule.string());
-  } catch (const ScheduleError& error) {
-    throw UsageError(error.what());
-  }
+  ValidateSchedule(schedule, options->nodes, options->schedule.string());
   std::set<std::string> faults;
   for (const ScheduledFault& fault : schedule.faults) {
     if (fault.after && fault.after->needs_snapshot && !target.knows_snapshots) {
@@ -285,11 +281,7 @@ bool Offers(const TargetInfo& target, const Workload& workload) {
 
 std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name) {
   if (IsTargetFile(name)) {
-    try {
-      return std::make_shared<const TargetInfo>(DescribedTarget(name, Targets()));
-    } catch (const DescriptionError& error) {
-      throw UsageError(error.what());
-    }
+    return std::make_shared<const TargetInfo>(DescribedTarget(name, Targets()));
   }
   const TargetInfo* target = FindTarget(name);
   if (target == nullptr) {

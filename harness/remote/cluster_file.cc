@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/base/suggest.h"
+#include "harness/base/json_reader.h"
 #include "harness/base/user_json.h"
 #include "harness/remote/compose_project.h"
 #include "harness/run/asio.h"
@@ -29,35 +29,19 @@ std::string FormOf(const Json& object, const Keys& forms, Keys others) {
   Demand(object.is_object(), "expected an object with one of " + Join(forms));
   others.insert(others.begin(), forms.begin(), forms.end());
   others.insert(others.end(), kInheritedKeys.begin(), kInheritedKeys.end());
-  Keys found;
-  for (const auto& member : object.items()) {
-    Demand(std::ranges::count(others, member.key()) > 0, UnknownWord("key", member.key(), others));
-    if (std::ranges::count(forms, member.key()) > 0) found.push_back(member.key());
-  }
+  JsonReader(object).RequireKeys(others);
+  Keys found = forms;
+  std::erase_if(found, [&](const std::string& form) { return !object.contains(form); });
   Demand(found.size() == 1, "give exactly one of " + Join(forms));
   return found[0];
 }
 
-std::string TextAt(const Json& object, const std::string& key) {
-  Demand(object.at(key).is_string() && object.at(key) != "", '"' + key + "\" must be a text");
-  return object.at(key);
-}
-
-bool SwitchAt(const Json& object, const std::string& key) {
-  Demand(object.at(key).is_boolean(), '"' + key + "\" must be true or false");
-  return object.at(key);
-}
-
 Keys WordsAt(const Json& object, const std::string& key) {
-  const Json& list = object.at(key);
-  const auto is_text = [](const Json& word) { return word.is_string(); };
-  Demand(list.is_array() && !list.empty() && std::all_of(list.begin(), list.end(), is_text),
-         '"' + key + "\" must be a list of one or more texts");
-  return list;
+  return JsonReader(object).Words(key, "a list of one or more texts", object.at(key));
 }
 
 std::string PlainAt(const Json& object, const std::string& key, const std::string& signs) {
-  std::string text = TextAt(object, key);
+  std::string text = JsonReader(object).Text(key);
   const auto plain = [&](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) || signs.find(c) != std::string::npos;
   };
@@ -90,7 +74,8 @@ std::string AddressAt(const Json& object, const std::string& key) {
 
 Keys EngineOf(const Json& object) {
   if (!object.contains("engine")) return {InstalledEngine()};
-  return object["engine"].is_array() ? WordsAt(object, "engine") : Keys{TextAt(object, "engine")};
+  return object["engine"].is_array() ? WordsAt(object, "engine")
+                                     : Keys{JsonReader(object).Text("engine")};
 }
 
 Machine WayIn(const Json& node, const std::filesystem::path& folder) {
@@ -101,7 +86,7 @@ Machine WayIn(const Json& node, const std::filesystem::path& folder) {
     machine.label = "ssh " + host;
     machine.exec = {"ssh", "--", host};
     if (node.contains("ssh_config")) {
-      machine.exec = {"ssh", "-F", folder / TextAt(node, "ssh_config"), "--", host};
+      machine.exec = {"ssh", "-F", folder / JsonReader(node).Text("ssh_config"), "--", host};
     }
   } else if (form == "container") {
     machine.container = PlainAt(node, form, "._-");
@@ -122,16 +107,14 @@ Machine WayIn(const Json& node, const std::filesystem::path& folder) {
 /// Adds "pid_1" for a container that names no other process.
 Json RunningOf(Json running, const Machine& machine) {
   if (running == true) running = Json::object();
-  const Keys keys = {"pid_file", "unit", "start", "log", "port", "disposable"};
-  for (const auto& member : running.items()) {
-    const std::string& key = member.key();
-    Demand(std::ranges::count(keys, key) > 0, UnknownWord("key", key, keys));
-    if (key == "start" || key == "disposable") WordsAt(running, key);
-    const Json& port = member.value();
-    Demand(key != "port" || (port.is_number_unsigned() && port >= 1 && port <= 65535),
-           "\"port\" must be a number from 1 to 65535");
-    if (key != "pid_file" && key != "log") continue;
-    Demand(TextAt(running, key)[0] == '/', '"' + key + "\" must be an absolute path");
+  const JsonReader in(running);
+  in.RequireKeys({"pid_file", "unit", "start", "log", "port", "disposable"});
+  for (const char* key : {"start", "disposable"}) {
+    if (in.Find(key)) WordsAt(running, key);
+  }
+  if (const Json* port = in.Find("port")) running["port"] = in.Number("port", *port, 65535);
+  for (const char* key : {"pid_file", "log"}) {
+    if (in.Text(key, "/")[0] != '/') in.Expect(key, "an absolute path", running[key]);
   }
   const size_t named = running.count("pid_file") + running.count("unit");
   Demand(named == 1 || (named == 0 && !running.contains("start")),
@@ -150,8 +133,8 @@ Machine MachineOf(Json node, const Json& file, const std::filesystem::path& fold
   }
   Machine machine = WayIn(node, folder);
   machine.address = AddressAt(node, "address");
-  if (node.contains("sudo")) machine.sudo = SwitchAt(node, "sudo");
-  if (node.contains("private")) machine.private_network = SwitchAt(node, "private");
+  if (node.contains("sudo")) machine.sudo = JsonReader(node).Flag("sudo");
+  machine.private_network = JsonReader(node).Flag("private");
   if (node.contains("directory")) machine.directory = RemotePathAt(node, "directory");
   if (node.contains("agent")) machine.agent = RemotePathAt(node, "agent");
   const Json running = node.value("running", Json(file.contains("compose")));

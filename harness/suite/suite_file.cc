@@ -17,13 +17,13 @@ constexpr size_t kMostTests = 100'000, kMostRuns = 1'000'000;
 
 void ReadSeeds(const Json& seeds, SuiteTest* test) {
   test->seeds.clear();
-  if (seeds.is_number_unsigned() && seeds >= 1 && seeds.get<uint64_t>() <= kMostRuns) {
-    test->fresh_seeds = seeds.get<size_t>();
+  if (const uint64_t count = WholeNumber(seeds).value_or(0); count >= 1 && count <= kMostRuns) {
+    test->fresh_seeds = count;
     return;
   }
   std::set<uint64_t> seen;
   for (const Json& seed : seeds) {
-    if (seed.is_number_unsigned() && seen.insert(seed.get<uint64_t>()).second)
+    if (WholeNumber(seed) && seen.insert(seed.get<uint64_t>()).second)
       test->seeds.push_back(seed.get<uint64_t>());
   }
   if (!seeds.is_array() || seeds.empty() || seen.size() != seeds.size()) {
@@ -37,9 +37,10 @@ void ReadDefaults(const Json& json, SuiteTest* test) {
   if (json.contains("seeds")) ReadSeeds(json.at("seeds"), test);
   if (json.contains("timeout")) {
     const Json& timeout = json.at("timeout");
-    test->timeout = static_cast<double>(ParseDuration(
-                        timeout.is_number() ? DumpJson(timeout) : SuiteText(json, "timeout"))) /
-                    1e9;
+    test->timeout =
+        static_cast<double>(ParseDuration(timeout.is_number() ? DumpJson(timeout)
+                                                              : JsonReader(json).Text("timeout"))) /
+        1e9;
     if (test->timeout == 0) throw UsageError("\"timeout\" must be more than 0");
   }
   if (!json.contains("at_least")) return;
@@ -54,7 +55,8 @@ void ReadExplore(const Json& row, SuiteTest* test) {
   if (row.contains("seeds")) throw UsageError(R"(a row with "explore" chooses its "seeds" itself)");
   const Json& budget = row.at("explore");
   if (budget.is_number() || budget.is_string()) {
-    const std::string text = budget.is_number() ? DumpJson(budget) : SuiteText(row, "explore");
+    const std::string text =
+        budget.is_number() ? DumpJson(budget) : JsonReader(row).Text("explore");
     test->explore = static_cast<double>(ParseDuration(text)) / 1e9;
   }
   if (test->explore == 0) throw UsageError(R"("explore" must be a budget such as "10m")");
@@ -65,18 +67,18 @@ void ReadExplore(const Json& row, SuiteTest* test) {
 
 void ReadExpectation(const Json& row, Expectation* expectation) {
   const std::string word = TextAt(row, "expect");
-  if (word != "valid") expectation->expect = SuiteTexts(row, "expect");
+  if (word != "valid") expectation->expect = JsonReader(row).Texts("expect");
   if (word == "invalid") expectation->expect = {"*"};
   for (const std::string key : {"never", "versions", "at_least", "compare"}) {
     if (row.contains(key) && expectation->expect.empty())
       throw UsageError("\"" + key + "\" needs an anomaly in \"expect\"");
   }
-  expectation->never = SuiteTexts(row, "never");
+  expectation->never = JsonReader(row).Texts("never");
   if (!row.contains("versions")) return;
-  const Json& json = row.at("versions");
-  RequireKeys(json, "\"versions\"", {"affected"}, {"of", "note", "instead"});
-  expectation->versions = {SuiteTexts(json, "affected"), SuiteText(json, "of"),
-                           Join(SuiteTexts(json, "note"), " "), SuiteTexts(json, "instead")};
+  const JsonReader in(row.at("versions"), "versions");
+  in.RequireKeys({"affected", "of", "note", "instead"}, {"affected"});
+  expectation->versions = {in.Texts("affected"), in.Text("of"), Join(in.Texts("note"), " "),
+                           in.Texts("instead")};
   for (const std::string& range : expectation->versions.ranges) InVersionRange("", range);
 }
 
@@ -115,9 +117,10 @@ void ReadKnown(const Json& json, std::vector<SuiteTest>* tests) {
   if (!json.contains("known")) return;
   const Json& list = json.at("known");
   for (const Json& known : list.is_array() ? list : Json::array({list})) {
-    RequireKeys(known, "a known failure", {"anomaly", "ticket"}, {"test"});
-    const KnownFailure failure{SuiteTexts(known, "anomaly"), SuiteText(known, "ticket")};
-    const std::string pattern = SuiteText(known, "test");
+    const JsonReader in(known, "known");
+    in.RequireKeys({"anomaly", "ticket", "test"}, {"anomaly", "ticket"});
+    const KnownFailure failure{in.Texts("anomaly"), in.Text("ticket")};
+    const std::string pattern = in.Text("test");
     bool used = false;
     for (SuiteTest& test : *tests) {
       if (!pattern.empty() && !NamesTest(pattern, test.name)) continue;
@@ -130,11 +133,12 @@ void ReadKnown(const Json& json, std::vector<SuiteTest>* tests) {
 }
 
 std::vector<SuiteTest> ReadRow(const Json& row, SuiteTest test) {
-  RequireKeys(row, "a test", {"name", "args"},
-              {"matrix", "seeds", "timeout", "expect", "never", "at_least", "versions", "known",
-               "control", "compare", "about", "explore"});
-  test.name = SuiteText(row, "name");
-  test.written = SuiteWords(row, "args");
+  const JsonReader in(row);
+  in.RequireKeys({"name", "args", "matrix", "seeds", "timeout", "expect", "never", "at_least",
+                  "versions", "known", "control", "compare", "about", "explore"},
+                 {"name", "args"});
+  test.name = in.Text("name");
+  test.written = SuiteWords(in, "args");
   ReadDefaults(row, &test);
   ReadExplore(row, &test);
   ReadExpectation(row, &test.expectation);
@@ -145,7 +149,7 @@ std::vector<SuiteTest> ReadRow(const Json& row, SuiteTest test) {
     SuiteTest control = test;
     control.control_of = test.name;
     control.name += "/" + key;
-    control.written = SuiteWords(row, key);
+    control.written = SuiteWords(in, key);
     control.expectation = {};
     if (key == "compare") control.expectation.allow = test.expectation.expect;
     for (SuiteTest& one : ExpandMatrix(control, At(row, "matrix"))) tests.push_back(std::move(one));
@@ -183,10 +187,11 @@ Suite ReadSuite(const fs::path& file) {
     const Json json = ReadUserJson(file);
     if (json.contains("version") && json.at("version") != 1)
       throw UsageError("this Cleave reads only suites of \"version\" 1");
-    RequireKeys(json, "a suite", {"tests"},
-                {"version", "name", "seeds", "timeout", "at_least", "known"});
+    const JsonReader in(json);
+    in.RequireKeys({"tests", "version", "name", "seeds", "timeout", "at_least", "known"},
+                   {"tests"});
     Suite suite;
-    suite.name = json.contains("name") ? SuiteText(json, "name") : file.stem().string();
+    suite.name = in.Text("name", file.stem());
     SuiteTest defaults;
     defaults.beside = file.parent_path();
     ReadDefaults(json, &defaults);

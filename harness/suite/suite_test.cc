@@ -39,6 +39,11 @@ TEST_F(SuiteFile, ArgumentsHaveQuotes) {
               ElementsAre("my store.json", "--schedule=my s.json", "a 'b'", "", "$HOME"));
 }
 
+TEST_F(SuiteFile, WholeNumbersMayHaveAPoint) {
+  EXPECT_EQ(Row(R"("args": "raft", "seeds": 3.0)").tests[0].fresh_seeds, 3U);
+  EXPECT_THAT(Row(R"("args": "raft", "seeds": [7.0, 8])").tests[0].seeds, ElementsAre(7U, 8U));
+}
+
 TEST_F(SuiteFile, AMistakeIsNamedWithItsRow) {
   const std::map<std::string, std::string> mistakes = {
       {R"("expcet": "lost")", "row 1 (a): unknown key 'expcet': did you mean 'expect'?"},
@@ -52,7 +57,7 @@ TEST_F(SuiteFile, AMistakeIsNamedWithItsRow) {
       {R"("control": "raft 'x")", "not closed"},
       {R"("never": "lost")", "needs an anomaly"},
       {R"("expect": "lost", "versions": {"affected": "~3"})", "no range"},
-      {R"("known": [{"anomaly": "lost"}])", "needs \"ticket\""},
+      {R"("known": [{"anomaly": "lost"}])", "known: \"ticket\" is missing"},
       {R"("known": [{"anomaly": "lost", "ticket": "T", "test": "b"}])", "no such test"},
       {"]", "line 1"}};
   for (const auto& mistake : mistakes) {

@@ -110,7 +110,7 @@ MigrationDescription ReadMigration(const std::filesystem::path& file) {
   out.json = ReadDescriptionFile(file);
   out.file = DescriptionPath(file);
   const DescriptionReader in(file, out.json);
-  in.RequireKnown("", out.json, Fields());
+  in.RequireKeys(Fields());
   out.name = in.Name();
   out.summary = in.Text("summary", "described by " + out.file.string());
   for (const auto& [field, store] :

@@ -78,7 +78,7 @@ void ReadPeers(const DescriptionReader& in, UserDescription* out) {
   const std::string what = R"(how one peer is spelled and what stands between two, e.g. )"
                            R"({"each": "{node}=http://{ip}:{port}", "separator": ","})";
   const Json& json = in.Object("peers", what);
-  in.RequireKnown(" of \"peers\"", json, {"each", "separator"});
+  in.Part("peers", json).RequireKeys({"each", "separator"});
   for (const auto& [name, text] : json.items()) {
     if (!text.is_string()) in.Expect("peers", what, json);
     (name == "each" ? out->peer : out->separator) = text.get<std::string>();
@@ -179,11 +179,11 @@ void ReadExits(const DescriptionReader& in, UserDescription* out) {
   for (const Json& item : *json) {
     const bool both = item.contains("code") && item.contains("signal");
     if (!item.is_object() || item.empty() || both) in.Expect("exits", what, item);
-    in.RequireKnown(" of \"exits\"", item, {"code", "signal", "log"});
+    in.Part("exits", item).RequireKeys({"code", "signal", "log"});
     ExpectedExit& exit = out->exits.emplace_back();
     for (const auto& [name, value] : item.items()) {
       const std::string text = value.is_string() ? value.get<std::string>() : "";
-      if (name == "code" && value.is_number_integer() && value >= 0 && value <= 255) {
+      if (name == "code" && WholeNumber(value) && value <= 255) {
         exit.code = value.get<int>();
       } else if (name == "signal" && SignalNamed(text) != 0) {
         exit.signal = SignalNamed(text);
@@ -276,7 +276,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   out.json = ReadDescriptionFile(file);
   out.file = DescriptionPath(file);
   const DescriptionReader in(file, out.json);
-  in.RequireKnown("", out.json, UserDescriptionFields());
+  in.RequireKeys(UserDescriptionFields());
   out.name = in.Name();
   out.summary = in.Text("summary", "described by " + out.file.string());
   out.offers = ReadOffers(in);

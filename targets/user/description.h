@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/base/json.h"
+#include "harness/base/suggest.h"
 #include "harness/run/target.h"
 #include "targets/user/placeholders.h"
 
@@ -19,10 +20,7 @@ namespace cleave {
 
 /// Something is wrong with the file. The message names the file, the field, what is expected and
 /// what is there.
-class DescriptionError : public std::runtime_error {
- public:
-  using std::runtime_error::runtime_error;
-};
+using DescriptionError = UsageError;
 
 /// A program with its arguments, before placeholders are filled in. Empty when the file has no such
 /// command.

@@ -1,7 +1,6 @@
 // See description_reader.h.
 #include "targets/user/description_reader.h"
 
-#include <algorithm>
 #include <cstdlib>
 #include <map>
 #include <regex>
@@ -35,74 +34,13 @@ Json ReadDescriptionFile(const std::filesystem::path& file) {
   throw DescriptionError(file.string() + ": must be an object that describes a store");
 }
 
-void DescriptionReader::Fail(const std::string& words) const {
-  throw DescriptionError(file_.string() + ": " + words);
-}
-
-void DescriptionReader::Expect(const std::string& field, const std::string& what,
-                               const Json& found) const {
-  Fail("\"" + field + "\" must be " + what + ", not " + Redact(DumpJson(found)).substr(0, 200));
-}
-
-void DescriptionReader::RequireKnown(const std::string& where, const Json& object,
-                                     const std::vector<std::string>& known) const {
-  for (const auto& [name, value] : object.items()) {
-    if (std::find(known.begin(), known.end(), name) != known.end()) continue;
-    Fail(UnknownWord("field" + where, name, known));
-  }
-}
+DescriptionReader::DescriptionReader(const std::filesystem::path& file, const Json& json)
+    : JsonReader(json, file, [](const Json& value) { return Redact(DumpJson(value)); }),
+      file_(file) {}
 
 bool DescriptionReader::IsName(const std::string& text) {
   static const std::regex kName("[A-Za-z][A-Za-z0-9_]*");
   return std::regex_match(text, kName);
-}
-
-const Json* DescriptionReader::Find(const std::string& field) const {
-  const auto found = json_.find(field);
-  return found == json_.end() ? nullptr : &*found;
-}
-
-const Json& DescriptionReader::Require(const std::string& field, const std::string& what) const {
-  if (const Json* found = Find(field)) return *found;
-  Fail("\"" + field + "\" is missing: it must be " + what);
-}
-
-std::string DescriptionReader::Text(const std::string& field, const std::string& otherwise) const {
-  const Json* found = Find(field);
-  if (found == nullptr) return otherwise;
-  if (!found->is_string() || *found == "") Expect(field, "a text", *found);
-  return found->get<std::string>();
-}
-
-bool DescriptionReader::Flag(const std::string& field) const {
-  const Json* found = Find(field);
-  if (found != nullptr && !found->is_boolean()) Expect(field, "true or false", *found);
-  return found != nullptr && found->get<bool>();
-}
-
-int DescriptionReader::Number(const std::string& field, const Json& found, int most) const {
-  if (!found.is_number_integer() || found < 1 || found > most) {
-    Expect(field, "a whole number from 1 to " + std::to_string(most), found);
-  }
-  return found.get<int>();
-}
-
-const Json& DescriptionReader::Object(const std::string& field, const std::string& what) const {
-  static const Json kEmpty = Json::object();
-  const Json* found = Find(field);
-  if (found == nullptr) return kEmpty;
-  if (!found->is_object()) Expect(field, what, *found);
-  return *found;
-}
-
-std::vector<std::string> DescriptionReader::Words(const std::string& field, const std::string& what,
-                                                  const Json& found) const {
-  const auto is_word = [](const Json& word) { return word.is_string(); };
-  if (!found.is_array() || found.empty() || found[0] == "" ||
-      !std::all_of(found.begin(), found.end(), is_word)) {
-    Expect(field, what, found);
-  }
-  return found.get<std::vector<std::string>>();
 }
 
 std::vector<std::string> DescriptionReader::CommandOf(const std::string& field,

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/json_reader.h"
 #include "harness/run/target.h"
 
 namespace cleave {
@@ -19,29 +20,13 @@ Json ReadDescriptionFile(const std::filesystem::path& file);
 std::filesystem::path DescriptionPath(const std::filesystem::path& file);
 
 /// Every member that finds a mistake throws DescriptionError. `file` and `json` must outlive it.
-class DescriptionReader {
+class DescriptionReader : public JsonReader {
  public:
-  DescriptionReader(const std::filesystem::path& file, const Json& json)
-      : file_(file), json_(json) {}
+  DescriptionReader(const std::filesystem::path& file, const Json& json);
 
-  [[noreturn]] void Fail(const std::string& words) const;
-  [[noreturn]] void Expect(const std::string& field, const std::string& what,
-                           const Json& found) const;
-  void RequireKnown(const std::string& where, const Json& object,
-                    const std::vector<std::string>& known) const;
   /// Whether a placeholder can have this name.
   static bool IsName(const std::string& text);
 
-  /// Returns nullptr when the file does not have the field.
-  const Json* Find(const std::string& field) const;
-  const Json& Require(const std::string& field, const std::string& what) const;
-
-  std::string Text(const std::string& field, const std::string& otherwise) const;
-  bool Flag(const std::string& field) const;
-  int Number(const std::string& field, const Json& found, int most) const;
-  const Json& Object(const std::string& field, const std::string& what) const;
-  std::vector<std::string> Words(const std::string& field, const std::string& what,
-                                 const Json& found) const;
   std::vector<std::string> CommandOf(const std::string& field, const Json& found) const;
   /// Empty when the file does not have the field.
   std::vector<std::string> CommandOf(const std::string& field) const;
@@ -57,7 +42,6 @@ class DescriptionReader {
   std::string FromCaller(const std::string& variable) const;
 
   const std::filesystem::path& file_;
-  const Json& json_;
 };
 
 }  // namespace cleave

@@ -102,9 +102,9 @@ TEST_F(UserDescriptionTest, AMissingFieldIsReportedWithWhatItMustBe) {
 
 TEST_F(UserDescriptionTest, AnUnknownWordIsRefusedWithTheMostSimilarKnownOne) {
   EXPECT_THAT(Refusal("sart", Json::array({"x"})),
-              AllOf(HasSubstr("mine.json: unknown field 'sart'"), HasSubstr("mean 'start'?")));
+              AllOf(HasSubstr("mine.json: unknown key 'sart'"), HasSubstr("mean 'start'?")));
   EXPECT_THAT(Refusal("peers", {{"seperator", ","}}),
-              HasSubstr("unknown field of \"peers\" 'seperator': did you mean 'separator'?"));
+              HasSubstr("peers: unknown key 'seperator': did you mean 'separator'?"));
   EXPECT_THAT(Refusal("offers", {{"registre", {"read"}}}),
               HasSubstr("unknown data type in \"offers\" 'registre': did you mean 'register'?"));
   EXPECT_THAT(Refusal("offers", {{"register", {"raed"}}}),

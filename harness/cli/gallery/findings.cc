@@ -1,9 +1,8 @@
 // Reads the findings from the suite files beside their targets.
 #include <set>
 
-#include "harness/base/suggest.h"
+#include "harness/base/json_reader.h"
 #include "harness/cli/gallery/finding.h"
-#include "harness/suite/suite_values.h"
 #include "reports/facts.h"
 
 namespace cleave {
@@ -18,8 +17,9 @@ Finding FindingOf(const SuiteTest& test, const SuiteTest* control) {
       test.expectation.expect.size() != 1 || test.written.empty() || control->written.empty()) {
     throw UsageError(R"(a finding needs one anomaly in "expect", and "control" or "compare")");
   }
-  RequireKeys(test.about, "\"about\"", {"title", "why", "source"}, {"link", "no_control"});
-  const auto about = [&test](const char* key) { return Join(SuiteTexts(test.about, key), " "); };
+  const JsonReader in(test.about, "about");
+  in.RequireKeys({"title", "why", "source", "link", "no_control"}, {"title", "why", "source"});
+  const auto about = [&in](const char* key) { return Join(in.Texts(key), " "); };
   return {.name = test.name,
           .title = about("title"),
           .kind = test.expectation.expect[0],
