@@ -55,8 +55,8 @@ void Findings::Keep(const char* name, KeyId key, std::span<const uint32_t> opera
   std::sort(cited.begin(), cited.end());
   cited.erase(std::unique(cited.begin(), cited.end()), cited.end());
   if (!cited.empty() && cited.back() == kNone) cited.pop_back();
-  result_.anomalies.push_back(
-      {name, WithCapitals(words.explanation), std::move(cited), key, std::move(words.detail)});
+  result_.anomalies.push_back({name, WithCapitals(words.explanation), std::move(cited), key,
+                               std::move(words.detail), std::move(words.kind)});
 }
 
 void Findings::Hold(uint64_t bytes, const char* what) {

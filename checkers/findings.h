@@ -21,6 +21,7 @@ namespace cleave {
 struct Explained {
   std::string explanation;
   Json detail;
+  std::string kind = {};  // see Anomaly
 };
 
 /// What a checker returns at its end, in addition to the anomalies.

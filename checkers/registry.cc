@@ -160,6 +160,7 @@ CheckResult RunChecker(const CheckerInfo& checker, const History& history,
     result = {};
     result.verdict = Verdict::kUnknown;
     result.reason = "out of memory";
+    result.data[kMachineOutOfMemory] = true;
   } catch (const std::exception& problem) {
     result = {};
     result.verdict = Verdict::kUnknown;

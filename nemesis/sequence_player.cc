@@ -57,7 +57,7 @@ class SequencePlayer {
     EndStep(event.time);
     const auto starts = [](const Json& step) { return step.contains("start"); };
     if (!started.empty() && std::none_of(steps_.begin(), steps_.end(), starts)) {
-      stage_.log(kPlayedSequence + order_.name());
+      stage_.record({{"played", order_.name()}});
     }
   }
 
@@ -138,8 +138,7 @@ class SequencePlayer {
     if (within > 0) return true;
     const bool away = watch_.Away(leader_);
     pace_.Waited(event, happened, now - since_, leads_ && away);
-    if (happened && away)
-      stage_.log(kFailoverTook + std::to_string((now - since_) / kMillisecond) + " ms");
+    if (happened && away) stage_.record({{"failover-ms", (now - since_) / kMillisecond}});
     return true;
   }
 

@@ -26,14 +26,13 @@ struct SequenceStage {
   Question leader;
   Question needs_snapshot;  // may be empty
   std::function<bool(const std::string& node)> running;
-  std::function<void(const std::string& line)> log;
+  std::function<void(Json value)> record;  // an event of the kind below
   std::vector<std::string> avoid;  // see TargetInfo
 };
 
-/// The run's log has this and the name of a sequence, when its last fault has begun.
-inline constexpr char kPlayedSequence[] = "played the sequence ";
-/// And this, with milliseconds.
-inline constexpr char kFailoverTook[] = "the failover took ";
+/// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and
+/// {"failover-ms": N} when the store has got over the loss of its leader.
+inline constexpr char kSequenceEvent[] = "sequence";
 
 struct PlayedSequences {
   GeneratorPtr generator;                     // for the nemesis

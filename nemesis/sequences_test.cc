@@ -38,8 +38,8 @@ class Sequences : public testing::Test {
     serves_from_ = 0;
     stage_.leader = [this](const auto& answer) { answer(names_leader_ ? leader_ : ""); };
     stage_.running = [](const std::string&) { return true; };
-    stage_.log = [this](const std::string& line) {
-      if (line.starts_with(kPlayedSequence)) played_.push_back(line.substr(line.rfind(' ') + 1));
+    stage_.record = [this](const Json& event) {
+      if (event.contains("played")) played_.push_back(event["played"]);
     };
     const PlayedSequences player = PlaySequences(options_, stage_);
     Context context{0, {kNemesis}, {kNemesis}};

@@ -32,7 +32,8 @@ void BothCommitted(Findings* findings, uint32_t first, uint32_t second, ValueId 
                          " and " + findings->Name(second) +
                          " were both acknowledged. Whichever came first, the other one relied on " +
                          "an outdated read. This is a write skew.",
-                     {{"key", findings->values().ToShortJson(key)}}};
+                     {{"key", findings->values().ToShortJson(key)}},
+                     "write skew"};
   });
 }
 

@@ -18,7 +18,9 @@ class CycleWords {
   Anomaly Explain(const std::string& name) const {
     Anomaly anomaly{name, "", {}, kNoKey, nullptr};
     std::string& text = anomaly.explanation;
-    text = WhatACycleIs(cycle_.size(), a_.noun(), Remark());
+    const CycleRemark remark = Remark();
+    anomaly.kind = remark.kind;
+    text = WhatACycleIs(cycle_.size(), a_.noun(), remark.sentence);
     std::vector<uint32_t> transactions;
     std::vector<PictureEdge> edges;
     for (size_t i = 0; i < cycle_.size(); ++i) {
@@ -49,10 +51,10 @@ class CycleWords {
   }
 
   /// A sentence that names the shape of the cycle, or "" if the shape has no name.
-  std::string Remark() const {
+  CycleRemark Remark() const {
     const std::string types = Types();
     if (types.find("update") != std::string::npos)
-      return " Whichever of two appends to one list came first, the other one did not see it.";
+      return {" Whichever of two appends to one list came first, the other one did not see it."};
     return ShapeRemark(types, cycle_[0].key == cycle_[1].key, [this](size_t i) {
       const auto writes = [](const MicroOp& m) { return m.write; };
       return std::ranges::none_of(a_.MopsOf(cycle_[i].from), writes);

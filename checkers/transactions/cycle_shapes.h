@@ -6,33 +6,39 @@
 
 namespace cleave {
 
+struct CycleRemark {
+  std::string sentence = {};
+  std::string kind = {};  // see Anomaly
+};
+
 /// Returns a sentence that describes the shape of a cycle, with a blank before it, or "" if there
 /// is no simple one. `types` has "rw ", "wr " or "ww " for each edge of these types, and "… " for
 /// any other edge. `one_key`: whether the first two edges are on one key. `only_reads(i)`: whether
 /// the transaction from which edge number i leads, T(i + 1), writes nothing.
 template <class OnlyReads>
-std::string ShapeRemark(const std::string& types, bool one_key, const OnlyReads& only_reads) {
+CycleRemark ShapeRemark(const std::string& types, bool one_key, const OnlyReads& only_reads) {
   if (types == "rw rw " && !one_key)
-    return " This is a write skew: each read what the other was about to change.";
+    return {" This is a write skew: each read what the other was about to change.", "write skew"};
   if (types == "rw … " || types == "… rw ")
-    return " One began after the other had finished, and yet did not see what it wrote.";
+    return {" One began after the other had finished, and yet did not see what it wrote."};
   if (types == "rw wr " || types == "wr rw ")
-    return " One saw a part of what the other wrote, but not all of it.";
+    return {" One saw a part of what the other wrote, but not all of it."};
   if (types == "rw wr rw wr " || types == "wr rw wr rw ")
-    return " This is a long fork: two readers saw two independent writes in opposite orders.";
+    return {" This is a long fork: two readers saw two independent writes in opposite orders."};
   constexpr std::string_view kTwoInARow = "rw rw ";
   const std::string twice = types + types;
   const size_t first = twice.find(kTwoInARow);
-  if (first == std::string::npos || types.size() <= kTwoInARow.size()) return "";
+  if (first == std::string::npos || types.size() <= kTwoInARow.size()) return {};
   const std::string rest =
       twice.substr(first + kTwoInARow.size(), types.size() - kTwoInARow.size());
   const size_t reader = first / 3;
   if (rest.find("rw") != std::string::npos || types.find("…") != std::string::npos ||
       !only_reads(reader)) {
-    return "";
+    return {};
   }
-  return " This is a read-only anomaly: without T" + std::to_string(reader + 1) +
-         ", which only reads, the others have a serial order.";
+  return {" This is a read-only anomaly: without T" + std::to_string(reader + 1) +
+              ", which only reads, the others have a serial order.",
+          "read-only anomaly"};
 }
 
 /// The first line of the explanation of a cycle. `noun`: "transactions" or "operations". `remark`:

@@ -73,9 +73,9 @@ std::string ClassOf(const std::vector<IsolationRelation>& circle) {
 }
 
 /// See ShapeRemark.
-std::string RemarkOn(const TransactionColumns& registers, const IsolationHistory& core,
+CycleRemark RemarkOn(const TransactionColumns& registers, const IsolationHistory& core,
                      const std::vector<IsolationRelation>& circle) {
-  if (circle.empty()) return "";
+  if (circle.empty()) return {};
   std::string types;
   for (const IsolationRelation& r : circle) {
     types += r.type == RelationType::kRw   ? "rw "
@@ -185,13 +185,14 @@ Anomaly ExplainCore(const TransactionColumns& registers, const IsolationHistory&
   }
   const auto place = [&](uint32_t t) { return PlaceAmong(named, t); };
   const auto name = [&](uint32_t t) { return CoreWords::Short(place(t)); };
+  const CycleRemark remark = RemarkOn(registers, small, circle);
+  anomaly.kind = remark.kind;
   anomaly.explanation =
-      circle.empty()
-          ? "These " + std::to_string(named.size()) + " " + registers.noun() +
-                " took effect, but " + level_name +
-                " allows no order of them, whichever way round the writers of the same "
-                "key are put.\n"
-          : WhatACycleIs(circle.size(), registers.noun(), RemarkOn(registers, small, circle));
+      circle.empty() ? "These " + std::to_string(named.size()) + " " + registers.noun() +
+                           " took effect, but " + level_name +
+                           " allows no order of them, whichever way round the writers of the same "
+                           "key are put.\n"
+                     : WhatACycleIs(circle.size(), registers.noun(), remark.sentence);
   for (const uint32_t t : named) {
     anomaly.explanation += name(t) + " is " + words.Name(t) + ". ";
   }

@@ -96,9 +96,10 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, const
   }
   Judges judges = model.empty() ? JudgesOf(run, options, arguments.consistency)
                                 : JudgesOf({model}, arguments.consistency, options);
+  if (arguments.reading != Reading()) judges.violation.clear();
   Judgement judgement = model.empty() ? Judge(run, judges) : Judge(run.history, judges);
   for (const CheckResult& result : judgement.results) {
-    const bool starved = result.reason == "out of memory";  // the machine's, not --memory
+    const bool starved = result.data.contains(kMachineOutOfMemory);
     if (starved && judgement.verdict != Verdict::kInvalid) throw std::bad_alloc();
   }
   AddDoubts(run.history, open, judges, &judgement);

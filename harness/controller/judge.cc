@@ -22,10 +22,10 @@
 #include "harness/controller/repeat_command.h"
 #include "harness/history/spill.h"
 #include "harness/history/verdict_words.h"
-#include "harness/remote/lost_agent.h"
 #include "harness/run/history_file.h"
 #include "harness/run/run_directory.h"
 #include "nemesis/package.h"
+#include "nemesis/sequence_player.h"
 #include "reports/report.h"
 #include "workloads/registry.h"
 
@@ -57,6 +57,30 @@ void Attempt(const std::function<void()>& write, std::vector<std::string>* probl
   } catch (const std::exception& error) {
     problems->push_back(error.what());
   }
+}
+
+/// Adds a result if the online checker found a violation but the whole history was not judged
+/// invalid.
+void CompareWithOnline(const std::string& violation, Judgement* judgement) {
+  if (violation.empty() || judgement->verdict == Verdict::kInvalid) return;
+  CheckResult& online = judgement->results.emplace_back();
+  online.checker = "online";
+  online.reason = "during the run: " + violation;
+  // A violation contradicts a valid verdict: unknown. An undecided history is invalid, because a
+  // part of it is.
+  online.verdict =
+      judgement->results.front().verdict == Verdict::kValid ? Verdict::kUnknown : Verdict::kInvalid;
+  judgement->verdict = std::max(judgement->verdict, online.verdict);
+}
+
+/// The values of the "sequence" events, for those who do not read the history.
+Json SequenceEventsOf(const History& history) {
+  Json events = Json::array();
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != kSequenceEvent) continue;
+    events.push_back(history.values().ToJson(event.value));
+  }
+  return events;
 }
 
 }  // namespace
@@ -118,7 +142,7 @@ void AddEnd(const RunEnd& end, Judgement* judgement) {
   if (end.recovery.waited >= 0) add(JudgeRecovery(end.recovery, !end.error.empty()));
   if (!end.error.empty()) doubt("environment", end.error);
   // The loss is the reason why faults or operations are missing.
-  if (end.error.starts_with(kLostAgent) && judgement->verdict == Verdict::kVacuous) {
+  if (end.cause == kMachineLost && judgement->verdict == Verdict::kVacuous) {
     judgement->verdict = Verdict::kUnknown;
   }
   if (end.interrupted) doubt("interrupted", "the run did not go to its end");
@@ -150,6 +174,7 @@ Json ResultsJson(const Judgement& judgement, const History& history) {
                {"warnings", std::move(warnings)},
                {"checkers", std::move(checkers)}};
   if (!judgement.promise.empty()) json["promise"] = judgement.promise;
+  if (Json events = SequenceEventsOf(history); !events.empty()) json["sequences"] = events;
   return json;
 }
 
@@ -203,28 +228,38 @@ std::vector<std::string> CheckersOf(const RecordedRun& run) {
 
 Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::string> levels) {
   std::vector<std::string> checkers = CheckersOf(run);
+  std::string violation;
   if (run.test) {
     options.requested_faults = FaultsByName(run.test->options);
     options.package_faults = ExpandPackages(run.test->options.packages, run.test->options.nodes);
     const std::string& promised = run.test->options.consistency;
     if (levels.empty() && !promised.empty()) levels = {promised};
+    // A violation of the promise says nothing about another question.
+    if (Join(levels) == promised && options.anomalies.empty()) violation = run.test->violation;
     // A run that stopped at a violation has tested something, and had no time for all its faults.
     if (!run.test->violation.empty() && !run.test->options.keep_going) {
       std::erase(checkers, "vacuous");
     }
   }
-  return JudgesOf(std::move(checkers), levels, std::move(options));
+  Judges judges = JudgesOf(std::move(checkers), levels, std::move(options));
+  judges.violation = violation;
+  return judges;
 }
 
 Judgement Judge(const RecordedRun& run, const Judges& judges) {
-  Judgement judgement = Judge(run.history, judges);
+  // A store that never came up gets no verdict: checkers would only find that nothing happened.
+  const bool began = !run.test || run.test->error_cause != kSetupFailed;
+  Judgement judgement = began ? Judge(run.history, judges) : Judgement{};
   const bool guessed = !run.test || FindWorkload(run.test->options.workload) == nullptr;
   if (guessed && judgement.results.size() == 1) {
     DoubtIfWronglyGuessed(run.history, judges.options, &judgement.results[0]);
     judgement.verdict = judgement.results[0].verdict;
   }
-  if (run.test) AddEnd({run.test->error, run.test->interrupted, run.test->recovery}, &judgement);
-  if (run.test) AddRunChecks(run.history, &judgement);
+  CompareWithOnline(judges.violation, &judgement);
+  if (const std::optional<TestRecord>& test = run.test) {
+    AddEnd({test->error, test->interrupted, test->recovery, test->error_cause}, &judgement);
+    AddRunChecks(run.history, &judgement);
+  }
   AddUnmodelled(run.directory, &judgement);
   return judgement;
 }

@@ -23,6 +23,8 @@ struct Judges {
   std::vector<std::string> checkers;
   CheckOptions options;
   std::string promise;  // the consistency level that the store promises; "" if nobody said any
+  /// What these judges have found while the run went on; "": nothing.
+  std::string violation = {};
 };
 
 /// The results of all checkers, and the worst of their verdicts.
@@ -51,6 +53,7 @@ struct RunEnd {
   std::string error;         // why its environment failed; "": it did not
   bool interrupted = false;  // by somebody
   Recovery recovery;
+  std::string cause = {};  // of the error: see TestRecord
 };
 
 /// Adds whether the nodes served again after the last fault, and why a run is not valid, whatever
@@ -92,7 +95,7 @@ std::vector<std::string> CheckersOf(const RecordedRun& run);
 /// promises. Throws UsageError if they cannot judge that.
 Judges JudgesOf(const RecordedRun& run, CheckOptions options = {},
                 std::vector<std::string> levels = {});
-/// Judges the history, and adds the doubts that test.json records.
+/// Judges the history, and adds what test.json records. Every verdict on a run comes from here.
 Judgement Judge(const RecordedRun& run, const Judges& judges);
 /// WriteReports writes report.html and junit.xml; WriteResults writes results.json before them.
 /// Print the verdict first, so that a directory that cannot be written does not lose it. If one

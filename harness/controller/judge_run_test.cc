@@ -31,7 +31,7 @@ TEST(LostAgent, MakesEveryVerdictUnknownButAViolation) {
   for (const Verdict before : {Verdict::kValid, Verdict::kVacuous, Verdict::kInvalid}) {
     Judgement judgement;
     judgement.verdict = before;
-    AddEnd({"lost the agent of n1 (ssh a): the connection ended", false, {}}, &judgement);
+    AddEnd({"the connection ended", false, {}, kMachineLost}, &judgement);
     EXPECT_EQ(judgement.verdict, before == Verdict::kInvalid ? before : Verdict::kUnknown);
   }
 }

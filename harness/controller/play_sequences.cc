@@ -128,7 +128,10 @@ void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& inf
   stage.running = [setup](const std::string& node) {
     return FindNode(setup->cluster, node).Running();
   };
-  stage.log = [setup](const std::string& line) { setup->directory.log().Write(line); };
+  // Later, because the runner may be recording another event now.
+  stage.record = [executor, setup](const Json& value) {
+    asio::post(executor, [mark = setup->mark, value] { mark(kSequenceEvent, value); });
+  };
   stage.avoid = info.avoid;
   PlayedSequences played = PlaySequences(setup->options, std::move(stage));
   setup->nemesis_generator = std::move(played.generator);

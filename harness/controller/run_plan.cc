@@ -15,8 +15,6 @@
 #include "harness/controller/connect_plan.h"
 #include "harness/controller/controller_faults.h"
 #include "harness/controller/judge.h"
-#include "harness/controller/judge_run.h"
-#include "harness/controller/judge_unmodelled.h"
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/play_sequences.h"
 #include "harness/controller/remote_look.h"
@@ -24,11 +22,11 @@
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
 #include "harness/remote/connected_cluster.h"
-#include "harness/remote/lost_agent.h"
 #include "harness/run/asio.h"
 #include "harness/run/log_times.h"
 #include "harness/run/secrets.h"
 #include "harness/run/test.h"
+#include "harness/run/write_record.h"
 #include "nemesis/calm.h"
 #include "nemesis/cues.h"
 #include "nemesis/nemesis.h"
@@ -166,31 +164,15 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   return outcome;
 }
 
-/// Adds a result if the online checker found a violation but the whole history was not judged
-/// invalid.
-void CompareWithOnline(const std::string& violation, Judgement* judgement) {
-  if (violation.empty() || judgement->verdict == Verdict::kInvalid) return;
-  CheckResult& online = judgement->results.emplace_back();
-  online.checker = "online";
-  online.reason = "during the run: " + violation;
-  // A violation contradicts a valid verdict: unknown. An undecided history is invalid, because a
-  // part of it is.
-  online.verdict =
-      judgement->results.front().verdict == Verdict::kValid ? Verdict::kUnknown : Verdict::kInvalid;
-  judgement->verdict = std::max(judgement->verdict, online.verdict);
-}
-
 /// Judges the recorded run. Prints the verdict before it writes files, so that a full disk does not
 /// lose it. A run that failed or was interrupted before its end is never valid. What the store did
 /// wrong until then is a violation all the same.
 int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& outcome, bool brief) {
-  const std::string& error = outcome.error;
-  const RecordedRun run = ReadRun(directory);
-  Judgement judgement = Judge(run.history, JudgesOf(run));
-  CompareWithOnline(outcome.violation, &judgement);
-  AddEnd({error, outcome.interrupted, outcome.recovery}, &judgement);
-  AddRunChecks(run.history, &judgement);
-  AddUnmodelled(directory, &judgement);
+  RecordedRun run = ReadRun(directory);
+  if (!run.test) return kEnvironment;
+  NoteOutcome(outcome, &*run.test);  // A full disk may have kept it from test.json.
+  const Judgement judgement = Judge(run, JudgesOf(run));
+  if (outcome.error_cause == kSetupFailed) brief = true;  // The error has said everything.
   if (!brief) std::cout << Summary(judgement, run.history) << std::flush;
   for (const std::string& problem : WriteResults(run, judgement)) {
     std::cerr << "cleave: " << problem << "\n";
@@ -200,8 +182,8 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   if (!brief && std::filesystem::exists(report, ignored)) {
     std::cout << "  report: " << report.string() << std::endl;
   }
-  const bool judged =
-      error.empty() || error.starts_with(kLostAgent) || judgement.verdict == Verdict::kInvalid;
+  const bool judged = outcome.error.empty() || outcome.error_cause == kMachineLost ||
+                      judgement.verdict == Verdict::kInvalid;
   return judged ? ExitCode(judgement.verdict) : kEnvironment;
 }
 

@@ -2,13 +2,11 @@
 #include "harness/explore/observe.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <set>
 
 #include "harness/base/words.h"
 #include "harness/history/requested_fault.h"
 #include "harness/suite/run_files.h"
-#include "nemesis/sequence_player.h"
 #include "nemesis/sequences.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
@@ -22,16 +20,6 @@ std::vector<std::string> LastLinesOf(const fs::path& log) {
   constexpr uint64_t kMostBytes = uint64_t{256} << 10;
   const std::string text = ReadFileEnd(log, kMostBytes);
   return Alternatives(text.size() < kMostBytes ? text : text.substr(text.find('\n') + 1), '\n');
-}
-
-std::vector<std::string> TextsAfter(const std::string& mark,
-                                    const std::vector<std::string>& lines) {
-  std::vector<std::string> texts;
-  for (const std::string& line : lines) {
-    const size_t at = line.find(mark);
-    if (at != std::string::npos) texts.push_back(line.substr(at + mark.size()));
-  }
-  return texts;
 }
 
 void AddLogTemplates(const fs::path& directory, std::set<std::string>* signs) {
@@ -74,13 +62,16 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
   const Json results = TryParseJson(ReadFileEnd(directory / "results.json"));
   const Json& availability = DataOfChecker(results, "availability");
   const Json& total = At(DataOfChecker(results, "stats"), "total");
-  const std::vector<std::string> log = LastLinesOf(directory / "harness.log");
   std::set<std::string> covered, signs;
   for (const Json& fault : ListAt(availability, "faults")) {
     if (At(fault, "effective") == true) covered.insert("fault=" + TextAt(fault, "fault"));
   }
-  for (const std::string& name : TextsAfter(kPlayedSequence, log))
-    covered.insert("sequence=" + name);
+  std::vector<double> failovers;
+  for (const Json& event : ListAt(results, "sequences")) {
+    if (event.contains("played")) covered.insert("sequence=" + TextAt(event, "played"));
+    if (event.contains("failover-ms"))
+      failovers.push_back(static_cast<double>(CountAt(event, "failover-ms")) / 1000);
+  }
   for (const std::string& choice : run->chosen) {
     if (choice.starts_with("fault=") || choice.starts_with("sequence=")) continue;
     const std::string fault = RequestedFault(choice.substr(choice.find('=') + 1)).fault;
@@ -88,10 +79,6 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
   }
   if (CountAt(total, "ok") > 0) run->covered.assign(covered.begin(), covered.end());
 
-  std::vector<double> failovers;
-  for (const std::string& ms : TextsAfter(kFailoverTook, log)) {
-    failovers.push_back(std::strtod(ms.c_str(), nullptr) / 1000);
-  }
   if (!failovers.empty()) {
     run->failover = MedianOf(failovers);
     signs.insert("failovers: " + std::to_string(failovers.size()));

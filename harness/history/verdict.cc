@@ -19,6 +19,18 @@ int ExitCode(Verdict verdict) {
   }
 }
 
+std::string KindOfName(const std::string& name, const Json& detail) {
+  // After a migration a row of the new store can be stale, whoever reads it.
+  if (name == "stale" && detail.contains("row")) return "stale row";
+  if (name == "stale-read" || name == "stale") return "stale read";
+  if (name == "lost" || name == "lost-write") return "lost write";
+  // Two cas succeeded from the same value, so the second overwrote the result of the first.
+  if (name == "lost-update" || name == "double-cas") return "lost update";
+  if (name == "two-holders") return "two holders";
+  if (name == "duplicated") return "duplicate";
+  return name;
+}
+
 Json ToJson(const CheckResult& result, const History& history) {
   Json json = {{"checker", result.checker},
                {"verdict", VerdictName(result.verdict)},
@@ -40,6 +52,7 @@ Json ToJson(const CheckResult& result, const History& history) {
     if (anomaly.key != kNoKey)
       entry["key"] = history.values().ToShortJson(history.keys()[anomaly.key]);
     if (!anomaly.detail.is_null()) entry["detail"] = anomaly.detail;
+    entry["kind"] = anomaly.kind.empty() ? KindOfName(anomaly.name, anomaly.detail) : anomaly.kind;
     anomalies.push_back(std::move(entry));
   }
   json["anomalies"] = std::move(anomalies);

@@ -34,7 +34,13 @@ struct Anomaly {
   std::vector<uint32_t> operations;  // indices into History::operations(), the smallest evidence
   KeyId key = kNoKey;
   Json detail;  // data for programs, beside the sentences; may be null
+  /// The field's term for its shape, where its name does not tell: "write skew". Else empty.
+  std::string kind = {};
 };
+
+/// The kind of an anomaly that has none of its own: "stale read", "stale row", "lost write",
+/// "duplicate", "lost update", "two holders", or else its name. Suites can expect kinds.
+std::string KindOfName(const std::string& name, const Json& detail);
 
 /// One checker's answer. `anomalies` is cut to a readable number; `anomaly_count` is the full
 /// number.
@@ -46,6 +52,9 @@ struct CheckResult {
   uint64_t anomaly_count = 0;
   Json data;  // figures for the report and results.json, e.g. latencies, counts
 };
+
+/// In the `data` of a checker that ran out of the machine's memory, not out of its allowance.
+inline constexpr char kMachineOutOfMemory[] = "machine-out-of-memory";
 
 /// The form in results.json. Operations are cited by the index of their invocation's event,
 /// together with their description, so that the file can be read without the history.

@@ -1,5 +1,4 @@
-// How the error of a run begins if it lost an agent. test.json records only the text, and a later
-// check must reach the same verdict.
+// How the error of a run begins if it lost an agent.
 #pragma once
 
 namespace cleave {

@@ -50,6 +50,7 @@ asio::awaitable<CommandResult> RunCommand(ChildOptions options, std::chrono::mil
   const bool in_time = !process.Running();
   result.ending = process.End();
   if (!in_time) result.ending = "did not end within " + std::to_string(limit.count()) + " ms";
+  result.late = !in_time;
   result.succeeded = in_time && process.succeeded();
   result.output = Beginning(output.get());
   co_return result;

@@ -57,6 +57,7 @@ class Test : public std::enable_shared_from_this<Test> {
   }
 
   asio::awaitable<TestOutcome> Run() {
+    setup_.mark = Notes().record;
     AwaitSignal();
     TickLater();
     for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(&crashes_);
@@ -193,7 +194,9 @@ class Test : public std::enable_shared_from_this<Test> {
   // The first failure is the one to report: others may follow from it.
   void Failed(const std::string& why) {
     Log("failed: " + why);
-    if (outcome_.error.empty()) outcome_.error = Redact(why);
+    if (!outcome_.error.empty()) return;
+    outcome_.error = Redact(why);
+    outcome_.error_cause = prepared_ ? kEnvironmentFailed : kSetupFailed;
   }
 
   void Warn(const std::string& what) {
@@ -395,6 +398,7 @@ class Test : public std::enable_shared_from_this<Test> {
   void NoticeLostMachine() {
     if (!setup_.lost || setup_.lost().empty()) return;
     outcome_.error = Redact(setup_.lost());
+    outcome_.error_cause = kMachineLost;
     outcome_.recovery = Recovery{};
     hurry_ = true;
     StopClients();
@@ -464,6 +468,7 @@ asio::awaitable<TestOutcome> RunTest(TestSetup& setup) {
   }
   TestOutcome outcome;
   outcome.error = error;
+  outcome.error_cause = kSetupFailed;
   if (test) outcome = co_await test->Run();
   co_return outcome;
 }

@@ -55,12 +55,15 @@ struct TestSetup {
   /// Gives the machines back once the nodes are stopped, and adds warnings. May be empty.
   std::function<asio::awaitable<void>(std::vector<std::string>*)> release = nullptr;
   std::shared_ptr<SpareClients> spare = nullptr;  // `observe` must give it the events
+  /// RunTest sets this. It records an event in the history that is no operation and no fault.
+  std::function<void(const std::string& what, Json value)> mark = nullptr;
 };
 
 struct TestOutcome {
   /// Why the environment failed; "" when the test ran to its end. The events recorded until then
   /// are on disk in any case.
   std::string error;
+  std::string error_cause = {};  // see TestRecord
   bool interrupted = false;  // Ctrl-C, SIGTERM or a closed terminal
   std::string violation;     // what TestSetup::online found; "": nothing
   Recovery recovery;

@@ -85,6 +85,7 @@ void RecordFields(Record& r, const Visit& visit) {
   visit("functions", r.functions);
   visit("violation", r.violation);
   visit("error", r.error);
+  visit("error_cause", r.error_cause);
   visit("interrupted", r.interrupted);
   visit.Part("recovery", [&](const Visit& recovery) {
     recovery("waited", r.recovery.waited);
@@ -127,6 +128,11 @@ std::optional<TestRecord> TestRecordFromJson(const Json& json) {
   RecordFields(record, Reader{json});
   if (record.options.target.empty()) return std::nullopt;
   if (record.target.empty()) record.target = record.options.target;
+  if (record.error_cause.empty() && !record.error.empty()) {
+    // Version 0.1 recorded only the error's text.
+    const bool lost = record.error.starts_with("lost the agent of ");
+    record.error_cause = lost ? kMachineLost : kEnvironmentFailed;
+  }
   return record;
 }
 

@@ -25,6 +25,11 @@ struct Recovery {
   std::string unreadable = {};           // how many keys no node returned, and why; "": none
 };
 
+/// The values of "error_cause" in test.json.
+inline constexpr char kSetupFailed[] = "setup";              // no client has begun
+inline constexpr char kMachineLost[] = "lost-machine";       // of --cluster
+inline constexpr char kEnvironmentFailed[] = "environment";  // anything else
+
 struct TestRecord {
   TestOptions options;
   std::string target;          // its name; options.target may be the file that describes it
@@ -39,6 +44,7 @@ struct TestRecord {
   uint64_t memory = 0;    // bytes
   std::string violation;  // what was found during the run; "": nothing
   std::string error;      // why the environment failed; "": it did not
+  std::string error_cause = {};  // one of the three above; "" without an error
   bool interrupted = false;
   Recovery recovery;
   std::vector<std::string> warnings;

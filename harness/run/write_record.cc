@@ -5,6 +5,14 @@
 
 namespace cleave {
 
+void NoteOutcome(const TestOutcome& outcome, TestRecord* record) {
+  record->violation = outcome.violation;
+  record->error = outcome.error;
+  record->error_cause = outcome.error_cause;
+  record->interrupted = outcome.interrupted;
+  record->recovery = outcome.recovery;
+}
+
 void RecordTest(const TestSetup& setup, const TestOutcome& outcome, bool done) {
   TestRecord record = NewTestRecord(setup.options);
   record.cleave = setup.version;
@@ -18,11 +26,9 @@ void RecordTest(const TestSetup& setup, const TestOutcome& outcome, bool done) {
     record.roles[setup.roles[i].name].push_back(record.nodes[i]);
   }
   record.machines = setup.machines;
-  record.violation = outcome.violation;
-  record.error = outcome.error;
+  NoteOutcome(outcome, &record);
   // Until the end says otherwise: this process may be killed.
-  record.interrupted = outcome.interrupted || !done;
-  record.recovery = outcome.recovery;
+  if (!done) record.interrupted = true;
   record.warnings = setup.options.warnings;
   record.warnings.insert(record.warnings.end(), outcome.warnings.begin(), outcome.warnings.end());
   RedactRecord(&record);

@@ -5,6 +5,9 @@
 
 namespace cleave {
 
+/// Copies what the verdict depends on.
+void NoteOutcome(const TestOutcome& outcome, TestRecord* record);
+
 void RecordTest(const TestSetup& setup, const TestOutcome& outcome, bool done);
 
 }  // namespace cleave

@@ -9,6 +9,7 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
+#include "harness/history/verdict.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
@@ -83,21 +84,13 @@ void LinkCompressedHistory(const fs::path& report) {
 }  // namespace
 
 std::string KindOf(const Json& anomaly) {
-  const std::string name = TextAt(anomaly, "name");
-  // After a migration a row of the new store can be stale, whoever reads it.
-  if (name == "stale" && At(anomaly, "detail").contains("row")) return "stale row";
-  if (name == "stale-read" || name == "stale") return "stale read";
-  if (name == "lost" || name == "lost-write") return "lost write";
-  // Two cas succeeded from the same value, so the second overwrote the result of the first.
-  if (name == "lost-update" || name == "double-cas") return "lost update";
-  if (name == "two-holders") return "two holders";
-  if (name == "duplicated") return "duplicate";
-  // Cycles of transactions and anomalies of g2 have their kind only in the explanation.
+  if (anomaly.contains("kind")) return TextAt(anomaly, "kind");
+  // The results of version 0.1 have these two kinds only in their explanations.
   for (const char* kind : {"write skew", "read-only anomaly"}) {
     const std::string said = std::string("This is a ") + kind;
     if (TextAt(anomaly, "explanation").find(said) != std::string::npos) return kind;
   }
-  return name;
+  return KindOfName(TextAt(anomaly, "name"), At(anomaly, "detail"));
 }
 
 RunAttempt ReadAttempt(const fs::path& run) {

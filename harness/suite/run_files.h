@@ -8,9 +8,7 @@
 
 namespace cleave {
 
-/// The kind of an anomaly in results.json: "stale read", "stale row", "lost write", "duplicate",
-/// "lost update", "write skew", "read-only anomaly" or "two holders". Any other anomaly keeps its
-/// own name.
+/// The kind of an anomaly in results.json: see Anomaly::kind.
 std::string KindOf(const Json& anomaly);
 
 /// The error of a run that a signal has ended early.

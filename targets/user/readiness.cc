@@ -28,8 +28,7 @@ std::string EndOfOutput(const std::string& output) {
 }  // namespace
 
 std::string ProbeFailure(const CommandResult& result) {
-  const bool late = result.ending.starts_with("did not end");
-  return result.ending + (late ? " (\"probe_timeout\" raises this limit)" : "") +
+  return result.ending + (result.late ? " (\"probe_timeout\" raises this limit)" : "") +
          EndOfOutput(result.output);
 }
 

@@ -26,6 +26,7 @@ TEST(GalleryOutcome, AnomaliesAreCalledByTheWordsOfTheField) {
   EXPECT_EQ(KindOf(AnomalyNamed("G2-item", "T1 …. This is a read-only anomaly: without T1 …")),
             "read-only anomaly");
   EXPECT_EQ(KindOf(AnomalyNamed("G2-item", "T1 …")), "G2-item");
+  EXPECT_EQ(KindOf({{"kind", "G2-item"}, {"explanation", "This is a write skew"}}), "G2-item");
   EXPECT_EQ(KindOf(Json()), "");
 }
 

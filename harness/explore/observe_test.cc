@@ -1,0 +1,24 @@
+// Tests that a search learns from a run's events, and from no sentence of its log.
+#include "harness/explore/observe.h"
+
+#include <gmock/gmock.h>
+
+#include "harness/base/temporary_directory_test.h"
+
+namespace cleave {
+namespace {
+
+TEST(ObserveRun, CoverageAndPaceComeFromEvents) {
+  const TemporaryDirectory directory;
+  directory.Write("harness.log", "played the sequence blackout\nthe failover took 9000 ms\n");
+  directory.Write("results.json", R"({
+      "checkers": [{"checker": "stats", "data": {"total": {"ok": 1}}}],
+      "sequences": [{"played": "crash-all"}, {"failover-ms": 1500}]})");
+  ExploredRun run;
+  ObserveRun(directory.path(), &run);
+  EXPECT_THAT(run.covered, testing::ElementsAre("sequence=crash-all"));
+  EXPECT_EQ(run.failover, 1.5);
+}
+
+}  // namespace
+}  // namespace cleave
