@@ -37,7 +37,7 @@ spec:
       containers:
         - name: cleave
           # Build it from harness/package/Containerfile, and add the stores that the suite tests.
-          image: registry.example/cleave:0.1.0
+          image: registry.example/cleave:0.2.0
           # Cleave makes namespaces and mounts, and disk faults need /dev/fuse.
           securityContext: {privileged: true}
           resources:

@@ -3,3 +3,11 @@ if(CLEAVE_FUZZ)
   # Where clang sees the JSON library's templates whole, it inlines them everywhere, for minutes.
   set_source_files_properties(json.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endif()
+
+# A library of one line, so that a new commit compiles nothing else.
+set(version ${CMAKE_CURRENT_BINARY_DIR}/version.cc)
+add_custom_target(cleave_version_source BYPRODUCTS ${version} VERBATIM
+  COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DRELEASE=${PROJECT_VERSION}
+          -DOUTPUT=${version} -P ${CMAKE_CURRENT_SOURCE_DIR}/version.cmake)
+add_library(cleave_version STATIC ${version})
+add_dependencies(cleave_version cleave_version_source)

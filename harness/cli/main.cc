@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "harness/base/suggest.h"
+#include "harness/base/version.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/guards.h"
 #include "harness/cli/help_markdown.h"
@@ -93,7 +94,7 @@ int Main(int argc, char** argv) {
       "Cleave tests the consistency of replicated stores: it runs a workload against a cluster\n"
       "while injecting faults, judges the recorded history, and reports what broke and why.",
       "cleave");
-  app.set_version_flag("--version", "cleave " CLEAVE_VERSION);
+  app.set_version_flag("--version", std::string("cleave ") + CleaveVersion());
   app.require_subcommand(1);
   app.footer(
       "First steps:\n"

@@ -108,7 +108,13 @@ TEST(Usage, EveryCommandHasHelpWithAnExample) {
 TEST(Usage, TheProgramSaysItsVersion) {
   const ProgramResult result = RunCleave("--version");
   EXPECT_EQ(result.exit_code, 0);
-  EXPECT_EQ(result.output, "cleave 0.1.0\n");
+  EXPECT_THAT(result.output, testing::StartsWith("cleave 0.2.0"));
+  const std::string root = std::filesystem::path(__FILE__).parent_path() / "../..";
+  const ProgramResult commit =
+      RunShell("cd \"" + root + "\" && test -e .git && git rev-parse HEAD");
+  // The commit may be newer than the build, so only the form is known.
+  if (commit.exit_code != 0) return;
+  EXPECT_THAT(result.output, testing::ContainsRegex("\\+[0-9]{12}\\.[0-9a-f]{7}"));
 }
 
 TEST(Usage, ListsShowTheRegistries) {

@@ -9,6 +9,7 @@
 
 #include "checkers/online/online.h"
 #include "harness/base/consent.h"
+#include "harness/base/version.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/private_namespaces.h"
 #include "harness/cluster/relay_signals.h"
@@ -122,7 +123,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   Cues cues(io.get_executor(), plan.schedule, *cluster, *target, nemesis.names());
   if (!plan.schedule.faults.empty()) nemesis.Follow(&cues);
   TestSetup setup{.options = plan.options,
-                  .version = CLEAVE_VERSION,
+                  .version = CleaveVersion(),
                   .directory = directory,
                   .cluster = *cluster,
                   .target = *target,

@@ -7,6 +7,7 @@
 #include <csignal>
 #include <thread>
 
+#include "harness/base/version.h"
 #include "harness/remote/agent/channel.h"
 #include "harness/remote/agent_command.h"
 #include "harness/remote/lost_agent.h"
@@ -90,10 +91,10 @@ asio::awaitable<Json> AgentLink::Connect() {
   if (!upload.empty()) channel->SendBytes(UploadScript(machine_, upload.size()));
   connection_->upload = std::move(upload);
   Json greeting = co_await Await(Expect(kGreetingId));
-  if (greeting["protocol"] != kAgentProtocol || greeting["version"] != CLEAVE_VERSION) {
+  if (greeting["protocol"] != kAgentProtocol || greeting["version"] != CleaveVersion()) {
     throw std::runtime_error(machine_.Title() + ": its agent has version " +
-                             greeting.value("version", "?") +
-                             ", and this is Cleave " CLEAVE_VERSION);
+                             greeting.value("version", "?") + ", and this is Cleave " +
+                             CleaveVersion());
   }
   channel->Beat();
   co_return greeting;

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "harness/base/random.h"
+#include "harness/base/version.h"
 #include "harness/run/run_directory.h"
 #include "reports/facts.h"
 
@@ -32,7 +33,7 @@ Night PlanNight(const Suite& suite, const std::string& seed) {
   const char* called = std::getenv("CLEAVE_COMMAND");  // the launcher's, e.g. ./cleave
   Night night;
   night.suite = suite.name;
-  night.cleave = CLEAVE_VERSION;
+  night.cleave = CleaveVersion();
   night.started = UtcText(std::chrono::system_clock::now());
   night.seed = seed;
   std::set<std::string> names;

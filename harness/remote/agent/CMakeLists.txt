@@ -1,13 +1,11 @@
-cleave_library(cleave_agent cleave_pch_asio LINK cleave_cluster)
-target_compile_definitions(cleave_agent PUBLIC CLEAVE_VERSION="${PROJECT_VERSION}")
+cleave_library(cleave_agent cleave_pch_asio LINK cleave_cluster cleave_version)
 
 if(TARGET Boost::process)
   set(process boost_process)
 endif()
 add_executable(cleave-agent agent_main.cc)
 cleave_use_pch(cleave-agent cleave_pch_asio)
-target_compile_definitions(cleave-agent PRIVATE CLEAVE_VERSION="${PROJECT_VERSION}")
 # These libraries may call only those that follow them.
 cleave_uploaded_program(cleave-agent
-  OWN cleave_agent cleave_cluster cleave_disk cleave_node_tasks cleave_base
+  OWN cleave_agent cleave_cluster cleave_disk cleave_node_tasks cleave_base cleave_version
   SYSTEM fuse3 boost_filesystem ${process})

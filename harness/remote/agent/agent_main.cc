@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "harness/base/version.h"
 #include "harness/cluster/node_init.h"
 #include "harness/cluster/probe.h"
 #include "harness/cluster/relay_signals.h"
@@ -65,7 +66,8 @@ int AgentMain(int argc, char** argv) {
   if (IsNodeInit(argc, argv)) return NodeInitMain(argc, argv);
   const std::string_view word = argc == 2 ? argv[1] : "";
   if (word != "serve" && word != "serve-and-vanish") {
-    std::puts("cleave-agent " CLEAVE_VERSION ": `cleave test --cluster FILE` starts this program");
+    std::printf("cleave-agent %s: `cleave test --cluster FILE` starts this program\n",
+                cleave::CleaveVersion());
     return word == "--version" || word == "--help" ? 0 : 254;
   }
   if (word == "serve-and-vanish") unlink(argv[0]);

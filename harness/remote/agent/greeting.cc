@@ -9,6 +9,7 @@
 
 #include <thread>
 
+#include "harness/base/version.h"
 #include "harness/remote/agent/channel.h"
 
 namespace cleave {
@@ -49,7 +50,7 @@ Json AgentGreeting() {
                       {"memory", static_cast<uint64_t>(info.totalram) * info.mem_unit},
                       {"uid", geteuid()}};
   return {{"protocol", kAgentProtocol},
-          {"version", CLEAVE_VERSION},
+          {"version", CleaveVersion()},
           {"facts", facts},
           {"addresses", OuterAddresses()}};
 }
