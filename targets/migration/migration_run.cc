@@ -116,9 +116,9 @@ class MigrationRun : public Target {
     procedure_ = std::make_shared<Procedure>(description_, ContextOf(notes));
     co_await procedure_->Prepare();
     begun_ = true;
-    asio::co_spawn(executor_, Work(procedure_, notes), asio::detached);
+    SpawnStep(executor_, Work(procedure_), "procedure", notes);
     if (CommandNode* const application = Find(kApplication)) {
-      asio::co_spawn(executor_, application->Supervise(), asio::detached);
+      SpawnStep(executor_, application->Supervise(), "restart of application", notes);
     }
   }
 
@@ -163,13 +163,8 @@ class MigrationRun : public Target {
   }
 
   /// A procedure that fails is a finding of the run, and no failure of Cleave.
-  static asio::awaitable<void> Work(std::shared_ptr<Procedure> procedure, RunNotes notes) {
-    try {
-      co_await procedure->Move();
-    } catch (const std::exception& error) {
-      notes.record("end-step", {{"step", "procedure"}, {"ended", error.what()}, {"failed", true}});
-      notes.end_main_phase();
-    }
+  static asio::awaitable<void> Work(std::shared_ptr<Procedure> procedure) {
+    co_await procedure->Move();
   }
 
   std::string NameOf(const char* role) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "harness/run/answers.h"
 #include "harness/run/nodes.h"
 #include "targets/migration/progress_log.h"
 
@@ -36,6 +37,15 @@ std::string LogOf(const CommandNode& steps) {
 }
 
 }  // namespace
+
+void SpawnStep(const asio::any_io_executor& executor, asio::awaitable<void> work,
+               const std::string& step, const RunNotes& notes) {
+  asio::co_spawn(executor, std::move(work), [step, notes](const std::exception_ptr& error) {
+    if (!error) return;
+    notes.record("end-step", {{"step", step}, {"ended", ExceptionText(error)}, {"failed", true}});
+    notes.end_main_phase();
+  });
+}
 
 asio::awaitable<void> Procedure::Prepare() {
   const MigrationStep& prepare = description_->prepare;
@@ -112,7 +122,8 @@ asio::awaitable<void> Procedure::BeginSync() {
     return context_.program(*context_.sync, "sync", description_->sync,
                             {{"STEP", "sync"}, {"ATTEMPT", std::to_string(attempt)}});
   });
-  asio::co_spawn(co_await asio::this_coro::executor, context_.sync->Supervise(), asio::detached);
+  const auto executor = co_await asio::this_coro::executor;
+  SpawnStep(executor, context_.sync->Supervise(), "restart of sync", context_.notes);
 }
 
 asio::awaitable<void> Procedure::EndSync() {

@@ -39,6 +39,10 @@ struct ProcedureContext {
   std::function<asio::awaitable<bool>()> start_destination;
 };
 
+/// Lets `work` go on beside the run. If it throws, `step` has failed, and the main phase ends.
+void SpawnStep(const asio::any_io_executor& executor, asio::awaitable<void> work,
+               const std::string& step, const RunNotes& notes);
+
 class Procedure {
  public:
   Procedure(std::shared_ptr<const MigrationDescription> description, ProcedureContext context)
