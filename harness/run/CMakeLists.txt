@@ -3,7 +3,7 @@ set(tasks command.cc durable_file.cc file_damage.cc file_tasks.cc node_tasks.cc 
 cleave_library(cleave_node_tasks cleave_pch_asio GLOB ${tasks}
   LINK cleave_base Boost::boost Threads::Threads)
 cleave_library(cleave_run cleave_pch_asio GLOB *.cc final/*.cc logins/*.cc request/*.cc
-  EXCLUDE ${tasks}
+  EXCLUDE ${tasks} FOR_TESTS simulate.cc
   LINK cleave_node_tasks cleave_history)
 if(CLEAVE_TESTS)
   target_link_libraries(cleave_run_test PRIVATE util)
