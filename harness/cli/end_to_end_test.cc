@@ -173,13 +173,12 @@ TEST_P(GalleryEndToEnd, ShowsTheKnownAnomalyAndAValidControl) {
 TEST_F(EndToEnd, AUserWithoutRootCanTest) {
   if (getuid() != 0) GTEST_SKIP() << "the other tests already run without root";
   ASSERT_EQ(RunShell("chown nobody " + directory_.path().string()).exit_code, 0);
-  if (RunShell(std::string("runuser -u nobody -- test -x ") + kProgram).exit_code != 0) {
-    GTEST_SKIP() << "nobody may not read " CLEAVE_PROGRAM;
-  }
-  const ProgramResult result = RunShell("cd " + directory_.path().string() +
-                                        " && runuser -u nobody -- timeout 120 " + kProgram +
-                                        " test raft --nodes 3 --time-limit 5s --nemesis partition"
-                                        " --nemesis-interval 1s");
+  const TemporaryDirectory copy;
+  const ProgramResult result =
+      RunShell("cd " + directory_.path().string() + " && runuser -u nobody -- timeout 120 " +
+               CopyForOtherUsers(copy) +
+               " test raft --nodes 3 --time-limit 5s --nemesis partition"
+               " --nemesis-interval 1s");
   EXPECT_EQ(result.exit_code, 0) << result.output;
 }
 

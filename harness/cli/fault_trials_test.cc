@@ -32,10 +32,8 @@ TEST(FaultTrials, EveryFaultWorksWithoutRoot) {
   const std::string nobody = "setpriv --reuid 65534 --regid 65534 --clear-groups timeout 120 ";
   if (getuid() != 0) GTEST_SKIP() << "the other tests already run without root";
   if (!WhyNoNamespaces(nobody).empty()) GTEST_SKIP() << WhyNoNamespaces(nobody);
-  if (RunShell(nobody + "test -x " + kProgram).exit_code != 0) {
-    GTEST_SKIP() << "nobody may not read " CLEAVE_PROGRAM;
-  }
-  const ProgramResult result = RunShell(nobody + kProgram + " doctor --faults");
+  const TemporaryDirectory copy;
+  const ProgramResult result = RunShell(nobody + CopyForOtherUsers(copy) + " doctor --faults");
   EXPECT_EQ(result.exit_code, 0) << result.output;
 }
 

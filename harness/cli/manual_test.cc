@@ -131,9 +131,9 @@ TEST(Manual, EveryTestOnAPageHasAPlan) {
   EXPECT_GT(planned, 20);
 }
 
-/// Runs the commands of a page in their order, in an empty directory. Without CLEAVE_NIGHTLY each
-/// test lasts a second and has no faults, so it only has to reach some verdict. The guides to
-/// descriptions always run in full: see user_store_test.cc.
+/// Runs the commands of a page in their order, in an empty directory. Without CLEAVE_NIGHTLY a
+/// test that is to be valid lasts two seconds and has no faults. The guides to descriptions always
+/// run in full: see user_store_test.cc.
 class ManualEndToEnd : public testing::TestWithParam<std::string> {
  protected:
   static std::string Shortened(std::string arguments) {
@@ -142,7 +142,7 @@ class ManualEndToEnd : public testing::TestWithParam<std::string> {
       if (at == std::string::npos) continue;
       arguments.erase(at, arguments.find(' ', at + std::strlen(option)) - at);
     }
-    return arguments + " --time-limit 1s --nemesis none --rate 100";
+    return arguments + " --time-limit 2s --nemesis none --rate 100";
   }
 };
 
@@ -161,16 +161,13 @@ TEST_P(ManualEndToEnd, TheCommandsEndAsThePageSays) {
     const std::string command = arguments.substr(0, arguments.find(' '));
     if (command == "selftest" || command == "package") continue;  // These build the project.
     if (!full && (command == "demo" || arguments.starts_with("gallery run"))) continue;
+    const bool invalid = comment.starts_with("invalid");
     const ProgramResult result =
         RunShell("cd \"" + directory.path().string() + "\" && CLEAVE_NO_INSTALL=1 " + kProgram +
-                 " " + (command == "test" && !full ? Shortened(arguments) : arguments));
+                 " " + (command == "test" && !full && !invalid ? Shortened(arguments) : arguments));
     SCOPED_TRACE("cleave " + arguments + "\n" + result.output);
     if (command == "install" && result.exit_code == 255) GTEST_SKIP() << result.output;
-    if (full || (command != "test" && command != "check")) {
-      EXPECT_EQ(result.exit_code, comment.starts_with("invalid") ? 1 : 0);
-    } else {
-      EXPECT_LE(result.exit_code, 2);
-    }
+    EXPECT_EQ(result.exit_code, invalid ? 1 : 0);
     ++ran;
   }
   EXPECT_GT(ran, 0);

@@ -40,4 +40,15 @@ inline ProgramResult RunCleave(const std::string& arguments) {
   return RunShell(std::string("timeout 120 ") + kProgram + " " + arguments);
 }
 
+/// Copies the programs and the targets into `folder`, as an installation has them, because other
+/// users may be unable to read the checkout. Returns the path of the copied program.
+inline std::string CopyForOtherUsers(const TemporaryDirectory& folder) {
+  const std::string targets = std::filesystem::path(__FILE__).parent_path() / "../../targets";
+  const ProgramResult copied = RunShell(
+      "(cd " + folder.path().string() + " && mkdir -p bin share/cleave && cp " + kProgram + " " +
+      kProgram + "-node bin && cp -r \"" + targets + "\" share/cleave && chmod -R a+rX .)");
+  if (copied.exit_code != 0) throw std::runtime_error(copied.output);
+  return folder.path() / "bin/cleave";
+}
+
 }  // namespace cleave
