@@ -23,7 +23,7 @@ constexpr int kNotAsExpected = 1;
 struct GalleryArm {
   const Finding* finding;
   std::string what;  // "finding", "control" or "comparison"
-  std::vector<GalleryRun>* runs;
+  std::vector<NightRun>* runs;
 };
 
 std::vector<GalleryArm> ArmsOf(std::vector<GalleryEntry>* entries, const std::string& only) {
@@ -52,33 +52,37 @@ Suite SuiteOfArms(const std::vector<GalleryArm>& arms, const GalleryOptions& opt
   return suite;
 }
 
-std::string SeenIn(const Finding& finding, const GalleryRun& run) {
-  if (run.failed) return "did not run" + (run.reason.empty() ? "" : ": " + run.reason);
-  if (!run.kinds.empty()) return KindsInWords(finding, run);
-  return run.verdict == "valid" ? std::to_string(run.ok) + " operations ok" : run.reason;
+std::string SeenIn(const Finding& finding, const NightRun& run) {
+  if (DidNotRun(run))
+    return "did not run" + (run.first.reason.empty() ? "" : ": " + run.first.reason);
+  if (!run.first.anomalies.empty()) return KindsInWords(finding, run);
+  return run.first.verdict == "valid" ? std::to_string(run.first.ok) + " operations ok"
+                                      : run.first.reason;
 }
 
-std::string GalleryRunText(const GalleryArm& arm, const GalleryRun& run) {
-  const bool other = !run.other_version.empty();
-  const char* outcome = run.as_expected ? "as expected"
+std::string GalleryRunText(const GalleryArm& arm, const NightRun& run) {
+  const bool other = run.status == RunStatus::kOtherVersion;
+  const char* outcome = AsExpected(run) ? "as expected"
                         : other         ? "not in this version"
                                         : "NOT AS EXPECTED";
   return (arm.what == "comparison" && arm.runs->empty()
               ? "  there is no control: " + arm.finding->no_control + "\n"
               : "") +
          "  " + arm.what + ", seed " + std::to_string(run.seed) + ", " +
-         std::to_string(std::lround(run.seconds)) + " s: " + outcome + ": " + run.verdict + ", " +
-         SeenIn(*arm.finding, run) + (other ? "\n    " + run.other_version : "") + "\n";
+         std::to_string(std::lround(run.first.seconds)) + " s: " + outcome + ": " +
+         run.first.verdict + ", " + SeenIn(*arm.finding, run) +
+         (other ? "\n    " + run.sentence : "") + "\n";
 }
 
-void AddGalleryRun(const GalleryArm& arm, GalleryRun run) {
+void AddGalleryRun(const GalleryArm& arm, const NightRun& run, const fs::path& night) {
   std::error_code ignored;
-  const fs::path latest = run.directory.parent_path() / "latest";
+  const fs::path directory = night / run.first.directory,
+                 latest = directory.parent_path() / "latest";
   fs::remove(latest, ignored);
-  fs::create_directory_symlink(run.directory.filename(), latest, ignored);
-  const auto later = [&run](const GalleryRun& other) { return other.seed > run.seed; };
+  fs::create_directory_symlink(directory.filename(), latest, ignored);
+  const auto later = [&run](const NightRun& other) { return other.seed > run.seed; };
   const auto place = std::find_if(arm.runs->begin(), arm.runs->end(), later);
-  arm.runs->insert(place, std::move(run));
+  arm.runs->insert(place, run);
 }
 
 /// Returns the problems of the night.
@@ -98,9 +102,8 @@ std::vector<std::string> RunArms(const std::vector<GalleryArm>& arms, const Gall
     if (result.alone) {
       console.Print("  " + result.sentence + "\n");
     } else {
-      GalleryRun run = ReadGalleryRun(directory, result);
-      console.Print(GalleryRunText(arm, run));
-      AddGalleryRun(arm, std::move(run));
+      console.Print(GalleryRunText(arm, result));
+      AddGalleryRun(arm, result, directory);
     }
     console.Print("    " +
                   (directory / EvidencePath(result.alone.value_or(result.first))).string() + "\n");
@@ -110,7 +113,7 @@ std::vector<std::string> RunArms(const std::vector<GalleryArm>& arms, const Gall
   return night.problems;
 }
 
-std::string Count(const std::vector<GalleryRun>& runs) {
+std::string Count(const std::vector<NightRun>& runs) {
   return runs.empty() ? "-" : std::to_string(AsExpected(runs)) + "/" + std::to_string(runs.size());
 }
 
@@ -142,11 +145,9 @@ int ExitCodeOf(const std::vector<GalleryEntry>& entries) {
   int code = 0;
   for (const GalleryEntry& entry : entries) {
     if (entry.Holds()) continue;
-    const auto failed = [](const std::vector<GalleryRun>& runs) {
-      return std::any_of(runs.begin(), runs.end(),
-                         [](const GalleryRun& run) { return run.failed; });
-    };
-    if (!failed(entry.broken) && !failed(entry.clean)) return kNotAsExpected;
+    if (std::ranges::none_of(entry.broken, DidNotRun) &&
+        std::ranges::none_of(entry.clean, DidNotRun))
+      return kNotAsExpected;
     code = kEnvironment;
   }
   return code;
@@ -184,7 +185,7 @@ int RunGallery(const std::vector<const Finding*>& findings, const GalleryOptions
     return entry.broken.empty() && entry.clean.empty();
   });
   PrintTable(entries);
-  WriteFile(directory / "gallery.json", DumpJson(ToJson(entries), 1) + "\n");
+  WriteFile(directory / "gallery.json", DumpJson(ToJson(entries, directory), 1) + "\n");
   WriteFile(directory / "gallery.html", RenderGallery(entries, directory));
   std::cout << "page: " << (directory / "gallery.html").string() << std::endl;
   if (SuiteConsole::Interrupted())

@@ -100,6 +100,7 @@ RunAttempt ReadAttempt(const fs::path& run) {
   attempt.has_report = fs::exists(run / "report.html");
   attempt.verdict = TextAt(results, "verdict");
   attempt.store_version = TextAt(At(test, "target"), "version");
+  attempt.ok = CountAt(At(results, "counts"), "ok");
   attempt.recovery = LongestRecovery(results, test);
   for (const Json& checker : ListAt(results, "checkers")) ReadChecker(checker, &attempt);
   return attempt;

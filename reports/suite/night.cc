@@ -102,6 +102,7 @@ void NightMembers(auto& night, const auto& visit) {
 
 void AddAttempt(const RunAttempt& attempt, Json& json) {
   AttemptMembers(attempt, Into(json));
+  json["ok"] = attempt.ok;
   Json& anomalies = json["anomalies"] = Json::array();
   for (const SeenAnomaly& seen : attempt.anomalies) {
     AnomalyMembers(seen, Into(anomalies.emplace_back()));
@@ -111,6 +112,7 @@ void AddAttempt(const RunAttempt& attempt, Json& json) {
 RunAttempt AttemptFromJson(const Json& json) {
   RunAttempt attempt;
   AttemptMembers(attempt, OutOf(json));
+  if (json.contains("ok")) json.at("ok").get_to(attempt.ok);
   for (const Json& seen : json.at("anomalies")) {
     AnomalyMembers(attempt.anomalies.emplace_back(), OutOf(seen));
   }

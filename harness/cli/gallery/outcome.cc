@@ -3,71 +3,42 @@
 
 #include <algorithm>
 
-#include "harness/run/run_directory.h"
-#include "reports/html.h"
-
 namespace cleave {
 namespace {
 
 /// Some findings depend on races. A finding counts if at least this part of its runs shows it.
 constexpr size_t kFound = 4, kOf = 5;
 
-Json ToJson(const std::vector<GalleryRun>& runs) {
+/// Each once, in the order of the report.
+std::vector<std::string> KindsOfRun(const NightRun& run) {
+  std::vector<std::string> kinds;
+  for (const SeenAnomaly& seen : run.first.anomalies) {
+    if (std::ranges::count(kinds, seen.kind) == 0) kinds.push_back(seen.kind);
+  }
+  return kinds;
+}
+
+Json ToJson(const std::vector<NightRun>& runs, const std::filesystem::path& directory) {
   Json list = Json::array();
-  for (const GalleryRun& run : runs) {
+  for (const NightRun& run : runs) {
     list.push_back({{"seed", run.seed},
-                    {"directory", run.directory.string()},
-                    {"seconds", run.seconds},
-                    {"verdict", run.verdict},
-                    {"reason", run.reason},
-                    {"kinds", run.kinds},
-                    {"ok", run.ok},
-                    {"failed", run.failed},
-                    {"as-expected", run.as_expected}});
+                    {"directory", (directory / run.first.directory).string()},
+                    {"seconds", run.first.seconds},
+                    {"verdict", run.first.verdict},
+                    {"reason", run.first.reason},
+                    {"kinds", KindsOfRun(run)},
+                    {"ok", run.first.ok},
+                    {"failed", DidNotRun(run)},
+                    {"as-expected", AsExpected(run)}});
   }
   return list;
 }
 
 }  // namespace
 
-GalleryRun ReadGalleryRun(const std::filesystem::path& directory) {
-  GalleryRun run;
-  run.directory = directory;
-  try {
-    run.test = TestRecordFromJson(ReadJson(directory / "test.json"));
-    run.results = ReadJson(directory / "results.json");
-  } catch (const std::runtime_error& damaged) {
-    run.failed = true;
-    run.reason = damaged.what();
-    return run;
-  }
-  const RunAttempt attempt = ReadAttempt(directory);
-  run.verdict = attempt.verdict;
-  run.reason = attempt.reason;
-  run.failed = run.verdict.empty() || !attempt.error.empty();
-  run.ok = CountAt(At(run.results, "counts"), "ok");
-  for (const SeenAnomaly& seen : attempt.anomalies) {
-    if (std::find(run.kinds.begin(), run.kinds.end(), seen.kind) == run.kinds.end()) {
-      run.kinds.push_back(seen.kind);
-    }
-  }
-  return run;
-}
-
-GalleryRun ReadGalleryRun(const std::filesystem::path& directory, const NightRun& result) {
-  GalleryRun run = ReadGalleryRun(directory / result.first.directory);
-  run.seed = result.seed;
-  run.seconds = result.first.seconds;
-  run.failed = !result.first.error.empty();
-  if (run.verdict.empty() || result.first.error == "timeout") run.reason = result.first.reason;
-  run.as_expected = result.status == RunStatus::kPassed;
-  if (result.status == RunStatus::kOtherVersion) run.other_version = result.sentence;
-  return run;
-}
-
-std::string KindsInWords(const Finding& finding, const GalleryRun& run) {
+std::string KindsInWords(const Finding& finding, const NightRun& run) {
   constexpr size_t kMost = 3;
-  std::vector<std::string> kinds = run.kinds;
+  std::vector<std::string> kinds = KindsOfRun(run);
   std::stable_partition(kinds.begin(), kinds.end(),
                         [&](const std::string& kind) { return kind == finding.kind; });
   std::string words;
@@ -78,33 +49,29 @@ std::string KindsInWords(const Finding& finding, const GalleryRun& run) {
   return words;
 }
 
-size_t AsExpected(const std::vector<GalleryRun>& runs) {
-  return static_cast<size_t>(std::count_if(runs.begin(), runs.end(),
-                                           [](const GalleryRun& run) { return run.as_expected; }));
+size_t AsExpected(const std::vector<NightRun>& runs) {
+  return std::ranges::count(runs, RunStatus::kPassed, &NightRun::status);
 }
 
-size_t Showing(const Finding& finding, const std::vector<GalleryRun>& runs) {
-  return static_cast<size_t>(std::count_if(runs.begin(), runs.end(), [&](const GalleryRun& run) {
-    return !run.failed && std::count(run.kinds.begin(), run.kinds.end(), finding.kind) > 0;
-  }));
+size_t Showing(const Finding& finding, const std::vector<NightRun>& runs) {
+  return std::ranges::count_if(runs, [&](const NightRun& run) {
+    return !DidNotRun(run) && std::ranges::count(KindsOfRun(run), finding.kind) > 0;
+  });
 }
 
 bool GalleryEntry::Found() const {
-  const auto failed = [](const GalleryRun& run) { return run.failed; };
-  const size_t affected = std::count_if(broken.begin(), broken.end(), [](const GalleryRun& run) {
-    return run.other_version.empty();
-  });
-  return std::none_of(broken.begin(), broken.end(), failed) &&
-         AsExpected(broken) * kOf >= affected * kFound;
+  const size_t other = std::ranges::count(broken, RunStatus::kOtherVersion, &NightRun::status);
+  return std::ranges::none_of(broken, DidNotRun) &&
+         AsExpected(broken) * kOf >= (broken.size() - other) * kFound;
 }
 
 std::string GalleryEntry::OtherVersion() const {
-  return !broken.empty() && Found() && AsExpected(broken) == 0 ? broken[0].other_version : "";
+  return !broken.empty() && Found() && AsExpected(broken) == 0 ? broken[0].sentence : "";
 }
 
 bool GalleryEntry::Clean() const { return AsExpected(clean) == clean.size(); }
 
-Json ToJson(const std::vector<GalleryEntry>& entries) {
+Json ToJson(const std::vector<GalleryEntry>& entries, const std::filesystem::path& directory) {
   Json list = Json::array();
   for (const GalleryEntry& entry : entries) {
     const Finding& finding = *entry.finding;
@@ -115,10 +82,10 @@ Json ToJson(const std::vector<GalleryEntry>& entries) {
                  {"source", finding.source},
                  {"finding",
                   {{"command", "cleave test " + finding.target + " " + finding.breaks},
-                   {"runs", ToJson(entry.broken)}}},
+                   {"runs", ToJson(entry.broken, directory)}}},
                  {compares ? "comparison" : "control",
                   {{"command", "cleave test " + finding.target + " " + finding.holds},
-                   {"runs", ToJson(entry.clean)}}},
+                   {"runs", ToJson(entry.clean, directory)}}},
                  {"holds", entry.Holds()}};
     if (compares) item["no-control"] = finding.no_control;
     if (!entry.OtherVersion().empty()) item["other-version"] = entry.OtherVersion();

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "harness/cli/gallery/run_directory_test.h"
+#include "harness/suite/run_files.h"
 
 namespace cleave {
 namespace {
@@ -30,16 +31,17 @@ TEST(GalleryOutcome, AnomaliesAreCalledByTheWordsOfTheField) {
   EXPECT_EQ(KindOf(Json()), "");
 }
 
-GalleryRun RunThatSaw(const std::vector<std::string>& kinds) {
-  GalleryRun run;
-  run.verdict = kinds.empty() ? "valid" : "invalid";
-  run.kinds = kinds;
+NightRun RunThatSaw(const std::vector<std::string>& kinds) {
+  NightRun run;
+  run.first.verdict = kinds.empty() ? "valid" : "invalid";
+  for (const std::string& kind : kinds) run.first.anomalies.push_back({kind, kind, ""});
   return run;
 }
 
 TEST(GalleryOutcome, AVersionWithoutTheFindingSaysSoAndHolds) {
-  GalleryRun fixed;
-  fixed.other_version = "This is 11.8.";
+  NightRun fixed;
+  fixed.status = RunStatus::kOtherVersion;
+  fixed.sentence = "This is 11.8.";
   GalleryEntry entry;
   entry.broken = {fixed, fixed};
   EXPECT_TRUE(entry.Holds());
@@ -53,26 +55,26 @@ TEST(GalleryOutcome, RunsToCompareWithAreCountedAndAreNoControl) {
   Finding finding;
   finding.kind = "write skew";
   finding.no_control = "no setting prevents it";
-  GalleryRun failed = RunThatSaw({"write skew"});
-  failed.failed = true;
+  NightRun failed = RunThatSaw({"write skew"});
+  failed.first.error = "environment";
   EXPECT_EQ(Showing(finding, {RunThatSaw({}), RunThatSaw({"write skew"}), failed}), 1u);
 
   GalleryEntry entry;
   entry.finding = &finding;
-  const Json json = ToJson(std::vector<GalleryEntry>{entry})[0];
+  const Json json = ToJson(std::vector<GalleryEntry>{entry}, "/")[0];
   EXPECT_EQ(json["no-control"], finding.no_control);
   EXPECT_TRUE(json.contains("comparison"));
   EXPECT_FALSE(json.contains("control"));
 }
 
 TEST(GalleryOutcome, FourOfFiveAreEnoughForAFindingAndNoControlMayFail) {
-  GalleryRun good, bad;
-  good.as_expected = true;
+  NightRun good, bad;
+  good.status = RunStatus::kPassed;
   GalleryEntry entry;
   entry.broken = {good, good, good, good, bad};
   entry.clean = {good, good};
   EXPECT_TRUE(entry.Holds());
-  entry.broken.back().failed = true;
+  entry.broken.back().first.error = "environment";
   EXPECT_FALSE(entry.Holds());
   entry.broken = {good, good, good, bad, bad};
   EXPECT_FALSE(entry.Holds());
@@ -81,39 +83,26 @@ TEST(GalleryOutcome, FourOfFiveAreEnoughForAFindingAndNoControlMayFail) {
   EXPECT_FALSE(entry.Holds());
 }
 
-TEST(GalleryOutcome, ADirectoryWithoutResultsIsARunThatFailed) {
-  EXPECT_TRUE(ReadGalleryRun("/nonexistent").failed);
-}
-
-TEST(GalleryOutcome, AHalfWrittenFileIsARunThatFailed) {
-  const TemporaryDirectory directory;
-  WriteStaleRead(directory);
-  directory.Write("results.json", "{\"verdict\": \"val");
-  const GalleryRun run = ReadGalleryRun(directory.path());
-  EXPECT_TRUE(run.failed);
-  EXPECT_THAT(run.reason, testing::HasSubstr("results.json is damaged"));
-}
-
 TEST(GalleryOutcome, AFailedEnvironmentIsNoVerdictOnTheStore) {
   const TemporaryDirectory directory;
   directory.Write("results.json",
                   R"({"verdict": "unknown", "counts": {"ok": 0}, "checkers": [
                       {"checker": "environment", "verdict": "unknown", "reason": "no etcd"}]})");
-  const GalleryRun run = ReadGalleryRun(directory.path());
-  EXPECT_TRUE(run.failed);
-  EXPECT_EQ(run.reason, "no etcd");
+  NightRun run;
+  run.first = ReadAttempt(directory.path());
+  EXPECT_TRUE(DidNotRun(run));
+  EXPECT_EQ(run.first.reason, "no etcd");
 }
 
 TEST(GalleryOutcome, ARunIsReadFromItsDirectory) {
   const TemporaryDirectory directory;
   WriteStaleRead(directory);
-  const GalleryRun run = ReadGalleryRun(directory.path());
-  EXPECT_FALSE(run.failed);
-  EXPECT_EQ(run.verdict, "invalid");
-  EXPECT_EQ(run.ok, 3u);
-  ASSERT_TRUE(run.test);
-  EXPECT_EQ(run.test->target_version, "3.4");
-  EXPECT_THAT(run.kinds, testing::ElementsAre("stale read", "G0"));
+  NightRun run;
+  run.first = ReadAttempt(directory.path());
+  EXPECT_FALSE(DidNotRun(run));
+  EXPECT_EQ(run.first.verdict, "invalid");
+  EXPECT_EQ(run.first.ok, 3u);
+  EXPECT_EQ(run.first.store_version, "3.4");
   Finding finding;
   finding.kind = "G0";
   EXPECT_EQ(KindsInWords(finding, run), "G0, stale read");

@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "harness/history/reader.h"
+#include "harness/run/run_directory.h"
+#include "harness/suite/run_files.h"
 #include "reports/evidence.h"
 #include "reports/facts.h"
 #include "reports/frame.h"
@@ -15,7 +17,7 @@ namespace {
 namespace fs = std::filesystem;
 
 /// "5 of 5" in green or red.
-std::string Mark(const std::vector<GalleryRun>& runs, bool good) {
+std::string Mark(const std::vector<NightRun>& runs, bool good) {
   if (runs.empty()) return Span("quiet", "not run");
   const std::string count = std::to_string(AsExpected(runs)) + " of " + std::to_string(runs.size());
   return good ? Span("mark good", "✓ " + count) : Span("mark bad", "✗ " + count);
@@ -32,10 +34,10 @@ std::string MarkOfControl(const GalleryEntry& entry) {
 }
 
 /// The mean, in whole seconds.
-std::string SecondsOf(const std::vector<GalleryRun>& runs) {
+std::string SecondsOf(const std::vector<NightRun>& runs) {
   if (runs.empty()) return "";
   double sum = 0;
-  for (const GalleryRun& run : runs) sum += run.seconds;
+  for (const NightRun& run : runs) sum += run.first.seconds;
   return std::to_string(static_cast<int>(sum / static_cast<double>(runs.size()) + 0.5)) + " s";
 }
 
@@ -84,26 +86,24 @@ std::string Banner(const std::vector<GalleryEntry>& entries) {
          controls + "</div></div>";
 }
 
-std::string ReportOf(const GalleryRun& run, const fs::path& directory) {
-  return (run.directory.lexically_relative(directory) / "report.html").string();
-}
+std::string ReportOf(const NightRun& run) { return run.first.directory + "/report.html"; }
 
 /// A row for each run: its verdict, what it shows, and a link to its report.
-std::string Runs(const Finding& finding, const std::vector<GalleryRun>& runs,
-                 const fs::path& directory) {
+std::string Runs(const Finding& finding, const std::vector<NightRun>& runs) {
   std::vector<Row> rows;
-  for (const GalleryRun& run : runs) {
+  for (const NightRun& run : runs) {
     std::string seen = KindsInWords(finding, run);
-    if (seen.empty()) seen = run.verdict == "valid" ? Grouped(run.ok) + " operations ok" : "";
-    if (run.failed || (seen.empty() && !run.as_expected))
-      seen += (seen.empty() ? "" : ": ") + run.reason;
-    rows.push_back({std::to_string(run.seed),
-                    VerdictBadge(run.failed ? "did not run" : run.verdict),
-                    Escape(Shorten(seen, 300)),
-                    run.as_expected              ? Span("mark good", "✓ as expected")
-                    : !run.other_version.empty() ? Span("quiet", "not in this version")
-                                                 : Span("mark bad", "✗ not as expected"),
-                    "<a href=\"" + Escape(ReportOf(run, directory)) + "\">report</a>"});
+    if (seen.empty())
+      seen = run.first.verdict == "valid" ? Grouped(run.first.ok) + " operations ok" : "";
+    if (DidNotRun(run) || (seen.empty() && !AsExpected(run)))
+      seen += (seen.empty() ? "" : ": ") + run.first.reason;
+    rows.push_back(
+        {std::to_string(run.seed), VerdictBadge(DidNotRun(run) ? "did not run" : run.first.verdict),
+         Escape(Shorten(seen, 300)),
+         AsExpected(run)                          ? Span("mark good", "✓ as expected")
+         : run.status == RunStatus::kOtherVersion ? Span("quiet", "not in this version")
+                                                  : Span("mark bad", "✗ not as expected"),
+         "<a href=\"" + Escape(ReportOf(run)) + "\">report</a>"});
   }
   return rows.empty() ? "" : Table({"Seed", "Verdict", "Seen", "", ""}, rows, "Runs");
 }
@@ -115,24 +115,26 @@ std::string Command(const Finding& finding, const std::string& arguments) {
 
 /// The first anomaly of the expected kind in the first run that shows it.
 std::string Evidence(const GalleryEntry& entry, const fs::path& directory) {
-  const auto shows = std::find_if(entry.broken.begin(), entry.broken.end(),
-                                  [](const GalleryRun& run) { return run.as_expected; });
+  const auto shows = std::ranges::find(entry.broken, RunStatus::kPassed, &NightRun::status);
   if (shows == entry.broken.end()) return "";
-  const History history = ReadHistory(shows->directory / "history.jsonl");
-  const ReportInput input{shows->directory, history, shows->test, Json(), shows->results};
+  const fs::path run = directory / shows->first.directory;
+  const History history = ReadHistory(run / "history.jsonl");
+  const std::optional<TestRecord> test = TestRecordFromJson(ReadJson(run / "test.json"));
+  const Json results = ReadJson(run / "results.json");
+  const ReportInput input{run, history, test, Json(), results};
   const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
   for (size_t i = 0; i < anomalies.size(); ++i) {
     if (KindOf(*anomalies[i].anomaly) != entry.finding->kind) continue;
-    return RenderAnomaly(input, i, ReportOf(*shows, directory));
+    return RenderAnomaly(input, i, ReportOf(*shows));
   }
   return "";
 }
 
 std::string VersionOf(const GalleryEntry& entry) {
   for (const auto* runs : {&entry.broken, &entry.clean}) {
-    for (const GalleryRun& run : *runs) {
-      if (run.test && !run.test->target_version.empty()) {
-        return entry.finding->target + " " + run.test->target_version;
+    for (const NightRun& run : *runs) {
+      if (!run.first.store_version.empty()) {
+        return entry.finding->target + " " + run.first.store_version;
       }
     }
   }
@@ -144,7 +146,7 @@ std::string VersionOf(const GalleryEntry& entry) {
 std::string HeadOfControl(const GalleryEntry& entry) {
   const Finding& finding = *entry.finding;
   if (finding.no_control.empty()) return "<h4>The control</h4>";
-  const auto found = [&](const std::vector<GalleryRun>& runs) {
+  const auto found = [&](const std::vector<NightRun>& runs) {
     return std::to_string(Showing(finding, runs)) + " of " + std::to_string(runs.size());
   };
   std::string rates;
@@ -169,9 +171,8 @@ std::string RenderEntry(const GalleryEntry& entry, const fs::path& directory) {
          "</h2><p class=\"quiet\">" + Escape(VersionOf(entry)) +
          " · expected: " + Escape(finding.kind) + " · " + source + "</p><p class=\"explanation\">" +
          Escape(finding.why) + "</p>" + version + Command(finding, finding.breaks) +
-         Runs(finding, entry.broken, directory) + Evidence(entry, directory) +
-         HeadOfControl(entry) + Command(finding, finding.holds) +
-         Runs(finding, entry.clean, directory) + "</section>";
+         Runs(finding, entry.broken) + Evidence(entry, directory) + HeadOfControl(entry) +
+         Command(finding, finding.holds) + Runs(finding, entry.clean) + "</section>";
 }
 
 }  // namespace

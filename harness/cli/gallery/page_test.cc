@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "harness/cli/gallery/run_directory_test.h"
+#include "harness/suite/run_files.h"
 
 namespace cleave {
 namespace {
@@ -25,14 +26,21 @@ Finding StaleReads() {
   return finding;
 }
 
+NightRun PassedRunIn(const TemporaryDirectory& directory) {
+  NightRun run;
+  run.status = RunStatus::kPassed;
+  run.first = ReadAttempt(directory.path());
+  run.first.directory = directory.path().filename();
+  return run;
+}
+
 TEST(GalleryPage, ShowsTheEvidenceOfAFindingBesideItsControl) {
   const TemporaryDirectory directory;
   WriteStaleRead(directory);
   const Finding finding = StaleReads();
   GalleryEntry entry;
   entry.finding = &finding;
-  GalleryRun run = ReadGalleryRun(directory.path());
-  run.as_expected = true;
+  NightRun run = PassedRunIn(directory);
   run.seed = 7;
   entry.broken = {run};
   const std::string page = RenderGallery({entry}, directory.path().parent_path());
@@ -56,8 +64,7 @@ TEST(GalleryPage, SaysWhyThereIsNoControl) {
   finding.no_control = "no <setting> prevents it";
   GalleryEntry entry;
   entry.finding = &finding;
-  GalleryRun run = ReadGalleryRun(directory.path());
-  run.as_expected = true;
+  NightRun run = PassedRunIn(directory);
   entry.broken = entry.clean = {run, run};
   const std::string page = RenderGallery({entry}, directory.path().parent_path());
   EXPECT_THAT(page, HasSubstr("no &lt;setting&gt; prevents it"));
@@ -70,8 +77,9 @@ TEST(GalleryPage, SaysWhatIsNotAsExpected) {
   const Finding finding = StaleReads();
   GalleryEntry entry;
   entry.finding = &finding;
-  GalleryRun failed = ReadGalleryRun("/nonexistent");
-  failed.reason = "etcd is not installed";
+  NightRun failed;
+  failed.first.error = "environment";
+  failed.first.reason = "etcd is not installed";
   entry.broken = {failed};
   const std::string page = RenderGallery({entry}, "/");
   EXPECT_THAT(page, HasSubstr("0 of 1 findings are as expected."));
