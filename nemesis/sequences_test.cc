@@ -3,6 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include <fstream>
+
 #include "harness/base/suggest.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/service_watch.h"
@@ -97,6 +99,15 @@ class Sequences : public testing::Test {
   std::vector<Strike> strikes_;
   std::vector<std::string> played_;
 };
+
+TEST(SequencesPage, ListsEverySequence) {
+  std::ostringstream page;
+  page << std::ifstream(std::filesystem::path(__FILE__).parent_path() / "../docs/sequences.md")
+              .rdbuf();
+  for (const FaultSequence& sequence : FaultSequences()) {
+    EXPECT_THAT(page.str(), testing::HasSubstr("| `" + sequence.name + "` | " + sequence.summary));
+  }
+}
 
 TEST_F(Sequences, TheTellingCasesComeFirstAndNoneIsRepeatedEarly) {
   Play();
