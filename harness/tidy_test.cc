@@ -3,6 +3,7 @@
 // files agree.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cctype>
 #include <filesystem>
 #include <fstream>
@@ -173,6 +174,31 @@ TEST(Tidy, NoFileOutgrowsItsRoom) {
   for (const Source& source : Sources()) {
     EXPECT_LE(source.lines.size(), 500u) << source.path;
   }
+}
+
+/// Two classes of one name share their symbols, and the order of linking decides which survive.
+TEST(Tidy, NoTwoClassesHaveOneName) {
+  const std::regex opens(R"(^namespace ?([\w:]*) \{)");
+  const std::regex defines(R"(^(?:class|struct) (\w+)(?: final)?(?: :[^:].*| \{.*)$)");
+  std::map<std::string, std::string> homes;
+  for (const Source& source : Sources()) {
+    if (source.path.ends_with("main.cc")) continue;  // a program of its own
+    std::vector<std::string> spaces;
+    for (const std::string& line : source.lines) {
+      std::smatch match;
+      if (line.starts_with("}  // namespace") && !spaces.empty()) spaces.pop_back();
+      if (line.starts_with("namespace") && std::regex_search(line, match, opens))
+        spaces.push_back(match[1]);
+      if (!line.starts_with("class") && !line.starts_with("struct")) continue;
+      if (std::ranges::count(spaces, "") > 0 || !std::regex_match(line, match, defines)) continue;
+      std::string name;
+      for (const std::string& space : spaces) name += space + "::";
+      name += match[1];
+      const auto [home, fresh] = homes.emplace(name, source.path);
+      EXPECT_TRUE(fresh) << name << " is in " << home->second << " and in " << source.path;
+    }
+  }
+  EXPECT_TRUE(homes.contains("cleave::Target"));
 }
 
 /// The first group of every match in the lines of the folder's sources.

@@ -50,7 +50,7 @@ std::vector<Edge> EdgesUnder(const IsolationHistory& h, const VersionOrders& ord
 /// The classes of cycles for each order of versions. Orders with a G1c are left out, because every
 /// model here forbids it.
 std::vector<NameSet> CyclesOfOrders(const IsolationHistory& h) {
-  std::vector<Node> nodes;
+  std::vector<TransactionTimes> nodes;
   for (uint32_t t = 1; t < h.transactions.size(); ++t) {
     nodes.push_back({h.transactions[t].call, h.transactions[t].ret});
   }

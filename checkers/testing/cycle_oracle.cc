@@ -63,7 +63,7 @@ void WalksFrom(uint32_t start, const std::vector<std::vector<Edge>>& out, NameSe
 
 }  // namespace
 
-NameSet OracleCycles(const std::vector<Node>& nodes, std::vector<Edge> edges) {
+NameSet OracleCycles(const std::vector<TransactionTimes>& nodes, std::vector<Edge> edges) {
   for (uint32_t a = 0; a < nodes.size(); ++a) {
     for (uint32_t b = 0; b < nodes.size(); ++b) {
       if (nodes[a].ret < nodes[b].call) edges.push_back({a, b, EdgeType::kRt});
@@ -153,7 +153,7 @@ NameSet OracleModels(const AppendHistory& a, const NameSet& observed) {
     }
     keys[k].seen = keys[k].writers.size();
   }
-  std::vector<Node> nodes;
+  std::vector<TransactionTimes> nodes;
   for (uint32_t t = 0; t < a.transactions.size(); ++t) {
     nodes.push_back({a.OperationOf(t).call, a.OperationOf(t).ret});
     if (!a.Happened(t)) continue;

@@ -8,7 +8,7 @@ namespace cleave {
 
 /// Returns the classes of all closed walks (by their names for items) and all classes that they
 /// imply. Adds the real-time order between the nodes. There may be about thirty nodes at most.
-NameSet OracleCycles(const std::vector<Node>& nodes, std::vector<Edge> edges);
+NameSet OracleCycles(const std::vector<TransactionTimes>& nodes, std::vector<Edge> edges);
 
 /// The class of one closed walk.
 std::string OracleCycleName(const std::vector<Edge>& walk);

@@ -14,7 +14,7 @@ namespace {
 uint64_t CycleTrials() { return AskedHistories().value_or(50'000); }
 
 struct RandomGraph {
-  std::vector<Node> nodes;
+  std::vector<TransactionTimes> nodes;
   std::vector<Edge> edges, process;
 };
 

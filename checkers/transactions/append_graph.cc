@@ -205,7 +205,7 @@ class AppendGraphBuilder {
   std::vector<uint32_t> number_, end_;   // nodes, by transaction and by key
   uint32_t first_ = kNone, behind_ = 0;  // all transactions that are nodes lie between them
   std::vector<bool> touched_;            // by key: a node uses it, and it is not ambiguous
-  std::vector<Node> nodes_;
+  std::vector<TransactionTimes> nodes_;
   std::vector<uint32_t> transactions_;
   std::vector<Edge> edges_;
   std::vector<std::vector<Version>> unseen_;

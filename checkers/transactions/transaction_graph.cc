@@ -6,7 +6,7 @@
 
 namespace cleave {
 
-TransactionGraph::TransactionGraph(std::vector<Node> nodes, std::vector<Edge> edges)
+TransactionGraph::TransactionGraph(std::vector<TransactionTimes> nodes, std::vector<Edge> edges)
     : nodes_(std::move(nodes)), begin_(nodes_.size() + 1, 0) {
   std::erase_if(edges, [](const Edge& e) { return e.from == e.to; });
   for (const Edge& e : edges) ++begin_[e.from + 1];

@@ -31,7 +31,7 @@ struct Edge {
   ValueId b = kNoValue;  // kWw, kRw, kUpdate, kThrough: the target's element
 };
 
-struct Node {
+struct TransactionTimes {
   Position call, ret;  // a node without real time has call 0 and ret kNever
 };
 
@@ -39,7 +39,7 @@ class TransactionGraph {
  public:
   /// Edges may come in any order and more than once. Edges from a node to itself are left out.
   /// O(V + E).
-  TransactionGraph(std::vector<Node> nodes, std::vector<Edge> edges);
+  TransactionGraph(std::vector<TransactionTimes> nodes, std::vector<Edge> edges);
 
   /// Whether dependencies and real time together have no cycle (Kahn 1962, with two pointers for
   /// real time). If they have one, Stuck tells which nodes could not be put in order.
@@ -51,10 +51,10 @@ class TransactionGraph {
     return std::span(edges_).subspan(begin_[node], begin_[node + 1] - begin_[node]);
   }
   size_t size() const { return nodes_.size(); }
-  const Node& node(uint32_t i) const { return nodes_[i]; }
+  const TransactionTimes& node(uint32_t i) const { return nodes_[i]; }
 
  private:
-  std::vector<Node> nodes_;
+  std::vector<TransactionTimes> nodes_;
   std::vector<Edge> edges_;      // by source
   std::vector<uint32_t> begin_;  // where the edges of each source start
   std::vector<uint32_t> stuck_;
