@@ -47,7 +47,7 @@ class Words {
     }
     return process + (o.outcome == Outcome::kFail
                           ? "failed " + Shortened(history_.FunctionName(o.function))
-                      : Deletes(op) ? "delete that found no key"
+                      : Deletes(op) ? "delete that removed nothing"
                                     : "read");
   }
   static std::string Called(const RegisterOp& op) { return CalledAt(op.call); }
@@ -88,7 +88,7 @@ class Words {
   std::string ReadBy(const RegisterOp& op) const {
     const Operation& o = history_.operations()[op.operation];
     return o.outcome == Outcome::kFail ? "a failed " + Shortened(history_.FunctionName(o.function))
-           : Deletes(op)               ? "a delete that found no key"
+           : Deletes(op)               ? "a delete that removed nothing"
                                        : "a read";
   }
   std::string ChangeBy(const RegisterOp& op) const {
