@@ -1,5 +1,4 @@
-// Installing packages. Everything that needs root is in one shell script. So sudo asks only once,
-// and the script's trap restores the policy file on every way out.
+// Installing packages. Everything that needs root is in one shell script, so sudo asks only once.
 #include "targets/install.h"
 
 #include <fcntl.h>

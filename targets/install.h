@@ -11,10 +11,10 @@ namespace cleave {
 /// Says on stderr which packages are missing and why, and installs them with apt-get, through sudo
 /// when not root. With CLEAVE_NO_INSTALL=1 it only says how to install them.
 ///
-/// While apt-get runs, `policy` forbids every service to start; it is an executable that Debian's
-/// maintainer scripts ask. Afterwards it is as it was before. Services of the new packages are
-/// disabled, so that they do not start with the machine either. No package is removed to make room:
-/// conflicting packages are named instead.
+/// No service starts meanwhile, whatever `policy` allows; it is an executable that Debian's
+/// maintainer scripts ask. It is not written, and neither are the kernel's settings. Services of
+/// the new packages are disabled, so that they do not start with the machine either. No package is
+/// removed to make room: conflicting packages are named instead.
 ///
 /// Returns the exit code: 0 when everything is installed now, 255 otherwise.
 int InstallPackages(const TargetInfo& target,

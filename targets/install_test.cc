@@ -10,6 +10,7 @@
 #include <fstream>
 #include <iterator>
 #include <string>
+#include <thread>
 
 #include "harness/base/temporary_directory_test.h"
 
@@ -43,10 +44,17 @@ class InstallTest : public testing::Test {
   std::string Log(const std::string& tool) {
     return "echo " + tool + " \"$@\" >>" + root_.path().string() + "/log";
   }
-  /// An apt-get that records what the policy file would answer, and then runs `script`.
+  /// An apt-get that starts a service as a maintainer script does, and then runs `script`.
   void Apt(const std::string& script) {
-    Tool("apt-get", Log("apt-get") + "\n" + Policy().string() + "; echo policy $? >>" +
-                        root_.path().string() + "/log\n" + script);
+    Tool("invoke-rc.d", Log("started"));
+    Tool("deb-systemd-invoke", Log("started"));
+    Tool("apt-get",
+         "for word; do case $word in DPkg::Path=*) first=${word#*=} ;; esac; done\n"
+         "all=$*; set -- ${all%% -o *}; [ \"$SYSTEMD_OFFLINE\" = 1 ] || " +
+             Log("online") +
+             "\n"
+             "(PATH=${first%%:*}:$PATH; invoke-rc.d db start; deb-systemd-invoke start db)\n" +
+             Log("apt-get") + "\n" + script);
   }
   fs::path Policy() const { return root_ / "policy-rc.d"; }
   static std::string Contents(const fs::path& path) {
@@ -72,7 +80,7 @@ class InstallTest : public testing::Test {
 TEST_F(InstallTest, ForbidsEveryServiceStartAndLeavesNoPolicyBehind) {
   EXPECT_EQ(Install(), 0) << said_;
   EXPECT_EQ(Calls(),
-            "apt-get install -y -q --no-remove --no-install-recommends etcd-server\npolicy 101\n"
+            "apt-get install -y -q --no-remove --no-install-recommends etcd-server\n"
             "systemctl disable --quiet etcd-common.service\n"
             "systemctl disable --quiet etcd-server.service\n");
   EXPECT_FALSE(fs::exists(Policy()));
@@ -87,17 +95,47 @@ TEST_F(InstallTest, AFailedInstallationIsRetriedWithNewPackageListsAndThenReport
   EXPECT_FALSE(fs::exists(Policy()));
 }
 
-TEST_F(InstallTest, AnExistingPolicyIsReplacedMeanwhileAndRestored) {
+TEST_F(InstallTest, ThePolicyIsUntouchedAfterAKill) {
+  Apt("kill -9 $PPID");
+  setenv("TMPDIR", root_.path().c_str(), 1);
+  EXPECT_EQ(Install(), 255);
+  EXPECT_FALSE(fs::exists(Policy()));
   Tool("policy-rc.d", "exit 0");
-  const auto mode = fs::perms::owner_all | fs::perms::group_exec;
-  fs::permissions(Policy(), mode);
-  EXPECT_EQ(Install(), 0) << said_;
-  EXPECT_THAT(Calls(), testing::HasSubstr("policy 101"));
+  EXPECT_EQ(Install(), 255);
+  unsetenv("TMPDIR");
   EXPECT_EQ(Contents(Policy()), "#!/bin/sh\nexit 0\n");
-  EXPECT_EQ(fs::status(Policy()).permissions(), mode);
+  EXPECT_THAT(Calls(), testing::Not(testing::HasSubstr("started")));
 }
 
-TEST_F(InstallTest, APolicyIsRestoredAfterAKilledInstallation) {
+TEST_F(InstallTest, ThePolicyIsUntouchedWhileAndAfterTwoInstallationsOverlap) {
+  Tool("policy-rc.d", "exit 0");
+  const std::string root = root_.path();
+  // The first waits in apt-get until the second has ended.
+  Apt("case $* in *etcd-server) touch " + root + "/waits; until [ -e " + root +
+      "/ended ]; do sleep 0.01; done ;; esac");
+  TargetInfo first, second;
+  first.packages = {"etcd-server"};
+  second.packages = {"redis-server"};
+  std::thread thread([&] { EXPECT_EQ(InstallPackages(first, Policy()), 0); });
+  while (!fs::exists(root_ / "waits")) std::this_thread::sleep_for(std::chrono::milliseconds(5));
+  EXPECT_EQ(InstallPackages(second, Policy()), 0);
+  EXPECT_EQ(Contents(Policy()), "#!/bin/sh\nexit 0\n");
+  root_.Write("ended", "");
+  thread.join();
+  EXPECT_EQ(Contents(Policy()), "#!/bin/sh\nexit 0\n");
+}
+
+TEST_F(InstallTest, PackagesFindARefusingPolicyAndReadOnlyKernelSettings) {
+  if (std::system("unshare --mount true 2>/dev/null") != 0) GTEST_SKIP() << "it needs root";
+  Tool("policy-rc.d", "exit 0");
+  Apt(Policy().string() + "; " + Log("policy $?") + "\n" +
+      Log("$(findmnt -no OPTIONS -T /proc/sys/vm | tail -n 1)"));
+  EXPECT_EQ(Install(), 0) << said_;
+  EXPECT_THAT(Calls(), testing::HasSubstr("policy 101"));
+  EXPECT_THAT(Calls(), testing::HasSubstr("\nro,"));
+}
+
+TEST_F(InstallTest, APolicyThatAnOlderCleaveLeftAsideComesBack) {
   Tool("policy-rc.d", "exit 101");
   Tool("policy-rc.d.before-cleave", "exit 104");
   EXPECT_EQ(Install(), 0) << said_;

@@ -3,7 +3,8 @@
 #   packages.sh installed PACKAGE         exits with 0 if it is installed
 #   packages.sh offered PACKAGE…          exits with 0 if apt has them all
 #   packages.sh names PACKAGE…            prints their names on this system
-#   packages.sh install POLICY PACKAGE…   installs them as root, with their services off
+#   packages.sh install POLICY PACKAGE…   installs them as root, with their services off, whatever
+#                                         the file POLICY (policy-rc.d) allows
 # VERSION in a name stands for a number: any that is installed, or else the newest that apt offers.
 set -u
 
@@ -40,15 +41,49 @@ offered() {
   done
 }
 
-# Debian's maintainer scripts ask the policy before they start a service. The user's own policy may
-# allow that, so ours replaces it until this script ends, in whatever way.
-forbid_starts() {
-  policy=$1 aside=$1.before-cleave
-  # What is aside already was there first: a kill -9 kept it from coming back.
-  [ ! -e "$policy" ] || [ -e "$aside" ] || mv "$policy" "$aside" || exit 1
-  trap 'rm -f "$policy"; [ ! -e "$aside" ] || mv "$aside" "$policy"; disable_new_services' EXIT
-  trap 'exit 130' HUP INT TERM
-  printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod 755 "$policy" || exit 1
+# Cleave 0.1.0 moved the user's policy aside while it installed, and a kill -9 left it there.
+restore_policy() {
+  [ -e "$1.before-cleave" ] || return 0
+  if [ ! -e "$1" ] || [ "$(cat "$1")" = "$(cat "$refusals/policy")" ]; then
+    mv "$1.before-cleave" "$1"
+  fi
+}
+
+# Maintainer scripts start services through two programs, which ask the machine's policy. The folder
+# $refusals comes first in their PATH, and answers as these do when the policy says no. So the policy
+# itself is never written, and no way out of this script can leave it changed.
+make_refusals() {
+  for parent in "${TMPDIR:-/tmp}" /var/lib; do # The first may be mounted with noexec.
+    refusals=$(mktemp -d -p "$parent" cleave-install.XXXXXX) || continue
+    printf '#!/bin/sh\nexit 101\n' >"$refusals/policy"
+    printf '#!/bin/sh\n' >"$refusals/deb-systemd-invoke"
+    cat >"$refusals/invoke-rc.d" <<'END'
+#!/bin/sh
+case " $* " in
+  *' --query '* | *' --disclose-deny '*) exit 101 ;;
+  *' status '*) exit 4 ;;
+esac
+END
+    chmod -R 755 "$refusals" && "$refusals/deb-systemd-invoke" 2>/dev/null && return
+    rm -rf "$refusals"
+  done
+  echo "cleave: cannot run a program in ${TMPDIR:-/tmp} or /var/lib: set TMPDIR" >&2
+  exit 1
+}
+
+# confined COMMAND…: in a mount namespace, where the kernel's settings are read-only, because procps
+# applies its own as it is installed. Scripts that ask the policy themselves find ours there.
+# Containers allow no namespace, and their settings are read-only anyway.
+confined() {
+  if unshare --mount mount --bind -o ro /proc/sys /proc/sys 2>/dev/null; then
+    # shellcheck disable=SC2016 # The inner shell expands them.
+    set -- unshare --mount --propagation slave sh -ec '
+      mount --bind -o ro /proc/sys /proc/sys
+      [ ! -f "$1" ] || mount --bind "$0" "$1"
+      shift; exec "$@"' "$refusals/policy" "$policy" "$@"
+  fi
+  # This variable makes systemctl start and stop nothing.
+  SYSTEMD_OFFLINE=1 DEBIAN_FRONTEND=noninteractive "$@" </dev/null
 }
 
 # Also those of dependencies, but none that the user had before, and none that a boot needs.
@@ -66,14 +101,18 @@ disable_new_services() {
 apt_install() {
   options=$1
   shift
-  DEBIAN_FRONTEND=noninteractive apt-get install $options --no-install-recommends $(names "$@") \
-    </dev/null
+  confined apt-get install $options --no-install-recommends $(names "$@") \
+    -o "DPkg::Path=$refusals:/usr/sbin:/usr/bin:/sbin:/bin"
 }
 
 install() {
   before=$(fields "\${binary:Package}")
-  forbid_starts "$1"
+  policy=$1
   shift
+  make_refusals
+  trap 'rm -rf "$refusals"; disable_new_services' EXIT
+  trap 'exit 130' HUP INT TERM
+  restore_policy "$policy"
   apt_install '-y -q --no-remove' "$@" && return
   apt-get update -q && apt_install '-y -q --no-remove' "$@" && return
   # Whether packages may go is for the user to say.

@@ -26,7 +26,7 @@ class Launcher : public testing::Test {
     Tool("systemctl", Log("systemctl \"$@\""));
     Tool("dpkg-query", "[ -e " + Path("missing") + " ] || echo installed");
     Tool("id", "echo 0");
-    Tool("apt-get", Log("apt-get \"$@\"") + "\n" + Log("policy $(cat " + Path("policy") + ")"));
+    Tool("apt-get", Log("apt-get \"$@\""));
     Tool("cmake", Log("cmake \"$@\"") +
                       "\nmkdir -p \"$6/harness/history\" \"$6/harness/run\" \"$6/checkers\"");
     // The program that it builds says how it was called.
@@ -92,7 +92,7 @@ TEST_F(Launcher, InstallsWithoutRemovingAndWhileStartsAreForbidden) {
   const ProgramResult result = Launch("doctor");
   EXPECT_EQ(result.exit_code, 0) << result.output;
   EXPECT_THAT(Calls(), HasSubstr("apt-get install -y -q --no-remove --no-install-recommends g++"));
-  EXPECT_THAT(Calls(), HasSubstr("policy #!/bin/sh exit 101"));
+  EXPECT_THAT(Calls(), HasSubstr("DPkg::Path="));
   EXPECT_FALSE(fs::exists(Path("policy")));
 }
 
@@ -107,7 +107,7 @@ TEST_F(Launcher, SaysWhichPackagesAreInTheWayAndWhatToType) {
   EXPECT_FALSE(fs::exists(Path("policy")));
 }
 
-TEST_F(Launcher, AnInterruptedInstallationPutsThePolicyBackThatWasThere) {
+TEST_F(Launcher, AnInterruptedInstallationLeavesThePolicyAsItWas) {
   MissPackages();
   root_.Write("policy", "the user's own");
   Tool("apt-get", "kill -TERM $PPID; exit 1");
