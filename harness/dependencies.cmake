@@ -40,10 +40,12 @@ if(NOT CLEAVE_FUZZ)
   cleave_module(OPENSSL openssl)
   cleave_module(FUSE fuse3)
   cleave_module(GRAPHVIZ libgvc)
+  # Its module names the parts of Abseil that newer versions need. Link only the libraries, as below.
+  cleave_module(RE2 re2)
   # Link only its library: it defines _FILE_OFFSET_BITS, with which no precompiled header would do.
   cleave_module(HIREDIS hiredis)
   # The precompiled headers include these, also from a prefix that the compiler does not search.
-  include_directories(SYSTEM ${Boost_INCLUDE_DIRS} ${CLI11_HEADERS})
+  include_directories(SYSTEM ${Boost_INCLUDE_DIRS} ${CLI11_HEADERS} ${RE2_INCLUDE_DIRS})
 endif()
 if(CLEAVE_TESTS)
   cleave_package(GTest)

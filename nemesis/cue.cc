@@ -2,9 +2,10 @@
 #include "nemesis/cue.h"
 
 #include <cmath>
-#include <regex>
+#include <stdexcept>
 
 #include "harness/run/generator.h"
+#include "nemesis/logs/log_pattern.h"
 
 namespace cleave {
 namespace {
@@ -13,8 +14,8 @@ constexpr double kLongestCue = 1e9;  // milliseconds
 
 void RequireExpression(const JsonReader& in, const std::string& text) {
   try {
-    const std::regex expression(text);
-  } catch (const std::regex_error& error) {
+    const LogPattern pattern(text);
+  } catch (const std::invalid_argument& error) {
     in.Fail("\"log\" is no regular expression: " + std::string(error.what()));
   }
 }

@@ -94,7 +94,7 @@ void Cues::CountFromHere(int64_t now) {
   std::vector<std::filesystem::path> folders;
   for (const auto& node : cluster_.nodes()) folders.push_back(node->log_directory());
   lines_ = NewLines(std::move(folders));
-  expression_ = cue->log;
+  pattern_.emplace(cue->log);
 }
 
 void Cues::Invoked(int64_t now) {
@@ -129,10 +129,10 @@ std::optional<int64_t> Cues::Due(int64_t now) {
 }
 
 bool Cues::SeenInLogs(const Cue& cue) {
-  if (cue.node.empty()) return lines_.Match(expression_);
+  if (cue.node.empty()) return lines_.Match(*pattern_);
   for (const auto& node : cluster_.nodes()) {
     if (node->name() != names_.NodeOf(cue.node)) continue;
-    return lines_.Match(expression_, node->log_directory());
+    return lines_.Match(*pattern_, node->log_directory());
   }
   return false;
 }
@@ -146,8 +146,12 @@ bool Cues::NeedsSnapshot(const Cue& cue) const {
 std::string Cues::Waiting() const {
   const Cue* cue = Next();
   if (cue == nullptr || !cue->HasEvent() || happened_ || rounds_ > 0) return "";
+  const bool gave_up = !cue->log.empty() && pattern_ && pattern_->undecided() > 0;
   return "faults[" + std::to_string(next_) +
-         "] of the schedule never began: " + schedule_.faults[next_].f + " waited in vain";
+         "] of the schedule never began: " + schedule_.faults[next_].f + " waited in vain" +
+         (gave_up ? "; some lines were too long to decide: write \"log\" without lookaheads, "
+                    "backreferences and counts above 1000"
+                  : "");
 }
 
 }  // namespace cleave

@@ -3,7 +3,6 @@
 
 #include <memory>
 #include <optional>
-#include <regex>
 #include <string>
 
 #include "harness/history/event.h"
@@ -33,6 +32,8 @@ class Cues {
   int64_t planned() const { return planned_; }
   void Invoked(int64_t now);
   void TakesEffect(int64_t now) { CountFromHere(now); }
+  /// Injecting or healing has taken this long. `ms` counts from its end, and events from its start.
+  void Took(int64_t time) { effect_ += time; }
   void Done();
   /// Whether the schedule begins again after its last fault.
   bool Repeats() const { return schedule_.repeat && !schedule_.faults.empty(); }
@@ -65,7 +66,7 @@ class Cues {
   int leaders_ = 0;  // Store::changes when the events began to count
   std::optional<int64_t> happened_;
   NewLines lines_;
-  std::regex expression_;
+  std::optional<LogPattern> pattern_;
 };
 
 }  // namespace cleave

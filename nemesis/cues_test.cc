@@ -143,7 +143,7 @@ TEST(NewLines, AreThoseThatWereCompletedSince) {
   const TemporaryDirectory directory;
   directory.Write("a.log", "elected\nhalf ");
   NewLines lines({directory});
-  const std::regex elected("^half elected$");
+  LogPattern elected("^half elected$");
   EXPECT_FALSE(lines.Match(elected));
   std::ofstream log(directory / "a.log", std::ios::app);
   log << "elec" << std::flush;

@@ -159,6 +159,7 @@ asio::awaitable<Evidence> Nemesis::InjectAndObserve(State& state, std::optional<
   } catch (...) {
     *failure = Failure{"inject", ExceptionText(std::current_exception())};
   }
+  TookEffect();
   Evidence evidence = co_await TryObserve(state);
   state.effective = IsTrue(evidence, "effective");
   co_return evidence;
@@ -171,6 +172,7 @@ asio::awaitable<Evidence> Nemesis::HealAndObserve(State& state, std::optional<Fa
   } catch (...) {
     *failure = Failure{"heal", ExceptionText(std::current_exception())};
   }
+  TookEffect();
   Evidence evidence = co_await TryObserve(state);
   if (!evidence.contains("healed")) evidence["healed"] = false;
   co_return evidence;
@@ -199,6 +201,8 @@ asio::awaitable<void> Nemesis::Record(const Invocation& invocation, const Json& 
     time += nanoseconds(std::chrono::steady_clock::now() - invoked_).count();
     cues_->TakesEffect(time);
   }
+  began_ = std::chrono::steady_clock::now();
+  if (!first_fault_) first_fault_.emplace();
   schedule_.faults.push_back({std::max<int64_t>(0, time - epoch_), invocation.f, value});
   if (!value.is_null()) schedule_.faults.back().leader = names_.leader();
   schedule_.faults.back().early = IsTrue(invocation.value, "early");
@@ -209,6 +213,11 @@ asio::awaitable<void> Nemesis::Record(const Invocation& invocation, const Json& 
   } catch (const std::exception& error) {
     schedule_error_ = error.what();
   }
+}
+
+void Nemesis::TookEffect() {
+  if (cues_ == nullptr) return;
+  cues_->Took(std::chrono::nanoseconds(std::chrono::steady_clock::now() - began_).count());
 }
 
 /// A schedule's times are exact, and a fault that follows another one closely may be in a race.

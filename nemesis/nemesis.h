@@ -13,6 +13,7 @@
 
 #include "harness/history/requested_fault.h"
 #include "harness/run/fault.h"
+#include "harness/run/faults/first_fault.h"
 #include "harness/run/nemesis_driver.h"
 #include "nemesis/fatal_faults.h"
 #include "nemesis/leader_notes.h"
@@ -75,6 +76,8 @@ class Nemesis : public NemesisDriver {
   /// Waits until the operation should take effect. Then records it, so that the schedule has it
   /// even if the controller crashes.
   asio::awaitable<void> Record(const Invocation& invocation, const Json& value);
+  /// The work of the last operation is done.
+  void TookEffect();
   /// How long a start may wait to learn who leads.
   std::chrono::nanoseconds TimeToAsk(const Invocation& invocation) const;
   void WriteSchedule() const;
@@ -90,6 +93,8 @@ class Nemesis : public NemesisDriver {
   int64_t epoch_ = 0;
   Cues* cues_ = nullptr;
   std::chrono::steady_clock::time_point invoked_;  // the last operation
+  std::chrono::steady_clock::time_point began_;    // its work, after the wait for its time
+  std::optional<FirstFault> first_fault_;
   NamedNodes names_;
   LeaderNotes leaders_;
   FatalFaults fatal_;

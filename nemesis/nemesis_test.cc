@@ -73,7 +73,8 @@ TEST(Nemesis, AFaultTakesEffectWhenItIsPlannedAndNotEarlier) {
   cues.Plan(30 * kMillisecond);
   harm.Do("start-pause", R"({"nodes":["n1"]})", 10 * kMillisecond);
   EXPECT_GE(harm.nemesis.schedule().faults[0].at, 30 * kMillisecond);
-  EXPECT_EQ(cues.effect(), harm.nemesis.schedule().faults[0].at);
+  // The next `ms` counts from the end of the injection.
+  EXPECT_GT(cues.effect(), harm.nemesis.schedule().faults[0].at);
 }
 
 TEST(Nemesis, AFaultThatIsNotActiveCannotStop) {

@@ -30,12 +30,12 @@ NewLines::NewLines(std::vector<fs::path> folders) : folders_(std::move(folders))
   for (const auto& [path, size] : Sizes(folders_)) files_[path].read = size;
 }
 
-bool NewLines::Match(const std::regex& expression, const fs::path& folder) {
+bool NewLines::Match(LogPattern& pattern, const fs::path& folder) {
   for (const auto& [path, size] : Sizes(folders_)) {
     if (!folder.empty() && path.parent_path() != folder) continue;
     std::istringstream lines(Added(path, size));
     for (std::string line; std::getline(lines, line);) {
-      if (std::regex_search(line, expression)) return true;
+      if (pattern.FoundIn(line)) return true;
     }
   }
   return false;

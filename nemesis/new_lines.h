@@ -3,9 +3,10 @@
 
 #include <filesystem>
 #include <map>
-#include <regex>
 #include <string>
 #include <vector>
+
+#include "nemesis/logs/log_pattern.h"
 
 namespace cleave {
 
@@ -18,7 +19,7 @@ class NewLines {
 
   /// Whether a line matches that was completed since the last call, in a file of this folder; "":
   /// of any.
-  bool Match(const std::regex& expression, const std::filesystem::path& folder = {});
+  bool Match(LogPattern& pattern, const std::filesystem::path& folder = {});
 
  private:
   struct File {

@@ -16,6 +16,7 @@
 #include "harness/base/scoped_fd.h"
 #include "harness/base/words.h"
 #include "harness/run/client_link.h"
+#include "harness/run/faults/first_fault.h"
 #include "targets/user/answer.h"
 
 namespace cleave {
@@ -76,11 +77,13 @@ class Conversation {
     }
     co_return true;
   }
+  /// Whether the process has begun to read its requests.
+  bool Reads() { return BytesInPipe() < written_; }
   /// Whether the process has had enough time for its first answer. Call it at every timeout. A
   /// process that has not read its first request yet is still starting.
   bool HadTime() {
     const auto now = steady_clock::now();
-    if (!reads_since_ && BytesInPipe() < written_) reads_since_ = now;
+    if (!reads_since_ && Reads()) reads_since_ = now;
     return now - began >= kStartTime || (reads_since_ && now - *reads_since_ >= kFirstAnswerTime);
   }
   /// Reads the next line, without its newline. The error is not_found when the line is too long,
@@ -231,6 +234,7 @@ class UserClient : public Client {
   [[noreturn]] void GiveUp(bool asked) {
     if (!conversation_->answered) {
       ++Blamed().silent;
+      if (conversation_->Reads() && !FirstFault::HasBegun()) tally_->ignored_request = true;
       if (conversation_->HadTime()) tally_->ThrowIfSilent();
     }
     const auto age = steady_clock::now() - conversation_->began;
@@ -269,6 +273,7 @@ class UserClient : public Client {
   [[noreturn]] void ThrowEnded(bool asked) {
     const std::string ending = conversation_->End();
     ++Blamed().ended;
+    tally_->ended_after_fault += FirstFault::HasBegun() ? 1 : 0;
     tally_->last_end = options_.node + ": it " + ending;
     conversation_.reset();
     tally_->ThrowIfHopeless();

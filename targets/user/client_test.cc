@@ -10,6 +10,7 @@
 #include <fstream>
 
 #include "harness/base/temporary_directory_test.h"
+#include "harness/run/faults/first_fault.h"
 #include "targets/loopback_cluster.h"
 #include "targets/run_awaitable.h"
 
@@ -327,6 +328,22 @@ TEST(ClientTally, ClientsThatDieOftenDoNotEndARunInWhichSomeAnswered) {
   tally.answered = 1;
   tally.ended = 1000;
   EXPECT_NO_THROW(tally.ThrowIfHopeless());
+}
+
+TEST_F(UserClientTest, AProgramThatDiesAtItsStartAfterAFaultDoesNotEndTheRun) {
+  const FirstFault fault;
+  Open("echo 'connection refused' >&2; exit 1");
+  for (int i = 0; i < 25; ++i) ASSERT_NO_THROW(Ask("read"));
+  EXPECT_THAT(clients_->tally().Warnings(), testing::ElementsAre(HasSubstr("connection refused")));
+}
+
+TEST(ClientTally, ASilenceThatBeganAfterAFaultIsNotTheClients) {
+  const FirstFault fault;
+  ClientTally tally;
+  tally.silent = 44;
+  EXPECT_NO_THROW(tally.ThrowIfSilent());
+  tally.ignored_request = true;
+  EXPECT_THROW(tally.ThrowIfSilent(), EnvironmentError);
 }
 
 }  // namespace

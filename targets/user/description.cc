@@ -1,8 +1,9 @@
 // Reads and checks the file field by field. All mistakes are reported before anything starts.
 #include "targets/user/description.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
-#include <regex>
 
 #include "harness/base/duration.h"
 #include "harness/base/words.h"
@@ -42,11 +43,11 @@ void ReadRoles(const DescriptionReader& in, UserDescription* out) {
   const std::string what =
       R"(how many nodes have each role, in the nodes' order; the last may have )"
       R"("rest", e.g. {"monitor": 1, "data": "rest"})";
-  static const std::regex kNodeName("n[0-9]+");
+  static const RE2 kNodeName("n[0-9]+");
   const Json& json = in.Object("roles", what);
   for (const auto& [name, nodes] : json.items()) {
     const bool behind_rest = !out->roles.empty() && out->roles.back().nodes == 0;
-    if (!DescriptionReader::IsName(name) || std::regex_match(name, kNodeName) || behind_rest) {
+    if (!DescriptionReader::IsName(name) || RE2::FullMatch(name, kNodeName) || behind_rest) {
       in.Expect("roles", what, json);
     }
     out->roles.push_back({name, nodes == "rest" ? 0 : in.Number("roles", nodes, kMostNodes)});
@@ -112,9 +113,9 @@ void ReadProbe(const DescriptionReader& in, const std::string& field, Command* c
     *command = in.CommandOf(field, json);
     return;
   }
-  static const std::regex kUrl(R"((tcp://\{ip\}:(\d+|\{\w+\})|http://\{ip\}:(\d+|\{\w+\})/.*))");
+  static const RE2 kUrl(R"((tcp://\{ip\}:(\d+|\{\w+\})|http://\{ip\}:(\d+|\{\w+\})/.*))");
   *url = json.get<std::string>();
-  if (!std::regex_match(*url, kUrl)) in.Expect(field, what, json);
+  if (!RE2::FullMatch(*url, kUrl)) in.Expect(field, what, json);
 }
 
 void ReadSetup(const DescriptionReader& in, UserDescription* out) {

@@ -1,9 +1,10 @@
 // See description_reader.h.
 #include "targets/user/description_reader.h"
 
+#include <re2/re2.h>
+
 #include <cstdlib>
 #include <map>
-#include <regex>
 
 #include "harness/base/piped.h"
 #include "harness/base/user_json.h"
@@ -39,8 +40,8 @@ DescriptionReader::DescriptionReader(const std::filesystem::path& file, const Js
       file_(file) {}
 
 bool DescriptionReader::IsName(const std::string& text) {
-  static const std::regex kName("[A-Za-z][A-Za-z0-9_]*");
-  return std::regex_match(text, kName);
+  static const RE2 kName("[A-Za-z][A-Za-z0-9_]*");
+  return RE2::FullMatch(text, kName);
 }
 
 std::vector<std::string> DescriptionReader::CommandOf(const std::string& field,
@@ -54,11 +55,11 @@ std::vector<std::string> DescriptionReader::CommandOf(const std::string& field) 
 }
 
 std::string DescriptionReader::Name() const {
-  static const std::regex kTargetName("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+  static const RE2 kTargetName("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
   const std::string what = "a short name of letters, digits, '.', '_' and '-'";
   Require("name", what);
   std::string name = Text("name", "");
-  if (!std::regex_match(name, kTargetName)) Expect("name", what, name);
+  if (!RE2::FullMatch(name, kTargetName)) Expect("name", what, name);
   return name;
 }
 
@@ -123,7 +124,7 @@ std::map<std::string, int> DescriptionReader::Ports() const {
 
 std::vector<std::string> DescriptionReader::Packages() const {
   const Json* packages = Find("packages");
-  if (packages == nullptr) return {};
+  if (packages == nullptr || *packages == Json::array()) return {};
   return Words("packages", R"(a list of Debian packages, e.g. ["redis-server"])", *packages);
 }
 

@@ -2,6 +2,7 @@
 #include "targets/user/tally.h"
 
 #include "harness/run/client.h"
+#include "harness/run/faults/first_fault.h"
 #include "harness/run/nodes.h"
 
 namespace cleave {
@@ -19,7 +20,7 @@ void ClientTally::Throw(const std::string& what) {
 }
 
 void ClientTally::ThrowIfHopeless() {
-  if (answered == 0 && nonsense + ended >= kSilence) {
+  if (answered == 0 && nonsense + ended - ended_after_fault >= kSilence) {
     Throw(nonsense > 0 ? "the client never answered as its protocol says: " + last_nonsense
                        : "the client never answered: " + last_end);
   }
@@ -30,7 +31,7 @@ void ClientTally::ThrowIfHopeless() {
 }
 
 void ClientTally::ThrowIfSilent() {
-  if (answered == 0) Throw(Silence());
+  if (answered == 0 && (ignored_request || !FirstFault::HasBegun())) Throw(Silence());
 }
 
 std::string ClientTally::Silence() const {
@@ -68,7 +69,7 @@ std::vector<std::string> ClientTally::Warnings() const {
     lines.push_back("the client ended " + HowOften(ended) +
                     " before it answered: the operation's outcome is unknown (a read failed); the "
                     "last time: " +
-                    last_end + errors);
+                    last_end + (answered == 0 ? Program() : errors));
   }
   if (repeated > 0) {
     lines.push_back("the client answered " + HowOften(repeated) +
