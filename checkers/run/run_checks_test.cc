@@ -289,6 +289,37 @@ TEST(Vacuous, AFaultDuringWhichNothingWasCalledProvesNothing) {
   EXPECT_EQ(Guard(Busy(9) + pause, {"pause"}), Verdict::kVacuous);
 }
 
+TEST(Vacuous, AFaultMeetsOperationsThatAreOpenOrFailAtItsEdges) {
+  const std::string ask = "nemesis: invoke start-kill null\n";
+  const std::string begin = "nemesis: info start-kill {\"evidence\":{\"effective\":true}}\n";
+  const std::string stop = "nemesis: invoke stop-kill null\n", end = "nemesis: info stop-kill {}\n";
+  const std::string fault = ask + begin + stop + end;
+  const std::pair<std::string, bool> cases[] = {
+      {"p2: w2\n" + fault + "p2: ok\n", true},
+      {"p2: w2\n" + ask + begin + "p2: info\n" + stop + end, true},
+      {ask + "p2: w2 fail\n" + begin + stop + end, true},
+      {ask + begin + stop + "p2: w2 info\n" + end, true},
+      {fault + "p2: w2 fail\n", true},
+      {fault, false},
+      {"p2: w2 info\n" + fault, false},
+      {"p2: w2 fail\n" + fault, false},
+      {ask + "p2: w2 ok\n" + begin + stop + end, false},
+      {fault + "p2: c1>2 mismatch\n", false},
+      {fault + "p2: w2 ok | p2: w3 fail\n", false}};
+  for (const auto& [middle, met] : cases) {
+    EXPECT_EQ(Guard(Busy(9) + middle + Busy(1), {"kill"}) == Verdict::kValid, met) << middle;
+  }
+}
+
+TEST(Vacuous, TheReasonForALackOfEffectIsQuoted) {
+  CheckOptions options;
+  options.requested_faults = {"clock"};
+  const std::string clock =
+      R"(nemesis: info start-clock {"evidence":{"effective":false,"why":"no vDSO"}})";
+  EXPECT_THAT(CheckVacuous(ParseNotation(Busy(9) + clock), options).reason,
+              HasSubstr("clock: never showed an effect (no vDSO)"));
+}
+
 // A store that needs a majority is right to stop when all nodes are killed. Later answers show what
 // survived. But if the store never answers again, only its time before the fault was tested.
 TEST(Vacuous, AFaultDuringWhichNothingSucceededIsProvenByLaterAnswers) {

@@ -8,6 +8,7 @@
 #include "checkers/function_named.h"
 #include "checkers/run/commonest_error.h"
 #include "checkers/run/downtime.h"
+#include "checkers/run/service_times.h"
 #include "harness/base/words.h"
 #include "harness/history/fault_spans.h"
 #include "harness/history/requested_fault.h"
@@ -16,6 +17,39 @@ namespace cleave {
 namespace {
 
 constexpr uint64_t kFewestOk = 10;
+
+/// Whether an operation was open while the fault was in force, or got no answer while it was
+/// injected or healed. That includes the first one afterwards, for which a server may still start.
+bool MetOperation(const History& history, const FaultSpan& span,
+                  const std::vector<Position>& calls) {
+  const auto called_before = [&](Position position) {
+    return static_cast<size_t>(std::ranges::lower_bound(calls, position) - calls.begin());
+  };
+  const size_t before_begun = called_before(span.begun.position);
+  if (called_before(span.stopped.position) > before_begun) return true;
+  const auto ends_after = [&](size_t i, const FaultMoment& moment) {
+    const Operation& op = history.operations()[i];
+    if (op.call > moment.position || op.outcome != Outcome::kInfo) return op.ret > moment.position;
+    // Its `ret` is kNever. Only the time says when the client gave up.
+    return i < history.times().size() && history.times()[i].ret > moment.time;
+  };
+  for (size_t i = std::min(called_before(span.last()) + 1, calls.size()); i-- > 0;) {
+    if (i < before_begun && ends_after(i, span.begun)) return true;
+    if (!IsAnswer(history.operations()[i]) && ends_after(i, span.asked)) return true;
+  }
+  return false;
+}
+
+/// The reason that the evidence gives for a lack of effect, in brackets; "" if it gives none.
+std::string WhyNoEffect(const FaultSpan& span) {
+  const Json::json_pointer why("/evidence/why");
+  for (const Json* value : {&span.removed, &span.injected}) {
+    if (value->contains(why) && value->at(why).is_string()) {
+      return " (" + value->at(why).get<std::string>() + ")";
+    }
+  }
+  return "";
+}
 
 /// " (--fault-inject exited with 1: no such pod)", of the fault's last attempt.
 std::string WhyNotInjected(const std::string& fault, const std::vector<FaultSpan>& spans) {
@@ -29,25 +63,26 @@ std::string WhyNotInjected(const std::string& fault, const std::vector<FaultSpan
 
 /// Returns "" if a fault of this kind is proven, and otherwise what is wrong with it. `last_ok` is
 /// the call of the last ok operation.
-std::string Problem(const std::string& fault, const std::vector<FaultSpan>& spans,
-                    const std::vector<Position>& calls, Position last_ok) {
+std::string Problem(const History& history, const std::string& fault,
+                    const std::vector<FaultSpan>& spans, const std::vector<Position>& calls,
+                    Position last_ok) {
+  std::string why;
   bool begun = false, effective = false, met = false, injected = false;
   for (const FaultSpan& span : spans) {
     if (span.fault != fault) continue;
     begun = true;
     injected = injected || !span.failed;
+    if (why.empty()) why = WhyNoEffect(span);
     if (span.failed || span.effective != true) continue;
     effective = true;
-    // An operation must have been called while the fault was in force.
-    const auto it = std::lower_bound(calls.begin(), calls.end(), span.begun.position);
-    if (it == calls.end() || *it >= span.stopped.position) continue;
+    if (!MetOperation(history, span, calls)) continue;
     met = true;
     // A store may be right to stop during a fault, but later answers must show what became of it.
     if (last_ok > span.begun.position) return "";
   }
   if (!begun) return "never started";
   if (!injected) return "could not be injected" + WhyNotInjected(fault, spans);
-  if (!effective) return "never showed an effect";
+  if (!effective) return "never showed an effect" + why;
   return met ? "was followed by no ok operation" : "met no operation";
 }
 
@@ -169,7 +204,7 @@ CheckResult CheckVacuous(const History& history, const CheckOptions& options) {
   Unproven named, of_packages;
   std::set<std::string> faults;
   const auto prove = [&](const std::string& fault, Unproven* unproven) {
-    const std::string problem = Problem(fault, spans, calls, last_ok);
+    const std::string problem = Problem(history, fault, spans, calls, last_ok);
     if (!problem.empty()) (*unproven)[problem].push_back(fault);
     return problem.empty();
   };
