@@ -157,30 +157,75 @@ TEST_F(DiskTest, CanFailForSomeFilesOnly) {
   EXPECT_EQ(errno, EIO);
 }
 
+TEST_F(DiskTest, FdatasyncCommitsNamesIfItsPagesHadNoBlocks) {
+  const std::string zeros(8192, '\0');
+  const std::pair<std::function<int(int)>, bool> ways[] = {
+      {[](int file) { return fallocate(file, 0, 0, 8192); }, true},
+      {[](int file) { return ftruncate(file, 8192); }, true},
+      {[&](int file) { return write(file, zeros.data(), 8192) == 8192 ? 0 : -1; }, false}};
+  for (const auto& [make_room, commits] : ways) {
+    for (const bool strict : {false, true}) {
+      for (const char* name : {"next", "log"}) fs::remove(At(name));
+      disk_->Sync();
+      {
+        const ScopedFd file(open(At("next").c_str(), O_WRONLY | O_CREAT, 0600));
+        ASSERT_EQ(make_room(file.get()), 0);
+        ASSERT_EQ(fdatasync(file.get()), 0);
+      }
+      fs::rename(At("next"), At("log"));
+      Write("log", 4096, "entry", fdatasync);
+      disk_->LosePower({.strict = strict});
+      EXPECT_EQ(fs::exists(At("log")), commits && !strict);
+    }
+  }
+}
+
+TEST_F(DiskTest, FdatasyncCommitsTheNameOfANewEmptyFile) {
+  Write("mark", 0, "", fdatasync);
+  LosePower();
+  EXPECT_EQ(Read("mark"), "");
+}
+
 /// The same rules in the plainest way: whole copies of what is durable.
 class Model {
  public:
   struct File {
     std::string now, durable;
+    bool remapped = true;  // it is new, or its blocks have changed
+
+    void Write(size_t offset, const std::string& data) {
+      for (size_t at = offset; at < offset + data.size(); at = at / 4096 * 4096 + 4096) {
+        const size_t page = at / 4096 * 4096;
+        if (durable.find_first_not_of('\0', page) >= page + 4096) remapped = true;
+      }
+      if (now.size() < offset + data.size()) now.resize(offset + data.size());
+      now.replace(offset, data.size(), data);
+    }
+    void Resize(size_t size) {
+      remapped = remapped || size != now.size();
+      now.resize(size);
+    }
+    /// Returns whether the journal is committed.
+    bool Sync() {
+      const bool resized = now.size() != std::exchange(durable, now).size();
+      return std::exchange(remapped, false) || resized;
+    }
   };
   using Folder = std::map<std::string, std::shared_ptr<File>>;
 
   Folder now, durable;
 
   void Sync(const std::string& name, bool only_data) {
-    File& file = *now.at(name);
-    const bool resized = file.now.size() != file.durable.size();
-    file.durable = file.now;
-    if (resized || !only_data) durable = now;
+    if (now.at(name)->Sync() || !only_data) durable = now;
   }
   void Rename(const std::string& from, const std::string& to) {
-    if (now.contains(to)) now.at(from)->durable = now.at(from)->now;
+    if (now.contains(to)) now.at(from)->Sync();
     now[to] = now.at(from);
     now.erase(from);
   }
   void LosePower() {
     now = durable;
-    for (auto& [name, file] : now) file->now = file->durable;
+    for (auto& [name, file] : now) *file = {file->durable, file->durable, false};
   }
 };
 
@@ -195,16 +240,14 @@ TEST_F(DiskTest, AgreesWithAModelOnRandomOperations) {
       case 0:
       case 1: {
         if (!exists) model.now[name] = std::make_shared<Model::File>();
-        std::string& text = model.now[name]->now;
-        const size_t offset = random.Below(text.size() + 1);
+        const size_t offset = random.Below(model.now[name]->now.size() + 1);
         const std::string data(random.Below(9000), static_cast<char>('A' + random.Below(26)));
-        if (text.size() < offset + data.size()) text.resize(offset + data.size());
-        text.replace(offset, data.size(), data);
+        model.now[name]->Write(offset, data);
         Write(name, static_cast<off_t>(offset), data);
         break;
       }
       case 2:
-        model.now[name]->now.resize(random.Below(20'000));
+        model.now[name]->Resize(random.Below(20'000));
         fs::resize_file(At(name), model.now[name]->now.size());
         break;
       case 3:

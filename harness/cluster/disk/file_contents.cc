@@ -27,6 +27,7 @@ void FileSystem::Create(fuse_req_t request, fuse_ino_t parent, const char* name,
   close(Checked(open(folder->PathOf(made).c_str(), O_CREAT | O_EXCL | O_CLOEXEC, mode), ""));
   const InodePtr inode = tree_.Find(folder, made);
   reservations_.Remove(*inode);  // of an earlier file with this number
+  unsynced_.Of(inode).Remapped();
   if (unnamed) {
     ++inode->removed_names;
     inode->Discard(made);
@@ -80,7 +81,7 @@ void FileSystem::Write(fuse_req_t request, fuse_ino_t inode, const char* data, s
   } else if (const int error = failures_.Next(grows, *written)) {
     ThrowErrno("", error);
   }
-  unsynced_.Of(written).WillChange(range);
+  unsynced_.Of(written).WillWrite(range);
   const ssize_t done = Checked(pwrite(written->Contents(), data, size, offset), "");
   const bool synced = (file->flags & O_DSYNC) != 0;
   if (synced || file->writepage) written->whole_syncs = 0;
@@ -103,9 +104,11 @@ void FileSystem::Allocate(fuse_req_t request, fuse_ino_t inode, int mode, off_t 
   UnsyncedFile& unsynced = unsynced_.Of(file);
   if (frees || (mode & FALLOC_FL_ZERO_RANGE)) {
     unsynced.WillChange({offset, std::min(range.end, before)});
+    file->written_until = std::min(file->written_until, offset);
   }
   Checked(fallocate(file->Contents(), mode, offset, size), "");
   if (file->Attributes().st_size != before) unsynced.Resized();
+  if (range.end > file->written_until) unsynced.Remapped();
   frees ? reservations_.Remove(*file, range) : reservations_.Add(*file, range);
   fuse_reply_err(request, 0);
 }
@@ -116,6 +119,8 @@ void FileSystem::Resize(const InodePtr& file, off_t size) {
   unsynced.WillChange({size, before});
   Checked(ftruncate(file->Contents(), size), "");
   unsynced.Resized();
+  if (size != before) unsynced.Remapped();
+  file->written_until = std::min(file->written_until, size);
   if (size <= before) reservations_.Remove(*file, {.begin = size});
 }
 

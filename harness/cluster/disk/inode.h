@@ -49,6 +49,7 @@ class Inode {
   uint64_t lookups = 0;       // the kernel's references
   int opened = 0;             // by programs
   nlink_t removed_names = 0;  // in the folder of removed files
+  off_t written_until = 0;    // programs have written every byte before it, so there is no hole
   uint64_t failed_syncs = 0;
   uint64_t whole_syncs = 0;  // since the last sign that programs sync ranges of it
 

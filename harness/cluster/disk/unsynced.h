@@ -25,7 +25,7 @@ class Unsynced {
   UnsyncedFile& Of(const InodePtr& file);
   bool Has(const Inode& file) const { return files_.contains(file.number()); }
 
-  /// Commits all names, too, unless `only_data` is set and the file has kept its size.
+  /// Commits all names, too, unless `only_data` is set and the file has kept its size and blocks.
   void Sync(const InodePtr& file, bool only_data, ByteRange range = {});
   /// Syncs the contents of the chosen files, and no name.
   void SyncFiles(const std::function<bool(const UnsyncedFile&)>& chosen);

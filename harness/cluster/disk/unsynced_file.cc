@@ -2,6 +2,7 @@
 #include "harness/cluster/disk/unsynced_file.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace cleave {
 namespace {
@@ -30,6 +31,17 @@ void UnsyncedFile::WillChange(ByteRange range) {
   }
 }
 
+/// A page of zeros counts as a hole, unless the file was filled from its start up to there. The
+/// file system below cannot tell: to lseek, a preallocated page is data once it was read.
+void UnsyncedFile::WillWrite(ByteRange range) {
+  WillChange(range);
+  off_t& written = file_->written_until;
+  for (off_t page = range.Pages().begin; page < range.end; page += kDiskPage) {
+    if (page >= written && dirty_[page].empty()) Remapped();
+  }
+  if (range.begin <= written) written = std::max(written, range.end);
+}
+
 void UnsyncedFile::Resized() { set_size_ = SizeNow(); }
 
 bool UnsyncedFile::Sync(ByteRange range) {
@@ -40,7 +52,7 @@ bool UnsyncedFile::Sync(ByteRange range) {
   size_ = set_size_ = std::max(set_size_, std::min(range.end, now));
   last_sync_failed_ = false;
   if (dirty_.empty()) since_ = std::chrono::steady_clock::now();
-  return size_ != before;
+  return std::exchange(remapped_, false) || size_ != before;
 }
 
 void UnsyncedFile::FailSync(ByteRange range) {
@@ -87,6 +99,7 @@ uint64_t UnsyncedFile::RestoreFailed(off_t size) {
 uint64_t UnsyncedFile::LosePower(bool torn, Random& random) {
   const off_t now = SizeNow(), step = torn ? kSector : kDiskPage;
   off_t size = size_;
+  if (remapped_) file_->written_until = 0;
   // The kernel writes the end of a growing file in order. It cuts a file at once, or not at all.
   if (torn && now > size) size += static_cast<off_t>(random.Below(now - size + 1));
   if (torn && now < size && random.Below(2) == 0) size = now;

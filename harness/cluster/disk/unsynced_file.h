@@ -17,10 +17,15 @@ class UnsyncedFile {
 
   /// To be called before these bytes are written or cut off.
   void WillChange(ByteRange range);
+  /// WillChange for a write, which needs a new block where the page is a hole or only preallocated.
+  void WillWrite(ByteRange range);
+  /// The file is new, or has gained or lost blocks. It cannot be read without ext4's journal then.
+  void Remapped() { remapped_ = true; }
   /// To be called after ftruncate or fallocate has set the size.
   void Resized();
 
-  /// Writes the dirty pages of the range. Returns whether the durable size has changed.
+  /// Writes the dirty pages of the range. Returns whether that takes a commit of the journal:
+  /// the size or the blocks have changed (ext4's i_datasync_tid).
   bool Sync(ByteRange range = {});
   /// Marks the dirty pages of the range clean without writing them, as Linux does.
   void FailSync(ByteRange range);
@@ -30,7 +35,9 @@ class UnsyncedFile {
   /// Returns how many bytes were lost.
   uint64_t LosePower(bool torn, Random& random);
 
-  bool Durable() const { return dirty_.empty() && failed_.empty() && size_ == SizeNow(); }
+  bool Durable() const {
+    return !remapped_ && dirty_.empty() && failed_.empty() && size_ == SizeNow();
+  }
   bool Gone() const { return file_->Gone(); }
   const Inode& file() const { return *file_; }
   std::chrono::steady_clock::time_point since() const { return since_; }
@@ -48,6 +55,7 @@ class UnsyncedFile {
   off_t set_size_;  // that any sync makes durable, because it needs no data to be written
   Pages dirty_;
   Pages failed_;  // no sync writes them, until they are changed again
+  bool remapped_ = false;
   bool last_sync_failed_ = false;
   std::chrono::steady_clock::time_point since_ = std::chrono::steady_clock::now();
 };
