@@ -105,7 +105,12 @@ class Clock : public Fault {
       if (LiveProcesses(FindNode(cluster, name)).empty()) already_down.push_back(name);
     }
     evidence["effective"] = agree && unaffected.empty() && already_down.size() < reports.size();
-    if (!unaffected.empty()) evidence["unaffected"] = unaffected;
+    if (!unaffected.empty()) {
+      evidence["unaffected"] = unaffected;
+      evidence["why"] =
+          "some processes kept the true time, as 32-bit programs do, and those that Cleave may not "
+          "trace";
+    }
     if (!already_down.empty()) evidence["already-down"] = already_down;
     return evidence;
   }

@@ -304,5 +304,19 @@ TEST_F(UserStoreEndToEnd, AnUnknownSettingOrValueIsRefusedWithTheNearestWord) {
   EXPECT_THAT(Run(store + "--workload set").output, HasSubstr("cannot run workload set"));
 }
 
+TEST_F(UserStoreEndToEnd, AServerThatGoesIntoTheBackgroundIsAMistakeAndNoCrash) {
+  // The probe succeeds at once, so the first parent ends during the main phase.
+  for (const std::string start :
+       {"sleep 100 & until [ -e ../client.log ]; do sleep 0.1; done", "sleep 100 &"}) {
+    const std::string file = directory_.Write("daemon.json", R"({
+      "name": "daemon", "offers": {"register": ["read", "write"]}, "nodes": 1, "ready": ["true"],
+      "client": ["sh", "-c", "cat >/dev/null"], "start": ["sh", "-c", ")" +
+                                                                 start + R"("]})");
+    const ProgramResult result = Run("test " + file + " --nemesis none --time-limit 100s");
+    EXPECT_EQ(result.exit_code, 255) << result.output;
+    EXPECT_THAT(result.output, HasSubstr("Start the server in the foreground"));
+  }
+}
+
 }  // namespace
 }  // namespace cleave

@@ -84,7 +84,7 @@ void AnswerClockCalls(const std::string& clock_file, NodeCalls& calls) {
   }
   for (const int number : {SYS_execve, SYS_execveat}) {
     calls.On({number}, [clock](const HeldCall& call) {
-      WatchProgram(call, [&](TracedProcess& program) { ReplaceVdso(program, clock->file()); });
+      WatchProgram(call, [&](TracedProcess& program) { ReplaceVdso(program, *clock); });
     });
   }
 }

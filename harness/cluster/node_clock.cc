@@ -52,6 +52,7 @@ ClockReading ReadOnce() {
 NodeClock::NodeClock(std::filesystem::path file) : file_(std::move(file)) {
   const ScopedFd fd(Checked(open(file_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644), file_));
   Checked(ftruncate(fd.get(), kPageSize), file_);
+  readable_ = ScopedFd(Checked(open(file_.c_str(), O_RDONLY | O_CLOEXEC), file_));
   void* page = mmap(nullptr, kPageSize, PROT_READ | PROT_WRITE, MAP_SHARED, fd.get(), 0);
   if (page == MAP_FAILED) ThrowErrno("mapping " + file_.string());
   page_ = static_cast<ClockPage*>(page);

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <vector>
 
+#include "harness/base/scoped_fd.h"
 #include "harness/cluster/vdso/clock_page.h"
 
 namespace cleave {
@@ -22,6 +23,8 @@ class NodeClock {
   NodeClock& operator=(const NodeClock&) = delete;
 
   const std::filesystem::path& file() const { return file_; }
+  /// Of the file, for reading. It also works where a mount hides the path.
+  int descriptor() const { return readable_.get(); }
   void Set(const ClockShift& shift);
   ClockShift Get() const { return ReadClockPage(page_); }
   /// Counts the calls of Set, by any process.
@@ -33,6 +36,7 @@ class NodeClock {
 
  private:
   std::filesystem::path file_;
+  ScopedFd readable_;
   ClockPage* page_;
 };
 

@@ -174,5 +174,16 @@ TEST(ElfImage, FindsTheFunctionsOfTheKernelsVdso) {
   EXPECT_EQ(ElfSymbol("no image", "time"), 0u);
 }
 
+TEST_F(NodeClockTest, AProgramSeesItWhereAMountHidesTheRunsDirectory) {
+  node().SetClock({.offset = 1000 * kSecond});
+  Start("mount -t tmpfs private " + directory_.path().string() +
+        " && date +%s && ls /proc/self/fd | wc -l && exec sleep 100");
+  Eventually(io_, [&] { return Log().size() == 2 || !node().Running(); });
+  ASSERT_EQ(Log().size(), 2u);
+  EXPECT_GT(std::stoll(Log()[0]), Now() / kSecond + 900);
+  EXPECT_EQ(Log()[1], "4") << "only the standard streams and the listed folder are open";
+  EXPECT_THAT(Read().unaffected, IsEmpty());
+}
+
 }  // namespace
 }  // namespace cleave

@@ -12,6 +12,7 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 
 #include <filesystem>
 #include <string>
@@ -114,6 +115,12 @@ int JoinNetwork(int net_namespace) {
   return known && own.st_ino == wanted.st_ino ? 0 : setns(net_namespace, CLONE_NEWNET);
 }
 
+bool HasLivingOrphans() {
+  pid_t ended = 1;
+  while (ended > 0) ended = waitpid(-1, nullptr, WNOHANG);
+  return ended == 0;
+}
+
 /// The main function of the node's pid 1.
 [[noreturn]] void RunInit(char** argv, int report) {
   const bool not_root = strcmp(argv[4], "user") == 0;
@@ -136,7 +143,9 @@ int JoinNetwork(int net_namespace) {
   setrlimit(RLIMIT_CORE, &no_core);
   const pid_t program = StartProgram(argv + 8, not_root, report);
   Report(report, "started");
-  Report(report, "status " + std::to_string(RelaySignals(program)));
+  const int status = RelaySignals(program);
+  if (status == 0 && HasLivingOrphans()) Report(report, "daemonized");
+  Report(report, "status " + std::to_string(status));
   _exit(0);
 }
 

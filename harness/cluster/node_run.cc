@@ -83,6 +83,8 @@ void NodeRun::TakeLine(const std::string& line) {
     init_ = Number(line);
   } else if (line == "started") {
     executed_ = true;
+  } else if (line == "daemonized") {
+    daemonized_ = true;
   } else if (line.starts_with("status ")) {
     status_ = Number(line);
   } else if (line.starts_with("error ")) {
@@ -154,6 +156,7 @@ ServerExit NodeRun::Exit() const {
   if (Running()) return {};
   if (!reaped_) const_cast<NodeRun*>(this)->ReadReport();
   if (error_ != 0) return {};
+  if (daemonized_) return {.code = 0, .daemonized = true};
   return status_ >= 0 ? ServerExit::OfWaitStatus(status_) : ServerExit{.signal = SIGKILL};
 }
 

@@ -58,6 +58,7 @@ class NodeRun : public std::enable_shared_from_this<NodeRun> {
   std::string unread_;                  // the beginning of an incomplete line
   pid_t init_ = 0;
   bool executed_ = false;
+  bool daemonized_ = false;
   bool reaped_ = false;
   int error_ = 0;
   std::string error_text_;

@@ -8,8 +8,11 @@
 #include <elf.h>
 #include <fcntl.h>
 #include <sys/mman.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 
+#include <cstddef>
+#include <cstring>
 #include <string_view>
 
 #include "harness/base/scoped_fd.h"
@@ -52,8 +55,61 @@ std::string_view AsBytes(const T& value) {
   return {reinterpret_cast<const char*>(&value), sizeof value};
 }
 
+/// A message of one byte and one descriptor, for sendmsg and recvmsg.
+struct DescriptorMessage {
+  /// `address` is where it will lie in the process that uses it.
+  DescriptorMessage(uint64_t address, int descriptor) : descriptor(descriptor) {
+    const auto at = [&](size_t offset) { return reinterpret_cast<void*>(address + offset); };
+    part = {at(offsetof(DescriptorMessage, byte)), 1};
+    header.msg_iov = static_cast<iovec*>(at(offsetof(DescriptorMessage, part)));
+    header.msg_iovlen = 1;
+    header.msg_control = at(offsetof(DescriptorMessage, length));
+    header.msg_controllen = CMSG_SPACE(sizeof(int));
+  }
+
+  msghdr header = {};
+  iovec part = {};
+  // These four are a cmsghdr with its data.
+  size_t length = CMSG_LEN(sizeof(int));
+  int level = SOL_SOCKET, type = SCM_RIGHTS;
+  int descriptor;
+  int byte = 0;
+};
+
+/// Gives the process a copy of our descriptor, through a pair of sockets that it makes. `scratch`
+/// is writable memory of the process. Returns the number of the copy.
+uint64_t HandOver(TracedProcess& process, uint64_t syscall, uint64_t scratch, int descriptor) {
+  const ScopedFd handle(Checked(static_cast<int>(::syscall(SYS_pidfd_open, process.pid(), 0)), ""));
+  process.Call(syscall, SYS_socketpair, {AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0, scratch});
+  const uint64_t ends = process.ReadWord(scratch), from = ends >> 32, to = ends & UINT32_MAX;
+  const ScopedFd sender(static_cast<int>(::syscall(SYS_pidfd_getfd, handle.get(), from, 0)));
+  process.Call(syscall, SYS_close, {from});
+  const DescriptorMessage sent(reinterpret_cast<uint64_t>(&sent), descriptor);
+  const bool has_sent = sendmsg(sender.get(), &sent.header, 0) == 1;
+  if (has_sent) {
+    process.Write(scratch, AsBytes(DescriptorMessage(scratch, -1)));
+    process.Call(syscall, SYS_recvmsg, {to, scratch, MSG_DONTWAIT | MSG_CMSG_CLOEXEC});
+  }
+  process.Call(syscall, SYS_close, {to});
+  if (!has_sent) ThrowErrno("handing the clock over", EPERM);
+  return process.ReadWord(scratch + offsetof(DescriptorMessage, descriptor)) & UINT32_MAX;
+}
+
+/// Returns the process's descriptor of the clock's file.
+uint64_t OpenClock(TracedProcess& process, uint64_t syscall, uint64_t scratch,
+                   const NodeClock& clock) {
+  const std::string path = clock.file();
+  process.Write(scratch, {path.c_str(), path.size() + 1});
+  try {
+    return process.Call(syscall, SYS_open, {scratch, O_RDONLY | O_CLOEXEC, 0});
+  } catch (const std::system_error&) {
+    // The server has a /tmp or a root of its own, or is another user. This way needs Linux 5.6.
+    return HandOver(process, syscall, scratch, clock.descriptor());
+  }
+}
+
 /// Maps our image and the clock page behind it. Returns the address of the image.
-uint64_t Map(TracedProcess& process, uint64_t kernels_vdso, const std::string& clock_page) {
+uint64_t Map(TracedProcess& process, uint64_t kernels_vdso, const NodeClock& clock) {
   const std::string kernels = ReadImage(process, kernels_vdso);
   const size_t instruction = kernels.find("\x0f\x05");  // it falls back on real system calls
   if (instruction == std::string::npos) ThrowErrno("finding a syscall instruction", ENOSYS);
@@ -63,8 +119,7 @@ uint64_t Map(TracedProcess& process, uint64_t kernels_vdso, const std::string& c
                                       {0, size + kPage, PROT_READ | PROT_WRITE,
                                        MAP_PRIVATE | MAP_ANONYMOUS, static_cast<uint64_t>(-1), 0});
   const uint64_t page = image + size;
-  process.Write(image, {clock_page.c_str(), clock_page.size() + 1});
-  const uint64_t file = process.Call(syscall, SYS_open, {image, O_RDONLY | O_CLOEXEC, 0});
+  const uint64_t file = OpenClock(process, syscall, image, clock);
   process.Call(syscall, SYS_mmap, {page, kPage, PROT_READ, MAP_SHARED | MAP_FIXED, file, 0});
   process.Call(syscall, SYS_close, {file});
 
@@ -81,12 +136,12 @@ uint64_t Map(TracedProcess& process, uint64_t kernels_vdso, const std::string& c
 
 bool HasVdso() { return true; }
 
-void ReplaceVdso(TracedProcess& process, const std::string& clock_page) {
+void ReplaceVdso(TracedProcess& process, const NodeClock& clock) {
   const user_regs_struct registers = process.Registers();
   if (registers.cs != k64BitCode) return;
   const uint64_t entry = FindVdsoEntry(process, registers.rsp);
   if (entry == 0) return;
-  process.Write(entry, AsBytes(Map(process, process.ReadWord(entry), clock_page)));
+  process.Write(entry, AsBytes(Map(process, process.ReadWord(entry), clock)));
 }
 
 }  // namespace cleave
@@ -96,7 +151,7 @@ void ReplaceVdso(TracedProcess& process, const std::string& clock_page) {
 namespace cleave {
 
 bool HasVdso() { return false; }
-void ReplaceVdso(TracedProcess&, const std::string&) {}
+void ReplaceVdso(TracedProcess&, const NodeClock&) {}
 
 }  // namespace cleave
 

@@ -3,8 +3,7 @@
 // or dynamic.
 #pragma once
 
-#include <string>
-
+#include "harness/cluster/node_clock.h"
 #include "harness/cluster/traced_process.h"
 
 namespace cleave {
@@ -12,10 +11,10 @@ namespace cleave {
 /// Whether this version has a vDSO for this machine's architecture.
 bool HasVdso();
 
-/// `process` has executed a program and has not yet run an instruction of it. `clock_page` is the
-/// path of the node's ClockPage. Does nothing to a 32-bit program, and to one without a vDSO.
+/// `process` has executed a program and has not yet run an instruction of it. Does nothing to a
+/// 32-bit program, and to one without a vDSO.
 /// Throws std::system_error if the process is gone, or may not map the page; its clock is then the
 /// true one.
-void ReplaceVdso(TracedProcess& process, const std::string& clock_page);
+void ReplaceVdso(TracedProcess& process, const NodeClock& clock);
 
 }  // namespace cleave

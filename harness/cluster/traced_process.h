@@ -25,6 +25,7 @@ class TracedProcess {
 
   explicit TracedProcess(pid_t pid) : pid_(pid) {}
 
+  pid_t pid() const { return pid_; }
   /// Waits for the next stop. This thread must trace no other process. Signals that arrive
   /// meanwhile are held back until Detach.
   Stop NextStop();

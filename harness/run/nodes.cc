@@ -101,6 +101,11 @@ std::string DescribeNode(const Node& node) {
   } else {
     text += exit.empty() ? " does not run." : " " + exit + ".";
   }
+  if (node.Exit().daemonized) {
+    text +=
+        " It left processes in the background, which ended with it. Start the server in the "
+        "foreground: without an option such as --daemonize or --fork, and without \"&\".";
+  }
   return text + " " + EndOfNewestLog(node);
 }
 

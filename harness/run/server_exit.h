@@ -8,6 +8,7 @@ namespace cleave {
 struct ServerExit {
   int code = -1;   // -1: it did not exit
   int signal = 0;  // 0: no signal ended it
+  bool daemonized = false;  // it exited with 0, and processes that it had started still ran
 
   static ServerExit OfWaitStatus(int status);
   /// "exited with 1", "killed by signal 9", or "" if it has not ended.

@@ -10,6 +10,7 @@
 #include "harness/run/answers.h"
 #include "harness/run/asio.h"
 #include "harness/run/crash_watch.h"
+#include "harness/run/faults/first_fault.h"
 #include "harness/run/final/write_check.h"
 #include "harness/run/interim_verdict.h"
 #include "harness/run/nodes.h"
@@ -179,7 +180,18 @@ class Test : public std::enable_shared_from_this<Test> {
   void NoteExit(Json exit) {
     if (start_time_ == 0) return;
     Log("server-exit " + DumpJson(exit));
+    if (exit["cause"] == "crash" && EndsForDaemon(exit["node"])) return;
     Mark("server-exit", std::move(exit));
+  }
+
+  /// So is a server that goes into the background, although it may be ready a moment before.
+  bool EndsForDaemon(const Json& name) {
+    const auto& nodes = setup_.cluster.nodes();
+    const auto node = std::ranges::find_if(nodes, [&](const auto& n) { return name == n->name(); });
+    if (node == nodes.end() || !(*node)->Exit().daemonized || FirstFault::HasBegun()) return false;
+    Failed("node " + DescribeNode(**node));
+    StopClients();
+    return true;
   }
 
   /// The journal may fail, e.g. because the disk is full.
@@ -245,7 +257,7 @@ class Test : public std::enable_shared_from_this<Test> {
     if (setup_.nemesis != nullptr) setup_.nemesis->MainPhaseBegan(runner_.Now());
     GeneratorPtr generator = MainGenerator(setup_.options, setup_.workload.generator,
                                            setup_.nemesis_generator, setup_.spare.get());
-    if (!Convicted()) co_await runner_.Run(generator);
+    if (!Convicted() && outcome_.error.empty()) co_await runner_.Run(generator);
   }
 
   asio::awaitable<void> Heal() {

@@ -11,7 +11,7 @@ namespace cleave {
 inline auto WireMembers(Program& p) {
   return std::tie(p.argv, p.environment, p.log, p.not_root, p.stop_signal);
 }
-inline auto WireMembers(ServerExit& e) { return std::tie(e.code, e.signal); }
+inline auto WireMembers(ServerExit& e) { return std::tie(e.code, e.signal, e.daemonized); }
 inline auto WireMembers(ProcessState& p) { return std::tie(p.pid, p.state, p.command, p.memory); }
 inline auto WireMembers(ProcessorUse& u) { return std::tie(u.time, u.used, u.looks, u.could_run); }
 inline auto WireMembers(ClockShift& s) { return std::tie(s.begin, s.offset, s.drift, s.period); }
