@@ -47,5 +47,22 @@ INSTANTIATE_TEST_SUITE_P(Stores, BinFolderEndToEnd,
                                                        "redis-sentinel"},
                                          StoreInFolder{"ovsdb", "ovsdb-server", ""}));
 
+// The 14.2 of conda-forge is such a build.
+TEST(PostgresBuildEndToEnd, StartsWithoutSyncfs) {
+  if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
+  const TemporaryDirectory directory;
+  const std::string folder = directory.path();
+  const std::string fill = "cd " + folder + R"(; chmod 755 .
+    real=$(ls -d /usr/lib/postgresql/*/bin | tail -n 1); [ -x "$real/postgres" ] || exit
+    for name in postgres initdb; do
+      printf '#!/bin/sh\ncase $* in *=syncfs*) exit 1; esac; exec %s "$@"\n' $real/$name >$name
+      chmod 755 $name; done)";
+  if (RunShell(fill).exit_code != 0) GTEST_SKIP() << "PostgreSQL is not installed";
+  const ProgramResult result =
+      RunCleave("test postgres --nodes 1 --workload register --nemesis none --ops 60 --bin " +
+                folder + " --store " + folder + "/store");
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+}
+
 }  // namespace
 }  // namespace cleave

@@ -127,6 +127,19 @@ TEST(FetchedStoresEndToEnd, AreInstalledAndValid) {
   }
 }
 
+TEST(FetchedStoresEndToEnd, NatsReadsAKeyThatIsAbsent) {
+  if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
+  const auto installed = RunCleave("install nats");
+  if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
+  const TemporaryDirectory runs;
+  // With so few operations, many a key is read and never written.
+  const ProgramResult result = RunCleave(
+      "test nats --workload register --nemesis none --ops 60 --concurrency 3 --ops-per-key 2 "
+      "--op-timeout 20s --seed 1 --store " +
+      runs.path().string());
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+}
+
 // Faults bring these states about only rarely, so a patch of the driver does it here.
 TEST(FetchedStoresEndToEnd, AreNotBlamedForLateDeliveriesOrABrokenPool) {
   if (std::getenv("CLEAVE_NIGHTLY") == nullptr) GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";

@@ -50,8 +50,9 @@ const set = (js, manager) => ({
 
 async function register(js) {
   const bucket = await new Kvm(js).open('registers');
+  // Revision 0 means that the key is absent. `update` refuses it.
   const replace = (key, entry, value) =>
-    bucket.update(key, JSON.stringify(value), entry?.revision ?? 0).catch((error) => {
+    bucket.put(key, JSON.stringify(value), {previousSeq: entry?.revision ?? 0}).catch((error) => {
       throw WRONG_REVISION.includes(error.code) ? new Fail('conflict') : error;
     });
   return {

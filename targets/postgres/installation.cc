@@ -48,6 +48,21 @@ void RequirePrograms(const FileFacts& folder, const std::string& where) {
   }
 }
 
+/// `postgres -C` prints a setting and starts nothing, but refuses a value that this build lacks.
+asio::awaitable<bool> AcceptsSetting(Node& node, fs::path programs, std::string setting) {
+  Program ask;
+  ask.argv = {programs / "postgres", "-C", "port", "-D", "/", "--config_file=/dev/null", "-c"};
+  ask.argv.push_back(setting);
+  ask.log = "settings.log";
+  ask.not_root = true;
+  try {
+    co_await RunToEnd(node, ask);
+  } catch (const std::runtime_error&) {
+    co_return false;
+  }
+  co_return true;
+}
+
 }  // namespace
 
 asio::awaitable<PostgresInstallation> FindPostgres(Node& node, std::string folder) {
@@ -74,6 +89,8 @@ asio::awaitable<PostgresInstallation> FindPostgres(Node& node, std::string folde
   std::string name;
   words >> name >> name >> found.version;
   found.major = std::atoi(found.version.c_str());
+  const std::string syncfs = "recovery_init_sync_method=syncfs";
+  found.has_syncfs = co_await AcceptsSetting(node, found.programs, syncfs);
   co_return found;
 }
 

@@ -13,6 +13,7 @@ struct PostgresInstallation {
   std::string version;             // "15.20"
   int major = 0;                   // 15
   bool has_basebackup = false;
+  bool has_syncfs = false;  // recovery_init_sync_method=syncfs: from 14, and not in every build
 };
 
 /// Returns the installation whose programs are in `folder`, or Debian's newest when `folder` is "".

@@ -40,7 +40,7 @@ std::vector<std::string> Settings(const PostgresSetup& setup, const Node& node, 
       // A connection that a client gave up stays open while it waits for a lock.
       "max_connections=1000"};
   // Used after a kill. It is as safe as the default, which opens and syncs a thousand files.
-  if (setup.installations.at(node.name()).major >= 14)
+  if (setup.installations.at(node.name()).has_syncfs)
     settings.push_back("recovery_init_sync_method=syncfs");
   if (setup.advisory_locks > 0) {
     // Makes the server's table of locks large enough for 40 clients that hold all of them.
