@@ -1,6 +1,7 @@
 // See facts.h.
 #include "reports/facts.h"
 
+#include "harness/base/visible_text.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -14,11 +15,29 @@ std::vector<std::string> Strings(const Json& list) {
   return strings;
 }
 
+/// The $'…' of bash, zsh and POSIX 2024. It keeps a command on one line and its control characters
+/// visible, so that it survives a terminal, a table and a report.
+std::string QuotedWithEscapes(const std::string& word) {
+  std::string quoted = "$'";
+  for (const unsigned char c : word) {
+    if (c == '\n' || c == '\t') {
+      quoted += c == '\n' ? "\\n" : "\\t";
+    } else if (c < ' ' || c > '~') {
+      quoted += "\\" + std::to_string(c >> 6) + std::to_string(c >> 3 & 7) + std::to_string(c & 7);
+    } else {
+      if (c == '\'' || c == '\\') quoted += '\\';
+      quoted += static_cast<char>(c);
+    }
+  }
+  return quoted + "'";
+}
+
 std::string Quoted(const std::string& word) {
   const bool plain = !word.empty() && std::all_of(word.begin(), word.end(), [](unsigned char c) {
     return std::isalnum(c) || std::string_view("-_./:=,@+").find(c) != std::string_view::npos;
   });
   if (plain) return word;
+  if (VisibleText(word) != word) return QuotedWithEscapes(word);
   std::string quoted = "'";
   for (const char c : word) quoted += c == '\'' ? "'\\''" : std::string(1, c);
   return quoted + "'";

@@ -58,5 +58,19 @@ TEST(CommandLine, QuotesWhatAShellWouldChange) {
   EXPECT_EQ(CommandLine({"cleave", "test", "a b", "it's", ""}), "cleave test 'a b' 'it'\\''s' ''");
 }
 
+TEST(Facts, ACommandWithControlCharactersStaysOnOneLineAndMeansTheSame) {
+  EXPECT_EQ(CommandLine({"--set", "mode=one\ntwo"}), R"(--set $'mode=one\ntwo')");
+  std::string word = "\\n";
+  for (int c = 1; c < 256; ++c) word += {static_cast<char>(c), '1'};
+  const std::string line = CommandLine({"printf", "%s", word});
+  EXPECT_TRUE(std::ranges::all_of(line, [](char c) { return c >= ' ' && c <= '~'; })) << line;
+  setenv("CLEAVE_TEST_LINE", line.c_str(), 1);
+  FILE* const shell = popen("bash -c \"$CLEAVE_TEST_LINE\"", "r");
+  std::string printed(1024, '\0');
+  printed.resize(fread(printed.data(), 1, printed.size(), shell));
+  pclose(shell);
+  EXPECT_EQ(printed, word);
+}
+
 }  // namespace
 }  // namespace cleave

@@ -113,12 +113,17 @@ void JUnitDocument::AddError(const std::string& name, const std::string& why) {
   AddSuite(name, {.tests = 1, .errors = 1}, "", ErrorCase(name, why));
 }
 
-std::string JUnitDocument::Attributes(const Counts& counts) {
+std::string JUnitSeconds(double seconds) {
   char time[32];
-  std::snprintf(time, sizeof time, "%.3f", counts.seconds);
+  std::snprintf(time, sizeof time, "%.3f", std::max(0.0, seconds));
+  return time;
+}
+
+std::string JUnitDocument::Attributes(const Counts& counts, bool of_suite) {
   return "tests=\"" + std::to_string(counts.tests) + "\" failures=\"" +
          std::to_string(counts.failures) + "\" errors=\"" + std::to_string(counts.errors) +
-         "\" skipped=\"" + std::to_string(counts.skipped) + "\" time=\"" + time + "\"";
+         (of_suite ? "\" skipped=\"" + std::to_string(counts.skipped) : "") + "\" time=\"" +
+         JUnitSeconds(counts.seconds) + "\"";
 }
 
 void JUnitDocument::AddSuite(const std::string& name, const Counts& counts,
@@ -128,13 +133,13 @@ void JUnitDocument::AddSuite(const std::string& name, const Counts& counts,
   counts_.errors += counts.errors;
   counts_.skipped += counts.skipped;
   counts_.seconds += counts.seconds;
-  suites_ += "  <testsuite name=\"" + EscapeXml(name) + "\" " + Attributes(counts) + attributes +
-             ">\n" + content + "  </testsuite>\n";
+  suites_ += "  <testsuite name=\"" + EscapeXml(name) + "\" " + Attributes(counts, true) +
+             attributes + ">\n" + content + "  </testsuite>\n";
 }
 
 std::string JUnitDocument::Render() const {
-  return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites " + Attributes(counts_) + ">\n" +
-         suites_ + "</testsuites>\n";
+  return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites " + Attributes(counts_, false) +
+         ">\n" + suites_ + "</testsuites>\n";
 }
 
 std::string RenderJUnit(const ReportInput& input) {

@@ -98,7 +98,8 @@ TEST(JUnit, SeveralHistoriesShareADocumentAndAnUnreadableOneIsAnError) {
   document.Add({"", history, {}, nullptr, One("invalid", "key x"), "bad.edn"});
   document.AddError("torn.edn", "torn.edn:2: malformed");
   const std::string xml = document.Render();
-  EXPECT_THAT(xml, HasSubstr("<testsuites tests=\"3\" failures=\"1\" errors=\"1\""));
+  // The schema of Jenkins allows no "skipped" here.
+  EXPECT_THAT(xml, HasSubstr(R"(<testsuites tests="3" failures="1" errors="1" time="0.000">)"));
   EXPECT_THAT(xml,
               HasSubstr("<testsuite name=\"good.edn\" tests=\"1\" failures=\"0\" errors=\"0\""));
   EXPECT_THAT(xml,

@@ -23,6 +23,9 @@ void WriteReport(const ReportInput& input, const std::filesystem::path& html);
 std::string RenderReport(const ReportInput& input);
 std::string RenderReport(const ReportInput& input, const ReportLimits& limits);
 
+/// A time in a junit.xml. The schema of Jenkins allows three decimals.
+std::string JUnitSeconds(double seconds);
+
 /// A junit.xml with a <testsuite> for each run or history.
 class JUnitDocument {
  public:
@@ -40,8 +43,9 @@ class JUnitDocument {
     size_t tests = 0, failures = 0, errors = 0, skipped = 0;
     double seconds = 0;
   };
-  /// The attributes that a suite and the whole document have.
-  static std::string Attributes(const Counts& counts);
+  /// The attributes that a suite and the whole document have. The schema of Jenkins allows
+  /// "skipped" only for a suite.
+  static std::string Attributes(const Counts& counts, bool of_suite);
   /// `attributes` are further ones of the suite.
   void AddSuite(const std::string& name, const Counts& counts, const std::string& attributes,
                 const std::string& content);

@@ -1,6 +1,7 @@
 // Writes a night for programs: junit.xml and summary.json.
 #include "harness/base/words.h"
 #include "reports/html.h"
+#include "reports/report.h"
 #include "reports/suite/night_pages.h"
 
 namespace cleave {
@@ -35,8 +36,7 @@ JUnitCase CaseOf(const TestDigest& test) {
 
 std::string CaseXml(const JUnitCase& test, const std::string& suite) {
   const std::string head = "    <testcase classname=\"" + suite + "\" name=\"" +
-                           EscapeXml(test.name) + "\" time=\"" + std::to_string(test.seconds) +
-                           "\"";
+                           EscapeXml(test.name) + "\" time=\"" + JUnitSeconds(test.seconds) + "\"";
   if (test.element.empty()) return head + "/>\n";
   return head + ">\n      <" + test.element + " message=\"" + EscapeXml(test.message) + "\">" +
          EscapeXml(test.text) + "</" + test.element + ">\n    </testcase>\n";
@@ -64,7 +64,7 @@ std::string NightJUnit(const NightDigest& digest) {
   const std::string totals = " name=\"" + suite + "\" tests=\"" + std::to_string(cases.size()) +
                              "\" failures=\"" + std::to_string(counts["failure"]) + "\" errors=\"" +
                              std::to_string(counts["error"]) + "\" time=\"" +
-                             std::to_string(seconds) + "\"";
+                             JUnitSeconds(seconds) + "\"";
   return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites" + totals + ">\n  <testsuite" +
          totals + " skipped=\"" + std::to_string(counts["skipped"]) + "\">\n" + body +
          "  </testsuite>\n</testsuites>\n";

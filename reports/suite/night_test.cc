@@ -26,6 +26,13 @@ TEST(Night, TheWorstRunDecidesTheExitCodeAndJUnitAgrees) {
   }
 }
 
+TEST(Night, JUnitTimesHaveTheThreeDecimalsThatJenkinsAllows) {
+  const Night night = SampleNight({"pm"});
+  const std::string xml = NightJUnit(DigestNight(night));
+  EXPECT_THAT(xml, testing::ContainsRegex(R"(time="[0-9]+\.[0-9]{3}")"));
+  EXPECT_THAT(xml, Not(testing::ContainsRegex(R"(time="[0-9]+\.[0-9]{4})")));
+}
+
 TEST(Night, TheBudgetMayCutSeedsButNoTest) {
   for (const auto& [runs, code] : std::map<std::string, int>{{"p-", 0}, {"--", 2}, {"m-", 1}}) {
     Night night = SampleNight({"pp", runs});
