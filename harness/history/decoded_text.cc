@@ -23,7 +23,8 @@ class ZstdDecoder {
   ZstdDecoder(TextSource packed, std::string name)
       : packed_(std::move(packed)), name_(std::move(name)) {
     if (context_ == nullptr) throw std::bad_alloc();
-    ZSTD_DCtx_setParameter(context_.get(), ZSTD_d_windowLogMax, 30);  // for zstd --long
+    ZSTD_DCtx_setParameter(context_.get(), ZSTD_d_windowLogMax,
+                           ZSTD_dParam_getBounds(ZSTD_d_windowLogMax).upperBound);  // --long=31
   }
 
   size_t operator()(char* to, size_t room) {

@@ -165,6 +165,8 @@ void EdnEventParser::SetProcess(ValueId value, RawEvent* event) {
     event->process = collector_->ProcessByName(values_.AsText(value));
   } else if (values_.IsInt(value)) {
     cleave::SetProcess(values_.AsInt(value), collector_, event);
+  } else if (values_.kind(value) == ValueKind::kNumber) {
+    Note(SetFloatProcess(std::strtod(values_.ToText(value).c_str(), nullptr), collector_, event));
   } else {
     Note("process must be a number or a name");
   }

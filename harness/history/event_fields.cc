@@ -77,6 +77,15 @@ void SetProcess(int64_t number, EventCollector* collector, RawEvent* event) {
                        : collector->ProcessByName(std::to_string(number));
 }
 
+std::optional<std::string> SetFloatProcess(double number, EventCollector* collector,
+                                           RawEvent* event) {
+  constexpr double kExact = 0x1p53;  // beyond it, two processes may have been rounded to one
+  const auto whole = number > -kExact && number < kExact ? static_cast<int64_t>(number) : 0;
+  if (static_cast<double>(whole) != number) return "process must be a whole number or a name";
+  SetProcess(whole, collector, event);
+  return std::nullopt;
+}
+
 std::optional<std::string> SetTime(double nanoseconds, RawEvent* event) {
   constexpr double kLimit = 9.2e18;
   if (!(nanoseconds > -kLimit && nanoseconds < kLimit)) {

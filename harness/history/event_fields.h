@@ -56,6 +56,9 @@ std::optional<std::string> SetCompoundFunction(ValueId f, EventCollector* collec
                                                RawEvent* event);
 /// A negative number is treated like a name: it gets a process of its own.
 void SetProcess(int64_t number, EventCollector* collector, RawEvent* event);
+/// Some writers have only floating-point numbers, and write process 1 as 1.0.
+std::optional<std::string> SetFloatProcess(double number, EventCollector* collector,
+                                           RawEvent* event);
 std::optional<std::string> SetTime(double nanoseconds, RawEvent* event);
 
 /// Splits the value [key value] of an operation on an independent key (jepsen.independent) into its

@@ -107,6 +107,25 @@ TEST(Forms, ZstdIsReadInAllItsFramesAndRefusedIfItIsCutOff) {
   EXPECT_EQ(FormAsRead(frame), "h: the packed file is damaged: unexpected end of file");
 }
 
+TEST(Forms, ZstdIsReadWithTheLargestWindow) {
+  // A frame whose window is 2^(10 + 21) bytes, with one block that is stored as it is.
+  const std::string text = kFormInEdn;
+  const size_t block = text.size() << 3 | 1;
+  const std::string frame = std::string("\x28\xb5\x2f\xfd\0", 5) + static_cast<char>(21 << 3) +
+                            static_cast<char>(block) + static_cast<char>(block >> 8) + '\0' + text;
+  EXPECT_EQ(FormAsRead(frame), FormAsRead(text));
+}
+
+TEST(Forms, AProcessMayBeAWholeNumberWithAPoint) {
+  for (const std::string start :
+       {"{:type :invoke, :f :read, :process ", R"({"type":"invoke","f":"read","process":)"}) {
+    EXPECT_EQ(FormAsRead(start + "1.0}"), FormAsRead(start + "1}"));
+    EXPECT_EQ(FormAsRead(start + "2e1}"), FormAsRead(start + "20}"));
+    EXPECT_THAT(FormAsRead(start + "1.5}"), HasSubstr("process must be a whole number"));
+    EXPECT_THAT(FormAsRead(start + "1e300}"), HasSubstr("process must be a whole number"));
+  }
+}
+
 TEST(Forms, TransactionsMayLackAllInvocationsButNotSome) {
   const std::string done = "{:process 0, :type :ok, :value [[:w :x 1]]}\n";
   const std::string call = "{:process 0, :type :invoke, :value [[:w :x 1]]}\n";

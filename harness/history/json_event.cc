@@ -161,6 +161,8 @@ class JsonEventParser::Impl {
       event->process = collector_->ProcessByName(Literal(value));
     } else if (!value.get(name)) {
       event->process = collector_->ProcessByName(name);
+    } else if (value.is_double()) {
+      return SetFloatProcess(double(value), collector_, event);
     } else {
       return "process must be a number or a name";
     }
