@@ -27,7 +27,11 @@ jobs:
           path: build/packages/*.deb
           key: cleave-package-${{ steps.sources.outputs.commit }}
       - if: steps.cache.outputs.cache-hit != 'true'
-        run: ./cleave package
+        run: |
+          # The runner comes with it, and it conflicts with libmariadb-dev. Cleave removes nothing.
+          sudo apt-get update
+          sudo apt-get remove -y libmysqlclient-dev
+          ./cleave package
       - uses: actions/upload-artifact@v4
         with: {name: package, path: build/packages/*.deb, retention-days: 3, overwrite: true}
 

@@ -17,6 +17,7 @@
 #include "harness/history/verdict.h"
 #include "harness/run/logins/secret_arguments.h"
 #include "harness/run/secrets.h"
+#include "targets/system/bundled_libraries.h"
 
 namespace cleave {
 namespace {
@@ -130,6 +131,7 @@ int main(int argc, char** argv) {
   if (cleave::IsNodeInit(argc, argv)) return cleave::NodeInitMain(argc, argv);
   cleave::GuardTerminal();
   cleave::GuardMemory();
+  cleave::FindAuthoritiesForOpenssl();
   try {
     std::vector<std::string> words = cleave::TakeSecretArguments(argc, argv);
     std::vector<char*> whole;

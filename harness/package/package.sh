@@ -11,6 +11,8 @@ programs=(bin/cleave)  # those in libexec are static
 # Graphviz opens its plugins at run time, so ldd does not show them.
 graphviz=$(pkg-config --variable=libdir libgvc)/graphviz
 plugins=("$graphviz"/libgvplugin_{core,dot_layout}.so.?)
+# So does MariaDB's connector, for logins such as MySQL's default one.
+logins=("$(mariadb_config --plugindir)"/*.so)
 
 make_deb() {
   local architecture depends owners
@@ -26,7 +28,7 @@ Architecture: $architecture
 Maintainer: ${DEBFULLNAME:-The Cleave project}${DEBEMAIL:+ <$DEBEMAIL>}
 Installed-Size: $(du -sk root/usr | cut -f 1)
 Depends: ${depends#*=}, $owners
-Recommends: python3
+Recommends: python3, openssh-client, ca-certificates
 Section: devel
 Priority: optional
 Description: consistency tester and fault-injection harness
@@ -45,17 +47,19 @@ make_tarball() {
   name=cleave-$version-linux-$(uname -m)
   mv root/usr "$name"
   cd "$name"
-  mkdir -p lib/graphviz
-  mapfile -t libraries < <(ldd "${programs[@]}" "${plugins[@]}" | awk '$2 == "=>" {print $3}' |
-    grep -vE '/lib(c|m|dl|rt|pthread|resolv|stdc\+\+|gcc_s)\.so' | sort -u)
+  mkdir -p lib/graphviz lib/cleave-mariadb
+  mapfile -t libraries < <(ldd "${programs[@]}" "${plugins[@]}" "${logins[@]}" |
+    awk '$2 == "=>" {print $3}' | grep -vE '/lib(c|m|dl|rt|pthread|resolv|stdc\+\+|gcc_s)\.so' |
+    sort -u)
   cp -L "${libraries[@]}" lib
   cp -L "${plugins[@]}" lib/graphviz
+  cp -L "${logins[@]}" lib/cleave-mariadb
   for config in "$graphviz"/config*; do
     sed -nE '/^libgvplugin_(core|dot_layout)\./,/^}/p' "$config" >"lib/graphviz/${config##*/}"
   done
-  "$here/licences.sh" . "${libraries[@]}" "${plugins[@]}"
+  "$here/licences.sh" . "${libraries[@]}" "${plugins[@]}" "${logins[@]}"
   patchelf --set-rpath "\$ORIGIN/../lib" "${programs[0]}" lib/*.so*
-  patchelf --set-rpath "\$ORIGIN/../../lib" lib/graphviz/*.so*
+  patchelf --set-rpath "\$ORIGIN/../../lib" lib/{graphviz,cleave-mariadb}/*.so*
   tar -C .. --owner=0 --group=0 -czf "$output/$name.tar.gz" "$name"
   echo "$output/$name.tar.gz"
 }

@@ -29,6 +29,9 @@ grep "libgvc.* => $prefix" libraries
 grep -i 'eclipse public' "$prefix"/share/doc/cleave/licences/libgvc*.txt
 grep cadical deb/usr/share/doc/cleave/licences/SOURCES
 dpkg-deb --field cleave_*.deb Depends | grep libpq
+dpkg-deb --field cleave_*.deb Recommends | grep openssh-client | grep ca-certificates
+grep re2 "$prefix/share/doc/cleave/licences/SOURCES"
+python3 -B "$here/login_plugin_test.py" "$prefix/bin/cleave"
 
 # What is uploaded needs no library.
 for program in cleave-agent cleave-node; do

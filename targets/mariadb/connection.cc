@@ -15,6 +15,7 @@
 #include "targets/mariadb/greeting.h"
 #include "targets/mariadb/login.h"
 #include "targets/socket_wait.h"
+#include "targets/system/bundled_libraries.h"
 
 namespace cleave {
 namespace {
@@ -71,6 +72,8 @@ MariadbConnection::MariadbConnection(std::optional<TimePoint> deadline)
   if (connection_ == nullptr) throw std::bad_alloc();
   mysql_optionsv(connection_, MYSQL_OPT_NONBLOCK, nullptr);
   mysql_optionsv(connection_, MYSQL_SET_CHARSET_NAME, "utf8mb4");
+  static const std::string plugins = BundledLoginPlugins();
+  if (!plugins.empty()) mysql_optionsv(connection_, MYSQL_PLUGIN_DIR, plugins.c_str());
 }
 
 MariadbConnection::~MariadbConnection() {
