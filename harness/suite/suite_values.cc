@@ -6,9 +6,16 @@
 namespace cleave {
 
 std::vector<std::string> SuiteWords(const JsonReader& row, const std::string& key) {
-  if (row.Find(key) && row.Find(key)->is_array()) return row.Texts(key);
-  const std::string line = row.Text(key);
   std::vector<std::string> words;
+  if (const Json* list = row.Find(key); list != nullptr && list->is_array() && !list->empty()) {
+    for (const Json& word : *list) {
+      words.push_back(word.is_string() ? word.get<std::string>() : DumpJson(word));
+      const bool usable = !words.back().empty() && words.back().find('\0') == std::string::npos;
+      if (!usable || !(word.is_string() || word.is_number())) row.Expect(key, "a text", word);
+    }
+    return words;
+  }
+  const std::string line = row.Text(key);
   bool in_word = false;
   char quote = 0;
   for (size_t i = 0; i < line.size(); ++i) {
