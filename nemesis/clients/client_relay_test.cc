@@ -102,6 +102,17 @@ TEST_F(ClientRelayTest, ACutHoldsBothDirectionsAndRefusesNewConnections) {
   EXPECT_EQ(Hear(server_, 3) + Hear(client_, 4), "putnews");
 }
 
+TEST_F(ClientRelayTest, ACutCountsARequestThatItHoldsBeyondItsDelay) {
+  Begin(ClientTrouble::kRequestDelayed);
+  Say(client_, "put");
+  AwaitStruck(ClientTrouble::kRequestDelayed, 1);
+  Begin(ClientTrouble::kCut);
+  EXPECT_EQ(relay_.Struck(ClientTrouble::kCut), 0u);
+  relay_.Disturb(ClientTrouble::kRequestDelayed, {});
+  AwaitStruck(ClientTrouble::kCut, 1);
+  EXPECT_EQ(server_.available(), 0u);
+}
+
 TEST_F(ClientRelayTest, AServerThatIsDownStillRefuses) {
   listener_.close();
   EXPECT_NO_THROW(Eventually(io_, [&] {

@@ -41,15 +41,20 @@ void RelayedConnection::Advance(ClientTroubles& troubles) {
   if (ended() || !Connected(now)) return;
   if (now >= reset_) return Reset();
   if (lost_) return;
-  if (Read(client_.get(), &requests_) && !cut.Strikes(node_) && !std::exchange(asked_, true)) {
+  if (Read(client_.get(), &requests_) && !cut_ && !std::exchange(asked_, true)) {
     if (troubles[ClientTrouble::kReset].Strikes(node_)) return Reset();
     if (delay.Strikes(node_)) requests_.release = now + delay.time;
   }
-  if (Read(server_.get(), &answers_) && !cut.Strikes(node_) && std::exchange(asked_, false)) {
+  if (Read(server_.get(), &answers_) && !cut_ && std::exchange(asked_, false)) {
     lost_ = loss.Strikes(node_);
     if (lost_) reset_ = now + loss.time;
   }
   if (now >= requests_.release) requests_.release = kNotDue;
+  // The cut also counts what it has taken over from a delay.
+  for (Flow* flow : {&requests_, &answers_}) {
+    const bool blocked = cut_ && !flow->bytes.empty() && flow->release == kNotDue;
+    if (!std::exchange(flow->blocked, blocked) && blocked) cut.Strikes(node_);
+  }
   if (cut_ || lost_) return;
   Write(server_.get(), &requests_);
   Write(client_.get(), &answers_);

@@ -57,6 +57,7 @@ class RelayedConnection {
     std::string bytes;
     bool closed = false, broken = false;  // by the sender
     bool done = false;
+    bool blocked = false;    // a cut holds the bytes, and has counted them
     Time release = kNotDue;  // of delayed bytes
 
     bool Reads() const { return !done && !closed && bytes.empty(); }
