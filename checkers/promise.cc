@@ -2,6 +2,7 @@
 #include "checkers/promise.h"
 
 #include <algorithm>
+#include <map>
 
 #include "checkers/checker.h"
 #include "checkers/sessions/consistency.h"
@@ -122,9 +123,11 @@ bool AllowsDuplicates(const std::vector<std::string>& levels) {
 
 NameSet PromisesOf(std::string_view name) {
   const std::string checker = CanonicalChecker(name);
+  thread_local std::map<std::string, NameSet> known;  // a large suite asks for each of its tests
+  if (const auto found = known.find(checker); found != known.end()) return found->second;
   NameSet levels;
   for (const std::string& level : LevelsOf(checker)) levels.insert(InWordsOf(checker, level));
-  return levels;
+  return known[checker] = levels;
 }
 
 PromisedCheck FollowPromise(std::string_view name, const std::vector<std::string>& levels) {

@@ -4,7 +4,9 @@
 #include "nemesis/package.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
+#include <tuple>
 
 #include "harness/base/check.h"
 #include "harness/base/words.h"
@@ -141,7 +143,11 @@ class Guarded : public Generator {
 
 /// Why a shape is impossible with this number of nodes; nothing if it is possible.
 std::optional<std::string> WhyNot(const FaultInfo& fault, const std::string& shape, int nodes) {
-  return Rehearse(fault, {{"shape", shape}}, nodes);
+  // A large suite asks the same for each of its tests.
+  thread_local std::map<std::tuple<std::string, std::string, int>, std::optional<std::string>> seen;
+  const auto key = std::tuple(fault.name, shape, nodes);
+  if (const auto found = seen.find(key); found != seen.end()) return found->second;
+  return seen[key] = Rehearse(fault, {{"shape", shape}}, nodes);
 }
 
 /// Why no shape of the fault is possible with this number of nodes; nothing if one is.

@@ -40,6 +40,10 @@ Suite ChosenSuite(const SuiteArguments& arguments) {
   }
   if (!chosen.empty())
     std::erase_if(suite.tests, [&](const SuiteTest& test) { return !chosen.contains(test.name); });
+  constexpr size_t kCheckedAtOnce = 10'000;  // takes about a second
+  if (suite.tests.size() > kCheckedAtOnce && !arguments.quiet) {
+    std::cerr << "cleave: checking " << CountOf(suite.tests.size(), "test") << "\n";
+  }
   CheckSuiteRows(&suite);
   return suite;
 }
