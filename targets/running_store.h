@@ -99,6 +99,8 @@ class RunningStore : public Target {
       std::unique_ptr<Client> client, const std::function<std::unique_ptr<Client>()>& reader) const;
   /// Throws StoreRefused if the run's clients would not fit.
   void RequireConnections(const ConnectionRoom& room);
+  /// A client that finds fewer free after its login gives its connection back.
+  int64_t ConnectionsToLeave() const { return main_phase_ended_ ? 1 : to_leave_; }
   /// The value of one of OwnParameters, or "".
   std::string OwnParameter(const std::string& name) const;
   size_t IndexOf(const Node& node) const;
@@ -137,6 +139,7 @@ class RunningStore : public Target {
   std::vector<size_t> primaries_, replicas_;  // for each node: the server that is tried first
   std::vector<size_t> with_limit_;            // the servers whose room is watched
   std::vector<std::string> warnings_;
+  int64_t to_leave_ = 1;
   bool limit_is_known_ = false, main_phase_ended_ = false;
   std::vector<std::string> not_ready_;
   std::chrono::nanoseconds probe_time_ = std::chrono::milliseconds(900);

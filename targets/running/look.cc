@@ -59,6 +59,8 @@ int64_t RunningStore::ConnectionsNeeded() const {
 void RunningStore::RequireConnections(const ConnectionRoom& room) {
   limit_is_known_ = true;
   const int64_t free = room.left + 1;
+  // All clients may be logging in at once, only to find that they must leave.
+  to_leave_ = std::clamp<int64_t>((free - ConnectionsNeeded()) / 2, 1, ConnectionsNeeded());
   // The connections of the look before may not have ended yet.
   if (options_.looked || free >= ConnectionsNeeded()) return;
   throw StoreRefused(LackOfConnections(free, room.limit + " leaves only " + std::to_string(free)));

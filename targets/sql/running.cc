@@ -72,9 +72,9 @@ asio::awaitable<void> RunningSql::ConnectClient(size_t own, bool replica, Connec
   asio::awaitable<Connection> login = replica ? ToReplica(own) : ToPrimary(own);
   Connection opened = co_await std::move(login);
   const std::optional<ConnectionRoom> room = co_await ConnectionsLeft(*opened);
-  if (room && room->left < 1) {
+  if (room && room->left < ConnectionsToLeave()) {
     throw StoreError("too-many-connections",
-                     "Cleave leaves the last connection of " + room->limit +
+                     "Cleave leaves the last connections of " + room->limit +
                          " to others; a lower --concurrency needs fewer",
                      true);
   }

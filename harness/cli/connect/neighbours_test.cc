@@ -140,6 +140,24 @@ TEST_P(NeighboursEndToEnd, StillWorkAfterEachRunOrRefusal) {
   }
 }
 
+using HangingSessionsEndToEnd = StoreWithNeighbours;
+
+TEST_F(HangingSessionsEndToEnd, LeaveConnectionsForOthers) {
+  Serve("postgres");
+  // Without its synchronous standby, each write keeps its session after the client has given up.
+  ExpectEnd(R"sh(
+      standby() { pg $PRIMARY "ALTER SYSTEM SET synchronous_standby_names = '$1'"
+                  pg $PRIMARY 'SELECT pg_reload_conf()'; }
+      "$CLEAVE" test postgres --connect "postgresql://app@127.0.0.1:$PRIMARY/shop" --yes \
+        --concurrency 6 --rate 100 --op-timeout 1s --time-limit 5m &
+      eventually grep -q '"ok"' store/latest/history.jsonl && standby gone &&
+        eventually grep -q 'to others' store/latest/history.jsonl &&
+        psql -XAt -h 127.0.0.1 -p $PRIMARY -U own shop -c "SELECT 'another client is served'"
+      standby ''; kill $!; wait)sh",
+            0, "another client is served");
+  ExpectUnharmed();
+}
+
 INSTANTIATE_TEST_SUITE_P(
     Stores, NeighboursEndToEnd,
     testing::Values(Neighbourhood{"postgres", "postgres", "postgresql://", kBesidePostgres},
