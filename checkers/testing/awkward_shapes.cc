@@ -202,7 +202,7 @@ class AwkwardRun {
     } else if (holder_ == nullptr && !c->times_out) {
       c->holds = true;
       holder_ = c;
-      c->event.value = Next();
+      if (shape_.checker == "lock" || shape_.checker == "fenced-mutex") c->event.value = Next();
     } else {
       c->event.type = EventType::kFail;
     }
