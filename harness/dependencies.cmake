@@ -40,7 +40,7 @@ if(NOT CLEAVE_FUZZ)
   cleave_module(OPENSSL openssl)
   cleave_module(FUSE fuse3)
   cleave_module(GRAPHVIZ libgvc)
-  # Its module names the parts of Abseil that newer versions need. Link only the libraries, as below.
+  # Its module names the parts of Abseil that newer versions need. Link only the libraries.
   cleave_module(RE2 re2)
   # Link only its library: it defines _FILE_OFFSET_BITS, with which no precompiled header would do.
   cleave_module(HIREDIS hiredis)

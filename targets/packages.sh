@@ -50,8 +50,8 @@ restore_policy() {
 }
 
 # Maintainer scripts start services through two programs, which ask the machine's policy. The folder
-# $refusals comes first in their PATH, and answers as these do when the policy says no. So the policy
-# itself is never written, and no way out of this script can leave it changed.
+# $refusals comes first in their PATH, and answers as these do when the policy says no. So the
+# policy is never written, and no way out of this script can leave it changed.
 make_refusals() {
   for parent in "${TMPDIR:-/tmp}" /var/lib; do # The first may be mounted with noexec.
     refusals=$(mktemp -d -p "$parent" cleave-install.XXXXXX) || continue

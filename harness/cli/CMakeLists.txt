@@ -19,7 +19,8 @@ if(CLEAVE_TESTS)
   add_test(NAME cleave_cli:SchemasEndToEnd
     COMMAND ${SYSTEM_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/schemas_test.py $<TARGET_FILE:cleave>)
   add_test(NAME cleave_cli:SchemaValuesEndToEnd
-    COMMAND ${SYSTEM_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/schemas/values_test.py $<TARGET_FILE:cleave>)
+    COMMAND ${SYSTEM_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/schemas/values_test.py
+            $<TARGET_FILE:cleave>)
   # Each header that was released is still found. They are only preprocessed.
   list(TRANSFORM FUSE_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE fuse_folders)
   add_test(NAME cleave_cli:Released.EveryHeaderCanBeIncluded
