@@ -2,6 +2,7 @@
 #include "checkers/transactions/append_window.h"
 
 #include <algorithm>
+#include <span>
 
 namespace cleave {
 namespace {
@@ -18,6 +19,7 @@ class WindowValues {
   ValueId Of(const WindowTransaction& transaction, bool answered) {
     steps_.clear();
     for (const WindowStep& step : transaction.steps) {
+      if (SeemsToReadFromAnother(step)) continue;
       ValueId parts[] = {read_, values_.Int(step.list->key), kNull};
       if (step.append != 0) {
         parts[0] = append_;
@@ -31,6 +33,14 @@ class WindowValues {
   }
 
  private:
+  /// A read depends on the writer of its last element. If that one is left out, an earlier writer
+  /// would take its place, and weak levels would demand that the reader sees all of that one.
+  bool SeemsToReadFromAnother(const WindowStep& read) const {
+    const auto seen = std::span(read.list->elements).first(read.length);
+    const auto kept = [this](const NumberedElement& element) { return element.number >= first_; };
+    return !seen.empty() && !kept(seen.back()) && std::ranges::any_of(seen, kept);
+  }
+
   ValueId ListOf(const WindowStep& read) {
     elements_.clear();
     for (size_t i = 0; i < read.length; ++i) {

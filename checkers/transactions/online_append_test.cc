@@ -59,6 +59,17 @@ TEST(OnlineAppend, ForgettingInventsNoViolation) {
   }
 }
 
+TEST(OnlineAppend, AReadOfAForgottenWriterDoesNotDependOnTheOneBefore) {
+  const History history = ParseNotation(
+      "p2: ay1ry21 | p0: ax1ay2rx1 | p2: ok | p2: ax2 | p2: fail | p2: ry21rxrx | p2: ok | p0: ok");
+  CheckOptions options;
+  options.consistency_models = {"monotonic-atomic-view"};
+  ASSERT_EQ(CheckAppend(history, options).verdict, Verdict::kValid);
+  for (size_t events = 1; events <= 8; ++events) {
+    EXPECT_FALSE(AppendsJudgedOnline(history, options, {.events = events, .keys = 1})->violation());
+  }
+}
+
 TEST(OnlineAppend, JudgesAReadByAppendsThatHaveLeftTheWindow) {
   const auto anomaly = [](const std::string& first, const std::string& last) {
     const History history = ParseNotation(first + " | p0: ay1 ok | p0: ay2 ok | " + last);
