@@ -315,6 +315,7 @@ TEST_F(UserStoreEndToEnd, AServerThatGoesIntoTheBackgroundIsAMistakeAndNoCrash) 
     const ProgramResult result = Run("test " + file + " --nemesis none --time-limit 100s");
     EXPECT_EQ(result.exit_code, 255) << result.output;
     EXPECT_THAT(result.output, HasSubstr("Start the server in the foreground"));
+    EXPECT_THAT(result.output, testing::Not(HasSubstr("VACUOUS")));
   }
 }
 

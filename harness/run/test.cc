@@ -190,6 +190,7 @@ class Test : public std::enable_shared_from_this<Test> {
     const auto node = std::ranges::find_if(nodes, [&](const auto& n) { return name == n->name(); });
     if (node == nodes.end() || !(*node)->Exit().daemonized || FirstFault::HasBegun()) return false;
     Failed("node " + DescribeNode(**node));
+    outcome_.error_cause = kSetupFailed;
     StopClients();
     return true;
   }
