@@ -35,9 +35,13 @@ bool Echoes(Values values, Op op, ValueId v) {
   return v == op.input || OnlyAcknowledges(values, v);
 }
 
-/// An ok with the answer false may well mean that the update did not happen.
+/// An ok with the answer false, or with an error, may well mean that the update did not happen.
 bool Acknowledges(Values values, Op op, ValueId v) {
-  return v == op.input || values.kind(v) != ValueKind::kFalse;
+  if (v == op.input) return true;
+  const std::string_view word = WordOf(values, v);
+  if (word == "fail" || word == "failed" || word == "timeout" || word == "error") return false;
+  const ValueId error = FieldOf(values, v, "error");
+  return values.kind(v) != ValueKind::kFalse && (error == kNoValue || error == kNull);
 }
 
 constexpr ValueShape kAny{"any value", [](Values, Op, ValueId) { return true; }};

@@ -69,6 +69,12 @@ class FinalConsumers {
       findings_.Step(waiting_[m.key].size(), m.send);
       for (const FinalConsumer* consumer : waiting_[m.key]) {
         if (!StandsBefore(*consumer, m)) continue;
+        if (consumer->empty.empty()) {
+          if (!undecided.empty()) continue;
+          undecided = "no final poll returned " + log_.Text(m) + ", but " +
+                      findings_.Who(consumer->assign) + " was still getting messages at the end";
+          continue;
+        }
         if (WaitedEnough(*consumer)) {
           Lost(*consumer, m);
           break;
@@ -112,7 +118,9 @@ class FinalConsumers {
     }
     for (const FinalConsumer& consumer : consumers_) {
       const Operation& assign = findings_.op(consumer.assign);
-      if (consumer.empty.empty() || !findings_.values().IsList(assign.input)) continue;
+      const bool cut_short = consumer.announced && !consumer.began.empty();
+      if (consumer.empty.empty() && !cut_short) continue;
+      if (!findings_.values().IsList(assign.input)) continue;
       for (const ValueId name : findings_.values().Elements(assign.input)) {
         const uint32_t key = log_.FindKey(assign.key, name);
         if (key != kNone) waiting_[key].push_back(&consumer);
@@ -164,7 +172,7 @@ class FinalConsumers {
   const LogHistory& log_;
   Findings& findings_;
   std::vector<FinalConsumer> consumers_;
-  std::vector<std::vector<const FinalConsumer*>> waiting_;  // by log: those that end empty
+  std::vector<std::vector<const FinalConsumer*>> waiting_;  // by log: those that may lack some
 };
 
 }  // namespace

@@ -51,7 +51,7 @@ TEST_F(LogTail, IsUnknownAfterAShortWait) {
 }
 
 TEST_F(LogTail, IsNotLostIfConsumersHadNotCaughtUp) {
-  EXPECT_EQ(After(crash + assign + empty + empty + first), "valid");
+  EXPECT_EQ(After(crash + assign + empty + empty + first), "unknown");
   EXPECT_EQ(After(crash + assign + first + empty + empty + second), "valid");
   EXPECT_EQ(After(first + empty + empty), "valid");
   EXPECT_EQ(VerdictOf("log", assign + "|" + sends + first + empty + empty), "valid");

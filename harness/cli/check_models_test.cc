@@ -42,6 +42,10 @@ TEST_F(CheckModels, WithoutAnOkOperationTheVerdictIsUnknown) {
   Expect("-m fifo-queue", Op(0, "enqueue", "1", "1", "info"), 2, "no operation was ok");
 }
 
+TEST_F(CheckModels, AnOkThatAnswersWithAnErrorIsUnknown) {
+  Expect("-m mutex", Op(0, "acquire", "nil", ":timeout") + Update("release", "nil"), 2);
+}
+
 TEST_F(CheckModels, ANoteSaysThatAnotherToolLetsAReadLag) {
   const std::string lags = Update("add", "1") + Read(1, "[]") + Read(1, "[1]");
   Expect("-m set", lags, 1, "elle-cli's set and set-full let a read lag");
@@ -52,6 +56,8 @@ TEST_F(CheckModels, OnlyAGuessedModelIsDoubted) {
   const std::string comments = Update("write", "1") + Read(1, "[1]");
   Expect("", comments, 2, "the model was only guessed");
   Expect("-m register", comments, 1);
+  Expect("", Update("write", "{:x 1}") + Update("write", "{:y 2}") + Read(1, "{:x 1 :y 2}"), 2,
+         "--model multi-register");
 }
 
 TEST_F(CheckModels, ReadsOfNilAreUnknownUntilTheOptionSettlesThem) {

@@ -25,9 +25,9 @@ class GuessDoubts {
 
   std::string First() const {
     std::string doubt = FindUnread(result_.checker, history_).why;
-    for (const auto find :
-         {&GuessDoubts::OtherKindComesOut, &GuessDoubts::ReadTakesArgument,
-          &GuessDoubts::NoTransfer, &GuessDoubts::BeginsWithZero, &GuessDoubts::Reenters}) {
+    for (const auto find : {&GuessDoubts::OtherKindComesOut, &GuessDoubts::ReadTakesArgument,
+                            &GuessDoubts::NoTransfer, &GuessDoubts::BeginsWithZero,
+                            &GuessDoubts::Reenters, &GuessDoubts::MapsAreRegisters}) {
       if (doubt.empty()) doubt = (this->*find)();
     }
     return doubt;
@@ -115,6 +115,17 @@ class GuessDoubts {
       }
     }
     return "";
+  }
+
+  std::string MapsAreRegisters() const {
+    const auto writes_map = [&](const Operation& op) {
+      return op.function == kWrite && values_.kind(op.input) == ValueKind::kMap;
+    };
+    if (!OfOneRegister() || std::ranges::none_of(ops_, writes_map)) return "";
+    if (!FindUnread("multi-register", history_).why.empty()) return "";
+    if (!ValidAs("multi-register", options_)) return "";
+    return "the history is valid if each key of a map is a register, as with --model "
+           "multi-register";
   }
 
   std::string NoTransfer() const {

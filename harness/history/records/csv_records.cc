@@ -6,6 +6,8 @@
 #include <cmath>
 
 #include "harness/history/event_fields.h"
+#include "harness/history/numbers/decimal.h"
+#include "harness/history/numbers/json_numbers.h"
 #include "harness/history/records/record_table.h"
 
 namespace cleave {
@@ -116,6 +118,20 @@ bool IsColumnNumber(const std::pair<std::string, std::string>& column) {
   return column.second.find_first_not_of("0123456789") == std::string::npos;
 }
 
+/// The JSON of a cell, with all the digits of the numbers that were taken out of `text`.
+ValueId ExactCellJson(const Json& json, const WithoutLongNumbers& text, ValueTable* values) {
+  if (json.is_number_float()) {
+    return InternNumber(text.literals.at(static_cast<size_t>(json.get<double>())), values);
+  }
+  if (!json.is_structured()) return values->FromJson(json);
+  std::vector<ValueId> parts;
+  for (auto part = json.begin(); part != json.end(); ++part) {
+    if (json.is_object()) parts.push_back(values->String(part.key()));
+    parts.push_back(ExactCellJson(*part, text, values));
+  }
+  return json.is_object() ? values->Map(parts) : values->List(parts);
+}
+
 bool IsEmptyCell(const std::string& cell) { return cell.empty(); }
 
 /// A comment, an empty row, or the rule below the header of a table in Markdown.
@@ -123,6 +139,20 @@ bool SaysNothing(const std::vector<std::string>& cells) {
   return std::ranges::all_of(cells, [](const std::string& cell) {
     return cell.find_first_not_of("-:=+ \x1a") == cell.npos;
   });
+}
+
+/// A row that names a function is an operation, even if its key or its client is called "total".
+bool IsRowOfTotals(const std::vector<std::string>& cells, std::span<const RecordColumn> columns) {
+  if (const std::string first = PlainName(cells[0]); first != "total" && first != "sum") {
+    return false;
+  }
+  for (size_t i = 1; i < std::min(cells.size(), columns.size()); ++i) {
+    const RecordRole role = columns[i].role;
+    if ((role == RecordRole::kFunction || role == RecordRole::kType) && !cells[i].empty()) {
+      return false;
+    }
+  }
+  return true;
 }
 
 void ReadRows(CsvRows rows, const std::vector<std::string>& header, RecordTable* table,
@@ -137,7 +167,7 @@ void ReadRows(CsvRows rows, const std::vector<std::string>& header, RecordTable*
     rows.Next(&cells);
     if (rows.unclosed) collector->Abort(line, "a quote in this row is never closed");
     if (SaysNothing(cells) || cells == header) continue;  // joined files repeat the header
-    if (const std::string first = PlainName(cells[0]); first == "total" || first == "sum") {
+    if (IsRowOfTotals(cells, columns)) {
       collector->Warn(line, "the row of totals was left out");
       continue;
     }
@@ -205,8 +235,9 @@ ValueId CellValue(std::string_view cell, ValueTable* values) {
   if (text == "true" || text == "True" || text == "TRUE") return values->Bool(true);
   if (text == "false" || text == "False" || text == "FALSE") return values->Bool(false);
   if (text.starts_with('[') || text.starts_with('{')) {
-    const Json json = TryParseJson(text);
-    if (!json.is_discarded()) return values->FromJson(json);
+    const WithoutLongNumbers shorter = TakeOutLongNumbers(text);
+    const Json json = TryParseJson(shorter.text);
+    if (!json.is_discarded()) return ExactCellJson(json, shorter, values);
   }
   return values->String(cell);
 }

@@ -42,7 +42,8 @@ std::map<std::string, std::string_view> FirstFields(std::string_view text) {
 }
 
 HistoryFormat FormatOfFields(const std::map<std::string, std::string_view>& fields) {
-  if (fields.contains("logger_name") && fields.contains("message")) {
+  const bool event = fields.contains("type") && fields.contains("f");
+  if (!event && fields.contains("logger_name") && fields.contains("message")) {
     return HistoryFormat::kJepsenLog;
   }
   if (fields.contains("Input") && fields.at("Input").starts_with('{')) {
@@ -197,8 +198,11 @@ class JsonRecordReader {
     } else if (value.is_uint64()) {
       end = std::to_chars(text, std::end(text), uint64_t(value)).ptr;
     } else if (value.is_double()) {
-      const double time = std::strtod(Literal(value).c_str(), nullptr);
-      end = std::to_chars(text, std::end(text), time, std::chars_format::scientific).ptr;
+      // With an exponent, the clock cannot take the point for a separator of thousands.
+      std::string time = Literal(value);
+      std::ranges::replace(time, 'E', 'e');
+      if (time.find('e') == time.npos) time += "e0";
+      return table_.SetTime(column, time);
     } else {
       return table_.SetTime(column, simdjson::minify(value));
     }

@@ -186,7 +186,14 @@ class RecordMeaning {
     }
     // The word may be the value that was written, or the one that it replaced.
     if (written_.contains(output) && IsText(output)) return std::nullopt;
+    if (IsText(output) && PlainName(Text(output)).starts_with("error")) return Status::kInfo;
     return StatusNamed(values_, output);
+  }
+
+  /// Whether the cell is a text that cannot be a value of a register, because nobody wrote it.
+  bool IsUnwrittenText(const Record& r, Role role) const {
+    return !structs_ && !used_.contains(kAppend) && IsText(r[role]) && !IsZero(r[role]) &&
+           !written_.contains(r[role]);
   }
 
   std::optional<bool> Flag(const Record& r, Role role) {
@@ -204,6 +211,7 @@ class RecordMeaning {
     if (Flag(r, Role::kOk) == true || StatusInOutput(r, f) == Status::kOk) affirmed_.insert(f);
     if (f == kDelete && !IsZero(r[Role::kOutput])) deletes_answer_ = true;
     if (!Observes(f)) return;
+    if (StatusInOutput(r, f) == Status::kOk) reads_say_ok_ = true;
     if (r[Role::kExists] != kNoValue) tells_absence_ = true;
     if (r[Role::kOutput] != kNoValue || r[Role::kValue] != kNoValue) has_results_ = true;
     if (r.Has(Role::kOutput) && !StatusInOutput(r, f)) reads_output_ = true;
@@ -228,6 +236,18 @@ class RecordMeaning {
     if (said && said != Status::kOk) return *said;
     if (const auto ok = Flag(r, Role::kOk)) said = *ok ? Status::kOk : Status::kNo;
     if (const auto status = StatusInOutput(r, f); status && said != Status::kNo) said = status;
+    const bool reads = f == kRead || f == kGet;
+    // A table without outputs has "not found" and "timeout" in the place of the value.
+    if (!said && reads && !reads_output_ && IsUnwrittenText(r, Role::kValue)) {
+      const std::optional<Status> word = StatusNamed(values_, r[Role::kValue]);
+      if (word == Status::kAbsent || word == Status::kInfo) return *word;
+    }
+    // Where the outputs are outcomes, another text may be an error, like "broken pipe".
+    if (!said && r.ret.known && (Writes(f) || (reads && reads_say_ok_)) &&
+        IsUnwrittenText(r, Role::kOutput)) {
+      Fail(r, "the result " + values_.ToShortText(r[Role::kOutput]) +
+                  " is unknown: write ok, fail (it did not happen) or info (it may have)");
+    }
     // A field that only a cas uses is false in the output of every other function.
     const bool asks = f == kCas || f == kAcquire || f == kRelease;
     if (said == Status::kNo && structs_ && !asks && !affirmed_.contains(f)) return Status::kOk;
@@ -382,6 +402,7 @@ class RecordMeaning {
   const Record* stray_ = nullptr;  // a read with an unrecognised field
   Origin first_zero_;
   bool numbered_ = false;  // functions are numbers
+  bool reads_say_ok_ = false;
   bool has_pairs_ = false, versioned_ = false, deletes_answer_ = false, tells_absence_ = false;
   bool has_results_ = false, reads_output_ = false, reads_values_ = false, reads_lists_ = false;
 };

@@ -33,7 +33,7 @@ constexpr RoleRow kRoleRows[] = {
     {RecordRole::kExpected, "expected",
      " expected expect expectedvalue old oldvalue oldval from compare arg1 "},
     {RecordRole::kNew, "new", " new newvalue newval to arg2 "},
-    {RecordRole::kStatus, "status", " status outcome "},
+    {RecordRole::kStatus, "status", " status outcome state "},
     {RecordRole::kOk, "ok", " ok success succeeded successful swapped applied "},
     {RecordRole::kExists, "exists", " exists exist found present "},
     {RecordRole::kUnknown, "unknown", " unknown timedout indeterminate "},

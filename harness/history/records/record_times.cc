@@ -8,6 +8,7 @@
 #include <cstdlib>
 
 #include "harness/history/event_fields.h"
+#include "harness/history/numbers/decimal.h"
 #include "harness/history/records/record_roles.h"
 
 namespace cleave {
@@ -167,6 +168,13 @@ std::optional<std::string> RecordClock::Number(std::string_view text, size_t lin
   // A spreadsheet shows, and saves, only six digits of a number that has twelve or more.
   if (number.find("E+") <= 7 && time->value >= 1e11L) {
     return "has lost its last digits in a spreadsheet: format the column as text and save it again";
+  }
+  if (const auto exact = ParseDecimal(number); exact && exact->digits.size() > 19) {
+    const std::string& other = rounded_.try_emplace(time->value, number).first->second;
+    if (*ParseDecimal(other) != *exact) {
+      return "differs from another time only after 19 digits: give the times as ranks, or "
+             "subtract the earliest from all of them";
+    }
   }
   return std::nullopt;
 }

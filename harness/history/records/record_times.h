@@ -1,8 +1,9 @@
-// Reads the times of records: numbers in any unit, dates and times of day. A time may be rounded,
-// which can make two operations concurrent but never puts them in the wrong order.
+// Reads the times of records: numbers in any unit, dates and times of day. Long numbers that
+// differ only in digits that a long double does not hold are refused.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -53,6 +54,7 @@ class RecordClock {
   Separator separators_[2];  // the point and the comma
   bool point_is_usual_ = true, has_integers_ = false;
   std::string first_, slashed_day_;
+  std::map<long double, std::string> rounded_;  // the text of each time that has too many digits
   bool slashed_day_is_doubtful_ = false;
   long double earliest_of_day_ = 1e18L, latest_of_day_ = 0;
 };

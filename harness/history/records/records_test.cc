@@ -73,6 +73,11 @@ TEST(Records, MeanTheSameInEveryDress) {
   }
 }
 
+TEST(Records, AKeyMayBeCalledTotal) {
+  EXPECT_THAT(RecordsIn("key,op,value,start,end\ntotal,write,1,1,2\nTotal,,1,1,2\n"),
+              ElementsAre("0-1 write \"total\" 1"));
+}
+
 TEST(Records, TimesOfEveryFormKeepTheirOrder) {
   const std::array<const char*, 4> cases[] = {
       {"1700000000000000001", "1700000000000000002", "1700000000000000003", "1700000000000000004"},
@@ -107,6 +112,15 @@ TEST(Records, DoubtfulTimesAreRefusedWithTheirLine) {
   for (const auto& [times, error] : cases) {
     EXPECT_THAT(RefusalOfRecords(TableWithTimes(times)), HasSubstr(error));
   }
+}
+
+TEST(Records, LongTimesAreNotRoundedInSilence) {
+  EXPECT_THAT(RecordsIn(R"({"f":"write","value":1,"call":1,"return":1700000000.000000001}
+                           {"f":"read","value":1,"call":1700000000.000000002,"return":2e9})"),
+              ElementsAre("0-1 write 1", "2-3 read = 1"));
+  EXPECT_THAT(RefusalOfRecords(TableWithTimes(
+                  {"1", "2", "15000000000000000000000000001", "15000000000000000000000000002"})),
+              HasSubstr("only after 19 digits"));
 }
 
 TEST(Records, AMissingReturnIsInfo) {
@@ -158,6 +172,11 @@ TEST(Records, OnlyACertainFailureIsFail) {
 TEST(Records, ATimeoutIsInfoEvenIfItIsCalledAFailure) {
   EXPECT_THAT(RecordsIn("op,value,status,error,start,end\nwrite,1,failed,timeout,1,2\n"),
               ElementsAre("0- write 1 (unknown outcome)"));
+}
+
+TEST(Records, AnOutcomeMayStandInThePlaceOfAValue) {
+  EXPECT_THAT(RecordsIn("op,value,start,end\nread,NOT_FOUND,1,2\nread,timeout,3,4\n"),
+              ElementsAre("0-1 read = null", "2- read (unknown outcome)"));
 }
 
 TEST(Records, PorcupinesKeyValueStructs) {
@@ -212,6 +231,7 @@ TEST(Records, WhatCannotBeKnownIsAskedFor) {
       {"op,value,start,end\ncas,[1,2],1,2\n", "h:2: the row has 5 cells"},
       {"op,value,start,end\nwrite,\"1,1,2\n", "h:2: a quote in this row is never closed"},
       {"op,value,start,end\ncas,1,1,2\n", "h:2: a cas needs the old and the new value"},
+      {"op,value,result,start,end\nwrite,1,broken pipe,1,2\n", "h:2: the result \"broken pipe\""},
       {"a,b,c,d\nwrite,1,1,2\n", "h:1: no header names the function"},
       {R"([{"f":"read","call":1,"return":2},{"f":"read","call":4,"return":3}])", "h:1: record 2:"},
   };
