@@ -37,7 +37,7 @@ TEST(Check, GuessesTheModelFromTheFunctions) {
   EXPECT_EQ(RunCleave("check " + file).output,
             file + "\ttrue\n  " + file + ": note: guessed --model linearizable\n");
   const std::string order = "{\"orders\":[1,1],\"payments\":[1,1]}";
-  std::string migration = Register("1");
+  std::string migration = Line(0, "invoke", "write", "1") + Line(0, "ok", "write", "1");
   for (const char* store : {"\"source\"", "\"destination\""}) {
     migration += Line(0, "invoke", "scan", store) + Line(0, "ok", "scan", order.c_str());
   }

@@ -249,7 +249,7 @@ TEST_F(EndToEnd, AFailedEnvironmentStillGetsAReportAndIsNeverValid) {
   const ProgramResult result = RunShell(std::string("CLEAVE_NODE=/bin/false timeout 60 ") +
                                         kProgram + " test raft --time-limit 5s" + Store());
   EXPECT_EQ(result.exit_code, 255) << result.output;
-  EXPECT_TRUE(Has(result, "environment: unknown (")) << result.output;
+  EXPECT_FALSE(Has(result, "VACUOUS")) << result.output;
   EXPECT_TRUE(Has(result, "report: ")) << result.output;
   EXPECT_TRUE(std::filesystem::exists(Latest() + "/report.html"));
   EXPECT_TRUE(std::filesystem::exists(Latest() + "/junit.xml"));

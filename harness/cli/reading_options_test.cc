@@ -97,7 +97,7 @@ TEST_F(Contradiction, AWriteMayCompleteWithTheStoredValue) {
   Ok(1, "read", "nil", "{:b 2}");
   EXPECT_EQ(Check(), 0);
   EXPECT_THAT(output_, HasSubstr("as in Knossos"));
-  EXPECT_EQ(Check("--trust invocation"), 1);
+  EXPECT_EQ(Check("--trust invocation --model cas-register"), 1);
   Event(2, "invoke", "write", ":c");
   const std::string before = text_;
   Ok(1, "read", "nil", "{:a 1}");

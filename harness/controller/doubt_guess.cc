@@ -25,9 +25,9 @@ class GuessDoubts {
 
   std::string First() const {
     std::string doubt = FindUnread(result_.checker, history_).why;
-    for (const auto find : {&GuessDoubts::OtherKindComesOut, &GuessDoubts::ReadTakesArgument,
-                            &GuessDoubts::NoTransfer, &GuessDoubts::BeginsWithZero,
-                            &GuessDoubts::Reenters, &GuessDoubts::MapsAreRegisters}) {
+    for (const auto find :
+         {&GuessDoubts::OtherKindComesOut, &GuessDoubts::ReadTakesArgument,
+          &GuessDoubts::NoTransfer, &GuessDoubts::Reenters, &GuessDoubts::MapsAreRegisters}) {
       if (doubt.empty()) doubt = (this->*find)();
     }
     return doubt;
@@ -130,31 +130,6 @@ class GuessDoubts {
 
   std::string NoTransfer() const {
     return Is({"bank"}) && !Has(kTransfer) ? "the history has no transfer" : "";
-  }
-
-  /// Whether an operation saw the value in a register.
-  bool Saw(const Operation& op, ValueId value) const {
-    if (op.outcome != Outcome::kOk) return op.has_observed && op.output == value;
-    if (op.function == kCas) return values_.Elements(op.input)[0] == value;
-    if (!HasMicroOperations(values_, op.output)) return Reads(op) && op.output == value;
-    return std::ranges::any_of(values_.Elements(op.output), [&](ValueId micro) {
-      const auto parts = values_.Elements(micro);
-      return WordOf(values_, parts[0]) == "r" && parts[2] == value;
-    });
-  }
-
-  /// Many tests create their registers with 0 before the history begins.
-  std::string BeginsWithZero() const {
-    const ValueId zero = values_.FindInt(0);
-    if (!OfRegisters() && !Is({"multi-register"})) return "";
-    if (options_.initial != "null" || zero == kNoValue || result_.anomalies.empty()) return "";
-    const auto saw_zero = [&](uint32_t i) { return Saw(ops_[i], zero); };
-    const auto saw_null = [&](const Operation& op) { return Saw(op, kNull); };
-    if (std::ranges::none_of(result_.anomalies[0].operations, saw_zero)) return "";
-    CheckOptions from_zero = options_;
-    from_zero.initial = "0";
-    if (std::ranges::any_of(ops_, saw_null) || !ValidAs(result_.checker, from_zero)) return "";
-    return "the history is valid if registers begin with 0, as with --initial 0";
   }
 
   std::string Reenters() const {

@@ -173,8 +173,9 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   if (!run.test) return kEnvironment;
   NoteOutcome(outcome, &*run.test);  // A full disk may have kept it from test.json.
   const Judgement judgement = Judge(run, JudgesOf(run));
-  if (outcome.error_cause == kSetupFailed) brief = true;  // The error has said everything.
-  if (!brief) std::cout << Summary(judgement, run.history) << std::flush;
+  // If the store never came up, its error has said everything.
+  if (!brief && outcome.error_cause != kSetupFailed)
+    std::cout << Summary(judgement, run.history) << std::flush;
   for (const std::string& problem : WriteResults(run, judgement)) {
     std::cerr << "cleave: " << problem << "\n";
   }

@@ -66,6 +66,7 @@ TestRecord Unusual() {
   record.functions = {"read", "write"};
   record.violation = "stale-read";
   record.error = "the disk is full";
+  record.error_cause = kEnvironmentFailed;
   record.interrupted = true;
   record.recovery = {5,      {{"n1", "n1 exited with 1."}}, {"kill was not healed"}, {"n2"}, 9, 8,
                      "1 key"};

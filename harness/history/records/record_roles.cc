@@ -23,7 +23,7 @@ constexpr RoleRow kRoleRows[] = {
     {RecordRole::kFunction, "f",
      " f op operation optype operationtype opname opkind opcode function func fn method action "
      "command cmd verb "},
-    {RecordRole::kKey, "key", " key k keyname register object obj variable var "},
+    {RecordRole::kKey, "key", " key k keyname register object obj item variable var "},
     {RecordRole::kValue, "value",
      " value val v input in arg args argument request inputvalue writevalue valuewritten "
      "writtenvalue written "},
@@ -36,7 +36,7 @@ constexpr RoleRow kRoleRows[] = {
     {RecordRole::kStatus, "status", " status outcome state "},
     {RecordRole::kOk, "ok", " ok success succeeded successful swapped applied "},
     {RecordRole::kExists, "exists", " exists exist found present "},
-    {RecordRole::kUnknown, "unknown", " unknown timedout indeterminate "},
+    {RecordRole::kUnknown, "unknown", " unknown timedout indeterminate failed "},
     {RecordRole::kError, "error", " error err errormessage errmsg exception "},
     {RecordRole::kNode, "node", " node server host replica endpoint "},
     {RecordRole::kType, "type", " type kind event eventtype phase "},
