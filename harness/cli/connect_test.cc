@@ -125,7 +125,7 @@ TEST_F(ConnectEndToEnd, ASuiteAsksOnceAndHidesThePassword) {
                                      Url() + R"("]}}]})");
   const std::string suite = kProgram + std::string(" suite suite.json --jobs 2");
   ExpectEnd(suite, 254, "rediss://me@localhost.*--yes");
-  ExpectEnd(suite + " --yes", 0);
+  ExpectEnd(suite + " --yes", 0, "one job");
   ExpectNoTrace();
 }
 

@@ -49,7 +49,7 @@ void AddSearchGroup(CLI::App* command, ExploreArguments* a) {
   command->add_option("--budget", a->budget, "search and shrink for so long")
       ->type_name("TIME")
       ->capture_default_str();
-  command->add_option("-j,--jobs", s.jobs, "runs at once; always 1 with --cluster")
+  command->add_option("-j,--jobs", s.jobs, "runs at once; always 1 with --connect or --cluster")
       ->check(CLI::Range(1, 256))
       ->capture_default_str();
   command->add_flag("--first", a->first, "end at the first finding");

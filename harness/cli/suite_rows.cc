@@ -107,7 +107,9 @@ void CheckSuiteRows(Suite* suite) {
       const TestOptions options = PlanOfRequest(test.request).options;
       AddHiddenSettings(options, &settings);
       SetTimes(options, &test);
-      test.alone = !options.cluster.empty() || (test.explore > 0 && !options.fault_inject.empty());
+      // The look at a running store counts the connections and the room of one run only.
+      test.alone = options.running || !options.cluster.empty() ||
+                   (test.explore > 0 && !options.fault_inject.empty());
     } catch (const UsageError& error) {
       // The error may quote any word, and a password may stand in the wrong place.
       for (const std::string& word : test.written) AddSecretsOfValue(word);

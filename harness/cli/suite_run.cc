@@ -163,7 +163,7 @@ int RunSuite(Suite suite, const SuiteArguments& arguments) {
   NightOptions options;
   options.jobs = arguments.jobs;
   if (options.jobs > 1 && std::ranges::any_of(suite.tests, &SuiteTest::alone)) {
-    std::cerr << "cleave: note: one job, because the faults of one run would strike the others\n";
+    std::cerr << "cleave: note: one job, because the runs would share a store or its machines\n";
     options.jobs = 1;
   }
   if (!arguments.budget.empty())

@@ -48,7 +48,7 @@ struct SuiteTest {
   SearchOptions search_options = {};
   std::shared_ptr<RunSearch> search = nullptr;
   bool first_only = false;  // the first finding ends the search
-  bool alone = false;       // its faults would strike other runs, so its night has one job
+  bool alone = false;       // it shares a store or machines, so its night has one job
   bool agreed = false;      // the user has allowed all that its search may do to other machines
 };
 
