@@ -3,6 +3,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/run/secrets.h"
+#include "reports/facts.h"
 
 namespace cleave {
 
@@ -20,8 +21,9 @@ TestRequest FixedRequest(const TestRequest& recorded, const TestRequest& changes
   });
   for (const auto& [option, text] : fixed.given()) {
     if (text.find(kRedacted) == std::string::npos) continue;
+    const bool one_word = text.find_first_of(" \t\n;&|") == std::string::npos;
     throw UsageError("the run did not store its secret. Give it again at the end: -- --" +
-                     option->name + " " + text);
+                     option->name + " " + (one_word ? text : CommandLine({text})));
   }
   return fixed;
 }

@@ -145,6 +145,12 @@ class RunningRedis : public RunningStore {
     } catch (const StoreError& error) {
       const std::string text = error.what();
       if (text.starts_with("NOAUTH")) throw std::runtime_error(text + " Give a password.");
+      const bool refused = text.starts_with("WRONGPASS") || text.starts_with("ERR AUTH");
+      if (refused && urls_[server].user.empty()) {
+        throw std::runtime_error(text +
+                                 "\n  in redis://WORD@host the word is the password; a user "
+                                 "without one is redis://USER:@host");
+      }
       if (error.symbol != "connection-closed" && error.symbol != "connection-reset") throw;
       throw std::runtime_error(text + "; does the server need " +
                                (tls_[server] ? "another client certificate?" : "TLS (rediss://)?"));
