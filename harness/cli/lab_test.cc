@@ -19,6 +19,10 @@ TEST_P(LabEndToEnd, LeavesTheMachinesAsTheyWere) {
   if (RunShell("(command -v apt-get && unshare --mount --net true)").exit_code != 0) {
     GTEST_SKIP() << "the lab needs root and apt";
   }
+  if (GetParam().starts_with("Containers") &&
+      RunShell("test -w \"$(findmnt -nft cgroup2 -o TARGET)\"").exit_code != 0) {
+    GTEST_SKIP() << "containers need a cgroup that can be written";
+  }
   const std::string lab = std::filesystem::path(__FILE__).parent_path() / "../remote/lab";
   const char* kind = GetParam().starts_with("Hosts") ? "ssh" : "podman";
   const char* file =
@@ -38,7 +42,8 @@ std::string LabTestName(const testing::TestParamInfo<std::string>& test) {
 INSTANTIATE_TEST_SUITE_P(Quick, LabEndToEnd,
                          testing::Values("Hosts.test_started", "Hosts.test_heal",
                                          "Hosts.test_refusals", "HostsWithStrangers.test_pid_files",
-                                         "HostsWithStrangers.test_shared_master"),
+                                         "HostsWithStrangers.test_shared_master",
+                                         "ContainersWithData.test_vanishing"),
                          LabTestName);
 INSTANTIATE_TEST_SUITE_P(
     Nightly, LabEndToEnd,
@@ -46,8 +51,7 @@ INSTANTIATE_TEST_SUITE_P(
                     "Hosts.test_abandoned", "Hosts.test_guide", "Containers.test_faults",
                     "Containers.test_restart", "Containers.test_abandoned", "Containers.test_unit",
                     "Containers.test_guide", "HostsWithStrangers.test_urls",
-                    "ContainersWithData.test_vanishing", "ContainersWithData.test_compose",
-                    "ContainersWithData.test_logout"),
+                    "ContainersWithData.test_compose", "ContainersWithData.test_logout"),
     LabTestName);
 INSTANTIATE_TEST_SUITE_P(
     NightlyTargets, LabEndToEnd,
