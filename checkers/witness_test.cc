@@ -161,7 +161,7 @@ TEST(Verify, MalformedCasAndTransactionsDoNotCrash) {
   EXPECT_THAT(Refusal("p0: cas(5)=5", {0}), HasSubstr("cannot happen"));
   const History history = ParseNotation("p0: txn([1,[2,3]])=[1,[2,3]]");
   EXPECT_EQ(Verify(history, {{"multi-register", kNoKey, {0}}}, {}), std::nullopt);
-  EXPECT_EQ(RunChecker(*FindChecker("multi-register"), history, {}).verdict, Verdict::kValid);
+  EXPECT_EQ(RunChecker(*FindChecker("multi-register"), history, {}).verdict, Verdict::kUnknown);
 }
 
 TEST(Witness, RefusesAFileThatIsNestedTooDeeply) {

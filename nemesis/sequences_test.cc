@@ -193,7 +193,8 @@ TEST_F(Sequences, AStoreInMemoryNeverLosesItsMajority) {
   Play();
   size_t most = 0;
   for (const Strike& strike : strikes_) {
-    if (FindFault(FaultOperation::Parse(strike.op.f)->fault)->Has(kEndsServers))
+    const FaultOperation operation = *FaultOperation::Parse(strike.op.f);
+    if (operation.starts && FindFault(operation.fault)->Has(kEndsServers))
       most = std::max(most, strike.op.value.at("nodes").size());
   }
   EXPECT_EQ(most, 2U);

@@ -35,10 +35,10 @@ TEST(FailedOperations, APopThatSawNothingTakesNoNull) {
             Verdict::kValid);
 }
 
-TEST(MultiRegister, AReadWritesNothingWhateverItSays) {
+TEST(MultiRegister, AReadThatSaysItWroteIsNotUnderstood) {
   EXPECT_EQ(JudgeFailed("multi-register",
                         R"(p0: read()=[["w","x",3]] | p0: txn([["r","x",null]])=[["r","x",null]])"),
-            Verdict::kValid);
+            Verdict::kUnknown);
 }
 
 TEST(FailedOperations, AnAcquireThatSawTheHolderReleasesNothing) {

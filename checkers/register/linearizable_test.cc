@@ -240,7 +240,7 @@ TEST(LinearizableRegister, AnUnknownFunctionIsNamed) {
   const CheckResult result = RunChecker(*FindChecker("register"), history, {});
   EXPECT_EQ(result.verdict, Verdict::kUnknown);
   EXPECT_THAT(result.reason, HasSubstr("\"frobnicate\" of event 2"));
-  EXPECT_THAT(result.reason, HasSubstr("read, write, cas"));
+  EXPECT_THAT(result.reason, HasSubstr("read, get, write, put, cas, delete"));
 }
 
 TEST(LinearizableRegister, ACasWithoutItsPairIsUnknown) {

@@ -74,7 +74,7 @@ class Schemas(unittest.TestCase):
                 self.assertFalse(Draft7Validator(SCHEMAS[kind]).is_valid(content))
                 message = refusal(kind, content)
                 self.assertIn("zzzzzzzz", message)
-                listed = re.search(r"(?:known:|there are|one of) (.*?)(, not .*)?$", message,
+                listed = re.search(r"(?:  known:|there are|one of) (.*?)(, not .*)?$", message,
                                    re.MULTILINE)
                 self.assertTrue(listed, message)
                 self.assertEqual(set(listed[1].split(", ")), words_of_schema(kind, place))

@@ -116,8 +116,10 @@ const std::vector<NeighbourRow> kBesideRedis = {
 const std::vector<NeighbourRow> kBesideEtcd = {
     {"", "127.0.0.1:$PRIMARY?prefix=/registry/pods/", "--yes", 255, "Kubernetes"},
     {"", "127.0.0.1:$PRIMARY?prefix=/mine/", "--yes", 0, "under /mine/cleave_.*near its quota"},
-    {"", "127.0.0.1:$PRIMARY", "--yes --workload append --ops 1000000 --rate 500", 0,
-     "ended early, before it could make etcd refuse all writes"},
+    {"", "127.0.0.1:$PRIMARY",
+     "--yes --workload append --ops 1000000 --rate 500 --concurrency 10 --key-count 100 "
+     "--max-txn-length 8 --time-limit 100s",
+     0, "ended early, before it could make etcd refuse all writes"},
     {"", "127.0.0.1:$PRIMARY", "--yes", 255, "of its quota are used.*compact and defragment"},
 };
 
