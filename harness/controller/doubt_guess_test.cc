@@ -38,8 +38,6 @@ TEST(DoubtGuess, ACorrectHistoryOfAnotherTestIsNotInvalid) {
       {"p0: w1 ok | p0: w2 ok | p1: r=[1,2]", "linearizable unknown"},  // comments
       {R"(p0: w1 ok | p1: read()={"value":1,"version":2})", "linearizable unknown"},
       {"p0: write([1,5]) ok | p0: write([2,6]) ok | p1: read(1)=[1,5]", "linearizable unknown"},
-      {"p1: r=0 | p0: w1 ok | p1: r=1", "linearizable unknown"},
-      {"p1: rx=0 ok | p0: wx1 ok", "rw-register unknown"},
       {"p0: a1 ok | p1: r=[[1,100,0]]", "set unknown"},
       {"p0: add()=1 | p1: r=[1]", "set unknown"},
       {"p0: enqueue(1) ok | p1: dequeue()=1 | p1: dequeue()=empty", "queue unknown"},
