@@ -28,6 +28,7 @@ class OnAHost : public testing::TestWithParam<std::string> {
       NetlinkSocket().Send(add.Add(IFA_LOCAL, Ip(node).bytes.data(), 16), "adding an address");
       Eventually(io_, [&] { return Ip(node).IsOfThisMachine(); });
     }
+    Eventually(io_, [&] { return ReachesTheHost(1) && ReachesTheHost(2); });
     inside_.emplace(bridge_->net_namespace(0));
     host_.emplace(std::vector{Text(0), Text(1), Text(2)}, 0);
     server_ = Open(0, SOCK_DGRAM);
@@ -49,6 +50,17 @@ class OnAHost : public testing::TestWithParam<std::string> {
     const timeval patience = {30, 0};
     setsockopt(fd.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
     return fd;
+  }
+
+  /// On a busy machine a new link may drop its first packets. A refused connection shows that both
+  /// directions work, and leaves no packet behind.
+  bool ReachesTheHost(int node) {
+    try {
+      Open(node, SOCK_STREAM);
+    } catch (const std::system_error& error) {
+      return error.code().value() == ECONNREFUSED;
+    }
+    return false;
   }
 
   void Send(int from, const std::string& text) {
