@@ -2,6 +2,7 @@
 #include "harness/history/records/timed_operations.h"
 
 #include <algorithm>
+#include <cmath>
 #include <queue>
 #include <tuple>
 #include <unordered_map>
@@ -46,7 +47,7 @@ class TimedEvents {
 
   int64_t Nanoseconds(long double time) const {
     const long double since = (time - operations_.front().call) * unit_;
-    return unit_ == 0 || since > 9e18L ? kNoTime : static_cast<int64_t>(since + 0.5L);
+    return unit_ == 0 || since > 9e18L ? kNoTime : std::llround(since);
   }
 
   int32_t IdleProcess(uint32_t i) {
