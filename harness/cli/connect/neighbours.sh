@@ -17,7 +17,10 @@ eventually() {
   done
 }
 prints() { [ "$(shift && "$@")" = "$1" ]; }
-balance() { python3 "$HERE/round_robin.py" "$BALANCER" "$REPLICA" "$PRIMARY"; }
+balance() {
+  python3 "$HERE/round_robin.py" "$BALANCER" "$REPLICA" "$PRIMARY" >balancer.log &
+  eventually grep listening balancer.log
+}
 
 pg() { psql -XAtq -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "$1" -U admin "${3:-shop}" -c "$2"; }
 start_postgres() {
@@ -55,7 +58,7 @@ auth_file = users
 max_client_conn = 12
 END
   pgbouncer pooler.ini &
-  balance &
+  balance
   eventually pg "$POOLER" 'SELECT 1' shared
 }
 works_postgres() {
@@ -98,7 +101,7 @@ serve_mariadb() {
       GRANT SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, ALTER, INDEX ON *.* TO app;
       GRANT SELECT ON shop.* TO own; GRANT ALL ON scratch.* TO own'
   done
-  balance &
+  balance
 }
 works_mariadb() {
   id=$(date +%s%N)
@@ -126,8 +129,9 @@ serve_redis() {
   redis-server --port "$PRIMARY" --bind 127.0.0.1 --save '' --repl-diskless-sync-delay 0 &
   redis-server --port "$REPLICA" --bind 127.0.0.1 --save '' --replicaof 127.0.0.1 "$PRIMARY" &
   eventually rd SET precious 77
+  eventually redis-cli -e -p "$REPLICA" PING
   rd ACL SETUSER narrow on '>narrow-word' '~scratch:*' +@all -@dangerous
-  balance &
+  balance
 }
 works_redis() {
   id=$(date +%s%N)
