@@ -28,6 +28,7 @@ struct FaultSpan {
   std::optional<bool> effective;   // whether it took effect; not set: there is no evidence
   bool failed = false;             // the start's completion has an error
   bool refused = false;            // it has no evidence either, so the fault was never in force
+  bool action = false;             // maintenance of the store; `effective`: it succeeded
 
   Position last() const { return refused ? begun.position : healed.position; }
 };

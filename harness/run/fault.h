@@ -1,6 +1,7 @@
 // A way to break the cluster, and the proof that it broke.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,6 +16,7 @@ namespace cleave {
 /// What can be seen of a fault, as JSON: {"cut": ["n1>n3"], "dropped": 41, "effective": true}.
 using Evidence = Json;
 
+class ActionBoard;
 class ClientRelay;
 class CommandGuard;
 
@@ -25,6 +27,7 @@ struct FaultContext {
   /// These exist only if a fault of the run needs them.
   ClientRelay* clients = nullptr;
   CommandGuard* commands = nullptr;
+  ActionBoard* actions = nullptr;
 };
 
 /// Breaks the cluster in one way, and proves it.
@@ -43,8 +46,8 @@ class Fault {
   virtual asio::awaitable<Evidence> Observe(FaultContext& context) = 0;
 };
 
-/// Faults of packets and clocks take no node away from the others.
-enum class Strikes { kNodes, kLinks, kPackets, kClocks };
+/// Faults of packets and clocks take no node away from the others. Actions strike nothing.
+enum class Strikes { kNodes, kLinks, kPackets, kClocks, kNothing };
 
 /// What the rest of Cleave must know of a fault. A row joins its traits with |.
 enum FaultTrait : unsigned {
@@ -71,7 +74,7 @@ struct FaultInfo {
   std::string package;  // "network": --nemesis network names all faults of a package
   std::string summary;
   std::vector<std::string> shapes;  // of the "shape" parameter: --nemesis partition:halves
-  std::unique_ptr<Fault> (*make)();
+  std::function<std::unique_ptr<Fault>()> make;
   Strikes strikes = Strikes::kNodes;
   /// The mechanism of `cleave doctor` that it needs beyond those of every run.
   std::string needs = "";

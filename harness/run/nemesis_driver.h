@@ -37,6 +37,8 @@ class NemesisDriver : public Client {
   /// "partition n1|n2 n3".
   virtual std::vector<std::string> Active() const = 0;
   virtual std::vector<Excuse> ExcusesOf(const std::string& /*node*/) const { return {}; }
+  /// The nanoseconds that an operation may take beyond those of an ordinary fault.
+  virtual int64_t ExtraTime() const { return 0; }
 };
 
 }  // namespace cleave

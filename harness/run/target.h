@@ -66,6 +66,22 @@ struct RunNotes {
   std::function<void()> end_main_phase;
 };
 
+/// Something that an operator does to a store while it serves: see docs/actions.md.
+struct StoreAction {
+  /// What becomes of the node's server when the action is over.
+  enum Then { kNothing, kStart, kReplace };
+
+  std::string name, summary;
+  std::string on = {};     // "leader", "follower" or a role; "": any node with clients
+  int nodes = 1;           // the fewest that it needs
+  bool undo = false;       // it has a second step, which undoes the first
+  bool disrupts = false;   // it takes a node away from the others for a while
+  std::string group = {};  // random faults run one action of a group at a time
+  Then then = kNothing;
+  bool on_running_store = false;  // the target of ConnectInfo can do it, too
+  std::chrono::milliseconds timeout{30'000};
+};
+
 class Target {
  public:
   virtual ~Target() = default;
@@ -121,6 +137,11 @@ class Target {
   /// Nodes that do not answer are left out. Only called if TargetInfo::knows_snapshots.
   virtual asio::awaitable<std::vector<std::string>> NeedSnapshot() {
     co_return std::vector<std::string>();
+  }
+  /// Does one of TargetInfo::actions on the node, or undoes it, while faults come and go. Returns
+  /// what the store said, and throws if it did not succeed. It is cancelled at its timeout.
+  virtual asio::awaitable<std::string> Act(const StoreAction& action, Node&, bool /*undo*/) {
+    throw std::logic_error("this target cannot do " + action.name);
   }
   /// A new connection for a process. Connecting may be left to the first Invoke.
   virtual std::unique_ptr<Client> Open(Node& node, int32_t process) = 0;
@@ -205,6 +226,7 @@ struct TargetInfo {
   std::vector<std::string> steps = {};
   /// Empty: all nodes do the same.
   std::vector<NodeRole> roles = {};
+  std::vector<StoreAction> actions = {};
   /// The JSON file that describes it; empty for a target that is compiled in. Its flags are then
   /// settings, given as --set NAME=VALUE.
   std::filesystem::path file = {};

@@ -40,6 +40,9 @@ class TwoConfigurations : public Target {
   }
   std::string Step() const override { return first_->Step(); }
   asio::awaitable<std::optional<std::string>> Leader() override { return first_->Leader(); }
+  asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool undo) override {
+    return Of(node).Act(action, node, undo);
+  }
   std::unique_ptr<Client> Open(Node& node, int32_t process) override {
     return first_->Open(node, process);
   }
