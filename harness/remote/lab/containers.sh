@@ -2,15 +2,9 @@
 # The containers of lab.sh: c1, c2 and c3 at 10.76.0.11 to .13, with the labels of a Compose project
 # "lab". Each has BusyBox, and this machine's etcd as its pid 1. Together they are one cluster.
 
-equip_controller
-# The guide's commands take docker if there is one. In the lab, that is podman too.
-mkdir /run/lab/bin
+equip_for_engine
+# Cleave takes docker if there is one. In this lab, that is podman too.
 ln -s /usr/bin/podman /run/lab/bin/docker
-PATH=/run/lab/bin:$PATH
-ln -sf xtables-nft-multi /usr/sbin/iptables
-ln -sf xtables-nft-multi /usr/sbin/ip6tables
-mount -t cgroup2 cgroup /sys/fs/cgroup
-for folder in /var/lib /dev/shm; do mount -t tmpfs lab $folder; done
 cat >/etc/containers/containers.conf <<'END'
 [containers]
 cgroups = "no-conmon"
@@ -26,12 +20,7 @@ events_logger = "file"
 END
 
 image=/run/lab/image
-mkdir -p $image/{bin,var}
-mkdir -m 1777 $image/tmp $image/var/tmp
-cp /usr/bin/busybox "$(command -v etcd)" $image/bin
-chroot $image /bin/busybox --install -s /bin
-{ ldd $image/bin/etcd || true; } | sed -nE 's|[^/]*(/\S+) \(.*|\1|p' |
-  xargs -r cp -L --parents -t $image
+make_image $image busybox etcd
 tar -C $image -c . | TMPDIR=/run/lab podman import -q - localhost/etcd >/dev/null
 podman network create --disable-dns --subnet 10.76.0.0/24 lab >/dev/null
 members=c1=http://10.76.0.11:2380,c2=http://10.76.0.12:2380,c3=http://10.76.0.13:2380
