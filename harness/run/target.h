@@ -78,6 +78,8 @@ struct StoreAction {
   bool disrupts = false;   // it takes a node away from the others for a while
   std::string group = {};  // random faults run one action of a group at a time
   Then then = kNothing;
+  /// The data types whose promise it would break, such as "log" for one that drops old records.
+  std::vector<std::string> not_with = {};
   bool on_running_store = false;  // the target of ConnectInfo can do it, too
   std::chrono::milliseconds timeout{30'000};
 };
