@@ -18,6 +18,7 @@ struct LocalClusterOptions {
   bool clocks = false;                       // each node has a wall clock that can be changed
   bool disks = false;                        // each node has a disk that can lose power
   bool capture = false;  // nodes/<name>/packets.pcap gets every packet of the node
+  bool calls = false;    // traps can be set at the system calls of servers
 };
 
 /// Makes a cluster. Call it inside EnterPrivateNamespaces, for one cluster at a time, in a program

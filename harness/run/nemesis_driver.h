@@ -30,6 +30,8 @@ class NemesisDriver : public Client {
   /// RunTest calls this once, when the main phase begins, with the time since the run began
   /// (nanoseconds). The schedule counts from there, as its replay does.
   virtual void MainPhaseBegan(int64_t time) = 0;
+  /// No fault will start any more.
+  virtual void MainPhaseEnded() {}
   /// The operations that heal whatever is active now, in the order to do them; empty when all is
   /// well.
   virtual std::vector<Op> HealOps() const = 0;
