@@ -98,7 +98,7 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       {"harness/suite", {"harness/history", "harness/run", "reports"}},
       {"harness/explore",
        {"harness/history", "harness/run", "harness/controller", "harness/suite", "workloads",
-        "nemesis", "reports"}},
+        "targets", "nemesis", "reports"}},
       // The precompiled headers.
       {"harness", {"harness/history", "harness/run"}},
   };

@@ -17,6 +17,7 @@
 #include "harness/base/scoped_fd.h"
 #include "harness/base/words.h"
 #include "targets/cache.h"
+#include "targets/releases/releases.h"
 
 namespace cleave {
 namespace {
@@ -25,6 +26,10 @@ constexpr int kFailed = 255;
 
 constexpr const char* kScript =
 #include "packages.inc"
+    ;
+
+constexpr const char* kFetchScript =
+#include "fetch.inc"
     ;
 
 /// Runs a program found in PATH and returns its exit code. Its output goes to our stderr, or
@@ -86,8 +91,13 @@ int RunCommand(const InstallCommand& install) {
     return kFailed;
   }
   std::cerr << "cleave: " << words << "\n";
-  if (Run(argv, false) == 0) return 0;
-  std::cerr << "cleave: that failed\n";
+  const int code = Run(argv, false);
+  if (code == 0) return 0;
+  std::cerr << "cleave: the \"install\" command " << install.command.front()
+            << (code == 127   ? " was not found, or did not find a program that it needs"
+                : code == 126 ? " cannot be executed"
+                              : " failed")
+            << " (exit code " << code << ")\n";
   return kFailed;
 }
 
@@ -115,9 +125,11 @@ int CreateCondaFolder(const std::filesystem::path& folder, const std::string& pa
   }
   std::filesystem::remove_all(folder);
   std::cerr << "cleave: " << Join(command, " ") << "\n";
-  if (Run(command, false) == 0 && (std::ofstream(mark) << packages << "\n")) return 0;
+  const int code = Run(command, false);
+  if (code == 0 && (std::ofstream(mark) << packages << "\n")) return 0;
   std::filesystem::remove_all(folder);
-  std::cerr << "cleave: micromamba could not install " << packages << "\n";
+  std::cerr << "cleave: micromamba could not install " << packages << " (exit code " << code
+            << "); its reason is above\n";
   return kFailed;
 }
 
@@ -125,8 +137,9 @@ int InstallFromConda(const CondaPackages& conda) {
   const std::filesystem::path folder = ProgramsFolder(conda.store);
   if (folder.empty()) throw std::runtime_error("there is no cache folder: set XDG_CACHE_HOME");
   const std::string program = FindMicromamba(), packages = Join(conda.packages, " ");
-  std::vector<std::string> command = {
-      "create", "-q", "-y", "-p", folder, "--override-channels", "-c", "conda-forge"};
+  // With --quiet, micromamba would not say why it fails.
+  std::vector<std::string> command = {"create", "-y",         "-p", folder, "--override-channels",
+                                      "-c",     "conda-forge"};
   command.insert(command.end(), conda.packages.begin(), conda.packages.end());
   if (!program.empty() && !OnlyReports()) {
     command.insert(command.begin(), program);
@@ -224,6 +237,32 @@ int InstallTarget(const TargetInfo& target) {
   }
   std::cerr << "cleave: target " << target.name << ": found its programs\n";
   return 0;
+}
+
+int InstallRelease(const TargetInfo& target, const std::string& version) {
+  const std::filesystem::path folder = ReleaseFolder(target, version);
+  const ReleaseSources& sources = target.releases;
+  if (ReleaseOrigin(target, version).empty()) {
+    if (OnlyReports()) {
+      std::cerr << "cleave: missing " << sources.store << " " << version << " in "
+                << folder.string() << "\n";
+      return kFailed;
+    }
+    const std::vector<std::string> fetch = {"sh",
+                                            "-c",
+                                            kFetchScript,
+                                            "sh",
+                                            folder,
+                                            version,
+                                            FindMicromamba(),
+                                            Join(sources.debian, " "),
+                                            Join(sources.conda, " ")};
+    if (Run(fetch, false) != 0) return kFailed;
+  }
+  std::cerr << "cleave: " << sources.store << " " << version << " is in "
+            << (folder / "bin").string() << " (" << ReleaseOrigin(target, version) << ")\n";
+  // The clients of a description may need libraries, which no release of the server has.
+  return target.file.empty() || FindsItsPrograms(target) ? 0 : InstallTarget(target);
 }
 
 }  // namespace cleave

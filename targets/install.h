@@ -28,4 +28,8 @@ int RunInstallCommands(const TargetInfo& target);
 /// its programs. Returns the exit code, or throws what `require_installed` throws in the end.
 int InstallTarget(const TargetInfo& target);
 
+/// Fetches a release into its ReleaseFolder, from Debian or conda-forge, unless it is there. If
+/// nobody has it, says what each source has instead. Returns the exit code.
+int InstallRelease(const TargetInfo& target, const std::string& version);
+
 }  // namespace cleave

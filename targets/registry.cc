@@ -72,8 +72,9 @@ int OnlyNodes(const TargetInfo& target, const std::map<std::string, std::string>
 }
 
 bool IsSetting(const TargetInfo& target, const std::string& flag) {
-  const auto is_folder = [&](const TargetFlag& f) { return f.name == flag && !f.folder.empty(); };
-  return !target.file.empty() && std::none_of(target.flags.begin(), target.flags.end(), is_folder);
+  const auto found = std::ranges::find(target.flags, flag, &TargetFlag::name);
+  if (found == target.flags.end()) return !target.file.empty();
+  return !found->any.empty() || (!target.file.empty() && !found->values.empty());
 }
 
 std::string PromiseOf(const TargetInfo& target, const std::string& interface) {

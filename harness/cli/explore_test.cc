@@ -79,6 +79,24 @@ TEST_F(Exploring, ItStaysWithinWhatTheStoreMustSurviveAndTheMachineCanDo) {
   }
 }
 
+TEST_F(Exploring, ThresholdsCombineAndTheLoadAndASingleNodeHaveTheirTurn) {
+  setup_.survives = {"replace"};
+  const std::string words = Trials("etcd --set compaction-batch=7", 60);
+  EXPECT_THAT(words.substr(0, words.find('\n')), HasSubstr("--set "));
+  for (const char* text :
+       {"count=20 --set catchup", "count=20 --set compact-", "count=500 --set catchup",
+        "--ballast 10000", "--burst 10000", "--rate 3\n|--rate 3 ", "--nodes 1"}) {
+    EXPECT_THAT(words, testing::ContainsRegex(text));
+  }
+  EXPECT_THAT(words, Not(testing::ContainsRegex("compaction-batch|default")));
+  for (const std::string& line : Alternatives(words, '\n')) {
+    EXPECT_FALSE(line.ends_with("--nodes 1") && line.find("replace") != std::string::npos) << line;
+  }
+  setup_.avoid = {"kill:all"};
+  EXPECT_THAT(Trials("etcd --rate 50 --small-thresholds", 30),
+              Not(testing::ContainsRegex("--nodes 1|--burst|--ballast|--set")));
+}
+
 TEST_F(Exploring, TheNextNightKnowsTheFindingsTheLogLinesAndThePace) {
   const auto first = Search("raft");
   NightRun failed, slow;
@@ -108,6 +126,8 @@ TEST_F(Exploring, TheNextNightKnowsTheFindingsTheLogLinesAndThePace) {
 TEST_F(Exploring, OnlyAFindingThatCouldBeChosenTonightIsRepeated) {
   for (const auto& [words, repeated] : std::map<std::string, bool>{
            {"--nodes=3 --datagrams --nemesis kill,pause --time-limit 9s", true},
+           {"--nodes 1 --set snapshot-entries=50", true},
+           {"--set snapshot-entries=1", false},
            {"--nodes 7", false},
            {"--rate 300", false},  // which is fixed
            {"--nemesis damage", false},

@@ -1,7 +1,13 @@
 // cleave gallery: lists known anomalies of real stores, or reproduces them and runs their controls.
+#include <set>
+
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/run_gallery.h"
+#include "harness/cli/test_arguments.h"
+#include "harness/controller/plan.h"
+#include "targets/install.h"
+#include "targets/releases/releases.h"
 
 namespace cleave {
 namespace {
@@ -36,6 +42,26 @@ std::vector<const Finding*> Chosen(const std::vector<std::string>& names) {
   return chosen;
 }
 
+/// Goes on after a failure, because the runs that lack their store say so themselves.
+void InstallStoresOf(const std::vector<const Finding*>& findings) {
+  std::set<std::pair<std::string, std::string>> stores;  // target and release
+  for (const Finding* finding : findings) {
+    for (const SuiteTest* test : {&finding->test, &finding->control}) {
+      const TestOptions options = ParseTestWords(test->written).options();
+      stores.emplace(options.target,
+                     ReleaseIn(*RequireTarget(options.target), options.target_flags));
+    }
+  }
+  for (const auto& [name, release] : stores) {
+    try {
+      const auto target = RequireTarget(name);
+      release.empty() ? InstallTarget(*target) : InstallRelease(*target, release);
+    } catch (const std::runtime_error& error) {
+      std::cerr << "cleave: " << error.what() << "\n";
+    }
+  }
+}
+
 void AddRun(CLI::App* gallery, Action* action) {
   CLI::App* command = gallery->add_subcommand("run", "Run findings and their controls");
   auto names = std::make_shared<std::vector<std::string>>();
@@ -51,6 +77,8 @@ void AddRun(CLI::App* gallery, Action* action) {
   command->add_option("--only", options->only, "run only one of the two commands of each finding")
       ->check(CLI::IsMember({"finding", "control"}));
   command->add_option("--store", options->store, "directory for the runs")->capture_default_str();
+  auto install = std::make_shared<bool>();
+  command->add_flag("--install", *install, "first install the stores and releases that they name");
   command->add_flag("--quiet", options->quiet, "no progress line");
   command->footer(
       "Writes one page about all findings, STORE/gallery/<UTC time>/gallery.html, with "
@@ -62,8 +90,11 @@ void AddRun(CLI::App* gallery, Action* action) {
       "it.\n\n"
       "Examples:\n  cleave gallery run etcd-stale-reads\n  cleave gallery run all --seeds 5\n"
       "  cleave gallery run all --only control --jobs 4");
-  command->callback([action, names, options] {
-    *action = [names, options] { return RunGallery(Chosen(*names), *options); };
+  command->callback([action, names, options, install] {
+    *action = [names, options, install] {
+      if (*install) InstallStoresOf(Chosen(*names));
+      return RunGallery(Chosen(*names), *options);
+    };
   });
 }
 

@@ -61,7 +61,7 @@ TEST_F(NewStoreTest, InstallFetchesIntoTheCacheOrSaysHow) {
   EXPECT_THAT(Expect(255, "PATH=$PWD/tools $C install mine/mine.json"),
               testing::AllOf(HasSubstr("micromamba is missing"), HasSubstr("--bin DIR")));
   const std::string install = "PATH=$PWD/tools:$PATH $C install mine/mine.json";
-  Script("tools/micromamba", "mkdir -p $5/bin; cp /bin/true $5/bin/mined; test -e online");
+  Script("tools/micromamba", "mkdir -p $4/bin; cp /bin/true $4/bin/mined; test -e online");
   EXPECT_THAT(Expect(255, "CLEAVE_NO_INSTALL=1 " + install), HasSubstr("install with: microm"));
   EXPECT_THAT(Expect(255, install), HasSubstr("could not install mined=2"));
   EXPECT_FALSE(exists(directory_ / "cache/cleave/programs/mine"));

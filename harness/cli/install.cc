@@ -16,16 +16,27 @@ void AddInstall(CLI::App& app, Action* action) {
                    "a target, see `cleave list targets`; or a JSON file that describes your own "
                    "store")
       ->required();
+  auto release = std::make_shared<std::string>();
+  const CLI::Option* named =
+      command->add_option("--release", *release, "fetch this version, beside the installed one")
+          ->type_name("VERSION");
   command->footer(
       "They come from Debian's packages, or with micromamba from conda-forge into\n"
       "~/.cache/cleave/programs. `cleave test --bin DIR` takes any other build.\n"
+      "A named release is only unpacked, into ~/.cache/cleave/releases, and needs no root.\n"
+      "`cleave test --release VERSION` runs it.\n"
       "If a JSON file describes the target, its \"install\" command runs too, unless\n"
       "its \"check\" succeeds already. When the check still fails, its \"hint\" says what to do.\n"
       "With CLEAVE_NO_INSTALL=1 it only says what is missing.\n"
       "Exit: 0 installed, 254 bad usage, 255 something is missing.\n\n"
-      "Examples:\n  cleave install etcd\n  cleave install mystore.json");
-  command->callback(
-      [action, name] { *action = [name] { return InstallTarget(*RequireTarget(*name)); }; });
+      "Examples:\n  cleave install etcd\n  cleave install etcd --release 3.4.16\n"
+      "  cleave install mystore.json");
+  command->callback([action, name, release, named] {
+    *action = [name, release, named] {
+      const auto target = RequireTarget(*name);
+      return named->count() > 0 ? InstallRelease(*target, *release) : InstallTarget(*target);
+    };
+  });
 }
 
 void AddLauncherCommands(CLI::App& app, Action* action) {

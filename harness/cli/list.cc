@@ -24,8 +24,11 @@ void ListFlags(const TargetInfo& target) {
   for (const TargetFlag& flag : target.flags) {
     const std::string values = Join(flag.values, "|");
     if (IsSetting(target, flag.name)) {
+      const std::string choices =
+          flag.any.empty() ? values : flag.any + " (default: " + values + ")";
       Line("", "--set " + flag.name + "=" +
-                   (flag.any.empty() ? values : flag.any + " (default: " + values + ")"));
+                   (flag.summary.empty() ? choices : "VALUE: " + flag.summary));
+      if (!flag.tries.empty()) Line("", "  explore tries " + Join(flag.tries));
       continue;
     }
     const std::string& placeholder = flag.number.empty() ? flag.folder : flag.number;

@@ -32,7 +32,9 @@ const std::vector<TestOption>& TestOptionsWithTargets() {
     std::vector<TestOption> rows = TestOptionTable();
     for (const TargetInfo& target : Targets()) {
       if (!target.file.empty()) continue;  // its settings are given by --set
-      for (const TargetFlag& flag : target.flags) AddTargetFlag(target.name, flag, &rows);
+      for (const TargetFlag& flag : target.flags) {
+        if (!IsSetting(target, flag.name)) AddTargetFlag(target.name, flag, &rows);
+      }
     }
     return rows;
   }();

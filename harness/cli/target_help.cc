@@ -3,6 +3,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/controller/plan.h"
+#include "targets/registry.h"
 
 namespace cleave {
 namespace {
@@ -31,8 +32,9 @@ void ShowOnlyOptionsOf(const TargetInfo& target, CLI::App* command) {
   }
   std::vector<std::string> settings, bugs;
   for (const TargetFlag& flag : target.flags) {
-    if (!target.file.empty() && !flag.values.empty()) {
-      settings.push_back(flag.name + "=" + ChoicesOfFlag(flag));
+    if (IsSetting(target, flag.name)) {
+      settings.push_back(flag.name + "=" +
+                         (flag.summary.empty() ? ChoicesOfFlag(flag) : "VALUE: " + flag.summary));
     } else if (CLI::Option* option = command->get_option_no_throw("--" + flag.name)) {
       option->group(own)->description(flag.summary +
                                       (flag.values.empty() ? "" : ": " + ChoicesOfFlag(flag)));

@@ -16,6 +16,7 @@
 #include "nemesis/registry.h"
 #include "nemesis/sequences.h"
 #include "targets/registry.h"
+#include "targets/tuning/tuning.h"
 
 namespace cleave {
 namespace {
@@ -115,6 +116,7 @@ TestOptions ToTestOptions(const TestRequest& request) {
   TestOptions options = WithAbsoluteFolders(request, request.Has(&TestOptions::cluster)).options();
   const auto target = RequireTarget(options.target);
   if (!request.Has(&TestOptions::workload)) options.workload = target->workload;
+  if (options.small_thresholds) ChooseSmallThresholds(*target, &options.target_flags);
   if (!request.Has(&TestOptions::nodes)) options.nodes = NodesOf(options, *target);
   if (!options.schedule.empty() || request.Text(&TestOptions::nemesis) == "none") {
     options.nemesis.clear();

@@ -18,6 +18,7 @@
 #include "nemesis/package.h"
 #include "targets/described_targets.h"
 #include "targets/registry.h"
+#include "targets/releases/releases.h"
 #include "targets/user/description.h"
 #include "workloads/registry.h"
 
@@ -127,13 +128,15 @@ void RequireFlags(const TargetInfo& target, const std::map<std::string, std::str
   for (const auto& [flag, value] : flags) {
     const auto named = std::find(names.begin(), names.end(), flag);
     if (named == names.end()) {
-      if (!target.file.empty()) {
-        std::vector<std::string> settings = names;
-        std::erase_if(settings, [&](const std::string& name) { return !IsSetting(target, name); });
+      if (flag == "release") ReleaseFolder(target, value);  // says what the target lacks
+      std::vector<std::string> settings, others;
+      for (const auto& name : names) (IsSetting(target, name) ? settings : others).push_back(name);
+      if (!target.file.empty() || !Nearest(flag, settings).empty()) {
         throw UsageError(UnknownWord("setting of " + target.name, flag, settings));
       }
       throw UsageError("target " + target.name + " has no --" + flag +
-                       "; its flags: " + (names.empty() ? "none" : "--" + Join(names, ", --")));
+                       "; its flags: " + (others.empty() ? "none" : "--" + Join(others, ", --")) +
+                       (settings.empty() ? "" : "; for --set: " + Join(settings)));
     }
     if (!target.flags[named - names.begin()].any.empty()) continue;
     const auto& values = target.flags[named - names.begin()].values;
@@ -141,6 +144,18 @@ void RequireFlags(const TargetInfo& target, const std::map<std::string, std::str
     const std::string kind = target.file.empty() ? "--" : "setting ";
     throw UsageError(UnknownWord("value of " + kind + flag, value, values));
   }
+}
+
+void RequireRelease(const TargetInfo& target, const std::map<std::string, std::string>& flags,
+                    const TestOptions& options) {
+  const std::string version = ReleaseIn(target, flags);
+  if (version.empty()) return;
+  ReleaseFolder(target, version);
+  if (flags.contains("bin")) throw UsageError("--release and --bin both name programs: give one");
+  if (options.cluster.empty()) return;
+  throw UsageError(
+      "--release is for nodes on this machine: with --cluster, run `cleave install` "
+      "on the nodes, and give the folder that it prints as --bin");
 }
 
 void RequireNodes(const TargetInfo& target, const TestOptions& options) {
@@ -213,6 +228,8 @@ void RequireRanges(const TestOptions& options) {
           "--rate must be 0 (no limit) or more operations a second");
   require(options.ops >= 0 && options.key_count >= 0 && options.ops_per_key >= 0,
           "--ops, --key-count and --ops-per-key must not be negative");
+  require(options.ballast >= 0 && options.burst >= 0, "--ballast and --burst must not be negative");
+  require(options.burst == 0 || options.rate > 0, "--burst needs a --rate between the bursts");
   require(options.max_txn_length >= 1 && options.max_txn_length <= 64,
           "--max-txn-length must be 1 to 64");
   require(options.key_skew >= 0 && options.key_skew <= 4, "--key-skew must be 0 to 4");
@@ -316,6 +333,8 @@ Plan MakePlan(const TestOptions& options_given) {
   RequireBug(*plan.target, options.bug);
   RequireFlags(*plan.target, options.target_flags);
   RequireFlags(*plan.target, options.upgrade_flags);
+  RequireRelease(*plan.target, options.target_flags, options);
+  RequireRelease(*plan.target, options.upgrade_flags, options);
   RequireStep(*plan.target, options.during);
   PlanRunningStore(&plan);
   RequireNodes(*plan.target, plan.options);
@@ -332,12 +351,13 @@ std::unique_ptr<Target> MakeTarget(const Plan& plan) {
   if (plan.options.running) return plan.target->connect.make(RunningTargetOptions(plan));
   TargetOptions options;
   options.bug = plan.options.bug;
-  options.flags = plan.options.target_flags;
+  options.flags = WithReleaseFolder(*plan.target, plan.options.target_flags);
   options.seed = plan.options.seed;
   options.interface = WorkloadOf(plan).interface;
   std::unique_ptr<Target> target = plan.target->make(options);
   if (plan.options.upgrade_flags.empty()) return target;
-  for (const auto& [flag, value] : plan.options.upgrade_flags) options.flags[flag] = value;
+  for (const auto& [flag, value] : WithReleaseFolder(*plan.target, plan.options.upgrade_flags))
+    options.flags[flag] = value;
   return WithTwoConfigurations(std::move(target), plan.target->make(options));
 }
 

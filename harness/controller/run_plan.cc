@@ -34,6 +34,8 @@
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/service_gate.h"
+#include "targets/releases/releases.h"
+#include "targets/tuning/tuning.h"
 
 namespace cleave {
 namespace {
@@ -214,6 +216,11 @@ int RunInside(Plan plan) {
               << "a violation: " << outcome.violation
               << (plan.options.keep_going ? "\n" : " (--keep-going goes on all the same)\n");
   }
+  if (!plan.brief && outcome.error_cause != kSetupFailed) {
+    const std::string paths =
+        RarePathsLine(*plan.target, plan.options.target_flags, directory.path());
+    if (!paths.empty()) std::cerr << "cleave: " << paths << "\n";
+  }
   return JudgeAndReport(directory.path(), outcome, plan.brief);
 }
 
@@ -241,6 +248,9 @@ PlanOutcome RunPlan(const Plan& planned) {
   std::signal(SIGPIPE, [](int) {});
   const bool local = plan.options.cluster.empty() && !plan.options.running;
   if (local) RequireMechanisms(plan);
+  // A release that is missing is named before the run has a directory.
+  for (const auto& flags : {plan.options.target_flags, plan.options.upgrade_flags})
+    WithReleaseFolder(*plan.target, flags);
   LookAtMachines(&plan);
   if (!plan.brief) {
     for (const std::string& note : plan.options.warnings)

@@ -7,6 +7,7 @@
 #include "harness/base/suggest.h"
 #include "harness/explore/observe.h"
 #include "harness/explore/trial.h"
+#include "targets/tuning/tuning.h"
 
 namespace cleave {
 namespace {
@@ -57,6 +58,8 @@ class Explorer : public RunSearch {
 
   void Observe(const std::filesystem::path& directory, ExploredRun* run) const override {
     ObserveRun(directory, run);
+    for (const std::string& path : EnteredPaths(space_.base().target->paths, directory))
+      run->covered.push_back("path=" + path);
   }
 
   void Learn(NightRun* run) override {
@@ -83,8 +86,11 @@ class Explorer : public RunSearch {
     };
     if (space_.setup().request.Mentions(given)) return false;
     const TestOption& option = *given.option;
-    for (const auto& variant : space_.Values("variant")) {
-      const TestRequest options = space_.Variant(variant.first);
+    if (!given.Flag().empty() && open("tuning=" + given.text)) return true;
+    std::vector<TestRequest> bundles;
+    for (const auto& one : space_.Values("variant")) bundles.push_back(space_.Variant(one.first));
+    for (const auto& one : space_.Values("load")) bundles.push_back(SearchSpace::Load(one.first));
+    for (const TestRequest& options : bundles) {
       for (const auto& [own, text] : options.given()) {
         if (own == &option && text == given.text) return true;
       }

@@ -21,6 +21,12 @@ std::vector<std::string> Both(std::vector<std::string> first,
   return first;
 }
 
+/// Whether a store survives this fault only with the help of another node.
+bool NeedsOtherNodes(const std::string& word) {
+  const std::string fault = RequestedFault(word).fault;
+  return fault == "replace" || fault == "damage" || fault == "disk-lies";
+}
+
 }  // namespace
 
 SearchSpace::SearchSpace(ExploreSetup setup)
@@ -38,8 +44,21 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   AddOption("op-timeout", {{"500ms", 4}, {"2s", 8}, {"10s", 0.5}});
   AddWorkloads();
   AddVariants();
+  AddSettings();
+  AddLoads();
   AddFaults();
   AddOrders();
+  if (!Values("nodes").empty()) AddSingleNode();
+}
+
+TestRequest SearchSpace::Load(const std::string& value) {
+  // A burst must outrun the entries that a leader keeps for its followers: 5,000 in etcd.
+  static const std::map<std::string, std::pair<std::string, std::string>> kOptions = {
+      {"ballast", {"ballast", "10000"}}, {"bursts", {"burst", "10000"}}, {"idle", {"rate", "3"}}};
+  TestRequest options;
+  if (const auto found = kOptions.find(value); found != kOptions.end())
+    options.Add(TestOptionNamed(found->second.first), found->second.second);
+  return options;
 }
 
 std::string SearchSpace::Refusal(const TestRequest& further) const {
@@ -110,6 +129,41 @@ void SearchSpace::AddVariants() {
   if (!Values("variant").empty()) Add("variant", "none", 1);
 }
 
+void SearchSpace::AddSettings() {
+  if (base_.options.running) return;
+  for (const RarePath& path : base_.target->paths) items_["path=" + path.name] = "";
+  for (const TargetFlag& flag : base_.target->flags) {
+    if (flag.tries.empty() || base_.options.target_flags.contains(flag.name)) continue;
+    for (const std::string& value : flag.tries)
+      Add("tuning", flag.name + "=" + value, value == flag.tries.front() ? 2 : 1);
+    Add("tuning", flag.name + kUnsetSetting, 1);
+  }
+}
+
+void SearchSpace::AddLoads() {
+  // A user who fixes the rate does not want more than that, and neither does a running store.
+  if (Fixed("rate") || Fixed("ballast") || Fixed("burst") || base_.options.running ||
+      !base_.target->steps.empty() || !base_.options.schedule.empty()) {
+    return;
+  }
+  Add("load", "steady", 8);
+  for (const char* load : {"ballast", "bursts"}) Add("load", load, 1);
+  if (!Fixed("ops")) Add("load", "idle", 1);
+}
+
+void SearchSpace::AddSingleNode() {
+  // Every kill of the only node is a kill of all nodes.
+  if (!base_.target->single_node || IsAvoided(limits_.avoid, "kill", "all") ||
+      std::ranges::any_of(base_.options.nemesis, NeedsOtherNodes) ||
+      !Refusal("nodes", "1").empty()) {
+    return;
+  }
+  ExploreSetup alone = setup_;
+  alone.request.Add(TestOptionNamed("nodes"), "1");
+  single_ = std::make_shared<SearchSpace>(std::move(alone));
+  Add("nodes", "1", 1);
+}
+
 void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string>& survives) {
   const bool usual =
       (!fault.only_by_name && base_.target->faults) || std::ranges::count(survives, fault.name) > 0;
@@ -140,13 +194,14 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
 }
 
 void SearchSpace::AddFaults() {
-  const std::vector<std::string> survives =
+  std::vector<std::string> survives =
       ExpandPackages(Both(base_.target->survives, setup_.survives), limits_.nodes);
   constexpr int kEnoughForEveryShape = 5;
   const auto roles = RolesOfNodes(base_.target->roles, base_.options.nodes);
   const auto problem =
       ValidateNemesis(survives, std::max(kEnoughForEveryShape, base_.options.nodes), roles);
   if (problem) throw UsageError("in \"survives\": " + *problem);
+  if (limits_.nodes == 1 && base_.target->single_node) std::erase_if(survives, NeedsOtherNodes);
   if (!Fixed("nemesis") && !Fixed("schedule") && base_.options.rounds == 0 &&
       !(Fixed("sequences") && !base_.options.sequences.empty())) {
     for (const FaultInfo& fault : Faults()) AddFault(fault, survives);

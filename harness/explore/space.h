@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -26,6 +27,9 @@ struct ExploreSetup {
   std::function<TestRequest(const std::vector<std::string>&)> parse;
 };
 
+/// A value of "tuning" is SETTING=VALUE, or SETTING with this for a run that does not set it.
+inline constexpr char kUnsetSetting[] = "=default";
+
 /// Values, each with its share of the runs.
 using Weighted = std::vector<std::pair<std::string, double>>;
 
@@ -46,9 +50,13 @@ class SearchSpace {
   }
 
   /// A dimension is an option of `cleave test`, or "order", "sequence", "fault", "shape",
-  /// "rhythm" or "variant". It has no values if it does not vary.
+  /// "rhythm", "variant", "tuning" or "load". It has no values if it does not vary.
   const Weighted& Values(std::string_view dimension) const;
-  /// For the fewest nodes.
+  /// The space of the runs on one node; null unless "nodes" has the value 1.
+  const SearchSpace* single() const { return single_.get(); }
+  /// The options of a value of the dimension "load".
+  static TestRequest Load(const std::string& value);
+  /// For the fewest nodes, not counting a single one.
   const SequenceLimits& limits() const { return limits_; }
   /// Each "DIMENSION=VALUE", with the reason if it is left out.
   const std::map<std::string, std::string>& items() const { return items_; }
@@ -60,6 +68,9 @@ class SearchSpace {
   void AddOption(const std::string& option, const Weighted& values);
   void AddWorkloads();
   void AddVariants();
+  void AddSettings();
+  void AddLoads();
+  void AddSingleNode();
   void AddFault(const FaultInfo& fault, const std::vector<std::string>& survives);
   void AddFaults();
   void AddOrders();
@@ -70,6 +81,7 @@ class SearchSpace {
   SequenceLimits limits_;
   std::map<std::string, Weighted> values_;
   std::map<std::string, std::string> items_;
+  std::shared_ptr<const SearchSpace> single_;
 };
 
 }  // namespace cleave

@@ -15,6 +15,7 @@ constexpr double kShortestBeat = 0.4;  // seconds: see nemesis/sequences.h
 constexpr double kBeatsPerSequence = 6;
 /// The main phase takes this multiple of the time for starting, stopping and judging.
 constexpr double kWorkPerOverhead = 3;
+constexpr double kIdleSeconds = 20;  // for some dozens of operations
 
 double CountIn(const ChoiceCounts& counts, const std::string& choice) {
   return counts.contains(choice) ? counts.at(choice) : 0;
@@ -33,19 +34,30 @@ class Trial {
 
   ChosenTrial Choose(double most) {
     Set("workload", Pick("workload"));
-    const std::string order = Pick("order"), rhythm = Pick("rhythm");
+    const std::string load = PickLoad();
+    if (load == "ballast") most = std::max(1.0, most / 2);  // it may take as long as the faults
+    // Sequences wait for many answers, which an idle store does not give.
+    const std::string order =
+        Pick("order", [&load](const auto& value) { return load != "idle" || value == "random"; });
+    const std::string rhythm = Pick("rhythm");
     beat_ = std::max(kShortestBeat, memory_.failover) * (rhythm == "slow"   ? 4
                                                          : rhythm == "fast" ? 0.5
                                                                             : 1);
     double seconds = std::max(8.0, kWorkPerOverhead * memory_.overhead);
+    if (load == "idle") seconds = std::max(seconds, kIdleSeconds);
     if (order == "sequences") seconds = AddSequences(seconds);
     if (order == "random") seconds = std::max(seconds, AddRandomFaults());
     Set("nemesis", faults_.empty() ? "none" : Join(faults_, ","));
     for (const char* option : {"nodes", "rate", "concurrency", "op-timeout"}) {
+      if (load == "idle" && option == std::string_view("rate")) continue;
       const std::string preferred =
           Pick(option, [&](const auto& value) { return value == prefers_[option]; });
-      Set(option, preferred.empty() ? Pick(option) : preferred);
+      // ChooseTrial has decided against a single node.
+      const Filter several = [](const std::string& value) { return value != "1"; };
+      Set(option, preferred.empty() ? Pick(option, several) : preferred);
     }
+    PickSettings();
+    run_.options = run_.options.With(SearchSpace::Load(load));
     run_.options = run_.options.With(space_.Variant(Pick("variant")));
     // A migration, and faults in an order that the user has given, need their usual time.
     const Plan& base = space_.base();
@@ -55,6 +67,8 @@ class Trial {
     Set("time-limit", std::to_string(std::lround(std::min(seconds, most))) + "s");
     return run_;
   }
+
+  bool SingleNodeIsDue() { return space_.single() != nullptr && Pick("nodes") == "1"; }
 
  private:
   using Filter = std::function<bool(const std::string&)>;
@@ -86,6 +100,24 @@ class Trial {
 
   void Set(const std::string& option, const std::string& value) {
     if (!value.empty() && !space_.Fixed(option)) run_.options.Add(TestOptionNamed(option), value);
+  }
+
+  /// Other workloads, such as a lock, may be too slow for thousands of operations.
+  std::string PickLoad() {
+    const bool quick = space_.Fixed("workload") || Has("workload=register") ||
+                       std::ranges::any_of(run_.chosen, KeepsEveryWrite);
+    return Pick("load", [quick](const std::string& load) { return quick || load == "steady"; });
+  }
+
+  /// Each setting takes its turns by itself, so that their values combine.
+  void PickSettings() {
+    for (const TargetFlag& flag : space_.base().target->flags) {
+      const std::string prefix = flag.name + "=";
+      const std::string setting =
+          Pick("tuning", [&prefix](const std::string& one) { return one.starts_with(prefix); });
+      if (!setting.empty() && setting != flag.name + kUnsetSetting)
+        run_.options.Add(TestOptionNamed("set"), setting);
+    }
   }
 
   void SetInterval(double beats) {
@@ -191,7 +223,12 @@ void CountTrial(const ExploredRun& run, ChoiceCounts* counts) {
 
 ChosenTrial ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
                         const ChoiceCounts& tonight, double most, Random& random) {
-  return Trial(space, memory, tonight, random).Choose(most);
+  if (!Trial(space, memory, tonight, random).SingleNodeIsDue())
+    return Trial(space, memory, tonight, random).Choose(most);
+  ChosenTrial trial = Trial(*space.single(), memory, tonight, random).Choose(most);
+  trial.options.Add(TestOptionNamed("nodes"), "1");
+  trial.chosen.emplace_back("nodes=1");
+  return trial;
 }
 
 }  // namespace cleave

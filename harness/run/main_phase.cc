@@ -1,6 +1,7 @@
 // The generator of the main phase: the clients' operations, bounded and paced, and the nemesis's
 // for as long as the clients go on.
 #include "harness/run/generator_parts.h"
+#include "harness/run/load/uneven_load.h"
 #include "harness/run/spare_clients.h"
 #include "harness/run/test.h"
 
@@ -62,7 +63,8 @@ GeneratorPtr MainGenerator(const TestOptions& options, GeneratorPtr clients, Gen
   if (options.rate > 0) {
     uint64_t seed = Random::For(options.seed, "rate").Next();
     auto mean = static_cast<int64_t>(static_cast<double>(kSecond) / options.rate);
-    clients = gen::Stagger(seed, mean, std::move(clients));
+    clients = options.burst > 0 ? WithBursts(seed, mean, options.burst, std::move(clients))
+                                : gen::Stagger(seed, mean, std::move(clients));
   }
   if (options.ops > 0) clients = gen::Limit(options.ops, std::move(clients));
   if (spare != nullptr) clients = spare->Around(std::move(clients));

@@ -29,6 +29,20 @@ struct CondaPackages {
   std::vector<std::string> packages;
 };
 
+/// Where `cleave install --release` finds other releases of a store. All of these packages are
+/// fetched in that version. Targets that name the same `store` share what was fetched.
+struct ReleaseSources {
+  std::string store = {};  // "": the target has no --release
+  std::vector<std::string> debian = {}, conda = {};
+};
+
+/// Code of the store that a short run rarely enters, and the trace that it leaves on a node.
+struct RarePath {
+  std::string name;       // "snapshot-transfer"
+  std::string text = {};  // a regular expression for a line; "": the file only has to exist
+  std::string file = {};  // a regular expression for a path in the data; "": the node's logs
+};
+
 /// What the command line says about the target. `flags` holds the target's own flags
 /// ("serializable" → "true", "wait" → "1"). A flag that takes a value is absent if it was not
 /// given.
@@ -169,7 +183,7 @@ struct TargetFlag {
   std::string summary;
   /// The values that it accepts, the default first: --isolation serializable.
   std::vector<std::string> values = {};
-  /// "N" for a flag that takes a whole number from 1: --name N.
+  /// "N" for a flag that takes a whole number from 1: --name N. "VERSION" for --release.
   std::string number = {};
   /// For each of the values, the only number of nodes on which the target then runs. This replaces
   /// TargetInfo::nodes. Empty if the number does not depend on the value.
@@ -181,6 +195,9 @@ struct TargetFlag {
   bool may_differ = false;
   /// "TEXT" or "PATH" for a setting that takes any value. `values` then holds only the default.
   std::string any = {};
+  /// Values of a setting with which the promise holds too. `cleave explore` combines them, and
+  /// --small-thresholds takes the first.
+  std::vector<std::string> tries = {};
 };
 
 struct TargetBug {
@@ -248,6 +265,10 @@ struct TargetInfo {
   /// Further options with which the promise holds, for `cleave explore`: "--datagrams".
   std::vector<std::string> variants = {};
   ConnectInfo connect = {};
+  ReleaseSources releases = {};
+  std::vector<RarePath> paths = {};
+  /// Whether the promise holds on one node too, so that `cleave explore` tries that.
+  bool single_node = false;
 };
 
 }  // namespace cleave

@@ -13,6 +13,7 @@
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/final/write_check.h"
 #include "harness/run/interim_verdict.h"
+#include "harness/run/load/uneven_load.h"
 #include "harness/run/nodes.h"
 #include "harness/run/progress.h"
 #include "harness/run/recovery.h"
@@ -255,10 +256,13 @@ class Test : public std::enable_shared_from_this<Test> {
     co_await setup_.target.BeforeClients(Notes());
     prepared_ = true;
     Phase("main");
+    GeneratorPtr clients = setup_.workload.generator;
+    if (GeneratorPtr ballast = BallastOf(setup_.options, &clients)) co_await runner_.Run(ballast);
     if (setup_.nemesis != nullptr) setup_.nemesis->MainPhaseBegan(runner_.Now());
-    GeneratorPtr generator = MainGenerator(setup_.options, setup_.workload.generator,
-                                           setup_.nemesis_generator, setup_.spare.get());
-    if (!Convicted() && outcome_.error.empty()) co_await runner_.Run(generator);
+    GeneratorPtr generator =
+        MainGenerator(setup_.options, clients, setup_.nemesis_generator, setup_.spare.get());
+    if (!Convicted() && outcome_.error.empty() && !outcome_.interrupted)
+      co_await runner_.Run(generator);
   }
 
   asio::awaitable<void> Heal() {

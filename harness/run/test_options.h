@@ -26,6 +26,7 @@ struct TestOptions {
   std::string bug;
   std::map<std::string, std::string> target_flags;
   std::map<std::string, std::string> upgrade_flags;  // of nodes that the fault upgrade has struck
+  bool small_thresholds = false;                     // ToTestOptions turns it into `target_flags`
   /// The shell commands of the fault `command`, and the nanoseconds that each may take.
   std::string fault_inject, fault_heal, fault_prove;
   int64_t fault_timeout = 15'000'000'000;
@@ -35,6 +36,8 @@ struct TestOptions {
   double rate = 1000;            // operations a second over all clients; 0: as fast as they answer
   int64_t time_limit = 0;        // nanoseconds of the main phase; 0: until `ops` are done
   int64_t ops = 0;               // 0: no limit
+  int64_t ballast = 0;           // operations at full speed before the main phase
+  int64_t burst = 0;             // operations that ignore `rate`, every few seconds
   int64_t nemesis_interval = 0;  // nanoseconds between a fault's starts and stops, on average
   int64_t calm = 0;              // nanoseconds without faults, now and then; 0: never
   int64_t op_timeout = 5'000'000'000;       // nanoseconds per operation

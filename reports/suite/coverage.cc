@@ -14,7 +14,8 @@ constexpr std::pair<const char*, const char*> kDimensionTitles[] = {
     {"workload", "Workloads"}, {"sequence", "Sequences"},    {"fault", "Faults"},
     {"shape", "Shapes"},       {"order", "Order of faults"}, {"nemesis-overlap", "Overlap"},
     {"rhythm", "Rhythm"},      {"nodes", "Nodes"},           {"concurrency", "Clients"},
-    {"rate", "Rate"},          {"op-timeout", "Timeout"},    {"variant", "Variants"}};
+    {"rate", "Rate"},          {"op-timeout", "Timeout"},    {"variant", "Variants"},
+    {"load", "Load"},          {"tuning", "Settings"}};
 
 struct DimensionCoverage {
   std::vector<std::string> covered, missing;                 // HTML
@@ -57,6 +58,15 @@ std::string FewOrFolded(const std::vector<std::string>& values) {
   return values.size() <= kMostOpen ? html : Fold(CountOf(values.size(), "value"), html);
 }
 
+std::string RarePathsHtml(const std::map<std::string, DimensionCoverage>& dimensions) {
+  if (!dimensions.contains("path")) return "";
+  const DimensionCoverage& paths = dimensions.at("path");
+  const std::vector<Row> rows = {{"Rare paths<br>" + Span("quiet", paths.Share()),
+                                  FewOrFolded(paths.covered), FewOrFolded(paths.missing)}};
+  return TableOfKnown({"What the store did", "Entered (runs)", "Never seen"}, rows,
+                      "A path counts only if the store's log or files show it");
+}
+
 std::string NewBehaviour(const TestDigest& test) {
   constexpr size_t kMostShown = 200;
   std::vector<std::string> items;
@@ -91,9 +101,9 @@ std::string ExploredRuns(const TestDigest& test) {
 std::string CoverageSentence(const TestDigest& test) {
   const auto dimensions = CoverageOf(test);
   std::vector<std::string> parts;
-  for (const char* name : {"workload", "sequence", "fault"}) {
+  for (const std::string name : {"workload", "sequence", "fault", "path"}) {
     if (!dimensions.contains(name) || dimensions.at(name).Share() == "0 of 0") continue;
-    parts.push_back(dimensions.at(name).Share() + " " + name + "s");
+    parts.push_back(dimensions.at(name).Share() + (name == "path" ? " rare " : " ") + name + "s");
   }
   return parts.empty() ? "" : "Covered " + Join(parts) + ".";
 }
@@ -117,6 +127,7 @@ std::string CoverageHtml(const TestDigest& test) {
          "</p>" +
          TableOfKnown({"What varied", "Covered (runs)", "Not covered"}, rows,
                       "A fault counts only if it took effect") +
+         RarePathsHtml(dimensions) +
          (left_out.empty() ? ""
                            : Table({"What", "Left out", "Why"}, left_out,
                                    "A longer search would not try these either")) +

@@ -15,8 +15,10 @@
 #include "targets/mariadb/server.h"
 #include "targets/node_programs.h"
 #include "targets/programs.h"
+#include "targets/releases/releases.h"
 #include "targets/sql/client.h"
 #include "targets/transactions.h"
+#include "targets/tuning/tuning.h"
 
 namespace cleave {
 namespace {
@@ -38,7 +40,7 @@ asio::awaitable<std::string> FindProvider(Node& node, std::filesystem::path serv
 }
 
 /// The settings that differ from Galera's defaults.
-std::string ProviderOptions(const Node& node) {
+std::string ProviderOptions(const Node& node, const std::string& cache) {
   return "gmcast.listen_addr=tcp://" + BeforePort(node.address()) + ":4567" +
          // A node that starts first waits this long for the others.
          ";pc.wait_prim_timeout=PT300S" +
@@ -46,7 +48,7 @@ std::string ProviderOptions(const Node& node) {
          ";evs.keepalive_period=PT0.5S;evs.suspect_timeout=PT2S;evs.inactive_timeout=PT5S" +
          ";evs.install_timeout=PT5S" +
          // Each node preallocates this file. The default is 128 MB.
-         ";gcache.size=32M";
+         ";gcache.size=" + (cache.empty() ? "32M" : cache);
 }
 
 class Galera : public Target {
@@ -190,11 +192,14 @@ class Galera : public Target {
           std::string("--wsrep-cluster-name=cleave"), "--wsrep-cluster-address=gcomm://" + members_,
           "--wsrep-node-name=" + node.name(), "--wsrep-node-address=" + BeforePort(node.address()),
           std::string("--wsrep-sst-method=rsync"),
-          "--wsrep-provider-options=" + ProviderOptions(node),
+          "--wsrep-provider-options=" + ProviderOptions(node, options_.Flag("gcache-size", "")),
           // Galera requires these two.
           std::string("--binlog-format=ROW"), std::string("--innodb-autoinc-lock-mode=2"),
           "--innodb-flush-log-at-trx-commit=" + flush_}) {
       program.argv.push_back(setting);
+    }
+    for (const auto& [name, value] : GivenTuning(options_, kInnodbTuning)) {
+      program.argv.push_back("--" + name + "=" + value);
     }
     return program;
   }
@@ -242,6 +247,12 @@ TargetInfo GaleraTarget() {
                  .values = {"1", "0", "2"},
                  .may_differ = true}};
   AddBinFlag(&info, false);
+  AddReleaseFlag(&info, {"mariadb", {"mariadb-server"}, {}});
+  AddTuning(&info, kInnodbTuning);
+  AddTuning(&info, {{"gcache-size", "what a node may miss without a full copy", {"128K"}}});
+  info.paths = {{"incremental-transfer", "IST received"},
+                {"cache-overrun", "not found from cache, falling back to SST"},
+                {"crash-recovery", "Starting crash recovery"}};
   info.make = [](const TargetOptions& options) { return std::make_unique<Galera>(options); };
   info.connect = GaleraConnect();
   info.packages = {"mariadb-server", "rsync"};  // the server's package depends on Galera's

@@ -6,13 +6,21 @@
 #include "targets/mariadb/running.h"
 #include "targets/mariadb/server.h"
 #include "targets/programs.h"
+#include "targets/releases/releases.h"
 #include "targets/sql/client.h"
+#include "targets/tuning/tuning.h"
 
 namespace cleave {
 namespace {
 
 /// A server that does not answer within this time is not ready.
 constexpr std::chrono::milliseconds kMariadbReadyTimeout{900};
+
+std::vector<Tuning> MariadbTuning() {
+  std::vector<Tuning> settings = kInnodbTuning;
+  settings.push_back({"max-binlog-size", "a binary log of this size is rotated", {"16384"}});
+  return settings;
+}
 
 class Mariadb : public Target {
  public:
@@ -35,6 +43,9 @@ class Mariadb : public Target {
     if (options_.interface == "rows" && programs_.On(node).mysql) {
       // MariaDB always has global transaction ids.
       program.argv.insert(program.argv.end(), {"--gtid-mode=ON", "--enforce-gtid-consistency=ON"});
+    }
+    for (const auto& [name, value] : GivenTuning(options_, MariadbTuning())) {
+      program.argv.push_back("--" + name + "=" + value);
     }
     // A migration and the end of a fault may start it at the same time.
     if (!node.Running()) co_await node.Start(program);
@@ -86,6 +97,11 @@ TargetInfo MariadbTarget() {
                  "a log of all changes, as for replicas: synced at each commit, or by the kernel",
                  {"off", "synced", "unsynced"}}};
   AddBinFlag(&info, false);
+  AddReleaseFlag(&info, {"mariadb", {"mariadb-server"}, {}});
+  AddTuning(&info, MariadbTuning());
+  // Only a file that was rotated names its successor. MySQL's set-up has used the first file.
+  info.paths = {{"log-rotation", "binlog[.]000003", "binlog[.]000002$"},
+                {"crash-recovery", "Starting (XA )?crash recovery"}};
   info.make = [](const TargetOptions& options) {
     return std::make_unique<Mariadb>(options, "mariadb");
   };
@@ -106,6 +122,7 @@ TargetInfo MysqlTarget() {
   };
   // Debian has no package, and Ubuntu's would remove MariaDB.
   info.packages = {};
+  info.releases = {"mysql", {}, {"mysql-server"}};
   info.conda = {{"mysql", {"mysql-server", "mysql-client"}}};
   info.require_installed = [] {
     const auto server = std::filesystem::canonical(FindProgram("mysqld", "mysql"));

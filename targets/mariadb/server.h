@@ -9,6 +9,7 @@
 
 #include "harness/run/target.h"
 #include "targets/mariadb/connection.h"
+#include "targets/tuning/tuning.h"
 
 namespace cleave {
 
@@ -52,5 +53,9 @@ std::map<std::string, std::string> MariadbAccess(const Node& node);
 
 /// The node's server as clients of these options use it.
 MariadbServer MariadbServerOf(const Node& node, const TargetOptions& options);
+
+/// Options of the server that make InnoDB write its pages, and so its checkpoints, all the time.
+inline const std::vector<Tuning> kInnodbTuning = {
+    {"innodb-max-dirty-pages-pct-lwm", "the percentage at which flushing begins", {"0.001"}}};
 
 }  // namespace cleave

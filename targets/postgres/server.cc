@@ -55,6 +55,11 @@ std::vector<std::string> Settings(const PostgresSetup& setup, const Node& node, 
       settings.emplace_back(setting);
     }
   }
+  if (!setup.tuning.empty()) {
+    settings.insert(settings.end(), setup.tuning.begin(), setup.tuning.end());
+    // These lines are the evidence that the settings had their effect.
+    settings.insert(settings.end(), {"log_checkpoints=on", "log_autovacuum_min_duration=0"});
+  }
   if (other == nullptr) return settings;
   for (const std::string& setting :
        {// The name by which the other server knows this one as its standby.
@@ -63,8 +68,9 @@ std::vector<std::string> Settings(const PostgresSetup& setup, const Node& node, 
         // short.
         std::string("wal_receiver_timeout=2s"), std::string("wal_sender_timeout=2s"),
         std::string("wal_retrieve_retry_interval=500ms"),
-        // Keeps what a standby misses while it is away.
-        std::string("wal_keep_size=512MB")}) {
+        // Keeps what a standby misses while it is away. With archive_timeout, every few seconds
+        // count as a whole segment.
+        std::string(setup.tuning.empty() ? "wal_keep_size=512MB" : "wal_keep_size=2GB")}) {
     settings.push_back(setting);
   }
   if (setup.synchronous) settings.push_back("synchronous_standby_names=" + other->name());

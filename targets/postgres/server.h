@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "harness/run/cluster.h"
 #include "targets/postgres/installation.h"
@@ -20,6 +21,8 @@ struct PostgresSetup {
   int64_t advisory_locks = 0;
   /// The log tells everything that a migration can need.
   bool migrates = false;
+  /// NAME=VALUE, from --set.
+  std::vector<std::string> tuning = {};
 };
 
 /// The path of the node's PostgreSQL data directory.

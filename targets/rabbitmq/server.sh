@@ -24,6 +24,8 @@ loopback_users = none
 log.console = true
 log.console.use_colors = off
 log.file = false
+${WAL_BYTES:+raft.wal_max_size_bytes = $WAL_BYTES}
+${SEGMENT_ENTRIES:+raft.segment_max_entries = $SEGMENT_ENTRIES}
 cluster_formation.peer_discovery_backend = classic_config
 $(echo "$3" | tr ' ' '\n' | awk '{print "cluster_formation.classic_config.nodes." NR " = rabbit@" $1}')
 END

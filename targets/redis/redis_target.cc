@@ -13,7 +13,9 @@
 #include "targets/redis/configuration.h"
 #include "targets/redis/running.h"
 #include "targets/redis/sentinel.h"
+#include "targets/releases/releases.h"
 #include "targets/transactions.h"
+#include "targets/tuning/tuning.h"
 
 namespace cleave {
 namespace {
@@ -29,6 +31,10 @@ constexpr std::chrono::seconds kFailoverTime{20};
 /// any reason.
 constexpr const char* kStartBoth = R"(setpriv --pdeathsig KILL "$1" "$2" & shift 2; exec "$@")";
 
+const std::vector<Tuning> kRedisTuning = {
+    {"auto-aof-rewrite-min-size", "a smaller log is not rewritten", {"16kb", "256kb"}},
+    {"repl-backlog-size", "what a replica may miss without a full copy", {"16kb"}}};
+
 class RedisSentinel : public Target {
  public:
   RedisSentinel(const TargetOptions& options, bool valkey)
@@ -41,6 +47,10 @@ class RedisSentinel : public Target {
          {std::pair("appendfsync", "everysec"), std::pair("min-replicas-to-write", "0")}) {
       arguments_.push_back(std::string("--") + name);
       arguments_.push_back(options.Flag(name, otherwise));
+    }
+    for (const auto& [name, value] : GivenTuning(options, kRedisTuning)) {
+      arguments_.push_back("--" + name);
+      arguments_.push_back(value);
     }
   }
 
@@ -203,6 +213,13 @@ TargetInfo RedisSentinelTarget() {
        .values = {"everysec", "always", "no"},
        .may_differ = true}};
   AddBinFlag(&info, true);
+  AddReleaseFlag(&info, {"redis", {"redis-server", "redis-sentinel"}, {"redis-server"}});
+  AddTuning(&info, kRedisTuning);
+  info.paths = {{"log-rewrite", "Starting automatic rewriting of AOF"},
+                {"torn-log", "short read while loading the AOF|Revert incomplete MULTI"},
+                {"partial-resync", "Successful partial resynchronization"},
+                {"backlog-overrun", "Unable to partial resync .* lack of backlog"}};
+  info.single_node = true;
   info.make = [](const TargetOptions& options) {
     return std::make_unique<RedisSentinel>(options, false);
   };
@@ -220,6 +237,7 @@ TargetInfo ValkeyTarget() {
     return std::make_unique<RedisSentinel>(options, true);
   };
   info.packages = {"valkey-server", "valkey-sentinel"};
+  info.releases = {"valkey", {"valkey-server", "valkey-sentinel"}, {"valkey-server"}};
   info.conda = {{"valkey", {"valkey-server"}}};
   info.require_installed = [] { FindProgram("valkey-sentinel", "valkey"); };
   return info;

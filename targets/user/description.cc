@@ -262,7 +262,8 @@ const std::vector<std::string>& UserDescriptionFields() {
       "nodes",    "roles",   "serves",        "ports",  "peers",    "settings", "environment",
       "log",      "stop",    "not_root",      "leader", "check",    "hint",     "version",
       "setup",    "up",      "probe_timeout", "conda",  "survives", "avoid",    "variants",
-      "packages", "install", "replace",       "exits",  "failures", "cleanup"};
+      "packages", "install", "replace",       "exits",  "failures", "cleanup",  "releases",
+      "tuning",   "paths",   "single_node"};
   return kFields;
 }
 

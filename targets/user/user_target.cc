@@ -11,11 +11,14 @@
 #include "harness/run/nodes.h"
 #include "harness/run/run_until_done.h"
 #include "targets/programs.h"
+#include "targets/releases/releases.h"
+#include "targets/tuning/described_tuning.h"
 #include "targets/upload.h"
 #include "targets/user/client.h"
 #include "targets/user/described_commands.h"
 #include "targets/user/described_environment.h"
 #include "targets/user/description.h"
+#include "targets/user/description_reader.h"
 #include "targets/user/description_secrets.h"
 #include "targets/user/placeholders.h"
 #include "targets/user/readiness.h"
@@ -342,7 +345,12 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   info.offers = description->offers;
   info.flags = description->settings;
   for (TargetFlag& setting : info.flags) setting.may_differ = true;
+  const DescriptionReader in(file, description->json);
+  ReadTuning(in, &info.flags);
+  info.paths = ReadRarePaths(in);
+  info.single_node = in.Flag("single_node");
   AddBinFlag(&info, true);
+  AddReleaseFlag(&info, ReadReleaseSources(in, info.name));
   info.packages = description->packages;
   if (!description->install.empty())
     info.install = {{description->install, description->file.parent_path(), info.name}};

@@ -41,6 +41,10 @@ const std::vector<TestOption>& TestOptionTable() {
        "concurrent clients"},
       {"Workload", "rate", &O::rate, "1000", kEachRun | kAlways, 23,
        "operations per second over all clients; 0: no limit"},
+      {"Workload", "ballast", &O::ballast, "0", 0, 60,
+       "operations at full speed before the first fault and before the time limit begins"},
+      {"Workload", "burst", &O::burst, "0", 0, 61,
+       "every few seconds, so many operations go at full speed"},
       {"Workload", "op-timeout", &O::op_timeout, "2s", kTime | kEachRun | kAlways, 26,
        "how long a client waits for an answer"},
       {"Workload", "keep-asking", &O::keep_asking, "", kHasNo | kEachRun, 32,
@@ -109,9 +113,11 @@ const std::vector<TestOption>& TestOptionTable() {
 
       {"Target", "bug", &O::bug, "", 0, 12,
        "switch on a seeded bug of the target: see `cleave list targets`"},
+      {"Target", "small-thresholds", &O::small_thresholds, "", kEachRun | kUnstored, 0,
+       "choose the settings with which snapshots, log rotation and compaction happen in seconds"},
       {"Target", "set", &O::target_flags, "", kSecret, 13,
-       "a setting of a target described by a file: see `cleave list targets`; may be repeated",
-       "NAME=VALUE", "target_flags"}};
+       "a setting of the target: see `cleave list targets`; may be repeated", "NAME=VALUE",
+       "target_flags"}};
   return table;
 }
 

@@ -14,6 +14,7 @@
 #include "targets/embedded/protocols.h"
 #include "targets/embedded/server/options.h"
 #include "targets/node_programs.h"
+#include "targets/tuning/tuning.h"
 #include "targets/upload.h"
 
 namespace cleave {
@@ -100,6 +101,10 @@ class Embedded : public Target {
       if (value.empty()) continue;
       program.argv.push_back("--" + flag.name);
       program.argv.push_back(value);
+    }
+    if (const std::string entries = options_.Flag("snapshot-entries", ""); !entries.empty()) {
+      program.argv.push_back("--snapshot-entries");
+      program.argv.push_back(entries);
     }
     if (!options_.bug.empty()) {
       program.argv.push_back("--bug");
@@ -224,6 +229,9 @@ std::vector<TargetInfo> EmbeddedTargets() {
     info.flags.push_back({"datagrams", "nodes send each other short messages over UDP, not TCP"});
     info.survives = {"corrupt:undetected"};  // messages have checksums
     info.variants = {"--datagrams"};
+    AddTuning(&info, {{"snapshot-entries", "commands between two snapshots", {"50", "500"}}});
+    if (protocol.sends_snapshots) info.paths = {{"snapshot-transfer", "installs a snapshot"}};
+    info.single_node = true;
     info.knows_snapshots = protocol.sends_snapshots;
     info.make = [&protocol](const TargetOptions& options) {
       return std::make_unique<Embedded>(protocol, options);

@@ -1,0 +1,66 @@
+// See releases.h. fetch.sh fills the folders.
+#include "targets/releases/releases.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <fstream>
+
+#include "harness/base/suggest.h"
+#include "targets/cache.h"
+#include "targets/programs.h"
+#include "targets/registry.h"
+
+namespace cleave {
+
+void AddReleaseFlag(TargetInfo* target, ReleaseSources sources) {
+  const auto bin = std::ranges::find(target->flags, "bin", &TargetFlag::name);
+  if (sources.store.empty() || bin == target->flags.end() || bin->folder.empty()) return;
+  const bool may_differ = bin->may_differ;
+  target->releases = std::move(sources);
+  if (std::ranges::count(target->flags, "release", &TargetFlag::name) > 0) return;
+  target->flags.push_back({.name = "release",
+                           .summary = "runs this release, which `cleave install` fetches",
+                           .number = "VERSION",
+                           .may_differ = may_differ});
+}
+
+std::string ReleaseIn(const TargetInfo& target, const std::map<std::string, std::string>& flags) {
+  return flags.contains("release") && !IsSetting(target, "release") ? flags.at("release") : "";
+}
+
+std::filesystem::path ReleaseFolder(const TargetInfo& target, const std::string& version) {
+  if (target.releases.store.empty()) {
+    throw UsageError(
+        "target " + target.name + " has no --release" +
+        (target.file.empty() ? "" : ": " + target.file.string() + " needs \"releases\" for that"));
+  }
+  static const RE2 kVersion("[0-9][0-9A-Za-z._~]{0,40}");
+  if (!RE2::FullMatch(version, kVersion)) {
+    throw UsageError("--release takes a version such as 3.4.16, not '" + version + "'");
+  }
+  const std::filesystem::path releases = CachePath("releases");
+  if (releases.empty()) throw std::runtime_error("there is no cache folder: set XDG_CACHE_HOME");
+  return releases / target.releases.store / version;
+}
+
+std::string ReleaseOrigin(const TargetInfo& target, const std::string& version) {
+  std::string origin;
+  std::getline(std::ifstream(ReleaseFolder(target, version) / "cleave-release"), origin);
+  return origin;
+}
+
+std::map<std::string, std::string> WithReleaseFolder(const TargetInfo& target,
+                                                     std::map<std::string, std::string> flags) {
+  const std::string version = ReleaseIn(target, flags);
+  if (version.empty()) return flags;
+  if (ReleaseOrigin(target, version).empty()) {
+    const bool shipped = target.file.empty() || FindTarget(target.name) == &target;
+    throw NotInstalled(target.releases.store + " " + version,
+                       (shipped ? target.name : target.file.string()) + " --release " + version);
+  }
+  flags["bin"] = ReleaseFolder(target, version) / "bin";
+  return flags;
+}
+
+}  // namespace cleave
