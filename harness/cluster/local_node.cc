@@ -13,6 +13,7 @@
 #include "harness/cluster/namespace_processes.h"
 #include "harness/cluster/node_init.h"
 #include "harness/cluster/node_run.h"
+#include "harness/cluster/private_tmp.h"
 
 namespace cleave {
 namespace {
@@ -96,7 +97,12 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
                                         clock_ ? clock_->file().string() : "",
                                         ProgramPath(program.argv.at(0))};
   arguments.insert(arguments.end(), program.argv.begin() + 1, program.argv.end());
-  const std::vector<std::string> environment = Environment(program, data_directory_);
+  std::vector<std::string> environment = Environment(program, data_directory_);
+  if (program.private_tmp) {
+    std::vector<std::filesystem::path> visible(program.visible.begin(), program.visible.end());
+    visible.insert(visible.end(), {log_directory_, site().scratch, ProgramPath(program.argv[0])});
+    environment.push_back(kKeptInTmp + ("=" + EntriesOfTmp(visible)));
+  }
   LauncherSetup setup{{}, report_write.get(), net_namespace.get()};
   for (const std::string& line : environment) setup.environment.push_back(line.c_str());
   setup.environment.push_back(nullptr);

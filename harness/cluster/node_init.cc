@@ -23,6 +23,7 @@
 #include "harness/base/unprivileged.h"
 #include "harness/cluster/node_calls.h"
 #include "harness/cluster/node_clock.h"
+#include "harness/cluster/private_tmp.h"
 #include "harness/cluster/relay_signals.h"
 
 namespace cleave {
@@ -136,6 +137,10 @@ bool HasLivingOrphans() {
   // vanish with the node.
   MountOwn("/dev/shm", report);
   MountOwnRun(report);
+  if (const char* kept = getenv(kKeptInTmp)) {
+    Require(MountPrivateTmp(kept), report, "mounting a private /tmp");
+    unsetenv(kKeptInTmp);
+  }
   Require(sethostname(hostname, strlen(hostname)), report,
           "sethostname (in a container: --security-opt seccomp=unconfined)");
   Require(chdir(directory), report, directory);

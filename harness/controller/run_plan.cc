@@ -133,6 +133,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
                   .nemesis = &nemesis,
                   .nemesis_generator = NemesisGeneratorOf(plan, *target, &cues),
                   .roles = RolesOfNodes(plan.target->roles, plan.options.nodes)};
+  if (plan.target->start_timeout > 0) setup.setup_time = plan.target->start_timeout;
   if (remote != nullptr) WatchMachines(*remote, &setup);
   const Judges judges = JudgesOf(setup.workload.checkers, {plan.options.consistency});
   const std::unique_ptr<OnlineChecker> online =

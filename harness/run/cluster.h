@@ -40,6 +40,9 @@ struct Program {
   /// The TCP and UDP ports on which it would serve anybody. Before it starts on another machine,
   /// that machine's firewall closes them to all but NodeSite::admitted.
   std::vector<uint16_t> ports = {};
+  /// It gets an empty /tmp of its own. The node's folders, argv[0] and `visible` stay in sight.
+  bool private_tmp = false;
+  std::vector<std::string> visible = {};
 };
 
 /// One process as /proc shows it.

@@ -29,8 +29,8 @@ std::string Redact(std::string text);
 void RedactStrings(Json* json);
 /// Hides secrets of any length in the options and the description, and all of its environment.
 void RedactRecord(TestRecord* record);
-/// Overwrites secrets with as many asterisks: in the files of each node's folder, and in every
-/// *.log below it. No server may run. Returns the files for which that failed.
+/// Overwrites secrets with as many asterisks: in the files of each node's folder and of its
+/// folder "files", and in every *.log. No server may run. Returns the files for which that failed.
 std::vector<std::string> RedactLogs(const std::filesystem::path& nodes);
 
 }  // namespace cleave

@@ -269,6 +269,8 @@ struct TargetInfo {
   std::vector<RarePath> paths = {};
   /// Whether the promise holds on one node too, so that `cleave explore` tries that.
   bool single_node = false;
+  /// Nanoseconds until all nodes must be ready for the first time; 0: the usual time.
+  int64_t start_timeout = 0;
 };
 
 }  // namespace cleave

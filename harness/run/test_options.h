@@ -46,6 +46,7 @@ struct TestOptions {
   int64_t ops_per_key = 0;
   int64_t max_txn_length = 4;     // micro-operations of a transaction
   double key_skew = 0.8;          // of the Zipf distribution by which transactions choose keys
+  int64_t value_size = 0;         // bytes of each value in the store; 0: the workload's own values
   std::filesystem::path cluster;  // the file that names the machines; "": local namespaces
   std::filesystem::path store = "store";
   std::filesystem::path schedule;  // replay this schedule.json in place of --nemesis

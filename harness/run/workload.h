@@ -60,6 +60,10 @@ struct Workload {
   /// show whether the store takes writes again. No checker sees them. `n` is new each time, and
   /// greater than the number of operations so far. May be empty.
   std::function<std::vector<Op>(int64_t n)> write_again = nullptr;
+  /// For a workload whose operations are not functions of its data type: the calls that a client
+  /// makes for one, in order, and its result from theirs. Both may be empty.
+  std::function<std::vector<Op>(const Invocation& op)> calls = nullptr;
+  std::function<Json(const Invocation& op, const std::vector<Json>& results)> result = nullptr;
 };
 
 /// A row of workloads/registry.cc.

@@ -28,6 +28,7 @@ struct Deployment {
   Commands questions = {};
   std::vector<std::string> client = {};
   std::set<std::filesystem::path> uploads = {};  // beyond what the commands name
+  Placeholders paths = {};                       // that are others on the node's machine
 };
 
 class DescribedCommands {
@@ -60,6 +61,8 @@ class DescribedCommands {
   asio::awaitable<void> Deploy(Node& node, Deployment what, Placeholders values);
   /// The node, if the command of this field was deployed on it; otherwise nullptr.
   Node* RemoteFor(const Node& node, const std::string& field) const;
+  /// The placeholders with the paths of the node's machine.
+  Placeholders ValuesOn(const Node& node, Placeholders values) const;
   /// Like OnController, but a deployed command gets the paths of the node's machine.
   ChildOptions OnNode(const Node& node, const std::string& field,
                       const std::vector<std::string>& command, Placeholders values) const;
@@ -77,6 +80,7 @@ class DescribedCommands {
     std::filesystem::path folder;  // {dir}
     std::map<std::string, std::string> environment;
     std::map<std::string, std::string> programs;  // by field
+    Placeholders paths;                           // see Deployment
   };
 
   asio::awaitable<std::string> FindOn(Node& node, std::string field, ChildOptions asked) const;

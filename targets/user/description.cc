@@ -10,6 +10,7 @@
 #include "targets/user/data_types.h"
 #include "targets/user/description_reader.h"
 #include "targets/user/running.h"
+#include "targets/user/start_fields.h"
 
 namespace cleave {
 namespace {
@@ -121,7 +122,9 @@ void ReadProbe(const DescriptionReader& in, const std::string& field, Command* c
 void ReadSetup(const DescriptionReader& in, UserDescription* out) {
   out->setup = in.CommandOf("setup");
   if (in.Find("up") == nullptr) return;
-  if (out->setup.empty()) in.Fail(R"("up" says when "setup" can run, and there is no "setup")");
+  if (out->setup.empty() && in.Find("after_start") == nullptr) {
+    in.Fail(R"("up" says when "setup" can run, and there is no "setup")");
+  }
   ReadProbe(in, "up", &out->up, &out->up_url);
 }
 
@@ -223,6 +226,9 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   for (const std::string& name : ConnectPlaceholders(out)) all.push_back(name);
   peer.insert(peer.end(), all.begin() + UserPlaceholders().size(), all.end());
   for (const NodeRole& role : out.roles) add("roles", role.name);
+  for (const FileTemplate& file : out.files) add("files", file.placeholder);
+  for (const auto& [name, secret] : out.from_setup) add("from_setup", name);
+  RequireStartPlaceholders(in, out, all);
   const auto require = [&](const std::string& field, const Command& texts,
                            const std::vector<std::string>& known) {
     for (const std::string& text : texts) {
@@ -249,6 +255,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
                                                     {"ready", {out.ready_url}}}) {
     require(field, texts, all);
   }
+  require("after_start", out.after_start, all);
   require("peers", {out.peer}, peer);
   require("install", out.install, {});
   for (const auto& [name, text] : out.environment) require("environment", {text}, all);
@@ -263,6 +270,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "log",      "stop",    "not_root",      "leader", "check",    "hint",     "version",
       "setup",    "up",      "probe_timeout", "conda",  "survives", "avoid",    "variants",
       "packages", "install", "replace",       "exits",  "failures", "cleanup",  "releases",
+      "files",    "from_setup", "after_start", "private_tmp", "start_timeout",
       "tuning",   "paths",   "single_node"};
   return kFields;
 }
@@ -285,7 +293,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   if (const Json* nodes = in.Find("nodes")) out.nodes = in.Number("nodes", *nodes, kMostNodes);
   ReadRoles(in, &out);
   ReadServes(in, &out);
-  out.ports = in.Ports();
+  out.ports = in.Ports(&out.port_steps);
   out.settings = in.Settings();
   ReadPeers(in, &out);
   out.environment = in.Environment();
@@ -307,6 +315,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   ReadStop(in, &out);
   if (!out.start.empty() || in.Find("ready")) ReadProbe(in, "ready", &out.ready, &out.ready_url);
   ReadSetup(in, &out);
+  ReadStartFields(in, &out);
   ReadProbeTimeout(in, &out);
   ReadExits(in, &out);
   ReadFailures(in, &out);

@@ -15,6 +15,7 @@
 #include "harness/base/suggest.h"
 #include "harness/run/target.h"
 #include "targets/user/placeholders.h"
+#include "targets/user/templates.h"
 
 namespace cleave {
 
@@ -56,10 +57,21 @@ struct UserDescription {
   Command cleanup;                    // removes the keys of a run from a running store
   Command up;                         // the probe that `setup` waits for; default: `ready`
   std::string up_url;                 // instead of `up`
+  std::map<std::string, int> port_steps;  // by how much a port grows from node to node
+  std::vector<FileTemplate> files;
+  std::map<std::string, bool> from_setup;  // the values that `setup` prints; true: a secret
+  Command after_start;
+  bool private_tmp = false;
+  int64_t start_timeout = 0;  // see TargetInfo
   std::chrono::milliseconds probe_timeout = kUsualProbeTimeout;
   std::vector<std::string> survives, avoid, variants;  // see TargetInfo
 
   bool HasUp() const { return !up.empty() || !up_url.empty(); }
+  /// The port with this name of the node at `index`, which counts from 0.
+  int PortOf(const std::string& port, size_t index) const {
+    const int step = port_steps.contains(port) ? port_steps.at(port) : 0;
+    return ports.at(port) + step * static_cast<int>(index);
+  }
 };
 
 /// The names of all fields, and of the placeholders that are always available.

@@ -111,13 +111,16 @@ std::map<std::string, std::string> DescriptionReader::Environment() const {
   return environment;
 }
 
-std::map<std::string, int> DescriptionReader::Ports() const {
+std::map<std::string, int> DescriptionReader::Ports(std::map<std::string, int>* steps) const {
   const std::string what = R"(port numbers by the placeholder that is to stand for them, e.g. )"
                            R"({"port": 7000})";
   std::map<std::string, int> ports;
   for (const auto& [name, port] : Object("ports", what).items()) {
     if (!IsName(name)) Expect("ports", what, name);
-    ports[name] = Number("ports", port, 65535);
+    const bool differs = port.is_object() && steps != nullptr;
+    if (differs) Part("ports", port).RequireKeys({"first", "step"}, {"first"});
+    ports[name] = Number("ports", differs ? port["first"] : port, 65535);
+    if (differs) (*steps)[name] = Number("step", port.value("step", Json(1)), 10'000);
   }
   return ports;
 }

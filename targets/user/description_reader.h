@@ -36,7 +36,8 @@ class DescriptionReader : public JsonReader {
   std::vector<TargetFlag> Settings() const;
   std::map<std::string, std::string> Environment() const;
   std::vector<std::string> Packages() const;
-  std::map<std::string, int> Ports() const;
+  /// Those of the first node. Only with `steps` may they differ by node.
+  std::map<std::string, int> Ports(std::map<std::string, int>* steps = nullptr) const;
 
  private:
   std::string FromCaller(const std::string& variable) const;

@@ -49,7 +49,9 @@ void AddSecretsBelow(const Json& json, bool secret, const Json& settings) {
 }  // namespace
 
 void AddSecretsOf(const Json& description) {
-  AddSecretsBelow(description, false, description.value("settings", Json()));
+  Json searched = description;
+  searched.erase("from_setup");  // It names secrets, and holds none.
+  AddSecretsBelow(searched, false, description.value("settings", Json()));
 }
 
 }  // namespace cleave

@@ -5,12 +5,15 @@
 
 #include <algorithm>
 #include <charconv>
+#include <fstream>
+#include <sstream>
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
 #include "harness/run/nodes.h"
 #include "harness/run/secrets.h"
 #include "targets/http_client.h"
+#include "targets/user/start_fields.h"
 #include "targets/user/tcp_probe.h"
 
 namespace cleave {
@@ -48,6 +51,7 @@ asio::awaitable<bool> Readiness::Ready(const Node& node) {
     const auto executor = co_await asio::this_coro::executor;
     commands_.RemoteFor(*first_, "setup") != nullptr ? AdvanceRemoteSetup(executor)
                                                      : AdvanceSetup();
+    if (!description_.from_setup.empty()) co_return false;  // The probe lacks the values.
   }
   if (AwaitsSetup()) co_return false;
   co_return co_await Passes(node, false);
@@ -55,7 +59,10 @@ asio::awaitable<bool> Readiness::Ready(const Node& node) {
 
 std::string Readiness::WhyNot(const Node& node) const {
   if (remote_setup_ && !set_up_) return "\"setup\" is running.";
-  if (setup_ && !set_up_) return "\"setup\" is running. " + EndOfLog(SetupLog());
+  if (setup_ && !set_up_) {
+    SetupValuesIn(description_, SetupOutput());  // The log may show secrets.
+    return "\"setup\" is running. " + EndOfLog(SetupLog());
+  }
   const auto last = last_.find(node.name());
   if (last == last_.end() || last->second.failure.empty()) return "";
   const bool may_need_setup = !description_.HasUp() && !description_.ready_url.starts_with("tcp");
@@ -77,8 +84,60 @@ void Readiness::AdvanceSetup() {
   }
   if (setup_->Running()) return;
   const std::string& ending = setup_->End();
-  if (!setup_->succeeded()) commands_.Fail("\"setup\" " + ending + ". " + EndOfLog(SetupLog()));
+  EndSetup(setup_->succeeded() ? "" : ending);
+}
+
+std::string Readiness::SetupOutput() const {
+  std::ostringstream output;
+  output << std::ifstream(SetupLog()).rdbuf();
+  return output.str();
+}
+
+void Readiness::EndSetup(const std::string& failure) {
+  const std::string output = SetupOutput();
+  // Secrets leave the log at once, because the run may be killed before it cleans its logs.
+  if (!SetupValuesIn(description_, output).empty()) WriteFile(SetupLog(), Redact(output));
+  if (!failure.empty()) commands_.Fail("\"setup\" " + failure + ". " + EndOfLog(SetupLog()));
+  TakeSetupOutput(output);
   set_up_ = true;
+}
+
+void Readiness::TakeSetupOutput(const std::string& output) {
+  const Placeholders values = SetupValuesIn(description_, output);
+  for (const auto& [name, secret] : description_.from_setup) {
+    if (values.contains(name)) continue;
+    commands_.Fail("\"setup\" printed no line " + name + "=VALUE, which \"from_setup\" asks for" +
+                   EndOfOutput(output));
+  }
+  setup_values_ = values;
+}
+
+asio::awaitable<void> Readiness::SetUpFirst(const Node& first) {
+  constexpr std::chrono::minutes kUsualLimit{2};
+  first_ = &first;
+  const std::chrono::milliseconds own(description_.start_timeout / 1'000'000);
+  const std::chrono::milliseconds limit = own.count() > 0 ? own : kUsualLimit;
+  const ChildOptions child =
+      commands_.OnNode(first, "setup", description_.setup, values_.at(first.name()));
+  const CommandResult result = co_await commands_.Run(first, "setup", child, limit);
+  WriteFile(SetupLog(), result.output);
+  EndSetup(result.succeeded ? "" : result.ending);
+}
+
+asio::awaitable<std::string> Readiness::WhyNotUp(const Node& node) const {
+  const Placeholders& values = values_.at(node.name());
+  std::string failure;
+  if (!description_.up.empty()) {
+    const ChildOptions child = commands_.OnNode(node, "up", description_.up, values);
+    const CommandResult result =
+        co_await commands_.Run(node, "up", child, description_.probe_timeout);
+    if (!result.succeeded) failure = ProbeFailure(result);
+  } else if (!description_.up_url.empty()) {
+    const Url parts = UrlOf("up", description_.up_url, values);
+    failure = co_await AskUrl(node, parts);
+  }
+  if (!failure.empty()) failure.insert(0, "\"up\" ");
+  co_return failure;
 }
 
 void Readiness::AdvanceRemoteSetup(const asio::any_io_executor& executor) {
@@ -95,9 +154,7 @@ void Readiness::AdvanceRemoteSetup(const asio::any_io_executor& executor) {
   const std::string& ending = remote_setup_->ending;
   if (ending.empty()) return;
   WriteFile(SetupLog(), remote_setup_->output);
-  if (!remote_setup_->succeeded)
-    commands_.Fail("\"setup\" " + ending + ". " + EndOfLog(SetupLog()));
-  set_up_ = true;
+  EndSetup(remote_setup_->succeeded ? "" : ending);
 }
 
 asio::awaitable<bool> Readiness::Passes(const Node& node, bool up) {

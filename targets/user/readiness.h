@@ -34,6 +34,15 @@ class Readiness {
   asio::awaitable<bool> Ready(const Node& node);
   std::string WhyNot(const Node& node) const;
 
+  /// Runs "setup" although no server runs yet, and waits for it.
+  asio::awaitable<void> SetUpFirst(const Node& first);
+  /// Takes the values of "from_setup" from what "setup" has printed. Throws if one is missing.
+  void TakeSetupOutput(const std::string& output);
+  /// Nothing until "setup" has succeeded.
+  const std::optional<Placeholders>& setup_values() const { return setup_values_; }
+  /// Probes by "up", and returns why that failed, or "". It may outlive this object.
+  asio::awaitable<std::string> WhyNotUp(const Node& node) const;
+
  private:
   struct Url {
     uint16_t port = 0;
@@ -45,6 +54,9 @@ class Readiness {
   };
 
   bool AwaitsSetup() const { return first_ != nullptr && !description_.setup.empty() && !set_up_; }
+  /// Ends the setup with what its log holds. `failure`: how it ended, or "" if it succeeded.
+  void EndSetup(const std::string& failure);
+  std::string SetupOutput() const;
   void AdvanceSetup();
   void AdvanceRemoteSetup(const asio::any_io_executor& executor);
   std::filesystem::path SetupLog() const { return first_->log_directory() / "setup.log"; }
@@ -66,6 +78,7 @@ class Readiness {
   std::optional<ChildProcess> setup_;
   std::shared_ptr<CommandResult> remote_setup_;  // without an ending while it runs
   bool set_up_ = false;
+  std::optional<Placeholders> setup_values_;
 };
 
 }  // namespace cleave

@@ -84,6 +84,7 @@ asio::awaitable<void> DescribedCommands::Deploy(Node& node, Deployment what, Pla
 
   Remote& remote = remotes_[node.name()];
   remote.node = &node;
+  remote.paths = what.paths;
   remote.folder = what.uploads.contains(folder) ? UploadedPath(node, folder) : node.site().scratch;
   what.environment.emplace("PATH", MinimalEnvironment({}).at("PATH"));
   const std::string fetched = co_await ProgramsFolderOn(node, what.store);
@@ -120,14 +121,22 @@ Node* DescribedCommands::RemoteFor(const Node& node, const std::string& field) c
   return there ? remote->second.node : nullptr;
 }
 
+Placeholders DescribedCommands::ValuesOn(const Node& node, Placeholders values) const {
+  const auto remote = remotes_.find(node.name());
+  if (remote == remotes_.end()) return values;
+  values["dir"] = remote->second.folder;
+  values["data"] = node.data_directory();
+  values["logs"] = node.site().logs;
+  for (const auto& [name, path] : remote->second.paths) values[name] = path;
+  return values;
+}
+
 ChildOptions DescribedCommands::OnNode(const Node& node, const std::string& field,
                                        const std::vector<std::string>& command,
                                        Placeholders values) const {
   if (RemoteFor(node, field) == nullptr) return OnController(field, command, values);
   const Remote& remote = remotes_.at(node.name());
-  values["dir"] = remote.folder;
-  values["data"] = node.data_directory();
-  values["logs"] = node.site().logs;
+  values = ValuesOn(node, values);
   ChildOptions child = {
       Fill(command, values), Fill(remote.environment, values), remote.folder, -1, -1, -1};
   child.environment.merge(MinimalEnvironment(node.data_directory()));

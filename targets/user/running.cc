@@ -9,6 +9,7 @@
 #include "targets/store_socket.h"
 #include "targets/user/prefixed_client.h"
 #include "targets/user/readiness.h"
+#include "targets/user/start_fields.h"
 
 namespace cleave {
 namespace {
@@ -35,8 +36,10 @@ UserDescription WithoutOwnServers(UserDescription description) {
                            &description.check, &description.version, &description.up}) {
     command->clear();
   }
+  description.after_start.clear();
   for (Command* probe : {&description.ready, &description.leader}) {
     if (UsesPlaceholder(*probe, "data") || UsesPlaceholder(*probe, "logs")) probe->clear();
+    if (description.setup.empty() && !SetupValueIn(description, *probe).empty()) probe->clear();
   }
   return description;
 }
@@ -100,12 +103,13 @@ class RunningDescribed : public RunningStore {
     for (const std::string& name : ConnectPlaceholders(description_)) values[name] = all.at(name);
     const std::map<std::string, int>& ports = description_.ports;
     const std::string port = ClientPort();
-    if (url.port == 0 && ports.contains(port)) url.port = ports.at(port);
+    const int usual = ports.contains(port) ? description_.PortOf(port, values_.size() - 1) : 0;
+    if (url.port == 0) url.port = usual;
     if (url.port != 0) values[port] = std::to_string(url.port);
     if (url.port == 0 && values.contains(port) && UsesPlaceholder(description_.client, port)) {
       throw std::runtime_error("the port is missing");
     }
-    if (ports.contains(port) && url.port != ports.at(port) && !ClientLearns(port)) {
+    if (ports.contains(port) && url.port != usual && !ClientLearns(port)) {
       throw std::runtime_error("\"client\" gets no {" + port + "}, so it would use another server");
     }
     if (url.scheme == "https") description_.ready_url.clear();  // That probe speaks no TLS.
@@ -170,7 +174,9 @@ class RunningDescribed : public RunningStore {
     while (server + 1 < roles.size() && !roles[server].clients) ++server;
     const ChildOptions child = store_->CommandAbout(*cluster_->nodes()[server], field, command);
     const CommandResult result = co_await RunCommand(child, kCheckTime);
+    SetupValuesIn(description_, result.output);  // The message may show secrets.
     if (!result.succeeded) throw StoreError(field, "\"" + field + "\" " + ProbeFailure(result));
+    if (field == "setup") store_->TakeSetupOutput(result.output);
   }
 
   UserDescription description_;
@@ -181,6 +187,14 @@ class RunningDescribed : public RunningStore {
 };
 
 std::string WhyNotSafe(const UserDescription& description, const std::string& interface) {
+  const UserDescription running = WithoutOwnServers(description);
+  Command used = running.client;
+  for (const auto& [name, value] : running.environment) used.push_back(value);
+  if (const std::string name = SetupValueIn(running, used);
+      !name.empty() && running.setup.empty()) {
+    return description.name + " cannot test a running store: its client needs {" + name +
+           "} from \"setup\", which runs there only if it gets {prefix}";
+  }
   const std::string refused = description.name + " could touch your data in a running store: ";
   if (!description.cleanup.empty() && !GetsPrefix(description, description.cleanup)) {
     return refused + "\"cleanup\" does not get {prefix}";
@@ -202,6 +216,8 @@ std::vector<std::string> ConnectPlaceholders(const UserDescription& description)
   for (const auto& [name, port] : description.ports) std::erase(names, name);
   for (const TargetFlag& setting : description.settings) std::erase(names, setting.name);
   for (const NodeRole& role : description.roles) std::erase(names, role.name);
+  for (const FileTemplate& file : description.files) std::erase(names, file.placeholder);
+  for (const auto& [name, secret] : description.from_setup) std::erase(names, name);
   return names;
 }
 
@@ -220,6 +236,10 @@ ConnectInfo DescribedConnect(const UserDescription& description) {
     used.insert(used.end(), command->begin(), command->end());
   }
   for (const auto& [name, value] : running.environment) used.push_back(value);
+  for (const FileTemplate& file : running.files) {
+    if (!UsesPlaceholder(used, file.placeholder)) continue;
+    used.insert(used.end(), file.lines.begin(), file.lines.end());
+  }
   info.only = description.start.empty();
   info.flags = {"bin"};
   for (const TargetFlag& setting : description.settings) {

@@ -12,6 +12,8 @@ class DescribedStore : public Target {
   /// A command with the placeholders of this node, for the controller. Call Prepare first.
   virtual ChildOptions CommandAbout(const Node& node, const std::string& field,
                                     const Command& command) const = 0;
+  /// For a "setup" that the caller has run. Throws if a value of "from_setup" is missing.
+  virtual void TakeSetupOutput(const std::string& output) = 0;
 };
 
 /// `connected` has placeholders for each node. They replace the usual ones.

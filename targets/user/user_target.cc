@@ -1,6 +1,6 @@
 // Runs the commands of the file. The server runs on its node. All other commands run on the
 // controller's side, as the clients of every target do, unless the node is another machine.
-// Placeholders are computed once, before the first start.
+// Placeholders are computed once, before the first start. Those of "setup" are empty at first.
 #include "targets/user/user_target.h"
 
 #include <algorithm>
@@ -20,9 +20,11 @@
 #include "targets/user/description.h"
 #include "targets/user/description_reader.h"
 #include "targets/user/description_secrets.h"
+#include "targets/user/node_files.h"
 #include "targets/user/placeholders.h"
 #include "targets/user/readiness.h"
 #include "targets/user/running.h"
+#include "targets/user/server_start.h"
 
 namespace cleave {
 namespace {
@@ -55,7 +57,7 @@ class User : public DescribedStore {
         commands_(description_->file, environment_, description_->hint),
         bin_(BinFolder(options, description_->settings)) {
     common_ = {{"dir", description_->file.parent_path()}, {"interface", options.interface}};
-    for (const auto& [name, port] : description_->ports) common_[name] = std::to_string(port);
+    for (const auto& [name, secret] : description_->from_setup) common_[name] = "";
     for (const TargetFlag& setting : description_->settings) {
       common_[setting.name] = options.Flag(setting.name, setting.values.front());
     }
@@ -81,6 +83,7 @@ class User : public DescribedStore {
       places.push_back({node->name(), node->address(), data, node->log_directory()});
     }
     co_await RequireInstallation(places);
+    co_await servers_.Prepare(cluster, FirstWithClients());
     if (description_->version.empty()) co_return;
     const CommandResult said =
         co_await Ask("version", description_->version, *cluster.nodes()[0], kCheckTime);
@@ -102,6 +105,7 @@ class User : public DescribedStore {
                                         {"replace", description_->replace},
                                         {"client", description_->client},
                                         {"setup", description_->setup},
+                                        {"after_start", description_->after_start},
                                         {"up", description_->up},
                                         {"ready", description_->ready},
                                         {"leader", description_->leader},
@@ -114,7 +118,7 @@ class User : public DescribedStore {
 
   asio::awaitable<void> Start(Node& node) override {
     readiness_.NeedsSetup(FirstWithClients());
-    return Run(node, "start", description_->start);
+    return servers_.Run(node, "start", description_->start);
   }
 
   /// An empty server must not have a say in what the data is. So all others must serve first.
@@ -134,10 +138,11 @@ class User : public DescribedStore {
         co_await timer.async_wait(asio::use_awaitable);
       }
     }
-    co_await Run(node, "replace", description_->replace);
+    co_await servers_.Run(node, "replace", description_->replace);
   }
 
   asio::awaitable<void> Stop(Node& node, std::chrono::milliseconds grace) override {
+    servers_.Stops(node);
     if (description_->stop.empty() || !node.Running()) co_return co_await node.Stop(grace);
     const auto end = steady_clock::now() + grace;
     node.ExpectExit();
@@ -150,8 +155,13 @@ class User : public DescribedStore {
     co_await node.Kill();
   }
 
-  asio::awaitable<bool> Ready(Node& node) override { return readiness_.Ready(node); }
-  std::string WhyNotReady(const Node& node) const override { return readiness_.WhyNot(node); }
+  asio::awaitable<bool> Ready(Node& node) override { return servers_.Ready(node); }
+  std::string WhyNotReady(const Node& node) const override { return servers_.WhyNotReady(node); }
+
+  void TakeSetupOutput(const std::string& output) override {
+    readiness_.TakeSetupOutput(output);
+    servers_.ShareSetupValues();
+  }
 
   /// Asks all nodes. Among the nodes whose command exits with 0, the one that prints the highest
   /// number leads.
@@ -193,7 +203,7 @@ class User : public DescribedStore {
     for (const auto& [name, port] : description_->ports) {
       std::string upper = name;
       for (char& c : upper) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-      access[upper] = std::to_string(port);
+      access[upper] = std::to_string(description_->PortOf(name, servers_.IndexOf(node)));
     }
     return access;
   }
@@ -220,24 +230,16 @@ class User : public DescribedStore {
     what.questions = {{"setup", file.setup},    {"up", file.up},     {"ready", file.ready},
                       {"leader", file.leader},  {"stop", file.stop}, {"check", file.check},
                       {"version", file.version}};
+    what.questions["after_start"] = file.after_start;
     what.client = file.client;
+    AddFilePaths(file.files, node.data_directory(), node.site().scratch, &what.paths);
+    for (const FileTemplate& each : file.files) {
+      for (const std::string& line : each.lines) {
+        if (line.find("{dir}") != std::string::npos) what.uploads.insert(file.file.parent_path());
+      }
+    }
     co_await commands_.Deploy(node, what, values);
     co_await commands_.RequireCheckOn(node, file.check, values);
-  }
-
-  /// Runs the server by the command of this field.
-  asio::awaitable<void> Run(Node& node, const char* field, const Command& command) const {
-    const ChildOptions child = commands_.OnNode(node, field, command, values_.at(node.name()));
-    Program program;
-    program.argv = child.argv;
-    program.environment = child.environment;
-    for (const auto& [name, port] : description_->ports) program.ports.push_back(port);
-    program.log = description_->log;
-    program.not_root = description_->not_root;
-    program.stop_signal = description_->stop_signal;
-    program.exits = description_->exits;
-    program.failures = description_->failures;
-    co_await node.Start(program);
   }
 
   /// The placeholders of the node at places[of].
@@ -252,6 +254,11 @@ class User : public DescribedStore {
       peer["role"] = roles.empty() ? "" : roles[i].name;
       peer["id"] = std::to_string(i + 1);
       peer["ip"] = places[i].address;
+      for (const auto& [name, first] : description_->ports) {
+        const int port = description_->PortOf(name, i);
+        if (port > 65535) commands_.Fail("{" + name + "} of " + places[i].name + " is above 65535");
+        peer[name] = std::to_string(port);
+      }
       for (const std::string& name : ConnectPlaceholders(*description_)) {
         peer[name] = name == "host" ? places[i].address : "";
       }
@@ -267,6 +274,7 @@ class User : public DescribedStore {
       values.insert(peer.begin(), peer.end());
       values["data"] = places[i].data;
       values["logs"] = places[i].logs;
+      AddFilePaths(description_->files, places[i].data, places[i].logs, &values);
     }
     values["peers"] = Join(peers, description_->separator);
     values["others"] = Join(others, description_->separator);
@@ -289,6 +297,9 @@ class User : public DescribedStore {
     for (const TargetFlag& setting : description_->settings) {
       if (setting.any == "TEXT") json["settings"][setting.name] = common_.at(setting.name);
     }
+    for (const FileTemplate& file : description_->files) {
+      json["templates"].push_back(file.lines);
+    }
     AddSecretsOf(json);
   }
 
@@ -309,6 +320,7 @@ class User : public DescribedStore {
   std::map<std::string, Placeholders> values_;  // by node
   Cluster* cluster_ = nullptr;
   Readiness readiness_{*description_, commands_, values_};
+  ServerStart servers_{*description_, commands_, values_, readiness_};
   std::string version_, leader_failure_;
   bool led_ = false;  // "leader" has succeeded at least once
 };
@@ -366,6 +378,7 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   info.replaces_nodes = !description->replace.empty();
   info.promises = description->promises;
   info.roles = description->roles;
+  info.start_timeout = description->start_timeout;
   info.file = description->file;
   info.make = [description](const TargetOptions& options) {
     return std::make_unique<User>(description, options);

@@ -30,6 +30,11 @@ CORRECT: list[tuple[str, Any]] = [
         "stop": "SIGINT", "replace": True, "not_root": True, "conda": ["x"], "packages": ["x"],
         "hint": "x", "ports": {"port": 1}, "environment": {"A": "a", "B": {"from": "HOME"}},
         "settings": {"a": ["x"], "b": "x", "c": {"path": "x"}}}),
+    ("description", STORE | {
+        "start": ["true"], "ready": ["true"], "setup": ["true"], "after_start": ["true"],
+        "from_setup": {"a": "secret"}, "start_timeout": "5m", "private_tmp": True,
+        "ports": {"port": {"first": 1, "step": 2}},
+        "files": {"b": ["x"], "c": {"template": ["x"], "in_data": "c"}}}),
     ("description", STORE | {"roles": {"a": 1, "b": "rest"}, "promises": {"set": "linearizable"}}),
     ("description", MOVE | {"run": ["true"], "promises": "prefix", "recovery": False}),
     ("description", MOVE | {"application": ["true"], "client": ["true"], "ready": ["true"]}),

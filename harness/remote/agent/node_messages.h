@@ -9,7 +9,8 @@
 namespace cleave {
 
 inline auto WireMembers(Program& p) {
-  return std::tie(p.argv, p.environment, p.log, p.not_root, p.stop_signal);
+  return std::tie(p.argv, p.environment, p.log, p.not_root, p.stop_signal, p.private_tmp,
+                  p.visible);
 }
 inline auto WireMembers(ServerExit& e) { return std::tie(e.code, e.signal, e.daemonized); }
 inline auto WireMembers(ProcessState& p) { return std::tie(p.pid, p.state, p.command, p.memory); }
