@@ -43,6 +43,9 @@ const std::vector<Question>& Questions() {
       {"bank", true, {"parallel-snapshot-isolation"}},
       {"long-fork", true, {"prefix"}},
       {"g2", true, {"serializable"}},
+      {"unique-ids", false, {"serializable"}},
+      // A session sees the writes of another one in their order.
+      {"sequential", false, {"sequential"}},
   };
   return all;
 }

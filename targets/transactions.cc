@@ -110,6 +110,13 @@ std::vector<Offer> UsualOffers() {
           {"counter", {"add", "read"}}};
 }
 
+std::vector<Offer> OffersWithDeletesAndIds() {
+  std::vector<Offer> offers = UsualOffers();
+  offers.front().functions.emplace_back("delete");
+  offers.push_back({"ids", {"generate"}});
+  return offers;
+}
+
 StoreTransaction MakeTransaction(const std::string& interface, const Invocation& invocation) {
   const std::string& f = invocation.f;
   if (interface == "bank" && f == "read") return OfBalances();

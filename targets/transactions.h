@@ -15,6 +15,8 @@ namespace cleave {
 
 /// The data types and functions that the clients of all compiled-in targets support.
 std::vector<Offer> UsualOffers();
+/// The same with deletes of registers, and with the data type "ids".
+std::vector<Offer> OffersWithDeletesAndIds();
 
 /// A transaction as a function of the values of its keys.
 struct StoreTransaction {

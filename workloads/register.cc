@@ -5,6 +5,9 @@
 // Every write and every cas stores a value that is unique in its key (the operation's number), so
 // that checking needs no search. A cas expects a value that a recent operation of the key wrote.
 // This is often the current value, so that many succeed, and two often expect the same value.
+//
+// If the target has deletes, they replace a third of the writes in every third key. All deletes
+// store the same value, so these keys need a search, and are judged only at the end of the run.
 #include "workloads/register.h"
 
 #include <algorithm>
@@ -18,34 +21,43 @@ namespace {
 constexpr int64_t kOpsPerKey = 150;
 constexpr int kThreadsPerKey = 5;
 
-enum class Kind { kRead, kWrite, kCas };
+enum class Kind { kRead, kWrite, kCas, kDelete };
+
+/// What the operations of a key depend on.
+struct RegisterMix {
+  uint64_t seed;
+  bool has_cas, deletes;
+};
 
 /// The kind of operation n of a key. It is a pure function, so that a cas can find the writes
 /// before it.
-Kind KindOf(uint64_t seed, int64_t n) {
-  Random random(seed + static_cast<uint64_t>(n));
+Kind KindOf(const RegisterMix& mix, int64_t n) {
+  Random random(mix.seed + static_cast<uint64_t>(n));
   const uint64_t draw = random.Below(10);
+  if (mix.deletes && draw == 6) return Kind::kDelete;
   return draw < 4 ? Kind::kRead : draw < 7 ? Kind::kWrite : Kind::kCas;
 }
 
 /// The value of a recent operation before n that stores one; 0 if there is none. Prefers writes,
 /// because a cas may have failed.
-int64_t PlausibleValue(uint64_t seed, int64_t n, Random& random) {
+int64_t PlausibleValue(const RegisterMix& mix, int64_t n, Random& random) {
   for (int64_t i = n - 1; i >= 0; --i) {
-    const Kind kind = KindOf(seed, i);
-    if (kind == Kind::kRead) continue;
+    const Kind kind = KindOf(mix, i);
+    if (kind == Kind::kRead || kind == Kind::kDelete) continue;
     if (random.Chance(kind == Kind::kWrite ? 0.6 : 0.4)) return i + 1;
   }
   return 0;
 }
 
-Op NthOp(uint64_t seed, int64_t n, bool has_cas, Random& random) {
+Op NthOp(const RegisterMix& mix, int64_t n, Random& random) {
   Op op;
   const int64_t value = n + 1;
-  const Kind kind = KindOf(seed, n);
-  const int64_t expected = kind == Kind::kCas && has_cas ? PlausibleValue(seed, n, random) : 0;
+  const Kind kind = KindOf(mix, n);
+  const int64_t expected = kind == Kind::kCas && mix.has_cas ? PlausibleValue(mix, n, random) : 0;
   if (kind == Kind::kRead) {
     op.f = "read";
+  } else if (kind == Kind::kDelete) {
+    op.f = "delete";
   } else if (expected == 0) {
     op.f = "write";
     op.value = value;
@@ -56,11 +68,11 @@ Op NthOp(uint64_t seed, int64_t n, bool has_cas, Random& random) {
   return op;
 }
 
-GeneratorPtr KeyGenerator(uint64_t seed, int64_t key, int64_t operations, bool has_cas) {
-  const uint64_t key_seed = Random::For(seed, "register " + KeyName(key)).Next();
-  return gen::Limit(operations, gen::Fn(key_seed, [key_seed, has_cas](int64_t n, Random& random) {
-                      return NthOp(key_seed, n, has_cas, random);
-                    }));
+GeneratorPtr KeyGenerator(RegisterMix mix, int64_t key, int64_t operations) {
+  mix.seed = Random::For(mix.seed, "register " + KeyName(key)).Next();
+  mix.deletes = mix.deletes && key % 3 == 1;
+  const auto nth = [mix](int64_t n, Random& random) { return NthOp(mix, n, random); };
+  return gen::Limit(operations, gen::Fn(mix.seed, nth));
 }
 
 }  // namespace
@@ -73,13 +85,14 @@ Workload MakeRegister(const WorkloadOptions& options) {
   // Rounded up, so that there are never more groups than requested keys. The last group may be
   // smaller.
   const int threads = static_cast<int>((options.concurrency + keys_at_once - 1) / keys_at_once);
-  const uint64_t seed = options.seed;
   const bool has_cas = !options.Misses("cas");
+  const RegisterMix mix = {options.seed, has_cas, !options.Misses("delete")};
   Workload workload;
   workload.interface = "register";
   workload.functions = {"read", "write"};
   if (has_cas) workload.functions.emplace_back("cas");
-  const auto make = [=](int64_t key) { return KeyGenerator(seed, key, operations, has_cas); };
+  if (mix.deletes) workload.functions.emplace_back("delete");
+  const auto make = [=](int64_t key) { return KeyGenerator(mix, key, operations); };
   workload.generator = gen::Concurrent(threads, -1, make, KeyName);
   const auto read = [](int64_t key, int64_t) { return MakeOp("read", nullptr, KeyName(key)); };
   AddReadBack(options, {.live = keys_at_once, .read = read}, &workload);

@@ -8,6 +8,7 @@
 #include "workloads/lock.h"
 #include "workloads/log.h"
 #include "workloads/long_fork.h"
+#include "workloads/order.h"
 #include "workloads/queue.h"
 #include "workloads/read_only_anomaly.h"
 #include "workloads/register.h"
@@ -19,7 +20,7 @@ namespace cleave {
 
 std::span<const WorkloadInfo> Workloads() {
   static const WorkloadInfo kWorkloads[] = {
-      {"register", "read, write and cas over independent keys", MakeRegister},
+      {"register", "read, write, cas and delete over independent keys", MakeRegister},
       {"set", "adds of unique elements, occasional reads, final reads", MakeSet},
       {"append", "transactions that append to and read lists", MakeAppend},
       {"wr", "transactions that write and read registers", MakeWr},
@@ -37,6 +38,13 @@ std::span<const WorkloadInfo> Workloads() {
        MakeFencedLock},
       {"rows", "writes to the tables of a shop, which a migration copies; final scans", MakeRows},
       {"rows-ddl", "like rows, but columns and indexes come and go meanwhile", MakeRowsDdl},
+      {"comments", "writes of single keys, and transactions that read all of a group",
+       MakeComments},
+      {"sequential", "a client writes keys in one order, and others read them in reverse",
+       MakeSequential},
+      {"monotonic", "adds of the greatest value plus one, each with the store's timestamp",
+       MakeMonotonic},
+      {"unique-ids", "the store generates identifiers", MakeUniqueIds},
   };
   return kWorkloads;
 }

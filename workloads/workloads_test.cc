@@ -55,7 +55,8 @@ INSTANTIATE_TEST_SUITE_P(Registry, EveryWorkload,
                                            "lock-fenced", "rows", "rows-ddl", "log"),
                          TestName);
 
-TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 15u); }
+// Those of order.h run whole in harness/cli/described.
+TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 19u); }
 
 TEST_P(EveryWorkload, DoesTheSameFromTheSameSeed) {
   EXPECT_EQ(Text(Invocations(Make(GetParam(), 5), 2000)),
@@ -144,12 +145,18 @@ TEST(Register, AThirdOfTheCasSucceedWithoutConcurrency) {
 /// The workload on a target that does not offer a function.
 TEST(Register, RunsWithoutCasOnAStoreThatHasNone) {
   const Workload workload = MakeWithout("cas", "register");
-  EXPECT_THAT(workload.functions, ElementsAre("read", "write"));
-  EXPECT_THAT(Functions(Invocations(workload, 2000)), ElementsAre("read", "write"));
+  EXPECT_THAT(workload.functions, ElementsAre("read", "write", "delete"));
+  EXPECT_THAT(Functions(Invocations(workload, 2000)), ElementsAre("delete", "read", "write"));
+}
+
+TEST(Register, DeletesOnlyIfTheStoreCan) {
+  const Workload workload = MakeWithout("delete", "register");
+  EXPECT_THAT(Functions(Invocations(workload, 2000)), ElementsAre("cas", "read", "write"));
 }
 
 TEST(Register, CannotRunWithoutReads) {
-  EXPECT_THAT(MakeWithout("read", "register").functions, ElementsAre("read", "write", "cas"));
+  EXPECT_THAT(MakeWithout("read", "register").functions,
+              ElementsAre("read", "write", "cas", "delete"));
 }
 
 TEST(Queue, WithoutADrainEveryClientDequeuesUntilNothingComesOut) {

@@ -50,6 +50,10 @@ std::unordered_map<ValueId, uint32_t> AbsentKeys(const History& history) {
     });
   }
   std::erase_if(keys, [](const auto& key) { return key.second == kPresent; });
+  for (const Operation& op : ops) {  // A key that somebody has deleted may be absent.
+    const bool deletes = op.function == kDelete && op.outcome != Outcome::kFail;
+    if (deletes && op.key != kNoKey) keys.erase(history.keys()[op.key]);
+  }
   return keys;
 }
 

@@ -186,6 +186,8 @@ CheckResult CheckVacuous(const History& history, const CheckOptions& options) {
   }
   for (const auto& [function, count] : functions) {
     if (count.second > 0) continue;
+    // Deletes are rare, so the few of a short run may all meet the same fault.
+    if (function == kDelete && count.first < kFewestOk) continue;
     const auto same = [f = function](const Operation& op) { return op.function == f; };
     missing.push_back("no " + Shortened(history.FunctionName(function)) + " was " +
                       (function == kCas ? "answered" : "ok") + ", of " +

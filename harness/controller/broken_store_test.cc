@@ -24,6 +24,13 @@ class SmallStore {
     if (type == "append" || type == "wr") return Transact(op.value);
     if (type == "lock") return Succeeded(nullptr);  // each client has a lock of its own
     if (type == "g2") return std::exchange(cell, 1).is_null() ? Succeeded({}) : Refused("too-late");
+    if (type == "ids") return Succeeded(++stamp_);
+    if (type == "monotonic") {
+      if (cell.is_null()) cell = Json::array();
+      if (op.f == "read") return Succeeded(cell);
+      ++stamp_;
+      return Succeeded(cell.emplace_back(Json::array({stamp_, stamp_})));
+    }
     if (type == "counter") {
       cell = (cell.is_null() ? 0 : cell.get<int>()) + (op.f == "add" ? op.value.get<int>() : 0);
       return Succeeded(op.f == "add" ? op.value : cell);
@@ -81,6 +88,7 @@ class SmallStore {
   }
 
   std::map<std::string, Json> data_;
+  int64_t stamp_ = 0;
 };
 
 struct Breakage {
@@ -105,13 +113,15 @@ class BrokenRun {
     options.nodes = 3;
     options.concurrency = locks ? 90 : 3;  // half of the clients hold their locks for seconds
     // Each node must answer each function often enough to show that it is no follower.
-    const bool rare = how_.workload == "long-fork" || how_.workload == "set";
+    const bool rare =
+        how_.workload == "long-fork" || how_.workload == "set" || how_.workload == "sequential";
     options.ops = locks ? 130 : rare ? 600 : 200;
     options.rate = 0;
     options.op_timeout = kSecond;
     options.recovery_time = how_.function.empty() ? 600 * kSecond : kMillisecond;
     WorkloadOptions made;
     made.nodes = 3;
+    made.missing = {"delete"};  // Some runs would end before the first one.
     made.concurrency = options.concurrency;
     made.key_count = locks ? options.concurrency : 0;
     setup_.workload = FindWorkload(how_.workload)->make(made);
@@ -177,13 +187,14 @@ std::vector<Breakage> EveryBreakage() {
   const bool nightly = std::getenv("CLEAVE_NIGHTLY") != nullptr;
   std::vector<Breakage> all;
   for (const WorkloadInfo& info : Workloads()) {
-    const Workload workload = info.make({});
+    const Workload workload = info.make({.missing = {"delete"}});
     if (workload.interface == "rows") continue;  // no store of a migration must recover
     all.push_back({info.name});
     std::vector<std::string> functions = workload.functions;
     if (functions[0] == "txn") functions.emplace_back("read");
     for (const std::string& f : functions) {
-      const bool final = f == "read" || f == "poll" || f == "drain" || f == "insert";
+      const bool final =
+          f == "read" || f == "poll" || f == "drain" || f == "insert" || f == "generate";
       if (final && !nightly) continue;
       for (const char* way : {"refused", "hanging", "erring"}) {
         all.push_back({info.name, f, way});

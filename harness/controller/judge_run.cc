@@ -4,11 +4,17 @@
 #include <algorithm>
 
 #include "checkers/run/lost_keys.h"
+#include "checkers/run/torn_values.h"
 #include "harness/controller/judge_crashes.h"
 
 namespace cleave {
 
 void AddRunChecks(const History& history, Judgement* judgement) {
+  // It comes first, because it explains why the other checkers find a value that nobody wrote.
+  if (const auto torn = FindTornValues(history)) {
+    judgement->results.insert(judgement->results.begin(), *torn);
+    judgement->verdict = Verdict::kInvalid;
+  }
   for (const auto& result : {FindLostKeys(history), JudgeCrashes(history)}) {
     if (!result) continue;
     judgement->results.push_back(*result);

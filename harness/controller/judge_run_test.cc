@@ -27,6 +27,27 @@ TEST(LostKeys, AKeyIsLostIfEveryFinalReadMissesAnOldAcknowledgedWrite) {
   EXPECT_EQ(OfFinalReads("p0: ax1 ok | +6000ms", "p1: rx ok"), Verdict::kInvalid);
 }
 
+TEST(LostKeys, AKeyThatMayHaveBeenDeletedIsNotLost) {
+  const auto verdict = [](const std::string& outcome) {
+    const std::string history = R"(
+{"process":0,"type":"invoke","f":"write","key":"k","value":1,"time":0}
+{"process":0,"type":"ok","f":"write","key":"k","value":1,"time":1}
+{"process":0,"type":"invoke","f":"delete","key":"k","value":null,"time":2}
+{"process":0,"f":"delete","key":"k","value":null,"time":3,"type":")" +
+                                outcome + R"("}
+{"process":"nemesis","type":"info","f":"phase","value":{"phase":"final"},"time":4}
+{"process":1,"type":"invoke","f":"read","key":"k","value":null,"time":9000000000}
+{"process":1,"type":"ok","f":"read","key":"k","value":null,"time":9000000001}
+)";
+    Judgement judgement;
+    AddRunChecks(ReadHistoryText(history, "history.jsonl"), &judgement);
+    return judgement.verdict;
+  };
+  EXPECT_EQ(verdict("ok"), Verdict::kValid);
+  EXPECT_EQ(verdict("info"), Verdict::kValid);
+  EXPECT_EQ(verdict("fail"), Verdict::kInvalid);
+}
+
 TEST(LostAgent, MakesEveryVerdictUnknownButAViolation) {
   for (const Verdict before : {Verdict::kValid, Verdict::kVacuous, Verdict::kInvalid}) {
     Judgement judgement;

@@ -14,6 +14,7 @@
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
+#include "harness/run/clients/large_values.h"
 #include "harness/run/two_configurations.h"
 #include "nemesis/package.h"
 #include "targets/described_targets.h"
@@ -59,6 +60,11 @@ WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
   workload.key_skew = options.key_skew;
   workload.reads_may_lag = FindConsistencyModel(options.consistency) != nullptr &&
                            !ForbidsStaleReads({options.consistency});
+  // The checkers of weaker levels must know which write a read saw, and all deletes look alike.
+  const std::string& level = options.consistency;
+  if (!level.empty() && FollowPromise("linearizable", {level}).checker != "linearizable") {
+    workload.missing.emplace_back("delete");
+  }
   return workload;
 }
 
@@ -233,6 +239,9 @@ void RequireRanges(const TestOptions& options) {
   require(options.max_txn_length >= 1 && options.max_txn_length <= 64,
           "--max-txn-length must be 1 to 64");
   require(options.key_skew >= 0 && options.key_skew <= 4, "--key-skew must be 0 to 4");
+  require(options.value_size == 0 ||
+              (options.value_size >= kSmallestValueSize && options.value_size <= kLargestValueSize),
+          "--value-size must be 32 to 4194304 bytes");
   require(options.time_limit > 0 || options.ops > 0,
           "give --time-limit or --ops: the run must end");
 }
@@ -330,6 +339,10 @@ Plan MakePlan(const TestOptions& options_given) {
   const Workload workload = WorkloadOf(plan);
   RequireOffer(*plan.target, options.workload, workload);
   plan.options.consistency = RequirePromise(*plan.target, options, workload);
+  if (options.value_size > 0 && !HasLargeValues(workload.interface)) {
+    throw UsageError("workload " + options.workload +
+                     " has no values for --value-size; register, append and wr have");
+  }
   RequireBug(*plan.target, options.bug);
   RequireFlags(*plan.target, options.target_flags);
   RequireFlags(*plan.target, options.upgrade_flags);

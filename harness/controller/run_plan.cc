@@ -24,6 +24,7 @@
 #include "harness/history/requested_fault.h"
 #include "harness/remote/connected_cluster.h"
 #include "harness/run/asio.h"
+#include "harness/run/clients/large_values.h"
 #include "harness/run/log_times.h"
 #include "harness/run/secrets.h"
 #include "harness/run/test.h"
@@ -139,7 +140,10 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   const std::unique_ptr<OnlineChecker> online =
       plan.options.online ? MakeOnlineChecker(judges.checkers.front(), judges.options) : nullptr;
   if (online) {
-    setup.online.take = [&online](const Event& event) {
+    setup.online.take = [&online, large = plan.options.value_size > 0](const Event& event) {
+      if (large && (HasTornValue(event.value) || HasTornValue(event.observed))) {
+        return "torn-value at event " + std::to_string(event.index);
+      }
       online->Take(event);
       return online->violation() ? ViolationWords(*online->violation()) : "";
     };

@@ -9,6 +9,7 @@
 
 #include "harness/run/answers.h"
 #include "harness/run/asio.h"
+#include "harness/run/clients/workload_client.h"
 #include "harness/run/crash_watch.h"
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/final/write_check.h"
@@ -92,8 +93,9 @@ class Test : public std::enable_shared_from_this<Test> {
     if (!options.fault_inject.empty()) config.nemesis_timeout += 4 * options.fault_timeout;
     config.seed = options.seed;
     config.open = [this](int32_t process, int32_t thread) {
-      if (setup_.open) return setup_.open(NodeOf(thread), process);
-      return setup_.target.Open(NodeOf(thread), process);
+      Node& node = NodeOf(thread);
+      auto client = setup_.open ? setup_.open(node, process) : setup_.target.Open(node, process);
+      return ClientOfWorkload(setup_.workload, setup_.options.value_size, std::move(client));
     };
     config.node_of = [this](int32_t thread) { return NodeOf(thread).name(); };
     config.nemesis = setup_.nemesis;

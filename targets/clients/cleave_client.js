@@ -6,7 +6,7 @@ const readline = require('node:readline');
 
 // Cleave replaces a client that answers late, so the answer must leave before the time is over.
 const SHARE_OF_TIMEOUT = 0.85;
-const WITHOUT_VALUE = ['write', 'cas', 'add', 'enqueue', 'transfer', 'insert', 'alter'];
+const WITHOUT_VALUE = ['write', 'cas', 'delete', 'add', 'enqueue', 'transfer', 'insert', 'alter'];
 const DEADLINE = new Error('no answer in time');
 
 const logged = new Set();
@@ -34,7 +34,9 @@ async function invoke(client, {f, key, value}) {
   if (typeof client?.[f] !== 'function') throw new ReferenceError(`the client has no ${f}()`);
   const result = await client[f](key, value);
   if (f === 'cas' && (result === false || result === 0)) throw new Fail('mismatch');
-  return WITHOUT_VALUE.includes(f) ? {type: 'ok'} : {type: 'ok', value: result ?? null};
+  // Only the add of `monotonic` brings no value, and returns one.
+  const silent = WITHOUT_VALUE.includes(f) && !(f === 'add' && value === null);
+  return silent ? {type: 'ok'} : {type: 'ok', value: result ?? null};
 }
 
 function outcome(error, sent, definite) {

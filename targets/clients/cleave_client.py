@@ -18,7 +18,7 @@ from typing import Any, Callable, Iterator, Mapping
 # Cleave replaces a client that answers late, so the answer must leave before the time is over.
 _SHARE_OF_TIMEOUT = 0.85
 _CLOSE_SECONDS = 0.1
-_WITHOUT_VALUE = {"write", "cas", "add", "enqueue", "transfer", "insert", "alter"}
+_WITHOUT_VALUE = {"write", "cas", "delete", "add", "enqueue", "transfer", "insert", "alter"}
 # Mistakes in the client end it. Cleave then shows their traceback instead of blaming the store.
 _MISTAKES = (AttributeError, ImportError, NameError, TypeError)
 
@@ -90,7 +90,9 @@ def _invoke(client: Any, request: dict[str, Any]) -> dict[str, Any]:
     value = _awaited(getattr(client, f)(request.get("key"), request.get("value")))
     if f == "cas" and value in (False, 0):
         raise Fail("mismatch")
-    return {"type": "ok"} if f in _WITHOUT_VALUE else {"type": "ok", "value": value}
+    # Only the add of `monotonic` brings no value, and returns one.
+    silent = f in _WITHOUT_VALUE and not (f == "add" and request.get("value") is None)
+    return {"type": "ok"} if silent else {"type": "ok", "value": value}
 
 
 def _outcome(error: BaseException, sent: bool, definite: Mapping[type, str]) -> dict[str, Any]:

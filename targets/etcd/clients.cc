@@ -44,6 +44,12 @@ class RegisterClient : public EtcdClient {
       co_await etcd_.Put(key, invocation.value);
       co_return Succeeded(nullptr);
     }
+    if (invocation.f == "delete") {
+      Json txn = Json::object();
+      txn["success"].push_back(EtcdDelete(key));
+      co_await etcd_.Txn(txn);
+      co_return Succeeded(nullptr);
+    }
     if (invocation.f != "cas") ThrowUnknownFunction("register", invocation.f);
     co_return co_await Cas(key, invocation.value.at(0), invocation.value.at(1));
   }
@@ -60,6 +66,19 @@ class RegisterClient : public EtcdClient {
       throw StoreError("nonsense", "a failed comparison without the range that was asked for");
     }
     co_return Mismatch(reply.found[0].value);
+  }
+};
+
+/// An identifier is the revision of a put.
+class EtcdIdClient : public EtcdClient {
+ public:
+  using EtcdClient::EtcdClient;
+
+  asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
+    const std::string key = prefix_ + StoreKey("ids", invocation.key);
+    const Json process = invocation.process;
+    const int64_t revision = co_await etcd_.PutForRevision(key, process);
+    co_return Succeeded(revision);
   }
 };
 
@@ -146,6 +165,7 @@ std::unique_ptr<Client> MakeEtcdClient(const EtcdClientOptions& options) {
   const std::string& interface = options.interface;
   if (interface == "register") return std::make_unique<RegisterClient>(options);
   if (interface == "set") return std::make_unique<SetClient>(options);
+  if (interface == "ids") return std::make_unique<EtcdIdClient>(options);
   if (interface == "log") return MakeEtcdWatchClient(options);
   if (interface == "lock") return MakeEtcdLockClient(options);
   for (const char* transactional : {"append", "wr", "bank", "g2", "counter"}) {

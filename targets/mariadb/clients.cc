@@ -72,6 +72,9 @@ constexpr SqlStatements kMariadbStatements = {
     .add_element =
         "INSERT INTO elements VALUES ($1, $2) ON DUPLICATE KEY UPDATE element = VALUES(element)",
     .rows = kMariadbRows,
+    .stamps = {"CREATE TABLE IF NOT EXISTS stamps (stamp BIGINT AUTO_INCREMENT PRIMARY KEY, "
+               "k VARCHAR(100) NOT NULL, val BIGINT NOT NULL, KEY (k)) ENGINE = InnoDB",
+               "SELECT LAST_INSERT_ID()"},
 };
 
 asio::awaitable<void> ConnectToMariadb(MariadbServer server,

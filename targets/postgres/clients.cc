@@ -74,6 +74,10 @@ constexpr SqlStatements kPostgresStatements = {
         "(INSERT INTO kv VALUES ($1, $2::jsonb) ON CONFLICT DO NOTHING RETURNING 1) "
         "SELECT (SELECT value FROM seen), EXISTS (SELECT FROM swapped)",
     .rows = kPostgresRows,
+    .remove = "WITH gone AS (DELETE FROM kv WHERE key = $1) SELECT NULL",
+    .stamps = {"CREATE TABLE IF NOT EXISTS stamps (stamp bigserial PRIMARY KEY, k text NOT NULL, "
+               "val bigint NOT NULL, UNIQUE (k, stamp))",
+               "SELECT lastval()"},
 };
 
 // Writes a record of this transaction to the log. So its commit waits for the standby, which has

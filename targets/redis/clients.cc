@@ -87,6 +87,10 @@ class RedisClient : public Client {
 
 Completion Done(const RedisReply&) { return Succeeded(nullptr); }
 Completion Found(const RedisReply& reply) { return Succeeded(Value(reply)); }
+Completion Generated(const RedisReply& reply) {
+  if (reply.kind != Kind::kInteger) throw NotOurs("not a number");
+  return Succeeded(reply.integer);
+}
 Completion Sum(const RedisReply& reply) {
   return Succeeded(reply.kind == Kind::kNil ? Json(0) : Value(reply));
 }
@@ -113,6 +117,8 @@ struct RedisFunction {
 constexpr RedisFunction kRedisFunctions[] = {
     {"register", "read", "GET", RedisEffect::kReads, Found},
     {"register", "write", "SET", RedisEffect::kWrites, Done},
+    {"register", "delete", "DEL", RedisEffect::kMayWrite, Done},
+    {"ids", "generate", "INCR", RedisEffect::kMayWrite, Generated},
     {"set", "read", "SMEMBERS", RedisEffect::kReads, Sorted},
     {"set", "add", "SADD", RedisEffect::kWrites, Done},
     {"counter", "read", "GET", RedisEffect::kReads, Sum},

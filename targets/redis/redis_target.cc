@@ -199,7 +199,7 @@ TargetInfo RedisSentinelTarget() {
   TargetInfo info;
   info.name = "redis-sentinel";
   info.summary = "Redis: a master, replicas, and sentinels that replace the master";
-  info.offers = UsualOffers();
+  info.offers = OffersWithDeletesAndIds();
   info.offers.push_back({"queue", {"enqueue", "dequeue", "drain"}});
   info.flags = {
       {"wait", "an operation is ok only when N replicas have acknowledged it", {}, "N"},

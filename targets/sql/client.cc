@@ -78,6 +78,9 @@ class SqlClient : public Client, private TransactionalStore {
     if (is("register", "read")) return ReadAlone(sql_.read, invocation, SqlValue);
     if (is("register", "write")) return WriteAlone(sql_.write, invocation);
     if (is("register", "cas")) return sql_.swap ? SwapAlone(invocation) : Swap(invocation);
+    // A delete that finds no row has only read, so it needs the same confirmation.
+    if (is("register", "delete")) return ReadAlone(sql_.remove, invocation, SqlValue);
+    if (UsesSqlStamps(interface_)) return RunOnStamps(invocation);
     if (is("set", "read")) return ReadAlone(sql_.read_elements, invocation, SqlElements);
     if (is("set", "add")) return WriteAlone(sql_.add_element, invocation);
     if (is("counter", "read")) return ReadAlone(sql_.read, invocation, SqlCount);
@@ -147,6 +150,13 @@ class SqlClient : public Client, private TransactionalStore {
     co_return Succeeded(std::move(operations));
   }
 
+  asio::awaitable<Completion> RunOnStamps(const Invocation& invocation) {
+    co_await Run(invocation.f == "read" ? sql_.begin_to_read : sql_.begin);
+    Json result = co_await RunOnSqlStamps(*connection_, sql_.stamps, invocation);
+    co_await Commit();
+    co_return Succeeded(std::move(result));
+  }
+
   asio::awaitable<Completion> RunOnRows(const Invocation& invocation) {
     Json seen = co_await RunOnSqlRows(*connection_, sql_.rows, invocation);
     co_await Commit();
@@ -205,7 +215,8 @@ class SqlClient : public Client, private TransactionalStore {
 }  // namespace
 
 std::vector<Offer> SqlOffers() {
-  std::vector<Offer> offers = UsualOffers();
+  std::vector<Offer> offers = OffersWithDeletesAndIds();
+  offers.push_back({"monotonic", {"add", "read"}});
   offers.push_back({"rows", {"write", "insert", "scan", "watch", "alter"}});
   return offers;
 }
@@ -226,6 +237,7 @@ std::string IsolationOf(const TargetOptions& options, const std::string& usual) 
 asio::awaitable<void> MakeSqlTables(SqlConnection& connection, const SqlStatements& statements,
                                     std::string interface) {
   if (interface == "rows") co_return co_await MakeSqlRows(connection, statements.rows);
+  if (UsesSqlStamps(interface)) co_await connection.Run(statements.stamps.create);
   co_await connection.Run(statements.create_kv);
   co_await connection.Run(statements.create_elements);
 }

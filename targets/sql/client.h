@@ -8,6 +8,7 @@
 #include "harness/run/target.h"
 #include "targets/sql/connection.h"
 #include "targets/sql/rows.h"
+#include "targets/sql/stamps.h"
 
 namespace cleave {
 
@@ -42,6 +43,9 @@ struct SqlStatements {
   const char* swap_absent = nullptr;
 
   const SqlRowStatements& rows;
+  /// Deletes the key. Like `read`, it must end with a list of columns if there is a `confirmation`.
+  const char* remove = "DELETE FROM kv WHERE k = $1";
+  SqlStampStatements stamps = {};
 };
 
 struct SqlDatabase {
@@ -54,7 +58,7 @@ struct SqlDatabase {
   std::string confirmation = "";
 };
 
-/// UsualOffers and "rows".
+/// OffersWithDeletesAndIds, "monotonic" and "rows".
 std::vector<Offer> SqlOffers();
 
 /// A target's flag --isolation.

@@ -37,8 +37,8 @@ class ScopedSqlConnection : public SqlConnection {
 
 std::string ScopedWord(const SqlScope& scope, const std::string& word) {
   if (word == "versions") return scope.name + "_shop_versions";  // an index names no schema
-  const bool table =
-      word == "kv" || word == "elements" || word.starts_with("shop.") || word.starts_with("bank.");
+  const bool table = word == "kv" || word == "stamps" || word == "elements" ||
+                     word.starts_with("shop.") || word.starts_with("bank.");
   return table ? scope.Table(word) : word;
 }
 
@@ -54,6 +54,7 @@ std::string SqlScope::AllTables() const { return Join(Tables()); }
 
 std::vector<std::string> SqlScope::Tables() const {
   std::vector<std::string> tables = {Table("kv"), Table("elements"), Table("run"), Table("owner")};
+  tables.push_back(Table("stamps"));
   for (const RowsTable& table : kRowsTables) {
     tables.push_back(Table(std::string(table.schema) + "." + table.name));
   }

@@ -75,6 +75,10 @@ bool IsLogRecord(const Json& record) {
   return record.is_array() && record.size() == 2 && IsLogOffset(record[0]);
 }
 
+bool IsStampedRow(const Json& row) {
+  return row.is_array() && row.size() == 2 && row[0].is_number_integer() && row[1].is_number();
+}
+
 Json ValueOf(const Json& answer, const std::string& interface, const Invocation& invocation) {
   const AnswerShape shape = AnswerShapeOf(interface, invocation.f).value_or(AnswerShape::kNothing);
   if (shape == AnswerShape::kNothing) return nullptr;
@@ -98,6 +102,16 @@ Json ValueOf(const Json& answer, const std::string& interface, const Invocation&
     case AnswerShape::kRecords:
       RequireSense(found->is_array() && std::all_of(found->begin(), found->end(), IsLogRecord),
                    "\"value\" is not a list of [offset, value]");
+      break;
+    case AnswerShape::kStampedRow:
+      RequireSense(IsStampedRow(*found), "\"value\" is not [value, timestamp], two numbers");
+      break;
+    case AnswerShape::kStampedRows:
+      RequireSense(found->is_array() && std::all_of(found->begin(), found->end(), IsStampedRow),
+                   "\"value\" is not a list of [value, timestamp]");
+      break;
+    case AnswerShape::kIdentifier:
+      RequireSense(found->is_number() || found->is_string(), "\"value\" is no number or text");
       break;
     case AnswerShape::kAny:
     case AnswerShape::kOptional:

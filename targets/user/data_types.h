@@ -21,6 +21,9 @@ enum class AnswerShape : uint8_t {
   kTables,       // an object of kRowsTables, or null
   kOffset,       // a whole number from 0
   kRecords,      // a list of [offset, value]
+  kStampedRow,   // [value, timestamp]
+  kStampedRows,  // a list of these
+  kIdentifier,   // a number or a text
 };
 
 /// The names of all data types, and the functions of one data type (none when it is unknown).

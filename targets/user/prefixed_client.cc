@@ -35,7 +35,7 @@ class PrefixedClient : public Client {
 
 bool CanPrefixKeys(const std::string& interface) {
   return interface == "register" || interface == "append" || interface == "wr" ||
-         interface == "g2" || interface == "lock";
+         interface == "g2" || interface == "lock" || interface == "monotonic";
 }
 
 std::unique_ptr<Client> WithPrefixedKeys(std::string prefix, std::unique_ptr<Client> inner) {

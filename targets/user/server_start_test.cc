@@ -137,7 +137,7 @@ TEST_F(ServerStartTest, TheValuesOfSetupReachBothConfigurationsAndSecretsLeaveTh
   EXPECT_EQ(Content(Data(1) / "seen"), "alpha k3y=42xyz\nalpha k3y=42xyz\n");
   EXPECT_EQ(Content(NodeOf(0).log_directory() / "setup.log"), "hello\ntoken=***\nname=alpha\n");
   EXPECT_EQ(Redact("a secret"), "a secret");
-  RedactLogs(NodeOf(0).log_directory().parent_path());
+  RedactLogs(NodeOf(1).log_directory().parent_path());
   EXPECT_EQ(Content(Copies(1) / "login"), "*********\n");
 }
 
@@ -165,7 +165,7 @@ TEST_F(ServerStartTest, MistakesAreNamedBeforeAnythingStarts) {
   for (const auto& [fields, words] : std::vector<std::pair<const char*, const char*>>{
            {R"({"files": {"a": "none.conf"}})", "cannot read the template"},
            {R"({"files": {"a": ["", "{prot}"]}})", "line 2 of the template \"a\""},
-           {R"({"files": {"a": ["{peer.pi}"]}})", "\"pi\""},
+           {R"({"files": {"a": ["{peer.pi}"]}})", "did you mean 'ip'"},
            {R"({"files": {"data": ["x"]}})", "{data} is a placeholder already"},
            {R"({"files": {"a": {"template": [], "in_data": "x/../../y"}}})", "below the data"},
            {R"({"from_setup": {"a": "plain"}})", "needs a \"setup\""},

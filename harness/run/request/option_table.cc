@@ -57,6 +57,8 @@ const std::vector<TestOption>& TestOptionTable() {
        "the most micro-operations in a transaction"},
       {"Workload", "key-skew", &O::key_skew, "0.8", 0, 31,
        "Zipf exponent for the keys of transactions; 0: uniform"},
+      {"Workload", "value-size", &O::value_size, "0", 0, 70,
+       "bytes of each value of a register or list; a torn value is an anomaly; 0: small numbers"},
 
       {"Faults", "nemesis", &O::nemesis, "", kOfNemesis | kEachRun | kAlways, 4,
        "faults, each with an optional shape: partition:halves,kill,pause; packages of faults: "

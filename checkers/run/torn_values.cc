@@ -1,0 +1,54 @@
+// See torn_values.h.
+#include "checkers/run/torn_values.h"
+
+#include "harness/history/torn_value.h"
+#include "harness/history/verdict_words.h"
+
+namespace cleave {
+namespace {
+
+/// The description of the first torn value in `value`; kNoValue if there is none.
+ValueId TornPartsIn(const ValueTable& values, ValueId value, ValueId mark) {
+  if (value == kNoValue) return kNoValue;
+  if (values.kind(value) == ValueKind::kMap) {
+    const auto parts = values.Elements(value);
+    const bool torn =
+        parts.size() == 2 && parts[0] == mark && values.kind(parts[1]) == ValueKind::kString;
+    return torn ? parts[1] : kNoValue;
+  }
+  if (!values.IsList(value)) return kNoValue;
+  for (const ValueId part : values.Elements(value)) {
+    if (const ValueId found = TornPartsIn(values, part, mark); found != kNoValue) return found;
+  }
+  return kNoValue;
+}
+
+}  // namespace
+
+std::optional<CheckResult> FindTornValues(const History& history) {
+  constexpr size_t kMostTornShown = 5;
+  const ValueTable& values = history.values();
+  const ValueId mark = values.FindString(kTornValue);
+  if (mark == kNoValue) return std::nullopt;
+  CheckResult result;
+  for (uint32_t i = 0; i < history.operations().size(); ++i) {
+    const Operation& op = history.operations()[i];
+    const ValueId parts = TornPartsIn(values, op.output, mark);
+    if (parts == kNoValue || ++result.anomaly_count > kMostTornShown) continue;
+    const std::string key =
+        op.key == kNoKey ? "" : " of key " + values.ToShortText(history.keys()[op.key]);
+    Anomaly& anomaly = result.anomalies.emplace_back();
+    anomaly.name = kTornValue;
+    anomaly.operations = {i};
+    anomaly.explanation = "The store returned a value" + key +
+                          " that nobody wrote whole: " + std::string(values.AsText(parts)) +
+                          ".\nA write must replace all of a value or none of it.";
+  }
+  if (result.anomaly_count == 0) return std::nullopt;
+  result.checker = "whole-values";
+  result.verdict = Verdict::kInvalid;
+  result.reason = "operations that saw a torn value: " + Grouped(result.anomaly_count);
+  return result;
+}
+
+}  // namespace cleave
