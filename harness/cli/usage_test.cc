@@ -120,7 +120,7 @@ TEST(Usage, TheProgramSaysItsVersion) {
 TEST(Usage, ListsShowTheRegistries) {
   EXPECT_NE(RunCleave("list targets").output.find("raft"), std::string::npos);
   EXPECT_NE(RunCleave("list workloads")
-                .output.find("needs register: read, write, and calls cas if the target offers it"),
+                .output.find("needs register: read, write, and calls cas, delete if the target"),
             std::string::npos);
   EXPECT_NE(RunCleave("list faults").output.find("partition"), std::string::npos);
   const std::string checkers = RunCleave("list checkers").output;
