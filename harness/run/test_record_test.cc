@@ -22,6 +22,7 @@ TestRecord Unusual() {
   o.seed = UINT64_MAX;
   o.nodes = 3;
   o.concurrency = 7;
+  o.value_size = 4096;
   o.rate = 12.5;
   o.time_limit = 60'000'000'000;
   o.ops = 5;
