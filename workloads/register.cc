@@ -7,7 +7,7 @@
 // This is often the current value, so that many succeed, and two often expect the same value.
 //
 // If the target has deletes, they replace a third of the writes in every third key. All deletes
-// store the same value, so these keys need a search, and are judged only at the end of the run.
+// store the same value, so these keys need a search.
 #include "workloads/register.h"
 
 #include <algorithm>

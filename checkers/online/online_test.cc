@@ -123,6 +123,33 @@ TEST(OnlineRegister, ReportsTheFirstEventThatNoOrderExplains) {
 
 TEST(OnlineRegister, NeverReportsAPossibleMismatch) { CompareRegisters(true, Promise::kSound); }
 
+/// Makes a delete of each write of an odd value, and so null of each answer that has one.
+void DeleteOddValues(std::vector<Event>* events) {
+  const auto odd = [](const Json& value) { return value.is_number() && value.get<int>() % 2 == 1; };
+  for (Event& event : *events) {
+    if (odd(event.observed)) event.observed = nullptr;
+    if (!odd(event.value)) continue;
+    event.value = nullptr;
+    if (event.f == "write") event.f = "delete";
+  }
+}
+
+TEST(OnlineRegister, NeverReportsAPossibleHistoryWithDeletes) {
+  TestRandom random(9);
+  StreamTally tally;
+  for (uint64_t i = 0; i < HowManyStreams(); ++i) {
+    RandomRegisterOptions options;
+    options.operations = 4 + random.Below(8);
+    options.unique = true;
+    options.cas = i % 2 == 0;
+    std::vector<Event> events = EventsOf(RandomRegisterHistory(&random, options));
+    Stir(&random, 20, &events);
+    DeleteOddValues(&events);
+    ASSERT_TRUE(AgreesWithAll("linearizable", events, Promise::kSound, &tally)) << "history " << i;
+  }
+  ExpectTelling("registers with deletes", tally);
+}
+
 TEST(OnlineRegister, DoesNotJudgeAKeyWhoseLiveValuesRepeat) {
   const auto online = MakeOnlineChecker("linearizable");
   const History history = ParseNotation("p0: k1.w1 | p1: k1.w1 | p0: ok | p1: ok | p2: k1.r=2");

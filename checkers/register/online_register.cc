@@ -35,12 +35,20 @@ Found OnlineRegister::Call(OnlineCall* call, const Event& event) {
   const bool cas = event.f == "cas";
   if (cas || Reads(event.f)) observing_.push_back(call->call);
   if (Reads(event.f)) return nullptr;
-  if (!cas && !Writes(event.f)) throw NotJudged("a register knows read, write and cas");
+  const bool deletes = event.f == "delete";
+  if (!cas && !deletes && !Writes(event.f)) {
+    throw NotJudged("a register knows read, write, cas and delete");
+  }
   if (cas && !(event.value.is_array() && event.value.size() == 2)) {
     throw NotJudged("a cas has two values");
   }
   call->input = TokenOf(cas ? event.value[1] : event.value);
   if (cas) call->expected = TokenOf(event.value[0]);
+  // No value has this token, because booleans are 0 and 1.
+  if (deletes) call->input = {static_cast<uint64_t>(call->call) + 2, Token::Kind::kBool};
+  deleted_ = deleted_ || deletes;
+  expects_null_ = expects_null_ || (cas && call->expected == Token{});
+  if (deleted_ && expects_null_) throw NotJudged("a cas may follow any of the deletes");
   const auto [place, is_new] = values_.try_emplace(call->input);
   if (!is_new) throw NotJudged("a value is written while it is live");
   place->second.call = call->call;
@@ -76,6 +84,7 @@ Found OnlineRegister::Return(const OnlineCall& call, const Event& event) {
 }
 
 Found OnlineRegister::Observe(Token token, int64_t call, int64_t now, Found kind) {
+  if (deleted_ && token == Token{}) return nullptr;
   if (Find(token) == nullptr) return kind;
   const Found found = Happen(token);
   return found ? found : Join(token, call, now, kind);

@@ -25,8 +25,9 @@ class OnlineRegister {
  public:
   explicit OnlineRegister(Token initial);
 
-  /// Functions read and get, write and put, cas. Throws NotJudged for others, and for a write of a
-  /// value that is still live.
+  /// Functions read and get, write and put, cas, delete. Throws NotJudged for others, and for a
+  /// write of a value that is still live. A delete counts as a write of a value that nobody sees,
+  /// so reads of null are left to the checker at the end once there is one.
   Found Call(OnlineCall* call, const Event& event);
   Found Return(const OnlineCall& call, const Event& event);
   size_t live() const { return values_.size() + blocks_.size(); }
@@ -62,6 +63,7 @@ class OnlineRegister {
   std::vector<Block> blocks_;       // of values that happened
   std::vector<int64_t> observing_;  // the calls of open reads and cas, ascending
   uint32_t next_block_ = 0;
+  bool deleted_ = false, expects_null_ = false;  // a delete was called; a cas from null was
 };
 
 }  // namespace cleave

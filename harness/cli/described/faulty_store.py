@@ -1,5 +1,6 @@
 """faulty_store.py MISTAKE: a client that is its own store, and makes one mistake or "none"."""
 import sys
+from operator import itemgetter
 from typing import Any
 
 from cleave_client import serve
@@ -36,7 +37,7 @@ class Store:
     def add(self, key: str, _: None) -> list[int]:
         rows = data.get(key, [])
         row = [len(rows) + 1, self.generate()]
-        data[key] = sorted([*rows, row], key=lambda each: each[1])
+        data[key] = sorted([*rows, row], key=itemgetter(1))
         return row
 
 
