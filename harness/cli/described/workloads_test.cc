@@ -22,7 +22,7 @@ class FaultyStoreEndToEnd : public testing::TestWithParam<StoreMistake> {
                                     "monotonic": ["add", "read"], "ids": ["generate"]}})");
     const std::string script = std::filesystem::path(__FILE__).parent_path() / "faulty_store.py";
     json["client"] = {"python3", script, mistake, "{interface}"};
-    return RunCleave("test " + directory_.Write("mine.json", DumpJson(json)).string() +
+    return RunCleave("test " + directory_.Write("mine.json", DumpJson(json)) +
                      " --quiet --nemesis none --concurrency 1 --rate 0 --ops 300 --op-timeout 60s" +
                      " --store " + directory_.path().string() + " " + GetParam().options);
   }
