@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "checkers/checker.h"
+#include "checkers/testing/asked_histories.h"
 #include "checkers/testing/random_history.h"
 #include "harness/history/notation.h"
 
@@ -138,7 +139,7 @@ TEST(Witness, AWriteOfSeveralRegistersMayReturnNull) {
 TEST(Witness, TheVerifierAcceptsTheWitnessOfEveryValidRegister) {
   TestRandom random(7);
   uint64_t valid = 0;
-  for (int i = 0; i < 20'000; ++i) {
+  for (uint64_t i = 0; i < Scaled(20'000); ++i) {
     RandomRegisterOptions shape;
     shape.operations = 2 + random.Below(9);
     shape.unique = random.Below(2) == 0;
@@ -154,7 +155,7 @@ TEST(Witness, TheVerifierAcceptsTheWitnessOfEveryValidRegister) {
     const auto refused = Verify(history, witnesses, {});
     ASSERT_EQ(refused, std::nullopt) << i;
   }
-  EXPECT_GT(valid, 5'000u);
+  EXPECT_GT(valid, Scaled(5'000));
 }
 
 TEST(Verify, MalformedCasAndTransactionsDoNotCrash) {

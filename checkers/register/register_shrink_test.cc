@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/testing/asked_histories.h"
 #include "checkers/testing/random_history.h"
 
 namespace cleave {
@@ -27,7 +28,7 @@ RegisterKey RandomPossible(TestRandom* random) {
 
 TEST(RegisterShrink, AWindowOfAPossibleHistoryIsPossible) {
   TestRandom random(5);
-  for (int i = 0; i < 20'000; ++i) {
+  for (uint64_t i = 0; i < Scaled(20'000); ++i) {
     const RegisterKey key = RandomPossible(&random);
     const Position since = random.Below(60);
     ASSERT_TRUE(Possible(WindowSince(key.ops, since), key.values.size()))
@@ -37,7 +38,7 @@ TEST(RegisterShrink, AWindowOfAPossibleHistoryIsPossible) {
 
 TEST(RegisterShrink, WhatConcernsOneValueOfAPossibleHistoryIsPossible) {
   TestRandom random(7);
-  for (int i = 0; i < 20'000; ++i) {
+  for (uint64_t i = 0; i < Scaled(20'000); ++i) {
     const RegisterKey key = RandomPossible(&random);
     const uint32_t value = random.Below(static_cast<uint32_t>(key.values.size()));
     ASSERT_TRUE(Possible(AboutValue(key.ops, value), key.values.size())) << "history " << i;
@@ -46,7 +47,7 @@ TEST(RegisterShrink, WhatConcernsOneValueOfAPossibleHistoryIsPossible) {
 
 TEST(RegisterShrink, LeavingOutUnseenChangesKeepsAPossibleHistoryPossible) {
   TestRandom random(6);
-  for (int i = 0; i < 20'000; ++i) {
+  for (uint64_t i = 0; i < Scaled(20'000); ++i) {
     const RegisterKey key = RandomPossible(&random);
     std::vector<RegisterOp> ops = key.ops;
     for (size_t n = ops.size(); n > 0 && !ops.empty(); --n) {

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "checkers/testing/asked_histories.h"
 #include "checkers/testing/oracle.h"
 #include "checkers/testing/random_history.h"
 #include "harness/history/notation.h"
@@ -74,7 +75,7 @@ uint32_t ConcurrencyByHand(const History& history, const std::vector<uint32_t>& 
 TEST(RegisterSweep, DecidesExactlyWhatIsLinearizableAmongUniqueValues) {
   TestRandom random(31);
   uint32_t decided = 0, undecided = 0;
-  for (int n = 0; n < 30'000; ++n) {
+  for (uint64_t n = 0; n < Scaled(30'000); ++n) {
     RandomRegisterOptions options;
     options.operations = 4 + random.Below(12);
     options.concurrency = 1 + random.Below(6);
@@ -107,14 +108,14 @@ TEST(RegisterSweep, DecidesExactlyWhatIsLinearizableAmongUniqueValues) {
       ASSERT_EQ(swept[key].concurrency, ConcurrencyByHand(history, operations)) << "history " << n;
     }
   }
-  EXPECT_GT(decided, 30'000u);
-  EXPECT_GT(undecided, 5'000u);
+  EXPECT_GT(decided, Scaled(30'000));
+  EXPECT_GT(undecided, Scaled(5'000));
 }
 
 TEST(RegisterSweep, WhateverItDecidesIsLinearizable) {
   TestRandom random(32);
   uint32_t decided = 0;
-  for (int n = 0; n < 50'000; ++n) {
+  for (uint64_t n = 0; n < Scaled(50'000); ++n) {
     RandomRegisterOptions options;
     options.operations = 2 + random.Below(8);
     options.concurrency = 1 + random.Below(5);
@@ -127,7 +128,7 @@ TEST(RegisterSweep, WhateverItDecidesIsLinearizable) {
     ++decided;
     ASSERT_TRUE(OracleLinearizable(history, kNull)) << "history " << n;
   }
-  EXPECT_GT(decided, 5'000u);
+  EXPECT_GT(decided, Scaled(5'000));
 }
 
 bool Decides(std::string_view notation) {

@@ -15,4 +15,9 @@ inline std::optional<uint64_t> AskedHistories() {
   return std::strtoull(text, nullptr, 10);
 }
 
+/// A number that is meant for `./cleave selftest`, in proportion to what is asked for.
+inline uint64_t Scaled(uint64_t usual) {
+  return usual * AskedHistories().value_or(10'000) / 10'000;
+}
+
 }  // namespace cleave
