@@ -6,6 +6,7 @@
 #include "checkers/online/online.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
+#include "harness/cli/wrapped.h"
 #include "harness/controller/plan.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences.h"
@@ -15,9 +16,9 @@
 namespace cleave {
 namespace {
 
-void Line(const std::string& name, const std::string& text, size_t width = 18) {
-  std::cout << name << std::string(name.size() < width ? width - name.size() : 1, ' ') << text
-            << "\n";
+void Line(const std::string& name, const std::string& text, size_t width = 20) {
+  const std::string gap(std::max(width, name.size() + 2) - name.size(), ' ');
+  std::cout << Wrapped(name + gap + text, 2);
 }
 
 void ListFlags(const TargetInfo& target) {
@@ -114,20 +115,21 @@ void ListCheckers() {
   }
 }
 
-/// Which target runs which workload.
+/// Which target runs which workload. The names of the columns stand in steps, to keep them narrow.
 void ListMatrix() {
-  std::string targets;
-  for (const TargetInfo& target : Targets()) targets += target.name + "  ";
-  targets.erase(targets.find_last_not_of(' ') + 1);
-  Line("workload", targets);
+  size_t width = 0;
+  for (const TargetInfo& target : Targets()) width = std::max(width, target.name.size() + 2);
+  std::string columns;
   for (const WorkloadInfo& info : Workloads()) {
-    std::string line;
-    for (const TargetInfo& target : Targets()) {
-      line += (Offers(target, MakeWorkload(info, target, {})) ? "✓" : "·") +
-              std::string(target.name.size() + 1, ' ');
+    Line("", columns + info.name, width);
+    columns += "│ ";
+  }
+  for (const TargetInfo& target : Targets()) {
+    std::vector<std::string> cells;
+    for (const WorkloadInfo& info : Workloads()) {
+      cells.emplace_back(Offers(target, MakeWorkload(info, target, {})) ? "✓" : "·");
     }
-    line.erase(line.find_last_not_of(' ') + 1);
-    Line(info.name, line);
+    Line(target.name, Join(cells, " "), width);
   }
 }
 
@@ -140,7 +142,7 @@ int List(const std::string& what) {
     ListFaults();
   } else if (what == "sequences") {
     for (const FaultSequence& sequence : FaultSequences()) {
-      Line(sequence.name, sequence.summary + (sequence.usual ? " (usual)" : ""), 21);
+      Line(sequence.name, sequence.summary + (sequence.usual ? " (usual)" : ""), 22);
     }
   } else if (what == "checkers") {
     ListCheckers();

@@ -4,6 +4,7 @@
 #include <csignal>
 #include <cstdio>
 #include <iostream>
+#include <sstream>
 #include <string_view>
 
 #include "harness/base/suggest.h"
@@ -11,6 +12,7 @@
 #include "harness/cli/commands.h"
 #include "harness/cli/guards.h"
 #include "harness/cli/help_markdown.h"
+#include "harness/cli/wrapped.h"
 #include "harness/cluster/node_init.h"
 #include "harness/cluster/relay_signals.h"
 #include "harness/controller/run_plan.h"
@@ -108,13 +110,16 @@ int Main(int argc, char** argv) {
   for (const auto add : kCommands) add(app, &action);
   AddHelpMarkdown(app);
   if (argc == 1) {
-    std::cout << app.help();
+    std::cout << Wrapped(app.help());
     return kBadUsage;  // 0 would mean that a store is valid
   }
   try {
     app.parse(argc, argv);
   } catch (const CLI::Success& success) {
-    return app.exit(success);
+    std::ostringstream help;
+    const int code = app.exit(success, help);
+    std::cout << Wrapped(help.str());
+    return code;
   } catch (const CLI::ParseError& error) {
     std::cerr << "cleave: " << Explain(app, error, argc, argv) << "\n  see: cleave " << PathOf(app)
               << "--help\n";

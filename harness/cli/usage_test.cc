@@ -119,17 +119,16 @@ TEST(Usage, TheProgramSaysItsVersion) {
 
 TEST(Usage, ListsShowTheRegistries) {
   EXPECT_NE(RunCleave("list targets").output.find("raft"), std::string::npos);
-  EXPECT_NE(RunCleave("list workloads")
-                .output.find("needs register: read, write, and calls cas, delete if the target"),
-            std::string::npos);
+  EXPECT_THAT(RunCleave("list workloads").output,
+              testing::ContainsRegex("needs register: read, write, and calls cas"));
   EXPECT_NE(RunCleave("list faults").output.find("partition"), std::string::npos);
   const std::string checkers = RunCleave("list checkers").output;
   EXPECT_NE(checkers.find("linearizable"), std::string::npos);
   EXPECT_NE(checkers.find("also called register, cas-register"), std::string::npos) << checkers;
   const std::string matrix = RunCleave("list matrix").output;
-  EXPECT_NE(matrix.find("workload          raft  paxos  two-"), std::string::npos) << matrix;
-  EXPECT_NE(matrix.find("\nqueue             ·     ·      ·"), std::string::npos) << matrix;
-  EXPECT_NE(matrix.find("\nregister          ✓     ✓      ✓"), std::string::npos) << matrix;
+  EXPECT_THAT(matrix, testing::ContainsRegex("^ +register\n +│ set\n +│ │ append\n"));
+  EXPECT_THAT(matrix, testing::ContainsRegex("\nraft +✓ ✓ ✓ "));
+  EXPECT_THAT(matrix, testing::ContainsRegex("\nexample-store +✓ · · "));
   ExpectRefused("list target", "did you mean 'targets'?");
 }
 

@@ -256,7 +256,8 @@ TEST_F(UserStoreEndToEnd, AnInstalledProgramFindsItsTargetsAndABrokenOneDoesNotA
   EXPECT_EQ(broken.exit_code, 254);
   EXPECT_THAT(broken.output, HasSubstr("broken.json: \"offers\" is missing"));
   EXPECT_THAT(run("list targets").output,
-              AllOf(HasSubstr("\"offers\" is missing"), HasSubstr("--set quorum=1|2")));
+              AllOf(testing::ContainsRegex("\"offers\"\\s+is\\s+missing"),
+                    HasSubstr("--set quorum=1|2")));
   const ProgramResult other =
       run("test example-store --nemesis none --time-limit 1s --quiet --store " +
           directory_.path().string() + "/store");

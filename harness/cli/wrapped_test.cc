@@ -1,0 +1,36 @@
+// Help and listings fit 100 columns, and lose no word by it.
+#include "harness/cli/wrapped.h"
+
+#include <gtest/gtest.h>
+
+#include "harness/cli/program_test.h"
+
+namespace cleave {
+namespace {
+
+TEST(Wrapped, ARowGoesOnBelowItsLastColumn) {
+  const std::string word(80, 'w');
+  EXPECT_EQ(Wrapped("  --rate N    " + word + " so many more\nshort\n"),
+            "  --rate N    " + word + " so\n              many more\nshort\n");
+  EXPECT_EQ(Wrapped(word + " " + word, 2), word + "\n  " + word + "\n");
+}
+
+TEST(Wrapped, CountsCharactersAndBreaksALongWordOnlyBetweenChoices) {
+  const std::string full = "✓✓" + std::string(96, 'w') + " ✓", word(120, 'w'), half(60, 'h');
+  EXPECT_EQ(Wrapped(full), full + "\n");
+  EXPECT_EQ(Wrapped(word), word + "\n");
+  EXPECT_EQ(Wrapped(half + "|" + half), half + "|\n" + half + "\n");
+}
+
+TEST(Wrapped, EveryListingAndHelpFitsATerminal) {
+  const ProgramResult result = RunShell("c=" + std::string(kProgram) + R"sh(; {
+      for what in targets workloads matrix faults sequences checkers; do $c list $what; done
+      $c --help; $c test postgres --help; $c test raft --help
+      $c --help-markdown | sed -n 's/^## cleave //p' | while read -r words; do
+        $c $words --help
+      done; } | LC_ALL=C.UTF-8 grep -E '.{101}|^Usage: cleave gallery run' | cut -c 1-25)sh");
+  EXPECT_EQ(result.output, "Usage: cleave gallery run\n");
+}
+
+}  // namespace
+}  // namespace cleave
