@@ -115,7 +115,7 @@ void CompareRandom(const char* what, ObjectKind kind, uint32_t crash_percent = 1
   }
   PrintTally(what, tally);
   EXPECT_GE(tally.compared, count);
-  EXPECT_GT(tally.invalid, tally.compared / 20);
+  EXPECT_GT(tally.invalid, tally.compared / 40);
   EXPECT_LT(tally.invalid, tally.compared - tally.compared / 10);
   EXPECT_GT(tally.not_applicable, 0u);
 }

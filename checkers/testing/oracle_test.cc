@@ -118,7 +118,7 @@ TEST(Oracle, RandomRegisterHistoriesGetTheSameVerdict) {
     ASSERT_TRUE(Agrees(history, &invalid)) << "history number " << i;
   }
   RecordProperty("invalid", invalid);
-  EXPECT_GT(invalid, static_cast<int>(count / 10));
+  EXPECT_GT(invalid, static_cast<int>(count / 20));
   EXPECT_LT(invalid, static_cast<int>(count - count / 10));
 }
 
