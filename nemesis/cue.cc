@@ -30,7 +30,7 @@ bool HasWord(const JsonReader& in, const std::string& key, const std::string& on
 }  // namespace
 
 Cue ReadCue(const JsonReader& in) {
-  in.RequireKeys({"ok", "f", "leader", "log", "snapshot", "node", "ms"});
+  in.RequireKeys({"ok", "f", "leader", "log", "snapshot", "action", "node", "ms"});
   Cue cue;
   if (const Json* ok = in.Find("ok")) {
     if (WholeNumber(*ok).value_or(0) < 1) in.Expect("ok", "a whole number from 1", *ok);
@@ -42,6 +42,10 @@ Cue ReadCue(const JsonReader& in) {
   RequireExpression(in, cue.log);
   cue.needs_snapshot = HasWord(in, "snapshot", "needed");
   cue.node = in.Text("node");
+  cue.action = in.Text("action");
+  if (!cue.action.empty() && in.json().size() > (in.Find("ms") ? 2U : 1U)) {
+    in.Fail("only \"ms\" can stand beside \"action\"");
+  }
   if (const Json* ms = in.Find("ms")) {
     if (!ms->is_number() || *ms < 0 || *ms > kLongestCue)
       in.Expect("ms", "0 to 1e9 milliseconds", *ms);
@@ -68,6 +72,7 @@ Json ToJson(const Cue& cue) {
   if (cue.new_leader) json["leader"] = "new";
   if (!cue.log.empty()) json["log"] = cue.log;
   if (cue.needs_snapshot) json["snapshot"] = "needed";
+  if (!cue.action.empty()) json["action"] = cue.action;
   if (!cue.node.empty()) json["node"] = cue.node;
   if (cue.delay > 0 || json.empty()) json["ms"] = cue.delay / kMillisecond;
   if (cue.delay % kMillisecond != 0) json["ms"] = static_cast<double>(cue.delay) / kMillisecond;

@@ -8,20 +8,22 @@
 
 namespace cleave {
 
-/// The member "after" of a fault. At most one of `ok`, `new_leader`, `log` and `needs_snapshot` is
-/// set. They count from the moment at which the operation before it took effect, or the main phase
-/// began.
+/// The member "after" of a fault. It names at most one event. Events count from the moment at
+/// which the operation before it took effect, or the main phase began.
 struct Cue {
   int64_t ok = 0;               // so many operations of clients succeeded
   std::string f;                // of this function; "": of any
   bool new_leader = false;      // another node leads
   std::string log;              // a regular expression: a line of a node's log matches
   bool needs_snapshot = false;  // a node lacks entries that the others have dropped
+  std::string action = {};      // a run of this action begins
   std::string node;             // for all but `new_leader`: this node; "": any
   /// Nanoseconds to wait after that; without an event, after the operation before it took effect.
   int64_t delay = 0;
 
-  bool HasEvent() const { return ok > 0 || new_leader || !log.empty() || needs_snapshot; }
+  bool HasEvent() const {
+    return ok > 0 || new_leader || !log.empty() || needs_snapshot || !action.empty();
+  }
 };
 
 /// Throws UsageError for the first mistake.

@@ -90,6 +90,7 @@ void Cues::CountFromHere(int64_t now) {
     store_->behind.clear();
   }
   const Cue* cue = Next();
+  if (cue != nullptr && !cue->action.empty()) action_runs_ = actions_->Of(cue->action).runs;
   if (cue == nullptr || cue->log.empty()) return;
   std::vector<std::filesystem::path> folders;
   for (const auto& node : cluster_.nodes()) folders.push_back(node->log_directory());
@@ -124,6 +125,10 @@ std::optional<int64_t> Cues::Due(int64_t now) {
   if (!happened_ && cue->new_leader && store_->changes > leaders_) happened_ = now;
   if (!happened_ && !cue->log.empty() && SeenInLogs(*cue)) happened_ = now;
   if (!happened_ && cue->needs_snapshot && NeedsSnapshot(*cue)) happened_ = now;
+  if (!happened_ && !cue->action.empty() && actions_->Of(cue->action).runs > action_runs_) {
+    const auto age = std::chrono::steady_clock::now() - actions_->Of(cue->action).began;
+    happened_ = now - std::chrono::nanoseconds(age).count();
+  }
   if (!happened_) return std::nullopt;
   return *happened_ + cue->delay;
 }

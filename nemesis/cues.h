@@ -9,6 +9,7 @@
 #include "harness/run/asio.h"
 #include "harness/run/cluster.h"
 #include "harness/run/target.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/named_nodes.h"
 #include "nemesis/new_lines.h"
 #include "nemesis/schedule.h"
@@ -25,6 +26,8 @@ class Cues {
   Cues(const Cues&) = delete;
   Cues& operator=(const Cues&) = delete;
 
+  /// Needed if a fault waits for an action.
+  void Watch(const ActionBoard* actions) { actions_ = actions; }
   /// The schedule begins. May be called again as long as no fault was asked for.
   void Begin(int64_t now);
   /// The next operation should take effect at this time. It is invoked earlier, to get ready.
@@ -65,6 +68,8 @@ class Cues {
   int64_t ok_ = 0;   // operations that succeeded, of those that count
   int leaders_ = 0;  // Store::changes when the events began to count
   std::optional<int64_t> happened_;
+  const ActionBoard* actions_ = nullptr;
+  int action_runs_ = 0;  // of the awaited action, when the events began to count
   NewLines lines_;
   std::optional<LogPattern> pattern_;
 };

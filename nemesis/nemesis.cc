@@ -4,6 +4,7 @@
 #include "harness/base/write_file.h"
 #include "harness/run/answers.h"
 #include "harness/run/secrets.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/cues.h"
 #include "nemesis/settle.h"
@@ -62,6 +63,17 @@ Nemesis::Nemesis(Cluster& cluster, Target& target, uint64_t seed,
 void Nemesis::MainPhaseBegan(int64_t time) {
   epoch_ = time;
   for (const auto& node : cluster_.nodes()) node->SyncDisk();
+}
+
+/// A stop waits for a run of the action, and for attempts to undo it, of which the last may begin
+/// at the timeout.
+int64_t Nemesis::ExtraTime() const {
+  std::chrono::nanoseconds longest{0};
+  if (context_.actions == nullptr) return 0;
+  for (const StoreAction& action : context_.actions->actions) {
+    longest = std::max<std::chrono::nanoseconds>(longest, action.timeout);
+  }
+  return 3 * longest.count();
 }
 
 asio::awaitable<Completion> Nemesis::Invoke(const Invocation& invocation) {
@@ -143,6 +155,8 @@ asio::awaitable<Completion> Nemesis::Stop(State& state, const Invocation& invoca
   state.effective = state.effective || IsTrue(evidence, "effective");
   fatal_.Heals(state.info->name, state.which);
   evidence.update(co_await HealAndObserve(state, &failure));
+  // An action may end only while its stop waits.
+  if (IsAction(*state.info)) state.effective = IsTrue(evidence, "effective");
   evidence["effective"] = state.effective;
   if (IsTrue(evidence, "healed")) state.active = false;
   state.lasting = evidence.value("lasting", Json::array());

@@ -41,6 +41,7 @@ class Nemesis : public NemesisDriver {
   std::vector<std::string> Active() const override;
   std::vector<Excuse> ExcusesOf(const std::string& node) const override { return fatal_.On(node); }
   void MainPhaseBegan(int64_t time) override;
+  int64_t ExtraTime() const override;
 
   const Schedule& schedule() const { return schedule_; }
   FaultContext& context() { return context_; }

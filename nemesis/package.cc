@@ -12,6 +12,7 @@
 #include "harness/base/words.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/generator_parts.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"
@@ -34,7 +35,10 @@ struct Stream {
   WeighedShape shape = {};  // of the active fault, or of the next one
   int missing = 0;          // nodes that the last start took away, until `recovered`
   int64_t recovered = 0;    // INT64_MAX while the fault is active
+  const StoreAction* action = nullptr;
 
+  /// Whether it is an action that need not wait for room.
+  bool Free() const { return action != nullptr && shape.nodes == 0; }
   void ChooseShape() { shape = shapes[random.Below(shapes.size())]; }
 };
 
@@ -54,21 +58,28 @@ int64_t EarliestStart(const Stream& waiting, const std::vector<Stream>& streams,
   }
 }
 
-/// The stream that is due first, of those that are active or of the others; nullptr if there is
-/// none.
-Stream* FirstDue(std::vector<Stream>& streams, bool active) {
+/// The stream that is due first, of those that fit; nullptr if there is none.
+Stream* FirstDue(std::vector<Stream>& streams, const std::function<bool(const Stream&)>& fits) {
   Stream* first = nullptr;
   for (Stream& stream : streams) {
-    if (stream.active == active && (first == nullptr || stream.due < first->due)) first = &stream;
+    if (fits(stream) && (first == nullptr || stream.due < first->due)) first = &stream;
   }
   return first;
+}
+
+/// Whether neither the stream nor an action of its group is active.
+bool MayStartNext(const Stream& stream, const std::vector<Stream>& streams) {
+  if (stream.action == nullptr || stream.action->group.empty()) return !stream.active;
+  return std::ranges::none_of(streams, [&](const Stream& other) {
+    return other.active && other.action != nullptr && other.action->group == stream.action->group;
+  });
 }
 
 class Package : public Generator {
  public:
   /// `most`: how many nodes the faults may take away together.
-  Package(int64_t interval, int most, std::vector<Stream> streams)
-      : interval_(interval), most_(most), streams_(std::move(streams)) {}
+  Package(int64_t interval, int most, std::vector<Stream> streams, const ActionBoard* actions)
+      : interval_(interval), most_(most), streams_(std::move(streams)), actions_(actions) {}
 
   Step Next(const Context& context, const GeneratorPtr& self) const override {
     Step blocked;
@@ -76,32 +87,55 @@ class Package : public Generator {
     std::vector<Stream> streams = streams_;
     // No fault overtakes the one that has waited longest. Otherwise small faults could keep a large
     // one from ever starting.
-    Stream* starts = FirstDue(streams, false);
-    Stream* stops = FirstDue(streams, true);
-    const int64_t start = starts != nullptr ? EarliestStart(*starts, streams, most_) : INT64_MAX;
+    Stream* starts =
+        FirstDue(streams, [&](const Stream& s) { return !s.Free() && MayStartNext(s, streams); });
+    int64_t start = starts != nullptr ? EarliestStart(*starts, streams, most_) : INT64_MAX;
+    Stream* beside =
+        FirstDue(streams, [&](const Stream& s) { return s.Free() && MayStartNext(s, streams); });
+    if (beside != nullptr && beside->due < start) {
+      starts = beside;
+      start = beside->due;
+    }
+    const auto busy = [this](const Stream& s) {
+      return s.action != nullptr && actions_->Of(s.fault).busy;
+    };
+    Stream* stops = FirstDue(streams, [&](const Stream& s) { return s.active && !busy(s); });
     // A start may have been held back while the stop became due: see OnlyWhile.
     const bool stop = stops != nullptr && stops->due <= std::max(start, context.time);
-    Stream& stream = stop ? *stops : *starts;
-    const int64_t time = std::max(context.time, stop ? stream.due : start);
-    Op op = MakeOp(FaultOperation{!stop, stream.fault}.name());
-    if (!stop) op.value = stream.shape.parameters;
-    stream.active = !stop;
-    stream.due = time + interval_ / 2 + static_cast<int64_t>(stream.random.Unit() * interval_);
-    if (stop) {
-      stream.recovered = time + interval_ / 2;
-      stream.ChooseShape();
-    } else {
-      stream.recovered = INT64_MAX;
-      stream.missing = stream.shape.nodes;
-    }
-    auto next = std::make_shared<Package>(interval_, most_, std::move(streams));
+    const int64_t time = std::max(context.time, stop ? stops->due : start);
+    const int64_t poll = context.time + 10 * kMillisecond;
+    if (time > poll && std::ranges::any_of(streams, busy)) return gen::Pending(self, poll);
+    Op op = Advance(stop ? *stops : *starts, time);
+    auto next = std::make_shared<Package>(interval_, most_, std::move(streams), actions_);
     return gen::Emit(context, std::move(op), std::move(next), time);
   }
 
  private:
+  /// Starts or stops the stream's fault at this time.
+  Op Advance(Stream& stream, int64_t time) const {
+    stream.active = !stream.active;
+    Op op = MakeOp(FaultOperation{stream.active, stream.fault}.name());
+    const int64_t length = interval_ / 2 + static_cast<int64_t>(stream.random.Unit() * interval_);
+    // An action takes only a moment, so it must come often to meet the start of a fault.
+    stream.due = time + (stream.Free() ? length / 2 : length);
+    if (!stream.active) {
+      stream.recovered = time + interval_ / 2;
+      stream.ChooseShape();
+      return op;
+    }
+    op.value = stream.shape.parameters;
+    stream.recovered = INT64_MAX;
+    stream.missing = stream.shape.nodes;
+    if (stream.action == nullptr) return op;
+    stream.due = time;
+    if (stream.action->undo) op.value[kUndoAfterMs] = 1 + length / kMillisecond;
+    return op;
+  }
+
   int64_t interval_;
   int most_;
   std::vector<Stream> streams_;
+  const ActionBoard* actions_;
 };
 
 /// See OnlyWhile. Whether faults may start depends on the target, so this is no pure value.
@@ -173,7 +207,7 @@ Json OnRole(const FaultInfo& fault, const std::string& name, const std::vector<N
     (roles[i].name == name ? with : others).push_back("n" + std::to_string(i + 1));
   }
   const bool nodes = fault.strikes == Strikes::kNodes || fault.strikes == Strikes::kClocks;
-  if (nodes || StrikesClients(fault)) return {{"nodes", with}};
+  if (nodes || StrikesClients(fault) || IsAction(fault)) return {{"nodes", with}};
   return {{"groups", {with, others}}};
 }
 
@@ -199,32 +233,40 @@ int Taken(const FaultInfo& fault, const std::string& shape, int nodes) {
 }
 
 /// How many nodes a shape counts for, of LargestMinority(nodes).
-int Weight(const FaultInfo& fault, const std::string& shape, int nodes,
-           const std::string& overlap) {
+int Weight(const FaultInfo& fault, const std::string& shape, int nodes, const std::string& overlap,
+           const StoreAction* action) {
   // A single node cannot be paused while it is down, so overlapping faults would not take effect.
   if (overlap == "any" && nodes > 1) return 0;
-  return overlap == "none" ? LargestMinority(nodes) : Taken(fault, shape, nodes);
+  if (overlap == "none") return LargestMinority(nodes);
+  return action != nullptr && action->disrupts ? 1 : Taken(fault, shape, nodes);
 }
 
 /// Makes one stream for each fault. A fault that is named with several shapes also gets one stream,
 /// because it must not overlap itself.
 std::vector<Stream> MakeStreams(const std::vector<std::string>& faults, int nodes,
                                 const std::string& overlap, uint64_t seed,
-                                const std::vector<NodeRole>& roles) {
-  const bool all_shapes = overlap == "any" || Kinds(faults) == 1;
+                                const std::vector<NodeRole>& roles,
+                                std::span<const StoreAction> actions) {
+  std::vector<std::string> rivals = faults;
+  std::erase_if(rivals, [&](const std::string& word) {
+    const StoreAction* action = FindAction(actions, RequestedFault(word).fault);
+    return action != nullptr && !action->disrupts;
+  });
+  const bool all_shapes = overlap == "any" || Kinds(rivals) == 1;
   std::vector<Stream> streams;
   for (const std::string& word : faults) {
     const RequestedFault requested(word);
     const FaultInfo& info = *FindFault(requested.fault);
     Stream& stream = StreamOf(requested.fault, seed, &streams);
+    stream.action = FindAction(actions, requested.fault);
     const auto add = [&](const std::string& shape) {
       const Json parameters = IsRole(shape, roles) ? OnRole(info, shape, roles)
                               : shape.empty()      ? Json()
                                                    : Json{{"shape", shape}};
-      stream.shapes.push_back({parameters, Weight(info, shape, nodes, overlap)});
+      stream.shapes.push_back({parameters, Weight(info, shape, nodes, overlap, stream.action)});
     };
-    if (requested.shape) {
-      add(*requested.shape);
+    if (requested.shape || IsAction(info)) {
+      add(requested.shape.value_or(""));
       continue;
     }
     for (const std::string& shape : UsualShapes(info)) {
@@ -284,7 +326,7 @@ std::optional<std::string> ValidateNemesis(const std::vector<std::string>& fault
     const FaultInfo* info = FindFault(requested.fault);
     if (info == nullptr) {
       std::vector<std::string> names;
-      for (const FaultInfo& known : Faults()) names.push_back(known.name);
+      for (const FaultInfo& known : FaultsAndActions()) names.push_back(known.name);
       for (const std::string& package : Packages()) {
         if (std::count(names.begin(), names.end(), package) == 0) names.push_back(package);
       }
@@ -310,12 +352,14 @@ std::optional<std::string> ValidateNemesis(const std::vector<std::string>& fault
 
 GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes, int64_t interval,
                               uint64_t seed, const std::string& overlap,
-                              const std::vector<NodeRole>& roles) {
+                              const std::vector<NodeRole>& roles, const ActionBoard* actions) {
   if (faults.empty()) return nullptr;
   const auto problem = ValidateNemesis(faults, nodes, roles);
   CHECK(!problem) << *problem;
   if (interval <= 0) interval = 5 * kSecond;
-  const std::vector<Stream> streams = MakeStreams(faults, nodes, overlap, seed, roles);
+  std::span<const StoreAction> declared;
+  if (actions != nullptr) declared = actions->actions;
+  const std::vector<Stream> streams = MakeStreams(faults, nodes, overlap, seed, roles, declared);
   return gen::Nemesis(FromStart([=](int64_t now) {
     std::vector<Stream> started = streams;
     for (Stream& stream : started) {
@@ -323,7 +367,7 @@ GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes,
           now + interval / 10 + static_cast<int64_t>(stream.random.Unit() * 0.4 * interval);
       stream.ChooseShape();
     }
-    return std::make_shared<Package>(interval, LargestMinority(nodes), std::move(started));
+    return std::make_shared<Package>(interval, LargestMinority(nodes), std::move(started), actions);
   }));
 }
 

@@ -48,9 +48,13 @@ std::optional<std::string> ValidateNemesis(const std::vector<std::string>& fault
 /// interval after their fault stopped, because they need time to recover. A fault without a shape
 /// then chooses only shapes that take away a minority, except that "kill" may also choose "all". A
 /// single kind of fault has nothing to overlap, so `overlap` does not change it.
+///
+/// An action stops as soon as `actions` says that its work is done. Unless it disrupts or `overlap`
+/// is "none", it starts without regard to the faults. `actions` must outlive the generator.
 GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes, int64_t interval,
                               uint64_t seed, const std::string& overlap = "minority",
-                              const std::vector<NodeRole>& roles = {});
+                              const std::vector<NodeRole>& roles = {},
+                              const ActionBoard* actions = nullptr);
 
 /// Faults start only while `may_start` returns true. The generator is asked for the first time when
 /// that is so, and counts its times from there. Stops are never held back.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 
@@ -152,7 +153,7 @@ const FaultInfo* FindFault(std::string_view name) {
   for (const FaultInfo& fault : Faults()) {
     if (fault.name == name) return &fault;
   }
-  return nullptr;
+  return FindDeclaredAction(name);
 }
 
 bool MayBeSeveral(const FaultInfo& fault) {

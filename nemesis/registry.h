@@ -12,7 +12,7 @@ namespace cleave {
 std::span<const FaultInfo> Faults();
 /// The shapes from which a fault without a shape chooses.
 std::vector<std::string> UsualShapes(const FaultInfo& fault);
-/// Returns nullptr if no fault has this name.
+/// Returns nullptr if no fault and no declared action has this name.
 const FaultInfo* FindFault(std::string_view name);
 /// Whether the fault can be in force several times at once, on different nodes or links. The faults
 /// of packets have only one state.

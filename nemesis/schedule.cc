@@ -8,6 +8,7 @@
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
 #include "harness/history/requested_fault.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"
 
@@ -62,13 +63,14 @@ std::string ReadFaultFunction(const JsonReader& in) {
   const Json& f = in.json().at("f");
   const auto operation = f.is_string() ? FaultOperation::Parse(f.get<std::string>()) : std::nullopt;
   std::vector<std::string> known;
-  for (const FaultInfo& info : Faults()) {
+  for (const FaultInfo& info : FaultsAndActions()) {
     for (const bool starts : {true, false}) {
       known.push_back(FaultOperation{starts, info.name}.name());
       if (f == known.back()) return known.back();
     }
     if (!operation || operation->which.empty() || operation->fault != info.name) continue;
     if (MayBeSeveral(info)) return operation->name();
+    if (IsAction(info)) in.Fail("an action cannot overlap itself: write it without #");
     in.Fail("only one " + info.name + " can be in force: name all its links in one");
   }
   in.Expect("f", "one of " + Join(known), f);

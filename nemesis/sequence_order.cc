@@ -5,10 +5,12 @@
 
 #include "harness/base/check.h"
 #include "harness/history/requested_fault.h"
+#include "nemesis/actions/action.h"
 
 namespace cleave {
 
-SequenceOrder::SequenceOrder(const TestOptions& options, const std::vector<std::string>& avoid)
+SequenceOrder::SequenceOrder(const TestOptions& options, const std::vector<std::string>& avoid,
+                             std::span<const StoreAction> actions)
     : limits_{options.nodes, options.nemesis, avoid},
       rounds_(options.rounds),
       random_(Random::For(options.seed, "sequences")),
@@ -20,7 +22,18 @@ SequenceOrder::SequenceOrder(const TestOptions& options, const std::vector<std::
     }
   }
   for (const std::string& word : options.nemesis) {
-    if (!unused_.contains(RequestedFault(word).fault)) backgrounds_.push_back(word);
+    const RequestedFault requested(word);
+    const StoreAction* action = FindAction(actions, requested.fault);
+    if (action == nullptr) {
+      if (!unused_.contains(requested.fault)) backgrounds_.push_back(word);
+      continue;
+    }
+    unused_.insert(action->name);
+    Json& start = actions_.emplace_back(Json{{"start", action->name}});
+    if (requested.shape) start["shape"] = *requested.shape;
+    // About once a beat.
+    const int64_t rest = std::max<int64_t>(1, options.nemesis_interval / kMillisecond / 10);
+    if (!action->undo && !action->disrupts) start[kEveryMs] = rest;
   }
 }
 
@@ -43,9 +56,26 @@ std::deque<Json> SequenceOrder::Next() {
     steps.push_back({{"stop", background.fault}});
   }
   steps.push_back({{"wait", "service"}});
+  const bool has_action = FaultsFor(sequence, limits_).contains(kAnyAction);
+  if (!has_action && !actions_.empty()) AddAction(&steps);
   steps.push_back({{"beats", 0.3}});
   ++played_;
   return steps;
+}
+
+void SequenceOrder::AddAction(std::deque<Json>* steps) {
+  actions_.push_back(actions_.front());
+  actions_.pop_front();
+  const std::string name = actions_.back().value("start", "");
+  unused_.erase(name);
+  // The action may keep the store from reacting.
+  for (Json& step : *steps) {
+    const bool repeated = actions_.back().contains(kEveryMs);
+    if (!repeated && step.value("wait", "") == "failover") step.emplace("within", 5);
+  }
+  steps->push_front(actions_.back());
+  steps->push_back({{"stop", name}});
+  steps->push_back({{"wait", "service"}});
 }
 
 void SequenceOrder::AddOnce(const FaultSequence& sequence, std::deque<Json>* steps) {

@@ -7,6 +7,7 @@
 #include "harness/history/requested_fault.h"
 #include "harness/run/generator_parts.h"
 #include "harness/run/service_watch.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/named_nodes.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequence_order.h"
@@ -22,7 +23,7 @@ class SequencePlayer {
  public:
   SequencePlayer(const TestOptions& options, SequenceStage stage)
       : stage_(std::move(stage)),
-        order_(options, stage_.avoid),
+        order_(options, stage_.avoid, stage_.actions),
         pace_(options),
         random_(Random::For(options.seed, "cast")),
         cast_(stage_.nodes) {}
@@ -52,7 +53,9 @@ class SequencePlayer {
     if (!op_ || op_->f != event.f) return;
     const std::string started = steps_.front().value("start", "");
     pace_.Started(started);
-    if (!started.empty() && !met_.contains(started)) unmet_.insert(started);
+    const bool action = FindDeclaredAction(FaultOperation::Parse(event.f).value().fault) != nullptr;
+    if (action) FollowAction(event.value);
+    if (!action && !started.empty() && !met_.contains(started)) unmet_.insert(started);
     op_.reset();
     EndStep(event.time);
     const auto starts = [](const Json& step) { return step.contains("start"); };
@@ -62,6 +65,15 @@ class SequencePlayer {
   }
 
  private:
+  /// Takes the completion of an action's start or stop.
+  void FollowAction(const Json& value) {
+    const Json::json_pointer took("/evidence/took-ms"), node("/nodes/0");
+    if (value.contains(took)) action_time_ = value.at(took).get<int64_t>() * kMillisecond;
+    if (!value.contains(node)) return;
+    std::iter_swap(cast_.begin(), std::ranges::find(cast_, value.at(node).get<std::string>()));
+    has_cast_ = true;
+  }
+
   void EndStep(int64_t now) {
     steps_.pop_front();
     since_ = now;
@@ -74,6 +86,10 @@ class SequencePlayer {
     if (step.contains("beats")) {
       if (limit_ < 0) limit_ = pace_.Hold(step.value("beats", 0.0), now);
       elected_ = false;
+      return now - since_ >= limit_;
+    }
+    if (step.value("wait", "") == "acting") {
+      if (limit_ < 0) limit_ = pace_.Fit(random_.Between(0, action_time_), now);
       return now - since_ >= limit_;
     }
     if (step.contains("wait")) return WaitIsOver(step, now);
@@ -187,7 +203,7 @@ class SequencePlayer {
   std::optional<Op> op_;            // of the first step
   int64_t since_ = 0, limit_ = -1;  // when that step began, and how long its beats last
   std::shared_ptr<std::optional<std::string>> answer_;  // to the open question
-  int64_t next_question_ = 0;
+  int64_t next_question_ = 0, action_time_ = 0;
   std::vector<std::string> cast_;       // see ParametersOfStep
   std::vector<std::string> stand_ins_;  // take turns, so that an unknown leader is struck soon
   std::string leader_;

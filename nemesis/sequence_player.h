@@ -4,6 +4,7 @@
 //   leader    the store names another leader; a failover if it never names one
 //   service   the clients of every running node get answers again
 //   snapshot  a node needs a snapshot; half of "within" if the store cannot tell
+//   acting    a random part of the time has passed that the last action took
 //
 // No wait is endless, because a store may be right not to react.
 #pragma once
@@ -14,6 +15,7 @@
 
 #include "harness/history/event.h"
 #include "harness/run/generator.h"
+#include "harness/run/target.h"
 #include "harness/run/test_options.h"
 
 namespace cleave {
@@ -28,6 +30,7 @@ struct SequenceStage {
   std::function<bool(const std::string& node)> running;
   std::function<void(Json value)> record;  // an event of the kind below
   std::vector<std::string> avoid;  // see TargetInfo
+  std::vector<StoreAction> actions = {};
 };
 
 /// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and

@@ -9,6 +9,7 @@
 #include "harness/base/suggest.h"
 #include "harness/base/user_json.h"
 #include "harness/history/requested_fault.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
@@ -142,6 +143,10 @@ std::map<std::string, std::vector<std::string>> FaultsFor(const FaultSequence& s
     const std::string start = step.value("start", "");
     if (start.empty()) continue;
     std::vector<std::string>& faults = choices.emplace(start, Alternatives(start)).first->second;
+    if (start == kAnyAction) {
+      faults = limits.faults;
+      std::erase_if(faults, [](const auto& word) { return FindDeclaredAction(word) == nullptr; });
+    }
     for (const std::string& shape : ShapesOfStep(step, limits.nodes)) {
       std::erase_if(faults, [&](const std::string& fault) {
         return std::ranges::count(limits.faults, fault) == 0 ||

@@ -21,6 +21,8 @@ std::string Effect(const FaultSpan& fault) {
   const std::string error = ErrorOf(fault);
   if (!error.empty()) return Span("mark bad", "✕ " + error);
   if (!fault.effective) return Span("mark", "? no evidence");
+  // An action may fail under a fault, so that is not marked as bad.
+  if (fault.action) return *fault.effective ? Span("mark good", "✓ done") : Span("mark", "failed");
   return *fault.effective ? Span("mark good", "✓ took effect") : Span("mark bad", "✕ no effect");
 }
 
@@ -86,7 +88,7 @@ std::string Words(const Json& evidence) {
   if (!evidence.is_object()) return DumpJson(evidence);
   std::string words;
   for (const auto& [name, value] : evidence.items()) {
-    if (name == "effective" || name == "healed") continue;
+    if (name == "effective" || name == "healed" || name == "action") continue;
     words += (words.empty() ? "" : ", ") + name + PlainWords(value);
   }
   return words;
@@ -100,8 +102,8 @@ std::string Evidence(const FaultSpan& fault) {
     const Json& evidence = At(*value, "evidence");
     const std::string words = evidence.is_null() ? "" : Words(evidence);
     if (words.empty()) continue;
-    html +=
-        "<div class=\"evidence\">" + Span("quiet", when) + Escape(Shorten(words, 300)) + "</div>";
+    html += "<div class=\"evidence\">" + Span("quiet", fault.action ? "" : when) +
+            Escape(Shorten(words, 300)) + "</div>";
   }
   return html;
 }

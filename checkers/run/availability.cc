@@ -115,6 +115,7 @@ Json FaultJson(const Strike& strike, const std::vector<ServiceTimes>& nodes,
   json["lasted-ms"] =
       Elapsed(strike.begun, fault.stopped.time == kNoTime ? kNotInTheRun : strike.stopped);
   json["effective"] = fault.effective == true;
+  if (fault.action) json["action"] = true;
   json["touched"] = fault.nodes;
   json["alone"] = strike.alone;
   json["first-ok-ms"] =

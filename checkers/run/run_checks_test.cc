@@ -311,6 +311,16 @@ TEST(Vacuous, AFaultMeetsOperationsThatAreOpenOrFailAtItsEdges) {
   }
 }
 
+TEST(Vacuous, AnActionMustSucceedOnceAndNeedNotMeetAnOperation) {
+  const auto compact = [](const std::string& succeeded) {
+    return "nemesis: info start-compact {\"evidence\":{\"action\":true}}\n"
+           "nemesis: info stop-compact {\"evidence\":{\"effective\":" +
+           succeeded + "}}\n" + Busy(9);
+  };
+  EXPECT_EQ(Guard(compact("false") + compact("false"), {"compact"}), Verdict::kVacuous);
+  EXPECT_EQ(Guard(compact("false") + compact("true"), {"compact"}), Verdict::kValid);
+}
+
 TEST(Vacuous, TheReasonForALackOfEffectIsQuoted) {
   CheckOptions options;
   options.requested_faults = {"clock"};

@@ -45,7 +45,8 @@ std::string WhyNoEffect(const FaultSpan& span) {
   const Json::json_pointer why("/evidence/why");
   for (const Json* value : {&span.removed, &span.injected}) {
     if (value->contains(why) && value->at(why).is_string()) {
-      return " (" + value->at(why).get<std::string>() + ")";
+      const auto text = value->at(why).get<std::string>();
+      return " (" + (span.action ? QuotedInVerdict(text) : text) + ")";
     }
   }
   return "";
@@ -67,22 +68,24 @@ std::string Problem(const History& history, const std::string& fault,
                     const std::vector<FaultSpan>& spans, const std::vector<Position>& calls,
                     Position last_ok) {
   std::string why;
-  bool begun = false, effective = false, met = false, injected = false;
+  bool begun = false, effective = false, met = false, injected = false, action = false;
   for (const FaultSpan& span : spans) {
     if (span.fault != fault) continue;
     begun = true;
+    action = action || span.action;
     injected = injected || !span.failed;
     if (why.empty()) why = WhyNoEffect(span);
     if (span.failed || span.effective != true) continue;
     effective = true;
-    if (!MetOperation(history, span, calls)) continue;
+    // An action may be over between two operations, and what it did to the data stays.
+    if (!span.action && !MetOperation(history, span, calls)) continue;
     met = true;
     // A store may be right to stop during a fault, but later answers must show what became of it.
     if (last_ok > span.begun.position) return "";
   }
   if (!begun) return "never started";
   if (!injected) return "could not be injected" + WhyNotInjected(fault, spans);
-  if (!effective) return "never showed an effect" + why;
+  if (!effective) return (action ? "never succeeded" : "never showed an effect") + why;
   return met ? "was followed by no ok operation" : "met no operation";
 }
 

@@ -64,6 +64,7 @@ void AddSearches(const SuiteArguments& arguments, Suite* suite) {
     Plan widest = space.base();
     widest.options.nemesis.clear();
     for (const auto& fault : space.Values("fault")) widest.options.nemesis.push_back(fault.first);
+    for (const auto& one : space.Values("action")) widest.options.nemesis.push_back(one.first);
     widest.options.time_limit = static_cast<int64_t>(test.explore * 1e9);
     if (const Weighted& clients = space.Values("concurrency"); !clients.empty()) {
       widest.options.concurrency = std::stoi(clients.back().first);

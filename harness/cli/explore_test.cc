@@ -49,8 +49,10 @@ class Exploring : public testing::Test {
 
 TEST_F(Exploring, TwentyRunsTryEverySequenceAndTheBroadWorkloads) {
   const std::string words = Trials("raft", 20);
-  for (const FaultSequence& sequence : FaultSequences())
+  for (const FaultSequence& sequence : FaultSequences()) {
+    if (sequence.steps[0].value("start", "") == "action") continue;  // raft has none
     EXPECT_THAT(words, HasSubstr(sequence.name));
+  }
   for (const char* text : {"d append", "d set", "d register", "--nodes 3", "--nodes 5",
                            "--datagrams", "--nemesis-overlap"}) {
     EXPECT_THAT(words, HasSubstr(text));

@@ -60,6 +60,9 @@ void ListTargets() {
            "role " + role.name + ": " +
                (role.nodes > 0 ? std::to_string(role.nodes) + " of the nodes" : "all other nodes"));
     }
+    for (const StoreAction& action : target.actions) {
+      Line("", "action " + action.name + ": " + action.summary);
+    }
     if (!target.steps.empty()) Line("", "--during " + Join(target.steps, "|"));
     if (!target.packages.empty()) Line("", "packages: " + Join(target.packages));
     if (!target.conda.empty()) Line("", "conda-forge: " + Join(target.conda.front().packages));

@@ -51,6 +51,13 @@ void ShowOnlyOptionsOf(const TargetInfo& target, CLI::App* command) {
   offer("--set", "change a setting; may be repeated", settings);
   offer("--bug", "switch on a seeded bug", bugs);
   offer("--during", "faults start only during this step", target.steps);
+  CLI::Option* nemesis = command->get_option("--nemesis");
+  std::string faults = nemesis->get_description();
+  if (!target.actions.empty()) faults += "\nits actions, or all of them as `actions`:";
+  for (const StoreAction& action : target.actions) {
+    faults.append("\n  ").append(action.name).append(": ").append(action.summary);
+  }
+  nemesis->description(faults);
   command->description("Test " + target.name + (target.summary.empty() ? "" : ": ") +
                        target.summary);
 }

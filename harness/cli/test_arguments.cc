@@ -8,6 +8,7 @@
 #include "harness/controller/connect_plan.h"
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/plan.h"
+#include "harness/controller/plan_actions.h"
 #include "harness/controller/play_sequences.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/history/requested_fault.h"
@@ -121,7 +122,7 @@ TestOptions ToTestOptions(const TestRequest& request) {
   if (!options.schedule.empty() || request.Text(&TestOptions::nemesis) == "none") {
     options.nemesis.clear();
   } else if (GivesList(request, &TestOptions::nemesis)) {
-    options.nemesis = FaultsOf(options.nemesis, &options);
+    options.nemesis = FaultsOf(ExpandActions(*target, options), &options);
   } else if (target->faults && !OnlyConnects(options)) {
     options.nemesis = UsualFaults(options.nodes);
   }

@@ -16,6 +16,7 @@
 #include "harness/run/run_until_done.h"
 #include "harness/run/secrets.h"
 #include "harness/run/store_url.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/registry.h"
 #include "targets/dialects.h"
 #include "targets/registry.h"
@@ -78,7 +79,8 @@ void RequireClientSideFaults(const TestOptions& options) {
   }
   for (const std::string& word : options.nemesis) {
     const FaultInfo* fault = FindFault(RequestedFault(word).fault);
-    if (fault == nullptr || std::ranges::count(possible, fault->name) > 0) continue;
+    if (fault == nullptr || IsAction(*fault)) continue;
+    if (std::ranges::count(possible, fault->name) > 0) continue;
     throw UsageError("the fault " + fault->name +
                      " is impossible with --connect, because it needs the store's machines "
                      "(--cluster)\n  possible: " +

@@ -10,12 +10,14 @@
 #include "harness/base/suggest.h"
 #include "harness/controller/connect_plan.h"
 #include "harness/controller/controller_faults.h"
+#include "harness/controller/plan_actions.h"
 #include "harness/controller/play_sequences.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/clients/large_values.h"
 #include "harness/run/two_configurations.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/package.h"
 #include "targets/described_targets.h"
 #include "targets/registry.h"
@@ -246,6 +248,11 @@ void RequireRanges(const TestOptions& options) {
           "give --time-limit or --ops: the run must end");
 }
 
+std::shared_ptr<const TargetInfo> WithActionsDeclared(std::shared_ptr<const TargetInfo> target) {
+  for (const StoreAction& action : target->actions) DeclareAction(action.name);
+  return target;
+}
+
 /// Looks in the current directory, then among those that come with the target.
 std::filesystem::path FindSchedule(const std::filesystem::path& schedule,
                                    const TargetInfo& target) {
@@ -307,7 +314,8 @@ bool Offers(const TargetInfo& target, const Workload& workload) {
 
 std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name) {
   if (IsTargetFile(name)) {
-    return std::make_shared<const TargetInfo>(DescribedTarget(name, Targets()));
+    return WithActionsDeclared(
+        std::make_shared<const TargetInfo>(DescribedTarget(name, Targets())));
   }
   const TargetInfo* target = FindTarget(name);
   if (target == nullptr) {
@@ -315,7 +323,7 @@ std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name) {
                      ", or a file that ends in .json");
   }
   if (!target->problem.empty()) throw UsageError(target->problem);
-  return {std::shared_ptr<const TargetInfo>(), target};  // owned by the registry
+  return WithActionsDeclared({std::shared_ptr<const TargetInfo>(), target});  // not owned
 }
 
 Plan MakePlan(const TestOptions& options_given) {
@@ -354,6 +362,7 @@ Plan MakePlan(const TestOptions& options_given) {
   if (const auto problem = ValidateNemesis(options.nemesis, options.nodes,
                                            RolesOfNodes(plan.target->roles, options.nodes)))
     throw UsageError(*problem);
+  RequireActions(plan);
   RequireFaultCommands(options);
   RequireReplacements(*plan.target, options);
   RequireUpgrade(*plan.target, options);

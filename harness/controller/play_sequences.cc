@@ -6,6 +6,7 @@
 #include "harness/base/suggest.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/spare_clients.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
@@ -80,7 +81,8 @@ void RequireAvoidable(const std::vector<std::string>& avoid) {
   if (avoid.empty()) return;
   std::vector<std::string> known = Packages();
   std::erase(known, "all");
-  for (const FaultInfo& fault : Faults()) known.push_back(fault.name);
+  for (const FaultInfo& fault : FaultsAndActions()) known.push_back(fault.name);
+  known.emplace_back(kAllActions);
   for (const FaultSequence& sequence : FaultSequences()) known.push_back(sequence.name);
   for (const WorkloadInfo& workload : Workloads()) known.push_back(workload.name);
   for (const std::string& word : avoid) {
@@ -133,6 +135,7 @@ void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& inf
     asio::post(executor, [mark = setup->mark, value] { mark(kSequenceEvent, value); });
   };
   stage.avoid = info.avoid;
+  stage.actions = info.actions;
   PlayedSequences played = PlaySequences(setup->options, std::move(stage));
   setup->nemesis_generator = std::move(played.generator);
   setup->observe = std::move(played.observe);

@@ -17,6 +17,7 @@
 #include "harness/controller/controller_faults.h"
 #include "harness/controller/judge.h"
 #include "harness/controller/mechanisms.h"
+#include "harness/controller/plan_actions.h"
 #include "harness/controller/play_sequences.h"
 #include "harness/controller/remote_look.h"
 #include "harness/controller/remote_plan.h"
@@ -29,6 +30,7 @@
 #include "harness/run/secrets.h"
 #include "harness/run/test.h"
 #include "harness/run/write_record.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/calm.h"
 #include "nemesis/cues.h"
 #include "nemesis/nemesis.h"
@@ -41,14 +43,15 @@
 namespace cleave {
 namespace {
 
-GeneratorPtr NemesisGeneratorOf(const Plan& plan, const Target& target, Cues* cues) {
+GeneratorPtr NemesisGeneratorOf(const Plan& plan, const Target& target, Cues* cues,
+                                const ActionBoard* actions) {
   const TestOptions& options = plan.options;
   const auto roles = RolesOfNodes(plan.target->roles, options.nodes);
   GeneratorPtr nemesis =
       !options.schedule.empty()
           ? ReplayGenerator(plan.schedule, cues)
           : NemesisGenerator(options.nemesis, options.nodes, options.nemesis_interval, options.seed,
-                             options.nemesis_overlap, roles);
+                             options.nemesis_overlap, roles, actions);
   if (nemesis != nullptr && options.calm > 0) {
     // Long enough for each fault to start and stop once, even one after the other.
     const int64_t unrest = 2 * options.nemesis_interval * std::ssize(options.nemesis);
@@ -121,9 +124,13 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   RemoteCluster* const remote = connected.get();
   const std::unique_ptr<Cluster> cluster = ClusterOfRun(io, plan, directory, std::move(connected));
   const std::unique_ptr<Target> target = MakeTarget(plan);
-  Nemesis nemesis(*cluster, *target, plan.options.seed, directory.path() / "schedule.json",
-                  Faults(), plan.schedule.names);
+  ActionBoard actions{plan.target->actions, RolesOfNodes(plan.target->roles, plan.options.nodes)};
+  const std::vector<FaultInfo> faults = FaultsAndActions();
+  Nemesis nemesis(*cluster, *target, plan.options.seed, directory.path() / "schedule.json", faults,
+                  plan.schedule.names);
+  nemesis.context().actions = &actions;
   Cues cues(io.get_executor(), plan.schedule, *cluster, *target, nemesis.names());
+  cues.Watch(&actions);
   if (!plan.schedule.faults.empty()) nemesis.Follow(&cues);
   TestSetup setup{.options = plan.options,
                   .version = CleaveVersion(),
@@ -132,7 +139,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
                   .target = *target,
                   .workload = WorkloadOf(plan),
                   .nemesis = &nemesis,
-                  .nemesis_generator = NemesisGeneratorOf(plan, *target, &cues),
+                  .nemesis_generator = NemesisGeneratorOf(plan, *target, &cues, &actions),
                   .roles = RolesOfNodes(plan.target->roles, plan.options.nodes)};
   if (plan.target->start_timeout > 0) setup.setup_time = plan.target->start_timeout;
   if (remote != nullptr) WatchMachines(*remote, &setup);
@@ -163,6 +170,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
     return JudgeSoFar(history, bytes, judges);
   };
   nemesis.context().commands = plan.guard;
+  actions.record = [&setup](Json value) { setup.mark(kActionEvent, std::move(value)); };
   RelayClients(io, &setup, &nemesis.context());
   if (!plan.options.schedule.empty())
     directory.WriteFile(kRequestedSchedule, ToText(plan.schedule));
@@ -234,6 +242,7 @@ std::vector<std::string> ActionsWith(const Plan& plan, const std::vector<std::st
   for (const std::string& action : ConnectActions(plan)) actions.push_back(action);
   if (actions.empty()) return actions;  // a local run
   for (const std::string& action : ControllerActions(plan.options)) actions.push_back(action);
+  for (const std::string& action : AnnounceActions(plan)) actions.push_back(action);
   actions.insert(actions.end(), noticed.begin(), noticed.end());
   return actions;
 }

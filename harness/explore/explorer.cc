@@ -102,7 +102,8 @@ class Explorer : public RunSearch {
     const auto allowed = [&](const std::string& value) {
       if (option.Sets(&TestOptions::sequences)) return open("sequence=" + value);
       if (!option.Sets(&TestOptions::nemesis)) return open(option.name + "=" + value);
-      return value == "none" || open("fault=" + value) || open("shape=" + value);
+      return value == "none" || open("fault=" + value) || open("shape=" + value) ||
+             open("action=" + value);
     };
     const std::vector<std::string> values = Alternatives(given.text, ',');
     return !values.empty() && std::ranges::all_of(values, allowed);

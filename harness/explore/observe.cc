@@ -64,7 +64,9 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
   const Json& total = At(DataOfChecker(results, "stats"), "total");
   std::set<std::string> covered, signs;
   for (const Json& fault : ListAt(availability, "faults")) {
-    if (At(fault, "effective") == true) covered.insert("fault=" + TextAt(fault, "fault"));
+    if (At(fault, "effective") != true) continue;
+    covered.insert("fault=" + TextAt(fault, "fault"));
+    if (At(fault, "action") == true) covered.insert("action=" + TextAt(fault, "fault"));
   }
   std::vector<double> failovers;
   for (const Json& event : ListAt(results, "sequences")) {
@@ -74,6 +76,7 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
   }
   for (const std::string& choice : run->chosen) {
     if (choice.starts_with("fault=") || choice.starts_with("sequence=")) continue;
+    if (choice.starts_with("action=")) continue;
     const std::string fault = RequestedFault(choice.substr(choice.find('=') + 1)).fault;
     if (!choice.starts_with("shape=") || covered.contains("fault=" + fault)) covered.insert(choice);
   }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/suggest.h"
+#include "harness/controller/plan_actions.h"
 #include "harness/controller/play_sequences.h"
 #include "harness/history/requested_fault.h"
 #include "nemesis/package.h"
@@ -193,6 +194,15 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
     Add("shape", shapes[i], i < usual_shapes ? 1 : kDeclared);
 }
 
+void SearchSpace::AddAction(const StoreAction& action) {
+  std::string why_not = WhyNoAction(action, base_.options);
+  if (base_.options.running) why_not = "a running store gets only the actions that --nemesis names";
+  if (IsAvoided(limits_.avoid, action.name)) why_not = kNeedNotSurvive;
+  if (why_not.empty()) why_not = Refusal("nemesis", action.name);
+  Add("action", action.name, 1, why_not);
+  if (why_not.empty()) limits_.faults.push_back(action.name);
+}
+
 void SearchSpace::AddFaults() {
   std::vector<std::string> survives =
       ExpandPackages(Both(base_.target->survives, setup_.survives), limits_.nodes);
@@ -205,6 +215,7 @@ void SearchSpace::AddFaults() {
   if (!Fixed("nemesis") && !Fixed("schedule") && base_.options.rounds == 0 &&
       !(Fixed("sequences") && !base_.options.sequences.empty())) {
     for (const FaultInfo& fault : Faults()) AddFault(fault, survives);
+    for (const StoreAction& action : base_.target->actions) AddAction(action);
     return;
   }
   fixed_.insert("nemesis");

@@ -50,7 +50,7 @@ class SearchSpace {
   }
 
   /// A dimension is an option of `cleave test`, or "order", "sequence", "fault", "shape",
-  /// "rhythm", "variant", "tuning" or "load". It has no values if it does not vary.
+  /// "action", "rhythm", "variant", "tuning" or "load". It has no values if it does not vary.
   const Weighted& Values(std::string_view dimension) const;
   /// The space of the runs on one node; null unless "nodes" has the value 1.
   const SearchSpace* single() const { return single_.get(); }
@@ -72,6 +72,7 @@ class SearchSpace {
   void AddLoads();
   void AddSingleNode();
   void AddFault(const FaultInfo& fault, const std::vector<std::string>& survives);
+  void AddAction(const StoreAction& action);
   void AddFaults();
   void AddOrders();
 

@@ -131,6 +131,16 @@ class Trial {
     if (!word.empty()) faults_.push_back(word);
   }
 
+  /// Some runs have no action, because one such as a compaction can also hide a bug.
+  void AddActions() {
+    if (space_.Values("action").empty()) return;
+    for (auto more = random_.Between(0, 2); more > 0; --more) {
+      const std::string action =
+          Pick("action", [this](const auto& one) { return std::ranges::count(faults_, one) == 0; });
+      if (!action.empty()) faults_.push_back(action);
+    }
+  }
+
   /// Returns the seconds that they need.
   double AddRandomFaults() {
     constexpr double kBeatsPerFault = 2.5;
@@ -143,6 +153,7 @@ class Trial {
       };
       for (auto more = mixes(faults_.at(0)) ? random_.Between(1, 2) : 0; more > 0; --more)
         AddFaultWithShape(mixes);
+      if (mixes(faults_[0])) AddActions();
       kinds = faults_.size();
     }
     Set("nemesis-overlap", Pick("nemesis-overlap"));
@@ -196,6 +207,7 @@ class Trial {
         return !takes_nodes && !info.only_by_name && std::ranges::count(faults_, fault) == 0;
       });
     }
+    AddActions();
     Set("sequences", Join(names, ","));
     if (!space_.Fixed("time-limit")) Set("rounds", "1");
     SetInterval(10);

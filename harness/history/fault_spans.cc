@@ -28,6 +28,7 @@ void CompleteStart(FaultMoment now, Json value, FaultSpan* span) {
   span->begun = now;
   span->failed = !PartOf(value, "error").is_null();
   span->refused = span->failed && PartOf(value, "evidence").is_null();
+  span->action = PartOf(PartOf(value, "evidence"), "action") == true;
   Complete(value, span);
   span->injected = std::move(value);
 }

@@ -91,6 +91,7 @@ class Test : public std::enable_shared_from_this<Test> {
     config.op_timeout = options.op_timeout;
     // `command` runs a proof, the injection, and proofs of which the last may begin at the limit.
     if (!options.fault_inject.empty()) config.nemesis_timeout += 4 * options.fault_timeout;
+    if (setup_.nemesis != nullptr) config.nemesis_timeout += setup_.nemesis->ExtraTime();
     config.seed = options.seed;
     config.open = [this](int32_t process, int32_t thread) {
       Node& node = NodeOf(thread);

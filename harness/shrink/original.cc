@@ -3,11 +3,14 @@
 
 #include "harness/base/suggest.h"
 #include "harness/controller/judge.h"
+#include "harness/history/requested_fault.h"
 #include "harness/run/run_directory.h"
 #include "harness/shrink/by_role.h"
 #include "harness/shrink/edits.h"
 #include "harness/suite/run_files.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
+#include "nemesis/registry.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/story.h"
@@ -196,6 +199,11 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
                      "how to repeat it");
   }
   const TestOptions& options = stored.test->options;
+  for (const std::string& word : options.nemesis) {
+    const std::string fault = RequestedFault(word).fault;
+    // The plan checks later that the target has this action.
+    if (FindFault(fault) == nullptr) DeclareAction(fault);
+  }
   const MainPhase phase = MainPhaseOf(stored.history, options.during);
   Original original;
   original.directory = fs::canonical(run);

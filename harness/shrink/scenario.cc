@@ -47,8 +47,9 @@ std::string WhenInWords(const ScheduledFault& fault) {
   const Cue& cue = *fault.after;
   if (!cue.HasEvent()) return PlainSeconds(cue.delay) + " later";
   const std::string node = cue.node.empty() ? "a node" : cue.node;
-  const std::string event = cue.new_leader       ? "another node leads"
-                            : cue.needs_snapshot ? node + " needs a snapshot"
+  const std::string event = cue.new_leader        ? "another node leads"
+                            : !cue.action.empty() ? cue.action + " begins"
+                            : cue.needs_snapshot  ? node + " needs a snapshot"
                             : cue.ok > 0
                                 ? CountOf(cue.ok, "ok " + (cue.f.empty() ? "operation" : cue.f))
                                 : node + " logs \"" + cue.log + "\"";

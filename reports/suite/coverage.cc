@@ -12,6 +12,7 @@ namespace {
 
 constexpr std::pair<const char*, const char*> kDimensionTitles[] = {
     {"workload", "Workloads"}, {"sequence", "Sequences"},    {"fault", "Faults"},
+    {"action", "Actions"},
     {"shape", "Shapes"},       {"order", "Order of faults"}, {"nemesis-overlap", "Overlap"},
     {"rhythm", "Rhythm"},      {"nodes", "Nodes"},           {"concurrency", "Clients"},
     {"rate", "Rate"},          {"op-timeout", "Timeout"},    {"variant", "Variants"},
@@ -101,7 +102,7 @@ std::string ExploredRuns(const TestDigest& test) {
 std::string CoverageSentence(const TestDigest& test) {
   const auto dimensions = CoverageOf(test);
   std::vector<std::string> parts;
-  for (const std::string name : {"workload", "sequence", "fault", "path"}) {
+  for (const std::string name : {"workload", "sequence", "fault", "action", "path"}) {
     if (!dimensions.contains(name) || dimensions.at(name).Share() == "0 of 0") continue;
     parts.push_back(dimensions.at(name).Share() + (name == "path" ? " rare " : " ") + name + "s");
   }

@@ -175,21 +175,26 @@ asio::awaitable<void> EtcdGateway::LogIn() {
   http_.SetAuthorization(login_->token);
 }
 
-asio::awaitable<Json> EtcdGateway::Call(std::string path, std::string body) {
+asio::awaitable<std::string> EtcdGateway::Post(std::string path, std::string body) {
   if (login_) co_await WithoutEffect(LogIn());
-  const HttpReply reply = co_await http_.Post(path, body);
+  HttpReply reply = co_await http_.Post(path, body);
   // A token expires, and a member forgets it when it restarts.
   if (reply.status != 200 && login_ && EtcdErrorOf(reply).symbol == "login-needed") {
     login_->token.clear();
   }
   if (reply.status != 200) throw EtcdErrorOf(reply);
-  Json json = TryParseJson(reply.body);
+  co_return std::move(reply.body);
+}
+
+asio::awaitable<Json> EtcdGateway::Call(std::string path, std::string body) {
+  const std::string reply = co_await Post(std::move(path), std::move(body));
+  Json json = TryParseJson(reply);
   // Answers of a stream, such as a lease's renewals, are wrapped in "result". Each stream here has
   // one answer.
   if (json.is_object() && json.contains("result")) json = Json(json["result"]);
   // Every real reply has a header. Without this check an empty object would mean "the key is
   // absent".
-  if (!json.is_object() || !json.contains("header")) throw Nonsense(reply.body.substr(0, 200));
+  if (!json.is_object() || !json.contains("header")) throw Nonsense(reply.substr(0, 200));
   co_return json;
 }
 
@@ -280,18 +285,23 @@ asio::awaitable<EtcdLock> EtcdGateway::Lock(const std::string& name, const std::
   });
 }
 
-asio::awaitable<void> EtcdGateway::ReplaceMember(std::string peer_url) {
-  Json added = Json::object();
-  added["peerURLs"] = Json::array({peer_url});
+asio::awaitable<void> EtcdGateway::RemoveMember(std::string peer_url) {
+  const Json urls = Json::array({peer_url});
   const std::string nothing = "{}";
   const Json reply = co_await Call("/v3/cluster/member/list", nothing);
   const Json members = reply.value("members", Json::array());
   for (const Json& member : members) {
-    if (member.value("peerURLs", Json()) != added["peerURLs"]) continue;
+    if (member.value("peerURLs", Json()) != urls) continue;
     Json removed = Json::object();
     removed["ID"] = member.value("ID", "");
     co_await Call("/v3/cluster/member/remove", DumpJson(removed));
   }
+}
+
+asio::awaitable<void> EtcdGateway::ReplaceMember(std::string peer_url) {
+  Json added = Json::object();
+  added["peerURLs"] = Json::array({peer_url});
+  co_await RemoveMember(peer_url);
   co_await Call("/v3/cluster/member/add", DumpJson(added));
 }
 

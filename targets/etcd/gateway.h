@@ -78,12 +78,16 @@ class EtcdGateway {
   asio::awaitable<bool> Revoke(const std::string& lease);
   /// Waits for the lock with this name. The lock is held until its key or the lease is gone.
   asio::awaitable<EtcdLock> Lock(const std::string& name, const std::string& lease);
-  /// Removes the member with this peer URL, and adds a new one that has the same URL and no data.
+  /// Removes the member with this peer URL, if there is one.
+  asio::awaitable<void> RemoveMember(std::string peer_url);
+  /// Does that, and adds a new member that has the same URL and no data.
   asio::awaitable<void> ReplaceMember(std::string peer_url);
   /// Returns the reply of /v3/maintenance/status.
   asio::awaitable<Json> Status();
   /// The term in which this member says that it leads, or nullopt when it does not lead.
   asio::awaitable<std::optional<int64_t>> LeadsInTerm();
+  /// Any other call. Returns the body of the reply.
+  asio::awaitable<std::string> Post(std::string path, std::string body);
 
  private:
   asio::awaitable<Json> Call(std::string path, std::string body);

@@ -6,6 +6,7 @@
 #include "harness/base/environment.h"
 #include "targets/etcd/clients.h"
 #include "targets/etcd/gateway.h"
+#include "targets/etcd/maintenance.h"
 #include "targets/running_store.h"
 
 namespace cleave {
@@ -48,6 +49,10 @@ class RunningEtcd : public RunningStore {
                            .lease = std::stoi(options_.Flag("lease", "60")),
                            .login = logins_[server],
                            .prefix = prefix_});
+  }
+
+  asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool) override {
+    return MaintainEtcd(GatewayOf(IndexOf(node)), action.name);
   }
 
  private:

@@ -17,6 +17,7 @@
 #include "targets/programs.h"
 #include "targets/releases/releases.h"
 #include "targets/sql/client.h"
+#include "targets/sql/maintenance.h"
 #include "targets/transactions.h"
 #include "targets/tuning/tuning.h"
 
@@ -112,6 +113,12 @@ class Galera : public Target {
 
   asio::awaitable<std::optional<std::string>> Leader() override {
     co_return std::nullopt;  // all nodes are equal
+  }
+
+  asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool undo) override {
+    const MariadbServer server = MariadbServerOf(node, options_);
+    const auto connection = co_await MariadbConnection::Open(server);
+    co_return co_await MaintainSql(*connection, action.name, undo);
   }
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
@@ -258,6 +265,7 @@ TargetInfo GaleraTarget() {
   info.packages = {"mariadb-server", "rsync"};  // the server's package depends on Galera's
   info.nodes = 3;
   info.replaces_nodes = true;
+  info.actions = GaleraActions();
   return info;
 }
 

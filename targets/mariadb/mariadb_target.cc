@@ -8,6 +8,7 @@
 #include "targets/programs.h"
 #include "targets/releases/releases.h"
 #include "targets/sql/client.h"
+#include "targets/sql/maintenance.h"
 #include "targets/tuning/tuning.h"
 
 namespace cleave {
@@ -67,6 +68,12 @@ class Mariadb : public Target {
 
   asio::awaitable<std::optional<std::string>> Leader() override { co_return server_; }
 
+  asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool undo) override {
+    const MariadbServer server = MariadbServerOf(node, options_);
+    const auto connection = co_await MariadbConnection::Open(server);
+    co_return co_await MaintainSql(*connection, action.name, undo);
+  }
+
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
     return MakeMariadbClient(options_.interface, MariadbServerOf(node, options_));
   }
@@ -108,6 +115,7 @@ TargetInfo MariadbTarget() {
   info.connect = MariadbConnect();
   info.packages = {"mariadb-server"};
   info.nodes = 1;
+  info.actions = MariadbActions();
   return info;
 }
 

@@ -1,4 +1,4 @@
-"""replica_set.py setup|ready|leader SERVER [MEMBERS ELECTION_MS]: the setup and the probes."""
+"""replica_set.py WHAT SERVER [MEMBERS ELECTION_MS]: the setup, the probes and the actions."""
 import sys
 import time
 
@@ -33,7 +33,28 @@ def probe() -> None:
         sys.exit(f"secondary: {hello['secondary']}, primary: {hello.get('primary')}")
 
 
+def maintain() -> None:
+    database = admin.client.cleave
+    if action == "compact":
+        print(database.command("compact", "data").get("bytesFreed", 0), "bytes freed")
+    elif action == "build-index":
+        database.data.drop_index(database.data.create_index("v"))
+    elif action == "step-down":
+        admin.command("replSetStepDown", 5, secondaryCatchUpPeriodSecs=4)
+    elif action == "lock":
+        admin.command("fsync", lock=True)
+    else:
+        while admin.command("currentOp").get("fsyncLock"):
+            admin.command("fsyncUnlock")
+
+
 if action == "setup":
     set_up(sys.argv[3].split(","), int(sys.argv[4]))
-else:
+elif action in ("ready", "leader"):
     probe()
+else:
+    try:
+        with pymongo.timeout(15):
+            maintain()
+    except pymongo.errors.PyMongoError as error:
+        sys.exit(str(error)[:200])

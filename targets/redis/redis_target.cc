@@ -11,6 +11,7 @@
 #include "targets/programs.h"
 #include "targets/redis/clients.h"
 #include "targets/redis/configuration.h"
+#include "targets/redis/maintenance.h"
 #include "targets/redis/running.h"
 #include "targets/redis/sentinel.h"
 #include "targets/releases/releases.h"
@@ -143,6 +144,10 @@ class RedisSentinel : public Target {
     co_return std::nullopt;
   }
 
+  asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool) override {
+    return MaintainRedis(node.address(), action);
+  }
+
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
     return MakeRedisClient({interface_, {node.address(), kSentinelPort}, wait_});
   }
@@ -226,6 +231,7 @@ TargetInfo RedisSentinelTarget() {
   info.connect = RedisConnect();
   info.packages = {"redis-server", "redis-sentinel"};
   info.replaces_nodes = true;
+  info.actions = RedisActions();
   return info;
 }
 

@@ -4,16 +4,9 @@
 #include <chrono>
 
 #include "harness/run/asio.h"
+#include "harness/run/faults/finish_within.h"
 
 namespace cleave {
-
-/// Cancels `work` after `limit`, and then throws the StoreError "timeout".
-asio::awaitable<void> FinishWithin(std::chrono::nanoseconds limit, asio::awaitable<void> work);
-
-template <class T>
-asio::awaitable<void> KeepResult(asio::awaitable<T> work, T* result) {
-  *result = co_await std::move(work);
-}
 
 /// Pauses, because somebody else's server must not be flooded with logins.
 asio::awaitable<void> SpareTheStore(

@@ -7,6 +7,7 @@
 
 #include "harness/base/duration.h"
 #include "harness/base/words.h"
+#include "targets/user/actions/described_actions.h"
 #include "targets/user/data_types.h"
 #include "targets/user/description_reader.h"
 #include "targets/user/running.h"
@@ -256,6 +257,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
     require(field, texts, all);
   }
   require("after_start", out.after_start, all);
+  for (const auto& [field, command] : out.action_commands) require(field, command, all);
   require("peers", {out.peer}, peer);
   require("install", out.install, {});
   for (const auto& [name, text] : out.environment) require("environment", {text}, all);
@@ -271,7 +273,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "setup",    "up",      "probe_timeout", "conda",  "survives", "avoid",    "variants",
       "packages", "install", "replace",       "exits",  "failures", "cleanup",  "releases",
       "files",    "from_setup", "after_start", "private_tmp", "start_timeout",
-      "tuning",   "paths",   "single_node"};
+      "tuning",   "paths",   "single_node", "actions"};
   return kFields;
 }
 
@@ -324,6 +326,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   out.log = in.Text("log", out.log);
   if (out.log.find('/') != std::string::npos) in.Expect("log", "a file's name", out.log);
   out.not_root = in.Flag("not_root");
+  ReadActions(in, &out);
   RequirePlaceholders(in, out);
   return out;
 }

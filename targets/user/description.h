@@ -65,6 +65,8 @@ struct UserDescription {
   int64_t start_timeout = 0;  // see TargetInfo
   std::chrono::milliseconds probe_timeout = kUsualProbeTimeout;
   std::vector<std::string> survives, avoid, variants;  // see TargetInfo
+  std::vector<StoreAction> actions;
+  std::map<std::string, Command> action_commands;  // by FieldOfAction
 
   bool HasUp() const { return !up.empty() || !up_url.empty(); }
   /// The port with this name of the node at `index`, which counts from 0.

@@ -109,7 +109,8 @@ asio::awaitable<std::string> DescribedCommands::FindOn(Node& node, std::string f
   if (name.find('/') == std::string::npos)
     places = PlacesOfProgram(name, "", asked.environment.at("PATH"));
   const fs::path found = co_await FirstProgramOn(node, places);
-  if (found.empty() && field != "check") {
+  // A run may do without an action, and one that needs it says what is missing.
+  if (found.empty() && field != "check" && !field.starts_with("actions.")) {
     Fail("\"" + field + "\": there is no executable program " + name + OnMachine(node) + Hint());
   }
   co_return found.lexically_normal().string();

@@ -47,11 +47,14 @@ UserDescription WithoutOwnServers(UserDescription description) {
 /// "\"client\" gets {url}"; "" if no command has the password among its arguments.
 std::string PasswordAsArgument(const UserDescription& description, const StoreUrl& url) {
   if (url.Text() == url.PublicText()) return "";
-  const std::pair<std::string, const Command*> commands[] = {{"client", &description.client},
-                                                             {"setup", &description.setup},
-                                                             {"cleanup", &description.cleanup},
-                                                             {"ready", &description.ready},
-                                                             {"leader", &description.leader}};
+  std::vector<std::pair<std::string, const Command*>> commands = {{"client", &description.client},
+                                                                  {"setup", &description.setup},
+                                                                  {"cleanup", &description.cleanup},
+                                                                  {"ready", &description.ready},
+                                                                  {"leader", &description.leader}};
+  for (const auto& [field, command] : description.action_commands) {
+    commands.emplace_back(field, &command);
+  }
   for (const auto& [field, command] : commands) {
     for (const std::string name : {"url", "password"}) {
       if (UsesPlaceholder(*command, name)) return '"' + field + "\" gets {" + name + "}";
@@ -86,6 +89,9 @@ class RunningDescribed : public RunningStore {
   asio::awaitable<bool> Ready(Node& node) override { return store_->Ready(node); }
   std::string WhyNotReady(const Node& node) const override { return store_->WhyNotReady(node); }
   asio::awaitable<std::optional<std::string>> Leader() override { return store_->Leader(); }
+  asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool undo) override {
+    return store_->Act(action, node, undo);
+  }
 
   std::unique_ptr<Client> Open(Node& node, int32_t process) override {
     opened_ = true;
@@ -234,6 +240,9 @@ ConnectInfo DescribedConnect(const UserDescription& description) {
   for (const Command* command :
        {&running.client, &running.setup, &running.cleanup, &running.ready, &running.leader}) {
     used.insert(used.end(), command->begin(), command->end());
+  }
+  for (const auto& [field, command] : running.action_commands) {
+    used.insert(used.end(), command.begin(), command.end());
   }
   for (const auto& [name, value] : running.environment) used.push_back(value);
   for (const FileTemplate& file : running.files) {

@@ -14,6 +14,7 @@
 #include "targets/releases/releases.h"
 #include "targets/tuning/described_tuning.h"
 #include "targets/upload.h"
+#include "targets/user/actions/described_actions.h"
 #include "targets/user/client.h"
 #include "targets/user/described_commands.h"
 #include "targets/user/described_environment.h"
@@ -187,6 +188,14 @@ class User : public DescribedStore {
     co_return leader;
   }
 
+  asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool undo) override {
+    const std::string field = FieldOfAction(action, undo);
+    const CommandResult result =
+        co_await Ask(field.c_str(), description_->action_commands.at(field), node, action.timeout);
+    if (result.succeeded) co_return result.output;
+    throw std::runtime_error(result.ending + (result.output.empty() ? "" : ": ") + result.output);
+  }
+
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
     const Placeholders& values = values_.at(node.name());
     const ChildOptions child = commands_.OnController("client", description_->client, values);
@@ -231,6 +240,7 @@ class User : public DescribedStore {
                       {"leader", file.leader},  {"stop", file.stop}, {"check", file.check},
                       {"version", file.version}};
     what.questions["after_start"] = file.after_start;
+    what.questions.insert(file.action_commands.begin(), file.action_commands.end());
     what.client = file.client;
     AddFilePaths(file.files, node.data_directory(), node.site().scratch, &what.paths);
     for (const FileTemplate& each : file.files) {
@@ -379,6 +389,7 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   info.promises = description->promises;
   info.roles = description->roles;
   info.start_timeout = description->start_timeout;
+  info.actions = description->actions;
   info.file = description->file;
   info.make = [description](const TargetOptions& options) {
     return std::make_unique<User>(description, options);

@@ -1,0 +1,63 @@
+// The actions of a target, as faults: see docs/actions.md. An action works in the background, so
+// that the nemesis can start and stop other faults meanwhile.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/run/fault.h"
+
+namespace cleave {
+
+/// In --nemesis and "avoid", it stands for all actions of the target.
+inline constexpr char kAllActions[] = "actions";
+/// In a step of a sequence, it stands for any action of --nemesis.
+inline constexpr char kAnyAction[] = "action";
+/// The history has one event of this kind for each run of an action's "do" or "undo".
+inline constexpr char kActionEvent[] = "action";
+
+/// Parameters. The action runs again and again until its stop, with such a mean rest between two
+/// runs. It is undone this long after it was done, without waiting for its stop.
+inline constexpr char kEveryMs[] = "every-ms";
+inline constexpr char kUndoAfterMs[] = "undo-after-ms";
+
+inline bool IsAction(const FaultInfo& fault) { return fault.package == kAllActions; }
+
+/// From now on, FindFault knows the name, and the functions for faults accept it. Its row is the
+/// same for every target, so plans for several targets may be made in any order. Throws UsageError
+/// if the name has another meaning.
+void DeclareAction(const std::string& name);
+/// Faults() and the rows of the declared actions.
+std::vector<FaultInfo> FaultsAndActions();
+/// Returns nullptr if no action of this name was declared.
+const FaultInfo* FindDeclaredAction(std::string_view name);
+/// Returns nullptr if none has this name.
+const StoreAction* FindAction(std::span<const StoreAction> actions, std::string_view name);
+
+/// The actions of one run, and what they are doing. Schedules and generators follow them here.
+class ActionBoard {
+ public:
+  struct Progress {
+    bool busy = false;                                 // a stop would have to wait
+    int runs = 0;                                      // that have begun
+    std::chrono::steady_clock::time_point began = {};  // the last of them
+  };
+
+  Progress Of(const std::string& name) const {
+    const auto found = progress.find(name);
+    return found == progress.end() ? Progress() : found->second;
+  }
+
+  std::vector<StoreAction> actions = {};
+  std::vector<NodeRole> roles = {};       // of each node
+  std::function<void(Json)> record = {};  // gets each kActionEvent; may be empty
+  std::map<std::string, Progress> progress = {};
+};
+
+/// FaultContext::actions must have the action, and must outlive the executor's run.
+std::unique_ptr<Fault> MakeAction(const std::string& name);
+
+}  // namespace cleave

@@ -1,0 +1,55 @@
+// The names of actions. They are interned like symbols: the table only grows.
+#include <algorithm>
+#include <list>
+
+#include "harness/base/suggest.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/package.h"
+#include "nemesis/registry.h"
+#include "nemesis/sequences.h"
+
+namespace cleave {
+namespace {
+
+std::list<FaultInfo>& DeclaredActionRows() {
+  static std::list<FaultInfo> rows;
+  return rows;
+}
+
+}  // namespace
+
+void DeclareAction(const std::string& name) {
+  if (FindDeclaredAction(name) != nullptr) return;
+  const bool sequence = std::ranges::count(FaultSequences(), name, &FaultSequence::name) > 0;
+  if (FindFault(name) != nullptr || IsPackage(name) || sequence || name == kAllActions ||
+      name == kAnyAction || name == "none") {
+    throw UsageError("an action cannot be called \"" + name +
+                     "\", because Cleave uses this word for faults: choose another name");
+  }
+  FaultInfo& row = DeclaredActionRows().emplace_back();
+  row.name = name;
+  row.package = kAllActions;
+  row.shapes = {"one", "leader", "follower"};
+  row.make = [name] { return MakeAction(name); };
+  row.strikes = Strikes::kNothing;
+  // The plan decides for each target whether a running store may get the action.
+  row.traits = kSparesRunningStore | kNeedsNoMachine;
+}
+
+std::vector<FaultInfo> FaultsAndActions() {
+  std::vector<FaultInfo> rows(Faults().begin(), Faults().end());
+  rows.insert(rows.end(), DeclaredActionRows().begin(), DeclaredActionRows().end());
+  return rows;
+}
+
+const FaultInfo* FindDeclaredAction(std::string_view name) {
+  const auto row = std::ranges::find(DeclaredActionRows(), name, &FaultInfo::name);
+  return row == DeclaredActionRows().end() ? nullptr : &*row;
+}
+
+const StoreAction* FindAction(std::span<const StoreAction> actions, std::string_view name) {
+  const auto action = std::ranges::find(actions, name, &StoreAction::name);
+  return action == actions.end() ? nullptr : &*action;
+}
+
+}  // namespace cleave
