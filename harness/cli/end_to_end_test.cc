@@ -133,6 +133,19 @@ TEST_F(EndToEnd, RedisKeepsASetWhileNothingBreaks) {
   }
 }
 
+TEST_F(EndToEnd, RedisClusterKeepsItsListsThroughEveryAction) {
+  if (RunShell("command -v redis-server").exit_code != 0) GTEST_SKIP() << "redis is not installed";
+  const std::string test =
+      "test redis-cluster --nodes 4 --workload append --schedule every-action.json --rate 50 "
+      "--concurrency 4 --op-timeout 20s --time-limit 90s --small-thresholds" +
+      Store();
+  ProgramResult result = RunCleave(test + " --ops 300");
+  // On a busy machine the clients may finish before the last action.
+  if (result.exit_code == 2) result = RunCleave(test + " --ops 3000");
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+  EXPECT_TRUE(Has(result, "slot-migration, failover;")) << result.output;
+}
+
 TEST_F(EndToEnd, ARollingUpgradeIsRepeatedFromItsSchedule) {
   // The same etcd in another folder.
   const std::string folder = directory_.path().string() + "/other";

@@ -118,7 +118,7 @@ TEST(FetchedStoresEndToEnd, AreInstalledAndValid) {
   for (const std::string test :
        {"nats --workload log", "nats --workload set", "nats --workload queue", "nats",
         "mongodb --workload append", "mongodb --workload set", "mongodb", "rabbitmq --nodes 3",
-        "valkey", "mysql"}) {
+        "valkey", "valkey-cluster", "mysql"}) {
     const auto installed = RunShell(kProgram + (" install " + test.substr(0, test.find(' '))));
     if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
     const ProgramResult result = RunCleave(("test " + test).append(options));

@@ -1,0 +1,94 @@
+"""client.py IP PORT INTERFACE: a client of Valkey Cluster or Redis Cluster.
+
+It asks its own node first, and follows MOVED and ASK, which say that nothing was executed. So it
+believes its own side of a partition. It repeats a request for no other reason.
+"""
+from __future__ import annotations
+
+import json
+import sys
+import zlib
+from typing import Any
+
+from cleave_client import Fail, serve
+from wire import TAGS, Command, Server, ServerError
+
+HOME, PORT, INTERFACE = sys.argv[1], int(sys.argv[2]), sys.argv[3]
+MOST_REDIRECTIONS = 4
+# The server sends these before it executes anything.
+REFUSALS = ("CLUSTERDOWN", "TRYAGAIN", "LOADING", "MISCONF", "READONLY", "MASTERDOWN")
+SWAP = """local found = redis.call('GET', KEYS[1]) or 'null'
+if found == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2]) end
+return found"""
+
+
+def name_of(key: object) -> str:
+    """The keys of a transaction must share a slot. Registers are spread over all primaries."""
+    spread = zlib.crc32(str(key).encode()) % len(TAGS) if INTERFACE == "register" else 0
+    return f"{{{TAGS[spread]}}}{key}"
+
+
+def decoded(answer: Any) -> Any:
+    if isinstance(answer, list):
+        return [json.loads(element) for element in answer]
+    return json.loads(answer or "null")
+
+
+class Client:
+    def __init__(self) -> None:
+        self.servers = {HOME: Server(HOME, PORT)}
+
+    def server(self, host: str) -> Server:
+        if host not in self.servers:
+            try:
+                self.servers[host] = Server(host, PORT)
+            except OSError as error:
+                raise Fail("connection-refused", error) from error
+        return self.servers[host]
+
+    def execute(self, *commands: Command) -> Any:
+        """Returns the answer to the last command, which is the only one or EXEC."""
+        host, asking = HOME, False
+        for _ in range(MOST_REDIRECTIONS):
+            answers = self.server(host).send([("ASKING",)] * asking + list(commands))[asking:]
+            self.served_by = host
+            errors = [answer for answer in answers if isinstance(answer, ServerError)]
+            if not errors:
+                return answers[-1]
+            # Without MULTI, or with an EXEC that ran, some commands may have been executed.
+            if answers[-1] is not errors[-1] or (len(answers) > 1 and answers[0] is errors[0]):
+                raise errors[0]
+            reason, *details = str(errors[0]).split()
+            if reason in REFUSALS:
+                raise Fail("temporarily-unavailable", errors[0], reconnect=reason == "MISCONF")
+            if reason not in ("MOVED", "ASK"):
+                raise errors[0]
+            host, asking = details[1].rpartition(":")[0], reason == "ASK"
+        raise Fail("temporarily-unavailable", "the nodes redirect to each other")
+
+    def read(self, key: object, _: None) -> Any:
+        return decoded(self.execute(("SMEMBERS" if INTERFACE == "set" else "GET", name_of(key))))
+
+    def write(self, key: object, value: Any) -> None:
+        self.execute(("SET", name_of(key), json.dumps(value)))
+
+    def cas(self, key: object, value: list[Any]) -> None:
+        found = decoded(self.execute(("EVAL", SWAP, 1, name_of(key), *map(json.dumps, value))))
+        if found != value[0]:
+            raise Fail("mismatch", observed=found)
+
+    def add(self, key: object, value: Any) -> None:
+        self.execute(("SADD", name_of(key), json.dumps(value)))
+
+    def txn(self, _: None, steps: list[list[Any]]) -> list[list[Any]]:
+        commands = [("LRANGE", name_of(key), 0, -1) if f == "r"
+                    else ("RPUSH", name_of(key), json.dumps(value)) for f, key, value in steps]
+        answers = self.execute(("MULTI",), *commands, ("EXEC",))
+        for answer in answers:
+            if isinstance(answer, ServerError):
+                raise answer
+        return [[f, key, decoded(answer) if f == "r" else value]
+                for (f, key, value), answer in zip(steps, answers)]
+
+
+serve(Client)
