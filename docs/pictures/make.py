@@ -1,0 +1,89 @@
+"""make.py PROGRAM [NAME…]: makes the manual's pictures again from real runs. It needs Chromium."""
+import json
+import math
+import os
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable
+from itertools import combinations
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+SHAPES = ["halves", "one", "majorities-ring", "bridge", "single-link"]
+NODES = ["n1", "n2", "n3", "n4", "n5"]
+WHOLE = 'stroke="#222" stroke-width="2"'
+CUT = 'stroke="#d55e00" stroke-dasharray="2 5"'
+
+
+def cleave(program: Path, words: str) -> None:
+    environment = {**os.environ, "CLEAVE_COMMAND": "cleave"}
+    status = subprocess.call([program, *words.split()], env=environment)
+    if status not in (0, 1):
+        sys.exit(f"cleave {words} ended with {status}")
+
+
+def photograph(page: str, name: str, height: int) -> None:
+    as_root = ["--no-sandbox"] if os.geteuid() == 0 else []
+    subprocess.run(["chromium", "--headless", "--disable-gpu", "--disable-background-networking",
+                    "--disable-component-update", "--hide-scrollbars", "--user-data-dir=profile",
+                    *as_root, f"--window-size=1000,{height}", f"--screenshot={HERE / name}",
+                    Path(page).resolve().as_uri()], check=True, capture_output=True)
+
+
+def report(program: Path) -> None:
+    cleave(program, "test raft --bug stale-read --nemesis partition:leader --rate 200")
+    photograph("store/latest/report.html", "report.png", 1100)
+
+
+def night(program: Path) -> None:
+    """The first suite of docs/nightly.md."""
+    page = (HERE.parent / "nightly.md").read_text()
+    Path("nightly.json").write_text(page.split("```json\n")[1].split("```")[0])
+    cleave(program, "suite nightly.json --jobs 2 --output tonight")
+    photograph("tonight/index.html", "night.png", 800)
+
+
+def search(program: Path) -> None:
+    cleave(program, "explore raft --bug double-apply --rate 200 --budget 3m --first --output out")
+    photograph("out/index.html", "search.png", 900)
+
+
+def cut_links(program: Path, shape: str) -> list[str]:
+    cleave(program, f"test raft --nemesis partition:{shape} --time-limit 5s --rate 50")
+    for line in Path("store/latest/history.jsonl").read_text().splitlines():
+        event = json.loads(line)
+        if event["f"] == "start-partition" and "links" in (event.get("value") or {}):
+            return list(event["value"]["links"])
+    sys.exit(f"the run had no partition of the shape {shape}")
+
+
+def partitions(program: Path) -> None:
+    parts = ['<rect width="100%" height="100%" fill="white"/>']
+    for column, shape in enumerate(SHAPES):
+        cut, middle = cut_links(program, shape), 85 + 170 * column
+        at = {node: (round(middle + 55 * math.sin(i * math.tau / 5)),
+                     round(80 - 55 * math.cos(i * math.tau / 5))) for i, node in enumerate(NODES)}
+        for a, b in combinations(NODES, 2):
+            pen = CUT if f"{a}>{b}" in cut else WHOLE
+            parts.append(f'<path d="M{at[a][0]} {at[a][1]}L{at[b][0]} {at[b][1]}" {pen}/>')
+        for node, (x, y) in at.items():
+            parts.append(f'<circle cx="{x}" cy="{y}" r="14" fill="white" stroke="#222"/>'
+                         f'<text x="{x}" y="{y + 5}">{node}</text>')
+        parts.append(f'<text x="{middle}" y="165">{shape}</text>')
+    (HERE / "partitions.svg").write_text("\n".join([
+        f'<svg xmlns="http://www.w3.org/2000/svg" width="{170 * len(SHAPES)}" height="180" '
+        'font-family="sans-serif" font-size="14" text-anchor="middle">', *parts, "</svg>\n"]))
+
+
+PICTURES: dict[str, Callable[[Path], None]] = {
+    "report": report, "night": night, "search": search, "partitions": partitions}
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2 or not PICTURES.keys() >= set(sys.argv[2:]):
+        sys.exit(f"{__doc__} The names are: {', '.join(PICTURES)}")
+    chosen = Path(sys.argv[1]).resolve()
+    with tempfile.TemporaryDirectory() as folder:
+        os.chdir(folder)
+        for picture in sys.argv[2:] or PICTURES:
+            PICTURES[picture](chosen)
