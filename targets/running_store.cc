@@ -43,6 +43,19 @@ size_t RunningStore::IndexOf(const Node& node) const {
   return std::ranges::find(nodes, &node, &std::unique_ptr<Node>::get) - nodes.begin();
 }
 
+std::map<std::string, std::string> RunningStore::Access(const Node& node) const {
+  StoreUrl url = urls_[IndexOf(node)];
+  url.parameters.erase("prefix");
+  std::map<std::string, std::string> access = {
+      {"URL", url.Text()},
+      {"HOST", url.host},
+      {"USER", url.user},
+      {"PASSWORD", url.password},
+      {"PREFIX", urls_[0].Parameter("prefix") + options_.scope + "/"}};
+  if (url.port != 0) access["PORT"] = std::to_string(url.port);
+  return access;
+}
+
 bool RunningStore::HasOneUrlForAll() const {
   const auto same = [this](const StoreUrl& url) { return url.Text() == urls_[0].Text(); };
   return urls_.size() > 1 && std::ranges::all_of(urls_, same);

@@ -33,6 +33,8 @@ class RunningStore : public Target {
   asio::awaitable<void> BeforeClients(RunNotes notes) override;
   bool AfterClients() override;
   asio::awaitable<void> CleanUp() override;
+  /// The URL with its parts, and the PREFIX of the run's keys.
+  std::map<std::string, std::string> Access(const Node& node) const override;
 
   // These take the place of a run, and need TargetOptions::urls. Call one of them, once.
 

@@ -6,6 +6,7 @@
 
 #include "checkers/fewest_that.h"
 #include "checkers/object/fast_paths.h"
+#include "checkers/object/outside_model.h"
 #include "checkers/object/partial_orders.h"
 #include "checkers/register/register_ops.h"
 #include "checkers/words.h"
@@ -99,17 +100,21 @@ std::string NameOf(const ObjectHistory& object) {
 
 class ObjectJudge {
  public:
-  ObjectJudge(const ModelInfo& info, const History& history, const CheckOptions& options)
+  ObjectJudge(const ModelInfo& info, const Model& model, const CheckOptions& options)
       : info_(info),
         options_(options),
-        model_(info.make(
-            {&history, FindJsonText(history.values(), options.initial), options.permits})),
+        model_(&model),
         bounds_{std::chrono::steady_clock::now() + options.timeout, options.memory / 2} {
     result_.checker = info.name;
   }
 
-  const Model& model() const { return *model_; }
+  CheckResult JudgeKeys(const History& history) {
+    const ByKey keys(history);
+    for (size_t i = 0; i < keys.size(); ++i) Judge(ExtractObject(history, keys, i, info_, *model_));
+    return Finish();
+  }
 
+ private:
   /// Uses the fast path if the model has one that applies, otherwise the search.
   void Judge(const ObjectHistory& object) {
     operations_ += object.ops.size();
@@ -152,7 +157,6 @@ class ObjectJudge {
     return std::move(result_);
   }
 
- private:
   void Attest(const ObjectHistory& object, const std::vector<uint32_t>& order) const {
     if (options_.witnesses == nullptr) return;
     Witness witness{result_.checker, object.key, {}};
@@ -182,7 +186,14 @@ class ObjectJudge {
     if (!Invalid()) return;
     SearchBounds shrink = bounds_;
     shrink.deadline = std::chrono::steady_clock::now() + kTimeToShrink;
-    Anomaly anomaly = SearchWords(object).Explain(ShrinkObject(*model_, object, found, shrink));
+    ObjectEvidence evidence = ShrinkObject(*model_, object, found, shrink);
+    const bool outside = dynamic_cast<const OutsideModel*>(model_) != nullptr;
+    const size_t fewer = outside ? LeaveOutUpdates(*model_, *object.history, shrink, &evidence) : 0;
+    Anomaly anomaly = SearchWords(object).Explain(evidence);
+    if (fewer > 0) {
+      anomaly.explanation += " The key's other updates until then (" + std::to_string(fewer) +
+                             ") are left out, because they allow no other state.";
+    }
     const std::vector<uint32_t> convicting = anomaly.operations;
     Add(object, convicting, std::move(anomaly));
   }
@@ -194,7 +205,7 @@ class ObjectJudge {
 
   const ModelInfo& info_;
   const CheckOptions& options_;
-  const std::unique_ptr<Model> model_;
+  const Model* const model_;
   const SearchBounds bounds_;
   size_t operations_ = 0, keys_ = 0, by_fast_path_ = 0;
   CheckResult result_;
@@ -209,6 +220,9 @@ ObjectHistory ExtractObject(const History& history, const ByKey& keys, size_t i,
 
 ObjectHistory ExtractObject(const History& history, KeyId key, std::span<const uint32_t> operations,
                             const ModelInfo& info, const Model& model) {
+  if (const auto* outside = dynamic_cast<const OutsideModel*>(&model)) {
+    return outside->Extract(key, operations);
+  }
   ObjectHistory object{&history, key, {}};
   for (const uint32_t operation : operations) {
     const Operation& op = history.operations()[operation];
@@ -230,12 +244,15 @@ CheckResult CheckObject(std::string_view name, const History& history,
                         const CheckOptions& options) {
   const ModelInfo* info = FindModel(name);
   if (info == nullptr) throw std::invalid_argument("there is no model " + std::string(name));
-  ObjectJudge judge(*info, history, options);
-  const ByKey keys(history);
-  for (size_t i = 0; i < keys.size(); ++i) {
-    judge.Judge(ExtractObject(history, keys, i, *info, judge.model()));
-  }
-  return judge.Finish();
+  const std::unique_ptr<Model> model =
+      info->make({&history, FindJsonText(history.values(), options.initial), options.permits});
+  return ObjectJudge(*info, *model, options).JudgeKeys(history);
+}
+
+CheckResult CheckObject(const OutsideModel& model, const History& history,
+                        const CheckOptions& options) {
+  const ModelInfo info = {"", "", "the state is", nullptr, {}};
+  return ObjectJudge(info, model, options).JudgeKeys(history);
 }
 
 }  // namespace cleave

@@ -4,6 +4,7 @@
 
 #include "checkers/fewest_that.h"
 #include "checkers/object/object.h"
+#include "checkers/object/outside_model.h"
 
 namespace cleave {
 namespace {
@@ -28,7 +29,7 @@ class ObjectShrinker {
 
  private:
   /// Cuts the history at the failing return. Later calls say nothing, and operations that return
-  /// later have not answered yet.
+  /// later have not answered yet. A user's model may be unable to do without their answers.
   void Cut() {
     const uint32_t failed = best_.ops[best_.result.failed].operation;
     const Position end = best_.ops[best_.result.failed].ret;
@@ -37,7 +38,7 @@ class ObjectShrinker {
       if (op.call > end) continue;
       if (op.operation != failed && op.ret > end) {
         op.ret = kNever;
-        op.output = kNoValue;
+        if (dynamic_cast<const OutsideModel*>(&model_) == nullptr) op.output = kNoValue;
         if (model_.Observes(op)) continue;
       }
       ops.push_back(op);

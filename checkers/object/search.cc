@@ -42,6 +42,10 @@ SearchResult Search(const Model& model, std::span<const ModelOp> ops, const Sear
     if (Decided(frontier)) decided = true;
   } catch (const std::bad_alloc&) {
     frontier.decision = SearchDecision::kOutOfMemory;
+  } catch (...) {  // of a model that is not compiled in
+    decided = true;
+    thread.join();
+    throw;
   }
   thread.join();
   // If neither decided, report the frontier's result: it knows the hardest window.

@@ -163,6 +163,10 @@ bool NothingRead(const History& history, const Functions& functions) {
 }  // namespace
 
 CheckResult CheckVacuous(const History& history, const CheckOptions& options) {
+  return JudgeVacuous(history, options, false);
+}
+
+CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bool own_functions) {
   CheckResult result;
   result.checker = "vacuous";
   Functions functions;
@@ -174,7 +178,8 @@ CheckResult CheckVacuous(const History& history, const CheckOptions& options) {
     auto& [called, fine] = functions[op.function];
     ++called;
     const auto index = static_cast<size_t>(&op - history.operations().data());
-    fine += op.outcome == Outcome::kOk || CasWasCompared(history, index);
+    fine += op.outcome == Outcome::kOk || CasWasCompared(history, index) ||
+            (own_functions && IsAnswer(op));
     ok += op.outcome == Outcome::kOk;
     if (op.outcome == Outcome::kOk) last_ok = op.call;
     if (asks_for_faults) calls.push_back(op.call);
@@ -201,7 +206,7 @@ CheckResult CheckVacuous(const History& history, const CheckOptions& options) {
     const std::string unwritten = NoTransactionWrote(history);
     if (!unwritten.empty()) missing.push_back(unwritten);
   }
-  if (NothingRead(history, functions)) missing.push_back("nothing was ever read");
+  if (!own_functions && NothingRead(history, functions)) missing.push_back("nothing was ever read");
   const std::vector<FaultSpan> spans = FaultSpans(history);
   const std::string down = HardlyServed(history, spans.size());
   if (ok > 0 && !down.empty()) missing.push_back(down + QuoteCommonestError(history));

@@ -12,4 +12,7 @@ namespace cleave {
 /// reason quotes the commonest error. O(operations).
 CheckResult CheckVacuous(const History& history, const CheckOptions& options);
 
+/// The same for functions that a user has named. Any of them may read, and a refusal is an answer.
+CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bool own_functions);
+
 }  // namespace cleave

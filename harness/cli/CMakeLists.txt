@@ -21,6 +21,12 @@ if(CLEAVE_TESTS)
   add_test(NAME cleave_cli:SchemaValuesEndToEnd
     COMMAND ${SYSTEM_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/schemas/values_test.py
             $<TARGET_FILE:cleave>)
+  foreach(part Checks Runs Postgres)
+    add_test(NAME cleave_cli:OwnWorkload${part}EndToEnd
+      COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/own_workload/own_workload_test.py
+              $<TARGET_FILE:cleave> ${part})
+  endforeach()
+  set_tests_properties(cleave_cli:OwnWorkloadPostgresEndToEnd PROPERTIES LABELS real-server)
   # Each header that was released is still found. They are only preprocessed.
   list(TRANSFORM FUSE_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE fuse_folders)
   add_test(NAME cleave_cli:Released.EveryHeaderCanBeIncluded

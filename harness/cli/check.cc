@@ -18,7 +18,10 @@
 #include "harness/cli/reading_options.h"
 #include "harness/controller/guess_model.h"
 #include "harness/controller/judge.h"
+#include "harness/controller/own_workload/workload_file.h"
 #include "harness/run/history_file.h"
+#include "harness/run/workload_error.h"
+#include "targets/registry.h"
 
 namespace cleave {
 namespace {
@@ -41,6 +44,7 @@ struct CheckArguments {
   std::string timeout = "60s";
   uint64_t memory_mib = 4096;
   bool json = false;
+  bool execute_workload = false;
 };
 
 /// A line for each format.
@@ -81,6 +85,11 @@ struct Judged {
   Judgement judgement;
 };
 
+/// A workload may import a driver that `cleave install` has fetched for its target.
+std::string TargetOf(const RecordedRun& run) {
+  return run.test && FindTarget(run.test->target) != nullptr ? run.test->target : "";
+}
+
 Judged JudgePath(const std::string& path, const CheckArguments& arguments, const ReadOptions& read,
                  const CheckOptions& options) {
   const std::string& model = arguments.model;
@@ -88,16 +97,28 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, const
   RecordedRun run = recorded ? ReadRun(path) : RecordedRun{{}, ReadAnyHistory(path, read), {}, {}};
   if (recorded && !read.spelling.usual())
     run.history = ReadHistory(HistoryFile(run.directory), read);
-  const OpenQuestions open = ApplyReading(arguments.reading, &run);
+  OpenQuestions open = ApplyReading(arguments.reading, &run);
+  if (model.empty() && run.workload && run.workload->HasOwnCheck()) {
+    if (arguments.execute_workload)
+      run.workload = LoadWorkloadFile(run.workload->path, TargetOf(run));
+    if (!arguments.execute_workload) run.directory.clear();  // Its verdict must not be overwritten.
+  }
   if (!model.empty()) {
     run.directory.clear();
   } else if (CheckersOf(run).empty()) {
     throw UsageError(path + ": cannot guess a model from its functions: give --model NAME");
   }
-  Judges judges = model.empty() ? JudgesOf(run, options, arguments.consistency)
-                                : JudgesOf({model}, arguments.consistency, options);
+  Judges judges = model.empty()           ? JudgesOf(run, options, arguments.consistency)
+                  : IsWorkloadPath(model) ? JudgesOf(LoadWorkloadFile(model, TargetOf(run)), {},
+                                                     arguments.consistency, options)
+                                          : JudgesOf({model}, arguments.consistency, options);
+  // A user's update may return anything.
+  if (judges.own && judges.own->HasOwnCheck()) open.updates = {};
   if (arguments.reading != Reading()) judges.violation.clear();
   Judgement judgement = model.empty() ? Judge(run, judges) : Judge(run.history, judges);
+  if (const std::string mistake = MistakeOfWorkload(judgement); !mistake.empty()) {
+    throw WorkloadError(mistake);
+  }
   for (const CheckResult& result : judgement.results) {
     const bool starved = result.data.contains(kMachineOutOfMemory);
     if (starved && judgement.verdict != Verdict::kInvalid) throw std::bad_alloc();
@@ -142,8 +163,9 @@ void ExtendLists(const CLI::App& command, CheckArguments* arguments) {
 
 int Check(const CheckArguments& arguments) {
   const std::string& model = arguments.model;
-  if (!model.empty() && FindChecker(model) == nullptr) {
-    throw UsageError(UnknownWord("model", model, CheckerNames()));
+  if (!model.empty() && !IsWorkloadPath(model) && FindChecker(model) == nullptr) {
+    throw UsageError(UnknownWord("model", model, CheckerNames()) + ", or a file such as ./" +
+                     model + ".py");
   }
   CheckOptions options = OptionsFrom(arguments);
   const ReadOptions read{RequireFormat(arguments.format), arguments.independent, arguments.spelling,
@@ -197,7 +219,11 @@ void AddCheck(CLI::App& app, Action* action) {
   command->add_option(
       "-m,--model", arguments->model,
       "the model to check files against: linearizable (cas-register), set, append (list-append), "
-      "…: see `cleave list checkers`; by default it is guessed from functions and values");
+      "… (see `cleave list checkers`), or a workload file of your own; by default it is guessed "
+      "from functions and values");
+  command->add_flag(
+      "--execute-workload", arguments->execute_workload,
+      "judge a run by the workload file that is stored in it; that executes its code");
   command
       ->add_option("-c,--consistency,--consistency-models", arguments->consistency,
                    "what the store promises: linearizable, sequential, causal, read-your-writes, "
@@ -280,6 +306,7 @@ void AddCheck(CLI::App& app, Action* action) {
       "  cleave check store/latest\n"
       "  cleave check --consistency sequential store/latest\n"
       "  cleave check --model cas-register history.edn\n"
+      "  cleave check --model ./stream.py history.jsonl\n"
       "  cleave check --report report.html --junit junit.xml history.edn\n"
       "  cleave check --model cas-register --independent --initial 0 "
       "store/etcd/latest/history.edn\n"

@@ -82,6 +82,7 @@ std::vector<std::string> CheckNotes(const std::string& model, const RecordedRun&
                                     const Judges& judges, const Judgement& judgement) {
   const Verdict verdict = judgement.verdict;
   std::vector<std::string> notes;
+  if (judges.own) return notes;
   const std::string checker = FindChecker(judges.checkers.front())->name;
   if (model.empty() && (!run.test || FindWorkload(run.test->options.workload) == nullptr)) {
     notes.push_back("guessed --model " + checker);

@@ -18,6 +18,7 @@ namespace {
 struct InitArguments {
   std::string folder;
   std::string language = "python";
+  bool workload = false;
 };
 
 void RequireStoreName(const std::string& name) {
@@ -95,20 +96,51 @@ int InitStore(const InitArguments& arguments) {
   return 0;
 }
 
+int InitWorkload(const InitArguments& arguments) {
+  std::filesystem::path folder = arguments.folder;
+  if (!folder.has_filename()) folder = folder.parent_path();
+  RequireStoreName(folder.filename());
+  const bool python = arguments.language == "python";
+  const std::string name = python ? "orders.py" : "orders.js";
+  const std::map<std::string, std::string> words = {{"@NAME@", folder.filename()},
+                                                    {"@WORKLOAD@", name}};
+  std::map<std::string, std::string> files = {
+      {name, FilledTemplate("../examples/" + name, {})},
+      {"suite.json", FilledTemplate("workload-suite.json", words)},
+      {"suite.schema.json", FilledTemplate("../../schemas/suite.schema.json", {})}};
+  if (!python) files["package.json"] = "{\"private\": true, \"type\": \"commonjs\"}\n";
+  WriteNewFiles(folder, files);
+  const std::string test =
+      CleaveAsCalled() + " test postgres --workload " + (folder / name).string();
+  std::cout << "\nIt books the seats of a flight in PostgreSQL, and needs a driver: "
+            << (python ? "pip install psycopg2-binary,\nor Debian's python3-psycopg2"
+                       : "npm install pg,\nin " + folder.string())
+            << ". The first of these runs overbooks, and the second does not:\n  " << test
+            << " --isolation repeatable-read --time-limit 10s\n  " << test
+            << " --isolation serializable --time-limit 10s\nThen put in your own transactions and "
+               "your own check: see docs/your-own-workload.md.\n";
+  return 0;
+}
+
 }  // namespace
 
 void AddInit(CLI::App& app, Action* action) {
   CLI::App* command =
-      app.add_subcommand("init", "Write a description, a client and a suite for your own store");
+      app.add_subcommand("init", "Write the first files for your own store, or your own workload");
   auto arguments = std::make_shared<InitArguments>();
-  command->add_option("name", arguments->folder, "the store's name, and the folder for its files")
+  command->add_option("name", arguments->folder, "its name, and the folder for its files")
       ->required();
-  command->add_option("--language", arguments->language, "of the client")
+  command->add_flag("--workload", arguments->workload,
+                    "write a workload with its own operations, client and check, and no store");
+  command->add_option("--language", arguments->language, "of the client or the workload")
       ->check(CLI::IsMember({"python", "javascript"}))
       ->capture_default_str();
-  command->footer("It never overwrites a file.\n\nExample:\n  cleave init mystore");
-  command->callback(
-      [action, arguments] { *action = [arguments] { return InitStore(*arguments); }; });
+  command->footer(
+      "It never overwrites a file.\n\nExamples:\n  cleave init mystore\n"
+      "  cleave init shop --workload");
+  command->callback([action, arguments] {
+    *action = [arguments] { return (arguments->workload ? InitWorkload : InitStore)(*arguments); };
+  });
 }
 
 }  // namespace cleave

@@ -14,6 +14,7 @@
 #include "harness/cli/suite_console.h"
 #include "harness/cli/suite_rows.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/controller/own_workload/workload_file.h"
 #include "harness/controller/run_plan.h"
 #include "harness/shrink/test_words.h"
 #include "reports/facts.h"
@@ -51,6 +52,17 @@ Plan PlanOfOriginal(const Original& original, Redactor* redact) {
   }
   *redact = suite.redact;
   return PlanOfRequest(test.request);
+}
+
+/// Anybody may have sent the run, so its workload is executed only with consent. The original file
+/// is preferred while it is unchanged, because it may need more than the run has stored.
+void ChooseWorkloadOfRun(bool yes, Original* original) {
+  fs::path file = original->request.options().workload;
+  if (!IsWorkloadPath(file)) return;
+  const auto stored = StoredWorkloadFile(original->directory);
+  if (stored && !IsUnchanged(*stored, file)) file = stored->path;
+  RequireConsent({"execute the code of the run's workload, " + Printable(file.string())}, yes);
+  original->request.Set(&TestOptions::workload, file);
 }
 
 std::string HelpOfChanges() {
@@ -94,7 +106,8 @@ void AddRerunOptions(CLI::App* command, RerunArguments* a) {
           "a new or empty directory (default: store/" + command->get_name() + "/<UTC time>)")
       ->type_name("DIR");
   command->add_flag("--yes,-y", a->yes,
-                    "do not ask before touching other machines or a running store");
+                    "do not ask before touching other machines or a running store, or before "
+                    "executing the run's workload file");
   command->add_flag("--quiet", a->quiet, "print only the result");
   command->add_option("--suite-pid", a->parent)->group("");
 }
@@ -112,9 +125,10 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
       !(fs::is_directory(rerun.output) && fs::is_empty(rerun.output))) {
     throw UsageError(arguments.output + " is not an empty directory: choose another --output");
   }
+  const TestRequest changes = ParseTestChanges(arguments.changes);
   original->request =
-      FixedRequest(ParseTestWords(original->words), ParseTestChanges(arguments.changes),
-                   original->as_run.ends_itself);
+      FixedRequest(ParseTestWords(original->words), changes, original->as_run.ends_itself);
+  if (!changes.Has(&TestOptions::workload)) ChooseWorkloadOfRun(arguments.yes, original);
   Plan plan = PlanOfOriginal(*original, &rerun.redact);
   plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
   const TestOptions& options = plan.options;

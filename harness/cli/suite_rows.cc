@@ -4,6 +4,7 @@
 #include "harness/base/consent.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/controller/own_workload/workload_file.h"
 #include "harness/controller/remote_look.h"
 #include "harness/controller/run_plan.h"
 #include "harness/run/secrets.h"
@@ -16,7 +17,8 @@ namespace {
 /// Descriptions, schedules and programs beside the suite file are found from every directory.
 TestRequest WithPathsFrom(const std::filesystem::path& folder, const TestRequest& request) {
   return request.Edited([&folder](GivenOption& given) {
-    const bool name = given.option->Sets(&TestOptions::target) && !IsTargetFile(given.text);
+    const bool name = (given.option->Sets(&TestOptions::target) && !IsTargetFile(given.text)) ||
+                      (given.option->Sets(&TestOptions::workload) && !IsWorkloadPath(given.text));
     std::error_code absent;
     if (given.option->Is(TestOption::kPath) && !name && !given.text.empty() &&
         exists(folder / given.text, absent)) {

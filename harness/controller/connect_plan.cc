@@ -10,6 +10,7 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/suggest.h"
+#include "harness/controller/own_workload/workload_file.h"
 #include "harness/history/requested_fault.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/run_directory.h"
@@ -164,6 +165,7 @@ TargetOptions RunningTargetOptions(const Plan& plan) {
   options.flags = plan.options.target_flags;
   options.seed = plan.options.seed;
   options.interface = WorkloadOf(plan).interface;
+  options.empty = plan.own && plan.own->has_client;
   options.scope = plan.options.scope;
   options.clients = plan.options.concurrency;
   options.time_limit = plan.options.time_limit;
@@ -188,6 +190,11 @@ std::vector<std::string> ConnectActions(const Plan& plan) {
   if (options.rate == 0) load << ", as fast as the store answers";
   const Placeholders place = PlaceOfData(RunningTargetOptions(plan));
   std::vector<std::string> actions = {load.str(), Fill(plan.target->connect.writes, place)};
+  if (plan.own && plan.own->has_client) {
+    actions.push_back("run the client of " + plan.own->path.string() +
+                      " with your login. Cleave tells it that place, and removes all that is "
+                      "there at the end, but CANNOT keep it from touching other data");
+  }
   if (OnlyConnects(options) && options.nemesis.empty()) actions.emplace_back("inject no faults");
   return actions;
 }

@@ -62,8 +62,10 @@ void RelayClients(asio::io_context& io, TestSetup* setup, FaultContext* context)
   if (!needed) return;
   const auto clients = std::make_shared<DivertedClients>(io);
   context->clients = clients->relay();
-  setup->open = [clients, &target = setup->target](Node& node, int32_t process) {
-    return clients->Open(node.name(), [&] { return target.Open(node, process); });
+  setup->open = [clients, open = setup->open, &target = setup->target](Node& node,
+                                                                       int32_t process) {
+    return clients->Open(node.name(),
+                         [&] { return open ? open(node, process) : target.Open(node, process); });
   };
 }
 

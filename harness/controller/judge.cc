@@ -11,6 +11,7 @@
 
 #include "checkers/nothing_checked.h"
 #include "checkers/promise.h"
+#include "checkers/run/vacuous.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/controller/doubt_guess.h"
@@ -18,12 +19,15 @@
 #include "harness/controller/judge_recovery.h"
 #include "harness/controller/judge_run.h"
 #include "harness/controller/judge_unmodelled.h"
+#include "harness/controller/own_workload/own_check.h"
+#include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/read_independent.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/spill.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/history_file.h"
 #include "harness/run/run_directory.h"
+#include "harness/run/workload_error.h"
 #include "nemesis/package.h"
 #include "nemesis/sequence_player.h"
 #include "reports/report.h"
@@ -83,6 +87,23 @@ Json SequenceEventsOf(const History& history) {
   return events;
 }
 
+/// `first`: it judges the data.
+CheckResult ResultOfJudge(const std::string& name, bool first, const History& history,
+                          const Judges& judges) {
+  const bool own = judges.own && judges.own->HasOwnCheck();
+  if (judges.own && !first && name == "vacuous") return JudgeVacuous(history, judges.options, own);
+  const CheckerInfo* checker = FindChecker(name);
+  if (checker == nullptr && !(own && first)) {
+    throw UsageError(UnknownWord("checker", name, CheckerNames()));
+  }
+  CheckResult result = own && first ? RunOwnCheck(*judges.own, history, judges.options)
+                                    : RunChecker(*checker, history, judges.options);
+  // A user's function may be one that must always be refused. `vacuous` knows the difference.
+  if (own && !first && name == "stats") result.verdict = Verdict::kValid;
+  if (first && !result.data.contains(kWorkloadMistake)) DoubtIfNothingWasChecked(history, &result);
+  return result;
+}
+
 }  // namespace
 
 std::vector<std::string> CheckerNames() {
@@ -114,15 +135,33 @@ Judges JudgesOf(std::vector<std::string> checkers, const std::vector<std::string
   return {std::move(checkers), std::move(options), promise};
 }
 
+Judges JudgesOf(const std::shared_ptr<const WorkloadFile>& file, std::vector<std::string> others,
+                const std::vector<std::string>& levels, CheckOptions options) {
+  if (file->HasOwnCheck() && !levels.empty()) {
+    throw UsageError(file->name() + " has its own check, so --consistency would have no effect");
+  }
+  if (!file->initial.empty() && options.initial == "null") options.initial = file->initial;
+  if (file->permits > 0 && options.permits == 1) options.permits = file->permits;
+  others.insert(others.begin(), CheckersOfOwnWorkload(*file).front());
+  Judges judges = JudgesOf(std::move(others), levels, std::move(options));
+  judges.own = file;
+  return judges;
+}
+
+std::string MistakeOfWorkload(const Judgement& judgement) {
+  const bool failed =
+      !judgement.results.empty() && judgement.results[0].data.contains(kWorkloadMistake);
+  return failed ? judgement.results[0].reason : "";
+}
+
 Judgement Judge(const History& history, const Judges& judges) {
   Judgement judgement;
   judgement.promise = judges.promise;
   for (const std::string& name : judges.checkers) {
-    const CheckerInfo* checker = FindChecker(name);
-    if (checker == nullptr) throw UsageError(UnknownWord("checker", name, CheckerNames()));
-    judgement.results.push_back(RunChecker(*checker, history, judges.options));
-    if (judgement.results.size() == 1) DoubtIfNothingWasChecked(history, &judgement.results[0]);
+    const bool first = judgement.results.empty();
+    judgement.results.push_back(ResultOfJudge(name, first, history, judges));
     judgement.verdict = std::max(judgement.verdict, judgement.results.back().verdict);
+    if (!MistakeOfWorkload(judgement).empty()) break;
   }
   return judgement;
 }
@@ -197,7 +236,7 @@ RecordedRun ReadRun(const std::filesystem::path& directory) {
   std::optional<SpillScope> spill;
   if (test && test->options.workload == "register") spill.emplace(directory);
   return {directory, ReadHistory(HistoryFile(directory)), std::move(test),
-          ReadJson(directory / "schedule.json")};
+          ReadJson(directory / "schedule.json"), StoredWorkloadFile(directory)};
 }
 
 History ReadAnyHistory(const std::string& path, ReadOptions options) {
@@ -219,6 +258,7 @@ History ReadAnyHistory(const std::string& path, ReadOptions options) {
 }
 
 std::vector<std::string> CheckersOf(const RecordedRun& run) {
+  if (run.workload) return CheckersOfOwnWorkload(*run.workload);
   const WorkloadInfo* workload = run.test ? FindWorkload(run.test->options.workload) : nullptr;
   if (workload != nullptr) return workload->make(WorkloadOptions{}).checkers;
   const std::string model = GuessModel(run.history);
@@ -241,6 +281,9 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
       std::erase(checkers, "vacuous");
     }
   }
+  if (run.workload) {
+    return JudgesOf(run.workload, {checkers.begin() + 1, checkers.end()}, levels, options);
+  }
   Judges judges = JudgesOf(std::move(checkers), levels, std::move(options));
   judges.violation = violation;
   return judges;
@@ -249,8 +292,15 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
 Judgement Judge(const RecordedRun& run, const Judges& judges) {
   // A store that never came up gets no verdict: checkers would only find that nothing happened.
   const bool began = !run.test || run.test->error_cause != kSetupFailed;
+  if (run.test && run.test->error_cause == kWorkloadFailed) {
+    // Nor does a store whose operations came from code with a mistake.
+    const CheckResult mistake = {"workload", Verdict::kUnknown, run.test->error, {}, 0, {}};
+    return {Verdict::kUnknown, {mistake}, ""};
+  }
   Judgement judgement = began ? Judge(run.history, judges) : Judgement{};
-  const bool guessed = !run.test || FindWorkload(run.test->options.workload) == nullptr;
+  if (!MistakeOfWorkload(judgement).empty()) return judgement;
+  const bool guessed =
+      !run.workload && (!run.test || FindWorkload(run.test->options.workload) == nullptr);
   if (guessed && judgement.results.size() == 1) {
     DoubtIfWronglyGuessed(run.history, judges.options, &judgement.results[0]);
     judgement.verdict = judgement.results[0].verdict;
@@ -258,7 +308,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
   CompareWithOnline(judges.violation, &judgement);
   if (const std::optional<TestRecord>& test = run.test) {
     AddEnd({test->error, test->interrupted, test->recovery, test->error_cause}, &judgement);
-    AddRunChecks(run.history, &judgement);
+    AddRunChecks(run.history, &judgement, run.workload != nullptr);
   }
   AddUnmodelled(run.directory, &judgement);
   return judgement;

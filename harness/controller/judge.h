@@ -18,6 +18,8 @@
 
 namespace cleave {
 
+struct WorkloadFile;
+
 /// Who judges a history: checkers by name, of which the first judges the data, and their options.
 struct Judges {
   std::vector<std::string> checkers;
@@ -25,6 +27,8 @@ struct Judges {
   std::string promise;  // the consistency level that the store promises; "" if nobody said any
   /// What these judges have found while the run went on; "": nothing.
   std::string violation = {};
+  /// The user's file that the first checker comes from; nullptr if there is none.
+  std::shared_ptr<const WorkloadFile> own = nullptr;
 };
 
 /// The results of all checkers, and the worst of their verdicts.
@@ -45,8 +49,14 @@ HistoryFormat RequireFormat(const std::string& name);
 Judges JudgesOf(std::vector<std::string> checkers, const std::vector<std::string>& levels,
                 CheckOptions options = {});
 
+/// The same with the check of a user's file, followed by `others`.
+Judges JudgesOf(const std::shared_ptr<const WorkloadFile>& file, std::vector<std::string> others,
+                const std::vector<std::string>& levels, CheckOptions options);
+
 /// Throws UsageError if a checker has an unknown name.
 Judgement Judge(const History& history, const Judges& judges);
+/// What went wrong in a user's check; "" if nothing did. The verdict is then unknown.
+std::string MistakeOfWorkload(const Judgement& judgement);
 
 /// What a run shows beside its history.
 struct RunEnd {
@@ -75,6 +85,8 @@ struct RecordedRun {
   History history;
   std::optional<TestRecord> test;
   Json schedule;
+  /// A user's workload. ReadRun gives one that cannot be executed: anybody may have sent it.
+  std::shared_ptr<const WorkloadFile> workload = nullptr;
 };
 
 /// Whether the path is a run directory of Cleave's. If it cannot be read, reading it says why.

@@ -9,13 +9,14 @@
 
 namespace cleave {
 
-void AddRunChecks(const History& history, Judgement* judgement) {
+void AddRunChecks(const History& history, Judgement* judgement, bool own_workload) {
   // It comes first, because it explains why the other checkers find a value that nobody wrote.
   if (const auto torn = FindTornValues(history)) {
     judgement->results.insert(judgement->results.begin(), *torn);
     judgement->verdict = Verdict::kInvalid;
   }
-  for (const auto& result : {FindLostKeys(history), JudgeCrashes(history)}) {
+  const std::optional<CheckResult> lost = own_workload ? std::nullopt : FindLostKeys(history);
+  for (const auto& result : {lost, JudgeCrashes(history)}) {
     if (!result) continue;
     judgement->results.push_back(*result);
     judgement->verdict = std::max(judgement->verdict, result->verdict);

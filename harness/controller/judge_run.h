@@ -5,7 +5,8 @@
 
 namespace cleave {
 
-/// Adds the results about lost keys and about crashes, if they have something to say.
-void AddRunChecks(const History& history, Judgement* judgement);
+/// Adds the results about lost keys and about crashes, if they have something to say. A user's
+/// workload may remove keys on purpose.
+void AddRunChecks(const History& history, Judgement* judgement, bool own_workload = false);
 
 }  // namespace cleave

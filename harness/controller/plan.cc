@@ -10,6 +10,7 @@
 #include "harness/base/suggest.h"
 #include "harness/controller/connect_plan.h"
 #include "harness/controller/controller_faults.h"
+#include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/plan_actions.h"
 #include "harness/controller/play_sequences.h"
 #include "harness/controller/remote_plan.h"
@@ -37,11 +38,11 @@ std::vector<std::string> Names(const Rows& rows, NameOf name) {
 
 const auto kName = [](const auto& row) { return row.name; };
 
-const WorkloadInfo& RequireWorkload(const std::string& name) {
-  const WorkloadInfo* workload = FindWorkload(name);
-  if (workload == nullptr)
-    throw UsageError(UnknownWord("workload", name, Names(Workloads(), kName)));
-  return *workload;
+const WorkloadInfo& RequireWorkload(const TargetInfo& target, const std::string& name) {
+  if (const WorkloadInfo* workload = FindWorkload(name)) return *workload;
+  std::vector<std::string> names = Names(Workloads(), kName);
+  for (const std::string& listed : ListedWorkloads(target)) names.push_back(listed);
+  throw UsageError(UnknownWord("workload", name, names) + ", or a file such as ./" + name + ".py");
 }
 
 bool IsOffered(const TargetInfo& target, const std::string& interface, const std::string& f) {
@@ -49,25 +50,6 @@ bool IsOffered(const TargetInfo& target, const std::string& interface, const std
     return offer.interface == interface &&
            std::find(offer.functions.begin(), offer.functions.end(), f) != offer.functions.end();
   });
-}
-
-WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
-  WorkloadOptions workload;
-  workload.seed = options.seed;
-  workload.concurrency = options.concurrency;
-  workload.nodes = options.nodes;
-  workload.key_count = options.key_count;
-  workload.ops_per_key = options.ops_per_key;
-  workload.max_txn_length = options.max_txn_length;
-  workload.key_skew = options.key_skew;
-  workload.reads_may_lag = FindConsistencyModel(options.consistency) != nullptr &&
-                           !ForbidsStaleReads({options.consistency});
-  // The checkers of weaker levels must know which write a read saw, and all deletes look alike.
-  const std::string& level = options.consistency;
-  if (!level.empty() && FollowPromise("linearizable", {level}).checker != "linearizable") {
-    workload.missing.emplace_back("delete");
-  }
-  return workload;
 }
 
 /// Throws UsageError with both lists: what the workload needs, and what the target offers.
@@ -299,6 +281,25 @@ Schedule TakeFaultsFromSchedule(const TargetInfo& target, TestOptions* options) 
 
 }  // namespace
 
+WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
+  WorkloadOptions workload;
+  workload.seed = options.seed;
+  workload.concurrency = options.concurrency;
+  workload.nodes = options.nodes;
+  workload.key_count = options.key_count;
+  workload.ops_per_key = options.ops_per_key;
+  workload.max_txn_length = options.max_txn_length;
+  workload.key_skew = options.key_skew;
+  workload.reads_may_lag = FindConsistencyModel(options.consistency) != nullptr &&
+                           !ForbidsStaleReads({options.consistency});
+  // The checkers of weaker levels must know which write a read saw, and all deletes look alike.
+  const std::string& level = options.consistency;
+  if (!level.empty() && FollowPromise("linearizable", {level}).checker != "linearizable") {
+    workload.missing.emplace_back("delete");
+  }
+  return workload;
+}
+
 Workload MakeWorkload(const WorkloadInfo& info, const TargetInfo& target, WorkloadOptions options) {
   Workload whole = info.make(options);
   for (const std::string& f : whole.functions) {
@@ -341,13 +342,19 @@ Plan MakePlan(const TestOptions& options_given) {
   MakePathsAbsolute(*plan.target, &options.target_flags);
   MakePathsAbsolute(*plan.target, &options.upgrade_flags);
   PlanSequences(*plan.target, &options);
+  plan.own = FindOwnWorkload(*plan.target, options.workload);
+  if (plan.own) options.workload = plan.own->path;
   options.command = ToCommand(options);
+  if (plan.own) options.workload = plan.own->name();
   plan.options = options;
-  plan.workload = &RequireWorkload(options.workload);
+  if (plan.own) RequireOwnWorkload(plan);
+  if (!plan.own) plan.workload = &RequireWorkload(*plan.target, options.workload);
   const Workload workload = WorkloadOf(plan);
   RequireOffer(*plan.target, options.workload, workload);
-  plan.options.consistency = RequirePromise(*plan.target, options, workload);
-  if (options.value_size > 0 && !HasLargeValues(workload.interface)) {
+  if (!plan.own || !plan.own->HasOwnCheck()) {
+    plan.options.consistency = RequirePromise(*plan.target, options, workload);
+  }
+  if (options.value_size > 0 && (plan.own || !HasLargeValues(workload.interface))) {
     throw UsageError("workload " + options.workload +
                      " has no values for --value-size; register, append and wr have");
   }
@@ -376,6 +383,7 @@ std::unique_ptr<Target> MakeTarget(const Plan& plan) {
   options.flags = WithReleaseFolder(*plan.target, plan.options.target_flags);
   options.seed = plan.options.seed;
   options.interface = WorkloadOf(plan).interface;
+  options.empty = plan.own && plan.own->has_client;
   std::unique_ptr<Target> target = plan.target->make(options);
   if (plan.options.upgrade_flags.empty()) return target;
   for (const auto& [flag, value] : WithReleaseFolder(*plan.target, plan.options.upgrade_flags))
@@ -384,6 +392,7 @@ std::unique_ptr<Target> MakeTarget(const Plan& plan) {
 }
 
 Workload WorkloadOf(const Plan& plan) {
+  if (plan.own) return OutlineOfOwnWorkload(*plan.own, *plan.target);
   return MakeWorkload(*plan.workload, *plan.target, WorkloadOptionsOf(plan.options));
 }
 

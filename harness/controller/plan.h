@@ -15,11 +15,14 @@
 namespace cleave {
 
 struct ClusterFile;
+struct WorkloadFile;
 
 struct Plan {
   TestOptions options;
   std::shared_ptr<const TargetInfo> target;
+  /// One of these two is set. For a file, options.workload is its name, and the command its path.
   const WorkloadInfo* workload = nullptr;
+  std::shared_ptr<const WorkloadFile> own = nullptr;
   /// The content of options.schedule, with the target's roles replaced by nodes.
   Schedule schedule;
   /// Print errors only: the caller reads the results from the run directory.
@@ -48,5 +51,6 @@ Plan MakePlan(const TestOptions& options);
 /// The target with the plan's options.
 std::unique_ptr<Target> MakeTarget(const Plan& plan);
 Workload WorkloadOf(const Plan& plan);
+WorkloadOptions WorkloadOptionsOf(const TestOptions& options);
 
 }  // namespace cleave

@@ -9,6 +9,7 @@
 
 #include "checkers/online/online.h"
 #include "harness/base/consent.h"
+#include "harness/base/environment.h"
 #include "harness/base/version.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/private_namespaces.h"
@@ -17,6 +18,7 @@
 #include "harness/controller/controller_faults.h"
 #include "harness/controller/judge.h"
 #include "harness/controller/mechanisms.h"
+#include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/plan_actions.h"
 #include "harness/controller/play_sequences.h"
 #include "harness/controller/remote_look.h"
@@ -29,6 +31,7 @@
 #include "harness/run/log_times.h"
 #include "harness/run/secrets.h"
 #include "harness/run/test.h"
+#include "harness/run/workload_error.h"
 #include "harness/run/write_record.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/calm.h"
@@ -143,9 +146,13 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
                   .roles = RolesOfNodes(plan.target->roles, plan.options.nodes)};
   if (plan.target->start_timeout > 0) setup.setup_time = plan.target->start_timeout;
   if (remote != nullptr) WatchMachines(*remote, &setup);
-  const Judges judges = JudgesOf(setup.workload.checkers, {plan.options.consistency});
+  const bool own_check = plan.own && plan.own->HasOwnCheck();
+  const Judges judges =
+      own_check ? Judges{} : JudgesOf(setup.workload.checkers, {plan.options.consistency});
+  // Online checkers rely on the habits of Cleave's own workloads, such as unique values.
   const std::unique_ptr<OnlineChecker> online =
-      plan.options.online ? MakeOnlineChecker(judges.checkers.front(), judges.options) : nullptr;
+      plan.options.online && !plan.own ? MakeOnlineChecker(judges.checkers.front(), judges.options)
+                                       : nullptr;
   if (online) {
     setup.online.take = [&online, large = plan.options.value_size > 0](const Event& event) {
       if (large && (HasTornValue(event.value) || HasTornValue(event.observed))) {
@@ -169,6 +176,10 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   setup.judge_so_far = [history = directory.history(), judges](uint64_t bytes) {
     return JudgeSoFar(history, bytes, judges);
   };
+  if (plan.own) {
+    setup.judge_so_far = nullptr;
+    SetUpOwnWorkload(plan, &setup);
+  }
   nemesis.context().commands = plan.guard;
   actions.record = [&setup](Json value) { setup.mark(kActionEvent, std::move(value)); };
   RelayClients(io, &setup, &nemesis.context());
@@ -176,6 +187,11 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
     directory.WriteFile(kRequestedSchedule, ToText(plan.schedule));
   const std::jthread log_times = WatchLogTimes(directory.path());
   TestOutcome outcome = RunToEnd(io, setup);
+  if (setup.client_warnings && outcome.error_cause != kWorkloadFailed) {
+    for (const std::string& warning : setup.client_warnings()) {
+      outcome.warnings.push_back(Redact(warning));
+    }
+  }
   if (!cues.Waiting().empty()) outcome.warnings.push_back(cues.Waiting());
   return outcome;
 }
@@ -183,14 +199,25 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
 /// Judges the recorded run. Prints the verdict before it writes files, so that a full disk does not
 /// lose it. A run that failed or was interrupted before its end is never valid. What the store did
 /// wrong until then is a violation all the same.
-int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& outcome, bool brief) {
+int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& outcome,
+                   const Plan& plan) {
+  const bool brief = plan.brief;
   RecordedRun run = ReadRun(directory);
+  run.workload = plan.own;
   if (!run.test) return kEnvironment;
   NoteOutcome(outcome, &*run.test);  // A full disk may have kept it from test.json.
   const Judgement judgement = Judge(run, JudgesOf(run));
   // If the store never came up, its error has said everything.
-  if (!brief && outcome.error_cause != kSetupFailed)
+  const std::string mistake = MistakeOfWorkload(judgement);
+  if (!brief && outcome.error_cause != kSetupFailed && outcome.error_cause != kWorkloadFailed &&
+      mistake.empty()) {
     std::cout << Summary(judgement, run.history) << std::flush;
+  }
+  if (!mistake.empty()) {
+    std::cerr << "cleave: " << Redact(mistake)
+              << "\n  The history is kept. To judge it again: " << CleaveAsCalled()
+              << " check --model " << plan.own->path.string() << " " << directory.string() << "\n";
+  }
   for (const std::string& problem : WriteResults(run, judgement)) {
     std::cerr << "cleave: " << problem << "\n";
   }
@@ -201,7 +228,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   }
   const bool judged = outcome.error.empty() || outcome.error_cause == kMachineLost ||
                       judgement.verdict == Verdict::kInvalid;
-  return judged ? ExitCode(judgement.verdict) : kEnvironment;
+  return judged && mistake.empty() ? ExitCode(judgement.verdict) : kEnvironment;
 }
 
 int RunInside(Plan plan) {
@@ -234,7 +261,7 @@ int RunInside(Plan plan) {
         RarePathsLine(*plan.target, plan.options.target_flags, directory.path());
     if (!paths.empty()) std::cerr << "cleave: " << paths << "\n";
   }
-  return JudgeAndReport(directory.path(), outcome, plan.brief);
+  return JudgeAndReport(directory.path(), outcome, plan);
 }
 
 std::vector<std::string> ActionsWith(const Plan& plan, const std::vector<std::string>& noticed) {

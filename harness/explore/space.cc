@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/suggest.h"
+#include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/plan_actions.h"
 #include "harness/controller/play_sequences.h"
 #include "harness/history/requested_fault.h"
@@ -101,7 +102,10 @@ void SearchSpace::AddWorkloads() {
   const std::map<std::string, double> broad = {
       {"append", 14}, {"set", 10}, {"register", 10}, {"wr", 4}};
   if (Fixed("workload")) return;
+  const std::vector<std::string> listed = ListedWorkloads(*base_.target);
+  for (const std::string& name : listed) Add("workload", name, 20, Refusal("workload", name));
   for (const WorkloadInfo& info : Workloads()) {
+    if (std::ranges::count(listed, info.name) > 0) continue;
     const bool offered = Offers(*base_.target, MakeWorkload(info, *base_.target, {}));
     // A target that names its own workload knows where its difficulties lie.
     const bool own = info.name == base_.options.workload && info.name != TargetInfo{}.workload;

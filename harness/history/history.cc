@@ -261,7 +261,8 @@ std::string History::Describe(size_t operation) const {
     const bool seen = op.outcome == Outcome::kOk && op.output != kNoValue && op.output != kNull;
     text += " " + values_.ToShortText(seen ? op.output : op.input);
   } else if (op.outcome == Outcome::kOk && op.output != kNoValue &&
-             (op.output != op.input || op.function == kRead || op.function == kGet)) {
+             ((op.output != op.input && op.output != kNull) || op.function == kRead ||
+              op.function == kGet)) {
     text += " = " + values_.ToShortText(op.output);
   }
   if (op.mismatch) text += " (mismatch)";

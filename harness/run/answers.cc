@@ -9,6 +9,11 @@ namespace {
 
 constexpr int kDeepest = 64;
 
+struct {
+  std::vector<std::string> names;
+  bool beside_the_usual = true;
+} own_reads;
+
 bool IsReadName(const std::string& f) {
   return f == "read" || f == "get" || f == "r" || f == "scan" || f == "watch" || f == "poll";
 }
@@ -32,7 +37,13 @@ bool DeeperThan(const Json& json, int deepest) {
 
 }  // namespace
 
+void SetReadFunctions(std::vector<std::string> names, bool beside_the_usual) {
+  own_reads = {std::move(names), beside_the_usual};
+}
+
 bool IsRead(const std::string& f, const Json& value) {
+  if (std::ranges::count(own_reads.names, f) > 0) return true;
+  if (!own_reads.beside_the_usual) return false;
   if (IsReadName(f)) return true;
   if (f != "txn" || !value.is_array()) return false;
   return std::all_of(value.begin(), value.end(), [](const Json& micro) {

@@ -3,6 +3,7 @@
 
 #include <exception>
 #include <string>
+#include <vector>
 
 #include "harness/history/event.h"
 #include "harness/run/client.h"
@@ -11,6 +12,9 @@ namespace cleave {
 
 /// Whether an operation only reads.
 bool IsRead(const std::string& f, const Json& value);
+/// A user's workload says which of its functions only read: its "poll" may well take a message.
+/// This holds for the whole process, which makes one run.
+void SetReadFunctions(std::vector<std::string> names, bool beside_the_usual);
 
 /// Whether the store answered a client: the operation is ok, or it failed because of the data.
 bool StoreAnswered(const Event& event);

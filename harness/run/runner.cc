@@ -406,6 +406,7 @@ void Runner::Record(const Worker& worker, EventType type, const Completion* comp
   event_.has_observed = false;
   bool has_value = completion != nullptr && !completion->value.is_null();
   event_.value = has_value ? completion->value : worker.op.value;
+  if (event_.value.is_discarded()) event_.value = nullptr;  // a null that is meant as the result
   if (completion != nullptr && !completion->node.empty()) event_.node = completion->node;
   if (completion != nullptr && type != EventType::kOk) {
     event_.error = ErrorOf(*completion);

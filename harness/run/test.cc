@@ -20,6 +20,7 @@
 #include "harness/run/recovery.h"
 #include "harness/run/secrets.h"
 #include "harness/run/start_notice.h"
+#include "harness/run/workload_error.h"
 #include "harness/run/write_record.h"
 
 namespace cleave {
@@ -209,11 +210,11 @@ class Test : public std::enable_shared_from_this<Test> {
   }
 
   // The first failure is the one to report: others may follow from it.
-  void Failed(const std::string& why) {
+  void Failed(const std::string& why, const char* cause = nullptr) {
     Log("failed: " + why);
     if (!outcome_.error.empty()) return;
     outcome_.error = Redact(why);
-    outcome_.error_cause = prepared_ ? kEnvironmentFailed : kSetupFailed;
+    outcome_.error_cause = cause != nullptr ? cause : prepared_ ? kEnvironmentFailed : kSetupFailed;
   }
 
   void Warn(const std::string& what) {
@@ -226,6 +227,8 @@ class Test : public std::enable_shared_from_this<Test> {
     std::exception_ptr error;
     try {
       co_await step();
+    } catch (const WorkloadError& mistake) {
+      Failed(mistake.what(), kWorkloadFailed);
     } catch (...) {
       error = std::current_exception();
     }
@@ -257,6 +260,7 @@ class Test : public std::enable_shared_from_this<Test> {
     }
     start_time_ = runner_.Now() - begin;
     co_await setup_.target.BeforeClients(Notes());
+    if (setup_.before_clients) co_await setup_.before_clients();
     prepared_ = true;
     Phase("main");
     GeneratorPtr clients = setup_.workload.generator;

@@ -48,6 +48,10 @@ struct TestSetup {
   std::function<std::string(uint64_t bytes)> judge_so_far = nullptr;
   /// Opens a client in place of Target::Open. May be empty.
   std::function<std::unique_ptr<Client>(Node& node, int32_t process)> open = nullptr;
+  /// What these clients need once the store is ready, and what is to be said about them at the end.
+  /// Both may be empty.
+  std::function<asio::awaitable<void>()> before_clients = nullptr;
+  std::function<std::vector<std::string>()> client_warnings = nullptr;
   Json machines = Json::object();  // see TestRecord
   /// Why a machine is out of reach; "" while none is. That ends the test as a failure of the
   /// environment. May be empty.

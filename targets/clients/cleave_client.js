@@ -7,6 +7,8 @@ const readline = require('node:readline');
 // Cleave replaces a client that answers late, so the answer must leave before the time is over.
 const SHARE_OF_TIMEOUT = 0.85;
 const WITHOUT_VALUE = ['write', 'cas', 'delete', 'add', 'enqueue', 'transfer', 'insert', 'alter'];
+// The functions of a description's own workloads may return anything, whatever their names.
+const OWN_FUNCTIONS = 'CLEAVE_OWN_FUNCTIONS' in process.env;
 const DEADLINE = new Error('no answer in time');
 
 const logged = new Set();
@@ -36,10 +38,10 @@ async function invoke(client, {f, key, value}) {
   if (f === 'cas' && (result === false || result === 0)) throw new Fail('mismatch');
   // Only the add of `monotonic` brings no value, and returns one.
   const silent = WITHOUT_VALUE.includes(f) && !(f === 'add' && value === null);
-  return silent ? {type: 'ok'} : {type: 'ok', value: result ?? null};
+  return silent && !OWN_FUNCTIONS ? {type: 'ok'} : {type: 'ok', value: result ?? null};
 }
 
-function outcome(error, sent, definite) {
+function outcomeOf(error, sent, definite) {
   if (error instanceof Fail) return error.answer;
   // Mistakes in the client end it. Cleave then shows their stack instead of blaming the store.
   if (error instanceof ReferenceError) throw error;
@@ -61,10 +63,20 @@ function outcome(error, sent, definite) {
  * `close()` and `servedBy`. All may be async. `definite(error)` returns an error code if the
  * operation certainly did not happen.
  */
-async function serve(connect, definite = () => undefined) {
+function serve(connect, definite = () => undefined) {
+  const outcome = (error, sent) => outcomeOf(error, sent, definite);
+  return answerRequests(reserveOutput(), connect, invoke, outcome);
+}
+
+/** Returns how to write to standard output. What anybody prints now goes to standard error. */
+function reserveOutput() {
   const write = process.stdout.write.bind(process.stdout);
-  // What the client or its driver prints belongs into the log.
   process.stdout.write = process.stderr.write.bind(process.stderr);
+  return write;
+}
+
+/** The loop of `serve`, which the clients of workloads share. */
+async function answerRequests(write, connect, invoke, outcome) {
   let connection;
   for await (const line of readline.createInterface({input: process.stdin})) {
     const request = JSON.parse(line);
@@ -75,7 +87,7 @@ async function serve(connect, definite = () => undefined) {
       client = await inTime(connection);
       answer = await inTime(invoke(client, request));
     } catch (error) {
-      answer = outcome(error, client !== undefined, definite);
+      answer = outcome(error, client !== undefined);
       if (!client || !(error instanceof Fail) || error.reconnect) {
         connection.then((old) => old.close()).catch(() => {});
         connection = undefined;
@@ -88,4 +100,6 @@ async function serve(connect, definite = () => undefined) {
   process.exit();
 }
 
-module.exports = {Fail, millisecondsLeft, serve};
+module.exports = {
+  Fail, millisecondsLeft, serve, WITHOUT_VALUE, answerRequests, outcomeOf, reserveOutput,
+};

@@ -13,12 +13,14 @@ import signal
 import sys
 import time
 import traceback
-from typing import Any, Callable, Iterator, Mapping
+from typing import Any, Callable, Iterator, Mapping, TextIO
 
 # Cleave replaces a client that answers late, so the answer must leave before the time is over.
 _SHARE_OF_TIMEOUT = 0.85
 _CLOSE_SECONDS = 0.1
-_WITHOUT_VALUE = {"write", "cas", "delete", "add", "enqueue", "transfer", "insert", "alter"}
+WITHOUT_VALUE = {"write", "cas", "delete", "add", "enqueue", "transfer", "insert", "alter"}
+# The functions of a description's own workloads may return anything, whatever their names.
+_OWN_FUNCTIONS = "CLEAVE_OWN_FUNCTIONS" in os.environ
 # Mistakes in the client end it. Cleave then shows their traceback instead of blaming the store.
 _MISTAKES = (AttributeError, ImportError, NameError, TypeError)
 
@@ -71,7 +73,8 @@ def _event_loop() -> Any:
     return asyncio.new_event_loop()
 
 
-def _awaited(result: Any) -> Any:
+def awaited(result: Any) -> Any:
+    """The result of a function that may be async."""
     if not hasattr(result, "__await__"):
         return result
 
@@ -87,15 +90,16 @@ def _awaited(result: Any) -> Any:
 
 def _invoke(client: Any, request: dict[str, Any]) -> dict[str, Any]:
     f = request["f"]
-    value = _awaited(getattr(client, f)(request.get("key"), request.get("value")))
+    value = awaited(getattr(client, f)(request.get("key"), request.get("value")))
     if f == "cas" and value in (False, 0):
         raise Fail("mismatch")
     # Only the add of `monotonic` brings no value, and returns one.
-    silent = f in _WITHOUT_VALUE and not (f == "add" and request.get("value") is None)
-    return {"type": "ok"} if silent else {"type": "ok", "value": value}
+    silent = f in WITHOUT_VALUE and not (f == "add" and request.get("value") is None)
+    return {"type": "ok"} if silent and not _OWN_FUNCTIONS else {"type": "ok", "value": value}
 
 
-def _outcome(error: BaseException, sent: bool, definite: Mapping[type, str]) -> dict[str, Any]:
+def outcome_of(error: BaseException, sent: bool, definite: Mapping[type, str]) -> dict[str, Any]:
+    """The answer after an exception that is no mistake of the client."""
     text = f"{type(error).__name__}: {error}"[:300]
     if type(error) not in _logged:
         _logged.add(type(error))
@@ -119,27 +123,42 @@ def serve(connect: Callable[[], Any], definite: Mapping[type, str] | None = None
     `close()` and `served_by`. All may be async. `definite` has the error codes of the exceptions
     after which an operation certainly did not happen.
     """
+    def outcome(error: BaseException, sent: bool) -> dict[str, Any]:
+        if isinstance(error, _MISTAKES) and seconds_left() > 0:
+            raise error
+        return outcome_of(error, sent, definite or {})
+
+    answer_requests(sys.stdin, reserve_output(), connect, _invoke, outcome)
+
+
+def reserve_output() -> TextIO:
+    """Returns standard output. What anybody prints from now on goes to standard error."""
     answers = os.fdopen(os.dup(1), "w")
-    os.dup2(2, 1)  # What the client or its driver prints belongs into the log.
+    os.dup2(2, 1)
     sys.stdout.flush()
     sys.stdout = sys.stderr
+    return answers
+
+
+def answer_requests(requests: TextIO, answers: TextIO, connect: Callable[[], Any],
+                    invoke: Callable[[Any, dict[str, Any]], dict[str, Any]],
+                    outcome: Callable[[BaseException, bool], dict[str, Any]]) -> None:
+    """The loop of `serve`, which the clients of workloads share."""
     signal.signal(signal.SIGALRM, _interrupt)
     client = None
-    for line in sys.stdin:
+    for line in requests:
         request = json.loads(line)
         reconnect = False
         try:
             with _within(request["timeout_ms"] / 1000 * _SHARE_OF_TIMEOUT):
                 if client is None:
-                    client = _awaited(connect())
-                answer = _invoke(client, request)
+                    client = awaited(connect())
+                answer = invoke(client, request)
         except Fail as failure:
             answer, reconnect = failure.answer, failure.reconnect
         except (Exception, Deadline) as error:
             signal.setitimer(signal.ITIMER_REAL, 0)  # The alarm may have struck within `finally`.
-            if isinstance(error, _MISTAKES) and seconds_left() > 0:
-                raise
-            answer, reconnect = _outcome(error, client is not None, definite or {}), True
+            answer, reconnect = outcome(error, client is not None), True
         if isinstance(getattr(client, "served_by", None), str):
             answer["host"] = getattr(client, "served_by")
         if answer["type"] == "info":
@@ -147,6 +166,6 @@ def serve(connect: Callable[[], Any], definite: Mapping[type, str] | None = None
         print(json.dumps({"id": request["id"], **answer}), file=answers, flush=True)
         if reconnect and client is not None:
             with contextlib.suppress(Exception, Deadline), _within(_CLOSE_SECONDS):
-                _awaited(client.close())
+                awaited(client.close())
             client = None
             gc.collect()  # This closes the sockets that `close` left open.

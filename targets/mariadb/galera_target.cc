@@ -125,6 +125,10 @@ class Galera : public Target {
     return MakeMariadbClient(options_.interface, ServerOf(node));
   }
 
+  std::map<std::string, std::string> Access(const Node& node) const override {
+    return MariadbAccess(node, options_);
+  }
+
  private:
   /// Does nothing when the server runs already: the operator or the end of a fault may have started
   /// it. `first`: it begins the cluster, and does not look for the others.
@@ -188,6 +192,7 @@ class Galera : public Target {
 
   Program Member(const Node& node) const {
     Program program = MariadbProgram(node, programs_.On(node));
+    IsolateOwnClients(options_, &program);
     program.ports = {4444, 4567, 4568};  // full state transfer, replication, incremental transfer
     // Galera aborts on purpose when a state transfer breaks off, or when it cannot join.
     for (const char* words :

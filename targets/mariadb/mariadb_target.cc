@@ -38,6 +38,7 @@ class Mariadb : public Target {
   asio::awaitable<void> Start(Node& node) override {
     co_await MakeMariadbData(node, programs_.On(node));
     Program program = MariadbProgram(node, programs_.On(node));
+    IsolateOwnClients(options_, &program);
     const std::string binary_log = options_.Flag("binary-log", "off");
     if (options_.interface == "rows" || binary_log != "off") KeepBinaryLog(node, &program);
     if (binary_log == "unsynced") program.argv.push_back("--sync-binlog=0");
@@ -79,7 +80,7 @@ class Mariadb : public Target {
   }
 
   std::map<std::string, std::string> Access(const Node& node) const override {
-    std::map<std::string, std::string> access = MariadbAccess(node);
+    std::map<std::string, std::string> access = MariadbAccess(node, options_);
     access["BIN"] = programs_.On(node).server.parent_path();
     return access;
   }

@@ -21,6 +21,15 @@ class RunningMariadb : public RunningSql {
 
   bool ClientsFollowLeader() const override { return !galera_; }
 
+  std::map<std::string, std::string> Access(const Node& node) const override {
+    std::map<std::string, std::string> access = RunningSql::Access(node);
+    StoreUrl url = urls_[IndexOf(node)];
+    access["DATABASE"] = url.path = scope_.name;
+    access["URL"] = url.Text();
+    access["PORT"] = std::to_string(servers_[IndexOf(node)].port);
+    return access;
+  }
+
  private:
   void Configure(StoreUrl& url) override {
     MariadbServer& server = servers_.emplace_back();

@@ -4,6 +4,7 @@
 #include "harness/base/random.h"
 #include "harness/run/free_port.h"
 #include "harness/run/on_node.h"
+#include "harness/run/store_url.h"
 #include "targets/data_directory.h"
 #include "targets/node_programs.h"
 #include "targets/programs.h"
@@ -140,11 +141,21 @@ void KeepBinaryLog(const Node& node, Program* program) {
   }
 }
 
-std::map<std::string, std::string> MariadbAccess(const Node& node) {
-  return {{"HOST", node.address()},
+std::map<std::string, std::string> MariadbAccess(const Node& node, const TargetOptions& options) {
+  const std::string user = kMariadbUser;
+  return {{"URL", "mysql://" + user + "@" + HostAndPort(node.address(), kMariadbPort) + "/" + user},
+          {"DATABASE", user},
+          {"PASSWORD", ""},
+          {"ISOLATION", IsolationOf(options, "repeatable-read")},
+          {"HOST", node.address()},
           {"PORT", std::to_string(kMariadbPort)},
           {"USER", kMariadbUser},
           {"DATA", MariadbDataDirectory(node)}};
+}
+
+void IsolateOwnClients(const TargetOptions& options, Program* program) {
+  if (!options.empty || options.interface == "rows") return;
+  program->argv.push_back("--transaction-isolation=" + options.Flag("isolation", "serializable"));
 }
 
 MariadbServer MariadbServerOf(const Node& node, const TargetOptions& options) {

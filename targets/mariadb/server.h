@@ -49,7 +49,9 @@ Program MariadbProgram(const Node& node, const MariadbPrograms& programs);
 void KeepBinaryLog(const Node& node, Program* program);
 
 /// How programs on other nodes reach the server: see Target::Access.
-std::map<std::string, std::string> MariadbAccess(const Node& node);
+std::map<std::string, std::string> MariadbAccess(const Node& node, const TargetOptions& options);
+/// The client of a user's workload may not choose an isolation level, so the server does.
+void IsolateOwnClients(const TargetOptions& options, Program* program);
 
 /// The node's server as clients of these options use it.
 MariadbServer MariadbServerOf(const Node& node, const TargetOptions& options);

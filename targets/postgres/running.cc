@@ -3,6 +3,7 @@
 
 #include "harness/base/environment.h"
 #include "harness/run/secrets.h"
+#include "targets/postgres/access.h"
 #include "targets/postgres/clients.h"
 #include "targets/postgres/neighbours.h"
 #include "targets/sql/running.h"
@@ -15,7 +16,15 @@ class RunningPostgres : public RunningSql {
   explicit RunningPostgres(const TargetOptions& options)
       : RunningSql(options, PostgresStatements()) {}
 
+  std::map<std::string, std::string> Access(const Node& node) const override {
+    std::map<std::string, std::string> access = RunningSql::Access(node);
+    AddPostgresAccess(ParseStoreUrls(access.at("URL")).front(), &access);
+    return access;
+  }
+
  private:
+  std::string WithContent() const override { return " CASCADE"; }
+
   void Configure(StoreUrl& url) override {
     url.scheme = "postgresql";
     // Each host is a node, also a standby. Cleave finds the primary itself.

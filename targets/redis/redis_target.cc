@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "harness/run/on_node.h"
+#include "targets/access_by_url.h"
 #include "targets/node_programs.h"
 #include "targets/programs.h"
 #include "targets/redis/clients.h"
@@ -146,6 +147,10 @@ class RedisSentinel : public Target {
 
   asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool) override {
     return MaintainRedis(node.address(), action);
+  }
+
+  std::map<std::string, std::string> Access(const Node& node) const override {
+    return AccessByUrl(node, "redis", kRedisPort);
   }
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {

@@ -91,6 +91,14 @@ std::unique_ptr<Client> RunningSql::Open(Node& node, int32_t) {
   return WithReadsOnReplica(client(false), [&] { return client(true); });
 }
 
+std::map<std::string, std::string> RunningSql::Access(const Node& node) const {
+  std::map<std::string, std::string> access = RunningStore::Access(node);
+  access["PREFIX"] = "";
+  access["SCHEMA"] = scope_.name;
+  access["ISOLATION"] = IsolationOf(options_, "");
+  return access;
+}
+
 std::vector<std::string> RunningSql::OwnParameters() const { return {"allow", "reads", "schema"}; }
 
 std::string RunningSql::AdviceFor(const StoreError& error) const {
@@ -113,6 +121,15 @@ asio::awaitable<void> RunningSql::Inspect(size_t server) {
   }
   const Connection primary = co_await ToPrimary(server);
   co_await InspectPrimary(*primary);
+  if (options_.empty) {
+    // The statements of a workload's client would meet the user's tables in any other schema.
+    places_.existing_schema = false;
+    if (!places_.new_schema) {
+      throw StoreRefused(
+          "the client of a workload needs a new schema for its tables: use a login "
+          "that may create one, without ?schema=");
+    }
+  }
   const std::optional<ConnectionRoom> room = co_await ConnectionsLeft(*primary);
   if (room) RequireConnections(*room);
 }
@@ -153,6 +170,7 @@ asio::awaitable<void> RunningSql::Furnish() {
   const std::vector<std::string> record(1, OwnerRecord(options_.time_limit));
   co_await primary->Run("CREATE TABLE " + owner + " (id INT PRIMARY KEY, record TEXT)");
   co_await primary->Run("INSERT INTO " + owner + " VALUES (1, $1)", record);
+  if (options_.empty) co_return;
   const Connection scoped = InSqlScope(scope_, std::move(primary));
   co_await MakeSqlTables(*scoped, statements_, options_.interface);
 }
@@ -179,6 +197,10 @@ asio::awaitable<int64_t> RunningSql::LeadingTerm(size_t server) {
 /// CASCADE would also drop a view that somebody has made of these tables.
 asio::awaitable<bool> RunningSql::Remove(size_t server) {
   const Connection primary = co_await ToPrimary(server);
+  if (options_.empty && scope_.own_schema) {  // The workload has made what is in it.
+    co_await primary->Run("DROP SCHEMA IF EXISTS " + scope_.name + WithContent());
+    co_return true;
+  }
   co_await primary->Run("DROP TABLE IF EXISTS " + scope_.AllTables());
   if (!scope_.own_schema) co_return true;
   // MariaDB would drop whatever somebody has put into the schema.

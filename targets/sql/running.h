@@ -27,6 +27,8 @@ class RunningSql : public RunningStore {
 
   bool ClientsFollowLeader() const override { return true; }
   std::unique_ptr<Client> Open(Node& node, int32_t process) override;
+  /// The run's place is its SCHEMA, so keys have no prefix.
+  std::map<std::string, std::string> Access(const Node& node) const override;
 
  protected:
   using Connection = std::unique_ptr<SqlConnection>;
@@ -44,6 +46,8 @@ class RunningSql : public RunningStore {
   virtual asio::awaitable<void> InspectFirstTable(SqlConnection&) { co_return; }
   /// A schema's name for statements.
   virtual std::string Quoted(const std::string& schema) const = 0;
+  /// What follows DROP SCHEMA NAME, so that its content goes with it.
+  virtual std::string WithContent() const { return ""; }
   /// Puts the tables into a schema that exists.
   virtual void PlaceIn(const std::string& schema) = 0;
   /// The first column of the first row; "" for NULL.

@@ -80,7 +80,8 @@ bool IsStampedRow(const Json& row) {
 }
 
 Json ValueOf(const Json& answer, const std::string& interface, const Invocation& invocation) {
-  const AnswerShape shape = AnswerShapeOf(interface, invocation.f).value_or(AnswerShape::kNothing);
+  // A user's workload may have functions of its own.
+  const AnswerShape shape = AnswerShapeOf(interface, invocation.f).value_or(AnswerShape::kOptional);
   if (shape == AnswerShape::kNothing) return nullptr;
   const auto found = answer.find("value");
   if (shape == AnswerShape::kOptional && found == answer.end()) return nullptr;

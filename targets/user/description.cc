@@ -10,6 +10,7 @@
 #include "targets/user/actions/described_actions.h"
 #include "targets/user/data_types.h"
 #include "targets/user/description_reader.h"
+#include "targets/user/own_workloads.h"
 #include "targets/user/running.h"
 #include "targets/user/start_fields.h"
 
@@ -273,7 +274,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "setup",    "up",      "probe_timeout", "conda",  "survives", "avoid",    "variants",
       "packages", "install", "replace",       "exits",  "failures", "cleanup",  "releases",
       "files",    "from_setup", "after_start", "private_tmp", "start_timeout",
-      "tuning",   "paths",   "single_node", "actions"};
+      "tuning",   "paths",   "single_node", "actions", "workloads"};
   return kFields;
 }
 
@@ -291,7 +292,10 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   in.RequireKeys(UserDescriptionFields());
   out.name = in.Name();
   out.summary = in.Text("summary", "described by " + out.file.string());
-  out.offers = ReadOffers(in);
+  const auto workloads = ReadOwnWorkloads(in, out.file);
+  if (workloads.empty() || in.Find("offers")) out.offers = ReadOffers(in);
+  // Its first workload is then the target's usual one.
+  if (out.offers.empty()) out.offers = {{workloads.begin()->first, {}}};
   if (const Json* nodes = in.Find("nodes")) out.nodes = in.Number("nodes", *nodes, kMostNodes);
   ReadRoles(in, &out);
   ReadServes(in, &out);
@@ -322,7 +326,8 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   ReadExits(in, &out);
   ReadFailures(in, &out);
   out.leader = in.CommandOf("leader");
-  out.client = in.CommandOf("client", in.Require("client", kCommandExpected));
+  if (workloads.empty()) in.Require("client", kCommandExpected);
+  out.client = in.CommandOf("client");
   out.log = in.Text("log", out.log);
   if (out.log.find('/') != std::string::npos) in.Expect("log", "a file's name", out.log);
   out.not_root = in.Flag("not_root");

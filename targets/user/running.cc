@@ -68,7 +68,8 @@ class RunningDescribed : public RunningStore {
   RunningDescribed(const UserDescription& description, const TargetOptions& options)
       : RunningStore(options),
         description_(WithoutOwnServers(description)),
-        prefix_(options.scope + "_") {
+        prefix_(options.scope + "_"),
+        opened_(options.empty) {
     patience_ = 2 * kCheckTime;  // Each command has a shorter limit of its own.
   }
 
@@ -98,6 +99,13 @@ class RunningDescribed : public RunningStore {
     std::unique_ptr<Client> client = store_->Open(node, process);
     if (GetsPrefix(description_, description_.client)) return client;
     return WithPrefixedKeys(prefix_, std::move(client));
+  }
+
+  std::map<std::string, std::string> Access(const Node& node) const override {
+    std::map<std::string, std::string> access = RunningStore::Access(node);
+    access["PREFIX"] = prefix_;
+    if (store_) access.merge(store_->Access(node));
+    return access;
   }
 
  private:
@@ -189,7 +197,7 @@ class RunningDescribed : public RunningStore {
   const std::string prefix_;
   std::vector<Placeholders> values_;
   std::unique_ptr<DescribedStore> store_;
-  bool opened_ = false;  // a client may have written
+  bool opened_;  // a client may have written, if only that of a workload
 };
 
 std::string WhyNotSafe(const UserDescription& description, const std::string& interface) {

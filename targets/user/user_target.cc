@@ -16,6 +16,7 @@
 #include "targets/upload.h"
 #include "targets/user/actions/described_actions.h"
 #include "targets/user/client.h"
+#include "targets/user/data_types.h"
 #include "targets/user/described_commands.h"
 #include "targets/user/described_environment.h"
 #include "targets/user/description.h"
@@ -198,7 +199,11 @@ class User : public DescribedStore {
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
     const Placeholders& values = values_.at(node.name());
-    const ChildOptions child = commands_.OnController("client", description_->client, values);
+    if (description_->client.empty()) {
+      throw EnvironmentError(description_->file.string() + ": \"client\" is missing");
+    }
+    ChildOptions child = commands_.OnController("client", description_->client, values);
+    if (UserFunctions(values.at("interface")).empty()) child.environment["CLEAVE_OWN_FUNCTIONS"];
     std::map<std::string, std::string> hosts;
     for (const auto& other : cluster_->nodes()) {
       hosts[other->name()] = hosts[other->address()] = other->name();
@@ -227,7 +232,7 @@ class User : public DescribedStore {
   asio::awaitable<void> Deploy(Node& node) {
     const UserDescription& file = *description_;
     const Placeholders& values = values_.at(node.name());
-    commands_.Argv("client", file.client, values);
+    if (!file.client.empty()) commands_.Argv("client", file.client, values);
     readiness_.RequirePorts();
     if (file.ports.empty() && !node.site().admitted.empty()) {
       commands_.Fail(

@@ -34,9 +34,9 @@ const std::vector<TestOption>& TestOptionTable() {
        "do not ask before using a running store or other machines"},
       {"Run", "quiet", &O::quiet, "", kEachRun, 0, "no progress line"},
 
-      {"Workload", "workload", &O::workload, "", kAlways, 2,
-       "what the clients do: see `cleave list workloads` (default: register, or the first that the "
-       "target offers)"},
+      {"Workload", "workload", &O::workload, "", kAlways | kPath, 2,
+       "what the clients do: one of `cleave list workloads`, or a file of your own (default: "
+       "register, or the first that the target offers)"},
       {"Workload", "concurrency", &O::concurrency, "10", kEachRun | kAlways, 22,
        "concurrent clients"},
       {"Workload", "rate", &O::rate, "1000", kEachRun | kAlways, 23,

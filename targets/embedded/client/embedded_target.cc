@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "harness/run/nodes.h"
+#include "targets/access_by_url.h"
 #include "targets/embedded/client/blocked_keys.h"
 #include "targets/embedded/client/embedded_client.h"
 #include "targets/embedded/client/log_client.h"
@@ -152,6 +153,10 @@ class Embedded : public Target {
   asio::awaitable<std::vector<std::string>> NeedSnapshot() override {
     const std::vector<Json> statuses = co_await Statuses();
     co_return NodesThatNeedASnapshot(statuses, addresses_.size());
+  }
+
+  std::map<std::string, std::string> Access(const Node& node) const override {
+    return AccessByUrl(node, "http", kClientPort);
   }
 
   std::unique_ptr<Client> Open(Node& node, int32_t process) override {

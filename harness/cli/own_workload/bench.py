@@ -1,0 +1,48 @@
+"""bench.py CLEAVE: how fast a workload in Python makes operations, and its model judges."""
+import json
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+from random import Random
+from typing import Any, Callable
+
+from histories import history, register_apply, register_call
+
+CLEAVE = sys.argv[1]
+OPERATIONS = 100_000
+# Its client answers at once, so that the store is not measured.
+WORKLOAD = """
+from cleave_workload import op
+class Client:
+    def echo(self, key, value): return value
+def ops(t):
+    for _ in range(30): yield op("echo", t.unique())
+def check(h): return []
+"""
+
+
+def judge(folder: Path, shape: str, keys: Callable[[int], Any]) -> None:
+    file = folder / "history.jsonl"
+    file.write_text(history(Random(1), register_call(10**9), register_apply, OPERATIONS, 10, keys))
+    begin = time.monotonic()
+    subprocess.run([CLEAVE, "check", "--model", "register_model.py", file], check=True,
+                   stdout=subprocess.DEVNULL)
+    print(f"model, {shape}: {time.monotonic() - begin:.1f} s")
+
+
+def generate(folder: Path) -> None:
+    (folder / "echo.py").write_text(WORKLOAD)
+    subprocess.run([CLEAVE, "test", "raft", "--nodes=1", "--nemesis=none", "--rate=0", "--workload",
+                    folder / "echo.py", f"--ops={OPERATIONS}", "--store", folder], check=True,
+                   stdout=subprocess.DEVNULL)
+    events = map(json.loads, (folder / "latest/history.jsonl").read_text().splitlines())
+    times = [event["time"] for event in events if event["type"] == "ok"]
+    print(f"generator and client: {len(times) / (times[-1] - times[0]) * 1e9:.0f} operations/s")
+
+
+with tempfile.TemporaryDirectory() as temporary:
+    generate(Path(temporary))
+    judge(Path(temporary), "clients spread over the keys", lambda n: Random(n).randrange(100))
+    judge(Path(temporary), "all clients on one key at a time", lambda n: n * 100 // OPERATIONS)

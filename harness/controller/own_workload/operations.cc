@@ -1,0 +1,281 @@
+// See operations.h. The runner may ask a generator again and again before it takes an operation. So
+// each thread keeps its next operation until the invocation is recorded.
+#include "harness/controller/own_workload/operations.h"
+
+#include <deque>
+#include <set>
+
+#include "harness/base/words.h"
+#include "harness/controller/own_workload/program.h"
+#include "harness/run/answers.h"
+#include "harness/run/generator_parts.h"
+
+namespace cleave {
+namespace {
+
+constexpr int kOwnThreadsPerKey = 5;
+/// So many answers of each thread without an operation or a pause are an endless loop.
+constexpr int64_t kMostIdleAnswers = 500;
+constexpr int64_t kPauseOfFinal = 100 * kMillisecond;
+/// A thread gives up its final operations after this time without an answer.
+constexpr int64_t kPatienceOfFinal = 10 * kSecond;
+
+/// The threads of one phase, in teams that share a key. In the final phase each is alone.
+class OwnPhase {
+ public:
+  OwnPhase(std::shared_ptr<WorkloadProgram> program, OwnOperationsOptions options, int team_size,
+           int team_count, const OwnPhase* before)
+      : program_(std::move(program)),
+        options_(std::move(options)),
+        before_(before),
+        random_(Random::For(options_.workload.seed, before ? "own final" : "own operations")),
+        threads_(options_.workload.concurrency) {
+    for (int first = 0; first < std::ssize(threads_) && std::ssize(teams_) < team_count;) {
+      const int end = std::min<int>(first + team_size, options_.workload.concurrency);
+      for (int thread = first; thread < end; ++thread) threads_[thread].team = std::ssize(teams_);
+      teams_.push_back({.first = first, .size = end - first});
+      first = end;
+    }
+  }
+
+  /// Before each round of the final phase. The newest keys come first, because time may run out.
+  void BeginRound() {
+    if (keys_ == 0) {
+      keys_ = options_.keyed ? before_->keys_ : 1;
+      for (int64_t key = keys_; key-- > 0;) waiting_.push_back(key);
+    }
+    for (Team& team : teams_) {
+      // Its node is asked again, even if other nodes have answered for its keys since.
+      if (team.over && team.failing_since >= 0 && waiting_.empty()) waiting_.push_back(team.key);
+      team.over = false;
+      team.failing_since = -1;
+    }
+  }
+
+  Step Next(const Context& context, const GeneratorPtr& self) {
+    for (bool changed = true; changed;) {
+      changed = false;
+      for (const int32_t thread : context.free) {
+        if (thread >= 0 && threads_[thread].team >= 0) changed |= Advance(thread, context.time);
+      }
+    }
+    const size_t free = context.free.size(), first = free == 0 ? 0 : gen::Draw(context, 1, free);
+    int64_t due = INT64_MAX;
+    for (size_t i = 0; i < free; ++i) {
+      const int32_t thread = context.free[(first + i) % free];
+      if (thread < 0) continue;
+      const Thread& own = threads_[thread];
+      if (own.state == State::kThinks) due = std::min(due, own.due);
+      if (own.state != State::kReady) continue;
+      Step step = gen::Emit(context, own.op, self);
+      step.thread = thread;
+      return step;
+    }
+    const auto works = [this](int32_t thread) {
+      return thread >= 0 && threads_[thread].team >= 0 && !teams_[threads_[thread].team].over;
+    };
+    return std::ranges::any_of(context.threads, works) ? gen::Pending(self, due) : gen::Done();
+  }
+
+  void Take(const Event& event) {
+    Thread& thread = threads_[event.process % options_.workload.concurrency];
+    if (event.type == EventType::kInvoke) {
+      if (thread.state == State::kReady) thread.state = State::kBusy;
+      return;
+    }
+    if (thread.state != State::kBusy) return;
+    thread.state = State::kThinks;
+    teams_[thread.team].unanswered |= !StoreAnswered(event);
+    const Json& error = event.error.is_array() ? event.error.at(0) : event.error;
+    Json last = {{"type", EventTypeName(event.type)}};
+    if (event.type == EventType::kOk) last["result"] = event.value;
+    if (event.has_observed && event.observed != error) last["result"] = event.observed;
+    if (!error.is_null()) last["error"] = error;
+    thread.last = DumpJson(last);
+  }
+
+  KeyCoverage Coverage() const {
+    const auto unread = [this](int64_t key) { return !read_.contains(key); };
+    return {keys_, std::ssize(read_), std::ranges::count_if(refused_, unread)};
+  }
+
+ private:
+  enum class State : uint8_t { kThinks, kReady, kBusy, kAtBarrier, kDone };
+  struct Thread {
+    int64_t team = -1;  // -1: it is left over, and does nothing
+    State state = State::kDone;
+    int64_t step = 0, due = 0;
+    std::string last = "null";
+    Op op = {};
+  };
+  struct Team {
+    int first = 0, size = 0;
+    int64_t key = -1, operations = 0, idle = 0;
+    // The rest is for the final phase.
+    bool has_key = false, unanswered = false, ever_answered = false, over = false;
+    int64_t failing_since = -1;
+    std::set<int64_t> failed = {};
+  };
+
+  std::span<Thread> ThreadsOf(const Team& team) {
+    return std::span(threads_).subspan(team.first, team.size);
+  }
+  Json KeyOf(const Team& team) const {
+    return options_.keyed ? Json("k" + std::to_string(team.key)) : Json();
+  }
+
+  /// Brings a free thread closer to its next operation. Returns whether anything has changed.
+  bool Advance(int32_t number, int64_t now) {
+    Thread& thread = threads_[number];
+    Team& team = teams_[thread.team];
+    if (thread.state == State::kThinks) {
+      if (thread.due <= now) Ask(number, now);
+      return thread.state != State::kThinks && thread.state != State::kReady;
+    }
+    if (thread.state == State::kReady || team.over) return false;
+    bool barrier = false;
+    for (const Thread& other : ThreadsOf(team)) {
+      if (other.state != State::kAtBarrier && other.state != State::kDone) return false;
+      barrier |= other.state == State::kAtBarrier;
+    }
+    if (!barrier) return ChangeKey(team, now);
+    for (Thread& other : ThreadsOf(team)) {
+      if (other.state == State::kAtBarrier) other.state = State::kThinks;
+    }
+    return true;
+  }
+
+  bool ChangeKey(Team& team, int64_t now) {
+    int64_t due = now;
+    if (before_ == nullptr) {
+      team.key = keys_++;
+    } else {
+      if (std::exchange(team.has_key, false) && !EndFinal(team, now)) due += kPauseOfFinal;
+      team.over = team.over || waiting_.empty();
+      if (team.over) return false;
+      team.key = waiting_.front();
+      waiting_.pop_front();
+      team.has_key = true;
+      team.idle = 0;
+    }
+    team.operations = 0;
+    team.unanswered = false;
+    for (Thread& thread : ThreadsOf(team)) {
+      thread = {.team = thread.team, .state = State::kThinks, .due = due};
+    }
+    return true;
+  }
+
+  /// Returns whether the store has answered everything. Otherwise the key gets another turn.
+  bool EndFinal(Team& team, int64_t now) {
+    if (!team.unanswered) {
+      read_.insert(team.key);
+      team.ever_answered |= team.operations > 0;
+      if (team.operations > 0) team.failing_since = -1;
+      return true;
+    }
+    waiting_.push_back(team.key);
+    team.failed.insert(team.key);
+    if (team.failing_since < 0) team.failing_since = now;
+    team.over = now - team.failing_since >= kPatienceOfFinal;
+    if (team.over && team.ever_answered) refused_.merge(team.failed);
+    return false;
+  }
+
+  void Ask(int32_t number, int64_t now) {
+    Thread& thread = threads_[number];
+    Team& team = teams_[thread.team];
+    const int64_t limit = before_ == nullptr ? options_.workload.ops_per_key : 0;
+    thread.state = State::kDone;
+    if (limit > 0 && team.operations >= limit) return;
+    const Json key = KeyOf(team);
+    std::string fields = ",\"slot\":" + std::to_string(number) + ",\"key\":" + DumpJson(key) +
+                         ",\"thread\":" + std::to_string(number - team.first) +
+                         ",\"threads\":" + std::to_string(team.size) +
+                         ",\"step\":" + std::to_string(thread.step) +
+                         ",\"final\":" + (before_ != nullptr ? "true" : "false") +
+                         ",\"seed\":" + std::to_string(random_.Next() >> 33) +
+                         ",\"last\":" + std::exchange(thread.last, "null");
+    if (thread.step++ == 0 && !options_.functions.empty()) {
+      fields += ",\"functions\":" + DumpJson(options_.functions);
+    }
+    Json answer = program_->Ask("next", fields);
+    if (answer["f"].is_string() && answer["f"] != "") {
+      thread.op = MakeOp(answer["f"], std::move(answer["value"]), key);
+      RequireFunction(thread.op.f);
+      thread.state = State::kReady;
+      ++team.operations;
+      team.idle = 0;
+    } else if (answer["sleep_ms"].is_number()) {
+      const double milliseconds = std::clamp(answer["sleep_ms"].get<double>(), 0.001, 1e9);
+      thread.due = now + static_cast<int64_t>(milliseconds * kMillisecond);
+      thread.state = State::kThinks;
+    } else if (answer["barrier"] != true && answer["done"] != true) {
+      program_->Reject(R"(one with "f", "sleep_ms", "barrier":true or "done":true)");
+    } else if (++team.idle > kMostIdleAnswers * team.size) {
+      program_->Fail("its threads never come to an operation: they must yield op(…)");
+    } else if (answer["barrier"] == true) {
+      thread.state = State::kAtBarrier;
+    }
+  }
+
+  void RequireFunction(const std::string& f) const {
+    const std::vector<std::string>& functions = options_.functions;
+    if (functions.empty() || std::ranges::count(functions, f) > 0) return;
+    program_->Fail("the target's client has no function '" + f + "', only " + Join(functions));
+  }
+
+  const std::shared_ptr<WorkloadProgram> program_;
+  const OwnOperationsOptions options_;
+  const OwnPhase* const before_;  // the main phase, if this is the final one
+  Random random_;
+  std::vector<Thread> threads_;
+  std::vector<Team> teams_;
+  int64_t keys_ = 0;
+  std::deque<int64_t> waiting_;  // for their final operations
+  std::set<int64_t> read_, refused_;
+};
+
+class OwnGenerator : public Generator {
+ public:
+  OwnGenerator(std::shared_ptr<OwnPhase> phase, bool begins_round)
+      : phase_(std::move(phase)), begins_round_(begins_round) {}
+
+  Step Next(const Context& context, const GeneratorPtr& self) const override {
+    if (!begins_round_) return phase_->Next(context, self);
+    phase_->BeginRound();
+    return phase_->Next(context, std::make_shared<OwnGenerator>(phase_, false));
+  }
+
+ private:
+  const std::shared_ptr<OwnPhase> phase_;
+  const bool begins_round_;
+};
+
+}  // namespace
+
+std::function<void(const Event&)> AddOwnOperations(const WorkloadFile& file,
+                                                   const OwnOperationsOptions& options,
+                                                   Workload* workload) {
+  const int threads = options.workload.concurrency;
+  const int64_t keys = options.keyed ? options.workload.key_count : 1;
+  int teams = static_cast<int>(std::min<int64_t>(keys > 0 ? keys : threads, threads));
+  if (file.threads > 0) teams = std::min(teams, threads / file.threads);
+  if (file.threads == 0 && keys == 0) teams = std::max(1, threads / kOwnThreadsPerKey);
+  const int size = file.threads > 0 ? file.threads : (threads + teams - 1) / teams;
+  const auto program = std::make_shared<WorkloadProgram>(file);
+  const auto main = std::make_shared<OwnPhase>(program, options, size, teams, nullptr);
+  const auto last = std::make_shared<OwnPhase>(program, options, 1, threads, main.get());
+  workload->generator = std::make_shared<OwnGenerator>(main, false);
+  if (file.has_final) {
+    workload->final_generator = std::make_shared<OwnGenerator>(last, true);
+    workload->coverage = [last] { return last->Coverage(); };
+  }
+  return [main, last](const Event& event) {
+    if (event.process == kNemesis) return;
+    main->Take(event);
+    last->Take(event);
+  };
+}
+
+}  // namespace cleave

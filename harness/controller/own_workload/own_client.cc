@@ -1,0 +1,191 @@
+// See own_client.h.
+#include "harness/controller/own_workload/own_client.h"
+
+#include "harness/base/words.h"
+#include "harness/run/command.h"
+#include "harness/run/faults/first_fault.h"
+#include "harness/run/nodes.h"
+#include "harness/run/workload_error.h"
+#include "targets/user/client.h"
+#include "targets/user/errors.h"
+
+namespace cleave {
+namespace {
+
+constexpr std::chrono::seconds kSetupTime{60};
+/// A function that fails so often on a healthy store, and has never been answered, is wrong.
+constexpr int kHopelessFailures = 20;
+
+/// What the clients of a run share.
+struct OwnClients {
+  std::shared_ptr<const WorkloadFile> file;
+  std::map<std::string, std::string> flags;
+  bool own_functions;
+  Target& target;
+  Cluster& cluster;
+  UserClients programs = {};
+  std::map<std::string, int> failures = {};  // by function; -1 once it has been answered
+  bool answered = false, final = false;
+
+  ChildOptions CommandFor(const std::string& role, const Node& node) const {
+    ChildOptions child = file->CommandFor(role);
+    std::map<std::string, std::string> values = target.Access(node);
+    values.insert(flags.begin(), flags.end());
+    std::vector<std::string> hosts;
+    for (const auto& other : cluster.nodes()) hosts.push_back(target.Access(*other).at("HOST"));
+    values.insert({{"PREFIX", ""}, {"NODE", node.name()}, {"HOSTS", Join(hosts, ",")}});
+    for (const auto& [name, value] : values) {
+      // Drivers of PostgreSQL read these themselves, and must not follow the caller's.
+      std::string variable = name.starts_with("PG") ? name : "STORE_" + name;
+      for (char& c : variable) c = c == '-' ? '_' : static_cast<char>(std::toupper(c));
+      child.environment[variable] = value;
+      if (name.starts_with("PG") && value.empty()) child.environment.erase(variable);
+    }
+    return child;
+  }
+
+  /// Where the target's own clients would go from `usual`.
+  asio::awaitable<Node*> Destination(Node* usual) {
+    if (!target.ClientsFollowLeader() || cluster.nodes().size() == 1) co_return usual;
+    const std::optional<std::string> leader = co_await target.Leader();
+    for (const auto& node : cluster.nodes()) {
+      if (node->name() == leader) co_return node.get();
+    }
+    co_return usual;
+  }
+};
+
+/// The history repeats an operation's argument if its answer is null, and takes a failure for an
+/// outage unless it has observed something. A user's check needs the null and the refusal.
+void MarkAnswer(const OwnClients& clients, Completion* done) {
+  const bool own_check = clients.file->HasOwnCheck();
+  if (done->outcome == Outcome::kOk && done->value.is_null() && own_check) {
+    done->value = Json::value_t::discarded;
+  }
+  if (done->outcome != Outcome::kFail || !clients.own_functions) return;
+  const UserError* known = FindUserError(done->error);
+  if (known != nullptr && (!known->answered || done->error == "conflict")) return;
+  done->served = true;
+  if (own_check && !done->observed && done->error != "mismatch") done->observed = done->error;
+}
+
+class OwnClient : public Client {
+ public:
+  OwnClient(std::shared_ptr<OwnClients> clients, Node& node, int32_t process)
+      : clients_(std::move(clients)), node_(&node) {
+    if (!clients_->file->has_client) inner_ = clients_->target.Open(node, process);
+  }
+
+  asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
+    const bool own = clients_->file->has_client;
+    if (own && !served_) Connect(co_await clients_->Destination(node_));
+    Invocation sent = invocation;
+    if (sent.key.is_string()) sent.key = prefix_ + sent.key.get<std::string>();
+    Completion done;
+    try {
+      done = co_await inner_->Invoke(sent);
+    } catch (const StoreError& error) {
+      const bool ended = error.symbol == "client-ended" && !FirstFault::HasBegun();
+      if (own && ended) Fail("its client ended in " + sent.f + ". " + EndOfLog(Log()));
+      if (own && error.symbol == "nonsense") Fail("its client's answer is wrong: ", error);
+      throw;
+    } catch (const EnvironmentError& error) {
+      if (own) Fail("", error);
+      throw;
+    } catch (const boost::system::system_error&) {
+      // Until some function has been answered, the programs may only be slow to start.
+      if (own && clients_->answered) Count(sent.f, false, "timeout", "no answer in time");
+      throw;
+    } catch (const Json::exception& error) {
+      Fail("the target's client cannot send " + sent.f + " " + DumpJson(sent.value) + ": ", error);
+    }
+    if (own && done.error == "mistake") {
+      if (done.text.starts_with('/')) throw WorkloadError(done.text);
+      Fail(done.text);
+    }
+    MarkAnswer(*clients_, &done);
+    served_ = done.served;
+    if (own) Count(sent.f, done.served, done.error, done.text);
+    if (own && done.node.empty()) done.node = node_->name();
+    co_return done;
+  }
+
+ private:
+  std::filesystem::path Log() const { return node_->log_directory() / "client.log"; }
+
+  void Connect(Node* node) {
+    if (inner_ && node == node_) return;
+    node_ = node;
+    ChildOptions child = clients_->CommandFor("client", *node);
+    prefix_ = child.environment.at("STORE_PREFIX");
+    std::map<std::string, std::string> hosts;
+    for (const auto& other : clients_->cluster.nodes()) {
+      hosts[other->name()] = hosts[other->address()] = other->name();
+    }
+    inner_ = clients_->programs.Open(
+        {node->name(), child.argv, child.environment, child.directory, Log(), "", hosts});
+  }
+
+  /// Such a run would be vacuous, or would blame the store for its final reads.
+  void Count(const std::string& f, bool served, const std::string& error, const std::string& text) {
+    int& failures = clients_->failures[f];
+    if (served) failures = -1;
+    clients_->answered = clients_->answered || served;
+    const bool healthy = !FirstFault::HasBegun() || (clients_->final && error == "crash");
+    if (failures < 0 || !healthy || ++failures < kHopelessFailures) return;
+    Fail("its client's " + f + " has failed " + std::to_string(failures) +
+         " times without a fault, and has never worked. The last time:\n  " +
+         (text.empty() ? error : text));
+  }
+
+  [[noreturn]] void Fail(const std::string& words) const {
+    throw WorkloadError(clients_->file->path.string() + ": " + words);
+  }
+  [[noreturn]] void Fail(const std::string& words, const std::exception& cause) const {
+    Fail(words + cause.what());
+  }
+
+  const std::shared_ptr<OwnClients> clients_;
+  Node* node_;
+  std::unique_ptr<Client> inner_;
+  std::string prefix_;   // of the run's keys in a running store
+  bool served_ = false;  // otherwise the leader may have changed
+};
+
+asio::awaitable<void> RunOwnSetup(std::shared_ptr<OwnClients> clients, Node* first) {
+  const Node* node = co_await clients->Destination(first);
+  ChildOptions child = clients->CommandFor("setup", *node);
+  child.environment["CLEAVE_SETUP_SECONDS"] = std::to_string(kSetupTime.count() - 5);
+  const CommandResult result = co_await RunCommand(child, kSetupTime);
+  if (result.succeeded) co_return;
+  const std::string said = result.output.substr(0, result.output.find_last_not_of('\n') + 1);
+  throw WorkloadError(clients->file->path.string() + ": its setup " + result.ending +
+                      (said.empty() ? "" : ":\n" + said));
+}
+
+}  // namespace
+
+void SetUpOwnClients(std::shared_ptr<const WorkloadFile> file,
+                     std::map<std::string, std::string> flags, bool own_functions,
+                     TestSetup* setup) {
+  const std::shared_ptr<OwnClients> clients(new OwnClients{
+      std::move(file), std::move(flags), own_functions, setup->target, setup->cluster});
+  setup->open = [clients](Node& node, int32_t process) {
+    return std::make_unique<OwnClient>(clients, node, process);
+  };
+  setup->client_warnings = [clients] { return clients->programs.tally().Warnings(); };
+  if (const GeneratorPtr last = setup->workload.final_generator) {
+    setup->workload.final_generator = gen::Map(
+        [clients](Op op) {
+          clients->final = true;
+          return op;
+        },
+        last);
+  }
+  if (!clients->file->has_setup) return;
+  setup->before_clients = [clients, first = NodesWithClients(*setup).front()] {
+    return RunOwnSetup(clients, first);
+  };
+}
+
+}  // namespace cleave

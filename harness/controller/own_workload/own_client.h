@@ -1,0 +1,16 @@
+// The clients of a run with a user's workload: the file's own, or the target's. Either way, their
+// answers are recorded so that the user's check sees them as they were given.
+#pragma once
+
+#include "harness/controller/own_workload/workload_file.h"
+#include "harness/run/test.h"
+
+namespace cleave {
+
+/// Sets `open`, `before_clients` and `client_warnings`. `flags` has the target's options with their
+/// defaults. `own_functions`: no data type of Cleave's says what the client's errors mean.
+void SetUpOwnClients(std::shared_ptr<const WorkloadFile> file,
+                     std::map<std::string, std::string> flags, bool own_functions,
+                     TestSetup* setup);
+
+}  // namespace cleave

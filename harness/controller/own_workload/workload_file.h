@@ -1,0 +1,54 @@
+// A workload that a user wrote as one file: how it is started, and what it says about itself.
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/base/child_process.h"
+
+namespace cleave {
+
+class WorkloadProgram;
+
+struct WorkloadFile {
+  static constexpr char kFunction[] = "function", kModel[] = "model";
+
+  std::filesystem::path path = {};  // absolute
+  /// Without the role, which is the last argument. No arguments: the file must not be executed.
+  ChildOptions command = {};
+  std::string check = {};  // kFunction, kModel, or the name of one of Cleave's checkers
+  bool has_ops = false, has_final = false, has_client = false, has_setup = false;
+  bool keyed = true, by_process = false;
+  int threads = 0;             // on one key; 0: it does not say
+  std::string data_type = {};  // "": it does not say
+  std::vector<std::string> reads = {"read", "get"}, refusals = {};
+  std::string initial = {};  // these two are options of a named checker; "" and 0: not given
+  int permits = 0;
+  std::vector<std::filesystem::path> modules = {};  // that it has loaded from its folder
+  /// A model keeps nothing from one history to the next, so one process serves them all.
+  mutable std::shared_ptr<WorkloadProgram> model_program = nullptr;
+
+  std::string name() const { return path.filename(); }
+  bool HasOwnCheck() const { return check == kFunction || check == kModel; }
+  ChildOptions CommandFor(const std::string& role) const;
+};
+
+/// Whether a value of --workload or --model is a path. No built-in name has a dot or a slash.
+bool IsWorkloadPath(const std::string& word);
+
+/// Executes the file to ask it, once for each process. A bare name may also be one of the shipped
+/// examples. `store` names the target whose fetched libraries the file may use. Throws UsageError
+/// if there is no such file, and WorkloadError.
+std::shared_ptr<const WorkloadFile> LoadWorkloadFile(const std::filesystem::path& path,
+                                                     const std::string& store = "");
+
+/// Copies the file and its modules into the folder `workload` of a run, and writes workload.json.
+void StoreWorkloadFile(const WorkloadFile& file, const std::filesystem::path& run);
+/// What a run has stored, without a command; nullptr if its workload is built in. Executes nothing.
+std::shared_ptr<const WorkloadFile> StoredWorkloadFile(const std::filesystem::path& run);
+/// Whether these still have the same text.
+bool IsUnchanged(const WorkloadFile& stored, const std::filesystem::path& original);
+
+}  // namespace cleave

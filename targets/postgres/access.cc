@@ -1,0 +1,25 @@
+// See access.h.
+#include "targets/postgres/access.h"
+
+namespace cleave {
+
+void AddPostgresAccess(StoreUrl url, std::map<std::string, std::string>* access) {
+  std::map<std::string, std::string>& values = *access;
+  std::string& options = url.parameters["options"];
+  options += options.empty() ? "" : " ";
+  options += "-c default_transaction_isolation=";
+  for (const char c : values.at("ISOLATION")) options += c == ' ' ? "\\ " : std::string(1, c);
+  if (values.contains("SCHEMA")) options += " -c search_path=" + values.at("SCHEMA");
+  values["URL"] = url.Text();
+  values["DATABASE"] = url.path;
+  values.emplace("PASSWORD", "");
+  const std::pair<const char*, std::string> variables[] = {
+      {"PGHOST", url.host},         {"PGPORT", url.port == 0 ? "" : std::to_string(url.port)},
+      {"PGUSER", url.user},         {"PGDATABASE", url.path},
+      {"PGPASSWORD", url.password}, {"PGOPTIONS", options}};
+  for (const auto& [name, value] : variables) {
+    if (!value.empty()) values[name] = value;  // Otherwise the caller's counts, as for Cleave.
+  }
+}
+
+}  // namespace cleave
