@@ -15,10 +15,13 @@ asio::awaitable<std::string> FailOverRedis(std::string address, std::chrono::mil
   const RedisEndpoint before = co_await AskForMaster(sentinel, limit);
   const RedisCommand failover = {"SENTINEL", "FAILOVER", kRedisMasterName};
   co_await AskRedis(sentinel, failover, limit);
+  // The sentinels take about ten seconds to make a replica of the old master.
   for (;;) {
-    const RedisEndpoint now = co_await AskForMaster(sentinel, limit);
-    if (now != before) co_return "from " + before.address + " to " + now.address;
     co_await SpareTheStore();
+    RedisConnection old(before.address, before.port);  // its new role closes all connections
+    co_await old.Open(limit);
+    const RedisRole role = co_await AskForRole(old, limit);
+    if (role.connected) co_return "from " + before.address + " to " + role.follows.address;
   }
 }
 
@@ -49,8 +52,7 @@ std::vector<StoreAction> RedisActions() {
           {.name = "failover",
            .summary = "tells a sentinel to promote a replica",
            .nodes = 2,
-           .disrupts = true,
-           .timeout = std::chrono::seconds(10)}};
+           .disrupts = true}};
 }
 
 asio::awaitable<std::string> MaintainRedis(std::string address, StoreAction action) {

@@ -41,7 +41,7 @@ class PlannedActions : public testing::Test {
                                           actions + "}");
   }
   std::string WithSchedule(const std::string& faults) const {
-    return " --schedule " + folder_.Write("faults.json", "{\"faults\": [" + faults + "]}").string();
+    return " --schedule " + folder_.Write("faults.json", "{\"faults\": [" + faults + "]}");
   }
   /// The faults of the run, or else why it is refused.
   static std::string Planned(const std::string& words) {
