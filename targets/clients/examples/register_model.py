@@ -9,10 +9,9 @@ class Register(Workload):
     refusals = ["mismatch"]
 
     def ops(self, t: Thread) -> Ops:
-        for _ in range(10):
-            seen = yield op("read")
-            yield op("write", t.unique())
-            yield op("cas", [t.choice([seen.result or 0, t.unique() - 1]), t.unique()])
+        for _ in range(15):
+            seen, new = (yield op("read")), t.unique()
+            yield op("cas", [seen.result, new]) if t.randint(0, 2) else op("write", new)
 
     def step(self, state: Any, op: Operation) -> Any:
         if op.f == "read":
