@@ -5,6 +5,14 @@ export PGDATA="$HOME/postgres" XDG_RUNTIME_DIR=/run
 mkdir -p /run/postgresql       # for PostgreSQL's socket
 rm -f "$PGDATA/postmaster.pid" # left by a kill: another process may have the same number now
 
+# pg_autoctl makes the data directory and starts the server in one step, so these come afterwards.
+for setting in ${THRESHOLDS:-}; do
+  [ "$role" != monitor ] && [ -n "${setting#*=}" ] || continue
+  until psql -h "$ip" -U daemon -d postgres -v ON_ERROR_STOP=1 \
+    -c "alter system set ${setting%%=*} = '${setting#*=}'" -c 'select pg_reload_conf()' >/dev/null 2>&1
+  do sleep 1; done &
+done
+
 if [ ! -e created ]; then
   touch created
   sync created .
