@@ -154,7 +154,10 @@ void ReadWorkloadAnswer(const Json& answer, WorkloadFile* file) {
     file->modules.push_back((file->path.parent_path() / module).lexically_normal());
   }
   // The wrapper of a version manager takes longer to start than Python itself.
-  if (const std::string real = in.Text("interpreter"); !real.empty()) file->command.argv[0] = real;
+  const std::string real = in.Text("interpreter");
+  if (!real.empty() && file->path.extension() == ".py" && file->command.argv.size() > 1) {
+    file->command.argv[0] = real;
+  }
 }
 
 WorkloadFile AskWorkloadFile(const fs::path& path, const std::string& store) {
