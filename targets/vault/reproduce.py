@@ -118,6 +118,9 @@ def main() -> int:
             for name in "n1", "n2", "n3":
                 nodes.append(Node(Path(folder, name), nodes[0].port if nodes else None))
             return int(is_stale(nodes, sys.argv[1] == "repeat"))
+        except TimeoutError as error:
+            print(error, file=sys.stderr)
+            return 2
         finally:
             for node in nodes:
                 node.process.kill()
