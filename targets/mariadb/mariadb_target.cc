@@ -107,8 +107,8 @@ TargetInfo MariadbTarget() {
   AddBinFlag(&info, false);
   AddReleaseFlag(&info, {"mariadb", {"mariadb-server"}, {}});
   AddTuning(&info, MariadbTuning());
-  // Only a file that was rotated names its successor. MySQL's set-up has used the first file.
-  info.paths = {{"log-rotation", "binlog[.]000003", "binlog[.]000002$"},
+  // Only a file that was rotated names its successor.
+  info.paths = {{"log-rotation", "binlog[.]000002", "binlog[.]000001$"},
                 {"crash-recovery", "Starting (XA )?crash recovery"}};
   info.make = [](const TargetOptions& options) {
     return std::make_unique<Mariadb>(options, "mariadb");
