@@ -68,8 +68,12 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
   }
   const bool adopted = !options.cluster.empty() && ClusterFileAt(options.cluster).running();
   if (adopted || !options.connect.empty()) {
+    std::vector<std::string> possible;
+    for (const StoreAction& action : target.actions) {
+      if (action.on_running_store) possible.push_back(action.name);
+    }
     throw UsageError("this store is running already, so name each action that it may get: " +
-                     Join(NamesOfActions(target)));
+                     (possible.empty() ? "there is none" : Join(possible)));
   }
   bool any = false;
   for (const StoreAction& action : target.actions) {

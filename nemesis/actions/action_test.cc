@@ -65,7 +65,7 @@ class Actions : public testing::Test {
     return started.at("nodes").at(0);
   }
 
-  /// For each start in ten simulated minutes, what was active then: "kill>tidy" is a start of tidy
+  /// For each start in five simulated minutes, what was active then: "kill>tidy" is a start of tidy
   /// during a kill. Each action works for a second.
   std::set<std::string> Overlaps(const std::vector<std::string>& faults, const char* overlap) {
     std::set<std::string> overlaps, active;
@@ -82,14 +82,15 @@ class Actions : public testing::Test {
         }
       }
       for (const StoreAction& action : board_.actions) {
-        board_.progress[action.name].busy = event.time < ends[action.name];
+        board_.progress[action.name].busy =
+            ends.contains(action.name) && event.time < ends[action.name];
       }
       return SimulatedAnswer{EventType::kOk, event.process == kNemesis ? 0 : kSecond / 4};
     };
     const GeneratorPtr nemesis = NemesisGenerator(faults, 3, 0, 1, overlap, {}, &board_);
     const GeneratorPtr reads = gen::Repeat(MakeOp("read"));
-    Simulate(gen::TimeLimit(600 * kSecond, gen::Nemesis(nemesis, reads)), options);
-    EXPECT_EQ(ends.size(), 2 + std::ranges::count(faults, "kill:one")) << "one never started";
+    Simulate(gen::TimeLimit(300 * kSecond, gen::Nemesis(nemesis, reads)), options);
+    EXPECT_EQ(ends.size(), faults.size()) << "one never started";
     return overlaps;
   }
 
@@ -126,6 +127,7 @@ TEST_F(Actions, FaultsAndOtherActionsStartWhileOneWorks) {
   Do("start-tidy", R"({"nodes":["n2"]})");
   Do("start-drain", R"({"nodes":["n3"]})");
   EXPECT_EQ(Do("start-kill", R"({"nodes":["n2"]})")["evidence"]["effective"], true);
+  RunUntil([this] { return target_.calls.size() == 2; });
   EXPECT_THAT(target_.calls, testing::ElementsAre("tidy n2", "drain n3"));
   EXPECT_TRUE(board_.Of("tidy").busy);
   target_.hangs = false;

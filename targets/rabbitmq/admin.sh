@@ -17,7 +17,7 @@ tool() {
 
 case $1 in
   drain | revive) tool upgrade "$1" ;;
-  rebalance) tool queues rebalance quorum ;;
+  rebalance) tool queues rebalance quorum --formatter json ;;
   remove-member) tool queues delete_member q "$node" ;;
   add-member)
     said=$(tool queues add_member q "$node") && exit

@@ -37,7 +37,7 @@ class PlannedActions : public testing::Test {
     folder_.Write("client.py", kFileStoreClient);
     return folder_.Write("mine.json", R"({"name": "mine", "offers": {"set": ["add", "read"]},
       "nodes": 1, "start": ["sleep", "1000"], "ready": ["true"],
-      "client": ["python3", "client.py", "{dir}/set"], "actions": )" +
+      "client": ["python3", "client.py", "{dir}/set", "{prefix}"], "actions": )" +
                                           actions + "}");
   }
   std::string WithSchedule(const std::string& faults) const {
