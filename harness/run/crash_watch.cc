@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <fstream>
+#include <utility>
 
 #include "harness/base/words.h"
 #include "harness/run/secrets.h"
@@ -15,6 +16,9 @@ namespace fs = std::filesystem;
 
 /// A server may notice late what a fault did to it.
 constexpr std::chrono::seconds kAftermath{30};
+/// A server that crashes so often in a row, each time so soon, will not recover.
+constexpr int kHopelessStarts = 3;
+constexpr std::chrono::seconds kEarlyCrash{20};
 constexpr uint64_t kLastWordsBytes = 64 << 10;
 constexpr size_t kQuotedLines = 30, kQuotedColumns = 300;
 
@@ -167,6 +171,7 @@ void CrashWatch::Ended(const Node& node, ServerExit exit, bool asked) {
   Life& life = found->second;
   NoteFaults();
   ReadLogs(node, life, true);
+  const int early_crashes = std::exchange(early_crashes_[&node], 0);
   const bool executed = exit.code >= 0 || exit.signal != 0;
   if (executed && (!asked || IsCrashSignal(exit.signal) || SignalBehind(exit) == SIGSEGV)) {
     Json event = Json::object();
@@ -177,10 +182,17 @@ void CrashWatch::Ended(const Node& node, ServerExit exit, bool asked) {
     ExitKind ending = KindOfExit(exit);
     if (life.memory_error && ending != ExitKind::kStopped) ending = ExitKind::kMemoryError;
     const std::string fault = FaultBehind(node, life, ending);
-    Record(node, fault.empty() ? CauseOf(node, life, exit, ending) : "fault", fault, ending,
-           std::move(event));
+    const char* cause = fault.empty() ? CauseOf(node, life, exit, ending) : "fault";
+    const bool early = std::chrono::steady_clock::now() - life.began < kEarlyCrash;
+    if (early && cause == std::string_view("crash")) early_crashes_[&node] = early_crashes + 1;
+    Record(node, cause, fault, ending, std::move(event));
   }
   lives_.erase(found);
+}
+
+bool CrashWatch::DiesAtEveryStart(const Node& node) const {
+  const auto crashes = early_crashes_.find(&node);
+  return crashes != early_crashes_.end() && crashes->second >= kHopelessStarts && !node.Running();
 }
 
 const char* CrashWatch::CauseOf(const Node& node, const Life& life, ServerExit exit,

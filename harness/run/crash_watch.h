@@ -24,11 +24,14 @@ class CrashWatch : public NodeWatcher {
   void NoteFaults();
   /// Searches the new lines of the logs. Call it several times a second.
   void ReadLogs();
+  /// Whether the node's server has crashed soon after each of its last starts.
+  bool DiesAtEveryStart(const Node& node) const;
 
  private:
   /// One start of a server.
   struct Life {
     Program program;
+    std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
     uint64_t log_begins = 0;                         // in the program's log
     std::map<std::filesystem::path, uint64_t> read;  // bytes of each log
     /// The last fault that excused each ending, and until when it does.
@@ -50,6 +53,7 @@ class CrashWatch : public NodeWatcher {
   const NemesisDriver* nemesis_;
   std::function<void(Json)> record_;
   std::map<const Node*, Life> lives_;
+  std::map<const Node*, int> early_crashes_;  // in a row
 };
 
 }  // namespace cleave

@@ -44,6 +44,15 @@ TEST_F(CrashWatchTest, EveryEndHasItsCause) {
   EXPECT_EQ(Cause({.code = 1}), "");
 }
 
+TEST_F(CrashWatchTest, OnlyCrashesInARowShowThatAServerDiesAtEveryStart) {
+  for (const bool asked : {false, false, true, false, false}) {
+    Cause({.code = 1}, asked);
+    EXPECT_FALSE(watch_.DiesAtEveryStart(node_));
+  }
+  Cause({.code = 1});
+  EXPECT_TRUE(watch_.DiesAtEveryStart(node_));
+}
+
 TEST_F(CrashWatchTest, AnExitByDesignMatchesInEveryMemberAndInThisStartsLog) {
   program_.exits = {{.code = 7, .log = "lease"}};
   EXPECT_EQ(Cause({.code = 7}, false, "lost the lease\n"), "design");

@@ -21,6 +21,8 @@ struct RecoveryPhase {
   int64_t limit = 0;
   const bool* give_up = nullptr;  // ends the phase early, without a judgement
   std::function<void(const std::string&)> warn;
+  /// Whether the server of this node crashes at every start, so that nobody need wait for it.
+  std::function<bool(const Node&)> hopeless = [](const Node&) { return false; };
 };
 
 bool HasClients(const RecoveryPhase& phase, const Node* node);

@@ -187,6 +187,9 @@ class Test : public std::enable_shared_from_this<Test> {
     Log("server-exit " + DumpJson(exit));
     if (exit["cause"] == "crash" && EndsForDaemon(exit["node"])) return;
     Mark("server-exit", std::move(exit));
+    const auto hopeless = [this](const auto& node) { return crashes_.DiesAtEveryStart(*node); };
+    const bool may_stop = phase_ == "main" && !setup_.options.keep_going;
+    if (may_stop && std::ranges::any_of(setup_.cluster.nodes(), hopeless)) runner_.Stop();
   }
 
   /// So is a server that goes into the background, although it may be ready a moment before.
@@ -275,6 +278,7 @@ class Test : public std::enable_shared_from_this<Test> {
   asio::awaitable<void> Heal() {
     Phase("heal");
     if (setup_.nemesis == nullptr) co_return;
+    setup_.nemesis->MainPhaseEnded();
     std::exception_ptr error;
     for (int i = 0; i < kHealAttempts && !setup_.nemesis->HealOps().empty(); ++i) {
       if (!error) {
@@ -321,6 +325,7 @@ class Test : public std::enable_shared_from_this<Test> {
                         .limit = asked > 0 ? std::max(asked, kRecoveryPerStart * start_time_) : 0,
                         .give_up = &hurry_,
                         .warn = [this](const std::string& what) { Warn(what); }};
+    phase.hopeless = [this](const Node& node) { return crashes_.DiesAtEveryStart(node); };
     if (setup_.nemesis != nullptr) phase.unhealed = setup_.nemesis->Active();
     outcome_.recovery = co_await AwaitRecovery(phase);
     if (!hurry_) co_await ReadAndWrite(phase);

@@ -17,11 +17,14 @@ asio::awaitable<int64_t> ReadUntilAnswered(const LastPhase& phase, const FinalAn
                                            int64_t begin) {
   const Workload& workload = phase.workload;
   GeneratorPtr reads = workload.final_generator;
+  const auto hopeless = [&phase](const Node* node) { return phase.recovery.hopeless(*node); };
   for (;;) {
     const int64_t waited = phase.runner.Now() - begin;
+    if (std::ranges::all_of(phase.nodes, hopeless)) co_return waited;
     GeneratorPtr round = gen::TimeLimit(workload.final_time, gen::Clients(reads));
     co_await phase.runner.Run(round);
-    const std::set<const Node*> owing = answers.Owing(phase.recovery.target);
+    std::set<const Node*> owing = answers.Owing(phase.recovery.target);
+    std::erase_if(owing, hopeless);
     const bool all = KeysCovered(workload).unreadable > 0;
     if (owing.empty() && !all) co_return waited;
     if (phase.runner.Now() - begin >= phase.recovery.limit) co_return waited;
