@@ -30,7 +30,8 @@ bool HasWord(const JsonReader& in, const std::string& key, const std::string& on
 }  // namespace
 
 Cue ReadCue(const JsonReader& in) {
-  in.RequireKeys({"ok", "f", "leader", "log", "snapshot", "action", "node", "ms"});
+  in.RequireKeys({"ok", "f", "leader", "log", "snapshot", "action", "call", "file", "following",
+                  "count", "node", "ms"});
   Cue cue;
   if (const Json* ok = in.Find("ok")) {
     if (WholeNumber(*ok).value_or(0) < 1) in.Expect("ok", "a whole number from 1", *ok);
@@ -41,6 +42,7 @@ Cue ReadCue(const JsonReader& in) {
   cue.log = in.Text("log");
   RequireExpression(in, cue.log);
   cue.needs_snapshot = HasWord(in, "snapshot", "needed");
+  cue.call = ReadCallAim(in);
   cue.node = in.Text("node");
   cue.action = in.Text("action");
   if (!cue.action.empty() && in.json().size() > (in.Find("ms") ? 2U : 1U)) {
@@ -52,6 +54,7 @@ Cue ReadCue(const JsonReader& in) {
     cue.delay = std::llround(ms->get<double>() * kMillisecond);
   }
   const int events = (cue.ok > 0) + cue.new_leader + !cue.log.empty() + cue.needs_snapshot;
+  if (!cue.call.empty() && events > 0) in.Fail("a call cannot stand beside another event");
   if (events > 1) {
     in.Fail("name only one of \"ok\", \"leader\", \"log\" and \"snapshot\"");
   }
@@ -59,7 +62,7 @@ Cue ReadCue(const JsonReader& in) {
     in.Fail("is empty: name \"ok\", \"leader\", \"log\", \"snapshot\" or \"ms\"");
   }
   if (!cue.f.empty() && cue.ok == 0) in.Fail("\"f\" needs \"ok\"");
-  if (!cue.node.empty() && (events == 0 || cue.new_leader)) {
+  if (!cue.node.empty() && ((events == 0 && cue.call.empty()) || cue.new_leader)) {
     in.Fail("\"node\" needs \"ok\", \"log\" or \"snapshot\"");
   }
   return cue;
@@ -73,6 +76,7 @@ Json ToJson(const Cue& cue) {
   if (!cue.log.empty()) json["log"] = cue.log;
   if (cue.needs_snapshot) json["snapshot"] = "needed";
   if (!cue.action.empty()) json["action"] = cue.action;
+  cue.call.WriteInto(&json);
   if (!cue.node.empty()) json["node"] = cue.node;
   if (cue.delay > 0 || json.empty()) json["ms"] = cue.delay / kMillisecond;
   if (cue.delay % kMillisecond != 0) json["ms"] = static_cast<double>(cue.delay) / kMillisecond;

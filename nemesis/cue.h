@@ -5,6 +5,7 @@
 #include <string>
 
 #include "harness/base/json_reader.h"
+#include "nemesis/points/aim.h"
 
 namespace cleave {
 
@@ -17,12 +18,14 @@ struct Cue {
   std::string log;              // a regular expression: a line of a node's log matches
   bool needs_snapshot = false;  // a node lacks entries that the others have dropped
   std::string action = {};      // a run of this action begins
+  CallAim call = {};            // a server has made this system call
   std::string node;             // for all but `new_leader`: this node; "": any
   /// Nanoseconds to wait after that; without an event, after the operation before it took effect.
   int64_t delay = 0;
 
   bool HasEvent() const {
-    return ok > 0 || new_leader || !log.empty() || needs_snapshot || !action.empty();
+    return ok > 0 || new_leader || !log.empty() || needs_snapshot || !action.empty() ||
+           !call.empty();
   }
 };
 

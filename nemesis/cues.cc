@@ -5,11 +5,13 @@
 #include <algorithm>
 
 #include "harness/run/generator.h"
+#include "nemesis/points/point_book.h"
 
 namespace cleave {
 namespace {
 
 constexpr std::chrono::milliseconds kStorePoll{20};
+constexpr int64_t kLongestPostponement = 10 * kSecond;
 
 }  // namespace
 
@@ -90,6 +92,7 @@ void Cues::CountFromHere(int64_t now) {
     store_->behind.clear();
   }
   const Cue* cue = Next();
+  if (!ended_) calls_.Await(cue, cue != nullptr ? names_.NodeOf(cue->node) : "");
   if (cue != nullptr && !cue->action.empty()) action_runs_ = actions_->Of(cue->action).runs;
   if (cue == nullptr || cue->log.empty()) return;
   std::vector<std::filesystem::path> folders;
@@ -99,14 +102,38 @@ void Cues::CountFromHere(int64_t now) {
 }
 
 void Cues::Invoked(int64_t now) {
+  calls_.Invoked();
+  postponed_ += std::exchange(late_, 0);
   if (++next_ == schedule_.faults.size()) {
+    postponed_ = 0;
     ++rounds_;
     if (schedule_.repeat) next_ = 0;
   }
   CountFromHere(now);
 }
 
+void Cues::Took(int64_t time) {
+  effect_ += time;
+  calls_.Release();
+}
+
+bool Cues::Postpones(const std::string& f, int64_t due, int64_t now) {
+  constexpr std::string_view kStop = "stop-";
+  const bool busy =
+      points_ != nullptr && f.starts_with(kStop) && points_->busy.contains(f.substr(kStop.size()));
+  if (!busy || now > due + kLongestPostponement) return false;
+  late_ = std::max<int64_t>(0, now - due);
+  return true;
+}
+
+void Cues::End() {
+  ended_ = true;
+  calls_.Await(nullptr, "");
+  calls_.Invoked();
+}
+
 void Cues::Done() {
+  calls_.Release();  // also if the fault has failed
   if (next_ == 0) names_.Forget();
 }
 
@@ -129,6 +156,7 @@ std::optional<int64_t> Cues::Due(int64_t now) {
     const auto age = std::chrono::steady_clock::now() - actions_->Of(cue->action).began;
     happened_ = now - std::chrono::nanoseconds(age).count();
   }
+  if (!happened_ && calls_.Happened()) happened_ = now;
   if (!happened_) return std::nullopt;
   return *happened_ + cue->delay;
 }

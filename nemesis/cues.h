@@ -12,9 +12,12 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/named_nodes.h"
 #include "nemesis/new_lines.h"
+#include "nemesis/points/call_cue.h"
 #include "nemesis/schedule.h"
 
 namespace cleave {
+
+class PointBook;
 
 /// All times are nanoseconds since the run began. Used by one thread.
 class Cues {
@@ -28,6 +31,8 @@ class Cues {
 
   /// Needed if a fault waits for an action.
   void Watch(const ActionBoard* actions) { actions_ = actions; }
+  /// Needed if a fault strikes at a point.
+  void Watch(const PointBook* points) { points_ = points; }
   /// The schedule begins. May be called again as long as no fault was asked for.
   void Begin(int64_t now);
   /// The next operation should take effect at this time. It is invoked earlier, to get ready.
@@ -36,7 +41,7 @@ class Cues {
   void Invoked(int64_t now);
   void TakesEffect(int64_t now) { CountFromHere(now); }
   /// Injecting or healing has taken this long. `ms` counts from its end, and events from its start.
-  void Took(int64_t time) { effect_ += time; }
+  void Took(int64_t time);
   void Done();
   /// Whether the schedule begins again after its last fault.
   bool Repeats() const { return schedule_.repeat && !schedule_.faults.empty(); }
@@ -46,6 +51,13 @@ class Cues {
   void Take(const Event& event);
   /// When the next fault is due, or nothing if its event has not happened yet.
   std::optional<int64_t> Due(int64_t now);
+  /// Whether the operation `f`, which is due then, stops a fault that still waits for its point.
+  bool Postpones(const std::string& f, int64_t due, int64_t now);
+  /// For how long operations were postponed in this round. Later times move by as much.
+  int64_t postponed() const { return postponed_; }
+  CallCue& calls() { return calls_; }
+  /// The main phase has ended, so no call may be held any more.
+  void End();
   /// Says which fault still waits for its event; "" if none does.
   std::string Waiting() const;
 
@@ -70,6 +82,10 @@ class Cues {
   std::optional<int64_t> happened_;
   const ActionBoard* actions_ = nullptr;
   int action_runs_ = 0;  // of the awaited action, when the events began to count
+  CallCue calls_{executor_, cluster_};
+  const PointBook* points_ = nullptr;
+  int64_t postponed_ = 0, late_ = 0;  // the latter of the next operation
+  bool ended_ = false;
   NewLines lines_;
   std::optional<LogPattern> pattern_;
 };

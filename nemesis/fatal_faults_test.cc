@@ -34,6 +34,7 @@ TEST(FatalFaults, AFaultExcusesOnlyTheExitsThatItCanHaveCaused) {
                              {"disk-errors", kAborted},
                              {"disk-full", kAborted},
                              {"disk-lies", kMemoryError},
+                             {"error-point", kAborted},
                              {"oom-kill", kAborted},
                              {"replace", kAborted}}));
   EXPECT_EQ(healed, (Excused{{"damage", kMemoryError}, {"disk-lies", kMemoryError}}));

@@ -7,6 +7,7 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/cues.h"
+#include "nemesis/points/point_fault.h"
 #include "nemesis/settle.h"
 
 namespace cleave {
@@ -63,6 +64,10 @@ Nemesis::Nemesis(Cluster& cluster, Target& target, uint64_t seed,
 void Nemesis::MainPhaseBegan(int64_t time) {
   epoch_ = time;
   for (const auto& node : cluster_.nodes()) node->SyncDisk();
+}
+
+void Nemesis::MainPhaseEnded() {
+  if (cues_ != nullptr) cues_->End();
 }
 
 /// A stop waits for a run of the action, and for attempts to undo it, of which the last may begin
@@ -137,12 +142,28 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
   co_await Record(invocation, parameters);
   state.parameters = parameters;
   state.active = true;
-  fatal_.Starts(*state.info, state.which, parameters);
+  if (StrikesAtPoints(*state.info)) {
+    AttachPointFault(state);
+  } else {
+    fatal_.Starts(*state.info, state.which, parameters);
+  }
   state.effective = false;
   Json value = std::move(parameters);
   value["evidence"] = co_await InjectAndObserve(state, &failure);
+  if (cues_ != nullptr) cues_->calls().Explain(state.info->name, &value["evidence"]);
   fatal_.Injected(state.info->name, state.which);
   co_return Complete(std::move(value), failure);
+}
+
+void Nemesis::AttachPointFault(State& state) {
+  const auto amend = [this, &state, entry = schedule_.faults.size() - 1](const Json& parameters,
+                                                                         bool may_end) {
+    schedule_.faults[entry].value = state.parameters = parameters;
+    TryWriteSchedule();
+    if (may_end) fatal_.Starts(*state.info, state.which, parameters);
+  };
+  const std::string name = state.info->name + (state.which.empty() ? "" : "#" + state.which);
+  static_cast<PointFault&>(*state.fault).Attach(&points_, name, amend);
 }
 
 asio::awaitable<Completion> Nemesis::Stop(State& state, const Invocation& invocation) {
@@ -155,8 +176,10 @@ asio::awaitable<Completion> Nemesis::Stop(State& state, const Invocation& invoca
   state.effective = state.effective || IsTrue(evidence, "effective");
   fatal_.Heals(state.info->name, state.which);
   evidence.update(co_await HealAndObserve(state, &failure));
-  // An action may end only while its stop waits.
-  if (IsAction(*state.info)) state.effective = IsTrue(evidence, "effective");
+  // An action may end only while its stop waits, and a point may come until then.
+  if (IsAction(*state.info) || StrikesAtPoints(*state.info)) {
+    state.effective = IsTrue(evidence, "effective");
+  }
   evidence["effective"] = state.effective;
   if (IsTrue(evidence, "healed")) state.active = false;
   state.lasting = evidence.value("lasting", Json::array());
@@ -220,7 +243,13 @@ asio::awaitable<void> Nemesis::Record(const Invocation& invocation, const Json& 
   schedule_.faults.push_back({std::max<int64_t>(0, time - epoch_), invocation.f, value});
   if (!value.is_null()) schedule_.faults.back().leader = names_.leader();
   schedule_.faults.back().early = IsTrue(invocation.value, "early");
+  // No time is as exact as a call.
+  if (cues_ != nullptr) schedule_.faults.back().after = cues_->calls().met();
   leaders_.MoveInto(&schedule_);
+  TryWriteSchedule();
+}
+
+void Nemesis::TryWriteSchedule() {
   try {
     WriteSchedule();
     schedule_error_.clear();

@@ -18,6 +18,7 @@
 #include "nemesis/fatal_faults.h"
 #include "nemesis/leader_notes.h"
 #include "nemesis/named_nodes.h"
+#include "nemesis/points/point_book.h"
 #include "nemesis/registry.h"
 #include "nemesis/schedule.h"
 
@@ -41,10 +42,12 @@ class Nemesis : public NemesisDriver {
   std::vector<std::string> Active() const override;
   std::vector<Excuse> ExcusesOf(const std::string& node) const override { return fatal_.On(node); }
   void MainPhaseBegan(int64_t time) override;
+  void MainPhaseEnded() override;
   int64_t ExtraTime() const override;
 
   const Schedule& schedule() const { return schedule_; }
   FaultContext& context() { return context_; }
+  PointBook& points() { return points_; }
   NamedNodes& names() { return names_; }
   /// From now on, operations take effect when `cues` has planned them. It must outlive the last
   /// operation.
@@ -70,6 +73,8 @@ class Nemesis : public NemesisDriver {
   /// Chooses what is open. Throws FaultError, also if another fault of this kind strikes a node.
   asio::awaitable<Json> Choose(State& state, Json parameters);
   asio::awaitable<Completion> Start(State& state, const Invocation& invocation);
+  /// Lets a fault at a point complete the entry of the schedule that was recorded last.
+  void AttachPointFault(State& state);
   asio::awaitable<Completion> Stop(State& state, const Invocation& invocation);
   asio::awaitable<Evidence> InjectAndObserve(State& state, std::optional<Failure>* failure);
   asio::awaitable<Evidence> HealAndObserve(State& state, std::optional<Failure>* failure);
@@ -82,6 +87,7 @@ class Nemesis : public NemesisDriver {
   /// How long a start may wait to learn who leads.
   std::chrono::nanoseconds TimeToAsk(const Invocation& invocation) const;
   void WriteSchedule() const;
+  void TryWriteSchedule();
   Completion Complete(Json value, const std::optional<Failure>& failure);
 
   Cluster& cluster_;
@@ -99,6 +105,7 @@ class Nemesis : public NemesisDriver {
   NamedNodes names_;
   LeaderNotes leaders_;
   FatalFaults fatal_;
+  PointBook points_;
   std::list<State> states_;  // in the order of healing
 };
 

@@ -14,6 +14,8 @@
 #include "harness/run/generator_parts.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
+#include "nemesis/points/point_book.h"
+#include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"
 #include "nemesis/start_time.h"
@@ -36,6 +38,7 @@ struct Stream {
   int missing = 0;          // nodes that the last start took away, until `recovered`
   int64_t recovered = 0;    // INT64_MAX while the fault is active
   const StoreAction* action = nullptr;
+  const PointBook* points = nullptr;  // for a fault at points, which keeps its own time
 
   /// Whether it is an action that need not wait for room.
   bool Free() const { return action != nullptr && shape.nodes == 0; }
@@ -50,6 +53,7 @@ int64_t EarliestStart(const Stream& waiting, const std::vector<Stream>& streams,
     int64_t next = INT64_MAX;
     for (const Stream& other : streams) {
       if (other.missing == 0 || other.recovered <= time) continue;
+      if (&other == &waiting && other.points != nullptr) continue;  // it waits for its node itself
       missing += other.missing;
       next = std::min(next, other.recovered);
     }
@@ -97,6 +101,7 @@ class Package : public Generator {
       start = beside->due;
     }
     const auto busy = [this](const Stream& s) {
+      if (s.points != nullptr) return s.points->busy.contains(s.fault);
       return s.action != nullptr && actions_->Of(s.fault).busy;
     };
     Stream* stops = FirstDue(streams, [&](const Stream& s) { return s.active && !busy(s); });
@@ -118,6 +123,7 @@ class Package : public Generator {
     const int64_t length = interval_ / 2 + static_cast<int64_t>(stream.random.Unit() * interval_);
     // An action takes only a moment, so it must come often to meet the start of a fault.
     stream.due = time + (stream.Free() ? length / 2 : length);
+    if (stream.points != nullptr) stream.due = time + std::min(length / 20, 50 * kMillisecond);
     if (!stream.active) {
       stream.recovered = time + interval_ / 2;
       stream.ChooseShape();
@@ -313,6 +319,7 @@ std::vector<std::string> ExpandPackages(const std::vector<std::string>& faults, 
     for (const FaultInfo& info : Faults()) {
       const bool belongs = word == "all" || info.package == word || info.also_in == word;
       if (info.only_by_name || (word == "all" && StrikesClients(info))) continue;
+      if (word == "all" && StrikesAtPoints(info)) continue;
       if (belongs && !ValidateNemesis({info.name}, nodes) && usable(info)) add(info.name);
     }
   }
@@ -352,7 +359,8 @@ std::optional<std::string> ValidateNemesis(const std::vector<std::string>& fault
 
 GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes, int64_t interval,
                               uint64_t seed, const std::string& overlap,
-                              const std::vector<NodeRole>& roles, const ActionBoard* actions) {
+                              const std::vector<NodeRole>& roles, const ActionBoard* actions,
+                              const PointBook* points) {
   if (faults.empty()) return nullptr;
   const auto problem = ValidateNemesis(faults, nodes, roles);
   CHECK(!problem) << *problem;
@@ -366,6 +374,7 @@ GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes,
       stream.due =
           now + interval / 10 + static_cast<int64_t>(stream.random.Unit() * 0.4 * interval);
       stream.ChooseShape();
+      if (StrikesAtPoints(*FindFault(stream.fault))) stream.points = points;
     }
     return std::make_shared<Package>(interval, LargestMinority(nodes), std::move(started), actions);
   }));

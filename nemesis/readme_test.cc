@@ -15,7 +15,8 @@ TEST(Readme, ShowsTheExampleAsItIs) {
 
 TEST(Readme, NamesEveryFaultAndShape) {
   std::string text;
-  for (const std::string page : {"", "-network", "-process", "-disk", "-clock", "-clients"}) {
+  for (const std::string page :
+       {"", "-network", "-process", "-disk", "-clock", "-clients", "-points"}) {
     text += TextBeside(__FILE__, "../docs/faults" + page + ".md");
   }
   for (const FaultInfo& fault : Faults()) {

@@ -7,6 +7,7 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
+#include "nemesis/points/point_fault.h"
 
 namespace cleave {
 
@@ -137,6 +138,9 @@ std::span<const FaultInfo> Faults() {
        .only_by_name = true,
        .traits = kSafe | kNeedsNoMachine,
        .excuses = Excuses::kStopping},
+      CrashPointRow(),
+      ErrorPointRow(),
+      StallPointRow(),
   };
   return kFaults;
 }

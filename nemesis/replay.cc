@@ -23,17 +23,22 @@ class Replay : public Generator {
     if (gen::Blocked(context, self, &blocked)) return blocked;
     if (over) return Replay(faults_, 0, cues_->effect(), cues_).Next(context, self);
     const ScheduledFault& fault = (*faults_)[next_];
-    int64_t due = start_ + fault.at;
+    int64_t due = start_ + fault.at + (cues_ != nullptr ? cues_->postponed() : 0);
     if (fault.after) {
       const std::optional<int64_t> known = cues_->Due(context.time);
       if (!known) return gen::Pending(self, context.time + kEventPoll);
       due = *known;
     }
+    Json value = fault.value;
     if (cues_ != nullptr) {
+      if (cues_->Postpones(fault.f, due, context.time)) {
+        return gen::Pending(self, context.time + kEventPoll);
+      }
+      value = cues_->calls().Aimed(fault.f, std::move(value));
       cues_->Plan(due);
       due -= kGetReady;
     }
-    return gen::Emit(context, MakeOp(fault.f, fault.value),
+    return gen::Emit(context, MakeOp(fault.f, std::move(value)),
                      std::make_shared<Replay>(faults_, next_ + 1, start_, cues_), due);
   }
 

@@ -12,6 +12,7 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/package.h"
+#include "nemesis/points/strike.h"
 #include "nemesis/registry.h"
 
 namespace cleave {
@@ -112,6 +113,11 @@ std::vector<std::string> Alternatives(const std::string& text, char separator) {
 bool IsAvoided(const std::vector<std::string>& avoid, const std::string& fault,
                const std::string& shape) {
   const FaultInfo* info = FindFault(fault);
+  // A store that need not survive a fault need not survive it at a point either.
+  for (const PointStrike& strike : PointStrikes()) {
+    if (fault != strike.fault || shape != strike.how) continue;
+    if (IsAvoided(avoid, strike.like, "one")) return true;
+  }
   return std::ranges::any_of(avoid, [&](const std::string& word) {
     if (info != nullptr && (word == info->package || word == info->also_in)) return true;
     const RequestedFault avoided(word);

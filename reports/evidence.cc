@@ -77,7 +77,7 @@ std::string FaultsThen(const History& history, const std::vector<uint32_t>& oper
   std::string html = "<p>Faults active then: ";
   for (size_t f = 0; f < faults.size() && f < kMostFaults; ++f) {
     html += (f == 0 ? "" : ", ") +
-            Span("chip " + Kind(faults[f].fault), Shorten(Describe(faults[f]), 80));
+            Span("chip " + Kind(faults[f].fault), Shorten(Describe(faults[f]), 200));
     std::string during;
     size_t count = 0;
     for (const uint32_t i : operations) {

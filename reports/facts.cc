@@ -45,7 +45,17 @@ std::string Quoted(const std::string& word) {
 
 }  // namespace
 
+const Json& EvidenceOfPlace(const FaultSpan& fault) {
+  static const Json kNone;
+  for (const Json* value : {&fault.injected, &fault.removed}) {
+    if (At(At(*value, "evidence"), "place").is_string()) return At(*value, "evidence");
+  }
+  return kNone;
+}
+
 std::string Describe(const FaultSpan& fault) {
+  const Json& place = EvidenceOfPlace(fault);
+  if (!place.is_null()) return TextAt(place, "place");
   std::string text = fault.fault;
   const std::string shape = TextAt(fault.parameters, "shape", TextAt(fault.injected, "shape"));
   if (!shape.empty() && shape != "groups") text += " " + shape;  // the groups are added below

@@ -13,6 +13,8 @@
 
 namespace cleave {
 
+/// The evidence that names the system call at which the fault struck; null if there is none.
+const Json& EvidenceOfPlace(const FaultSpan& fault);
 /// A short description of a fault: "partition halves: n1 n2 | n3 n4 n5", "kill: n3".
 std::string Describe(const FaultSpan& fault);
 

@@ -89,6 +89,7 @@ std::string Words(const Json& evidence) {
   std::string words;
   for (const auto& [name, value] : evidence.items()) {
     if (name == "effective" || name == "healed" || name == "action") continue;
+    if (name == "place" || name == "last-calls" || name == "point") continue;
     words += (words.empty() ? "" : ", ") + name + PlainWords(value);
   }
   return words;
@@ -96,6 +97,10 @@ std::string Words(const Json& evidence) {
 
 std::string Evidence(const FaultSpan& fault) {
   std::string html;
+  for (const Json& call : ListAt(EvidenceOfPlace(fault), "last-calls")) {
+    html += (html.empty() ? "" : "<br>") + ("<code>" + Escape(PlainWords(call)) + "</code>");
+  }
+  if (!html.empty()) html = "<details><summary>last calls</summary>" + html + "</details>";
   const std::pair<const char*, const Json*> ends[] = {{"while active: ", &fault.injected},
                                                       {"at heal: ", &fault.removed}};
   for (const auto& [when, value] : ends) {
@@ -114,7 +119,7 @@ std::string Planned(const Json& schedule, size_t done) {
   const Json& entries = ListAt(schedule, "faults");
   for (const Json& entry : entries) {
     if (rows.size() == kMostTableRows) break;
-    const Json& at = At(entry, "at");
+    const Json& at = At(entry, entry.contains("after") ? "after" : "at");
     rows.push_back({Escape(at.is_number() ? Duration(static_cast<int64_t>(at.get<double>() * 1e9))
                                           : DumpJson(at)),
                     Escape(TextAt(entry, "f")),
@@ -141,7 +146,7 @@ std::string RenderFaults(const ReportInput& input) {
     const int64_t began = clock.At(fault.begun ? fault.begun : fault.asked);
     const bool lasted = fault.stopped && clock.has_times();
     rows.push_back({Span("chip " + Kind(fault.fault), fault.fault),
-                    Escape(Shorten(Describe(fault), 120)), Escape(clock.Text(began)),
+                    Escape(Shorten(Describe(fault), 320)), Escape(clock.Text(began)),
                     lasted ? Escape(Duration(clock.At(fault.stopped) - began)) : "–", Effect(fault),
                     FirstError(input.results, fault), Healed(fault, clock),
                     RecoveryText(fault, recoveries[i], clock), Evidence(fault)});

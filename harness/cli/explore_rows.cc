@@ -7,6 +7,7 @@
 #include "harness/cli/suite_rows.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/mechanisms.h"
+#include "harness/controller/plan_points.h"
 #include "harness/controller/remote_look.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/run_plan.h"
@@ -53,6 +54,7 @@ std::map<std::string, std::string> AskMachines(const Plan& plan) {
 }  // namespace
 
 void AddSearches(const SuiteArguments& arguments, Suite* suite) {
+  SharePoints(arguments.store);
   for (SuiteTest& test : suite->tests) {
     if (test.explore == 0) continue;
     ExploreSetup setup = SetupOfRow(test, *suite, arguments.store);

@@ -1,6 +1,6 @@
 add_subdirectory(disk)
 
-cleave_library(cleave_cluster cleave_pch_asio
+cleave_library(cleave_cluster cleave_pch_asio GLOB *.cc points/*.cc
   LINK cleave_disk cleave_run Boost::filesystem $<TARGET_NAME_IF_EXISTS:Boost::process>
   TEST_LINK cleave_cluster_test_main)
 

@@ -77,11 +77,13 @@ void AnswerDiskCalls(const std::filesystem::path& data_directory, NodeCalls& cal
   calls.On({SYS_syncfs}, sync_one);
   calls.On({.number = kForeignSync, .foreign = true}, sync_all);
   calls.On({.number = kForeignSyncfs, .foreign = true}, sync_one);
-  calls.On({SYS_fallocate, {{1, FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE, 0, false}}},
-           [disk, &calls](const HeldCall& call) {
-             if (DeviceOfCall(calls.proc(), call) == disk) calls.Note(kMovedRange);
-             call.Continue();
-           });
+  constexpr uint32_t kMoves = FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE;
+  calls.On({SYS_fallocate, {{1, kMoves, 0, false}}}, [disk, &calls](const HeldCall& call) {
+    // The watch of points holds every other fallocate, too.
+    const bool moves = (call.argument(1) & kMoves) != 0;
+    if (moves && DeviceOfCall(calls.proc(), call) == disk) calls.Note(kMovedRange);
+    call.Continue();
+  });
 }
 
 }  // namespace cleave

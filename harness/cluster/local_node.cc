@@ -13,6 +13,7 @@
 #include "harness/cluster/namespace_processes.h"
 #include "harness/cluster/node_init.h"
 #include "harness/cluster/node_run.h"
+#include "harness/cluster/points/node_traps.h"
 #include "harness/cluster/private_tmp.h"
 
 namespace cleave {
@@ -23,7 +24,7 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kStartLimit(10'000);
 constexpr milliseconds kKillLimit(10'000);
-constexpr milliseconds kPauseLimit(2'000);
+constexpr milliseconds kPauseLimit(2'000), kPauseInTrap(30);
 
 std::vector<std::string> Environment(const Program& program, const std::filesystem::path& home) {
   std::map<std::string, std::string> variables = MinimalEnvironment(home);
@@ -33,19 +34,21 @@ std::vector<std::string> Environment(const Program& program, const std::filesyst
   return lines;
 }
 
-/// Gives the launcher its environment, and two descriptors under their own numbers. Boost 1.81 has
+/// Gives the launcher its environment, and some descriptors under their own numbers. Boost 1.81 has
 /// process_environment and bind_fd for this. But the first is declared and never defined, and the
 /// on_setup of the second returns nothing.
 struct LauncherSetup {
   std::vector<const char*> environment;  // ends with nullptr
   int report;
   int net_namespace;
+  int board;  // or -1
 
   boost::system::error_code on_setup(process::posix::default_launcher& launcher,
                                      const process::filesystem::path&, const char* const*) {
     launcher.env = environment.data();
     launcher.fd_whitelist.push_back(report);
     launcher.fd_whitelist.push_back(net_namespace);
+    if (board >= 0) launcher.fd_whitelist.push_back(board);
     return {};
   }
 };
@@ -70,6 +73,7 @@ LocalNode::LocalNode(asio::io_context& io, std::string name, std::string address
   std::filesystem::create_directories(data_directory_);
   if (options.clocks) clock_ = std::make_unique<NodeClock>(log_directory_ / "clock");
   if (options.disks) disk_ = std::make_unique<Disk>(data_directory_, log_directory_ / "removed");
+  if (options.calls) traps_ = std::make_shared<NodeTraps>(options.disks);
 }
 
 LocalNode::~LocalNode() {
@@ -83,9 +87,10 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
   int report[2];
   Checked(pipe2(report, O_CLOEXEC), "pipe");
   ScopedFd report_read(report[0]);
-  // These two must not close on exec.
+  // These must not close on exec.
   const ScopedFd report_write(Checked(dup(report[1]), "dup"));
   const ScopedFd net_namespace(Checked(dup(net_namespace_), "dup"));
+  const ScopedFd board(traps_ && program.server ? Checked(dup(traps_->BeginLife()), "dup") : -1);
   close(report[1]);
 
   std::vector<std::string> arguments = {kNodeInitCommand,
@@ -95,6 +100,7 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
                                         name_,
                                         data_directory_,
                                         clock_ ? clock_->file().string() : "",
+                                        std::to_string(board.get()),
                                         ProgramPath(program.argv.at(0))};
   arguments.insert(arguments.end(), program.argv.begin() + 1, program.argv.end());
   std::vector<std::string> environment = Environment(program, data_directory_);
@@ -103,7 +109,7 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
     visible.insert(visible.end(), {log_directory_, site().scratch, ProgramPath(program.argv[0])});
     environment.push_back(kKeptInTmp + ("=" + EntriesOfTmp(visible)));
   }
-  LauncherSetup setup{{}, report_write.get(), net_namespace.get()};
+  LauncherSetup setup{{}, report_write.get(), net_namespace.get(), board.get()};
   for (const std::string& line : environment) setup.environment.push_back(line.c_str());
   setup.environment.push_back(nullptr);
 
@@ -112,6 +118,12 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
   auto run = std::make_shared<NodeRun>(io_, std::move(launcher), std::move(report_read));
   run->Watch();
   return run;
+}
+
+asio::awaitable<Json> LocalNode::Perform(Json task) {
+  if (!NodeTraps::IsTask(task)) return Node::Perform(std::move(task));
+  if (!traps_) throw std::logic_error("nobody watches the system calls of " + name_);
+  return NodeTraps::Perform(traps_, std::move(task));
 }
 
 asio::awaitable<void> LocalNode::Start(const Program& program) {
@@ -168,11 +180,21 @@ asio::awaitable<void> LocalNode::Stop(std::chrono::milliseconds grace) {
   if (!gone) co_await Kill();
 }
 
+void LocalNode::ExpectExit() {
+  stopped_ = stopped_ || Running();
+  if (traps_) traps_->Release();  // a server cannot shut down while its calls are held
+}
+
 void LocalNode::Pause() {
   if (!Running()) return;
   paused_ = true;
   if (limit_) limit_->Hold(true);
-  StopNamespace(run_->init(), kPauseLimit);
+  const bool held = traps_ && traps_->Holds();
+  try {
+    StopNamespace(run_->init(), held ? kPauseInTrap : kPauseLimit);
+  } catch (const std::runtime_error&) {
+    if (!held) throw;  // A thread that waits in a trap stops when its call returns.
+  }
 }
 
 void LocalNode::Resume() {

@@ -18,6 +18,7 @@
 namespace cleave {
 
 class NodeRun;  // one life of a node's program
+class NodeTraps;
 
 class LocalNode : public Node {
  public:
@@ -32,6 +33,7 @@ class LocalNode : public Node {
   const std::filesystem::path& data_directory() const override { return data_directory_; }
   const std::filesystem::path& log_directory() const override { return log_directory_; }
 
+  asio::awaitable<Json> Perform(Json task) override;
   asio::awaitable<void> Start(const Program& program) override;
   asio::awaitable<void> Kill() override;
   asio::awaitable<void> Stop(std::chrono::milliseconds grace) override;
@@ -41,7 +43,7 @@ class LocalNode : public Node {
   bool Running() const override;
   std::string ExitDescription() const override;
   ServerExit Exit() const override;
-  void ExpectExit() override { stopped_ = stopped_ || Running(); }
+  void ExpectExit() override;
   void SetWatcher(NodeWatcher* watcher) override;
   std::vector<ProcessState> Processes() const override;
   void KillProcess(int pid) override;
@@ -69,6 +71,7 @@ class LocalNode : public Node {
   int net_namespace_;
   std::unique_ptr<NodeClock> clock_;  // nullptr: programs see the true time
   std::unique_ptr<Disk> disk_;        // nullptr: the machine's own disk
+  std::shared_ptr<NodeTraps> traps_;  // nullptr: nobody watches the calls of its servers
   std::shared_ptr<NodeRun> run_;
   bool paused_ = false;                    // the program that runs now
   std::unique_ptr<ProcessorLimit> limit_;  // nullptr: programs run whenever they can

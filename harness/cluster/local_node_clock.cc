@@ -22,6 +22,7 @@ asio::awaitable<ClockReport> LocalNode::ReadClock(std::chrono::nanoseconds span)
   Program reader;
   reader.argv = {"/proc/self/exe", kReadClockCommand, std::to_string(span.count())};
   reader.log = log.filename();
+  reader.server = false;
   const std::shared_ptr<NodeRun> run = Launch(reader);
   if (!co_await run->Ended(kReadLimit + std::chrono::ceil<milliseconds>(span))) run->KillBlocking();
   ClockReport report;

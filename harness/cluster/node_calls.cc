@@ -16,10 +16,12 @@ void NodeCalls::On(CallRule rule, Answer answer) {
   answers_.push_back(std::move(answer));
 }
 
-int NodeCalls::Hold(const std::filesystem::path& data_directory, const std::string& clock) {
+int NodeCalls::Hold(const std::filesystem::path& data_directory, const std::string& clock,
+                    int board) {
   try {
     AnswerDiskCalls(data_directory, *this);
     if (!clock.empty()) AnswerClockCalls(clock, *this);
+    if (board >= 0) WatchPoints(data_directory, board, *this);
     if (rules_.empty()) return 0;
     proc_ = ScopedFd(Checked(open("/proc", O_PATH | O_CLOEXEC), "/proc"));
     unmodelled_ = std::make_unique<UnmodelledLog>(data_directory.parent_path());
@@ -29,7 +31,7 @@ int NodeCalls::Hold(const std::filesystem::path& data_directory, const std::stri
   }
   listener_ = ScopedFd(HoldCalls(rules_));
   if (listener_.get() >= 0) return 0;
-  if (!clock.empty()) return -1;
+  if (!clock.empty() || board >= 0) return -1;
   Note(kNoListener);
   return 0;
 }
@@ -47,11 +49,14 @@ int NodeCalls::Serve(int own_pid_namespace) {
 void NodeCalls::AnswerAll() const {
   for (;;) {
     const std::optional<HeldCall> call = HeldCall::Receive(listener_.get());
-    if (!call) continue;
-    size_t rule = 0;
-    while (rules_[rule].number != call->number() || rules_[rule].foreign != call->foreign()) ++rule;
-    answers_[rule](*call);
+    if (call) first_ ? first_(*call) : Pass(*call);
   }
+}
+
+void NodeCalls::Pass(const HeldCall& call) const {
+  size_t rule = 0;
+  while (rules_[rule].number != call.number() || rules_[rule].foreign != call.foreign()) ++rule;
+  answers_[rule](call);
 }
 
 }  // namespace cleave

@@ -146,7 +146,7 @@ bool HasLivingOrphans() {
   Require(chdir(directory), report, directory);
   const rlimit no_core = {0, 0};
   setrlimit(RLIMIT_CORE, &no_core);
-  const pid_t program = StartProgram(argv + 8, not_root, report);
+  const pid_t program = StartProgram(argv + 9, not_root, report);
   Report(report, "started");
   const int status = RelaySignals(program);
   if (status == 0 && HasLivingOrphans()) Report(report, "daemonized");
@@ -157,7 +157,7 @@ bool HasLivingOrphans() {
 }  // namespace
 
 bool IsNodeInit(int argc, char** argv) {
-  return (argc > 8 && strcmp(argv[1], kNodeInitCommand) == 0) || IsClockReader(argc, argv);
+  return (argc > 9 && strcmp(argv[1], kNodeInitCommand) == 0) || IsClockReader(argc, argv);
 }
 
 int NodeInitMain(int argc, char** argv) {
@@ -171,7 +171,8 @@ int NodeInitMain(int argc, char** argv) {
   Require(unshare(CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWIPC), report,
           "making the node's namespaces");
   NodeCalls calls;
-  Require(calls.Hold(argv[6], argv[7]), report, "watching the system calls of the node");
+  Require(calls.Hold(argv[6], argv[7], atoi(argv[8])), report,
+          "watching the system calls of the node");
   const BlockedSignals blocked;
   const pid_t init = fork();
   Require(init, report, "fork");

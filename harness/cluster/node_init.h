@@ -20,9 +20,10 @@ inline constexpr const char* kNodeInitCommand = "internal-node";
 /// NodeInitMain(argc, argv);`.
 bool IsNodeInit(int argc, char** argv);
 
-/// Arguments: internal-node NET_NAMESPACE_FD REPORT_FD root|user HOSTNAME DIRECTORY CLOCK PROGRAM
-/// [ARGUMENT…]. With "user", the program sees itself as a user other than root. CLOCK is the file
-/// of the node's clock, or "" for the true time. Or: internal-clock NANOSECONDS, see node_clock.h.
+/// Arguments: internal-node NET_NAMESPACE_FD REPORT_FD root|user HOSTNAME DIRECTORY CLOCK BOARD_FD
+/// PROGRAM [ARGUMENT…]. With "user", the program sees itself as a user other than root. CLOCK is
+/// the file of the node's clock, or "" for the true time. BOARD_FD is -1 unless its calls are
+/// watched. Or: internal-clock NANOSECONDS, see node_clock.h.
 int NodeInitMain(int argc, char** argv);
 
 }  // namespace cleave

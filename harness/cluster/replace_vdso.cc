@@ -17,6 +17,7 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/cluster/elf_image.h"
+#include "harness/cluster/held_call.h"
 #include "harness/cluster/vdso/links.h"
 
 namespace cleave {
@@ -85,7 +86,7 @@ uint64_t HandOver(TracedProcess& process, uint64_t syscall, uint64_t scratch, in
   const ScopedFd sender(static_cast<int>(::syscall(SYS_pidfd_getfd, handle.get(), from, 0)));
   process.Call(syscall, SYS_close, {from});
   const DescriptorMessage sent(reinterpret_cast<uint64_t>(&sent), descriptor);
-  const bool has_sent = sendmsg(sender.get(), &sent.header, 0) == 1;
+  const bool has_sent = ::syscall(SYS_sendmsg, sender.get(), &sent.header, 0, 0, 0, kPassMark) == 1;
   if (has_sent) {
     process.Write(scratch, AsBytes(DescriptorMessage(scratch, -1)));
     process.Call(syscall, SYS_recvmsg, {to, scratch, MSG_DONTWAIT | MSG_CMSG_CLOEXEC});

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <fcntl.h>
+#include <sys/syscall.h>
 
 #include <filesystem>
 #include <mutex>
@@ -10,6 +11,7 @@
 #include <string>
 
 #include "harness/base/scoped_fd.h"
+#include "harness/cluster/held_call.h"
 
 namespace cleave {
 
@@ -34,9 +36,13 @@ class UnmodelledLog {
     const std::string line = std::string(R"({"version":1,"call":")") + use.call +
                              R"(","effect":")" + use.effect + R"(","excuses":)" +
                              (use.excuses ? "true" : "false") + "}\n";
-    const ScopedFd file(
-        openat(directory_.get(), kUnmodelledFile, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
-    if (write(file.get(), line.data(), line.size()) < 0) noted_.erase(use.call);
+    // With the mark, because the launcher's filter may hold these calls.
+    constexpr int kFlags = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC;
+    const ScopedFd file(static_cast<int>(
+        syscall(SYS_openat, directory_.get(), kUnmodelledFile, kFlags, 0644, 0, kPassMark)));
+    if (syscall(SYS_write, file.get(), line.data(), line.size(), 0, 0, kPassMark) < 0) {
+      noted_.erase(use.call);
+    }
   }
 
  private:

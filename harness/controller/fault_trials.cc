@@ -93,6 +93,11 @@ asio::awaitable<Noticed> DiskTime(TrialCluster& cluster) {
   co_return Noticed{ms >= 50, Print("opening, writing and syncing a file took %.0f ms", ms)};
 }
 
+asio::awaitable<Noticed> AtCall(TrialCluster& cluster) {
+  const Json disk = co_await cluster.Ask("disk");
+  co_return Noticed{disk.is_null(), disk.is_null() ? "it died while it saved a file" : "it lives"};
+}
+
 /// Programs cannot notice it. The disk's own evidence counts what it has not synced.
 asio::awaitable<Noticed> Sync(TrialCluster& cluster) {
   const Json disk = co_await cluster.Ask("disk");
@@ -175,6 +180,9 @@ const FaultTrial kTrials[] = {
     {"disk-lies", kOnN1, "n1", Sync},
     {"damage", R"({"nodes":["n1"],"kind":"flip"})", "one bit of n1", Silence},
     {"clock", R"({"nodes":["n1"],"change":"jump","ms":500})", "n1 +500 ms", WallClock},
+    {"crash-point", R"({"nodes":["n1"],"how":"kill","call":"sync"})", "n1, before a sync", AtCall},
+    {"error-point", R"({"nodes":["n1"],"how":"eio","call":"sync"})", "n1, one sync", DiskError},
+    {"stall-point", R"({"nodes":["n1"],"call":"sync","ms":100})", "n1, one sync", DiskTime},
 };
 
 const FaultTrial* TrialOf(const std::string& fault) {

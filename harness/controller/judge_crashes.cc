@@ -4,6 +4,7 @@
 #include <map>
 
 #include "harness/base/words.h"
+#include "harness/controller/judge_points.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/server_exit.h"
 #include "reports/html.h"
@@ -20,7 +21,7 @@ std::string HowItEnded(const Json& exit) {
   return signal.is_number_integer() ? "died of " + NameOfSignal(signal.get<int>()) : "ended";
 }
 
-Anomaly CrashAnomaly(const FaultEvent& event, const Json& exit) {
+Anomaly CrashAnomaly(const History& history, const FaultEvent& event, const Json& exit) {
   const std::string node = TextAt(exit, "node"), log = TextAt(exit, "log");
   const std::string file = "nodes/" + node + "/" + TextAt(exit, "file");
   std::vector<std::string> active;
@@ -37,6 +38,7 @@ Anomaly CrashAnomaly(const FaultEvent& event, const Json& exit) {
   if (!active.empty() && exit.contains("memory-error")) {
     text += "They could excuse an orderly exit at most, and this is a memory error. ";
   }
+  text += LastPlaceOn(history, node, event.position);
   text += log.empty() ? "It wrote nothing to " + file + "."
                       : (exit.contains("failure") ? "From " : "The end of ") + file + ":\n" + log;
   anomaly.detail = exit;
@@ -70,7 +72,7 @@ std::optional<CheckResult> JudgeCrashes(const History& history) {
     ++result.anomaly_count;
     const bool first = ++crashed[node + " " + HowItEnded(exit)] == 1;
     if (first && crashed.size() <= kMostCrashesShown)
-      result.anomalies.push_back(CrashAnomaly(event, exit));
+      result.anomalies.push_back(CrashAnomaly(history, event, exit));
   }
   if (!crashed.empty()) {
     result.verdict = Verdict::kInvalid;

@@ -6,6 +6,7 @@
 #include "checkers/run/lost_keys.h"
 #include "checkers/run/torn_values.h"
 #include "harness/controller/judge_crashes.h"
+#include "harness/controller/judge_points.h"
 
 namespace cleave {
 
@@ -16,7 +17,7 @@ void AddRunChecks(const History& history, Judgement* judgement, bool own_workloa
     judgement->verdict = Verdict::kInvalid;
   }
   const std::optional<CheckResult> lost = own_workload ? std::nullopt : FindLostKeys(history);
-  for (const auto& result : {lost, JudgeCrashes(history)}) {
+  for (const auto& result : {lost, JudgeCrashes(history), SummarizePoints(history)}) {
     if (!result) continue;
     judgement->results.push_back(*result);
     judgement->verdict = std::max(judgement->verdict, result->verdict);

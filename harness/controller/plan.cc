@@ -12,6 +12,7 @@
 #include "harness/controller/controller_faults.h"
 #include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/plan_actions.h"
+#include "harness/controller/plan_points.h"
 #include "harness/controller/play_sequences.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
@@ -370,6 +371,7 @@ Plan MakePlan(const TestOptions& options_given) {
                                            RolesOfNodes(plan.target->roles, options.nodes)))
     throw UsageError(*problem);
   RequireActions(plan);
+  PlanPoints(&plan);
   RequireFaultCommands(options);
   RequireReplacements(*plan.target, options);
   RequireUpgrade(*plan.target, options);

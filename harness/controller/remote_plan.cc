@@ -5,8 +5,11 @@
 #include <iostream>
 
 #include "harness/base/suggest.h"
+#include "harness/controller/mechanisms.h"
+#include "harness/controller/plan_points.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
+#include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 
 namespace cleave {
@@ -95,6 +98,7 @@ std::string WhyNotWhileRunning(const FaultInfo& fault) {
   if (fault.Has(kSparesRunningStore)) return "";
   const std::string running = "the store is running already, and ";
   if (fault.needs == "FUSE") return running + "only a server that Cleave starts gets a faulty disk";
+  if (StrikesAtPoints(fault)) return running + "Cleave sees only the calls of its own servers";
   if (fault.strikes == Strikes::kClocks) return running + "Cleave never sets a machine's clock";
   return running + "Cleave risks only the data and options of a store that it has made";
 }
@@ -156,8 +160,9 @@ std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFil
                                           const std::vector<std::string>& faults) {
   std::vector<std::string> needs;
   for (const std::string& word : faults) {
-    const std::string& need = FindFault(RequestedFault(word).fault)->needs;
-    if (!file.running() && std::ranges::count(needs, need) == 0) needs.push_back(need);
+    for (const std::string& need : MechanismsOf(word)) {
+      if (!file.running() && std::ranges::count(needs, need) == 0) needs.push_back(need);
+    }
   }
   return std::make_unique<RemoteCluster>(io, file, needs);
 }
@@ -177,7 +182,7 @@ std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
 std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan) {
   TestOptions& options = plan->options;
   if (options.cluster.empty()) return nullptr;
-  auto cluster = ConnectFor(io, MachinesOfPlan(*plan), options.nemesis);
+  auto cluster = ConnectFor(io, MachinesOfPlan(*plan), FaultsToEquip(*plan));
   const size_t known = options.warnings.size();
   const std::string why = KeepPossibleFaults(
       [&](const FaultInfo& fault) { return WhyImpossibleOn(*cluster, fault); }, &options);

@@ -20,6 +20,7 @@
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/plan_actions.h"
+#include "harness/controller/plan_points.h"
 #include "harness/controller/play_sequences.h"
 #include "harness/controller/remote_look.h"
 #include "harness/controller/remote_plan.h"
@@ -47,14 +48,14 @@ namespace cleave {
 namespace {
 
 GeneratorPtr NemesisGeneratorOf(const Plan& plan, const Target& target, Cues* cues,
-                                const ActionBoard* actions) {
+                                const ActionBoard* actions, const PointBook* points) {
   const TestOptions& options = plan.options;
   const auto roles = RolesOfNodes(plan.target->roles, options.nodes);
   GeneratorPtr nemesis =
       !options.schedule.empty()
           ? ReplayGenerator(plan.schedule, cues)
           : NemesisGenerator(options.nemesis, options.nodes, options.nemesis_interval, options.seed,
-                             options.nemesis_overlap, roles, actions);
+                             options.nemesis_overlap, roles, actions, points);
   if (nemesis != nullptr && options.calm > 0) {
     // Long enough for each fault to start and stop once, even one after the other.
     const int64_t unrest = 2 * options.nemesis_interval * std::ssize(options.nemesis);
@@ -99,9 +100,16 @@ TestOutcome RunToEnd(asio::io_context& io, TestSetup& setup) {
 
 /// Throws if this machine lacks a mechanism that a fault needs.
 void RequireMechanisms(const Plan& plan) {
-  for (const std::string& word : plan.options.nemesis) {
+  for (const std::string& word : FaultsToEquip(plan)) {
     const FaultInfo& fault = *FindFault(RequestedFault(word).fault);
-    const std::string why = WhyImpossible(fault);
+    std::string why = WhyImpossible(fault);
+    if (why.empty() && MechanismsOf(word).size() > 1) {
+      const std::string no_disk = WhyImpossible(*FindFault("power-loss"));
+      if (RequestedFault(word).shape.value_or("").starts_with("power-loss")) why = no_disk;
+      if (why.empty() && !no_disk.empty()) {
+        std::cerr << "cleave: note: crash points only kill, for lack of " << no_disk << "\n";
+      }
+    }
     if (why.empty()) continue;
     throw std::runtime_error("the fault " + fault.name + " is impossible on this machine: " + why);
   }
@@ -115,8 +123,7 @@ std::unique_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
     return remote;
   }
   if (plan.options.running) return MakeConnectedCluster(plan.options.connect, directory.path());
-  LocalClusterOptions nodes =
-      ClusterFor(plan.options.nemesis, plan.options.nodes, directory.path());
+  LocalClusterOptions nodes = ClusterFor(FaultsToEquip(plan), plan.options.nodes, directory.path());
   nodes.capture = plan.options.capture;
   return MakeLocalCluster(io, nodes);
 }
@@ -134,6 +141,9 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   nemesis.context().actions = &actions;
   Cues cues(io.get_executor(), plan.schedule, *cluster, *target, nemesis.names());
   cues.Watch(&actions);
+  PointBook& points = nemesis.points();
+  OpenPointBook(plan, &points);
+  cues.Watch(&points);
   if (!plan.schedule.faults.empty()) nemesis.Follow(&cues);
   TestSetup setup{.options = plan.options,
                   .version = CleaveVersion(),
@@ -142,7 +152,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
                   .target = *target,
                   .workload = WorkloadOf(plan),
                   .nemesis = &nemesis,
-                  .nemesis_generator = NemesisGeneratorOf(plan, *target, &cues, &actions),
+                  .nemesis_generator = NemesisGeneratorOf(plan, *target, &cues, &actions, &points),
                   .roles = RolesOfNodes(plan.target->roles, plan.options.nodes)};
   if (plan.target->start_timeout > 0) setup.setup_time = plan.target->start_timeout;
   if (remote != nullptr) WatchMachines(*remote, &setup);
@@ -193,6 +203,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
     }
   }
   if (!cues.Waiting().empty()) outcome.warnings.push_back(cues.Waiting());
+  if (!points.problem().empty()) outcome.warnings.push_back(points.problem());
   return outcome;
 }
 

@@ -9,6 +9,7 @@
 #include "harness/controller/play_sequences.h"
 #include "harness/history/requested_fault.h"
 #include "nemesis/package.h"
+#include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 #include "workloads/registry.h"
 
@@ -190,7 +191,8 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
   if (why_not.empty() && shapes.empty()) why_not = kNeedNotSurvive;
   // A declared shape is something that few stores claim, so it is tried soon.
   constexpr double kDeclared = 8;
-  const bool common = fault.name == "partition" || fault.name == "kill" || fault.name == "pause";
+  const bool common = fault.name == "partition" || fault.name == "kill" || fault.name == "pause" ||
+                      fault.name == kCrashPoint;
   Add("fault", fault.name, common || shapes.size() > usual_shapes ? 4 : 1, why_not);
   if (!why_not.empty()) return;
   if (usual) limits_.faults.push_back(fault.name);

@@ -6,6 +6,7 @@
 
 #include "harness/base/words.h"
 #include "harness/history/requested_fault.h"
+#include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 
 namespace cleave {
@@ -161,7 +162,12 @@ class Trial {
     const double interval = space_.Fixed("nemesis-interval")
                                 ? static_cast<double>(space_.base().options.nemesis_interval) / 1e9
                                 : kBeatsPerFault * beat_;
-    return interval * static_cast<double>(2 * kinds + 2);
+    // A store has dozens of points, and each strike takes a restart.
+    constexpr double kSecondsAtPoints = 24;
+    const bool at_points = std::ranges::any_of(
+        faults_, [](const std::string& word) { return RequestedFault(word).fault == kCrashPoint; });
+    return std::max(at_points ? kSecondsAtPoints : 0,
+                    interval * static_cast<double>(2 * kinds + 2));
   }
 
   static const FaultSequence& Named(const std::string& name) {

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "harness/base/hangup.h"
 #include "harness/run/answers.h"
 #include "harness/run/asio.h"
 #include "harness/run/clients/workload_client.h"
@@ -33,14 +34,6 @@ constexpr int64_t kWaitAfterSignal = 7 * kSecond;
 constexpr int kHealAttempts = 2;
 /// A machine on which the nodes need long to start needs long for their recovery, too.
 constexpr int64_t kRecoveryPerStart = 10;
-
-/// Whether SIGHUP was ignored from the start. nohup does that for a test that must outlive its
-/// terminal.
-bool HangupIsIgnored() {
-  struct sigaction now {};
-  sigaction(SIGHUP, nullptr, &now);
-  return now.sa_handler == SIG_IGN;
-}
 
 // Shared, because a handler of signals_ or redraw_ may be queued already when the test ends.
 class Test : public std::enable_shared_from_this<Test> {

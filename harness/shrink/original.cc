@@ -81,7 +81,9 @@ Scenario AsRun(const fs::path& run, const TestOptions& options, const MainPhase&
   if (scenario.schedule.faults.empty()) scenario.ops = options.ops;
   scenario.ends_itself = phase.has_steps || scenario.ops > 0;
   const int64_t shift = std::max<int64_t>(0, phase.step.value_or(0) - phase.begin);
+  int64_t before = 0;
   for (ScheduledFault& fault : scenario.schedule.faults) {
+    before = fault.at = std::max(before, fault.at);  // one that has waited for a call has no time
     // Older runs have no marks. The nemesis starts its clock a moment after the history's mark.
     fault.early |= fault.f.starts_with("stop-") && fault.at > phase.length - 5 * kMillisecond;
     fault.at = std::max<int64_t>(0, fault.at - shift);

@@ -36,10 +36,16 @@ Schedule ScheduleToRun(const Scenario& scenario) {
   AskForLeaders(&schedule);
   int64_t before = 0;
   for (ScheduledFault& fault : schedule.faults) {
-    if (fault.after) fault.after->delay = fault.at - before;
+    // With another delay, the fault would no longer strike at the call.
+    if (fault.after && fault.after->call.empty()) fault.after->delay = fault.at - before;
     before = fault.at;
   }
   return schedule;
+}
+
+std::string CallInWords(const CallAim& aim) {
+  const std::string words = aim.call + (aim.call.empty() || aim.file.empty() ? "" : " ") + aim.file;
+  return aim.count == 1 ? words : words + " x" + std::to_string(aim.count);
 }
 
 std::string WhenInWords(const ScheduledFault& fault) {
@@ -47,6 +53,10 @@ std::string WhenInWords(const ScheduledFault& fault) {
   const Cue& cue = *fault.after;
   if (!cue.HasEvent()) return PlainSeconds(cue.delay) + " later";
   const std::string node = cue.node.empty() ? "a node" : cue.node;
+  if (!cue.call.empty()) {
+    return (cue.delay > 0 ? PlainSeconds(cue.delay) + " after `" : "after `") +
+           CallInWords(cue.call) + "` on " + node;
+  }
   const std::string event = cue.new_leader        ? "another node leads"
                             : !cue.action.empty() ? cue.action + " begins"
                             : cue.needs_snapshot  ? node + " needs a snapshot"
@@ -61,8 +71,12 @@ std::string WhatInWords(const ScheduledFault& fault) {
   if (!OperationOf(fault).starts) return "end " + name;
   std::string text = DescribeFault(name, fault.value);
   if (text == name && fault.value.contains("shape")) text += " " + TextAt(fault.value, "shape");
+  const CallAim aim = ReadCallAim(JsonReader(fault.value.contains("how") ? fault.value : Json()));
+  if (!aim.empty()) text += " at `" + CallInWords(aim) + "`";
+  if (!aim.following.empty()) text += ", following `" + aim.following + "`";
   std::vector<std::string> details;
   for (const auto& [key, value] : fault.value.items()) {
+    if (!aim.empty() && (key == "call" || key == "file" || key == "following")) continue;
     if (key == "nodes" || key == "groups" || key == "shape" || key == "seed") continue;
     const std::string word = value.is_string() ? value.get<std::string>() : DumpJson(value);
     details.push_back(key == kAsLeader ? word + " leads" : Join({key, word}, " "));

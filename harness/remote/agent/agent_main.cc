@@ -14,6 +14,7 @@
 #include "harness/remote/agent/claim.h"
 #include "harness/remote/agent/greeting.h"
 #include "harness/remote/agent/worker.h"
+#include "harness/run/faults/call_traps.h"
 
 namespace cleave {
 namespace {
@@ -39,7 +40,9 @@ Json FirstRequest() {
 Json LackingMechanisms(const Json& session) {
   Json lacks = Json::object();
   for (const Json& mechanism : session.at("mechanisms")) {
-    if (mechanism != "FUSE" && mechanism != "clocks of nodes") continue;
+    if (mechanism != "FUSE" && mechanism != "clocks of nodes" && mechanism != kCallsMechanism) {
+      continue;
+    }
     const ProbeResult probe = Probe(mechanism.get<std::string>());
     if (!probe.works) lacks[probe.name] = probe.detail + "\n  to enable: " + probe.remedy;
   }

@@ -19,6 +19,7 @@
 #include "harness/remote/agent/channel.h"
 #include "harness/remote/agent/serve_network.h"
 #include "harness/remote/agent/serve_node.h"
+#include "harness/run/faults/call_traps.h"
 
 namespace cleave {
 namespace {
@@ -85,7 +86,8 @@ void ServeStartedNode(Agent& agent, const Json& lacks) {
   MountNodeNames(agent);
   const Json& self = session.at("nodes").at(session.at("node").get<size_t>());
   static const ScopedFd network(Checked(open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC), "/proc"));
-  const LocalClusterOptions options = {.clocks = has("clocks of nodes"), .disks = has("FUSE")};
+  const LocalClusterOptions options = {
+      .clocks = has("clocks of nodes"), .disks = has("FUSE"), .calls = has(kCallsMechanism)};
   const auto node =
       std::make_shared<StartedNode>(agent.io(), self.value("name", ""), self.value("address", ""),
                                     agent.folder(), network.get(), options);

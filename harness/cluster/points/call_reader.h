@@ -1,0 +1,54 @@
+// Says what a held system call is about to do: to which file of the data directory, or on which
+// socket. It reads /proc and the caller's memory, and never asks the node's disk.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <unordered_map>
+
+#include "harness/cluster/node_calls.h"
+
+namespace cleave {
+
+struct SeenCall {
+  std::string_view kind = {};  // one of kFileCalls and kSocketCalls
+  std::string path = {};       // below the data directory; or "tcp:2379"
+  std::string to = {};         // the new name of a rename or a link
+  std::string file = {};       // `path`, masked
+  bool socket = false;
+  pid_t process = 0;
+
+  std::string Masked() const { return std::string(kind) + " " + file; }
+  std::string Real() const {
+    return std::string(kind) + " " + path + (to.empty() ? "" : " to " + to);
+  }
+};
+
+/// A copy of a descriptor of another process; -1 if that fails.
+ScopedFd DescriptorOfProcess(pid_t process, int descriptor);
+
+/// For one thread.
+class CallReader {
+ public:
+  /// Adds the rules that hold the calls.
+  CallReader(const std::filesystem::path& data_directory, NodeCalls& calls);
+
+  /// Nothing for a call on anything else. Notes uses that hide later calls.
+  std::optional<SeenCall> Read(const HeldCall& call);
+
+ private:
+  std::string Link(const HeldCall& call, int descriptor) const;
+  std::string PathIn(const HeldCall& call, int folder, int argument) const;
+  std::string MappedAt(const HeldCall& call) const;
+  /// "" if the path is outside of the data directory.
+  std::string Below(std::string path) const;
+  std::optional<SeenCall> OnSocket(const HeldCall& call, const std::string& link);
+  pid_t ProcessOf(pid_t thread);
+
+  NodeCalls& calls_;
+  std::vector<std::string> roots_;  // the data directory as it was named, and without links
+  std::unordered_map<pid_t, pid_t> processes_;            // of threads
+  std::unordered_map<std::string, std::string> sockets_;  // by their links; "": not of the network
+};
+
+}  // namespace cleave

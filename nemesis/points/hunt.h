@@ -1,0 +1,69 @@
+// One start of a fault at a point: it finds the point, and strikes there.
+#pragma once
+
+#include <memory>
+
+#include "nemesis/points/ambush.h"
+#include "nemesis/points/point_book.h"
+#include "nemesis/points/point_fault.h"
+#include "nemesis/points/strike.h"
+
+namespace cleave {
+
+class PointHunt {
+ public:
+  struct Setup {
+    FaultContext& context;
+    PointBook& book;
+    std::string name;  // see PointBook::busy
+    const PointStrike* strike;
+    Json parameters;
+    PointFault::Amend amend;
+    Node* recovering = nullptr;  // the node that the last hunt has started again
+  };
+
+  explicit PointHunt(Setup setup);
+
+  /// Runs beside the nemesis, and never throws.
+  static asio::awaitable<void> Run(std::shared_ptr<PointHunt> self);
+  /// Ends Run, lets held calls go on, and starts the struck server again.
+  asio::awaitable<void> End();
+  /// For a fault that is destroyed while Run waits.
+  void Abandon() { ending_ = abandoned_ = true; }
+
+  const Evidence& evidence() const { return evidence_; }
+  /// The node that was struck or restarted; nullptr if none was.
+  Node* victim() const { return victim_; }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  asio::awaitable<void> Hunt();
+  asio::awaitable<void> AwaitRecovery(Node& node);
+  asio::awaitable<void> Learn();
+  /// Chooses among the known points. Returns the trap.
+  Json Search();
+  asio::awaitable<void> SetTrap(Json trap);
+  asio::awaitable<void> Strike();
+  asio::awaitable<void> Crash(Node& node);
+  /// Returns false if the hunt ends meanwhile. A wait ends early once `until` is true.
+  asio::awaitable<bool> Wait(int64_t milliseconds, std::function<bool()> until = nullptr);
+  int64_t Age() const;  // milliseconds since the start
+
+  Setup setup_;
+  Json& parameters_ = setup_.parameters;
+  Random random_;
+  const CallAim aim_;
+  const int64_t interval_, patience_;  // milliseconds
+  const Clock::time_point began_ = Clock::now();
+  std::vector<Node*> nodes_;  // that get the trap
+  PointSearch search_;
+  std::unique_ptr<Ambush> ambush_;
+  Node* victim_ = nullptr;
+  Evidence evidence_ = Evidence::object();
+  int64_t start_time_ = 0;  // of the last recovery, in milliseconds
+  bool own_disks_ = true, ended_server_ = false, failed_file_ = false;
+  bool running_ = true, ending_ = false, abandoned_ = false;
+};
+
+}  // namespace cleave

@@ -1,0 +1,94 @@
+// crash-point, error-point and stall-point: see point_fault.h. The evidence names the place, and
+// the last calls before it.
+#include "nemesis/points/point_fault.h"
+
+#include "harness/run/faults/call_traps.h"
+#include "nemesis/points/hunt.h"
+
+namespace cleave {
+namespace {
+
+class HuntingFault : public PointFault {
+ public:
+  explicit HuntingFault(const char* fault) : fault_(fault) {}
+  ~HuntingFault() override {
+    if (hunt_) hunt_->Abandon();
+  }
+
+  void Attach(PointBook* book, std::string name, Amend amend) override {
+    book_ = book;
+    name_ = std::move(name);
+    amend_ = std::move(amend);
+  }
+
+  asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
+    return ChoosePointStrike(fault_, context, std::move(parameters));
+  }
+
+  asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
+    const PointStrike* strike = &FindPointStrike(fault_, parameters["how"]);
+    Node* const recovering = hunt_ ? hunt_->victim() : nullptr;
+    PointHunt::Setup setup = {context, *book_, name_, strike, parameters, amend_, recovering};
+    hunt_ = std::make_shared<PointHunt>(std::move(setup));
+    healed_ = false;
+    const auto executor = co_await asio::this_coro::executor;
+    asio::co_spawn(executor, PointHunt::Run(hunt_), asio::detached);
+  }
+
+  asio::awaitable<void> Heal(FaultContext&) override {
+    if (hunt_) co_await hunt_->End();
+    healed_ = true;
+  }
+
+  /// A hunt has nothing to show until it has ended.
+  asio::awaitable<Evidence> Observe(FaultContext&) override {
+    Evidence evidence = healed_ && hunt_ ? hunt_->evidence() : Evidence::object();
+    if (healed_) evidence["healed"] = true;
+    co_return evidence;
+  }
+
+ private:
+  const char* const fault_;
+  PointBook* book_ = nullptr;
+  std::string name_;
+  Amend amend_;
+  std::shared_ptr<PointHunt> hunt_;
+  bool healed_ = true;
+};
+
+FaultInfo RowOfPointFault(const char* name, const char* summary, unsigned traits) {
+  FaultInfo row = {
+      name, "points", summary, {}, [name] { return std::make_unique<HuntingFault>(name); }};
+  for (const PointStrike& strike : PointStrikes()) {
+    if (strike.fault != row.name) continue;
+    row.shapes.emplace_back(strike.how);
+    if (!strike.usual) row.only_named.emplace_back(strike.how);
+  }
+  row.shapes.emplace_back("leader");
+  row.only_named.emplace_back("leader");
+  row.needs = kCallsMechanism;
+  row.one_by_one = true;
+  row.traits = traits;
+  return row;
+}
+
+}  // namespace
+
+FaultInfo CrashPointRow() {
+  return RowOfPointFault(kCrashPoint, "a node is killed or loses power between two system calls",
+                         kEndsServers);
+}
+
+FaultInfo ErrorPointRow() {
+  FaultInfo row =
+      RowOfPointFault(kErrorPoint, "one system call on a file or a socket fails", kHealsByRestart);
+  row.excuses = Excuses::kGivingUp;
+  return row;
+}
+
+FaultInfo StallPointRow() {
+  return RowOfPointFault(kStallPoint, "one thread waits in a system call while the others go on",
+                         0);
+}
+
+}  // namespace cleave
