@@ -43,6 +43,14 @@ Schedule ScheduleToRun(const Scenario& scenario) {
   return schedule;
 }
 
+/// A call comes when it will, and all that follows it moves.
+int64_t TimeToWaitForCalls(const Schedule& schedule) {
+  const auto calls = std::ranges::count_if(schedule.faults, [](const ScheduledFault& fault) {
+    return fault.value.contains("how") || (fault.after && !fault.after->call.empty());
+  });
+  return calls == 0 ? 0 : (2 + calls) * kSecond;
+}
+
 std::string CallInWords(const CallAim& aim) {
   const std::string words = aim.call + (aim.call.empty() || aim.file.empty() ? "" : " ") + aim.file;
   return aim.count == 1 ? words : words + " x" + std::to_string(aim.count);
@@ -125,8 +133,10 @@ TestRequest OptionsOfScenario(const Scenario& scenario, const std::string& sched
   request.Set(&TestOptions::concurrency, scenario.clients);
   request.Set(&TestOptions::rate, scenario.rate);
   request.Add(TestOptionOf(&TestOptions::op_timeout), TimeWord(scenario.op_timeout));
-  if (!scenario.ends_itself)
-    request.Add(TestOptionOf(&TestOptions::time_limit), TimeWord(scenario.time));
+  if (!scenario.ends_itself) {
+    request.Add(TestOptionOf(&TestOptions::time_limit),
+                TimeWord(scenario.time + TimeToWaitForCalls(scenario.schedule)));
+  }
   if (scenario.ops > 0) request.Set(&TestOptions::ops, scenario.ops);
   request.Set(&TestOptions::keep_going, scenario.keep_going);
   if (scenario.keep_asking) request.Set(&TestOptions::keep_asking, true);

@@ -74,15 +74,17 @@ asio::awaitable<void> PointHunt::Hunt() {
   if (searches) {
     parameters_["missed"] = true;
     setup_.amend(parameters_, false);
-    if (setup_.recovering != nullptr) co_await AwaitRecovery(*setup_.recovering);
-    start_time_ = Age();
   }
+  // A replay waits for the last node, too, because a recovery may take longer this time.
+  const bool in_turn = searches || missed || parameters_.contains("wait-ms");
+  if (in_turn && setup_.recovering != nullptr) co_await AwaitRecovery(*setup_.recovering);
+  start_time_ = Age();
   // The store works for a while between two strikes.
   const int64_t rest = searches ? random_.Between(interval_ / 20, interval_ / 5) : 0;
   if (!co_await Wait(parameters_.value("wait-ms", rest))) co_return;
   co_await Learn();
   if (ending_) co_return;
-  if (searches) parameters_["wait-ms"] = Age();
+  if (searches) parameters_["wait-ms"] = Age() - start_time_;
   Json trap;
   if (!missed) trap = searches ? Search() : aim_.Trap(setup_.strike->calls);
   co_await SetTrap(trap);
