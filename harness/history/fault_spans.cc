@@ -38,6 +38,7 @@ void CompleteStop(FaultMoment now, Json value, FaultSpan* span) {
     span->stopped = {};  // the fault ends with the stop that heals it
   } else {
     span->healed = now;
+    if (span->action) span->stopped = now;  // it goes on while its stop waits for it
   }
   Complete(value, span);
   span->removed = std::move(value);
