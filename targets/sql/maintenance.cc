@@ -18,11 +18,11 @@ struct SqlChore {
   std::string_view on = "", group = "", undo = "";
 };
 
-// Two statements that rewrite a table would only wait for each other, so they have one group.
+// Two statements that lock a table would wait for each other or deadlock, so they have one group.
 constexpr SqlChore kSqlChores[] = {
     {kOfPostgres, "checkpoint", "writes all changed pages to disk", "CHECKPOINT"},
     {kOfPostgres, "vacuum", "removes dead rows and freezes the others", "VACUUM (FREEZE, ANALYZE)",
-     "leader"},
+     "leader", "tables"},
     {kOfPostgres, "vacuum-full", "rewrites all tables", "VACUUM FULL", "leader", "tables"},
     {kOfPostgres, "reindex", "rebuilds all indexes beside the clients",
      "REINDEX SCHEMA CONCURRENTLY public", "leader", "tables"},
