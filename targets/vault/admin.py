@@ -1,4 +1,4 @@
-"""admin.py init|unseal-once|unseal-repeat|ready|leads: administers the node at VAULT_HOST."""
+"""admin.py init|unseal-once|unseal-repeat|ready|leads|rotate|step-down, at VAULT_HOST."""
 import json
 import os
 import sys
@@ -63,6 +63,8 @@ try:
         ready()
     elif sys.argv[1] == "leads":
         call("GET", "sys/health")
+    elif sys.argv[1] in ("rotate", "step-down"):
+        call("PUT", f"sys/{sys.argv[1]}")
     else:
         unseal(sys.argv[1] == "unseal-repeat")
 except (Refusal, OSError) as error:
