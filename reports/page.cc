@@ -47,6 +47,10 @@ std::string Headline(const ReportInput& input, const std::string& verdict) {
   const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
   if (!anomalies.empty() && anomalies[0].checker == "crashes")
     return store + " crashed. The evidence is below.";
+  // The store has promised nothing about the invariant in a user's file.
+  const std::string workload = input.test ? input.test->options.workload : "";
+  if (verdict == "invalid" && promise.empty() && workload.find('.') != std::string::npos)
+    return "The check of " + workload + " failed on " + store + ". The evidence is below.";
   if (verdict == "invalid")
     return store + " broke its promise" + level + ". The evidence is below.";
   if (verdict == "unknown") return "The checkers could not decide. The reason is below.";
