@@ -8,7 +8,6 @@
 #include "harness/history/fault_spans.h"
 #include "reports/facts.h"
 #include "reports/html.h"
-#include "reports/suite/digest.h"
 
 namespace cleave {
 
@@ -28,7 +27,9 @@ std::optional<CheckResult> SummarizePoints(const History& history) {
   if (places.empty()) return std::nullopt;
   result.data = {{"strikes", places.size()}, {"struck", points}, {"seen", seen}};
   if (places.size() > 1) {
-    result.reason = CountOf(places.size(), "strike") + " at " + CountOf(points.size(), "point");
+    result.reason = std::to_string(places.size()) + (places.size() == 1 ? " strike" : " strikes") +
+                    " at " + std::to_string(points.size()) +
+                    (points.size() == 1 ? " point" : " points");
     if (seen > points.size()) result.reason += " of " + std::to_string(seen);
     result.reason += "; the last: ";
   }
