@@ -12,14 +12,16 @@ from histories import history, register_apply, register_call
 
 CLEAVE = sys.argv[1]
 OPERATIONS = 100_000
-# Its client answers at once, so that the store is not measured.
 WORKLOAD = """
 from cleave_workload import op
-class Client:
-    def echo(self, key, value): return value
 def ops(t):
-    for _ in range(30): yield op("echo", t.unique())
+    for _ in range(30): yield op("read")
 def check(h): return []
+"""
+# It answers at once, so that no store is measured.
+CLIENT = """
+class Client:
+    def read(self, key, value): return 1
 """
 
 
@@ -32,17 +34,18 @@ def judge(folder: Path, shape: str, keys: Callable[[int], Any]) -> None:
     print(f"model, {shape}: {time.monotonic() - begin:.1f} s")
 
 
-def generate(folder: Path) -> None:
-    (folder / "echo.py").write_text(WORKLOAD)
+def generate(folder: Path, shape: str, workload: str) -> None:
+    (folder / "reads.py").write_text(workload)
     subprocess.run([CLEAVE, "test", "raft", "--nodes=1", "--nemesis=none", "--rate=0", "--workload",
-                    folder / "echo.py", f"--ops={OPERATIONS}", "--store", folder], check=True,
+                    folder / "reads.py", f"--ops={OPERATIONS}", "--store", folder], check=True,
                    stdout=subprocess.DEVNULL)
     events = map(json.loads, (folder / "latest/history.jsonl").read_text().splitlines())
     times = [event["time"] for event in events if event["type"] == "ok"]
-    print(f"generator and client: {len(times) / (times[-1] - times[0]) * 1e9:.0f} operations/s")
+    print(f"generator, {shape}: {len(times) / (times[-1] - times[0]) * 1e9:.0f} operations/s")
 
 
 with tempfile.TemporaryDirectory() as temporary:
-    generate(Path(temporary))
+    generate(Path(temporary), "the target's client", WORKLOAD)
+    generate(Path(temporary), "its own client", WORKLOAD + CLIENT)
     judge(Path(temporary), "clients spread over the keys", lambda n: Random(n).randrange(100))
     judge(Path(temporary), "all clients on one key at a time", lambda n: n * 100 // OPERATIONS)
