@@ -277,7 +277,8 @@ TEST_F(LauncherFuzz, OnlyTheNightlySelftestFuzzes) {
   const ProgramResult nightly = Launch("selftest --nightly");
   EXPECT_EQ(nightly.exit_code, 0) << nightly.output;
   EXPECT_THAT(Calls(), HasSubstr("-max_total_time=60"));
-  EXPECT_THAT(nightly.output, HasSubstr("program gallery run all --quiet\nbare systems\n"));
+  EXPECT_THAT(nightly.output,
+              HasSubstr("program gallery run all --install --quiet\nbare systems\n"));
 }
 
 TEST_F(Launcher, ATestThatPassedOnlyAtTheSecondAttemptIsNamed) {

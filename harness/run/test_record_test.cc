@@ -23,6 +23,8 @@ TestRecord Unusual() {
   o.nodes = 3;
   o.concurrency = 7;
   o.value_size = 4096;
+  o.ballast = 300;
+  o.burst = 200;
   o.rate = 12.5;
   o.time_limit = 60'000'000'000;
   o.ops = 5;
