@@ -20,7 +20,7 @@ namespace cleave {
 
 std::span<const WorkloadInfo> Workloads() {
   static const WorkloadInfo kWorkloads[] = {
-      {"register", "read, write, cas and delete over independent keys", MakeRegister},
+      {"register", "read, write and cas over independent keys", MakeRegister},
       {"set", "adds of unique elements, occasional reads, final reads", MakeSet},
       {"append", "transactions that append to and read lists", MakeAppend},
       {"wr", "transactions that write and read registers", MakeWr},
@@ -45,6 +45,7 @@ std::span<const WorkloadInfo> Workloads() {
       {"monotonic", "adds of the greatest value plus one, each with the store's timestamp",
        MakeMonotonic},
       {"unique-ids", "the store generates identifiers", MakeUniqueIds},
+      {"register-delete", "like register, but every third key is also deleted", MakeRegister},
   };
   return kWorkloads;
 }

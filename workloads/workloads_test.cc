@@ -56,7 +56,7 @@ INSTANTIATE_TEST_SUITE_P(Registry, EveryWorkload,
                          TestName);
 
 // Those of order.h run whole in harness/cli/described.
-TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 19u); }
+TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 20u); }
 
 TEST_P(EveryWorkload, DoesTheSameFromTheSameSeed) {
   EXPECT_EQ(Text(Invocations(Make(GetParam(), 5), 2000)),

@@ -302,8 +302,12 @@ WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
 }
 
 Workload MakeWorkload(const WorkloadInfo& info, const TargetInfo& target, WorkloadOptions options) {
+  // Users judge runs of `register` again by weaker levels, which deletes would prevent. So it has
+  // them only where a description asks for them, and `register-delete` insists on them.
+  if (info.name == "register" && target.file.empty()) options.missing.emplace_back("delete");
   Workload whole = info.make(options);
   for (const std::string& f : whole.functions) {
+    if (f == "delete" && info.name == "register-delete") continue;
     if (!IsOffered(target, whole.interface, f)) options.missing.push_back(f);
   }
   return options.missing.empty() ? whole : info.make(options);
