@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "checkers/words.h"
 #include "harness/base/words.h"
 #include "harness/history/fault_spans.h"
 #include "reports/facts.h"
@@ -27,9 +28,7 @@ std::optional<CheckResult> SummarizePoints(const History& history) {
   if (places.empty()) return std::nullopt;
   result.data = {{"strikes", places.size()}, {"struck", points}, {"seen", seen}};
   if (places.size() > 1) {
-    result.reason = std::to_string(places.size()) + (places.size() == 1 ? " strike" : " strikes") +
-                    " at " + std::to_string(points.size()) +
-                    (points.size() == 1 ? " point" : " points");
+    result.reason = NumberOf("strike", places.size()) + " at " + NumberOf("point", points.size());
     if (seen > points.size()) result.reason += " of " + std::to_string(seen);
     result.reason += "; the last: ";
   }
