@@ -29,7 +29,13 @@ from_debian() {
 }
 
 if [ "${1:-}" = check ]; then
-  has_server || { echo "there is no nats-server 2.10 or later"; exit 1; }
+  # Whoever names a release or a folder may want an older server.
+  if [ -n "${CLEAVE_BIN:-}" ]; then
+    nats-server --version 2>/dev/null | grep -qE ' v(2\.(9|[1-9][0-9])|[3-9])' ||
+      { echo "there is no nats-server 2.9 or later in $CLEAVE_BIN"; exit 1; }
+  else
+    has_server || { echo "there is no nats-server 2.10 or later"; exit 1; }
+  fi
   node -e "require.resolve('@nats-io/kv')" 2>/dev/null && exit
   echo "the client's libraries are missing"
   exit 1
