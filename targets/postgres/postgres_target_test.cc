@@ -102,6 +102,14 @@ TEST_F(PostgresTest, AcknowledgedWritesSurviveAKillAndAStop) {
   ExpectWritesToSurviveAKillAndAStop();
 }
 
+TEST_F(PostgresTest, StartsAgainAfterACrashThatLeftItsLockFileEmpty) {
+  Run(OnlyNode().Stop(20s));
+  std::ofstream(PostgresData(OnlyNode()) / "postmaster.pid").close();
+  Run(target_->Start(OnlyNode()));
+  AwaitReady();
+  EXPECT_EQ(Query(*Connect("serializable"), "SELECT 1"), "1");
+}
+
 TEST(PostgresInstallation, AFolderWithoutThePostgresProgramsIsRefusedWithTheMissingName) {
   asio::io_context io;
   LoopbackCluster cluster(1);

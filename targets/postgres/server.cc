@@ -85,6 +85,18 @@ asio::awaitable<bool> HasStandbyData(Node& node) {
   return ExistsOn(node, PostgresData(node) / "standby.signal");
 }
 
+asio::awaitable<void> RemoveUnfinishedLock(Node& node) {
+  const fs::path lock = PostgresData(node) / "postmaster.pid";
+  try {
+    if (!co_await ExistsOn(node, lock)) co_return;
+    const std::string text = co_await ReadOn(node, lock);
+    const bool names_a_process = !text.empty() && text[0] >= '1' && text[0] <= '9';
+    if (!names_a_process && !node.Running()) co_await RemoveOn(node, lock);
+  } catch (const std::runtime_error&) {
+    // The disk has a fault. If the lock is in the way, the server says so in its log.
+  }
+}
+
 asio::awaitable<void> MakeStandbyData(Node& node) {
   return WriteOn(node, PostgresData(node) / "standby.signal", "");
 }

@@ -29,6 +29,9 @@ struct PostgresSetup {
 std::filesystem::path PostgresData(const Node& node);
 /// Whether the node's data belongs to a standby. A promotion changes that.
 asio::awaitable<bool> HasStandbyData(Node& node);
+/// PostgreSQL refuses to start if a crash left its lock file without a process id. This removes
+/// such a file, as Debian's pg_ctlcluster does.
+asio::awaitable<void> RemoveUnfinishedLock(Node& node);
 /// Makes the data a standby's. The server must not run.
 asio::awaitable<void> MakeStandbyData(Node& node);
 
