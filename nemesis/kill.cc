@@ -61,7 +61,13 @@ class Kill : public Fault {
   asio::awaitable<void> Heal(FaultContext& context) override {
     injected_ = false;
     std::exception_ptr first_error;
-    for (const std::string& name : std::vector<std::string>(down_.begin(), down_.end())) {
+    // Docker hands out the lowest free address, so in this order containers get theirs back.
+    std::vector<std::string> names(down_.begin(), down_.end());
+    std::ranges::stable_sort(names, {}, [&context](const std::string& name) {
+      const std::string& address = FindNode(context.cluster, name).address();
+      return std::pair(address.size(), address);
+    });
+    for (const std::string& name : names) {
       Node& node = FindNode(context.cluster, name);
       try {
         if (stopped_.contains(name)) node.Resume();

@@ -108,6 +108,7 @@ asio::awaitable<void> RunningStore::Prepare(Cluster& cluster) {
   cluster_ = &cluster;
   not_ready_.resize(cluster.nodes().size());
   ReadUrls();
+  FollowNodes();
   using Work = std::function<asio::awaitable<void>(Node&)>;
   const Work reach = [this](Node& node) { return Reach(IndexOf(node)); };
   const Work await = [this](Node& node) { return AwaitScope(IndexOf(node)); };
@@ -178,6 +179,7 @@ asio::awaitable<void> RunningStore::Start(Node& node) {
 asio::awaitable<bool> RunningStore::Ready(Node& node) {
   const size_t server = IndexOf(node);
   try {
+    RequirePresent(server);
     bool sees = false;  // Lost data is a matter for the checkers.
     co_await FinishWithin(probe_time_, KeepResult(SeesScope(server), &sees));
     not_ready_[server].clear();
@@ -195,6 +197,7 @@ asio::awaitable<void> RunningStore::AskForTerm(size_t server,
                                                std::shared_ptr<std::vector<int64_t>> terms) {
   int64_t* term = &terms->at(server);
   try {
+    RequirePresent(server);
     co_await FinishWithin(probe_time_, KeepResult(LeadingTerm(server), term));
   } catch (const std::exception&) {
     *term = 0;  // It is down or paused.
@@ -231,6 +234,7 @@ asio::awaitable<void> RunningStore::FindServer(size_t* last, Fits fits, StoreErr
   for (size_t first = *last, i = 0; i < tries; ++i) {
     const size_t server = (first + i) % urls_.size();
     try {
+      RequirePresent(server);
       const bool found = co_await fits(server);
       if (!found) continue;
       *last = server;

@@ -7,9 +7,11 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "harness/run/faults/moving_node.h"
 #include "harness/run/store_url.h"
 #include "harness/run/target.h"
 #include "targets/running/findings.h"
@@ -59,6 +61,8 @@ class RunningStore : public Target {
   virtual std::string AdviceFor(const StoreError&) const { return ""; }
   /// Makes Remove work on the data of another run.
   virtual void Adopt(const Leftover&) {}
+  /// The server's URL has got another host or port, because its node has moved.
+  virtual void Moved(size_t /*server*/) {}
 
   // The coroutines throw with the reason. They are cancelled if they take too long.
 
@@ -99,6 +103,11 @@ class RunningStore : public Target {
   /// If ReadsOnReplica, a client of `reader` gets the operations that only read.
   std::unique_ptr<Client> WithReadsOnReplica(
       std::unique_ptr<Client> client, const std::function<std::unique_ptr<Client>()>& reader) const;
+  /// For a client that keeps a copy of the URLs: it fails once a node has moved, and so is opened
+  /// again. It also fails while somebody else may have its server's address.
+  std::unique_ptr<Client> UntilMoved(size_t server, std::unique_ptr<Client> client) const;
+  /// Throws StoreError while somebody else may have the server's address.
+  void RequirePresent(size_t server) const;
   /// Throws StoreRefused if the run's clients would not fit.
   void RequireConnections(const ConnectionRoom& room);
   /// A client that finds fewer free after its login gives its connection back.
@@ -127,6 +136,10 @@ class RunningStore : public Target {
   asio::awaitable<void> AwaitScope(size_t server);
   asio::awaitable<void> AskForTerm(size_t server, std::shared_ptr<std::vector<int64_t>> terms);
 
+  // See running/follow_nodes.cc.
+  void FollowNodes();
+  void Follow(size_t server, const NodeEnd& first);
+
   // See running/look.cc.
   asio::awaitable<void> ReachAll();
   asio::awaitable<void> InspectAll();
@@ -141,6 +154,9 @@ class RunningStore : public Target {
   std::vector<size_t> primaries_, replicas_;  // for each node: the server that is tried first
   std::vector<size_t> with_limit_;            // the servers whose room is watched
   std::vector<std::string> warnings_;
+  std::shared_ptr<std::function<void()>> follow_;
+  std::set<size_t> vacant_;  // see NodeEnd
+  int64_t moves_ = 0;
   int64_t to_leave_ = 1;
   bool limit_is_known_ = false, main_phase_ended_ = false;
   std::vector<std::string> not_ready_;

@@ -39,8 +39,7 @@ std::map<std::string, std::string> AskMachines(const Plan& plan) {
   const TestOptions& options = plan.options;
   asio::io_context io(1);
   std::unique_ptr<RemoteCluster> cluster;
-  if (!options.cluster.empty())
-    cluster = ConnectFor(io, FirstMachines(options.cluster, options.nodes), options.nemesis);
+  if (!options.cluster.empty()) cluster = ConnectFor(io, FirstMachines(options), options.nemesis);
   std::map<std::string, std::string> impossible;
   for (const std::string& name : options.nemesis) {
     const FaultInfo& fault = *FindFault(name);

@@ -19,7 +19,7 @@ TEST_P(LabEndToEnd, LeavesTheMachinesAsTheyWere) {
   if (RunShell("(command -v apt-get && unshare --mount --net true)").exit_code != 0) {
     GTEST_SKIP() << "the lab needs root and apt";
   }
-  if (GetParam().starts_with("Containers") &&
+  if (!GetParam().starts_with("Hosts") &&
       RunShell("test -w \"$(findmnt -nft cgroup2 -o TARGET)\"").exit_code != 0) {
     GTEST_SKIP() << "containers need a cgroup that can be written";
   }
@@ -28,6 +28,7 @@ TEST_P(LabEndToEnd, LeavesTheMachinesAsTheyWere) {
   const char* file =
       GetParam().find("With") == std::string::npos ? "lab_test.py " : "harm_test.py ";
   if (GetParam().starts_with("HostsWithTargets")) file = "targets_test.py ";
+  if (GetParam().starts_with("Compose")) kind = "docker", file = "compose_test.py ";
   const ProgramResult result = RunShell("cd \"" + lab + "\" && CLEAVE=" + kProgram + " ./lab.sh " +
                                         kind + " python3 -B " + file + GetParam());
   EXPECT_EQ(result.exit_code, 0) << result.output;
@@ -53,12 +54,22 @@ INSTANTIATE_TEST_SUITE_P(
                     "Containers.test_guide", "HostsWithStrangers.test_urls",
                     "ContainersWithData.test_compose", "ContainersWithData.test_logout"),
     LabTestName);
+INSTANTIATE_TEST_SUITE_P(NightlyDocker, LabEndToEnd,
+                         testing::Values("Compose.test_guide", "Compose.test_paths",
+                                         "Compose.test_moves", "Compose.test_replicas",
+                                         "Compose.test_hardened", "Compose.test_errors",
+                                         "Compose.test_described", "Compose.test_verdicts",
+                                         "Compose.test_stale_reads", "Compose.test_all_killed",
+                                         "Compose.test_abandoned", "Compose.test_own_client",
+                                         "Compose.test_data_in_memory", "Compose.test_urls"),
+                         LabTestName);
 INSTANTIATE_TEST_SUITE_P(
     NightlyTargets, LabEndToEnd,
     testing::Values("HostsWithTargets.test_raft", "HostsWithTargets.test_etcd",
                     "HostsWithTargets.test_redis", "HostsWithTargets.test_postgres",
                     "HostsWithTargets.test_mariadb", "HostsWithTargets.test_galera",
-                    "HostsWithTargets.test_described", "HostsWithTargets.test_migrations"),
+                    "HostsWithTargets.test_described", "HostsWithTargets.test_migrations",
+                    "HostsWithTargets.test_actions", "HostsWithTargets.test_points"),
     LabTestName);
 
 }  // namespace

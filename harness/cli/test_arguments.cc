@@ -10,7 +10,7 @@
 #include "harness/controller/plan.h"
 #include "harness/controller/plan_actions.h"
 #include "harness/controller/play_sequences.h"
-#include "harness/controller/remote_plan.h"
+#include "harness/controller/remote_look.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/store_url.h"
 #include "nemesis/package.h"
@@ -33,7 +33,7 @@ int NodesOf(const TestOptions& options, const TargetInfo& target) {
   if (servers > (options.cluster.empty() ? 0U : 1U)) return static_cast<int>(servers);
   const int only = OnlyNodes(target, options.target_flags);
   if (!options.cluster.empty()) {
-    const ClusterFile& file = ClusterFileAt(options.cluster);
+    const ClusterFile& file = MachinesOfStore(options);
     if (only == 0 || file.running()) return static_cast<int>(file.machines.size());
   }
   return only > 0 ? only : options.nodes;

@@ -30,7 +30,7 @@ class OnAHost : public testing::TestWithParam<std::string> {
     }
     Eventually(io_, [&] { return ReachesTheHost(1) && ReachesTheHost(2); });
     inside_.emplace(bridge_->net_namespace(0));
-    host_.emplace(std::vector{Text(0), Text(1), Text(2)}, 0);
+    host_.emplace(std::vector<NodePaths>{{{Ip(0)}}, {{Ip(1)}}, {{Ip(2)}}}, 0);
     server_ = Open(0, SOCK_DGRAM);
   }
 
@@ -93,6 +93,31 @@ TEST_P(OnAHost, ACutDropsOnlyItsLinkAndEndsWithItsOwner) {
   EXPECT_EQ(Take(server_), "healed");
 }
 
+TEST_P(OnAHost, ACutFollowsItsNodeToAnotherAddress) {
+  host_->Cut(link_);
+  host_->SetPaths({{{Ip(0)}}, {}, {{Ip(1)}}});
+  EXPECT_EQ(host_->CutLinks(), link_);
+  Send(1, "now the third node's");
+  EXPECT_EQ(Take(server_), "now the third node's");
+  host_->SetPaths({{{Ip(0)}}, {{Ip(2)}}, {{Ip(1)}}});
+  EXPECT_EQ(host_->CutLinks(), link_);
+  Send(2, "cut");
+  Send(1, "open");
+  EXPECT_EQ(Take(server_), "open");
+  Eventually(io_, [&] { return host_->DroppedPackets() == 1; });
+}
+
+TEST_P(OnAHost, ACutDropsWhatComesFromAnyAddressOfItsNode) {
+  host_->SetPaths({{{Ip(0)}}, {{Ip(1), Ip(2)}}});
+  host_->Cut(link_);
+  Send(1, "cut");
+  Send(2, "cut");
+  Eventually(io_, [&] { return host_->DroppedPackets() == 2; });
+  host_->Cut({});
+  Send(2, "healed");
+  EXPECT_EQ(Take(server_), "healed");
+}
+
 TEST_P(OnAHost, HeldPacketsArriveLaterInTheirOrder) {
   host_->Disturb({.kind = Disturbance::kHold}, link_);
   EXPECT_EQ(host_->DisturbedLinks(Disturbance::kHold), link_);
@@ -140,7 +165,7 @@ TEST_P(OnAHost, AResetReachesBothEnds) {
 
 TEST_P(OnAHost, ItRefusesLinksThatItCannotTellApartAndASecondRun) {
   const auto refused = [](int own, int peer, const char* why) {
-    const std::vector addresses = {Text(own), Text(peer)};
+    const std::vector<NodePaths> addresses = {{{Ip(own)}}, {{Ip(peer)}}};
     EXPECT_THAT([&] { const HostNetwork second(addresses, 0); },
                 testing::ThrowsMessage<std::runtime_error>(testing::HasSubstr(why)));
   };

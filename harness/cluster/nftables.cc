@@ -4,6 +4,7 @@
 
 #include <arpa/inet.h>
 #include <endian.h>
+#include <linux/if_packet.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nf_tables_compat.h>
@@ -11,6 +12,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <optional>
 
 namespace cleave {
 namespace {
@@ -31,10 +33,10 @@ void LoadMeta(NetlinkRequest& rule, uint32_t key, uint32_t into = NFT_REG32_00) 
 }
 
 void LoadFromHeader(NetlinkRequest& rule, uint32_t offset, uint32_t size,
-                    uint32_t header = NFT_PAYLOAD_NETWORK_HEADER) {
+                    uint32_t header = NFT_PAYLOAD_NETWORK_HEADER, uint32_t into = NFT_REG32_00) {
   Expression(rule, "payload").Add(NFTA_PAYLOAD_BASE, htonl(header));
   rule.Add(NFTA_PAYLOAD_OFFSET, htonl(offset)).Add(NFTA_PAYLOAD_LEN, htonl(size));
-  rule.Add(NFTA_PAYLOAD_DREG, htonl(NFT_REG32_00)).End().End();
+  rule.Add(NFTA_PAYLOAD_DREG, htonl(into)).End().End();
 }
 
 void CompareLoaded(NetlinkRequest& rule, uint32_t relation, const void* value, size_t size) {
@@ -47,8 +49,8 @@ void LookUpLoaded(NetlinkRequest& rule, const std::string& set) {
   rule.End().End();
 }
 
-NetlinkRequest EndRule(NetlinkRequest rule, uint32_t verdict) {
-  Expression(rule, "counter").End().End();
+NetlinkRequest EndRule(NetlinkRequest rule, uint32_t verdict, bool counted = true) {
+  if (counted) Expression(rule, "counter").End().End();
   Expression(rule, "immediate").Add(NFTA_IMMEDIATE_DREG, htonl(NFT_REG_VERDICT));
   rule.Begin(NFTA_IMMEDIATE_DATA).Begin(NFTA_DATA_VERDICT).Add(NFTA_VERDICT_CODE, htonl(verdict));
   rule.End().End().End().End();
@@ -133,44 +135,74 @@ void Nftables::Create(const std::vector<std::string>& sets, uint32_t most_links)
   Commit(std::move(changes), "making a table of the bridge family");
 }
 
-void Nftables::CreateOnHost(const std::vector<std::string>& sets, uint32_t peers,
-                            std::string_view own) {
-  constexpr int kPriority = -450;  // before connection tracking and NAT
-  family_ = own.size() == 4 ? NFPROTO_IPV4 : NFPROTO_IPV6;
-  const uint32_t type = own.size() == 4 ? 7 : 8;  // by which `nft list` prints addresses
+void Nftables::CreateOnHost(uint32_t address_size) {
+  constexpr int kPriority = -450;
+  constexpr uint32_t kMostKeys = 8192, kPortType = 13, kLoopbackIndex = 1;
+  family_ = address_size == 4 ? NFPROTO_IPV4 : NFPROTO_IPV6;
+  const uint32_t type = address_size == 4 ? 7 : 8;  // by which `nft list` prints addresses
   std::vector<NetlinkRequest> changes = {NewOwnedTable()};
-  for (uint32_t i = 0; i < sets.size(); ++i) {
+  for (const char* set : {"own", "cut", "relayed"}) {
     changes.push_back(
-        NewSet(sets[i], i + 1, own.size(), peers).Add(NFTA_SET_KEY_TYPE, htonl(type)));
-    changes.push_back(NewChain(sets[i], NF_INET_PRE_ROUTING, kPriority + i));
+        NewSet(set, changes.size(), address_size, kMostKeys).Add(NFTA_SET_KEY_TYPE, htonl(type)));
   }
+  for (const char* set : {"from_forward", "to_forward"}) {
+    changes.push_back(NewSet(set, changes.size(), address_size + 4, kMostKeys)
+                          .Add(NFTA_SET_KEY_TYPE, htonl(type << 6 | kPortType)));
+  }
+  changes.push_back(NewChain("cut", NF_INET_PRE_ROUTING, kPriority));
+  changes.push_back(NewChain("relayed", NF_INET_PRE_ROUTING, kPriority + 1));
+  changes.push_back(NewChain("to_forward", NF_INET_LOCAL_OUT, kPriority));
+  for (const char* chain : {"cut", "relayed"}) {
+    NetlinkRequest local = BeginRule(chain), discovery = local;
+    LoadMeta(local, NFT_META_IIF);
+    CompareLoaded(local, NFT_CMP_EQ, &kLoopbackIndex, sizeof kLoopbackIndex);
+    changes.push_back(EndRule(local, NF_ACCEPT, false));
+    if (family_ != NFPROTO_IPV6) continue;
+    // Without neighbour discovery, a one-way cut would cut both ways. Ping has lower types.
+    const uint8_t icmp = IPPROTO_ICMPV6, first_type = 130;
+    LoadMeta(discovery, NFT_META_L4PROTO);
+    CompareLoaded(discovery, NFT_CMP_EQ, &icmp, sizeof icmp);
+    LoadFromHeader(discovery, 0, 1, NFT_PAYLOAD_TRANSPORT_HEADER);
+    CompareLoaded(discovery, NFT_CMP_GTE, &first_type, sizeof first_type);
+    changes.push_back(EndRule(discovery, NF_ACCEPT, false));
+  }
+  changes.push_back(EndRule(MatchArrivals("cut", false), NF_DROP));
+  // Any machine multicasts now and then, so this proves no effect on the store.
+  changes.push_back(EndRule(MatchArrivals("cut", true), NF_DROP, false));
+  changes.push_back(EndRule(MatchForward("cut", true), NF_DROP));
+  changes.push_back(EndRule(MatchForward("to_forward", false), NF_DROP));
   Commit(std::move(changes), "making a table");
 }
 
-NetlinkRequest Nftables::MatchArrivals(const std::string& set, std::string_view own) const {
+/// It spares what the host only routes for a peer.
+NetlinkRequest Nftables::MatchArrivals(const std::string& set, bool multicast) const {
   NetlinkRequest rule = BeginRule(set);
-  const uint32_t loopback = 1, size = own.size(), source = size == 4 ? 12 : 8;
-  LoadMeta(rule, NFT_META_IIF);
-  CompareLoaded(rule, NFT_CMP_NEQ, &loopback, sizeof loopback);
-  if (family_ == NFPROTO_IPV6) {  // Without neighbour discovery, a one-way cut would cut both ways.
-    const uint8_t icmp = IPPROTO_ICMPV6;
-    LoadMeta(rule, NFT_META_L4PROTO);
-    CompareLoaded(rule, NFT_CMP_NEQ, &icmp, sizeof icmp);
+  const uint32_t size = family_ == NFPROTO_IPV4 ? 4 : 16, source = size == 4 ? 12 : 8;
+  if (multicast) {
+    const uint8_t to_host = PACKET_HOST;
+    LoadMeta(rule, NFT_META_PKTTYPE);
+    CompareLoaded(rule, NFT_CMP_NEQ, &to_host, sizeof to_host);
+  } else {
+    LoadFromHeader(rule, source + size, size);
+    LookUpLoaded(rule, "own");
   }
-  LoadFromHeader(rule, source + size, size);
-  CompareLoaded(rule, NFT_CMP_EQ, own.data(), own.size());
   LoadFromHeader(rule, source, size);
   LookUpLoaded(rule, set);
   return rule;
 }
 
-void Nftables::DropArrivals(const std::string& set, std::string_view own) {
-  Commit({EndRule(MatchArrivals(set, own), NF_DROP)}, "adding a rule");
+NetlinkRequest Nftables::MatchForward(const std::string& chain, bool arrives) const {
+  NetlinkRequest rule = BeginRule(chain);
+  const uint32_t size = family_ == NFPROTO_IPV4 ? 4 : 16, source = size == 4 ? 12 : 8;
+  LoadFromHeader(rule, arrives ? source : source + size, size);
+  LoadFromHeader(rule, arrives ? 0 : 2, 2, NFT_PAYLOAD_TRANSPORT_HEADER, NFT_REG32_00 + size / 4);
+  LookUpLoaded(rule, arrives ? "from_forward" : "to_forward");
+  return rule;
 }
 
 /// A kernel may have the target of iptables, the expression of nftables, or both.
-void Nftables::QueueArrivals(const std::string& set, std::string_view own, uint16_t queue) {
-  NetlinkRequest target = MatchArrivals(set, own), native = target;
+void Nftables::QueueArrivals(uint16_t queue) {
+  NetlinkRequest target = MatchArrivals("relayed", false), native = target;
   const uint16_t padded[4] = {queue}, number = htons(queue);
   Expression(target, "target").Add(NFTA_TARGET_NAME, "NFQUEUE").Add(NFTA_TARGET_REV, uint32_t{0});
   target.Add(NFTA_TARGET_INFO, padded, sizeof padded).End().End().End();
@@ -264,14 +296,16 @@ std::vector<std::string> Nftables::ListKeys(const std::string& set) {
 
 uint64_t Nftables::DroppedPackets(const std::string& set) {
   NetlinkRequest request = TableMessage(NFT_MSG_GETRULE, NLM_F_DUMP).Add(NFTA_RULE_CHAIN, set);
+  std::optional<uint64_t> sum;
   for (const std::string_view rule : netlink_.Exchange({&request, 1}, "listing rules")) {
     for (const std::string_view expression : NetlinkAttributes(
              rule.substr(sizeof(nfgenmsg)), {NFTA_RULE_EXPRESSIONS, NFTA_LIST_ELEM})) {
       if (!NetlinkAttributes(expression, {NFTA_EXPR_NAME}).at(0).starts_with("counter")) continue;
-      return be64toh(AttributeAs<uint64_t>(
-          NetlinkAttributes(expression, {NFTA_EXPR_DATA, NFTA_COUNTER_PACKETS}).at(0)));
+      const auto count = NetlinkAttributes(expression, {NFTA_EXPR_DATA, NFTA_COUNTER_PACKETS});
+      sum = sum.value_or(0) + be64toh(AttributeAs<uint64_t>(count.at(0)));
     }
   }
+  if (sum) return *sum;
   ThrowErrno("the kernel lists no counter of the set " + set, ENOENT);
 }
 

@@ -5,10 +5,13 @@
 //   set NAME { type iface_index . iface_index; }
 //   chain NAME { type filter hook forward priority N; iif . oif @NAME counter drop; }
 //
-// On a host, the table has the flag "owner", so it ends with this object. Each set of peers is:
+// On a host, the table has the flag "owner", so it ends with this object. It serves one family of
+// addresses. Its chains see packets before connection tracking and NAT:
 //
-//   set NAME { type ipv4_addr; }
-//   chain NAME { type filter hook prerouting priority N; iif != lo ip daddr OWN ip saddr @NAME … }
+//   chain cut        { ip daddr @own ip saddr @cut drop; the same for multicast;
+//                      ip saddr . th sport @from_forward drop }
+//   chain to_forward { ip daddr . th dport @to_forward drop }   (for packets that leave)
+//   chain relayed    { ip daddr @own ip saddr @relayed queue }
 #pragma once
 
 #include <cstdint>
@@ -37,13 +40,14 @@ class Nftables {
   /// Replaces the links of a set, atomically for up to 9,000 links.
   void Replace(const std::string& set, std::span<const PortPair> links);
   std::vector<PortPair> List(const std::string& set);
+  /// The sum of the counters in the chain of this name.
   uint64_t DroppedPackets(const std::string& set);
 
-  /// In place of Create. `own` is the host's address, and the keys are those of peers: 4 or 16
-  /// bytes. The sets do nothing until they get a rule.
-  void CreateOnHost(const std::vector<std::string>& sets, uint32_t peers, std::string_view own);
-  void DropArrivals(const std::string& set, std::string_view own);
-  void QueueArrivals(const std::string& set, std::string_view own, uint16_t queue);
+  /// In place of Create. The keys of its sets are addresses of this size, 4 or 16 bytes. In the
+  /// sets of forwards, a big-endian port and two zero bytes follow.
+  void CreateOnHost(uint32_t address_size);
+  /// Gives the chain "relayed" its rule.
+  void QueueArrivals(uint16_t queue);
   /// In place of Create. Drops TCP and UDP to ports in the set "ports" (big-endian), unless they
   /// come from this host or an admitted address.
   void CreatePortFilter(std::span<const std::string> admitted);
@@ -61,7 +65,8 @@ class Nftables {
   NetlinkRequest NewChain(const std::string& name, uint32_t hook, uint32_t priority) const;
   /// These leave the list of expressions open.
   NetlinkRequest BeginRule(const std::string& set) const;
-  NetlinkRequest MatchArrivals(const std::string& set, std::string_view own) const;
+  NetlinkRequest MatchArrivals(const std::string& set, bool multicast) const;
+  NetlinkRequest MatchForward(const std::string& chain, bool arrives) const;
   void Commit(std::vector<NetlinkRequest> changes, const std::string& what);
 
   std::string table_;

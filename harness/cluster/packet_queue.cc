@@ -25,12 +25,20 @@ struct PacketQueue::Waiting {
   bool sent = false;
 };
 
-PacketQueue::PacketQueue(std::vector<IpAddress> nodes, int self)
-    : nodes_(std::move(nodes)),
-      self_(self),
-      raw_(Checked(socket(nodes_[self].family(), SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW),
-                   "making a raw socket")),
-      buffer_(1 << 17) {
+/// The source, or else the destination.
+static IpAddress AddressInFrame(Bytes frame, bool source) {
+  const size_t size = frame[kEthernetHeader] >> 4 == 4 ? 4 : 16;
+  const Bytes bytes =
+      frame.subspan(kEthernetHeader + (size == 4 ? 12 : 8) + (source ? 0 : size), size);
+  return {std::string(bytes.begin(), bytes.end())};
+}
+
+PacketQueue::PacketQueue(const std::vector<IpAddress>& own, int self)
+    : self_(self), buffer_(1 << 17) {
+  for (const IpAddress& address : own) {
+    raw_[address.family()] = ScopedFd(Checked(
+        socket(address.family(), SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW), "making a raw socket"));
+  }
   const int on = 1, room = 8 << 20;
   setsockopt(fd(), SOL_NETLINK, NETLINK_NO_ENOBUFS, &on, sizeof on);
   if (setsockopt(fd(), SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof room) != 0) {
@@ -44,6 +52,11 @@ PacketQueue::PacketQueue(std::vector<IpAddress> nodes, int self)
       if (--attempts == 0) throw;
     }
   }
+}
+
+void PacketQueue::SetSenders(std::map<std::string, int> senders) {
+  const std::lock_guard lock(mutex_);
+  senders_ = std::move(senders);
 }
 
 NetlinkRequest PacketQueue::Message(uint16_t type) const {
@@ -79,14 +92,14 @@ std::optional<Wire::Frame> PacketQueue::Next() {
         .copy(reinterpret_cast<char*>(&waiting->id), sizeof waiting->id);
     waiting->frame.resize(kEthernetHeader + ip.size());
     std::copy(ip.begin(), ip.end(), waiting->frame.begin() + kEthernetHeader);
-    const IpAddress source = {std::string(ipv4() ? ip.substr(12, 4) : ip.substr(8, 16))};
-    const auto from = std::find(nodes_.begin(), nodes_.end(), source) - nodes_.begin();
-    return Frame{static_cast<int>(from), waiting->frame, waiting};
+    const std::lock_guard lock(mutex_);
+    const auto from = senders_.find(AddressInFrame(waiting->frame, true).bytes);
+    if (from != senders_.end()) return Frame{from->second, waiting->frame, waiting};
   }
   return std::nullopt;
 }
 
-void PacketQueue::Send(int to, Bytes frame, const Ticket& ticket) {
+void PacketQueue::Send(int, Bytes frame, const Ticket& ticket) {
   auto* original = static_cast<Waiting*>(ticket.get());
   if (original != nullptr && frame.size() == original->frame.size()) {
     const size_t same =
@@ -95,11 +108,12 @@ void PacketQueue::Send(int to, Bytes frame, const Ticket& ticket) {
       return Decide(original->id, NF_ACCEPT);
     }
     // The host would have dropped a damaged IP header. A raw socket would mend its checksum.
-    if (same < kEthernetHeader + (ipv4() ? 20 : 40)) return;
+    if (same < kEthernetHeader + (original->frame[kEthernetHeader] >> 4 == 4 ? 20 : 40)) return;
   }
-  const sockaddr_storage address = nodes_[to].SocketAddress();
+  const IpAddress to = AddressInFrame(frame, false);
+  const sockaddr_storage address = to.SocketAddress();
   const Bytes ip = frame.subspan(kEthernetHeader);
-  (void)!sendto(raw_.get(), ip.data(), ip.size(), MSG_DONTWAIT,
+  (void)!sendto(raw_.at(to.family()).get(), ip.data(), ip.size(), MSG_DONTWAIT,
                 reinterpret_cast<const sockaddr*>(&address), sizeof address);
 }
 

@@ -3,6 +3,8 @@
 // changed packet is sent through a raw socket, and arrives on the loopback interface.
 #pragma once
 
+#include <map>
+#include <mutex>
 #include <vector>
 
 #include "harness/cluster/ip_address.h"
@@ -14,7 +16,9 @@ namespace cleave {
 class PacketQueue : public Wire {
  public:
   /// Takes a queue that nobody has. Throws std::system_error if the kernel refuses.
-  PacketQueue(std::vector<IpAddress> nodes, int self);
+  PacketQueue(const std::vector<IpAddress>& own, int self);
+  /// The node of each address. Any thread may call it.
+  void SetSenders(std::map<std::string, int> senders);
   uint16_t number() const { return number_; }
 
   int fd() const override { return netlink_.fd(); }
@@ -28,11 +32,11 @@ class PacketQueue : public Wire {
   void Bind();
   NetlinkRequest Message(uint16_t type) const;
   void Decide(uint32_t id, uint32_t verdict);
-  bool ipv4() const { return nodes_[self_].family() == AF_INET; }
 
-  const std::vector<IpAddress> nodes_;
   const int self_;
-  ScopedFd raw_;
+  std::mutex mutex_;  // for senders_
+  std::map<std::string, int> senders_;
+  std::map<int, ScopedFd> raw_;  // by family
   NetlinkSocket netlink_{NETLINK_NETFILTER};
   uint16_t number_ = 0xc1ea;  // far from those that people choose
   std::vector<char> buffer_;

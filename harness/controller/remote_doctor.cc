@@ -65,6 +65,10 @@ int TryOnMachines(asio::io_context& io, const ClusterFile& file,
 int ExamineCluster(const std::filesystem::path& file, bool trials, bool yes) {
   ClusterFile machines = ClusterFileAt(file);
   if (trials && machines.running()) machines = WithProcesses(machines);
+  if (machines.whole_project) {
+    std::cerr << "cleave: note: doctor knows no store, so it takes all containers of the project; "
+                 "\"services\" in the cluster file names fewer\n";
+  }
   std::vector<std::string> faults, announced;
   for (const FaultInfo& fault : Faults()) {
     if (WorksOnController(fault)) continue;

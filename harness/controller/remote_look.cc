@@ -20,25 +20,26 @@ struct RoutedUrl {
   bool hostless = false, unix_socket = false;
 };
 
-std::vector<uint16_t> UsualPorts(const Plan& plan) {
-  const ConnectInfo& connect = plan.target->connect;
+std::vector<uint16_t> UsualPorts(const TargetInfo& target) {
+  const ConnectInfo& connect = target.connect;
   std::vector<uint16_t> ports;
   if (!connect.schemes.empty()) {
     ports.push_back(UsualPortOf(connect.schemes[0]));
   } else {
-    Json description = MakeTarget(plan)->Description();
+    Json description = connect.make(TargetOptions())->Description();
     for (const Json& port : description["ports"]) ports.push_back(port.get<uint16_t>());
   }
   std::erase(ports, 0);
   return ports;
 }
 
-std::vector<RoutedUrl> RouteUrls(const Plan& plan, const MachineSights& sights) {
-  const ConnectInfo& connect = plan.target->connect;
-  const std::vector<uint16_t> usual = UsualPorts(plan);
+std::vector<RoutedUrl> RouteUrls(const TargetInfo& target, const std::string& text,
+                                 const MachineSights& sights) {
+  const ConnectInfo& connect = target.connect;
+  const std::vector<uint16_t> usual = UsualPorts(target);
   std::vector<RoutedUrl> routed;
-  if (plan.options.connect.empty()) return {{.hostless = true}};
-  std::vector<StoreUrl> urls = ParseStoreUrls(plan.options.connect);
+  if (text.empty()) return {{.hostless = true}};
+  std::vector<StoreUrl> urls = ParseStoreUrls(text);
   const auto same = [&](const StoreUrl& url) { return url.Text() == urls[0].Text(); };
   if (std::ranges::all_of(urls, same)) urls.resize(1);
   for (const StoreUrl& given : urls) {
@@ -67,38 +68,54 @@ Json PortsOfStore(const Plan& plan, const RoutedUrl& routed, const Machine& mach
   const bool here = routed.route.machine == index;
   std::vector<uint16_t> ports = routed.route.ports;
   if (ports.empty() || (!here && !routed.hostless)) {
-    std::ranges::copy(UsualPorts(plan), std::back_inserter(ports));
+    std::ranges::copy(UsualPorts(*plan.target), std::back_inserter(ports));
   }
   const std::string address = routed.hostless ? machine.address : here ? routed.route.address : "";
   for (const uint16_t port : ports) serves.push_back({{"address", address}, {"port", port}});
   return serves;
 }
 
-/// Throws if one of the first `nodes` containers is something else than the store, such as the
-/// application. If none is the store, the first login says more.
-void RequireOnlyStores(const Plan& plan, const std::vector<RoutedUrl>& urls,
-                       const MachineSights& sights, size_t nodes) {
-  const TargetInfo& target = *plan.target;
-  const std::vector<uint16_t> usual = UsualPorts(plan);
-  std::set<uint16_t> ports(usual.begin(), usual.end());
-  for (const RoutedUrl& url : urls) ports.insert(url.route.ports.begin(), url.route.ports.end());
-  std::vector<std::string> strangers;
-  std::set<std::string> services;
-  for (size_t i = 0; i < sights.size() && target.roles.empty(); ++i) {
-    const Machine& machine = sights[i]->machine();
-    const bool serves = std::ranges::any_of(sights[i]->Sockets(), [&](const ListedSocket& socket) {
-      return socket.listens &&
-             (ports.contains(socket.port) || socket.port == machine.running.value("port", 0));
-    });
-    if (serves) services.insert(sights[i]->service);
-    // With an "agent", the store's own image may lack the shell that the look needs.
-    if (!serves && i < nodes && machine.agent.empty()) strangers.push_back(machine.Title());
+bool AnswersAt(const std::set<uint16_t>& ports, MachineSight* sight) {
+  const auto wanted = [&](uint16_t port) {
+    return ports.contains(port) || port == sight->machine().running.value("port", 0);
+  };
+  for (const ListedSocket& socket : sight->Sockets()) {
+    if (socket.listens && wanted(socket.port)) return true;
   }
-  if (strangers.empty() || services.empty()) return;
-  throw std::runtime_error(
-      "every container of the Compose project is a node, but " + target.name +
-      " does not answer in " + Join(strangers) +
-      "\n  name the store's services in the cluster file: \"services\": " + DumpJson(services));
+  return sight->blind && sight->status == "running" && std::ranges::any_of(sight->exposed, wanted);
+}
+
+/// Leaves out the application and whatever else is not the store. A container that is down or
+/// paused may be a node if it has the store's image. If none is the store, its login says more.
+ClusterFile WithOnlyTheStore(ClusterFile file, const TargetInfo& target, const std::string& urls) {
+  const MachineSights sights = LookAt(file.machines);
+  const std::vector<uint16_t> usual = UsualPorts(target);
+  std::set<uint16_t> ports(usual.begin(), usual.end());
+  for (const RoutedUrl& url : RouteUrls(target, urls, sights)) {
+    ports.insert(url.route.ports.begin(), url.route.ports.end());
+  }
+  std::set<std::string> services, images;
+  for (const auto& sight : sights) {
+    if (!AnswersAt(ports, sight.get())) continue;
+    services.insert(sight->service);
+    images.insert(sight->image);
+  }
+  if (services.empty()) return file;
+  file.machines.clear();
+  for (const auto& sight : sights) {
+    const bool unseen = sight->blind && images.contains(sight->image);
+    if (unseen || services.contains(sight->service)) {
+      Machine& machine = file.machines.emplace_back(sight->machine());
+      machine.name = "n" + std::to_string(file.machines.size());
+    } else {
+      file.left_out.push_back(sight->machine().container);
+    }
+  }
+  if (images.size() == 1 || file.left_out.empty()) return file;
+  throw UsageError("containers of several images answer at the port of " + target.name +
+                   ", as a store and its proxy would\n  keep the store's services of these in "
+                   "the cluster file: \"services\": " +
+                   DumpJson(services));
 }
 
 /// One URL for each machine. A URL with an unknown route takes the first place that is free.
@@ -133,17 +150,16 @@ std::string ProcessOfSight(const MachineSight& sight) {
 
 void LookAfresh(Plan* plan) {
   TestOptions& options = plan->options;
-  const ClusterFile& whole = ClusterFileAt(options.cluster);
-  ClusterFile file = FirstMachines(options.cluster, options.nodes);
+  const ClusterFile& whole = MachinesOfStore(options);
+  ClusterFile file = FirstMachines(options);
   MachineSights sights = LookAt(file.machines);
-  std::vector<RoutedUrl> urls = RouteUrls(*plan, sights);
+  std::vector<RoutedUrl> urls = RouteUrls(*plan->target, options.connect, sights);
   const bool for_all = urls.size() < file.machines.size();
   const auto astray = [](const RoutedUrl& url) { return !url.route.machine && !url.hostless; };
   if (!for_all && sights.size() < whole.machines.size() && std::ranges::any_of(urls, astray)) {
     sights = LookAt(whole.machines);
-    urls = RouteUrls(*plan, sights);
+    urls = RouteUrls(*plan->target, options.connect, sights);
   }
-  if (whole.whole_project) RequireOnlyStores(*plan, urls, sights, file.machines.size());
   if (!for_all) urls = InOrderOfMachines(urls, sights);
   std::vector<std::string> texts;
   for (size_t i = 0; i < file.machines.size(); ++i) {
@@ -161,6 +177,18 @@ void LookAfresh(Plan* plan) {
 }
 
 }  // namespace
+
+const ClusterFile& MachinesOfStore(const TestOptions& options) {
+  const ClusterFile& file = ClusterFileAt(options.cluster);
+  if (!file.whole_project || !file.running()) return file;
+  const std::shared_ptr<const TargetInfo> target = RequireTarget(options.target);
+  if (!target->connect.make || !target->roles.empty()) return file;
+  static std::map<std::string, ClusterFile> stores;
+  const std::string key =
+      Join({absolute(options.cluster).string(), target->name, options.connect}, "\n");
+  if (!stores.contains(key)) stores[key] = WithOnlyTheStore(file, *target, options.connect);
+  return stores[key];
+}
 
 void LookAtMachines(Plan* plan) {
   TestOptions& options = plan->options;

@@ -10,6 +10,10 @@
 
 namespace cleave {
 
+/// The cluster file of the options. Of a whole Compose project it keeps the store's containers,
+/// which takes a look at all. Throws if they are of several kinds.
+const ClusterFile& MachinesOfStore(const TestOptions& options);
+
 /// Sets Plan::machines, and puts the URLs of --connect into the order of the machines. Throws if
 /// URLs and machines do not fit. Changes nothing on the machines: see MachineSight.
 void LookAtMachines(Plan* plan);

@@ -7,6 +7,7 @@
 #include "harness/base/suggest.h"
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/plan_points.h"
+#include "harness/controller/remote_look.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
 #include "nemesis/points/point_fault.h"
@@ -49,7 +50,7 @@ std::string AgentAction(const Machine& machine) {
 }
 
 ClusterFile MachinesOfPlan(const Plan& plan) {
-  return plan.machines ? *plan.machines : FirstMachines(plan.options.cluster, plan.options.nodes);
+  return plan.machines ? *plan.machines : FirstMachines(plan.options);
 }
 
 /// "" if the cluster file names no process.
@@ -84,11 +85,12 @@ const ClusterFile& ClusterFileAt(const std::filesystem::path& path) {
   return files[key];
 }
 
-ClusterFile FirstMachines(const std::filesystem::path& path, int nodes) {
-  ClusterFile file = ClusterFileAt(path);
+ClusterFile FirstMachines(const TestOptions& options) {
+  ClusterFile file = MachinesOfStore(options);
+  const int nodes = options.nodes;
   if (nodes > std::ssize(file.machines)) {
-    throw UsageError("this needs " + std::to_string(nodes) + " nodes, and " + path.string() +
-                     " names " + std::to_string(file.machines.size()));
+    throw UsageError("this needs " + std::to_string(nodes) + " nodes, and " +
+                     options.cluster.string() + " names " + std::to_string(file.machines.size()));
   }
   file.machines.resize(nodes);
   return file;
@@ -105,7 +107,14 @@ std::string WhyNotWhileRunning(const FaultInfo& fault) {
 
 void TakeClusterFile(TestOptions* options) {
   if (options->cluster.empty()) return;
-  options->running = FirstMachines(options->cluster, options->nodes).running();
+  const ClusterFile file = FirstMachines(*options);
+  options->running = file.running();
+  const std::string note =
+      "these containers are left alone, because the store does not answer in them: " +
+      Join(file.left_out);
+  if (!file.left_out.empty() && std::ranges::count(options->warnings, note) == 0) {
+    options->warnings.push_back(note);
+  }
   options->cluster = absolute(options->cluster);
   if (options->capture) {
     throw UsageError("--capture is for local clusters: elsewhere it would record others' traffic");

@@ -18,11 +18,11 @@ const ClusterFile& ClusterFileAt(const std::filesystem::path& path);
 /// "" if the fault can strike a store that Cleave has not started.
 std::string WhyNotWhileRunning(const FaultInfo& fault);
 
-/// A step of MakePlan, which touches no machine. Throws UsageError if options and file do not fit.
+/// A step of MakePlan, which changes no machine. Throws UsageError if options and file do not fit.
 void TakeClusterFile(TestOptions* options);
 
-/// The first `nodes` machines of the file.
-ClusterFile FirstMachines(const std::filesystem::path& path, int nodes);
+/// The first `options.nodes` machines of MachinesOfStore.
+ClusterFile FirstMachines(const TestOptions& options);
 
 /// For RequireConsent. The first is empty without --cluster.
 std::vector<std::string> ClusterActions(const Plan& plan);

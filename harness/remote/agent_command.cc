@@ -29,8 +29,13 @@ constexpr const char* kSshOptions[] = {"-T",
 /// neither the shell nor `head` can swallow what is meant for the next reader.
 constexpr const char* kUploadSteps = R"sh(
 fail() { echo "$1" >&2; exit 1; }
-f=$(mktemp "$directory/cleave-agent.XXXXXX") ||
-  fail "cannot write to $directory: name another \"directory\" in the cluster file"
+[ $directory != $spare ] || directory=
+for d in $directory $spare; do
+  f=$(mktemp "$d/cleave-agent.XXXXXX") || continue
+  [ $d != $spare ] && echo : >"$f" && chmod 700 "$f" && ! "$f" 2>/dev/null || break
+  rm -f "$f"; f=
+done
+[ -n "$f" ] || fail "cannot write to $spare: name another \"directory\" in the cluster file"
 trap 'rm -f "$f"' EXIT
 trap 'exit 1' HUP INT TERM PIPE
 printf '\n{"event":"shell","body":{"ssh":"%s"}}\n' "$SSH_CONNECTION"
@@ -87,8 +92,10 @@ std::vector<std::string> AgentCommand(const Machine& machine) {
 std::string UploadScript(const Machine& machine, size_t bytes) {
   const char* sudo = !machine.sudo ? "try" : *machine.sudo ? "yes" : "no";
   // ReadClusterFile admits only plain characters in the directory.
-  return "{ directory='" + machine.directory + "' bytes=" + std::to_string(bytes) +
-         " sudo=" + sudo + kUploadSteps + "}\n";
+  // Podman's /dev allows no programs.
+  const std::string spare = machine.directory == "/dev" ? "/tmp" : machine.directory;
+  return "{ directory='" + machine.directory + "' spare='" + spare +
+         "' bytes=" + std::to_string(bytes) + " sudo=" + sudo + kUploadSteps + "}\n";
 }
 
 std::string AgentProgram() {

@@ -10,6 +10,7 @@
 #include "harness/base/version.h"
 #include "harness/remote/agent/channel.h"
 #include "harness/remote/agent_command.h"
+#include "harness/remote/copied_agent.h"
 #include "harness/remote/lost_agent.h"
 
 namespace cleave {
@@ -58,6 +59,7 @@ struct AgentLink::Connection {
     std::string text(kMost, '\0');
     const off_t from = std::max<off_t>(0, lseek(errors.get(), 0, SEEK_END) - kMost);
     text.resize(std::max<ssize_t>(0, pread(errors.get(), text.data(), text.size(), from)));
+    if (!greeted) text.insert(0, channel->skipped().substr(0, kMost));
     std::erase_if(text, [](unsigned char c) { return c < ' ' && c != '\n'; });
     text.erase(text.find_last_not_of("\n ") + 1);
     if (text.find("Host key verification failed") == std::string::npos) return text;
@@ -84,8 +86,35 @@ AgentLink::~AgentLink() = default;
 bool AgentLink::connected() const { return connection_ && connection_->open; }
 
 asio::awaitable<Json> AgentLink::Connect() {
-  std::string upload = machine_.agent.empty() ? AgentProgram() : "";
-  connection_ = std::make_unique<Connection>(io_, UserCommand(AgentCommand(machine_)));
+  std::string failure = machine_.Title() + ": it has no shell";
+  try {
+    const std::string upload = machine_.agent.empty() ? AgentProgram() : "";
+    if (!lacks_shell_) co_return co_await Greet(AgentCommand(machine_), upload);
+  } catch (const AgentLost& error) {
+    if (machine_.container.empty() || !machine_.agent.empty() || has_shell_) throw;
+    failure = error.what();
+  }
+  std::string path;
+  try {
+    path = co_await CopyAgent(machine_);
+  } catch (const std::runtime_error& error) {
+    throw AgentLost(failure + "\n  " + error.what());
+  }
+  if (path.empty()) throw AgentLost(lacks_shell_ ? machine_.Title() + ": it has ended" : failure);
+  std::vector<std::string> command = machine_.exec;
+  command.push_back(path);
+  command.emplace_back("serve-and-vanish");
+  try {
+    Json greeting = co_await Greet(command, "");
+    lacks_shell_ = true;
+    co_return greeting;
+  } catch (const AgentLost& error) {
+    throw AgentLost(error.what() + ("\n  the agent's file " + path + " may be left there"));
+  }
+}
+
+asio::awaitable<Json> AgentLink::Greet(std::vector<std::string> command, std::string upload) {
+  connection_ = std::make_unique<Connection>(io_, UserCommand(std::move(command)));
   const std::shared_ptr<Channel> channel = connection_->channel;
   Listen();
   if (!upload.empty()) channel->SendBytes(UploadScript(machine_, upload.size()));
@@ -123,7 +152,8 @@ asio::awaitable<void> AgentLink::Open(Json session) {
 asio::awaitable<void> AgentLink::Reconnect() {
   if (connection_) connection_->open = false;
   Down("it is being replaced");
-  co_await Connect();
+  const Json greeting = co_await Connect();
+  Raise("greeted", greeting);
   co_await Open(session_);
   Raise("reconnected", opened_);
 }
@@ -205,6 +235,7 @@ void AgentLink::Take(Json message) {
   if (event == "greeting") connection_->greeted = true;
   if (!connection_->greeted && event != "shell") return;  // A login script may print JSON, too.
   if (event == "shell") {
+    has_shell_ = true;
     connection_->ssh = message["body"].value("ssh", "");
     return connection_->channel->SendBytes(std::exchange(connection_->upload, ""));
   }

@@ -29,15 +29,17 @@ class AgentLink {
   Machine& machine() { return machine_; }
   const Machine& machine() const { return machine_; }
 
-  /// Uploads and starts the agent. Returns its greeting: "facts", "addresses", "ssh".
+  /// Uploads and starts the agent. Returns its greeting: see AgentGreeting, and "ssh".
   asio::awaitable<Json> Connect();
   /// Lets the agent take the machine, and undo what a killed one left: see Agent::session.
   asio::awaitable<void> Open(Json session);
   /// The answer to Open: "folder", "healed" (texts), "lacks" (the reason for each mechanism).
   const Json& opened() const { return opened_; }
-  /// Connects and opens again with the same session, e.g. after a container has restarted. The new
-  /// agent knows no fault. Then calls the handlers of the event "reconnected".
+  /// Connects and opens again, e.g. after a container has restarted. In between, the handlers of
+  /// the event "greeted" get the greeting, and may change session(). The new agent knows no fault.
+  /// Then calls the handlers of the event "reconnected".
   asio::awaitable<void> Reconnect();
+  Json& session() { return session_; }
   /// Waits until the agent has cleaned up and ended. Returns what may be left, or "".
   asio::awaitable<std::string> Close();
 
@@ -72,6 +74,7 @@ class AgentLink {
   struct Connection;
   struct Pending;
 
+  asio::awaitable<Json> Greet(std::vector<std::string> command, std::string upload);
   std::shared_ptr<Pending> Request(const std::string& method, Json arguments);
   asio::awaitable<Json> Await(std::shared_ptr<Pending> pending);
   std::shared_ptr<Pending> Expect(int64_t id);
@@ -88,6 +91,8 @@ class AgentLink {
   Json session_, opened_, state_ = Json::object();
   std::string lost_, send_error_;
   bool absent_ = false, restarts_ = false, cleaned_ = false;
+  bool has_shell_ = false;    // one has asked for the upload
+  bool lacks_shell_ = false;  // the engine's copy has worked instead
 };
 
 }  // namespace cleave

@@ -141,6 +141,12 @@ Machine MachineOf(Json node, const Json& file, const std::filesystem::path& fold
   Demand(running.is_boolean() || running.is_object(),
          "\"running\" must be true, false or an object");
   if (running != false) machine.running = RunningOf(running, machine);
+  // Even a read-only container has this tmpfs, and nothing stays there when it is killed. It is too
+  // small for the copy of a log.
+  if (machine.running.contains("pid_1") && !node.contains("directory") &&
+      !machine.running.contains("log")) {
+    machine.directory = "/dev";
+  }
   for (const std::string hidden : {"/run/", "/var/run/", "/dev/shm/"}) {
     Demand(running != false || !(machine.directory + "/").starts_with(hidden),
            "\"directory\" must not be in " + hidden + ", which servers find empty");

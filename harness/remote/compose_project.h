@@ -10,9 +10,10 @@ namespace cleave {
 std::string InstalledEngine();
 
 /// The names of the containers of these services (none: of all), sorted. Stopped and paused ones
-/// count, so that the names n1 … nN stay the same. Throws if a service has none.
+/// count, so that the names n1 … nN stay the same. Those of `compose run` do not, nor, without
+/// `services`, jobs that have ended well. Throws if a service has none.
 std::vector<std::string> ContainersOfProject(const std::vector<std::string>& engine,
                                              const std::string& project,
-                                             std::vector<std::string> services);
+                                             const std::vector<std::string>& services);
 
 }  // namespace cleave

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "harness/base/words.h"
+#include "harness/cluster/ip_address.h"
 #include "harness/remote/agent_command.h"
 #include "harness/run/command.h"
 
@@ -17,9 +18,10 @@ constexpr std::chrono::seconds kEngineTime{60};
 constexpr std::chrono::milliseconds kGuardPoll{5};
 
 /// A frozen agent needs 20 s after its thaw to notice silence, which leaves 8 s for the guard.
-/// `stop` after `kill` waits for the end, and holds back a restart policy.
+/// `stop` after `kill` waits for the end, and holds back a restart policy. Docker hands out the
+/// lowest free address, so containers that start in turn mostly get their old ones back.
 constexpr const char* kGuardScript = R"sh(
-note=$1 id=$2 deed=$3 grace=$4; shift 4; prefix=("$@")
+note=$1 id=$2 deed=$3 grace=$4 rank=$5; shift 5; prefix=("$@")
 engine() { "${prefix[@]}" container "$@" "$id" </dev/null; }
 trap : HUP INT TERM
 echo "1 $$" >"$note"
@@ -28,11 +30,21 @@ case $deed in
   pause) undo=unpause; engine pause ;;
   kill) engine kill && engine stop -t 0 ;;
   stop) engine stop -t "$grace" ;;
-esac >/dev/null && echo guard: injected && while read -r -t 8; do :; done
+esac >/dev/null && echo guard: injected &&
+  while read -r -t 8 word; do [ "$word" != heal ] || rank=; done
+turn=${note%/*}/turn.$rank.$$
+if [ $undo = start ] && [ -n "$rank" ] && : >"$turn"; then
+  for _ in {1..50}; do
+    sleep 0.2
+    for first in "${note%/*}"/turn.*; do kill -0 "${first##*.}" 2>/dev/null && break; done
+    [ "$first" != "$turn" ] || break
+  done
+fi
 for _ in {1..20}; do
   if engine $undo >/dev/null || [ "$(engine inspect -f '{{.State.Status}}')" = running ]; then
-    rm -f "$note"; echo guard: healed; exit
+    rm -f "$note" "$turn"; echo guard: healed; exit
   fi
+  rm -f "$turn"
   sleep 1
 done
 )sh";
@@ -44,6 +56,15 @@ std::filesystem::path NoteOfGuard(const std::string& id) {
       std::filesystem::path(home != nullptr ? home : ".") / ".local/state";
   if (state != nullptr && *state != '\0') folder = state;
   return folder / "cleave" / id;
+}
+
+/// Digits that sort like the address.
+std::string RankOfAddress(const std::string& address) {
+  std::string rank;
+  for (const unsigned char byte : IpAddress::Parse(address).bytes) {
+    rank += std::to_string(100 + byte);
+  }
+  return rank;
 }
 
 bool GuardLives(const std::filesystem::path& note) {
@@ -88,8 +109,9 @@ EngineFault::EngineFault(const Machine& machine, const std::string& id, const st
   const std::filesystem::path note = NoteOfGuard(id);
   std::error_code ignored;  // The guard heals without a note too.
   create_directories(note.parent_path(), ignored);
-  ChildOptions command = UserCommand({"bash", "--norc", "-c", kGuardScript, "guard", note, id, deed,
-                                      std::to_string(grace.count())});
+  ChildOptions command =
+      UserCommand({"bash", "--norc", "-c", kGuardScript, "guard", note, id, deed,
+                   std::to_string(grace.count()), RankOfAddress(machine.address)});
   command.argv.insert(command.argv.end(), machine.engine.begin(), machine.engine.end());
   command.in = input.get();
   command.out = command.error = output_.get();
@@ -109,6 +131,7 @@ bool EngineFault::Beat() {
 }
 
 asio::awaitable<void> EngineFault::Heal() {
+  (void)!send(beats_.get(), "heal\n", 5, MSG_DONTWAIT | MSG_NOSIGNAL);
   beats_.Close();
   return Said("healed");
 }
@@ -128,6 +151,8 @@ asio::awaitable<void> EngineFault::Said(const char* word) {
     co_await timer.async_wait(asio::use_awaitable);
   }
 }
+
+bool IsInFault(const std::string& id) { return exists(NoteOfGuard(id)); }
 
 asio::awaitable<std::string> HealContainer(const Machine& machine) {
   const Json container = co_await InspectContainer(machine);

@@ -21,6 +21,7 @@ asio::awaitable<Json> InspectContainer(const Machine& machine);
 class EngineFault {
  public:
   /// `deed` is "pause", "kill" or "stop"; the last kills after `grace`. `id` is the container's.
+  /// Guards that heal without the controller start their containers in the order of addresses.
   EngineFault(const Machine& machine, const std::string& id, const std::string& deed,
               std::chrono::seconds grace);
   /// Heals, and blocks until that is done.
@@ -39,6 +40,9 @@ class EngineFault {
   ScopedFd beats_, output_;
   std::unique_ptr<ChildProcess> guard_;
 };
+
+/// Whether a guard of this user has paused or ended the container, and not healed it yet.
+bool IsInFault(const std::string& id);
 
 /// Heals the container if a guard of this user was killed in the middle of a fault. Returns what it
 /// did, or "". A container that somebody else has paused or stopped is left alone.

@@ -4,7 +4,10 @@
 #include <fstream>
 #include <iomanip>
 
+#include "harness/base/words.h"
+#include "harness/remote/agent/greeting.h"
 #include "harness/remote/agent_command.h"
+#include "harness/remote/container_ends.h"
 #include "harness/run/run_until_done.h"
 
 namespace cleave {
@@ -90,7 +93,8 @@ asio::awaitable<void> ContainerNode::Rejoin() {
       joined_ = started_;
       const std::string why = agent_.opened().at("lacks").value("network", "");
       if (had_network && !why.empty()) co_return agent_.Lose("after its restart, " + why);
-      Note("started at " + started_ + "; the network faults that are in force are restored");
+      Note("started at " + started_ + " with " + Join(AddressesOfContainer(last_)) +
+           "; the network faults that are in force are restored");
     }
     auto settle = agent_.Call("settle", nullptr);
     co_await std::move(settle);
@@ -108,6 +112,14 @@ asio::awaitable<void> ContainerNode::Inspect() {
   status_ = state.value("Status", "");
   started_ = state.value("StartedAt", "");
   exit_code_ = state.value("ExitCode", 0);
+  last_ = container;
+  if (first_.is_null()) first_ = container;
+  agent_.machine().forwards = ForwardsOfContainer(container, OuterAddresses());
+  MayHaveMoved();
+}
+
+NodeEnd ContainerNode::EndNow(const NodeEnd& first) const {
+  return EndOfContainer(first_, last_, first);
 }
 
 asio::awaitable<void> ContainerNode::Idle() {

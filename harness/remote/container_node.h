@@ -1,18 +1,19 @@
 // A running container whose pid 1 is the store. Its engine makes the process faults, and the
 // evidence is what the engine reports. Whenever the container has started again, whoever did it, it
-// gets a new agent and the network faults that are in force.
+// gets a new agent and the network faults that are in force, at whatever addresses it has then.
 #pragma once
 
 #include "harness/remote/agent/log_follower.h"
 #include "harness/remote/container_engine.h"
 #include "harness/remote/remote_node.h"
+#include "harness/run/faults/moving_node.h"
 
 namespace cleave {
 
 bool StoreIsContainer(const Machine& machine);
 
 /// Calls only say which fault is wanted. One coroutine at a time takes the steps that lead there.
-class ContainerNode : public RemoteNode {
+class ContainerNode : public RemoteNode, public MovingNode {
  public:
   /// Runs `io` until the engine has answered.
   ContainerNode(asio::io_context& io, AgentLink& link, std::filesystem::path logs);
@@ -31,6 +32,7 @@ class ContainerNode : public RemoteNode {
   bool Running() const override;
   std::string ExitDescription() const override;
   std::vector<ProcessState> Processes() const override;
+  NodeEnd EndNow(const NodeEnd& first) const override;
 
  private:
   void Want(std::string deed);
@@ -50,6 +52,7 @@ class ContainerNode : public RemoteNode {
   bool busy_ = false, released_ = false;
   std::exception_ptr error_;
   std::string id_, status_, started_;  // as the engine said last
+  Json first_, last_;                  // its `inspect`
   int exit_code_ = 0;
   std::string joined_;  // the start in which the agent ran
   int vain_looks_ = 0;  // at a running container without an agent

@@ -9,13 +9,20 @@
 namespace cleave {
 namespace {
 
-asio::awaitable<void> VisitToHeal(asio::io_context& io, Machine machine, Machines* visited,
-                                  std::vector<std::string>* done) {
+asio::awaitable<void> VisitToHeal(asio::io_context& io, Machine machine, bool any_container,
+                                  Machines* visited, std::vector<std::string>* done) {
   if (StoreIsContainer(machine)) {
     const std::string words = co_await HealContainer(machine);
     if (!words.empty()) done->push_back(words);
+    const Json container = co_await InspectContainer(machine);
+    // Without "services", it may be a job of the project.
+    if (any_container && container.at("State").value("Status", "") != "running") {
+      done->push_back("it does not run, and no fault is to blame");
+      co_return;
+    }
   }
-  machine.running = Json::object();  // The journal says what to start. The store need not run.
+  // The journal says what to start. The store need not run.
+  machine.running = StoreIsContainer(machine) ? Json{{"pid_1", true}} : Json::object();
   ClusterFile alone;
   alone.machines.push_back(machine);
   const std::vector<std::string> no_mechanisms;
@@ -34,7 +41,7 @@ bool HealMachines(const ClusterFile& file, std::ostream& out) {
     Machines visited;
     std::vector<std::string> done, failures;
     try {
-      RunUntilDone(io, VisitToHeal(io, machine, &visited, &done));
+      RunUntilDone(io, VisitToHeal(io, machine, file.whole_project, &visited, &done));
     } catch (const std::runtime_error& error) {
       failures.emplace_back(error.what());
     }

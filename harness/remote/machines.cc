@@ -2,10 +2,10 @@
 #include "harness/remote/machines.h"
 
 #include <algorithm>
-#include <sstream>
+#include <map>
 
-#include "harness/base/scoped_fd.h"
 #include "harness/base/words.h"
+#include "harness/remote/node_addresses.h"
 
 namespace cleave {
 namespace {
@@ -22,40 +22,39 @@ void AddOnce(const std::string& text, std::vector<std::string>* texts) {
   if (!text.empty() && std::ranges::count(*texts, text) == 0) texts->push_back(text);
 }
 
-/// The address at which ssh came in, or else the machine's only one, with IPv4 before IPv6.
-std::string AddressOfMachine(const Machine& machine, const Json& greeting) {
-  std::vector<std::string> own = greeting.at("addresses");
-  std::string skipped, ssh;
-  std::istringstream(greeting.value("ssh", "")) >> skipped >> skipped >> ssh;
-  if (std::ranges::count(own, ssh) > 0) return ssh;
-  const auto is_v6 = [](const std::string& text) { return text.find(':') != std::string::npos; };
-  if (!std::ranges::all_of(own, is_v6)) std::erase_if(own, is_v6);
-  if (own.size() == 1) return own[0];
-  throw std::runtime_error(machine.Title() + " needs an \"address\" in the cluster file: it has " +
-                           (own.empty() ? "only loopback" : Join(own)));
+std::vector<Machine*> MachinesOfLinks(const Machines& machines) {
+  std::vector<Machine*> all;
+  for (const auto& link : machines.links) all.push_back(&link->machine());
+  return all;
 }
 
-/// The source address of this machine's route; "" if it has none. No packet is sent.
-std::string SourceTowards(const std::string& address) {
-  asio::ip::tcp::endpoint end(asio::ip::make_address(address), 9);
-  const ScopedFd udp(socket(end.protocol().family(), SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  auto size = static_cast<socklen_t>(end.size());
-  const bool routed =
-      connect(udp.get(), end.data(), size) == 0 && getsockname(udp.get(), end.data(), &size) == 0;
-  return routed ? end.address().to_string() : "";
+Json NodesOfSession(const Machines& machines) {
+  Json nodes;
+  for (const Machine* machine : MachinesOfLinks(machines)) {
+    nodes.push_back({{"name", machine->name},
+                     {"address", machine->address},
+                     {"addresses", machine->addresses},
+                     {"forwards", machine->forwards}});
+  }
+  return nodes;
+}
+
+/// The other agents hear of a move at once. All hear of it again when the new agent is open,
+/// because another node may have moved meanwhile.
+void FollowRestarts(AgentLink* link, Machines* machines) {
+  link->OnEvent("greeted", [link, machines](const Json& greeting) {
+    TakeNewAddresses(greeting, &link->machine(), MachinesOfLinks(*machines));
+    link->session()["nodes"] = NodesOfSession(*machines);
+    SendPaths(*machines);
+  });
+  link->OnEvent("reconnected", [machines](const Json&) { SendPaths(*machines); });
 }
 
 asio::awaitable<void> GreetMachine(AgentLink& link, Machines* machines) {
   const Json greeting = co_await link.Connect();
   Machine& machine = link.machine();
-  if (machine.address.empty()) machine.address = AddressOfMachine(machine, greeting);
-  const std::vector<std::string> own = greeting.at("addresses");
-  // With a wrong address, the clients would write to a stranger, and faults would cut nothing.
-  if (std::ranges::count(own, machine.address) == 0 &&
-      !asio::ip::make_address(machine.address).is_loopback()) {
-    throw std::runtime_error(machine.Title() + " does not have the address " + machine.address +
-                             ", but " + (own.empty() ? "only loopback" : Join(own)));
-  }
+  TakeAddresses(greeting, &machine);
+  FollowRestarts(&link, machines);
   const std::string ssh = greeting.value("ssh", "");
   AddOnce(ssh.substr(0, ssh.find(' ')), &machines->ssh_clients);
   Json& facts = machines->facts[machine.name];
@@ -68,9 +67,13 @@ void RequireOwnAddresses(const Machines& machines) {
   for (const auto& link : machines.links) {
     const Machine& machine = link->machine();
     if (owners.emplace(machine.address, machine.Title()).second) continue;
-    throw std::runtime_error(owners[machine.address] + " and " + machine.Title() +
-                             " have the same address " + machine.address +
-                             ": give each its own \"address\"");
+    throw std::runtime_error(
+        owners[machine.address] + " and " + machine.Title() + " have the same address " +
+        machine.address +
+        (machine.container.empty()
+             ? ": give each its own \"address\""
+             : ", as with network_mode: name only the store's \"services\", or give each node "
+               "its own \"address\""));
   }
 }
 
@@ -100,11 +103,13 @@ Json SessionOf(const Machines& machines, const AgentLink& link,
                   {"running", link.machine().running},
                   {"directory", link.machine().directory},
                   {"mechanisms", mechanisms}};
+  session["nodes"] = NodesOfSession(machines);
   for (size_t i = 0; i < machines.links.size(); ++i) {
-    const Machine& machine = machines.links[i]->machine();
-    if (&machine == &link.machine()) session["node"] = i;
-    session["nodes"].push_back({{"name", machine.name}, {"address", machine.address}});
+    if (machines.links[i].get() == &link) session["node"] = i;
   }
+  // The next agent must find the folder, also if the container has another address by then.
+  const Machine& machine = link.machine();
+  if (machine.running.contains("pid_1")) session["folder"] = "cleave-" + machine.container;
   return session;
 }
 
@@ -150,6 +155,9 @@ asio::awaitable<void> ConnectMachines(asio::io_context& io, const ClusterFile& f
   co_await ForEachLink(*machines, step);
   RequireOwnAddresses(*machines);
   FindController(file, machines);
+  std::vector<std::string> ways_in = machines->controller;
+  ways_in.insert(ways_in.end(), machines->ssh_clients.begin(), machines->ssh_clients.end());
+  SpareSharedAddresses(MachinesOfLinks(*machines), ways_in);
   // One machine first. Two runs that begin together would otherwise get some each, and both fail.
   AgentLink& first = *machines->links.front();
   const Json session = SessionOf(*machines, first, mechanisms);
@@ -158,6 +166,14 @@ asio::awaitable<void> ConnectMachines(asio::io_context& io, const ClusterFile& f
     return &link == &first ? link.Settle() : link.Open(SessionOf(*machines, link, mechanisms));
   };
   co_await ForEachLink(*machines, step);
+}
+
+void SendPaths(Machines& machines) {
+  const Json nodes = NodesOfSession(machines);
+  for (const auto& link : machines.links) {
+    if (!link->connected() || link->opened().at("lacks").contains("network")) continue;
+    link->Send("paths", nodes);
+  }
 }
 
 asio::awaitable<void> CloseMachines(Machines& machines, std::vector<std::string>* warnings) {

@@ -22,6 +22,9 @@ struct Machines {
 asio::awaitable<void> ConnectMachines(asio::io_context& io, const ClusterFile& file,
                                       std::vector<std::string> mechanisms, Machines* machines);
 
+/// Tells all agents the present addresses and forwards of all nodes.
+void SendPaths(Machines& machines);
+
 /// Ends the agents. Adds a warning for each machine on which something may be left.
 asio::awaitable<void> CloseMachines(Machines& machines, std::vector<std::string>* warnings);
 

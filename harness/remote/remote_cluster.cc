@@ -53,6 +53,7 @@ void RemoteCluster::MakeNodes(const std::filesystem::path& run_directory) {
     nodes_.push_back(std::make_unique<RemoteNode>(
         *link, logs, machine.private_network ? std::vector<std::string>() : admitted));
   }
+  SendPaths(machines_);  // A ContainerNode has found its forwards.
   RunUntilDone(io_, ForEachLink(machines_, [](AgentLink& link) { return link.Settle(); }));
 }
 

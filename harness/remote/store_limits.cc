@@ -70,8 +70,10 @@ std::string WhyDataWouldVanish(const Json& running, const Json& fleeting, bool c
   return "";
 }
 
-/// Only podman has CreateCommand. It hands out a new address at each start.
+/// Only podman has CreateCommand. It hands out a new address at each start, and outside a Compose
+/// project the peers may know no name of the container.
 bool GetsAnotherAddress(Json& container, const std::string& address) {
+  if (container["Config"]["Labels"].contains("com.docker.compose.project")) return false;
   const std::string made = DumpJson(container["Config"]["CreateCommand"]);
   const auto has = [&](const std::string& text) { return made.find(text) != std::string::npos; };
   return (has("\"run\"") || has("\"create\"")) && !has(address) &&

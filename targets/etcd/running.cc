@@ -42,13 +42,14 @@ class RunningEtcd : public RunningStore {
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
     const size_t server = IndexOf(node);
-    return MakeEtcdClient({.interface = options_.interface,
-                           .address = urls_[server].host,
-                           .port = urls_[server].port,
-                           .serializable = options_.flags.contains("serializable"),
-                           .lease = std::stoi(options_.Flag("lease", "60")),
-                           .login = logins_[server],
-                           .prefix = prefix_});
+    auto client = MakeEtcdClient({.interface = options_.interface,
+                                  .address = urls_[server].host,
+                                  .port = urls_[server].port,
+                                  .serializable = options_.flags.contains("serializable"),
+                                  .lease = std::stoi(options_.Flag("lease", "60")),
+                                  .login = logins_[server],
+                                  .prefix = prefix_});
+    return UntilMoved(server, std::move(client));
   }
 
   asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool) override {

@@ -40,6 +40,11 @@ class RunningMariadb : public RunningSql {
     if (galera_) server.sync_wait = std::stoi(options_.Flag("sync-wait", "1"));
   }
 
+  void Moved(size_t server) override {
+    servers_[server].address = urls_[server].host;
+    if (urls_[server].port != 0) servers_[server].port = urls_[server].port;
+  }
+
   asio::awaitable<Connection> LogIn(size_t server) override {
     Connection connection = co_await MariadbConnection::Open(servers_[server]);
     co_await connection->Run(kMariadbSession);

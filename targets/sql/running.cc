@@ -42,7 +42,10 @@ asio::awaitable<bool> RunningSql::IsPrimary(size_t server, Connection* connectio
 }
 
 asio::awaitable<RunningSql::Connection> RunningSql::ToPrimary(size_t own) {
-  if (!ClientsFollowLeader()) co_return co_await WithoutEffect(LogIn(own));
+  if (!ClientsFollowLeader()) {
+    RequirePresent(own);
+    co_return co_await WithoutEffect(LogIn(own));
+  }
   Connection connection;
   const std::function<asio::awaitable<bool>(size_t)> is_primary = [&](size_t server) {
     return IsPrimary(server, &connection);

@@ -138,7 +138,7 @@ class Conversation {
 
 struct UserClients::State {
   ClientTally tally;
-  std::map<std::string, std::vector<std::unique_ptr<Conversation>>> starting;  // by node
+  std::map<std::string, std::vector<std::unique_ptr<Conversation>>> starting;  // see Spare
 };
 
 namespace {
@@ -157,8 +157,15 @@ class UserClient : public Client {
   }
 
  private:
+  /// The processes that wait for this node's next client. A node that has moved has other words.
+  std::vector<std::unique_ptr<Conversation>>& Spare() {
+    std::string key = options_.node + " " + Join(options_.argv, " ");
+    for (const auto& variable : options_.environment) key += " " + variable.second;
+    return state_->starting[key];
+  }
+
   void Start(const asio::any_io_executor& executor) {
-    auto& starting = state_->starting[options_.node];
+    auto& starting = Spare();
     if (!starting.empty()) {
       conversation_ = std::move(starting.back());
       starting.pop_back();
@@ -224,7 +231,7 @@ class UserClient : public Client {
       conversation_->answered = true;
       ++tally_->answered;
       tally_->overruled += answer.overruled ? 1 : 0;
-      if (answer.reusable) state_->starting[options_.node].push_back(std::move(conversation_));
+      if (answer.reusable) Spare().push_back(std::move(conversation_));
       co_return std::move(answer.completion);
     }
   }
@@ -239,7 +246,7 @@ class UserClient : public Client {
     }
     const auto age = steady_clock::now() - conversation_->began;
     if (asked && !conversation_->answered && age < kStartTime) {
-      state_->starting[options_.node].push_back(std::move(conversation_));
+      Spare().push_back(std::move(conversation_));
     }
     conversation_.reset();
     throw boost::system::system_error(asio::error::operation_aborted);

@@ -96,7 +96,7 @@ class RunningDescribed : public RunningStore {
 
   std::unique_ptr<Client> Open(Node& node, int32_t process) override {
     opened_ = true;
-    std::unique_ptr<Client> client = store_->Open(node, process);
+    std::unique_ptr<Client> client = UntilMoved(IndexOf(node), store_->Open(node, process));
     if (GetsPrefix(description_, description_.client)) return client;
     return WithPrefixedKeys(prefix_, std::move(client));
   }
@@ -127,6 +127,20 @@ class RunningDescribed : public RunningStore {
       throw std::runtime_error("\"client\" gets no {" + port + "}, so it would use another server");
     }
     if (url.scheme == "https") description_.ready_url.clear();  // That probe speaks no TLS.
+  }
+
+  /// A host name stays, and only its port moves.
+  void Moved(size_t server) override {
+    const StoreUrl& url = urls_[server];
+    Placeholders& values = values_[server];
+    boost::system::error_code is_name;
+    asio::ip::make_address(url.host, is_name);
+    if (!is_name) values["ip"] = url.host;
+    const std::vector<std::string> filled = ConnectPlaceholders(description_);
+    if (std::ranges::count(filled, "url") > 0) values["url"] = url.Text();
+    if (std::ranges::count(filled, "host") > 0) values["host"] = url.host;
+    if (url.port != 0) values[ClientPort()] = std::to_string(url.port);
+    if (store_) store_->Connect(values_);
   }
 
   bool ClientLearns(const std::string& port) const {

@@ -14,6 +14,8 @@ class DescribedStore : public Target {
                                     const Command& command) const = 0;
   /// For a "setup" that the caller has run. Throws if a value of "from_setup" is missing.
   virtual void TakeSetupOutput(const std::string& output) = 0;
+  /// Replaces `connected` of MakeDescribedStore, for the commands that start from now on.
+  virtual void Connect(std::vector<Placeholders> connected) = 0;
 };
 
 /// `connected` has placeholders for each node. They replace the usual ones.

@@ -94,6 +94,7 @@ class User : public DescribedStore {
 
   /// Throws with the file's hint if a program is missing or "check" fails.
   asio::awaitable<void> RequireInstallation(std::vector<Place> places) {
+    places_ = places;
     for (size_t i = 0; i < places.size(); ++i) values_[places[i].name] = ValuesOf(places, i);
     if (cluster_ != nullptr && TakesUploads(*cluster_->nodes()[0])) {
       const std::function<asio::awaitable<void>(Node&)> deploy = [this](Node& node) {
@@ -222,6 +223,13 @@ class User : public DescribedStore {
     return access;
   }
 
+  void Connect(std::vector<Placeholders> connected) override {
+    connected_ = std::move(connected);
+    for (size_t i = 0; i < places_.size(); ++i) {
+      for (const auto& [name, value] : ValuesOf(places_, i)) values_[places_[i].name][name] = value;
+    }
+  }
+
   ChildOptions CommandAbout(const Node& node, const std::string& field,
                             const Command& command) const override {
     return commands_.OnController(field, command, values_.at(node.name()));
@@ -326,7 +334,8 @@ class User : public DescribedStore {
   }
 
   const std::shared_ptr<const UserDescription> description_;
-  const std::vector<Placeholders> connected_;  // see MakeDescribedStore
+  std::vector<Place> places_;
+  std::vector<Placeholders> connected_;  // see MakeDescribedStore
   const std::map<std::string, std::string> environment_;
   DescribedCommands commands_;
   const std::string bin_;

@@ -114,9 +114,11 @@ class OwnClient : public Client {
   std::filesystem::path Log() const { return node_->log_directory() / "client.log"; }
 
   void Connect(Node* node) {
-    if (inner_ && node == node_) return;
-    node_ = node;
     ChildOptions child = clients_->CommandFor("client", *node);
+    // A container may have come back at another address.
+    if (inner_ && node == node_ && child.environment == environment_) return;
+    node_ = node;
+    environment_ = child.environment;
     prefix_ = child.environment.at("STORE_PREFIX");
     std::map<std::string, std::string> hosts;
     for (const auto& other : clients_->cluster.nodes()) {
@@ -148,6 +150,7 @@ class OwnClient : public Client {
   const std::shared_ptr<OwnClients> clients_;
   Node* node_;
   std::unique_ptr<Client> inner_;
+  std::map<std::string, std::string> environment_;  // of inner_
   std::string prefix_;   // of the run's keys in a running store
   bool served_ = false;  // otherwise the leader may have changed
 };

@@ -26,8 +26,9 @@ class Agent {
   ~Agent();
 
   asio::io_context& io() const { return io_; }
-  /// "run": an id; "node": this one's index in "nodes"; "nodes": [{"name", "address"}];
-  /// "controller": its addresses; "running": see Machine; "directory"; "mechanisms".
+  /// "run": an id; "node": this one's index in "nodes"; "controller": its addresses;
+  /// "nodes": [{"name", "address", "addresses", "forwards"}] and "running": see Machine;
+  /// "directory"; "mechanisms".
   const Json& session() const { return session_; }
   /// The agent's own, which is removed at the end.
   const std::filesystem::path& folder() const { return folder_; }

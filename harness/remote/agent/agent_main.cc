@@ -58,6 +58,7 @@ void Supervise(const Json& request) {
   // Named by the address, so that the next agent finds it, and nodes may share a file system.
   std::string name = "cleave-" + self.at("address").get<std::string>();
   std::replace(name.begin(), name.end(), ':', '-');
+  name = session.value("folder", name);
   AgentFolder folder(std::filesystem::canonical(session.at("directory").get<std::string>()) / name);
   opened["healed"] = folder.Clean();
   opened["folder"] = folder.path();

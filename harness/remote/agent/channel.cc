@@ -4,7 +4,7 @@
 
 namespace cleave {
 
-static constexpr size_t kLongestMessage = 64 << 20;
+static constexpr size_t kLongestMessage = 64 << 20, kMostSkipped = 1000;
 
 Channel::Channel(asio::io_context& io, ScopedFd in, ScopedFd out)
     : in_(io, in.Release()), out_(io, out.Release()), tick_(io) {}
@@ -41,6 +41,8 @@ void Channel::TakeInput(std::string_view input) {
     line_ += input.substr(0, end);
     input.remove_prefix(end + 1);
     Json message = line_.starts_with('{') ? TryParseJson(line_) : Json();
+    if (!message.is_object() && !line_.empty()) skipped_ += line_ + "\n";
+    if (skipped_.size() > kMostSkipped) skipped_.erase(0, skipped_.size() - kMostSkipped);
     line_.clear();
     if (message.is_object() && in_.is_open()) take_(std::move(message));
   }

@@ -13,7 +13,7 @@
 
 namespace cleave {
 
-inline constexpr int kAgentProtocol = 2;
+inline constexpr int kAgentProtocol = 3;
 /// Seconds of silence. The controller gives up first, so that no client sees what an agent's
 /// clean-up does to the store.
 inline constexpr int kControllerPatience = 15, kAgentPatience = 20;
@@ -34,6 +34,8 @@ class Channel : public std::enable_shared_from_this<Channel> {
   void Send(const Json& message) { SendBytes(DumpJson(message) + "\n"); }
   void SendBytes(std::string bytes);
   size_t backlog() const { return backlog_; }
+  /// The end of what Listen has skipped. Docker prints some of its errors there.
+  std::string skipped() const { return skipped_ + line_; }
   /// No handler is called afterwards.
   void Close();
 
@@ -49,7 +51,7 @@ class Channel : public std::enable_shared_from_this<Channel> {
   std::function<void(Json)> take_;
   std::function<void(const std::string&)> ended_;
   std::array<char, 65536> buffer_ = {};
-  std::string line_;
+  std::string line_, skipped_;
   std::deque<std::string> unsent_;
   size_t sent_ = 0, backlog_ = 0;  // bytes: of the first of unsent_, and left in all
   int patience_ = 0, silent_ = 0;

@@ -11,14 +11,16 @@
 
 #include "harness/base/version.h"
 #include "harness/remote/agent/channel.h"
+#include "harness/remote/agent/socket_table.h"
+#include "harness/remote/agent/store_identity.h"
 
 namespace cleave {
 namespace {
 
-Json OuterAddresses() {
-  Json addresses = Json::array();
+Json AddressesByInterface() {
+  Json interfaces = Json::object();
   ifaddrs* all = nullptr;
-  if (getifaddrs(&all) != 0) return addresses;
+  if (getifaddrs(&all) != 0) return interfaces;
   for (const ifaddrs* each = all; each != nullptr; each = each->ifa_next) {
     if (each->ifa_addr == nullptr || (each->ifa_flags & (IFF_UP | IFF_LOOPBACK)) != IFF_UP)
       continue;
@@ -28,15 +30,33 @@ Json OuterAddresses() {
       inet_ntop(AF_INET, &address, text, sizeof text);
     } else if (each->ifa_addr->sa_family == AF_INET6) {
       const in6_addr& address = reinterpret_cast<sockaddr_in6*>(each->ifa_addr)->sin6_addr;
-      if (!IN6_IS_ADDR_LINKLOCAL(&address)) inet_ntop(AF_INET6, &address, text, sizeof text);
+      inet_ntop(AF_INET6, &address, text, sizeof text);
     }
-    if (text[0] != 0) addresses.push_back(text);
+    if (text[0] != 0) interfaces[each->ifa_name].push_back(text);
   }
   freeifaddrs(all);
-  return addresses;
+  return interfaces;
+}
+
+Json ListeningEnds() {
+  Json ends = Json::array();
+  const std::string table = ProcessFile(getpid(), "net/tcp") + ProcessFile(getpid(), "net/tcp6");
+  for (const ListedSocket& socket : ParseSocketTable(table)) {
+    if (socket.listens) ends.push_back(Json::array({socket.address, socket.port}));
+  }
+  return ends;
 }
 
 }  // namespace
+
+std::vector<std::string> OuterAddresses() {
+  std::vector<std::string> addresses;
+  for (const Json& interface : AddressesByInterface()) {
+    for (const Json& address : interface) addresses.push_back(address.get<std::string>());
+  }
+  std::erase_if(addresses, [](const std::string& text) { return text.starts_with("fe80:"); });
+  return addresses;
+}
 
 Json AgentGreeting() {
   utsname machine = {};
@@ -52,7 +72,9 @@ Json AgentGreeting() {
   return {{"protocol", kAgentProtocol},
           {"version", CleaveVersion()},
           {"facts", facts},
-          {"addresses", OuterAddresses()}};
+          {"addresses", OuterAddresses()},
+          {"interfaces", AddressesByInterface()},
+          {"listening", ListeningEnds()}};
 }
 
 }  // namespace cleave

@@ -7,20 +7,34 @@
 namespace cleave {
 namespace {
 
+std::vector<NodePaths> PathsOfNodes(const Json& nodes) {
+  std::vector<NodePaths> all;
+  for (const Json& node : nodes) {
+    NodePaths& paths = all.emplace_back();
+    for (const Json& address : node.at("addresses")) {
+      paths.addresses.push_back(IpAddress::Parse(address.get<std::string>()));
+    }
+    for (const Json& end : node.at("forwards")) {
+      paths.forwards.emplace_back(IpAddress::Parse(end.at(0).get<std::string>()),
+                                  end.at(1).get<uint16_t>());
+    }
+  }
+  return all;
+}
+
 std::shared_ptr<HostNetwork> NetworkOfSession(const Json& session) {
   Json ways_in = session.value("ssh_clients", Json::array());
   for (const Json& address : session.at("controller")) ways_in.push_back(address);
-  std::vector<std::string> addresses;
   for (const Json& node : session.at("nodes")) {
-    addresses.push_back(node.at("address").get<std::string>());
     for (const Json& way_in : ways_in) {
       if (way_in != node.at("address")) continue;
       throw std::runtime_error("the controller or its jump host shares the address " +
-                               addresses.back() +
+                               node.value("address", "") +
                                " with a node, so a fault would cut its own way in");
     }
   }
-  return std::make_shared<HostNetwork>(addresses, session.at("node").get<int>());
+  return std::make_shared<HostNetwork>(PathsOfNodes(session.at("nodes")),
+                                       session.at("node").get<int>());
 }
 
 Disturbance DisturbanceOfRequest(const Json& request) {
@@ -74,6 +88,10 @@ void ServeNetwork(Agent& agent) {
     return;
   }
   if (!network->why_no_relay().empty()) agent.Lacks("packet sockets", network->why_no_relay());
+  agent.Add("paths", [network](const Json& nodes) {
+    network->SetPaths(PathsOfNodes(nodes));
+    return Json();
+  });
   agent.Add("cut", [network](const Json& request) {
     network->Cut(request.at("links").get<std::vector<Link>>());
     return Json();

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # A Docker Engine with Compose for lab.sh. It has no container yet, and two images with this
 # machine's etcd: etcd:shell has BusyBox too, and etcd:bare has neither a shell nor /tmp.
+# The image app:1 has only BusyBox.
 #   add-image NAME PROGRAM…   makes another image
 # The engine's log is /run/lab/dockerd.log.
 
@@ -29,3 +30,4 @@ timeout 120 sh -c 'until docker version >/dev/null 2>&1; do sleep 0.2; done' ||
   { cat /run/lab/dockerd.log >&2; exit 1; }
 add-image etcd:shell busybox etcd
 add-image etcd:bare etcd
+add-image app:1 busybox

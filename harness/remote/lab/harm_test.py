@@ -120,8 +120,7 @@ class ContainersWithData(lab_test.Lab):
         labels = "--label com.docker.compose.project=lab --label com.docker.compose.service=web"
         sh(f"podman run -d --name app --network lab {labels} localhost/etcd httpd -f")
         self.describe(compose="lab", engine="podman")
-        self.cleave("test etcd", 255, "does not answer in n1 (container app)")
-        self.assertIn('"services": ["etcd"]', Path("output").read_text())
+        self.assertIn("the store does not answer in them: app\n", question("test etcd"))
         self.run_etcd("-p 127.0.0.1:7000:2379", "/db")
         self.describe(containers=["c1", "one"], engine="podman", running=True)
         asked = question("test etcd --nemesis kill --connect 127.0.0.1:7000,10.76.0.11")

@@ -5,13 +5,14 @@ import unittest
 from pathlib import Path
 
 import lab_test
-from lab_test import HOSTS, sh
+from lab_test import HOSTS, fault_events, sh
 
 STRANGER = "10.77.0.200"
 
 
 class HostsWithTargets(lab_test.Lab):
     state = lab_test.Hosts.state
+    start_etcd = lab_test.Hosts.start_etcd
 
     def setUp(self):
         sh(f"ip address add {STRANGER}/24 dev lab")
@@ -79,6 +80,30 @@ class HostsWithTargets(lab_test.Lab):
 
     def test_described(self):
         self.survives("ovsdb", "leader", ["kill"], [6641, 6644])
+
+    def act(self, target: str, actions: list[str]) -> None:
+        steps = [{"after": {"ok": 10}, "f": f"{edge}-{action}"}
+                 for action in actions for edge in ["start", "stop"]]
+        run = self.schedule(target, steps, 250)
+        self.await_fault(run, steps[-1]["f"])
+        self.interrupt(run)
+        done = {event["value"]["action"] for event in fault_events()
+                if event["f"] == "action" and (event.get("value") or {}).get("succeeded")}
+        self.assertEqual(done, set(actions), json.dumps(fault_events()))
+
+    def test_actions(self) -> None:
+        self.act("etcd", ["compact", "defragment", "backup", "move-leader", "remove-member"])
+        self.act("ovsdb", ["compact", "backup", "move-leader"])
+        self.assert_as_before()
+        self.start_etcd()
+        self.act("etcd", ["compact", "defragment", "move-leader"])
+
+    def test_points(self) -> None:
+        for fault, how in [("crash-point", "kill"), ("crash-point", "power-loss"),
+                           ("error-point", "eio"), ("stall-point", "file")]:
+            self.one_by_one("raft", [(fault, {"how": how, "call": "sync"})], {"ms": 1000})
+        self.cleave("test raft --nemesis crash-point --time-limit 20s --rate 30", 0,
+                    "points: valid")
 
     def test_migrations(self):
         self.cleave("test postgres-backup", 255, "share no files")

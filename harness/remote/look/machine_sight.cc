@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/remote/agent/store_identity.h"
 #include "harness/remote/agent_command.h"
 #include "harness/remote/container_engine.h"
 #include "harness/run/run_until_done.h"
@@ -112,21 +113,21 @@ void MachineSight::AskEngine() {
     return;
   }
   service = TextOrNothing(container["Config"]["Labels"]["com.docker.compose.service"]);
-  for (Json& network : container["NetworkSettings"]["Networks"]) {
-    for (const char* key : {"IPAddress", "GlobalIPv6Address"}) {
-      addresses.push_back(TextOrNothing(network[key]));
-    }
+  image = TextOrNothing(container["Config"]["Image"]);
+  image = image.substr(0, image.find_first_of(":@", image.rfind('/') + 1));
+  if (image.ends_with("-" + service) || image.ends_with("_" + service)) image = "built by Compose";
+  status = TextOrNothing(container["State"]["Status"]);
+  std::ranges::copy(AddressesOfContainer(container), std::back_inserter(addresses));
+  published = PortsOfContainer(container);
+  std::erase_if(published, [](const PublishedPort& port) { return !port.tcp; });
+  for (const auto& port : container["Config"]["ExposedPorts"].items()) {
+    exposed.push_back(std::strtoul(port.key().c_str(), nullptr, 10));
   }
-  const auto port = [](const std::string& text) {
-    return static_cast<uint16_t>(std::strtoul(text.c_str(), nullptr, 10));
-  };
-  for (const auto& inner : container["NetworkSettings"]["Ports"].items()) {
-    if (!inner.key().ends_with("/tcp")) continue;
-    for (Json outer : inner.value()) {
-      std::string address = TextOrNothing(outer["HostIp"]);
-      if (address == "0.0.0.0" || address == "::") address.clear();
-      published.push_back({address, port(TextOrNothing(outer["HostPort"])), port(inner.key())});
-    }
+  // The engine may run on another machine, where the number means another process.
+  const std::string number = DumpJson(container["State"]["Pid"]);
+  const std::string id = TextOrNothing(container["Id"]);
+  if (!id.empty() && ProcessFile(std::atoi(number.c_str()), "cgroup").find(id) != id.npos) {
+    first_process_ = std::atoi(number.c_str());
   }
   if (!machine_.running.contains("pid_1")) return;
   std::string words = TextOrNothing(container["Path"]);
@@ -152,7 +153,12 @@ void MachineSight::Look() {
 }
 
 std::vector<ListedSocket> MachineSight::Sockets() {
-  return ParseSocketTable(Ask("cat /proc/net/tcp /proc/net/tcp6"));
+  std::string table = Ask("cat /proc/net/tcp /proc/net/tcp6");
+  if (table.empty() && first_process_ != 0) {  // The image has no shell.
+    table = ProcessFile(first_process_, "net/tcp") + ProcessFile(first_process_, "net/tcp6");
+  }
+  blind = table.empty();
+  return ParseSocketTable(table);
 }
 
 MachineSights LookAt(const std::vector<Machine>& machines) {

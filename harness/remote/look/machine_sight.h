@@ -12,13 +12,9 @@
 #include "harness/base/scoped_fd.h"
 #include "harness/remote/agent/socket_table.h"
 #include "harness/remote/cluster_file.h"
+#include "harness/remote/container_ends.h"
 
 namespace cleave {
-
-struct PublishedPort {
-  std::string address = {};  // on the engine's machine; "": all
-  uint16_t outer = 0, inner = 0;
-};
 
 class MachineSight {
  public:
@@ -33,6 +29,9 @@ class MachineSight {
   std::vector<std::string> addresses;  // without loopback
   std::vector<PublishedPort> published;
   std::string service;  // of Compose
+  std::string image, status;      // of a container; the image without its tag
+  std::vector<uint16_t> exposed;  // the ports that its image or its Compose file names
+  bool blind = false;             // Sockets has seen nothing
   std::string pid;      // that "running" names
   std::string command;  // of that process or of the container, shortened and without secrets
 
@@ -41,6 +40,7 @@ class MachineSight {
   void AskEngine();
 
   Machine machine_;
+  int first_process_ = 0;  // a container's pid 1 as the controller sees it; 0: it does not
   std::unique_ptr<ChildProcess> shell_;
   ScopedFd line_;  // closed first, because a shell behind sudo ends only with its input
 };
