@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "harness/cli/guards.h"
+#include "harness/controller/screen/fit_verdict.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -72,7 +73,8 @@ void CheckPrinter::Add(const std::string& path, const Judgement& judgement,
     json["file"] = path;
     std::cout << DumpJson(json) << std::endl;
   } else if (terminal_) {
-    std::cout << path << ": " << Summary(judgement, history) << std::flush;
+    std::cout << ForStandardOutput(path + ": " + Summary(judgement, history), "--report FILE")
+              << std::flush;
   } else {
     PrintLine(path, Word(judgement.verdict));
     for (const std::string& warning : history.warnings()) Explain("note: " + warning);

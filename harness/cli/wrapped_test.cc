@@ -1,5 +1,5 @@
 // Help and listings fit 100 columns, and lose no word by it.
-#include "harness/cli/wrapped.h"
+#include "harness/controller/screen/wrapped.h"
 
 #include <gtest/gtest.h>
 
@@ -30,6 +30,17 @@ TEST(Wrapped, EveryListingAndHelpFitsATerminal) {
         $c $words --help
       done; } | LC_ALL=C.UTF-8 grep -E '.{101}|^Usage: cleave gallery run' | cut -c 1-25)sh");
   EXPECT_EQ(result.output, "Usage: cleave gallery run\n");
+}
+
+TEST(Wrapped, AVerdictFitsTheScreenOfItsTerminal) {
+  const TemporaryDirectory directory;
+  const std::string history = "process,call,return,f,value\n0,1,2,write,1\n0,3,4,write,2\n";
+  const std::string file = directory.Write("h.csv", history + "1,5,6,read,1\n");
+  const ProgramResult result = RunShell("script -qec 'stty cols 44; " + std::string(kProgram) +
+                                        " check " + file + "' /dev/null </dev/null");
+  EXPECT_NE(result.output.find("stale-read: A read returned 1, after a\r\n      write of 2"),
+            std::string::npos)
+      << result.output;
 }
 
 }  // namespace

@@ -25,6 +25,7 @@
 #include "harness/controller/remote_look.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
+#include "harness/controller/screen/fit_verdict.h"
 #include "harness/history/requested_fault.h"
 #include "harness/remote/connected_cluster.h"
 #include "harness/run/asio.h"
@@ -222,7 +223,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   const std::string mistake = MistakeOfWorkload(judgement);
   if (!brief && outcome.error_cause != kSetupFailed && outcome.error_cause != kWorkloadFailed &&
       mistake.empty()) {
-    std::cout << Summary(judgement, run.history) << std::flush;
+    std::cout << ForStandardOutput(Summary(judgement, run.history), "the report") << std::flush;
   }
   if (!mistake.empty()) {
     std::cerr << "cleave: " << Redact(mistake)

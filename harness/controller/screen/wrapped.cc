@@ -1,33 +1,32 @@
 // See wrapped.h.
-#include "harness/cli/wrapped.h"
+#include "harness/controller/screen/wrapped.h"
 
 #include <sstream>
 
 namespace cleave {
 namespace {
 
-constexpr size_t kTerminalColumns = 100;
 constexpr size_t kLastTableColumn = 32;
 
 /// The length in bytes of as much of the line as fits.
-size_t FittingBytes(const std::string& line) {
+size_t FittingBytes(const std::string& line, size_t width) {
   size_t columns = 0;
   for (size_t at = 0; at < line.size(); ++at) {
     const bool begins_character = (line[at] & 0xc0) != 0x80;
-    if (begins_character && ++columns > kTerminalColumns) return at;
+    if (begins_character && ++columns > width) return at;
   }
   return line.size();
 }
 
 }  // namespace
 
-std::string Wrapped(const std::string& text, size_t hang) {
+std::string Wrapped(const std::string& text, size_t hang, size_t width) {
   std::string wrapped;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
     const size_t gap = line.rfind("  ", kLastTableColumn);
     const size_t indent = (gap == std::string::npos ? 0 : gap + 2) + hang;
-    for (size_t fits; (fits = FittingBytes(line)) < line.size();) {
+    for (size_t fits; (fits = FittingBytes(line, width)) < line.size();) {
       size_t end = line.rfind(' ', fits);
       // One word may be a long list of choices.
       if (end == std::string::npos || end <= indent) end = line.find_last_of("|,", fits - 1) + 1;

@@ -1,4 +1,4 @@
-// Fits help and listings into a terminal of 100 columns.
+// Fits help, listings and verdicts into the width of a terminal.
 #pragma once
 
 #include <string>
@@ -7,6 +7,6 @@ namespace cleave {
 
 /// Breaks longer lines between words. A row of a table goes on below its last column, which begins
 /// after the last gap of two spaces near the start of the line, and `hang` columns further in.
-std::string Wrapped(const std::string& text, size_t hang = 0);
+std::string Wrapped(const std::string& text, size_t hang = 0, size_t width = 100);
 
 }  // namespace cleave
