@@ -6,18 +6,24 @@
 #include <atomic>
 #include <cmath>
 #include <csignal>
+#include <cstdio>
 #include <iostream>
 
+#include "harness/base/visible_text.h"
 #include "harness/base/words.h"
 #include "reports/html.h"
 
 namespace cleave {
 namespace {
 
-constexpr char kEraseLine[] = "\r\033[K";
 std::atomic<int> suite_signal = 0;
 
 void NoteSuiteSignal(int signal) { suite_signal = signal; }
+
+/// Not through std::cerr, which would escape the control characters: see GuardTerminal.
+void ReplaceProgressLine(const std::string& line) {
+  std::fputs(("\r\033[K" + VisibleText(line)).c_str(), stderr);
+}
 
 std::string RoughTime(double seconds) {
   const int64_t minutes = std::lround(seconds / 60);
@@ -50,14 +56,17 @@ void SuiteConsole::Show(const NightProgress& progress) {
   // A log gets a line only when a run starts or ends.
   const std::string state = terminal_ ? line : count + running;
   if (std::exchange(shown_, state) == state) return;
+  if (!terminal_) {
+    std::cerr << line + "\n";
+    return;
+  }
   winsize size{};
   ioctl(STDERR_FILENO, TIOCGWINSZ, &size);
-  std::cerr << (terminal_ ? kEraseLine + Shorten(line, size.ws_col > 2 ? size.ws_col - 2 : 78)
-                          : line + "\n");
+  ReplaceProgressLine(Shorten(line, size.ws_col > 2 ? size.ws_col - 2 : 78));
 }
 
 void SuiteConsole::Print(const std::string& text) {
-  if (terminal_ && !std::exchange(shown_, "").empty()) std::cerr << kEraseLine;
+  if (terminal_ && !std::exchange(shown_, "").empty()) ReplaceProgressLine("");
   std::cout << text << std::flush;
 }
 

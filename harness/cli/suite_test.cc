@@ -100,6 +100,13 @@ TEST_F(SuiteEndToEnd, KilledFiveTimesItHasEachRunOnceAndLeavesNoProcess) {
   EXPECT_EQ(Shell("grep -vxFf <(cat out/runs/*/*/results.json) finished", 1), "");
 }
 
+TEST_F(SuiteEndToEnd, OnATerminalTheProgressLineIsErasedAndNotEscaped) {
+  Write({Light("a", 1)});
+  const std::string output = Shell(R"(script -qec "'$c' $night" /dev/null </dev/null)");
+  EXPECT_THAT(output, HasSubstr("\r\033[K0 of 1 done"));
+  EXPECT_THAT(output, testing::Not(HasSubstr("\\u001b")));
+}
+
 TEST_F(SuiteEndToEnd, ARunThatEndedJustBeforeTheKillIsNotRepeated) {
   Write({Light("a", 1)});
   Shell(R"(set -ex; "$c" $night; cp out/runs/a/*/test.json .
