@@ -29,12 +29,14 @@ asio::awaitable<void> Probe(Target& target, Node& node, bool& ready) {
   ready = co_await target.Ready(node);
 }
 
-fs::path NewestLog(const fs::path& directory) {
+fs::path NewestLog(const Node& node) {
   fs::path newest;
   fs::file_time_type time;
   std::error_code error;
-  for (const auto& entry : fs::directory_iterator(directory, error)) {
+  for (const auto& entry : fs::directory_iterator(node.log_directory(), error)) {
     if (!entry.is_regular_file(error) || entry.file_size(error) == 0) continue;
+    // The clients of a dead server keep logging that they cannot connect, which explains nothing.
+    if (!node.Running() && entry.path().filename() == "client.log") continue;
     fs::file_time_type written = entry.last_write_time(error);
     if (newest.empty() || written > time) {
       newest = entry.path();
@@ -115,7 +117,7 @@ std::string DescribeNode(const Node& node, const Target& target) {
 }
 
 std::string EndOfNewestLog(const Node& node) {
-  fs::path log = NewestLog(node.log_directory());
+  fs::path log = NewestLog(node);
   if (log.empty()) return "It wrote no log to " + node.log_directory().string();
   return EndOfLog(log);
 }

@@ -135,6 +135,16 @@ TEST_F(TestTest, ATargetThatIsNotInstalledEndsTheTestWithItsMessage) {
   EXPECT_THAT(Phases(), ElementsAre("setup", "heal", "done"));
 }
 
+TEST_F(TestTest, TheLogOfItsClientsDoesNotExplainADeadServer) {
+  nemesis_.on_start = [this] {
+    cluster_.node(1).Crash();
+    const auto log = cluster_.node(1).log_directory() / "client.log";
+    std::ofstream(log) << "connection refused\n";
+    last_write_time(log, last_write_time(log) + std::chrono::hours(1));
+  };
+  EXPECT_THAT(Run().warnings, ElementsAre(HasSubstr("\n  server")));
+}
+
 TEST_F(TestTest, NodesThatDoNotRunAreStartedAgainForRecovery) {
   nemesis_.on_start = [this] { cluster_.node(1).Crash(); };
   TestOutcome outcome = Run();
