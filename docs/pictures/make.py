@@ -39,7 +39,7 @@ def report(program: Path) -> None:
 def night(program: Path) -> None:
     """The first suite of docs/nightly.md."""
     page = (HERE.parent / "nightly.md").read_text()
-    Path("nightly.json").write_text(page.split("```json\n")[1].split("```")[0])
+    Path("nightly.json").write_text(page.split("```json nightly.json\n")[1].split("```")[0])
     cleave(program, "suite nightly.json --jobs 2 --output tonight")
     photograph("tonight/index.html", "night.png", 800)
 

@@ -27,6 +27,7 @@ if(CLEAVE_TESTS)
               $<TARGET_FILE:cleave> ${part})
   endforeach()
   set_tests_properties(cleave_cli:OwnWorkloadPostgresEndToEnd PROPERTIES LABELS real-server)
+  add_subdirectory(guides)
   # Each header that was released is still found. They are only preprocessed.
   list(TRANSFORM FUSE_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE fuse_folders)
   add_test(NAME cleave_cli:Released.EveryHeaderCanBeIncluded

@@ -1,9 +1,6 @@
-// Stores and migrations described by a JSON file: the commands in their guides have the results
-// that these promise.
+// Whole runs of stores and migrations that a JSON file describes.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-
-#include <regex>
 
 #include "harness/cli/program_test.h"
 #include "harness/cli/suite_rows.h"
@@ -15,7 +12,6 @@ namespace cleave {
 namespace {
 
 using testing::AllOf;
-using testing::ContainsRegex;
 using testing::HasSubstr;
 
 std::filesystem::path SourceRoot() {
@@ -46,39 +42,6 @@ class UserStoreEndToEnd : public testing::Test {
   }
   TemporaryDirectory directory_;
 };
-
-struct Guide {
-  const char* page;
-  int valid, invalid;    // commands with this verdict
-  const char* evidence;  // a regular expression
-};
-
-class GuideEndToEnd : public UserStoreEndToEnd, public testing::WithParamInterface<Guide> {};
-
-TEST_P(GuideEndToEnd, TheCommandsHaveTheVerdictsThatItPromises) {
-  const std::string guide = FileText(SourceRoot() / GetParam().page);
-  const std::regex command(R"(\n\./cleave (test .*?) *# (valid|invalid)(?=\n))");
-  int valid = 0, invalid = 0;
-  for (std::sregex_iterator it(guide.begin(), guide.end(), command), end; it != end; ++it) {
-    const ProgramResult result = Run((*it)[1]);
-    if (result.output.find("there is no program") != std::string::npos) {
-      GTEST_SKIP() << result.output;
-    }
-    const bool expected = (*it)[2] == "valid";
-    EXPECT_EQ(result.exit_code, expected ? 0 : 1) << (*it)[1] << "\n" << result.output;
-    EXPECT_THAT(result.output, ContainsRegex(expected ? "VALID" : GetParam().evidence));
-    ++(expected ? valid : invalid);
-  }
-  EXPECT_EQ(valid, GetParam().valid);
-  EXPECT_EQ(invalid, GetParam().invalid);
-}
-
-INSTANTIATE_TEST_SUITE_P(Guides, GuideEndToEnd,
-                         testing::Values(Guide{"docs/your-own-store.md", 4, 2,
-                                               "stale-read: A (failed cas|read) of key "},
-                                         Guide{"docs/migrations.md", 1, 1,
-                                               "half-transaction: Order "}),
-                         [](const auto& info) { return info.index == 0 ? "Store" : "Migration"; });
 
 TEST_F(UserStoreEndToEnd, AMigrationWithoutItsProgramDoesNotCrash) {
   const std::string file = directory_.Write(
