@@ -6,6 +6,7 @@
 #include "harness/base/check.h"
 #include "harness/history/requested_fault.h"
 #include "nemesis/actions/action.h"
+#include "nemesis/composed/composed.h"
 
 namespace cleave {
 
@@ -44,7 +45,11 @@ std::deque<Json> SequenceOrder::Next() {
   const FaultSequence& sequence = *sequences_[played_ % sequences_.size()];
   std::deque<Json> steps;
   steps.push_back({{"beats", 0.7}});
-  for (int i = 0; i < sequence.times; ++i) AddOnce(sequence, &steps);
+  if (sequence.name == kComposedSequence) {
+    AddComposed(&steps);
+  } else {
+    for (int i = 0; i < sequence.times; ++i) AddOnce(sequence, &steps);
+  }
   if (!backgrounds_.empty() && played_ % 2 == 1) {
     const RequestedFault background(backgrounds_[played_ / 2 % backgrounds_.size()]);
     steps.push_front({{"start", background.fault}});
@@ -56,7 +61,9 @@ std::deque<Json> SequenceOrder::Next() {
     steps.push_back({{"stop", background.fault}});
   }
   steps.push_back({{"wait", "service"}});
-  const bool has_action = FaultsFor(sequence, limits_).contains(kAnyAction);
+  const bool has_action = std::ranges::any_of(steps, [](const Json& step) {
+    return FindDeclaredAction(step.value("start", "")) != nullptr;
+  });
   if (!has_action && !actions_.empty()) AddAction(&steps);
   steps.push_back({{"beats", 0.3}});
   ++played_;
@@ -76,6 +83,23 @@ void SequenceOrder::AddAction(std::deque<Json>* steps) {
   steps->push_front(actions_.back());
   steps->push_back({{"stop", name}});
   steps->push_back({{"wait", "service"}});
+}
+
+void SequenceOrder::AddComposed(std::deque<Json>* steps) {
+  std::set<std::string> wanted = ComposableFaults(limits_);
+  // An action gets its turn anyway.
+  std::erase_if(wanted, [this](const std::string& fault) {
+    return !unused_.contains(fault) || FindDeclaredAction(fault) != nullptr;
+  });
+  steps->push_back({{"recast", true}});
+  size_t used = 0;
+  for (Json& step : ComposeSequence(limits_, wanted, random_)) {
+    used += wanted.count(step.value("start", ""));
+    unused_.erase(step.value("start", ""));
+    steps->push_back(std::move(step));
+  }
+  // The run must end, even if a fault fits into no sequence.
+  if (used == 0 && !wanted.empty()) unused_.erase(*wanted.begin());
 }
 
 void SequenceOrder::AddOnce(const FaultSequence& sequence, std::deque<Json>* steps) {

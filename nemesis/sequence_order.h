@@ -32,6 +32,7 @@ class SequenceOrder {
 
  private:
   void AddOnce(const FaultSequence& sequence, std::deque<Json>* steps);
+  void AddComposed(std::deque<Json>* steps);
   /// Surrounds the steps with the action whose turn it is.
   void AddAction(std::deque<Json>* steps);
 

@@ -160,6 +160,7 @@ class SequencePlayer {
 
   bool Happened(const std::string& event, bool thorough, int64_t now) {
     if (event == "service") return Serves(true);
+    if (event == "struck") return !stage_.hunting || !stage_.hunting();
     if (event == "snapshot")
       return !Ask(stage_.needs_snapshot, kSecond / 5, now).value_or("").empty();
     if (event == "leader" && leads_) {

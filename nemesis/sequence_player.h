@@ -5,6 +5,7 @@
 //   service   the clients of every running node get answers again
 //   snapshot  a node needs a snapshot; half of "within" if the store cannot tell
 //   acting    a random part of the time has passed that the last action took
+//   struck    no fault waits for a point or strikes one
 //
 // No wait is endless, because a store may be right not to react.
 #pragma once
@@ -31,6 +32,7 @@ struct SequenceStage {
   std::function<void(Json value)> record;  // an event of the kind below
   std::vector<std::string> avoid;  // see TargetInfo
   std::vector<StoreAction> actions = {};
+  std::function<bool()> hunting = nullptr;  // see PointBook::busy
 };
 
 /// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and

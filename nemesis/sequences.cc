@@ -11,6 +11,7 @@
 #include "harness/history/requested_fault.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
+#include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
 #include "nemesis/points/strike.h"
 #include "nemesis/registry.h"
@@ -54,6 +55,7 @@ std::vector<std::string> ShapesOfStep(const Json& step, int nodes) {
       {"a", "one"},
       {"all", "all"},
       {"followers", "majority"},
+      {"rest", "majority|all"},  // "a" may be down, too
       {"few", "minority|halves|majority-minority"}};
   if (step.contains("hub")) return {"bridge"};
   if (step.contains("apart")) return {"single-link"};
@@ -74,6 +76,10 @@ std::set<std::string> NodesCalled(const std::string& names, const std::vector<st
     if (name == "old" || name == "all") nodes.insert(cast[0]);
     if (name == "a") nodes.insert(cast[1 % cast.size()]);
     if (name == "followers" || name == "all") nodes.insert(cast.begin() + 1, cast.end());
+    if (name == "rest") {
+      nodes.insert(cast.begin(), cast.end());
+      nodes.erase(cast.at(1));
+    }
     if (name == "few") nodes.insert(cast.end() - few, cast.end());
   }
   CHECK(!nodes.empty()) << "no node is called " << names;
@@ -85,6 +91,8 @@ std::set<std::string> NodesCalled(const std::string& names, const std::vector<st
   if (limits.nodes < sequence.nodes) {
     throw UsageError(subject + " needs --nodes " + std::to_string(sequence.nodes) + " or more");
   }
+  if (sequence.name == kComposedSequence)
+    throw UsageError(subject + " needs a fault such as kill or partition in --nemesis");
   std::set<std::string> needs;
   for (const Json& step : sequence.steps) {
     if (step.contains("start")) needs.insert(Join(Alternatives(step.value("start", "")), " or "));
@@ -99,6 +107,11 @@ std::set<std::string> NodesCalled(const std::string& names, const std::vector<st
 const std::vector<FaultSequence>& FaultSequences() {
   static const std::vector<FaultSequence> sequences = ReadFaultSequences();
   return sequences;
+}
+
+const Json& SequenceParts() {
+  static const Json parts = ParseUserJson(kSequencesText, "sequences.json").at("parts");
+  return parts;
 }
 
 std::vector<std::string> Alternatives(const std::string& text, char separator) {
@@ -145,6 +158,10 @@ std::map<std::string, std::vector<std::string>> FaultsFor(const FaultSequence& s
                                                           const SequenceLimits& limits) {
   std::map<std::string, std::vector<std::string>> choices;
   if (limits.nodes < sequence.nodes || IsAvoided(limits.avoid, sequence.name)) return {};
+  if (sequence.name == kComposedSequence) {
+    for (const std::string& fault : ComposableFaults(limits)) choices[fault].push_back(fault);
+    return choices;
+  }
   for (const Json& step : sequence.steps) {
     const std::string start = step.value("start", "");
     if (start.empty()) continue;
@@ -168,7 +185,11 @@ std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>
                                                   const SequenceLimits& limits) {
   std::vector<const FaultSequence*> chosen;
   for (const std::string& name : names) {
-    std::vector<std::string> known = {kUsualSequences, "all"};
+    std::vector<std::string> known = {kUsualSequences, "all", kComposedSequence};
+    if (name == kComposedSequence) {
+      if (FaultsFor(ComposedSequence(), limits).empty()) RefuseSequence(ComposedSequence(), limits);
+      chosen.push_back(&ComposedSequence());
+    }
     for (const FaultSequence& sequence : FaultSequences()) {
       known.push_back(sequence.name);
       const bool named = name == sequence.name;

@@ -11,8 +11,8 @@
 //
 // Of the NAMES, "leader" is the present leader, and "all" is every node.
 // The others are chosen together at their first use: "old" is the leader, "followers" are the rest,
-// "a" is one of these, and "few" make the largest minority together with "old" or "a". Any node
-// stands in for an unknown leader. In every text, "x|y" is a choice.
+// "a" is one of these, "rest" is all but "a", and "few" make the largest minority together with
+// "old" or "a". Any node stands in for an unknown leader. In every text, "x|y" is a choice.
 //
 // The FAULT "action" is any action of --nemesis. Without a PLACE it chooses its own node, and "old"
 // is that node from then on.

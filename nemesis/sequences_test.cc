@@ -8,6 +8,7 @@
 #include "harness/base/suggest.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/service_watch.h"
+#include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"
@@ -200,9 +201,49 @@ TEST_F(Sequences, AStoreInMemoryNeverLosesItsMajority) {
   EXPECT_EQ(most, 2U);
 }
 
+TEST_F(Sequences, ComposedOnesDifferUseEveryFaultAndStopWhatTheyStart) {
+  options_.sequences = {"composed"};
+  options_.rounds = 20;
+  options_.time_limit = 2000 * kSecond;
+  for (const int nodes : {1, 3, 5}) {
+    options_.seed = options_.nodes = nodes;
+    options_.nemesis = {"kill", "pause", "shutdown", "disk-full", "crash-point:kill"};
+    if (nodes > 1) options_.nemesis.emplace_back("partition");
+    EXPECT_TRUE(Play()) << nodes;
+    std::map<std::string, bool> active;
+    std::set<std::string> orders;
+    std::string last;
+    for (const Strike& strike : strikes_) {
+      const FaultOperation operation = FaultOperation::Parse(strike.op.f).value();
+      EXPECT_NE(std::exchange(active[operation.fault], operation.starts), operation.starts);
+      orders.insert(std::exchange(last, strike.op.f) + strike.op.f);
+      if (!operation.starts) continue;
+      EXPECT_EQ(Rehearse(*FindFault(operation.fault), strike.op.value, nodes).value_or(""), "");
+      EXPECT_TRUE(operation.fault != "crash-point" || strike.op.value.at("shape") == "kill");
+    }
+    EXPECT_EQ(active.size(), options_.nemesis.size());
+    EXPECT_THAT(active, testing::Each(testing::Pair(testing::_, false)));
+    EXPECT_GT(orders.size(), 15U);
+  }
+}
+
+TEST_F(Sequences, AComposedOneEndsOneServerOfAStoreInMemory) {
+  const SequenceLimits limits = {3, {"partition", "kill", "shutdown"}, {"kill:majority"}};
+  Random random(1);
+  for (int i = 0; i < 200; ++i) {
+    std::vector<std::string> ended;
+    for (const Json& step : ComposeSequence(limits, {}, random)) {
+      if (step.value("start", "partition") != "partition") ended.push_back(NamesOfStep(step));
+    }
+    ASSERT_LE(ended.size(), 1U);
+    EXPECT_THAT(ended, testing::Each(testing::AnyOf("old", "a", "leader")));
+  }
+}
+
 TEST_F(Sequences, OneThatIsNamedMustBePlayable) {
   EXPECT_THROW(ChooseSequences({"blackuot"}, {5, {"power-loss"}}), UsageError);
   EXPECT_THROW(ChooseSequences({"blackout"}, {5, {"kill"}}), UsageError);
+  EXPECT_THROW(ChooseSequences({"composed"}, {3, {"clock"}}), UsageError);
   EXPECT_THROW(ChooseSequences({"split-brain"}, {2, {"partition"}}), UsageError);
 }
 

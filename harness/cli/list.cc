@@ -8,6 +8,7 @@
 #include "harness/cli/commands.h"
 #include "harness/controller/plan.h"
 #include "harness/controller/screen/wrapped.h"
+#include "nemesis/composed/composed.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences.h"
 #include "targets/registry.h"
@@ -147,6 +148,7 @@ int List(const std::string& what) {
     for (const FaultSequence& sequence : FaultSequences()) {
       Line(sequence.name, sequence.summary + (sequence.usual ? " (usual)" : ""), 22);
     }
+    Line(ComposedSequence().name, ComposedSequence().summary, 22);
   } else if (what == "checkers") {
     ListCheckers();
   } else if (what == "matrix") {

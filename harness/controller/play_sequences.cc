@@ -8,7 +8,9 @@
 #include "harness/run/spare_clients.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
+#include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
+#include "nemesis/points/point_book.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequence_player.h"
 #include "nemesis/sequences.h"
@@ -82,7 +84,7 @@ void RequireAvoidable(const std::vector<std::string>& avoid) {
   std::vector<std::string> known = Packages();
   std::erase(known, "all");
   for (const FaultInfo& fault : FaultsAndActions()) known.push_back(fault.name);
-  known.emplace_back(kAllActions);
+  known.insert(known.end(), {kAllActions, kComposedSequence, kTargetDefaults});
   for (const FaultSequence& sequence : FaultSequences()) known.push_back(sequence.name);
   for (const WorkloadInfo& workload : Workloads()) known.push_back(workload.name);
   for (const std::string& word : avoid) {
@@ -114,8 +116,8 @@ void PlanSequences(const TargetInfo& target, TestOptions* options) {
   for (const std::string& word : options->nemesis) RequireBackground(word);
 }
 
-void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& info,
-                    TestSetup* setup) {
+void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& info, TestSetup* setup,
+                    const PointBook* points) {
   if (!HasSequences(info, setup->options)) return;
   const auto question = [executor, setup](bool for_leader) -> SequenceStage::Question {
     return [=](std::function<void(const std::string&)> answer) {
@@ -136,6 +138,7 @@ void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& inf
   };
   stage.avoid = info.avoid;
   stage.actions = info.actions;
+  if (points != nullptr) stage.hunting = [points] { return !points->busy.empty(); };
   PlayedSequences played = PlaySequences(setup->options, std::move(stage));
   setup->nemesis_generator = std::move(played.generator);
   setup->observe = std::move(played.observe);

@@ -5,6 +5,11 @@
 
 namespace cleave {
 
+class PointBook;
+
+/// In TargetInfo::avoid: the store keeps its promise only with one of its variants.
+inline constexpr char kTargetDefaults[] = "defaults";
+
 /// Leaves out of the default faults what the target need not survive.
 void LeaveOutAvoided(const TargetInfo& target, TestOptions* options);
 
@@ -19,8 +24,8 @@ void RequireAvoidable(const std::vector<std::string>& avoid);
 void PlanSequences(const TargetInfo& target, TestOptions* options);
 
 /// Replaces the setup's faults and its observer, if its options have sequences that can be played.
-void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& info,
-                    TestSetup* setup);
+void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& info, TestSetup* setup,
+                    const PointBook* points = nullptr);
 
 /// Gives the setup its spare clients, if options and workload allow them.
 void SetUpSpareClients(TestSetup* setup);

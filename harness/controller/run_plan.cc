@@ -182,7 +182,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
     setup.nemesis_generator = OnlyWhile(
         [&] { return gate.Open() || WaitsInVain(*cluster, nemesis); }, setup.nemesis_generator);
   }
-  SetUpSequences(io.get_executor(), *plan.target, &setup);
+  SetUpSequences(io.get_executor(), *plan.target, &setup, &points);
   SetUpSpareClients(&setup);
   setup.judge_so_far = [history = directory.history(), judges](uint64_t bytes) {
     return JudgeSoFar(history, bytes, judges);

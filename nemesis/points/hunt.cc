@@ -77,7 +77,8 @@ asio::awaitable<void> PointHunt::Hunt() {
   }
   // A replay waits for the last node, too, because a recovery may take longer this time.
   const bool in_turn = searches || missed || parameters_.contains("wait-ms");
-  if (in_turn && setup_.recovering != nullptr) co_await AwaitRecovery(*setup_.recovering);
+  if (in_turn && setup_.recovering != nullptr && !parameters_.value("rare", false))
+    co_await AwaitRecovery(*setup_.recovering);
   start_time_ = Age();
   // The store works for a while between two strikes.
   const int64_t rest = searches ? random_.Between(interval_ / 20, interval_ / 5) : 0;
@@ -136,6 +137,10 @@ asio::awaitable<void> PointHunt::Learn() {
 
 Json PointHunt::Search() {
   const PointStrike& strike = *setup_.strike;
+  if (parameters_.value("rare", false)) {
+    search_.trap = setup_.book.TrapAtRarePoints(strike.how, strike.calls, patience_, random_);
+    return search_.trap;
+  }
   const bool may_restart = strike.effect != PointStrike::kStall && !strike.OnSockets();
   start_time_ += patience_ / 5;
   search_ =

@@ -132,6 +132,28 @@ size_t PointBook::CountSeen(const std::vector<std::string>& calls) const {
       points_, [&calls](const auto& point) { return IsCallOf(calls, point.second.calls); });
 }
 
+Json PointBook::TrapAtRarePoints(const std::string& how, const std::vector<std::string>& calls,
+                                 int64_t patience, Random& random) const {
+  constexpr double kShareIfNew = 0.25, kShareIfStruck = 0.06;
+  const int64_t late = patience * 6 / 10;
+  std::map<std::string, double> shares;
+  for (const auto& struck : strikes_)
+    shares[struck.first] = Strikes(struck.first, how) < 1 ? kShareIfNew : kShareIfStruck;
+  for (const auto& [name, point] : points_) {
+    shares.emplace(name, kShareIfNew);
+    if (Frequency(point) > kCommonCall) shares[name] = 0;
+  }
+  Json delays = Json::array(), common = Json::array();
+  for (const auto& [name, share] : shares)
+    delays.push_back(Json::array({name, random.Chance(share) ? 0 : late}));
+  for (const auto& [call, count] : calls_) {
+    if (count > kCommonCall) common.push_back(call);
+  }
+  const Json others = {
+      {"share", kShareIfNew}, {"ms", late}, {"common", common}, {"seed", random.Next()}};
+  return {{"calls", calls}, {"delays", delays}, {"new", others}};
+}
+
 PointSearch PointBook::Search(const std::string& how, const std::vector<std::string>& calls,
                               bool may_restart, int64_t patience, int64_t start_time,
                               Random& random) {

@@ -36,6 +36,10 @@ class PointBook {
   /// of the load also wait for `start_time`.
   PointSearch Search(const std::string& how, const std::vector<std::string>& calls,
                      bool may_restart, int64_t patience, int64_t start_time, Random& random);
+  /// A trap for a node that is about to do rare work, which passes its points in one order. Only
+  /// some of them spring it, so that the later ones get their turn. Common points come last.
+  Json TrapAtRarePoints(const std::string& how, const std::vector<std::string>& calls,
+                        int64_t patience, Random& random) const;
   void Struck(const std::string& point, const std::string& how);
   /// The wanted point did not come.
   void Missed(const std::string& point) { ++points_[point].missed; }

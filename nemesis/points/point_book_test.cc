@@ -45,6 +45,21 @@ TEST(PointBook, ARarePointGoesFirstUnlessEarlierRunsHaveStruckItOften) {
   EXPECT_FALSE(RarePointGoesFirst(second));
 }
 
+TEST(PointBook, ATrapAtRarePointsSparesTheCommonOnesAndPrefersThoseNotYetStruck) {
+  PointBook book;
+  LearnCounts(1, 500, 1, &book);
+  book.Struck(kStartPoint, "kill");
+  Random random(1);
+  std::map<std::string, int> at_once;
+  for (int i = 0; i < 200; ++i) {
+    const Json trap = book.TrapAtRarePoints("kill", {"sync", "rename", "create"}, 1000, random);
+    for (const Json& pair : trap["delays"]) at_once[pair[0].get<std::string>()] += pair[1] == 0;
+  }
+  EXPECT_EQ(at_once[kUsualPoint], 0);
+  EXPECT_GT(at_once[kStartPoint], 0);
+  EXPECT_GT(at_once[kSeldomPoint], 2 * at_once[kStartPoint]);
+}
+
 TEST(PointBook, APointOfTheRecoveryIsStruckAfterARestart) {
   PointBook book;
   LearnCounts(1, 500, 1, &book);

@@ -31,6 +31,7 @@ void CompleteStrike(const std::string& fault, Random& random, Json* parameters) 
   const JsonReader in(all, "", [](const Json& value) { return DumpJson(value); });
   const CallAim aim = ReadCallAim(in);
   in.Flag("missed");
+  in.Flag("rare");
   const Json shape = all.value("shape", Json());
   if (!all.contains("how")) {
     const bool open = shape.is_null() || shape == "leader";
@@ -91,7 +92,7 @@ asio::awaitable<Json> ChoosePointStrike(std::string fault, FaultContext& context
   std::vector<std::string_view> known = {"shape", "how",    "nodes",   "call",      "file",
                                          "count", "missed", "wait-ms", "following", "instead-of"};
   if (fault == kCrashPoint) known.insert(known.end(), {"unsynced", "seed"});
-  known.emplace_back(fault == kStallPoint ? "ms" : "restart-ms");
+  known.insert(known.end(), {"rare", fault == kStallPoint ? "ms" : "restart-ms"});
   RequireMembers(parameters, known);
   try {
     CompleteStrike(fault, context.random, &parameters);
