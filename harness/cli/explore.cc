@@ -16,9 +16,10 @@ struct ExploreArguments {
   SuiteArguments suite;
   std::string budget = "10m";
   bool first = false;
+  std::vector<std::string> known;
 };
 
-/// As a row of a suite would have them.
+/// As a row of a suite would have them. A search may be resumed with another budget for shrinking.
 std::vector<std::string> WrittenWordsOf(const SuiteTest& test) {
   std::vector<std::string> words = test.request.Words();
   const SearchOptions& search = test.search_options;
@@ -38,6 +39,12 @@ int Explore(const ExploreArguments& arguments) {
   test.explore = static_cast<double>(ParseDuration(arguments.budget)) / 1e9;
   if (test.explore == 0) throw UsageError("--budget must be more than 0");
   test.first_only = arguments.first;
+  for (const std::string& pattern : arguments.known) {
+    if (pattern.empty() || pattern.starts_with('@'))
+      throw UsageError(
+          "--known needs an anomaly, as in --known crashed or --known lost@power-loss");
+    test.expectation.known.push_back({{pattern}, "--known " + pattern});
+  }
   suite.name = "explore-" + test.name;
   CheckSuiteRows(&suite);
   return RunSuite(std::move(suite), arguments.suite);
@@ -53,6 +60,13 @@ void AddSearchGroup(CLI::App* command, ExploreArguments* a) {
       ->check(CLI::Range(1, 256))
       ->capture_default_str();
   command->add_flag("--first", a->first, "end at the first finding");
+  command
+      ->add_option("--known", a->known,
+                   "anomalies that are no finding; ANOMALY@TEXT only if the run's options or the "
+                   "crashed server's message have this text")
+      ->type_name("LIST")
+      ->delimiter(',')
+      ->allow_extra_args(false);
   command->add_option("--seed", s.seed, "any text (default: as for `cleave suite`)");
   command
       ->add_option("--store", s.store, "directory for the results, and for what the search learns")

@@ -76,6 +76,7 @@ int ShrinkRun(const RerunArguments& arguments) {
   outcome.runs = trials.runs();
   outcome.interrupted = SuiteConsole::Interrupted();
   outcome.others = trials.others();
+  outcome.names = trials.names();
   const Json result = ShrinkJson(outcome);
   console.Print(ShrinkText(result, rerun.output));
   WriteShrinkFiles(result, directory.path());

@@ -149,6 +149,23 @@ std::string SuiteResultLine(const NightRun& run) {
          "\n";
 }
 
+/// A search may go on for hours, so it tells each new finding at once.
+std::string NewFindingLines(const Night& night, const NightRun& run, const fs::path& directory) {
+  if (run.status != RunStatus::kFailed || run.alone || !run.explored.shrunk.is_null()) return "";
+  std::vector<const NightRun*> runs;
+  for (const NightRun& other : night.runs) {
+    if (other.test == run.test) runs.push_back(&other);
+  }
+  std::string lines;
+  for (const SearchFinding& finding : FindingsOfSearch(runs)) {
+    const Sighting& first = finding.sightings[0];
+    if (first.run->seed != run.seed) continue;
+    lines += "  finding: " + first.anomaly->kind + ": " + SentenceOf(*first.anomaly) + "\n";
+  }
+  if (lines.empty()) return "";
+  return Printable(lines + "  report: " + (directory / EvidencePath(run.first)).string() + "\n");
+}
+
 std::string NightEnding(const NightDigest& digest, const fs::path& directory) {
   return NightText(digest) + "  page: " + (directory / "index.html").string() + "\n";
 }
@@ -186,8 +203,9 @@ int RunSuite(Suite suite, const SuiteArguments& arguments) {
     SayResumed(night, directory.path());
   }
   SuiteConsole console(arguments.quiet, &options);
-  options.on_result = [&console](size_t, const NightRun& run) {
+  options.on_result = [&](size_t test, const NightRun& run) {
     console.Print(SuiteResultLine(run));
+    if (suite.tests[test].explore > 0) console.Print(NewFindingLines(night, run, directory.path()));
   };
   RunNight(agreed, directory, options, &night);
   const NightDigest digest = DigestNight(night, options.earlier);

@@ -45,19 +45,6 @@ const Json& DataOfChecker(const Json& results, std::string_view name) {
 
 }  // namespace
 
-std::string LogTemplate(const std::string& line) {
-  constexpr size_t kMostWords = 10, kLongestWord = 30;
-  std::string plain = line;
-  std::ranges::replace_if(
-      plain, [](unsigned char c) { return std::isalnum(c) == 0 && c != '-' && c != '/'; }, ' ');
-  std::vector<std::string> words = Alternatives(plain, ' ');
-  std::erase_if(words, [](const std::string& word) {
-    return word.size() > kLongestWord || word.find_first_of("0123456789/") != std::string::npos;
-  });
-  words.resize(std::min(words.size(), kMostWords));
-  return Join(words, " ");
-}
-
 void ObserveRun(const fs::path& directory, ExploredRun* run) {
   const Json results = TryParseJson(ReadFileEnd(directory / "results.json"));
   const Json& availability = DataOfChecker(results, "availability");
@@ -86,6 +73,7 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
     run->failover = MedianOf(failovers);
     signs.insert("failovers: " + std::to_string(failovers.size()));
   }
+  run->pace = At(results, "pace");
   const Json& asked = At(availability, "asked-ms");
   if (asked.is_number()) run->overhead -= asked.get<double>() / 1000;
   for (const auto& error : At(total, "errors").items())

@@ -10,6 +10,7 @@
 #include "harness/shrink/original.h"
 #include "harness/shrink/test_words.h"
 #include "harness/suite/run_files.h"
+#include "reports/suite/findings.h"
 
 namespace cleave {
 
@@ -83,9 +84,7 @@ std::vector<TrialEnd> ChildTrials::Run(const std::vector<const Scenario*>& batch
 
 TrialEnd ChildTrials::EndOf(const RunAttempt& attempt) const {
   for (const SeenAnomaly& seen : attempt.anomalies) {
-    const auto same = [&seen](const SeenAnomaly& wanted) {
-      return std::ranges::count(NamesOfFailure(wanted.name), seen.name) > 0;
-    };
+    const auto same = [&seen](const SeenAnomaly& wanted) { return RepeatsFailure(wanted, seen); };
     if (options_.wanted.empty() || std::ranges::any_of(options_.wanted, same)) {
       return TrialEnd::kFailed;
     }
@@ -105,6 +104,10 @@ TrialEnd ChildTrials::Collect(const Scenario& scenario, const RunAttempt& attemp
                              run.string());
   }
   if (options_.on_result) options_.on_result(end, attempt);
+  for (const SeenAnomaly& seen : attempt.anomalies) {
+    if (!options_.wanted.empty() && RepeatsFailure(options_.wanted[0], seen))
+      names_.insert(seen.name);
+  }
   std::string needless = attempt.directory;
   if (end == TrialEnd::kFailed) needless.swap(examples_[ScenarioKey(scenario)]);
   if (end == TrialEnd::kOther) needless.swap(others_[attempt.anomalies[0].name]);

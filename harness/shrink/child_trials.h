@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 
 #include "harness/shrink/trials.h"
 #include "harness/suite/child_run.h"
@@ -36,6 +37,8 @@ class ChildTrials : public Trials {
   void KeepOnly(const std::optional<Scenario>& scenario);
   /// A run for each other anomaly, and for each kind of error.
   const std::map<std::string, std::string>& others() const { return others_; }
+  /// The names under which the first wanted anomaly has come back.
+  const std::set<std::string>& names() const { return names_; }
   size_t runs() const { return runs_; }
 
  private:
@@ -52,6 +55,7 @@ class ChildTrials : public Trials {
   std::map<std::string, Suite> suites_;          // of one test each
   std::map<std::string, std::string> examples_;  // directories of runs
   std::map<std::string, std::string> others_;
+  std::set<std::string> names_;
   size_t files_ = 0, started_ = 0, runs_ = 0, errors_ = 0;
 };
 

@@ -21,6 +21,13 @@ Json SizeJson(const Scenario& scenario) {
           {"words", SizeInWords(scenario)}};
 }
 
+/// Whether the result has failed again after the run by which it was chosen.
+bool IsConfirmed(const ShrinkOutcome& outcome) {
+  if (outcome.trail.steps.empty()) return false;
+  return outcome.fresh.runs > 0 ? outcome.fresh.failed > 0
+                                : outcome.trail.steps.back().tally.failed > 1;
+}
+
 std::string ShrinkSummary(const ShrinkOutcome& outcome) {
   const std::string anomaly = "\"" + outcome.original.result.anomalies[0].name + "\"";
   const std::string cut = outcome.interrupted           ? " Shrinking was interrupted."
@@ -34,6 +41,11 @@ std::string ShrinkSummary(const ShrinkOutcome& outcome) {
   const ShrinkStep& last = outcome.trail.steps.back();
   const bool fresh = outcome.fresh.runs > 0;
   const FailureTally& tally = fresh ? outcome.fresh : last.tally;
+  if (!IsConfirmed(outcome)) {
+    return "Not shrunk: " + anomaly + " came back with " + SizeInWords(last.scenario) + ", but " +
+           (fresh ? "then in none of " + CountOf(tally.runs, "fresh run") : "only once") +
+           ". The original verdict stands." + cut;
+  }
   return "Shrunk " + anomaly + " to " + SizeInWords(last.scenario) + ": failed " +
          std::to_string(tally.failed) + " of " + CountOf(tally.runs, fresh ? "fresh run" : "run") +
          (fresh ? "." : " of the search, without fresh runs.") + cut;
@@ -55,7 +67,10 @@ Json SuiteRowOf(const ShrinkOutcome& outcome) {
   const double rate =
       std::clamp((outcome.fresh.runs > 0 ? outcome.fresh : last.tally).rate(), 0.1, 0.8);
   const auto seeds = static_cast<int>(std::ceil(std::log(0.01) / std::log(1 - rate)));
-  const Json names = NamesOfFailure(anomaly);
+  Json names = NamesOfFailure(anomaly);
+  for (const std::string& name : outcome.names) {
+    if (std::count(names.begin(), names.end(), name) == 0) names.push_back(name);
+  }
   return {{"name", anomaly},
           {"args", ShownWords(outcome, "schedule.json")},
           {"expect", names.size() > 1 ? names : names[0]},
@@ -70,7 +85,9 @@ Json ShrinkJson(const ShrinkOutcome& outcome) {
                {"status", outcome.interrupted           ? "interrupted"
                           : outcome.trail.out_of_budget ? "out-of-budget"
                           : steps.empty()               ? "not-reproduced"
+                          : !IsConfirmed(outcome)       ? "unconfirmed"
                                                         : "shrunk"},
+               {"confirmed", IsConfirmed(outcome)},
                {"summary", ShrinkSummary(outcome)},
                {"original", outcome.original.directory.string()},
                {"anomalies", Json::array({outcome.original.result.anomalies[0].name})},

@@ -1,6 +1,8 @@
 // What came of shrinking: for the terminal, for programs, for a suite and as a page.
 #pragma once
 
+#include <set>
+
 #include "harness/shrink/search.h"
 #include "harness/suite/suite.h"
 
@@ -15,6 +17,7 @@ struct ShrinkOutcome {
   size_t runs = 0;
   bool interrupted = false;
   std::map<std::string, std::string> others = {};  // see ChildTrials
+  std::set<std::string> names = {};                // likewise
 };
 
 /// The content of shrink.json: see docs/shrink.md.

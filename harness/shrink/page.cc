@@ -49,13 +49,13 @@ std::string ShrinkPage(const Json& result, const std::filesystem::path& director
                           ReadJson(run.directory / "results.json")};
   const std::string name = result["anomalies"][0];
   const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
-  const auto same = [names = NamesOfFailure(name)](const CitedAnomaly& cited) {
-    return std::ranges::count(names, TextAt(*cited.anomaly, "name")) > 0;
+  const auto same = [names = At(At(result, "row"), "expect")](const CitedAnomaly& cited) {
+    return std::count(names.begin(), names.end(), TextAt(*cited.anomaly, "name")) > 0;
   };
   const size_t shown = std::ranges::find_if(anomalies, same) - anomalies.begin();
   const Json anomaly = shown < anomalies.size() ? *anomalies[shown].anomaly : Json();
   Frame frame;
-  frame.title = "shrunk: " + name;
+  frame.title = (At(result, "confirmed") == false ? "not shrunk: " : "shrunk: ") + name;
   frame.body = ShrinkBanner(result, input, WhatHappened(TextAt(anomaly, "explanation", name)));
   const auto add = [&frame](const std::string& id, const std::string& title,
                             const std::string& html) {

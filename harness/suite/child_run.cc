@@ -149,7 +149,10 @@ void CleanTexts(const ChildRun& run, const std::string& old_path, RunAttempt* at
   clean(*output, SIZE_MAX);
   clean(attempt->reason, kLongestSentence);
   clean(attempt->store_version, kLongestSentence);
-  for (SeenAnomaly& seen : attempt->anomalies) clean(seen.sentence, kLongestSentence);
+  for (SeenAnomaly& seen : attempt->anomalies) {
+    clean(seen.sentence, kLongestSentence);
+    clean(seen.log_line, kLongestSentence / 2);
+  }
 }
 
 std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store) {
@@ -219,6 +222,7 @@ Json ShrinkChild(const ChildRun& run, double budget, int jobs, const NightDirect
                                     "--budget",    std::to_string(static_cast<int>(budget)),
                                     "--jobs",      std::to_string(jobs),
                                     "--suite-pid", std::to_string(getpid())};
+  if (!run.anomaly.empty()) words.insert(words.end(), {"--anomaly", run.anomaly});
   // The files of the run lack its secrets.
   words.emplace_back("--");
   for (const auto& [option, text] : run.test->request.given()) {
@@ -226,15 +230,18 @@ Json ShrinkChild(const ChildRun& run, double budget, int jobs, const NightDirect
       continue;
     words.insert(words.end(), {"--" + option->name, text});
   }
+  const Stopwatch age;
   const ChildEnd end = RunProgram(words, budget + kGraceSeconds, night, stop);
   const Json result = TryParseJson(ReadFileEnd(output / "shrink.json"));
   if (stop && !result.contains("command")) return nullptr;
-  if (!result.is_object())
-    return {{"summary", Shorten(run.redact("It failed: " + end.output), 600)}};
-  Json brief = Json::object();
+  Json brief = {{"seconds", age.seconds()}};
+  if (!run.anomaly.empty()) brief["anomaly"] = run.anomaly;
+  if (!result.is_object()) brief["summary"] = Shorten(run.redact("It failed: " + end.output), 600);
   for (const char* key : {"status", "summary", "fresh", "steps", "command"}) {
     if (result.contains(key)) brief[key] = result.at(key);
   }
+  // A schedule that never failed again is no recipe.
+  if (result.contains("confirmed") && result.at("confirmed") == false) brief.erase("command");
   return brief;
 }
 

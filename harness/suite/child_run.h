@@ -20,6 +20,7 @@ struct ChildRun {
   std::string directory;  // where its files end up, relative to the night
   Redactor redact;
   std::vector<std::string> explored = {};  // see ExploredRun::words
+  std::string anomaly = {};                // the one to shrink; "": the run's first
 };
 
 /// Blocks until the run is over; several threads may call it. If an earlier call was killed after

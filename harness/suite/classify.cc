@@ -27,20 +27,32 @@ bool IsAmong(const SeenAnomaly& seen, const Patterns& patterns) {
   });
 }
 
-std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation) {
+/// A known anomaly may be ANOMALY@TEXT, so that it does not hide another bug of that name.
+std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation, const NightRun& run) {
+  std::string facts = Join(run.explored.words, " ") + "\n" + seen.log_line;
+  // A node that does not recover has no message of its own.
+  for (const SeenAnomaly& other : run.first.anomalies) {
+    if (other.name != seen.name) facts += "\n" + other.log_line;
+  }
   for (const KnownFailure& known : expectation.known) {
-    if (IsAmong(seen, known.anomalies)) return known.ticket;
+    for (const std::string& pattern : known.anomalies) {
+      const size_t at = pattern.find('@');
+      if (at != std::string::npos && facts.find(pattern.substr(at + 1)) == std::string::npos)
+        continue;
+      if (IsAmong(seen, Patterns(1, pattern.substr(0, at)))) return known.ticket;
+    }
   }
   return "";
 }
 
 /// A ticket excuses only its own anomalies.
 void Blame(std::vector<SeenAnomaly> wrong, const Expectation& expectation, NightRun* run) {
-  const auto known = [&](const SeenAnomaly& seen) { return !TicketOf(seen, expectation).empty(); };
+  for (SeenAnomaly& seen : wrong) seen.ticket = TicketOf(seen, expectation, *run);
+  const auto known = [](const SeenAnomaly& seen) { return !seen.ticket.empty(); };
   const bool all_known = std::all_of(wrong.begin(), wrong.end(), known);
   if (!all_known) std::erase_if(wrong, known);
   run->status = all_known ? RunStatus::kKnown : RunStatus::kFailed;
-  run->ticket = TicketOf(wrong[0], expectation);
+  run->ticket = wrong[0].ticket;
   run->sentence = wrong[0].sentence;
   for (const SeenAnomaly& seen : wrong) {
     if (std::count(run->causes.begin(), run->causes.end(), seen.name) == 0)
@@ -90,6 +102,7 @@ bool OnlyDidNotRecover(const NightRun& run) {
 }  // namespace
 
 void ClassifyRun(const Expectation& expectation, NightRun* run) {
+  for (SeenAnomaly& seen : run->first.anomalies) seen.ticket = TicketOf(seen, expectation, *run);
   ClassifyAttempt(expectation, run->first, run);
   if (!run->alone || !OnlyDidNotRecover(*run)) return;
   NightRun again;

@@ -40,6 +40,21 @@ TEST_F(Classify, ATicketExcusesOnlyItsOwnAnomaly) {
   EXPECT_EQ(run_.ticket, "");
 }
 
+TEST_F(Classify, ATicketWithATextExcusesOnlyTheRunsAndCrashesThatHaveIt) {
+  expectation_.known = {{{"lost@power-loss", "*@out of range"}, "T-1"}};
+  run_.explored.words = {"--nemesis", "kill"};
+  EXPECT_EQ(Of({"lost"}), "failed lost");
+  run_.explored.words = {"--nemesis", "kill,power-loss:all"};
+  EXPECT_EQ(Of({"lost"}), "known lost");
+  run_.first.anomalies = {{"crashed", "crashed", "", "panic: 7 is out of range"},
+                          {"did-not-recover", "did-not-recover", ""}};
+  ClassifyRun(expectation_, &run_);
+  EXPECT_EQ(run_.status, RunStatus::kKnown);
+  run_.first.anomalies.push_back({"crashed", "crashed", "", "panic: nil pointer"});
+  ClassifyRun(expectation_, &run_);
+  EXPECT_EQ(run_.status, RunStatus::kFailed);
+}
+
 TEST_F(Classify, ACanaryMustShowItsKindAndNothingForbidden) {
   expectation_.expect = {"write-skew"};
   expectation_.never = {"lost update"};

@@ -3,15 +3,18 @@
 
 #include <algorithm>
 
+#include "harness/base/duration.h"
 #include "harness/suite/classify.h"
+#include "reports/html.h"
+#include "reports/suite/findings.h"
 
 namespace cleave {
 namespace {
 
 constexpr int kMostErrorsInARow = 3, kMostWithData = 10;
 constexpr size_t kShrinkAttempts = 2;
-/// Seconds. Shrinking gets half of the time that is left, unless that is too little to be of use.
-constexpr double kShortestShrink = 45, kUsefulShrink = 180, kLongestShrink = 600, kShrinkEnds = 5;
+/// Seconds. A finding gets half of what is left for shrinking, unless that is too little to help.
+constexpr double kShortestShrink = 30, kUsefulShrink = 180, kLongestShrink = 600, kShrinkEnds = 5;
 
 std::vector<NightRun> ExploredRunsOf(const Night* night, const NightTest& test) {
   std::vector<NightRun> runs;
@@ -23,6 +26,16 @@ std::vector<NightRun> ExploredRunsOf(const Night* night, const NightTest& test) 
     if (run.test == test.name) runs.push_back(run);
   }
   return runs;
+}
+
+/// One small schedule is enough for all anomalies of a finding.
+bool NeedsShrinking(const SearchFinding& finding) {
+  size_t attempts = 0;
+  for (const NightRun* run : finding.runs) {
+    if (finding.ShrunkIn(*run))
+      attempts += run->explored.shrunk.contains("command") ? kShrinkAttempts : 1;
+  }
+  return attempts < kShrinkAttempts;
 }
 
 }  // namespace
@@ -42,6 +55,9 @@ ExploreQueue::ExploreQueue(const Suite& suite, size_t test, double most, const N
     FollowUp(place);
   }
   seconds_ = std::min(most, test_.explore - spent_);
+  const std::string& given = test_.search_options.shrink_budget;
+  shrink_budget_ =
+      given.empty() ? (spent_ + seconds_) / 3 : static_cast<double>(ParseDuration(given)) / 1e9;
 }
 
 double ExploreQueue::SecondsLeft() const {
@@ -50,12 +66,28 @@ double ExploreQueue::SecondsLeft() const {
 
 std::optional<QueuedRun> ExploreQueue::Shrinking(size_t place) const {
   const NightRun& run = night_.runs[place];
-  const double left = SecondsLeft() - kShrinkEnds;
-  if (left < kShortestShrink || shrunk_.count(run.causes.at(0)) >= kShrinkAttempts)
-    return std::nullopt;
-  QueuedRun queued{index_, run.seed, place};
-  queued.shrink = std::min(left, std::clamp(left / 2, kUsefulShrink, kLongestShrink));
-  return queued;
+  std::vector<const NightRun*> runs;
+  double left = shrink_budget_;
+  for (const NightRun& other : night_.runs) {
+    if (other.test != run.test) continue;
+    runs.push_back(&other);
+    const Json& seconds = At(other.explored.shrunk, "seconds");
+    if (seconds.is_number()) left -= seconds.get<double>();
+  }
+  left = std::min(left, SecondsLeft()) - kShrinkEnds;
+  if (left < kShortestShrink) return std::nullopt;
+  for (const SearchFinding& finding : FindingsOfSearch(runs)) {
+    if (std::ranges::count(finding.runs, &run) == 0 || !NeedsShrinking(finding)) continue;
+    QueuedRun queued{index_, run.seed, place};
+    queued.shrink = std::min(left, std::clamp(left / 2, kUsefulShrink, kLongestShrink));
+    for (const SeenAnomaly& seen : run.first.anomalies) {
+      const auto same = [&seen](const Sighting& one) { return one.anomaly->kind == seen.kind; };
+      if (queued.anomaly.empty() && std::ranges::any_of(finding.sightings, same))
+        queued.anomaly = seen.kind;
+    }
+    return queued;
+  }
+  return std::nullopt;
 }
 
 std::optional<QueuedRun> ExploreQueue::Next(bool idle) {
@@ -93,10 +125,7 @@ void ExploreQueue::FollowUp(size_t place) {
       run.status == RunStatus::kPassed && !expectation.expect.empty() && expectation.at_least == 0;
   if (run.status != RunStatus::kFailed) return;
   found_ |= test_.first_only && !NeedsRepeatAlone(run);
-  if (run.explored.shrunk.is_null()) return failures_.push_back(place);
-  // One defect shows as many anomalies, and one small schedule is enough for all of them.
-  const size_t used = run.explored.shrunk.contains("command") ? kShrinkAttempts : 1;
-  for (size_t i = 0; i < used; ++i) shrunk_.insert(run.causes.begin(), run.causes.end());
+  if (run.explored.shrunk.is_null()) failures_.push_back(place);
 }
 
 }  // namespace cleave

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <deque>
-#include <set>
 
 #include "harness/suite/run_queue.h"
 #include "harness/suite/stopwatch.h"
@@ -32,7 +31,7 @@ class ExploreQueue {
   double spent_ = 0, seconds_ = 0;     // before this queue, and for it
   uint64_t seed_ = 0;                  // of the next run
   std::deque<size_t> failures_;        // places of runs to repeat or shrink
-  std::multiset<std::string> shrunk_;  // anomalies, once for each attempt that they have used up
+  double shrink_budget_ = 0;           // seconds, for all findings
   int errors_ = 0, invalid_ = 0;       // runs; errors count only in a row
   bool found_ = false;
 };

@@ -13,6 +13,7 @@
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
+#include "reports/suite/findings.h"
 
 namespace cleave {
 namespace {
@@ -37,12 +38,15 @@ void ReadChecker(const Json& checker, RunAttempt* attempt) {
     attempt->p99 = FigureAt(At(At(total, "latency-ms"), "ok"), "p99");
   }
   if (verdict != "invalid") return;
-  std::set<std::pair<std::string, std::string>> seen;
+  std::set<std::tuple<std::string, std::string, std::string>> seen;
   for (const Json& anomaly : ListAt(checker, "anomalies")) {
-    const auto [named, fresh] = seen.emplace(TextAt(anomaly, "name"), KindOf(anomaly));
-    if (fresh)
-      attempt->anomalies.push_back(
-          {named->first, named->second, WhatHappened(TextAt(anomaly, "explanation"))});
+    const std::string text = TextAt(anomaly, "explanation");
+    SeenAnomaly one = {TextAt(anomaly, "name"), KindOf(anomaly), WhatHappened(text)};
+    // The server's log follows two lines of our own.
+    const size_t log = text.find('\n', text.find('\n') + 1);
+    if (name == "crashes" && log != std::string::npos) one.log_line = LineOfCrash(text.substr(log));
+    if (seen.emplace(one.name, one.kind, LogTemplate(one.log_line)).second)
+      attempt->anomalies.push_back(std::move(one));
   }
   if (seen.empty()) attempt->anomalies.push_back({name, name, reason});
 }

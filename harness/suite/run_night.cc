@@ -151,8 +151,9 @@ class NightRunner {
   std::optional<NightRun> Work(const QueuedRun& queued, NightRun run) const {
     const SuiteTest& test = suite_.tests[queued.test];
     if (queued.shrink > 0) {
-      run.explored.shrunk = ShrinkChild({&test, run.seed, run.first.directory, suite_.redact},
-                                        queued.shrink, options_.jobs, directory_, stop_);
+      run.explored.shrunk =
+          ShrinkChild({&test, run.seed, run.first.directory, suite_.redact, {}, queued.anomaly},
+                      queued.shrink, options_.jobs, directory_, stop_);
       return run.explored.shrunk.is_null() ? std::nullopt : std::optional(run);
     }
     const std::string folder =

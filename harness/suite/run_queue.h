@@ -16,6 +16,7 @@ struct QueuedRun {
   ExploredRun explored = {};
   double shrink = 0;         // seconds in which it shrinks that run, in place of repeating it
   bool seen_enough = false;  // the search has kept the servers' data of many failures
+  std::string anomaly = {};  // the kind that it shrinks
 };
 
 /// Every test gets its first seed before any gets its second, so a budget cuts seeds, not tests.

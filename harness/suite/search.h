@@ -12,6 +12,7 @@ namespace cleave {
 struct SearchOptions {
   std::vector<std::string> avoid = {}, survives = {};  // lists with commas, beside the target's own
   bool favour_new = false;
+  std::string shrink_budget = {};  // a duration; "": a third of the budget
   bool operator==(const SearchOptions&) const = default;
 };
 

@@ -2,21 +2,22 @@
 #include "reports/suite/coverage.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "harness/base/words.h"
 #include "reports/run_figures.h"
+#include "reports/run_pace.h"
 #include "reports/suite/folding.h"
 
 namespace cleave {
 namespace {
 
 constexpr std::pair<const char*, const char*> kDimensionTitles[] = {
-    {"workload", "Workloads"}, {"sequence", "Sequences"},    {"fault", "Faults"},
-    {"action", "Actions"},
-    {"shape", "Shapes"},       {"order", "Order of faults"}, {"nemesis-overlap", "Overlap"},
-    {"rhythm", "Rhythm"},      {"nodes", "Nodes"},           {"concurrency", "Clients"},
-    {"rate", "Rate"},          {"op-timeout", "Timeout"},    {"variant", "Variants"},
-    {"load", "Load"},          {"tuning", "Settings"}};
+    {"workload", "Workloads"},      {"sequence", "Sequences"}, {"fault", "Faults"},
+    {"action", "Actions"},          {"shape", "Shapes"},       {"order", "Kinds of run"},
+    {"nemesis-overlap", "Overlap"}, {"rhythm", "Rhythm"},      {"nodes", "Nodes"},
+    {"concurrency", "Clients"},     {"rate", "Rate"},          {"op-timeout", "Timeout"},
+    {"variant", "Variants"},        {"load", "Load"},          {"tuning", "Settings"}};
 
 struct DimensionCoverage {
   std::vector<std::string> covered, missing;                 // HTML
@@ -84,6 +85,39 @@ std::string NewBehaviour(const TestDigest& test) {
   return Fold(title, "<ul>" + Join(items, "") + "</ul>");
 }
 
+double NumberOrZero(const Json& json, std::string_view key) {
+  return At(json, key).is_number() ? At(json, key).get<double>() : 0;
+}
+
+std::string TimeOfSearch(const TestDigest& test) {
+  double runs = 0, shrinking = 0, faults = 0;
+  std::map<std::string, double> phases;
+  for (const NightRun* run : test.runs) {
+    runs += 1000 * (run->first.seconds + (run->alone ? run->alone->seconds : 0));
+    shrinking += 1000 * NumberOrZero(run->explored.shrunk, "seconds");
+    faults += NumberOrZero(run->explored.pace, "faults");
+    for (const PacePhase& phase : kPacePhases)
+      phases[phase.key] += NumberOrZero(At(run->explored.pace, "ms"), phase.key);
+  }
+  std::vector<Row> rows;
+  double rest = runs;
+  const auto add = [&](const char* what, double time) {
+    if (time < 1) return;
+    const std::string percent = std::to_string(std::lround(100 * time / (runs + shrinking)));
+    rows.push_back({what, ShortTime(time),
+                    "<meter max=\"100\" value=\"" + percent + "\"></meter> " + percent + "%"});
+    rest -= time;
+  };
+  if (runs <= 0) return "";
+  for (const PacePhase& phase : kPacePhases) add(phase.words, phases[phase.key]);
+  if (rows.empty()) return "";  // older searches have not measured it
+  add("other", rest);
+  add("shrinking", shrinking);
+  const auto per_minute = static_cast<uint64_t>(std::lround(faults * 60'000 / runs));
+  return Table({"Where the time went", "Time", "Share"}, rows,
+               "Summed over all jobs; each struck " + CountOf(per_minute, "fault") + " a minute");
+}
+
 std::string ExploredRuns(const TestDigest& test) {
   std::vector<Row> rows;
   rows.reserve(test.runs.size());
@@ -132,7 +166,7 @@ std::string CoverageHtml(const TestDigest& test) {
          (left_out.empty() ? ""
                            : Table({"What", "Left out", "Why"}, left_out,
                                    "A longer search would not try these either")) +
-         NewBehaviour(test) + ExploredRuns(test);
+         TimeOfSearch(test) + NewBehaviour(test) + ExploredRuns(test);
 }
 
 std::string ShrunkHtml(const NightRun& run) {
@@ -153,8 +187,9 @@ std::string ShrunkHtml(const NightRun& run) {
 std::string TrialInBrief(const ExploredRun& run) {
   std::map<std::string, std::string> values;
   for (size_t i = 0; i + 1 < run.words.size(); ++i) values[run.words[i]] = run.words[i + 1];
-  std::vector<std::string> parts = {
-      values["--workload"], values[values.contains("--sequences") ? "--sequences" : "--nemesis"]};
+  const bool written = values.contains("--sequences") && values["--sequences"] != "composed";
+  std::vector<std::string> parts = {values["--workload"], values["--sequences"],
+                                    written ? "" : values["--nemesis"]};
   std::erase(parts, "");
   return Join(parts, ": ");
 }

@@ -49,14 +49,32 @@ std::vector<TestDigest> DigestTests(const Night& night) {
   return tests;
 }
 
+RunGroup GroupOfFinding(const TestDigest& test, const SearchFinding& finding) {
+  RunGroup group = {RunStatus::kFailed, finding.sightings[0].anomaly->name, "", {}, 0, finding};
+  group.tests.push_back({test.test, finding.runs, {}, test.too_rare});
+  group.runs = finding.runs.size();
+  // The first run stands for the others.
+  std::ranges::stable_partition(group.tests[0].runs, [&finding](const NightRun* run) {
+    return finding.ShrunkIn(*run) && run->explored.shrunk.contains("command");
+  });
+  return group;
+}
+
 std::vector<RunGroup> GroupRuns(const std::vector<TestDigest>& tests) {
   std::map<std::tuple<RunStatus, std::string, std::string>, size_t> places;
   std::vector<RunGroup> groups;
   for (const TestDigest& test : tests) {
+    std::set<const NightRun*> grouped;
+    if (test.test->explore.budget > 0) {
+      for (const SearchFinding& finding : FindingsOfSearch(test.runs)) {
+        groups.push_back(GroupOfFinding(test, finding));
+        grouped.insert(finding.runs.begin(), finding.runs.end());
+      }
+    }
     for (const NightRun* run : test.runs) {
       const RunStatus status = test.StatusOf(*run);
       if (status == RunStatus::kPassed || status == RunStatus::kMissed) continue;
-      if (status == RunStatus::kVacuous) continue;
+      if (status == RunStatus::kVacuous || grouped.contains(run)) continue;
       const auto [place, fresh] =
           places.try_emplace({status, run->causes.at(0), run->ticket}, groups.size());
       if (fresh) groups.push_back({status, run->causes[0], run->ticket, {}, 0});
@@ -65,9 +83,6 @@ std::vector<RunGroup> GroupRuns(const std::vector<TestDigest>& tests) {
         group.tests.push_back({test.test, {}, {}, test.too_rare});
       }
       group.tests.back().runs.push_back(run);
-      // The first run stands for the others.
-      std::vector<const NightRun*>& runs = group.tests.back().runs;
-      if (run->explored.shrunk.contains("command")) std::swap(runs.front(), runs.back());
       ++group.runs;
     }
   }
@@ -187,6 +202,17 @@ std::string TestDigest::Command(const NightRun& run) const {
   const std::vector<std::string>& words = run.explored.words;
   return test->command + (words.empty() ? "" : " " + CommandLine(words)) + " --seed " +
          std::to_string(run.seed);
+}
+
+std::string RunGroup::Sentence(const NightRun& run) const {
+  for (const Sighting& sighting : finding.sightings) {
+    for (const SeenAnomaly& seen : run.first.anomalies) {
+      // The run's sentence also says how its repetition went.
+      if (seen.kind == sighting.anomaly->kind && seen.ticket.empty() && !run.alone)
+        return SentenceOf(seen);
+    }
+  }
+  return run.sentence;
 }
 
 size_t NightDigest::Count(RunStatus status) const {

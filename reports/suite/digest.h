@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/suite/findings.h"
 #include "reports/suite/night.h"
 
 namespace cleave {
@@ -26,12 +27,20 @@ struct TestDigest {
   std::string Command(const NightRun& run) const;
 };
 
-/// Runs that have the same status, first cause and ticket.
+/// Runs that have the same status, first cause and ticket, or that show one finding of a search.
 struct RunGroup {
   RunStatus status = RunStatus::kFailed;
   std::string cause, ticket;
   std::vector<TestDigest> tests;  // each with only these runs
   size_t runs = 0;
+  SearchFinding finding = {};
+
+  /// What went wrong in one of its runs.
+  std::string Sentence(const NightRun& run) const;
+  /// Whether the run was shrunk for this group's sake.
+  bool ShrunkIn(const NightRun& run) const {
+    return finding.runs.empty() ? !run.explored.shrunk.is_null() : finding.ShrunkIn(run);
+  }
 };
 
 /// A test that failed in this night or in the earlier one.

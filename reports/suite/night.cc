@@ -106,6 +106,8 @@ void AddAttempt(const RunAttempt& attempt, Json& json) {
   Json& anomalies = json["anomalies"] = Json::array();
   for (const SeenAnomaly& seen : attempt.anomalies) {
     AnomalyMembers(seen, Into(anomalies.emplace_back()));
+    if (!seen.log_line.empty()) anomalies.back()["log_line"] = seen.log_line;
+    if (!seen.ticket.empty()) anomalies.back()["ticket"] = seen.ticket;
   }
 }
 
@@ -115,6 +117,8 @@ RunAttempt AttemptFromJson(const Json& json) {
   if (json.contains("ok")) json.at("ok").get_to(attempt.ok);
   for (const Json& seen : json.at("anomalies")) {
     AnomalyMembers(attempt.anomalies.emplace_back(), OutOf(seen));
+    attempt.anomalies.back().log_line = seen.value("log_line", "");
+    attempt.anomalies.back().ticket = seen.value("ticket", "");
   }
   // Nights are downloaded, and a merge writes to this path.
   const std::filesystem::path path = attempt.directory;
@@ -162,6 +166,7 @@ Json ToJson(const NightRun& run) {
   AddAttempt(run.first, json);
   if (run.alone) AddAttempt(*run.alone, json["alone"]);
   if (run.explored.spent > 0) ExploredMembers(run.explored, Into(json["explored"]));
+  if (run.explored.spent > 0) json["explored"]["pace"] = run.explored.pace;
   return json;
 }
 
@@ -195,7 +200,9 @@ NightRun NightRunFromJson(const Json& json) {
   }
   run.first = AttemptFromJson(json);
   if (json.contains("alone")) run.alone = AttemptFromJson(json.at("alone"));
-  if (json.contains("explored")) ExploredMembers(run.explored, OutOf(json.at("explored")));
+  if (!json.contains("explored")) return run;
+  ExploredMembers(run.explored, OutOf(json.at("explored")));
+  run.explored.pace = json.at("explored").value("pace", Json());
   return run;
 }
 

@@ -16,6 +16,8 @@ struct SeenAnomaly {
   std::string name;  // the checker's: "G2-item"
   std::string kind;  // the field's: "write skew"
   std::string sentence;
+  std::string log_line = {};  // in which a server says why it crashed
+  std::string ticket = {};    // if it is a known failure
 };
 
 /// What one `cleave test` showed.
@@ -55,7 +57,8 @@ struct ExploredRun {
   std::vector<std::string> news = {};                  // errors and templates of log lines
   /// Seconds: outside the main phase; of a failover, or 0; of the test's budget until its end.
   double overhead = 0, failover = 0, spent = 0;
-  Json shrunk = nullptr;  // shrink.json
+  Json shrunk = nullptr;  // shrink.json, with the "anomaly" and the "seconds" that it took
+  Json pace = nullptr;    // see reports/run_pace.h
 };
 /// The files of `cleave shrink` lie beside those of the run.
 inline constexpr char kShrunkSuffix[] = "-shrunk";

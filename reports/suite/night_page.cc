@@ -82,14 +82,26 @@ std::string SeedLinks(const TestDigest& test, bool status) {
   return links.size() <= kMostOpen ? Join(links) : Fold(CountOf(links.size(), "seed"), Join(links));
 }
 
-std::string FailingTests(const std::vector<TestDigest>& tests) {
+/// Anomalies that look like one bug may be two, so each has an example.
+std::string SightingsTable(const SearchFinding& finding) {
+  std::vector<Row> rows;
+  rows.reserve(finding.sightings.size());
+  for (const auto& [run, anomaly] : finding.sightings) {
+    rows.push_back({Escape(anomaly->kind), Escape(SentenceOf(*anomaly)),
+                    LinkTo(EvidencePath(run->first), std::to_string(run->seed))});
+  }
+  if (rows.size() < 2) return "";
+  return Table({"Seen as", "Example", "Report"}, rows, "One bug can cause all of these");
+}
+
+std::string FailingTests(const RunGroup& group, const std::vector<TestDigest>& tests) {
   std::string html;
   for (const TestDigest& test : tests) {
     const NightRun& run = *test.runs.front();
     html += "<div class=\"failing\"><h4>" + Escape(test.test->name) + "</h4><p class=\"why\">" +
-            Escape(run.sentence) + " " +
+            Escape(group.Sentence(run)) + " " +
             LinkTo(EvidencePath(run.first), run.first.has_report ? "Report" : "Output") + "</p>";
-    if (run.causes.size() > 1) {
+    if (run.causes.size() > 1 && group.finding.runs.empty()) {
       html +=
           "<p class=\"quiet\">Also: " + Escape(Join({run.causes.begin() + 1, run.causes.end()})) +
           "</p>";
@@ -98,18 +110,22 @@ std::string FailingTests(const std::vector<TestDigest>& tests) {
     if (test.runs.size() > 1 || run.alone) {
       html += "<div class=\"quiet\">By seed: " + SeedLinks(test, false) + "</div>";
     }
-    html += ShrunkHtml(run) + "</div>";
+    html += SightingsTable(group.finding);
+    const auto shrunk = std::ranges::find_if(
+        test.runs, [&group](const NightRun* one) { return group.ShrunkIn(*one); });
+    html += (shrunk != test.runs.end() ? ShrunkHtml(**shrunk) : "") + "</div>";
   }
   return html;
 }
 
 std::string GroupArticle(const RunGroup& group) {
   const bool address = group.ticket.starts_with("https://") || group.ticket.starts_with("http://");
+  const auto part = [&group](const auto& tests) { return FailingTests(group, tests); };
   return std::string("<article class=\"anomaly status-") + StatusName(group.status) +
          "\"><header><h3>" + Escape(group.cause) + "</h3>" +
          Span("quiet", CountOf(group.runs, "run") + " of " + CountOf(group.tests.size(), "test")) +
          "<p>" + (address ? LinkTo(group.ticket, group.ticket) : Escape(group.ticket)) +
-         "</p></header>" + InParts(group.tests, 5, FailingTests) + "</article>";
+         "</p></header>" + InParts(group.tests, 5, part) + "</article>";
 }
 
 std::string AllTests(std::vector<TestDigest> tests) {

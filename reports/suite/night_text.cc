@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <span>
 
+#include "harness/base/words.h"
 #include "reports/html.h"
 #include "reports/suite/coverage.h"
 #include "reports/suite/night_pages.h"
@@ -41,6 +42,12 @@ std::string GroupTitle(const RunGroup& group) {
          CountOf(group.runs, "run") + (group.ticket.empty() ? "" : ", " + group.ticket);
 }
 
+std::string OtherKindsLine(const RunGroup& group) {
+  std::vector<std::string> kinds;
+  for (const Sighting& sighting : group.finding.sightings) kinds.push_back(sighting.anomaly->kind);
+  return kinds.size() < 2 ? "" : "  " + OneLine("Seen as: " + Join(kinds)) + "\n";
+}
+
 std::string CoverageLines(const NightDigest& digest, const std::string& before,
                           std::string (*escape)(const std::string&)) {
   std::string text;
@@ -75,8 +82,9 @@ std::string NightMarkdown(const NightDigest& digest) {
     text += "\n### " + Markdown(GroupTitle(group)) + "\n";
     for (const TestDigest& test : FirstOf(group.tests, kMostTestsOfGroup)) {
       const NightRun& run = *test.runs.front();
-      text += "\n**" + Markdown(test.test->name) + "**: " + Markdown(run.sentence) + " See " +
-              Markdown(EvidencePath(run.first)) + ".\n\n    " + OneLine(test.Command(run)) + "\n";
+      text += "\n**" + Markdown(test.test->name) + "**: " + Markdown(group.Sentence(run)) +
+              " See " + Markdown(EvidencePath(run.first)) + ".\n\n    " +
+              OneLine(test.Command(run)) + "\n";
     }
     text += LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
   }
@@ -89,10 +97,10 @@ std::string NightText(const NightDigest& digest) {
     text += "\n" + OneLine(GroupTitle(group)) + "\n";
     for (const TestDigest& test : FirstOf(group.tests, kMostTestsOfGroup)) {
       const NightRun& run = *test.runs.front();
-      text += "  " + OneLine(test.test->name + ": " + run.sentence) + "\n    " +
-              OneLine(test.Command(run)) + "\n";
+      text += "  " + OneLine(test.test->name + ": " + group.Sentence(run)) + "\n    " +
+              OneLine(test.Command(run)) + "\n" + OtherKindsLine(group);
       const Json& shrunk = run.explored.shrunk;
-      if (!shrunk.contains("command")) continue;
+      if (!group.ShrunkIn(run) || !shrunk.contains("command")) continue;
       text += "  " + OneLine(TextAt(shrunk, "summary")) + "\n    " +
               OneLine(TextAt(shrunk, "command")) + "\n";
     }

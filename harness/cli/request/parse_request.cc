@@ -31,7 +31,9 @@ class TestWordParser : public CLI::App {
     if (!remaining().empty()) Refuse(remaining()[0].substr(0, remaining()[0].find('=')));
     if (search != nullptr) *search = search_;
     if (search == nullptr && search_ != SearchOptions()) {
-      throw UsageError("--avoid, --survives and --favour-new are for a test that explores");
+      throw UsageError(
+          "--avoid, --survives, --favour-new, --shrink-budget and --no-shrink are for a test that "
+          "explores");
     }
     TestRequest ordered;
     for (auto at = parse_order_.begin(); at != parse_order_.end(); ++at) {
@@ -116,6 +118,12 @@ void AddSearchOptions(CLI::App* command, SearchOptions* search) {
   list("--survives", search->survives, "further faults that it must survive: replace,damage:flip");
   command->add_flag("--favour-new", search->favour_new,
                     "prefer options that showed new errors or log lines");
+  command
+      ->add_option("--shrink-budget", search->shrink_budget,
+                   "so much of the budget may go to shrinking (default: a third)")
+      ->type_name("TIME");
+  command->add_flag_callback(
+      "--no-shrink", [search] { search->shrink_budget = "0"; }, "spend all of it on searching");
 }
 
 TestRequest ParseTestWords(const std::vector<std::string>& words, SearchOptions* search) {

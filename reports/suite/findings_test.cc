@@ -1,0 +1,90 @@
+// Tests which anomalies of a search count as one bug.
+#include "reports/suite/findings.h"
+
+#include <gmock/gmock.h>
+
+#include "reports/suite/night_pages.h"
+#include "reports/suite/sample_night_test.h"
+
+namespace cleave {
+namespace {
+
+using testing::ElementsAre;
+
+SeenAnomaly OfKind(const std::string& kind, const std::string& log_line = "") {
+  return {kind, kind, "It was " + kind + ".", log_line};
+}
+
+Night SearchThatSaw(const std::vector<std::vector<SeenAnomaly>>& runs) {
+  Night night = SampleNight({std::string(runs.size(), 'f')});
+  night.tests[0].explore = {.budget = 60, .finished = true};
+  for (size_t i = 0; i < runs.size(); ++i) {
+    night.runs[i].first.anomalies = runs[i];
+    night.runs[i].causes.clear();
+    for (const SeenAnomaly& seen : runs[i]) night.runs[i].causes.push_back(seen.name);
+  }
+  return night;
+}
+
+/// "CAUSE RUNS" for each finding.
+std::vector<std::string> FindingsIn(const std::vector<std::vector<SeenAnomaly>>& runs) {
+  const Night night = SearchThatSaw(runs);
+  std::vector<std::string> findings;
+  for (const RunGroup& group : DigestNight(night).groups)
+    findings.push_back(group.cause + " " + std::to_string(group.runs));
+  return findings;
+}
+
+TEST(SearchFindings, OneBugIsOneFindingInEveryWorkload) {
+  const Night night = SearchThatSaw(
+      {{OfKind("stale read")}, {OfKind("G-single-item-realtime")}, {OfKind("lost write")}});
+  const NightDigest digest = DigestNight(night);
+  EXPECT_EQ(digest.groups.size(), 1U);
+  EXPECT_THAT(NightPage(digest), testing::HasSubstr("It was lost write."));
+  EXPECT_THAT(NightText(digest),
+              testing::HasSubstr("Seen as: stale read, G-single-item-realtime, lost write"));
+}
+
+TEST(SearchFindings, ABugOfIsolationIsAnotherOneUnlessARunShowsBoth) {
+  EXPECT_THAT(FindingsIn({{OfKind("write skew")}, {OfKind("G2-item")}, {OfKind("lost write")}}),
+              ElementsAre("write skew 2", "lost write 1"));
+  EXPECT_THAT(FindingsIn({{OfKind("G1c")}, {OfKind("G1c"), OfKind("lost write")}}),
+              ElementsAre("G1c 2"));
+}
+
+TEST(SearchFindings, OneRunMayShowSeveralBugs) {
+  EXPECT_THAT(
+      FindingsIn({{OfKind("missed delete")}, {OfKind("missed delete"), OfKind("repeated event")}}),
+      ElementsAre("missed delete 2", "repeated event 1"));
+}
+
+TEST(SearchFindings, CrashesDifferByTheirMessageButNotByItsNumbers) {
+  EXPECT_THAT(FindingsIn({{OfKind("did-not-recover"), OfKind("crashed", "panic: 7 is too large")},
+                          {OfKind("crashed", "panic: 912 is too large")},
+                          {OfKind("crashed", "panic: nil pointer")}}),
+              ElementsAre("crashed 2", "crashed 1"));
+  EXPECT_EQ(LineOfCrash("a\npanic: nil pointer\nruntime/panic.go:7\n"), "panic: nil pointer");
+  EXPECT_EQ(LineOfCrash("bye\n"), "");
+}
+
+TEST(SearchFindings, AKnownAnomalyBelongsToNone) {
+  SeenAnomaly known = OfKind("crashed", "panic: old");
+  known.ticket = "T-1";
+  const Night night = SearchThatSaw({{known, OfKind("crashed", "panic: new")}});
+  const NightDigest digest = DigestNight(night);
+  ASSERT_EQ(digest.groups.size(), 1U);
+  EXPECT_EQ(digest.groups[0].Sentence(night.runs[0]), "It was crashed. Its log says: panic: new");
+}
+
+TEST(SearchFindings, AFailureRepeatsUnderAnotherNameButNotAsAMilderOne) {
+  EXPECT_TRUE(RepeatsFailure(OfKind("stale read"), OfKind("non-linearizable")));
+  EXPECT_TRUE(RepeatsFailure(OfKind("G-single-item"), OfKind("G-single-item-realtime")));
+  EXPECT_TRUE(RepeatsFailure(OfKind("lost write"), OfKind("diverged")));
+  EXPECT_TRUE(RepeatsFailure(OfKind("did-not-recover"), OfKind("crashed")));
+  EXPECT_FALSE(RepeatsFailure(OfKind("crashed"), OfKind("did-not-recover")));
+  EXPECT_FALSE(RepeatsFailure(OfKind("lost write"), OfKind("stale read")));
+  EXPECT_FALSE(RepeatsFailure(OfKind("missed delete"), OfKind("repeated event")));
+}
+
+}  // namespace
+}  // namespace cleave
