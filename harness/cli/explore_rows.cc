@@ -2,6 +2,7 @@
 #include "harness/cli/explore_rows.h"
 
 #include "harness/base/consent.h"
+#include "harness/base/duration.h"
 #include "harness/base/piped.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/suite_rows.h"
@@ -27,6 +28,7 @@ ExploreSetup SetupOfRow(const SuiteTest& test, const Suite& suite,
   setup.avoid = Alternatives(Join(test.search_options.avoid, ","), ',');
   setup.survives = Alternatives(Join(test.search_options.survives, ","), ',');
   setup.favour_new = test.search_options.favour_new;
+  setup.has_known_failures = !test.expectation.known.empty();
   // Other options may make another store of it.
   const uint64_t hash = Random::For(0, suite.redact(Join(test.written, " "))).Below(1'000'000'000);
   setup.memory = store / "explore" /
@@ -56,6 +58,8 @@ void AddSearches(const SuiteArguments& arguments, Suite* suite) {
   SharePoints(arguments.store);
   for (SuiteTest& test : suite->tests) {
     if (test.explore == 0) continue;
+    if (!test.search_options.shrink_budget.empty())
+      ParseDuration(test.search_options.shrink_budget);
     ExploreSetup setup = SetupOfRow(test, *suite, arguments.store);
     const SearchSpace space(setup);
     const TestOptions& options = space.base().options;

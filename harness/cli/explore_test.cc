@@ -47,8 +47,8 @@ class Exploring : public testing::Test {
   size_t remembered_ = 0;
 };
 
-TEST_F(Exploring, TwentyRunsTryEverySequenceAndTheBroadWorkloads) {
-  const std::string words = Trials("raft", 20);
+TEST_F(Exploring, FiftyRunsTryEverySequenceAndTheBroadWorkloads) {
+  const std::string words = Trials("raft", 50);
   for (const FaultSequence& sequence : FaultSequences()) {
     if (sequence.steps[0].value("start", "") == "action") continue;  // raft has none
     EXPECT_THAT(words, HasSubstr(sequence.name));
@@ -86,7 +86,7 @@ TEST_F(Exploring, ThresholdsCombineAndTheLoadAndASingleNodeHaveTheirTurn) {
   const std::string words = Trials("etcd --set compaction-batch=7", 60);
   EXPECT_THAT(words.substr(0, words.find('\n')), HasSubstr("--set "));
   for (const char* text :
-       {"count=20 --set catchup", "count=20 --set compact-", "count=500 --set catchup",
+       {"count=20 --set catchup", "count=20 --set compact-", "count=500 --set ",
         "--ballast 10000", "--burst 10000", "--rate 3\n|--rate 3 ", "--nodes 1"}) {
     EXPECT_THAT(words, testing::ContainsRegex(text));
   }
@@ -97,6 +97,39 @@ TEST_F(Exploring, ThresholdsCombineAndTheLoadAndASingleNodeHaveTheirTurn) {
   setup_.avoid = {"kill:all"};
   EXPECT_THAT(Trials("etcd --rate 50 --small-thresholds", 30),
               Not(testing::ContainsRegex("--nodes 1|--burst|--ballast|--set")));
+}
+
+TEST_F(Exploring, AfterTheOpeningEveryKindOfRunComesSoon) {
+  const std::vector<std::string> runs = Alternatives(Trials("etcd", 22), '\n');
+  const auto lines = [&runs](size_t from, size_t to) {
+    return Join({runs.data() + from, runs.data() + to}, "\n");
+  };
+  EXPECT_THAT(lines(0, 6), Not(testing::ContainsRegex("composed|--nodes 1|--burst|--ballast")));
+  for (const char* kind : {"--sequences composed", "--nemesis crash-point:[^\n]*--nodes 1",
+                           "--sequences crash-in-action,action-on-bad-disk"}) {
+    EXPECT_THAT(lines(6, 22), testing::ContainsRegex(kind));
+  }
+}
+
+TEST_F(Exploring, AStoreWhoseDefaultsLoseDataRunsOnlyWithItsVariants) {
+  for (const std::string& run : Alternatives(Trials("redis-sentinel", 20), '\n')) {
+    EXPECT_THAT(run, testing::ContainsRegex("--appendfsync always --time.*--nodes 1$|"
+                                            "--nodes 3 .*--appendfsync always --wait 2"));
+  }
+  EXPECT_THAT(Trials("redis-sentinel --nodes 3 --appendfsync no", 1),
+              testing::AllOf(HasSubstr("--wait 2"), Not(HasSubstr("always"))));
+  setup_.survives = {"defaults"};
+  EXPECT_THAT(Trials("redis-sentinel --nodes 3", 4), testing::ContainsRegex("[^2] --time-limit"));
+}
+
+TEST_F(Exploring, AfterAFindingNoRunStopsAtItsFirstAnomaly) {
+  const auto search = Search("raft");
+  NightRun run;
+  run.explored = search->Next(1, 1000).value();
+  EXPECT_THAT(run.explored.words, Not(testing::Contains("--keep-going")));
+  run.first.verdict = "invalid";
+  search->Learn(&run);
+  EXPECT_THAT(search->Next(2, 1000).value().words, testing::Contains("--keep-going"));
 }
 
 TEST_F(Exploring, TheNextNightKnowsTheFindingsTheLogLinesAndThePace) {
@@ -130,6 +163,7 @@ TEST_F(Exploring, OnlyAFindingThatCouldBeChosenTonightIsRepeated) {
            {"--nodes=3 --datagrams --nemesis kill,pause --time-limit 9s", true},
            {"--nodes 1 --set snapshot-entries=50", true},
            {"--set snapshot-entries=1", false},
+           {"--nemesis kill --sequences composed --rounds 5 --keep-going", true},
            {"--nodes 7", false},
            {"--rate 300", false},  // which is fixed
            {"--nemesis damage", false},
@@ -179,6 +213,8 @@ TEST_F(Exploring, WrongWordsAreRefusedBeforeAnythingIsWritten) {
   EXPECT_THAT(Cleave("explore raft --wrokload set", 254), HasSubstr("'--workload'?"));
   EXPECT_THAT(Cleave("explore raft --bug x", 254), testing::StartsWith("cleave: unknown bug"));
   Cleave("explore raft --budget 0", 254);
+  Cleave("explore raft --shrink-budget soon", 254);
+  Cleave("explore raft --known @kill", 254);
   Cleave("test raft --rounds 1 --nemesis kill", 254);
   Cleave("test raft --sequences usual --nemesis kill,damage", 254);
   EXPECT_FALSE(exists(top_ / "store"));
@@ -210,7 +246,7 @@ TEST_F(ExploringEndToEnd, ShardsFindABugResumeAndMerge) {
       "explore raft --bug log-not-persisted --nodes 1 --workload set --rate 200 --op-timeout 5s "
       "--nemesis kill --no-online --first --seed 1 ";
   for (const char* shard : {"--shard 1/2 --output a", "--shard 2/2 --output b"})
-    Cleave(search + shard, 1);
+    EXPECT_THAT(Cleave(search + shard, 1), testing::ContainsRegex("finding: .*\n  report: "));
   const size_t runs = ReadNight(top_ / "a").runs.size() + ReadNight(top_ / "b").runs.size();
   EXPECT_THAT(Cleave(search + "--shard 1/2 --output a", 1), HasSubstr("resuming"));
   EXPECT_THAT(Cleave("suite merge a b --output whole", 1), HasSubstr("1 of 1 faults"));
@@ -220,6 +256,7 @@ TEST_F(ExploringEndToEnd, ShardsFindABugResumeAndMerge) {
   EXPECT_THAT(whole.tests.at(0).command, HasSubstr("--no-online"));
   EXPECT_TRUE(exists(top_ / "whole" / whole.runs.back().first.directory / "report.html"));
   EXPECT_THAT(ReadFileEnd(top_ / "whole/index.html"), HasSubstr("it needs more nodes"));
+  EXPECT_THAT(ReadFileEnd(top_ / "whole/index.html"), HasSubstr("Where the time went"));
 }
 
 TEST_F(ExploringEndToEnd, AVacuousRunKeepsItsLogs) {

@@ -14,7 +14,8 @@ namespace {
 
 class Explorer : public RunSearch {
  public:
-  explicit Explorer(ExploreSetup setup) : space_(std::move(setup)) {}
+  explicit Explorer(ExploreSetup setup)
+      : space_(std::move(setup)), go_on_(space_.setup().has_known_failures) {}
 
   Exploration Describe() const override { return {.space = space_.items()}; }
 
@@ -25,7 +26,11 @@ class Explorer : public RunSearch {
       for (const NightRun& run : earlier) memory_.Add(run);
       for (const NightRun& run : resumed) memory_.Add(run);
     }
-    for (const NightRun& run : resumed) CountTrial(run.explored, &tonight_);
+    for (const NightRun& run : resumed) {
+      CountTrial(run.explored, &tonight_);
+      CountTrialTime(run.explored, run.first.seconds, &tonight_);
+      go_on_ = go_on_ || run.first.verdict == "invalid";
+    }
     for (const auto& [anomaly, finding] : memory_.findings) {
       if (resumed.empty() && StillAllowed(finding))
         again_.push_back({finding.words, finding.chosen});
@@ -47,7 +52,8 @@ class Explorer : public RunSearch {
     }
     Random random = Random::For(seed, "explore");
     for (int attempts = 1;; ++attempts) {
-      const ChosenTrial trial = ChooseTrial(space_, memory_, tonight_, std::max(1.0, most), random);
+      ChosenTrial trial = ChooseTrial(space_, memory_, tonight_, std::max(1.0, most), random);
+      if (go_on_ && !space_.Fixed("keep-going")) trial.options.Set(&TestOptions::keep_going, true);
       ExploredRun run{trial.options.Words(), trial.chosen};
       CountTrial(run, &tonight_);
       const std::string refusal = space_.Refusal(trial.options);
@@ -65,6 +71,8 @@ class Explorer : public RunSearch {
   void Learn(NightRun* run) override {
     WithFile([run](const auto& file) { RememberRun(file, *run); });
     run->explored.news = memory_.Add(*run);
+    CountTrialTime(run->explored, run->first.seconds, &tonight_);
+    go_on_ = go_on_ || run->first.verdict == "invalid";
   }
 
  private:
@@ -96,11 +104,12 @@ class Explorer : public RunSearch {
       }
     }
     if (option.Sets(&TestOptions::time_limit) || option.Sets(&TestOptions::rounds) ||
-        option.Sets(&TestOptions::nemesis_interval)) {
+        option.Sets(&TestOptions::nemesis_interval) || option.Sets(&TestOptions::keep_going)) {
       return true;
     }
     const auto allowed = [&](const std::string& value) {
-      if (option.Sets(&TestOptions::sequences)) return open("sequence=" + value);
+      if (option.Sets(&TestOptions::sequences))
+        return open(value == kComposedKind ? "order=composed" : "sequence=" + value);
       if (!option.Sets(&TestOptions::nemesis)) return open(option.name + "=" + value);
       return value == "none" || open("fault=" + value) || open("shape=" + value) ||
              open("action=" + value);
@@ -125,6 +134,7 @@ class Explorer : public RunSearch {
   ChoiceCounts tonight_;
   std::vector<ExploredRun> again_;
   bool has_file_ = true;
+  bool go_on_;  // a run must not stop at a bug that is known, because it may have another one
 };
 
 }  // namespace

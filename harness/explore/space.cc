@@ -7,7 +7,10 @@
 #include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/plan_actions.h"
 #include "harness/controller/play_sequences.h"
+#include "harness/explore/kinds.h"
 #include "harness/history/requested_fault.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
@@ -38,13 +41,14 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   const TestOptions& options = base_.options;
   limits_ = {options.nodes, {}, Both(base_.target->avoid, setup_.avoid)};
   RequireAvoidable(limits_.avoid);
-  const bool own = options.cluster.empty() && !options.running;
-  if (own && !Fixed("schedule")) AddOption("nodes", {{"3", 6}, {"4", 1}, {"5", 6}});
-  if (!Values("nodes").empty()) limits_.nodes = std::stoi(Values("nodes")[0].first);
-  AddOption("rate", {{"30", 0.4}, {"300", 4}, {"1000", 8}});
+  needs_variant_ = std::ranges::count(limits_.avoid, kTargetDefaults) > 0 &&
+                   std::ranges::count(setup_.survives, kTargetDefaults) == 0 && !options.running &&
+                   !base_.target->variants.empty();
+  AddNodes();
+  AddOption("rate", {{"30", 0.4}, {"100", 1}, {"300", 4}, {"1000", 8}});
   if (!options.running) AddOption("rate", {{"3000", 1}});  // others may be using a running store
   AddOption("concurrency", {{"5", 0.6}, {"10", 8}, {"20", 4}});
-  AddOption("op-timeout", {{"500ms", 4}, {"2s", 8}, {"10s", 0.5}});
+  AddOption("op-timeout", {{"500ms", 8}, {"2s", 5}, {"10s", 0.5}});
   AddWorkloads();
   AddVariants();
   AddSettings();
@@ -98,10 +102,34 @@ void SearchSpace::AddOption(const std::string& option, const Weighted& values) {
   }
 }
 
+TestRequest SearchSpace::WholeVariant(const std::string& value) const {
+  return setup_.parse(Alternatives(value == "none" ? "" : value, ' '));
+}
+
+TestRequest SearchSpace::Variant(const std::string& value) const {
+  return WholeVariant(value).Edited([this](const GivenOption& given) {
+    return !given.option->Sets(&TestOptions::nodes) && !setup_.request.Mentions(given);
+  });
+}
+
+bool SearchSpace::VariantFits(const std::string& value, int nodes) const {
+  const TestRequest options = WholeVariant(value);
+  return !options.Has(&TestOptions::nodes) || options.options().nodes == nodes;
+}
+
+void SearchSpace::AddNodes() {
+  if (!base_.options.cluster.empty() || base_.options.running || Fixed("schedule")) return;
+  Weighted counts = {{"3", 6}, {"4", 1}, {"5", 6}};
+  std::erase_if(counts, [this](const auto& count) {
+    return needs_variant_ && std::ranges::none_of(base_.target->variants, [&](const auto& one) {
+             return VariantFits(one, std::stoi(count.first));
+           });
+  });
+  AddOption("nodes", counts);
+  if (!Values("nodes").empty()) limits_.nodes = std::stoi(Values("nodes")[0].first);
+}
+
 void SearchSpace::AddWorkloads() {
-  // These see most kinds of anomaly. The others look for one each.
-  const std::map<std::string, double> broad = {
-      {"append", 14}, {"set", 10}, {"register", 10}, {"wr", 4}};
   if (Fixed("workload")) return;
   const std::vector<std::string> listed = ListedWorkloads(*base_.target);
   for (const std::string& name : listed) Add("workload", name, 20, Refusal("workload", name));
@@ -110,7 +138,7 @@ void SearchSpace::AddWorkloads() {
     const bool offered = Offers(*base_.target, MakeWorkload(info, *base_.target, {}));
     // A target that names its own workload knows where its difficulties lie.
     const bool own = info.name == base_.options.workload && info.name != TargetInfo{}.workload;
-    const double weight = own ? 30 : broad.contains(info.name) ? broad.at(info.name) : 1;
+    const double weight = std::max(own ? 30.0 : 0.0, TraitsOfWorkload(info.name).weight);
     Add("workload", info.name, weight,
         !offered                              ? "the target does not offer it"
         : IsAvoided(limits_.avoid, info.name) ? kNeedNotSurvive
@@ -121,18 +149,22 @@ void SearchSpace::AddWorkloads() {
 void SearchSpace::AddVariants() {
   if (base_.options.running) return;
   const auto fixed = [this](const GivenOption& given) { return setup_.request.Mentions(given); };
-  for (const std::string& variant : base_.target->variants) {
+  const std::vector<std::string>& variants = base_.target->variants;
+  for (const std::string& variant : variants) {
+    if (items_.contains("variant=" + variant)) continue;
     try {
-      const TestRequest options = Variant(variant);
+      if (Values("nodes").empty() && !VariantFits(variant, base_.options.nodes)) continue;
+      const TestRequest options = WholeVariant(variant).Edited(
+          [](const GivenOption& given) { return !given.option->Sets(&TestOptions::nodes); });
       if (options.Has(&TestOptions::target)) throw UsageError("it may have only options");
-      if (std::ranges::any_of(options.given(), fixed)) continue;
-      setup_.plan(setup_.request.With(options));
+      if (!needs_variant_ && std::ranges::any_of(options.given(), fixed)) continue;
+      setup_.plan(setup_.request.With(Variant(variant)));
     } catch (const UsageError& error) {
       throw UsageError(Join({"the target's variant", variant, "is wrong:", error.what()}, " "));
     }
-    Add("variant", variant, 1);
+    Add("variant", variant, static_cast<double>(std::ranges::count(variants, variant)));
   }
-  if (!Values("variant").empty()) Add("variant", "none", 1);
+  if (!Values("variant").empty() && !needs_variant_) Add("variant", "none", 1);
 }
 
 void SearchSpace::AddSettings() {
@@ -140,6 +172,10 @@ void SearchSpace::AddSettings() {
   for (const RarePath& path : base_.target->paths) items_["path=" + path.name] = "";
   for (const TargetFlag& flag : base_.target->flags) {
     if (flag.tries.empty() || base_.options.target_flags.contains(flag.name)) continue;
+    const auto sets = [&](const auto& variant) {
+      return Variant(variant.first).options().target_flags.contains(flag.name);
+    };
+    if (std::ranges::any_of(Values("variant"), sets)) continue;
     for (const std::string& value : flag.tries)
       Add("tuning", flag.name + "=" + value, value == flag.tries.front() ? 2 : 1);
     Add("tuning", flag.name + kUnsetSetting, 1);
@@ -205,13 +241,14 @@ void SearchSpace::AddAction(const StoreAction& action) {
   if (base_.options.running) why_not = "a running store gets only the actions that --nemesis names";
   if (IsAvoided(limits_.avoid, action.name)) why_not = kNeedNotSurvive;
   if (why_not.empty()) why_not = Refusal("nemesis", action.name);
-  Add("action", action.name, 1, why_not);
+  Add("action", action.name, action.disrupts ? 0.5 : 1, why_not);
   if (why_not.empty()) limits_.faults.push_back(action.name);
 }
 
 void SearchSpace::AddFaults() {
   std::vector<std::string> survives =
       ExpandPackages(Both(base_.target->survives, setup_.survives), limits_.nodes);
+  std::erase(survives, kTargetDefaults);
   constexpr int kEnoughForEveryShape = 5;
   const auto roles = RolesOfNodes(base_.target->roles, base_.options.nodes);
   const auto problem =
@@ -232,7 +269,7 @@ void SearchSpace::AddFaults() {
 void SearchSpace::AddOrders() {
   const bool given = Fixed("nemesis") && !base_.options.sequences.empty();
   if (Fixed("schedule") || given || Values("fault").empty()) return;
-  Add("order", "random", 1);
+  AddKind(kRandomKind, true);
   AddOption("nemesis-overlap", {{"none", 1}, {"minority", 3}});
   // Faults that overlap freely can add up to one that the store need not survive.
   const bool careful = std::ranges::any_of(limits_.faults, [this](const std::string& word) {
@@ -257,7 +294,26 @@ void SearchSpace::AddOrders() {
         : IsAvoided(limits_.avoid, sequence.name)                 ? kNeedNotSurvive
                                                   : "it needs a fault that is left out");
   }
-  if (!Values("sequence").empty()) Add("order", "sequences", 5);
+  AddKind(kWrittenKind, !Values("sequence").empty());
+  AddKind(kComposedKind, why_not.empty() && !FaultsFor(ComposedSequence(), limits_).empty());
+  if (!Fixed("nemesis") && why_not.empty()) AddFocusedKinds();
+}
+
+void SearchSpace::AddKind(const char* name, bool possible, double factor) {
+  if (possible) Add("order", name, factor * RunKindNamed(name).weight);
+}
+
+void SearchSpace::AddFocusedKinds() {
+  AddKind(kPointsKind, std::ranges::any_of(Values("fault"), [](const auto& fault) {
+            return StrikesAtPoints(*FindFault(fault.first));
+          }));
+  AddKind(kMaintenanceKind, std::ranges::any_of(FaultSequences(), [this](const auto& sequence) {
+            return FaultsFor(sequence, limits_).contains(kAnyAction);
+          }));
+  bool isolation = Fixed("workload") && TraitsOfWorkload(base_.options.workload).needs_no_faults;
+  for (const auto& workload : Values("workload"))
+    isolation = isolation || TraitsOfWorkload(workload.first).needs_no_faults;
+  AddKind(kCalmKind, true, isolation ? 14 : 1);
 }
 
 }  // namespace cleave

@@ -21,6 +21,7 @@ struct ExploreSetup {
   std::map<std::string, std::string> impossible;  // faults, with the reason
   std::filesystem::path memory;
   bool favour_new = false;
+  bool has_known_failures = false;
   /// The planner and the parser of `cleave test`. Both throw UsageError. Only variants and the
   /// findings of earlier nights come as words.
   std::function<Plan(const TestRequest&)> plan;
@@ -44,13 +45,14 @@ class SearchSpace {
   bool Fixed(const std::string& option) const { return fixed_.contains(option); }
   /// Why `cleave test` refuses these further options; "" if it does not.
   std::string Refusal(const TestRequest& further) const;
-  /// The options of a value of the dimension "variant".
-  TestRequest Variant(const std::string& value) const {
-    return setup_.parse(Alternatives(value == "none" ? "" : value, ' '));
-  }
+  /// The options of a value of the dimension "variant", but for --nodes and the fixed ones.
+  TestRequest Variant(const std::string& value) const;
+  /// A variant that has --nodes is only for runs on so many.
+  bool VariantFits(const std::string& value, int nodes) const;
 
-  /// A dimension is an option of `cleave test`, or "order", "sequence", "fault", "shape",
-  /// "action", "rhythm", "variant", "tuning" or "load". It has no values if it does not vary.
+  /// A dimension is an option of `cleave test`, or "order" (see kinds.h), "sequence", "fault",
+  /// "shape", "action", "rhythm", "variant", "tuning" or "load". It has no values if it does not
+  /// vary.
   const Weighted& Values(std::string_view dimension) const;
   /// The space of the runs on one node; null unless "nodes" has the value 1.
   const SearchSpace* single() const { return single_.get(); }
@@ -66,6 +68,8 @@ class SearchSpace {
   void Add(const std::string& dimension, const std::string& value, double weight,
            const std::string& why_not = "");
   void AddOption(const std::string& option, const Weighted& values);
+  TestRequest WholeVariant(const std::string& value) const;
+  void AddNodes();
   void AddWorkloads();
   void AddVariants();
   void AddSettings();
@@ -75,11 +79,14 @@ class SearchSpace {
   void AddAction(const StoreAction& action);
   void AddFaults();
   void AddOrders();
+  void AddKind(const char* name, bool possible, double factor = 1);
+  void AddFocusedKinds();
 
   ExploreSetup setup_;
   Plan base_;
   std::set<std::string> fixed_;
   SequenceLimits limits_;
+  bool needs_variant_ = false;  // see kTargetDefaults
   std::map<std::string, Weighted> values_;
   std::map<std::string, std::string> items_;
   std::shared_ptr<const SearchSpace> single_;

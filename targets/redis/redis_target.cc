@@ -230,6 +230,11 @@ TargetInfo RedisSentinelTarget() {
                 {"partial-resync", "Successful partial resynchronization"},
                 {"backlog-overrun", "Unable to partial resync .* lack of backlog"}};
   info.single_node = true;
+  // By default Redis answers before it has synced or replicated a write, and says so.
+  info.avoid = {"defaults"};
+  info.variants = {"--nodes 1 --appendfsync always", "--nodes 3 --appendfsync always --wait 2"};
+  // It syncs its directory, so it does not rely on the journal of one file system.
+  info.survives = {"power-loss:all-strict", "crash-point:power-loss-strict"};
   info.make = [](const TargetOptions& options) {
     return std::make_unique<RedisSentinel>(options, false);
   };

@@ -1,0 +1,78 @@
+// See kinds.h. real_bugs.py and seeded_bugs.py measure what a change of these weights does.
+#include "harness/explore/kinds.h"
+
+#include <algorithm>
+#include <vector>
+
+namespace cleave {
+namespace {
+
+/// A crash shows as much at a low rate, and leaves the processor to other runs.
+RunKind CrashingKind(const char* name, double weight, std::map<std::string, double> weights) {
+  weights.insert({{"rate=30", 1},
+                  {"rate=100", 6},
+                  {"rate=300", 3},
+                  {"rate=1000", 1},
+                  {"rate=3000", 0.3},
+                  {"nodes=3", 8},
+                  {"nodes=4", 0.2},
+                  {"nodes=5", 0.8},
+                  {"concurrency=20", 2},
+                  {"rhythm=slow", 0.1},
+                  {"fault=crash-point", 8},
+                  {"fault=error-point", 1.5},
+                  {"fault=stall-point", 0.7},
+                  {"shape=crash-point:kill", 6},
+                  {"shape=crash-point:power-loss", 4},
+                  {"shape=crash-point:power-loss-strict", 4}});
+  return {name, weight, name, true, std::move(weights)};
+}
+
+}  // namespace
+
+const RunKind& RunKindNamed(const std::string& name) {
+  static const std::vector<RunKind> kinds = {
+      {"", 0, kWrittenKind},
+      {kWrittenKind, 2.5},
+      {kRandomKind, 1.2, kWrittenKind},
+      // On a single node no other one makes up for a loss, and every strike tests the recovery.
+      CrashingKind(kPointsKind, 4, {{"nodes=1", 10}, {"load=idle", 2}}),
+      CrashingKind(kComposedKind, 4, {{"nodes=1", 1.5}, {"load=ballast", 0.5}}),
+      CrashingKind(kMaintenanceKind, 1.5,
+                   {{"nodes=1", 10}, {"rate=30", 5}, {"load=idle", 2}, {"load=bursts", 0}}),
+      {.name = kCalmKind,
+       .weights = {{"rate=30", 0},
+                   {"rate=100", 0},
+                   {"rate=300", 1},
+                   {"rate=3000", 8},
+                   {"nodes=5", 2},
+                   {"concurrency=5", 2},
+                   {"op-timeout=500ms", 0},
+                   {"op-timeout=10s", 4},
+                   {"load=idle", 0},
+                   {"load=ballast", 0}}}};
+  const auto kind = std::ranges::find(kinds, name, &RunKind::name);
+  return kind != kinds.end() ? *kind : kinds[0];
+}
+
+const std::map<std::string, double>& OpeningWeights() {
+  static const std::map<std::string, double> weights = {
+      {"order=sequences", 5},   {"order=random", 1}, {"order=composed", 0}, {"order=points", 0},
+      {"order=maintenance", 0}, {"order=calm", 0},   {"nodes=1", 0},        {"rate=100", 0},
+      {"load=ballast", 0},      {"load=bursts", 0},  {"load=idle", 0},      {"op-timeout=2s", 16}};
+  return weights;
+}
+
+WorkloadTraits TraitsOfWorkload(const std::string& name) {
+  // These see most kinds of anomaly. The others look for one each.
+  static const std::map<std::string, WorkloadTraits> broad = {
+      {"mvcc", {.weight = 45, .keeps_writes = true, .quick = true, .rests = true}},
+      {"append", {.weight = 14, .keeps_writes = true, .quick = true}},
+      {"set", {.weight = 10, .keeps_writes = true, .quick = true}},
+      {"register", {.weight = 10, .quick = true}},
+      {"sql", {.weight = 8, .needs_no_faults = true}},
+      {"wr", {.weight = 4}}};
+  return broad.contains(name) ? broad.at(name) : WorkloadTraits();
+}
+
+}  // namespace cleave

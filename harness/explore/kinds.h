@@ -1,0 +1,40 @@
+// The kinds of run that a search makes. Each looks in one place where real stores have had bugs,
+// and weighs the other choices for that. They are the values of the dimension "order".
+#pragma once
+
+#include <map>
+#include <string>
+
+namespace cleave {
+
+struct RunKind {
+  std::string name;
+  double weight = 1;  // its share of the time
+  /// Runs of one scope take turns with each other in every other dimension.
+  std::string scope = name;
+  /// Whether it looks for what a crash does to the data. That needs a workload in which no write
+  /// hides the loss of another, and thresholds that the store reaches all the time.
+  bool crashes = false;
+  std::map<std::string, double> weights = {};  // of choices, in place of the usual ones; 0: never
+};
+
+inline constexpr char kWrittenKind[] = "sequences", kRandomKind[] = "random",
+                      kComposedKind[] = "composed", kPointsKind[] = "points",
+                      kMaintenanceKind[] = "maintenance", kCalmKind[] = "calm";
+
+/// Any other name is taken for a run whose faults do not vary.
+const RunKind& RunKindNamed(const std::string& name);
+/// The weights of a search's first minute, which goes to the faults that most stores meet.
+const std::map<std::string, double>& OpeningWeights();
+
+/// What a search knows of a workload.
+struct WorkloadTraits {
+  double weight = 1;
+  bool keeps_writes = false;     // every lost write shows; in a register, the next write hides it
+  bool quick = false;            // it gets through thousands of operations in seconds
+  bool rests = false;            // it has idle phases of its own
+  bool needs_no_faults = false;  // it looks for bugs of isolation
+};
+WorkloadTraits TraitsOfWorkload(const std::string& name);
+
+}  // namespace cleave

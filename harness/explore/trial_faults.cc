@@ -1,0 +1,227 @@
+// See trial_faults.h.
+#include "harness/explore/trial_faults.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "harness/base/words.h"
+#include "harness/history/requested_fault.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/composed/composed.h"
+#include "nemesis/points/point_fault.h"
+#include "nemesis/registry.h"
+
+namespace cleave {
+namespace {
+
+constexpr double kFirstBeat = 0.4, kShortestBeat = 0.2;  // seconds: see nemesis/sequences.h
+constexpr double kBeatsPerFault = 2.5, kBeatsPerSequence = 6, kBeatsPerComposed = 20;
+constexpr double kSecondsAtPoints = 24;  // a store has dozens, and each strike takes a restart
+
+const FaultInfo& FaultOfWord(const std::string& word) {
+  return *FindFault(RequestedFault(word).fault);
+}
+
+const FaultSequence& SequenceNamed(const std::string& name) {
+  return *std::ranges::find(FaultSequences(), name, &FaultSequence::name);
+}
+
+class FaultChooser {
+ public:
+  explicit FaultChooser(const TrialSoFar& trial)
+      : trial_(trial), space_(trial.space), random_(trial.random) {}
+
+  TrialFaults Choose() {
+    const std::string& kind = trial_.turns.kind().name;
+    const std::string rhythm = kind == kCalmKind ? "" : Pick("rhythm");
+    const bool measured = trial_.failover > 0 && !trial_.turns.opening();
+    beat_ = std::max(measured ? kShortestBeat : kFirstBeat, trial_.failover);
+    beat_ *= rhythm == "slow" ? 4 : rhythm == "fast" ? 0.5 : 1;
+    run_.seconds = trial_.seconds;
+    if (kind == kWrittenKind) AddWritten();
+    if (kind == kRandomKind) AddRandom();
+    if (kind == kComposedKind) AddComposed();
+    if (kind == kPointsKind) AddPoints();
+    if (kind == kMaintenanceKind) AddMaintenance();
+    if (kind == kCalmKind && random_.Chance(0.4)) AddCalmActions();
+    Set("nemesis", faults_.empty() ? "none" : Join(faults_, ","));
+    return run_;
+  }
+
+ private:
+  std::string Pick(const std::string& dimension, const Turns::Filter& fits = nullptr) {
+    return trial_.turns.Pick(space_, dimension, fits);
+  }
+  bool Has(const std::string& word) const { return std::ranges::count(faults_, word) > 0; }
+  bool Chooses() const { return !space_.Fixed("nemesis"); }
+
+  void Set(const std::string& option, const std::string& value) {
+    if (!value.empty() && !space_.Fixed(option)) run_.options.Add(TestOptionNamed(option), value);
+  }
+
+  void SetInterval(double seconds) {
+    Set("nemesis-interval", std::to_string(100 * std::lround(10 * seconds)) + "ms");
+  }
+
+  void AddFaultWithShape(const Turns::Filter& fits) {
+    const std::string fault = Pick("fault", fits);
+    const std::string word =
+        Pick("shape", [&](const auto& shape) { return RequestedFault(shape).fault == fault; });
+    if (!word.empty()) faults_.push_back(word);
+  }
+
+  void AddActions(int64_t count) {
+    for (; count > 0; --count) {
+      const std::string action = Pick("action", [this](const auto& one) { return !Has(one); });
+      if (!action.empty()) faults_.push_back(action);
+    }
+  }
+
+  /// Lets the faults strike in a random order, each a few times.
+  void Scatter(double interval) {
+    SetInterval(interval);
+    if (space_.Fixed("nemesis-interval"))
+      interval = static_cast<double>(space_.base().options.nemesis_interval) / 1e9;
+    const size_t kinds = Chooses() ? faults_.size() : space_.limits().faults.size();
+    const bool at_points = std::ranges::any_of(
+        faults_, [](const std::string& word) { return StrikesAtPoints(FaultOfWord(word)); });
+    run_.seconds = std::max({run_.seconds, at_points ? kSecondsAtPoints : 0,
+                             interval * static_cast<double>(2 * kinds + 2)});
+  }
+
+  /// A store that survives a lost or damaged disk may need all its other nodes for that.
+  static bool Mixes(const std::string& word) { return !FaultOfWord(word).only_by_name; }
+
+  void AddRandom() {
+    if (Chooses()) {
+      AddFaultWithShape(nullptr);
+      for (auto more = Mixes(faults_.at(0)) ? random_.Between(1, 2) : 0; more > 0; --more)
+        AddFaultWithShape(Mixes);
+      // Some runs have no action, because one such as a compaction can also hide a bug.
+      if (Mixes(faults_[0])) AddActions(random_.Between(0, 2));
+    }
+    Set("nemesis-overlap", Pick("nemesis-overlap"));
+    Scatter(kBeatsPerFault * beat_);
+  }
+
+  void AddPointFault() {
+    AddFaultWithShape([](const auto& fault) { return StrikesAtPoints(FaultOfWord(fault)); });
+  }
+
+  /// The actions make the store pass the points that its usual work lacks.
+  void AddPoints() {
+    AddPointFault();
+    if (space_.limits().nodes > 1 && random_.Chance(0.3)) {
+      AddFaultWithShape(
+          [](const auto& fault) { return Mixes(fault) && !StrikesAtPoints(FaultOfWord(fault)); });
+    }
+    if (random_.Chance(0.7)) AddActions(random_.Between(1, 3));
+    // A node stays away for up to an interval, and may miss a whole burst in a long one.
+    const bool bursts = std::ranges::count(trial_.turns.chosen(), "load=bursts") > 0;
+    Scatter(std::max(bursts ? 5.0 : 1.0, kBeatsPerFault * beat_));
+  }
+
+  void AddCalmActions() {
+    AddActions(random_.Between(1, 2));
+    if (!faults_.empty()) Scatter(2);
+  }
+
+  /// The time limit is one that they will hardly reach.
+  void Play(const std::vector<std::string>& sequences, size_t rounds, double beats) {
+    Set("sequences", Join(sequences, ","));
+    if (!space_.Fixed("time-limit")) Set("rounds", std::to_string(rounds));
+    SetInterval(10 * beat_);
+    run_.seconds =
+        std::max(300.0, 4 * beats * beat_ * static_cast<double>(rounds * sequences.size()));
+  }
+
+  size_t CountFor(double seconds, double beats, double least) const {
+    const double each =
+        beats * std::max(beat_, trial_.turns.opening() ? kFirstBeat : kShortestBeat);
+    return static_cast<size_t>(std::clamp(seconds / each, least, 12.0));
+  }
+
+  void AddFaultsOf(const FaultSequence& sequence) {
+    for (const auto& choice : FaultsFor(sequence, space_.limits())) {
+      const std::vector<std::string>& faults = choice.second;
+      if (std::ranges::find_first_of(faults, faults_) != faults.end()) continue;
+      faults_.push_back(faults[random_.Chance(0.5) ? 0 : random_.Below(faults.size())]);
+    }
+  }
+
+  bool Agrees(const FaultSequence& sequence) const {
+    return std::ranges::all_of(sequence.prefers, [this](const auto& wish) {
+      return !run_.prefers.contains(wish.first) || run_.prefers.at(wish.first) == wish.second;
+    });
+  }
+
+  void AddWritten() {
+    const bool better = !trial_.workload.keeps_writes &&
+                        std::ranges::any_of(space_.Values("workload"), [](const auto& other) {
+                          return TraitsOfWorkload(other.first).keeps_writes;
+                        });
+    const size_t count =
+        CountFor(run_.seconds / (better ? 2 : 1), kBeatsPerSequence, better ? 2 : 5);
+    std::vector<std::string> names;
+    while (names.size() < count) {
+      const std::string name =
+          Pick("sequence", [this](const auto& one) { return Agrees(SequenceNamed(one)); });
+      if (name.empty()) break;
+      names.push_back(name);
+      const FaultSequence& sequence = SequenceNamed(name);
+      run_.prefers.insert(sequence.prefers.begin(), sequence.prefers.end());
+      AddFaultsOf(sequence);
+    }
+    if (Chooses() && random_.Chance(0.5)) {
+      AddFaultWithShape([this](const std::string& fault) {
+        const Strikes strikes = FaultOfWord(fault).strikes;
+        return strikes != Strikes::kNodes && strikes != Strikes::kLinks && Mixes(fault) &&
+               !Has(fault);
+      });
+    }
+    AddActions(random_.Between(0, 2));
+    Play(names, 1, kBeatsPerSequence);
+  }
+
+  void AddComposed() {
+    if (Chooses()) {
+      const std::set<std::string> possible = ComposableFaults(space_.limits());
+      for (const char* fault : {"kill", "partition"}) {
+        if (possible.contains(fault)) faults_.emplace_back(fault);
+      }
+      const std::string further = Pick("fault", [&](const std::string& fault) {
+        return possible.contains(fault) && !Has(fault) && !StrikesAtPoints(FaultOfWord(fault));
+      });
+      if (!further.empty()) faults_.push_back(further);
+      if (faults_.empty() || random_.Chance(0.55)) AddPointFault();
+      if (faults_.empty() || random_.Chance(0.5)) AddActions(random_.Between(1, 2));
+    }
+    Play({kComposedSequence}, CountFor(run_.seconds, kBeatsPerComposed, 5), kBeatsPerComposed);
+  }
+
+  /// Each action meets each sequence that aims at one.
+  void AddMaintenance() {
+    AddActions(2);
+    const size_t actions = faults_.size();
+    std::vector<std::string> names;
+    for (const auto& [name, weight] : space_.Values("sequence")) {
+      if (!FaultsFor(SequenceNamed(name), space_.limits()).contains(kAnyAction)) continue;
+      names.push_back(name);
+      AddFaultsOf(SequenceNamed(name));
+    }
+    Play(names, actions + 1, kBeatsPerSequence);
+  }
+
+  const TrialSoFar& trial_;
+  const SearchSpace& space_;
+  Random& random_;
+  TrialFaults run_;
+  std::vector<std::string> faults_;
+  double beat_ = 0;
+};
+
+}  // namespace
+
+TrialFaults ChooseTrialFaults(const TrialSoFar& trial) { return FaultChooser(trial).Choose(); }
+
+}  // namespace cleave

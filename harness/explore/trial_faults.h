@@ -1,0 +1,25 @@
+// Chooses the faults and actions of one run, as its kind asks for them.
+#pragma once
+
+#include "harness/explore/turns.h"
+
+namespace cleave {
+
+struct TrialFaults {
+  TestRequest options;
+  double seconds = 0;                          // the time limit that they need
+  std::map<std::string, std::string> prefers;  // see FaultSequence
+};
+
+struct TrialSoFar {
+  const SearchSpace& space;
+  Turns& turns;
+  Random& random;
+  WorkloadTraits workload;
+  double failover;  // seconds; 0: unknown
+  double seconds;   // that the run should last
+};
+
+TrialFaults ChooseTrialFaults(const TrialSoFar& trial);
+
+}  // namespace cleave

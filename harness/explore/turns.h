@@ -1,0 +1,47 @@
+// Makes the choices of one run. In each dimension it takes the value that is furthest behind its
+// share, with some chance. So few runs cover all values, and many runs their combinations.
+#pragma once
+
+#include "harness/explore/kinds.h"
+#include "harness/explore/memory.h"
+#include "harness/explore/space.h"
+
+namespace cleave {
+
+/// How often each "DIMENSION=VALUE" was chosen, and what Turns needs beside that.
+using ChoiceCounts = std::map<std::string, double>;
+
+/// A sequence counts half if the workload can hide a lost write.
+void CountTrial(const ExploredRun& run, ChoiceCounts* counts);
+/// Follows CountTrial when the run has ended. The kinds of run share the time, not the runs.
+void CountTrialTime(const ExploredRun& run, double seconds, ChoiceCounts* counts);
+
+class Turns {
+ public:
+  using Filter = std::function<bool(const std::string&)>;
+  /// Changes the weight of a value; 0 leaves it out.
+  using Weigh = std::function<double(const std::string& value, double weight)>;
+
+  Turns(const SearchMemory& memory, const ChoiceCounts& tonight, Random& random);
+
+  /// "" if the dimension has no further value that fits. The value of "order" decides the kind.
+  std::string Pick(const SearchSpace& space, const std::string& dimension,
+                   const Filter& fits = nullptr, const Weigh& weigh = nullptr);
+
+  const std::vector<std::string>& chosen() const { return chosen_; }
+  const RunKind& kind() const { return *kind_; }
+  /// See OpeningWeights.
+  bool opening() const { return opening_; }
+
+ private:
+  double Turn(const std::string& choice, double weight, bool favour_new);
+
+  const SearchMemory& memory_;
+  const ChoiceCounts& tonight_;
+  Random& random_;
+  const RunKind* kind_ = &RunKindNamed("");
+  const bool opening_;
+  std::vector<std::string> chosen_;
+};
+
+}  // namespace cleave
