@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/run/faults/deletable_pod.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
@@ -16,6 +17,7 @@ using FaultMaker = std::unique_ptr<Fault>();
 FaultMaker MakePartition, MakeHold, MakePause, MakeProcessor, MakeOomKill, MakeShutdown,
     MakeReplace, MakePowerLoss, MakeClock, MakeDamage, MakeUpgrade, MakeAnswerLost,
     MakeRequestDelayed, MakeClientReset, MakeClientCut, MakeCommandFault;
+FaultMaker MakeDeletePod;
 
 namespace {
 
@@ -124,6 +126,14 @@ std::span<const FaultInfo> Faults() {
        .make = MakeUpgrade,
        .only_by_name = true,
        .one_by_one = true},
+      {.name = "delete-pod",
+       .package = "process",
+       .summary = "deletes the Kubernetes pods of nodes, later waits for their successors",
+       .shapes = NodeShapes(),
+       .make = MakeDeletePod,
+       .needs = kNeedsPods,
+       .only_by_name = true,
+       .traits = kSafe | kEndsServers},
       OfClients("answer-lost", "requests of clients arrive, and some answers are lost",
                 MakeAnswerLost),
       OfClients("request-delayed", "some requests arrive late, even after their client gave up",

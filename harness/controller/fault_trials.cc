@@ -13,6 +13,7 @@
 #include "harness/controller/mechanisms.h"
 #include "harness/controller/trial_cluster.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/faults/deletable_pod.h"
 #include "harness/run/run_until_done.h"
 #include "nemesis/registry.h"
 
@@ -279,6 +280,7 @@ std::vector<std::string> FaultsWithTrials() {
 int TryFaults() {
   std::vector<std::string> possible;
   for (const FaultInfo& fault : Faults()) {
+    if (fault.needs == kNeedsPods) continue;  // No machine could offer it.
     const std::string why = WhyImpossible(fault);
     if (why.empty()) possible.push_back(fault.name);
     if (!why.empty()) PrintFault("MISSING", fault.name, why);

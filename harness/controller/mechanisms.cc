@@ -7,6 +7,7 @@
 #include "harness/cluster/probe.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/faults/call_traps.h"
+#include "harness/run/faults/deletable_pod.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 
@@ -36,7 +37,7 @@ LocalClusterOptions ClusterFor(const std::vector<std::string>& faults, int nodes
 }
 
 std::string WhyImpossible(const FaultInfo& fault) {
-  static std::map<std::string, std::string> known = {{"", ""}};
+  static std::map<std::string, std::string> known = {{"", ""}, {kNeedsPods, kWhyNoPods}};
   if (const auto found = known.find(fault.needs); found != known.end()) return found->second;
   const ProbeResult probe = Probe(fault.needs);
   return known[fault.needs] =

@@ -10,6 +10,8 @@
 #include "harness/controller/remote_look.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/run_plan.h"
+#include "harness/remote/kubernetes/pod_machines.h"
+#include "harness/run/faults/deletable_pod.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 
@@ -72,6 +74,7 @@ int ExamineCluster(const std::filesystem::path& file, bool trials, bool yes) {
   std::vector<std::string> faults, announced;
   for (const FaultInfo& fault : Faults()) {
     if (WorksOnController(fault)) continue;
+    if (fault.needs == kNeedsPods && !IsPod(machines.machines[0])) continue;
     faults.push_back(fault.name);
     if (trials && (!machines.running() || WhyNotWhileRunning(fault).empty())) {
       announced.push_back(fault.name);

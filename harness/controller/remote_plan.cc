@@ -10,6 +10,8 @@
 #include "harness/controller/remote_look.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/history/requested_fault.h"
+#include "harness/remote/kubernetes/pod_machines.h"
+#include "harness/run/faults/deletable_pod.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 
@@ -47,6 +49,18 @@ std::string AgentAction(const Machine& machine) {
     text += machine.sudo ? " with sudo" : " with sudo if that is allowed";
   }
   return text + ", in a temporary folder in " + machine.directory;
+}
+
+PodNeeds NeedsOfFaults(const std::vector<std::string>& faults) {
+  PodNeeds needs;
+  for (const std::string& word : faults) {
+    const FaultInfo& fault = *FindFault(RequestedFault(word).fault);
+    needs.network = needs.network || fault.package == "network";
+    needs.pause = needs.pause || fault.name == "pause";
+    needs.kill = needs.kill || fault.name == "kill" || fault.name == "oom-kill";
+    needs.deletion = needs.deletion || fault.needs == kNeedsPods;
+  }
+  return needs;
 }
 
 ClusterFile MachinesOfPlan(const Plan& plan) {
@@ -130,7 +144,12 @@ void TakeClusterFile(TestOptions* options) {
 std::vector<std::string> ClusterActions(const ClusterFile& file, const std::string& server,
                                         const std::vector<std::string>& faults) {
   std::vector<std::string> actions;
-  std::ranges::transform(file.machines, std::back_inserter(actions), AgentAction);
+  const bool pods = IsPod(file.machines[0]);
+  // Without a server, `doctor` finds out which faults are possible, which takes all privileges.
+  if (pods)
+    actions = PodActions(
+        file, NeedsOfFaults(server.empty() ? std::vector<std::string>{"pause"} : faults));
+  if (!pods) std::ranges::transform(file.machines, std::back_inserter(actions), AgentAction);
   if (!file.running() && !server.empty()) {
     actions.push_back(
         "start " + server + " there, with its data in that folder" +
@@ -149,6 +168,8 @@ std::vector<std::string> ClusterActions(const ClusterFile& file, const std::stri
     std::ranges::transform(file.machines, std::back_inserter(actions), SignalAction);
     std::erase(actions, "");
   }
+  if (pods)
+    std::ranges::copy(PodFaultActions(file, NeedsOfFaults(faults)), std::back_inserter(actions));
   if (has_package("network")) {
     actions.emplace_back("disturb the traffic between these machines, that of other programs too");
   }
@@ -173,11 +194,13 @@ std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFil
       if (!file.running() && std::ranges::count(needs, need) == 0) needs.push_back(need);
     }
   }
-  return std::make_unique<RemoteCluster>(io, file, needs);
+  return std::make_unique<RemoteCluster>(io, WithPodNeeds(file, NeedsOfFaults(faults)), needs);
 }
 
 std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
   if (WorksOnController(fault)) return "";
+  if (fault.needs == kNeedsPods && !IsPod(cluster.machines().links[0]->machine()))
+    return kWhyNoPods;
   const bool running = !cluster.machines().links.front()->machine().running.is_null();
   std::string why = running ? WhyNotWhileRunning(fault) : "";
   const std::string restart = fault.Has(kEndsServers) ? "restart" : "";

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# package.sh BUILD OUTPUT: packs what `cmake --install` installs as a .deb and as a tarball.
+# package.sh BUILD OUTPUT: packs what `cmake --install` installs as a .deb and as a tarball,
+# and the agent as an image.
 set -euo pipefail
 umask 022
 mkdir -p "$2"
@@ -64,13 +65,24 @@ make_tarball() {
   echo "$output/$name.tar.gz"
 }
 
+# The image that joins the pods of a store: see docs/kubernetes.md.
+make_agent_image() {
+  install -D -t image/usr/local/bin root/usr/libexec/cleave/cleave-agent
+  install -d -m 1777 image/tmp
+  install -d image/usr/share/doc/cleave
+  cp -r root/usr/share/doc/cleave/licences image/usr/share/doc/cleave
+  "$here/image.sh" image "localhost/cleave-agent:$version" "$output/cleave-agent-$version.tar"
+  echo "$output/cleave-agent-$version.tar"
+}
+
 CLEAVE_PACKAGING=1 cmake --install "$build" --strip --prefix "$work/root/usr" >/dev/null
-rm -f "$output"/cleave_*.deb "$output"/cleave-*.tar.gz
+rm -f "$output"/cleave_*.deb "$output"/cleave-*.tar.gz "$output"/cleave-agent-*.tar
 cd "$work"
 if ldd root/usr/libexec/cleave/cleave-agent &>/dev/null; then
   echo "cleave: the agent of a package must be static: see CMake's warning" >&2
   exit 1
 fi
 chmod -R u+w,go=u-w root
+make_agent_image
 make_deb
 make_tarball

@@ -1,5 +1,5 @@
 add_subdirectory(agent)
-cleave_library(cleave_remote cleave_pch_asio GLOB *.cc look/*.cc LINK cleave_agent)
+cleave_library(cleave_remote cleave_pch_asio GLOB *.cc kubernetes/*.cc look/*.cc LINK cleave_agent)
 if(TARGET cleave_remote_test)
   target_compile_definitions(cleave_remote_test PRIVATE CLEAVE_AGENT="$<TARGET_FILE:cleave-agent>")
   add_dependencies(cleave_remote_test cleave-agent)

@@ -8,6 +8,7 @@
 #include "harness/base/json_reader.h"
 #include "harness/base/user_json.h"
 #include "harness/remote/compose_project.h"
+#include "harness/remote/kubernetes/pod_machines.h"
 #include "harness/run/asio.h"
 #include "harness/run/secrets.h"
 
@@ -155,7 +156,7 @@ Machine MachineOf(Json node, const Json& file, const std::filesystem::path& fold
 }
 
 Json NodesOfFile(const Json& file) {
-  const std::string form = FormOf(file, {"nodes", "ssh", "containers", "compose"},
+  const std::string form = FormOf(file, {"nodes", "ssh", "containers", "compose", "kubernetes"},
                                   {"version", "controller", "services"});
   Demand(form == "compose" || !file.contains("services"), "\"services\" needs \"compose\"");
   if (form == "nodes") return file[form];
@@ -172,6 +173,7 @@ Json NodesOfFile(const Json& file) {
 ClusterFile ClusterOfJson(const Json& file, const std::filesystem::path& folder) {
   const Json version = file.is_object() ? file.value("version", Json(1)) : Json(1);
   Demand(version == 1, "it has version " + DumpJson(version) + ", and this Cleave reads version 1");
+  if (file.contains("kubernetes")) return ClusterOfPods(file);
   const Json nodes = NodesOfFile(file);
   Demand(nodes.is_array() && !nodes.empty() && nodes.size() <= 50, "give a list of 1 to 50 nodes");
   ClusterFile cluster = {.controller = AddressAt(file, "controller")};

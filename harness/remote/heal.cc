@@ -3,6 +3,8 @@
 
 #include "harness/base/words.h"
 #include "harness/remote/container_node.h"
+#include "harness/remote/kubernetes/heal_pod.h"
+#include "harness/remote/kubernetes/pod_machines.h"
 #include "harness/remote/machines.h"
 #include "harness/run/run_until_done.h"
 
@@ -41,7 +43,9 @@ bool HealMachines(const ClusterFile& file, std::ostream& out) {
     Machines visited;
     std::vector<std::string> done, failures;
     try {
-      RunUntilDone(io, VisitToHeal(io, machine, file.whole_project, &visited, &done));
+      RunUntilDone(io, IsPod(machine)
+                           ? HealPod(io, machine, &visited, &done)
+                           : VisitToHeal(io, machine, file.whole_project, &visited, &done));
     } catch (const std::runtime_error& error) {
       failures.emplace_back(error.what());
     }

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "harness/base/words.h"
+#include "harness/remote/kubernetes/agent_container.h"
 #include "harness/remote/node_addresses.h"
 
 namespace cleave {
@@ -149,9 +150,10 @@ asio::awaitable<void> ConnectMachines(asio::io_context& io, const ClusterFile& f
     machines->links.push_back(std::make_unique<AgentLink>(io, machine));
     machines->facts[machine.name] = nullptr;  // fixes the order
   }
-  std::function<asio::awaitable<void>(AgentLink&)> step = [machines](AgentLink& link) {
-    return GreetMachine(link, machines);
-  };
+  // An agent waits only some seconds for `open`, and a pod may need minutes to pull its image.
+  std::function<asio::awaitable<void>(AgentLink&)> step = EquipPod;
+  co_await ForEachLink(*machines, step);
+  step = [machines](AgentLink& link) { return GreetMachine(link, machines); };
   co_await ForEachLink(*machines, step);
   RequireOwnAddresses(*machines);
   FindController(file, machines);

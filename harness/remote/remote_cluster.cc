@@ -5,6 +5,9 @@
 
 #include "harness/remote/agent/channel.h"
 #include "harness/remote/container_node.h"
+#include "harness/remote/kubernetes/agent_container.h"
+#include "harness/remote/kubernetes/pod_machines.h"
+#include "harness/remote/kubernetes/pod_node.h"
 #include "harness/remote/remote_network.h"
 #include "harness/remote/remote_node.h"
 #include "harness/remote/store_limits.h"
@@ -18,7 +21,8 @@ RemoteCluster::RemoteCluster(asio::io_context& io, const ClusterFile& file,
   if (!file.running()) mechanisms.emplace_back(kStartsServers);
   try {
     RunUntilDone(io, ConnectMachines(io, file, std::move(mechanisms), &machines_));
-    RunUntilDone(io, ForEachLink(machines_, FindStoreLimits));
+    RunUntilDone(io,
+                 ForEachLink(machines_, IsPod(file.machines[0]) ? FindPodLimits : FindStoreLimits));
   } catch (...) {
     Close();
     throw;
@@ -46,6 +50,10 @@ void RemoteCluster::MakeNodes(const std::filesystem::path& run_directory) {
   for (const auto& link : machines_.links) {
     const Machine& machine = link->machine();
     const std::filesystem::path logs = absolute(run_directory) / "nodes" / machine.name;
+    if (IsPod(machine)) {
+      nodes_.push_back(std::make_unique<PodNode>(io_, *link, logs));
+      continue;
+    }
     if (StoreIsContainer(machine)) {
       nodes_.push_back(std::make_unique<ContainerNode>(io_, *link, logs));
       continue;
@@ -68,6 +76,7 @@ void RemoteCluster::Close() {
   for (const auto& node : nodes_) {
     auto* container = dynamic_cast<ContainerNode*>(node.get());
     if (container != nullptr) RunUntilDone(io_, container->Release());
+    if (auto* pod = dynamic_cast<PodNode*>(node.get())) RunUntilDone(io_, pod->Release());
   }
   std::vector<std::string> warnings;
   RunUntilDone(io_, CloseMachines(machines_, &warnings));

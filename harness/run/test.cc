@@ -86,6 +86,9 @@ class Test : public std::enable_shared_from_this<Test> {
     // `command` runs a proof, the injection, and proofs of which the last may begin at the limit.
     if (!options.fault_inject.empty()) config.nemesis_timeout += 4 * options.fault_timeout;
     if (setup_.nemesis != nullptr) config.nemesis_timeout += setup_.nemesis->ExtraTime();
+    if (dynamic_cast<DeletablePod*>(setup_.cluster.nodes().front().get()) != nullptr) {
+      config.nemesis_timeout += std::chrono::nanoseconds(kLongestWaitForPod).count();
+    }
     config.seed = options.seed;
     config.open = [this](int32_t process, int32_t thread) {
       Node& node = NodeOf(thread);

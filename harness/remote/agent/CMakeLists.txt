@@ -1,4 +1,4 @@
-cleave_library(cleave_agent cleave_pch_asio LINK cleave_cluster cleave_version)
+cleave_library(cleave_agent cleave_pch_asio GLOB *.cc pod/*.cc LINK cleave_cluster cleave_version)
 
 if(TARGET Boost::process)
   set(process boost_process)

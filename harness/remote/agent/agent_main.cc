@@ -13,6 +13,7 @@
 #include "harness/remote/agent/channel.h"
 #include "harness/remote/agent/claim.h"
 #include "harness/remote/agent/greeting.h"
+#include "harness/remote/agent/pod/serve_pod.h"
 #include "harness/remote/agent/worker.h"
 #include "harness/run/faults/call_traps.h"
 
@@ -69,6 +70,8 @@ void Supervise(const Json& request) {
 int AgentMain(int argc, char** argv) {
   if (IsNodeInit(argc, argv)) return NodeInitMain(argc, argv);
   const std::string_view word = argc == 2 ? argv[1] : "";
+  if (word == "stay") return StayInPod();
+  if (word == "expect") return ExpectAgentInPod();
   if (word != "serve" && word != "serve-and-vanish") {
     std::printf("cleave-agent %s: `cleave test --cluster FILE` starts this program\n",
                 cleave::CleaveVersion());

@@ -7,6 +7,7 @@
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
+#include "harness/remote/agent/pod/container_cgroup.h"
 #include "harness/remote/agent/running_store.h"
 
 namespace cleave {
@@ -16,8 +17,10 @@ namespace {
 using Undo = std::string (*)(const Json& details);
 
 Undo UndoOf(const std::string& kind) {
-  const std::map<std::string, Undo> kinds = {
-      {"pause", ContinueStore}, {"cpu", ContinueStore}, {"kill", RestartStore}};
+  const std::map<std::string, Undo> kinds = {{"pause", ContinueStore},
+                                             {"cpu", ContinueStore},
+                                             {"kill", RestartStore},
+                                             {"freeze", ThawContainer}};
   if (!kinds.contains(kind)) throw std::runtime_error("another version of Cleave did it");
   return kinds.at(kind);
 }

@@ -17,6 +17,7 @@
 #include "harness/remote/agent/adopted_node.h"
 #include "harness/remote/agent/agent.h"
 #include "harness/remote/agent/channel.h"
+#include "harness/remote/agent/pod/serve_pod.h"
 #include "harness/remote/agent/serve_network.h"
 #include "harness/remote/agent/serve_node.h"
 #include "harness/run/faults/call_traps.h"
@@ -106,7 +107,11 @@ int ServeSession(const Json& session, const std::filesystem::path& folder, const
   Agent agent(io, session, folder);
   ServeNetwork(agent);
   if (InPrivateNamespaces()) ServeStartedNode(agent, opened.at("result").at("lacks"));
-  if (!session.at("running").is_null()) ServeAdoptedNode(agent);
+  if (session.at("running").contains("pod")) {
+    ServePod(agent);
+  } else if (!session.at("running").is_null()) {
+    ServeAdoptedNode(agent);
+  }
   agent.Serve(opened);
   Watchdog::seconds_left = kTeardownSeconds;
   return 0;

@@ -1,0 +1,51 @@
+// Runs the user's kubectl. A pod's Machine::engine has its words, with the context and namespace.
+#pragma once
+
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include "harness/base/child_process.h"
+#include "harness/base/json.h"
+#include "harness/base/scoped_fd.h"
+#include "harness/run/asio.h"
+
+namespace cleave {
+
+class Channel;
+
+/// kubectl has failed. The text is its own.
+class KubectlError : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
+/// Returns its standard output.
+asio::awaitable<std::string> Kubectl(std::vector<std::string> kubectl,
+                                     std::vector<std::string> arguments, std::string input = "");
+
+/// Hears of every change of the pod with this name, and first of its present state. Its kubectl
+/// ends with this object, and with this process, also after SIGKILL.
+class PodWatch {
+ public:
+  /// `take` gets null if the pod was deleted.
+  PodWatch(asio::io_context& io, std::vector<std::string> kubectl, const std::string& space,
+           const std::string& pod, std::function<void(Json)> take);
+  ~PodWatch();
+  PodWatch(const PodWatch&) = delete;
+  PodWatch& operator=(const PodWatch&) = delete;
+
+  /// An API server ends each watch after some time.
+  bool ended() const { return ended_; }
+  /// What kubectl has complained of.
+  std::string Errors() const;
+
+ private:
+  ScopedFd errors_;
+  std::unique_ptr<ChildProcess> process_;
+  std::shared_ptr<Channel> channel_;
+  bool ended_ = false;
+};
+
+}  // namespace cleave

@@ -1,0 +1,182 @@
+// See pod_machines.h.
+#include "harness/remote/kubernetes/pod_machines.h"
+
+#include <algorithm>
+#include <set>
+
+#include "harness/base/json_reader.h"
+#include "harness/base/words.h"
+#include "harness/remote/kubernetes/kubectl.h"
+#include "harness/remote/kubernetes/pod_object.h"
+#include "harness/run/run_until_done.h"
+#include "harness/run/secrets.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kMostPods = 50;
+
+asio::awaitable<void> KeepKubectlOutput(asio::awaitable<std::string> call, std::string* output) {
+  *output = co_await std::move(call);
+}
+
+std::string KubectlNow(const std::vector<std::string>& kubectl, std::vector<std::string> words) {
+  asio::io_context io;
+  std::string output;
+  RunUntilDone(io, KeepKubectlOutput(Kubectl(kubectl, std::move(words)), &output));
+  return output;
+}
+
+/// "" if there is none, as in a pod, where kubectl uses the service account.
+std::string CurrentContext(const std::vector<std::string>& kubectl) {
+  return KubectlNow(kubectl, {"config", "view", "--output=jsonpath={.current-context}"});
+}
+
+void CheckPodKeys(const Json& file) {
+  const JsonReader top(file);
+  top.RequireKeys({"kubernetes", "version", "running"});
+  const JsonReader in = top.Part("kubernetes", file.at("kubernetes"));
+  in.RequireKeys({"namespace", "selector", "image", "container", "context", "kubectl"},
+                 {"namespace", "selector"});
+  for (const char* key : {"selector", "image", "container", "context"}) in.Text(key);
+  const std::string space = in.Text("namespace");
+  if (space.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos) {
+    in.Expect("namespace", "the name of a namespace", space);
+  }
+  if (in.Text("selector").find_first_not_of(" \t") == std::string::npos) {
+    in.Expect("selector", "labels, such as app=etcd", in.Text("selector"));
+  }
+  if (in.Find("image") == nullptr) {
+    in.Fail(
+        "\"image\" is missing. Cleave's agent joins each pod as a container, so it needs an image "
+        "that your cluster can pull. `./cleave package` builds one, and docs/kubernetes.md shows "
+        "how to push it");
+  }
+  const Json* running = top.Find("running");
+  if (running == nullptr || *running == true) return;
+  const JsonReader store = top.Part("running", *running);
+  store.RequireKeys({"port", "disposable"});
+  if (const Json* port = store.Find("port")) store.Number("port", *port, 65535);
+  if (const Json* paths = store.Find("disposable")) {
+    for (const std::string& path : store.Words("disposable", "a list of paths", *paths)) {
+      if (!path.starts_with('/')) store.Expect("disposable", "a list of absolute paths", *paths);
+    }
+  }
+}
+
+std::string PlaceOfPods(const std::string& space, const std::string& context) {
+  return "the namespace " + space + " of " +
+         (context.empty() ? "the cluster that Cleave runs in" : "the context " + context);
+}
+
+std::string ContainersOfPods(const ClusterFile& file) {
+  std::set<std::string> names;
+  for (const Machine& each : file.machines) names.insert(PodText(each.running, "pod/container"));
+  return Join({names.begin(), names.end()}, " or ");
+}
+
+}  // namespace
+
+ClusterFile ClusterOfPods(const Json& file) {
+  CheckPodKeys(file);
+  const JsonReader in(file.at("kubernetes"));
+  std::vector<std::string> kubectl = {"kubectl"};
+  if (const Json* own = in.Find("kubectl")) {
+    kubectl = own->is_array() ? in.Words("kubectl", "a command", *own) : in.Texts("kubectl");
+  }
+  for (const std::string& word : kubectl) {
+    if (word.starts_with("--context")) in.Fail("name the context as \"context\"");
+  }
+  for (const std::string& secret : SecretsIn(Join(kubectl, " "))) AddSecret(secret);
+  // Every command names it, because the user may switch to another context during a run.
+  const std::string context = in.Find("context") ? in.Text("context") : CurrentContext(kubectl);
+  if (!context.empty()) kubectl.push_back("--context=" + context);
+  if (context.empty() && std::getenv("KUBERNETES_SERVICE_HOST") == nullptr) {
+    in.Fail("kubectl has no current context: choose one, or name it as \"context\"");
+  }
+  kubectl.push_back("--namespace=" + in.Text("namespace"));
+  const std::string list =
+      KubectlNow(kubectl, {"get", "pods", "--selector=" + in.Text("selector"), "--output=json"});
+  return ClusterOfPodList(file, kubectl, context, TryParseJson(list));
+}
+
+ClusterFile ClusterOfPodList(const Json& file, const std::vector<std::string>& kubectl,
+                             const std::string& context, const Json& list) {
+  const std::string space = PodText(file, "kubernetes/namespace");
+  std::map<std::pair<size_t, std::string>, Json> pods;  // db-9 before db-10
+  for (const Json& pod : PodPart(list, "items")) {
+    const std::string name = PodText(pod, "metadata/name"), phase = PodText(pod, "status/phase");
+    if (phase != "Succeeded" && phase != "Failed") pods[{name.size(), name}] = pod;
+  }
+  if (pods.empty() || pods.size() > kMostPods) {
+    throw UsageError(std::to_string(pods.size()) + " pods match " +
+                     PodText(file, "kubernetes/selector") + " in " + PlaceOfPods(space, context) +
+                     ", and Cleave needs 1 to " + std::to_string(kMostPods));
+  }
+  ClusterFile cluster;
+  for (const auto& [order, pod] : pods) {
+    const std::string& name = order.second;
+    if (PodPart(pod, "spec/hostNetwork") == true) {
+      throw UsageError("the pod " + name + " has hostNetwork, so a fault would strike its whole " +
+                       "node: name the machines with \"ssh\" instead");
+    }
+    const std::string container = StoreContainer(pod, PodText(file, "kubernetes/container"));
+    Machine& machine = cluster.machines.emplace_back();
+    machine.name = "n" + std::to_string(cluster.machines.size());
+    machine.label = "pod " + name;
+    machine.exec = machine.engine = kubectl;  // Until there is an agent, for the look.
+    machine.exec.insert(machine.exec.end(), {"exec", "-i", name, "-c", container, "--"});
+    machine.address = PodText(pod, "status/podIP");
+    machine.directory = "/tmp";
+    machine.agent = "cleave-agent";
+    if (PodPart(file, "running").is_object()) machine.running = file.at("running");
+    machine.running["pod"] = {{"name", name},
+                              {"namespace", space},
+                              {"context", context},
+                              {"container", container},
+                              {"image", PodText(file, "kubernetes/image")}};
+  }
+  return cluster;
+}
+
+ClusterFile WithPodNeeds(ClusterFile file, const PodNeeds& needs) {
+  for (Machine& machine : file.machines) {
+    if (!IsPod(machine)) continue;
+    machine.running["pod"]["needs"] = {{"network", needs.network},
+                                       {"cgroup", needs.pause || needs.kill},
+                                       {"deletion", needs.deletion}};
+  }
+  return file;
+}
+
+std::vector<std::string> PodActions(const ClusterFile& file, const PodNeeds& needs) {
+  const Json& first = file.machines.front().running.at("pod");
+  std::vector<std::string> pods;
+  for (const Machine& machine : file.machines) {
+    pods.push_back(PodText(machine.running, "pod/name") + " (" + machine.name + ")");
+  }
+  const char* how = needs.pause || needs.kill ? "PRIVILEGED"
+                    : needs.network           ? "with NET_ADMIN and NET_RAW"
+                                              : "without privileges";
+  return {"work in " + PlaceOfPods(PodText(first, "namespace"), PodText(first, "context")) +
+              ", on the pods " + Join(pods),
+          "add an ephemeral container to each, " + std::string(how) + ", from " +
+              PodText(first, "image"),
+          "LEAVE that container's entry in the pod: it ends after the run, but cannot be removed"};
+}
+
+std::vector<std::string> PodFaultActions(const ClusterFile& file, const PodNeeds& needs) {
+  std::vector<std::string> actions;
+  const std::string container = "the container " + ContainersOfPods(file);
+  if (needs.pause) actions.push_back("freeze " + container + ", which its probes may notice");
+  if (needs.kill) {
+    actions.push_back("kill " + container +
+                      ": files outside its volumes are lost, and its restart count stays raised");
+  }
+  if (needs.deletion) {
+    actions.emplace_back("DELETE pods, whatever their PodDisruptionBudget, and wait for new ones");
+  }
+  return actions;
+}
+
+}  // namespace cleave

@@ -1,0 +1,278 @@
+// See pod_node.h. Only Follow changes which pod and container the agent serves.
+#include "harness/remote/kubernetes/pod_node.h"
+
+#include <fstream>
+#include <iomanip>
+#include <iostream>
+
+#include "harness/remote/agent_command.h"
+#include "harness/remote/kubernetes/agent_container.h"
+#include "harness/remote/kubernetes/pod_object.h"
+#include "harness/run/run_until_done.h"
+
+namespace cleave {
+namespace {
+
+/// For a pod to end, or to be scheduled and get its volumes; and the kubelet's longest back-off.
+constexpr std::chrono::seconds kPodTime{180}, kLongestBackOff{300};
+/// The agent before may hold the pod's lock until it notices the silence.
+constexpr std::chrono::seconds kRejoinTime{45};
+constexpr int kMostWaitsForKubelet = 4;
+
+std::chrono::steady_clock::time_point PodNow() { return std::chrono::steady_clock::now(); }
+
+asio::awaitable<void> PodNap(int milliseconds) {
+  asio::steady_timer timer(co_await asio::this_coro::executor);
+  timer.expires_after(std::chrono::milliseconds(milliseconds));
+  co_await timer.async_wait(asio::use_awaitable);
+}
+
+asio::awaitable<void> GetPodInto(const Machine& machine, Json* pod) {
+  *pod = co_await GetPod(machine);
+}
+
+/// Those of the store, or else all on which the pod listens.
+std::vector<uint16_t> PortsForClients(const Json& running) {
+  std::vector<uint16_t> ports;
+  for (const Json& each : running.at("serves")) ports.push_back(each.at("port").get<uint16_t>());
+  return ports.empty() ? PodPart(running, "pod/ports").get<std::vector<uint16_t>>() : ports;
+}
+
+}  // namespace
+
+PodNode::PodNode(asio::io_context& io, AgentLink& link, std::filesystem::path logs)
+    : io_(io), link_(link), logs_(std::move(logs)), wake_(io), joined_(Site("uid")) {
+  create_directories(logs_);
+  const Machine& machine = link.machine();
+  RunUntilDone(io, GetPodInto(machine, &pod_));
+  if (machine.url.empty() && machine.running.contains("serves")) {
+    ports_.emplace(io, link, PortsForClients(machine.running));
+  }
+  FollowContainer(RunningContainerId(pod_, Site("container")));
+  Watch();
+  link.ExpectRestarts();
+  link.OnEvent("down", [this](const Json&) {
+    Note("the agent has ended, and with it the faults of packets that arrive here");
+    wake_.cancel();
+  });
+  well_ = PodNow();
+  asio::co_spawn(io, Follow(), asio::detached);
+}
+
+std::string PodNode::Site(const char* key) const {
+  return PodText(link_.machine().running.at("pod"), key);
+}
+
+const std::string& PodNode::address() const {
+  return ports_ ? ports_->address() : link_.machine().address;
+}
+
+void PodNode::Note(const std::string& text) const {
+  const time_t now = time(nullptr);
+  tm parts = {};
+  std::ofstream(logs_ / "restarts.log", std::ios::app)
+      << std::put_time(gmtime_r(&now, &parts), "%FT%TZ ") << text << "\n";
+}
+
+void PodNode::Watch() {
+  watched_ = PodNow();
+  watch_.emplace(io_, link_.machine().engine, Site("namespace"), Site("name"), [this](Json pod) {
+    pod_ = std::move(pod);
+    wake_.cancel();
+  });
+}
+
+void PodNode::FollowContainer(const std::string& id) {
+  link_.Send("follow-container", followed_ = id);
+  link_.ForgetState("container");
+  paused_ = false;
+  if (id.empty() || id == logged_) return;
+  std::vector<std::string> words = link_.machine().engine;
+  words.insert(words.end(), {"logs", "--follow", Site("name"), "-c", Site("container")});
+  if (logged_.empty()) words.emplace_back("--tail=0");
+  if (!logged_.empty()) {
+    Note(std::string("Kubernetes has started the container ") +
+         (std::exchange(killed_, false) ? "after a fault" : "again, and no fault had ended it"));
+  }
+  logged_ = id;
+  follower_.emplace(UserCommand(words), logs_ / "stdout.log");
+}
+
+asio::awaitable<void> PodNode::Follow() {
+  while (!released_ && link_.lost().empty()) {
+    try {
+      co_await Step();
+      well_ = PodNow();
+      joining_ = false;
+    } catch (const std::exception& error) {
+      if (PodNow() - well_ > kRejoinTime) link_.Lose(error.what());
+    }
+    wake_.expires_after(std::chrono::milliseconds(500));
+    co_await wake_.async_wait(kAwaitTuple);
+  }
+  following_ = joining_ = false;
+}
+
+asio::awaitable<void> PodNode::Step() {
+  if (watch_->ended()) {
+    const std::string errors = watch_->Errors();
+    if (PodNow() - watched_ > std::chrono::seconds(2)) Watch();
+    throw std::runtime_error("cannot watch the pod: " + errors);
+  }
+  // A watch that is refused ends at once, and must not count as a success meanwhile.
+  const bool young = PodNow() - watched_ < std::chrono::seconds(2);
+  if (young && well_ < watched_) throw std::runtime_error("cannot watch the pod");
+  if (IsBeingDeleted(pod_) || PodText(pod_, "status/podIP").empty()) co_return;
+  if (link_.absent() || PodText(pod_, "metadata/uid") != joined_) co_await Rejoin();
+  const std::string id = RunningContainerId(pod_, Site("container"));
+  if (id.empty() || id == followed_) co_return;
+  joining_ = true;  // A fault must see the new container's state.
+  FollowContainer(id);
+  co_await link_.Settle();
+}
+
+asio::awaitable<void> PodNode::Rejoin() {
+  joining_ = true;
+  followed_.clear();
+  link_.ExpectAbsence(true);
+  co_await EquipPod(link_);
+  if (released_) co_return;
+  const bool had_network = !link_.opened().at("lacks").contains("network");
+  co_await link_.Reconnect();
+  const std::string why = link_.opened().at("lacks").value("network", "");
+  if (had_network && !why.empty()) co_return link_.Lose("with its new agent, " + why);
+  link_.ExpectAbsence(false);
+  const bool same = std::exchange(joined_, Site("uid")) == Site("uid");
+  Note((same ? "the agent is back" : "a new pod has the address " + link_.machine().address) +
+       "; the network faults that are in force are restored");
+}
+
+asio::awaitable<void> PodNode::Release() {
+  released_ = true;
+  signals_.reset();
+  wake_.cancel();
+  while (following_) co_await PodNap(10);
+  watch_.reset();
+}
+
+/// While a pod runs without an agent, nobody can vouch for its links.
+asio::awaitable<void> PodNode::Settle() {
+  while (joining_) co_await PodNap(10);
+  co_await link_.Settle();
+}
+
+asio::awaitable<Json> PodNode::Perform(Json) {
+  throw std::runtime_error(link_.machine().Title() + ": Cleave runs no commands in a pod");
+}
+
+asio::awaitable<void> PodNode::Stop(std::chrono::milliseconds) {
+  throw std::logic_error("only the kubelet can stop a container gently");
+}
+
+/// After Ctrl-C nobody wants to wait for a back-off. Without a test's handler, the signal ends the
+/// process, and must go on doing so.
+void PodNode::Strike() {
+  waits_ = 0;
+  struct sigaction now = {};
+  sigaction(SIGINT, nullptr, &now);
+  if (signals_ || now.sa_handler == SIG_DFL || now.sa_handler == SIG_IGN) return;
+  signals_.emplace(io_, SIGINT, SIGTERM).async_wait([this](boost::system::error_code error, int) {
+    if (!error) interrupted_ = true;
+  });
+}
+
+asio::awaitable<void> PodNode::Start(const Program&) {
+  const std::string title = link_.machine().Title();
+  if (!Running() && !interrupted_ && ++waits_ > kMostWaitsForKubelet) {
+    throw std::runtime_error(title + " ends again and again, and " + ExitDescription());
+  }
+  const Time begin = PodNow();
+  for (bool told = false; !Running() && !interrupted_;) {
+    if (!link_.lost().empty()) throw AgentLost(link_.lost());
+    const bool backs_off = PodText(pod_, "metadata/uid") == joined_;
+    if (PodNow() - begin > (backs_off ? kPodTime + kLongestBackOff : kPodTime)) {
+      throw std::runtime_error(title + " has not come back: it " + ExitDescription());
+    }
+    if (PodNow() - begin > std::chrono::seconds(15) && !std::exchange(told, true)) {
+      Note("it " + ExitDescription());
+      std::cerr << "cleave: note: " << title << " " << ExitDescription() << "\n";
+    }
+    co_await PodNap(50);
+  }
+  co_await Settle();
+}
+
+void PodNode::KillProcess(int) {
+  if (!Running()) return;
+  Strike();
+  killed_ = true;
+  link_.Send("kill", nullptr);
+}
+
+asio::awaitable<void> PodNode::Kill() {
+  const std::string id = followed_;
+  KillProcess(0);
+  for (const Time end = PodNow() + std::chrono::seconds(10); Running() && followed_ == id;) {
+    if (PodNow() > end) throw std::runtime_error(name() + ": its container has outlived SIGKILL");
+    co_await PodNap(5);
+    co_await Settle();
+  }
+}
+
+void PodNode::Pause() {
+  if (!Running()) return;
+  Strike();
+  paused_ = true;
+  link_.Send("pause", nullptr);
+}
+
+void PodNode::Resume() {
+  if (std::exchange(paused_, false)) link_.Send("resume", nullptr);
+}
+
+/// The agent sees a container's end a second or so before the API server does.
+bool PodNode::Running() const {
+  if (link_.absent() || !link_.lost().empty() || followed_.empty()) return false;
+  const Json& seen = PodPart(link_.state(), "container");
+  const bool ended = PodPart(link_.machine().running, "pod/cgroup") == true &&
+                     PodText(seen, "id") == followed_ && PodPart(seen, "alive") == false;
+  return !ended && RunningContainerId(pod_, Site("container")) == followed_;
+}
+
+std::string PodNode::ExitDescription() const {
+  if (Running()) return "";
+  const std::string why = WhyContainerIsDown(pod_, Site("container"));
+  return !why.empty() ? why : link_.connected() ? "has ended" : "is out of reach";
+}
+
+std::vector<ProcessState> PodNode::Processes() const {
+  if (!Running()) return {};
+  const Json& seen = PodPart(link_.state(), "container");
+  return {{seen.is_object() ? seen.value("cgroup", 0) : 0,
+           PodPart(seen, "frozen") == true ? 'T' : 'S', "container " + Site("container")}};
+}
+
+Json PodNode::Pod() const {
+  if (pod_.is_null()) return nullptr;
+  return {{"name", Site("name")},
+          {"uid", PodText(pod_, "metadata/uid")},
+          {"address", PodText(pod_, "status/podIP")}};
+}
+
+asio::awaitable<void> PodNode::DeletePod() {
+  const std::string uid = PodText(pod_, "metadata/uid");
+  if (uid.empty()) co_return;
+  Strike();
+  killed_ = true;
+  const Json options = {{"preconditions", {{"uid", uid}}}};
+  const std::string url = "/api/v1/namespaces/" + Site("namespace") + "/pods/" + Site("name");
+  auto call =
+      Kubectl(link_.machine().engine, {"delete", "--raw", url, "--filename=-"}, DumpJson(options));
+  co_await std::move(call);
+  const Time end = PodNow() + kPodTime;
+  while (PodText(pod_, "metadata/uid") == uid && !interrupted_ && PodNow() < end) {
+    co_await PodNap(50);
+  }
+}
+
+}  // namespace cleave
