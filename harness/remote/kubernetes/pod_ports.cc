@@ -52,7 +52,7 @@ void PodPorts::Open(uint16_t port) {
 
 void PodPorts::Shut(uint16_t port) {
   boost::system::error_code ignored;
-  if (const Acceptor& acceptor = acceptors_.at(port)) std::ignore = acceptor->close(ignored);
+  if (const Acceptor& acceptor = acceptors_.at(port)) acceptor->close(ignored);
 }
 
 void PodPorts::Accept(const Acceptor& acceptor, uint16_t port) {

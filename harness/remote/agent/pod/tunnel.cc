@@ -12,8 +12,8 @@ struct Tunnel::Stream {
   Stream(int64_t number, asio::ip::tcp::socket its) : id(number), socket(std::move(its)) {}
   void Reset() {
     boost::system::error_code ignored;
-    std::ignore = socket.set_option(asio::socket_base::linger(true, 0), ignored);
-    std::ignore = socket.close(ignored);
+    socket.set_option(asio::socket_base::linger(true, 0), ignored);
+    socket.close(ignored);
   }
 
   const int64_t id;
@@ -42,7 +42,7 @@ void Tunnel::Dial(int64_t id, asio::ip::tcp::socket unconnected,
 
 void Tunnel::Begin(const StreamPtr& stream) {
   boost::system::error_code ignored;
-  std::ignore = stream->socket.set_option(asio::ip::tcp::no_delay(true), ignored);
+  stream->socket.set_option(asio::ip::tcp::no_delay(true), ignored);
   stream->connected = true;
   Read(stream);
   Write(stream);
