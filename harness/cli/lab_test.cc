@@ -72,5 +72,31 @@ INSTANTIATE_TEST_SUITE_P(
                     "HostsWithTargets.test_actions", "HostsWithTargets.test_points"),
     LabTestName);
 
+class PodsEndToEnd : public testing::TestWithParam<std::string> {};
+
+TEST_P(PodsEndToEnd, LeavesThePodsAsTheyWere) {
+  const char* nightly = std::getenv("CLEAVE_NIGHTLY");
+  if (nightly == nullptr || std::string(nightly) != "1") {
+    GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";
+  }
+  if (RunShell("command -v kubelet && unshare --mount --net true").exit_code != 0) {
+    GTEST_SKIP() << "the lab needs root, and the programs of Kubernetes in PATH";
+  }
+  const std::string lab = std::filesystem::path(__FILE__).parent_path() / "../remote/lab";
+  const char* back_off = GetParam() == "back_off" ? "LAB_BACK_OFF=300s" : "";
+  const ProgramResult result =
+      RunShell("cd \"" + lab + "\" && " + back_off + " CLEAVE=" + kProgram +
+               " ./lab.sh kubernetes python3 -B kubernetes_test.py Pods.test_" + GetParam());
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+}
+
+INSTANTIATE_TEST_SUITE_P(Nightly, PodsEndToEnd,
+                         testing::Values("every_fault", "valid", "stale_reads", "described",
+                                         "kills_of_all", "abandoned", "partition_follows_a_new_pod",
+                                         "restart_by_a_probe_is_no_crash", "back_off",
+                                         "heal_thaws_what_a_killed_container_has_left",
+                                         "pod_security", "refusals", "guide"),
+                         LabTestName);
+
 }  // namespace
 }  // namespace cleave

@@ -173,7 +173,8 @@ class Pods(unittest.TestCase):
         steps = [{"at": 1, "f": "start-pause", "value": N1}, {"at": 50, "f": "stop-pause"}]
         Path("faults.json").write_text(json.dumps({"faults": steps}))
         self.cleave("test etcd --schedule faults.json --rate 10 --time-limit 55s")
-        self.assertIn("no fault had ended it", Path("store/latest/nodes/n1/restarts.log").read_text())
+        restarts = Path("store/latest/nodes/n1/restarts.log").read_text()
+        self.assertIn("no fault had ended it", restarts)
 
     def test_back_off(self) -> None:
         """With LAB_BACK_OFF=300s, the fifth kill lasts for longer than a minute."""
