@@ -9,6 +9,7 @@ metadata: {name: cleave}
 rules:
   - {apiGroups: [""], resources: [pods], verbs: [get, list, watch]}
   - {apiGroups: [""], resources: [pods/ephemeralcontainers], verbs: [update]}
+  # Add get if a gateway before the API server passes only WebSockets.
   - {apiGroups: [""], resources: [pods/exec], verbs: [create]}
   # Only for the store's log in the report.
   - {apiGroups: [""], resources: [pods/log], verbs: [get]}

@@ -146,9 +146,8 @@ std::vector<std::string> ClusterActions(const ClusterFile& file, const std::stri
   std::vector<std::string> actions;
   const bool pods = IsPod(file.machines[0]);
   // Without a server, `doctor` finds out which faults are possible, which takes all privileges.
-  if (pods)
-    actions = PodActions(
-        file, NeedsOfFaults(server.empty() ? std::vector<std::string>{"pause"} : faults));
+  const PodNeeds needs = server.empty() ? PodNeeds{.pause = true} : NeedsOfFaults(faults);
+  if (pods) actions = PodActions(file, needs);
   if (!pods) std::ranges::transform(file.machines, std::back_inserter(actions), AgentAction);
   if (!file.running() && !server.empty()) {
     actions.push_back(
@@ -168,8 +167,7 @@ std::vector<std::string> ClusterActions(const ClusterFile& file, const std::stri
     std::ranges::transform(file.machines, std::back_inserter(actions), SignalAction);
     std::erase(actions, "");
   }
-  if (pods)
-    std::ranges::copy(PodFaultActions(file, NeedsOfFaults(faults)), std::back_inserter(actions));
+  if (pods) std::ranges::copy(PodFaultActions(file, needs), std::back_inserter(actions));
   if (has_package("network")) {
     actions.emplace_back("disturb the traffic between these machines, that of other programs too");
   }
@@ -199,9 +197,9 @@ std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFil
 
 std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
   if (WorksOnController(fault)) return "";
-  if (fault.needs == kNeedsPods && !IsPod(cluster.machines().links[0]->machine()))
-    return kWhyNoPods;
-  const bool running = !cluster.machines().links.front()->machine().running.is_null();
+  const Machine& first = cluster.machines().links.front()->machine();
+  if (fault.needs == kNeedsPods && !IsPod(first)) return kWhyNoPods;
+  const bool running = !first.running.is_null();
   std::string why = running ? WhyNotWhileRunning(fault) : "";
   const std::string restart = fault.Has(kEndsServers) ? "restart" : "";
   for (const std::string& mechanism :

@@ -12,6 +12,7 @@
 #include "harness/run/asio.h"
 #include "harness/run/clients/workload_client.h"
 #include "harness/run/crash_watch.h"
+#include "harness/run/faults/deletable_pod.h"
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/final/write_check.h"
 #include "harness/run/interim_verdict.h"
@@ -86,9 +87,7 @@ class Test : public std::enable_shared_from_this<Test> {
     // `command` runs a proof, the injection, and proofs of which the last may begin at the limit.
     if (!options.fault_inject.empty()) config.nemesis_timeout += 4 * options.fault_timeout;
     if (setup_.nemesis != nullptr) config.nemesis_timeout += setup_.nemesis->ExtraTime();
-    if (dynamic_cast<DeletablePod*>(setup_.cluster.nodes().front().get()) != nullptr) {
-      config.nemesis_timeout += std::chrono::nanoseconds(kLongestWaitForPod).count();
-    }
+    config.nemesis_timeout += ExtraTimeForPods(setup_.cluster).count();
     config.seed = options.seed;
     config.open = [this](int32_t process, int32_t thread) {
       Node& node = NodeOf(thread);

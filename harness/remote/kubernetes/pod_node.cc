@@ -13,8 +13,6 @@
 namespace cleave {
 namespace {
 
-/// For a pod to end, or to be scheduled and get its volumes; and the kubelet's longest back-off.
-constexpr std::chrono::seconds kPodTime{180}, kLongestBackOff{300};
 /// The agent before may hold the pod's lock until it notices the silence.
 constexpr std::chrono::seconds kRejoinTime{45};
 constexpr int kMostWaitsForKubelet = 4;
