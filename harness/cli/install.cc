@@ -58,7 +58,8 @@ void AddLauncherCommands(CLI::App& app, Action* action) {
             "Exit: 0 passed, 1 a test failed, 254 bad usage, 255 something could not be built.\n\n"
             "Examples:\n  ./cleave selftest\n  ./cleave selftest -R cleave_history"},
         LauncherCommand{"package", "Make a .deb and a relocatable tarball (in a source checkout)",
-                        "Writes both into build/packages.\n\nExample:\n  ./cleave package"},
+                        "Writes both into build/packages, with the agent's image for "
+                        "Kubernetes.\n\nExample:\n  ./cleave package"},
         LauncherCommand{"lint", "Run the linters on new files (in a source checkout)",
                         "Arguments: [PATH...], to lint only the new files there.\n"
                         "Exit: 0 no finding, 1 findings.\n\nExample:\n  ./cleave lint"},

@@ -71,7 +71,8 @@ make_agent_image() {
   install -d -m 1777 image/tmp
   install -d image/usr/share/doc/cleave
   cp -r root/usr/share/doc/cleave/licences image/usr/share/doc/cleave
-  "$here/image.sh" image "localhost/cleave-agent:$version" "$output/cleave-agent-$version.tar"
+  # A tag cannot hold the "+" of a version between releases.
+  "$here/image.sh" image "localhost/cleave-agent:${version//+/-}" "$output/cleave-agent-$version.tar"
   echo "$output/cleave-agent-$version.tar"
 }
 

@@ -40,6 +40,11 @@ for program in cleave-agent cleave-node; do
 done
 grep fuse3 deb/usr/share/doc/cleave/licences/SOURCES
 
+# The image has the agent, and a tag that engines accept.
+tar -xOf cleave-agent-*.tar layer.tar | tar -xO ./usr/local/bin/cleave-agent |
+  cmp - "$prefix/libexec/cleave/cleave-agent"
+tar -xOf cleave-agent-*.tar manifest.json | grep -E '"localhost/cleave-agent:[[:alnum:]_.-]+"'
+
 cleave check --model list-append --report report.html "$here/write_skew.edn" || [ $? = 1 ]
 grep -q 'class="edge' report.html
 zgrep -x '.SS cleave gallery run' deb/usr/share/man/man1/cleave.1.gz

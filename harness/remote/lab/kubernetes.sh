@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Kubernetes for lab.sh: a control plane and one node with a real kubelet, in a net namespace of
 # their own. The controller reaches the API server at 10.78.0.1, and no pod. `on-node COMMAND…` runs
-# a command beside the kubelet, and `load-image FILE` gives the kubelet an image.
+# a command beside the kubelet, and `load-image FILE [NAME]` gives the kubelet an image.
 #
 # kubectl, kubelet, kube-apiserver, kube-controller-manager and kube-scheduler must be in PATH, and
 # so must etcd. LAB_BACK_OFF=300s gives the kubelet its usual longest back-off.
@@ -27,8 +27,10 @@ install /dev/stdin /run/lab/bin/on-node <<'END'
 exec nsenter --net=/run/netns/node "$@"
 END
 install /dev/stdin /run/lab/bin/load-image <<END
-#!/bin/sh
-exec ctr -a $kube/containerd.sock -n k8s.io images import "\$1" >/dev/null
+#!/bin/sh -e
+images() { ctr -a $kube/containerd.sock -n k8s.io images "\$@" >/dev/null; }
+images import "\$1"
+[ -z "\$2" ] || images tag --force "\$(tar -xOf "\$1" manifest.json | cut -d '"' -f 8)" "\$2"
 END
 # In place of kube-proxy: the service by which pods reach the API server.
 on-node nft -f - <<END
@@ -100,6 +102,7 @@ for setting in vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/p
   echo "${setting#*=}" >"$file"
   mount --bind "$file" "/proc/sys/${setting%=*}"
 done
+[ ! -w /proc/sys/vm/swappiness ] || { echo "the lab's /proc/sys can be written" >&2; exit 1; }
 [ ! -e /dev/kmsg ] || mount --bind /dev/null /dev/kmsg
 cat >$kube/kubelet.yaml <<END
 kind: KubeletConfiguration

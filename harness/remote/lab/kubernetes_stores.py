@@ -29,8 +29,16 @@ def pods() -> Any:
     return json.loads(kubectl("get", "pods", "-l", "app", "-o", "json"))["items"]
 
 
-def load_image(name: str, *programs: str) -> None:
-    """The image has these programs of this machine, and their libraries."""
+def copy_libraries(program: str, root: Path) -> None:
+    listed = subprocess.run(["ldd", program], capture_output=True, text=True).stdout
+    for library in re.findall(r"(/\S+) \(", listed):
+        if not Path(library).is_relative_to(root):
+            (root / library[1:]).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(library, root / library[1:])
+
+
+def load_image(name: str, *programs: str, tarball: Path | None = None) -> None:
+    """The image has these programs of this machine and their libraries, and Cleave's tarball."""
     with tempfile.TemporaryDirectory() as folder:
         root = Path(folder, "root")
         (root / "bin").mkdir(parents=True)
@@ -38,10 +46,13 @@ def load_image(name: str, *programs: str) -> None:
         (root / "tmp").chmod(0o1777)
         for program in programs:
             copy = shutil.copy(shutil.which(program) or program, root / "bin")
-            listed = subprocess.run(["ldd", copy], capture_output=True, text=True).stdout
-            for library in re.findall(r"(/\S+) \(", listed):
-                (root / library[1:]).parent.mkdir(parents=True, exist_ok=True)
-                shutil.copy(library, root / library[1:])
+            copy_libraries(copy, root)
+        if tarball:
+            (root / "opt").mkdir()
+            subprocess.run(["tar", "-xf", tarball, "-C", root / "opt", "--strip-components=1"],
+                           check=True)
+            (root / "bin/cleave").symlink_to("/opt/bin/cleave")
+            copy_libraries(str(root / "opt/bin/cleave"), root)
         if "busybox" in programs:
             subprocess.run(["chroot", root, "/bin/busybox", "--install", "-s", "/bin"], check=True)
         image = Path(folder, "image.tar")
@@ -53,6 +64,17 @@ def load_agent_image() -> None:
     beside = CLEAVE.with_name("cleave-agent")
     installed = CLEAVE.parents[1] / "libexec/cleave/cleave-agent"
     load_image(AGENT_IMAGE, str(beside if beside.exists() else installed))
+
+
+def load_packages(folder: Path) -> None:
+    """The guide's two images. CLEAVE_PACKAGES may name what `./cleave package` has made."""
+    if "CLEAVE_PACKAGES" in os.environ:
+        folder = Path(os.environ["CLEAVE_PACKAGES"])
+    else:
+        subprocess.run([ROOT / "harness/package/package.sh", CLEAVE.parent, folder], check=True)
+    subprocess.run(["load-image", next(folder.glob("cleave-agent-*.tar")), AGENT_IMAGE], check=True)
+    load_image("registry.example/cleave-kubectl:1", "busybox", "kubectl",
+               tarball=next(folder.glob("cleave-*.tar.gz")))
 
 
 def add_volumes(count: int) -> None:

@@ -217,7 +217,7 @@ class Pods(unittest.TestCase):
 
     def test_guide(self) -> None:
         """It leaves out the commands that need a registry."""
-        lab.load_image("registry.example/cleave-kubectl:1", "busybox", "kubectl", str(lab.CLEAVE))
+        lab.load_packages(Path("packages"))
         lab.add_volumes(1)
         os.symlink(lab.ROOT / "docs", "docs")
         page = (lab.ROOT / "docs/kubernetes.md").read_text()
