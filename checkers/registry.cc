@@ -11,6 +11,7 @@
 #include "checkers/etcd/etcd.h"
 #include "checkers/lock/lock.h"
 #include "checkers/migration/migration.h"
+#include "checkers/mvcc/mvcc.h"
 #include "checkers/object/object.h"
 #include "checkers/queue/queue.h"
 #include "checkers/register/linearizable.h"
@@ -70,6 +71,8 @@ const CheckerInfo kCheckers[] = {
     {"log", "Kafka-style logs: sends and polls agree on messages and offsets", CheckLog},
     {"migration", "data that moved: the destination holds every acknowledged row, and no other",
      CheckMigration},
+    {"mvcc", "keys with revisions, leases and watches: all answers agree on every revision",
+     CheckMvcc},
     {"etcd", "reports of etcd's robustness tests: one order explains every answer", CheckEtcd},
     {"stats", "figures: the operations of each function by outcome, and their latency", CheckStats},
     {"availability", "figures: how long each node did not answer, during each fault and in all",

@@ -7,6 +7,8 @@
 
 #include "checkers/etcd/etcd_facts.h"
 #include "checkers/etcd/etcd_store.h"
+#include "checkers/etcd/etcd_watches.h"
+#include "checkers/words.h"
 
 namespace cleave {
 namespace {
@@ -213,7 +215,8 @@ class EtcdReplay {
   Stuck stuck_;
 };
 
-Shown ReplayEtcd(const EtcdOps& read, const EtcdFacts& facts, Findings* findings) {
+/// Sets `*used` if other requests than those of the history made its first revisions.
+Shown ReplayEtcd(const EtcdOps& read, const EtcdFacts& facts, Findings* findings, bool* used) {
   const History& history = findings->history();
   EtcdReplay replay(read.ops, facts, findings);
   if (replay.empty()) return {"", "no request has an answer with a revision"};
@@ -233,7 +236,8 @@ Shown ReplayEtcd(const EtcdOps& read, const EtcdFacts& facts, Findings* findings
   const bool was_used = beginning > 1 && stuck.revision <= beginning;
   if (beginning > 1) {
     EtcdReplay later(read.ops, facts, findings);
-    if (later.Run(beginning)) return valid(later);
+    *used = later.Run(beginning);
+    if (*used) return valid(later);
   }
   const EtcdOp& op = stuck.op != nullptr ? *stuck.op : replay.Witness(stuck.revision);
   const std::string what =
@@ -262,7 +266,13 @@ CheckResult CheckEtcd(const History& history, const CheckOptions& options) {
     // An operation that was not understood leaves a gap, so these anomalies stand without it.
     const EtcdFacts facts = FindEtcdFacts(read.ops, findings);
     if (facts.contradictory || !read.unread.empty()) return Shown{"", read.unread};
-    return ReplayEtcd(read, facts, findings);
+    bool used = false;
+    Shown shown = ReplayEtcd(read, facts, findings, &used);
+    if (read.watches.empty() || findings->Count("non-linearizable") > 0) return shown;
+    const uint64_t events = JudgeEtcdWatches(read, used || !shown.unknown.empty(), findings);
+    shown.valid += ", and the watches agree with it in " + NumberOf("event", events);
+    shown.data["events"] = events;
+    return shown;
   });
 }
 

@@ -78,7 +78,44 @@ class EtcdParser {
     }
   }
 
+  /// Returns false if the operation is not the response of a watch.
+  bool Watched(const Operation& op, uint32_t operation, EtcdOps* found) const {
+    if (Text(op.input, "Type") != "watch") return false;
+    const ValueId request = Field(op.input, "Watch");
+    Only(request, {"Key", "Revision", "WithPrefix", "WithProgressNotify", "WithPrevKV"});
+    EtcdWatch watch = {Text(request, "Key"), "", Number(request, "Revision")};
+    if (Field(request, "WithPrefix") != kNoValue) {
+      watch.end = watch.key.substr(0, watch.key.find_last_not_of('\xff') + 1);
+      if (watch.end.empty()) watch.end = "\xff";  // which becomes "\0", the end of all keys
+      ++watch.end.back();
+    }
+    EtcdWatch::Response response = {operation};
+    if (Field(op.output, "IsProgressNotify") != kNoValue) {
+      response.progress = Number(op.output, "Revision");
+    }
+    for (const ValueId id : List(op.output, "Events")) response.events.push_back(Event(id));
+    const auto known = found->watches.emplace(Text(op.input, "ID"), std::move(watch)).first;
+    known->second.responses.push_back(std::move(response));
+    return true;
+  }
+
  private:
+  EtcdEvent Event(ValueId id) const {
+    Only(id, {"Type", "Key", "Value", "Revision", "IsCreate", "PrevValue"});
+    const std::string_view type = Text(id, "Type"), key = Text(id, "Key");
+    if (type != "put-operation" && type != "delete-operation") Wrong("the event", id);
+    EtcdEvent event = {{key, Value(id), Number(id, "Revision")},
+                       type == "delete-operation",
+                       Field(id, "IsCreate") != kNoValue};
+    if (const ValueId old = Field(id, "PrevValue"); old != kNoValue) {
+      event.previous = {key, Value(old), Number(old, "ModRevision"), Number(old, "Version")};
+    }
+    if (event.entry.revision == 0 || (event.previous && event.previous->revision == 0)) {
+      Wrong("the event", id);
+    }
+    return event;
+  }
+
   [[noreturn]] void Wrong(std::string_view name, ValueId value) const {
     throw EtcdNotUnderstood{std::string(name) + " " + values_.ToShortText(value)};
   }
@@ -206,7 +243,7 @@ EtcdOps ExtractEtcdOps(const History& history) {
     if (recorded.outcome == Outcome::kFail) continue;
     EtcdOp op{.operation = i, .call = recorded.call, .ret = recorded.ret};
     try {
-      if (!parser.Request(recorded.input, &op)) continue;
+      if (parser.Watched(recorded, i, &found) || !parser.Request(recorded.input, &op)) continue;
       if (op.ok()) parser.Response(recorded.input, recorded.output, &op);
       if (op.ok() || MayChangeEtcd(op)) found.ops.push_back(std::move(op));
     } catch (const EtcdNotUnderstood& problem) {

@@ -4,6 +4,8 @@
 
 #include <compare>
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -73,7 +75,26 @@ struct EtcdOp {
   const std::vector<EtcdStep>& steps() const { return succeeded ? then : otherwise; }
 };
 
+struct EtcdEvent {
+  EtcdEntry entry = {};
+  bool deleted = false, created = false;
+  std::optional<EtcdEntry> previous = {};
+};
+
+struct EtcdWatch {
+  std::string_view key = {};
+  std::string end = {};
+  int64_t from = 0;
+  struct Response {
+    uint32_t operation = 0;
+    std::vector<EtcdEvent> events = {};
+    int64_t progress = 0;
+  };
+  std::vector<Response> responses = {};
+};
+
 struct EtcdOps {
+  std::map<std::string_view, EtcdWatch> watches = {};  // by the name that the reader gave them
   /// Those that are ok, and those of unknown outcome that may have changed a key. In call order.
   std::vector<EtcdOp> ops = {};
   std::string unread = {};  // names the first operation that was left out as not understood

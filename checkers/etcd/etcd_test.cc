@@ -136,8 +136,8 @@ CheckResult JudgeFile(const Calls& calls) {
   return RunChecker(*FindChecker("etcd"), ReadHistoryText(Lines(calls), "h"), {});
 }
 
-/// As a folder with two clients.
-CheckResult JudgeFolder(const Calls& calls) {
+/// As a folder with two clients, of which the second has the watches.
+CheckResult JudgeFolder(const Calls& calls, const std::string& watches = "") {
   const auto folder = std::filesystem::temp_directory_path() / ("etcd-" + std::to_string(getpid()));
   for (const size_t client : {1, 2}) {
     const auto own = folder / ("client-" + std::to_string(client));
@@ -146,6 +146,7 @@ CheckResult JudgeFolder(const Calls& calls) {
     std::ofstream(own / "operations.json")
         << Lines(client == 1 ? Calls(calls.begin(), middle) : Calls(middle, calls.end()));
   }
+  if (!watches.empty()) std::ofstream(folder / "client-2/watch.json") << watches;
   const History history = ReadHistory(folder);
   std::filesystem::remove_all(folder);
   return RunChecker(*FindChecker("etcd"), history, {});
@@ -164,6 +165,33 @@ Calls InTurn(const std::vector<Json>& requests) {
 
 std::string FirstAnomaly(const CheckResult& result) {
   return result.anomalies.empty() ? VerdictName(result.verdict) : result.anomalies[0].name;
+}
+
+TEST(Etcd, TheWatchesOfAReportAreJudged) {
+  Calls calls = InTurn({Put("a", "1"), Txn({DeleteStep("a")}), Put("b", "2"), Put("ab", "3")});
+  calls[3].response = One("Error", "timeout");
+  const auto event = [](const char* key, const char* value, int revision) {
+    return Json{{"Type", *value == 0 ? "delete-operation" : "put-operation"},
+                {"Key", key},
+                {"Value", One("Value", value)},
+                {"Revision", revision},
+                {"IsCreate", *value != 0},
+                {"PrevValue", nullptr}};
+  };
+  const auto judge = [&](const std::vector<Json>& events) {
+    Json watch = {{"Request", {{"Key", "a"}, {"Revision", 3}, {"WithPrefix", true}}}};
+    for (const Json& one : events) {
+      watch["Responses"].push_back({{"Events", Json::array({one})}, {"Time", 100}});
+    }
+    return JudgeFolder(calls, DumpJson(watch, 2));
+  };
+  const Json deleted = event("a", "", 3), unanswered = event("ab", "3", 5);
+  EXPECT_EQ(FirstAnomaly(judge({deleted, unanswered})), "valid");
+  EXPECT_EQ(FirstAnomaly(judge({deleted, deleted})), "watch-repeated-event");
+  EXPECT_EQ(FirstAnomaly(judge({deleted, event("ab", "4", 5)})), "read-of-unwritten");
+  const CheckResult missed = judge({unanswered});
+  ASSERT_EQ(FirstAnomaly(missed), "watch-missed-event");
+  EXPECT_THAT(missed.anomalies[0].explanation, HasSubstr("The watch (client-2/watch.json:1)"));
 }
 
 TEST(Etcd, AStaleReadNamesBothFilesAndLines) {

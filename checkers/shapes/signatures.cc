@@ -101,6 +101,8 @@ constexpr ValueShape kVersionRead{kVersionedWords, [](Values values, Op, ValueId
                                   }};
 constexpr ValueShape kOfEtcd{"a request or a response as etcd's robustness tests write them",
                              [](Values values, Op, ValueId v) { return IsMap(values, v); }};
+constexpr ValueShape kOfMvcc{"a map, as docs/mvcc.md describes it",
+                             [](Values values, Op, ValueId v) { return IsMap(values, v); }};
 
 // Transactions.
 
@@ -293,6 +295,8 @@ Table MakeTable() {
   add({"versioned-register"},
       {{{"read"}, kAny, kVersionRead, true}, {{"write", "cas"}, kVersioned, kVersionMade}});
   add({"etcd"}, {{{"etcd"}, kOfEtcd, kOfEtcd}});
+  add({"mvcc"}, {{{"get", "put", "delete", "transact"}, kOfMvcc, kOfMvcc},
+                 {{"grant", "revoke", "compact", "watch", "poll"}, kOfMvcc, kOfMvcc}});
   const std::vector<Signature> registers = {{{"txn"}, kTransaction, kResults},
                                             {{"read", "write"}, kAny, kResultsOrValue},
                                             {{"get"}, kAny, kAny},

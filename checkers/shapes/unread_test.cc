@@ -39,6 +39,9 @@ std::map<std::string, std::string> ModelSamples() {
        "p0: write(<[null,4]>)=<[1,4]> | p0: cas(<[null,[4,5]]>)=[<2>,[4,5]] | p1: read()=<[2,5]>"},
       {"etcd", R"(p0: etcd(<{"Type":"range","Range":{"Start":"a"}}>)=<{"Revision":1}>)"
                R"(| p0: etcd({"Type":"range","Range":<{}>})={"Revision":1,"Range":<{}>})"},
+      {"mvcc", R"(p0: put(<{"key":"a","value":1}>)=<{"revision":2}>)"
+               R"(| p0: get({"key":"a"})={"revision":2,"kvs":[{"key":"a","value":1,"mod":<2>}]})"
+               R"(| p0: watch({"id":1,"key":"a"})={"revision":2,"messages":<[]>})"},
       {"rw-register", registers},
       {"multi-register", registers + R"(| p0: write(<{"y":2}>) ok | p1: read()=<{"y":2}>)"},
       {"append", R"(p0: txn(<[["append","x",1]]>) ok | p1: txn([["r","x",null]])=<[["r","x",[1]]]>)"

@@ -113,6 +113,7 @@ const char* Guess(const Hints& hints) {
 /// Functions that are not well known and belong to one model.
 constexpr std::pair<const char*, const char*> kTellingFunctions[] = {
     {"scan", "migration"},     {"broadcast", "eventual-set"},
+    {"watch", "mvcc"},         {"transact", "mvcc"},
     {"send", "log"},           {"poll", "log"},
     {"etcd", "etcd"},          {"read-init", "causal"},
     {"generate", "unique-ids"}};

@@ -88,6 +88,40 @@ void TakeEtcdFile(TextSource* source, size_t lines, uint32_t file, EventCollecto
   });
 }
 
+/// Each response of a watch becomes an operation that takes no time. One without a time comes
+/// after `end`.
+void TakeEtcdWatches(TextSource* source, const std::string& client, uint32_t file, long double* end,
+                     EventCollector* collector, std::vector<TimedOperation>* operations) {
+  ValueTable& values = collector->values();
+  int watches = 0;
+  ReadJsonArray(source, 0, collector, [&](std::string_view text, size_t line) {
+    const Json record = TryParseJson(text);
+    if (record.is_discarded()) return collector->Fail(line, "malformed JSON");
+    const Json request = FieldOfOperation(record, "Request");
+    const Json responses = FieldOfOperation(record, "Responses");
+    if (!request.is_object() || !(responses.is_array() || responses.is_null())) {
+      return collector->Fail(line, "a watch of etcd has a Request and a list of Responses");
+    }
+    const std::string name = client + "/watch-" + std::to_string(++watches);
+    TimedOperation op;
+    op.completion.function = collector->builder().Function("etcd");
+    op.completion.type = EventType::kOk;
+    op.input = values.FromJson({{"Type", "watch"}, {"ID", name}, {"Watch", WithoutUnset(request)}});
+    op.client = values.String(name);
+    op.origin = {.line = static_cast<uint32_t>(line), .file = file};
+    for (const Json& response : responses) {
+      const Json time = FieldOfOperation(response, "Time");
+      const bool timed = time.is_number_integer() && time > 0;
+      // The responses keep their order, also if a coarse clock gives several the same time.
+      op.call =
+          std::max(op.call + 1, timed ? static_cast<long double>(time.get<int64_t>()) : ++*end);
+      op.ret = op.call;
+      op.completion.value = values.FromJson(WithoutUnset(response));
+      operations->push_back(op);
+    }
+  });
+}
+
 /// The files of this name in the clients' folders, in the order of their paths.
 std::vector<std::filesystem::path> FilesOfClients(const std::filesystem::path& folder,
                                                   const char* name) {
@@ -118,11 +152,17 @@ History ReadEtcdReport(const std::filesystem::path& folder) {
     if (source.pending().empty()) continue;
     TakeEtcdFile(&source, 0, collector.builder().AddFile(file.string()), &collector, &operations);
   }
+  long double end = 0;
+  for (const TimedOperation& op : operations) end = std::max(end, op.ret.value_or(op.call));
+  for (const std::filesystem::path& file : FilesOfClients(folder, "watch.json")) {
+    collector.Rename((folder / file).string());
+    TextSource source = AsUtf8(WithoutZstd(TextSource::OpenFile(folder / file), folder / file));
+    if (source.pending().empty()) continue;
+    TakeEtcdWatches(&source, file.parent_path().string(),
+                    collector.builder().AddFile(file.string()), &end, &collector, &operations);
+  }
   collector.Rename(folder.string());
   collector.builder().SetAllClients();
-  if (!FilesOfClients(folder, "watch.json").empty()) {
-    collector.builder().Warn(folder.string() + ": the watches in watch.json are not judged");
-  }
   AddTimedOperations(std::move(operations), 1, &collector);
   return collector.Finish();
 }

@@ -1,0 +1,153 @@
+// See mvcc_watches.h.
+#include "checkers/mvcc/mvcc_watches.h"
+
+#include <algorithm>
+
+#include "checkers/words.h"
+#include "harness/history/verdict_words.h"
+
+namespace cleave {
+namespace {
+
+class MvccWatchJudge {
+ public:
+  MvccWatchJudge(const MvccLog& log, const MvccWatch& watch)
+      : log_(log), watch_(watch), first_(watch.from) {}
+
+  /// Returns no watch if it has an anomaly.
+  MvccCoverage Run() {
+    for (const MvccMessage& message : watch_.messages) {
+      for (const MvccEvent& event : message.events) Take(event.entry, message);
+      if (message.progress > 0 && first_ == 0) first_ = message.progress + 1;
+      if (message.progress > (promise_ == nullptr ? 0 : promise_->progress)) promise_ = &message;
+      Pass(message.progress, message);
+    }
+    if (passed_.empty()) return {};
+    FindMissed();
+    return {reported_.empty() ? &watch_ : nullptr, first_, passed_.back().first};
+  }
+
+ private:
+  /// A watch that goes wrong once usually does so many times, so each anomaly counts once.
+  void Report(const char* name, const char* kind, int64_t revision, uint32_t one, uint32_t other,
+              const std::string& what, const std::function<std::string()>& why) {
+    if (!reported_.insert(name).second) return;
+    log_.Report(name, kind, revision, {watch_.operation, one, other}, [&] {
+      const MvccRange& range = watch_.range;
+      return "A watch" + OnNode(log_.findings().history(), watch_.operation) + " " + what + ".\n" +
+             log_.Name(watch_.operation) + " asked for the changes of " + MvccKeyWords(range.key) +
+             (range.end.empty() ? "" : " up to " + MvccKeyWords(range.end)) +
+             (watch_.from == 0 ? "" : " from " + MvccRevisionWords(watch_.from) + " on") + ". " +
+             Capital(why());
+    });
+  }
+
+  void Pass(int64_t revision, const MvccMessage& message) {
+    if (revision > (passed_.empty() ? 0 : passed_.back().first)) {
+      passed_.emplace_back(revision, &message);
+    }
+  }
+
+  void Take(const MvccEntry& event, const MvccMessage& message) {
+    const uint32_t poll = message.operation;
+    const auto delivered = [&] { return log_.Name(poll) + " delivered " + log_.Words(event); };
+    const auto report = [&](const char* name, const char* kind, uint32_t earlier,
+                            const std::string& what, const std::string& before) {
+      Report(name, kind, event.mod, poll, earlier, what, [&] {
+        if (earlier == kNone) return delivered() + ".";
+        return log_.Name(earlier) + " " + before + ". After that, " + delivered() + ".";
+      });
+    };
+    if (first_ == 0) first_ = event.mod;
+    const auto [known, fresh] = delivered_.emplace(std::pair(event.mod, event.key), poll);
+    // A watch that has jumped back goes on with more events that are out of place.
+    if (jumped_) return;
+    jumped_ = true;
+    if (!fresh) {
+      report("watch-repeated-event", "repeated event", known->second, "delivered an event twice",
+             "delivered the event of " + MvccRevisionWords(event.mod));
+    } else if (event.mod < watch_.from) {
+      report("watch-event-before-start", "event before start", kNone,
+             "delivered an event from before its start", "");
+    } else if (event.mod < last_) {
+      report("watch-out-of-order", "events out of order", last_message_->operation,
+             "delivered events out of order", "delivered " + MvccRevisionWords(last_));
+    } else {
+      jumped_ = false;
+      if (!watch_.range.Has(event.key)) {
+        report("watch-wrong-key", "", kNone, "delivered an event of another key", "");
+      } else if (promise_ != nullptr && event.mod <= promise_->progress) {
+        report("watch-early-progress", "early progress", promise_->operation,
+               "announced progress before it had delivered the events",
+               "announced that all events up to " + MvccRevisionWords(promise_->progress) +
+                   " had been delivered");
+      } else if (event.mod == last_ && last_message_ != &message) {
+        report("watch-split-revision", "split revision", last_message_->operation,
+               "split one revision into two messages",
+               "delivered a part of " + MvccRevisionWords(last_));
+      }
+      last_ = event.mod;
+      last_message_ = &message;
+      Pass(event.mod, message);
+    }
+  }
+
+  void FindMissed() {
+    const auto& revisions = log_.revisions();
+    const int64_t last = std::min(passed_.back().first, log_.horizon() - 1);
+    for (auto at = revisions.lower_bound(first_); at != revisions.end() && at->first <= last;
+         ++at) {
+      log_.findings().Step(4 * at->second.changes.size() + 1, watch_.operation);
+      for (const auto& [key, change] : at->second.changes) {
+        if (!watch_.range.Has(key) || delivered_.contains({at->first, key})) continue;
+        return Missed(change);
+      }
+    }
+  }
+
+  void Missed(const MvccChange& change) {
+    const int64_t revision = change.entry.mod;
+    const auto pass = std::ranges::lower_bound(passed_, revision, {}, &Passage::first);
+    const MvccMessage& message = *pass->second;
+    const auto why = [&] {
+      return log_.Proof(change) + " Without that event, " + log_.Name(message.operation) +
+             (message.events.empty() ? " announced that it had delivered everything up to "
+                                     : " delivered ") +
+             MvccRevisionWords(pass->first) + ".";
+    };
+    if (message.asked) {
+      return Report("watch-early-progress", "early progress", revision, change.source,
+                    message.operation, "announced progress before it had delivered the events",
+                    why);
+    }
+    // A compaction at the revision of a delete is known to drop it, which is a bug of its own.
+    const bool tombstone = change.entry.deleted() && revision == watch_.from;
+    Report("watch-missed-event", tombstone ? "missed delete" : "missed event", revision,
+           change.source, message.operation, "left out " + log_.Words(change.entry), why);
+  }
+
+  using Passage = std::pair<int64_t, const MvccMessage*>;
+
+  const MvccLog& log_;
+  const MvccWatch& watch_;
+  int64_t first_;     // the first revision that it must deliver; 0: not known yet
+  int64_t last_ = 0;  // of the last event
+  const MvccMessage *last_message_ = nullptr, *promise_ = nullptr;
+  bool jumped_ = false;
+  std::vector<Passage> passed_;  // the messages that first reached a revision
+  std::map<std::pair<int64_t, std::string_view>, uint32_t> delivered_;  // by which poll
+  std::set<std::string_view> reported_;
+};
+
+}  // namespace
+
+std::vector<MvccCoverage> JudgeMvccWatches(const MvccLog& log) {
+  std::vector<MvccCoverage> covered;
+  for (const MvccWatch& watch : log.history().watches) {
+    const MvccCoverage coverage = MvccWatchJudge(log, watch).Run();
+    if (coverage.watch != nullptr && coverage.first <= coverage.last) covered.push_back(coverage);
+  }
+  return covered;
+}
+
+}  // namespace cleave
