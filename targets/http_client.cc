@@ -56,7 +56,7 @@ asio::awaitable<void> HttpClient::Connect() {
   connection_ = std::move(connection);
 }
 
-asio::awaitable<HttpReply> HttpClient::Receive() {
+asio::awaitable<HttpReply> HttpClient::Receive(bool wait) {
   Connection& connection = *connection_;
   ResponseParser& parser = connection.parser ? *connection.parser : connection.parser.emplace();
   parser.body_limit(kMaxReplyBytes);
@@ -71,6 +71,7 @@ asio::awaitable<HttpReply> HttpClient::Receive() {
     }
     error_code parse_error;
     if (read_more) {
+      if (!wait && connection.socket.Idle()) co_return HttpReply();
       auto space = connection.buffer.prepare(kHttpChunk);
       const std::span<char> into(static_cast<char*>(space.data()), space.size());
       const size_t size = co_await connection.socket.Read(into);
@@ -102,10 +103,10 @@ asio::awaitable<HttpReply> HttpClient::Receive() {
   co_return reply;
 }
 
-asio::awaitable<HttpReply> HttpClient::NextLine() {
+asio::awaitable<HttpReply> HttpClient::NextLine(bool wait) {
   if (!connection_ || !connection_->parser)
     throw StoreError("connection-closed", "the reply ended");
-  return Receive();
+  return Receive(wait);
 }
 
 asio::awaitable<HttpReply> HttpClient::Post(const std::string& path, const std::string& body) {

@@ -49,12 +49,13 @@ class HttpClient {
   /// For a reply that never ends: the next request is the last, and returns its first line.
   void ReadByLines() { by_lines_ = true; }
   /// Waits for another line of that reply. Throws like Request, also if the reply has ended.
-  asio::awaitable<HttpReply> NextLine();
+  /// Without `wait`, the status is 0 if no whole line has arrived.
+  asio::awaitable<HttpReply> NextLine(bool wait = true);
 
  private:
   struct Connection;
   asio::awaitable<void> Connect();
-  asio::awaitable<HttpReply> Receive();
+  asio::awaitable<HttpReply> Receive(bool wait = true);
   std::string address_;
   uint16_t port_;
   std::optional<std::chrono::milliseconds> reply_timeout_;

@@ -8,6 +8,7 @@
 #include "workloads/lock.h"
 #include "workloads/log.h"
 #include "workloads/long_fork.h"
+#include "workloads/mvcc.h"
 #include "workloads/order.h"
 #include "workloads/queue.h"
 #include "workloads/read_only_anomaly.h"
@@ -46,6 +47,10 @@ std::span<const WorkloadInfo> Workloads() {
        MakeMonotonic},
       {"unique-ids", "the store generates identifiers", MakeUniqueIds},
       {"register-delete", "like register, but every third key is also deleted", MakeRegister},
+      {"mvcc", "keys with revisions: ranges, transactions, leases, compaction, watches", MakeMvcc},
+      {"mvcc-no-compaction", "like mvcc, but no client compacts", MakeMvccNoCompaction},
+      {"mvcc-old-reads", "like mvcc, but transactions that write also read old revisions",
+       MakeMvccOldReads},
   };
   return kWorkloads;
 }

@@ -55,8 +55,8 @@ INSTANTIATE_TEST_SUITE_P(Registry, EveryWorkload,
                                            "lock-fenced", "rows", "rows-ddl", "log"),
                          TestName);
 
-// Those of order.h run whole in harness/cli/described.
-TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 20u); }
+// Those of order.h run whole in harness/cli/described. Those of mvcc.h have mvcc_test.cc.
+TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 23u); }
 
 TEST_P(EveryWorkload, DoesTheSameFromTheSameSeed) {
   EXPECT_EQ(Text(Invocations(Make(GetParam(), 5), 2000)),

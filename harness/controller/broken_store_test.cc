@@ -189,6 +189,7 @@ std::vector<Breakage> EveryBreakage() {
   for (const WorkloadInfo& info : Workloads()) {
     const Workload workload = info.make({.missing = {"delete"}});
     if (workload.interface == "rows") continue;  // no store of a migration must recover
+    if (workload.interface == "mvcc") continue;  // the small store has no revisions
     all.push_back({info.name});
     std::vector<std::string> functions = workload.functions;
     if (functions[0] == "txn") functions.emplace_back("read");

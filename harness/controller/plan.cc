@@ -298,6 +298,8 @@ WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
   if (!level.empty() && FollowPromise("linearizable", {level}).checker != "linearizable") {
     workload.missing.emplace_back("delete");
   }
+  // A compaction would drop the old revisions of the user's own keys.
+  if (options.running) workload.missing.emplace_back("compact");
   return workload;
 }
 
@@ -370,6 +372,12 @@ Plan MakePlan(const TestOptions& options_given) {
   RequireRelease(*plan.target, options.upgrade_flags, options);
   RequireStep(*plan.target, options.during);
   PlanRunningStore(&plan);
+  if (plan.options.running && !plan.own &&
+      std::ranges::count(WorkloadOf(plan).functions, "compact") > 0) {
+    throw UsageError("workload " + options.workload +
+                     " is not safe on a store that is running already: it compacts all keys, and "
+                     "can make the members diverge; use the workload mvcc");
+  }
   RequireNodes(*plan.target, plan.options);
   if (const auto problem = ValidateNemesis(options.nemesis, options.nodes,
                                            RolesOfNodes(plan.target->roles, options.nodes)))

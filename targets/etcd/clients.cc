@@ -10,6 +10,7 @@
 #include "targets/client_parts.h"
 #include "targets/etcd/gateway.h"
 #include "targets/etcd/lock_client.h"
+#include "targets/etcd/mvcc_client.h"
 #include "targets/etcd/watch_client.h"
 #include "targets/transactions.h"
 
@@ -167,6 +168,7 @@ std::unique_ptr<Client> MakeEtcdClient(const EtcdClientOptions& options) {
   if (interface == "set") return std::make_unique<SetClient>(options);
   if (interface == "ids") return std::make_unique<EtcdIdClient>(options);
   if (interface == "log") return MakeEtcdWatchClient(options);
+  if (interface == "mvcc") return MakeEtcdMvccClient(options);
   if (interface == "lock") return MakeEtcdLockClient(options);
   for (const char* transactional : {"append", "wr", "bank", "g2", "counter"}) {
     if (interface == transactional) return std::make_unique<TransactionClient>(options);

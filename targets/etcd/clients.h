@@ -10,6 +10,10 @@
 namespace cleave {
 
 struct EtcdLogin;
+struct EtcdWatches;
+
+/// The open watches of a run, which outlive its clients. They must not outlive the event loop.
+std::shared_ptr<EtcdWatches> MakeEtcdWatches();
 
 struct EtcdClientOptions {
   std::string interface;  // "register", "set", "append", "wr", "bank", "g2", "counter", "lock"
@@ -21,6 +25,7 @@ struct EtcdClientOptions {
   int lease = 60;
   std::shared_ptr<EtcdLogin> login = nullptr;
   std::string prefix = {};  // of every key
+  std::shared_ptr<EtcdWatches> watches = nullptr;  // for "mvcc"
 };
 
 /// Throws std::invalid_argument for any other data type.

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include <cstdlib>
+#include <thread>
 
 #include "targets/etcd/gateway.h"
 #include "targets/target_test_fixture.h"
@@ -35,6 +36,36 @@ TEST_F(EtcdTest, AWatchDeliversALogFromAnyOffset) {
   const Json second = Ok(*client, "send", 8, "k"), third = Ok(*client, "send", 9, "k");
   EXPECT_EQ(Ok(*client, "poll", third[0], "k"), Json::array({third}));
   EXPECT_EQ(Ok(*client, "poll", 0, "k"), Json::array({first, second, third}));
+}
+
+TEST_F(EtcdTest, AWatchOfRevisionsOutlivesItsClientAndEndsAtACompaction) {
+  START_NODES(1);
+  const auto client = Open("mvcc");
+  const auto call = [&](const char* f, const char* value) {
+    return Ok(*client, f, ParseJson(value), nullptr);
+  };
+  const auto messages = [&](int id, const char* field) {
+    Json found = Json::array();
+    for (int tries = 0; found.empty() && tries < 6000; ++tries) {
+      std::this_thread::sleep_for(10ms);
+      const Json answer = Ok(*client, "poll", Json{{"id", id}}, nullptr);
+      for (const Json& message : answer["messages"]) {
+        if (message.contains(field)) found.push_back(message[field]);
+      }
+    }
+    return DumpJson(found);
+  };
+  call("grant", R"({"lease": 7, "ttl": 600})");
+  EXPECT_EQ(DumpJson(call("transact", R"({"if": [{"key": "a", "mod": 0}], "then": [
+                ["put", {"key": "a", "value": 5, "lease": 7}], ["get", {"key": "a"}]]})")),
+            R"({"revision":2,"succeeded":true,"results":[{"prev":[]},)"
+            R"({"kvs":[{"key":"a","value":5,"mod":2,"create":2,"version":1,"lease":7}]}]})");
+  Ok(*Open("mvcc"), "watch", ParseJson(R"({"id": 1, "key": "a", "end": "b"})"), nullptr);
+  call("revoke", R"({"lease": 7})");
+  EXPECT_EQ(messages(1, "events"), R"([[{"key":"a","deleted":true,"mod":3}]])");
+  call("compact", R"({"at": 3, "physical": true})");
+  call("watch", R"({"id": 2, "key": "a", "from": 2})");
+  EXPECT_EQ(messages(2, "compacted"), "[3]");
 }
 
 TEST_F(EtcdTest, AReplacedNodeHasTheDataOfTheOthers) {

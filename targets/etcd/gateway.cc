@@ -121,6 +121,9 @@ constexpr ErrorMeaning kMeanings[] = {
     {"request is too large", "too-large", true},
     // etcd attaches nothing to an expired lease, and neither renews nor revokes it.
     {"requested lease not found", "lease-not-found", true},
+    // etcd looks at the revisions that a request names before it changes anything.
+    {"required revision has been compacted", "compacted", true},
+    {"required revision is a future revision", "future-revision", true},
     {"permission denied", "not-allowed", true},
     {"user name is empty", "login-needed", true},
     {"invalid auth token", "login-needed", false},  // A lock checks it at each of its steps.
@@ -138,6 +141,9 @@ constexpr ErrorMeaning kMeanings[] = {
 constexpr int kInvalidArgument = 3;  // gRPC's code for a request that is wrong in itself
 
 }  // namespace
+
+int64_t EtcdNumber(const Json& object, const char* name) { return Number(object, name); }
+std::string EtcdBytes(const Json& base64) { return Decode(base64); }
 
 StoreError EtcdErrorOf(const HttpReply& reply) {
   const Json body = TryParseJson(reply.body);
@@ -232,13 +238,17 @@ asio::awaitable<int64_t> EtcdGateway::PutForRevision(const std::string& key, con
   co_return Understand(reply, [](const Json& put) { return Number(put.at("header"), "revision"); });
 }
 
+asio::awaitable<Json> EtcdGateway::OpenStream(std::string path, std::string requests) {
+  if (login_) co_await LogIn();
+  http_.ReadByLines();
+  co_return co_await Call(std::move(path), std::move(requests));
+}
+
 asio::awaitable<void> EtcdGateway::Watch(const std::string& key, int64_t from) {
   Json request;
   request["create_request"] = {{"key", Base64Encode(key)},
                                {"start_revision", std::to_string(from)}};
-  if (login_) co_await LogIn();
-  http_.ReadByLines();
-  const Json created = co_await Call("/v3/watch", DumpJson(request));
+  const Json created = co_await OpenStream("/v3/watch", DumpJson(request));
   Understand(created, WatchedEvents);  // it has no events, but may be a refusal
 }
 

@@ -68,6 +68,10 @@ class EtcdGateway {
   asio::awaitable<void> Watch(const std::string& key, int64_t from);
   /// Waits for the watch's next message. Throws EnvironmentError if its revisions were compacted.
   asio::awaitable<std::vector<EtcdKeyValue>> NextEvents();
+  /// Sends the requests of a stream, and returns its first message. Only Arrived may follow.
+  asio::awaitable<Json> OpenStream(std::string path, std::string requests);
+  /// The next line of that stream; the status is 0 if none has arrived.
+  asio::awaitable<HttpReply> Arrived() { return http_.NextLine(false); }
   /// `txn` is {"compare": […], "success": […], "failure": […]}, built with the functions below.
   asio::awaitable<EtcdTxnReply> Txn(const Json& txn);
   /// Creates a lease of `ttl` seconds and returns its identifier.
@@ -88,15 +92,20 @@ class EtcdGateway {
   asio::awaitable<std::optional<int64_t>> LeadsInTerm();
   /// Any other call. Returns the body of the reply.
   asio::awaitable<std::string> Post(std::string path, std::string body);
+  /// The same for a reply that must have a header.
+  asio::awaitable<Json> Call(std::string path, std::string body);
 
  private:
-  asio::awaitable<Json> Call(std::string path, std::string body);
   /// Gives the next request a token.
   asio::awaitable<void> LogIn();
 
   HttpClient http_;
   std::shared_ptr<EtcdLogin> login_;
 };
+
+/// A field that holds a number as a string; 0 if it is left out. Both throw "nonsense".
+int64_t EtcdNumber(const Json& object, const char* name);
+std::string EtcdBytes(const Json& base64);
 
 /// These functions build the parts of a transaction.
 Json EtcdRange(const std::string& key, bool serializable = false);

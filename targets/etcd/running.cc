@@ -48,7 +48,8 @@ class RunningEtcd : public RunningStore {
                                   .serializable = options_.flags.contains("serializable"),
                                   .lease = std::stoi(options_.Flag("lease", "60")),
                                   .login = logins_[server],
-                                  .prefix = prefix_});
+                                  .prefix = prefix_,
+                                  .watches = watches_});
     return UntilMoved(server, std::move(client));
   }
 
@@ -218,6 +219,7 @@ class RunningEtcd : public RunningStore {
 
   std::vector<std::shared_ptr<EtcdLogin>> logins_;
   std::string prefix_;
+  const std::shared_ptr<EtcdWatches> watches_ = MakeEtcdWatches();
 };
 
 }  // namespace
