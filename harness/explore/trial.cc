@@ -17,7 +17,7 @@ constexpr double kIdleSeconds = 20;  // for some dozens of operations
 class Trial {
  public:
   /// `nodes` is "" if their number does not vary.
-  Trial(const SearchSpace& space, const SearchMemory& memory, Turns& turns, Random& random,
+  Trial(const SearchSpace& space, const SearchMemory& memory, ChoiceTurns& turns, Random& random,
         std::string nodes)
       : space_(space), memory_(memory), turns_(turns), random_(random), nodes_(std::move(nodes)) {}
 
@@ -53,8 +53,8 @@ class Trial {
   }
 
  private:
-  std::string Pick(const std::string& dimension, const Turns::Filter& fits = nullptr,
-                   const Turns::Weigh& weigh = nullptr) {
+  std::string Pick(const std::string& dimension, const ChoiceTurns::Filter& fits = nullptr,
+                   const ChoiceTurns::Weigh& weigh = nullptr) {
     return turns_.Pick(space_, dimension, fits, weigh);
   }
 
@@ -113,7 +113,7 @@ class Trial {
 
   const SearchSpace& space_;
   const SearchMemory& memory_;
-  Turns& turns_;
+  ChoiceTurns& turns_;
   Random& random_;
   std::string nodes_;
   TestRequest options_;
@@ -123,13 +123,13 @@ class Trial {
 
 ChosenTrial ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
                         const ChoiceCounts& tonight, double most, Random& random) {
-  Turns turns(memory, tonight, random);
+  ChoiceTurns turns(memory, tonight, random);
   const std::string kind = turns.Pick(space, "order");
   const SearchSpace* single = space.single();
   const bool alone = single != nullptr &&
                      (kind.empty() || std::ranges::count(single->Values("order"), kind,
                                                          &Weighted::value_type::first) > 0) &&
-                     Turns(turns).Pick(space, "nodes") == "1";
+                     ChoiceTurns(turns).Pick(space, "nodes") == "1";
   if (!alone) {
     const bool fixed = space.Values("nodes").empty() && space.base().options.nodes == 1;
     const TestRequest options = Trial(space, memory, turns, random, fixed ? "1" : "").Choose(most);

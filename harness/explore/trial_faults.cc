@@ -49,7 +49,7 @@ class FaultChooser {
   }
 
  private:
-  std::string Pick(const std::string& dimension, const Turns::Filter& fits = nullptr) {
+  std::string Pick(const std::string& dimension, const ChoiceTurns::Filter& fits = nullptr) {
     return trial_.turns.Pick(space_, dimension, fits);
   }
   bool Has(const std::string& word) const { return std::ranges::count(faults_, word) > 0; }
@@ -63,7 +63,7 @@ class FaultChooser {
     Set("nemesis-interval", std::to_string(100 * std::lround(10 * seconds)) + "ms");
   }
 
-  void AddFaultWithShape(const Turns::Filter& fits) {
+  void AddFaultWithShape(const ChoiceTurns::Filter& fits) {
     const std::string fault = Pick("fault", fits);
     const std::string word =
         Pick("shape", [&](const auto& shape) { return RequestedFault(shape).fault == fault; });

@@ -13,7 +13,7 @@ struct TrialFaults {
 
 struct TrialSoFar {
   const SearchSpace& space;
-  Turns& turns;
+  ChoiceTurns& turns;
   Random& random;
   WorkloadTraits workload;
   double failover;  // seconds; 0: unknown

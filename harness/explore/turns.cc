@@ -46,7 +46,7 @@ void CountTrialTime(const ExploredRun& run, double seconds, ChoiceCounts* counts
     (*counts)[InScope("", kind)] += seconds / kUsualRunSeconds - 1;
 }
 
-Turns::Turns(const SearchMemory& memory, const ChoiceCounts& tonight, Random& random)
+ChoiceTurns::ChoiceTurns(const SearchMemory& memory, const ChoiceCounts& tonight, Random& random)
     : memory_(memory),
       tonight_(tonight),
       random_(random),
@@ -55,7 +55,7 @@ Turns::Turns(const SearchMemory& memory, const ChoiceCounts& tonight, Random& ra
 
 /// When it is the turn of a choice: the lowest goes first. Earlier nights count for less than one
 /// round, so that a value that is new does not take over.
-double Turns::Turn(const std::string& choice, double weight, bool favour_new) {
+double ChoiceTurns::Turn(const std::string& choice, double weight, bool favour_new) {
   const double here = CountIn(tonight_, InScope(kind_->scope, choice));
   const double ever = CountIn(memory_.tries, choice);
   const double earlier = std::max(0.0, ever - 2 * CountIn(tonight_, choice));
@@ -64,8 +64,8 @@ double Turns::Turn(const std::string& choice, double weight, bool favour_new) {
   return tries / weight + earlier / (earlier + weight);
 }
 
-std::string Turns::Pick(const SearchSpace& space, const std::string& dimension, const Filter& fits,
-                        const Weigh& weigh) {
+std::string ChoiceTurns::Pick(const SearchSpace& space, const std::string& dimension,
+                              const Filter& fits, const Weigh& weigh) {
   const std::string prefix = dimension + "=";
   std::pair<double, std::string> best = {HUGE_VAL, ""};
   for (auto [value, weight] : space.Values(dimension)) {

@@ -8,7 +8,7 @@
 
 namespace cleave {
 
-/// How often each "DIMENSION=VALUE" was chosen, and what Turns needs beside that.
+/// How often each "DIMENSION=VALUE" was chosen, and what the turns need beside that.
 using ChoiceCounts = std::map<std::string, double>;
 
 /// A sequence counts half if the workload can hide a lost write.
@@ -16,13 +16,13 @@ void CountTrial(const ExploredRun& run, ChoiceCounts* counts);
 /// Follows CountTrial when the run has ended. The kinds of run share the time, not the runs.
 void CountTrialTime(const ExploredRun& run, double seconds, ChoiceCounts* counts);
 
-class Turns {
+class ChoiceTurns {
  public:
   using Filter = std::function<bool(const std::string&)>;
   /// Changes the weight of a value; 0 leaves it out.
   using Weigh = std::function<double(const std::string& value, double weight)>;
 
-  Turns(const SearchMemory& memory, const ChoiceCounts& tonight, Random& random);
+  ChoiceTurns(const SearchMemory& memory, const ChoiceCounts& tonight, Random& random);
 
   /// "" if the dimension has no further value that fits. The value of "order" decides the kind.
   std::string Pick(const SearchSpace& space, const std::string& dimension,
