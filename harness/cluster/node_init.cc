@@ -122,13 +122,13 @@ bool HasLivingOrphans() {
   return ended == 0;
 }
 
-/// The main function of the node's pid 1.
-[[noreturn]] void RunInit(char** argv, int report) {
+/// The main function of the node's pid 1. `in_session`: the launcher has made the node's session.
+[[noreturn]] void RunInit(char** argv, int report, bool in_session) {
   const bool not_root = strcmp(argv[4], "user") == 0;
   const char* hostname = argv[5];
   const char* directory = argv[6];
   prctl(PR_SET_PDEATHSIG, SIGKILL);
-  setsid();
+  in_session ? setpgid(0, 0) : setsid();
   Require(mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr), report,
           "making mounts private");
   Require(mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr), report,
@@ -170,13 +170,16 @@ int NodeInitMain(int argc, char** argv) {
   const int own_pid_namespace = open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC);
   Require(unshare(CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWIPC), report,
           "making the node's namespaces");
+  const int board = atoi(argv[8]);
+  // Linux shares the processors between sessions (see autogroup in sched(7)). In the controller's
+  // session, the answer to each held call would queue behind the clients and the other launchers.
+  const bool in_session = board >= 0 && setsid() >= 0;
   NodeCalls calls;
-  Require(calls.Hold(argv[6], argv[7], atoi(argv[8])), report,
-          "watching the system calls of the node");
+  Require(calls.Hold(argv[6], argv[7], board), report, "watching the system calls of the node");
   const BlockedSignals blocked;
   const pid_t init = fork();
   Require(init, report, "fork");
-  if (init == 0) RunInit(argv, report);
+  if (init == 0) RunInit(argv, report, in_session);
   Require(calls.Serve(own_pid_namespace), report, "returning to the pid namespace");
   Report(report, "init " + std::to_string(init));
   RelaySignals(init);

@@ -27,6 +27,10 @@ constexpr UnmodelledCall kUnseenProcess = {"a process that hides its descriptors
 constexpr int kOpenat2 = 437, kIoUringSetup = 425;  // older headers lack them
 constexpr size_t kMostRemembered = 10'000;          // threads, or sockets
 constexpr uint32_t kMakesOrEmpties = O_CREAT | O_TRUNC;
+/// A file that is opened for writing may get the descriptor of a socket that was closed.
+constexpr uint32_t kMayWrite = kMakesOrEmpties | O_ACCMODE;
+/// Closing and duplicating are not watched, so what is known of a descriptor must expire.
+constexpr std::chrono::milliseconds kTrustDescriptor{500};
 constexpr int kFirstEphemeralPort = 32768;
 
 /// The numbers are those of arguments; -1: it has none.
@@ -142,7 +146,7 @@ CallReader::CallReader(const std::filesystem::path& data_directory, NodeCalls& c
   const auto hold = [&calls](CallRule rule) { calls.On(std::move(rule), &HeldCall::Continue); };
   for (const CallLayout& layout : kCallLayouts) {
     CallRule rule = {layout.number};
-    if (layout.flags >= 0) rule.tests.push_back({layout.flags, kMakesOrEmpties, 0, false});
+    if (layout.flags >= 0) rule.tests.push_back({layout.flags, kMayWrite, 0, false});
     hold(std::move(rule));
   }
   hold({SYS_sync});
@@ -222,8 +226,37 @@ std::optional<SeenCall> CallReader::OnSocket(const HeldCall& call, const std::st
   return seen;
 }
 
-std::optional<SeenCall> CallReader::Read(const HeldCall& call) {
+std::optional<SeenCall> CallReader::OnFile(const HeldCall& call, SeenCall seen) {
+  if (seen.path.empty()) return std::nullopt;
+  seen.file = MaskNumbers(seen.path);
+  seen.process = ProcessOf(call.thread());
+  return seen;
+}
+
+std::optional<SeenCall> CallReader::OnDescriptor(const HeldCall& call, int descriptor,
+                                                 SeenCall seen, bool exact_sockets) {
+  const auto now = std::chrono::steady_clock::now();
+  const uint64_t key =
+      static_cast<uint64_t>(ProcessOf(call.thread())) << 32 | static_cast<uint32_t>(descriptor);
+  const bool writes = seen.kind == "write";
+  if (const auto known = elsewhere_.find(key); known != elsewhere_.end()) {
+    if (writes && !exact_sockets && now < known->second.until) return known->second.seen;
+    elsewhere_.erase(known);
+  }
+  std::string link = Link(call, descriptor);
+  std::optional<SeenCall> other;
+  if (link.starts_with("socket:")) other = OnSocket(call, link);
+  seen.path = Below(std::move(link));
+  if (!seen.path.empty()) return OnFile(call, std::move(seen));
+  if (elsewhere_.size() > kMostRemembered) elsewhere_.clear();
+  if (writes) elsewhere_[key] = {now + kTrustDescriptor, other};
+  return other;
+}
+
+std::optional<SeenCall> CallReader::Read(const HeldCall& call, bool exact_sockets) {
   if (call.foreign()) return std::nullopt;
+  // Until its open was done, another thread may still have used the same descriptor.
+  if (opening_.erase(call.thread()) > 0) elsewhere_.clear();
   const int number = call.number();
   const auto* layout = std::ranges::find(kCallLayouts, number, &CallLayout::number);
   SeenCall seen = {.kind = layout != std::end(kCallLayouts) ? layout->kind : "sync"};
@@ -236,21 +269,22 @@ std::optional<SeenCall> CallReader::Read(const HeldCall& call) {
       calls_.Note(kUnseenMapping);
     }
   } else if (layout->path < 0) {
-    std::string link = Link(call, static_cast<int>(call.argument(layout->descriptor)));
-    if (link.starts_with("socket:")) return OnSocket(call, link);
-    seen.path = Below(std::move(link));
+    const auto descriptor = static_cast<int>(call.argument(layout->descriptor));
+    return OnDescriptor(call, descriptor, std::move(seen), exact_sockets);
   } else {
-    uint64_t flags = kMakesOrEmpties;
+    uint64_t flags = layout->flags >= 0 ? call.argument(layout->flags) : kMakesOrEmpties;
     if (number == kOpenat2) call.Read(call.argument(2), &flags, sizeof flags);
+    if (seen.kind == "create") {
+      elsewhere_.clear();
+      if (opening_.size() > kMostRemembered) opening_.clear();
+      opening_.insert(call.thread());
+    }
     if ((flags & kMakesOrEmpties) == 0) return std::nullopt;
     seen.path = PathIn(call, layout->descriptor, layout->path);
     if (layout->to >= 0) seen.to = PathIn(call, layout->to_folder, layout->to);
     if (seen.path.empty()) seen.path.swap(seen.to);  // it comes from outside
   }
-  if (seen.path.empty()) return std::nullopt;
-  seen.file = MaskNumbers(seen.path);
-  seen.process = ProcessOf(call.thread());
-  return seen;
+  return OnFile(call, std::move(seen));
 }
 
 }  // namespace cleave

@@ -2,9 +2,11 @@
 // socket. It reads /proc and the caller's memory, and never asks the node's disk.
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 
 #include "harness/cluster/node_calls.h"
 
@@ -33,10 +35,21 @@ class CallReader {
   /// Adds the rules that hold the calls.
   CallReader(const std::filesystem::path& data_directory, NodeCalls& calls);
 
-  /// Nothing for a call on anything else. Notes uses that hide later calls.
-  std::optional<SeenCall> Read(const HeldCall& call);
+  /// Nothing for a call on anything else. Notes uses that hide later calls. Without
+  /// `exact_sockets`, a send may get the port of a socket that had its descriptor a moment ago.
+  std::optional<SeenCall> Read(const HeldCall& call, bool exact_sockets);
 
  private:
+  /// A descriptor that is no file of the data directory. Most writes go to such a one, and to ask
+  /// /proc about it costs more than to hold the call.
+  struct Elsewhere {
+    std::chrono::steady_clock::time_point until;
+    std::optional<SeenCall> seen;
+  };
+
+  std::optional<SeenCall> OnDescriptor(const HeldCall& call, int descriptor, SeenCall seen,
+                                       bool exact_sockets);
+  std::optional<SeenCall> OnFile(const HeldCall& call, SeenCall seen);
   std::string Link(const HeldCall& call, int descriptor) const;
   std::string PathIn(const HeldCall& call, int folder, int argument) const;
   std::string MappedAt(const HeldCall& call) const;
@@ -49,6 +62,8 @@ class CallReader {
   std::vector<std::string> roots_;  // the data directory as it was named, and without links
   std::unordered_map<pid_t, pid_t> processes_;            // of threads
   std::unordered_map<std::string, std::string> sockets_;  // by their links; "": not of the network
+  std::unordered_map<uint64_t, Elsewhere> elsewhere_;     // by process and descriptor
+  std::unordered_set<pid_t> opening_;                     // threads whose last call was an open
 };
 
 }  // namespace cleave

@@ -18,6 +18,7 @@ class TrapAim {
 
   /// Counts the call if it matches. `before` is nullptr for a call on a socket.
   bool Springs(const SeenCall& call, const RecentCalls* before, const std::string& point);
+  bool OnSockets() const { return calls_.contains("send") || calls_.contains("connect"); }
 
  private:
   bool IsRipe(const SeenCall& call, const RecentCalls* before, const std::string& point) const;

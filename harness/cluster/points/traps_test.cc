@@ -118,6 +118,28 @@ except ConnectionResetError: say('reset', server.recv(1)))");
   EXPECT_EQ(Finish(), "reset b''\n");
 }
 
+TEST_F(Traps, AFileIsSeenOnTheDescriptorOfASocketThatWasJustClosed) {
+  Set(R"({"calls": ["write"], "answer": "eio"})");
+  Start(R"(
+import socket
+close(open('old', O_CREAT))
+a, b = socket.socketpair(); number = a.fileno(); write(number, b'x'); a.close()
+say(open('old', O_WRONLY) == number, libc.write(number, b'x', 1), get_errno()))");
+  EXPECT_EQ(Finish(), "True -1 5\n");
+}
+
+TEST_F(Traps, ASendIsNotTakenForOneOnTheSocketThatHadItsDescriptor) {
+  Set(R"({"calls": ["send"], "file": "udp:7001", "answer": "socket"})");
+  Start(R"(
+import socket
+for port in (7000, 7001):
+    s = socket.socket(type=socket.SOCK_DGRAM); s.bind(('127.0.0.1', port))
+    try: s.sendto(b'x', ('127.0.0.1', port))
+    except OSError: say(port)
+    s.close())");
+  EXPECT_EQ(Finish(), "7001\n");
+}
+
 TEST_F(Traps, AWritableMappingIsReportedAndItsSyncIsAPoint) {
   Set(R"({"calls": ["sync"]})");
   Start(R"(

@@ -1,5 +1,6 @@
 // The launcher's side of traps: it counts the points of a server, and holds the call at which a
 // trap springs. It never strikes by itself, so a fault is always recorded before it is felt.
+#include <algorithm>
 #include <map>
 #include <mutex>
 
@@ -17,11 +18,12 @@ class PointWatcher {
 
   /// On the thread that answers.
   void Take(const HeldCall& call) {
-    std::optional<SeenCall> seen = reader_.Read(call);
-    if (!seen) return calls_.Pass(call);
-    const std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
     ReadTraps();
-    Handle({call, std::move(*seen)});
+    std::optional<SeenCall> seen = reader_.Read(call, on_sockets_);
+    if (seen) return Handle({call, std::move(*seen)});
+    lock.unlock();
+    calls_.Pass(call);
   }
 
   /// On a thread of its own: follows the node's orders while the server makes no calls.
@@ -77,6 +79,7 @@ class PointWatcher {
       const Trap fresh = {TrapAim(trap), trap.value("after", false), trap.value("freeze", false)};
       traps_.try_emplace(id, fresh).first->second.answer = trap.value("answer", "");
     }
+    on_sockets_ = std::ranges::any_of(traps_, [](auto& one) { return one.second.aim.OnSockets(); });
     for (Held& call : std::exchange(frozen_, {})) Handle(std::move(call));
     board_.traps.Wake();  // Keep may have an answer to give
   }
@@ -202,7 +205,8 @@ class PointWatcher {
   std::vector<Held> frozen_;
   std::unordered_map<pid_t, RecentCalls> recent_;  // by process
   std::unordered_map<std::string, Counted> points_;
-  bool counted_ = false;  // since the points were published
+  bool counted_ = false;     // since the points were published
+  bool on_sockets_ = false;  // a trap waits for a call on one
 };
 
 }  // namespace
