@@ -56,6 +56,17 @@ TEST_F(DiskTest, BringsBackWhatWasRemovedOrReplaced) {
   EXPECT_TRUE(fs::is_directory(At("folder")));
 }
 
+TEST_F(DiskTest, BringsBackTheDataBetweenTheHolesOfALargeFileThatWasCut) {
+  std::string whole(4 << 20, '\0');
+  for (const off_t at : {10, (1 << 20) - 2, 3 << 20, (4 << 20) - 4}) {
+    Write("sparse", at, "data", fsync);
+    whole.replace(at, 4, "data");
+  }
+  fs::resize_file(At("sparse"), 12);
+  LosePower();
+  EXPECT_TRUE(Read("sparse") == whole);
+}
+
 TEST_F(DiskTest, KeepsTheContentsOfAFileThatHasReplacedAnotherOne) {
   Write("replaced", 0, "old", fsync);
   Write("other", 0, "new");

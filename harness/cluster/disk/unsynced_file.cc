@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 namespace cleave {
 namespace {
@@ -15,6 +16,22 @@ std::string ReadPart(int file, off_t offset, off_t size) {
   return part;
 }
 
+/// The parts of the range that may hold something else than zeros. etcd cuts 64 MB of preallocated
+/// space off its log at each start, and to read them takes longer than the rest of that start.
+std::vector<ByteRange> FilledParts(int file, ByteRange range) {
+  constexpr off_t kWorthAsking = 1 << 20;
+  if (range.end - range.begin < kWorthAsking) return {range};
+  std::vector<ByteRange> parts;
+  while (range.begin < range.end) {
+    const off_t data = lseek(file, range.begin, SEEK_DATA);
+    if (data < 0 && errno == ENXIO) break;
+    const off_t hole = data < 0 ? -1 : lseek(file, data, SEEK_HOLE);
+    parts.push_back(hole > data ? ByteRange{data, hole} : range);
+    range.begin = parts.back().end;
+  }
+  return parts;
+}
+
 }  // namespace
 
 UnsyncedFile::UnsyncedFile(InodePtr file)
@@ -22,11 +39,16 @@ UnsyncedFile::UnsyncedFile(InodePtr file)
 
 void UnsyncedFile::WillChange(ByteRange range) {
   if (range.begin >= range.end) return;
+  // All are found before the first is read, because reading ahead fills the holes of the cache.
+  const std::vector<ByteRange> parts = FilledParts(file_->Contents(), range.Pages());
+  auto filled = parts.begin();
   for (off_t page = range.Pages().begin; page < range.end; page += kDiskPage) {
     if (failed_.contains(page)) dirty_.insert(failed_.extract(page));
     if (dirty_.contains(page)) continue;
     std::string old;
-    if (page < size_) old = ReadPart(file_->Contents(), page, std::min(kDiskPage, size_ - page));
+    while (filled != parts.end() && filled->end <= page) ++filled;
+    if (page < size_ && filled != parts.end() && filled->begin < page + kDiskPage)
+      old = ReadPart(file_->Contents(), page, std::min(kDiskPage, size_ - page));
     dirty_[page] = old.substr(0, old.find_last_not_of('\0') + 1);
   }
 }
