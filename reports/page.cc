@@ -65,6 +65,15 @@ std::string FirstAnomaly(const ReportInput& input) {
   return Shorten(WhatHappened(TextAt(*anomalies[0].anomaly, "explanation")), 400);
 }
 
+/// Sentences quote system calls in backticks, as the terminal shows them.
+std::string WithCode(std::string_view text) {
+  const size_t open = text.find('`');
+  const size_t close = open == text.npos ? open : text.find('`', open + 1);
+  if (close == text.npos) return Escape(text);
+  return Escape(text.substr(0, open)) + "<code>" + Escape(text.substr(open + 1, close - open - 1)) +
+         "</code>" + WithCode(text.substr(close + 1));
+}
+
 std::string Banner(const ReportInput& input) {
   const std::string verdict = TextAt(input.results, "verdict", "not judged");
   uint64_t counts[3] = {};
@@ -90,7 +99,7 @@ std::string Banner(const ReportInput& input) {
       bug.empty() ? "" : " with the seeded bug <code>" + Escape(bug) + "</code>";
   return "<div class=\"banner " + Escape(verdict) + "\"><p class=\"what\">" + Escape(Title(input)) +
          seeded + "</p><h1>" + VerdictBadge(verdict) + " <span class=\"headline\">" +
-         Escape(happened.empty() ? Headline(input, verdict) : happened) + "</span></h1>" +
+         WithCode(happened.empty() ? Headline(input, verdict) : happened) + "</span></h1>" +
          (happened.empty() ? "" : "<p>" + Escape(Headline(input, verdict)) + "</p>") +
          (OnlyRecoveryFailed(input) ? "" : Why(input, verdict)) + "<div class=\"figures\">" +
          figures + "</div></div>";

@@ -143,6 +143,33 @@ TEST_F(VerdictEndToEnd, AStoreThatIsReadOnlyAfterARestartDidNotRecover) {
   EXPECT_THAT(output, HasSubstr("attempts (abort: no space)"));
 }
 
+/// After a kill, the server fails at so many starts. It serves while it holds the lock `up`.
+Json FailingAtStarts(Json store, int starts) {
+  store["start"][2] = "echo >>starts; n=$(wc -l <starts); [ $n = 1 ] || [ $n -gt " +
+                      std::to_string(starts + 1) + " ] || exit 7; exec flock up sleep 999";
+  store["ready"] = Json::array({"sh", "-c", "! flock -ns {data}/up true"});
+  store["environment"]["HOOK"] = R"sh(if flock -ns up true; then
+      echo '{"id":'$id',"type":"fail","error":"abort"}'; continue; fi)sh";
+  return store;
+}
+
+constexpr char kKillAndRestart[] = R"(
+    {"after": {"ok": 10}, "f": "start-kill", "value": {"nodes": ["n1"]}},
+    {"after": {"ms": 0}, "f": "stop-kill"})";
+
+TEST_F(VerdictEndToEnd, AServerThatCrashesAtEveryStartEndsTheRunAndItsRecovery) {
+  store_ = FailingAtStarts(store_, 1'000'000);
+  EXPECT_THAT(Run(1, "--time-limit 1h --rate 50 --recovery-time 1h" + Schedule(kKillAndRestart)),
+              HasSubstr("INVALID: did not recover: n1 cannot start after the fault kill."));
+}
+
+TEST_F(VerdictEndToEnd, AServerThatCrashesAtFourStartsAndThenServesHasRecovered) {
+  store_ = FailingAtStarts(store_, 4);
+  const std::string output = Run(1, "--time-limit 1h --rate 50" + Schedule(kKillAndRestart));
+  EXPECT_THAT(output, HasSubstr("INVALID: crashed"));
+  EXPECT_THAT(output, HasSubstr("recovery: valid"));
+}
+
 TEST_F(VerdictEndToEnd, ACommandExcusesTheServerThatItKillsButNoAbort) {
   const std::string on = (folder_ / "on").string(), sign = (folder_ / "signal").string();
   store_["start"][2] =

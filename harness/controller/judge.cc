@@ -31,6 +31,7 @@
 #include "nemesis/package.h"
 #include "nemesis/sequence_player.h"
 #include "reports/report.h"
+#include "reports/run_pace.h"
 #include "workloads/registry.h"
 
 namespace cleave {
@@ -214,6 +215,7 @@ Json ResultsJson(const Judgement& judgement, const History& history) {
                {"checkers", std::move(checkers)}};
   if (!judgement.promise.empty()) json["promise"] = judgement.promise;
   if (Json events = SequenceEventsOf(history); !events.empty()) json["sequences"] = events;
+  if (Json pace = PaceOfRun(history); !pace.is_null()) json["pace"] = std::move(pace);
   return json;
 }
 
@@ -411,6 +413,9 @@ std::string Summary(const Judgement& judgement, const History& history, size_t m
   const auto first = std::find_if(judgement.results.begin(), judgement.results.end(), invalid);
   if (first != judgement.results.end() && first->checker == "recovery") {
     verdict += ": did not recover";
+    const Anomaly& missing = first->anomalies.at(0);
+    if (missing.detail.contains("failed-starts") || missing.detail.contains("point"))
+      verdict += ": " + WhatHappened(missing.explanation);
   } else if (first != judgement.results.end() && first->checker == "crashes") {
     verdict += ": crashed";
   } else if (!judgement.promise.empty()) {

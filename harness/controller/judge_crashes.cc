@@ -1,6 +1,7 @@
 // See judge_crashes.h.
 #include "harness/controller/judge_crashes.h"
 
+#include <algorithm>
 #include <map>
 
 #include "harness/base/words.h"
@@ -55,7 +56,61 @@ std::string WithTimes(const std::map<std::string, uint64_t>& counts) {
   return Join(texts);
 }
 
+/// The exits of a node's server since it last answered.
+struct FailedStarts {
+  std::string last;  // how it ended
+  uint64_t count = 0;
+  Position first_crash = kNever;
+};
+
+FailedStarts FailedStartsOf(const History& history, const std::string& node) {
+  Position answered = 0;
+  for (size_t i = 0; i < history.operations().size(); ++i) {
+    const Operation& op = history.operations()[i];
+    if (op.outcome == Outcome::kOk && history.node_names()[history.nodes()[i]] == node)
+      answered = op.call;
+  }
+  FailedStarts starts;
+  for (const FaultEvent& event : history.faults()) {
+    if (event.position < answered || history.FunctionName(event.function) != "server-exit")
+      continue;
+    const Json exit = history.values().ToJson(event.value);
+    if (TextAt(exit, "node") != node || exit.contains("failure")) continue;
+    ++starts.count;
+    starts.last = HowItEnded(exit);
+    if (TextAt(exit, "cause") == "crash")
+      starts.first_crash = std::min(starts.first_crash, event.position);
+  }
+  return starts;
+}
+
 }  // namespace
+
+void ExplainMissingNodes(const History& history, CheckResult* recovery) {
+  constexpr uint64_t kFewestFailedStarts = 3;
+  for (Anomaly& anomaly : recovery->anomalies) {
+    const std::string node = TextAt(anomaly.detail, "node");
+    if (node.empty()) continue;
+    const FailedStarts starts = FailedStartsOf(history, node);
+    const bool cannot_start = starts.count >= kFewestFailedStarts;
+    std::string point;
+    const std::string blow = LastBlowTo(history, node, starts.first_crash, &point);
+    if (!cannot_start && point.empty()) continue;
+    std::string text = node + (cannot_start ? " cannot start" : " does not serve again");
+    text += blow.empty() ? ".\n" : " " + blow + ".\n";
+    if (cannot_start) {
+      text += "Since its last answer, its server ended " + Grouped(starts.count) +
+              " times, and at last it " + starts.last + ". ";
+      anomaly.detail["failed-starts"] = starts.count;
+    }
+    if (!point.empty()) anomaly.detail["point"] = point;
+    anomaly.explanation.insert(0, text);
+  }
+  // The other nodes may only lack a quorum.
+  std::ranges::stable_sort(recovery->anomalies, std::greater(), [](const Anomaly& anomaly) {
+    return std::pair(anomaly.detail.contains("failed-starts"), anomaly.detail.contains("point"));
+  });
+}
 
 std::optional<CheckResult> JudgeCrashes(const History& history) {
   CheckResult result;

@@ -12,4 +12,9 @@ namespace cleave {
 /// servers ended only when they were asked to.
 std::optional<CheckResult> JudgeCrashes(const History& history);
 
+/// Says in the anomalies of JudgeRecovery why each node is missing: that its server ends at every
+/// start, and which fault came before. Those anomalies go first, and their detail has
+/// "failed-starts" and the "point" of the fault, if it has one.
+void ExplainMissingNodes(const History& history, CheckResult* recovery);
+
 }  // namespace cleave

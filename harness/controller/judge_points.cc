@@ -7,10 +7,21 @@
 #include "checkers/words.h"
 #include "harness/base/words.h"
 #include "harness/history/fault_spans.h"
+#include "nemesis/registry.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 
 namespace cleave {
+namespace {
+
+bool HadStruck(const FaultSpan& span, const std::string& node, Position before) {
+  // A fault at a point begins long before it strikes.
+  const FaultMoment& struck = span.injected.contains("how") ? span.stopped : span.asked;
+  return struck.position <= before && span.effective == true && !span.action &&
+         std::ranges::count(span.nodes, node) > 0;
+}
+
+}  // namespace
 
 std::optional<CheckResult> SummarizePoints(const History& history) {
   CheckResult result;
@@ -39,11 +50,8 @@ std::optional<CheckResult> SummarizePoints(const History& history) {
 std::string LastPlaceOn(const History& history, const std::string& node, Position before) {
   std::string text;
   for (const FaultSpan& span : FaultSpans(history)) {
+    if (!HadStruck(span, node, before)) continue;
     const Json& evidence = EvidenceOfPlace(span);
-    // A fault at a point begins long before it strikes.
-    const FaultMoment& struck = span.injected.contains("how") ? span.stopped : span.asked;
-    if (struck.position > before || span.effective != true) continue;
-    if (std::ranges::count(span.nodes, node) == 0 || span.action) continue;
     text.clear();
     if (evidence.is_null()) continue;
     text = "Before that, " + TextAt(evidence, "place") + ". ";
@@ -52,6 +60,24 @@ std::string LastPlaceOn(const History& history, const std::string& node, Positio
       if (call.is_string()) calls.push_back(call.get<std::string>());
     }
     if (!calls.empty()) text += "Its last calls then were: " + Join(calls) + ". ";
+  }
+  return text;
+}
+
+std::string LastBlowTo(const History& history, const std::string& node, Position before,
+                       std::string* point) {
+  std::string text;
+  for (const FaultSpan& span : FaultSpans(history)) {
+    if (!HadStruck(span, node, before)) continue;
+    const Json& evidence = EvidenceOfPlace(span);
+    const FaultInfo* fault = FindFault(span.fault);
+    const bool restarts = fault != nullptr && fault->Has(kEndsServers | kHealsByRestart);
+    if (evidence.is_null() && !restarts) continue;
+    *point = TextAt(evidence, "point");
+    const std::string place = TextAt(evidence, "place");
+    text = place.empty()                   ? "after the fault " + span.fault
+           : place.starts_with(node + " ") ? "after it" + place.substr(node.size())
+                                           : "after this fault: " + place;
   }
   return text;
 }

@@ -15,4 +15,10 @@ std::optional<CheckResult> SummarizePoints(const History& history);
 /// that led there; "" if none did, or if another fault has struck the node since.
 std::string LastPlaceOn(const History& history, const std::string& node, Position before);
 
+/// What last ended the node's server or struck it at a call before this event, as the end of a
+/// sentence on the node: "after it was killed after `rename a` and before `sync .`". "" if nothing
+/// did. `point` gets the point, or "".
+std::string LastBlowTo(const History& history, const std::string& node, Position before,
+                       std::string* point);
+
 }  // namespace cleave

@@ -52,7 +52,7 @@ CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
                                 .explanation = node + " did not serve again within " + time +
                                                ", although every fault was healed.\n" + seen,
                                 .operations = {},
-                                .detail = nullptr});
+                                .detail = {{"node", node}}});
   }
   return result;
 }

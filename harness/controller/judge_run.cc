@@ -11,6 +11,9 @@
 namespace cleave {
 
 void AddRunChecks(const History& history, Judgement* judgement, bool own_workload) {
+  for (CheckResult& result : judgement->results) {
+    if (result.checker == "recovery") ExplainMissingNodes(history, &result);
+  }
   // It comes first, because it explains why the other checkers find a value that nobody wrote.
   if (const auto torn = FindTornValues(history)) {
     judgement->results.insert(judgement->results.begin(), *torn);

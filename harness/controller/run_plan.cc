@@ -11,6 +11,7 @@
 #include "harness/base/consent.h"
 #include "harness/base/environment.h"
 #include "harness/base/version.h"
+#include "harness/base/write_file.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/private_namespaces.h"
 #include "harness/cluster/relay_signals.h"
@@ -208,17 +209,32 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   return outcome;
 }
 
+/// Adds the two phases that follow the history to "pace": see reports/run_pace.h.
+void RecordLastPhases(const std::filesystem::path& directory, std::chrono::nanoseconds judge,
+                      std::chrono::nanoseconds report) {
+  using std::chrono_literals::operator""ms;
+  try {
+    Json results = ReadJson(directory / "results.json");
+    if (!results.contains("pace")) return;
+    results["pace"]["ms"].update({{"judge", judge / 1ms}, {"report", report / 1ms}});
+    ReplaceFile(directory / "results.json", DumpJson(results, 1) + "\n");
+  } catch (const std::exception&) {  // the results are whole without them
+  }
+}
+
 /// Judges the recorded run. Prints the verdict before it writes files, so that a full disk does not
 /// lose it. A run that failed or was interrupted before its end is never valid. What the store did
 /// wrong until then is a violation all the same.
 int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& outcome,
                    const Plan& plan) {
   const bool brief = plan.brief;
+  const auto began = std::chrono::steady_clock::now();
   RecordedRun run = ReadRun(directory);
   run.workload = plan.own;
   if (!run.test) return kEnvironment;
   NoteOutcome(outcome, &*run.test);  // A full disk may have kept it from test.json.
   const Judgement judgement = Judge(run, JudgesOf(run));
+  const auto judged_at = std::chrono::steady_clock::now();
   // If the store never came up, its error has said everything.
   const std::string mistake = MistakeOfWorkload(judgement);
   if (!brief && outcome.error_cause != kSetupFailed && outcome.error_cause != kWorkloadFailed &&
@@ -233,6 +249,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   for (const std::string& problem : WriteResults(run, judgement)) {
     std::cerr << "cleave: " << problem << "\n";
   }
+  RecordLastPhases(directory, judged_at - began, std::chrono::steady_clock::now() - judged_at);
   const std::filesystem::path report = directory / "report.html";
   std::error_code ignored;
   if (!brief && std::filesystem::exists(report, ignored)) {

@@ -17,7 +17,7 @@ namespace fs = std::filesystem;
 /// A server may notice late what a fault did to it.
 constexpr std::chrono::seconds kAftermath{30};
 /// A server that crashes so often in a row, each time so soon, will not recover.
-constexpr int kHopelessStarts = 3;
+constexpr int kHopelessStarts = 6;
 constexpr std::chrono::seconds kEarlyCrash{20};
 constexpr uint64_t kLastWordsBytes = 64 << 10;
 constexpr size_t kQuotedLines = 30, kQuotedColumns = 300;
@@ -171,7 +171,7 @@ void CrashWatch::Ended(const Node& node, ServerExit exit, bool asked) {
   Life& life = found->second;
   NoteFaults();
   ReadLogs(node, life, true);
-  const int early_crashes = std::exchange(early_crashes_[&node], 0);
+  const Streak before = std::exchange(streaks_[&node], {});
   const bool executed = exit.code >= 0 || exit.signal != 0;
   if (executed && (!asked || IsCrashSignal(exit.signal) || SignalBehind(exit) == SIGSEGV)) {
     Json event = Json::object();
@@ -183,16 +183,34 @@ void CrashWatch::Ended(const Node& node, ServerExit exit, bool asked) {
     if (life.memory_error && ending != ExitKind::kStopped) ending = ExitKind::kMemoryError;
     const std::string fault = FaultBehind(node, life, ending);
     const char* cause = fault.empty() ? CauseOf(node, life, exit, ending) : "fault";
-    const bool early = std::chrono::steady_clock::now() - life.began < kEarlyCrash;
-    if (early && cause == std::string_view("crash")) early_crashes_[&node] = early_crashes + 1;
+    const auto now = std::chrono::steady_clock::now();
+    if (!life.served && now - life.began < kEarlyCrash && cause == std::string_view("crash"))
+      streaks_[&node] = {before.count + 1, before.count > 0 ? before.first : life.began, now};
     Record(node, cause, fault, ending, std::move(event));
   }
   lives_.erase(found);
 }
 
-bool CrashWatch::DiesAtEveryStart(const Node& node) const {
-  const auto crashes = early_crashes_.find(&node);
-  return crashes != early_crashes_.end() && crashes->second >= kHopelessStarts && !node.Running();
+void CrashWatch::Served(const Node& node) {
+  if (const auto life = lives_.find(&node); life != lives_.end()) life->second.served = true;
+}
+
+void CrashWatch::TakeOperation(const Node& node, const Event& event) {
+  const auto found = lives_.find(&node);
+  if (found == lives_.end() || found->second.served) return;
+  Life& life = found->second;
+  life.asked = life.asked || event.type == EventType::kInvoke;
+  life.served = life.asked && event.type == EventType::kOk && event.node == node.name();
+}
+
+bool CrashWatch::CrashedAtStart(const Node& node) const {
+  return streaks_.contains(&node) && streaks_.at(&node).count > 0 && !node.Running();
+}
+
+bool CrashWatch::DiesAtEveryStart(const Node& node, std::chrono::nanoseconds least) const {
+  if (!CrashedAtStart(node)) return false;
+  const Streak& streak = streaks_.at(&node);
+  return streak.count >= kHopelessStarts && streak.last - streak.first >= least;
 }
 
 const char* CrashWatch::CauseOf(const Node& node, const Life& life, ServerExit exit,

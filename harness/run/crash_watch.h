@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "harness/history/event.h"
 #include "harness/run/nemesis_driver.h"
 #include "harness/run/target.h"
 
@@ -24,8 +25,18 @@ class CrashWatch : public NodeWatcher {
   void NoteFaults();
   /// Searches the new lines of the logs. Call it several times a second.
   void ReadLogs();
-  /// Whether the node's server has crashed soon after each of its last starts.
-  bool DiesAtEveryStart(const Node& node) const;
+  /// The node's server has shown that it works, so a crash in this life is none at its start.
+  void Served(const Node& node);
+  /// Takes an operation that was sent to this node. An ok counts as Served, unless the server has
+  /// not been asked anything since its start.
+  void TakeOperation(const Node& node, const Event& event);
+  /// Whether the node's server is down because it crashed soon after its start, and never served.
+  bool CrashedAtStart(const Node& node) const;
+  /// Whether it has done so at each of its last starts, and for some seconds.
+  bool DiesAtEveryStart(const Node& node,
+                        std::chrono::nanoseconds least = std::chrono::seconds(5)) const;
+  /// The store's conditions have changed, so the crashes so far say nothing about the next start.
+  void ForgetCrashes() { streaks_.clear(); }
 
  private:
   /// One start of a server.
@@ -38,6 +49,12 @@ class CrashWatch : public NodeWatcher {
     std::map<ExitKind, std::pair<std::string, std::chrono::steady_clock::time_point>> excuses;
     std::set<std::string> logged;  // the faults of the failures in its logs; "": none
     bool memory_error = false;     // its logs have reported one
+    bool asked = false, served = false;
+  };
+  /// Crashes at consecutive starts.
+  struct Streak {
+    int count = 0;
+    std::chrono::steady_clock::time_point first = {}, last = {};
   };
 
   void ReadLogs(const Node& node, Life& life, bool ended);
@@ -53,7 +70,7 @@ class CrashWatch : public NodeWatcher {
   const NemesisDriver* nemesis_;
   std::function<void(Json)> record_;
   std::map<const Node*, Life> lives_;
-  std::map<const Node*, int> early_crashes_;  // in a row
+  std::map<const Node*, Streak> streaks_;
 };
 
 }  // namespace cleave

@@ -45,12 +45,31 @@ TEST_F(CrashWatchTest, EveryEndHasItsCause) {
 }
 
 TEST_F(CrashWatchTest, OnlyCrashesInARowShowThatAServerDiesAtEveryStart) {
-  for (const bool asked : {false, false, true, false, false}) {
+  for (const bool asked : {false, false, true, false, false, false, false, false}) {
     Cause({.code = 1}, asked);
-    EXPECT_FALSE(watch_.DiesAtEveryStart(node_));
+    EXPECT_EQ(watch_.CrashedAtStart(node_), !asked);
+    EXPECT_FALSE(watch_.DiesAtEveryStart(node_, {}));
   }
   Cause({.code = 1});
-  EXPECT_TRUE(watch_.DiesAtEveryStart(node_));
+  EXPECT_TRUE(watch_.DiesAtEveryStart(node_, {}));
+  EXPECT_FALSE(watch_.DiesAtEveryStart(node_, std::chrono::hours(1)));
+  watch_.ForgetCrashes();
+  EXPECT_FALSE(watch_.DiesAtEveryStart(node_, {}));
+}
+
+TEST_F(CrashWatchTest, AServerThatHasServedDidNotCrashAtItsStart) {
+  // Without an invocation, the answer is a late one of the server before.
+  for (const EventType first : {EventType::kFail, EventType::kInvoke}) {
+    watch_.Starts(node_, program_);
+    Event event;
+    event.node = "n1";
+    for (const EventType type : {first, EventType::kOk}) {
+      event.type = type;
+      watch_.TakeOperation(node_, event);
+    }
+    watch_.Ended(node_, {.code = 1}, false);
+    EXPECT_EQ(watch_.CrashedAtStart(node_), first != EventType::kInvoke);
+  }
 }
 
 TEST_F(CrashWatchTest, AnExitByDesignMatchesInEveryMemberAndInThisStartsLog) {

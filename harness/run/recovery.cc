@@ -25,7 +25,7 @@ int64_t Now() { return std::chrono::steady_clock::now().time_since_epoch().count
 /// yet. So a server of the store is started as often as a service manager would do it.
 asio::awaitable<void> Restart(const RecoveryPhase& phase, std::set<const Node*>& started,
                               Node& node) {
-  if (node.Running() || phase.hopeless(node)) co_return;
+  if (node.Running()) co_return;
   if (started.insert(&node).second) {
     phase.warn(node.name() +
                " was down after the last fault, and is started again: " + DescribeNode(node));
@@ -45,6 +45,13 @@ bool HasClients(const RecoveryPhase& phase, const Node* node) {
   return true;
 }
 
+int64_t RecoveryPhase::Limit() const {
+  const auto lost = [this](const auto& node) {
+    return hopeless(*node) && HasClients(*this, node.get());
+  };
+  return std::ranges::any_of(cluster.nodes(), lost) ? std::min(limit, for_others) : limit;
+}
+
 asio::awaitable<Recovery> AwaitRecovery(RecoveryPhase phase) {
   std::set<const Node*> started;
   std::function<asio::awaitable<void>(Node&)> restart = [&](Node& node) {
@@ -53,14 +60,17 @@ asio::awaitable<Recovery> AwaitRecovery(RecoveryPhase phase) {
   Recovery recovery;
   recovery.waited = 0;
   std::vector<Node*> waiting;
+  size_t fewest = SIZE_MAX;
   const auto may_come = [&phase](const Node* node) { return !phase.hopeless(*node); };
   do {
     co_await ForEachNode(phase.cluster, restart);
     const int64_t begin = Now(), round = std::min(kRound, phase.limit - recovery.waited);
     waiting = co_await WaitUntilReady(phase.cluster, phase.target, round, phase.give_up, true);
     recovery.waited += std::min(Now() - begin, kLongestRound);
+    if (waiting.size() < fewest) phase.progress();
+    fewest = std::min(fewest, waiting.size());
   } while (std::ranges::any_of(waiting, may_come) && !*phase.give_up &&
-           recovery.waited < phase.limit);
+           recovery.waited < phase.Limit());
   if (*phase.give_up) co_return Recovery{};
   for (const Node* node : waiting) {
     const std::string seen = DescribeNode(*node, phase.target);

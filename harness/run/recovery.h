@@ -23,6 +23,13 @@ struct RecoveryPhase {
   std::function<void(const std::string&)> warn;
   /// Whether the server of this node crashes at every start, so that nobody need wait for it.
   std::function<bool(const Node&)> hopeless = [](const Node&) { return false; };
+  /// Called at first, and when fewer nodes are waiting: a server may have crashed for their lack.
+  std::function<void()> progress = [] {};
+  /// Nanoseconds for the others, once a node is hopeless. They may lack a quorum without it.
+  int64_t for_others = INT64_MAX;
+
+  /// `limit`, or `for_others` while a node with clients is hopeless.
+  int64_t Limit() const;
 };
 
 bool HasClients(const RecoveryPhase& phase, const Node* node);

@@ -14,6 +14,7 @@
 #include "harness/run/crash_watch.h"
 #include "harness/run/faults/deletable_pod.h"
 #include "harness/run/faults/first_fault.h"
+#include "harness/run/faults/heal_faults.h"
 #include "harness/run/final/write_check.h"
 #include "harness/run/interim_verdict.h"
 #include "harness/run/load/uneven_load.h"
@@ -32,9 +33,10 @@ constexpr auto kRedraw = std::chrono::milliseconds(250);
 constexpr auto kStopTime = std::chrono::milliseconds(2'000);
 /// An interrupted run cannot pass, and a CI job that sent SIGTERM soon sends SIGKILL.
 constexpr int64_t kWaitAfterSignal = 7 * kSecond;
-constexpr int kHealAttempts = 2;
 /// A machine on which the nodes need long to start needs long for their recovery, too.
-constexpr int64_t kRecoveryPerStart = 10;
+constexpr int64_t kRecoveryPerStart = 10, kRecoveryBesideHopeless = 15 * kSecond;
+constexpr char kCutShort[] =
+    "stopped at a server that crashed at its start (--keep-going goes on all the same)";
 
 // Shared, because a handler of signals_ or redraw_ may be queued already when the test ends.
 class Test : public std::enable_shared_from_this<Test> {
@@ -66,6 +68,7 @@ class Test : public std::enable_shared_from_this<Test> {
     co_await Guarded(body);
     co_await Guarded(heal);
     if (outcome_.error.empty() && prepared_ && !hurry_ && WantsMore()) co_await Guarded(after);
+    stopped_at_ = runner_.Now();
     co_await Guarded(stop);
     for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(nullptr);
     NoticeLostMachine();
@@ -108,6 +111,8 @@ class Test : public std::enable_shared_from_this<Test> {
   }
 
   void Observe(const Event& event) {
+    if (event.process != kNemesis)
+      crashes_.TakeOperation(NodeOf(event.process % setup_.options.concurrency), event);
     if (event.process == kNemesis) {
       struck_ = true;
       crashes_.NoteFaults();
@@ -172,7 +177,9 @@ class Test : public std::enable_shared_from_this<Test> {
     // Until now the clients may have waited for answers, and nobody asked anything new.
     if (phase_ == "heal") {
       mark["clients-stopped-ms"] = static_cast<double>(runner_.exhausted_at()) / 1e6;
+      if (ballast_time_ > 0) mark["ballast-ms"] = ballast_time_ / kMillisecond;
     }
+    if (phase_ == "done") mark["stop-ms"] = (runner_.Now() - stopped_at_) / kMillisecond;
     Mark("phase", std::move(mark));
   }
 
@@ -182,9 +189,12 @@ class Test : public std::enable_shared_from_this<Test> {
     Log("server-exit " + DumpJson(exit));
     if (exit["cause"] == "crash" && EndsForDaemon(exit["node"])) return;
     Mark("server-exit", std::move(exit));
-    const auto hopeless = [this](const auto& node) { return crashes_.DiesAtEveryStart(*node); };
+    // The run is invalid by now. Only the recovery can show whether the server ever starts again.
+    const auto at_start = [this](const auto& node) { return crashes_.CrashedAtStart(*node); };
     const bool may_stop = phase_ == "main" && !setup_.options.keep_going;
-    if (may_stop && std::ranges::any_of(setup_.cluster.nodes(), hopeless)) runner_.Stop();
+    if (!may_stop || std::ranges::none_of(setup_.cluster.nodes(), at_start)) return;
+    if (!std::exchange(cut_short_, true)) Warn(kCutShort);
+    runner_.Stop();
   }
 
   /// So is a server that goes into the background, although it may be ready a moment before.
@@ -257,12 +267,17 @@ class Test : public std::enable_shared_from_this<Test> {
                                " s: node " + DescribeNode(*waiting.front(), setup_.target));
     }
     start_time_ = runner_.Now() - begin;
+    for (const auto& node : setup_.cluster.nodes()) crashes_.Served(*node);
     co_await setup_.target.BeforeClients(Notes());
     if (setup_.before_clients) co_await setup_.before_clients();
     prepared_ = true;
     Phase("main");
     GeneratorPtr clients = setup_.workload.generator;
-    if (GeneratorPtr ballast = BallastOf(setup_.options, &clients)) co_await runner_.Run(ballast);
+    if (GeneratorPtr ballast = BallastOf(setup_.options, &clients)) {
+      const int64_t before = runner_.Now();
+      co_await runner_.Run(ballast);
+      ballast_time_ = runner_.Now() - before;
+    }
     if (setup_.nemesis != nullptr) setup_.nemesis->MainPhaseBegan(runner_.Now());
     GeneratorPtr generator =
         MainGenerator(setup_.options, clients, setup_.nemesis_generator, setup_.spare.get());
@@ -274,40 +289,10 @@ class Test : public std::enable_shared_from_this<Test> {
     Phase("heal");
     if (setup_.nemesis == nullptr) co_return;
     setup_.nemesis->MainPhaseEnded();
-    std::exception_ptr error;
-    for (int i = 0; i < kHealAttempts && !setup_.nemesis->HealOps().empty(); ++i) {
-      if (!error) {
-        try {
-          co_await HealRecorded();
-        } catch (...) {
-          error = std::current_exception();
-        }
-      }
-      // If the journal failed, e.g. because the disk is full, heal all the same.
-      if (error) co_await HealUnrecorded();
-    }
+    const std::function<void(const std::string&)> log = [this](const auto& line) { Log(line); };
+    const std::exception_ptr error = co_await HealFaults(*setup_.nemesis, runner_, log);
     for (const std::string& fault : setup_.nemesis->Active()) Warn("not healed: " + fault);
     if (error) std::rethrow_exception(error);
-  }
-
-  asio::awaitable<void> HealRecorded() {
-    std::vector<GeneratorPtr> ops;
-    for (const Op& op : setup_.nemesis->HealOps()) ops.push_back(gen::Once(op));
-    GeneratorPtr heal = gen::Nemesis(gen::Sequence(ops));
-    co_await runner_.Run(heal);
-  }
-
-  asio::awaitable<void> HealUnrecorded() {
-    for (const Op& op : setup_.nemesis->HealOps()) {
-      Invocation invocation;
-      invocation.f = op.f;
-      invocation.value = op.value;
-      invocation.thread = invocation.process = kNemesis;
-      invocation.time = runner_.Now();
-      invocation.deadline = invocation.time + 60 * kSecond;
-      Completion done = co_await setup_.nemesis->Invoke(invocation);
-      Log("unrecorded: " + op.f + " " + DumpJson(done.value) + " " + done.error);
-    }
   }
 
   asio::awaitable<void> AfterHeal() {
@@ -321,6 +306,8 @@ class Test : public std::enable_shared_from_this<Test> {
                         .give_up = &hurry_,
                         .warn = [this](const std::string& what) { Warn(what); }};
     phase.hopeless = [this](const Node& node) { return crashes_.DiesAtEveryStart(node); };
+    phase.progress = [this] { crashes_.ForgetCrashes(); };
+    phase.for_others = std::max(kRecoveryBesideHopeless, kRecoveryPerStart * start_time_);
     if (setup_.nemesis != nullptr) phase.unhealed = setup_.nemesis->Active();
     outcome_.recovery = co_await AwaitRecovery(phase);
     if (!hurry_) co_await ReadAndWrite(phase);
@@ -472,10 +459,10 @@ class Test : public std::enable_shared_from_this<Test> {
   StartNotice start_notice_;
   TestOutcome outcome_;
   std::string phase_ = "setup";
-  bool prepared_ = false, hurry_ = false;
+  bool prepared_ = false, hurry_ = false, cut_short_ = false;
   bool struck_ = false;     // the nemesis has acted
   int64_t start_time_ = 0;  // nanoseconds until all nodes were ready
-  int64_t interrupted_at_ = 0;
+  int64_t ballast_time_ = 0, interrupted_at_ = 0, stopped_at_ = 0;
   int64_t drawn_at_ = 0, drawn_completed_ = 0;
 };
 

@@ -19,7 +19,7 @@ namespace {
 constexpr int64_t kShortestPatience = 1500, kLongestRecovery = 20'000;
 /// Between the trap and the kill, other threads may acknowledge what the held call has not saved.
 constexpr int64_t kHoldBeforeCrash = 100;
-/// So many crashes in a row show that a server will not start again: see CrashWatch.
+/// A server that gives up so often is left to the recovery at the end of the run.
 constexpr int kStartsAfterStrike = 3;
 
 /// Whether the server has ended in a way that no fault asks for.

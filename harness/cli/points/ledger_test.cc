@@ -30,7 +30,7 @@ class CrashPointsEndToEnd : public testing::Test {
   const std::string store_ = directory_ / "store";
 };
 
-// Such a run ends as soon as the server has crashed at several starts.
+// Such a run ends as soon as the server has crashed at a start.
 constexpr char kUntilItCrashes[] = " --nemesis-interval 300ms --time-limit 100s";
 
 TEST_F(CrashPointsEndToEnd, AHeaderInTwoWritesIsFoundAndReplayed) {
@@ -39,6 +39,10 @@ TEST_F(CrashPointsEndToEnd, AHeaderInTwoWritesIsFoundAndReplayed) {
   EXPECT_EQ(run.exit_code, 1) << run.output;
   EXPECT_THAT(run.output, testing::HasSubstr("Before that, n1 was killed after `write head` and "
                                              "before `write head`"));
+  EXPECT_THAT(run.output, testing::HasSubstr("INVALID: did not recover: n1 cannot start after it "
+                                             "was killed after `write head` and before `write h"));
+  EXPECT_THAT(RunShell("cat " + store_ + "/latest/report.html").output,
+              testing::HasSubstr("\"headline\">n1 cannot start after it was killed after <code>"));
   // The strike alone, as the run has recorded it.
   Json strike;
   const Json recorded = Stored("latest/schedule.json");
@@ -48,14 +52,15 @@ TEST_F(CrashPointsEndToEnd, AHeaderInTwoWritesIsFoundAndReplayed) {
   const std::string schedule = directory_.Write(
       "one.json", R"({"faults": [{"at": 0, "f": "start-crash-point", "value": )" +
                       DumpJson(strike) + R"(}, {"at": 0.1, "f": "stop-crash-point"}]})");
-  const ProgramResult again = Ledger("--set bug=two-writes --ops 150 --schedule " + schedule);
+  const ProgramResult again =
+      Ledger("--set bug=two-writes --ops 150 --recovery-time 0 --schedule " + schedule);
   EXPECT_THAT(again.output, testing::HasSubstr("the header is torn"));
 }
 
 TEST_F(CrashPointsEndToEnd, ARenameBeforeItsSyncIsFound) {
   const ProgramResult run =
       Ledger(std::string("--set bug=rename-before-sync --nemesis crash-point:power-loss") +
-             kUntilItCrashes);
+             kUntilItCrashes + " --recovery-time 0");
   EXPECT_EQ(run.exit_code, 1) << run.output;
   EXPECT_THAT(run.output, testing::HasSubstr("Before that, n1 lost power after `"));
 }
@@ -66,7 +71,7 @@ TEST_F(CrashPointsEndToEnd, AScheduleCutsThePowerAfterACallWhichOnlyTheTwinSurvi
      "value": {"unsynced": "lost"}},
     {"after": {"ms": 100}, "f": "stop-power-loss"}]})");
   const std::string options = " --ops 150 --schedule " + schedule;
-  const ProgramResult broken = Ledger("--set bug=rename-before-sync" + options);
+  const ProgramResult broken = Ledger("--set bug=rename-before-sync --recovery-time 1s" + options);
   EXPECT_EQ(broken.exit_code, 1) << broken.output;
   EXPECT_EQ(Stored("latest/schedule.json")["faults"][0]["after"]["node"], "n1");
   const ProgramResult twin = Ledger(options);

@@ -27,7 +27,7 @@ asio::awaitable<int64_t> ReadUntilAnswered(const LastPhase& phase, const FinalAn
     std::erase_if(owing, hopeless);
     const bool all = KeysCovered(workload).unreadable > 0;
     if (owing.empty() && !all) co_return waited;
-    if (phase.runner.Now() - begin >= phase.recovery.limit) co_return waited;
+    if (phase.runner.Now() - begin >= phase.recovery.Limit()) co_return waited;
     co_await phase.BeforeNextRound(owing);
     if (*phase.recovery.give_up) co_return waited;
     const auto asked = [&phase, owing, all](int32_t thread) {
@@ -44,6 +44,7 @@ asio::awaitable<void> LastPhase::BeforeNextRound(const std::set<const Node*>& ow
   co_await pause.async_wait(asio::use_awaitable);
   for (Node* node : nodes) {
     if (*recovery.give_up || !owing.contains(node) || node->Running()) continue;
+    if (recovery.hopeless(*node)) continue;
     co_await recovery.target.Start(*node);
   }
 }

@@ -104,9 +104,9 @@ asio::awaitable<void> WriteCheck::Run(const LastPhase& phase, int threads, Recov
     Nodes owing;
     for (size_t i = 0; i < calls_.size(); ++i) owing.merge(Owing(i, target));
     if (owing.empty()) break;
-    if (idle >= kFewestIdleRounds && phase.runner.Now() - begin >= limit) {
+    if (idle >= kFewestIdleRounds && phase.runner.Now() - begin >= phase.recovery.Limit()) {
       Blame(phase, recovery);
-      recovery->waited = std::max(recovery->waited, limit);
+      recovery->waited = std::max(recovery->waited, phase.recovery.Limit());
       co_return;
     }
     if (round > 0) co_await phase.BeforeNextRound(owing);
