@@ -59,14 +59,16 @@ const std::map<std::string, double>& OpeningWeights() {
   static const std::map<std::string, double> weights = {
       {"order=sequences", 5},   {"order=random", 1}, {"order=composed", 0}, {"order=points", 0},
       {"order=maintenance", 0}, {"order=calm", 0},   {"nodes=1", 0},        {"rate=100", 0},
-      {"load=ballast", 0},      {"load=bursts", 0},  {"load=idle", 0},      {"op-timeout=2s", 16}};
+      {"load=ballast", 0},      {"load=bursts", 0},  {"load=idle", 0},      {"op-timeout=2s", 20},
+      {"rate=1000", 16},        {"nodes=5", 8}};
   return weights;
 }
 
 WorkloadTraits TraitsOfWorkload(const std::string& name) {
   // These see most kinds of anomaly. The others look for one each.
   static const std::map<std::string, WorkloadTraits> broad = {
-      {"mvcc", {.weight = 45, .keeps_writes = true, .quick = true, .rests = true}},
+      {"mvcc", {.weight = 40, .keeps_writes = true, .quick = true, .rests = true}},
+      {"mvcc-no-compaction", {.weight = 14, .keeps_writes = true, .quick = true, .rests = true}},
       {"append", {.weight = 14, .keeps_writes = true, .quick = true}},
       {"set", {.weight = 10, .keeps_writes = true, .quick = true}},
       {"register", {.weight = 10, .quick = true}},

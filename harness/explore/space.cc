@@ -45,10 +45,10 @@ SearchSpace::SearchSpace(ExploreSetup setup)
                    std::ranges::count(setup_.survives, kTargetDefaults) == 0 && !options.running &&
                    !base_.target->variants.empty();
   AddNodes();
-  AddOption("rate", {{"30", 0.4}, {"100", 1}, {"300", 4}, {"1000", 8}});
+  AddOption("rate", {{"30", 0.4}, {"100", 1}, {"300", 8}, {"1000", 4}});
   if (!options.running) AddOption("rate", {{"3000", 1}});  // others may be using a running store
   AddOption("concurrency", {{"5", 0.6}, {"10", 8}, {"20", 4}});
-  AddOption("op-timeout", {{"500ms", 8}, {"2s", 5}, {"10s", 0.5}});
+  AddOption("op-timeout", {{"500ms", 10}, {"2s", 3}, {"10s", 0.5}});
   AddWorkloads();
   AddVariants();
   AddSettings();
@@ -119,7 +119,7 @@ bool SearchSpace::VariantFits(const std::string& value, int nodes) const {
 
 void SearchSpace::AddNodes() {
   if (!base_.options.cluster.empty() || base_.options.running || Fixed("schedule")) return;
-  Weighted counts = {{"3", 6}, {"4", 1}, {"5", 6}};
+  Weighted counts = {{"3", 8}, {"4", 1}, {"5", 3}};
   std::erase_if(counts, [this](const auto& count) {
     return needs_variant_ && std::ranges::none_of(base_.target->variants, [&](const auto& one) {
              return VariantFits(one, std::stoi(count.first));
