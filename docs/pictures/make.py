@@ -2,6 +2,7 @@
 import json
 import math
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -23,7 +24,11 @@ def cleave(program: Path, words: str) -> None:
         sys.exit(f"cleave {words} ended with {status}")
 
 
-def photograph(page: str, name: str, height: int) -> None:
+def photograph(page: str, name: str, height: int, only: str = "") -> None:
+    """`only` is a pattern for the ids of the sections that stay in the page."""
+    if only:
+        others = f'<section (?=id="(?!{only}))'
+        Path(page).write_text(re.sub(others, "<section hidden ", Path(page).read_text()))
     as_root = ["--no-sandbox"] if os.geteuid() == 0 else []
     subprocess.run(["chromium", "--headless", "--disable-gpu", "--disable-background-networking",
                     "--disable-component-update", "--hide-scrollbars", "--user-data-dir=profile",
@@ -34,6 +39,24 @@ def photograph(page: str, name: str, height: int) -> None:
 def report(program: Path) -> None:
     cleave(program, "test raft --bug stale-read --nemesis partition:leader --rate 200")
     photograph("store/latest/report.html", "report.png", 1100)
+
+
+def cycle(program: Path) -> None:
+    """The picture of the README. It shows a race, so the run may have to be repeated."""
+    cleave(program, "test postgres --workload read-only-anomaly --max-txn-length 3 --nemesis none "
+                    "--slow-commits 10000")
+    photograph("store/latest/report.html", "../../reports/serializable.png", 945, "evidence")
+
+
+def latency(program: Path) -> None:
+    cleave(program, "test raft --nemesis partition:leader,kill:leader --nemesis-overlap none "
+                    "--time-limit 20s --rate 200")
+    photograph("store/latest/report.html", "latency.png", 935, "latency")
+
+
+def migration(program: Path) -> None:
+    cleave(program, "test mariadb-dump --set replicate_from=after-dump")
+    photograph("store/latest/report.html", "migration.png", 865, "migration")
 
 
 def night(program: Path) -> None:
@@ -77,7 +100,8 @@ def partitions(program: Path) -> None:
 
 
 PICTURES: dict[str, Callable[[Path], None]] = {
-    "report": report, "night": night, "search": search, "partitions": partitions}
+    "report": report, "cycle": cycle, "latency": latency, "migration": migration,
+    "night": night, "search": search, "partitions": partitions}
 
 if __name__ == "__main__":
     if len(sys.argv) < 2 or not PICTURES.keys() >= set(sys.argv[2:]):
