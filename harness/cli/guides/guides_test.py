@@ -110,11 +110,12 @@ def start_redis(cleanup):
     return f"127.0.0.1:{port}"
 
 
-def follow(command, comment, shown, redis):
-    if re.search(r"--connect|--cluster", command) and STAGING not in command:
-        sys.exit(f"{command}\nThis test reaches no store but its own, which is {STAGING}.")
-    if comment == "valid" and not NIGHTLY:
-        command = shortened(command)
+def follow(command, comment, shown, redis=STAGING):
+    """Runs one step, and ends the test if it goes wrong. The lab's tests call this too."""
+    if command.startswith("cat "):
+        Path(command[4:]).write_text("".join(line + "\n" for line in shown))
+        Path(command[4:]).chmod(0o755)
+        return
     exact = command.startswith("cleave check") and "store/" not in command
     # A race may not show in one run. A false alarm gets no second attempt.
     for _ in range(4 if comment == "invalid" and not exact else 1):
@@ -145,11 +146,10 @@ def main(program, page, heading=None):
         os.chdir(cleanup.enter_context(tempfile.TemporaryDirectory()))
         redis = start_redis(cleanup) if STAGING in text else STAGING
         for command, comment, shown in steps:
-            if command.startswith("cat "):
-                Path(command[4:]).write_text("".join(line + "\n" for line in shown))
-                Path(command[4:]).chmod(0o755)
-            else:
-                follow(command, comment, shown, redis)
+            if re.search(r"--connect|--cluster", command) and STAGING not in command:
+                sys.exit(f"{command}\nThis test reaches no store but its own, which is {STAGING}.")
+            quick = comment == "valid" and not NIGHTLY
+            follow(shortened(command) if quick else command, comment, shown, redis)
 
 
 if __name__ == "__main__":

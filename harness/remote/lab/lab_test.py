@@ -6,7 +6,7 @@ After each test, the machines must be as they were before.
 """
 import json
 import os
-import re
+import runpy
 import signal
 import subprocess
 import tempfile
@@ -149,13 +149,13 @@ class Lab(unittest.TestCase):
         signal_controller(run, "SIGKILL")
         run.wait()
 
-    def follow_guide(self, section):
-        page = (ROOT / "docs/your-own-cluster.md").read_text()
-        commands = re.search(f"## {section}\n.*?```sh\n(.*?)```", page, re.S)[1]
-        for command in commands.splitlines():
-            keyboard, terminal = os.openpty()
-            os.write(keyboard, b"y\n")
-            subprocess.run(["bash", "-ec", command], stdin=terminal, check=True)
+    def follow_guide(self, section, page="your-own-cluster.md"):
+        guides = runpy.run_path(ROOT / "harness/cli/guides/guides_test.py")
+        text = (ROOT / "docs" / page).read_text().split(f"\n## {section}\n")[1].split("\n## ")[0]
+        steps = list(guides["steps_of"](text))
+        self.assertTrue(steps)
+        for step in steps:
+            guides["follow"](*step)
 
 
 class Hosts(Lab):
