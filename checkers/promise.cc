@@ -5,6 +5,7 @@
 #include <map>
 
 #include "checkers/checker.h"
+#include "checkers/predicates/predicates.h"
 #include "checkers/sessions/consistency.h"
 #include "checkers/transactions/level_methods.h"
 
@@ -56,7 +57,7 @@ std::string CanonicalChecker(std::string_view name) {
 }
 
 bool OfTransactions(const std::string& checker) {
-  return checker == "append" || checker == "rw-register" ||
+  return checker == "append" || checker == "rw-register" || checker == "sql" ||
          std::any_of(Questions().begin(), Questions().end(), [&](const Question& question) {
            return question.transactions && question.checker == checker;
          });
@@ -97,6 +98,10 @@ NameSet LevelsOf(const std::string& checker) {
   }
   for (const ConsistencyLevelInfo& info : ConsistencyLevels()) {
     if (info.checker == checker) return {ModelName(info.name)};
+  }
+  if (checker == "sql") {
+    const std::vector<std::string> levels = LevelsOfSql();
+    return {levels.begin(), levels.end()};
   }
   // The destination is the state of the source at the end, or at some moment.
   if (checker == "migration") return {"linearizable", "prefix"};

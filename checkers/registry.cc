@@ -13,6 +13,7 @@
 #include "checkers/migration/migration.h"
 #include "checkers/mvcc/mvcc.h"
 #include "checkers/object/object.h"
+#include "checkers/predicates/predicates.h"
 #include "checkers/queue/queue.h"
 #include "checkers/register/linearizable.h"
 #include "checkers/run/availability.h"
@@ -45,6 +46,7 @@ const CheckerInfo kCheckers[] = {
      CheckAppend},
     {"rw-register", "transactions over registers: strictly serializable, or as --consistency says",
      CheckRwRegister},
+    {"sql", "SQL with predicates: strictly serializable, or as --consistency says", CheckSql},
     {"counter", "a counter: each read is a sum that real time allows", CheckCounter},
     {"eventual-counter", "a counter whose reads may lag: the final reads count every add",
      CheckEventualCounter},

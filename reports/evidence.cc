@@ -141,10 +141,22 @@ std::string OtherDetails(Json detail) {
     for (const char* shown : {"partial", "transactions", "edges", "element", "count"}) {
       detail.erase(shown);
     }
+    for (const char* of_sql : {"labels", "sql", "schema"}) detail.erase(of_sql);
   }
   if (detail.empty()) return "";
   return "<details><summary>Machine-readable details</summary><pre>" +
          Escape(Shorten(DumpJson(detail, 2), 20'000)) + "</pre></details>";
+}
+
+std::string SqlOfAnomaly(const Json& detail) {
+  const std::string sql = TextAt(detail, "sql"), features = TextAt(detail, "features");
+  if (sql.empty()) return "";
+  return "<h4>The statements in the order in which they were sent</h4><pre tabindex=\"0\">" +
+         Escape(sql) + "</pre><p class=\"quiet\">Features in use: " +
+         Escape(features.empty() ? "none" : features) +
+         ". <code>cleave shrink RUN</code> finds those that it needs, and writes a script.</p>"
+         "<details><summary>The table as it was created</summary><pre tabindex=\"0\">" +
+         Escape(TextAt(detail, "schema")) + "</pre></details>";
 }
 
 /// `report` is the address of the page with the timeline; "" means this page.
@@ -178,6 +190,7 @@ std::string RenderAnomaly(const CitedAnomaly& cited, size_t number, const Histor
   const std::string words = quotes_log ? WhatHappened(why) : why;
   if (graph.empty() && !why.empty()) html += "<p class=\"explanation\">" + Escape(words) + "</p>";
   if (words != why) html += "<pre tabindex=\"0\">" + Escape(WhyItIsWrong(why)) + "</pre>";
+  html += SqlOfAnomaly(detail);
   if (!operations.empty()) {
     html += (operations.size() > kSelfEvident ? PartialOrders(detail, history) : "") +
             "<p class=\"actions\"><a class=\"button\" href=\"" + Escape(report) +

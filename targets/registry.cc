@@ -87,7 +87,8 @@ std::string PromiseOf(const TargetInfo& target, const std::string& interface) {
 void MakePathsAbsolute(const TargetInfo& target, std::map<std::string, std::string>* settings) {
   for (const TargetFlag& flag : target.flags) {
     const auto given = settings->find(flag.name);
-    if (flag.any != "PATH" || given == settings->end() || given->second.empty()) continue;
+    const bool path = flag.any == "PATH" || flag.number == "FILE";
+    if (!path || given == settings->end() || given->second.empty()) continue;
     given->second = std::filesystem::absolute(given->second);
   }
 }

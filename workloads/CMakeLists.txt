@@ -1,1 +1,1 @@
-cleave_library(cleave_workloads cleave_pch_asio LINK cleave_run)
+cleave_library(cleave_workloads cleave_pch_asio GLOB *.cc sql/*.cc LINK cleave_run)

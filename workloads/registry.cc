@@ -15,6 +15,7 @@
 #include "workloads/register.h"
 #include "workloads/rows.h"
 #include "workloads/set.h"
+#include "workloads/sql/sql.h"
 #include "workloads/wr.h"
 
 namespace cleave {
@@ -31,6 +32,7 @@ std::span<const WorkloadInfo> Workloads() {
       {"read-only-anomaly",
        "groups of transactions that write, and of others that only read, on lists",
        MakeReadOnlyAnomaly},
+      {"sql", "SQL with predicates, deletes, indexes and savepoints, on ever new tables", MakeSql},
       {"counter", "adds to a counter and reads of it", MakeCounter},
       {"queue", "enqueues and dequeues of unique elements, a final drain", MakeQueue},
       {"log", "sends to append-only logs, polls from offsets, final polls of every node", MakeLog},

@@ -52,11 +52,11 @@ class EveryWorkload : public ::testing::TestWithParam<const char*> {};
 INSTANTIATE_TEST_SUITE_P(Registry, EveryWorkload,
                          ::testing::Values("register", "set", "append", "wr", "bank", "long-fork",
                                            "g2", "read-only-anomaly", "counter", "queue", "lock",
-                                           "lock-fenced", "rows", "rows-ddl", "log"),
+                                           "lock-fenced", "rows", "rows-ddl", "log", "sql"),
                          TestName);
 
 // Those of order.h run whole in harness/cli/described. Those of mvcc.h have mvcc_test.cc.
-TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 23u); }
+TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 24u); }
 
 TEST_P(EveryWorkload, DoesTheSameFromTheSameSeed) {
   EXPECT_EQ(Text(Invocations(Make(GetParam(), 5), 2000)),

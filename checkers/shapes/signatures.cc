@@ -103,6 +103,8 @@ constexpr ValueShape kOfEtcd{"a request or a response as etcd's robustness tests
                              [](Values values, Op, ValueId v) { return IsMap(values, v); }};
 constexpr ValueShape kOfMvcc{"a map, as docs/mvcc.md describes it",
                              [](Values values, Op, ValueId v) { return IsMap(values, v); }};
+constexpr ValueShape kOfSql{"an object, as checkers/predicates/README.md describes it",
+                            [](Values values, Op, ValueId v) { return IsMap(values, v); }};
 
 // Transactions.
 
@@ -294,6 +296,7 @@ Table MakeTable() {
                          {{"delete"}, kNoArgument, kDeleted}});
   add({"versioned-register"},
       {{{"read"}, kAny, kVersionRead, true}, {{"write", "cas"}, kVersioned, kVersionMade}});
+  add({"sql"}, {{{"create", "sql", "dump"}, kOfSql, kOfSql}});
   add({"etcd"}, {{{"etcd"}, kOfEtcd, kOfEtcd}});
   add({"mvcc"}, {{{"get", "put", "delete", "transact"}, kOfMvcc, kOfMvcc},
                  {{"grant", "revoke", "compact", "watch", "poll"}, kOfMvcc, kOfMvcc}});

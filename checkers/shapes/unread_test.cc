@@ -42,6 +42,9 @@ std::map<std::string, std::string> ModelSamples() {
       {"mvcc", R"(p0: put(<{"key":"a","value":1}>)=<{"revision":2}>)"
                R"(| p0: get({"key":"a"})={"revision":2,"kvs":[{"key":"a","value":1,"mod":<2>}]})"
                R"(| p0: watch({"id":1,"key":"a"})={"revision":2,"messages":<[]>})"},
+      {"sql", R"(p0: create({"table":1,"cells":0})={"table":1,"cells":<0>})"
+              R"(| p0: sql({"table":1,"cell":0,"n":1,"do":[<["insert",[0,0,5]]>,["commit"]]}))"
+              R"(={"results":[<1>,null]} | p0: dump({"table":1})={"rows":[[0,0,<5>,<"100">]]})"},
       {"rw-register", registers},
       {"multi-register", registers + R"(| p0: write(<{"y":2}>) ok | p1: read()=<{"y":2}>)"},
       {"append", R"(p0: txn(<[["append","x",1]]>) ok | p1: txn([["r","x",null]])=<[["r","x",[1]]]>)"

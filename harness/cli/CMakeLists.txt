@@ -1,6 +1,7 @@
 add_subdirectory(gallery)
 cleave_library(cleave_cli cleave_pch_cli TEST_PCH cleave_pch_asio_test EXCLUDE main.cc
   GLOB *.cc actions/*.cc connect/*.cc described/*.cc pinned/*.cc points/*.cc request/*.cc
+    sql/*.cc
   LINK cleave_controller cleave_explore cleave_gallery cleave_shrink)
 add_executable(cleave main.cc)
 cleave_use_pch(cleave cleave_pch_cli)

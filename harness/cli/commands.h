@@ -15,6 +15,7 @@ void AddDemo(CLI::App& app, Action* action);
 void AddTest(CLI::App& app, Action* action);
 void AddSuite(CLI::App& app, Action* action);
 void AddExplore(CLI::App& app, Action* action);
+void AddIsolation(CLI::App& app, Action* action);
 void AddTrend(CLI::App& app, Action* action);
 void AddReplay(CLI::App& app, Action* action);
 void AddShrink(CLI::App& app, Action* action);

@@ -27,9 +27,9 @@ namespace {
 constexpr int kBadUsage = 254;
 
 constexpr void (*kCommands[])(CLI::App&, Action*) = {
-    AddDemo,    AddTest,   AddExplore, AddReplay, AddShrink,  AddSuite,
-    AddGallery, AddCheck,  AddVerify,  AddReport, AddCompare, AddTrend,
-    AddList,    AddDoctor, AddHeal,    AddInit,   AddInstall, AddLauncherCommands,
+    AddDemo,    AddTest,  AddExplore, AddIsolation, AddReplay,           AddShrink, AddSuite,
+    AddGallery, AddCheck, AddVerify,  AddReport,    AddCompare,          AddTrend,  AddList,
+    AddDoctor,  AddHeal,  AddInit,    AddInstall,   AddLauncherCommands,
 };
 
 /// The subcommand that was parsed, or the program itself if none was recognised.

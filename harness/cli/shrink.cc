@@ -5,6 +5,7 @@
 #include "harness/base/write_file.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/rerun.h"
+#include "harness/cli/sql/shrink_script.h"
 #include "harness/cli/suite_console.h"
 #include "harness/shrink/outcome.h"
 #include "reports/html.h"
@@ -57,6 +58,7 @@ int ShrinkRun(const RerunArguments& arguments) {
     return NothingToShrink(arguments.run, original.result.verdict);
   }
   Rerun rerun = PrepareRerun("shrink", arguments, &original);
+  if (const auto code = ShrinkToScript(original, rerun, arguments)) return *code;
   rerun.trials.wanted.resize(1);
   const NightDirectory directory(rerun.output);
   NightOptions unused;
@@ -95,6 +97,7 @@ void AddShrink(CLI::App& app, Action* action) {
       ->type_name("NAME");
   command->footer(
       R"(Writes schedule.json, suite.json, shrink.json and report.html, also after Ctrl-C.
+For the workload sql it writes script.sql and script.json: a few statements in a fixed order.
 Exit: 0 the run is valid, 1 its failure came back, 2 it did not, 130 interrupted by Ctrl-C,
 254 bad usage, 255 the environment failed.
 

@@ -190,6 +190,7 @@ std::vector<Breakage> EveryBreakage() {
     const Workload workload = info.make({.missing = {"delete"}});
     if (workload.interface == "rows") continue;  // no store of a migration must recover
     if (workload.interface == "mvcc") continue;  // the small store has no revisions
+    if (workload.interface == "sql") continue;   // only SQL servers run it
     all.push_back({info.name});
     std::vector<std::string> functions = workload.functions;
     if (functions[0] == "txn") functions.emplace_back("read");

@@ -73,8 +73,8 @@ Hints HintsOf(const History& history) {
     }
     if (!hints.appends && IsTransaction(values, op)) {
       LookIntoTransaction(values, op.input, &hints);
-      const bool many = op.function == kWrite && values.IsList(op.input) &&
-                        values.Elements(op.input).size() > 1;
+      const bool many =
+          op.function == kWrite && values.IsList(op.input) && values.Elements(op.input).size() > 1;
       hints.writes_many = hints.writes_many || many;
     }
     if (op.outcome == Outcome::kOk && op.output != kNoValue) LookIntoAnswer(values, op, &hints);
@@ -111,12 +111,16 @@ const char* Guess(const Hints& hints) {
 }
 
 /// Functions that are not well known and belong to one model.
-constexpr std::pair<const char*, const char*> kTellingFunctions[] = {
-    {"scan", "migration"},     {"broadcast", "eventual-set"},
-    {"watch", "mvcc"},         {"transact", "mvcc"},
-    {"send", "log"},           {"poll", "log"},
-    {"etcd", "etcd"},          {"read-init", "causal"},
-    {"generate", "unique-ids"}};
+constexpr std::pair<const char*, const char*> kTellingFunctions[] = {{"scan", "migration"},
+                                                                     {"broadcast", "eventual-set"},
+                                                                     {"watch", "mvcc"},
+                                                                     {"transact", "mvcc"},
+                                                                     {"send", "log"},
+                                                                     {"poll", "log"},
+                                                                     {"etcd", "etcd"},
+                                                                     {"read-init", "causal"},
+                                                                     {"generate", "unique-ids"},
+                                                                     {"sql", "sql"}};
 
 /// The names of a history's functions also have those of the nemesis, which do not count.
 bool ClientsCall(const History& history, const char* name) {

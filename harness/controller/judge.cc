@@ -378,7 +378,8 @@ std::string AnomalyText(const Anomaly& anomaly, const History& history) {
             Cut(DescribeCited(history, index, anomaly.detail)) + "\n";
   }
   // The reason may quote several lines of a log.
-  std::istringstream reason(WhyItIsWrong(anomaly.explanation) + "\n" +
+  const std::string sql = anomaly.detail.contains("sql") ? anomaly.detail.value("sql", "") : "";
+  std::istringstream reason(WhyItIsWrong(anomaly.explanation) + "\n" + sql +
                             LongestOrder(anomaly, history));
   for (std::string line; std::getline(reason, line);) {
     if (!line.empty()) text += "      " + line + "\n";

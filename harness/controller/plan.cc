@@ -16,6 +16,7 @@
 #include "harness/controller/play_sequences.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
+#include "harness/controller/sql_plan.h"
 #include "harness/history/requested_fault.h"
 #include "harness/run/clients/large_values.h"
 #include "harness/run/two_configurations.h"
@@ -72,8 +73,9 @@ void RequireOffer(const TargetInfo& target, const std::string& workload_name,
 /// throws UsageError with the levels that it can judge, and with the workloads that would do.
 std::string RequirePromise(const TargetInfo& target, const TestOptions& options,
                            const Workload& workload) {
-  const std::string level =
-      options.consistency.empty() ? PromiseOf(target, workload.interface) : options.consistency;
+  const std::string level = !options.consistency.empty()  ? options.consistency
+                            : workload.interface == "sql" ? SqlPromiseOf(options)
+                                                          : PromiseOf(target, workload.interface);
   if (std::ranges::count(PromiseNames(), level) == 0) {
     const std::string where =
         options.consistency.empty() ? " that " + target.name + " promises" : "";
@@ -407,6 +409,7 @@ std::unique_ptr<Target> MakeTarget(const Plan& plan) {
 
 Workload WorkloadOf(const Plan& plan) {
   if (plan.own) return OutlineOfOwnWorkload(*plan.own, *plan.target);
+  if (UsesSql(plan.options)) return SqlWorkloadOf(plan.options, WorkloadOptionsOf(plan.options));
   return MakeWorkload(*plan.workload, *plan.target, WorkloadOptionsOf(plan.options));
 }
 

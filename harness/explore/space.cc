@@ -7,6 +7,7 @@
 #include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/plan_actions.h"
 #include "harness/controller/play_sequences.h"
+#include "harness/controller/sql_plan.h"
 #include "harness/explore/kinds.h"
 #include "harness/history/requested_fault.h"
 #include "nemesis/actions/action.h"
@@ -50,6 +51,9 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   AddOption("concurrency", {{"5", 0.6}, {"10", 8}, {"20", 4}});
   AddOption("op-timeout", {{"500ms", 10}, {"2s", 3}, {"10s", 0.5}});
   AddWorkloads();
+  if (!Fixed("workload") || options.workload == "sql") {
+    for (const auto& [words, weight] : SqlVariants(options)) Add("sql", words, weight);
+  }
   AddVariants();
   AddSettings();
   AddLoads();

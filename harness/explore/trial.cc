@@ -42,6 +42,8 @@ class Trial {
     PickSettings(load == "idle");
     options_ = options_.With(SearchSpace::Load(load));
     options_ = options_.With(space_.Variant(PickVariant()));
+    if (options_.options().workload == "sql" || space_.base().options.workload == "sql")
+      options_ = options_.With(space_.Variant(Pick("sql")));
     // A migration, and faults in an order that the user has given, need their usual time.
     const Plan& base = space_.base();
     if (!base.target->steps.empty()) return options_;

@@ -1,4 +1,5 @@
-cleave_library(cleave_history cleave_pch_core GLOB *.cc numbers/*.cc records/*.cc FOR_TESTS notation.cc
+cleave_library(cleave_history cleave_pch_core GLOB *.cc numbers/*.cc records/*.cc sql/*.cc
+  FOR_TESTS notation.cc
   LINK nlohmann_json::nlohmann_json simdjson::simdjson ZLIB::ZLIB ${ZSTD} Threads::Threads)
 # It flattens a function, which in a batch would inline half of the library, for minutes.
 set_source_files_properties(edn_fast_path.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

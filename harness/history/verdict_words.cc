@@ -57,6 +57,11 @@ std::optional<bool> HasElement(const History& history, size_t operation, const J
 std::string DescribeCited(const History& history, size_t operation, const Json& detail) {
   const Operation& op = history.operations()[operation];
   const std::string function = Shortened(history.FunctionName(op.function));
+  if (detail.is_object() && detail.contains("labels")) {
+    const Json& labels = detail["labels"];
+    const auto label = labels.find(std::to_string(op.call));
+    if (label != labels.end() && label->is_string()) return VisibleText(label->get<std::string>());
+  }
   const std::string shown = ShownBy(history, op, detail);
   if (!shown.empty()) return function + " " + history.values().ToShortText(op.input) + ": " + shown;
   const std::string whole = history.Describe(operation);

@@ -203,7 +203,9 @@ asio::awaitable<SqlResult> MariadbConnection::Run(std::string sql,
   const MariadbResultPointer result(stored);
   if (result) co_return CopyRows(result.get());
   if (mysql_errno(connection_) != 0) throw Error();  // otherwise the statement has no rows
-  co_return SqlResult();
+  SqlResult changed;
+  changed.tag = "OK " + std::to_string(mysql_affected_rows(connection_));
+  co_return changed;
 }
 
 StoreError MariadbConnection::Error() {

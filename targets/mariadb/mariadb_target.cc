@@ -9,6 +9,7 @@
 #include "targets/releases/releases.h"
 #include "targets/sql/client.h"
 #include "targets/sql/maintenance.h"
+#include "targets/sql/predicates/predicate_client.h"
 #include "targets/tuning/tuning.h"
 
 namespace cleave {
@@ -20,6 +21,7 @@ constexpr std::chrono::milliseconds kMariadbReadyTimeout{900};
 std::vector<Tuning> MariadbTuning() {
   std::vector<Tuning> settings = kInnodbTuning;
   settings.push_back({"max-binlog-size", "a binary log of this size is rotated", {"16384"}});
+  settings.push_back({"innodb-snapshot-isolation", "ON refuses writes past a snapshot", {}});
   return settings;
 }
 
@@ -114,6 +116,7 @@ TargetInfo MariadbTarget() {
     return std::make_unique<Mariadb>(options, "mariadb");
   };
   info.connect = MariadbConnect();
+  OfferPredicates(&info);
   info.packages = {"mariadb-server"};
   info.nodes = 1;
   info.actions = MariadbActions();
@@ -125,7 +128,9 @@ TargetInfo MysqlTarget() {
   info.name = "mysql";
   info.summary = "Oracle's MySQL: one server";
   // MySQL keeps and syncs a binary log by default.
-  std::erase_if(info.flags, [](const TargetFlag& flag) { return flag.name == "binary-log"; });
+  std::erase_if(info.flags, [](const TargetFlag& flag) {
+    return flag.name == "binary-log" || flag.name == "innodb-snapshot-isolation";
+  });
   info.make = [](const TargetOptions& options) {
     return std::make_unique<Mariadb>(options, "mysql");
   };

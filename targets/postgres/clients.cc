@@ -78,6 +78,7 @@ constexpr SqlStatements kPostgresStatements = {
     .stamps = {"CREATE TABLE IF NOT EXISTS stamps (stamp bigserial PRIMARY KEY, k text NOT NULL, "
                "val bigint NOT NULL, UNIQUE (k, stamp))",
                "SELECT lastval()"},
+    .postgres = true,
 };
 
 // Writes a record of this transaction to the log. So its commit waits for the standby, which has

@@ -8,6 +8,7 @@
 
 #include "harness/run/answers.h"
 #include "targets/client_parts.h"
+#include "targets/sql/predicates/predicate_client.h"
 #include "targets/transactions.h"
 
 namespace cleave {
@@ -224,7 +225,7 @@ std::vector<Offer> SqlOffers() {
 TargetFlag IsolationFlag() {
   return {"isolation",
           "the isolation level of all transactions",
-          {"serializable", "repeatable-read", "read-committed"}};
+          {"serializable", "repeatable-read", "read-committed", "read-uncommitted"}};
 }
 
 std::string IsolationOf(const TargetOptions& options, const std::string& usual) {
@@ -243,6 +244,7 @@ asio::awaitable<void> MakeSqlTables(SqlConnection& connection, const SqlStatemen
 }
 
 std::unique_ptr<Client> MakeSqlClient(const std::string& interface, SqlDatabase database) {
+  if (interface == "sql") return MakePredicateClient(std::move(database));
   return std::make_unique<SqlClient>(interface, std::move(database));
 }
 

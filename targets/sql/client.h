@@ -46,6 +46,7 @@ struct SqlStatements {
   /// Deletes the key. Like `read`, it must end with a list of columns if there is a `confirmation`.
   const char* remove = "DELETE FROM kv WHERE k = $1";
   SqlStampStatements stamps = {};
+  bool postgres = false;  // the dialect of the workload `sql`; otherwise MySQL's
 };
 
 struct SqlDatabase {

@@ -11,7 +11,7 @@ namespace cleave {
 
 struct SqlResult {
   std::vector<std::vector<std::optional<std::string>>> rows;  // as text; nullopt is NULL
-  std::string tag;  // such as "COMMIT" or "INSERT 0 1"; "" of a database that sends none
+  std::string tag;  // such as "COMMIT" or "INSERT 0 1"; of MariaDB, "OK 1" for one changed row
 };
 
 /// A connection that lives until its first fatal error: nothing is repeated, and it never

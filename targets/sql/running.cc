@@ -204,6 +204,15 @@ asio::awaitable<bool> RunningSql::Remove(size_t server) {
     co_await primary->Run("DROP SCHEMA IF EXISTS " + scope_.name + WithContent());
     co_return true;
   }
+  // The workload `sql` numbers its tables. One that refers to another has the shorter name.
+  const SqlResult numbered = co_await primary->Run(
+      "SELECT table_name FROM information_schema.tables WHERE table_name LIKE '" + scope_.name +
+      "_sql_%' ORDER BY LENGTH(table_name)");
+  for (const auto& row : numbered.rows) {
+    const std::string name = row.at(0).value_or("").substr(scope_.name.size() + 1);
+    if (name.find_first_not_of("_0123456789abcdefghijklmnopqrstuvwxyz") < name.size()) continue;
+    co_await primary->Run("DROP TABLE IF EXISTS " + scope_.Table(name));
+  }
   co_await primary->Run("DROP TABLE IF EXISTS " + scope_.AllTables());
   if (!scope_.own_schema) co_return true;
   // MariaDB would drop whatever somebody has put into the schema.

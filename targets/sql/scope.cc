@@ -37,6 +37,7 @@ class ScopedSqlConnection : public SqlConnection {
 
 std::string ScopedWord(const SqlScope& scope, const std::string& word) {
   if (word == "versions") return scope.name + "_shop_versions";  // an index names no schema
+  if (word.starts_with("sql_")) return scope.Table(word);  // the tables of the workload `sql`
   const bool table = word == "kv" || word == "stamps" || word == "elements" ||
                      word.starts_with("shop.") || word.starts_with("bank.");
   return table ? scope.Table(word) : word;

@@ -1,0 +1,500 @@
+// See cell.h.
+#include "checkers/predicates/cell.h"
+
+#include <algorithm>
+#include <charconv>
+#include <stdexcept>
+
+namespace cleave::predicates {
+namespace {
+
+using std::to_string;
+
+/// False if the text is no log.
+bool ParseRowLog(std::string_view text, std::vector<int>* tags) {
+  tags->clear();
+  for (const char *at = text.data(), *end = at + text.size();; ++at) {
+    const auto [next, error] = std::from_chars(at, end, tags->emplace_back());
+    if (error != std::errc() || tags->back() < 0) return false;
+    at = next;
+    if (at == end || *at != ',') return at == end;
+  }
+}
+
+bool BeginsWith(const std::vector<int>& whole, const std::vector<int>& part) {
+  return part.size() <= whole.size() && std::equal(part.begin(), part.end(), whole.begin());
+}
+
+std::string RowWords(const LoggedRow& row) {
+  return "row " + to_string(row.values[kId]) + " with the log '" + Shortened(std::string(row.log)) +
+         "'";
+}
+
+/// Its steps return false once they have found a flaw.
+class CellObserver {
+ public:
+  CellObserver(Cell* cell, bool reads)
+      : cell_(*cell), reads_(reads), first_rows_(cell->table->FirstRows(cell->number)) {}
+
+  std::optional<Flaw> Look() {
+    if (Index() && FindEnds() && FindOpenLives() && Replay() && FindLosses()) ReadStatements();
+    return std::move(flaw_);
+  }
+
+ private:
+  bool Fail(const char* name, std::string sentence, std::vector<int> transactions = {}) {
+    flaw_ = Flaw{name, std::move(sentence), std::move(transactions)};
+    return false;
+  }
+
+  /// The attempt of a statement that can have written this tag, or kNobody.
+  int AuthorOf(int tag) const {
+    const size_t number = tag / kTagsOfTransaction, statement = tag % kTagsOfTransaction;
+    const int author = number < by_number_.size() ? by_number_[number] : kNobody;
+    if (author == kNobody) return kNobody;
+    const auto& statements = cell_.attempts[author].program.statements;
+    return statement < statements.size() && statements[statement].Writes() ? author : kNobody;
+  }
+  int LifeOf(int first_tag) const {
+    for (size_t x = 0; x < cell_.lives.size(); ++x) {
+      if (cell_.lives[x].tags[0] == first_tag) return static_cast<int>(x);
+    }
+    return kNobody;
+  }
+  bool IsFirstRow(int tag) const { return tag < std::ssize(first_rows_); }
+
+  bool Index() {
+    closed_ = cell_.dump.has_value();
+    for (int t = 0; t < std::ssize(cell_.attempts); ++t) {
+      Attempt& attempt = cell_.attempts[t];
+      const auto& statements = attempt.program.statements;
+      const size_t number = attempt.program.number;
+      if (by_number_.size() <= number) by_number_.resize(2 * number + 16, kNobody);
+      if (by_number_[number] != kNobody) throw std::invalid_argument("two have the same \"n\"");
+      by_number_[number] = t;
+      attempt.committed = attempt.ok();
+      // Its delete may have taken a row away, and the row's log with it.
+      if (attempt.op->outcome == Outcome::kInfo &&
+          std::ranges::count(statements, Verb::kDelete, &Statement::verb) > 0) {
+        closed_ = false;
+      }
+    }
+    return true;
+  }
+
+  /// `deleter` is the tag that ends the log, or kNobody.
+  bool AddEnd(const LoggedRow& row, int deleter, bool deleted) {
+    const auto unwritten = [&] { return Fail("unwritten", "Nobody wrote " + RowWords(row) + "."); };
+    if (!ParseRowLog(row.log, &tags_)) return unwritten();
+    if (deleter != kNobody) tags_.push_back(deleter);
+    const int last = AuthorOf(tags_.back());
+    const bool ends_in_delete =
+        last != kNobody &&
+        cell_.StatementOf(last, tags_.back() % kTagsOfTransaction).verb == Verb::kDelete;
+    if (ends_in_delete != deleted) return unwritten();
+    if (const int x = LifeOf(tags_[0]); x != kNobody) {
+      return Fail("duplicated",
+                  "The table holds " + RowWords(row) +
+                      " twice, or still holds it after a delete, or it was deleted twice.",
+                  {last, AuthorOf(cell_.lives[x].tags.back())});
+    }
+    cell_.lives.push_back({tags_, {}, true, row.values});
+    return true;
+  }
+
+  bool FindEnds() {
+    for (const LoggedRow& row : cell_.rows) {
+      if (!AddEnd(row, kNobody, false)) return false;
+      for (const Life& other : std::span(cell_.lives).first(cell_.lives.size() - 1)) {
+        if (other.last[kId] != row.values[kId]) continue;
+        return Fail("duplicate-key",
+                    "The table ends with two rows of key " + to_string(row.values[kId]) + ".",
+                    {AuthorOf(other.tags.back()), AuthorOf(tags_.back())});
+      }
+    }
+    for (const LoggedRow& row : cell_.gone) {
+      if (!AddEnd(row, kNobody, true)) return false;
+    }
+    for (const Attempt& attempt : cell_.attempts) {
+      for (int i = 0; attempt.ok() && i < std::ssize(attempt.answers); ++i) {
+        if (attempt.program.statements[i].verb != Verb::kDelete) continue;
+        if (attempt.UndoneTo(i) != kNobody) continue;
+        for (const LoggedRow& row : attempt.answers[i].rows) {
+          if (!AddEnd(row, attempt.Tag(i), true)) return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /// Puts the log of a row that a select returned into tags_. Leaves tags_ empty if the row shows
+  /// a write of the reader that is rolled back later.
+  bool ReadLog(int t, int i, const LoggedRow& row) {
+    const Attempt& reader = cell_.attempts[t];
+    const auto unwritten = [&] {
+      return Fail("unwritten", "$1 read " + RowWords(row) + ", which nobody wrote.", {t});
+    };
+    if (!ParseRowLog(row.log, &tags_)) return unwritten();
+    for (const int tag : tags_) {
+      if (IsFirstRow(tag)) continue;
+      const int author = AuthorOf(tag), statement = tag % kTagsOfTransaction;
+      if (author == kNobody) return unwritten();
+      if (author == t && statement > i) {
+        return Fail("internal", "$1 read " + RowWords(row) + " before it wrote that.", {t});
+      }
+      const int savepoint = cell_.attempts[author].UndoneTo(statement);
+      if (author == t && savepoint != kNobody && savepoint == reader.UndoneTo(i)) {
+        tags_.clear();
+        return true;
+      }
+      if (savepoint == kNobody && cell_.attempts[author].op->outcome != Outcome::kFail) continue;
+      return Fail("G1a", "$1 read " + RowWords(row) + ", but $2's write of it was rolled back.",
+                  {t, author});
+    }
+    return true;
+  }
+
+  /// Of a life without an end, the longest log that was read is all that is known.
+  bool FindOpenLives() {
+    for (int tag = 0; IsFirstRow(tag); ++tag) {
+      if (LifeOf(tag) == kNobody) cell_.lives.push_back({std::vector<int>(1, tag)});
+    }
+    for (int t = 0; reads_ && !closed_ && t < std::ssize(cell_.attempts); ++t) {
+      const Attempt& attempt = cell_.attempts[t];
+      for (int i = 0; attempt.ok() && i < std::ssize(attempt.answers); ++i) {
+        if (!attempt.program.statements[i].Reads()) continue;
+        for (const LoggedRow& row : attempt.answers[i].rows) {
+          if (!ReadLog(t, i, row)) return false;
+          if (tags_.empty()) continue;
+          const int x = LifeOf(tags_[0]);
+          if (x == kNobody) {
+            cell_.lives.push_back({tags_});
+          } else if (!cell_.lives[x].complete && BeginsWith(tags_, cell_.lives[x].tags)) {
+            cell_.lives[x].tags = tags_;
+          }
+        }
+      }
+    }
+    return true;
+  }
+
+  /// Appends the version that the tag made.
+  bool Apply(int x, int tag) {
+    Life& life = cell_.lives[x];
+    const Version old = life.versions.back();
+    const bool first = life.versions.size() == 1;
+    if (first && IsFirstRow(tag)) {
+      life.versions.push_back({true, first_rows_[tag]});
+      return true;
+    }
+    const int t = AuthorOf(tag), i = tag % kTagsOfTransaction;
+    if (t == kNobody) return Fail("unwritten", "Nobody wrote the tag " + to_string(tag) + ".");
+    Attempt& writer = cell_.attempts[t];
+    const Statement& statement = writer.program.statements[i];
+    if (writer.op->outcome == Outcome::kFail || writer.UndoneTo(i) != kNobody) {
+      return Fail("dirty-update",
+                  "$1's write " + to_string(tag) + " was rolled back, and survived.", {t});
+    }
+    const bool deletes = statement.verb == Verb::kDelete;
+    const bool fits = first ? statement.Inserts()
+                            : old.exists && (statement.Updates() || deletes) &&
+                                  statement.where.Matches(old.values) &&
+                                  (old.writer != t || old.statement < i);
+    if (!fits) {
+      return Fail("wrong-row",
+                  "$1's write " + to_string(tag) +
+                      " changed a row that did not match its predicate, or changed a row twice.",
+                  {t, old.writer});
+    }
+    writer.committed = true;
+    Version made{!deletes, first ? statement.row : old.values, t, i};
+    if (!first && !deletes) made.values[statement.sets] = statement.to;
+    if (!first && old.writer != t) {
+      AddFact(Fact::kOverwrote, t, i, x, {x, static_cast<int>(life.versions.size()) - 1, kNobody});
+    }
+    life.versions.push_back(made);
+    return true;
+  }
+
+  bool Replay() {
+    for (int x = 0; x < std::ssize(cell_.lives); ++x) {
+      Life& life = cell_.lives[x];
+      life.versions.reserve(life.tags.size() + 1);
+      life.versions.emplace_back();
+      for (const int tag : life.tags) {
+        if (!Apply(x, tag)) return false;
+      }
+      if (!life.complete || life.versions.back().values == life.last) continue;
+      return Fail("wrong-values",
+                  "Row " + to_string(life.last[kId]) +
+                      " has other values than the writes in its log give it.",
+                  {life.versions.back().writer});
+    }
+    return true;
+  }
+
+  bool FindLosses() {
+    for (const Life& life : cell_.lives) {
+      if (!closed_ || life.complete) continue;
+      return Fail("lost", "Row " + to_string(life.Id(1)) + " is gone, and nobody deleted it.");
+    }
+    for (int t = 0; t < std::ssize(cell_.attempts); ++t) {
+      const Attempt& attempt = cell_.attempts[t];
+      for (int i = 0; attempt.ok() && i < std::ssize(attempt.answers); ++i) {
+        const int count = attempt.answers[i].count;
+        if (count < 0 || attempt.UndoneTo(i) != kNobody) continue;
+        int found = 0;
+        for (const Life& life : cell_.lives) found += Hits(life, attempt.Tag(i));
+        const bool counts_more = attempt.program.statements[i].verb == Verb::kAssign;
+        if (found == count || (found < count && (!closed_ || counts_more))) continue;
+        return Fail(found < count ? "lost" : "wrong-count",
+                    "$1 committed, but its write " + to_string(attempt.Tag(i)) + " is in " +
+                        to_string(found) + " rows, and the server had reported " +
+                        to_string(count) + ".",
+                    {t});
+      }
+    }
+    return true;
+  }
+
+  static bool Hits(const Life& life, int tag) { return std::ranges::count(life.tags, tag) > 0; }
+
+  /// The last version that the transaction has written before this statement, or 0.
+  static int OwnVersion(const Life& life, int t, int i) {
+    for (int v = static_cast<int>(life.versions.size()) - 1; v > 0; --v) {
+      if (life.versions[v].writer == t && life.versions[v].statement < i) return v;
+    }
+    return 0;
+  }
+
+  void AddFact(Fact::Kind kind, int t, int i, int x, Run run) {
+    cell_.runs.push_back(run);
+    AddFact(kind, t, i, x, cell_.runs.size() - 1);
+  }
+  /// The fact gets the runs from `first` on, unless one of them puts no one before or behind it.
+  void AddFact(Fact::Kind kind, int t, int i, int x, size_t first) {
+    for (const Run& run : std::span(cell_.runs).subspan(first)) {
+      const int next = cell_.Writer(run.life, run.end);
+      if (cell_.Writer(run.life, run.first) != kNobody || (next != kNobody && next != t)) continue;
+      return cell_.runs.resize(first);
+    }
+    cell_.facts.push_back({kind, Shadowed(kind, t, i, x), t, i, x, static_cast<uint32_t>(first),
+                           static_cast<uint32_t>(cell_.runs.size())});
+  }
+
+  bool Shadowed(Fact::Kind kind, int t, int i, int x) const {
+    const auto earlier = std::span(cell_.attempts[t].program.statements).first(i);
+    if (std::ranges::count(earlier, Verb::kAssign, &Statement::verb) > 0) return true;
+    if (kind != Fact::kMissed || std::ranges::none_of(earlier, &Statement::Writes)) return false;
+    if (!closed_) return true;
+    for (const Life& life : cell_.lives) {
+      for (int v = OwnVersion(life, t, i); v > 0; --v) {
+        for (const Version& version : cell_.lives[x].versions) {
+          if (version.exists && version.values[kId] == life.Id(v)) return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /// Appends the runs of versions that match, or do not match. Only the last version that a
+  /// transaction wrote can be seen, and none after the reader's own.
+  void AddRuns(int t, int x, const Predicate& where, bool matching) {
+    const Life& life = cell_.lives[x];
+    const int size = static_cast<int>(life.versions.size());
+    bool inside = false;
+    for (int v = IsFirstRow(life.tags[0]) ? 1 : 0; v < size; ++v) {
+      const Version& version = life.versions[v];
+      if (version.writer == t) break;
+      if (v + 1 < size && life.versions[v + 1].writer == version.writer) continue;
+      const bool fits = (version.exists && where.Matches(version.values)) == matching;
+      if (fits && !inside) cell_.runs.push_back({x, v, kNobody});
+      if (fits) cell_.runs.back().end = v + 1 < size ? v + 1 : kNobody;
+      inside = fits;
+    }
+  }
+
+  /// Whether the row has matched from the table's beginning until the transaction ended. Then its
+  /// writes find the row at any level.
+  bool AlwaysMatched(int t, const Life& life, const Predicate& where) const {
+    if (!life.complete || !IsFirstRow(life.tags[0])) return false;
+    for (const Version& version : std::span(life.versions).subspan(1)) {
+      const int writer = version.writer;
+      if (writer != kNobody && cell_.attempts[writer].op->call > cell_.attempts[t].op->ret) break;
+      if (!version.exists || !where.Matches(version.values)) return false;
+    }
+    return true;
+  }
+
+  /// Whether an earlier kAssign of the transaction has found another value in the row.
+  bool AssignedOther(int t, int i, const Life& life, int value) const {
+    for (int j = 0; j < i; ++j) {
+      const Statement& one = cell_.StatementOf(t, j);
+      if (one.verb != Verb::kAssign || one.to == value || one.where.attribute != kId) continue;
+      if (one.where.parity >= 0 || cell_.attempts[t].UndoneTo(j) != kNobody) continue;
+      if (AlwaysMatched(t, life, {kId, one.where.low, one.where.high})) return true;
+    }
+    return false;
+  }
+
+  /// A write or a locking read must find a row whose key moved meanwhile (MDEV-27992). One that
+  /// moves within another index is a phantom, which InnoDB documents for READ COMMITTED.
+  bool MissesMovedRow(int t, int i, const Life& life, const Predicate& where) {
+    if (cell_.StatementOf(t, i).verb < Verb::kLock || !AlwaysMatched(t, life, where)) return false;
+    const Operation& op = *cell_.attempts[t].op;
+    for (int v = 2; v < std::ssize(life.versions); ++v) {
+      const int mover = life.versions[v].writer;
+      const Operation& move = *cell_.attempts[mover].op;
+      if (life.Id(v) == life.Id(v - 1) || mover == t) continue;
+      if (move.call > op.ret || move.ret < op.call) continue;
+      return !Fail("missed-row",
+                   "$1 missed a row that matched its predicate all the time, while $2 changed its "
+                   "key from " +
+                       to_string(life.Id(v - 1)) + " to " + to_string(life.Id(v)) + ".",
+                   {t, mover});
+    }
+    return false;
+  }
+
+  /// Adds the row's life to seen_.
+  bool ReadRow(int t, int i, const LoggedRow& row) {
+    if (!ReadLog(t, i, row)) return false;
+    if (tags_.empty()) return true;
+    const int x = LifeOf(tags_[0]), v = static_cast<int>(tags_.size());
+    if (x == kNobody || !BeginsWith(cell_.lives[x].tags, tags_)) {
+      return Fail(
+          "incompatible-order",
+          "$1 read " + RowWords(row) + ", but the row's later versions lack a part of that.",
+          {t, AuthorOf(tags_.back())});
+    }
+    const Life& life = cell_.lives[x];
+    const Version& version = life.versions[v];
+    const int own = OwnVersion(life, t, i), next = v < std::ssize(life.tags) ? v + 1 : kNobody;
+    if (std::ranges::count(seen_, x) > 0 || (own > 0 && own != v)) {
+      return Fail("internal",
+                  "$1 read " + RowWords(row) +
+                      (own > 0 ? ", although it had written another version of that row."
+                               : ", and another version of that row in the same statement."),
+                  {t, cell_.Writer(x, next)});
+    }
+    seen_.push_back(x);
+    if (!version.exists || version.values != row.values ||
+        !cell_.StatementOf(t, i).where.Matches(row.values)) {
+      return Fail("wrong-values",
+                  "$1 read " + RowWords(row) +
+                      ", whose values differ from its log's, or do not match the predicate.",
+                  {t, version.writer});
+    }
+    if (own > 0) return true;
+    if (AssignedOther(t, i, life, row.values[kValue])) {
+      return Fail("internal",
+                  "$1 set a row to a value that it had already, and then read another value: " +
+                      RowWords(row) + ".",
+                  {t, cell_.Writer(x, next)});
+    }
+    if (version.writer != kNobody && version.writer == cell_.Writer(x, next)) {
+      return Fail("G1b",
+                  "$1 read " + RowWords(row) + ", which $2 changed again before it committed.",
+                  {t, version.writer});
+    }
+    AddFact(Fact::kReturned, t, i, x, {x, v, next});
+    return true;
+  }
+
+  /// The statement found that no life beside those of seen_ matches.
+  bool ReadAbsences(Fact::Kind kind, int t, int i, const Predicate& where) {
+    for (int x = 0; x < std::ssize(cell_.lives); ++x) {
+      const Life& life = cell_.lives[x];
+      if (!life.complete || std::ranges::count(seen_, x) > 0) continue;
+      if (const int own = OwnVersion(life, t, i); own > 0) {
+        if (!life.versions[own].exists || !where.Matches(life.versions[own].values)) continue;
+        return Fail(
+            "internal",
+            "$1 did not find row " + to_string(life.Id(own)) + ", which it had written itself.",
+            {t});
+      }
+      if (kind == Fact::kMissed && MissesMovedRow(t, i, life, where)) return false;
+      const size_t first = cell_.runs.size();
+      AddRuns(t, x, where, false);
+      AddFact(kind, t, i, x, first);
+    }
+    return true;
+  }
+
+  void ReadTakenKey(int t, int i, const Predicate& key) {
+    const size_t first = cell_.runs.size();
+    for (int x = 0; x < std::ssize(cell_.lives); ++x) {
+      const int own = OwnVersion(cell_.lives[x], t, i);
+      const Version& version = cell_.lives[x].versions[own];
+      if (own == 0) AddRuns(t, x, key, true);
+      if (version.exists && key.Matches(version.values)) return cell_.runs.resize(first);
+    }
+    AddFact(Fact::kTaken, t, i, kNobody, first);
+  }
+
+  bool ReadWrite(int t, int i) {
+    const Attempt& attempt = cell_.attempts[t];
+    const Statement& statement = attempt.program.statements[i];
+    if (statement.Inserts() && !statement.Updates() && attempt.answers[i].count == 0) {
+      if (closed_) ReadTakenKey(t, i, statement.where);
+      return true;
+    }
+    for (int x = 0; x < std::ssize(cell_.lives); ++x) {
+      if (Hits(cell_.lives[x], attempt.Tag(i))) seen_.push_back(x);
+    }
+    // MERGE looks for the key like any other statement. Inserts ask the unique index.
+    const bool by_index = statement.Inserts() && statement.verb != Verb::kMerge;
+    if (!ReadAbsences(by_index ? Fact::kFree : Fact::kMissed, t, i, statement.where)) return false;
+    if (!statement.Updates() || statement.sets != kId || seen_.empty()) return true;
+    return ReadAbsences(Fact::kFree, t, i, {kId, statement.to, statement.to});
+  }
+
+  void ReadStatements() {
+    for (int t = 0; reads_ && t < std::ssize(cell_.attempts); ++t) {
+      const Attempt& attempt = cell_.attempts[t];
+      bool blind = false;  // A write that is rolled back later may hide rows now.
+      for (int i = 0; attempt.ok() && i < std::ssize(attempt.answers); ++i) {
+        const Statement& statement = attempt.program.statements[i];
+        seen_.clear();
+        if (statement.verb == Verb::kUndo) blind = false;
+        if (statement.Writes() && attempt.UndoneTo(i) != kNobody) {
+          blind = true;
+        } else if (statement.Writes() && !ReadWrite(t, i)) {
+          return;
+        }
+        if (!statement.Reads()) continue;
+        for (const LoggedRow& row : attempt.answers[i].rows) {
+          if (!ReadRow(t, i, row)) return;
+        }
+        if (!blind && !ReadAbsences(Fact::kMissed, t, i, statement.where)) return;
+      }
+    }
+  }
+
+  Cell& cell_;
+  const bool reads_;
+  const std::vector<Tuple> first_rows_;
+  bool closed_ = false;  // every life's end is known, unless the store has lost it
+  std::vector<int> by_number_, tags_, seen_;
+  std::optional<Flaw> flaw_;
+};
+
+}  // namespace
+
+int Attempt::UndoneTo(int statement) const {
+  const auto is_mark = [&](int i) {
+    return program.statements[i].verb == Verb::kSavepoint ||
+           program.statements[i].verb == Verb::kUndo;
+  };
+  int next = statement;
+  while (next < std::ssize(program.statements) && !is_mark(next)) ++next;
+  if (next == std::ssize(program.statements) || program.statements[next].verb != Verb::kUndo) {
+    return kNobody;
+  }
+  while (program.statements[statement].verb != Verb::kSavepoint) --statement;
+  return statement;
+}
+
+std::optional<Flaw> Observe(Cell* cell, bool reads) { return CellObserver(cell, reads).Look(); }
+
+}  // namespace cleave::predicates

@@ -1,0 +1,248 @@
+// See order.h.
+#include "checkers/predicates/order.h"
+
+#include <algorithm>
+#include <bitset>
+#include <stdexcept>
+
+namespace cleave::predicates {
+namespace {
+
+constexpr size_t kMostMoments = 256;
+using Facts = std::vector<const Fact*>;
+
+/// A transitive closure: later[a][b] says that moment a comes before moment b.
+struct MomentOrder {
+  std::vector<std::bitset<kMostMoments>> later;
+
+  /// False if the edge closes a cycle.
+  bool Add(int a, int b) {
+    if (later[a][b]) return true;
+    if (later[b][a]) return false;
+    auto gain = later[b];
+    gain[b] = true;
+    for (auto& of_other : later) {
+      if (of_other[a]) of_other |= gain;
+    }
+    later[a] |= gain;
+    return true;
+  }
+};
+
+/// The moments of a cell at one level, and the edges between them.
+class MomentGraph {
+ public:
+  MomentGraph(const Cell& cell, Level level, Deadline* deadline)
+      : cell_(cell), level_(level), deadline_(deadline) {
+    for (const Attempt& attempt : cell.attempts) {
+      first_.push_back(moments_);
+      if (!attempt.committed) continue;
+      const int statements = static_cast<int>(attempt.program.statements.size());
+      moments_ += level.strength == Strength::kStatement  ? statements
+                  : level.strength == Strength::kSnapshot ? 2
+                                                          : 1;
+    }
+    first_.push_back(moments_);
+    if (moments_ > static_cast<int>(kMostMoments)) {
+      throw std::invalid_argument("it has too many transactions");
+    }
+  }
+
+  bool Explains(const Facts& facts) const {
+    MomentOrder order;
+    order.later.resize(moments_);
+    EachFixedEdge([&](int a, int b, const Dependency&) { order.Add(a, b); });
+    return Search(&order, facts);
+  }
+
+  Facts Relevant() const {
+    Facts facts;
+    facts.reserve(cell_.facts.size());
+    for (const Fact& fact : cell_.facts) {
+      if (Counts(fact)) facts.push_back(&fact);
+    }
+    return facts;
+  }
+
+  /// The shortest one, by a search from each moment.
+  std::vector<Dependency> Cycle(const Facts& facts) const {
+    struct Edge {
+      int a, b;
+      Dependency why;
+    };
+    std::vector<Edge> edges;
+    const auto add = [&](int a, int b, const Dependency& why) { edges.push_back({a, b, why}); };
+    for (const Fact* fact : facts) {
+      if (RunsOf(*fact).empty()) return {};
+      EachEdge(*fact, Likeliest(*fact), add);
+    }
+    EachFixedEdge(add);
+    std::vector<Dependency> best;
+    for (int start = 0; start < moments_; ++start) {
+      std::vector<const Edge*> by(moments_);
+      std::vector<int> queue(1, start);
+      for (size_t at = 0; at < queue.size() && by[start] == nullptr; ++at) {
+        for (const Edge& edge : edges) {
+          if (edge.a != queue[at] || by[edge.b] != nullptr) continue;
+          by[edge.b] = &edge;
+          queue.push_back(edge.b);
+        }
+      }
+      std::vector<Dependency> cycle;
+      for (const Edge* edge = by[start]; edge != nullptr;) {
+        if (edge->why.type != Dependency::kInternal) cycle.insert(cycle.begin(), edge->why);
+        edge = edge->a == start ? nullptr : by[edge->a];
+      }
+      if (!cycle.empty() && (best.empty() || cycle.size() < best.size())) best = cycle;
+    }
+    return best;
+  }
+
+ private:
+  int Begin(int t) const { return first_[t]; }
+  int Commit(int t) const { return first_[t + 1] - 1; }
+  bool Precedes(int a, int b) const {
+    return cell_.attempts[a].op->ret < cell_.attempts[b].op->call;
+  }
+  std::span<const Run> RunsOf(const Fact& fact) const {
+    return std::span(cell_.runs).subspan(fact.first_run, fact.end_run - fact.first_run);
+  }
+  bool IsPlainRead(const Fact& fact) const {
+    return cell_.StatementOf(fact.reader, fact.statement).verb < Verb::kLock;
+  }
+
+  /// Below SERIALIZABLE, a unique index looks at the newest rows. Below snapshot isolation, so do
+  /// the predicates of writes and of locking reads.
+  bool Counts(const Fact& fact) const {
+    if (fact.kind == Fact::kOverwrote || level_.strength == Strength::kSerial) return true;
+    if (level_.strength == Strength::kUncommitted || fact.kind >= Fact::kFree) return false;
+    if (fact.kind == Fact::kReturned || level_.strength == Strength::kSnapshot) return true;
+    return IsPlainRead(fact) && !fact.shadowed;
+  }
+
+  void EachEdge(const Fact& fact, const Run& run, const auto& visit) const {
+    const int t = fact.reader;
+    const bool own_moment =
+        level_.strength == Strength::kStatement && IsPlainRead(fact) && !fact.shadowed;
+    const bool snapshot = own_moment || level_.strength >= Strength::kSnapshot;
+    const int moment = own_moment ? Begin(t) + fact.statement : snapshot ? Begin(t) : Commit(t);
+    const int before = cell_.Writer(run.life, run.first), after = cell_.Writer(run.life, run.end);
+    const auto type = fact.kind == Fact::kOverwrote ? Dependency::kWw : Dependency::kWr;
+    if (before != kNobody) visit(Commit(before), moment, Dependency{type, before, t, &fact, run});
+    if (!snapshot || after == kNobody || after == t) return;
+    visit(moment, Commit(after), Dependency{Dependency::kRw, t, after, &fact, run});
+  }
+
+  void EachFixedEdge(const auto& visit) const {
+    for (int t = 0; t < std::ssize(cell_.attempts); ++t) {
+      if (!cell_.attempts[t].committed) continue;
+      for (int moment = Begin(t); moment < Commit(t); ++moment) {
+        visit(moment, moment + 1, Dependency{Dependency::kInternal, t, t});
+      }
+      for (int before = t - 1; level_.timing != Timing::kAny && before >= 0; --before) {
+        if (!cell_.attempts[before].committed || !Precedes(before, t)) continue;
+        const bool session = cell_.attempts[before].op->process == cell_.attempts[t].op->process;
+        if (!session && level_.timing != Timing::kReal) continue;
+        const auto type = session ? Dependency::kProcess : Dependency::kRealtime;
+        visit(Commit(before), Begin(t), Dependency{type, before, t});
+      }
+    }
+  }
+
+  const Run& Likeliest(const Fact& fact) const {
+    for (const Run& run : RunsOf(fact)) {
+      const int after = cell_.Writer(run.life, run.end);
+      if (after == kNobody || !Precedes(after, fact.reader)) return run;
+    }
+    return RunsOf(fact).back();
+  }
+
+  bool Take(const Fact& fact, const Run& run, MomentOrder* order) const {
+    bool fine = true;
+    EachEdge(fact, run, [&](int a, int b, const Dependency&) { fine = fine && order->Add(a, b); });
+    return fine;
+  }
+
+  /// Settles the facts that have one possible run left, then tries the runs of another.
+  bool Search(MomentOrder* order, Facts open) const {
+    for (size_t before = 0; before != open.size();) {
+      before = open.size();
+      deadline_->Step(before, [] { return std::string("in the search for an order"); });
+      size_t kept = 0;
+      for (const Fact* fact : open) {
+        const Run* only = nullptr;
+        int possible = 0;
+        bool implied = false;
+        for (const Run& run : RunsOf(*fact)) {
+          bool against = false, known = true;
+          EachEdge(*fact, run, [&](int a, int b, const Dependency&) {
+            against = against || order->later[b][a];
+            known = known && order->later[a][b];
+          });
+          if (!against) only = &run;
+          possible += !against;
+          implied = implied || known;
+        }
+        if (implied) continue;
+        if (possible > 1) {
+          open[kept++] = fact;
+        } else if (only == nullptr || !Take(*fact, *only, order)) {
+          return false;
+        }
+      }
+      open.resize(kept);
+    }
+    if (open.empty()) return true;
+    const Fact& fact = *open.back();
+    open.pop_back();
+    for (const Run& run : RunsOf(fact)) {
+      MomentOrder trial = *order;
+      if (Take(fact, run, &trial) && Search(&trial, open)) return true;
+    }
+    return false;
+  }
+
+  const Cell& cell_;
+  const Level level_;
+  Deadline* const deadline_;
+  std::vector<int> first_;  // the first moment of each transaction; its last is its commit
+  int moments_ = 0;
+};
+
+/// A cycle that needs neither a strong level nor a clock is the most telling one.
+Level WeakestThatFails(const Cell& cell, Level asked, Deadline* deadline) {
+  for (const Strength strength :
+       {Strength::kUncommitted, Strength::kCommitted, Strength::kSnapshot, asked.strength}) {
+    if (strength <= asked.strength && !Holds(cell, {strength}, deadline)) return {strength};
+  }
+  const Level session{asked.strength, Timing::kSession};
+  return Holds(cell, session, deadline) ? asked : session;
+}
+
+}  // namespace
+
+bool Holds(const Cell& cell, Level level, Deadline* deadline) {
+  const MomentGraph graph(cell, level, deadline);
+  return graph.Explains(graph.Relevant());
+}
+
+Refutation Refute(const Cell& cell, Level level, Deadline* deadline) {
+  level = WeakestThatFails(cell, level, deadline);
+  const MomentGraph graph(cell, level, deadline);
+  Facts facts = graph.Relevant();
+  const auto try_without = [&](const auto& unwanted) {
+    Facts rest = facts;
+    if (std::erase_if(rest, unwanted) > 0 && !graph.Explains(rest)) facts = std::move(rest);
+  };
+  try_without([](const Fact* fact) { return fact->end_run > fact->first_run + 1; });
+  for (int t = static_cast<int>(cell.attempts.size()) - 1; t >= 0; --t) {
+    try_without([&](const Fact* fact) { return fact->reader == t; });
+  }
+  // What a statement did not find is harder to follow than what it returned, so that goes first.
+  Facts each = facts;
+  std::ranges::stable_sort(each, std::greater(), &Fact::kind);
+  for (const Fact* one : each) try_without([&](const Fact* fact) { return fact == one; });
+  return {level, facts, graph.Cycle(facts)};
+}
+
+}  // namespace cleave::predicates

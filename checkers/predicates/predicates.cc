@@ -1,0 +1,270 @@
+// See predicates.h. It reads one table at a time, so its memory does not grow with the history.
+#include "checkers/predicates/predicates.h"
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+
+#include "checkers/findings.h"
+#include "checkers/predicates/cell_words.h"
+#include "checkers/predicates/transcript.h"
+#include "checkers/shapes/forms.h"
+#include "checkers/transactions/consistency_models.h"
+#include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
+
+namespace cleave {
+namespace predicates {
+namespace {
+
+constexpr std::pair<const char*, Level> kLevels[] = {
+    {"read-uncommitted", {Strength::kUncommitted}},
+    {"read-committed", {Strength::kCommitted}},
+    {"monotonic-snapshot-read", {Strength::kStatement}},
+    {"snapshot-isolation", {Strength::kSnapshot}},
+    {"strong-session-snapshot-isolation", {Strength::kSnapshot, Timing::kSession}},
+    {"strong-snapshot-isolation", {Strength::kSnapshot, Timing::kReal}},
+    {"serializable", {Strength::kSerial}},
+    {"strong-session-serializable", {Strength::kSerial, Timing::kSession}},
+    {"strict-serializable", {Strength::kSerial, Timing::kReal}}};
+
+/// Naming a cycle takes a hundred times as long as finding it. Further ones are only counted.
+constexpr uint64_t kMostNamedCycles = 500;
+
+constexpr int kExamplesOfKind = 2;
+
+Level LevelNamed(const std::string& name) {
+  const ConsistencyModel* model = FindConsistencyModel(name);
+  for (const auto& [known, level] : kLevels) {
+    if (model != nullptr && std::string_view(model->name) == known) return level;
+  }
+  throw std::invalid_argument("sql cannot judge " + name + ", only " + Join(LevelsOfSql()));
+}
+
+struct TableOperations {
+  uint32_t create = kNone, dump = kNone;  // the last ones that were ok
+  std::vector<uint32_t> transactions = {};
+};
+
+[[noreturn]] void CannotRead(const History& history, uint32_t i, const std::string& why) {
+  const Operation& op = history.operations()[i];
+  throw std::invalid_argument("this model cannot read the " + history.FunctionName(op.function) +
+                              " of event " + std::to_string(op.call) + ": " + why);
+}
+
+std::map<int64_t, TableOperations> OperationsByTable(const History& history) {
+  const FunctionId create = FunctionNamed(history, "create"), dump = FunctionNamed(history, "dump");
+  std::map<int64_t, TableOperations> tables;
+  for (uint32_t i = 0; i < history.operations().size(); ++i) {
+    const Operation& op = history.operations()[i];
+    const ValueId number = FieldOf(history.values(), op.input, "table");
+    if (!history.values().IsInt(number)) CannotRead(history, i, "it names no \"table\"");
+    if (op.function != create && op.function != dump) {
+      tables[history.values().AsInt(number)].transactions.push_back(i);
+    } else if (op.outcome == Outcome::kOk) {
+      TableOperations& table = tables[history.values().AsInt(number)];
+      (op.function == create ? table.create : table.dump) = i;
+    }
+  }
+  return tables;
+}
+
+Attempt ReadAttempt(const History& history, uint32_t i) {
+  const Operation& op = history.operations()[i];
+  Attempt attempt{i, &op, ReadTransaction(history.values(), op.input)};
+  if (!attempt.ok() && !op.has_observed) return attempt;
+  attempt.answers = ReadAnswers(history.values(), op.output);
+  const std::vector<Statement>& statements = attempt.program.statements;
+  if (attempt.answers.size() > statements.size() ||
+      (attempt.ok() && attempt.answers.size() < statements.size())) {
+    throw std::invalid_argument("expected a result for each statement");
+  }
+  for (size_t s = 0; attempt.ok() && s < statements.size(); ++s) {
+    const Statement& statement = statements[s];
+    const Answer& answer = attempt.answers[s];
+    const bool counts = statement.Writes() && statement.verb != Verb::kDelete;
+    if (statement.verb == Verb::kRollback) throw std::invalid_argument("a rollback cannot be ok");
+    if (statement.verb == Verb::kDelete || (answer.count >= 0) == counts) continue;
+    throw std::invalid_argument("expected rows from each select, and a number from each write");
+  }
+  return attempt;
+}
+
+/// Fills *table, to which the cells point.
+std::map<int, Cell> ReadCells(const History& history, const TableOperations& of, SqlTable* table) {
+  const ValueTable& values = history.values();
+  const auto ops = history.operations();
+  std::map<int, Cell> cells;
+  uint32_t at = of.create == kNone && !of.transactions.empty() ? of.transactions[0] : of.create;
+  if (at == kNone) return cells;
+  try {
+    if (of.create == kNone) throw std::invalid_argument("no create of its table was ok");
+    *table = ReadTable(values, ops[at].output == kNoValue ? ops[at].input : ops[at].output);
+    for (int cell = 0; cell < table->cells; ++cell) cells[cell];
+    if (table->cell >= 0) cells[table->cell];
+    bool dumped = of.dump != kNone;
+    for (const uint32_t i : of.transactions) {
+      at = i;
+      Attempt attempt = ReadAttempt(history, i);
+      std::vector<Attempt>& attempts = cells[attempt.program.cell].attempts;
+      attempts.reserve(16);
+      attempts.push_back(std::move(attempt));
+      const Position last = ops[i].outcome == Outcome::kOk ? ops[i].ret : ops[i].call;
+      dumped = dumped && last < ops[of.dump].call;
+    }
+    at = of.dump;
+    for (const bool gone : {false, true}) {
+      const ValueId list = dumped ? FieldOf(values, ops[at].output, gone ? "gone" : "rows") : kNull;
+      if (!dumped || (gone && list == kNoValue)) continue;
+      for (const LoggedRow& row : ReadRows(values, list)) {
+        Cell& cell = cells[std::max(0, row.values[kId]) / kCellWidth];
+        (gone ? cell.gone : cell.rows).push_back(row);
+      }
+    }
+    for (auto& [number, cell] : cells) {
+      cell.table = table;
+      cell.number = number;
+      if (dumped) cell.dump = of.dump;
+    }
+  } catch (const std::invalid_argument& error) {
+    CannotRead(history, at, error.what());
+  }
+  return cells;
+}
+
+class SqlJudge {
+ public:
+  explicit SqlJudge(Findings* findings)
+      : findings_(*findings), deadline_(findings->options().timeout) {
+    for (const std::string& name : findings->options().consistency_models) {
+      levels_.push_back(LevelNamed(name));
+      reads_ = reads_ || levels_.back().strength > Strength::kUncommitted;
+    }
+    if (!findings->options().anomalies.empty()) {
+      throw std::invalid_argument("sql judges whole levels: use --consistency, not --anomalies");
+    }
+  }
+
+  Shown JudgeAll() {
+    for (const auto& [number, operations] : OperationsByTable(findings_.history())) {
+      SqlTable table;
+      bool unread = false;
+      for (auto& [place, cell] : ReadCells(findings_.history(), operations, &table)) {
+        try {
+          JudgeCell(&cell);
+        } catch (const std::invalid_argument& error) {
+          throw std::invalid_argument("cell " + std::to_string(place) + " of table " +
+                                      std::to_string(number) +
+                                      " cannot be judged: " + error.what());
+        }
+        unread = unread || (!cell.dump && !cell.attempts.empty());
+      }
+      used_ |= table.features;
+      lacking_ |= table.lacks;
+      tables_ += !operations.transactions.empty();
+      unread_ += unread;
+    }
+    return Figures();
+  }
+
+ private:
+  void Report(const char* name, const Cell& cell, const auto& proof) {
+    if (findings_.Full() && findings_.Count(name) > 0) return findings_.CountMore(name, 1);
+    Anomaly made = Explain(findings_.history(), cell, proof);
+    // A frequent bug must leave room for the examples of a rare one.
+    if (++examples_[made.kind.empty() ? name : made.kind] > kExamplesOfKind) {
+      return findings_.CountMore(name, 1);
+    }
+    findings_.Report(name, kNoKey, std::span<const uint32_t>(made.operations), [&] {
+      return Explained{std::move(made.explanation), std::move(made.detail), std::move(made.kind)};
+    });
+  }
+
+  void JudgeCell(Cell* cell) {
+    if (const std::optional<Flaw> flaw = Observe(cell, reads_))
+      return Report(flaw->name, *cell, *flaw);
+    committed_ += std::ranges::count(cell->attempts, true, &Attempt::committed);
+    for (const Fact& fact : cell->facts) ++(fact.kind < Fact::kMissed ? on_rows_ : on_predicates_);
+    for (const Level level : levels_) {
+      if (Holds(*cell, level, &deadline_)) continue;
+      if (++cycles_ > kMostNamedCycles) return findings_.CountMore("further cycles", 1);
+      const Refutation refutation = Refute(*cell, level, &deadline_);
+      return Report(NameOf(*cell, refutation), *cell, refutation);
+    }
+  }
+
+  Shown Figures() const {
+    Shown shown;
+    shown.data = {{"committed", committed_},
+                  {"tables", tables_},
+                  {"row-dependencies", on_rows_},
+                  {"predicate-dependencies", on_predicates_},
+                  {"features", FeatureNames(used_, ", ")}};
+    if (lacking_ != 0) {
+      const std::string note =
+          "left out, because the server lacks them: " + FeatureNames(lacking_, ", ");
+      shown.data["lint"].push_back({{"text", note}});
+    }
+    shown.valid = Grouped(committed_) + " transactions committed on " + Grouped(tables_) +
+                  (tables_ == 1 ? " table" : " tables");
+    if (committed_ == 0) shown.unknown = "no transaction committed";
+    if (unread_ > 0) {
+      shown.unknown = "a table was not read at its end, so the order of its writes is unknown";
+    }
+    return shown;
+  }
+
+  Findings& findings_;
+  Deadline deadline_;
+  std::vector<Level> levels_;
+  std::map<std::string, int> examples_;
+  bool reads_ = false;
+  uint64_t committed_ = 0, tables_ = 0, unread_ = 0, cycles_ = 0, on_rows_ = 0, on_predicates_ = 0;
+  Features used_ = 0, lacking_ = 0;
+};
+
+}  // namespace
+}  // namespace predicates
+
+CheckResult CheckSql(const History& history, const CheckOptions& options) {
+  return Judged("sql", history, options,
+                [](Findings* findings) { return predicates::SqlJudge(findings).JudgeAll(); });
+}
+
+std::vector<std::string> LevelsOfSql() {
+  std::vector<std::string> names;
+  for (const auto& level : predicates::kLevels) names.emplace_back(level.first);
+  return names;
+}
+
+std::vector<PlayedScript> JudgeScripts(const History& history,
+                                       const std::function<std::string(int table)>& level_of) {
+  std::vector<PlayedScript> all;
+  Deadline deadline(CheckOptions().timeout);
+  for (const auto& [number, operations] : predicates::OperationsByTable(history)) {
+    predicates::SqlTable table;
+    auto cells = predicates::ReadCells(history, operations, &table);
+    if (!cells.contains(table.cell) || operations.transactions.empty()) continue;
+    predicates::Cell& cell = cells.at(table.cell);
+    const predicates::Level level = predicates::LevelNamed(level_of(table.number));
+    PlayedScript& played = all.emplace_back();
+    played.table = table.number;
+    if (const auto flaw = Observe(&cell, level.strength > predicates::Strength::kUncommitted)) {
+      played.anomaly = Explain(history, cell, *flaw);
+    } else if (!Holds(cell, level, &deadline)) {
+      played.anomaly = Explain(history, cell, Refute(cell, level, &deadline));
+    }
+    played.finished = cell.dump && std::ranges::all_of(cell.attempts, [&](const auto& attempt) {
+                        return !attempt.answers.empty() &&
+                               attempt.program.batch.members == std::ssize(cell.attempts);
+                      });
+    std::vector<int> attempts(cell.attempts.size());
+    std::iota(attempts.begin(), attempts.end(), 0);
+    const predicates::Transcript transcript(history, cell, std::move(attempts));
+    played.schema = transcript.Schema();
+    played.sql = transcript.Sql();
+  }
+  return all;
+}
+
+}  // namespace cleave

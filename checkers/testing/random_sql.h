@@ -1,0 +1,44 @@
+// Random cells of the workload `sql`, from a store whose statements may read old snapshots, and
+// oracles that replay every order. They share only the format with the checker.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "checkers/testing/random_history.h"
+#include "harness/history/sql/statements.h"
+
+namespace cleave::predicates {
+
+/// The rows by their first tag, each with its log.
+using ModelRows = std::map<int, std::pair<Tuple, std::string>>;
+
+struct ModelTransaction {
+  Transaction program;
+  Json results;
+  int call = 0, ret = 0;
+  Outcome outcome = Outcome::kOk;
+};
+
+struct ModelCell {
+  std::vector<ModelTransaction> transactions;
+  ModelRows end;
+};
+
+struct ModelCellOptions {
+  int cell = 0, transactions = 4;
+  uint32_t stale_percent = 30;  // of transactions; they may also see others between statements
+  bool keys = true;             // whether statements may meet a key that is taken
+};
+
+ModelCell RandomModelCell(TestRandom* random, const ModelCellOptions& options);
+
+/// Appends a table with these cells, which are numbered from 0.
+void AddModelTable(int table, const std::vector<ModelCell>& cells, bool dump, HistoryBuilder* to);
+
+bool SomeSerialOrderExplains(const ModelCell& cell, bool real_time);
+/// Only for cells without `keys`.
+bool SomeSnapshotsExplain(const ModelCell& cell, bool real_time);
+
+}  // namespace cleave::predicates

@@ -1,0 +1,35 @@
+// Plays SQL scripts in a run of their own, and judges each. `isolation` and `shrink` use it.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <vector>
+
+#include "checkers/predicates/predicates.h"
+#include "harness/history/sql/statements.h"
+#include "harness/run/request/test_request.h"
+
+namespace cleave {
+
+struct ScriptResult {
+  int finished = 0, violated = 0;  // of its plays
+  PlayedScript shown;              // one with an anomaly, or else one that finished
+};
+
+struct ScriptRun {
+  std::vector<ScriptResult> results;  // by script
+  std::string version;                // the server's
+};
+
+/// `request` with the options that play the scripts of this file once.
+TestRequest RequestOfScripts(const TestRequest& request, const std::filesystem::path& file,
+                             const std::vector<predicates::Script>& scripts);
+
+/// Judges script i by levels[i]. The run and its scripts.json go into `directory`. nullopt: it was
+/// interrupted. Throws if the run failed, after that has printed why.
+std::optional<ScriptRun> PlayScripts(const TestRequest& request,
+                                     const std::vector<predicates::Script>& scripts,
+                                     const std::vector<std::string>& levels, int times,
+                                     const std::filesystem::path& directory);
+
+}  // namespace cleave

@@ -1,0 +1,15 @@
+// `cleave shrink` for an anomaly of the workload `sql`: it makes a script of two or three sessions.
+#pragma once
+
+#include <optional>
+
+#include "harness/cli/rerun.h"
+
+namespace cleave {
+
+/// Returns the exit code. nullopt if the anomaly has no script, or if the run had faults and the
+/// script does not show the anomaly without them.
+std::optional<int> ShrinkToScript(const Original& original, const Rerun& rerun,
+                                  const RerunArguments& arguments);
+
+}  // namespace cleave

@@ -1,0 +1,154 @@
+// See tables.h.
+#include "targets/sql/predicates/tables.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "harness/history/sql/sql_text.h"
+#include "targets/sql/running.h"
+
+namespace cleave::predicates {
+namespace {
+
+bool IsMissingTable(const StoreError& error) {
+  return error.symbol == "sqlstate-42P01" || error.symbol == "no-such-table";
+}
+
+/// Whether the server does not know or permit the statement. Other errors may pass with time.
+bool IsLack(const StoreError& error) {
+  // MySQL: no SUPER for a trigger, not supported yet, switched off, partitions with foreign keys.
+  constexpr const char* kLacks[] = {"sqlstate-42", "sqlstate-0A", "syntax-error", "access-denied",
+                                    "error-1419",  "error-1227",  "error-1235",   "error-1289",
+                                    "error-1506",  "error-1071",  "error-1524",   "error-8200"};
+  return !IsMissingTable(error) && std::ranges::any_of(kLacks, [&](const char* lack) {
+    return error.symbol.starts_with(lack);
+  });
+}
+
+asio::awaitable<bool> Accepts(SqlConnection& connection, std::vector<std::string> statements) {
+  try {
+    co_await RunEach(connection, std::move(statements));
+  } catch (const StoreError& error) {
+    if (!connection.Alive() || !IsLack(error)) throw;
+    co_return false;
+  }
+  co_return true;
+}
+
+/// Statements that need the feature, and meet no row of another statement. None for a feature that
+/// only shapes the schema or the choice of ids.
+std::vector<std::string> TrialOf(Features feature, const SqlText& text, int cell) {
+  const int id = (cell + 1) * kCellWidth - 1;
+  const SqlText plain{text.dialect, feature, text.name};
+  std::vector<std::string> sql = plain.Begin("");
+  const size_t begin = sql.size();
+  for (int verb = 0; verb <= static_cast<int>(Verb::kUndo); ++verb) {
+    const Statement trial{
+        static_cast<Verb>(verb), {kId, id, id}, kValue, 0, {id, cell * kCellWidth, 0}};
+    const Features needs = FeaturesOf({trial}) & ~kFirstSavepoint;
+    if (needs != feature && !(verb == 0 && (feature & kPlans) != 0)) continue;
+    for (std::string& one : plain.Of(trial, 0)) sql.push_back(std::move(one));
+  }
+  if (sql.size() == begin) sql.clear();
+  return sql;
+}
+
+/// The level of the session's transactions, in small letters with blanks.
+asio::awaitable<std::string> IsolationInForce(SqlConnection& connection, Dialect dialect) {
+  std::string level;
+  if (dialect == Dialect::kPostgres) {
+    co_await connection.Run("BEGIN");
+    level = co_await SqlFact(connection, "SHOW transaction_isolation");
+    co_await connection.Run("ROLLBACK");
+  } else {
+    level = co_await SqlFact(
+        connection,
+        "SHOW VARIABLES WHERE Variable_name IN ('transaction_isolation', 'tx_isolation')", 1);
+  }
+  for (char& c : level) c = c == '-' ? ' ' : static_cast<char>(std::tolower(c));
+  const bool known = level == "serializable" || level == "repeatable read" ||
+                     level == "read committed" || level == "read uncommitted";
+  co_return known ? level : std::string();
+}
+
+}  // namespace
+
+asio::awaitable<SqlResult> RunEach(SqlConnection& connection, std::vector<std::string> statements) {
+  SqlResult result;
+  for (std::string& sql : statements) result = co_await connection.Run(std::move(sql));
+  co_return result;
+}
+
+Json RowsJson(const SqlResult& result) {
+  Json rows = Json::array();
+  for (const auto& columns : result.rows) {
+    Json row = Json::array();
+    for (const std::optional<std::string>& column : columns) {
+      const std::string text = column.value_or("");
+      int number = 0;
+      const bool whole =
+          std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc();
+      row.push_back(whole && row.size() < 3 ? Json(number) : Json(text));
+    }
+    rows.push_back(std::move(row));
+  }
+  return rows;
+}
+
+asio::awaitable<Json> CreateTable(SqlConnection& connection, SqlTable table, int drop) {
+  SqlText text{table.dialect, 0, TableName(drop)};
+  if (drop > 0) co_await SqlFact(connection, text.Drop());
+  text.name = TableName(table.number);
+  const Features asked = table.features;
+  const Features possible = table.dialect == Dialect::kPostgres ? asked : asked & ~kOnlyOfPostgres;
+  // It tries all features, then all but one, and at last none of those that shape the schema.
+  const Features doubtful = possible & (kOfSchema | kDeletes);
+  std::vector<Features> omissions = EachFeature(doubtful);
+  omissions.insert(omissions.begin(), 0);
+  bool made = false;
+  for (size_t i = 0; !made && i < omissions.size(); ++i) {
+    text.features = possible & ~omissions[i];
+    made = co_await Accepts(connection, text.Create(table));
+    if (!made) co_await connection.Run(text.Drop());
+  }
+  if (!made) text.features = possible & ~doubtful;
+  if (!made) co_await RunEach(connection, text.Create(table));
+  table.features = text.features;
+  for (const Features feature : EachFeature(text.features)) {
+    std::vector<std::string> trial = TrialOf(feature, text, std::max(table.cell, 0));
+    if (trial.empty()) continue;
+    const bool accepted = co_await Accepts(connection, std::move(trial));
+    if (!accepted) table.features &= ~feature;
+    co_await connection.Run("ROLLBACK");
+  }
+  table.lacks = asked & ~table.features;
+  if (table.isolation.empty())
+    table.isolation = co_await IsolationInForce(connection, table.dialect);
+  co_return ToJson(table, true);
+}
+
+asio::awaitable<Json> DumpTable(SqlConnection& connection, SqlTable table) {
+  const SqlText text{table.dialect, 0, TableName(table.number)};
+  Json answer = Json::object();
+  answer["rows"] = Json::array();
+  // A node of Galera must have caught up, whatever --sync-wait says. Other servers may refuse this.
+  if (table.dialect == Dialect::kMariadb) {
+    co_await SqlFact(connection, "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1");
+  }
+  try {
+    co_await RunEach(connection, text.Begin("repeatable read"));
+    const SqlResult rows = co_await connection.Run(text.Dump());
+    answer["rows"] = RowsJson(rows);
+    if (table.dialect != Dialect::kMysql || (table.features & kDeletes) == 0) co_return answer;
+    const SqlResult gone = co_await connection.Run(text.Dump("_gone"));
+    answer["gone"] = RowsJson(gone);
+    co_return answer;
+  } catch (const StoreError& error) {
+    if (!IsMissingTable(error)) throw;
+  }
+  co_await connection.Run("ROLLBACK");
+  co_await RunEach(connection, text.Begin("repeatable read"));
+  co_return answer;
+}
+
+}  // namespace cleave::predicates

@@ -1,0 +1,24 @@
+// The operations `create` and `dump` of the workload `sql`. All of these throw StoreError.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/history/sql/statements.h"
+#include "targets/sql/connection.h"
+
+namespace cleave::predicates {
+
+/// Returns the result of the last one.
+asio::awaitable<SqlResult> RunEach(SqlConnection& connection, std::vector<std::string> statements);
+/// [[id, grp, val, "log"]…].
+Json RowsJson(const SqlResult& result);
+
+/// Makes the table without the features that the server lacks, and tries each kind of statement.
+/// Returns the answer. `drop` is the number of an earlier table, or 0.
+asio::awaitable<Json> CreateTable(SqlConnection& connection, SqlTable table, int drop);
+
+/// Reads all rows in one snapshot, and leaves that transaction open. A table that is gone has none.
+asio::awaitable<Json> DumpTable(SqlConnection& connection, SqlTable table);
+
+}  // namespace cleave::predicates

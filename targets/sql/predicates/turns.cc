@@ -1,0 +1,75 @@
+// See turns.h.
+#include "targets/sql/predicates/turns.h"
+
+#include <algorithm>
+#include <map>
+
+namespace cleave::predicates {
+namespace {
+
+/// A member may never come: its client cannot connect, or the run has ended.
+constexpr int kPatiencesForArrival = 25;
+
+}  // namespace
+
+struct Seat::Round {
+  std::vector<Seat*> seats;
+  int arrived = 0;
+  Clock::time_point last_arrival, last_end;
+};
+
+Seat::Seat(const asio::any_io_executor& executor, const Transaction& transaction)
+    : batch_(transaction.batch),
+      never_blocks_(transaction.statements[0].verb == Verb::kCrowd),
+      timer_(executor) {
+  thread_local std::map<std::pair<int, int>, std::weak_ptr<Round>> rounds;
+  std::erase_if(rounds, [](const auto& round) { return round.second.expired(); });
+  std::weak_ptr<Round>& known = rounds[{transaction.table, batch_.number}];
+  round_ = known.expired() ? std::make_shared<Round>() : known.lock();
+  known = round_;
+  round_->seats.push_back(this);
+  ++round_->arrived;
+  round_->last_arrival = Clock::now();
+}
+
+Seat::~Seat() {
+  std::erase(round_->seats, this);
+  round_->last_end = Clock::now();
+  WakeOthers();
+}
+
+void Seat::WakeOthers() {
+  for (Seat* other : round_->seats) {
+    if (other != this) other->timer_.cancel();
+  }
+}
+
+Seat::Clock::time_point Seat::Earliest() const {
+  const std::chrono::milliseconds patience(batch_.patience);
+  Clock::time_point earliest;
+  if (round_->arrived < batch_.members)
+    earliest = round_->last_arrival + kPatiencesForArrival * patience;
+  for (const Seat* other : round_->seats) {
+    if (other == this || other->turn_ >= turn_) continue;
+    if (other->running_since_ == Clock::time_point::max()) return Clock::time_point::max();
+    // The end of a transaction frees its locks, so a blocked statement gets new time.
+    earliest = std::max(earliest, std::max(other->running_since_, round_->last_end) + patience);
+  }
+  return earliest;
+}
+
+asio::awaitable<void> Seat::Await(int turn) {
+  turn_ = turn;
+  running_since_ = Clock::time_point::max();
+  WakeOthers();
+  while (Clock::now() < Earliest()) {
+    timer_.expires_at(Earliest());
+    // If it is the runner that cancels, the next co_await throws.
+    boost::system::error_code woken;
+    co_await timer_.async_wait(asio::redirect_error(asio::use_awaitable, woken));
+  }
+  if (!never_blocks_) running_since_ = Clock::now();
+  WakeOthers();
+}
+
+}  // namespace cleave::predicates

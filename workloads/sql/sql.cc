@@ -1,0 +1,176 @@
+// See sql.h. One table follows the other: `create`, many times `sql`, and `dump` once all of those
+// have ended. No name is used twice, and a create that fails is not repeated. So a statement that
+// the server executes late can never touch a table that is in use.
+#include "workloads/sql/sql.h"
+
+#include <optional>
+#include <utility>
+
+#include "harness/run/generator_parts.h"
+#include "workloads/sql/random_tables.h"
+
+namespace cleave {
+namespace predicates {
+namespace {
+
+constexpr int kUsualCells = 32, kMostCellsOfTable = 200;
+constexpr int64_t kTimeForTable = 10 * kSecond;
+/// Milliseconds. InnoDB gives up a wait for a lock after a second.
+constexpr int kPatienceOfScripts = 150;
+
+/// Both generators of a run share it.
+struct TableSource {
+  /// nullopt: there are no more.
+  std::function<std::optional<SqlTable>(int number, Features lacking)> table;
+  std::function<std::vector<Transaction>(const SqlTable&)> transactions;
+  int64_t timeout = 0;  // of a transaction: see Op
+  // What the last ok create has answered.
+  Features lacking = 0;
+  Json newest = {{"table", 0}, {"cells", 0}};
+};
+
+Op SlowSqlOp(const char* f, Json value, int64_t timeout = kTimeForTable) {
+  Op op = MakeOp(f, std::move(value));
+  op.timeout = timeout;
+  return op;
+}
+
+class TableAfterTable : public Generator {
+ public:
+  explicit TableAfterTable(std::shared_ptr<TableSource> source) : source_(std::move(source)) {
+    BeginTable();
+  }
+
+  Step Next(const Context& context, const GeneratorPtr& self) const override {
+    if (!table_) return {};
+    const bool plays = ops_ != nullptr && next_ < ops_->size();
+    if (!plays && open_ > 0) return gen::Pending(self);
+    Step step = gen::Ask(gen::Once(plays             ? (*ops_)[next_]
+                                   : ops_ == nullptr ? Create()
+                                                     : SlowSqlOp("dump", ToJson(*table_))),
+                         context);
+    step.next = self;
+    if (step.kind != Step::Kind::kOp) return step;
+    const auto after = std::make_shared<TableAfterTable>(*this);
+    after->next_ += plays;
+    ++after->open_;
+    step.next = after;
+    return step;
+  }
+
+  GeneratorPtr Update(const Context&, const GeneratorEvent& event,
+                      const GeneratorPtr& self) const override {
+    if (event.type == EventType::kInvoke || event.thread < 0 || open_ == 0) return self;
+    const auto after = std::make_shared<TableAfterTable>(*this);
+    --after->open_;
+    const bool ok = event.type == EventType::kOk;
+    if (event.op->f == "create") after->drop_ = 0;
+    if (event.op->f == "create" && ok) after->Play();
+    if (event.op->f == (ok ? "dump" : "create")) after->BeginTable();
+    return after;
+  }
+
+ private:
+  Op Create() const {
+    Json value = ToJson(*table_);
+    if (drop_ > 0) value["drop"] = drop_;
+    return SlowSqlOp("create", std::move(value));
+  }
+
+  /// The newest table stays, because the final reads need one.
+  void BeginTable() {
+    if (ops_ != nullptr) drop_ = std::exchange(newest_, table_->number);
+    ops_ = nullptr;
+    next_ = 0;
+    table_ = source_->table(table_ ? table_->number + 1 : 1, source_->lacking);
+  }
+
+  void Play() {
+    table_->features &= ~source_->lacking;
+    const auto ops = std::make_shared<std::vector<Op>>();
+    for (const Transaction& transaction : source_->transactions(*table_)) {
+      const bool slow = transaction.pause > 10 || transaction.statements[0].Alone() ||
+                        (table_->features & kCrowds) != 0;
+      ops->push_back(SlowSqlOp("sql", ToJson(transaction),
+                               std::max(slow ? kTimeForTable : 0, source_->timeout)));
+    }
+    ops_ = ops;
+  }
+
+  std::shared_ptr<TableSource> source_;
+  std::optional<SqlTable> table_;
+  std::shared_ptr<const std::vector<Op>> ops_;  // nullptr until the table exists
+  size_t next_ = 0;
+  int open_ = 0, newest_ = 0, drop_ = 0;
+};
+
+Workload WorkloadOfTables(const std::shared_ptr<TableSource>& source) {
+  Workload workload;
+  workload.interface = "sql";
+  workload.functions = {"create", "sql", "dump"};
+  workload.generator = std::make_shared<TableAfterTable>(source);
+  workload.on_result = [source](int32_t, const std::string& f, const Json&, const Json& result) {
+    if (f != "create") return;
+    source->lacking |= FeaturesNamed(result.value("lacks", ""));
+    source->newest = result;
+  };
+  const auto dump = [source](int64_t, Random&) { return SlowSqlOp("dump", source->newest); };
+  workload.final_generator = gen::EachThread(gen::Limit(1, gen::Fn(0, dump)));
+  workload.checkers = {"sql", "stats", "availability", "vacuous"};
+  return workload;
+}
+
+}  // namespace
+}  // namespace predicates
+
+Workload MakeSql(const WorkloadOptions& options) { return SqlWithFeatures(options, {}); }
+
+Workload SqlWithFeatures(const WorkloadOptions& options, predicates::FeatureChoice choice) {
+  using predicates::SqlTable;
+  const auto source = std::make_shared<predicates::TableSource>();
+  source->table = [options, choice](int number, predicates::Features lacking) {
+    Random random = Random::For(options.seed, "table " + std::to_string(number));
+    const int64_t cells = options.key_count > 0 ? options.key_count : predicates::kUsualCells;
+    return SqlTable{
+        .number = number,
+        .features = DrawFeatures(
+            predicates::FeatureChoice{choice.always & ~lacking, choice.sometimes & ~lacking},
+            random),
+        .cells = static_cast<int>(std::min<int64_t>(cells, predicates::kMostCellsOfTable))};
+  };
+  source->transactions = [options](const SqlTable& table) {
+    Random random = Random::For(options.seed, "transactions " + std::to_string(table.number));
+    return DrawTransactions(table, options, random);
+  };
+  return WorkloadOfTables(source);
+}
+
+Workload SqlOfScripts(std::vector<predicates::Script> scripts) {
+  using predicates::SqlTable;
+  const auto all = std::make_shared<const std::vector<predicates::Script>>(std::move(scripts));
+  const auto source = std::make_shared<predicates::TableSource>();
+  source->timeout = 2 * predicates::kTimeForTable;
+  source->table = [all](int number, predicates::Features) -> std::optional<SqlTable> {
+    if (number > std::ssize(*all)) return std::nullopt;
+    SqlTable table = (*all)[number - 1].table;
+    table.number = number;
+    for (const auto& one : (*all)[number - 1].transactions)
+      table.features |= FeaturesOf(one.statements);
+    return table;
+  };
+  source->transactions = [all](const SqlTable& table) {
+    auto transactions = (*all)[table.number - 1].transactions;
+    for (predicates::Transaction& one : transactions) {
+      // Without its trigger, a delete of MySQL would succeed, and the row would seem lost.
+      if ((FeaturesOf(one.statements) & ~table.features) != 0) return decltype(transactions)();
+      one.table = table.number;
+      one.features = table.features & (predicates::kIndexes | predicates::kPlans);
+      one.isolation = table.isolation;
+      one.batch = {0, static_cast<int>(transactions.size()), predicates::kPatienceOfScripts};
+    }
+    return transactions;
+  };
+  return WorkloadOfTables(source);
+}
+
+}  // namespace cleave
