@@ -17,7 +17,7 @@ constexpr std::string_view kFeatureNames[] = {
     "spread-index", "hash-index", "gin-index",   "gist-index", "spgist-index", "brin-index",
     "unique-key",   "partitions", "foreign-key", "padding",    "descending",   "index-scan",
     "bitmap-scan",  "tid-scan"};
-static_assert(std::size(kFeatureNames) == std::popcount(kEveryFeature));
+static_assert(std::ssize(kFeatureNames) == std::popcount(kEveryFeature));
 
 /// Removes the first word from `words`.
 std::string_view TakeFeatureWord(std::string_view* words) {
