@@ -1,5 +1,5 @@
-# Checks that find defects and needless copies. Each one also walks the headers of Boost and of the
-# standard library, so the list names only those that are worth their time.
+# Checks that find defects and needless copies. Before clang-tidy 22 each one also walks the headers
+# of Boost and of the standard library, so the list names only those that are worth their time.
 WarningsAsErrors: '*'
 Checks:
   - -*

@@ -6,6 +6,7 @@ import json
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 from collections import defaultdict
@@ -14,6 +15,8 @@ from pathlib import Path
 
 RELEASE = "cab8b02"
 HERE = Path(__file__).resolve().parent
+# From version 22 on, the checks pass over the headers of libraries, which halves their time.
+CLANG = 22 if shutil.which("clang-tidy-22") else 19
 ESLINT = ["eslint@9.30.0", "@eslint/js@9.30.0", "globals@16.2.0"]
 
 Command = list[str]
@@ -53,20 +56,35 @@ def unit_of(file: Path) -> str:
     return f"{library}_test" if file.stem.endswith("_test") else str(library)
 
 
+def precompiled_headers(units: dict[str, list[Path]], build: Path) -> dict[str, Path]:
+    """Precompiles for each unit the header that its library uses in the build."""
+    used = {Path(entry["file"]): match[1]
+            for entry in json.loads((build / "compile_commands.json").read_text())
+            if (match := re.search(r"cleave_(pch_\w+)\.dir", entry["command"]))}
+    names = {unit: next((used[file] for file in members if file in used), "pch_core")
+             for unit, members in units.items()}
+    compiler = [f"clang++-{CLANG}", *compile_flags(build), "-fpch-instantiate-templates"]
+    if failures([[*compiler, "-xc++-header", f"harness/{name}.h", "-o", f"{build}/{name}.pch"]
+                 for name in set(names.values())]):
+        sys.exit("cleave: clang cannot compile the precompiled headers")
+    return {unit: build / f"{name}.pch" for unit, name in names.items()}
+
+
 def clang_tidy(files: list[Path], build: Path) -> list[Command]:
     units: dict[str, list[Path]] = defaultdict(list)
     for file in files:
         units[unit_of(file)].append(file.resolve())
     flags = compile_flags(build)
+    headers = precompiled_headers(units, build)
     commands = []
     for name, members in units.items():
         unit = build / (name.replace("/", "_") + ".cc")
         unit.write_text("".join(f'#include "{member}"\n' for member in members))
         only = "|".join(re.escape(str(member)) for member in members)
         lines = json.dumps([{"name": str(member)} for member in members])
-        commands.append(["clang-tidy-19", "--quiet", f"--config-file={HERE}/clang-tidy.yaml",
+        commands.append([f"clang-tidy-{CLANG}", "--quiet", f"--config-file={HERE}/clang-tidy.yaml",
                          f"--header-filter={only}", f"--line-filter={lines}", str(unit), "--",
-                         *flags])
+                         *flags, "-include-pch", str(headers[name])])
     return commands
 
 
@@ -102,6 +120,11 @@ def passes(command: Command) -> bool:
     return result.returncode == 0
 
 
+def failures(commands: list[Command]) -> int:
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        return list(pool.map(passes, commands)).count(False)
+
+
 def main(build: Path, paths: list[str]) -> int:
     if subprocess.call(["git", "cat-file", "-e", RELEASE]) != 0:
         sys.exit("cleave: lint needs the history of the repository: git fetch --unshallow")
@@ -110,8 +133,7 @@ def main(build: Path, paths: list[str]) -> int:
     for suffixes, linter in LINTERS:
         if chosen := [file for file in files if file.suffix in suffixes]:
             commands += linter(chosen, build)
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
-        failed = list(pool.map(passes, commands)).count(False)
+    failed = failures(commands)
     print(f"cleave: lint of {len(files)} new files: {failed} of {len(commands)} commands failed")
     return 1 if failed else 0
 
