@@ -116,7 +116,7 @@ asio::awaitable<void> RunningStore::Prepare(Cluster& cluster) {
   co_await InspectAll();
   if (!options_.looked) {
     for (const std::string& action : findings_.noticed()) {
-      warnings_.push_back("the question could not say that Cleave would " + action);
+      warnings_.push_back("a later look at the store showed that Cleave would also " + action);
     }
   }
   co_await MakeScope();
