@@ -73,7 +73,8 @@ def answers(container: str, host: str, port: int = 2379) -> bool:
 
 def listeners(port: int) -> int:
     return int(sh("for pid in $(docker inspect -f '{{.State.Pid}}' $(docker ps -q)); do "
-                  f"nsenter -t $pid -n ss -Hltn sport = :{port}; done 2>/dev/null | wc -l"))
+                  f"nsenter -t $pid -n ss -Hltn sport = :{port} | head -1; done 2>/dev/null"
+                  " | wc -l"))
 
 
 def events() -> list[Any]:
@@ -140,7 +141,7 @@ class Compose(lab_test.Lab):
         for i, name in enumerate(NAMES):
             services[name]["ports"] = [f"{7001 + i}:2379"]
         self.up({**services, "app": {**APPLICATION, "networks": ["front"]}}, networks=networks)
-        gateway = inspect("etcd1")["NetworkSettings"]["Networks"]["front"]["Gateway"]
+        gateway = inspect("etcd1")["NetworkSettings"]["Networks"]["shop_front"]["Gateway"]
 
         def open_paths(client: str, server: str) -> list[bool]:
             link_local = re.findall("fe80[^/]*", sh(
@@ -226,7 +227,7 @@ class Compose(lab_test.Lab):
 
     def test_errors(self) -> None:
         services = etcd(image="etcd:bare")
-        services["etcd3"].update(read_only=True, volumes=[], tmpfs=["/data:mode=1777"])
+        services["etcd3"].update(read_only=True, volumes=[], tmpfs=["/data:uid=1001"])
         self.up(services)
         self.cleave("test etcd", 255, '"sh": executable file not found')
         self.assertIn("it is read-only, and has no volume", Path("output").read_text())
@@ -268,7 +269,7 @@ class Compose(lab_test.Lab):
         self.assertNotEqual([addresses(name) for name in NAMES], first)
 
     def test_data_in_memory(self) -> None:
-        self.up(etcd(volumes=[], tmpfs=["/data:mode=1777"]))
+        self.up(etcd(volumes=[], tmpfs=["/data:uid=1001"]))
         self.cleave("test etcd --nemesis kill", 255, "its end would erase /data,")
 
     def test_urls(self) -> None:
