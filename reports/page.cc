@@ -51,6 +51,12 @@ std::string Headline(const ReportInput& input, const std::string& verdict) {
   const std::string workload = input.test ? input.test->options.workload : "";
   if (verdict == "invalid" && promise.empty() && workload.find('.') != std::string::npos)
     return "The check of " + workload + " failed on " + store + ". The evidence is below.";
+  // A checker may say that another promise was broken than the consistency level.
+  for (const Json& checker : ListAt(input.results, "checkers")) {
+    const std::string broken = TextAt(At(checker, "data"), "broken");
+    if (!broken.empty())
+      return store + " broke its promise of " + broken + ". The evidence is below.";
+  }
   if (verdict == "invalid")
     return store + " broke its promise" + level + ". The evidence is below.";
   if (verdict == "unknown") return "The checkers could not decide. The reason is below.";

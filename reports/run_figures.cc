@@ -99,6 +99,7 @@ std::string LevelOf(const Json& results) {
   const Json& checkers = ListAt(results, "checkers");
   const std::string promise = TextAt(results, "promise");
   const bool broken = !checkers.empty() && TextAt(checkers[0], "verdict") == "invalid";
+  if (broken && !TextAt(At(checkers[0], "data"), "broken").empty()) return "";  // not a level
   return broken && !promise.empty() ? "not " + promise : "";
 }
 

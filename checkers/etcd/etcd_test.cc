@@ -190,7 +190,7 @@ TEST(Etcd, TheWatchesOfAReportAreJudged) {
   EXPECT_EQ(FirstAnomaly(judge({deleted, deleted})), "watch-repeated-event");
   EXPECT_EQ(FirstAnomaly(judge({deleted, event("ab", "4", 5)})), "read-of-unwritten");
   const CheckResult missed = judge({unanswered});
-  ASSERT_EQ(FirstAnomaly(missed), "watch-missed-event");
+  ASSERT_EQ(FirstAnomaly(missed), "watch-missed-delete");
   EXPECT_THAT(missed.anomalies[0].explanation, HasSubstr("The watch (client-2/watch.json:1)"));
 }
 
@@ -300,6 +300,49 @@ bool Possible(const Calls& calls, const PlainEtcd& etcd, uint32_t done) {
     if (right && Possible(calls, next, done | 1U << i)) return true;
   }
   return finished;
+}
+
+/// The responses of a watch of all keys from revision 2 on.
+Json EveryChange(const PlainEtcd& etcd) {
+  Json responses = Json::array();
+  for (size_t at = 2; at < etcd.past.size(); ++at) {
+    Json events = Json::array();
+    for (const char* key : {"a", "b"}) {
+      const bool was = etcd.past[at - 1].contains(key), is = etcd.past[at].contains(key);
+      if (is ? etcd.past[at].at(key).revision != static_cast<int>(at) : !was) continue;
+      Json event = {{"Type", is ? "put-operation" : "delete-operation"}, {"Key", key}};
+      if (is) event["Value"] = One("Value", etcd.past[at].at(key).value);
+      if (was) event["PrevValue"] = PlainEtcd::Read(etcd.past[at - 1], Range(key))["KVs"][0];
+      event["Revision"] = at;
+      event["IsCreate"] = !was;
+      events.push_back(event);
+    }
+    responses.push_back(One("Events", events));
+  }
+  responses.push_back({{"IsProgressNotify", true}, {"Revision", etcd.past.size() - 1}});
+  return responses;
+}
+
+TEST(Etcd, AWatchOfARandomReportIsValidUnlessItLacksAnAnsweredWrite) {
+  TestRandom random(1);
+  for (int run = 0; run < 100; ++run) {
+    PlainEtcd etcd;
+    Calls calls = InTurn({Put("a", "first")});
+    etcd.Do(calls[0].request);
+    for (bool revoked = false; calls.size() < 10;) {
+      const Json request = RandomRequest(&random);
+      if (revoked && DumpJson(request).find("\"LeaseID\":7") != std::string::npos) continue;
+      revoked = revoked || request == Revoke(7);
+      const auto at = static_cast<uint32_t>(2 * calls.size() + 1);
+      calls.push_back({request, etcd.Do(request), at, at + 1});
+      if (random.Below(3) == 0) calls.back().response = One("Error", "timeout");
+    }
+    Json watch = {{"Request", {{"Key", ""}, {"Revision", 2}, {"WithPrefix", true}}},
+                  {"Responses", EveryChange(etcd)}};
+    ASSERT_EQ(FirstAnomaly(JudgeFolder(calls, DumpJson(watch))), "valid") << Lines(calls);
+    watch["Responses"].erase(0);
+    ASSERT_EQ(FirstAnomaly(JudgeFolder(calls, DumpJson(watch))), "watch-missed-event");
+  }
 }
 
 TEST(Etcd, AgreesWithBruteForce) {

@@ -21,13 +21,16 @@ Shown JudgeMvcc(const MvccHistory& history, Findings* findings) {
   }
   const auto answers =
       static_cast<uint64_t>(std::ranges::count(history.requests, true, &MvccRequest::ok));
-  return {NumberOf("answer", answers) + " and " + NumberOf("event", events) +
-              " of watches agree on all revisions up to " + std::to_string(log.newest()),
-          "",
-          {{"answers", answers},
-           {"watches", history.watches.size()},
-           {"events", events},
-           {"revision", log.newest()}}};
+  Shown shown = {NumberOf("answer", answers) + " and " + NumberOf("event", events) +
+                     " of watches agree on all revisions up to " + std::to_string(log.newest()),
+                 "",
+                 {{"answers", answers},
+                  {"watches", history.watches.size()},
+                  {"events", events},
+                  {"revision", log.newest()}}};
+  // Watches are not linearizable, so reports must name another promise than the run's.
+  if (log.OnlyWatchesAreWrong()) shown.data["broken"] = "correct watches";
+  return shown;
 }
 
 CheckResult CheckMvcc(const History& history, const CheckOptions& options) {

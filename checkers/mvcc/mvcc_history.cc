@@ -264,7 +264,7 @@ MvccHistory ReadMvccHistory(const History& history) {
     const Operation& op = history.operations()[i];
     const std::string& f = history.FunctionName(op.function);
     return ProcessOf(history, op) + (f == "transact" ? "transaction" : f) + OnNode(history, i) +
-           AtEvent(op.ret == kNever ? op.call : op.ret);
+           AtEvent(op.call);
   };
   return read;
 }

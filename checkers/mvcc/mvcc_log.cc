@@ -57,9 +57,18 @@ void MvccLog::ForEachEntry(void (MvccLog::*take)(const MvccEntry&, int64_t, uint
 void MvccLog::Report(const char* name, const char* kind, int64_t revision,
                      std::initializer_list<uint32_t> operations,
                      const std::function<std::string()>& words) const {
+  (std::string_view(name).starts_with("watch-") ? of_watches_ : of_others_) = true;
   findings_.Report(name, kNoKey, operations, [&] {
     return Explained{words(), {{"revision", revision}}, kind};
   });
+}
+
+const MvccRequest* MvccLog::CompactionOf(int64_t revision, Position position) const {
+  for (const MvccRequest& request : history_.requests) {
+    if (request.call > position) break;
+    if (request.at >= revision && request.outcome != Outcome::kFail) return &request;
+  }
+  return nullptr;
 }
 
 std::string MvccLog::Words(const MvccEntry& change) const {

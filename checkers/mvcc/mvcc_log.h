@@ -46,6 +46,11 @@ class MvccLog {
   void Report(const char* name, const char* kind, int64_t revision,
               std::initializer_list<uint32_t> operations,
               const std::function<std::string()>& words) const;
+  /// Whether there are anomalies, and all concern watches.
+  bool OnlyWatchesAreWrong() const { return of_watches_ && !of_others_; }
+  /// The compaction that was called first of those at this revision or a later one, if that was
+  /// before `position`; else nullptr. O(n).
+  const MvccRequest* CompactionOf(int64_t revision, Position position) const;
   std::string Name(uint32_t operation) const { return history_.name(operation); }
   /// `the put of 7 to "k1" at revision 5`.
   std::string Words(const MvccEntry& change) const;
@@ -81,6 +86,7 @@ class MvccLog {
   std::map<std::pair<std::string_view, uint32_t>, Put> puts_;
   std::set<int64_t> disputed_;  // revisions that were reported
   bool went_back_ = false;
+  mutable bool of_watches_ = false, of_others_ = false;  // whether such anomalies were reported
   int64_t horizon_ = INT64_MAX;
 };
 

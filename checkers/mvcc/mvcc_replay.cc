@@ -74,7 +74,7 @@ class MvccReplay {
     if (look.event != nullptr) {
       const MvccEntry& previous = *look.event->previous;
       if (previous.key != look.event->entry.key) return WrongRange(look, "of another key");
-      return SeesEntry(look, previous, "wrong-previous-value");
+      return SeesEntry(look, previous, "watch-wrong-previous");
     }
     if (look.step != nullptr) return Sees(look, *look.step, look.at);
     if (look.request->kind != MvccRequest::Kind::kRevoke) {
@@ -212,7 +212,7 @@ class MvccReplay {
                  "No revision in between can have deleted it.";
         });
       } else {
-        log_.Report("watch-missed-event", "missed delete", look.at,
+        log_.Report("watch-missed-delete", "missed delete", look.at,
                     {last.source, look.operation, watch->operation}, [&] {
                       return "Watches left out the deletion of " + MvccKeyWords(name) + ".\n" +
                              gone() + "Watches passed all revisions that can have deleted it, " +

@@ -77,6 +77,7 @@ TEST(Mvcc, AMissedDeleteIsExplained) {
       "mvcc", Put("a", 2) + Delete("a", 2, 3) + Put("b", 4) + Watch(3) + Events(Entry("b", 4)));
   ASSERT_EQ(result.anomalies.size(), 1u);
   EXPECT_EQ(result.anomalies[0].kind, "missed delete");
+  EXPECT_EQ(result.data["broken"], "correct watches");
   EXPECT_THAT(result.anomalies[0].operations, testing::ElementsAre(1, 3, 4));
   EXPECT_THAT(result.anomalies[0].explanation,
               testing::StartsWith("A watch on n2 left out the deletion of \"a\" at revision 3.\n"));
@@ -114,7 +115,7 @@ TEST(Mvcc, ReadsShowTheKeysOfTheirRevision) {
 TEST(Mvcc, AnEventHasThePreviousValueOrNone) {
   const std::string puts = Put("a", 2) + Put("a", 3) + Put("a", 4) + Watch(4);
   EXPECT_EQ(KindOf(puts + Events(Entry("a", 4, R"(,"prev":)" + Entry("a", 3)))), "valid");
-  EXPECT_EQ(KindOf(puts + Events(Entry("a", 4, R"(,"prev":)" + kA))), "wrong-previous-value");
+  EXPECT_EQ(KindOf(puts + Events(Entry("a", 4, R"(,"prev":)" + kA))), "watch-wrong-previous");
 }
 
 TEST(Mvcc, AnUnansweredWriteHappensAtMostOnceAndAFailedOneNever) {

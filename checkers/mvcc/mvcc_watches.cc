@@ -110,10 +110,18 @@ class MvccWatchJudge {
     const auto pass = std::ranges::lower_bound(passed_, revision, {}, &Passage::first);
     const MvccMessage& message = *pass->second;
     const auto why = [&] {
+      const MvccRequest* const compaction =
+          log_.CompactionOf(revision, log_.findings().op(message.operation).ret);
+      const std::string hint = compaction == nullptr || message.asked
+                                   ? ""
+                                   : " Before that, " + log_.Name(compaction->operation) +
+                                         " had asked to compact at " +
+                                         MvccRevisionWords(compaction->at) +
+                                         ", but the watch did not end with an error.";
       return log_.Proof(change) + " Without that event, " + log_.Name(message.operation) +
              (message.events.empty() ? " announced that it had delivered everything up to "
                                      : " delivered ") +
-             MvccRevisionWords(pass->first) + ".";
+             MvccRevisionWords(pass->first) + "." + hint;
     };
     if (message.asked) {
       return Report("watch-early-progress", "early progress", revision, change.source,
@@ -122,8 +130,9 @@ class MvccWatchJudge {
     }
     // A compaction at the revision of a delete is known to drop it, which is a bug of its own.
     const bool tombstone = change.entry.deleted() && revision == watch_.from;
-    Report("watch-missed-event", tombstone ? "missed delete" : "missed event", revision,
-           change.source, message.operation, "left out " + log_.Words(change.entry), why);
+    Report(tombstone ? "watch-missed-delete" : "watch-missed-event",
+           tombstone ? "missed delete" : "missed event", revision, change.source, message.operation,
+           "left out " + log_.Words(change.entry), why);
   }
 
   using Passage = std::pair<int64_t, const MvccMessage*>;
