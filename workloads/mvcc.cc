@@ -12,6 +12,8 @@ namespace {
 
 /// An idle phase ends after so many operations, so that it does not use up a burst.
 constexpr int64_t kLongestMvccIdleness = 1000;
+/// While all other threads wait, the spare ones would use up the operations that are meant for them.
+constexpr int64_t kSpareMvccPause = 20 * kMillisecond;
 constexpr int kFinalMvccTries = 100;
 constexpr int64_t kFinalMvccPause = 100 * kMillisecond;
 /// The time for the last write to reach the watches.
@@ -27,15 +29,19 @@ class MvccTraffic {
         nodes_(options.nodes),
         first_spare_(options.concurrency >= 2 * nodes_ ? options.concurrency - nodes_ : INT32_MAX),
         compacts_(compacts),
-        idleness_(random_.Between(kSecond, 4 * kSecond)) {}
+        idleness_(random_.Between(0, 3 * kSecond)) {}
 
   int NodeOf(int32_t thread) const { return thread % nodes_; }
   int64_t n() const { return n_; }
   const MvccWatchers& watchers() const { return watchers_; }
 
+  int64_t Earliest(const Context& context) const {
+    return context.free.front() >= first_spare_ ? last_spare_ + kSpareMvccPause : context.time;
+  }
+
   /// Chooses the next operation, and one of the free threads for it.
   void Choose(const Context& context, Random& random, Step* step) const {
-    if (random.Chance(0.3) && ChooseWatch(context.time, random, step)) return;
+    if (random.Chance(0.25) && ChooseWatch(context.time, random, step)) return;
     // One thread of each node never waits for a quorum, so it can use a member that is cut off.
     const auto spare = std::ranges::lower_bound(context.free, first_spare_);
     if (spare == context.free.begin()) {
@@ -64,6 +70,7 @@ class MvccTraffic {
       }
       known_.TakeCall(op, event.time);
       if (watches) watchers_.TakeCall(op, NodeOf(event.thread), event.time);
+      if (event.thread >= first_spare_) last_spare_ = event.time;
       ++n_;
       return;
     }
@@ -130,6 +137,7 @@ class MvccTraffic {
   const bool compacts_;
   const int64_t idleness_;  // nanoseconds
   int64_t n_ = 1;           // the number of the next operation
+  int64_t last_spare_ = 0;  // when a spare thread last got one
   Json answer_;             // of the operation that is just ending
 
   bool idle_ = false;
@@ -148,6 +156,8 @@ class MvccOps : public Generator {
   Step Next(const Context& context, const GeneratorPtr& self) const override {
     Step step;
     if (gen::Blocked(context, self, &step)) return step;
+    const int64_t earliest = traffic_->Earliest(context);
+    if (earliest > context.time) return gen::Pending(self, earliest);
     Random random = random_;
     step = gen::Emit(context, {}, nullptr);
     traffic_->Choose(context, random, &step);

@@ -106,7 +106,10 @@ Json MvccRequests::Branch(const MvccKnowledge& known, int64_t value, Random& ran
     // etcd refuses a transaction that changes a key twice.
     if (random.Chance(0.3) || std::ranges::count(written, key) > 0) {
       if (random.Chance(0.5)) key = Range(random);
-      if (old_reads_ && random.Chance(0.5)) key["at"] = OldMvccRevision(known, random);
+      if (old_reads_ && random.Chance(0.5)) {
+        const bool gone = known.compacted > 1 && random.Chance(0.3);
+        key["at"] = gone ? known.compacted - 1 : OldMvccRevision(known, random);
+      }
       steps.push_back(Json::array({"get", key}));
       continue;
     }

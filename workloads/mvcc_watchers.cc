@@ -56,7 +56,7 @@ std::optional<Op> MvccWatchers::New(int node, int64_t n, const MvccRequests& req
     crowded = crowded || watcher.request.contains("crowd");
   }
   if (here >= kMvccWatchersOfANode) return std::nullopt;
-  const bool crowd = crowds_ && !crowded && random.Chance(0.1);
+  const bool crowd = crowds_ && !crowded && random.Chance(0.2);
   Json request = {{"id", n}};
   request.update(crowd || random.Chance(0.25) ? requests.Key(random) : requests.Range(random));
   const int64_t starts[] = {0,
@@ -66,7 +66,9 @@ std::optional<Op> MvccWatchers::New(int node, int64_t n, const MvccRequests& req
                             known.compacted,
                             known.compacted - random.Between(0, 20),
                             known.last_delete};
-  const int64_t from = starts[random.Below(std::size(starts))];
+  // A crowd that is behind a compaction gets all of its cancellations at once.
+  const int64_t from =
+      crowd && random.Chance(0.7) ? known.compacted - 10 : starts[random.Below(std::size(starts))];
   if (from > 0) request["from"] = from;
   if (random.Chance(0.5)) request["prev"] = true;
   if (asks_progress_ && !crowd && random.Chance(0.2)) request["ask-progress"] = true;

@@ -175,7 +175,8 @@ void EtcdMvccMessages::AddMessage(const std::string& line, Json* answer) const {
   const Json reply = TryParseJson(line);
   try {
     const Json& result = reply.at("result");
-    if (id != line.npos && result.value("created", false)) return;  // one of the crowd was refused
+    const int64_t watch = EtcdNumber(result, "watch_id");
+    if (watch > 0 || result.value("created", false)) return;
     Json message = Json::object();
     if (const int64_t compacted = EtcdNumber(result, "compact_revision")) {
       message["compacted"] = compacted;
@@ -185,7 +186,7 @@ void EtcdMvccMessages::AddMessage(const std::string& line, Json* answer) const {
       return;
     } else if (EtcdListIn(result, "events").empty()) {
       message["progress"] = EtcdNumber(result.at("header"), "revision");
-      if (id != line.npos) message["asked"] = true;
+      if (watch < 0) message["asked"] = true;
     }
     for (const Json& event : EtcdListIn(result, "events"))
       message["events"].push_back(Event(event));
