@@ -1,35 +1,57 @@
 """throughput.py CLEAVE [ROUNDS [SECONDS]]: what the watch of system calls costs etcd.
 
-Runs without faults alternate with runs in which a trap waits for a call that never comes.
+Runs without faults alternate with runs in which a trap waits for a call that never comes. The
+processor time is that of Cleave and the servers together, while the clients work.
 """
+import contextlib
 import json
+import os
 import pathlib
-import resource
 import statistics
 import subprocess
 import sys
 import tempfile
+import time
 
 NEVER = {"faults": [{"after": {"call": "write", "file": "no-such-file"}, "f": "start-kill"}]}
 
 
-def processor_time() -> float:
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
+def processor_time(root: int) -> float:
+    """Seconds that a process and its living descendants have used."""
+    stats = {}
+    for file in pathlib.Path("/proc").glob("[0-9]*/stat"):
+        with contextlib.suppress(OSError):
+            stats[int(file.parent.name)] = file.read_text().rpartition(")")[2].split()
+    family = [root]
+    for parent in family:
+        family += [pid for pid, stat in stats.items() if int(stat[1]) == parent]
+    return sum(int(stats[pid][11]) + int(stats[pid][12])
+               for pid in family) / os.sysconf("SC_CLK_TCK")
 
 
-def measure(cleave: str, store: pathlib.Path, seconds: int,
-            faults: list[str]) -> tuple[float, float]:
-    """Operations a second that were ok, and the whole run's milliseconds of processor for each."""
-    before = processor_time()
-    command = [cleave, "test", "etcd", "--nodes", "3", "--rate", "0", "--no-online", "--quiet",
-               "--op-timeout", "10s", "--time-limit", f"{seconds}s", "--store", str(store)]
-    run = subprocess.run(command + faults, capture_output=True, text=True, check=False)
-    if run.returncode not in (0, 2):  # a fault that never starts makes the run vacuous
-        sys.exit(run.stdout + run.stderr)
-    with open(store / "latest" / "history.jsonl") as history:
-        done = sum(1 for line in history if json.loads(line)["type"] == "ok")
-    return done / seconds, 1000 * (processor_time() - before) / done
+def count_ok(store: str) -> int:
+    with contextlib.suppress(OSError):
+        return pathlib.Path(store, "latest/history.jsonl").read_bytes().count(b'"type":"ok"')
+    return 0
+
+
+def measure(cleave: str, seconds: int, faults: list[str]) -> tuple[float, float]:
+    """Operations a second that were ok, and the milliseconds of processor time for each."""
+    with tempfile.TemporaryDirectory() as store, subprocess.Popen(
+            [cleave, "test", "etcd", "--nodes", "3", "--rate", "0", "--no-online", "--quiet",
+             "--op-timeout", "10s", "--recovery-time", "0", "--time-limit", "1h", "--store", store,
+             *faults], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as run:
+        while count_ok(store) < 50:
+            if run.poll() is not None:
+                sys.exit(run.communicate()[0])
+            time.sleep(0.2)
+        used, done, began = processor_time(run.pid), count_ok(store), time.monotonic()
+        time.sleep(seconds)
+        used = processor_time(run.pid) - used
+        done, passed = count_ok(store) - done, time.monotonic() - began
+        run.terminate()
+        run.communicate()
+    return done / passed, 1000 * used / done
 
 
 def main() -> None:
@@ -37,13 +59,12 @@ def main() -> None:
         sys.exit(__doc__)
     rounds, seconds = [int(word) for word in sys.argv[2:]] + [5, 10][len(sys.argv) - 2:]
     shares, costs = [], []
-    with tempfile.TemporaryDirectory() as folder:
-        store = pathlib.Path(folder)
-        (store / "never.json").write_text(json.dumps(NEVER))
+    with tempfile.NamedTemporaryFile("w", suffix=".json") as never:
+        json.dump(NEVER, never)
+        never.flush()
         for _ in range(rounds):
-            plain, plain_cost = measure(sys.argv[1], store, seconds, ["--nemesis", "none"])
-            watched, cost = measure(sys.argv[1], store, seconds,
-                                    ["--schedule", f"{store}/never.json"])
+            plain, plain_cost = measure(sys.argv[1], seconds, ["--nemesis", "none"])
+            watched, cost = measure(sys.argv[1], seconds, ["--schedule", never.name])
             shares.append(watched / plain)
             costs.append(cost / plain_cost)
             print(f"{plain:.0f} a second at {plain_cost:.2f} ms of processor time, "

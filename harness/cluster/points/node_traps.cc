@@ -19,7 +19,7 @@ bool NodeTraps::IsTask(const Json& task) {
 }
 
 asio::awaitable<Json> NodeTraps::Perform(std::shared_ptr<NodeTraps> self, Json task) {
-  constexpr std::chrono::milliseconds kLookEvery{5};
+  constexpr std::chrono::milliseconds kLookEvery{10};
   Json result;
   if (task["do"] == "points") {
     result = {{"life", self->life_}, {"disk", self->own_disk_}, {"points", Json::array()}};
@@ -40,8 +40,10 @@ asio::awaitable<Json> NodeTraps::Perform(std::shared_ptr<NodeTraps> self, Json t
   for (;;) {
     self->ReadHits();
     if (self->hits_.contains(id) && self->hits_[id].contains(awaited)) co_return self->hits_[id];
-    if (std::chrono::steady_clock::now() >= end) co_return result;
-    timer.expires_after(kLookEvery);
+    const auto now = std::chrono::steady_clock::now();
+    if (now >= end) co_return result;
+    // All nodes look at the same moments, so that the controller wakes only once for them.
+    timer.expires_at(now - now.time_since_epoch() % kLookEvery + kLookEvery);
     co_await timer.async_wait(asio::use_awaitable);
   }
 }

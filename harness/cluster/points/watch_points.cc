@@ -33,7 +33,7 @@ class PointWatcher {
       ReadTraps();
       const bool busy = FinishHits();
       FailHeldCall(lock);
-      if (std::exchange(counted_, false)) PublishPoints();
+      if (Clock::now() >= publish_at_) PublishPoints();
       const uint32_t version = version_;
       lock.unlock();
       board_.traps.Await(version, busy ? kWhileBusy : kPublishEvery);
@@ -43,6 +43,8 @@ class PointWatcher {
  private:
   using Clock = std::chrono::steady_clock;
   static constexpr std::chrono::milliseconds kWhileBusy{2}, kPublishEvery{100};
+  /// A new point is published soon. Mere counts can wait, and to write them all is costly.
+  static constexpr std::chrono::milliseconds kPublishCounts{500};
   /// After a call, other threads get this long to acknowledge, and to come to their next call.
   static constexpr std::chrono::milliseconds kAfterCall{50};
   static constexpr std::chrono::seconds kLongestCall{10};
@@ -118,8 +120,9 @@ class PointWatcher {
   void Count(const std::string& point, const SeenCall& seen, const RecentCalls* recent) {
     if (points_.size() >= kMostPoints && !points_.contains(point)) return;
     Counted& counted = points_[point];
-    counted_ = true;
+    if (publish_at_ == Clock::time_point::max()) publish_at_ = Clock::now() + kPublishCounts;
     if (counted.count++ > 0) return;
+    publish_at_ = {};
     if (recent != nullptr) counted.calls = recent->Named();
     counted.calls.push_back(seen.Masked());
   }
@@ -193,6 +196,7 @@ class PointWatcher {
       points.push_back(Json::array({point, counted.count, counted.calls}));
     }
     board_.points.Put(points);
+    publish_at_ = Clock::time_point::max();
   }
 
   CallBoard& board_;
@@ -205,8 +209,8 @@ class PointWatcher {
   std::vector<Held> frozen_;
   std::unordered_map<pid_t, RecentCalls> recent_;  // by process
   std::unordered_map<std::string, Counted> points_;
-  bool counted_ = false;     // since the points were published
-  bool on_sockets_ = false;  // a trap waits for a call on one
+  Clock::time_point publish_at_ = Clock::time_point::max();  // never, while no count has changed
+  bool on_sockets_ = false;                                  // a trap waits for a call on one
 };
 
 }  // namespace
