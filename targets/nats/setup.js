@@ -16,10 +16,11 @@ async function create(connection) {
   await consumers.add('log', {durable_name: 'work', ack_policy: 'explicit', ack_wait: nanos(2000)});
 }
 
-// Servers are healthy a moment before their leader knows where it can place three replicas.
+// Servers are healthy before their leader knows where it can place three replicas. On a busy
+// machine, 2.10 has not known it after half a minute.
 async function main() {
   const connection = await connect({servers});
-  for (let attempt = 0; attempt < 100; attempt++) {
+  for (let attempt = 0; attempt < 300; attempt++) {
     await create(connection).then(() => process.exit(0), (error) => console.error(error.message));
     await sleep(300);
   }
