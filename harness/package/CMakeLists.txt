@@ -9,6 +9,10 @@ foreach(folder harness nemesis checkers workloads targets reports)
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/${folder} DESTINATION share/doc/cleave
     FILES_MATCHING REGEX "\\.(md|png)$" PATTERN node_modules EXCLUDE)
 endforeach()
+# The guides link to the examples, descriptions and scripts of targets.
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/targets DESTINATION share/doc/cleave FILES_MATCHING
+  REGEX "\\.(json|py|js|sh|sql|hcl|txt)$" REGEX "/(CMakeLists\\.txt|node_modules)$" EXCLUDE)
+install(FILES ${PROJECT_SOURCE_DIR}/.github/CONTRIBUTING.md DESTINATION share/doc/cleave/.github)
 
 install(PROGRAMS completions/complete.sh DESTINATION libexec/cleave RENAME complete)
 install(FILES completions/cleave.bash DESTINATION share/bash-completion/completions RENAME cleave)

@@ -27,6 +27,7 @@ ldd "$prefix/bin/cleave" >libraries
 grep "libgvc.* => $prefix" libraries
 [ "$(grep -cE 'libnft|libxtables' libraries)" = 0 ]
 grep -i 'eclipse public' "$prefix"/share/doc/cleave/licences/libgvc*.txt
+test -f "$prefix/share/doc/cleave/targets/clients/examples/orders.py"  # A guide links to it.
 grep cadical deb/usr/share/doc/cleave/licences/SOURCES
 dpkg-deb --field cleave_*.deb Depends | grep libpq
 dpkg-deb --field cleave_*.deb Recommends | grep openssh-client | grep ca-certificates
