@@ -15,7 +15,8 @@ std::string PaceEvent(int ms, const char* who, const char* type, const char* f, 
 
 TEST(RunPace, ThePhasesShareTheWholeRun) {
   const auto nemesis = [](int ms, const char* f, const char* value) {
-    return PaceEvent(ms, R"("nemesis")", "info", f, value);
+    const bool asks = std::string_view(value) == "null";
+    return PaceEvent(ms, R"("nemesis")", asks ? "invoke" : "info", f, value);
   };
   const std::string text =
       nemesis(100, "phase", R"({"phase":"main"})") + nemesis(200, "start-kill", "null") +
