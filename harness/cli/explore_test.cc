@@ -132,6 +132,20 @@ TEST_F(Exploring, AfterAFindingNoRunStopsAtItsFirstAnomaly) {
   EXPECT_THAT(search->Next(2, 1000).value().words, testing::Contains("--keep-going"));
 }
 
+TEST_F(Exploring, AStoreThatAnswersSlowlyGetsLongerTimeouts) {
+  const auto search = Search("raft");
+  size_t brief = 0;
+  for (uint64_t seed = 0; seed < 12; ++seed) {
+    NightRun run;
+    run.explored = search->Next(seed, 1000).value();
+    brief += seed > 1 && Join(run.explored.words, " ").find("timeout 500ms") != std::string::npos;
+    run.first.seconds = 60;
+    run.first.p50 = 200;
+    search->Learn(&run);
+  }
+  EXPECT_LE(brief, 1U);
+}
+
 TEST_F(Exploring, TheNextNightKnowsTheFindingsTheLogLinesAndThePace) {
   const auto first = Search("raft");
   NightRun failed, slow;

@@ -10,6 +10,7 @@
 #include "harness/cli/suite_console.h"
 #include "harness/cli/suite_rows.h"
 #include "harness/run/run_directory.h"
+#include "harness/suite/classify.h"
 #include "harness/suite/merge.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
@@ -151,7 +152,8 @@ std::string SuiteResultLine(const NightRun& run) {
 
 /// A search may go on for hours, so it tells each new finding at once.
 std::string NewFindingLines(const Night& night, const NightRun& run, const fs::path& directory) {
-  if (run.status != RunStatus::kFailed || run.alone || !run.explored.shrunk.is_null()) return "";
+  if (run.status != RunStatus::kFailed || NeedsRepeatAlone(run) || !run.explored.shrunk.is_null())
+    return "";
   std::vector<const NightRun*> runs;
   for (const NightRun& other : night.runs) {
     if (other.test == run.test) runs.push_back(&other);

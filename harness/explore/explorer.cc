@@ -28,7 +28,7 @@ class Explorer : public RunSearch {
     }
     for (const NightRun& run : resumed) {
       CountTrial(run.explored, &tonight_);
-      CountTrialTime(run.explored, run.first.seconds, &tonight_);
+      CountTrialTime(run, &tonight_);
       go_on_ = go_on_ || run.first.verdict == "invalid";
     }
     for (const auto& [anomaly, finding] : memory_.findings) {
@@ -71,7 +71,7 @@ class Explorer : public RunSearch {
   void Learn(NightRun* run) override {
     WithFile([run](const auto& file) { RememberRun(file, *run); });
     run->explored.news = memory_.Add(*run);
-    CountTrialTime(run->explored, run->first.seconds, &tonight_);
+    CountTrialTime(*run, &tonight_);
     go_on_ = go_on_ || run->first.verdict == "invalid";
   }
 

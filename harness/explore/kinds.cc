@@ -36,10 +36,14 @@ const RunKind& RunKindNamed(const std::string& name) {
       {kWrittenKind, 2.5},
       {kRandomKind, 1.2, kWrittenKind},
       // On a single node no other one makes up for a loss, and every strike tests the recovery.
-      CrashingKind(kPointsKind, 4, {{"nodes=1", 10}, {"load=idle", 2}}),
+      CrashingKind(kPointsKind, 4, {{"nodes=1", 10}, {"load=idle", 2}, {"op-timeout=2s", 10}}),
       CrashingKind(kComposedKind, 4, {{"nodes=1", 1.5}, {"load=ballast", 0.5}}),
       CrashingKind(kMaintenanceKind, 1.5,
-                   {{"nodes=1", 10}, {"rate=30", 5}, {"load=idle", 2}, {"load=bursts", 0}}),
+                   {{"nodes=1", 10},
+                    {"rate=30", 5},
+                    {"op-timeout=2s", 10},
+                    {"load=idle", 2},
+                    {"load=bursts", 0}}),
       {.name = kCalmKind,
        .weights = {{"rate=30", 0},
                    {"rate=100", 0},
@@ -64,16 +68,23 @@ const std::map<std::string, double>& OpeningWeights() {
   return weights;
 }
 
+const std::map<std::string, double>& StrainFactors() {
+  static const std::map<std::string, double> factors = {
+      {"op-timeout=500ms", 0.02}, {"rate=1000", 0.2},   {"rate=3000", 0.2},     {"nodes=5", 0.3},
+      {"load=ballast", 0.2},      {"load=bursts", 0.2}, {"concurrency=20", 0.3}};
+  return factors;
+}
+
 WorkloadTraits TraitsOfWorkload(const std::string& name) {
   // These see most kinds of anomaly. The others look for one each.
   static const std::map<std::string, WorkloadTraits> broad = {
       {"mvcc", {.weight = 40, .keeps_writes = true, .quick = true, .rests = true}},
       {"mvcc-no-compaction", {.weight = 14, .keeps_writes = true, .quick = true, .rests = true}},
-      {"append", {.weight = 14, .keeps_writes = true, .quick = true}},
+      {"append", {.weight = 14, .keeps_writes = true, .quick = true, .keyed = true}},
       {"set", {.weight = 10, .keeps_writes = true, .quick = true}},
-      {"register", {.weight = 10, .quick = true}},
+      {"register", {.weight = 10, .quick = true, .keyed = true}},
       {"sql", {.weight = 8, .needs_no_faults = true}},
-      {"wr", {.weight = 4}}};
+      {"wr", {.weight = 4, .keyed = true}}};
   return broad.contains(name) ? broad.at(name) : WorkloadTraits();
 }
 

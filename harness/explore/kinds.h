@@ -27,12 +27,17 @@ const RunKind& RunKindNamed(const std::string& name);
 /// The weights of a search's first minute, which goes to the faults that most stores meet.
 const std::map<std::string, double>& OpeningWeights();
 
+/// Factors for the weights while the store answers slowly, perhaps because the machine is busy.
+/// Operations that time out show nothing.
+const std::map<std::string, double>& StrainFactors();
+
 /// What a search knows of a workload.
 struct WorkloadTraits {
   double weight = 1;
   bool keeps_writes = false;     // every lost write shows; in a register, the next write hides it
   bool quick = false;            // it gets through thousands of operations in seconds
   bool rests = false;            // it has idle phases of its own
+  bool keyed = false;            // it follows --key-count and --ops-per-key
   bool needs_no_faults = false;  // it looks for bugs of isolation
 };
 WorkloadTraits TraitsOfWorkload(const std::string& name);

@@ -4,7 +4,7 @@
 It installs each affected and fixed release, and gives all of them the same command. The search
 knows nothing of the bugs. A signature recognises one afterwards, by regular expressions: "kind"
 matches the whole kind of an anomaly, "text" is in its explanation, "options" in the words that the
-search chose for the run, and "log" in a server's log.
+search chose for the run, "log" in a server's log, and "no_log" in none.
 
 The exit code is 1 if a bug is missed, or if a fixed release shows it.
 """
@@ -52,20 +52,23 @@ class Search:
 def read_bugs(file: Path) -> list[Bug]:
     bugs = [Bug(**bug) for bug in json.loads(file.read_text())["bugs"]]
     for bug in bugs:
-        if not bug.signature or set(bug.signature) - {"kind", "text", "options", "log"}:
-            raise ValueError(f"the signature of {bug.name} takes kind, text, options and log")
+        if not bug.signature or set(bug.signature) - {"kind", "text", "options", "log", "no_log"}:
+            raise ValueError(f"the signature of {bug.name} takes kind, text, options, log, no_log")
         for pattern in bug.signature.values():
             re.compile(pattern)
     return bugs
 
 
 def shows(signature: dict[str, str], anomaly: dict[str, Any], options: str, run: Path) -> bool:
-    logs = (log.read_text(errors="replace") for log in run.glob("nodes/*/*.log"))
+    def logged(pattern: str) -> bool:
+        return any(re.search(pattern, log.read_text(errors="replace"))
+                   for log in run.glob("nodes/*/*.log"))
+
     return bool(re.fullmatch(signature.get("kind", ".*"), anomaly["kind"])
                 and re.search(signature.get("text", ""), anomaly["explanation"])
                 and re.search(signature.get("options", ""), options)
-                and ("log" not in signature
-                     or any(re.search(signature["log"], log) for log in logs)))
+                and ("log" not in signature or logged(signature["log"]))
+                and not ("no_log" in signature and logged(signature["no_log"])))
 
 
 def take_run(search: Search, record: dict[str, Any], night: Path) -> None:
@@ -189,7 +192,8 @@ def main() -> int:
         install(options.cleave, search)
     pool = ThreadPoolExecutor(options.at_once)
     try:
-        list(pool.map(lambda one: one.problem or explore(options, one), searches))
+        list(pool.map(lambda one: explore(options, one),
+                      [search for search in searches if not search.problem]))
     except KeyboardInterrupt:  # the terminal has told the searches, too
         pool.shutdown(cancel_futures=True)
     good = report(bugs, searches)

@@ -50,6 +50,9 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   if (!options.running) AddOption("rate", {{"3000", 1}});  // others may be using a running store
   AddOption("concurrency", {{"5", 0.6}, {"10", 8}, {"20", 4}});
   AddOption("op-timeout", {{"500ms", 10}, {"2s", 3}, {"10s", 0.5}});
+  // Races between clients need keys that are contended, or that are just being made.
+  AddOption("key-count", {{"0", 1}, {"3", 2}});
+  AddOption("ops-per-key", {{"0", 1}, {"8", 1}});
   AddWorkloads();
   if (!Fixed("workload") || options.workload == "sql") {
     for (const auto& [words, weight] : SqlVariants(options)) Add("sql", words, weight);

@@ -39,6 +39,9 @@ class Trial {
       if (option == "nodes" && !value.empty()) nodes_ = value;
       Set(option, value);
     }
+    if (workload.keyed && turns_.kind().name == kCalmKind) {
+      for (const char* option : {"key-count", "ops-per-key"}) Set(option, Pick(option));
+    }
     PickSettings(load == "idle");
     options_ = options_.With(SearchSpace::Load(load));
     options_ = options_.With(space_.Variant(PickVariant()));

@@ -16,6 +16,7 @@ namespace {
 
 constexpr double kFirstBeat = 0.4, kShortestBeat = 0.2;  // seconds: see nemesis/sequences.h
 constexpr double kBeatsPerFault = 2.5, kBeatsPerSequence = 6, kBeatsPerComposed = 20;
+constexpr double kLongComposedRun = 75;  // seconds
 constexpr double kSecondsAtPoints = 24;  // a store has dozens, and each strike takes a restart
 
 const FaultInfo& FaultOfWord(const std::string& word) {
@@ -197,6 +198,8 @@ class FaultChooser {
       if (faults_.empty() || random_.Chance(0.5)) AddActions(random_.Between(1, 2));
     }
     Play({kComposedSequence}, CountFor(run_.seconds, kBeatsPerComposed, 5), kBeatsPerComposed);
+    // Nothing is left uncovered if it ends early, and the next run has other settings.
+    run_.seconds = std::max({kLongComposedRun, 2 * trial_.seconds, 3 * kBeatsPerComposed * beat_});
   }
 
   /// Each action meets each sequence that aims at one.

@@ -8,7 +8,8 @@ namespace cleave {
 namespace {
 
 constexpr std::string_view kKindChoice = "order=", kWorkloadChoice = "workload=";
-constexpr char kRunsCounted[] = "runs", kSecondsCounted[] = "seconds";
+constexpr char kRunsCounted[] = "runs", kSecondsCounted[] = "seconds", kStrainCounted[] = "strain";
+constexpr double kSlowMedianMs = 50;
 constexpr double kUsualRunSeconds = 30, kOpeningSeconds = 60, kOpeningRuns = 6;
 
 double CountIn(const ChoiceCounts& counts, const std::string& choice) {
@@ -38,12 +39,15 @@ void CountTrial(const ExploredRun& run, ChoiceCounts* counts) {
   }
 }
 
-void CountTrialTime(const ExploredRun& run, double seconds, ChoiceCounts* counts) {
-  (*counts)[kSecondsCounted] += seconds;
-  const std::string kind = std::string(kKindChoice) + ValueChosen(run, kKindChoice);
+void CountTrialTime(const NightRun& run, ChoiceCounts* counts) {
+  (*counts)[kSecondsCounted] += run.first.seconds;
+  const std::string kind = std::string(kKindChoice) + ValueChosen(run.explored, kKindChoice);
   // The first runs keep their ratio, however short they are.
   if ((*counts)[kSecondsCounted] > kOpeningSeconds)
-    (*counts)[InScope("", kind)] += seconds / kUsualRunSeconds - 1;
+    (*counts)[InScope("", kind)] += run.first.seconds / kUsualRunSeconds - 1;
+  // Recent runs count most, but one alone is not enough: some workloads wait by design.
+  double& strain = (*counts)[kStrainCounted];
+  if (run.first.p50 >= 0) strain = 0.6 * strain + (run.first.p50 > kSlowMedianMs ? 0.4 : 0);
 }
 
 ChoiceTurns::ChoiceTurns(const SearchMemory& memory, const ChoiceCounts& tonight, Random& random)
@@ -73,6 +77,8 @@ std::string ChoiceTurns::Pick(const SearchSpace& space, const std::string& dimen
     if (std::ranges::count(chosen_, choice) > 0 || (fits && !fits(value))) continue;
     if (kind_->weights.contains(choice)) weight = kind_->weights.at(choice);
     if (opening_ && OpeningWeights().contains(choice)) weight = OpeningWeights().at(choice);
+    if (CountIn(tonight_, kStrainCounted) > 0.5 && StrainFactors().contains(choice))
+      weight *= StrainFactors().at(choice);
     if (weigh) weight = weigh(value, weight);
     // A value without weight is taken only if there is no other.
     best = std::min(best, {Turn(choice, std::max(weight, 1e-9), space.setup().favour_new), value});

@@ -14,7 +14,7 @@ using ChoiceCounts = std::map<std::string, double>;
 /// A sequence counts half if the workload can hide a lost write.
 void CountTrial(const ExploredRun& run, ChoiceCounts* counts);
 /// Follows CountTrial when the run has ended. The kinds of run share the time, not the runs.
-void CountTrialTime(const ExploredRun& run, double seconds, ChoiceCounts* counts);
+void CountTrialTime(const NightRun& run, ChoiceCounts* counts);
 
 class ChoiceTurns {
  public:

@@ -134,11 +134,12 @@ size_t PointBook::CountSeen(const std::vector<std::string>& calls) const {
 
 Json PointBook::TrapAtRarePoints(const std::string& how, const std::vector<std::string>& calls,
                                  int64_t patience, Random& random) const {
-  constexpr double kShareIfNew = 0.25, kShareIfStruck = 0.06;
+  constexpr double kShareIfNew = 0.25;
   const int64_t late = patience * 6 / 10;
   std::map<std::string, double> shares;
+  // A start passes dozens of points, and those that are done must not catch every node.
   for (const auto& struck : strikes_)
-    shares[struck.first] = Strikes(struck.first, how) < 1 ? kShareIfNew : kShareIfStruck;
+    shares[struck.first] = kShareIfNew / (1 + 10 * std::pow(Strikes(struck.first, how), 2));
   for (const auto& [name, point] : points_) {
     shares.emplace(name, kShareIfNew);
     if (Frequency(point) > kCommonCall) shares[name] = 0;

@@ -13,11 +13,23 @@ namespace cleave {
 namespace {
 
 constexpr std::pair<const char*, const char*> kDimensionTitles[] = {
-    {"workload", "Workloads"},      {"sequence", "Sequences"}, {"fault", "Faults"},
-    {"action", "Actions"},          {"shape", "Shapes"},       {"order", "Kinds of run"},
-    {"nemesis-overlap", "Overlap"}, {"rhythm", "Rhythm"},      {"nodes", "Nodes"},
-    {"concurrency", "Clients"},     {"rate", "Rate"},          {"op-timeout", "Timeout"},
-    {"variant", "Variants"},        {"load", "Load"},          {"tuning", "Settings"}};
+    {"workload", "Workloads"},
+    {"sequence", "Sequences"},
+    {"fault", "Faults"},
+    {"action", "Actions"},
+    {"shape", "Shapes"},
+    {"order", "Kinds of run"},
+    {"nemesis-overlap", "Overlap"},
+    {"rhythm", "Rhythm"},
+    {"nodes", "Nodes"},
+    {"concurrency", "Clients"},
+    {"rate", "Rate"},
+    {"op-timeout", "Timeout"},
+    {"variant", "Variants"},
+    {"load", "Load"},
+    {"tuning", "Settings"},
+    {"key-count", "Keys at once"},
+    {"ops-per-key", "Operations on a key"}};
 
 struct DimensionCoverage {
   std::vector<std::string> covered, missing;                 // HTML
