@@ -22,9 +22,10 @@ RunKind CrashingKind(const char* name, double weight, std::map<std::string, doub
                   {"fault=crash-point", 8},
                   {"fault=error-point", 1.5},
                   {"fault=stall-point", 0.7},
-                  {"shape=crash-point:kill", 6},
-                  {"shape=crash-point:power-loss", 4},
-                  {"shape=crash-point:power-loss-strict", 4}});
+                  {"shape=error-point:socket", 0.4},
+                  {"shape=crash-point:kill", 5},
+                  {"shape=crash-point:power-loss", 5},
+                  {"shape=crash-point:power-loss-strict", 6}});
   return {name, weight, name, true, std::move(weights)};
 }
 
@@ -69,9 +70,11 @@ const std::map<std::string, double>& OpeningWeights() {
 }
 
 const std::map<std::string, double>& StrainFactors() {
+  // With the short timers of a variant, such a store may never get through an election.
   static const std::map<std::string, double> factors = {
-      {"op-timeout=500ms", 0.02}, {"rate=1000", 0.2},   {"rate=3000", 0.2},     {"nodes=5", 0.3},
-      {"load=ballast", 0.2},      {"load=bursts", 0.2}, {"concurrency=20", 0.3}};
+      {"op-timeout=500ms", 0.02}, {"rate=1000", 0.2},    {"rate=3000", 0.2},
+      {"nodes=5", 0.3},           {"load=ballast", 0.2}, {"load=bursts", 0.2},
+      {"concurrency=20", 0.3},    {"variant=none", 10}};
   return factors;
 }
 

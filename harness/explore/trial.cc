@@ -140,9 +140,9 @@ ChosenTrial ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
     const TestRequest options = Trial(space, memory, turns, random, fixed ? "1" : "").Choose(most);
     return {options, turns.chosen()};
   }
+  turns.TakeSingleNode();
   ChosenTrial trial = {Trial(*single, memory, turns, random, "1").Choose(most), turns.chosen()};
   trial.options.Add(TestOptionNamed("nodes"), "1");
-  trial.chosen.emplace_back("nodes=1");
   return trial;
 }
 

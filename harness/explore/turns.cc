@@ -9,6 +9,7 @@ namespace {
 
 constexpr std::string_view kKindChoice = "order=", kWorkloadChoice = "workload=";
 constexpr char kRunsCounted[] = "runs", kSecondsCounted[] = "seconds", kStrainCounted[] = "strain";
+constexpr std::string_view kSingleNode = "nodes=1";
 constexpr double kSlowMedianMs = 50;
 constexpr double kUsualRunSeconds = 30, kOpeningSeconds = 60, kOpeningRuns = 6;
 
@@ -23,8 +24,12 @@ std::string ValueChosen(const ExploredRun& run, std::string_view prefix) {
   return "";
 }
 
-std::string InScope(const std::string& scope, const std::string& choice) {
-  return (choice.starts_with(kKindChoice) ? "" : scope) + "/" + choice;
+/// The key under which a choice is counted, in a run of this scope that has made these choices.
+std::string InScope(const std::string& scope, const std::vector<std::string>& chosen,
+                    const std::string& choice) {
+  if (choice.starts_with(kKindChoice)) return "/" + choice;
+  const bool alone = !choice.starts_with("nodes=") && std::ranges::count(chosen, kSingleNode) > 0;
+  return scope + (alone ? " alone/" : "/") + choice;
 }
 
 }  // namespace
@@ -35,7 +40,8 @@ void CountTrial(const ExploredRun& run, ChoiceCounts* counts) {
   ++(*counts)[kRunsCounted];
   for (const std::string& choice : run.chosen) {
     ++(*counts)[choice];
-    (*counts)[InScope(scope, choice)] += thorough || !choice.starts_with("sequence=") ? 1 : 0.5;
+    (*counts)[InScope(scope, run.chosen, choice)] +=
+        thorough || !choice.starts_with("sequence=") ? 1 : 0.5;
   }
 }
 
@@ -44,7 +50,7 @@ void CountTrialTime(const NightRun& run, ChoiceCounts* counts) {
   const std::string kind = std::string(kKindChoice) + ValueChosen(run.explored, kKindChoice);
   // The first runs keep their ratio, however short they are.
   if ((*counts)[kSecondsCounted] > kOpeningSeconds)
-    (*counts)[InScope("", kind)] += run.first.seconds / kUsualRunSeconds - 1;
+    (*counts)[InScope("", {}, kind)] += run.first.seconds / kUsualRunSeconds - 1;
   // Recent runs count most, but one alone is not enough: some workloads wait by design.
   double& strain = (*counts)[kStrainCounted];
   if (run.first.p50 >= 0) strain = 0.6 * strain + (run.first.p50 > kSlowMedianMs ? 0.4 : 0);
@@ -57,10 +63,12 @@ ChoiceTurns::ChoiceTurns(const SearchMemory& memory, const ChoiceCounts& tonight
       opening_(CountIn(tonight, kSecondsCounted) < kOpeningSeconds &&
                CountIn(tonight, kRunsCounted) < kOpeningRuns) {}
 
+void ChoiceTurns::TakeSingleNode() { chosen_.emplace_back(kSingleNode); }
+
 /// When it is the turn of a choice: the lowest goes first. Earlier nights count for less than one
 /// round, so that a value that is new does not take over.
 double ChoiceTurns::Turn(const std::string& choice, double weight, bool favour_new) {
-  const double here = CountIn(tonight_, InScope(kind_->scope, choice));
+  const double here = CountIn(tonight_, InScope(kind_->scope, chosen_, choice));
   const double ever = CountIn(memory_.tries, choice);
   const double earlier = std::max(0.0, ever - 2 * CountIn(tonight_, choice));
   if (favour_new) weight *= 0.5 + (CountIn(memory_.fruitful, choice) + 1) / (ever + 2);

@@ -28,6 +28,9 @@ class ChoiceTurns {
   std::string Pick(const SearchSpace& space, const std::string& dimension,
                    const Filter& fits = nullptr, const Weigh& weigh = nullptr);
 
+  /// Runs on a single node take turns among themselves from here on.
+  void TakeSingleNode();
+
   const std::vector<std::string>& chosen() const { return chosen_; }
   const RunKind& kind() const { return *kind_; }
   /// See OpeningWeights.

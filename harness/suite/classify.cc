@@ -110,7 +110,9 @@ void ClassifyRun(const Expectation& expectation, NightRun* run) {
   char load[64];
   std::snprintf(load, sizeof load, " The load was up to %.1f per core.", run->first.load);
   run->sentence += load;
-  if (again.status > RunStatus::kKnown) {
+  // A run is vacuous only if every node has recovered.
+  const bool vacuous = again.status == RunStatus::kUndecided && run->alone->verdict == "vacuous";
+  if (again.status > RunStatus::kKnown && !vacuous) {
     run->sentence += " Repeated alone, the run did not pass either (" + Join(again.causes) + ").";
     return;
   }

@@ -55,6 +55,11 @@ TEST_F(Classify, ATicketWithATextExcusesOnlyTheRunsAndCrashesThatHaveIt) {
   EXPECT_EQ(run_.status, RunStatus::kFailed);
 }
 
+TEST_F(Classify, AVacuousRepetitionDoesNotConfirmThatANodeStaysDown) {
+  run_.alone.emplace().verdict = "vacuous";
+  EXPECT_EQ(Of({"did-not-recover"}), "undecided did-not-recover");
+}
+
 TEST_F(Classify, ACanaryMustShowItsKindAndNothingForbidden) {
   expectation_.expect = {"write-skew"};
   expectation_.never = {"lost update"};
