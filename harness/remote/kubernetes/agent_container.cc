@@ -66,11 +66,11 @@ asio::awaitable<std::string> ClaimAgentContainer(const Machine& machine, Json po
 bool AgentContainerRuns(const Json& pod, const std::string& name, const std::string& image) {
   const Json& state = StateOfEphemeral(pod, name);
   const std::string reason = PodText(state, "waiting/reason");
-  if (state.contains("terminated")) {
-    throw std::runtime_error("the container " + name + " has ended with " +
-                             DumpJson(PodPart(state, "terminated/exitCode")) + ". Is " + image +
-                             " the agent's image of this version? " +
-                             PodText(state, "terminated/message"));
+  if (state.contains("terminated") || reason == "RunContainerError") {
+    const Json& told = PodPart(state, reason.empty() ? "terminated" : "waiting");
+    throw std::runtime_error("the container " + name + " does not run. Is " + image +
+                             " the agent's image of this version? " + PodText(told, "reason") +
+                             " " + PodText(told, "message"));
   }
   if (reason.empty() || reason == "ContainerCreating" || reason == "PodInitializing") {
     return state.contains("running");
@@ -102,6 +102,11 @@ asio::awaitable<void> EquipMachine(Machine& machine) {
   if (IsBeingDeleted(pod) || PodText(pod, "status/podIP").empty()) {
     throw std::runtime_error("it " + WhyContainerIsDown(pod, PodText(site, "container")));
   }
+  if (!site.contains("rank")) {  // Without the right to watch, no restart would be noticed.
+    const std::string url = WatchOfPod(PodText(site, "namespace"), PodText(site, "name"));
+    auto watch = Kubectl(machine.engine, {"get", "--raw", url + "&timeoutSeconds=1"});
+    co_await std::move(watch);
+  }
   const std::vector<std::string> ranks = RanksToTry(site);
   std::string name;
   for (const std::string& rank : ranks) {
@@ -127,7 +132,8 @@ std::string WhyRankIsRefused(const Json& site, const std::string& rank, const st
   if (words.empty()) return "";
   const size_t rule = words.find("violates PodSecurity");
   return "it needs " + what + ", which " +
-         (rule != std::string::npos ? words.substr(rule) : "is refused: " + words);
+         (rule != std::string::npos ? PodSecurityRules(words.substr(rule))
+                                    : "is refused: " + words);
 }
 
 /// "" if the pod listens on one of the store's ports, or if these are unknown.
@@ -168,6 +174,14 @@ void SetPodLimits(AgentLink& link, const Json& pod, const Json& listening) {
 }
 
 }  // namespace
+
+std::string PodSecurityRules(std::string refusal) {
+  for (size_t open; (open = refusal.find(" (")) != std::string::npos;) {
+    const size_t close = refusal.find(')', open);
+    refusal.erase(open, close == std::string::npos ? close : close + 1 - open);
+  }
+  return refusal;
+}
 
 Json AgentContainer(const Json& pod, const std::string& image, const std::string& rank) {
   const Json& others = PodPart(pod, "spec/ephemeralContainers");

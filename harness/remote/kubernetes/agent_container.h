@@ -18,6 +18,9 @@ inline std::string NameOfRank(const std::string& rank) { return "cleave-" + rank
 /// The entry for the pod's "ephemeralContainers", with a name that is not taken.
 Json AgentContainer(const Json& pod, const std::string& image, const std::string& rank);
 
+/// Keeps the names of the rules, without the details that Pod Security gives in brackets.
+std::string PodSecurityRules(std::string refusal);
+
 /// Waits until a container for the agent runs in the pod, with the highest rank that the faults
 /// need and the cluster admits. A pod's successor gets the same rank. Sets the machine's `exec` and
 /// `address`. Does nothing for other machines.

@@ -60,9 +60,7 @@ asio::awaitable<std::string> Kubectl(std::vector<std::string> kubectl,
 PodWatch::PodWatch(asio::io_context& io, std::vector<std::string> kubectl, const std::string& space,
                    const std::string& pod, std::function<void(Json)> take)
     : errors_(KubectlFile()) {
-  kubectl.insert(kubectl.end(), {"get", "--raw",
-                                 "/api/v1/namespaces/" + space +
-                                     "/pods?watch=1&fieldSelector=metadata.name%3D" + pod});
+  kubectl.insert(kubectl.end(), {"get", "--raw", WatchOfPod(space, pod)});
   ChildOptions command = UserCommand(kubectl);
   command.argv.insert(command.argv.begin(),
                       {"/bin/sh", "-c", R"("$@" & exec >&-; read -r _; kill 0)", "-"});

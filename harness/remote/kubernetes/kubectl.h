@@ -25,6 +25,11 @@ class KubectlError : public std::runtime_error {
 asio::awaitable<std::string> Kubectl(std::vector<std::string> kubectl,
                                      std::vector<std::string> arguments, std::string input = "");
 
+/// The URL for `kubectl get --raw`.
+inline std::string WatchOfPod(const std::string& space, const std::string& pod) {
+  return "/api/v1/namespaces/" + space + "/pods?watch=1&fieldSelector=metadata.name%3D" + pod;
+}
+
 /// Hears of every change of the pod with this name, and first of its present state. Its kubectl
 /// ends with this object, and with this process, also after SIGKILL.
 class PodWatch {

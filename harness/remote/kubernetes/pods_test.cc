@@ -120,6 +120,12 @@ TEST(Pods, ABackOffIsNamed) {
   EXPECT_EQ(WhyContainerIsDown(pod, "db"), "waits for Kubernetes (CrashLoopBackOff: back-off 40s)");
 }
 
+TEST(Pods, ARefusalByPodSecurityKeepsItsRules) {
+  EXPECT_EQ(PodSecurityRules(R"(violates PodSecurity "restricted:latest": privileged (container )"
+                             R"("a" must not), runAsUser=0 (container "a" must no)"),
+            R"(violates PodSecurity "restricted:latest": privileged, runAsUser=0)");
+}
+
 TEST(Pods, HealVisitsOnlyAfterAPrivilegedContainerWasKilled) {
   Json pod = SamplePod();
   const auto ran = [&pod](const char* rank, int code) {
