@@ -25,7 +25,7 @@ spec:
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           env: [{name: HOME, value: /tmp}]
           command: [cleave, test, etcd, --cluster=/config/pods.json, --store=/runs, --yes, --quiet,
-                    "--nemesis=partition,pause,kill,delete-pod", --time-limit=60s, --rate=50]
+                    "--nemesis=partition,pause,kill,delete-pod", --time-limit=2m, --rate=20]
           volumeMounts:
             - {name: config, mountPath: /config}
             - {name: runs, mountPath: /runs}

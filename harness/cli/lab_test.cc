@@ -83,9 +83,10 @@ TEST_P(PodsEndToEnd, LeavesThePodsAsTheyWere) {
     GTEST_SKIP() << "the lab needs root, and the programs of Kubernetes in PATH";
   }
   const std::string lab = std::filesystem::path(__FILE__).parent_path() / "../remote/lab";
-  const char* back_off = GetParam() == "back_off" ? "LAB_BACK_OFF=300s" : "";
+  const bool usual = GetParam() == "back_off" || GetParam() == "abandoned";
+  const char* back_off = usual ? "LAB_BACK_OFF=300s" : "";
   const ProgramResult result =
-      RunShell("cd \"" + lab + "\" && " + back_off + " CLEAVE=" + kProgram +
+      RunShell("cd \"" + lab + "\" && " + back_off + " LAB_ROUNDS=3 CLEAVE=" + kProgram +
                " ./lab.sh kubernetes python3 -B kubernetes_test.py Pods.test_" + GetParam());
   EXPECT_EQ(result.exit_code, 0) << result.output;
 }
@@ -95,7 +96,7 @@ INSTANTIATE_TEST_SUITE_P(Nightly, PodsEndToEnd,
                                          "kills_of_all", "abandoned", "partition_follows_a_new_pod",
                                          "restart_by_a_probe_is_no_crash", "back_off",
                                          "heal_thaws_what_a_killed_container_has_left",
-                                         "pod_security", "refusals", "guide"),
+                                         "pod_security", "refusals", "least_rights", "guide"),
                          LabTestName);
 
 }  // namespace

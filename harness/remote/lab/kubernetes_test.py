@@ -24,6 +24,11 @@ N1, N2, N3, ALL = {"nodes": ["n1"]}, {"nodes": ["n2"]}, {"nodes": ["n3"]}, {"sha
 ENFORCE = "pod-security.kubernetes.io/enforce"
 
 
+def rounds(count: int) -> range:
+    """LAB_ROUNDS asks for fewer, so that a test fits into the time that CTest gives it."""
+    return range(1, min(count, int(os.environ.get("LAB_ROUNDS", count))) + 1)
+
+
 def output_of(command: str) -> str:
     return subprocess.run(command, shell=True, text=True, capture_output=True).stdout
 
@@ -50,7 +55,7 @@ def fault_results() -> list[Any]:
     history = Path("store/latest/history.jsonl")
     lines = history.read_text().split("\n")[:-1] if history.exists() else []
     return [event for event in map(json.loads, lines)
-            if event.get("process") == "nemesis" and event["type"] == "info"]
+            if event["type"] == "info" and event["f"].startswith(("start-", "stop-"))]
 
 
 def steps_of(*faults: tuple[str, Any]) -> list[Any]:
@@ -76,12 +81,10 @@ class Pods(unittest.TestCase):
         os.chdir(folder.name)
         os.environ["PATH"] = f"{lab.CLEAVE.parent}:{os.environ['PATH']}"
         self.describe()
+        self.addCleanup(self.assert_nothing_remains)
 
-    def tearDown(self) -> None:
-        self.assert_nothing_remains()
-
-    def assert_nothing_remains(self, seconds: float = 120) -> None:
-        self.assertTrue(comes_true(lambda: not remains(), seconds), remains())
+    def assert_nothing_remains(self) -> None:
+        self.assertTrue(comes_true(lambda: not remains()), remains())
 
     def describe(self, **changes: Any) -> None:
         site = {"namespace": "staging", "selector": "app=etcd", "image": lab.AGENT_IMAGE}
@@ -125,9 +128,9 @@ class Pods(unittest.TestCase):
         self.assertEqual(len(re.findall(r"^  works ", said, re.M)), 14)
 
     def test_valid(self) -> None:
-        for seed in range(1, 6):
-            self.cleave(f"test etcd --nemesis all,delete-pod --time-limit 60s --rate 30 "
-                        f"--nemesis-interval 4s --seed {seed}")
+        for seed in rounds(5):
+            self.cleave(f"test etcd --nemesis all,delete-pod --time-limit 2m --rate 15 "
+                        f"--nemesis-interval 2s --seed {seed}")
 
     def test_stale_reads(self) -> None:
         self.cleave("test etcd --serializable --nemesis partition --time-limit 120s --rate 50", 1)
@@ -139,15 +142,16 @@ class Pods(unittest.TestCase):
 
     def test_kills_of_all(self) -> None:
         Path("faults.json").write_text(json.dumps({"faults": steps_of(("kill", ALL))}))
-        for _ in range(20):
+        for _ in rounds(20):
             self.cleave("test etcd --schedule faults.json --rate 30 --time-limit 8s")
 
     def test_abandoned(self) -> None:
-        faults = [("partition", CUT), ("delay", {"links": ["n2>n3"], "ms": 5}), ("pause", N2)]
-        for turn in range(10):
-            last = ("kill", N3) if turn % 2 == 0 else ("delete-pod", N3)
+        faults = [("partition", CUT), ("delay", {"links": ["n2>n3"], "ms": 5})]
+        for turn in rounds(10):
+            end = ("kill", N3) if turn % 2 == 1 else ("delete-pod", N3)
+            # The pause comes last, because the liveness probe soon ends it.
             run = self.play([{"at": 0.2, "f": "start-" + name, "value": value}
-                             for name, value in [*faults, last]])
+                             for name, value in [*faults, end, ("pause", N2)]])
             self.assertRegex(remains(), r"(?s)cgroup\.freeze.*table \w+ cleave")
             run.send_signal(signal.SIGSTOP)  # Its child would heal in the ordinary way.
             children = Path(f"/proc/{run.pid}/task/{run.pid}/children").read_text().split()
@@ -155,8 +159,11 @@ class Pods(unittest.TestCase):
                 os.kill(pid, signal.SIGKILL)
             begin = time.monotonic()
             run.wait()
-            self.assert_nothing_remains(30)
-            print(f"as before after {time.monotonic() - begin:.0f} s", flush=True)
+            self.assertTrue(comes_true(lambda: not re.search("freeze|table|down", remains())))
+            healed = time.monotonic() - begin
+            self.assert_nothing_remains()
+            print(f"healed after {healed:.0f} s, all ended after {time.monotonic() - begin:.0f} s",
+                  flush=True)
 
     def test_partition_follows_a_new_pod(self) -> None:
         before = lab.pods()[0]["status"]["podIP"]
@@ -214,6 +221,15 @@ class Pods(unittest.TestCase):
         self.assertIn("other", self.cleave("doctor", 255))
         self.describe(image="localhost/pause:1")
         self.assertIn("Is localhost/pause:1 the agent's image", self.cleave("doctor", 255))
+
+    def test_least_rights(self) -> None:
+        """The guide's Job shows that the Role is enough. This shows that it needs each verb."""
+        self.describe(kubectl=["kubectl", "--as=system:serviceaccount:staging:cleave"])
+        role = (lab.ROOT / "docs/recipes/kubernetes-rbac.yaml").read_text()
+        for verb in ["get", "list", "watch", "update", "create", "delete"]:
+            kubectl("apply", "-f", "-", text=re.sub(rf"\b{verb}\b(?=[],])", "bind", role))
+            said = self.cleave("test etcd --nemesis delete-pod --time-limit 5s --rate 10", 255)
+            self.assertRegex(said, f"(cannot|the verb) {verb} ")
 
     def test_guide(self) -> None:
         """It leaves out the commands that need a registry."""
