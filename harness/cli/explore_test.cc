@@ -99,15 +99,15 @@ TEST_F(Exploring, ThresholdsCombineAndTheLoadAndASingleNodeHaveTheirTurn) {
               Not(testing::ContainsRegex("--nodes 1|--burst|--ballast|--set")));
 }
 
-TEST_F(Exploring, AfterTheOpeningEveryKindOfRunComesSoon) {
-  const std::vector<std::string> runs = Alternatives(Trials("etcd", 22), '\n');
+TEST_F(Exploring, AfterTheOpeningEveryKindOfRunHasItsTurn) {
+  const std::vector<std::string> runs = Alternatives(Trials("etcd", 50), '\n');
   const auto lines = [&runs](size_t from, size_t to) {
     return Join({runs.data() + from, runs.data() + to}, "\n");
   };
   EXPECT_THAT(lines(0, 6), Not(testing::ContainsRegex("composed|--nodes 1|--burst|--ballast")));
   for (const char* kind : {"--sequences composed", "--nemesis crash-point:[^\n]*--nodes 1",
                            "--sequences crash-in-action,action-on-bad-disk"}) {
-    EXPECT_THAT(lines(6, 22), testing::ContainsRegex(kind));
+    EXPECT_THAT(lines(6, 50), testing::ContainsRegex(kind));
   }
 }
 

@@ -232,11 +232,11 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
                   : Refusal("nemesis", shapes.empty() ? fault.name : shapes[0]);
   }
   if (why_not.empty() && shapes.empty()) why_not = kNeedNotSurvive;
-  // A declared shape is something that few stores claim, so it is tried soon.
+  // A declared fault or shape is something that few stores claim, so it is tried soon.
   constexpr double kDeclared = 8;
-  const bool common = fault.name == "partition" || fault.name == "kill" || fault.name == "pause" ||
-                      fault.name == kCrashPoint;
-  Add("fault", fault.name, common || shapes.size() > usual_shapes ? 4 : 1, why_not);
+  const bool soon = fault.name == "partition" || fault.name == "kill" || fault.name == "pause" ||
+                    fault.name == kCrashPoint || fault.only_by_name;
+  Add("fault", fault.name, soon || shapes.size() > usual_shapes ? 4 : 1, why_not);
   if (!why_not.empty()) return;
   if (usual) limits_.faults.push_back(fault.name);
   for (size_t i = 0; i < shapes.size(); ++i)

@@ -202,10 +202,15 @@ class FaultChooser {
     run_.seconds = std::max({kLongComposedRun, 2 * trial_.seconds, 3 * kBeatsPerComposed * beat_});
   }
 
-  /// Each action meets each sequence that aims at one.
+  /// Each action meets each sequence that aims at one. Or crashes come at any time, because what
+  /// an action has done may not be on the disk long after its end.
   void AddMaintenance() {
     AddActions(2);
     const size_t actions = faults_.size();
+    if (random_.Chance(0.35)) {
+      AddFaultWithShape([](const auto& fault) { return FaultOfWord(fault).Has(kMayCrashAll); });
+      return Scatter(std::max(2.0, kBeatsPerFault * beat_));
+    }
     std::vector<std::string> names;
     for (const auto& [name, weight] : space_.Values("sequence")) {
       if (!FaultsFor(SequenceNamed(name), space_.limits()).contains(kAnyAction)) continue;
