@@ -50,9 +50,12 @@ class Explorer : public RunSearch {
       CountTrial(run, &tonight_);
       return run;
     }
+    // Sequences wait for the store, and one that recovers slowly must not use up a short search.
+    const double longest = std::max({120.0, 30 * memory_.failover, seconds_left / 6});
+    const double limit = std::clamp(most, 1.0, longest);
     Random random = Random::For(seed, "explore");
     for (int attempts = 1;; ++attempts) {
-      ChosenTrial trial = ChooseTrial(space_, memory_, tonight_, std::max(1.0, most), random);
+      ChosenTrial trial = ChooseTrial(space_, memory_, tonight_, limit, random);
       if (go_on_ && !space_.Fixed("keep-going")) trial.options.Set(&TestOptions::keep_going, true);
       ExploredRun run{trial.options.Words(), trial.chosen};
       CountTrial(run, &tonight_);

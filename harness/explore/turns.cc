@@ -84,7 +84,10 @@ std::string ChoiceTurns::Pick(const SearchSpace& space, const std::string& dimen
     const std::string choice = prefix + value;
     if (std::ranges::count(chosen_, choice) > 0 || (fits && !fits(value))) continue;
     if (kind_->weights.contains(choice)) weight = kind_->weights.at(choice);
-    if (opening_ && OpeningWeights().contains(choice)) weight = OpeningWeights().at(choice);
+    // A kind of run that the space has raised for this store does not wait for the opening's end.
+    const bool raised = prefix == kKindChoice && weight > RunKindNamed(value).weight;
+    if (opening_ && !raised && OpeningWeights().contains(choice))
+      weight = OpeningWeights().at(choice);
     if (CountIn(tonight_, kStrainCounted) > 0.5 && StrainFactors().contains(choice))
       weight *= StrainFactors().at(choice);
     if (weigh) weight = weigh(value, weight);
