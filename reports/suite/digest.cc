@@ -50,7 +50,7 @@ std::vector<TestDigest> DigestTests(const Night& night) {
 }
 
 RunGroup GroupOfFinding(const TestDigest& test, const SearchFinding& finding) {
-  RunGroup group = {RunStatus::kFailed, finding.sightings[0].anomaly->name, "", {}, 0, finding};
+  RunGroup group = {RunStatus::kFailed, finding.sightings[0].anomaly->kind, "", {}, 0, finding};
   group.tests.push_back({test.test, finding.runs, {}, test.too_rare});
   group.runs = finding.runs.size();
   // The first run stands for the others.
