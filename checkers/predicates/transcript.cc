@@ -77,7 +77,7 @@ std::string Transcript::Brief(int attempt, int index) const {
     return text + " → " + WrittenWords(statement, answers[index].count);
   std::vector<std::string> ids;
   for (const LoggedRow& row : answers[index].rows) ids.push_back(std::to_string(row.values[kId]));
-  return text + " → " + (ids.empty() ? "none" : Join(ids));
+  return text + " → " + (ids.empty() ? "no rows" : (ids.size() == 1 ? "id " : "ids ") + Join(ids));
 }
 
 std::string Transcript::Schema() const {

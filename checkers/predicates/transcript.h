@@ -15,7 +15,7 @@ class Transcript {
 
   const std::vector<int>& attempts() const { return attempts_; }
   std::string Name(int attempt) const;
-  /// "SELECT grp = 301 → 301, 302".
+  /// "SELECT grp 301 → ids 301, 302".
   std::string Brief(int attempt, int statement) const;
   /// The statements that make the table.
   std::string Schema() const;

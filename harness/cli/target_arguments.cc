@@ -15,7 +15,8 @@ void AddTargetFlag(const std::string& target, const TargetFlag& flag,
       ": " + flag.summary + (flag.values.empty() ? "" : ": " + Join(flag.values));
   const auto known = std::ranges::find(*rows, flag.name, &TestOption::name);
   if (known == rows->end()) {
-    const int traits = TestOption::kOfTarget | (flag.folder.empty() ? 0 : int{TestOption::kPath});
+    const bool path = !flag.folder.empty() || flag.number == "FILE";
+    const int traits = TestOption::kOfTarget | (path ? int{TestOption::kPath} : 0);
     rows->push_back({kTargetFlagsGroup, flag.name, &TestOptions::target_flags, "", traits, 0,
                      target + meaning, flag.values.empty() ? flag.number + flag.folder : "TEXT"});
     return;
@@ -45,6 +46,7 @@ TestRequest WithAbsoluteFolders(const TestRequest& request, bool cluster) {
   return request.Edited([cluster](GivenOption& given) {
     if (!given.option->Is(TestOption::kOfTarget) || !given.option->Is(TestOption::kPath))
       return true;
+    if (given.option->kind == "FILE") return true;  // It is read on this machine.
     const std::filesystem::path folder = given.text;
     const std::string flag = "--" + given.option->name;
     std::error_code error;

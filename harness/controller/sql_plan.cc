@@ -92,7 +92,7 @@ std::vector<std::pair<std::string, double>> SqlVariants(const TestOptions& fixed
   const std::string level = features + "--isolation=";
   std::vector<std::pair<std::string, double>> all = {
       {level + "serializable", fixed.target == "postgres" ? 8 : 3},
-      {level + "repeatable-read", 2},
+      {level + "repeatable-read", fixed.target == "postgres" ? 2 : 3},
       {level + "read-committed", fixed.target == "postgres" ? 1 : 3}};
   if (fixed.target == "mariadb" && !fixed.running && open(kSnapshotSetting)) {
     all.emplace_back(level + "repeatable-read --set=" + kSnapshotSetting + "=ON", 1);

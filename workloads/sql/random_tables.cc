@@ -28,6 +28,7 @@ Features OneOfFeatures(Features among, Features favourites, Random& random) {
 struct GuessedRow {
   int group = kGroupsOfCell - 1;
   bool exists = false;
+  int value = 0;
 };
 
 enum class Wish : uint8_t { kAny, kRead, kLook, kWrite, kInsert };
@@ -55,7 +56,7 @@ class TableDraw {
                                           : kMostPerCell),
         longest_(
             std::min<int64_t>({options.max_txn_length, kMostStatements,
-                               random.Between(2, std::max<int64_t>(2, options.max_txn_length))})),
+                               random.Between(3, std::max<int64_t>(3, options.max_txn_length))})),
         by_id_(0.25 * static_cast<double>(random.Between(1, 3))),
         numbers_(table.cells) {
     constexpr std::pair<Features, Verb> kVerbs[] = {
@@ -67,7 +68,7 @@ class TableDraw {
     }
     // Without `reuse`, the last id is always the next fresh one.
     std::vector<GuessedRow> first(1 + (Has(kReuse) ? kFirstShared : kFirstFresh));
-    for (const Tuple& row : table.FirstRows(0)) first[row[kId]] = {row[kGroup], true};
+    for (const Tuple& row : table.FirstRows(0)) first[row[kId]] = {row[kGroup], true, row[kValue]};
     rows_.assign(table.cells, first);
   }
 
@@ -141,6 +142,7 @@ class TableDraw {
     if (!spares && random_.Chance(0.1) && where.low > base) --where.low;
     if (!spares && random_.Chance(0.1) && where.high + 1 < base + kCellWidth) ++where.high;
     if (!assigns && random_.Chance(0.1)) where.parity = Below(2);
+    if (assigns && random_.Chance(0.8)) made.to = rows_[cell_][aim].value;
     if (assigns) where.unless = made.to;
     if (moves) made.sets = kId;
     if (moves) made.to = base + FreeId();
@@ -151,14 +153,15 @@ class TableDraw {
     const int base = cell_ * kCellWidth;
     std::vector<GuessedRow>& rows = rows_[cell_];
     if (done.Inserts() && !rows[done.row[kId] - base].exists) {
-      rows[done.row[kId] - base] = {done.row[kGroup] - base, true};
+      rows[done.row[kId] - base] = {done.row[kGroup] - base, true, done.row[kValue]};
       return;
     }
     for (int id = 0; id < std::ssize(rows); ++id) {
       GuessedRow& row = rows[id];
-      if (!row.exists || !done.where.Matches({base + id, base + row.group, 0})) continue;
+      if (!row.exists || !done.where.Matches({base + id, base + row.group, row.value})) continue;
       if (done.verb == Verb::kDelete) row.exists = false;
       if (done.Updates() && done.sets == kGroup) row.group = done.to - base;
+      if (done.Updates() && done.sets == kValue) row.value = done.to;
       if (done.Updates() && done.sets == kId) return std::swap(row, rows[done.to - base]);
     }
   }
@@ -176,7 +179,8 @@ class TableDraw {
     for (int64_t i = 0; i < length; ++i) {
       const int64_t place = length == 1 ? 1 : i;
       const bool fits = !ring.empty() && random_.Chance(0.85);
-      const Wish in_ring = place == 1 ? Wish::kWrite : Wish::kLook;
+      const bool writes = place == 1 || (place == 0 && random_.Chance(0.2));
+      const Wish in_ring = writes ? Wish::kWrite : Wish::kLook;
       statements.push_back(fits ? Draw(ring[std::min<int64_t>(place, 1)], in_ring)
                                 : Draw(SomeId(before_, true), reads ? Wish::kRead : Wish::kAny));
       Guess(statements.back());

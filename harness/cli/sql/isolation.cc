@@ -192,6 +192,7 @@ void AddIsolation(CLI::App& app, Action* action) {
   add("target")->description("postgres, mariadb, mysql or galera")->required();
   add("connect")->description("use a server that is running, in a schema of the run's own");
   add("bin")->description("runs the programs in this folder, not the installed ones");
+  add("release")->description("runs this release, which `cleave install` fetches");
   add("set")->description("change a setting of the target; may be repeated")->take_all();
   for (const char* name : {"store", "yes", "quiet"}) add(name);
   command->footer(

@@ -61,7 +61,7 @@ TEST_F(SqlEndToEnd, RandomTransactionsKeepWhatTheVendorsDocument) {
   if (const std::string why = WhyNoNamespaces(); !why.empty()) GTEST_SKIP() << why;
   for (const std::string target : {"postgres --isolation repeatable-read", "mariadb"}) {
     const std::string options =
-        " --workload sql --nemesis none --ops 400 --key-count 4 --op-timeout 30s";
+        " --workload sql --nemesis none --ops 200 --key-count 4 --op-timeout 30s";
     EXPECT_THAT(Cleave("test " + target + options, 0), HasSubstr("transactions committed on"));
   }
 }

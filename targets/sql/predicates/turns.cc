@@ -10,6 +10,17 @@ namespace {
 /// A member may never come: its client cannot connect, or the run has ended.
 constexpr int kPatiencesForArrival = 25;
 
+/// Follows the median time of a statement, in seconds.
+thread_local double usual_statement = 0.001;
+
+/// On a distant or busy server, every statement would pass for a blocked one. The limit is well
+/// below the second after which InnoDB gives up a wait.
+std::chrono::milliseconds PatienceOf(const Batch& batch) {
+  constexpr double kUsualStatements = 6, kMostSeconds = 0.4;
+  const double seconds = std::min(kUsualStatements * usual_statement, kMostSeconds);
+  return std::chrono::milliseconds(std::max(batch.patience, static_cast<int>(1000 * seconds)));
+}
+
 }  // namespace
 
 struct Seat::Round {
@@ -45,10 +56,11 @@ void Seat::WakeOthers() {
 }
 
 Seat::Clock::time_point Seat::Earliest() const {
-  const std::chrono::milliseconds patience(batch_.patience);
+  const std::chrono::milliseconds patience = PatienceOf(batch_);
   Clock::time_point earliest;
   if (round_->arrived < batch_.members)
-    earliest = round_->last_arrival + kPatiencesForArrival * patience;
+    earliest =
+        round_->last_arrival + kPatiencesForArrival * std::chrono::milliseconds(batch_.patience);
   for (const Seat* other : round_->seats) {
     if (other == this || other->turn_ >= turn_) continue;
     if (other->running_since_ == Clock::time_point::max()) return Clock::time_point::max();
@@ -59,6 +71,10 @@ Seat::Clock::time_point Seat::Earliest() const {
 }
 
 asio::awaitable<void> Seat::Await(int turn) {
+  if (turn_ >= 0) {
+    const std::chrono::duration<double> took = Clock::now() - running_since_;
+    usual_statement *= took.count() > usual_statement ? 1.05 : 1 / 1.05;
+  }
   turn_ = turn;
   running_since_ = Clock::time_point::max();
   WakeOthers();
