@@ -362,10 +362,9 @@ class CellObserver {
     if (tags_.empty()) return true;
     const int x = LifeOf(tags_[0]), v = static_cast<int>(tags_.size());
     if (x == kNobody || !BeginsWith(cell_.lives[x].tags, tags_)) {
-      return Fail(
-          "incompatible-order",
-          "$1 read " + RowWords(row) + ", but the row's later versions lack a part of that.",
-          {t, AuthorOf(tags_.back())});
+      return Fail("incompatible-order",
+                  "$1 read " + RowWords(row) + ", but its later versions lack a part of that.",
+                  {t, AuthorOf(tags_.back())});
     }
     const Life& life = cell_.lives[x];
     const Version& version = life.versions[v];
@@ -408,10 +407,8 @@ class CellObserver {
       if (!life.complete || std::ranges::count(seen_, x) > 0) continue;
       if (const int own = OwnVersion(life, t, i); own > 0) {
         if (!life.versions[own].exists || !where.Matches(life.versions[own].values)) continue;
-        return Fail(
-            "internal",
-            "$1 did not find row " + to_string(life.Id(own)) + ", which it had written itself.",
-            {t});
+        const std::string row = "row " + to_string(life.Id(own));
+        return Fail("internal", "$1 did not find " + row + ", which it had written itself.", {t});
       }
       if (kind == Fact::kMissed && MissesMovedRow(t, i, life, where)) return false;
       const size_t first = cell_.runs.size();
@@ -421,7 +418,8 @@ class CellObserver {
     return true;
   }
 
-  void ReadTakenKey(int t, int i, const Predicate& key) {
+  void ReadTakenKey(int t, int i) {
+    const Predicate& key = cell_.StatementOf(t, i).where;
     const size_t first = cell_.runs.size();
     for (int x = 0; x < std::ssize(cell_.lives); ++x) {
       const int own = OwnVersion(cell_.lives[x], t, i);
@@ -436,7 +434,9 @@ class CellObserver {
     const Attempt& attempt = cell_.attempts[t];
     const Statement& statement = attempt.program.statements[i];
     if (statement.Inserts() && !statement.Updates() && attempt.answers[i].count == 0) {
-      if (closed_) ReadTakenKey(t, i, statement.where);
+      // PostgreSQL documents that SERIALIZABLE may raise this error where no serial order would.
+      const bool postgres = cell_.table->dialect == Dialect::kPostgres;
+      if (closed_ && !(postgres && statement.verb == Verb::kCatch)) ReadTakenKey(t, i);
       return true;
     }
     for (int x = 0; x < std::ssize(cell_.lives); ++x) {
@@ -482,16 +482,13 @@ class CellObserver {
 }  // namespace
 
 int Attempt::UndoneTo(int statement) const {
-  const auto is_mark = [&](int i) {
-    return program.statements[i].verb == Verb::kSavepoint ||
-           program.statements[i].verb == Verb::kUndo;
+  const auto verb = [&](size_t i) {
+    return i < program.statements.size() ? program.statements[i].verb : Verb::kSavepoint;
   };
   int next = statement;
-  while (next < std::ssize(program.statements) && !is_mark(next)) ++next;
-  if (next == std::ssize(program.statements) || program.statements[next].verb != Verb::kUndo) {
-    return kNobody;
-  }
-  while (program.statements[statement].verb != Verb::kSavepoint) --statement;
+  while (verb(next) != Verb::kSavepoint && verb(next) != Verb::kUndo) ++next;
+  if (verb(next) != Verb::kUndo) return kNobody;
+  while (verb(statement) != Verb::kSavepoint) --statement;
   return statement;
 }
 

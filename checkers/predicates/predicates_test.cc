@@ -101,6 +101,16 @@ TEST(SqlChecker, OnlySerializabilityForbidsTwoRowsOfAReusedKey) {
   EXPECT_EQ(NameByHand("strong-snapshot-isolation", all, rows), "valid");
 }
 
+TEST(SqlChecker, OnPostgresAnIgnoredDuplicateIsAReadAndACaughtOneIsNone) {
+  const std::string rows = R"([0,0,0,"0"],[1,1,1,"1"],[3,2,0,"200"])";
+  const auto judge = [&](const std::string& verb) {
+    const ByHand late = {R"(["select",["id",3,3]],[")" + verb + R"(",[3,2,0]])", "[],0"};
+    return JudgeByHand("serializable", {late, {R"(["insert",[3,2,0]])", "1"}}, rows);
+  };
+  EXPECT_EQ(judge("ignore").anomalies.at(0).kind, "phantom with ignore");
+  EXPECT_EQ(judge("catch").verdict, Verdict::kValid);
+}
+
 TEST(SqlChecker, TheOutcomeOfAWriteDecidesWhetherItMayShow) {
   const std::string update = R"(["update",["id",0,0],["val",5]])";
   const std::string old = R"([0,0,0,"0"],[1,1,1,"1"])", changed = R"([0,0,5,"0,100"],[1,1,1,"1"])";

@@ -95,7 +95,8 @@ std::string Transcript::Result(const Sent& sent) const {
     const bool last = other.statement + 1 == std::ssize(cell_.attempts[other.attempt].answers);
     return last && other.begin > sent.begin + kMicrosecondsOfWait && other.begin < sent.end;
   };
-  const bool waited = statement.verb < Verb::kCommit && std::ranges::any_of(sent_, frees);
+  const bool locks = statement.verb >= Verb::kLock || cell_.table->dialect != Dialect::kPostgres;
+  const bool waited = locks && statement.verb < Verb::kCommit && std::ranges::any_of(sent_, frees);
   const std::string wait = waited ? "waits, then " : "";
   const Answer& answer = attempt.answers[sent.statement];
   if (!attempt.ok() && &answer == &attempt.answers.back() && statement.verb != Verb::kRollback) {

@@ -195,7 +195,8 @@ void AddModelTable(int table, const std::vector<ModelCell>& cells, bool dump, Hi
     event.value = to->values().FromJson(value);
     to->Add(event);
   };
-  const Json created = ToJson(SqlTable{.number = table, .cells = static_cast<int>(cells.size())});
+  const int size = static_cast<int>(cells.size());
+  const Json created = ToJson({.number = table, .cells = size, .dialect = Dialect::kMariadb}, true);
   add(EventType::kInvoke, 0, "create", created);
   add(EventType::kOk, 0, "create", created);
   Json rows = Json::array();
