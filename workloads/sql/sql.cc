@@ -128,6 +128,7 @@ Workload MakeSql(const WorkloadOptions& options) { return SqlWithFeatures(option
 Workload SqlWithFeatures(const WorkloadOptions& options, predicates::FeatureChoice choice) {
   using predicates::SqlTable;
   const auto source = std::make_shared<predicates::TableSource>();
+  source->timeout = 2 * kSecond;  // A transaction also waits for the turns of others.
   source->table = [options, choice](int number, predicates::Features lacking) {
     Random random = Random::For(options.seed, "table " + std::to_string(number));
     const int64_t cells = options.key_count > 0 ? options.key_count : predicates::kUsualCells;
