@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import lab_test
-from lab_test import CLEAVE, CUT, ROOT, fault_events, sh, signal_controller, wait_for
+from lab_test import CLEAVE, CUT, fault_events, sh, signal_controller, wait_for
 
 Service = dict[str, Any]
 NAMES = ["etcd1", "etcd2", "etcd3"]
@@ -121,18 +121,11 @@ class Compose(lab_test.Lab):
             event.get("node") for event in events()[known:] if event["type"] == "ok"}))
 
     def test_guide(self) -> None:
-        page = (ROOT / "docs/compose.md").read_text()
-        Path("compose.yaml").write_text(page.split("```yaml\n")[1].split("```")[0])
         self.addCleanup(sh, "docker compose down -t 0 --volumes")
-        for command in re.findall(r"^\$ (.*)", page, re.M):
-            keyboard, terminal = os.openpty()
-            os.write(keyboard, b"y\n")
-            said = subprocess.run(["bash", "-c", command], stdin=terminal, text=True,
-                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-            print("$", command, "\n" + said.stdout, flush=True)
-            self.assertEqual(said.returncode, int("--serializable" in command))
-            if command.startswith("docker"):
-                self.before = self.state()
+        self.follow_guide("A project", "compose.md")
+        self.assertTrue(wait_for(lambda: listeners(2379) == 3))
+        self.before = self.state()
+        self.follow_guide("Test it", "compose.md")
 
     def test_paths(self) -> None:
         networks = {"back": {"enable_ipv6": True, "ipam": {"config": [{"subnet": "fd00:c::/64"}]}},
