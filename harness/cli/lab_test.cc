@@ -61,7 +61,8 @@ INSTANTIATE_TEST_SUITE_P(NightlyDocker, LabEndToEnd,
                                          "Compose.test_described", "Compose.test_verdicts",
                                          "Compose.test_stale_reads", "Compose.test_all_killed",
                                          "Compose.test_abandoned", "Compose.test_own_client",
-                                         "Compose.test_data_in_memory", "Compose.test_urls"),
+                                         "Compose.test_data_in_memory", "Compose.test_urls",
+                                         "Compose.test_commands"),
                          LabTestName);
 INSTANTIATE_TEST_SUITE_P(
     NightlyTargets, LabEndToEnd,

@@ -76,7 +76,14 @@ asio::awaitable<void> ContainerNode::Work() {
     co_await fault_->Injected();
     co_await Inspect();
   }
-  if (!fault_ && agent_.absent()) co_await Rejoin();
+  if (fault_) co_return;
+  if (agent_.absent()) {
+    co_await Rejoin();
+  } else if (waiters_.use_count() > 1) {
+    // A user's command may have paused the container, and the agent with it.
+    co_await Inspect();
+    if (status_ == "paused") agent_.ExpectAbsence(true);
+  }
 }
 
 /// The engine may learn of a container's end later than the link does, so the agent counts as lost
@@ -128,11 +135,13 @@ asio::awaitable<void> ContainerNode::Idle() {
 
 /// While a container runs without an agent, nobody can vouch for its links.
 asio::awaitable<void> ContainerNode::Settle() {
+  if (!fault_ && agent_.absent()) Want(wanted_);  // A user's command may have brought it back.
   co_await Idle();
   while (!released_ && !fault_ && agent_.absent() && status_ == "running") {
     co_await idle_.async_wait(kAwaitTuple);
   }
   if (error_) std::rethrow_exception(std::exchange(error_, nullptr));
+  const std::shared_ptr<int> waiting = waiters_;
   co_await agent_.Settle();
 }
 

@@ -56,6 +56,7 @@ class ContainerNode : public RemoteNode, public MovingNode {
   int exit_code_ = 0;
   std::string joined_;  // the start in which the agent ran
   int vain_looks_ = 0;  // at a running container without an agent
+  const std::shared_ptr<int> waiters_ = std::make_shared<int>();  // a copy for each Settle
   std::optional<LogFollower> follower_;
 };
 

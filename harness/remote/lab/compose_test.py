@@ -261,6 +261,19 @@ class Compose(lab_test.Lab):
         self.play("etcd --workload ./versions.py", [("start-kill", ALL), ("stop-kill", None)])
         self.assertNotEqual([addresses(name) for name in NAMES], first)
 
+    def test_commands(self) -> None:
+        """A user's own commands freeze or end a container, and Cleave's agent with it."""
+        self.up(etcd())
+        for inject, heal, status in [("pause", "unpause", "paused"), ("kill", "start", "exited")]:
+            for name, line in [("inject", f"docker {inject} shop-etcd1-1"),
+                               ("heal", f"docker {heal} shop-etcd1-1 || true"),
+                               ("prove", f"docker ps -qf status={status} | grep .")]:
+                Path(name).write_text(f"#!/bin/sh\n{line}\n")
+                Path(name).chmod(0o755)
+            self.play("etcd --fault-inject ./inject --fault-heal ./heal --fault-prove ./prove",
+                      [("start-command", {"nodes": ["n1"]}), ("stop-command", None),
+                       ("start-partition", CUT), ("stop-partition", None)])
+
     def test_data_in_memory(self) -> None:
         self.up(etcd(volumes=[], tmpfs=["/data:uid=1001"]))
         self.cleave("test etcd --nemesis kill", 255, "its end would erase /data,")
