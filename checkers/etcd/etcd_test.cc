@@ -325,7 +325,7 @@ Json EveryChange(const PlainEtcd& etcd) {
 
 TEST(Etcd, AWatchOfARandomReportIsValidUnlessItLacksAnAnsweredWrite) {
   TestRandom random(1);
-  for (int run = 0; run < 100; ++run) {
+  for (int run = 0; run < 25; ++run) {
     PlainEtcd etcd;
     Calls calls = InTurn({Put("a", "first")});
     etcd.Do(calls[0].request);

@@ -202,7 +202,7 @@ class MvccReader {
     if (op.outcome != Outcome::kOk) return;
     const int64_t from = Number(op.input, "from"), now = Positive(op.output, "revision");
     open_[id] = {read_.watches.size(), op.ret};
-    read_.watches.push_back({at_, Range(op.input), from == 0 ? now + 1 : from, now});
+    read_.watches.push_back({at_, Range(op.input), from, now});
     Messages(op.output, &read_.watches.back());
   }
 

@@ -72,6 +72,13 @@ TEST(Mvcc, WatchesDeliverEveryEventOnceAndInOrder) {
   EXPECT_EQ(KindOf(Put("zz", 2) + Watch(2) + Events(Entry("zz", 2))), "watch-wrong-key");
 }
 
+TEST(Mvcc, AWatchWithoutAStartMayBeginBeforeTheRevisionOfItsAnswer) {
+  const std::string watch = kTwo + Put("c", 4) + R"(p2: watch({"id":1,"key":"a","end":"z"}))";
+  EXPECT_EQ(KindOf(watch + At(3) + Events(kB)), "valid");
+  EXPECT_EQ(KindOf(watch + At(3) + Events(kA + "," + Entry("c", 4))), "missed event");
+  EXPECT_EQ(KindOf(watch + At(2) + Events(Entry("c", 4))), "missed event");
+}
+
 TEST(Mvcc, AMissedDeleteIsExplained) {
   const CheckResult result = ResultOf(
       "mvcc", Put("a", 2) + Delete("a", 2, 3) + Put("b", 4) + Watch(3) + Events(Entry("b", 4)));

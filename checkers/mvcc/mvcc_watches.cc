@@ -12,7 +12,9 @@ namespace {
 class MvccWatchJudge {
  public:
   MvccWatchJudge(const MvccLog& log, const MvccWatch& watch)
-      : log_(log), watch_(watch), first_(watch.from) {}
+      : log_(log), watch_(watch), first_(watch.from) {
+    if (first_ == 0 && watch.opened_at > 0) first_ = watch.opened_at + 1;
+  }
 
   /// Returns no watch if it has an anomaly.
   MvccCoverage Run() {
@@ -58,7 +60,10 @@ class MvccWatchJudge {
         return log_.Name(earlier) + " " + before + ". After that, " + delivered() + ".";
       });
     };
-    if (first_ == 0) first_ = event.mod;
+    // A watch that names no revision may begin before the one in its answer, as in etcd 3.5.30.
+    if (watch_.from == 0 && delivered_.empty() && (first_ == 0 || event.mod < first_)) {
+      first_ = event.mod;
+    }
     const auto [known, fresh] = delivered_.emplace(std::pair(event.mod, event.key), poll);
     // A watch that has jumped back goes on with more events that are out of place.
     if (jumped_) return;

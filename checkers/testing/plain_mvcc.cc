@@ -123,6 +123,11 @@ struct Store {
     if (answer["revision"] > revision()) return false;
     int next = watch.value("from", answer["revision"].get<int>() + 1);
     for (const Json& message : answer["messages"]) {
+      if (watch.contains("from") || message.value("events", Json::array()).empty()) continue;
+      next = std::min(next, message["events"][0]["mod"].get<int>());  // it may begin earlier
+      break;
+    }
+    for (const Json& message : answer["messages"]) {
       const Json events = message.value("events", Json::array());
       const int last = events.empty() ? message.value("progress", 0) : int{events.back()["mod"]};
       if (last > revision()) return false;
