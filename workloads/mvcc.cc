@@ -107,7 +107,7 @@ class MvccTraffic {
     const bool ok = !answer_.is_null();
     if (stage_ == kDelete && ok) deleted_at_ = answer_.value("revision", int64_t{1});
     if (stage_ == kWatch && !ok) return;  // it is the watch after a crash that matters most
-    const bool compacts = compacts_ && deleted_at_ > known_.compacted;
+    const bool compacts = deleted_at_ > known_.compacted;
     const Stage next[] = {kDelete, compacts ? kCompact : kWatch, kWatch, kPut};
     stage_ = ok || stage_ == kCompact ? next[stage_] : kPut;
     if (stage_ == kPut) idle_key_ = requests_.Key(random_);
@@ -116,6 +116,7 @@ class MvccTraffic {
   }
 
   void SwitchPhases(int64_t time) {
+    if (!compacts_) return;
     if (phase_until_ < 0) phase_until_ = time + random_.Between(kSecond, 3 * kSecond);
     const bool used_up = idle_ && n_ - phase_began_ > kLongestMvccIdleness;
     if (time < phase_until_ && !used_up) return;

@@ -49,6 +49,7 @@ void MvccKnowledge::TakeCall(const Op& op, int64_t time) {
 void MvccKnowledge::TakeAnswer(const Op& op, const Json& answer, int64_t time) {
   const int64_t revision = answer.value("revision", int64_t{0});
   newest = std::max(newest, revision);
+  served.insert(op.f);
   if (op.f == "grant") leases.push_back({op.value["lease"], time, op.value["ttl"]});
   if (op.f == "put") TakeEntry({{"key", op.value["key"]}, {"mod", revision}});
   if (op.f == "get" && answer.contains("kvs")) {
@@ -135,6 +136,12 @@ Op MvccRequests::Any(const MvccKnowledge& known, int64_t n, Random& random) cons
   int64_t draw = random.Between(1, std::accumulate(weights_, weights_ + kKinds, int64_t{0}));
   int kind = 0;
   while ((draw -= weights_[kind]) > 0) ++kind;
+  // A run is vacuous if all calls of a function fail, so the rare ones come early, and until ok.
+  const bool revoked = known.served.contains("revoke");
+  if (weights_[kCompact] > 0 && !known.served.contains("compact") && random.Chance(0.1)) {
+    kind = kCompact;
+  }
+  if (!revoked && random.Chance(0.3)) kind = kLease;
   if (kind == kDelete) return MakeOp("delete", Key(random));
   if (kind == kDeleteRange) return MakeOp("delete", Range(random));
   if (kind == kGet || kind == kLocalGet) return Read(known, kind == kLocalGet, random);
@@ -143,7 +150,7 @@ Op MvccRequests::Any(const MvccKnowledge& known, int64_t n, Random& random) cons
     const auto lasting =
         std::ranges::find(known.leases, kLongMvccLease, &MvccKnowledge::Lease::ttl);
     const bool none = lasting == known.leases.end();
-    if (!none && known.leases.size() >= kMvccLeasesAtOnce) {
+    if (!none && (!revoked || known.leases.size() >= kMvccLeasesAtOnce)) {
       return MakeOp("revoke", {{"lease", lasting->id}});
     }
     const bool expires = !none && random.Chance(0.5);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "harness/run/workload.h"
 
@@ -18,6 +19,7 @@ struct MvccKnowledge {
     int64_t id = 0, granted = 0, ttl = 0;  // a time, and seconds
   };
   std::vector<Lease> leases = {};
+  std::set<std::string> served = {};  // the functions that were ok
 
   void TakeEntry(const Json& entry);
   void TakeAnswer(const Op& op, const Json& answer, int64_t time);

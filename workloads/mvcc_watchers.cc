@@ -99,6 +99,7 @@ void MvccWatchers::TakeCall(const Op& op, int node, int64_t time) {
       watcher.node = node;
       watcher.pause = slow ? random_.Between(kSecond, 3 * kSecond) : kMvccPollPause;
       watcher.until = time + random_.Between(0, lasts ? 10 * kSecond : kSecond);
+      if (op.value.contains("crowd")) watcher.until += kSecond;  // etcd takes longer for those
     }
     watcher.request = op.value;
     watcher.next = op.value.value("from", int64_t{0});

@@ -11,7 +11,11 @@ namespace cleave {
 
 /// Nobody reads a watch between two polls. So one that is polled seldom is a slow reader for etcd.
 struct EtcdWatches {
-  std::map<int64_t, std::unique_ptr<EtcdGateway>> streams;  // by id
+  struct Stream {
+    std::unique_ptr<EtcdGateway> gateway = nullptr;
+    std::optional<int64_t> followed = {};  // see EtcdMvccMessages::AddMessage
+  };
+  std::map<int64_t, Stream> streams;  // by id
 };
 
 namespace {
@@ -63,7 +67,10 @@ class EtcdMvccClient : public Client {
       throw StoreError("watch-refused", DumpJson(created), true);
     }
     Json answer = messages_.AnswerOf("watch", value, created);
-    watches_->streams[value.at("id").get<int64_t>()] = std::move(stream);
+    EtcdWatches::Stream& kept = watches_->streams[value.at("id").get<int64_t>()];
+    kept.gateway = std::move(stream);
+    // Watches without a first revision do not all begin at the same one.
+    if (!value.contains("crowd") || !value.contains("from")) kept.followed = 0;
     co_return Succeeded(std::move(answer));
   }
 
@@ -75,9 +82,9 @@ class EtcdMvccClient : public Client {
     answer["messages"] = Json::array();
     try {
       for (int n = 0; n < kEtcdLinesOfOnePoll && !answer.contains("ended"); ++n) {
-        const HttpReply line = co_await stream.mapped()->Arrived();
+        const HttpReply line = co_await stream.mapped().gateway->Arrived();
         if (line.status == 0) break;
-        messages_.AddMessage(line.body, &answer);
+        messages_.AddMessage(line.body, &stream.mapped().followed, &answer);
       }
     } catch (const StoreError& error) {
       answer["ended"] = error.symbol;

@@ -1,6 +1,8 @@
 // See mvcc_messages.h.
 #include "targets/etcd/mvcc_messages.h"
 
+#include <cstdlib>
+
 #include "harness/base/base64.h"
 #include "harness/base/random.h"
 #include "targets/client_parts.h"
@@ -152,6 +154,9 @@ std::string EtcdMvccMessages::WatchRequests(const Json& value) const {
   watch["progress_notify"] = true;
   const std::string line = DumpJson({{"create_request", watch}}) + "\n";
   std::string requests = line;
+  // Once the gateway answers, it drops what it has not read. A first request that just overflows
+  // its buffer of 65,024 bytes makes it read as much again.
+  if (value.contains("crowd")) requests.insert(1, 65'100, ' ');
   for (int n = value.value("crowd", 0); n > 0; --n) requests += line;
   if (value.value("ask-progress", false)) requests += "{\"progress_request\":{}}\n";
   return requests;
@@ -166,17 +171,22 @@ Json EtcdMvccMessages::Event(const Json& event) const {
   return entry;
 }
 
-void EtcdMvccMessages::AddMessage(const std::string& line, Json* answer) const {
-  // The first watch of a stream has the id 0, which is left out. -1 stands for all of them. The
-  // others are the crowd, whose many messages are not worth parsing.
+void EtcdMvccMessages::AddMessage(const std::string& line, std::optional<int64_t>* followed,
+                                  Json* answer) const {
+  // The id 0 is left out, and -1 stands for all watches. A crowd's messages are not worth parsing.
   constexpr std::string_view kId = "\"watch_id\":\"";
-  const size_t id = line.find(kId);
-  if (id != line.npos && line[id + kId.size()] != '-') return;
+  if (const size_t id = line.find(kId); id != line.npos && followed->has_value()) {
+    const int64_t watch = std::strtoll(line.c_str() + id + kId.size(), nullptr, 10);
+    if (watch >= 0 && watch != **followed) return;
+  }
   const Json reply = TryParseJson(line);
   try {
     const Json& result = reply.at("result");
     const int64_t watch = EtcdNumber(result, "watch_id");
-    if (watch > 0 || result.value("created", false)) return;
+    if (result.value("created", false)) return;
+    const bool ends = result.value("canceled", false) || EtcdNumber(result, "compact_revision") > 0;
+    if (!followed->has_value() && !ends && watch >= 0) *followed = watch;
+    if (watch >= 0 && *followed != watch) return;
     Json message = Json::object();
     if (const int64_t compacted = EtcdNumber(result, "compact_revision")) {
       message["compacted"] = compacted;

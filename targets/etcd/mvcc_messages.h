@@ -2,6 +2,7 @@
 // nothing and leaves nothing out, so that the checker sees what etcd said.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "harness/base/json.h"
@@ -25,7 +26,9 @@ class EtcdMvccMessages {
   /// The requests that open a watch, one on each line.
   std::string WatchRequests(const Json& value) const;
   /// Adds a message of a watch to the answer of a poll, or says there that the watch has "ended".
-  void AddMessage(const std::string& line, Json* answer) const;
+  /// `followed` is the id of the watch on its connection. The watches of a crowd are all alike, so
+  /// the first that delivers anything stands for them: one that etcd forgot to cancel, perhaps.
+  void AddMessage(const std::string& line, std::optional<int64_t>* followed, Json* answer) const;
 
  private:
   std::string Key(const Json& name) const;
