@@ -55,7 +55,9 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   AddOption("ops-per-key", {{"0", 1}, {"8", 1}});
   AddWorkloads();
   if (!Fixed("workload") || options.workload == "sql") {
-    for (const auto& [words, weight] : SqlVariants(options)) Add("sql", words, weight);
+    TestOptions given = setup_.request.options();  // A plan has filled in the promise.
+    given.running = options.running;
+    for (const auto& [words, weight] : SqlVariants(given)) Add("sql", words, weight);
   }
   AddVariants();
   AddSettings();
