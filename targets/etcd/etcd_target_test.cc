@@ -40,7 +40,8 @@ TEST_F(EtcdTest, AWatchDeliversALogFromAnyOffset) {
 
 TEST_F(EtcdTest, AWatchOfRevisionsOutlivesItsClientAndEndsAtACompaction) {
   START_NODES(1);
-  const auto client = Open("mvcc");
+  const auto target = MakeTarget("mvcc");  // which keeps the watches
+  const auto client = target->Open(NodeOf(0), 0);
   const auto call = [&](const char* f, const char* value) {
     return Ok(*client, f, ParseJson(value), nullptr);
   };
@@ -60,7 +61,7 @@ TEST_F(EtcdTest, AWatchOfRevisionsOutlivesItsClientAndEndsAtACompaction) {
                 ["put", {"key": "a", "value": 5, "lease": 7}], ["get", {"key": "a"}]]})")),
             R"({"revision":2,"succeeded":true,"results":[{"prev":[]},)"
             R"({"kvs":[{"key":"a","value":5,"mod":2,"create":2,"version":1,"lease":7}]}]})");
-  Ok(*Open("mvcc"), "watch", ParseJson(R"({"id": 1, "key": "a", "end": "b"})"), nullptr);
+  Ok(*target->Open(NodeOf(0), 1), "watch", ParseJson(R"({"id": 1, "key": "a", "end": "b"})"));
   call("revoke", R"({"lease": 7})");
   EXPECT_EQ(messages(1, "events"), R"([[{"key":"a","deleted":true,"mod":3}]])");
   call("compact", R"({"at": 3, "physical": true})");
