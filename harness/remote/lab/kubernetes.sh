@@ -124,7 +124,7 @@ resolvConf: ""
 authentication: {anonymous: {enabled: true}, webhook: {enabled: false}}
 authorization: {mode: AlwaysAllow}
 featureGates: {KubeletCrashLoopBackOffMax: true}
-crashLoopBackOff: {maxContainerRestartPeriod: ${LAB_BACK_OFF:-10s}}
+crashLoopBackOff: {maxContainerRestartPeriod: ${LAB_BACK_OFF:-2s}}
 END
 serve kubelet --config $kube/kubelet.yaml --kubeconfig "$KUBECONFIG" --node-ip $node_address \
   --hostname-override node --root-dir $kube/kubelet --cert-dir $kube/kubelet-certificates

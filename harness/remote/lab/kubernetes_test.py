@@ -129,7 +129,7 @@ class Pods(unittest.TestCase):
 
     def test_valid(self) -> None:
         for seed in rounds(5):
-            self.cleave(f"test etcd --nemesis all,delete-pod --time-limit 2m --rate 15 "
+            self.cleave(f"test etcd --nemesis all,delete-pod --time-limit 100s --rate 15 "
                         f"--nemesis-interval 2s --seed {seed}")
 
     def test_stale_reads(self) -> None:
