@@ -48,7 +48,10 @@ Ambush::Ambush(const asio::any_io_executor& executor, const std::vector<Node*>& 
     : shared_(std::make_shared<Shared>(Shared{executor, "", nodes})) {
   static uint64_t ambushes = 0;
   shared_->id = std::to_string(++ambushes);
-  for (Node* node : nodes) Shared::Set(shared_, node, trap);
+  // A trap may spring before Set returns. Nobody would remove those that are set after that.
+  for (Node* node : nodes) {
+    if (shared_->looks) Shared::Set(shared_, node, trap);
+  }
 }
 
 Ambush::~Ambush() { shared_->looks = false; }
