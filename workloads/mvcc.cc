@@ -12,7 +12,7 @@ namespace {
 
 /// An idle phase ends after so many operations, so that it does not use up a burst.
 constexpr int64_t kLongestMvccIdleness = 1000;
-/// While all other threads wait, the spare ones would use up the operations that are meant for them.
+/// While all other threads wait, the spare ones would use up the operations meant for them.
 constexpr int64_t kSpareMvccPause = 20 * kMillisecond;
 constexpr int kFinalMvccTries = 100;
 constexpr int64_t kFinalMvccPause = 100 * kMillisecond;

@@ -275,7 +275,7 @@ TEST_F(ExploringEndToEnd, ShardsFindABugResumeAndMerge) {
 
 TEST_F(ExploringEndToEnd, AVacuousRunKeepsItsLogs) {
   Cleave("explore raft --nodes 1 --workload set --nemesis none --ops 1 --concurrency 1 "
-         "--budget 3s --output out",
+         "--budget 8s --output out",
          2);
   const auto run = top_ / "out" / ReadNight(top_ / "out").runs.at(0).first.directory;
   EXPECT_TRUE(exists(run / "nodes/n1/raft.log"));
