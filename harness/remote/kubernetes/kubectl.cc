@@ -60,7 +60,8 @@ asio::awaitable<std::string> Kubectl(std::vector<std::string> kubectl,
 PodWatch::PodWatch(asio::io_context& io, std::vector<std::string> kubectl, const std::string& space,
                    const std::string& pod, std::function<void(Json)> take)
     : errors_(KubectlFile()) {
-  kubectl.insert(kubectl.end(), {"get", "--raw", WatchOfPod(space, pod)});
+  // Without this version, a server whose cache cannot prove that it is fresh refuses the watch.
+  kubectl.insert(kubectl.end(), {"get", "--raw", WatchOfPod(space, pod) + "&resourceVersion=0"});
   ChildOptions command = UserCommand(kubectl);
   command.argv.insert(command.argv.begin(),
                       {"/bin/sh", "-c", R"("$@" & exec >&-; read -r _; kill 0)", "-"});
