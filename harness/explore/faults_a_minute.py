@@ -2,7 +2,8 @@
 """Measures how many faults a minute `cleave explore` strikes, with an old and a new program.
 
 Both get the same target, seed and budget, and start without a memory. Only faults that took effect
-count, and no actions. Words after -- go to both searches.
+count, and no actions. Words after -- go to both searches. An old program shrinks what it finds, so
+name a release without known bugs: -- --bin DIR.
 """
 import argparse
 import json
@@ -45,13 +46,17 @@ class Tally:
 
 
 def search(options: argparse.Namespace, program: str, seed: int, tally: Tally) -> None:
+    usage = subprocess.check_output([program, "explore", "--help"], text=True)
+    words = options.words + (["--no-shrink"] if "--no-shrink" in usage else [])
     with tempfile.TemporaryDirectory() as temporary:
         began = time.monotonic()
         done = subprocess.run([program, "explore", options.target, "--budget", options.budget,
-                               "--seed", str(seed), "--store", temporary, *options.words],
+                               "--seed", str(seed), "--store", temporary, *words],
                               capture_output=True, text=True, check=False)
         if done.returncode > 2:
             sys.exit(done.stdout + done.stderr)
+        if done.returncode == 1:
+            print(f"{program} found something, which may have cost it time:\n{done.stdout}")
         tally.seconds += time.monotonic() - began
         for file in Path(temporary).glob("suites/*/2*/runs/*/*/results.json"):
             tally.take(json.loads(file.read_text()))
