@@ -4,12 +4,9 @@ set -e
 # A container without a volume begins with an empty disk after every restart.
 [ "$4" = kept ] || rm -rf version-2
 echo "$1" >myid
-# A short tick finds a silent peer sooner. Catching up and sessions must not get less time.
-tick=${TICK:-500}
 cat >zoo.cfg <<END
-tickTime=$tick
-initLimit=$((4999 / tick + 1))
-maxSessionTimeout=$((tick > 500 ? 20 * tick : 10000))
+tickTime=500
+initLimit=10
 syncLimit=4
 dataDir=$PWD
 clientPort=$3
