@@ -126,9 +126,10 @@ TEST_F(UserClientTest, ALateAnswerIsNotTakenForTheNextOperationsAnswer) {
 }
 
 TEST_F(UserClientTest, AStartingProgramIsKeptForTheNextClientAndItsLateAnswerIsIgnored) {
-  Open(R"(echo $$ >>pids; sleep 0.5; while ask; do ok "$id"; done)");
+  const std::string script = R"(sleep 0.5; while ask; do ok "$id"; done)";
+  Open(script);
   EXPECT_TRUE(Cancelled("read", 100ms));
-  Open("exit 1");
+  Open(script);
   EXPECT_EQ(Ask("read").value, Json(2)) << "the first process, asked for the second time";
   EXPECT_EQ(clients_->tally().late, 1);
   EXPECT_EQ(clients_->tally().repeated, 0);
@@ -186,9 +187,9 @@ TEST_F(UserClientTest, NonsenseMakesAWriteUnknownFailsAReadAndReplacesTheProgram
 }
 
 TEST_F(UserClientTest, AnAnswerThatCameBeforeItsRequestIsNonsense) {
-  Open(R"(ask; ok 5; [ -e again ] || { touch again; id=2; ok 9; }; sleep 60)");
+  Open(R"(ask; ok 5; [ -e again ] || { touch again; id=2; ok 9; echo >sent; }; sleep 60)");
   EXPECT_EQ(Ask("read").value, Json(5));
-  usleep(50'000);
+  for (int i = 0; i < 3000 && Text("sent").empty(); ++i) usleep(10'000);
   EXPECT_EQ(Ask("read").value, Json(5)) << "of a new process";
   EXPECT_THAT(clients_->tally().last_nonsense, HasSubstr("an answer before its request"));
 }
