@@ -169,7 +169,7 @@ TEST_F(UserClientTest, ASecondAnswerIsIgnoredAndCounted) {
 TEST_F(UserClientTest, AnEndlessStreamOfSecondAnswersDoesNotBlockTheController) {
   Open(R"(ask; ok 1; yes '{"id":1,"type":"ok"}')");
   EXPECT_EQ(Ask("read").value, Json(1));
-  usleep(50'000);
+  usleep(900'000);  // until the stream fills the pipe, also on a busy machine
   EXPECT_EQ(Ask("read").value, Json(1)) << "from a new process";
   EXPECT_EQ(clients_->tally().nonsense, 1);
 }
