@@ -3,7 +3,7 @@
 
 silence: so many transactions commit at SERIALIZABLE, every other run under kills, and all is valid.
 bugs:    `cleave explore` searches for so many minutes, and this prints when each kind of finding
-         first showed. docs/sql.md says which bug has which kind.
+         first showed.
 
 Words after -- go to Cleave, such as --release 18.2. The runs stay in the store.
 """
