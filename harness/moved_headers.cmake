@@ -16,4 +16,15 @@ cleave_moved_headers(nemesis harness/run file_damage)
 cleave_moved_headers(harness/cli harness/base duration suggest)
 cleave_moved_headers(harness/cli harness/controller
   fault_trials guess_model judge judge_recovery mechanisms plan run_plan trial_cluster)
+cleave_moved_headers(harness/history harness/history/edn edn_blocks edn_event edn_fast_path
+  edn_lexer edn_reader edn_scanner edn_text edn_tokens edn_value_lexer recent_triples)
+cleave_moved_headers(harness/history harness/history/json canonical_line json_array json_event
+  line_blocks)
+cleave_moved_headers(harness/history harness/history/formats jepsen_text porcupine_log
+  session_binary session_text session_transactions)
+cleave_moved_headers(harness/history harness/history/reading changed_updates decoded_text
+  event_collector event_fields history_editor readings text_source versioned_values)
+cleave_moved_headers(harness/history harness/history/columns column spill)
+cleave_moved_headers(harness/history harness/history/faults fault_spans requested_fault)
+cleave_moved_headers(harness/history/sql workloads/types/sql statements features sql_text)
 include_directories(${PROJECT_BINARY_DIR}/moved)

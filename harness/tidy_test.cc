@@ -61,6 +61,7 @@ const std::vector<Source>& Sources() {
 
 /// "harness/run" for harness/run/client.h, "checkers" for checkers/set/set.cc.
 std::string Room(const std::string& path) {
+  if (path.starts_with("workloads/types/")) return "workloads/types";
   const size_t first = path.find('/');
   if (path.substr(0, first) != "harness") return path.substr(0, first);
   const size_t second = path.find('/', first + 1);
@@ -84,21 +85,22 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       {"harness/run", {"harness/history"}},
       {"harness/cluster", {"harness/history", "harness/run"}},
       {"harness/remote", {"harness/history", "harness/run", "harness/cluster"}},
-      {"checkers", {"harness/history"}},
-      {"workloads", {"harness/history", "harness/run"}},
-      {"targets", {"harness/history", "harness/run"}},
+      {"workloads/types", {"harness/history"}},
+      {"checkers", {"harness/history", "workloads/types"}},
+      {"workloads", {"harness/history", "harness/run", "workloads/types"}},
+      {"targets", {"harness/history", "harness/run", "workloads/types"}},
       {"nemesis", {"harness/history", "harness/run"}},
       {"reports", {"harness/history", "harness/run"}},
       {"harness/controller",
        {"harness/history", "harness/run", "harness/cluster", "checkers", "workloads", "targets",
-        "nemesis", "reports", "harness/remote"}},
+        "nemesis", "reports", "harness/remote", "workloads/types"}},
       {"harness/shrink",
        {"harness/history", "harness/run", "harness/controller", "harness/suite", "nemesis",
         "reports"}},
       {"harness/suite", {"harness/history", "harness/run", "reports"}},
       {"harness/explore",
        {"harness/history", "harness/run", "harness/controller", "harness/suite", "workloads",
-        "targets", "nemesis", "reports"}},
+        "targets", "nemesis", "reports", "workloads/types"}},
       // The precompiled headers.
       {"harness", {"harness/history", "harness/run"}},
   };

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/run/fault.h"
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/nemesis_driver.h"

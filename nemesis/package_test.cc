@@ -6,7 +6,7 @@
 
 #include <map>
 
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/run/simulate.h"
 #include "nemesis/calm.h"
 #include "nemesis/choice.h"

@@ -7,7 +7,7 @@
 #include "harness/base/json_reader.h"
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/check.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
 

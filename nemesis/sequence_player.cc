@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/run/generator_parts.h"
 #include "harness/run/service_watch.h"
 #include "nemesis/actions/action.h"

@@ -8,7 +8,7 @@
 #include "harness/base/check.h"
 #include "harness/base/suggest.h"
 #include "harness/base/user_json.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/composed/composed.h"

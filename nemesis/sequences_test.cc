@@ -6,7 +6,7 @@
 #include <fstream>
 
 #include "harness/base/suggest.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/run/service_watch.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/package.h"

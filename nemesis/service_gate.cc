@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/run/answers.h"
 #include "harness/run/generator.h"
 

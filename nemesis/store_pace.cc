@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/run/generator.h"
 
 namespace cleave {

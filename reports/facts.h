@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/history/fault_spans.h"
+#include "harness/history/faults/fault_spans.h"
 #include "harness/run/section.h"
 
 namespace cleave {

@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "harness/history/fault_spans.h"
+#include "harness/history/faults/fault_spans.h"
 #include "reports/migration_facts.h"
 
 namespace cleave {

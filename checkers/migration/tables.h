@@ -10,7 +10,7 @@
 
 #include "checkers/migration/damage.h"
 #include "checkers/migration/row.h"
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 
 namespace cleave {
 

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "checkers/no_index.h"
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 #include "harness/history/operation.h"
 
 namespace cleave {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "checkers/object/model.h"
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 
 namespace cleave {
 

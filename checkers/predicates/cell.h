@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/history/history.h"
-#include "harness/history/sql/statements.h"
+#include "workloads/types/sql/statements.h"
 
 namespace cleave::predicates {
 

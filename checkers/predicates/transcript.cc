@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/words.h"
-#include "harness/history/sql/sql_text.h"
+#include "workloads/types/sql/sql_text.h"
 
 namespace cleave::predicates {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 
 namespace cleave {
 

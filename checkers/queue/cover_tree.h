@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <span>
 
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 
 namespace cleave {
 

@@ -5,7 +5,7 @@
 #include <span>
 
 #include "checkers/queue/passages.h"
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 
 namespace cleave {
 

@@ -6,7 +6,7 @@
 #include "checkers/object/places.h"
 #include "checkers/queue/passages.h"
 #include "harness/base/check.h"
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 
 namespace cleave {
 namespace {

@@ -4,7 +4,7 @@
 #include "checkers/object/fast_columns.h"
 #include "checkers/object/object_words.h"
 #include "checkers/object/places.h"
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 
 namespace cleave {
 namespace {

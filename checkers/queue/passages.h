@@ -9,7 +9,7 @@
 
 #include "checkers/no_index.h"
 #include "checkers/object/fast_path.h"
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 
 namespace cleave {
 

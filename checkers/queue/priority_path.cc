@@ -8,7 +8,7 @@
 #include "checkers/object/places.h"
 #include "checkers/queue/covered_time.h"
 #include "checkers/queue/passages.h"
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 
 namespace cleave {
 namespace {

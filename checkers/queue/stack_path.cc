@@ -9,7 +9,7 @@
 #include "checkers/object/places.h"
 #include "checkers/queue/cover_tree.h"
 #include "checkers/queue/passages.h"
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 
 namespace cleave {
 namespace {

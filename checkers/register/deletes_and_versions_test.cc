@@ -3,7 +3,7 @@
 
 #include "checkers/testing/tiny_run.h"
 #include "checkers/testing/verdict_of.h"
-#include "harness/history/readings.h"
+#include "harness/history/reading/readings.h"
 
 namespace cleave {
 namespace {

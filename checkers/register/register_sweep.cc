@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 
 namespace cleave {
 namespace {

@@ -7,7 +7,7 @@
 #include "checkers/run/fault_latency.h"
 #include "checkers/run/service_times.h"
 #include "checkers/words.h"
-#include "harness/history/fault_spans.h"
+#include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {

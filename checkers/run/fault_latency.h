@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "harness/base/json.h"
-#include "harness/history/fault_spans.h"
+#include "harness/history/faults/fault_spans.h"
 
 namespace cleave {
 

@@ -10,8 +10,8 @@
 #include "checkers/run/downtime.h"
 #include "checkers/run/service_times.h"
 #include "harness/base/words.h"
-#include "harness/history/fault_spans.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/fault_spans.h"
+#include "harness/history/faults/requested_fault.h"
 
 namespace cleave {
 namespace {

@@ -8,9 +8,9 @@
 #include "checkers/register/delete_answer.h"
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
-#include "harness/history/event_fields.h"
 #include "harness/history/numbers/decimal.h"
-#include "harness/history/versioned_values.h"
+#include "harness/history/reading/event_fields.h"
+#include "harness/history/reading/versioned_values.h"
 
 namespace cleave {
 namespace shape {

@@ -6,7 +6,7 @@
 #include "checkers/object/model.h"
 #include "checkers/shapes/signatures.h"
 #include "checkers/words.h"
-#include "harness/history/history_editor.h"
+#include "harness/history/reading/history_editor.h"
 
 namespace cleave {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "checkers/testing/random_history.h"
-#include "harness/history/sql/statements.h"
+#include "workloads/types/sql/statements.h"
 
 namespace cleave::predicates {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "checkers/deadline.h"
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 #include "harness/history/history.h"
 
 namespace cleave {

@@ -5,7 +5,7 @@
 
 #include "harness/controller/judge.h"
 #include "harness/history/reader.h"
-#include "harness/history/readings.h"
+#include "harness/history/reading/readings.h"
 
 namespace cleave {
 

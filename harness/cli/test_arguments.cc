@@ -11,7 +11,7 @@
 #include "harness/controller/plan_actions.h"
 #include "harness/controller/play_sequences.h"
 #include "harness/controller/remote_look.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/run/store_url.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"

@@ -11,7 +11,7 @@
 #include "harness/base/scoped_fd.h"
 #include "harness/base/suggest.h"
 #include "harness/controller/own_workload/workload_file.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/run_directory.h"
 #include "harness/run/run_until_done.h"

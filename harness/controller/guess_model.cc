@@ -8,8 +8,8 @@
 #include "checkers/checker.h"
 #include "checkers/function_named.h"
 #include "checkers/shapes/forms.h"
-#include "harness/history/event_fields.h"
-#include "harness/history/versioned_values.h"
+#include "harness/history/reading/event_fields.h"
+#include "harness/history/reading/versioned_values.h"
 
 namespace cleave {
 namespace {

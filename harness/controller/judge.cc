@@ -23,7 +23,7 @@
 #include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/read_independent.h"
 #include "harness/controller/repeat_command.h"
-#include "harness/history/spill.h"
+#include "harness/history/columns/spill.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/history_file.h"
 #include "harness/run/run_directory.h"

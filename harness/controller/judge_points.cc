@@ -6,7 +6,7 @@
 
 #include "checkers/words.h"
 #include "harness/base/words.h"
-#include "harness/history/fault_spans.h"
+#include "harness/history/faults/fault_spans.h"
 #include "nemesis/registry.h"
 #include "reports/facts.h"
 #include "reports/html.h"

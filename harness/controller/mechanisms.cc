@@ -5,7 +5,7 @@
 #include <set>
 
 #include "harness/cluster/probe.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/run/faults/call_traps.h"
 #include "harness/run/faults/deletable_pod.h"
 #include "nemesis/points/point_fault.h"

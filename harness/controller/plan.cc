@@ -17,7 +17,7 @@
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/controller/sql_plan.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/large_values.h"
 #include "harness/run/two_configurations.h"
 #include "nemesis/actions/action.h"

@@ -6,7 +6,7 @@
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/controller/remote_plan.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/run/secrets.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/sequences.h"

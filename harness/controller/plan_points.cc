@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "nemesis/points/point_book.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/suggest.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/run/spare_clients.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"

@@ -9,7 +9,7 @@
 #include "harness/controller/plan_points.h"
 #include "harness/controller/remote_look.h"
 #include "harness/controller/repeat_command.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/remote/kubernetes/pod_machines.h"
 #include "harness/run/faults/deletable_pod.h"
 #include "nemesis/points/point_fault.h"

@@ -27,7 +27,7 @@
 #include "harness/controller/remote_plan.h"
 #include "harness/controller/repeat_command.h"
 #include "harness/controller/screen/fit_verdict.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/remote/connected_cluster.h"
 #include "harness/run/asio.h"
 #include "harness/run/clients/large_values.h"

@@ -11,8 +11,8 @@
 #include "harness/base/scoped_fd.h"
 #include "harness/base/temporary_directory_test.h"
 #include "harness/controller/judge.h"
+#include "harness/history/columns/spill.h"
 #include "harness/history/journal.h"
-#include "harness/history/spill.h"
 #include "reports/report.h"
 
 namespace cleave {

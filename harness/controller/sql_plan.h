@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
-#include "harness/history/sql/statements.h"
 #include "harness/run/test_options.h"
 #include "harness/run/workload.h"
+#include "workloads/types/sql/statements.h"
 
 namespace cleave {
 

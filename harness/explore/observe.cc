@@ -5,7 +5,7 @@
 #include <set>
 
 #include "harness/base/words.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/suite/run_files.h"
 #include "nemesis/sequences.h"
 #include "reports/html.h"

@@ -9,7 +9,7 @@
 #include "harness/controller/play_sequences.h"
 #include "harness/controller/sql_plan.h"
 #include "harness/explore/kinds.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/package.h"

@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "harness/base/words.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/points/point_fault.h"

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 #include "harness/history/operation.h"
 
 namespace cleave {

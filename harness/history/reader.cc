@@ -6,21 +6,21 @@
 #include <cctype>
 #include <cstring>
 
-#include "harness/history/decoded_text.h"
-#include "harness/history/edn_reader.h"
-#include "harness/history/event_collector.h"
-#include "harness/history/event_fields.h"
-#include "harness/history/jepsen_text.h"
-#include "harness/history/json_array.h"
-#include "harness/history/json_event.h"
-#include "harness/history/line_blocks.h"
-#include "harness/history/porcupine_log.h"
+#include "harness/history/edn/edn_reader.h"
+#include "harness/history/formats/jepsen_text.h"
+#include "harness/history/formats/porcupine_log.h"
+#include "harness/history/formats/session_binary.h"
+#include "harness/history/formats/session_text.h"
+#include "harness/history/json/json_array.h"
+#include "harness/history/json/json_event.h"
+#include "harness/history/json/line_blocks.h"
+#include "harness/history/reading/decoded_text.h"
+#include "harness/history/reading/event_collector.h"
+#include "harness/history/reading/event_fields.h"
+#include "harness/history/reading/text_source.h"
 #include "harness/history/records/csv_records.h"
 #include "harness/history/records/etcd_report.h"
 #include "harness/history/records/json_records.h"
-#include "harness/history/session_binary.h"
-#include "harness/history/session_text.h"
-#include "harness/history/text_source.h"
 
 namespace cleave {
 namespace {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "harness/base/json.h"
-#include "harness/history/column.h"
+#include "harness/history/columns/column.h"
 
 namespace cleave {
 

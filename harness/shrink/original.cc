@@ -3,7 +3,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/controller/judge.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/run/run_directory.h"
 #include "harness/shrink/by_role.h"
 #include "harness/shrink/edits.h"

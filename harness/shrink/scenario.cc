@@ -3,7 +3,7 @@
 
 #include "harness/base/duration.h"
 #include "harness/base/words.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/shrink/by_role.h"
 #include "nemesis/nemesis.h"
 #include "reports/html.h"

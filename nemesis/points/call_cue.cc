@@ -1,7 +1,7 @@
 // See call_cue.h.
 #include "nemesis/points/call_cue.h"
 
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 #include "nemesis/points/strike.h"
 #include "nemesis/registry.h"
 

@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "harness/base/check.h"
-#include "harness/history/requested_fault.h"
+#include "harness/history/faults/requested_fault.h"
 
 namespace cleave {
 namespace {

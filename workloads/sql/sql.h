@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "harness/history/sql/statements.h"
 #include "harness/run/workload.h"
+#include "workloads/types/sql/statements.h"
 
 namespace cleave {
 

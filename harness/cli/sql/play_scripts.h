@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "checkers/predicates/predicates.h"
-#include "harness/history/sql/statements.h"
 #include "harness/run/request/test_request.h"
+#include "workloads/types/sql/statements.h"
 
 namespace cleave {
 

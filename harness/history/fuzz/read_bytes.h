@@ -11,7 +11,7 @@
 
 #include "harness/base/check.h"
 #include "harness/history/reader.h"
-#include "harness/history/readings.h"
+#include "harness/history/reading/readings.h"
 
 namespace cleave {
 

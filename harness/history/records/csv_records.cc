@@ -5,9 +5,9 @@
 #include <charconv>
 #include <cmath>
 
-#include "harness/history/event_fields.h"
 #include "harness/history/numbers/decimal.h"
 #include "harness/history/numbers/json_numbers.h"
+#include "harness/history/reading/event_fields.h"
 #include "harness/history/records/record_table.h"
 
 namespace cleave {

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "harness/history/decoded_text.h"
-#include "harness/history/json_array.h"
+#include "harness/history/json/json_array.h"
+#include "harness/history/reading/decoded_text.h"
 #include "harness/history/records/timed_operations.h"
 
 namespace cleave {

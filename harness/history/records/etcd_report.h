@@ -6,8 +6,8 @@
 
 #include <filesystem>
 
-#include "harness/history/event_collector.h"
-#include "harness/history/text_source.h"
+#include "harness/history/reading/event_collector.h"
+#include "harness/history/reading/text_source.h"
 
 namespace cleave {
 

@@ -8,8 +8,8 @@
 #include <cmath>
 #include <unordered_map>
 
-#include "harness/history/json_array.h"
-#include "harness/history/json_event.h"
+#include "harness/history/json/json_array.h"
+#include "harness/history/json/json_event.h"
 #include "harness/history/numbers/decimal.h"
 #include "harness/history/numbers/json_numbers.h"
 #include "harness/history/records/record_table.h"

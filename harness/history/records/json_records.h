@@ -4,8 +4,8 @@
 
 #include <string_view>
 
-#include "harness/history/event_collector.h"
-#include "harness/history/text_source.h"
+#include "harness/history/reading/event_collector.h"
+#include "harness/history/reading/text_source.h"
 
 namespace cleave {
 

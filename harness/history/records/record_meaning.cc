@@ -6,7 +6,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
-#include "harness/history/event_fields.h"
+#include "harness/history/reading/event_fields.h"
 #include "harness/history/records/csv_records.h"
 #include "harness/history/records/record_words.h"
 

@@ -5,7 +5,7 @@
 #include <cctype>
 #include <unordered_map>
 
-#include "harness/history/event_fields.h"
+#include "harness/history/reading/event_fields.h"
 
 namespace cleave {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/history/event_fields.h"
+#include "harness/history/reading/event_fields.h"
 #include "harness/history/records/record_meaning.h"
 
 namespace cleave {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/history/event_collector.h"
+#include "harness/history/reading/event_collector.h"
 #include "harness/history/records/record_roles.h"
 #include "harness/history/records/record_times.h"
 

@@ -7,8 +7,8 @@
 #include <cmath>
 #include <cstdlib>
 
-#include "harness/history/event_fields.h"
 #include "harness/history/numbers/decimal.h"
+#include "harness/history/reading/event_fields.h"
 #include "harness/history/records/record_roles.h"
 
 namespace cleave {

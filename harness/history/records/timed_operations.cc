@@ -7,7 +7,7 @@
 #include <tuple>
 #include <unordered_map>
 
-#include "harness/history/event_fields.h"
+#include "harness/history/reading/event_fields.h"
 
 namespace cleave {
 namespace {

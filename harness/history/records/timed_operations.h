@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "harness/history/event_collector.h"
+#include "harness/history/reading/event_collector.h"
 
 namespace cleave {
 

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "harness/history/sql/sql_text.h"
 #include "targets/sql/predicates/tables.h"
 #include "targets/sql/predicates/turns.h"
+#include "workloads/types/sql/sql_text.h"
 
 namespace cleave {
 namespace predicates {

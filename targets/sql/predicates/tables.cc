@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <charconv>
 
-#include "harness/history/sql/sql_text.h"
 #include "targets/sql/running.h"
+#include "workloads/types/sql/sql_text.h"
 
 namespace cleave::predicates {
 namespace {

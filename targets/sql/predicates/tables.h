@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/history/sql/statements.h"
 #include "targets/sql/connection.h"
+#include "workloads/types/sql/statements.h"
 
 namespace cleave::predicates {
 

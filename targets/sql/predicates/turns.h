@@ -4,8 +4,8 @@
 #include <chrono>
 #include <memory>
 
-#include "harness/history/sql/statements.h"
 #include "harness/run/asio.h"
+#include "workloads/types/sql/statements.h"
 
 namespace cleave::predicates {
 

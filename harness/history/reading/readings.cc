@@ -1,0 +1,124 @@
+// See readings.h. A doubt names its options before its example, because long lines get cut.
+#include "harness/history/reading/readings.h"
+
+#include <algorithm>
+#include <stdexcept>
+
+#include "harness/history/reading/history_editor.h"
+
+namespace cleave {
+namespace {
+
+/// The verdict after an edit.
+using Rejudge = std::function<Verdict(const std::function<void(HistoryEditor)>& edit)>;
+
+std::string ExampleOfChange(const History& history, const std::vector<uint32_t>& operations) {
+  const Operation& op = history.operations()[operations[0]];
+  const size_t more = operations.size() - 1;
+  return "event " + std::to_string(op.call) + " invokes " + history.FunctionName(op.function) +
+         " " + history.values().ToShortText(op.input) + ", and event " + std::to_string(op.ret) +
+         " completes it with " + history.values().ToShortText(op.output) +
+         (more == 0 ? "" : "; " + std::to_string(more) + " more like it");
+}
+
+/// The largest step back in time.
+std::string ExampleOfTimes(const History& history) {
+  std::vector<int64_t> times(history.event_count(), kNoTime);
+  for (size_t i = 0; i < history.operations().size(); ++i) {
+    const Operation& op = history.operations()[i];
+    times[op.call] = history.times()[i].call;
+    if (op.ret != kNever) times[op.ret] = history.times()[i].ret;
+  }
+  const auto step = [&](size_t a, size_t b) { return static_cast<uint64_t>(times[a]) - times[b]; };
+  size_t latest = 0, from = 0, to = 0;
+  for (size_t i = 0; i < times.size(); ++i) {
+    if (times[i] >= times[latest]) latest = i;
+    if (times[i] != kNoTime && step(latest, i) > step(from, to)) from = latest, to = i;
+  }
+  return "event " + std::to_string(from) + " has time " + std::to_string(times[from]) +
+         ", and event " + std::to_string(to) + " has " + std::to_string(times[to]);
+}
+
+/// A client that reports something else than it was asked to do proves nothing valid. A violation
+/// stands if both readings have one.
+std::string DoubtOfUpdates(Verdict verdict, const History& history, const ChangedUpdates& updates,
+                           const Rejudge& rejudge) {
+  if (updates.stored_unknown && verdict == Verdict::kInvalid) {
+    return "only completions say what a write stored, so a write of unknown outcome may explain a "
+           "read: give --trust completion to assume that it stored its invocation's value";
+  }
+  const std::vector<uint32_t>& ops = updates.contradicting;
+  if (ops.empty()) return "";
+  if (verdict == Verdict::kInvalid &&
+      rejudge([&](HistoryEditor edit) { edit.TrustInvocations(ops); }) == verdict &&
+      rejudge([&](HistoryEditor edit) { edit.TrustCompletions(ops); }) == verdict) {
+    return "";
+  }
+  return "a completion contradicts its invocation: give --trust invocation or --trust completion "
+         "(" +
+         ExampleOfChange(history, ops) + ")";
+}
+
+std::string DoubtOfOrder(Verdict verdict, const History& history, const Rejudge& rejudge) {
+  const Irregularities& found = history.irregularities();
+  const bool invalid = verdict == Verdict::kInvalid;
+  // An earlier invocation only allows more orders, and an earlier completion fewer.
+  if (invalid ? found.early_call : found.early_return) {
+    const Verdict by_time = rejudge([](HistoryEditor edit) { edit.OrderByTime(); });
+    if (by_time != verdict) {
+      return std::string("the times contradict the order of the lines: the history is ") +
+             VerdictName(verdict) + " with --order lines, and " + VerdictName(by_time) +
+             " with --order time (" + ExampleOfTimes(history) + ")";
+    }
+  }
+  if (invalid && found.no_invocations &&
+      rejudge([](HistoryEditor edit) { edit.InvokeEarly(); }) != verdict) {
+    return "the verdict depends on when transactions began, and the file has no invocations: give "
+           "--order lines if each began after the one above it, or ask for a level without real "
+           "time, such as --consistency serializable";
+  }
+  return "";
+}
+
+}  // namespace
+
+OpenQuestions ApplyReading(const Reading& reading, History* history) {
+  HistoryEditor edit(history);
+  // The reader of records has put them in the order of their times already.
+  if (reading.order == Reading::Order::kTime && !history->has_origins()) {
+    if (std::ranges::all_of(history->times(), [](Times t) { return t.call == kNoTime; })) {
+      throw std::runtime_error("--order time needs events with a time, and this history has none");
+    }
+    edit.OrderByTime();
+    edit.Warn("events are numbered in the order of their times");
+  }
+  OpenQuestions open{FindChangedUpdates(*history), reading.order == Reading::Order::kUnsaid};
+  if (reading.trust == Reading::Trust::kInvocation) {
+    edit.TrustInvocations(open.updates.contradicting);
+  } else if (!open.updates.stored.empty()) {
+    edit.Warn(
+        "reads return what writes completed with, so that counts as written, as in Knossos; "
+        "--trust invocation says otherwise (" +
+        ExampleOfChange(*history, open.updates.stored) + ")");
+    edit.TrustCompletions(open.updates.stored);
+  }
+  if (reading.trust == Reading::Trust::kCompletion)
+    edit.TrustCompletions(open.updates.contradicting);
+  if (reading.trust != Reading::Trust::kUnsaid) open.updates = {};
+  return open;
+}
+
+std::string DoubtAbout(Verdict verdict, const History& history, const OpenQuestions& open,
+                       const std::function<Verdict(const History&)>& judge) {
+  const Rejudge rejudge = [&](const auto& edit) {
+    History other = history;
+    edit(HistoryEditor(&other));
+    return judge(other);
+  };
+  std::string doubt = DoubtOfUpdates(verdict, history, open.updates, rejudge);
+  const bool decided = verdict == Verdict::kValid || verdict == Verdict::kInvalid;
+  if (doubt.empty() && open.order && decided) return DoubtOfOrder(verdict, history, rejudge);
+  return doubt;
+}
+
+}  // namespace cleave

@@ -1,0 +1,216 @@
+// See sql_text.h. A table's name always stands between blanks, commas or brackets, so that
+// targets/sql/scope.h finds it.
+#include "workloads/types/sql/sql_text.h"
+
+#include <algorithm>
+
+#include "harness/base/words.h"
+
+namespace cleave::predicates {
+namespace {
+
+using std::to_string;
+
+constexpr const char* kColumnNames[] = {"id", "grp", "val"};
+
+/// More transactions than the server has room to remember: that is ten for each of its processes.
+constexpr const char* kCrowdOfPostgres =
+    "DO $$ BEGIN FOR i IN 1 .. 10 * current_setting('max_connections')::int + 1000 LOOP COMMIT; "
+    "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; PERFORM 1; END LOOP; END $$";
+
+std::string InRange(const std::string& what, int low, int high) {
+  if (low == high) return what + " = " + to_string(low);
+  return what + " BETWEEN " + to_string(low) + " AND " + to_string(high);
+}
+
+std::string WithParity(const Predicate& where) {
+  return where.parity < 0 ? "" : " AND val % 2 = " + to_string(where.parity);
+}
+
+std::string RowValues(const Tuple& row, int tag) {
+  return "(" + to_string(row[kId]) + ", " + to_string(row[kGroup]) + ", " + to_string(row[kValue]) +
+         ", '" + to_string(tag) + "')";
+}
+
+}  // namespace
+
+std::string TableName(int table) { return "sql_" + to_string(table); }
+
+/// With padding, a few rows fill a page. Locks on pages then hide fewer bugs.
+std::string SqlText::Columns() const {
+  std::string text =
+      "id int NOT NULL, grp int NOT NULL, val int NOT NULL, log varchar(600) NOT NULL";
+  if (Has(kPadding)) text += ", pad varchar(1800) NOT NULL DEFAULT (repeat('x', 1800))";
+  text += Has(kUniqueKey) ? ", n serial, PRIMARY KEY (n), UNIQUE" : ", PRIMARY KEY";
+  text += Has(kDescending) && !Postgres() ? " (id DESC)" : " (id)";
+  if (Postgres() && Has(kPadding)) text += " INCLUDE (pad)";
+  if (!Postgres() && Has(kIndexes)) {
+    text += Has(kCoveringIndex) ? ", KEY by_grp (grp, id, val, log)"
+            : Has(kPadding)     ? ", KEY by_grp (grp, pad)"
+                                : ", KEY by_grp (grp)";
+  }
+  if (Has(kForeignKey)) text += ", FOREIGN KEY (grp) REFERENCES " + name + "_groups (code)";
+  return text;
+}
+
+std::string SqlText::IndexOfPostgres() const {
+  const std::string pad = Has(kPadding) ? " INCLUDE (pad)" : "";
+  switch (features & kIndexes) {
+    case kCoveringIndex: return "(grp, id, val, log)" + pad;
+    case kSpreadIndex: return "((grp % 100), grp)" + pad;  // a cell's groups are on different pages
+    case kHashIndex: return "USING hash (grp)";
+    case kGinIndex: return "USING gin ((ARRAY[grp]))";
+    case kGistIndex: return "USING gist (int4range(grp, grp, '[]'))";
+    case kSpgistIndex: return "USING spgist (int4range(grp, grp, '[]'))";
+    case kBrinIndex: return "USING brin (grp)";
+    default: return (Has(kDescending) ? "(grp DESC)" : "(grp)") + pad;
+  }
+}
+
+std::vector<std::string> SqlText::Create(const SqlTable& table) const {
+  std::vector<std::string> sql, groups, rows;
+  for (int cell = 0; cell < std::max(table.cells, table.cell + 1); ++cell) {
+    if (cell >= table.cells && cell != table.cell) continue;
+    for (int code = cell * kCellWidth; code < cell * kCellWidth + kGroupsOfCell; ++code) {
+      groups.push_back("(" + to_string(code) + ", " + to_string(-code) + ")");
+    }
+    int tag = 0;
+    for (const Tuple& row : table.FirstRows(cell)) rows.push_back(RowValues(row, tag++));
+  }
+  const std::string engine = Postgres() ? "" : " ENGINE = InnoDB CHARSET latin1";
+  if (Has(kJoins | kForeignKey)) {
+    sql.push_back("CREATE TABLE " + name + "_groups (code int PRIMARY KEY, name int UNIQUE)" +
+                  engine);
+    sql.push_back("INSERT INTO " + name + "_groups VALUES " + Join(groups));
+  }
+  sql.push_back("CREATE TABLE " + name + " (" + Columns() + ")" + engine);
+  if (Has(kPartitions)) {
+    sql.back() += Postgres() ? " PARTITION BY HASH (id)" : " PARTITION BY HASH (id) PARTITIONS 2";
+    for (int part = 0; Postgres() && part < 2; ++part) {
+      sql.push_back("CREATE TABLE " + name + "_" + to_string(part) + " PARTITION OF " + name +
+                    " FOR VALUES WITH (MODULUS 2, REMAINDER " + to_string(part) + ")");
+    }
+  }
+  if (Postgres() && Has(kPadding)) {
+    sql.push_back("ALTER TABLE " + name + " ALTER pad SET STORAGE PLAIN");  // not compressed
+  }
+  if (Postgres() && Has(kIndexes))
+    sql.push_back("CREATE INDEX ON " + name + " " + IndexOfPostgres());
+  if (dialect == Dialect::kMysql && Has(kDeletes)) {  // MySQL has no DELETE … RETURNING.
+    sql.push_back("CREATE TABLE " + name +
+                  "_gone (n serial PRIMARY KEY, id int, grp int, val int, log text)" + engine);
+    sql.push_back("CREATE TRIGGER " + name + "_save AFTER DELETE ON " + name +
+                  " FOR EACH ROW INSERT INTO " + name +
+                  "_gone VALUES (NULL, OLD.id, OLD.grp, OLD.val, CONCAT(OLD.log, ',', @tag))");
+  }
+  if (!rows.empty())
+    sql.push_back("INSERT INTO " + name + " (id, grp, val, log) VALUES " + Join(rows));
+  if (Postgres()) sql.push_back("VACUUM ANALYZE " + name);  // permits index-only scans
+  return sql;
+}
+
+std::string SqlText::Drop() const {
+  return "DROP TABLE IF EXISTS " + name + ", " + name + "_gone, " + name + "_groups";
+}
+
+std::vector<std::string> SqlText::Begin(const std::string& isolation) const {
+  std::string level = " ISOLATION LEVEL " + isolation;
+  std::ranges::transform(level, level.begin(), [](char c) { return c >= 'a' ? c - 'a' + 'A' : c; });
+  if (!Postgres() && isolation.empty()) return {"START TRANSACTION"};
+  if (!Postgres()) return {"SET TRANSACTION" + level, "START TRANSACTION"};
+  std::vector<std::string> sql = {isolation.empty() ? "BEGIN" : "START TRANSACTION" + level};
+  if (!Has(kPlans)) return sql;
+  // A plan that needs a disabled step seems so costly that the server would compile it.
+  std::string off = "jit,enable_seqscan";
+  if (!Has(kIndexScan)) off += ",enable_indexscan";
+  if (!Has(kBitmapScan)) off += ",enable_bitmapscan";
+  sql.push_back("SELECT set_config(unnest('{" + off + "}'::text[]), 'off', true)");
+  return sql;
+}
+
+std::string SqlText::Where(const Predicate& where) const {
+  std::string text = InRange(kColumnNames[where.attribute], where.low, where.high);
+  const Features index = where.attribute == kGroup ? features & kIndexes : 0;
+  if (index == kSpreadIndex) {
+    text += " AND " + InRange("grp % 100", where.low % kCellWidth, where.high % kCellWidth);
+  } else if (index == kGinIndex) {
+    text = "ARRAY[grp] && ARRAY[" + to_string(where.low);
+    for (int group = where.low + 1; group <= where.high; ++group) text += ", " + to_string(group);
+    text += "]";
+  } else if (index == kGistIndex || index == kSpgistIndex) {
+    text = "int4range(grp, grp, '[]') && int4range(" + to_string(where.low) + ", " +
+           to_string(where.high) + ", '[]')";
+  }
+  return " WHERE " + text + (Has(kTidScan) ? " AND ctid >= '(0,0)'" : "") + WithParity(where);
+}
+
+/// PostgreSQL documents that an ALTER TABLE which rewrites the table empties it for older
+/// snapshots, so it gets none.
+std::string SqlText::Alter(int change, int tag) const {
+  const std::string extra = "extra" + to_string(change) + "_" + to_string(tag);
+  switch (change % 4) {
+    case 0: return "ALTER TABLE " + name + " ADD COLUMN " + extra + " int";
+    case 1: return "CREATE INDEX " + (Postgres() ? "" : extra + " ") + "ON " + name + " (val)";
+    case 2: return Postgres() ? "VACUUM FULL " + name : "ALTER TABLE " + name + " FORCE";
+    default: return Postgres() ? "VACUUM ANALYZE " + name : "ANALYZE TABLE " + name;
+  }
+}
+
+std::vector<std::string> SqlText::Of(const Statement& statement, int tag) const {
+  const Predicate& where = statement.where;
+  const bool hint = !Postgres() && Has(kIndexScan) && Has(kIndexes) && where.attribute == kGroup;
+  const std::string from = name + (hint ? " FORCE INDEX (by_grp)" : "");
+  const std::string select = "SELECT id, grp, val, log FROM ";
+  const std::string values = "(id, grp, val, log) VALUES " + RowValues(statement.row, tag);
+  const std::string insert = "INSERT INTO " + name + " " + values;
+  const auto set = [&](const char* log) {
+    return kColumnNames[statement.sets] + (" = " + to_string(statement.to)) + ", log = CONCAT(" +
+           log + ", '," + to_string(tag) + "')";
+  };
+  switch (statement.verb) {
+    case Verb::kSelect: return {select + from + Where(where)};
+    case Verb::kJoin:
+      return {select + name + " JOIN " + name + "_groups ON code = grp" +
+              (where.attribute == kGroup
+                   ? " WHERE " + InRange("name", -where.high, -where.low) + WithParity(where)
+                   : " WHERE " + InRange("id", where.low, where.high) + WithParity(where))};
+    case Verb::kLock: return {select + from + Where(where) + " FOR UPDATE"};
+    case Verb::kUpdate: return {"UPDATE " + from + " SET " + set("log") + Where(where)};
+    case Verb::kAssign:  // InnoDB assigns from left to right.
+      return {"UPDATE " + from + " SET log = CASE val WHEN " + to_string(statement.to) +
+              " THEN log ELSE CONCAT(log, '," + to_string(tag) +
+              "') END, val = " + to_string(statement.to) + Where(where)};
+    case Verb::kDelete: {
+      const std::string sql = "DELETE FROM " + name + Where(where);
+      if (dialect == Dialect::kMysql) return {"SET @tag = " + to_string(tag), sql};
+      return {sql + " RETURNING id, grp, val, log"};
+    }
+    case Verb::kCatch:
+      if (Postgres()) return {"SAVEPOINT caught", insert};
+      return {insert};  // InnoDB rolls only the statement back.
+    case Verb::kInsert: return {insert};
+    case Verb::kIgnore:
+      if (Postgres()) return {insert + " ON CONFLICT DO NOTHING"};
+      return {"INSERT IGNORE INTO " + name + " " + values};
+    case Verb::kUpsert:
+      if (!Postgres()) return {insert + " ON DUPLICATE KEY UPDATE " + set("log")};
+      return {"INSERT INTO " + name + " AS r " + values + " ON CONFLICT (id) DO UPDATE SET " +
+              set("r.log")};
+    case Verb::kMerge:
+      return {"MERGE INTO " + name + " USING (VALUES (" + to_string(where.low) +
+              ")) v (k) ON id = k WHEN MATCHED THEN UPDATE SET " + set("log") +
+              " WHEN NOT MATCHED THEN INSERT " + values};
+    case Verb::kSavepoint: return {"SAVEPOINT s"};
+    case Verb::kUndo: return {"ROLLBACK TO SAVEPOINT s"};
+    case Verb::kAlter: return {Alter(statement.to, tag)};
+    case Verb::kCrowd: return {kCrowdOfPostgres};
+    case Verb::kCommit: return {"COMMIT"};
+    default: return {"ROLLBACK"};
+  }
+}
+
+std::string SqlText::Dump(const std::string& suffix) const {
+  return "SELECT id, grp, val, log FROM " + name + suffix;
+}
+
+}  // namespace cleave::predicates
