@@ -27,4 +27,16 @@ cleave_moved_headers(harness/history harness/history/reading changed_updates dec
 cleave_moved_headers(harness/history harness/history/columns column spill)
 cleave_moved_headers(harness/history harness/history/faults fault_spans requested_fault)
 cleave_moved_headers(harness/history/sql workloads/types/sql statements features sql_text)
+cleave_moved_headers(harness/run harness/run/clients answers blocking_client client_link
+  spare_clients)
+cleave_moved_headers(harness/run harness/run/generators generator_parts)
+cleave_moved_headers(harness/run harness/run/logins secrets store_url)
+cleave_moved_headers(harness/run harness/run/faults clock_shift file_damage nemesis_driver)
+cleave_moved_headers(harness/run harness/run/final final_answers recovery)
+cleave_moved_headers(harness/run harness/run/nodes command crash_watch durable_file file_tasks
+  free_port nodes on_node roles server_exit start_notice two_configurations)
+cleave_moved_headers(harness/run harness/run/record history_file log_times run_directory test_record
+  write_record)
+cleave_moved_headers(harness/run harness/run/live interim_verdict progress service_watch)
+cleave_moved_headers(harness/run workloads/types bank rows)
 include_directories(${PROJECT_BINARY_DIR}/moved)

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "harness/history/faults/requested_fault.h"
-#include "harness/run/generator_parts.h"
+#include "harness/run/generators/generator_parts.h"
 
 namespace cleave {
 namespace {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "harness/run/nodes.h"
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/nodes.h"
+#include "harness/run/nodes/on_node.h"
 #include "nemesis/choice.h"
 #include "nemesis/clock_change.h"
 #include "nemesis/faults.h"

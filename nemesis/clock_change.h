@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/clock_shift.h"
 #include "harness/run/fault.h"
+#include "harness/run/faults/clock_shift.h"
 
 namespace cleave {
 

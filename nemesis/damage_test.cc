@@ -5,7 +5,7 @@
 #include <set>
 
 #include "harness/base/temporary_directory_test.h"
-#include "harness/run/file_damage.h"
+#include "harness/run/faults/file_damage.h"
 #include "nemesis/fault_test_fixture.h"
 
 namespace cleave {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "harness/run/fault.h"
-#include "harness/run/nemesis_driver.h"
+#include "harness/run/faults/nemesis_driver.h"
 
 namespace cleave {
 

@@ -2,8 +2,8 @@
 #include "nemesis/nemesis.h"
 
 #include "harness/base/write_file.h"
-#include "harness/run/answers.h"
-#include "harness/run/secrets.h"
+#include "harness/run/clients/answers.h"
+#include "harness/run/logins/secrets.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/cues.h"

@@ -14,7 +14,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/fault.h"
 #include "harness/run/faults/first_fault.h"
-#include "harness/run/nemesis_driver.h"
+#include "harness/run/faults/nemesis_driver.h"
 #include "nemesis/fatal_faults.h"
 #include "nemesis/leader_notes.h"
 #include "nemesis/named_nodes.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "harness/run/asio.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 #include "nemesis/settle.h"

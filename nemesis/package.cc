@@ -11,7 +11,7 @@
 #include "harness/base/check.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
-#include "harness/run/generator_parts.h"
+#include "harness/run/generators/generator_parts.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/points/point_book.h"

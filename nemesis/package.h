@@ -9,7 +9,7 @@
 
 #include "harness/run/fault.h"
 #include "harness/run/generator.h"
-#include "harness/run/roles.h"
+#include "harness/run/nodes/roles.h"
 
 namespace cleave {
 

@@ -1,6 +1,6 @@
 // power-loss: chosen nodes lose power at the same moment, and start again later. Their disks lose
 // what was written and not synced. The evidence is that of a kill, and what each disk has lost.
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/on_node.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 #include "nemesis/kill_first.h"

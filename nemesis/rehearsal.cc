@@ -3,8 +3,8 @@
 
 #include <stdexcept>
 
-#include "harness/run/answers.h"
 #include "harness/run/asio.h"
+#include "harness/run/clients/answers.h"
 
 namespace cleave {
 namespace {

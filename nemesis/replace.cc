@@ -3,7 +3,7 @@
 // the disk had held.
 #include <set>
 
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/on_node.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 #include "nemesis/kill_first.h"

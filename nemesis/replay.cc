@@ -1,5 +1,5 @@
 // The generator of a schedule's operations.
-#include "harness/run/generator_parts.h"
+#include "harness/run/generators/generator_parts.h"
 #include "nemesis/cues.h"
 #include "nemesis/schedule.h"
 #include "nemesis/start_time.h"

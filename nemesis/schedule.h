@@ -12,7 +12,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/run/generator.h"
-#include "harness/run/roles.h"
+#include "harness/run/nodes/roles.h"
 #include "nemesis/cue.h"
 #include "nemesis/named_nodes.h"
 

@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "harness/history/faults/requested_fault.h"
-#include "harness/run/generator_parts.h"
-#include "harness/run/service_watch.h"
+#include "harness/run/generators/generator_parts.h"
+#include "harness/run/live/service_watch.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/named_nodes.h"
 #include "nemesis/registry.h"

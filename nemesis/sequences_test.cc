@@ -7,7 +7,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/history/faults/requested_fault.h"
-#include "harness/run/service_watch.h"
+#include "harness/run/live/service_watch.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"

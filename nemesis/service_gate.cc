@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "harness/history/faults/requested_fault.h"
-#include "harness/run/answers.h"
+#include "harness/run/clients/answers.h"
 #include "harness/run/generator.h"
 
 namespace cleave {

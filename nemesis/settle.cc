@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/run/nodes.h"
+#include "harness/run/nodes/nodes.h"
 
 namespace cleave {
 

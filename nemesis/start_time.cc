@@ -1,7 +1,7 @@
 // See start_time.h.
 #include "nemesis/start_time.h"
 
-#include "harness/run/generator_parts.h"
+#include "harness/run/generators/generator_parts.h"
 
 namespace cleave {
 namespace {

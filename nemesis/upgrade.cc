@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "harness/base/words.h"
-#include "harness/run/nodes.h"
+#include "harness/run/nodes/nodes.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 

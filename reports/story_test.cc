@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/base/temporary_directory_test.h"
-#include "harness/run/log_times.h"
+#include "harness/run/record/log_times.h"
 #include "reports/facts.h"
 #include "reports/testing/sample_run.h"
 #include "reports/timed_lines.h"

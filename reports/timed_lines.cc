@@ -6,7 +6,7 @@
 #include <limits>
 #include <map>
 
-#include "harness/run/log_times.h"
+#include "harness/run/record/log_times.h"
 #include "reports/html.h"
 
 namespace cleave {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/run/cluster.h"
-#include "harness/run/store_url.h"
+#include "harness/run/logins/store_url.h"
 
 namespace cleave {
 

@@ -2,7 +2,7 @@
 // words of Cleave's clients. A described store gets its URL untranslated.
 #pragma once
 
-#include "harness/run/store_url.h"
+#include "harness/run/logins/store_url.h"
 
 namespace cleave {
 

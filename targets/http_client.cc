@@ -8,7 +8,7 @@
 #include <boost/beast/http/string_body.hpp>
 #include <utility>
 
-#include "harness/run/store_url.h"
+#include "harness/run/logins/store_url.h"
 #include "targets/store_socket.h"
 
 namespace cleave {

@@ -3,7 +3,7 @@
 
 #include "harness/base/environment.h"
 #include "harness/base/words.h"
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/on_node.h"
 #include "targets/programs.h"
 
 namespace cleave {

@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "harness/base/write_file.h"
-#include "harness/run/file_damage.h"
-#include "harness/run/on_node.h"
+#include "harness/run/faults/file_damage.h"
+#include "harness/run/nodes/on_node.h"
 #include "targets/loopback_cluster.h"
 #include "targets/migration/shared_files.h"
 #include "targets/node_programs.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/run/answers.h"
+#include "harness/run/clients/answers.h"
 
 namespace cleave {
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "harness/run/answers.h"
-#include "harness/run/nodes.h"
+#include "harness/run/clients/answers.h"
+#include "harness/run/nodes/nodes.h"
 #include "targets/running/time_limits.h"
 #include "targets/store_socket.h"
 

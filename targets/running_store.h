@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "harness/run/faults/moving_node.h"
-#include "harness/run/store_url.h"
+#include "harness/run/logins/store_url.h"
 #include "harness/run/target.h"
 #include "targets/running/findings.h"
 #include "targets/running/leftover.h"

@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "harness/base/environment.h"
-#include "harness/run/command.h"
+#include "harness/run/nodes/command.h"
 #include "targets/install.h"
 #include "targets/target_test_fixture.h"
 #include "targets/user/user_target.h"

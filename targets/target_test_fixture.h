@@ -16,11 +16,11 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/rows.h"
 #include "harness/run/target.h"
 #include "targets/loopback_cluster.h"
 #include "targets/programs.h"
 #include "targets/run_awaitable.h"
+#include "workloads/types/rows.h"
 
 namespace cleave {
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "harness/run/bank.h"
 #include "targets/client_parts.h"
+#include "workloads/types/bank.h"
 
 namespace cleave {
 namespace {

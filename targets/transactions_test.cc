@@ -7,8 +7,8 @@
 
 #include <map>
 
-#include "harness/run/bank.h"
 #include "targets/run_awaitable.h"
+#include "workloads/types/bank.h"
 
 namespace cleave {
 namespace {

@@ -3,8 +3,8 @@
 // balance may become negative.
 #include "workloads/bank.h"
 
-#include "harness/run/bank.h"
 #include "workloads/recent_keys.h"
+#include "workloads/types/bank.h"
 
 namespace cleave {
 namespace {

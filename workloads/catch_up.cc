@@ -5,7 +5,7 @@
 #include <set>
 
 #include "harness/history/convergence.h"
-#include "harness/run/generator_parts.h"
+#include "harness/run/generators/generator_parts.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {

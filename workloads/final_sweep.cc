@@ -4,7 +4,7 @@
 
 #include <charconv>
 
-#include "harness/run/generator_parts.h"
+#include "harness/run/generators/generator_parts.h"
 
 namespace cleave {
 namespace {

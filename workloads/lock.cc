@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <string>
 
-#include "harness/run/generator_parts.h"
+#include "harness/run/generators/generator_parts.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {

@@ -3,7 +3,7 @@
 // read. Many bugs of compaction need that the last change is a delete, and a write hides them.
 #include "workloads/mvcc.h"
 
-#include "harness/run/generator_parts.h"
+#include "harness/run/generators/generator_parts.h"
 #include "workloads/mvcc_watchers.h"
 #include "workloads/recent_keys.h"
 

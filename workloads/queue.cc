@@ -4,7 +4,7 @@
 // comes out. An element that was acknowledged but never dequeued is lost.
 #include "workloads/queue.h"
 
-#include "harness/run/generator_parts.h"
+#include "harness/run/generators/generator_parts.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {

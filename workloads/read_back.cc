@@ -1,7 +1,7 @@
 // See read_back.h.
 #include "workloads/read_back.h"
 
-#include "harness/run/generator_parts.h"
+#include "harness/run/generators/generator_parts.h"
 #include "workloads/final_sweep.h"
 #include "workloads/recent_keys.h"
 

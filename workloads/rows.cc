@@ -1,4 +1,4 @@
-// rows: clients write to the tables of a small shop (harness/run/rows.h) while a migration copies
+// rows: clients write to the tables of a small shop (workloads/types/rows.h) while a migration copies
 // them, and at the end one client reads both copies. Later writes would heal a difference, or hide
 // it. So an id is written at most twice, and then never again.
 //
@@ -6,8 +6,8 @@
 // numbers. So every run has all kinds of writes at every moment.
 #include "workloads/rows.h"
 
-#include "harness/run/rows.h"
 #include "workloads/recent_keys.h"
+#include "workloads/types/rows.h"
 
 namespace cleave {
 namespace {

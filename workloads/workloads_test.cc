@@ -5,8 +5,8 @@
 #include <map>
 #include <set>
 
-#include "harness/run/bank.h"
 #include "workloads/simulated_test.h"
+#include "workloads/types/bank.h"
 
 namespace cleave {
 namespace {

@@ -19,7 +19,7 @@
 #include "harness/controller/guess_model.h"
 #include "harness/controller/judge.h"
 #include "harness/controller/own_workload/workload_file.h"
-#include "harness/run/history_file.h"
+#include "harness/run/record/history_file.h"
 #include "harness/run/workload_error.h"
 #include "targets/registry.h"
 

@@ -8,7 +8,7 @@
 #include "harness/cli/check_paths.h"
 #include "harness/cli/commands.h"
 #include "harness/controller/judge.h"
-#include "harness/run/run_directory.h"
+#include "harness/run/record/run_directory.h"
 #include "reports/comparison.h"
 
 namespace cleave {

@@ -18,7 +18,7 @@
 #include "harness/controller/screen/wrapped.h"
 #include "harness/history/verdict.h"
 #include "harness/run/logins/secret_arguments.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
 #include "targets/system/bundled_libraries.h"
 
 namespace cleave {

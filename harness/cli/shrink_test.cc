@@ -4,7 +4,7 @@
 
 #include "harness/cli/program_test.h"
 #include "harness/cluster/machine_test.h"
-#include "harness/run/run_directory.h"
+#include "harness/run/record/run_directory.h"
 #include "harness/suite/run_files.h"
 
 namespace cleave {

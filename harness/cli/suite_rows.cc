@@ -7,8 +7,8 @@
 #include "harness/controller/own_workload/workload_file.h"
 #include "harness/controller/remote_look.h"
 #include "harness/controller/run_plan.h"
-#include "harness/run/secrets.h"
-#include "harness/run/test_record.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/record/test_record.h"
 #include "targets/described_targets.h"
 
 namespace cleave {

@@ -9,7 +9,7 @@
 #include "harness/cli/explore_rows.h"
 #include "harness/cli/suite_console.h"
 #include "harness/cli/suite_rows.h"
-#include "harness/run/run_directory.h"
+#include "harness/run/record/run_directory.h"
 #include "harness/suite/classify.h"
 #include "harness/suite/merge.h"
 #include "reports/html.h"

@@ -12,7 +12,7 @@
 #include "harness/controller/play_sequences.h"
 #include "harness/controller/remote_look.h"
 #include "harness/history/faults/requested_fault.h"
-#include "harness/run/store_url.h"
+#include "harness/run/logins/store_url.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences.h"

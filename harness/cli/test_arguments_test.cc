@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "harness/base/suggest.h"
-#include "harness/run/test_record.h"
+#include "harness/run/record/test_record.h"
 
 namespace cleave {
 namespace {

@@ -6,7 +6,7 @@
 #include "harness/cli/suite_rows.h"
 #include "harness/cluster/machine_test.h"
 #include "harness/controller/plan.h"
-#include "harness/run/test_record.h"
+#include "harness/run/record/test_record.h"
 
 namespace cleave {
 namespace {

@@ -17,7 +17,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")
             -Wl,--build-id=none -Wl,-soname=linux-vdso.so.1 -Wl,-s ${vdso}/vdso.cc -o ${vdso_image}
     COMMAND ${CMAKE_COMMAND} -DIMAGE=${vdso_image} -DOUTPUT=${vdso_embedded} -P ${vdso}/embed.cmake
     DEPENDS ${vdso}/vdso.cc ${vdso}/vdso.lds ${vdso}/embed.cmake ${vdso}/links.h
-            ${vdso}/clock_page.h ${CMAKE_SOURCE_DIR}/harness/run/clock_shift.h
+            ${vdso}/clock_page.h ${CMAKE_SOURCE_DIR}/harness/run/faults/clock_shift.h
     VERBATIM)
   add_custom_target(cleave_vdso DEPENDS ${vdso_embedded})
   add_dependencies(cleave_cluster cleave_vdso)

@@ -9,7 +9,7 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/run/asio.h"
-#include "harness/run/server_exit.h"
+#include "harness/run/nodes/server_exit.h"
 
 namespace cleave {
 

@@ -6,10 +6,10 @@
 #include <list>
 
 #include "harness/controller/judge.h"
-#include "harness/run/answers.h"
-#include "harness/run/bank.h"
+#include "harness/run/clients/answers.h"
 #include "harness/run/memory_test.h"
 #include "workloads/registry.h"
+#include "workloads/types/bank.h"
 
 namespace cleave {
 namespace {

@@ -6,7 +6,7 @@
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
 #include "nemesis/clients/diverted_clients.h"
 #include "nemesis/registry.h"
 

@@ -14,7 +14,7 @@
 #include "harness/history/history.h"
 #include "harness/history/reader.h"
 #include "harness/history/verdict.h"
-#include "harness/run/test_record.h"
+#include "harness/run/record/test_record.h"
 
 namespace cleave {
 

@@ -7,7 +7,7 @@
 #include "harness/base/words.h"
 #include "harness/controller/judge_points.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/server_exit.h"
+#include "harness/run/nodes/server_exit.h"
 #include "reports/html.h"
 
 namespace cleave {

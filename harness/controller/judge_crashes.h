@@ -1,4 +1,4 @@
-// Judges the exits of servers that a run has recorded: see harness/run/crash_watch.h.
+// Judges the exits of servers that a run has recorded: see harness/run/nodes/crash_watch.h.
 #pragma once
 
 #include <optional>

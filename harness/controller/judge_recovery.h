@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/history/verdict.h"
-#include "harness/run/test_record.h"
+#include "harness/run/record/test_record.h"
 
 namespace cleave {
 

@@ -19,7 +19,7 @@
 #include "harness/controller/sql_plan.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/large_values.h"
-#include "harness/run/two_configurations.h"
+#include "harness/run/nodes/two_configurations.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
 #include "targets/described_targets.h"

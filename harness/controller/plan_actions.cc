@@ -7,7 +7,7 @@
 #include "harness/base/words.h"
 #include "harness/controller/remote_plan.h"
 #include "harness/history/faults/requested_fault.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/sequences.h"
 #include "workloads/registry.h"

@@ -5,7 +5,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/history/faults/requested_fault.h"
-#include "harness/run/spare_clients.h"
+#include "harness/run/clients/spare_clients.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/composed/composed.h"

@@ -6,8 +6,8 @@
 #include "harness/base/environment.h"
 #include "harness/base/words.h"
 #include "harness/controller/plan.h"
+#include "harness/run/logins/store_url.h"
 #include "harness/run/request/test_request.h"
-#include "harness/run/store_url.h"
 #include "nemesis/package.h"
 #include "targets/registry.h"
 

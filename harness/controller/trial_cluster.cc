@@ -6,8 +6,8 @@
 #include <stdexcept>
 
 #include "harness/run/generator.h"
-#include "harness/run/nodes.h"
-#include "harness/run/two_configurations.h"
+#include "harness/run/nodes/nodes.h"
+#include "harness/run/nodes/two_configurations.h"
 #include "targets/http_client.h"
 
 namespace cleave {

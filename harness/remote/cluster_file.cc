@@ -11,7 +11,7 @@
 #include "harness/remote/compose_project.h"
 #include "harness/remote/kubernetes/pod_machines.h"
 #include "harness/run/asio.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
 
 namespace cleave {
 namespace {

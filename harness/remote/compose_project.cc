@@ -8,7 +8,7 @@
 #include "harness/base/words.h"
 #include "harness/remote/agent_command.h"
 #include "harness/remote/container_engine.h"
-#include "harness/run/command.h"
+#include "harness/run/nodes/command.h"
 #include "harness/run/run_until_done.h"
 
 namespace cleave {

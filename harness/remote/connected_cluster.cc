@@ -4,7 +4,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "harness/run/store_url.h"
+#include "harness/run/logins/store_url.h"
 
 namespace cleave {
 namespace {

@@ -9,7 +9,7 @@
 #include "harness/base/words.h"
 #include "harness/cluster/ip_address.h"
 #include "harness/remote/agent_command.h"
-#include "harness/run/command.h"
+#include "harness/run/nodes/command.h"
 
 namespace cleave {
 namespace {

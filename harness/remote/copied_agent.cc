@@ -10,7 +10,7 @@
 #include "harness/base/write_file.h"
 #include "harness/remote/agent_command.h"
 #include "harness/remote/container_engine.h"
-#include "harness/run/command.h"
+#include "harness/run/nodes/command.h"
 
 namespace cleave {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "harness/remote/agent/log_tail.h"
 #include "harness/remote/agent/node_messages.h"
-#include "harness/run/free_port.h"
+#include "harness/run/nodes/free_port.h"
 
 namespace cleave {
 

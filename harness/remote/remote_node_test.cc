@@ -7,7 +7,7 @@
 #include "harness/cluster/machine_test.h"
 #include "harness/remote/agent/log_tail.h"
 #include "harness/remote/remote_cluster.h"
-#include "harness/run/free_port.h"
+#include "harness/run/nodes/free_port.h"
 #include "harness/run/run_until_done.h"
 
 namespace cleave {

@@ -1,9 +1,11 @@
 # The agent links these without the rest, which needs shared libraries.
-set(tasks command.cc durable_file.cc file_damage.cc file_tasks.cc node_tasks.cc server_exit.cc)
+set(tasks faults/file_damage.cc nodes/command.cc nodes/durable_file.cc nodes/file_tasks.cc
+  nodes/node_tasks.cc nodes/server_exit.cc)
 cleave_library(cleave_node_tasks cleave_pch_asio GLOB ${tasks}
   LINK cleave_base Boost::boost Threads::Threads)
 cleave_library(cleave_run cleave_pch_asio
-  GLOB *.cc clients/*.cc faults/*.cc final/*.cc load/*.cc logins/*.cc request/*.cc
+  GLOB *.cc clients/*.cc faults/*.cc final/*.cc generators/*.cc live/*.cc load/*.cc logins/*.cc
+    nodes/*.cc record/*.cc request/*.cc
   EXCLUDE ${tasks} FOR_TESTS simulate.cc
   LINK cleave_node_tasks cleave_history)
 if(CLEAVE_TESTS)

@@ -22,8 +22,8 @@
 
 #include "harness/base/json.h"
 #include "harness/run/asio.h"
-#include "harness/run/clock_shift.h"
-#include "harness/run/server_exit.h"
+#include "harness/run/faults/clock_shift.h"
+#include "harness/run/nodes/server_exit.h"
 
 namespace cleave {
 

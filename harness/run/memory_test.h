@@ -8,8 +8,8 @@
 
 #include "harness/base/temporary_directory_test.h"
 #include "harness/run/asio.h"
+#include "harness/run/record/test_record.h"
 #include "harness/run/test.h"
-#include "harness/run/test_record.h"
 
 namespace cleave {
 

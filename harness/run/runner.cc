@@ -6,9 +6,9 @@
 #include <algorithm>
 
 #include "harness/base/check.h"
-#include "harness/run/answers.h"
 #include "harness/run/asio.h"
-#include "harness/run/secrets.h"
+#include "harness/run/clients/answers.h"
+#include "harness/run/logins/secrets.h"
 
 namespace cleave {
 namespace {

@@ -16,8 +16,8 @@
 
 #include "harness/history/journal.h"
 #include "harness/run/asio.h"
+#include "harness/run/faults/nemesis_driver.h"
 #include "harness/run/generator.h"
-#include "harness/run/nemesis_driver.h"
 
 namespace cleave {
 

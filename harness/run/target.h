@@ -13,7 +13,7 @@
 
 #include "harness/run/client.h"
 #include "harness/run/cluster.h"
-#include "harness/run/roles.h"
+#include "harness/run/nodes/roles.h"
 
 namespace cleave {
 

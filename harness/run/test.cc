@@ -8,23 +8,23 @@
 #include <cstdio>
 
 #include "harness/base/hangup.h"
-#include "harness/run/answers.h"
 #include "harness/run/asio.h"
+#include "harness/run/clients/answers.h"
 #include "harness/run/clients/workload_client.h"
-#include "harness/run/crash_watch.h"
 #include "harness/run/faults/deletable_pod.h"
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/faults/heal_faults.h"
+#include "harness/run/final/recovery.h"
 #include "harness/run/final/write_check.h"
-#include "harness/run/interim_verdict.h"
+#include "harness/run/live/interim_verdict.h"
+#include "harness/run/live/progress.h"
 #include "harness/run/load/uneven_load.h"
-#include "harness/run/nodes.h"
-#include "harness/run/progress.h"
-#include "harness/run/recovery.h"
-#include "harness/run/secrets.h"
-#include "harness/run/start_notice.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/crash_watch.h"
+#include "harness/run/nodes/nodes.h"
+#include "harness/run/nodes/start_notice.h"
+#include "harness/run/record/write_record.h"
 #include "harness/run/workload_error.h"
-#include "harness/run/write_record.h"
 
 namespace cleave {
 namespace {

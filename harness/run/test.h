@@ -8,12 +8,12 @@
 #include <vector>
 
 #include "harness/run/cluster.h"
-#include "harness/run/nemesis_driver.h"
-#include "harness/run/run_directory.h"
+#include "harness/run/faults/nemesis_driver.h"
+#include "harness/run/record/run_directory.h"
+#include "harness/run/record/test_record.h"
 #include "harness/run/runner.h"
 #include "harness/run/target.h"
 #include "harness/run/test_options.h"
-#include "harness/run/test_record.h"
 #include "harness/run/workload.h"
 
 namespace cleave {

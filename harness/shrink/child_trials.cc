@@ -6,7 +6,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
-#include "harness/run/run_directory.h"
+#include "harness/run/record/run_directory.h"
 #include "harness/shrink/original.h"
 #include "harness/shrink/test_words.h"
 #include "harness/suite/run_files.h"

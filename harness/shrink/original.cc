@@ -4,7 +4,7 @@
 #include "harness/base/suggest.h"
 #include "harness/controller/judge.h"
 #include "harness/history/faults/requested_fault.h"
-#include "harness/run/run_directory.h"
+#include "harness/run/record/run_directory.h"
 #include "harness/shrink/by_role.h"
 #include "harness/shrink/edits.h"
 #include "harness/suite/run_files.h"

@@ -1,6 +1,6 @@
 // The page of a shrunk failure: the recipe, and what happened in one run of it.
 #include "harness/controller/judge.h"
-#include "harness/run/run_directory.h"
+#include "harness/run/record/run_directory.h"
 #include "harness/shrink/outcome.h"
 #include "reports/evidence.h"
 #include "reports/facts.h"

@@ -2,7 +2,7 @@
 #include "harness/shrink/test_words.h"
 
 #include "harness/base/suggest.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
 #include "reports/facts.h"
 
 namespace cleave {

@@ -11,7 +11,7 @@
 #include "harness/base/file_error.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
-#include "harness/run/run_directory.h"
+#include "harness/run/record/run_directory.h"
 #include "reports/suite/night_pages.h"
 
 namespace cleave {

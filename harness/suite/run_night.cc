@@ -9,7 +9,7 @@
 #include <thread>
 
 #include "harness/base/suggest.h"
-#include "harness/run/run_directory.h"
+#include "harness/run/record/run_directory.h"
 #include "harness/suite/child_run.h"
 #include "harness/suite/classify.h"
 #include "harness/suite/explore_queue.h"

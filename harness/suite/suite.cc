@@ -9,7 +9,7 @@
 
 #include "harness/base/random.h"
 #include "harness/base/version.h"
-#include "harness/run/run_directory.h"
+#include "harness/run/record/run_directory.h"
 #include "reports/facts.h"
 
 namespace cleave {

@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "harness/base/suggest.h"
-#include "harness/run/answers.h"
+#include "harness/run/clients/answers.h"
 #include "harness/run/faults/finish_within.h"
-#include "harness/run/on_node.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/on_node.h"
 #include "nemesis/choice.h"
 
 namespace cleave {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/run/blocking_client.h"
+#include "harness/run/clients/blocking_client.h"
 #include "harness/run/eventually_test.h"
 #include "nemesis/clients/diverted_clients.h"
 

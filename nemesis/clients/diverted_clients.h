@@ -8,7 +8,7 @@
 #include <string>
 
 #include "harness/run/client.h"
-#include "harness/run/client_link.h"
+#include "harness/run/clients/client_link.h"
 
 namespace cleave {
 

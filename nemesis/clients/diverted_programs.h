@@ -11,7 +11,7 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/run/asio.h"
-#include "harness/run/client_link.h"
+#include "harness/run/clients/client_link.h"
 
 namespace cleave {
 

@@ -15,7 +15,7 @@
 #include <thread>
 
 #include "harness/base/scoped_fd.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
 
 namespace cleave {
 namespace {

@@ -4,7 +4,7 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/on_node.h"
 
 namespace cleave {
 namespace {

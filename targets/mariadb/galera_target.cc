@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/on_node.h"
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/galera_operator.h"
 #include "targets/mariadb/galera_state.h"

@@ -2,9 +2,9 @@
 #include "targets/mariadb/server.h"
 
 #include "harness/base/random.h"
-#include "harness/run/free_port.h"
-#include "harness/run/on_node.h"
-#include "harness/run/store_url.h"
+#include "harness/run/logins/store_url.h"
+#include "harness/run/nodes/free_port.h"
+#include "harness/run/nodes/on_node.h"
 #include "targets/data_directory.h"
 #include "targets/node_programs.h"
 #include "targets/programs.h"

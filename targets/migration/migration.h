@@ -4,7 +4,7 @@
 #include <memory>
 #include <span>
 
-#include "harness/run/nodes.h"
+#include "harness/run/nodes/nodes.h"
 #include "harness/run/target.h"
 #include "targets/migration/description.h"
 

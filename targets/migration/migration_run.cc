@@ -2,7 +2,7 @@
 #include "targets/migration/migration_run.h"
 
 #include "harness/run/generator.h"
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/on_node.h"
 #include "targets/migration/migration_commands.h"
 #include "targets/migration/procedure.h"
 #include "targets/migration/shared_files.h"

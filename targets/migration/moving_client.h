@@ -29,7 +29,7 @@ struct MovingClientOptions {
   std::chrono::milliseconds rest{5000};
 };
 
-/// A client of the data type "rows" (see harness/run/rows.h).
+/// A client of the data type "rows" (see workloads/types/rows.h).
 std::unique_ptr<Client> MakeMovingClient(std::shared_ptr<Traffic> traffic,
                                          MovingClientOptions options);
 

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/run/answers.h"
 #include "harness/run/asio.h"
+#include "harness/run/clients/answers.h"
 #include "targets/migration/command_node.h"
 
 namespace cleave {

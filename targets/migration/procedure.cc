@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "harness/run/answers.h"
-#include "harness/run/nodes.h"
+#include "harness/run/clients/answers.h"
+#include "harness/run/nodes/nodes.h"
 #include "targets/migration/progress_log.h"
 
 // g++ 12 miscompiles `a && !co_await b` here. So the result of each such wait has a name.

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "harness/run/command.h"
+#include "harness/run/nodes/command.h"
 #include "targets/migration/command_node.h"
 #include "targets/migration/description.h"
 #include "targets/migration/moving_client.h"

@@ -1,7 +1,7 @@
 // See data_directory.h.
 #include "targets/postgres/data_directory.h"
 
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/on_node.h"
 #include "targets/data_directory.h"
 
 namespace cleave {

@@ -6,7 +6,7 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/on_node.h"
 #include "targets/node_programs.h"
 #include "targets/programs.h"
 

@@ -2,7 +2,7 @@
 #include "targets/postgres/running.h"
 
 #include "harness/base/environment.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
 #include "targets/postgres/access.h"
 #include "targets/postgres/clients.h"
 #include "targets/postgres/neighbours.h"

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/on_node.h"
 #include "targets/postgres/connection.h"
 
 namespace cleave {

@@ -5,7 +5,7 @@
 #include <stdexcept>
 
 #include "harness/base/random.h"
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/on_node.h"
 #include "targets/redis/sentinel.h"
 
 namespace cleave {

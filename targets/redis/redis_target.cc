@@ -6,7 +6,7 @@
 #include <map>
 #include <optional>
 
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/on_node.h"
 #include "targets/access_by_url.h"
 #include "targets/node_programs.h"
 #include "targets/programs.h"

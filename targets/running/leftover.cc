@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "harness/base/json.h"
-#include "harness/run/run_directory.h"
+#include "harness/run/record/run_directory.h"
 
 namespace cleave {
 namespace {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/run/answers.h"
+#include "harness/run/clients/answers.h"
 #include "targets/client_parts.h"
 #include "targets/sql/predicates/predicate_client.h"
 #include "targets/transactions.h"

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/rows.h"
 #include "targets/client_parts.h"
+#include "workloads/types/rows.h"
 
 namespace cleave {
 namespace {

@@ -1,5 +1,5 @@
 // The data type "rows" on SQL databases: transactions that write an order and its payment, and
-// reads of whole tables at one moment. See harness/run/rows.h.
+// reads of whole tables at one moment. See workloads/types/rows.h.
 #pragma once
 
 #include <span>

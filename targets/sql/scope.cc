@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "harness/base/words.h"
-#include "harness/run/rows.h"
 #include "targets/sql/rows.h"
+#include "workloads/types/rows.h"
 
 namespace cleave {
 namespace {

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "harness/run/answers.h"
-#include "harness/run/rows.h"
+#include "harness/run/clients/answers.h"
 #include "targets/user/data_types.h"
 #include "targets/user/errors.h"
+#include "workloads/types/rows.h"
 
 namespace cleave {
 namespace {

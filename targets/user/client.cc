@@ -15,7 +15,7 @@
 #include "harness/base/child_process.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/words.h"
-#include "harness/run/client_link.h"
+#include "harness/run/clients/client_link.h"
 #include "harness/run/faults/first_fault.h"
 #include "targets/user/answer.h"
 

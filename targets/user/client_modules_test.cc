@@ -6,7 +6,7 @@
 
 #include "harness/base/environment.h"
 #include "harness/base/temporary_directory_test.h"
-#include "harness/run/command.h"
+#include "harness/run/nodes/command.h"
 #include "targets/run_awaitable.h"
 #include "targets/user/described_environment.h"
 

@@ -7,7 +7,7 @@
 #include <stdexcept>
 
 #include "harness/base/environment.h"
-#include "harness/run/command.h"
+#include "harness/run/nodes/command.h"
 
 namespace cleave {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/run/cluster.h"
-#include "harness/run/command.h"
+#include "harness/run/nodes/command.h"
 #include "targets/user/placeholders.h"
 
 namespace cleave {

@@ -9,7 +9,7 @@
 #include "harness/base/piped.h"
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
 #include "targets/user/description.h"
 #include "targets/user/description_secrets.h"
 

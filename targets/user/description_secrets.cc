@@ -1,7 +1,7 @@
 // See description_secrets.h.
 #include "targets/user/description_secrets.h"
 
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
 #include "targets/user/placeholders.h"
 
 namespace cleave {

@@ -1,4 +1,4 @@
-// Finds the passwords and tokens of a description: see harness/run/secrets.h.
+// Finds the passwords and tokens of a description: see harness/run/logins/secrets.h.
 #pragma once
 
 #include "harness/base/json.h"

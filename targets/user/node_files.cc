@@ -2,8 +2,8 @@
 #include "targets/user/node_files.h"
 
 #include "harness/base/base64.h"
-#include "harness/run/file_tasks.h"
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/file_tasks.h"
+#include "harness/run/nodes/on_node.h"
 
 namespace cleave {
 namespace {

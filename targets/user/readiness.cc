@@ -10,8 +10,8 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
-#include "harness/run/nodes.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/nodes.h"
 #include "targets/http_client.h"
 #include "targets/user/start_fields.h"
 #include "targets/user/tcp_probe.h"

@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "harness/run/command.h"
+#include "harness/run/nodes/command.h"
 #include "targets/user/described_commands.h"
 #include "targets/user/description.h"
 

@@ -3,7 +3,7 @@
 #include <sstream>
 
 #include "harness/base/environment.h"
-#include "harness/run/on_node.h"
+#include "harness/run/nodes/on_node.h"
 #include "targets/node_programs.h"
 #include "targets/programs.h"
 #include "targets/upload.h"

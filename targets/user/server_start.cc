@@ -5,7 +5,7 @@
 #include <set>
 #include <sstream>
 
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
 #include "targets/upload.h"
 #include "targets/user/node_files.h"
 #include "targets/user/start_fields.h"

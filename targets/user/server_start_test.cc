@@ -6,9 +6,9 @@
 #include <sstream>
 
 #include "harness/base/temporary_directory_test.h"
-#include "harness/run/nodes.h"
-#include "harness/run/secrets.h"
-#include "harness/run/two_configurations.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/nodes.h"
+#include "harness/run/nodes/two_configurations.h"
 #include "targets/target_test_fixture.h"
 #include "targets/user/user_target.h"
 

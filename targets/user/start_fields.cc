@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "harness/base/duration.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
 
 namespace cleave {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "harness/run/client.h"
 #include "harness/run/faults/first_fault.h"
-#include "harness/run/nodes.h"
+#include "harness/run/nodes/nodes.h"
 
 namespace cleave {
 namespace {

@@ -7,8 +7,8 @@
 #include <charconv>
 
 #include "harness/base/words.h"
-#include "harness/run/command.h"
-#include "harness/run/nodes.h"
+#include "harness/run/nodes/command.h"
+#include "harness/run/nodes/nodes.h"
 #include "harness/run/run_until_done.h"
 #include "targets/programs.h"
 #include "targets/releases/releases.h"

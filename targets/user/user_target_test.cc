@@ -8,7 +8,7 @@
 #include <fstream>
 
 #include "harness/base/temporary_directory_test.h"
-#include "harness/run/nodes.h"
+#include "harness/run/nodes/nodes.h"
 #include "targets/described_targets.h"
 #include "targets/target_test_fixture.h"
 #include "targets/user/description.h"

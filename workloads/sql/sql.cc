@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "harness/run/generator_parts.h"
+#include "harness/run/generators/generator_parts.h"
 #include "workloads/sql/random_tables.h"
 
 namespace cleave {

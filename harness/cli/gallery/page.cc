@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "harness/history/reader.h"
-#include "harness/run/run_directory.h"
+#include "harness/run/record/run_directory.h"
 #include "harness/suite/run_files.h"
 #include "reports/evidence.h"
 #include "reports/facts.h"

@@ -9,7 +9,7 @@
 #include "harness/base/words.h"
 #include "harness/cli/program_test.h"
 #include "harness/cli/suite_rows.h"
-#include "harness/run/test_record.h"
+#include "harness/run/record/test_record.h"
 #include "harness/suite/night_directory.h"
 
 namespace cleave {

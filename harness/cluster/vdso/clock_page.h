@@ -2,7 +2,7 @@
 // process on the node map the same file. Compiled into the vDSO too, so it uses no library.
 #pragma once
 
-#include "harness/run/clock_shift.h"
+#include "harness/run/faults/clock_shift.h"
 
 namespace cleave {
 

@@ -7,8 +7,8 @@
 
 #include "harness/base/words.h"
 #include "harness/controller/own_workload/program.h"
-#include "harness/run/answers.h"
-#include "harness/run/generator_parts.h"
+#include "harness/run/clients/answers.h"
+#include "harness/run/generators/generator_parts.h"
 
 namespace cleave {
 namespace {

@@ -2,9 +2,9 @@
 #include "harness/controller/own_workload/own_client.h"
 
 #include "harness/base/words.h"
-#include "harness/run/command.h"
 #include "harness/run/faults/first_fault.h"
-#include "harness/run/nodes.h"
+#include "harness/run/nodes/command.h"
+#include "harness/run/nodes/nodes.h"
 #include "harness/run/workload_error.h"
 #include "targets/user/client.h"
 #include "targets/user/errors.h"

@@ -4,7 +4,7 @@
 #include "harness/base/suggest.h"
 #include "harness/controller/own_workload/operations.h"
 #include "harness/controller/own_workload/own_client.h"
-#include "harness/run/answers.h"
+#include "harness/run/clients/answers.h"
 #include "targets/user/data_types.h"
 #include "targets/user/own_workloads.h"
 

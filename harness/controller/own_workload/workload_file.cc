@@ -11,8 +11,8 @@
 #include "harness/base/write_file.h"
 #include "harness/controller/judge.h"
 #include "harness/controller/own_workload/program.h"
-#include "harness/run/run_directory.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/record/run_directory.h"
 #include "targets/cache.h"
 #include "targets/registry.h"
 

@@ -6,7 +6,7 @@
 
 #include "harness/remote/agent/channel.h"
 #include "harness/remote/agent_command.h"
-#include "harness/run/secrets.h"
+#include "harness/run/logins/secrets.h"
 
 namespace cleave {
 namespace {

@@ -8,8 +8,8 @@
 #include "harness/base/words.h"
 #include "harness/remote/kubernetes/kubectl.h"
 #include "harness/remote/kubernetes/pod_object.h"
+#include "harness/run/logins/secrets.h"
 #include "harness/run/run_until_done.h"
-#include "harness/run/secrets.h"
 
 namespace cleave {
 namespace {

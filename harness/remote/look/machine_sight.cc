@@ -10,8 +10,8 @@
 #include "harness/remote/agent/store_identity.h"
 #include "harness/remote/agent_command.h"
 #include "harness/remote/container_engine.h"
+#include "harness/run/logins/secrets.h"
 #include "harness/run/run_until_done.h"
-#include "harness/run/secrets.h"
 
 namespace cleave {
 namespace {

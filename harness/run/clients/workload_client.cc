@@ -1,7 +1,7 @@
 // See workload_client.h.
 #include "harness/run/clients/workload_client.h"
 
-#include "harness/run/answers.h"
+#include "harness/run/clients/answers.h"
 #include "harness/run/clients/large_values.h"
 
 namespace cleave {

@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "harness/run/final_answers.h"
-#include "harness/run/recovery.h"
+#include "harness/run/final/final_answers.h"
+#include "harness/run/final/recovery.h"
 #include "harness/run/runner.h"
 #include "harness/run/workload.h"
 

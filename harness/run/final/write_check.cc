@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <bit>
 
-#include "harness/run/answers.h"
-#include "harness/run/nodes.h"
+#include "harness/run/clients/answers.h"
+#include "harness/run/nodes/nodes.h"
 
 namespace cleave {
 namespace {

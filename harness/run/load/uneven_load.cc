@@ -1,7 +1,7 @@
 // See uneven_load.h.
 #include "harness/run/load/uneven_load.h"
 
-#include "harness/run/generator_parts.h"
+#include "harness/run/generators/generator_parts.h"
 
 namespace cleave {
 namespace {

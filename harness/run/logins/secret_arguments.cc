@@ -5,8 +5,8 @@
 #include <cstring>
 
 #include "harness/base/suggest.h"
-#include "harness/run/secrets.h"
-#include "harness/run/store_url.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/logins/store_url.h"
 
 namespace cleave {
 namespace {

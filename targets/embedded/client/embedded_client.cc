@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "harness/run/answers.h"
+#include "harness/run/clients/answers.h"
 #include "targets/client_parts.h"
 
 namespace cleave {

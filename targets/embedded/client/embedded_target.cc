@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <stdexcept>
 
-#include "harness/run/nodes.h"
+#include "harness/run/nodes/nodes.h"
 #include "targets/access_by_url.h"
 #include "targets/embedded/client/blocked_keys.h"
 #include "targets/embedded/client/embedded_client.h"

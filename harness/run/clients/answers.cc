@@ -1,0 +1,104 @@
+// Decides the outcome of an operation whose client threw, did not answer, or answered nonsense.
+#include "harness/run/clients/answers.h"
+
+#include <algorithm>
+#include <vector>
+
+namespace cleave {
+namespace {
+
+constexpr int kDeepest = 64;
+
+struct {
+  std::vector<std::string> names;
+  bool beside_the_usual = true;
+} own_reads;
+
+bool IsReadName(const std::string& f) {
+  return f == "read" || f == "get" || f == "r" || f == "scan" || f == "watch" || f == "poll";
+}
+
+/// Walks level by level instead of recursing, to need no stack.
+bool DeeperThan(const Json& json, int deepest) {
+  if (!json.is_structured()) return false;
+  std::vector<const Json*> level = {&json}, next;
+  for (int depth = 1; !level.empty(); ++depth) {
+    if (depth > deepest) return true;
+    next.clear();
+    for (const Json* parent : level) {
+      for (const Json& child : *parent) {
+        if (child.is_structured()) next.push_back(&child);
+      }
+    }
+    level.swap(next);
+  }
+  return false;
+}
+
+}  // namespace
+
+void SetReadFunctions(std::vector<std::string> names, bool beside_the_usual) {
+  own_reads = {std::move(names), beside_the_usual};
+}
+
+bool IsRead(const std::string& f, const Json& value) {
+  if (std::ranges::count(own_reads.names, f) > 0) return true;
+  if (!own_reads.beside_the_usual) return false;
+  if (IsReadName(f)) return true;
+  if (f != "txn" || !value.is_array()) return false;
+  return std::all_of(value.begin(), value.end(), [](const Json& micro) {
+    return micro.is_array() && !micro.empty() && micro[0].is_string() &&
+           IsReadName(micro[0].get_ref<const std::string&>());
+  });
+}
+
+bool StoreAnswered(const Event& event) {
+  if (event.type != EventType::kFail) return event.type == EventType::kOk;
+  const Json& error = event.error.is_array() && !event.error.empty() ? event.error[0] : event.error;
+  return event.has_observed || error == "mismatch" || error == "empty" || error == "too-late";
+}
+
+Completion Unanswered(std::string error, std::string text) {
+  Completion completion = Refused(std::move(error), std::move(text));
+  completion.outcome = Outcome::kInfo;
+  return completion;
+}
+
+Completion Thrown(const std::exception_ptr& error) {
+  Completion completion = Unanswered("exception", ExceptionText(error));
+  completion.served = false;
+  try {
+    std::rethrow_exception(error);
+  } catch (const StoreError& store) {
+    completion.error = store.symbol;
+    if (store.definite) completion.outcome = Outcome::kFail;
+  } catch (...) {  // it says nothing about the outcome
+  }
+  return completion;
+}
+
+Completion Decide(const std::string& f, const Json& value, Completion completion) {
+  if (IsNonsense(completion)) {
+    completion = Unanswered("nonsense", "the answer is nested too deeply to be data");
+  }
+  const bool unknown = completion.outcome == Outcome::kInfo;
+  if (unknown && IsRead(f, value)) completion.outcome = Outcome::kFail;
+  return completion;
+}
+
+bool IsNonsense(const Completion& completion) {
+  return DeeperThan(completion.value, kDeepest) ||
+         (completion.observed && DeeperThan(*completion.observed, kDeepest));
+}
+
+std::string ExceptionText(const std::exception_ptr& error) {
+  try {
+    std::rethrow_exception(error);
+  } catch (const std::exception& e) {
+    return e.what();
+  } catch (...) {
+    return "an exception that is not a std::exception";
+  }
+}
+
+}  // namespace cleave

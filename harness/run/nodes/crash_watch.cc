@@ -1,0 +1,285 @@
+// See crash_watch.h. A fault explains only the end of a server that it struck. It never explains
+// the end of the server that its healing started.
+#include "harness/run/nodes/crash_watch.h"
+
+#include <algorithm>
+#include <fstream>
+#include <utility>
+
+#include "harness/base/words.h"
+#include "harness/run/logins/secrets.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// A server may notice late what a fault did to it.
+constexpr std::chrono::seconds kAftermath{30};
+/// A server that crashes so often in a row, each time so soon, will not recover.
+constexpr int kHopelessStarts = 6;
+constexpr std::chrono::seconds kEarlyCrash{20};
+constexpr uint64_t kLastWordsBytes = 64 << 10;
+constexpr size_t kQuotedLines = 30, kQuotedColumns = 300;
+
+uint64_t SizeOfLog(const fs::path& log) {
+  std::error_code error;
+  const uint64_t size = fs::file_size(log, error);
+  return error ? 0 : size;
+}
+
+std::vector<fs::path> ServerLogs(const Node& node, const Program& program) {
+  std::vector<fs::path> logs = {node.log_directory() / program.log};
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(node.log_directory(), ignored)) {
+    const fs::path name = entry.path().filename();
+    if (name.extension() != ".log" || name == program.log) continue;
+    if (name != "client.log" && name != "operator.log") logs.push_back(entry.path());
+  }
+  return logs;
+}
+
+std::vector<std::string> LogLinesFrom(const fs::path& log, uint64_t from, size_t most) {
+  std::ifstream in(log, std::ios::binary);
+  in.seekg(static_cast<std::streamoff>(from));
+  std::vector<std::string> lines;
+  for (std::string line; lines.size() < most && std::getline(in, line);) lines.push_back(line);
+  return lines;
+}
+
+std::vector<std::string> LastWords(const fs::path& log, uint64_t begin) {
+  const uint64_t size = SizeOfLog(log);
+  if (size < begin) begin = 0;  // the log was rotated
+  return LogLinesFrom(log, std::max(begin, size - std::min(size, kLastWordsBytes)), SIZE_MAX);
+}
+
+std::string QuoteLog(std::vector<std::string> lines) {
+  if (lines.size() > kQuotedLines) lines.erase(lines.begin(), lines.end() - kQuotedLines);
+  for (std::string& line : lines) line = Redact(line).substr(0, kQuotedColumns);
+  return Join(lines, "\n");
+}
+
+/// No clean shutdown ends with one of these.
+bool IsCrashSignal(int signal) {
+  return signal == SIGSEGV || signal == SIGABRT || signal == SIGBUS || signal == SIGILL ||
+         signal == SIGFPE;
+}
+
+struct MemoryErrorText {
+  std::string_view text;
+  /// Other texts are too common for that. They only say what an exit or a failure was.
+  bool is_failure;
+};
+
+constexpr MemoryErrorText kMemoryErrorTexts[] = {
+    {"panic: runtime error: ", true},  // Go
+    {"[signal SIGSEGV: ", true},
+    {"fatal error: concurrent map ", true},
+    {"WARNING: DATA RACE", true},
+    {"A fatal error has been detected by the Java Runtime Environment", true},
+    {"ERROR: AddressSanitizer", true},
+    {"WARNING: MemorySanitizer", true},
+    {"WARNING: ThreadSanitizer", true},
+    {"SUMMARY: UndefinedBehaviorSanitizer", true},
+    {"*** stack smashing detected ***", true},  // glibc
+    {"*** buffer overflow detected ***", true},
+    {"double free or corruption", false},
+    {"free(): invalid ", false},
+    {"free(): double free", false},
+    {"malloc(): corrupted", false},
+    {"malloc(): invalid ", false},
+    {"corrupted size vs. prev_size", false},
+    {"invalid memory address or nil pointer dereference", false},  // a panic that Go caught
+    {"Segmentation fault", false},
+    {"got signal 11", false},          // MySQL and MariaDB
+    {"crashed by signal: 11", false},  // Redis
+};
+
+/// The signal, also if a shell reports it as the code 128 + signal; otherwise 0.
+int SignalBehind(ServerExit exit) {
+  return exit.code > 128 && exit.code < 160 ? exit.code - 128 : exit.signal;
+}
+
+ExitKind KindOfExit(ServerExit exit) {
+  const int signal = SignalBehind(exit);
+  if (signal == SIGSEGV || signal == SIGFPE) return ExitKind::kMemoryError;
+  if (signal == 0) return exit.code == 0 ? ExitKind::kStopped : ExitKind::kError;
+  const bool told = signal == SIGKILL || signal == SIGTERM || signal == SIGINT ||
+                    signal == SIGHUP || signal == SIGQUIT;
+  return told ? ExitKind::kStopped : ExitKind::kAborted;
+}
+
+/// The row for a line that reports a memory error; nullptr for any other line.
+const MemoryErrorText* MemoryErrorIn(const std::string& line) {
+  // GCC's UBSan prints only "store.cc:12:7: runtime error: …".
+  static constexpr MemoryErrorText kUndefined = {": runtime error: ", true};
+  for (const MemoryErrorText& known : kMemoryErrorTexts) {
+    if (line.find(known.text) != std::string::npos) return &known;
+  }
+  const size_t at = line.find(kUndefined.text);
+  if (at == std::string::npos) return nullptr;
+  const std::string_view place(line.data(), at);
+  const std::string_view file = place.substr(0, place.find_last_not_of("0123456789:") + 1);
+  const bool of_source = file.ends_with(".c") || file.ends_with(".cc") || file.ends_with(".cpp") ||
+                         file.ends_with(".h") || file.ends_with(".hpp");
+  return of_source && file.size() < place.size() ? &kUndefined : nullptr;
+}
+
+/// Whether the target declares an exit that such a report goes with.
+bool IsDeclared(const Program& program, const std::string& report) {
+  return std::ranges::any_of(program.exits, [&](const ExpectedExit& exit) {
+    return exit.log.empty() ? exit.signal == SIGSEGV : report.find(exit.log) != std::string::npos;
+  });
+}
+
+}  // namespace
+
+void CrashWatch::Starts(const Node& node, const Program& program) {
+  lives_.erase(&node);
+  if (!program.server) return;
+  Life& life = lives_[&node];
+  life.program = program;
+  life.log_begins = SizeOfLog(node.log_directory() / program.log);
+  for (const fs::path& log : ServerLogs(node, program)) life.read[log] = SizeOfLog(log);
+  NoteFaults();
+}
+
+void CrashWatch::NoteFaults() {
+  if (nemesis_ == nullptr) return;
+  const auto now = std::chrono::steady_clock::now();
+  for (auto& [node, life] : lives_) {
+    for (const Excuse& excuse : nemesis_->ExcusesOf(node->name())) {
+      if (excuse.lingers) life.excuses[excuse.worst] = {excuse.fault, now + kAftermath};
+    }
+  }
+}
+
+std::string CrashWatch::FaultBehind(const Node& node, const Life& life, ExitKind ending) const {
+  if (nemesis_ == nullptr) return "";
+  for (const Excuse& excuse : nemesis_->ExcusesOf(node.name())) {
+    if (ending <= excuse.worst) return excuse.fault;
+  }
+  for (const auto& [worst, last] : life.excuses) {
+    if (ending <= worst && std::chrono::steady_clock::now() <= last.second) return last.first;
+  }
+  return "";
+}
+
+void CrashWatch::Ended(const Node& node, ServerExit exit, bool asked) {
+  const auto found = lives_.find(&node);
+  if (found == lives_.end()) return;
+  Life& life = found->second;
+  NoteFaults();
+  ReadLogs(node, life, true);
+  const Streak before = std::exchange(streaks_[&node], {});
+  const bool executed = exit.code >= 0 || exit.signal != 0;
+  if (executed && (!asked || IsCrashSignal(exit.signal) || SignalBehind(exit) == SIGSEGV)) {
+    Json event = Json::object();
+    if (exit.signal != 0) event["signal"] = exit.signal;
+    if (exit.signal == 0) event["code"] = exit.code;
+    event["file"] = life.program.log;
+    event["log"] = QuoteLog(LastWords(node.log_directory() / life.program.log, life.log_begins));
+    ExitKind ending = KindOfExit(exit);
+    if (life.memory_error && ending != ExitKind::kStopped) ending = ExitKind::kMemoryError;
+    const std::string fault = FaultBehind(node, life, ending);
+    const char* cause = fault.empty() ? CauseOf(node, life, exit, ending) : "fault";
+    const auto now = std::chrono::steady_clock::now();
+    if (!life.served && now - life.began < kEarlyCrash && cause == std::string_view("crash"))
+      streaks_[&node] = {before.count + 1, before.count > 0 ? before.first : life.began, now};
+    Record(node, cause, fault, ending, std::move(event));
+  }
+  lives_.erase(found);
+}
+
+void CrashWatch::Served(const Node& node) {
+  if (const auto life = lives_.find(&node); life != lives_.end()) life->second.served = true;
+}
+
+void CrashWatch::TakeOperation(const Node& node, const Event& event) {
+  const auto found = lives_.find(&node);
+  if (found == lives_.end() || found->second.served) return;
+  Life& life = found->second;
+  life.asked = life.asked || event.type == EventType::kInvoke;
+  life.served = life.asked && event.type == EventType::kOk && event.node == node.name();
+}
+
+bool CrashWatch::CrashedAtStart(const Node& node) const {
+  return streaks_.contains(&node) && streaks_.at(&node).count > 0 && !node.Running();
+}
+
+bool CrashWatch::DiesAtEveryStart(const Node& node, std::chrono::nanoseconds least) const {
+  if (!CrashedAtStart(node)) return false;
+  const Streak& streak = streaks_.at(&node);
+  return streak.count >= kHopelessStarts && streak.last - streak.first >= least;
+}
+
+const char* CrashWatch::CauseOf(const Node& node, const Life& life, ServerExit exit,
+                                ExitKind ending) const {
+  const std::string words =
+      Join(LastWords(node.log_directory() / life.program.log, life.log_begins), "\n");
+  for (const ExpectedExit& expected : life.program.exits) {
+    if (expected.code >= 0 && expected.code != exit.code) continue;
+    if (expected.signal != 0 && expected.signal != exit.signal) continue;
+    if (words.find(expected.log) != std::string::npos) return "design";
+  }
+  if (SignalBehind(exit) == SIGKILL) return "outside";
+  const bool orderly = exit.signal == 0 && ending != ExitKind::kMemoryError;
+  return orderly && !target_.MustRecover(node) ? "design" : "crash";
+}
+
+void CrashWatch::ReadLogs() {
+  NoteFaults();
+  for (auto& [node, life] : lives_) ReadLogs(*node, life, false);
+}
+
+void CrashWatch::ReadLogs(const Node& node, Life& life, bool ended) {
+  for (const fs::path& log : ServerLogs(node, life.program)) {
+    uint64_t& read = life.read[log];
+    if (SizeOfLog(log) < read) read = 0;  // the log was rotated
+    std::ifstream in(log, std::ios::binary);
+    in.seekg(static_cast<std::streamoff>(read));
+    // A line without its end may still grow.
+    for (std::string line; std::getline(in, line) && (ended || !in.eof());
+         read += line.size() + 1) {
+      TakeLine(node, life, log, line);
+    }
+  }
+}
+
+void CrashWatch::TakeLine(const Node& node, Life& life, const fs::path& log,
+                          const std::string& line) {
+  const auto in_line = [&](std::string_view text) { return line.find(text) != std::string::npos; };
+  const auto declared = std::ranges::find_if(life.program.failures, in_line);
+  const MemoryErrorText* known = MemoryErrorIn(line);
+  bool of_memory = known != nullptr;
+  std::string failure = declared != life.program.failures.end() ? *declared : "";
+  if (failure.empty() && !of_memory) return;
+  // A failure that is repeated must fill neither the history nor the time.
+  const ExitKind seems = of_memory ? ExitKind::kMemoryError : ExitKind::kAborted;
+  if ((!of_memory || life.memory_error) && life.logged.contains(FaultBehind(node, life, seems))) {
+    return;
+  }
+  const std::string report = QuoteLog(LogLinesFrom(log, life.read[log], kQuotedLines));
+  // A bad disk makes a SIGBUS of the access to a mapped file, and runtimes report that alike.
+  of_memory =
+      of_memory && report.find("SIGBUS") == std::string::npos && !IsDeclared(life.program, report);
+  life.memory_error = life.memory_error || of_memory;
+  if (failure.empty() && of_memory && known->is_failure) failure = known->text;
+  const ExitKind ending = of_memory ? ExitKind::kMemoryError : ExitKind::kAborted;
+  const std::string fault = FaultBehind(node, life, ending);
+  if (failure.empty() || !life.logged.insert(fault).second) return;
+  Record(node, fault.empty() ? "crash" : "fault", fault, ending,
+         {{"failure", Redact(failure)}, {"file", log.filename().string()}, {"log", report}});
+}
+
+void CrashWatch::Record(const Node& node, const char* cause, const std::string& fault,
+                        ExitKind ending, Json event) const {
+  event["node"] = node.name();
+  event["cause"] = cause;
+  if (!fault.empty()) event["fault"] = fault;
+  if (ending == ExitKind::kMemoryError) event["memory-error"] = true;
+  if (nemesis_ != nullptr) event["active"] = nemesis_->Active();
+  record_(std::move(event));
+}
+
+}  // namespace cleave

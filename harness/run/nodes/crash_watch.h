@@ -1,0 +1,76 @@
+// Turns every exit of a server that nobody asked for, and every failure in its logs, into an event
+// of the history. docs/verdicts.md has the rules and the members of the event.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <set>
+
+#include "harness/history/event.h"
+#include "harness/run/faults/nemesis_driver.h"
+#include "harness/run/target.h"
+
+namespace cleave {
+
+class CrashWatch : public NodeWatcher {
+ public:
+  /// `record` gets the value of each event. `nemesis` may be nullptr.
+  CrashWatch(const Target& target, const NemesisDriver* nemesis, std::function<void(Json)> record)
+      : target_(target), nemesis_(nemesis), record_(std::move(record)) {}
+
+  void Starts(const Node& node, const Program& program) override;
+  void Ended(const Node& node, ServerExit exit, bool asked) override;
+  /// Call it at every event of the nemesis. It records nothing.
+  void NoteFaults();
+  /// Searches the new lines of the logs. Call it several times a second.
+  void ReadLogs();
+  /// The node's server has shown that it works, so a crash in this life is none at its start.
+  void Served(const Node& node);
+  /// Takes an operation that was sent to this node. An ok counts as Served, unless the server has
+  /// not been asked anything since its start.
+  void TakeOperation(const Node& node, const Event& event);
+  /// Whether the node's server is down because it crashed soon after its start, and never served.
+  bool CrashedAtStart(const Node& node) const;
+  /// Whether it has done so at each of its last starts, and for some seconds.
+  bool DiesAtEveryStart(const Node& node,
+                        std::chrono::nanoseconds least = std::chrono::seconds(5)) const;
+  /// The store's conditions have changed, so the crashes so far say nothing about the next start.
+  void ForgetCrashes() { streaks_.clear(); }
+
+ private:
+  /// One start of a server.
+  struct Life {
+    Program program;
+    std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
+    uint64_t log_begins = 0;                         // in the program's log
+    std::map<std::filesystem::path, uint64_t> read;  // bytes of each log
+    /// The last fault that excused each ending, and until when it does.
+    std::map<ExitKind, std::pair<std::string, std::chrono::steady_clock::time_point>> excuses;
+    std::set<std::string> logged;  // the faults of the failures in its logs; "": none
+    bool memory_error = false;     // its logs have reported one
+    bool asked = false, served = false;
+  };
+  /// Crashes at consecutive starts.
+  struct Streak {
+    int count = 0;
+    std::chrono::steady_clock::time_point first = {}, last = {};
+  };
+
+  void ReadLogs(const Node& node, Life& life, bool ended);
+  void TakeLine(const Node& node, Life& life, const std::filesystem::path& log,
+                const std::string& line);
+  /// The fault that excuses this ending now; "" if there is none.
+  std::string FaultBehind(const Node& node, const Life& life, ExitKind ending) const;
+  const char* CauseOf(const Node& node, const Life& life, ServerExit exit, ExitKind ending) const;
+  void Record(const Node& node, const char* cause, const std::string& fault, ExitKind ending,
+              Json event) const;
+
+  const Target& target_;
+  const NemesisDriver* nemesis_;
+  std::function<void(Json)> record_;
+  std::map<const Node*, Life> lives_;
+  std::map<const Node*, Streak> streaks_;
+};
+
+}  // namespace cleave

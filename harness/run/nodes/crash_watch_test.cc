@@ -1,0 +1,164 @@
+// Which exits and which lines of a log are crashes.
+#include "harness/run/nodes/crash_watch.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/run/memory_test.h"
+
+namespace cleave {
+namespace {
+
+class CrashWatchTest : public testing::Test, protected MemoryNemesis {
+ protected:
+  std::vector<Excuse> ExcusesOf(const std::string&) const override { return excuses_; }
+  void Print(const std::string& text, const char* log = "stdout.log") const {
+    std::ofstream(folder_ / log, std::ios::app) << text;
+  }
+  /// The cause of an end after these last words; "" if nothing is recorded.
+  std::string Cause(ServerExit exit, bool asked = false, const std::string& words = "") {
+    events_.clear();
+    watch_.Starts(node_, program_);
+    Print(words);
+    watch_.Ended(node_, exit, asked);
+    return events_.empty() ? "" : events_.back().value("cause", "");
+  }
+
+  TemporaryDirectory folder_;
+  MemoryNode node_{"n1", folder_.path()};
+  MemoryTarget target_;
+  Program program_;
+  std::vector<Excuse> excuses_;
+  std::vector<Json> events_;
+  CrashWatch watch_{target_, this, [this](Json event) { events_.push_back(std::move(event)); }};
+};
+
+TEST_F(CrashWatchTest, EveryEndHasItsCause) {
+  EXPECT_EQ(Cause({.code = 0}), "crash");
+  EXPECT_EQ(Cause({.signal = SIGSEGV}), "crash");
+  EXPECT_EQ(Cause({.signal = SIGSEGV}, true), "crash");
+  EXPECT_EQ(Cause({.signal = SIGKILL}), "outside");
+  EXPECT_EQ(Cause({.signal = SIGKILL}, true), "");
+  EXPECT_EQ(Cause({.code = 143}, true), "");
+  program_.server = false;
+  EXPECT_EQ(Cause({.code = 1}), "");
+}
+
+TEST_F(CrashWatchTest, OnlyCrashesInARowShowThatAServerDiesAtEveryStart) {
+  for (const bool asked : {false, false, true, false, false, false, false, false}) {
+    Cause({.code = 1}, asked);
+    EXPECT_EQ(watch_.CrashedAtStart(node_), !asked);
+    EXPECT_FALSE(watch_.DiesAtEveryStart(node_, {}));
+  }
+  Cause({.code = 1});
+  EXPECT_TRUE(watch_.DiesAtEveryStart(node_, {}));
+  EXPECT_FALSE(watch_.DiesAtEveryStart(node_, std::chrono::hours(1)));
+  watch_.ForgetCrashes();
+  EXPECT_FALSE(watch_.DiesAtEveryStart(node_, {}));
+}
+
+TEST_F(CrashWatchTest, AServerThatHasServedDidNotCrashAtItsStart) {
+  // Without an invocation, the answer is a late one of the server before.
+  for (const EventType first : {EventType::kFail, EventType::kInvoke}) {
+    watch_.Starts(node_, program_);
+    Event event;
+    event.node = "n1";
+    for (const EventType type : {first, EventType::kOk}) {
+      event.type = type;
+      watch_.TakeOperation(node_, event);
+    }
+    watch_.Ended(node_, {.code = 1}, false);
+    EXPECT_EQ(watch_.CrashedAtStart(node_), first != EventType::kInvoke);
+  }
+}
+
+TEST_F(CrashWatchTest, AnExitByDesignMatchesInEveryMemberAndInThisStartsLog) {
+  program_.exits = {{.code = 7, .log = "lease"}};
+  EXPECT_EQ(Cause({.code = 7}, false, "lost the lease\n"), "design");
+  EXPECT_EQ(Cause({.code = 8}, false, "lost the lease\n"), "crash");
+  EXPECT_EQ(Cause({.code = 7}, false, "oops\n"), "crash");
+}
+
+TEST_F(CrashWatchTest, AFaultExplainsTheServerThatItStruckAndNotTheNext) {
+  watch_.Starts(node_, program_);
+  excuses_ = {{"disk-full"}};
+  watch_.NoteFaults();
+  excuses_.clear();
+  watch_.Ended(node_, {.signal = SIGABRT}, false);
+  EXPECT_EQ(events_.at(0).value("cause", ""), "fault");
+  EXPECT_EQ(Cause({.signal = SIGABRT}), "crash");
+}
+
+TEST_F(CrashWatchTest, ABadDiskExcusesAnOrderlyExitButNoMemoryError) {
+  excuses_ = {{"disk-full", ExitKind::kAborted}};
+  EXPECT_EQ(Cause({.code = 2}, false, "panic: no space left on device\n"), "fault");
+  EXPECT_EQ(Cause({.signal = SIGABRT}, false, "PANIC: could not write\n"), "fault");
+  EXPECT_EQ(Cause({.signal = SIGBUS}), "fault");
+  EXPECT_EQ(Cause({.code = 1}, false, "query: runtime error: disk is full\n"), "fault");
+  EXPECT_EQ(Cause({.signal = SIGSEGV}), "crash");
+  EXPECT_EQ(Cause({.code = 128 + SIGSEGV}), "crash");
+  const std::string jvm = "# A fatal error has been detected by the Java Runtime Environment:\n#\n";
+  EXPECT_EQ(Cause({.signal = SIGABRT}, false, jvm + "#  SIGBUS (0x7) at pc=0x1\n"), "fault");
+  EXPECT_EQ(Cause({.signal = SIGABRT}, false, jvm + "#  SIGSEGV (0xb) at pc=0x1\n"), "crash");
+  for (const char* report :
+       {"panic: runtime error: invalid memory address or nil pointer dereference\n",
+        "==7==ERROR: AddressSanitizer: heap-use-after-free\n", "free(): invalid pointer\n",
+        "wal.cc:12:7: runtime error: load of null pointer\n", "mysqld got signal 11 ;\n"}) {
+    EXPECT_EQ(Cause({.code = 2}, false, report + std::string(100'000, '\n')), "crash") << report;
+  }
+  excuses_ = {{"damage", ExitKind::kMemoryError}};
+  EXPECT_EQ(Cause({.signal = SIGSEGV}), "fault");
+}
+
+TEST_F(CrashWatchTest, AMemoryErrorIsACrashEvenIfTheServerLivesOn) {
+  excuses_ = {{"disk-full", ExitKind::kAborted}};
+  program_.failures = {"PANIC", "was terminated by signal"};
+  const std::string panic = "PANIC: no space\nit was terminated by signal 6: Aborted\n";
+  EXPECT_EQ(Cause({.code = 0}, true, panic), "fault");
+  EXPECT_EQ(Cause({.code = 0}, true, panic + "was terminated by signal 11: Segmentation fault\n"),
+            "crash");
+  EXPECT_EQ(Cause({.code = 0}, true, "WARNING: ThreadSanitizer: data race\n"), "crash");
+  EXPECT_EQ(Cause({.code = 0}, true, "will catch a Segmentation fault\n"), "");
+}
+
+TEST_F(CrashWatchTest, AMemoryErrorThatTheTargetDeclaresIsByDesign) {
+  program_.exits = {{.log = "in defragment"}};
+  EXPECT_EQ(Cause({.code = 2}, false, "panic: runtime error: nil\nin defragment\n"), "design");
+  EXPECT_EQ(events_.size(), 1u);
+}
+
+TEST_F(CrashWatchTest, ACommandExcusesOnlyAServerThatWasToldToStop) {
+  excuses_ = {{"command", ExitKind::kStopped}};
+  EXPECT_EQ(Cause({.signal = SIGKILL}), "fault");
+  EXPECT_EQ(Cause({.signal = SIGTERM}), "fault");
+  EXPECT_EQ(Cause({.code = 128 + SIGTERM}), "fault");
+  EXPECT_EQ(Cause({.code = 0}), "fault");
+  EXPECT_EQ(Cause({.code = 1}), "crash");
+  EXPECT_EQ(Cause({.signal = SIGABRT}), "crash");
+}
+
+TEST_F(CrashWatchTest, AnExcuseThatDoesNotLingerEndsAtOnce) {
+  excuses_ = {{"command", ExitKind::kError, false}};
+  EXPECT_EQ(Cause({.code = 1}), "fault");
+  watch_.Starts(node_, program_);
+  excuses_.clear();
+  watch_.Ended(node_, {.code = 1}, false);
+  EXPECT_EQ(events_.back().value("cause", ""), "crash");
+}
+
+TEST_F(CrashWatchTest, AFailureIsFoundOnceEvenIfItsLineComesInParts) {
+  program_.failures = {"panic:"};
+  Print("panic: of an earlier start\n", "own.log");
+  watch_.Starts(node_, program_);
+  Print("panic: of the client\n", "client.log");
+  Print("fine\npan", "own.log");
+  watch_.ReadLogs();
+  EXPECT_TRUE(events_.empty());
+  Print("ic: first\npanic: second\n", "own.log");
+  watch_.Ended(node_, {.code = 0}, true);
+  ASSERT_EQ(events_.size(), 1u);
+  EXPECT_EQ(events_[0].value("log", ""), "panic: first\npanic: second");
+}
+
+}  // namespace
+}  // namespace cleave
