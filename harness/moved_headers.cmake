@@ -39,4 +39,14 @@ cleave_moved_headers(harness/run harness/run/record history_file log_times run_d
   write_record)
 cleave_moved_headers(harness/run harness/run/live interim_verdict progress service_watch)
 cleave_moved_headers(harness/run workloads/types bank rows)
+cleave_moved_headers(harness/controller harness/controller/plan plan plan_actions plan_points
+  play_sequences sql_plan controller_faults repeat_command)
+cleave_moved_headers(harness/controller harness/controller/running connect_plan heal_store
+  remote_look remote_plan)
+cleave_moved_headers(harness/controller harness/controller/judge judge judge_crashes judge_points
+  judge_recovery judge_run judge_unmodelled)
+cleave_moved_headers(harness/controller harness/controller/guess doubt_guess guess_model
+  read_independent)
+cleave_moved_headers(harness/controller harness/controller/doctor controller_trials fault_trials
+  mechanisms remote_doctor trial_cluster)
 include_directories(${PROJECT_BINARY_DIR}/moved)

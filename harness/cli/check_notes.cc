@@ -7,7 +7,7 @@
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/shapes/unread.h"
-#include "harness/controller/guess_model.h"
+#include "harness/controller/guess/guess_model.h"
 #include "workloads/registry.h"
 
 namespace cleave {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
 
 namespace cleave {
 

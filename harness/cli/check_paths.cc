@@ -8,7 +8,7 @@
 #include <memory>
 
 #include "harness/base/suggest.h"
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
 #include "harness/history/records/etcd_report.h"
 
 namespace cleave {

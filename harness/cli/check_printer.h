@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
 
 namespace cleave {
 

@@ -7,7 +7,7 @@
 #include "harness/base/write_file.h"
 #include "harness/cli/check_paths.h"
 #include "harness/cli/commands.h"
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
 #include "harness/run/record/run_directory.h"
 #include "reports/comparison.h"
 

@@ -3,7 +3,7 @@
 
 #include "harness/cli/commands.h"
 #include "harness/cli/test_arguments.h"
-#include "harness/controller/plan.h"
+#include "harness/controller/plan/plan.h"
 #include "harness/controller/run_plan.h"
 
 namespace cleave {

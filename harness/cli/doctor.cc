@@ -4,8 +4,8 @@
 
 #include "harness/cli/commands.h"
 #include "harness/cluster/probe.h"
-#include "harness/controller/fault_trials.h"
-#include "harness/controller/remote_doctor.h"
+#include "harness/controller/doctor/fault_trials.h"
+#include "harness/controller/doctor/remote_doctor.h"
 
 namespace cleave {
 

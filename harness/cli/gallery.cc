@@ -5,7 +5,7 @@
 #include "harness/cli/commands.h"
 #include "harness/cli/run_gallery.h"
 #include "harness/cli/test_arguments.h"
-#include "harness/controller/plan.h"
+#include "harness/controller/plan/plan.h"
 #include "targets/install.h"
 #include "targets/releases/releases.h"
 

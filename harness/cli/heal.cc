@@ -5,7 +5,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
-#include "harness/controller/heal_store.h"
+#include "harness/controller/running/heal_store.h"
 
 namespace cleave {
 namespace {

@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
 #include "reports/report.h"
 
 namespace cleave {

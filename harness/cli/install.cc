@@ -3,7 +3,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
-#include "harness/controller/plan.h"
+#include "harness/controller/plan/plan.h"
 
 namespace cleave {
 

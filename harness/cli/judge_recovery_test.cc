@@ -1,5 +1,5 @@
 // A run whose nodes did not serve again is invalid, unless something else is to blame.
-#include "harness/controller/judge_recovery.h"
+#include "harness/controller/judge/judge_recovery.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -6,7 +6,7 @@
 #include "checkers/online/online.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
-#include "harness/controller/plan.h"
+#include "harness/controller/plan/plan.h"
 #include "harness/controller/screen/wrapped.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/registry.h"

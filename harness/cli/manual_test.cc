@@ -11,7 +11,7 @@
 #include "harness/cli/program_test.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/cluster/machine_test.h"
-#include "harness/controller/plan.h"
+#include "harness/controller/plan/plan.h"
 
 namespace cleave {
 namespace {

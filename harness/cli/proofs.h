@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "checkers/witness.h"
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
 
 namespace cleave {
 

@@ -3,7 +3,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
 #include "harness/history/reader.h"
 #include "harness/history/reading/readings.h"
 

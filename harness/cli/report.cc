@@ -4,7 +4,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
 #include "harness/run/record/run_directory.h"
 
 namespace cleave {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/controller/plan.h"
+#include "harness/controller/plan/plan.h"
 #include "harness/suite/suite.h"
 
 namespace cleave {

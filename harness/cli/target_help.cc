@@ -2,7 +2,7 @@
 #include "harness/cli/target_help.h"
 
 #include "harness/base/suggest.h"
-#include "harness/controller/plan.h"
+#include "harness/controller/plan/plan.h"
 #include "targets/registry.h"
 
 namespace cleave {

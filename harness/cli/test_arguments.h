@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/controller/repeat_command.h"
+#include "harness/controller/plan/repeat_command.h"
 #include "harness/run/request/test_request.h"
 #include "harness/suite/search.h"
 

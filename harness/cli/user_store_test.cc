@@ -5,7 +5,7 @@
 #include "harness/cli/program_test.h"
 #include "harness/cli/suite_rows.h"
 #include "harness/cluster/machine_test.h"
-#include "harness/controller/plan.h"
+#include "harness/controller/plan/plan.h"
 #include "harness/run/record/test_record.h"
 
 namespace cleave {

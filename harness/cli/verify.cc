@@ -8,7 +8,7 @@
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/reading_options.h"
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
 
 namespace cleave {
 namespace {

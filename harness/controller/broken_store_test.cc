@@ -5,7 +5,7 @@
 
 #include <list>
 
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/memory_test.h"
 #include "workloads/registry.h"

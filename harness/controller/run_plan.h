@@ -3,7 +3,7 @@
 
 #include <filesystem>
 
-#include "harness/controller/plan.h"
+#include "harness/controller/plan/plan.h"
 #include "harness/history/verdict.h"
 
 namespace cleave {

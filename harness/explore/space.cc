@@ -5,9 +5,9 @@
 
 #include "harness/base/suggest.h"
 #include "harness/controller/own_workload/own_plan.h"
-#include "harness/controller/plan_actions.h"
-#include "harness/controller/play_sequences.h"
-#include "harness/controller/sql_plan.h"
+#include "harness/controller/plan/plan_actions.h"
+#include "harness/controller/plan/play_sequences.h"
+#include "harness/controller/plan/sql_plan.h"
 #include "harness/explore/kinds.h"
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"

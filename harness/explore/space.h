@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/controller/plan.h"
+#include "harness/controller/plan/plan.h"
 #include "harness/run/request/test_request.h"
 #include "nemesis/sequences.h"
 

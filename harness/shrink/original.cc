@@ -2,7 +2,7 @@
 #include "harness/shrink/original.h"
 
 #include "harness/base/suggest.h"
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/shrink/by_role.h"

@@ -1,5 +1,5 @@
 // The page of a shrunk failure: the recipe, and what happened in one run of it.
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/shrink/outcome.h"
 #include "reports/evidence.h"

@@ -6,7 +6,7 @@
 #include "harness/cli/suite_rows.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/cluster/machine_test.h"
-#include "harness/controller/plan_actions.h"
+#include "harness/controller/plan/plan_actions.h"
 #include "harness/explore/trial.h"
 #include "harness/suite/run_files.h"
 

@@ -12,7 +12,7 @@
 #include "harness/cli/sql/play_scripts.h"
 #include "harness/cli/target_arguments.h"
 #include "harness/cli/test_arguments.h"
-#include "harness/controller/plan.h"
+#include "harness/controller/plan/plan.h"
 #include "harness/suite/night_directory.h"
 #include "reports/frame.h"
 #include "reports/graph.h"

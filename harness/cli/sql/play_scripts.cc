@@ -3,9 +3,9 @@
 
 #include "harness/base/write_file.h"
 #include "harness/cli/test_arguments.h"
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
+#include "harness/controller/plan/sql_plan.h"
 #include "harness/controller/run_plan.h"
-#include "harness/controller/sql_plan.h"
 
 namespace cleave {
 

@@ -10,7 +10,7 @@
 
 #include "harness/base/write_file.h"
 #include "harness/cli/sql/play_scripts.h"
-#include "harness/controller/sql_plan.h"
+#include "harness/controller/plan/sql_plan.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/stopwatch.h"
 #include "reports/facts.h"

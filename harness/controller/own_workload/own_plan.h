@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/controller/own_workload/workload_file.h"
-#include "harness/controller/plan.h"
+#include "harness/controller/plan/plan.h"
 #include "harness/run/test.h"
 
 namespace cleave {

@@ -9,7 +9,7 @@
 
 #include "harness/base/json_reader.h"
 #include "harness/base/write_file.h"
-#include "harness/controller/judge.h"
+#include "harness/controller/judge/judge.h"
 #include "harness/controller/own_workload/program.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/run_directory.h"

@@ -1,0 +1,438 @@
+// Judges histories and run directories, and writes the results.
+#include "harness/controller/judge/judge.h"
+
+#include <algorithm>
+#include <fstream>
+#include <functional>
+#include <iostream>
+#include <set>
+#include <sstream>
+#include <system_error>
+
+#include "checkers/nothing_checked.h"
+#include "checkers/promise.h"
+#include "checkers/run/vacuous.h"
+#include "harness/base/suggest.h"
+#include "harness/base/write_file.h"
+#include "harness/controller/guess/doubt_guess.h"
+#include "harness/controller/guess/guess_model.h"
+#include "harness/controller/guess/read_independent.h"
+#include "harness/controller/judge/judge_recovery.h"
+#include "harness/controller/judge/judge_run.h"
+#include "harness/controller/judge/judge_unmodelled.h"
+#include "harness/controller/own_workload/own_check.h"
+#include "harness/controller/own_workload/own_plan.h"
+#include "harness/controller/plan/repeat_command.h"
+#include "harness/history/columns/spill.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/record/history_file.h"
+#include "harness/run/record/run_directory.h"
+#include "harness/run/workload_error.h"
+#include "nemesis/package.h"
+#include "nemesis/sequence_player.h"
+#include "reports/report.h"
+#include "reports/run_pace.h"
+#include "workloads/registry.h"
+
+namespace cleave {
+namespace {
+
+// Limits for a verdict during a run, so that judging does not disturb the run.
+constexpr std::chrono::seconds kTimeSoFar{2};
+constexpr uint64_t kMemorySoFar = uint64_t{256} << 20;
+
+Json CountsOf(const History& history) {
+  uint64_t counts[3] = {};
+  for (const Operation& op : history.operations()) ++counts[static_cast<size_t>(op.outcome)];
+  return {{"ok", counts[0]}, {"fail", counts[1]}, {"info", counts[2]}};
+}
+
+/// Shortens the text of an operation to this many bytes: a read of a large set would fill the
+/// terminal.
+std::string Cut(std::string text, size_t bytes = 160) {
+  if (text.size() <= bytes) return text;
+  while (bytes > 0 && (text[bytes] & 0xC0) == 0x80) --bytes;  // never inside a character
+  return text.substr(0, bytes) + "…";
+}
+
+/// Runs `write` and adds its error to `problems`, so that the next file is written all the same.
+void Attempt(const std::function<void()>& write, std::vector<std::string>* problems) {
+  try {
+    write();
+  } catch (const std::exception& error) {
+    problems->push_back(error.what());
+  }
+}
+
+/// Adds a result if the online checker found a violation but the whole history was not judged
+/// invalid.
+void CompareWithOnline(const std::string& violation, Judgement* judgement) {
+  if (violation.empty() || judgement->verdict == Verdict::kInvalid) return;
+  CheckResult& online = judgement->results.emplace_back();
+  online.checker = "online";
+  online.reason = "during the run: " + violation;
+  // A violation contradicts a valid verdict: unknown. An undecided history is invalid, because a
+  // part of it is.
+  online.verdict =
+      judgement->results.front().verdict == Verdict::kValid ? Verdict::kUnknown : Verdict::kInvalid;
+  judgement->verdict = std::max(judgement->verdict, online.verdict);
+}
+
+/// The values of the "sequence" events, for those who do not read the history.
+Json SequenceEventsOf(const History& history) {
+  Json events = Json::array();
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != kSequenceEvent) continue;
+    events.push_back(history.values().ToJson(event.value));
+  }
+  return events;
+}
+
+/// `first`: it judges the data.
+CheckResult ResultOfJudge(const std::string& name, bool first, const History& history,
+                          const Judges& judges) {
+  const bool own = judges.own && judges.own->HasOwnCheck();
+  if (judges.own && !first && name == "vacuous") return JudgeVacuous(history, judges.options, own);
+  const CheckerInfo* checker = FindChecker(name);
+  if (checker == nullptr && !(own && first)) {
+    throw UsageError(UnknownWord("checker", name, CheckerNames()));
+  }
+  CheckResult result = own && first ? RunOwnCheck(*judges.own, history, judges.options)
+                                    : RunChecker(*checker, history, judges.options);
+  // A user's function may be one that must always be refused. `vacuous` knows the difference.
+  if (own && !first && name == "stats") result.verdict = Verdict::kValid;
+  if (first && !result.data.contains(kWorkloadMistake)) DoubtIfNothingWasChecked(history, &result);
+  return result;
+}
+
+}  // namespace
+
+std::vector<std::string> CheckerNames() {
+  std::vector<std::string> names;
+  for (const CheckerInfo& checker : Checkers()) names.push_back(checker.name);
+  for (const CheckerAlias& alias : CheckerAliases()) names.emplace_back(alias.alias);
+  return names;
+}
+
+HistoryFormat RequireFormat(const std::string& name) {
+  if (const auto format = FindHistoryFormat(name)) return *format;
+  std::vector<std::string> names;
+  for (const HistoryFormatInfo& info : HistoryFormats()) names.push_back(info.name);
+  throw UsageError(UnknownWord("format", name, names));
+}
+
+Judges JudgesOf(std::vector<std::string> checkers, const std::vector<std::string>& levels,
+                CheckOptions options) {
+  if (levels.empty() || checkers.empty()) return {std::move(checkers), std::move(options), ""};
+  PromisedCheck promised = FollowPromise(checkers.front(), levels);
+  if (promised.checker.empty()) {
+    throw UsageError(checkers.front() + " cannot judge " + Join(levels) + "; it judges " +
+                     (levels.size() > 1 ? "one of " : "") +
+                     ListNames(PromisesOf(checkers.front())));
+  }
+  checkers.front() = std::move(promised.checker);
+  options.consistency_models = std::move(promised.levels);
+  const std::string promise = Join(options.consistency_models);
+  return {std::move(checkers), std::move(options), promise};
+}
+
+Judges JudgesOf(const std::shared_ptr<const WorkloadFile>& file, std::vector<std::string> others,
+                const std::vector<std::string>& levels, CheckOptions options) {
+  if (file->HasOwnCheck() && !levels.empty()) {
+    throw UsageError(file->name() + " has its own check, so --consistency would have no effect");
+  }
+  if (!file->initial.empty() && options.initial == "null") options.initial = file->initial;
+  if (file->permits > 0 && options.permits == 1) options.permits = file->permits;
+  others.insert(others.begin(), CheckersOfOwnWorkload(*file).front());
+  Judges judges = JudgesOf(std::move(others), levels, std::move(options));
+  judges.own = file;
+  return judges;
+}
+
+std::string MistakeOfWorkload(const Judgement& judgement) {
+  const bool failed =
+      !judgement.results.empty() && judgement.results[0].data.contains(kWorkloadMistake);
+  return failed ? judgement.results[0].reason : "";
+}
+
+Judgement Judge(const History& history, const Judges& judges) {
+  Judgement judgement;
+  judgement.promise = judges.promise;
+  for (const std::string& name : judges.checkers) {
+    const bool first = judgement.results.empty();
+    judgement.results.push_back(ResultOfJudge(name, first, history, judges));
+    judgement.verdict = std::max(judgement.verdict, judgement.results.back().verdict);
+    if (!MistakeOfWorkload(judgement).empty()) break;
+  }
+  return judgement;
+}
+
+void AddEnd(const RunEnd& end, Judgement* judgement) {
+  const auto add = [judgement](const CheckResult& result) {
+    judgement->results.push_back(result);
+    judgement->verdict = std::max(judgement->verdict, result.verdict);
+  };
+  const auto doubt = [&](const char* name, const std::string& reason) {
+    CheckResult result;
+    result.checker = name;
+    result.verdict = Verdict::kUnknown;
+    result.reason = reason;
+    add(result);
+  };
+  if (end.recovery.waited >= 0) add(JudgeRecovery(end.recovery, !end.error.empty()));
+  if (!end.error.empty()) doubt("environment", end.error);
+  // The loss is the reason why faults or operations are missing.
+  if (end.cause == kMachineLost && judgement->verdict == Verdict::kVacuous) {
+    judgement->verdict = Verdict::kUnknown;
+  }
+  if (end.interrupted) doubt("interrupted", "the run did not go to its end");
+}
+
+std::string JudgeSoFar(const std::filesystem::path& history, uint64_t bytes, Judges judges) {
+  std::string text(bytes, '\0');
+  std::ifstream in(history, std::ios::binary);
+  in.read(text.data(), static_cast<std::streamsize>(bytes));
+  text.resize(static_cast<size_t>(in.gcount()));
+  judges.checkers.resize(1);
+  judges.options.timeout = kTimeSoFar;
+  judges.options.memory = kMemorySoFar;
+  judges.options.max_anomalies = 1;
+  const Judgement judgement = Judge(ReadHistoryText(text, history.string()), judges);
+  if (judgement.verdict == Verdict::kValid) return "valid";
+  if (judgement.verdict != Verdict::kInvalid) return "";
+  const std::string& anomaly = judgement.results[0].anomalies.at(0).name;
+  return anomaly == "lost" ? "" : "INVALID: " + anomaly;  // what is missing may still come
+}
+
+Json ResultsJson(const Judgement& judgement, const History& history) {
+  Json checkers = Json::array();
+  for (const CheckResult& result : judgement.results) checkers.push_back(ToJson(result, history));
+  Json warnings = Json::array();
+  for (const std::string& warning : history.warnings()) warnings.push_back(warning);
+  Json json = {{"verdict", VerdictName(judgement.verdict)},
+               {"counts", CountsOf(history)},
+               {"warnings", std::move(warnings)},
+               {"checkers", std::move(checkers)}};
+  if (!judgement.promise.empty()) json["promise"] = judgement.promise;
+  if (Json events = SequenceEventsOf(history); !events.empty()) json["sequences"] = events;
+  if (Json pace = PaceOfRun(history); !pace.is_null()) json["pace"] = std::move(pace);
+  return json;
+}
+
+bool IsRun(const std::filesystem::path& directory) {
+  std::error_code error;  // reading the directory reports it
+  return std::filesystem::exists(HistoryFile(directory), error) || error;
+}
+
+bool IsJepsenRun(const std::filesystem::path& directory) {
+  std::error_code error;
+  return !IsRun(directory) && std::filesystem::exists(directory / "history.edn", error);
+}
+
+RecordedRun ReadRun(const std::filesystem::path& directory) {
+  if (!IsRun(directory)) {
+    throw UsageError(directory.string() + " is not a run directory: it has no history.jsonl");
+  }
+  std::optional<TestRecord> test = TestRecordFromJson(ReadJson(directory / "test.json"));
+  // Other workloads look values up at random, and their checkers need more than the history does.
+  std::optional<SpillScope> spill;
+  if (test && test->options.workload == "register") spill.emplace(directory);
+  return {directory, ReadHistory(HistoryFile(directory)), std::move(test),
+          ReadJson(directory / "schedule.json"), StoredWorkloadFile(directory)};
+}
+
+History ReadAnyHistory(const std::string& path, ReadOptions options) {
+  if (path != "-" && !MayBeFolder(options.format) && IsRun(path)) return ReadRun(path).history;
+  const std::string file = path != "-" && IsJepsenRun(path) ? path + "/history.edn" : path;
+  std::optional<History> split = ReadIfIndependent(file, options);
+  if (!split) {
+    History history = ReadHistory(file, options);
+    if (options.independent || !LooksIndependent(history)) return history;
+  }
+  if (!std::filesystem::is_regular_file(file)) {  // a pipe cannot be read twice
+    throw UsageError(path + ": every value is [key value], as jepsen.independent writes it: add " +
+                     "--independent");
+  }
+  std::cerr << "cleave: note: " << path
+            << ": every value is [key value], so each key is judged alone, as with --independent\n";
+  options.independent = true;
+  return split ? std::move(*split) : ReadHistory(file, options);
+}
+
+std::vector<std::string> CheckersOf(const RecordedRun& run) {
+  if (run.workload) return CheckersOfOwnWorkload(*run.workload);
+  const WorkloadInfo* workload = run.test ? FindWorkload(run.test->options.workload) : nullptr;
+  if (workload != nullptr) return workload->make(WorkloadOptions{}).checkers;
+  const std::string model = GuessModel(run.history);
+  if (model.empty()) return {};
+  return {model};
+}
+
+Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::string> levels) {
+  std::vector<std::string> checkers = CheckersOf(run);
+  std::string violation;
+  if (run.test) {
+    options.requested_faults = FaultsByName(run.test->options);
+    options.package_faults = ExpandPackages(run.test->options.packages, run.test->options.nodes);
+    const std::string& promised = run.test->options.consistency;
+    if (levels.empty() && !promised.empty()) levels = {promised};
+    // A violation of the promise says nothing about another question.
+    if (Join(levels) == promised && options.anomalies.empty()) violation = run.test->violation;
+    // A run that stopped at a violation has tested something, and had no time for all its faults.
+    if (!run.test->violation.empty() && !run.test->options.keep_going) {
+      std::erase(checkers, "vacuous");
+    }
+  }
+  if (run.workload) {
+    return JudgesOf(run.workload, {checkers.begin() + 1, checkers.end()}, levels, options);
+  }
+  Judges judges = JudgesOf(std::move(checkers), levels, std::move(options));
+  judges.violation = violation;
+  return judges;
+}
+
+Judgement Judge(const RecordedRun& run, const Judges& judges) {
+  // A store that never came up gets no verdict: checkers would only find that nothing happened.
+  const bool began = !run.test || run.test->error_cause != kSetupFailed;
+  if (run.test && run.test->error_cause == kWorkloadFailed) {
+    // Nor does a store whose operations came from code with a mistake.
+    const CheckResult mistake = {"workload", Verdict::kUnknown, run.test->error, {}, 0, {}};
+    return {Verdict::kUnknown, {mistake}, ""};
+  }
+  Judgement judgement = began ? Judge(run.history, judges) : Judgement{};
+  if (!MistakeOfWorkload(judgement).empty()) return judgement;
+  const bool guessed =
+      !run.workload && (!run.test || FindWorkload(run.test->options.workload) == nullptr);
+  if (guessed && judgement.results.size() == 1) {
+    DoubtIfWronglyGuessed(run.history, judges.options, &judgement.results[0]);
+    judgement.verdict = judgement.results[0].verdict;
+  }
+  CompareWithOnline(judges.violation, &judgement);
+  if (const std::optional<TestRecord>& test = run.test) {
+    AddEnd({test->error, test->interrupted, test->recovery, test->error_cause}, &judgement);
+    AddRunChecks(run.history, &judgement, run.workload != nullptr);
+  }
+  AddUnmodelled(run.directory, &judgement);
+  return judgement;
+}
+
+std::vector<std::string> WriteReports(const RecordedRun& run, const Json& results) {
+  std::vector<std::string> problems;
+  const ReportInput input{run.directory, run.history, run.test, run.schedule, results};
+  Attempt([&] { WriteReport(input, run.directory / "report.html"); }, &problems);
+  Attempt([&] { WriteJUnit(input, run.directory / "junit.xml"); }, &problems);
+  return problems;
+}
+
+std::vector<std::string> WriteResults(const RecordedRun& run, const Judgement& judgement) {
+  std::vector<std::string> problems;
+  const Json results = ResultsJson(judgement, run.history);
+  Attempt([&] { ReplaceFile(run.directory / "results.json", DumpJson(results, 1) + "\n"); },
+          &problems);
+  for (std::string& problem : WriteReports(run, results)) problems.push_back(std::move(problem));
+  return problems;
+}
+
+namespace {
+
+/// Warnings about outcomes in the history that look wrong (see
+/// checkers/transactions/outcome_lint.h).
+std::vector<std::string> Lint(const Json& data) {
+  std::vector<std::string> texts;
+  if (!data.is_object() || !data.contains("lint")) return texts;
+  for (const Json& found : data.at("lint")) texts.push_back(found.at("text").get<std::string>());
+  return texts;
+}
+
+/// "longest order: write 1, write 2; then read = 1 cannot follow: …", or "" if the checker did not
+/// search for an order. Of a long order only the end is shown, because the problem is there. Two
+/// operations need no order to be understood.
+std::string LongestOrder(const Anomaly& anomaly, const History& history) {
+  constexpr size_t kMostSteps = 6;
+  const auto partial = anomaly.detail.find("partial");
+  if (!anomaly.detail.is_object() || partial == anomaly.detail.end()) return "";
+  if (anomaly.operations.size() <= 2) return "";
+  const Json& order = partial->at(0).at("order");
+  const size_t skipped = order.size() > kMostSteps ? order.size() - kMostSteps : 0;
+  std::string text = skipped > 0 ? "…" : order.empty() ? "none" : "";
+  const auto ops = history.operations();
+  for (size_t i = skipped; i < order.size(); ++i) {
+    const auto op = std::lower_bound(
+        ops.begin(), ops.end(), order[i].at("event").get<Position>(),
+        [](const Operation& operation, Position event) { return operation.call < event; });
+    const auto index = static_cast<size_t>(op - ops.begin());
+    text += (text.empty() ? "" : ", ") + Cut(history.Describe(index), 40);
+  }
+  const auto why = partial->at(0).at("stuck").at(0).at("why").get<std::string>();
+  return "longest order: " + text + "; " + (order.empty() ? "" : "then ") + Cut(why);
+}
+
+/// What happened, in which operations, and why that is wrong.
+std::string AnomalyText(const Anomaly& anomaly, const History& history) {
+  std::string text = "    " + anomaly.name + ": " + WhatHappened(anomaly.explanation) + "\n";
+  for (const uint32_t index : anomaly.operations) {
+    const Operation& op = history.operations()[index];
+    text += "      event " + std::to_string(op.call) +
+            (op.ret == kNever ? "…" : "–" + std::to_string(op.ret)) + ": process " +
+            history.ProcessName(op.process) + OnNode(history, index) + ": " +
+            Cut(DescribeCited(history, index, anomaly.detail)) + "\n";
+  }
+  // The reason may quote several lines of a log.
+  const std::string sql = anomaly.detail.contains("sql") ? anomaly.detail.value("sql", "") : "";
+  std::istringstream reason(WhyItIsWrong(anomaly.explanation) + "\n" + sql +
+                            LongestOrder(anomaly, history));
+  for (std::string line; std::getline(reason, line);) {
+    if (!line.empty()) text += "      " + line + "\n";
+  }
+  return text;
+}
+
+/// One anomaly of each name, up to `most`, and how many more there are.
+std::string AnomaliesText(const CheckResult& result, const History& history, size_t most) {
+  std::set<std::string> names;
+  uint64_t told = 0;
+  std::string text;
+  for (const Anomaly& anomaly : result.anomalies) {
+    if (names.size() == most || !names.insert(anomaly.name).second) continue;
+    text += AnomalyText(anomaly, history);
+    told += StandsFor(anomaly.detail);
+  }
+  if (result.anomaly_count > told) {
+    text += "    and " + std::to_string(result.anomaly_count - told) + " more\n";
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string Summary(const Judgement& judgement, const History& history, size_t max_anomalies) {
+  std::string verdict = VerdictName(judgement.verdict);
+  for (char& c : verdict) c = static_cast<char>(std::toupper(c));
+  const auto invalid = [](const CheckResult& result) {
+    return result.verdict == Verdict::kInvalid;
+  };
+  const auto first = std::find_if(judgement.results.begin(), judgement.results.end(), invalid);
+  if (first != judgement.results.end() && first->checker == "recovery") {
+    verdict += ": did not recover";
+    const Anomaly& missing = first->anomalies.at(0);
+    if (missing.detail.contains("failed-starts") || missing.detail.contains("point"))
+      verdict += ": " + WhatHappened(missing.explanation);
+  } else if (first != judgement.results.end() && first->checker == "crashes") {
+    verdict += ": crashed";
+  } else if (!judgement.promise.empty()) {
+    verdict += " (promised: " + judgement.promise + ")";
+  }
+  std::string text = verdict + "\n";
+  for (const std::string& warning : history.warnings()) text += "  note: " + warning + "\n";
+  for (const CheckResult& result : judgement.results) {
+    // An environment's error quotes logs below its first line. results.json has them.
+    const std::string reason = result.reason.substr(0, result.reason.find('\n'));
+    text += "  " + result.checker + ": " + VerdictName(result.verdict) +
+            (reason.empty() ? "" : " (" + reason + ")") + "\n";
+    for (const std::string& note : Lint(result.data)) text += "    note: " + note + "\n";
+    text += AnomaliesText(result, history, max_anomalies);
+  }
+  return text;
+}
+
+}  // namespace cleave

@@ -1,0 +1,147 @@
+// See judge_crashes.h.
+#include "harness/controller/judge/judge_crashes.h"
+
+#include <algorithm>
+#include <map>
+
+#include "harness/base/words.h"
+#include "harness/controller/judge/judge_points.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/nodes/server_exit.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kMostCrashesShown = 10;
+
+std::string HowItEnded(const Json& exit) {
+  if (exit.contains("failure")) return "logged \"" + TextAt(exit, "failure") + "\"";
+  if (exit.contains("code")) return "exited with " + DumpJson(exit["code"]);
+  const Json& signal = At(exit, "signal");
+  return signal.is_number_integer() ? "died of " + NameOfSignal(signal.get<int>()) : "ended";
+}
+
+Anomaly CrashAnomaly(const History& history, const FaultEvent& event, const Json& exit) {
+  const std::string node = TextAt(exit, "node"), log = TextAt(exit, "log");
+  const std::string file = "nodes/" + node + "/" + TextAt(exit, "file");
+  std::vector<std::string> active;
+  for (const Json& fault : ListAt(exit, "active")) {
+    if (fault.is_string()) active.push_back(fault.get<std::string>());
+  }
+  Anomaly anomaly;
+  anomaly.name = "crashed";
+  std::string& text = anomaly.explanation;
+  text = "The server of " + node + " " + HowItEnded(exit) + ", " + Duration(event.time) +
+         " into the run.\n";
+  text += active.empty() ? "No fault was active. "
+                         : "The active faults do not explain that: " + Join(active) + ". ";
+  if (!active.empty() && exit.contains("memory-error")) {
+    text += "They could excuse an orderly exit at most, and this is a memory error. ";
+  }
+  text += LastPlaceOn(history, node, event.position);
+  text += log.empty() ? "It wrote nothing to " + file + "."
+                      : (exit.contains("failure") ? "From " : "The end of ") + file + ":\n" + log;
+  anomaly.detail = exit;
+  anomaly.detail.erase("log");
+  anomaly.detail["event"] = event.position;
+  return anomaly;
+}
+
+std::string WithTimes(const std::map<std::string, uint64_t>& counts) {
+  std::vector<std::string> texts;
+  texts.reserve(counts.size());
+  for (const auto& [text, n] : counts)
+    texts.push_back(text + (n > 1 ? " " + Grouped(n) + " times" : ""));
+  return Join(texts);
+}
+
+/// The exits of a node's server since it last answered.
+struct FailedStarts {
+  std::string last;  // how it ended
+  uint64_t count = 0;
+  Position first_crash = kNever;
+};
+
+FailedStarts FailedStartsOf(const History& history, const std::string& node) {
+  Position answered = 0;
+  for (size_t i = 0; i < history.operations().size(); ++i) {
+    const Operation& op = history.operations()[i];
+    if (op.outcome == Outcome::kOk && history.node_names()[history.nodes()[i]] == node)
+      answered = op.call;
+  }
+  FailedStarts starts;
+  for (const FaultEvent& event : history.faults()) {
+    if (event.position < answered || history.FunctionName(event.function) != "server-exit")
+      continue;
+    const Json exit = history.values().ToJson(event.value);
+    if (TextAt(exit, "node") != node || exit.contains("failure")) continue;
+    ++starts.count;
+    starts.last = HowItEnded(exit);
+    if (TextAt(exit, "cause") == "crash")
+      starts.first_crash = std::min(starts.first_crash, event.position);
+  }
+  return starts;
+}
+
+}  // namespace
+
+void ExplainMissingNodes(const History& history, CheckResult* recovery) {
+  constexpr uint64_t kFewestFailedStarts = 3;
+  for (Anomaly& anomaly : recovery->anomalies) {
+    const std::string node = TextAt(anomaly.detail, "node");
+    if (node.empty()) continue;
+    const FailedStarts starts = FailedStartsOf(history, node);
+    const bool cannot_start = starts.count >= kFewestFailedStarts;
+    std::string point;
+    const std::string blow = LastBlowTo(history, node, starts.first_crash, &point);
+    if (!cannot_start && point.empty()) continue;
+    std::string text = node + (cannot_start ? " cannot start" : " does not serve again");
+    text += blow.empty() ? ".\n" : " " + blow + ".\n";
+    if (cannot_start) {
+      text += "Since its last answer, its server ended " + Grouped(starts.count) +
+              " times, and at last it " + starts.last + ". ";
+      anomaly.detail["failed-starts"] = starts.count;
+    }
+    if (!point.empty()) anomaly.detail["point"] = point;
+    anomaly.explanation.insert(0, text);
+  }
+  // The other nodes may only lack a quorum.
+  std::ranges::stable_sort(recovery->anomalies, std::greater(), [](const Anomaly& anomaly) {
+    return std::pair(anomaly.detail.contains("failed-starts"), anomaly.detail.contains("point"));
+  });
+}
+
+std::optional<CheckResult> JudgeCrashes(const History& history) {
+  CheckResult result;
+  result.checker = "crashes";
+  std::map<std::string, uint64_t> crashed, killed, explained;
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != "server-exit") continue;
+    const Json exit = history.values().ToJson(event.value);
+    const std::string cause = TextAt(exit, "cause"), node = TextAt(exit, "node");
+    if (cause == "fault") ++explained[node + " under " + TextAt(exit, "fault")];
+    if (cause == "design") ++explained[node + " by design"];
+    if (cause == "outside") ++killed[node];
+    if (cause != "crash") continue;
+    ++result.anomaly_count;
+    const bool first = ++crashed[node + " " + HowItEnded(exit)] == 1;
+    if (first && crashed.size() <= kMostCrashesShown)
+      result.anomalies.push_back(CrashAnomaly(history, event, exit));
+  }
+  if (!crashed.empty()) {
+    result.verdict = Verdict::kInvalid;
+    result.reason = "crashed: " + WithTimes(crashed);
+  } else if (!killed.empty()) {
+    result.verdict = Verdict::kUnknown;
+    result.reason = "a SIGKILL that Cleave did not send ended " + WithTimes(killed) +
+                    "; see whether this machine ran out of memory";
+  } else if (!explained.empty()) {
+    result.reason = "every exit is explained: " + WithTimes(explained);
+  } else {
+    return std::nullopt;
+  }
+  return result;
+}
+
+}  // namespace cleave

@@ -1,0 +1,85 @@
+// See judge_points.h.
+#include "harness/controller/judge/judge_points.h"
+
+#include <algorithm>
+#include <set>
+
+#include "checkers/words.h"
+#include "harness/base/words.h"
+#include "harness/history/faults/fault_spans.h"
+#include "nemesis/registry.h"
+#include "reports/facts.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+bool HadStruck(const FaultSpan& span, const std::string& node, Position before) {
+  // A fault at a point begins long before it strikes.
+  const FaultMoment& struck = span.injected.contains("how") ? span.stopped : span.asked;
+  return struck.position <= before && span.effective == true && !span.action &&
+         std::ranges::count(span.nodes, node) > 0;
+}
+
+}  // namespace
+
+std::optional<CheckResult> SummarizePoints(const History& history) {
+  CheckResult result;
+  result.checker = "points";
+  std::set<std::string> points;
+  std::vector<std::string> places;
+  uint64_t seen = 0;
+  for (const FaultSpan& span : FaultSpans(history)) {
+    const Json& evidence = EvidenceOfPlace(span);
+    if (evidence.is_null()) continue;
+    points.insert(TextAt(evidence, "point"));
+    places.push_back(TextAt(evidence, "place"));
+    seen = std::max(seen, CountAt(evidence, "points-seen"));
+  }
+  if (places.empty()) return std::nullopt;
+  result.data = {{"strikes", places.size()}, {"struck", points}, {"seen", seen}};
+  if (places.size() > 1) {
+    result.reason = NumberOf("strike", places.size()) + " at " + NumberOf("point", points.size());
+    if (seen > points.size()) result.reason += " of " + std::to_string(seen);
+    result.reason += "; the last: ";
+  }
+  result.reason += places.back();
+  return result;
+}
+
+std::string LastPlaceOn(const History& history, const std::string& node, Position before) {
+  std::string text;
+  for (const FaultSpan& span : FaultSpans(history)) {
+    if (!HadStruck(span, node, before)) continue;
+    const Json& evidence = EvidenceOfPlace(span);
+    text.clear();
+    if (evidence.is_null()) continue;
+    text = "Before that, " + TextAt(evidence, "place") + ". ";
+    std::vector<std::string> calls;
+    for (const Json& call : ListAt(evidence, "last-calls")) {
+      if (call.is_string()) calls.push_back(call.get<std::string>());
+    }
+    if (!calls.empty()) text += "Its last calls then were: " + Join(calls) + ". ";
+  }
+  return text;
+}
+
+std::string LastBlowTo(const History& history, const std::string& node, Position before,
+                       std::string* point) {
+  std::string text;
+  for (const FaultSpan& span : FaultSpans(history)) {
+    if (!HadStruck(span, node, before)) continue;
+    const Json& evidence = EvidenceOfPlace(span);
+    const FaultInfo* fault = FindFault(span.fault);
+    const bool restarts = fault != nullptr && fault->Has(kEndsServers | kHealsByRestart);
+    if (evidence.is_null() && !restarts) continue;
+    *point = TextAt(evidence, "point");
+    const std::string place = TextAt(evidence, "place");
+    text = place.empty()                   ? "after the fault " + span.fault
+           : place.starts_with(node + " ") ? "after it" + place.substr(node.size())
+                                           : "after this fault: " + place;
+  }
+  return text;
+}
+
+}  // namespace cleave

@@ -1,0 +1,60 @@
+// See judge_recovery.h.
+#include "harness/controller/judge/judge_recovery.h"
+
+#include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
+
+namespace cleave {
+namespace {
+
+std::string RecoveredWords(const Recovery& recovery) {
+  std::string text = recovery.silent.empty() ? "every node" : "the store";
+  text += " served again at the end, after " + Duration(recovery.waited);
+  if (!recovery.silent.empty()) text += "; " + Join(recovery.silent) + " answered no final read";
+  if (recovery.keys <= 0) return text;
+  const std::string share = recovery.keys_read == recovery.keys
+                                ? "all "
+                                : "a sample of all ages, " + Grouped(recovery.keys_read) + " of ";
+  return text + "; final reads covered " + share + Grouped(recovery.keys) + " keys";
+}
+
+}  // namespace
+
+CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
+  CheckResult result;
+  result.checker = "recovery";
+  const std::string time = Duration(recovery.waited);
+  if (recovery.missing.empty() && recovery.unreadable.empty()) {
+    result.reason = RecoveredWords(recovery);
+    return result;
+  }
+  std::vector<std::string> nodes, excuses = recovery.excuses;
+  for (const auto& [node, seen] : recovery.missing) nodes.push_back(node);
+  if (failed) excuses.emplace_back("the run failed");
+  const std::string what =
+      nodes.empty() ? recovery.unreadable : Join(nodes) + " did not serve again";
+  result.reason = "did not recover: " + what + " within " + time;
+  if (!excuses.empty()) {
+    result.verdict = Verdict::kUnknown;
+    result.reason += "; the store may not be to blame: " + Join(excuses);
+    for (const auto& [node, seen] : recovery.missing) result.reason += "\n" + seen;
+    return result;
+  }
+  result.verdict = Verdict::kInvalid;
+  if (!recovery.unreadable.empty()) {
+    Anomaly& anomaly = result.anomalies.emplace_back();
+    anomaly.name = "did-not-recover";
+    anomaly.explanation = "Although every fault was healed, " + recovery.unreadable + ".";
+  }
+  result.anomaly_count = result.anomalies.size() + recovery.missing.size();
+  for (const auto& [node, seen] : recovery.missing) {
+    result.anomalies.push_back({.name = "did-not-recover",
+                                .explanation = node + " did not serve again within " + time +
+                                               ", although every fault was healed.\n" + seen,
+                                .operations = {},
+                                .detail = {{"node", node}}});
+  }
+  return result;
+}
+
+}  // namespace cleave

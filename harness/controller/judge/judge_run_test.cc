@@ -1,0 +1,87 @@
+// The checks of every run: lost keys and downtime.
+#include "harness/controller/judge/judge_run.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "checkers/run/downtime.h"
+#include "checkers/run/vacuous.h"
+#include "harness/history/notation.h"
+
+namespace cleave {
+namespace {
+
+Verdict OfFinalReads(const std::string& before, const std::string& reads) {
+  Judgement judgement;
+  AddRunChecks(ParseNotation(before + R"( | nemesis: info phase {"phase":"final"} | )" + reads),
+               &judgement);
+  return judgement.verdict;
+}
+
+TEST(LostKeys, AKeyIsLostIfEveryFinalReadMissesAnOldAcknowledgedWrite) {
+  EXPECT_EQ(OfFinalReads("p0: k.w1 ok | +6000ms", "p1: k.r=nil"), Verdict::kInvalid);
+  EXPECT_EQ(OfFinalReads("p0: k.w1 ok | +6000ms", "p1: k.r=nil | p2: k.r=1 | p3: k.r=nil"),
+            Verdict::kValid);
+  EXPECT_EQ(OfFinalReads("p0: k.w1 info | +6000ms", "p1: k.r=nil"), Verdict::kValid);
+  EXPECT_EQ(OfFinalReads("p0: k.w1 ok | +1000ms", "p1: k.r=nil"), Verdict::kValid);
+  EXPECT_EQ(OfFinalReads("p0: ax1 ok | +6000ms", "p1: rx ok"), Verdict::kInvalid);
+}
+
+TEST(LostKeys, AKeyThatMayHaveBeenDeletedIsNotLost) {
+  const auto verdict = [](const std::string& outcome) {
+    const std::string history = R"(
+{"process":0,"type":"invoke","f":"write","key":"k","value":1,"time":0}
+{"process":0,"type":"ok","f":"write","key":"k","value":1,"time":1}
+{"process":0,"type":"invoke","f":"delete","key":"k","value":null,"time":2}
+{"process":0,"f":"delete","key":"k","value":null,"time":3,"type":")" +
+                                outcome + R"("}
+{"process":"nemesis","type":"info","f":"phase","value":{"phase":"final"},"time":4}
+{"process":1,"type":"invoke","f":"read","key":"k","value":null,"time":9000000000}
+{"process":1,"type":"ok","f":"read","key":"k","value":null,"time":9000000001}
+)";
+    Judgement judgement;
+    AddRunChecks(ReadHistoryText(history, "history.jsonl"), &judgement);
+    return judgement.verdict;
+  };
+  EXPECT_EQ(verdict("ok"), Verdict::kValid);
+  EXPECT_EQ(verdict("info"), Verdict::kValid);
+  EXPECT_EQ(verdict("fail"), Verdict::kInvalid);
+}
+
+TEST(LostAgent, MakesEveryVerdictUnknownButAViolation) {
+  for (const Verdict before : {Verdict::kValid, Verdict::kVacuous, Verdict::kInvalid}) {
+    Judgement judgement;
+    judgement.verdict = before;
+    AddEnd({"the connection ended", false, {}, kMachineLost}, &judgement);
+    EXPECT_EQ(judgement.verdict, before == Verdict::kInvalid ? before : Verdict::kUnknown);
+  }
+}
+
+/// The store answers for `up` seconds. Then each of `down` seconds has the operation `then`.
+History UpThenDown(int up, int down, const std::string& then = "p0: r fail | ") {
+  std::string text;
+  for (int i = 0; i < 4 * up; ++i) text += "+248ms | p0: r=nil | ";
+  for (int i = 0; i < down; ++i) text += then + "+998ms | ";
+  return ParseNotation(text + R"(nemesis: info phase {"clients-stopped-ms":)" +
+                       std::to_string(1000 * (up + down)) + "}");
+}
+
+TEST(Downtime, ARunInWhichTheStoreHardlyServedIsVacuous) {
+  const CheckResult result = CheckVacuous(UpThenDown(4, 76), {});
+  EXPECT_EQ(result.verdict, Verdict::kVacuous);
+  EXPECT_THAT(result.reason, testing::HasSubstr("served nothing for 76"));
+  EXPECT_EQ(CheckVacuous(UpThenDown(10, 70), {}).verdict, Verdict::kValid);
+}
+
+TEST(Downtime, ASilenceWithoutErrorsIsNone) {
+  EXPECT_EQ(HardlyServed(UpThenDown(4, 76, ""), 5), "");
+}
+
+TEST(Downtime, AShortRunMayEndInTheOutageOfItsOnlyFault) {
+  EXPECT_EQ(HardlyServed(UpThenDown(1, 24), 1), "");
+  EXPECT_NE(HardlyServed(UpThenDown(1, 24), 2), "");
+  EXPECT_NE(HardlyServed(UpThenDown(1, 40), 1), "");
+}
+
+}  // namespace
+}  // namespace cleave

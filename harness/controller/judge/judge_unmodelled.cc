@@ -1,0 +1,65 @@
+// See judge_unmodelled.h.
+#include "harness/controller/judge/judge_unmodelled.h"
+
+#include <algorithm>
+#include <fstream>
+#include <map>
+#include <set>
+
+#include "harness/base/words.h"
+#include "harness/cluster/unmodelled.h"
+
+namespace cleave {
+namespace {
+
+struct UnmodelledUses {
+  std::map<std::string, std::set<std::string>> nodes;  // by the call with its effect
+  bool excuse = false;
+};
+
+UnmodelledUses ReadUnmodelled(const std::filesystem::path& run_directory) {
+  UnmodelledUses uses;
+  std::error_code no_nodes;
+  for (const auto& node : std::filesystem::directory_iterator(run_directory / "nodes", no_nodes)) {
+    std::ifstream file(node.path() / kUnmodelledFile);
+    for (std::string line; std::getline(file, line);) {
+      std::string text;
+      try {
+        const Json use = ParseJson(line);
+        text = use.at("call").get<std::string>() + ": " + use.at("effect").get<std::string>();
+        uses.excuse = uses.excuse || use.at("excuses").get<bool>();
+      } catch (const std::exception&) {
+        text = std::string("a call whose line in ") + kUnmodelledFile + " cannot be read";
+      }
+      uses.nodes[text].insert(node.path().filename());
+    }
+  }
+  return uses;
+}
+
+}  // namespace
+
+void AddUnmodelled(const std::filesystem::path& run_directory, Judgement* judgement) {
+  const UnmodelledUses uses = ReadUnmodelled(run_directory);
+  if (uses.nodes.empty()) return;
+  CheckResult model;
+  model.checker = "fault-model";
+  for (const auto& [text, nodes] : uses.nodes) {
+    model.reason += model.reason.empty() ? "not modelled on " : "; on ";
+    model.reason += Join(std::vector<std::string>(nodes.begin(), nodes.end())) + ": " + text;
+  }
+  if (uses.excuse && judgement->verdict == Verdict::kInvalid) {
+    model.verdict = judgement->verdict = Verdict::kUnknown;
+    for (CheckResult& result : judgement->results) {
+      if (result.verdict != Verdict::kInvalid) continue;
+      result.verdict = Verdict::kUnknown;
+      result.reason = "the store may not be to blame, see fault-model: " + result.reason;
+      for (Anomaly& anomaly : result.anomalies) {
+        anomaly.explanation.insert(0, "The store may not be to blame (" + model.reason + "). ");
+      }
+    }
+  }
+  judgement->results.push_back(std::move(model));
+}
+
+}  // namespace cleave

@@ -1,0 +1,417 @@
+// Checks the options of a test, and refuses impossible ones before anything starts.
+#include "harness/controller/plan/plan.h"
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+
+#include "checkers/promise.h"
+#include "harness/base/piped.h"
+#include "harness/base/suggest.h"
+#include "harness/controller/own_workload/own_plan.h"
+#include "harness/controller/plan/controller_faults.h"
+#include "harness/controller/plan/plan_actions.h"
+#include "harness/controller/plan/plan_points.h"
+#include "harness/controller/plan/play_sequences.h"
+#include "harness/controller/plan/repeat_command.h"
+#include "harness/controller/plan/sql_plan.h"
+#include "harness/controller/running/connect_plan.h"
+#include "harness/controller/running/remote_plan.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/run/clients/large_values.h"
+#include "harness/run/nodes/two_configurations.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/package.h"
+#include "targets/described_targets.h"
+#include "targets/registry.h"
+#include "targets/releases/releases.h"
+#include "targets/user/description.h"
+#include "workloads/registry.h"
+
+namespace cleave {
+namespace {
+
+template <class Rows, class NameOf>
+std::vector<std::string> Names(const Rows& rows, NameOf name) {
+  std::vector<std::string> names;
+  for (const auto& row : rows) names.push_back(name(row));
+  return names;
+}
+
+const auto kName = [](const auto& row) { return row.name; };
+
+const WorkloadInfo& RequireWorkload(const TargetInfo& target, const std::string& name) {
+  if (const WorkloadInfo* workload = FindWorkload(name)) return *workload;
+  std::vector<std::string> names = Names(Workloads(), kName);
+  for (const std::string& listed : ListedWorkloads(target)) names.push_back(listed);
+  throw UsageError(UnknownWord("workload", name, names) + ", or a file such as ./" + name + ".py");
+}
+
+bool IsOffered(const TargetInfo& target, const std::string& interface, const std::string& f) {
+  return std::any_of(target.offers.begin(), target.offers.end(), [&](const Offer& offer) {
+    return offer.interface == interface &&
+           std::find(offer.functions.begin(), offer.functions.end(), f) != offer.functions.end();
+  });
+}
+
+/// Throws UsageError with both lists: what the workload needs, and what the target offers.
+void RequireOffer(const TargetInfo& target, const std::string& workload_name,
+                  const Workload& workload) {
+  if (Offers(target, workload)) return;
+  const std::string refused = "target " + target.name + " cannot run workload " + workload_name;
+  for (const Offer& offer : target.offers) {
+    if (offer.interface != workload.interface) continue;
+    throw UsageError(refused + ": it needs " + workload.interface + " functions " +
+                     Join(workload.functions) + ", and the target offers " + Join(offer.functions));
+  }
+  throw UsageError(refused + ": it needs a " + workload.interface + " with " +
+                   Join(workload.functions) + ", and the target offers " +
+                   Join(Names(target.offers, [](const Offer& o) { return o.interface; })));
+}
+
+/// What the store promises, in the words of the workload's checker. If the checker cannot judge it,
+/// throws UsageError with the levels that it can judge, and with the workloads that would do.
+std::string RequirePromise(const TargetInfo& target, const TestOptions& options,
+                           const Workload& workload) {
+  const std::string level = !options.consistency.empty()  ? options.consistency
+                            : workload.interface == "sql" ? SqlPromiseOf(options)
+                                                          : PromiseOf(target, workload.interface);
+  if (std::ranges::count(PromiseNames(), level) == 0) {
+    const std::string where =
+        options.consistency.empty() ? " that " + target.name + " promises" : "";
+    throw UsageError(UnknownWord("consistency level" + where, level, PromiseNames()));
+  }
+  const auto judged = [&level](const Workload& by) -> std::string {
+    const std::string& checker = by.checkers.front();
+    const std::vector<std::string> levels = FollowPromise(checker, {level}).levels;
+    return !levels.empty() && PromisesOf(checker).contains(levels[0]) ? levels[0] : "";
+  };
+  const std::string promise = judged(workload);
+  if (!promise.empty()) return promise;
+  std::vector<std::string> others;
+  for (const WorkloadInfo& info : Workloads()) {
+    const Workload other = info.make(WorkloadOptions{});
+    if (Offers(target, other) && !judged(other).empty()) others.push_back(info.name);
+  }
+  throw UsageError("workload " + options.workload + " cannot judge the promise " + level +
+                   ", only " + ListNames(PromisesOf(workload.checkers.front())) +
+                   (others.empty() ? "" : "; workloads that can judge it: " + Join(others)));
+}
+
+void RequireBug(const TargetInfo& target, const std::string& bug) {
+  if (bug.empty()) return;
+  const auto names = Names(target.bugs, kName);
+  if (names.empty())
+    throw UsageError("target " + target.name + " is a real store: it has no --bug");
+  if (std::find(names.begin(), names.end(), bug) == names.end()) {
+    throw UsageError(UnknownWord("bug of target " + target.name, bug, names));
+  }
+}
+
+void RequireStep(const TargetInfo& target, const std::string& step) {
+  if (step.empty()) return;
+  if (target.steps.empty())
+    throw UsageError("target " + target.name + " has no steps for --during");
+  if (std::count(target.steps.begin(), target.steps.end(), step) == 0)
+    throw UsageError(UnknownWord("step of " + target.name, step, target.steps));
+}
+
+void RequireFlags(const TargetInfo& target, const std::map<std::string, std::string>& flags) {
+  const auto names = Names(target.flags, kName);
+  for (const auto& [flag, value] : flags) {
+    const auto named = std::find(names.begin(), names.end(), flag);
+    if (named == names.end()) {
+      if (flag == "release") ReleaseFolder(target, value);  // says what the target lacks
+      std::vector<std::string> settings, others;
+      for (const auto& name : names) (IsSetting(target, name) ? settings : others).push_back(name);
+      if (!target.file.empty() || !Nearest(flag, settings).empty()) {
+        throw UsageError(UnknownWord("setting of " + target.name, flag, settings));
+      }
+      throw UsageError("target " + target.name + " has no --" + flag +
+                       "; its flags: " + (others.empty() ? "none" : "--" + Join(others, ", --")) +
+                       (settings.empty() ? "" : "; for --set: " + Join(settings)));
+    }
+    if (!target.flags[named - names.begin()].any.empty()) continue;
+    const auto& values = target.flags[named - names.begin()].values;
+    if (values.empty() || std::find(values.begin(), values.end(), value) != values.end()) continue;
+    const std::string kind = target.file.empty() ? "--" : "setting ";
+    throw UsageError(UnknownWord("value of " + kind + flag, value, values));
+  }
+}
+
+void RequireRelease(const TargetInfo& target, const std::map<std::string, std::string>& flags,
+                    const TestOptions& options) {
+  const std::string version = ReleaseIn(target, flags);
+  if (version.empty()) return;
+  ReleaseFolder(target, version);
+  if (flags.contains("bin")) throw UsageError("--release and --bin both name programs: give one");
+  if (options.cluster.empty()) return;
+  throw UsageError(
+      "--release is for nodes on this machine: with --cluster, run `cleave install` "
+      "on the nodes, and give the folder that it prints as --bin");
+}
+
+void RequireNodes(const TargetInfo& target, const TestOptions& options) {
+  const bool any =
+      (options.running && target.roles.empty()) || (options.nodes == 1 && target.single_node);
+  const int only = any ? 0 : OnlyNodes(target, options.target_flags);
+  const int fewest = FewestNodes(target.roles);
+  if (only != 0 && only != options.nodes) {
+    throw UsageError("target " + target.name + " runs on --nodes " + std::to_string(only) +
+                     ", not on " + std::to_string(options.nodes));
+  }
+  if (options.nodes < fewest) {
+    throw UsageError("target " + target.name + " needs --nodes " + std::to_string(fewest) +
+                     " or more: a node for each role (" + Join(Names(target.roles, kName)) + ")");
+  }
+}
+
+bool RequestsFault(const TestOptions& options, const std::string& fault) {
+  return std::any_of(options.nemesis.begin(), options.nemesis.end(),
+                     [&](const std::string& word) { return RequestedFault(word).fault == fault; });
+}
+
+/// How a replaced node becomes a member again differs from store to store.
+void RequireReplacements(const TargetInfo& target, const TestOptions& options) {
+  if (target.replaces_nodes || !RequestsFault(options, "replace")) return;
+  std::vector<std::string> able;
+  for (const TargetInfo& other : Targets()) {
+    if (other.replaces_nodes) able.push_back(other.name);
+  }
+  throw UsageError("the fault replace is possible with " + Join(able) + ", and not with " +
+                   target.name);
+}
+
+/// Checks with which options nodes start again.
+void RequireUpgrade(const TargetInfo& target, const TestOptions& options) {
+  const bool upgrades = RequestsFault(options, "upgrade");
+  if (!upgrades && options.upgrade_flags.empty()) return;
+  if (!upgrades) throw UsageError("--upgrade needs --nemesis upgrade");
+  const auto option = [&target](const std::string& name) {
+    return (IsSetting(target, name) ? "--set " : "--") + name;
+  };
+  std::vector<std::string> able;
+  for (const TargetFlag& flag : target.flags) {
+    if (flag.may_differ) able.push_back(option(flag.name));
+  }
+  if (able.empty()) {
+    throw UsageError("the fault upgrade is impossible with " + target.name +
+                     ": all of its nodes always run with the same options");
+  }
+  if (options.upgrade_flags.empty()) {
+    throw UsageError(
+        "the fault upgrade needs --upgrade \"OPTIONS\", the options with which nodes start "
+        "again: " +
+        Join(able));
+  }
+  for (const auto& [flag, value] : options.upgrade_flags) {
+    if (std::count(able.begin(), able.end(), option(flag)) > 0) continue;
+    throw UsageError("--upgrade cannot change " + option(flag) + " of single nodes, only " +
+                     Join(able));
+  }
+}
+
+void RequireRanges(const TestOptions& options) {
+  const auto require = [](bool right, const std::string& words) {
+    if (!right) throw UsageError(words);
+  };
+  require(options.nodes >= 1 && options.nodes <= 50, "--nodes must be 1 to 50");
+  require(options.concurrency >= 1 && options.concurrency <= 10'000,
+          "--concurrency must be 1 to 10000");
+  require(options.rate >= 0 && std::isfinite(options.rate),
+          "--rate must be 0 (no limit) or more operations a second");
+  require(options.ops >= 0 && options.key_count >= 0 && options.ops_per_key >= 0,
+          "--ops, --key-count and --ops-per-key must not be negative");
+  require(options.ballast >= 0 && options.burst >= 0, "--ballast and --burst must not be negative");
+  require(options.burst == 0 || options.rate > 0, "--burst needs a --rate between the bursts");
+  require(options.max_txn_length >= 1 && options.max_txn_length <= 64,
+          "--max-txn-length must be 1 to 64");
+  require(options.key_skew >= 0 && options.key_skew <= 4, "--key-skew must be 0 to 4");
+  require(options.value_size == 0 ||
+              (options.value_size >= kSmallestValueSize && options.value_size <= kLargestValueSize),
+          "--value-size must be 32 to 4194304 bytes");
+  require(options.time_limit > 0 || options.ops > 0,
+          "give --time-limit or --ops: the run must end");
+}
+
+std::shared_ptr<const TargetInfo> WithActionsDeclared(std::shared_ptr<const TargetInfo> target) {
+  for (const StoreAction& action : target->actions) DeclareAction(action.name);
+  return target;
+}
+
+/// Looks in the current directory, then among those that come with the target.
+std::filesystem::path FindSchedule(const std::filesystem::path& schedule,
+                                   const TargetInfo& target) {
+  // Resolve links now: store/latest will point to the new run once that has begun.
+  if (std::filesystem::exists(schedule)) return std::filesystem::canonical(schedule);
+  const std::string missing = "there is no schedule " + schedule.string();
+  const std::filesystem::path folder =
+      target.file.empty() ? target.schedules : target.file.parent_path();
+  if (folder.empty()) throw UsageError(missing);
+  if (std::filesystem::exists(folder / schedule)) return folder / schedule;
+  throw UsageError(missing + " here or in " + folder.string());
+}
+
+/// Reads the schedule and requests its faults in `options`, so that the vacuity guard demands
+/// evidence of each.
+Schedule TakeFaultsFromSchedule(const TargetInfo& target, TestOptions* options) {
+  Schedule schedule;
+  if (options->schedule.empty()) return schedule;
+  try {
+    if (!IsPiped(options->schedule)) options->schedule = FindSchedule(options->schedule, target);
+    schedule = ReadSchedule(options->schedule);
+  } catch (const std::exception& error) {
+    throw UsageError(error.what());
+  }
+  if (schedule.nodes > options->nodes) {
+    throw UsageError(options->schedule.string() + " was recorded with " +
+                     std::to_string(schedule.nodes) + " nodes: give --nodes " +
+                     std::to_string(schedule.nodes));
+  }
+  PutNodesForRoles(RolesOfNodes(target.roles, options->nodes), &schedule);
+  ValidateSchedule(schedule, options->nodes, options->schedule.string());
+  std::set<std::string> faults;
+  for (const ScheduledFault& fault : schedule.faults) {
+    if (fault.after && fault.after->needs_snapshot && !target.knows_snapshots) {
+      throw UsageError(options->schedule.string() + " waits until a node needs a snapshot, but " +
+                       target.name + " does not say which nodes do");
+    }
+    const auto operation = FaultOperation::Parse(fault.f);
+    if (operation && operation->starts) faults.insert(operation->fault);
+  }
+  options->nemesis.assign(faults.begin(), faults.end());
+  return schedule;
+}
+
+}  // namespace
+
+WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
+  WorkloadOptions workload;
+  workload.seed = options.seed;
+  workload.concurrency = options.concurrency;
+  workload.nodes = options.nodes;
+  workload.key_count = options.key_count;
+  workload.ops_per_key = options.ops_per_key;
+  workload.max_txn_length = options.max_txn_length;
+  workload.key_skew = options.key_skew;
+  workload.reads_may_lag = FindConsistencyModel(options.consistency) != nullptr &&
+                           !ForbidsStaleReads({options.consistency});
+  // The checkers of weaker levels must know which write a read saw, and all deletes look alike.
+  const std::string& level = options.consistency;
+  if (!level.empty() && FollowPromise("linearizable", {level}).checker != "linearizable") {
+    workload.missing.emplace_back("delete");
+  }
+  // A compaction would drop the old revisions of the user's own keys.
+  if (options.running) workload.missing.emplace_back("compact");
+  return workload;
+}
+
+Workload MakeWorkload(const WorkloadInfo& info, const TargetInfo& target, WorkloadOptions options) {
+  // Users judge runs of `register` again by weaker levels, which deletes would prevent. So it has
+  // them only where a description asks for them, and `register-delete` insists on them.
+  if (info.name == "register" && target.file.empty()) options.missing.emplace_back("delete");
+  Workload whole = info.make(options);
+  for (const std::string& f : whole.functions) {
+    if (f == "delete" && info.name == "register-delete") continue;
+    if (!IsOffered(target, whole.interface, f)) options.missing.push_back(f);
+  }
+  return options.missing.empty() ? whole : info.make(options);
+}
+
+bool Offers(const TargetInfo& target, const Workload& workload) {
+  return std::all_of(workload.functions.begin(), workload.functions.end(),
+                     [&](const auto& f) { return IsOffered(target, workload.interface, f); });
+}
+
+std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name) {
+  if (IsTargetFile(name)) {
+    return WithActionsDeclared(
+        std::make_shared<const TargetInfo>(DescribedTarget(name, Targets())));
+  }
+  const TargetInfo* target = FindTarget(name);
+  if (target == nullptr) {
+    throw UsageError(UnknownWord("target", name, Names(Targets(), kName)) +
+                     ", or a file that ends in .json");
+  }
+  if (!target->problem.empty()) throw UsageError(target->problem);
+  return WithActionsDeclared({std::shared_ptr<const TargetInfo>(), target});  // not owned
+}
+
+Plan MakePlan(const TestOptions& options_given) {
+  TestOptions options = options_given;
+  if (options.schedule == "-") options.schedule = "/dev/stdin";
+  RequireRanges(options);
+  Plan plan;
+  plan.target = RequireTarget(options.target);
+  plan.schedule = TakeFaultsFromSchedule(*plan.target, &options);
+  TakeClusterFile(&options);
+  // An absolute path, so that the recorded command works in every directory.
+  if (IsTargetFile(options.target) && !IsPiped(options.target)) {
+    options.target = std::filesystem::canonical(options.target);
+  }
+  MakePathsAbsolute(*plan.target, &options.target_flags);
+  MakePathsAbsolute(*plan.target, &options.upgrade_flags);
+  PlanSequences(*plan.target, &options);
+  plan.own = FindOwnWorkload(*plan.target, options.workload);
+  if (plan.own) options.workload = plan.own->path;
+  options.command = ToCommand(options);
+  if (plan.own) options.workload = plan.own->name();
+  plan.options = options;
+  if (plan.own) RequireOwnWorkload(plan);
+  if (!plan.own) plan.workload = &RequireWorkload(*plan.target, options.workload);
+  const Workload workload = WorkloadOf(plan);
+  RequireOffer(*plan.target, options.workload, workload);
+  if (!plan.own || !plan.own->HasOwnCheck()) {
+    plan.options.consistency = RequirePromise(*plan.target, options, workload);
+  }
+  if (options.value_size > 0 && (plan.own || !HasLargeValues(workload.interface))) {
+    throw UsageError("workload " + options.workload +
+                     " has no values for --value-size; register, append and wr have");
+  }
+  RequireBug(*plan.target, options.bug);
+  RequireFlags(*plan.target, options.target_flags);
+  RequireFlags(*plan.target, options.upgrade_flags);
+  RequireRelease(*plan.target, options.target_flags, options);
+  RequireRelease(*plan.target, options.upgrade_flags, options);
+  RequireStep(*plan.target, options.during);
+  PlanRunningStore(&plan);
+  if (plan.options.running && !plan.own &&
+      std::ranges::count(WorkloadOf(plan).functions, "compact") > 0) {
+    throw UsageError("workload " + options.workload +
+                     " is not safe on a store that is running already: it compacts all keys, and "
+                     "can make the members diverge; use the workload mvcc");
+  }
+  RequireNodes(*plan.target, plan.options);
+  if (const auto problem = ValidateNemesis(options.nemesis, options.nodes,
+                                           RolesOfNodes(plan.target->roles, options.nodes)))
+    throw UsageError(*problem);
+  RequireActions(plan);
+  PlanPoints(&plan);
+  RequireFaultCommands(options);
+  RequireReplacements(*plan.target, options);
+  RequireUpgrade(*plan.target, options);
+  return plan;
+}
+
+std::unique_ptr<Target> MakeTarget(const Plan& plan) {
+  if (plan.options.running) return plan.target->connect.make(RunningTargetOptions(plan));
+  TargetOptions options;
+  options.bug = plan.options.bug;
+  options.flags = WithReleaseFolder(*plan.target, plan.options.target_flags);
+  options.seed = plan.options.seed;
+  options.interface = WorkloadOf(plan).interface;
+  options.empty = plan.own && plan.own->has_client;
+  std::unique_ptr<Target> target = plan.target->make(options);
+  if (plan.options.upgrade_flags.empty()) return target;
+  for (const auto& [flag, value] : WithReleaseFolder(*plan.target, plan.options.upgrade_flags))
+    options.flags[flag] = value;
+  return WithTwoConfigurations(std::move(target), plan.target->make(options));
+}
+
+Workload WorkloadOf(const Plan& plan) {
+  if (plan.own) return OutlineOfOwnWorkload(*plan.own, *plan.target);
+  if (UsesSql(plan.options)) return SqlWorkloadOf(plan.options, WorkloadOptionsOf(plan.options));
+  return MakeWorkload(*plan.workload, *plan.target, WorkloadOptionsOf(plan.options));
+}
+
+}  // namespace cleave

@@ -1,0 +1,120 @@
+// See plan_actions.h.
+#include "harness/controller/plan/plan_actions.h"
+
+#include <algorithm>
+
+#include "harness/base/suggest.h"
+#include "harness/base/words.h"
+#include "harness/controller/running/remote_plan.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/run/logins/secrets.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/sequences.h"
+#include "workloads/registry.h"
+
+namespace cleave {
+namespace {
+
+std::vector<std::string> NamesOfActions(const TargetInfo& target) {
+  std::vector<std::string> names(target.actions.size());
+  std::ranges::transform(target.actions, names.begin(), &StoreAction::name);
+  return names;
+}
+
+void RequireScheduledActions(const Plan& plan) {
+  const std::vector<ScheduledFault>& faults = plan.schedule.faults;
+  for (size_t i = 0; i < faults.size(); ++i) {
+    const std::string place =
+        plan.options.schedule.string() + ": faults[" + std::to_string(i) + "]";
+    const std::string awaited = faults[i].after ? faults[i].after->action : "";
+    const std::string start = FaultOperation{true, awaited}.name();
+    const auto before = std::span(faults).first(i);
+    if (!awaited.empty() && (FindAction(plan.target->actions, awaited) == nullptr ||
+                             std::ranges::count(before, start, &ScheduledFault::f) == 0)) {
+      throw UsageError(
+          Join({place, ".after: no step before it starts an action \"", awaited, "\""}, ""));
+    }
+    const std::string name = FaultOperation::Parse(faults[i].f).value().fault;
+    const StoreAction* action = FindAction(plan.target->actions, name);
+    if (action == nullptr) continue;
+    const char* wrong = action->undo ? kEveryMs : kUndoAfterMs;
+    if (!faults[i].value.contains(wrong)) continue;
+    throw UsageError(Join({place, ".value: \"", wrong, "\" does not fit ", name, ", which has ",
+                           action->undo ? "an" : "no", " \"undo\""},
+                          ""));
+  }
+}
+
+}  // namespace
+
+std::string WhyNoAction(const StoreAction& action, const TestOptions& options) {
+  if (options.running && !action.on_running_store) {
+    return "it is only for servers that Cleave starts, and this store is running already";
+  }
+  if (options.nodes < action.nodes) return "it needs " + std::to_string(action.nodes) + " nodes";
+  const WorkloadInfo* workload = FindWorkload(options.workload);
+  if (workload != nullptr &&
+      std::ranges::count(action.not_with, workload->make({}).interface) > 0) {
+    return "it would break the workload " + options.workload;
+  }
+  return "";
+}
+
+std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptions& options) {
+  std::vector<std::string> words = options.nemesis;
+  if (std::erase(words, kAllActions) == 0) return words;
+  if (target.actions.empty()) {
+    throw UsageError("target " + target.name + " has no actions: see docs/actions.md");
+  }
+  const bool adopted = !options.cluster.empty() && ClusterFileAt(options.cluster).running();
+  if (adopted || !options.connect.empty()) {
+    std::vector<std::string> possible;
+    for (const StoreAction& action : target.actions) {
+      if (action.on_running_store) possible.push_back(action.name);
+    }
+    throw UsageError("this store is running already, so name each action that it may get: " +
+                     (possible.empty() ? "there is none" : Join(possible)));
+  }
+  bool any = false;
+  for (const StoreAction& action : target.actions) {
+    if (!WhyNoAction(action, options).empty() || IsAvoided(target.avoid, action.name)) continue;
+    any = true;
+    const auto names_it = [&](const std::string& word) {
+      return RequestedFault(word).fault == action.name;
+    };
+    if (std::ranges::none_of(words, names_it)) words.push_back(action.name);
+  }
+  if (any) return words;
+  throw UsageError("all actions of " + target.name +
+                   " are avoided or impossible in this run: " + Join(NamesOfActions(target)));
+}
+
+void RequireActions(const Plan& plan) {
+  for (const std::string& word : plan.options.nemesis) {
+    const std::string name = RequestedFault(word).fault;
+    if (FindDeclaredAction(name) == nullptr) continue;
+    const StoreAction* action = FindAction(plan.target->actions, name);
+    if (action == nullptr) {
+      throw UsageError("target " + plan.target->name + " has no action " + name);
+    }
+    const std::string why = WhyNoAction(*action, plan.options);
+    if (!why.empty()) throw UsageError(Join({"the action", name, "is impossible:", why}, " "));
+  }
+  RequireScheduledActions(plan);
+}
+
+std::vector<std::string> AnnounceActions(const Plan& plan) {
+  std::vector<std::string> lines;
+  for (const std::string& word : plan.options.nemesis) {
+    const StoreAction* action = FindAction(plan.target->actions, RequestedFault(word).fault);
+    if (action == nullptr) continue;
+    lines.push_back("run the action " + word + " again and again, which " +
+                    Redact(action->summary));
+    if (action->undo && plan.options.running) {
+      lines.push_back("undo " + action->name + " each time, but NOT if Cleave is killed meanwhile");
+    }
+  }
+  return lines;
+}
+
+}  // namespace cleave

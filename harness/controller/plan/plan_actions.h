@@ -1,0 +1,24 @@
+// Which of a target's actions a run may have: see docs/actions.md.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/controller/plan/plan.h"
+
+namespace cleave {
+
+/// Why the run cannot have the action; "" if it can.
+std::string WhyNoAction(const StoreAction& action, const TestOptions& options);
+
+/// Replaces the word "actions" of --nemesis by the possible actions that the target does not avoid.
+/// Throws UsageError if there are none, and for a running store.
+std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptions& options);
+
+/// Throws UsageError for an action of --nemesis or of the schedule that the run cannot have.
+void RequireActions(const Plan& plan);
+
+/// What the actions will do, for RequireConsent.
+std::vector<std::string> AnnounceActions(const Plan& plan);
+
+}  // namespace cleave

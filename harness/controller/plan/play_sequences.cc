@@ -1,0 +1,159 @@
+// See play_sequences.h.
+#include "harness/controller/plan/play_sequences.h"
+
+#include <algorithm>
+
+#include "harness/base/suggest.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/run/clients/spare_clients.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/choice.h"
+#include "nemesis/composed/composed.h"
+#include "nemesis/package.h"
+#include "nemesis/points/point_book.h"
+#include "nemesis/registry.h"
+#include "nemesis/sequence_player.h"
+#include "nemesis/sequences.h"
+#include "workloads/registry.h"
+
+namespace cleave {
+namespace {
+
+asio::awaitable<void> AskStore(Target& target, bool for_leader,
+                               std::function<void(const std::string&)> answer) {
+  std::string node;
+  try {
+    if (for_leader) {
+      const std::optional<std::string> leader = co_await target.Leader();
+      node = leader.value_or("");
+    } else {
+      const std::vector<std::string> behind = co_await target.NeedSnapshot();
+      if (!behind.empty()) node = behind[0];
+    }
+  } catch (const std::exception&) {
+    node.clear();  // nobody answers
+  }
+  answer(node);
+}
+
+bool HasSequences(const TargetInfo& target, const TestOptions& options) {
+  return !ChooseSequences(options.sequences, {options.nodes, options.nemesis, target.avoid})
+              .empty();
+}
+
+void RequireBackground(const std::string& word) {
+  const RequestedFault requested(word);
+  const FaultInfo* info = FindFault(requested.fault);
+  if (info == nullptr) return;  // ValidateNemesis says so
+  const bool role = requested.shape && std::ranges::count(info->shapes, *requested.shape) == 0;
+  if (role || info->only_by_name) {
+    throw UsageError("--sequences cannot be combined with --nemesis " + word);
+  }
+}
+
+}  // namespace
+
+void LeaveOutAvoided(const TargetInfo& target, TestOptions* options) {
+  if (target.avoid.empty()) return;
+  std::vector<std::string> words;
+  for (const std::string& fault : options->nemesis) {
+    const auto left = ShapesLeft(fault, {options->nodes, {}, target.avoid});
+    if (left.empty()) continue;
+    if (!options->sequences.empty() || left == ShapesLeft(fault, {options->nodes, {}})) {
+      words.push_back(fault);
+    } else {
+      words.insert(words.end(), left.begin(), left.end());
+    }
+  }
+  options->nemesis = std::move(words);
+}
+
+std::vector<std::string> FaultsOfSequences(const TargetInfo& target, const TestOptions& options) {
+  const SequenceLimits limits{options.nodes, ExpandPackages({"all"}, options.nodes), target.avoid};
+  std::vector<std::string> faults;
+  for (const FaultSequence* sequence : ChooseSequences(options.sequences, limits)) {
+    for (const auto& choice : FaultsFor(*sequence, limits)) {
+      if (std::ranges::count(faults, choice.second[0]) == 0) faults.push_back(choice.second[0]);
+    }
+  }
+  return faults;
+}
+
+void RequireAvoidable(const std::vector<std::string>& avoid) {
+  if (avoid.empty()) return;
+  std::vector<std::string> known = Packages();
+  std::erase(known, "all");
+  for (const FaultInfo& fault : FaultsAndActions()) known.push_back(fault.name);
+  known.insert(known.end(), {kAllActions, kComposedSequence, kTargetDefaults});
+  for (const FaultSequence& sequence : FaultSequences()) known.push_back(sequence.name);
+  for (const WorkloadInfo& workload : Workloads()) known.push_back(workload.name);
+  for (const std::string& word : avoid) {
+    const RequestedFault requested(word);
+    const FaultInfo* info = FindFault(requested.fault);
+    if (info == nullptr && std::ranges::count(known, word) == 0) {
+      throw UsageError(UnknownWord("name to avoid", word, known));
+    }
+    if (info != nullptr && requested.shape &&
+        std::ranges::count(info->shapes, *requested.shape) == 0) {
+      throw UsageError(UnknownWord("shape of fault " + info->name, *requested.shape, info->shapes));
+    }
+  }
+}
+
+void PlanSequences(const TargetInfo& target, TestOptions* options) {
+  RequireAvoidable(target.avoid);
+  if (!options->schedule.empty()) options->rounds = 0;
+  if (!options->schedule.empty() || !HasSequences(target, *options)) options->sequences.clear();
+  if (options->sequences.empty()) {
+    if (options->rounds > 0) throw UsageError("--rounds needs --sequences, and their faults");
+    return;
+  }
+  if (options->calm > 0 || !options->during.empty() ||
+      options->nemesis_overlap != TestOptions{}.nemesis_overlap) {
+    throw UsageError(
+        "--calm, --during and --nemesis-overlap are for random faults, not for --sequences");
+  }
+  for (const std::string& word : options->nemesis) RequireBackground(word);
+}
+
+void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& info, TestSetup* setup,
+                    const PointBook* points) {
+  if (!HasSequences(info, setup->options)) return;
+  const auto question = [executor, setup](bool for_leader) -> SequenceStage::Question {
+    return [=](std::function<void(const std::string&)> answer) {
+      asio::co_spawn(executor, AskStore(setup->target, for_leader, std::move(answer)),
+                     asio::detached);
+    };
+  };
+  SequenceStage stage;
+  for (const auto& node : setup->cluster.nodes()) stage.nodes.push_back(node->name());
+  stage.leader = question(true);
+  if (info.knows_snapshots) stage.needs_snapshot = question(false);
+  stage.running = [setup](const std::string& node) {
+    return FindNode(setup->cluster, node).Running();
+  };
+  // Later, because the runner may be recording another event now.
+  stage.record = [executor, setup](const Json& value) {
+    asio::post(executor, [mark = setup->mark, value] { mark(kSequenceEvent, value); });
+  };
+  stage.avoid = info.avoid;
+  stage.actions = info.actions;
+  if (points != nullptr) stage.hunting = [points] { return !points->busy.empty(); };
+  PlayedSequences played = PlaySequences(setup->options, std::move(stage));
+  setup->nemesis_generator = std::move(played.generator);
+  setup->observe = std::move(played.observe);
+}
+
+void SetUpSpareClients(TestSetup* setup) {
+  if (!setup->options.keep_asking || !setup->workload.repeatable_reads) return;
+  const std::vector<Node*> nodes = NodesWithClients(*setup);
+  std::vector<std::string> of_threads(setup->options.concurrency);
+  for (size_t i = 0; i < of_threads.size(); ++i) of_threads[i] = nodes[i % nodes.size()]->name();
+  setup->spare = std::make_shared<SpareClients>(setup->options, of_threads, Faults());
+  setup->observe = [spare = setup->spare, before = setup->observe](const Event& event) {
+    spare->Take(event);
+    if (before) before(event);
+  };
+}
+
+}  // namespace cleave

@@ -1,0 +1,238 @@
+// See connect_plan.h.
+#include "harness/controller/running/connect_plan.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <iomanip>
+#include <map>
+#include <sstream>
+
+#include "harness/base/scoped_fd.h"
+#include "harness/base/suggest.h"
+#include "harness/controller/own_workload/workload_file.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/logins/store_url.h"
+#include "harness/run/record/run_directory.h"
+#include "harness/run/run_until_done.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/registry.h"
+#include "targets/dialects.h"
+#include "targets/registry.h"
+#include "targets/running/time_limits.h"
+#include "targets/running_store.h"
+#include "targets/user/placeholders.h"
+
+namespace cleave {
+namespace {
+
+/// It does not come from the seed, because two runs with one seed must not meet. The date tells the
+/// age of what a crashed machine has left.
+std::string NewScope() {
+  uint64_t number = 0;
+  Checked(getentropy(&number, sizeof number), "getentropy");
+  std::string date = UtcText(std::chrono::system_clock::now()).substr(0, 10);
+  std::erase(date, '-');
+  std::ostringstream name;
+  name << "cleave_" << date << "_" << std::hex << std::setfill('0') << std::setw(12)
+       << (number >> 16);
+  return name.str();
+}
+
+void RequireUrls(const TargetInfo& target, const TestOptions& options) {
+  const std::vector<StoreUrl> urls = ParseStoreUrls(options.connect);
+  const std::vector<std::string>& schemes = target.connect.schemes;
+  for (const StoreUrl& url : urls) {
+    AddSecretsOfUrl(url);
+    if (url.scheme.empty() || schemes.empty()) continue;
+    if (std::ranges::count(schemes, InOwnDialect(url).scheme) > 0) continue;
+    throw UsageError("--connect: a URL of " + target.name + " begins with " +
+                     Join(schemes, ":// or ") + "://, not with " + url.scheme + "://");
+  }
+  if (std::ssize(urls) == options.nodes || (urls.size() == 1 && !options.cluster.empty())) return;
+  throw UsageError("--connect must name one server for each node, and names " +
+                   std::to_string(urls.size()) + " for " + std::to_string(options.nodes));
+}
+
+/// Cleave diverts only TCP.
+void RequireTcpForClientFaults(const TargetInfo& target, const TestOptions& options) {
+  if (target.connect.schemes.empty()) return;  // A described client may make anything of a URL.
+  for (const std::string& word : options.nemesis) {
+    const FaultInfo* fault = FindFault(RequestedFault(word).fault);
+    if (fault == nullptr || !StrikesClients(*fault)) continue;
+    for (StoreUrl url : ParseStoreUrls(options.connect)) {
+      const std::string shown = url.PublicText();
+      url = InOwnDialect(url);
+      if (url.host.empty() && !options.cluster.empty()) url.host = "its machine";
+      if (!LeadsToUnixSocket(url)) continue;
+      throw UsageError("the fault " + fault->name + " works only over TCP, and " + shown +
+                       " leads to a Unix socket: name a host, such as 127.0.0.1");
+    }
+  }
+}
+
+void RequireClientSideFaults(const TestOptions& options) {
+  std::vector<std::string> possible;
+  for (const FaultInfo& fault : Faults()) {
+    if (WorksOnController(fault) && fault.Has(kSparesRunningStore)) possible.push_back(fault.name);
+  }
+  for (const std::string& word : options.nemesis) {
+    const FaultInfo* fault = FindFault(RequestedFault(word).fault);
+    if (fault == nullptr || IsAction(*fault)) continue;
+    if (std::ranges::count(possible, fault->name) > 0) continue;
+    throw UsageError("the fault " + fault->name +
+                     " is impossible with --connect, because it needs the store's machines "
+                     "(--cluster)\n  possible: " +
+                     Join(possible));
+  }
+  if (options.capture) {
+    throw UsageError("--capture is impossible with --connect, because it needs the nodes' network");
+  }
+}
+
+std::string ServersOf(const TestOptions& options) {
+  if (options.connect.empty()) return "the store on these machines";
+  std::vector<std::string> servers;
+  for (StoreUrl url : ParseStoreUrls(options.connect)) {
+    // These parameters lead to another server than the host.
+    std::erase_if(url.parameters, [](const auto& parameter) {
+      const std::string& name = parameter.first;
+      return !name.starts_with("host") && name != "port" && name != "service" && name != "socket";
+    });
+    const bool unnamed =
+        InOwnDialect(url).host.empty() && url.parameters.empty() && OnlyConnects(options);
+    servers.push_back(url.PublicText() + (unnamed ? " (the default host of your driver)" : ""));
+  }
+  return Join(servers);
+}
+
+/// Without a host, a URL stands for the address of a machine, which only its agent may know.
+bool CanLookBeforeRun(const TestOptions& options) {
+  if (!options.running || options.connect.empty()) return false;
+  return OnlyConnects(options) ||
+         std::ranges::none_of(ParseStoreUrls(options.connect),
+                              [](const StoreUrl& url) { return url.host.empty(); });
+}
+
+/// The values for ConnectInfo::writes.
+Placeholders PlaceOfData(const TargetOptions& options) {
+  std::string prefix, schema;
+  for (const std::string& text : options.urls) {
+    const StoreUrl url = ParseStoreUrls(text).front();
+    if (&text == &options.urls.front()) prefix = url.Parameter("prefix");
+    if (schema.empty()) schema = url.Parameter("schema");
+  }
+  return {{"scope", options.scope},
+          {"prefix", prefix},
+          {"schema", schema.empty() ? "(if permitted, in a new schema " + options.scope + ")"
+                                    : "in the schema " + schema}};
+}
+
+}  // namespace
+
+void PlanRunningStore(Plan* plan) {
+  const TargetInfo& target = *plan->target;
+  TestOptions& options = plan->options;
+  options.running = options.running || OnlyConnects(options);
+  if (!options.running) {
+    if (!target.connect.only) return;
+    throw UsageError((target.file.empty() ? "target " + target.name + " starts no server"
+                                          : target.file.string() + ": \"start\" is missing") +
+                     ", so it needs --connect URL");
+  }
+  if (!target.connect.make) {
+    throw UsageError("target " + target.name +
+                     " only tests servers that Cleave starts; docs/connect.md lists the others");
+  }
+  for (const auto& [flag, value] : options.target_flags) {
+    if (std::ranges::count(target.connect.flags, flag) > 0) continue;
+    throw UsageError((IsSetting(target, flag) ? "--set " : "--") + flag +
+                     " configures a server that Cleave starts, and this store is running already");
+  }
+  if (!options.connect.empty()) RequireUrls(target, options);
+  if (!options.connect.empty()) RequireTcpForClientFaults(target, options);
+  if (OnlyConnects(options)) RequireClientSideFaults(options);
+  options.scope = NewScope();
+  if (!target.connect.why_not) return;
+  const std::string why = target.connect.why_not(RunningTargetOptions(*plan));
+  if (!why.empty()) throw UsageError(why);
+}
+
+TargetOptions RunningTargetOptions(const Plan& plan) {
+  TargetOptions options;
+  options.flags = plan.options.target_flags;
+  options.seed = plan.options.seed;
+  options.interface = WorkloadOf(plan).interface;
+  options.empty = plan.own && plan.own->has_client;
+  options.scope = plan.options.scope;
+  options.clients = plan.options.concurrency;
+  options.time_limit = plan.options.time_limit;
+  options.looked = CanLookBeforeRun(plan.options);
+  if (plan.options.connect.empty()) return options;
+  for (const StoreUrl& url : ParseStoreUrls(plan.options.connect)) {
+    options.urls.push_back((plan.target->connect.schemes.empty() ? url : InOwnDialect(url)).Text());
+  }
+  const std::string for_all = options.urls.front();
+  options.urls.resize(plan.options.nodes, for_all);
+  return options;
+}
+
+std::vector<std::string> ConnectActions(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  if (!options.running) return {};
+  std::ostringstream load;
+  load << "connect " << options.concurrency << " clients to " << ServersOf(options) << " for ";
+  if (options.time_limit > 0) load << Duration(options.time_limit);
+  if (options.time_limit == 0) load << options.ops << " operations";
+  if (options.rate > 0) load << ", at up to " << options.rate << " operations a second";
+  if (options.rate == 0) load << ", as fast as the store answers";
+  const Placeholders place = PlaceOfData(RunningTargetOptions(plan));
+  std::vector<std::string> actions = {load.str(), Fill(plan.target->connect.writes, place)};
+  if (plan.own && plan.own->has_client) {
+    actions.push_back("run the client of " + plan.own->path.string() +
+                      " with your login. Cleave tells it that place, and removes all that is "
+                      "there at the end, but CANNOT keep it from touching other data");
+  }
+  if (OnlyConnects(options) && options.nemesis.empty()) actions.emplace_back("inject no faults");
+  return actions;
+}
+
+std::vector<std::string> LookAtStore(const Plan& plan) {
+  if (!CanLookBeforeRun(plan.options)) return {};
+  TargetOptions options = RunningTargetOptions(plan);
+  options.looked = false;
+  asio::io_context io;
+  const std::unique_ptr<Target> target = plan.target->connect.make(options);
+  auto* const store = dynamic_cast<RunningStore*>(target.get());
+  std::vector<std::string> noticed;
+  try {
+    if (store != nullptr) RunUntilDone(io, KeepResult(store->Look(), &noticed));
+  } catch (const StoreRefused& refusal) {
+    throw StoreRefused(Redact(refusal.what()));
+  } catch (const std::runtime_error& error) {
+    // Without a way to agree, the command only says what it would do. And the agents of a cluster
+    // first heal what a killed run has done to the store.
+    const bool may_run = plan.options.yes || isatty(STDIN_FILENO) != 0;
+    if (may_run && OnlyConnects(plan.options)) throw std::runtime_error(Redact(error.what()));
+    return {"look at the store first, which has just failed: " + Redact(error.what())};
+  }
+  return noticed;
+}
+
+std::vector<std::string> ForeseenInStore(const Plan& plan) {
+  static std::map<std::string, std::vector<std::string>> foreseen;  // A suite has many like rows.
+  const TestOptions& options = plan.options;
+  if (!CanLookBeforeRun(options)) return {};
+  const auto [known, is_new] = foreseen.try_emplace(
+      plan.target->name + " " + std::to_string(options.concurrency) + " " + options.connect);
+  try {
+    if (is_new) known->second = LookAtStore(plan);
+  } catch (const std::runtime_error& error) {
+    known->second = {std::string("refuse each run while this holds: ") + error.what()};
+  }
+  return known->second;
+}
+
+}  // namespace cleave

@@ -1,0 +1,34 @@
+// Plans a test of a store that is running already: see docs/connect.md.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/controller/plan/plan.h"
+
+namespace cleave {
+
+/// Whether the run reaches the store only as a client: --connect without --cluster.
+inline bool OnlyConnects(const TestOptions& options) {
+  return !options.connect.empty() && options.cluster.empty();
+}
+
+/// Completes the options of a plan whose store is running, and chooses its scope. Throws UsageError
+/// for what needs a server of Cleave's own, and for a target that cannot do without --connect.
+void PlanRunningStore(Plan* plan);
+
+/// The options for ConnectInfo::make.
+TargetOptions RunningTargetOptions(const Plan& plan);
+
+/// What the run does to a running store, for RequireConsent. Empty if Cleave starts the store.
+/// In ConnectInfo::writes it fills {scope}, the URL's {prefix}, and {schema} with words for the
+/// place of tables.
+std::vector<std::string> ConnectActions(const Plan& plan);
+
+/// Inspects the store, without writing. Returns further actions for RequireConsent. Throws if the
+/// run would do harm, or if the store cannot be reached.
+std::vector<std::string> LookAtStore(const Plan& plan);
+/// The same for a question about many runs, each of which looks again. A refusal is an action.
+std::vector<std::string> ForeseenInStore(const Plan& plan);
+
+}  // namespace cleave

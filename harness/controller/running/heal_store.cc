@@ -1,0 +1,115 @@
+// See heal_store.h.
+#include "harness/controller/running/heal_store.h"
+
+#include <algorithm>
+
+#include "harness/base/consent.h"
+#include "harness/base/suggest.h"
+#include "harness/controller/plan/plan.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/run_until_done.h"
+#include "targets/dialects.h"
+#include "targets/registry.h"
+#include "targets/running/time_limits.h"
+#include "targets/running_store.h"
+
+namespace cleave {
+namespace {
+
+std::shared_ptr<const TargetInfo> TargetToHeal(const std::string& name, const StoreUrl& url) {
+  const auto takes_url = [&url](const TargetInfo& target) {
+    return std::ranges::count(target.connect.schemes, url.scheme) > 0;
+  };
+  if (name.empty()) {
+    const auto found = std::ranges::find_if(Targets(), takes_url);
+    if (found != Targets().end()) return RequireTarget(found->name);
+    throw UsageError("the URL does not say which store it is: cleave heal TARGET --connect URL");
+  }
+  std::shared_ptr<const TargetInfo> target = RequireTarget(name);
+  const std::vector<std::string>& schemes = target->connect.schemes;
+  if (!target->connect.make) throw UsageError("target " + name + " tests no running store");
+  if (url.scheme.empty() || schemes.empty() || takes_url(*target)) return target;
+  throw UsageError("--connect: a URL of " + name + " begins with " + schemes.front() + "://");
+}
+
+/// A target that has not connected yet, for the data of one run.
+std::shared_ptr<RunningStore> StoreToHeal(const TargetInfo& target,
+                                          const std::vector<StoreUrl>& urls,
+                                          const std::string& scope) {
+  TargetOptions options;
+  options.scope = scope;
+  for (const StoreUrl& url : urls) options.urls.push_back(url.Text());
+  const std::shared_ptr<Target> made = target.connect.make(options);
+  auto store = std::dynamic_pointer_cast<RunningStore>(made);
+  if (store && store->ListsLeftovers()) return store;
+  throw UsageError("Cleave cannot list the keys of " + target.name +
+                   ": remove those that begin with the \"scope\" of a dead run's test.json");
+}
+
+/// Says which leftovers stay, and returns the others.
+std::vector<Leftover> LeftoversOfDeadRuns(const std::vector<Leftover>& found,
+                                          const std::vector<std::string>& ended,
+                                          std::vector<std::string>* actions, std::ostream& out) {
+  using Life = OwnerState::Life;
+  std::vector<Leftover> dead;
+  for (const Leftover& leftover : found) {
+    OwnerState owner = StateOfOwner(leftover.owner, std::chrono::system_clock::now());
+    if (owner.life == Life::kUnknown && std::ranges::count(ended, leftover.scope) > 0) {
+      owner = {Life::kDead, "you say that its run has ended"};
+    }
+    if (owner.life == Life::kDead) {
+      dead.push_back(leftover);
+      actions->push_back("remove " + leftover.words + ": " + owner.why);
+      continue;
+    }
+    out << "kept " << leftover.words << ": " << owner.why << "\n";
+    if (owner.life == Life::kAlive) continue;
+    out << "  if that run has ended, add --ended " << leftover.scope << "\n";
+  }
+  out.flush();
+  return dead;
+}
+
+}  // namespace
+
+bool HealStore(const StoreHealing& healing, std::ostream& out) {
+  std::vector<StoreUrl> urls = ParseStoreUrls(healing.urls);
+  for (StoreUrl& url : urls) {
+    AddSecretsOfUrl(url);
+    url = InOwnDialect(url);
+  }
+  const std::shared_ptr<const TargetInfo> target = TargetToHeal(healing.target, urls.front());
+  asio::io_context io;
+  const std::shared_ptr<RunningStore> store = StoreToHeal(*target, urls, "cleave_");
+  std::vector<Leftover> found;
+  try {
+    RunUntilDone(io, KeepResult(store->FindLeftovers(), &found));
+  } catch (const std::runtime_error& error) {
+    throw std::runtime_error(Redact(error.what()));
+  }
+  for (const std::string& scope : healing.ended) {
+    if (std::ranges::count(found, scope, &Leftover::scope) > 0) continue;
+    throw UsageError("--ended: the store has nothing of a run named " + scope);
+  }
+  if (found.empty()) {
+    out << urls.front().PublicText() << ": nothing was left among the " << store->SearchedWords()
+        << "\n";
+  }
+  std::vector<std::string> actions;
+  const std::vector<Leftover> dead = LeftoversOfDeadRuns(found, healing.ended, &actions, out);
+  if (!dead.empty()) RequireConsent(actions, healing.yes);
+  bool all = true;
+  for (const Leftover& leftover : dead) {
+    try {
+      const std::shared_ptr<RunningStore> of_run = StoreToHeal(*target, urls, leftover.scope);
+      RunUntilDone(io, of_run->RemoveLeftover(leftover));
+      out << "removed " << leftover.words << std::endl;
+    } catch (const std::runtime_error& error) {
+      out << "NOT HEALED: " << Redact(error.what()) << std::endl;
+      all = false;
+    }
+  }
+  return all;
+}
+
+}  // namespace cleave

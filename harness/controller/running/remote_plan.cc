@@ -1,0 +1,237 @@
+// See remote_plan.h.
+#include "harness/controller/running/remote_plan.h"
+
+#include <algorithm>
+#include <iostream>
+
+#include "harness/base/suggest.h"
+#include "harness/controller/doctor/mechanisms.h"
+#include "harness/controller/plan/plan_points.h"
+#include "harness/controller/plan/repeat_command.h"
+#include "harness/controller/running/remote_look.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/remote/kubernetes/pod_machines.h"
+#include "harness/run/faults/deletable_pod.h"
+#include "nemesis/points/point_fault.h"
+#include "nemesis/registry.h"
+
+namespace cleave {
+namespace {
+
+/// Returns why the run is impossible, or "".
+std::string KeepPossibleFaults(const std::function<std::string(const FaultInfo&)>& why_not,
+                               TestOptions* options) {
+  const std::vector<std::string> named = FaultsByName(*options);
+  std::map<std::string, std::vector<std::string>> left_out;  // by the reason
+  std::vector<std::string> kept;
+  for (const std::string& word : options->nemesis) {
+    const FaultInfo* fault = FindFault(RequestedFault(word).fault);
+    const std::string why = fault != nullptr ? why_not(*fault) : "";
+    if (!why.empty() && std::ranges::count(named, word) > 0) {
+      return "the fault " + word + " is impossible on this cluster: " + why;
+    }
+    (why.empty() ? kept : left_out[why]).push_back(word);
+  }
+  for (const auto& [why, faults] : left_out) {
+    if (kept.empty()) return "none of the faults is possible on this cluster: " + why;
+    options->warnings.push_back(Join(faults) + (faults.size() > 1 ? " are" : " is") +
+                                " left out: " + why);
+  }
+  options->nemesis = kept;
+  return "";
+}
+
+std::string AgentAction(const Machine& machine) {
+  std::string text = "run its agent on " + machine.Title();
+  if (!machine.container.empty()) {
+    text += " as root, with all privileges";
+  } else if (machine.sudo.value_or(machine.agent.empty())) {
+    text += machine.sudo ? " with sudo" : " with sudo if that is allowed";
+  }
+  return text + ", in a temporary folder in " + machine.directory;
+}
+
+PodNeeds NeedsOfFaults(const std::vector<std::string>& faults) {
+  PodNeeds needs;
+  for (const std::string& word : faults) {
+    const FaultInfo& fault = *FindFault(RequestedFault(word).fault);
+    needs.network = needs.network || fault.package == "network";
+    needs.pause = needs.pause || fault.name == "pause";
+    needs.kill = needs.kill || fault.name == "kill" || fault.name == "oom-kill";
+    needs.deletion = needs.deletion || fault.needs == kNeedsPods;
+  }
+  return needs;
+}
+
+ClusterFile MachinesOfPlan(const Plan& plan) {
+  return plan.machines ? *plan.machines : FirstMachines(plan.options);
+}
+
+/// "" if the cluster file names no process.
+std::string SignalAction(const Machine& machine) {
+  const Json& running = machine.running;
+  const std::string seen = machine.process.empty() ? "" : ": " + machine.process;
+  if (running.contains("pid_1")) return "stop all of " + machine.Title() + seen;
+  const std::string name = running.value("pid_file", running.value("unit", ""));
+  return name.empty() ? "" : "signal what " + name + " names on " + machine.Title() + seen;
+}
+
+void AddUrlActions(const std::vector<Machine>& machines, std::vector<std::string>* actions) {
+  if (machines[0].url.empty() || machines.size() == 1) return;
+  const auto same = [&](const Machine& machine) { return machine.url == machines[0].url; };
+  if (std::ranges::all_of(machines, same)) {
+    return actions->push_back("reach all " + std::to_string(machines.size()) + " nodes through " +
+                              machines[0].url);
+  }
+  for (const Machine& machine : machines) {
+    if (machine.url.empty()) continue;
+    actions->push_back("reach " + machine.Title() + " through " + machine.url +
+                       (machine.url_is_checked ? "" : " (UNCHECKED: by the order of the URLs)"));
+  }
+}
+
+}  // namespace
+
+const ClusterFile& ClusterFileAt(const std::filesystem::path& path) {
+  static std::map<std::filesystem::path, ClusterFile> files;
+  const std::filesystem::path key = absolute(path);
+  if (!files.contains(key)) files[key] = ReadClusterFile(path);
+  return files[key];
+}
+
+ClusterFile FirstMachines(const TestOptions& options) {
+  ClusterFile file = MachinesOfStore(options);
+  const int nodes = options.nodes;
+  if (nodes > std::ssize(file.machines)) {
+    throw UsageError("this needs " + std::to_string(nodes) + " nodes, and " +
+                     options.cluster.string() + " names " + std::to_string(file.machines.size()));
+  }
+  file.machines.resize(nodes);
+  return file;
+}
+
+std::string WhyNotWhileRunning(const FaultInfo& fault) {
+  if (fault.Has(kSparesRunningStore)) return "";
+  const std::string running = "the store is running already, and ";
+  if (fault.needs == "FUSE") return running + "only a server that Cleave starts gets a faulty disk";
+  if (StrikesAtPoints(fault)) return running + "Cleave sees only the calls of its own servers";
+  if (fault.strikes == Strikes::kClocks) return running + "Cleave never sets a machine's clock";
+  return running + "Cleave risks only the data and options of a store that it has made";
+}
+
+void TakeClusterFile(TestOptions* options) {
+  if (options->cluster.empty()) return;
+  const ClusterFile file = FirstMachines(*options);
+  options->running = file.running();
+  const std::string note =
+      "these containers are left alone, because the store does not answer in them: " +
+      Join(file.left_out);
+  if (!file.left_out.empty() && std::ranges::count(options->warnings, note) == 0) {
+    options->warnings.push_back(note);
+  }
+  options->cluster = absolute(options->cluster);
+  if (options->capture) {
+    throw UsageError("--capture is for local clusters: elsewhere it would record others' traffic");
+  }
+  if (!options->running && !options->connect.empty()) {
+    throw UsageError("--connect with --cluster needs \"running\" in " + options->cluster.string());
+  }
+  if (!options->running) return;
+  const std::string why = KeepPossibleFaults(WhyNotWhileRunning, options);
+  if (!why.empty()) throw UsageError(why);
+}
+
+std::vector<std::string> ClusterActions(const ClusterFile& file, const std::string& server,
+                                        const std::vector<std::string>& faults) {
+  std::vector<std::string> actions;
+  const bool pods = IsPod(file.machines[0]);
+  // Without a server, `doctor` finds out which faults are possible, which takes all privileges.
+  const PodNeeds needs = server.empty() ? PodNeeds{.pause = true} : NeedsOfFaults(faults);
+  if (pods) actions = PodActions(file, needs);
+  if (!pods) std::ranges::transform(file.machines, std::back_inserter(actions), AgentAction);
+  if (!file.running() && !server.empty()) {
+    actions.push_back(
+        "start " + server + " there, with its data in that folder" +
+        (file.machines[0].private_network ? "" : " and its ports closed to other machines"));
+  }
+  AddUrlActions(file.machines, &actions);
+  if (faults.empty()) return actions;
+  actions.push_back((file.running() ? "strike the running " : "strike ") + server +
+                    " with: " + Join(faults));
+  const auto has_package = [&faults](const char* package) {
+    return std::ranges::any_of(faults, [package](const std::string& word) {
+      return FindFault(RequestedFault(word).fault)->package == package;
+    });
+  };
+  if (file.running() && has_package("process")) {
+    std::ranges::transform(file.machines, std::back_inserter(actions), SignalAction);
+    std::erase(actions, "");
+  }
+  if (pods) std::ranges::copy(PodFaultActions(file, needs), std::back_inserter(actions));
+  if (has_package("network")) {
+    actions.emplace_back("disturb the traffic between these machines, that of other programs too");
+  }
+  return actions;
+}
+
+std::vector<std::string> ClusterActions(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  if (options.cluster.empty()) return {};
+  std::vector<std::string> faults = options.nemesis;
+  std::erase_if(faults, [](const std::string& word) {
+    return WorksOnController(*FindFault(RequestedFault(word).fault));
+  });
+  return ClusterActions(MachinesOfPlan(plan), plan.target->name, faults);
+}
+
+std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFile& file,
+                                          const std::vector<std::string>& faults) {
+  std::vector<std::string> needs;
+  for (const std::string& word : faults) {
+    for (const std::string& need : MechanismsOf(word)) {
+      if (!file.running() && std::ranges::count(needs, need) == 0) needs.push_back(need);
+    }
+  }
+  return std::make_unique<RemoteCluster>(io, WithPodNeeds(file, NeedsOfFaults(faults)), needs);
+}
+
+std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
+  if (WorksOnController(fault)) return "";
+  const Machine& first = cluster.machines().links.front()->machine();
+  if (fault.needs == kNeedsPods && !IsPod(first)) return kWhyNoPods;
+  const bool running = !first.running.is_null();
+  std::string why = running ? WhyNotWhileRunning(fault) : "";
+  const std::string restart = fault.Has(kEndsServers) ? "restart" : "";
+  for (const std::string& mechanism :
+       {fault.package, fault.needs, "fault " + fault.name, restart}) {
+    if (why.empty()) why = cluster.WhyNot(mechanism);
+  }
+  return why;
+}
+
+std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan) {
+  TestOptions& options = plan->options;
+  if (options.cluster.empty()) return nullptr;
+  auto cluster = ConnectFor(io, MachinesOfPlan(*plan), FaultsToEquip(*plan));
+  const size_t known = options.warnings.size();
+  const std::string why = KeepPossibleFaults(
+      [&](const FaultInfo& fault) { return WhyImpossibleOn(*cluster, fault); }, &options);
+  if (!why.empty()) {
+    cluster->Close();
+    throw std::runtime_error(why);
+  }
+  for (size_t i = known; i < options.warnings.size() && !plan->brief; ++i) {
+    std::cerr << "cleave: note: " << options.warnings[i] << "\n";
+  }
+  return cluster;
+}
+
+void WatchMachines(RemoteCluster& cluster, TestSetup* setup) {
+  setup->machines = cluster.machines().facts;
+  setup->lost = [&cluster] { return cluster.Lost(); };
+  setup->release = [&cluster](std::vector<std::string>* warnings) {
+    return CloseMachines(cluster.machines(), warnings);
+  };
+}
+
+}  // namespace cleave

@@ -1,0 +1,46 @@
+// What --cluster FILE changes in a plan: its nodes, the consent, and which faults are possible.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/controller/plan/plan.h"
+#include "harness/remote/remote_cluster.h"
+#include "harness/run/fault.h"
+#include "harness/run/test.h"
+
+namespace cleave {
+
+/// Reads each file once, because it may be a pipe.
+const ClusterFile& ClusterFileAt(const std::filesystem::path& path);
+
+/// "" if the fault can strike a store that Cleave has not started.
+std::string WhyNotWhileRunning(const FaultInfo& fault);
+
+/// A step of MakePlan, which changes no machine. Throws UsageError if options and file do not fit.
+void TakeClusterFile(TestOptions* options);
+
+/// The first `options.nodes` machines of MachinesOfStore.
+ClusterFile FirstMachines(const TestOptions& options);
+
+/// For RequireConsent. The first is empty without --cluster.
+std::vector<std::string> ClusterActions(const Plan& plan);
+std::vector<std::string> ClusterActions(const ClusterFile& file, const std::string& server,
+                                        const std::vector<std::string>& faults);
+
+/// Connects, with the disks and clocks that these faults need where they are possible.
+std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFile& file,
+                                          const std::vector<std::string>& faults);
+
+/// "" if all machines can inject the fault.
+std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault);
+
+/// Connects, and leaves out the faults of packages that are impossible there, with a note. Throws
+/// if a fault that was asked for by name is impossible. nullptr without --cluster.
+std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan);
+
+/// Lets the test record the machines, notice a lost one, and release them at its end.
+void WatchMachines(RemoteCluster& cluster, TestSetup* setup);
+
+}  // namespace cleave
