@@ -49,4 +49,14 @@ cleave_moved_headers(harness/controller harness/controller/guess doubt_guess gue
   read_independent)
 cleave_moved_headers(harness/controller harness/controller/doctor controller_trials fault_trials
   mechanisms remote_doctor trial_cluster)
+cleave_moved_headers(harness/cluster harness/cluster/network corrupt_packet host_network ip_address
+  local_network net_namespace netlink nftables packet_capture packet_queue packet_relay
+  packet_socket port_guard wire)
+cleave_moved_headers(harness/cluster harness/cluster/clock clock_timers clock_waits elf_image
+  node_clock replace_vdso watch_programs)
+cleave_moved_headers(harness/cluster harness/cluster/probe probe probe_trials)
+cleave_moved_headers(harness/cluster harness/cluster/calls blocked_call held_call node_calls
+  repeat_call traced_process unmodelled)
+cleave_moved_headers(harness/cluster harness/cluster/processes namespace_processes node_init
+  node_run private_namespaces private_tmp processor_limit relay_signals)
 include_directories(${PROJECT_BINARY_DIR}/moved)

@@ -3,7 +3,7 @@
 #include <iostream>
 
 #include "harness/cli/commands.h"
-#include "harness/cluster/probe.h"
+#include "harness/cluster/probe/probe.h"
 #include "harness/controller/doctor/fault_trials.h"
 #include "harness/controller/doctor/remote_doctor.h"
 

@@ -2,7 +2,7 @@
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/test_arguments.h"
-#include "harness/cluster/private_namespaces.h"
+#include "harness/cluster/processes/private_namespaces.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/controller/run_plan.h"
 #include "harness/suite/child_run.h"

@@ -1,6 +1,7 @@
 add_subdirectory(disk)
 
-cleave_library(cleave_cluster cleave_pch_asio GLOB *.cc points/*.cc
+cleave_library(cleave_cluster cleave_pch_asio
+  GLOB *.cc calls/*.cc clock/*.cc network/*.cc points/*.cc probe/*.cc processes/*.cc
   LINK cleave_disk cleave_run Boost::filesystem $<TARGET_NAME_IF_EXISTS:Boost::process>
   TEST_LINK cleave_cluster_test_main)
 
@@ -34,7 +35,7 @@ endif()
 
 # A program without a dynamic linker, for the tests of clocks. Sanitizers need the dynamic linker.
 if(CLEAVE_TESTS AND NOT CLEAVE_SANITIZE)
-  add_executable(cleave_static_clock static_clock_main.cc)
+  add_executable(cleave_static_clock clock/static_clock_main.cc)
   target_link_options(cleave_static_clock PRIVATE -static)
   add_dependencies(cleave_cluster_test cleave_static_clock)
   target_compile_definitions(cleave_cluster_test PRIVATE

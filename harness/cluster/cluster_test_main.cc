@@ -7,9 +7,9 @@
 #include <net/if.h>
 
 #include "harness/cluster/machine_test.h"
-#include "harness/cluster/netlink.h"
-#include "harness/cluster/node_init.h"
-#include "harness/cluster/private_namespaces.h"
+#include "harness/cluster/network/netlink.h"
+#include "harness/cluster/processes/node_init.h"
+#include "harness/cluster/processes/private_namespaces.h"
 
 namespace cleave {
 namespace {

@@ -7,10 +7,10 @@
 #include <stdexcept>
 
 #include "harness/base/folders.h"
-#include "harness/cluster/local_network.h"
 #include "harness/cluster/local_node.h"
-#include "harness/cluster/packet_capture.h"
-#include "harness/cluster/private_namespaces.h"
+#include "harness/cluster/network/local_network.h"
+#include "harness/cluster/network/packet_capture.h"
+#include "harness/cluster/processes/private_namespaces.h"
 
 namespace cleave {
 namespace {

@@ -10,11 +10,11 @@
 #include <stdexcept>
 
 #include "harness/base/environment.h"
-#include "harness/cluster/namespace_processes.h"
-#include "harness/cluster/node_init.h"
-#include "harness/cluster/node_run.h"
 #include "harness/cluster/points/node_traps.h"
-#include "harness/cluster/private_tmp.h"
+#include "harness/cluster/processes/namespace_processes.h"
+#include "harness/cluster/processes/node_init.h"
+#include "harness/cluster/processes/node_run.h"
+#include "harness/cluster/processes/private_tmp.h"
 
 namespace cleave {
 namespace {

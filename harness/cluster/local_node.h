@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/cluster/clock/node_clock.h"
 #include "harness/cluster/disk/disk.h"
 #include "harness/cluster/local_cluster.h"
-#include "harness/cluster/node_clock.h"
-#include "harness/cluster/processor_limit.h"
+#include "harness/cluster/processes/processor_limit.h"
 #include "harness/run/cluster.h"
 
 namespace cleave {

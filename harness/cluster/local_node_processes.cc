@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "harness/cluster/local_node.h"
-#include "harness/cluster/node_run.h"
+#include "harness/cluster/processes/node_run.h"
 
 namespace cleave {
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "harness/base/scoped_fd.h"
-#include "harness/cluster/probe.h"
+#include "harness/cluster/probe/probe.h"
 
 namespace cleave {
 

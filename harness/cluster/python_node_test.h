@@ -6,10 +6,10 @@
 #include <fstream>
 
 #include "harness/base/temporary_directory_test.h"
+#include "harness/cluster/calls/unmodelled.h"
 #include "harness/cluster/cluster_test_main.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/machine_test.h"
-#include "harness/cluster/unmodelled.h"
 #include "harness/run/eventually_test.h"
 #include "harness/run/run_until_done.h"
 

@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "harness/base/words.h"
-#include "harness/cluster/ip_address.h"
+#include "harness/cluster/network/ip_address.h"
 #include "harness/remote/agent_command.h"
 #include "harness/run/nodes/command.h"
 

@@ -9,7 +9,7 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/words.h"
-#include "harness/cluster/ip_address.h"
+#include "harness/cluster/network/ip_address.h"
 #include "harness/run/asio.h"
 
 namespace cleave {

@@ -6,7 +6,7 @@
 
 #include <fstream>
 
-#include "harness/cluster/blocked_call.h"
+#include "harness/cluster/calls/blocked_call.h"
 #include "harness/cluster/disk/file_system.h"
 #include "harness/cluster/disk/sync_request.h"
 

@@ -11,10 +11,10 @@
 #include <unordered_map>
 #include <vector>
 
+#include "harness/cluster/calls/unmodelled.h"
 #include "harness/cluster/disk/disk_failures.h"
 #include "harness/cluster/disk/reservations.h"
 #include "harness/cluster/disk/unsynced.h"
-#include "harness/cluster/unmodelled.h"
 
 namespace cleave {
 

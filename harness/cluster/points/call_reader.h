@@ -8,7 +8,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
-#include "harness/cluster/node_calls.h"
+#include "harness/cluster/calls/node_calls.h"
 
 namespace cleave {
 

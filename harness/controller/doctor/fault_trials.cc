@@ -8,7 +8,7 @@
 #include <iostream>
 
 #include "harness/base/scoped_fd.h"
-#include "harness/cluster/private_namespaces.h"
+#include "harness/cluster/processes/private_namespaces.h"
 #include "harness/controller/doctor/controller_trials.h"
 #include "harness/controller/doctor/mechanisms.h"
 #include "harness/controller/doctor/trial_cluster.h"

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "harness/cluster/probe.h"
+#include "harness/cluster/probe/probe.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/faults/call_traps.h"
 #include "harness/run/faults/deletable_pod.h"

@@ -7,7 +7,7 @@
 #include <set>
 
 #include "harness/base/words.h"
-#include "harness/cluster/unmodelled.h"
+#include "harness/cluster/calls/unmodelled.h"
 
 namespace cleave {
 namespace {

@@ -1,5 +1,5 @@
 // What it means for the verdict that a store has used calls which Cleave's disk or clock cannot
-// model: see harness/cluster/unmodelled.h.
+// model: see harness/cluster/calls/unmodelled.h.
 #pragma once
 
 #include <filesystem>

@@ -5,8 +5,8 @@
 #include <thread>
 
 #include "harness/base/environment.h"
-#include "harness/cluster/namespace_processes.h"
-#include "harness/cluster/processor_limit.h"
+#include "harness/cluster/processes/namespace_processes.h"
+#include "harness/cluster/processes/processor_limit.h"
 #include "harness/remote/agent/fleeting_data.h"
 #include "harness/remote/agent/log_follower.h"
 #include "harness/remote/agent/running_store.h"

@@ -7,9 +7,9 @@
 #include <cstdio>
 
 #include "harness/base/version.h"
-#include "harness/cluster/node_init.h"
-#include "harness/cluster/probe.h"
-#include "harness/cluster/relay_signals.h"
+#include "harness/cluster/probe/probe.h"
+#include "harness/cluster/processes/node_init.h"
+#include "harness/cluster/processes/relay_signals.h"
 #include "harness/remote/agent/channel.h"
 #include "harness/remote/agent/claim.h"
 #include "harness/remote/agent/greeting.h"

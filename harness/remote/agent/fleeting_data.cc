@@ -7,7 +7,7 @@
 #include <set>
 #include <sstream>
 
-#include "harness/cluster/namespace_processes.h"
+#include "harness/cluster/processes/namespace_processes.h"
 #include "harness/remote/agent/store_identity.h"
 
 namespace cleave {

@@ -14,7 +14,7 @@
 
 #include "harness/base/child_process.h"
 #include "harness/base/scoped_fd.h"
-#include "harness/cluster/namespace_processes.h"
+#include "harness/cluster/processes/namespace_processes.h"
 #include "harness/remote/agent/store_identity.h"
 
 namespace cleave {

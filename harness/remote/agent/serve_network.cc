@@ -1,8 +1,8 @@
 // See serve_network.h.
 #include "harness/remote/agent/serve_network.h"
 
-#include "harness/cluster/host_network.h"
-#include "harness/cluster/port_guard.h"
+#include "harness/cluster/network/host_network.h"
+#include "harness/cluster/network/port_guard.h"
 
 namespace cleave {
 namespace {

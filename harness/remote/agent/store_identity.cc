@@ -11,7 +11,7 @@
 #include <sstream>
 
 #include "harness/base/words.h"
-#include "harness/cluster/namespace_processes.h"
+#include "harness/cluster/processes/namespace_processes.h"
 #include "harness/remote/agent/socket_table.h"
 
 namespace cleave {

@@ -12,8 +12,8 @@
 
 #include "harness/base/write_file.h"
 #include "harness/cluster/local_node.h"
-#include "harness/cluster/private_namespaces.h"
-#include "harness/cluster/relay_signals.h"
+#include "harness/cluster/processes/private_namespaces.h"
+#include "harness/cluster/processes/relay_signals.h"
 #include "harness/remote/agent/adopted_node.h"
 #include "harness/remote/agent/agent.h"
 #include "harness/remote/agent/channel.h"

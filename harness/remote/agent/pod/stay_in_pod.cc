@@ -7,7 +7,7 @@
 #include <csignal>
 
 #include "harness/base/scoped_fd.h"
-#include "harness/cluster/namespace_processes.h"
+#include "harness/cluster/processes/namespace_processes.h"
 #include "harness/remote/agent/claim.h"
 #include "harness/remote/agent/pod/serve_pod.h"
 #include "harness/remote/agent/store_identity.h"

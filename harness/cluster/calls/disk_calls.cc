@@ -1,0 +1,89 @@
+// The system calls for a node's disk that the kernel does not pass on to FUSE: see node_calls.h.
+#include <mntent.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/sysmacros.h>
+
+#include <thread>
+
+#include "harness/cluster/calls/node_calls.h"
+#include "harness/cluster/disk/sync_request.h"
+
+namespace cleave {
+namespace {
+
+constexpr UnmodelledCall kMovedRange = {"fallocate with COLLAPSE_RANGE or INSERT_RANGE",
+                                        "it fails with EOPNOTSUPP", true};
+constexpr int kForeignSync = 36;
+#ifdef __x86_64__
+constexpr int kForeignSyncfs = 344;
+#else
+constexpr int kForeignSyncfs = 373;
+#endif
+constexpr int kMostSyncRounds = 100;  // other threads may write mapped pages for ever
+
+// These two ask no file system, because the disk may be slow.
+bool IsNodeDisk(const std::filesystem::path& folder) {
+  const auto path = std::filesystem::canonical(folder.parent_path()) / folder.filename();
+  FILE* const mounts = setmntent("/proc/self/mounts", "re");
+  if (mounts == nullptr) ThrowErrno("/proc/self/mounts");
+  bool found = false;
+  while (const mntent* mount = getmntent(mounts)) {
+    found = found || (std::string_view(mount->mnt_type) == kDiskType && path == mount->mnt_dir);
+  }
+  endmntent(mounts);
+  return found;
+}
+
+dev_t DeviceOfPath(int directory, const std::string& path) {
+  struct statx file = {};
+  statx(directory, path.c_str(), AT_STATX_DONT_SYNC, 0, &file);
+  return makedev(file.stx_dev_major, file.stx_dev_minor);
+}
+
+/// Of the descriptor in the first argument; 0 if there is none.
+dev_t DeviceOfCall(int proc, const HeldCall& call) {
+  const auto descriptor = static_cast<int>(call.argument(0));
+  return DeviceOfPath(proc, std::to_string(call.thread()) + "/fd/" + std::to_string(descriptor));
+}
+
+/// Returns 0, or a negative error. The machine's own disks are left alone.
+int SyncNodeDisk(const std::filesystem::path& folder) {
+  const ScopedFd root(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  // The kernel sends the dirty pages of mappings, but need not wait until they have arrived.
+  if (root.get() < 0 || syscall(SYS_syncfs, root.get(), 0, 0, 0, 0, kPassMark) < 0) return -errno;
+  int more = 1;
+  for (int i = 0; i < kMostSyncRounds && more > 0; ++i) {
+    more = ioctl(root.get(), kSyncDiskRequest, nullptr);
+  }
+  return more < 0 ? -errno : 0;
+}
+
+}  // namespace
+
+void AnswerDiskCalls(const std::filesystem::path& data_directory, NodeCalls& calls) {
+  if (!IsNodeDisk(data_directory)) return;
+  const dev_t disk = DeviceOfPath(AT_FDCWD, data_directory);
+  const dev_t below = DeviceOfPath(AT_FDCWD, data_directory.parent_path());
+  const NodeCalls::Answer sync_all = [folder = data_directory](const HeldCall& call) {
+    std::thread([folder, call] { call.Return(SyncNodeDisk(folder)); }).detach();
+  };
+  // Without Cleave, the data directory would be on the same file system as its parent.
+  const NodeCalls::Answer sync_one = [=, &calls](const HeldCall& call) {
+    const dev_t device = DeviceOfCall(calls.proc(), call);
+    device == disk || device == below ? sync_all(call) : call.Continue();
+  };
+  calls.On({SYS_sync}, sync_all);
+  calls.On({SYS_syncfs}, sync_one);
+  calls.On({.number = kForeignSync, .foreign = true}, sync_all);
+  calls.On({.number = kForeignSyncfs, .foreign = true}, sync_one);
+  constexpr uint32_t kMoves = FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE;
+  calls.On({SYS_fallocate, {{1, kMoves, 0, false}}}, [disk, &calls](const HeldCall& call) {
+    // The watch of points holds every other fallocate, too.
+    const bool moves = (call.argument(1) & kMoves) != 0;
+    if (moves && DeviceOfCall(calls.proc(), call) == disk) calls.Note(kMovedRange);
+    call.Continue();
+  });
+}
+
+}  // namespace cleave

@@ -1,0 +1,54 @@
+// Calls that a node's disk or clock cannot answer as a real machine does. Their use is recorded in
+// the node's log directory, and the verdict names them: see harness/controller/judge/judge_unmodelled.h.
+#pragma once
+
+#include <fcntl.h>
+#include <sys/syscall.h>
+
+#include <filesystem>
+#include <mutex>
+#include <set>
+#include <string>
+
+#include "harness/base/scoped_fd.h"
+#include "harness/cluster/calls/held_call.h"
+
+namespace cleave {
+
+inline constexpr const char* kUnmodelledFile = "unmodelled.jsonl";
+
+struct UnmodelledCall {
+  const char* call;  // both texts need no escapes in JSON
+  const char* effect;
+  bool excuses;  // true: it may break a correct store; false: it can only hide a bug
+};
+
+/// Thread-safe. Several processes may have one for the same node.
+class UnmodelledLog {
+ public:
+  explicit UnmodelledLog(const std::filesystem::path& directory)
+      : directory_(Checked(open(directory.c_str(), O_PATH | O_CLOEXEC), directory)) {}
+
+  /// Appends a line at the first use of the call.
+  void Note(const UnmodelledCall& use) {
+    const std::lock_guard lock(mutex_);
+    if (!noted_.insert(use.call).second) return;
+    const std::string line = std::string(R"({"version":1,"call":")") + use.call +
+                             R"(","effect":")" + use.effect + R"(","excuses":)" +
+                             (use.excuses ? "true" : "false") + "}\n";
+    // With the mark, because the launcher's filter may hold these calls.
+    constexpr int kFlags = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC;
+    const ScopedFd file(static_cast<int>(
+        syscall(SYS_openat, directory_.get(), kUnmodelledFile, kFlags, 0644, 0, kPassMark)));
+    if (syscall(SYS_write, file.get(), line.data(), line.size(), 0, 0, kPassMark) < 0) {
+      noted_.erase(use.call);
+    }
+  }
+
+ private:
+  ScopedFd directory_;
+  std::mutex mutex_;
+  std::set<std::string> noted_;
+};
+
+}  // namespace cleave

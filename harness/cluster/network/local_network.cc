@@ -1,0 +1,221 @@
+// Builds the network with netlink and cuts links with nftables. Interface indices are chosen, not
+// looked up, because nobody else makes interfaces in these namespaces.
+#include "harness/cluster/network/local_network.h"
+
+#include <arpa/inet.h>
+#include <linux/if_addr.h>
+#include <linux/if_bridge.h>
+#include <linux/if_link.h>
+#include <linux/neighbour.h>
+#include <linux/veth.h>
+#include <net/if.h>
+
+#include <algorithm>
+#include <array>
+#include <fstream>
+
+#include "harness/cluster/network/net_namespace.h"
+
+namespace cleave {
+namespace {
+
+using Mac = std::array<uint8_t, 6>;
+
+constexpr int kLoopback = 1;
+constexpr int kBridge = 1000;         // in the controller
+constexpr int kEthernet = 1000;       // eth0, in every node
+constexpr uint8_t kController = 254;  // the host part of its address
+constexpr const char* kBridgeName = "cleave";
+constexpr uint16_t kCreate = NLM_F_CREATE | NLM_F_EXCL;
+
+std::string PortName(int node) { return "n" + std::to_string(node + 1); }
+uint8_t Host(int node) { return static_cast<uint8_t>(node + 1); }
+uint32_t Ip(uint8_t host) { return htonl(0x0a2a0000u | host); }  // 10.42.0.host
+Mac MacOf(uint8_t host) { return {0x02, 0, 0, 0, 0, host}; }     // locally administered
+
+ifinfomsg LinkHeader(int index, unsigned flags = 0) {
+  ifinfomsg header = {};
+  header.ifi_index = index;
+  header.ifi_flags = flags;
+  header.ifi_change = flags;
+  return header;
+}
+
+void AddBridge(NetlinkSocket& netlink) {
+  NetlinkRequest request(RTM_NEWLINK, kCreate, LinkHeader(kBridge));
+  const Mac mac = MacOf(kController);
+  request.Add(IFLA_IFNAME, kBridgeName).Add(IFLA_ADDRESS, mac.data(), mac.size());
+  request.Begin(IFLA_LINKINFO).Add(IFLA_INFO_KIND, "bridge").Begin(IFLA_INFO_DATA);
+  request.Add(IFLA_BR_STP_STATE, uint32_t{0}).Add(IFLA_BR_FORWARD_DELAY, uint32_t{0});
+  request.Add8(IFLA_BR_MCAST_SNOOPING, 0).End().End();
+  netlink.Send(request, "making a bridge");
+}
+
+/// Makes the bridge's port in this namespace and the node's eth0 in the other.
+void AddVeth(NetlinkSocket& netlink, int node, int node_namespace) {
+  NetlinkRequest request(RTM_NEWLINK, kCreate, LinkHeader(LocalNetwork::Port(node)));
+  const ifinfomsg peer = LinkHeader(kEthernet);
+  const Mac mac = MacOf(Host(node));
+  request.Add(IFLA_IFNAME, PortName(node));
+  request.Begin(IFLA_LINKINFO).Add(IFLA_INFO_KIND, "veth").Begin(IFLA_INFO_DATA);
+  request.Begin(VETH_INFO_PEER).Append(&peer, sizeof peer).Add(IFLA_IFNAME, "eth0");
+  request.Add(IFLA_ADDRESS, mac.data(), mac.size());
+  request.Add(IFLA_NET_NS_FD, static_cast<uint32_t>(node_namespace)).End().End().End();
+  netlink.Send(request, "making a veth pair");
+}
+
+void SetMaster(NetlinkSocket& netlink, int index, int master) {
+  NetlinkRequest request(RTM_SETLINK, 0, LinkHeader(index));
+  request.Add(IFLA_MASTER, static_cast<uint32_t>(master));
+  netlink.Send(request, "joining a bridge");
+}
+
+/// Brings a link up without the IPv6 address that it would make for itself. The announcements of
+/// that address would count as packets of a cut.
+void SetUp(NetlinkSocket& netlink, int index) {
+  NetlinkRequest quiet(RTM_SETLINK, 0, LinkHeader(index));
+  quiet.Begin(IFLA_AF_SPEC).Begin(AF_INET6);
+  quiet.Add8(IFLA_INET6_ADDR_GEN_MODE, IN6_ADDR_GEN_MODE_NONE).End().End();
+  try {
+    netlink.Send(quiet, "silencing IPv6");
+  } catch (const std::system_error&) {  // a kernel without IPv6 announces nothing
+  }
+  NetlinkRequest up(RTM_SETLINK, 0, LinkHeader(index, IFF_UP));
+  netlink.Send(up, "bringing a link up");
+}
+
+void AddAddress(NetlinkSocket& netlink, int index, uint8_t host) {
+  ifaddrmsg header = {};
+  header.ifa_family = AF_INET;
+  header.ifa_prefixlen = 24;
+  header.ifa_index = index;
+  NetlinkRequest request(RTM_NEWADDR, kCreate, header);
+  request.Add(IFA_LOCAL, Ip(host)).Add(IFA_ADDRESS, Ip(host));
+  netlink.Send(request, "adding an address");
+}
+
+void AddNeighbour(NetlinkSocket& netlink, int index, uint8_t host) {
+  ndmsg header = {};
+  header.ndm_family = AF_INET;
+  header.ndm_ifindex = index;
+  header.ndm_state = NUD_PERMANENT;
+  NetlinkRequest request(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_REPLACE, header);
+  const Mac mac = MacOf(host);
+  request.Add(NDA_DST, Ip(host)).Add(NDA_LLADDR, mac.data(), mac.size());
+  netlink.Send(request, "adding a neighbour");
+}
+
+/// Tells the bridge which port leads to the node. Otherwise it floods every port, and cut links
+/// would count packets for other nodes.
+void AddForwarding(NetlinkSocket& netlink, int node) {
+  ndmsg header = {};
+  header.ndm_family = AF_BRIDGE;
+  header.ndm_ifindex = LocalNetwork::Port(node);
+  header.ndm_state = NUD_NOARP;
+  header.ndm_flags = NTF_MASTER;
+  NetlinkRequest request(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_REPLACE, header);
+  const Mac mac = MacOf(Host(node));
+  request.Add(NDA_LLADDR, mac.data(), mac.size());
+  netlink.Send(request, "adding a forwarding entry");
+}
+
+/// Writes a setting if it exists and may be written. Otherwise the network works without it.
+void WriteSysctl(const std::string& name, const char* value) {
+  std::ofstream("/proc/sys/net/" + name) << value;
+}
+
+}  // namespace
+
+LocalNetwork::LocalNetwork(int nodes) {
+  AddBridge(netlink_);  // fails if there is another cluster, which must stay
+  try {
+    Build(nodes);
+  } catch (...) {
+    Remove();
+    throw;
+  }
+}
+
+LocalNetwork::~LocalNetwork() { Remove(); }
+
+void LocalNetwork::Build(int nodes) {
+  for (const char* family : {"iptables", "ip6tables", "arptables"}) {
+    WriteSysctl(std::string("bridge/bridge-nf-call-") + family, "0");
+  }
+  WriteSysctl("ipv4/tcp_congestion_control", "cubic");
+  SetUp(netlink_, kLoopback);
+  SetUp(netlink_, kBridge);
+  AddAddress(netlink_, kBridge, kController);
+  for (int node = 0; node < nodes; ++node) AddNode(node, nodes);
+  nftables_.Create({"cut", "relayed"}, nodes * nodes);
+}
+
+void LocalNetwork::AddNode(int node, int nodes) {
+  namespaces_.push_back(MakeNetNamespace());
+  AddVeth(netlink_, node, namespaces_.back().get());
+  SetMaster(netlink_, Port(node), kBridge);
+  SetUp(netlink_, Port(node));
+  AddForwarding(netlink_, node);
+  AddNeighbour(netlink_, kBridge, Host(node));
+
+  const InNetNamespace inside(namespaces_.back().get());
+  NetlinkSocket netlink;
+  WriteSysctl("ipv4/tcp_congestion_control", "cubic");
+  SetUp(netlink, kLoopback);
+  SetUp(netlink, kEthernet);
+  AddAddress(netlink, kEthernet, Host(node));
+  AddNeighbour(netlink, kEthernet, kController);
+  for (int other = 0; other < nodes; ++other) {
+    if (other != node) AddNeighbour(netlink, kEthernet, Host(other));
+  }
+}
+
+void LocalNetwork::Remove() {
+  for (size_t node = 0; node <= namespaces_.size(); ++node) {
+    const int index = node < namespaces_.size() ? Port(static_cast<int>(node)) : kBridge;
+    NetlinkRequest request(RTM_DELLINK, 0, LinkHeader(index));
+    try {
+      netlink_.Send(request, "removing a link");
+    } catch (const std::system_error&) {  // it was not made
+    }
+  }
+  try {
+    nftables_.Delete();
+  } catch (const std::runtime_error&) {  // it was not made
+  }
+}
+
+std::string LocalNetwork::Address(int node) { return "10.42.0." + std::to_string(Host(node)); }
+
+std::string LocalNetwork::ControllerAddress() { return "10.42.0." + std::to_string(kController); }
+
+int LocalNetwork::Port(int node) { return kBridge + 1 + node; }
+
+bool LocalNetwork::IsFor(int node, std::span<const uint8_t> frame) {
+  const Mac mac = MacOf(Host(node));
+  return std::equal(mac.begin(), mac.end(), frame.begin());
+}
+
+void LocalNetwork::SetLinks(const std::string& set, std::span<const Link> links) {
+  std::vector<PortPair> ports;
+  for (const auto& [from, to] : links) ports.push_back({Port(from), Port(to)});
+  nftables_.Replace(set, ports);
+}
+
+std::vector<Link> LocalNetwork::ListLinks(const std::string& set) const {
+  std::vector<Link> links;
+  for (const auto& [in, out] : nftables_.List(set)) links.emplace_back(in - Port(0), out - Port(0));
+  std::sort(links.begin(), links.end());
+  return links;
+}
+
+void LocalNetwork::Cut(std::span<const Link> links) {
+  SetLinks("cut", links);
+  if (relay_) relay_->Cut(links);
+}
+
+std::vector<Link> LocalNetwork::CutLinks() const { return ListLinks("cut"); }
+
+uint64_t LocalNetwork::DroppedPackets() const { return nftables_.DroppedPackets("cut"); }
+
+}  // namespace cleave

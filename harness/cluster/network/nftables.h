@@ -1,0 +1,77 @@
+// The nftables table that drops packets between ports of the bridge. It speaks netlink to the
+// kernel. libnftables is GPL-2 only, so it cannot be distributed in one program with Graphviz, and
+// the nft program is not on every machine. In nft's syntax, each set of links is:
+//
+//   set NAME { type iface_index . iface_index; }
+//   chain NAME { type filter hook forward priority N; iif . oif @NAME counter drop; }
+//
+// On a host, the table has the flag "owner", so it ends with this object. It serves one family of
+// addresses. Its chains see packets before connection tracking and NAT:
+//
+//   chain cut        { ip daddr @own ip saddr @cut drop; the same for multicast;
+//                      ip saddr . th sport @from_forward drop }
+//   chain to_forward { ip daddr . th dport @to_forward drop }   (for packets that leave)
+//   chain relayed    { ip daddr @own ip saddr @relayed queue }
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "harness/cluster/network/netlink.h"
+
+namespace cleave {
+
+/// The interface indices through which a packet enters and leaves the bridge.
+struct PortPair {
+  int32_t in = 0, out = 0;
+};
+
+/// Talks to the net namespace that the calling thread is in when it is made. Not thread-safe. All
+/// methods throw std::system_error when the kernel refuses.
+class Nftables {
+ public:
+  explicit Nftables(std::string table = "cleave") : table_(std::move(table)) {}
+
+  /// Makes the table with these empty sets. The first set that holds a packet's link counts it.
+  void Create(const std::vector<std::string>& sets, uint32_t most_links);
+  void Delete();
+  /// Replaces the links of a set, atomically for up to 9,000 links.
+  void Replace(const std::string& set, std::span<const PortPair> links);
+  std::vector<PortPair> List(const std::string& set);
+  /// The sum of the counters in the chain of this name.
+  uint64_t DroppedPackets(const std::string& set);
+
+  /// In place of Create. The keys of its sets are addresses of this size, 4 or 16 bytes. In the
+  /// sets of forwards, a big-endian port and two zero bytes follow.
+  void CreateOnHost(uint32_t address_size);
+  /// Gives the chain "relayed" its rule.
+  void QueueArrivals(uint16_t queue);
+  /// In place of Create. Drops TCP and UDP to ports in the set "ports" (big-endian), unless they
+  /// come from this host or an admitted address.
+  void CreatePortFilter(std::span<const std::string> admitted);
+  void ReplaceKeys(const std::string& set, std::span<const std::string> keys);
+  std::vector<std::string> ListKeys(const std::string& set);
+  /// Whether the table is there, whoever made it.
+  bool Exists();
+
+ private:
+  NetlinkRequest TableMessage(uint16_t type, uint16_t flags = 0) const;
+  NetlinkRequest ElementMessage(uint16_t type, uint16_t flags, const std::string& set) const;
+  NetlinkRequest NewElements(const std::string& set, std::span<const std::string> keys) const;
+  NetlinkRequest NewOwnedTable() const;
+  NetlinkRequest NewSet(const std::string& name, uint32_t id, size_t key, uint32_t size) const;
+  NetlinkRequest NewChain(const std::string& name, uint32_t hook, uint32_t priority) const;
+  /// These leave the list of expressions open.
+  NetlinkRequest BeginRule(const std::string& set) const;
+  NetlinkRequest MatchArrivals(const std::string& set, bool multicast) const;
+  NetlinkRequest MatchForward(const std::string& chain, bool arrives) const;
+  void Commit(std::vector<NetlinkRequest> changes, const std::string& what);
+
+  std::string table_;
+  NetlinkSocket netlink_{NETLINK_NETFILTER};
+  uint8_t family_ = 7;  // NFPROTO_BRIDGE
+};
+
+}  // namespace cleave
