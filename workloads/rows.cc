@@ -1,4 +1,4 @@
-// rows: clients write to the tables of a small shop (workloads/types/rows.h) while a migration copies
+// rows: clients write to the tables of a small shop (types/rows.h) while a migration copies
 // them, and at the end one client reads both copies. Later writes would heal a difference, or hide
 // it. So an id is written at most twice, and then never again.
 //
