@@ -6,6 +6,7 @@
 
 #include <functional>
 
+#include "checkers/online/token.h"
 #include "checkers/testing/asked_histories.h"
 #include "checkers/testing/random_history.h"
 #include "checkers/testing/random_object.h"
@@ -16,6 +17,13 @@
 
 namespace cleave {
 namespace {
+
+TEST(Token, MapsAreEqualInAnyOrderAndListsAreNot) {
+  const auto token = [](const char* text) { return TokenOf(ParseJson(text)); };
+  EXPECT_EQ(token(R"([{"a":1,"b":2}])"), token(R"([{"b":2,"a":1}])"));
+  EXPECT_NE(token(R"({"a":1,"b":2})"), token(R"({"a":2,"b":1})"));
+  EXPECT_NE(token("[1,2]"), token("[2,1]"));
+}
 
 uint64_t HowManyStreams() { return AskedHistories() ? *AskedHistories() / 4 : 20'000; }
 

@@ -34,7 +34,14 @@ inline Token TokenOf(const Json& json) {
       return {std::hash<std::string>()(json.get_ref<const std::string&>()), Kind::kOther};
     default: break;
   }
-  return {~std::hash<std::string>()(DumpJson(json)), Kind::kOther};
+  if (!json.is_structured()) return {~std::hash<std::string>()(DumpJson(json)), Kind::kOther};
+  uint64_t sum = json.is_object();  // of the parts with their places, so a map has no order
+  for (const auto& [place, part] : json.items()) {
+    const Token token = TokenOf(part);
+    sum += std::hash<std::string>()(place + ' ' + std::to_string(token.bits) +
+                                    static_cast<char>(token.kind));
+  }
+  return {sum, Kind::kOther};
 }
 
 struct TokenHash {

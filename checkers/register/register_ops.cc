@@ -38,7 +38,13 @@ ValueId FindJsonText(const ValueTable& values, const std::string& text) {
   if (json.is_string()) return values.FindString(json.get<std::string>());
   const std::string compact = ParseDecimal(text) ? NumberText(text) : DumpJson(json);
   for (ValueId id = 0; id < values.size(); ++id) {
-    if (values.ToText(id) == compact) return id;
+    const std::string other = values.ToText(id);
+    if (other == compact) return id;
+    // Unlike Json, this type does not keep the order of a map's entries.
+    if (json.is_structured() && other.size() == compact.size() &&
+        nlohmann::json::parse(other, nullptr, false) == nlohmann::json::parse(compact)) {
+      return id;
+    }
   }
   return kNoValue;
 }

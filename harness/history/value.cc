@@ -46,6 +46,17 @@ uint64_t HashBytes(const void* data, size_t size, uint64_t seed) {
   return Fold(h ^ tail);
 }
 
+uint64_t MapEntry(std::span<const ValueId> map, size_t at) {
+  return uint64_t{map[at]} << 32 | map[at + 1];
+}
+
+std::vector<uint64_t> SortedEntries(std::span<const ValueId> map) {
+  std::vector<uint64_t> entries;
+  for (size_t i = 0; i + 1 < map.size(); i += 2) entries.push_back(MapEntry(map, i));
+  std::ranges::sort(entries);
+  return entries;
+}
+
 /// The name of an entry of a map. JSON has only strings as names.
 std::string EntryName(const ValueTable& values, ValueId name) {
   const bool text = values.kind(name) == ValueKind::kString;
@@ -257,7 +268,19 @@ ValueId ValueTable::List(std::span<const ValueId> elements) {
   return InternElements(ValueKind::kList, elements);
 }
 ValueId ValueTable::Map(std::span<const ValueId> elements) {
-  return InternElements(ValueKind::kMap, elements);
+  uint64_t hash = 0;  // a sum, which no order changes
+  for (size_t i = 0; i + 1 < elements.size(); i += 2) hash += Mix(MapEntry(elements, i));
+  return Intern(
+      ValueKind::kMap, hash,
+      [&](const Entry& e) {
+        return HasElements(e, elements) ||
+               SortedEntries({elements_.data() + e.payload, e.size}) == SortedEntries(elements);
+      },
+      [&] {
+        const std::pair<uint64_t, size_t> place(elements_.size(), elements.size());
+        elements_.append(elements);
+        return place;
+      });
 }
 
 ValueId ValueTable::FromJson(const Json& json) {

@@ -106,6 +106,15 @@ TEST(ValueTable, AShortenedTextIsNeverCutInsideACharacter) {
   }
 }
 
+TEST(ValueTable, MapsAreEqualInAnyOrderAndKeepTheFirst) {
+  ValueTable table;
+  const auto id = [&](const char* text) { return table.FromJson(ParseJson(text)); };
+  const ValueId first = id(R"({"b":[{"x":1,"y":2}],"a":2})");
+  EXPECT_EQ(id(R"({"a":2,"b":[{"y":2,"x":1}]})"), first);
+  EXPECT_NE(id(R"({"a":2,"b":[{"y":1,"x":2}]})"), first);
+  EXPECT_EQ(table.ToText(first), R"({"b":[{"x":1,"y":2}],"a":2})");
+}
+
 TEST(ValueTable, EmptyStringEmptyListAndNullAreDifferentValues) {
   ValueTable table;
   const ValueId text = table.String(""), list = table.List({}), map = table.Map({});
