@@ -52,6 +52,36 @@ function canonical(value) {
   return `{${Array.from(parts, canonical).sort()}}`;
 }
 
+/** Whether a recorded result is this value. JSON has a set as a list, in any order. */
+function same(result, value) {
+  if (result === (value ?? null)) return true;
+  if (typeof value === 'bigint') return typeof result !== 'object' && `${result}` === `${value}`;
+  if (typeof result === 'bigint') return Number.isInteger(value) && BigInt(value) === result;
+  if (typeof value !== 'object' || value === null) return false;
+  if (Buffer.isBuffer(value) || typeof value.toJSON === 'function') {
+    return canonical(result) === canonical(plain(value));
+  }
+  if (typeof result !== 'object' || result === null) return false;
+  if (Array.isArray(value)) {
+    return Array.isArray(result) && result.length === value.length &&
+        result.every((item, i) => same(item, value[i]));
+  }
+  if (value instanceof Set) return Array.isArray(result) && sameMembers(result, value);
+  const entries = value instanceof Map ? [...value] : Object.entries(value);
+  return !Array.isArray(result) && Object.keys(result).length === entries.length &&
+      entries.every(([key, item]) => Object.hasOwn(result, key) && same(result[key], item));
+}
+
+function sameMembers(list, set) {
+  if (list.length !== set.size) return false;
+  const unmatched = new Set(set);
+  const others = list.filter((item) => !unmatched.delete(item));
+  return others.every((item) => {
+    for (const member of unmatched) if (same(item, member)) return unmatched.delete(member);
+    return false;
+  });
+}
+
 /** An operation on the thread's key. Yield it to get the completed operation back. */
 function op(f, value = null) {
   if (typeof f !== 'string' || !f) {
@@ -81,8 +111,7 @@ class Operation {
 
   /** Whether it may have returned this value. That is true if nobody knows its result. */
   returned(value) {
-    if (!Object.hasOwn(this, 'result') || this.result === (value ?? null)) return true;
-    return typeof value === 'object' && canonical(this.result) === canonical(plain(value));
+    return !Object.hasOwn(this, 'result') || same(this.result, value);
   }
 
   toString() {

@@ -78,6 +78,41 @@ def plain(value: Any) -> Any:
     raise Mistake(f"{value!r:.80} cannot be written as JSON: use numbers, strings, lists and dicts")
 
 
+def _same(result: Any, value: Any) -> bool:
+    """Whether a recorded result is this value. JSON has a set as a list, in any order."""
+    if result == value:
+        return True
+    if isinstance(value, dict):
+        named = {str(plain(key)): item for key, item in value.items()}
+        return (isinstance(result, dict) and result.keys() == named.keys()
+                and all(_same_part(result[key], item) for key, item in named.items()))
+    if not isinstance(value, (list, tuple, set, frozenset)):
+        return False
+    if not isinstance(result, list) or len(result) != len(value):
+        return False
+    if isinstance(value, (list, tuple)):
+        return all(map(_same_part, result, value))
+    scalars = {item for item in result if not isinstance(item, (list, dict))}
+    others = [item for item in result if isinstance(item, (list, dict))]
+    for member in value:
+        if isinstance(member, (tuple, frozenset)):
+            at = next((i for i, item in enumerate(others) if _same(item, member)), None)
+            if at is None:
+                return False
+            del others[at]
+        elif member not in scalars and plain(member) not in scalars:
+            return False
+    return True
+
+
+def _same_part(result: Any, value: Any) -> bool:
+    compound = isinstance(value, (list, tuple, set, frozenset, dict))
+    try:
+        return _same(result, value) or (not compound and bool(result == plain(value)))
+    except Mistake:
+        return False  # No result can be a value that JSON cannot hold.
+
+
 def op(f: str, value: Any = None) -> Request:
     """An operation on the thread's key. Yield it to get the completed Operation back."""
     if not isinstance(f, str) or not f:
@@ -123,9 +158,7 @@ class Operation:
 
     def returned(self, value: Any) -> bool:
         """Whether it may have returned this value. That is true if nobody knows its result."""
-        result = self.__dict__.get("result", value)
-        return bool(result == value or (isinstance(value, (tuple, set, frozenset, dict))
-                                        and result == plain(value)))
+        return "result" not in self.__dict__ or _same(self.result, value)
 
     def __bool__(self) -> bool:
         raise Mistake("an operation is neither true nor false: ask for its .ok or its .result")

@@ -17,6 +17,7 @@ const FOLDER = path.dirname(FILE) + path.sep;
 const OURS = [__filename, require.resolve('./cleave_client'), require.resolve('./cleave_workload')];
 const FRAME = /^(?:\s+at (?:.*?\()?(?:async )?)?(?:file:\/\/)?(\/.*?|node:.*?):(\d+)(?::\d+\)?)?$/;
 const MOST_ANOMALIES = 1000;  // of one key
+const LONG = '\0long integer';  // marks one while a request is parsed
 
 const isUsers = (file) => file === FILE ||
     (file.startsWith(FOLDER) && !OURS.includes(file) && !file.includes('/node_modules/'));
@@ -39,7 +40,9 @@ function atPlaces(what, frames) {
 
 function inWords(error) {
   const what = error instanceof Mistake ? error.message : String(error).split('\nRequire stack')[0];
-  return atPlaces(what, error?.frames ?? framesOf(error));
+  const advice = error instanceof TypeError && what.includes('BigInt') ?
+      ' (integers beyond 2^53 are BigInts, so write BigInt(x) for each operand)' : '';
+  return atPlaces(what + advice, error?.frames ?? framesOf(error));
 }
 
 /** A mistake of a function that has returned, so that no stack leads to it. */
@@ -318,12 +321,33 @@ class Host {
   }
 }
 
+/**
+ * If a number of JavaScript would change the digits of an integer in the operations to judge, all
+ * their integers beyond 2^53 become BigInts.
+ */
+function parseRequest(line) {
+  const request = JSON.parse(line);
+  if (!request.ops || !/\d{16}/.test(line)) return request;
+  let rounded = false;
+  const marked = line.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) => {
+    if (!/^-?\d+$/.test(token) || Number.isSafeInteger(Number(token))) return token;
+    rounded ||= String(Number(token)) !== token;
+    return JSON.stringify({[LONG]: token});
+  });
+  if (!rounded) return request;
+  // Without this, JSON.stringify would throw in a model that puts its values into words.
+  Object.assign(BigInt.prototype, {toJSON: BigInt.prototype.toJSON ?? function() {
+    return String(this);
+  }});
+  return JSON.parse(marked, (_, value) => value?.[LONG] ? BigInt(value[LONG]) : value);
+}
+
 async function serveWorkload(write) {
   const clock = new Int32Array(new SharedArrayBuffer(12));
   new Worker(__filename, {workerData: {file: FILE, clock}}).unref();
   const host = new Host();
   for await (const line of readline.createInterface({input: process.stdin})) {
-    const request = JSON.parse(line);
+    const request = parseRequest(line);
     clock.set([request.id, request.timeout_ms], 1);
     Atomics.add(clock, 0, 1);
     let answer;
