@@ -22,6 +22,9 @@ if(CLEAVE_TESTS)
   add_test(NAME cleave_cli:SchemaValuesEndToEnd
     COMMAND ${SYSTEM_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/schemas/values_test.py
             $<TARGET_FILE:cleave>)
+  add_test(NAME cleave_cli:GuessesEndToEnd
+    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/guesses/guesses_test.py
+            $<TARGET_FILE:cleave>)
   foreach(part Checks Runs Postgres)
     add_test(NAME cleave_cli:OwnWorkload${part}EndToEnd
       COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/own_workload/own_workload_test.py

@@ -90,14 +90,25 @@ std::string TargetOf(const RecordedRun& run) {
   return run.test && FindTarget(run.test->target) != nullptr ? run.test->target : "";
 }
 
-Judged JudgePath(const std::string& path, const CheckArguments& arguments, const ReadOptions& read,
+Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadOptions read,
                  const CheckOptions& options) {
   const std::string& model = arguments.model;
   const bool recorded = path != "-" && IsRun(path) && !MayBeFolder(read.format);
-  RecordedRun run = recorded ? ReadRun(path) : RecordedRun{{}, ReadAnyHistory(path, read), {}, {}};
+  RecordedRun run = recorded ? ReadRun(path) : RecordedRun{};
+  const auto file = IsWorkloadPath(model) ? LoadWorkloadFile(model, TargetOf(run)) : nullptr;
+  const auto& judging = model.empty() ? run.workload : file;
+  const bool own = judging && judging->HasOwnCheck();
+  read.records.for_own_model = own;
+  read.records.model_takes_mismatch = own && std::ranges::count(judging->refusals, "mismatch") > 0;
+  ReaderGuesses guesses;
+  read.guesses = &guesses;
+  if (!recorded) run.history = ReadAnyHistory(path, read);
   if (recorded && !read.spelling.usual())
     run.history = ReadHistory(HistoryFile(run.directory), read);
-  OpenQuestions open = ApplyReading(arguments.reading, &run);
+  OpenQuestions open = ApplyReading(arguments.reading, &run, own);
+  open.guesses = std::move(guesses);
+  // The formats without times define their initial state.
+  open.initial = !run.test && !own && !read.records.has_initial && run.history.real_time();
   if (model.empty() && run.workload && run.workload->HasOwnCheck()) {
     if (arguments.execute_workload)
       run.workload = LoadWorkloadFile(run.workload->path, TargetOf(run));
@@ -108,12 +119,9 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, const
   } else if (CheckersOf(run).empty()) {
     throw UsageError(path + ": cannot guess a model from its functions: give --model NAME");
   }
-  Judges judges = model.empty()           ? JudgesOf(run, options, arguments.consistency)
-                  : IsWorkloadPath(model) ? JudgesOf(LoadWorkloadFile(model, TargetOf(run)), {},
-                                                     arguments.consistency, options)
-                                          : JudgesOf({model}, arguments.consistency, options);
-  // A user's update may return anything.
-  if (judges.own && judges.own->HasOwnCheck()) open.updates = {};
+  Judges judges = model.empty() ? JudgesOf(run, options, arguments.consistency)
+                  : file        ? JudgesOf(file, {}, arguments.consistency, options)
+                                : JudgesOf({model}, arguments.consistency, options);
   if (arguments.reading != Reading()) judges.violation.clear();
   Judgement judgement = model.empty() ? Judge(run, judges) : Judge(run.history, judges);
   if (const std::string mistake = MistakeOfWorkload(judgement); !mistake.empty()) {

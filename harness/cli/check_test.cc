@@ -338,8 +338,8 @@ TEST(Check, TakesIndependentKeysOutOfTheirTuples) {
                                            "{:process 0, :type :invoke, :f :read, :value [2 nil]}\n"
                                            "{:process 0, :type :ok, :f :read, :value [2 0]}\n");
   EXPECT_EQ(RunCleave("check --independent --initial 0 " + file).exit_code, 0);
-  EXPECT_EQ(RunCleave("check --independent " + file).exit_code, 1);
-  EXPECT_EQ(RunCleave("check " + file).exit_code, 1);
+  EXPECT_EQ(RunCleave("check --independent --initial null " + file).exit_code, 1);
+  EXPECT_EQ(RunCleave("check --initial null " + file).exit_code, 1);
 }
 
 TEST(Check, HelpNamesEveryFormat) {

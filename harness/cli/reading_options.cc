@@ -2,6 +2,7 @@
 #include "harness/cli/reading_options.h"
 
 #include "harness/base/suggest.h"
+#include "harness/controller/guess/doubt_guess.h"
 #include "harness/history/records/record_roles.h"
 
 namespace cleave {
@@ -33,6 +34,22 @@ void AddRecordOptions(CLI::App* command, RecordNames* names) {
       names->functions.insert(SidesOf("--functions", word, "0=get"));
     }
   };
+  const Words meanings = {"ok", "fail", "info", "mismatch", "absent", "value"};
+  const auto outcomes = [names, meanings](const Words& words) {
+    for (const std::string& word : words) {
+      // An error may contain an equals sign, and a meaning cannot.
+      SidesOf("--outcomes", word, "NoSuchKey=absent");
+      const std::string meaning = word.substr(word.rfind('=') + 1);
+      if (std::ranges::count(meanings, meaning) == 0) {
+        throw CLI::ValidationError("--outcomes", UnknownWord("meaning", meaning, meanings));
+      }
+      names->outcomes.emplace_back(word.substr(0, word.rfind('=')), meaning);
+    }
+  };
+  const auto omitted = [names](const std::string& word) {
+    using enum RecordNames::Omitted;
+    names->omitted = word == "zero" ? kZero : word == "ok" ? kOk : kUnknown;
+  };
   command
       ->add_option_function<Words>("--columns", columns,
                                    "CSV and JSON records: the columns that have unusual names; "
@@ -48,8 +65,26 @@ void AddRecordOptions(CLI::App* command, RecordNames* names) {
       ->type_name("CODE=NAME")
       ->delimiter(',')
       ->allow_extra_args(false);
-  command->get_option("--initial")->each([names](const std::string&) {
+  command
+      ->add_option_function<Words>("--outcomes", outcomes,
+                                   "CSV and JSON records: what an error, a status or a result "
+                                   "means, as in NoSuchKey=absent; the meanings are " +
+                                       CLI::detail::join(meanings, ", "))
+      ->type_name("WORD=MEANING")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  command
+      ->add_option_function<std::string>(
+          "--omitted", omitted,
+          "CSV and JSON records: what a missing field means; zero is false, 0 or \"\", as with "
+          "Go's omitempty")
+      ->check(CLI::IsMember({"zero", "ok", "unknown"}));
+  command->get_option("--initial")->each([names](const std::string& initial) {
     names->has_initial = true;
+    names->initial = initial;
+  });
+  command->get_option("--trust")->each([names](const std::string& whom) {
+    names->trusts_invocations = whom == "invocation";
   });
 }
 
@@ -71,10 +106,10 @@ void AddReadingOptions(CLI::App* command, Reading* reading) {
       ->check(CLI::IsMember({"invocation", "completion"}));
 }
 
-OpenQuestions ApplyReading(const Reading& reading, RecordedRun* run) {
+OpenQuestions ApplyReading(const Reading& reading, RecordedRun* run, bool own_model) {
   if (run->test && reading == Reading()) return {};
   if (reading != Reading()) run->directory.clear();
-  return ApplyReading(reading, &run->history);
+  return ApplyReading(reading, &run->history, own_model);
 }
 
 void AddDoubts(const History& history, const OpenQuestions& open, Judges judges,
@@ -85,8 +120,14 @@ void AddDoubts(const History& history, const OpenQuestions& open, Judges judges,
   judges.options.max_anomalies = 1;
   CheckResult& first = judgement->results.front();
   CheckResult doubt;
-  doubt.reason = DoubtAbout(first.verdict, history, open,
-                            [&](const History& other) { return Judge(other, judges).verdict; });
+  const auto of_initial = [&](const History& of, const CheckResult& result) {
+    return open.initial ? DoubtOfInitialValue(of, judges.options, result) : "";
+  };
+  doubt.reason = DoubtAbout(first.verdict, history, open, [&](const History& other) {
+    const CheckResult result = Judge(other, judges).results.front();
+    return of_initial(other, result).empty() ? result.verdict : Verdict::kUnknown;
+  });
+  if (doubt.reason.empty()) doubt.reason = of_initial(history, first);
   if (doubt.reason.empty()) return;
   doubt.checker = first.checker;
   doubt.verdict = judgement->verdict = Verdict::kUnknown;

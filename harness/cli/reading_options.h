@@ -12,12 +12,13 @@ namespace cleave {
 /// Adds --order and --trust.
 void AddReadingOptions(CLI::App* command, Reading* reading);
 
-/// Adds --columns and --functions. The command must have the option --initial already.
+/// Adds --columns, --functions, --outcomes and --omitted. The command must have the options
+/// --initial and --trust already.
 void AddRecordOptions(CLI::App* command, RecordNames* names);
 
 /// Applies the options. A run of Cleave's own leaves no question open. If it is read otherwise than
 /// it was recorded, it forgets its directory, so that its results stay as they are.
-OpenQuestions ApplyReading(const Reading& reading, RecordedRun* run);
+OpenQuestions ApplyReading(const Reading& reading, RecordedRun* run, bool own_model);
 
 /// Makes the judgement unknown if it depends on an open question.
 void AddDoubts(const History& history, const OpenQuestions& open, Judges judges,

@@ -17,6 +17,7 @@
 #include "harness/history/reading/decoded_text.h"
 #include "harness/history/reading/event_collector.h"
 #include "harness/history/reading/event_fields.h"
+#include "harness/history/reading/readings.h"
 #include "harness/history/reading/text_source.h"
 #include "harness/history/records/csv_records.h"
 #include "harness/history/records/etcd_report.h"
@@ -302,7 +303,16 @@ History Read(TextSource bytes, std::string_view name, const ReadOptions& options
     case HistoryFormat::kEtcdReport: ReadEtcdOperations(source, blank, &collector); break;
     default: LineReader(source, &collector, format, blank).Run();
   }
-  return collector.Finish();
+  History history = collector.Finish();
+  if (options.guesses == nullptr) return history;
+  *options.guesses = std::move(collector.guesses());
+  const bool forgets_nil = format == HistoryFormat::kEdn || format == HistoryFormat::kJepsenText ||
+                           format == HistoryFormat::kJepsenLog;
+  if (forgets_nil && (collector.has_deletes() || options.records.for_own_model) &&
+      options.records.omitted != RecordNames::Omitted::kUnknown) {
+    DoubtNilReads(&history, options.guesses);
+  }
+  return history;
 }
 
 /// Reads a folder that has a log for each session, in the order of their names.

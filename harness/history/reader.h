@@ -30,7 +30,22 @@ struct RecordNames {
   std::map<std::string, std::string> functions = {};
   /// Whether the user gave the initial value, so that the reader need not guess it.
   bool has_initial = false;
+  /// That value as JSON.
+  std::string initial = {};
+  /// What an error, a status or a result means: ok, fail, info, mismatch, absent, or value if it is
+  /// no outcome.
+  std::vector<std::pair<std::string, std::string>> outcomes = {};
+  /// What a field means that a record lacks.
+  enum class Omitted : uint8_t { kUnsaid, kZero, kOk, kUnknown } omitted = Omitted::kUnsaid;
+  /// Whether it does not matter what updates return.
+  bool trusts_invocations = false;
+  /// Whether a user's model judges the history, which gets results as they were recorded.
+  bool for_own_model = false;
+  /// Whether that model takes a cas that failed as a refusal.
+  bool model_takes_mismatch = false;
 };
+
+struct ReaderGuesses;
 
 struct ReadOptions {
   HistoryFormat format = HistoryFormat::kDetect;
@@ -40,6 +55,8 @@ struct ReadOptions {
   bool independent = false;
   ValueSpelling spelling = {};
   RecordNames records = {};
+  /// If set, it gets what the reader had to guess (see reading/guesses.h).
+  ReaderGuesses* guesses = nullptr;
 };
 
 /// "file:line: reason". If several events are bad, there is a line for each of the first ten, and

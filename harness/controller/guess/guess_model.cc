@@ -24,6 +24,7 @@ struct Hints {
   bool reads_stamps = false;             // a read returns [{"val","sts"}…]
   bool names_tokens = false;             // an acquire returns {"fence": 7}
   bool reads_many = false;               // a read of several keys: [["r",k,null],…]
+  bool revisions = false;                // a put, get or delete of {"key"} returns {"revision"}
 
   bool Any(std::initializer_list<WellKnownFunction> functions) const {
     return std::any_of(functions.begin(), functions.end(), [&](auto f) { return seen[f]; });
@@ -45,6 +46,11 @@ void LookIntoTransaction(const ValueTable& values, ValueId value, Hints* hints) 
 void LookIntoAnswer(const ValueTable& values, const Operation& op, Hints* hints) {
   if (op.function == kAcquire && values.kind(op.output) == ValueKind::kMap) {
     hints->names_tokens = hints->names_tokens || FencingToken(values, op.output) != kNoValue;
+  }
+  if ((op.function == kGet || op.function == kPut || op.function == kDelete) &&
+      op.output != op.input && values.kind(op.input) == ValueKind::kMap) {
+    hints->revisions = hints->revisions || (FieldOf(values, op.input, "key") != kNoValue &&
+                                            FieldOf(values, op.output, "revision") != kNoValue);
   }
   if (op.function != kRead || !values.IsList(op.output)) return;
   const auto parts = values.Elements(op.output);
@@ -91,6 +97,7 @@ Hints HintsOf(const History& history) {
 }
 
 const char* Guess(const Hints& hints) {
+  if (hints.revisions) return "mvcc";
   if (hints.appends) return "append";
   if (hints.seen[kTxn] && hints.writes) return "rw-register";
   if (hints.writes_many) return "multi-register";

@@ -10,6 +10,7 @@
 
 #include "harness/history/history.h"
 #include "harness/history/reader.h"
+#include "harness/history/reading/guesses.h"
 
 namespace cleave {
 
@@ -28,12 +29,14 @@ class EventCollector {
   const ValueSpelling& spelling() const { return spelling_; }
   /// For a history of several files: the name in the next messages.
   void Rename(std::string name) { name_ = std::move(name); }
+  ReaderGuesses& guesses() { return guesses_; }
   HistoryBuilder& builder() { return builder_; }
   ValueTable& values() { return builder_.values(); }
 
   /// A file of transactions may have no invocations at all, like the examples of Elle.
   void Add(const RawEvent& event, size_t line) {
     if (lost_event_) return;
+    has_deletes_ |= event.function == kDelete;
     if (!has_invocations_) SupplyInvocation(event, line);
     if (auto problem = builder_.Add(event)) Note(line, std::move(*problem));
   }
@@ -52,6 +55,7 @@ class EventCollector {
   /// never acknowledged to anyone.
   void WarnTorn(size_t line);
   bool failed() const { return error_count_ != 0; }
+  bool has_deletes() const { return has_deletes_; }
 
   /// Returns the number of the process with this name: 3 for "3", kNemesis for "nemesis". Any other
   /// name gets a number of its own below kNemesis. A leading colon is ignored.
@@ -69,11 +73,13 @@ class EventCollector {
   bool independent_;
   ValueSpelling spelling_;
   HistoryBuilder builder_;
+  ReaderGuesses guesses_;
   std::vector<std::string> errors_;
   std::string last_error_;
   std::unordered_map<std::string, int32_t> process_names_;
   size_t error_count_ = 0;
   bool lost_event_ = false;
+  bool has_deletes_ = false;
   bool has_invocations_ = false;
   size_t first_alone_ = 0;   // the line of the first completion without an invocation; 0: none
   std::string alone_error_;  // what is wrong with it if the file has invocations after all

@@ -20,6 +20,10 @@ class HistoryEditor {
   void TrustInvocations(std::span<const uint32_t> operations);
   /// The operations have no answer any more.
   void ForgetAnswers(std::span<const uint32_t> operations);
+  /// The operations answered null.
+  void AnswerNull(std::span<const uint32_t> operations) {
+    for (const uint32_t i : operations) h_.operations_[i].output = kNull;
+  }
   /// Orders and numbers events by their times. Operations of different processes that touch are
   /// concurrent. An event without a time has that of the event above it. O(n log n).
   void OrderByTime();

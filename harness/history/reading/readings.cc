@@ -2,8 +2,10 @@
 #include "harness/history/reading/readings.h"
 
 #include <algorithm>
+#include <bit>
 #include <stdexcept>
 
+#include "harness/history/reader.h"
 #include "harness/history/reading/history_editor.h"
 
 namespace cleave {
@@ -80,9 +82,61 @@ std::string DoubtOfOrder(Verdict verdict, const History& history, const Rejudge&
   return "";
 }
 
+/// Two guesses may be wrong at once, so every combination is judged, the smallest first.
+std::string DoubtOfGuesses(Verdict verdict, const History& history, const ReaderGuesses& guesses,
+                           const std::function<Verdict(const History&)>& judge) {
+  constexpr size_t kMostGuesses = 4;
+  std::vector<const ReaderGuess*> open;
+  for (const ReaderGuess& guess : guesses.all) {
+    if (!(verdict == Verdict::kValid ? guess.doubts_valid : guess.doubts_invalid)) continue;
+    if (guess.other_reading == 0 || open.size() == kMostGuesses) return guess.doubt;
+    open.push_back(&guess);
+  }
+  for (int size = 1; size <= std::ssize(open); ++size) {
+    for (unsigned chosen = 1; chosen < 1U << open.size(); ++chosen) {
+      if (std::popcount(chosen) != size) continue;
+      uint32_t readings = 0;
+      for (size_t i = 0; i < open.size(); ++i)
+        readings |= (chosen >> i & 1) * open[i]->other_reading;
+      const std::string& doubt = open[std::countr_zero(chosen)]->doubt;
+      try {
+        if (judge(guesses.read_again(history, readings)) != verdict) return doubt;
+      } catch (const HistoryError&) {
+        return doubt;  // A reading that cannot be judged confirms nothing.
+      }
+    }
+  }
+  return "";
+}
+
 }  // namespace
 
-OpenQuestions ApplyReading(const Reading& reading, History* history) {
+void DoubtNilReads(History* history, ReaderGuesses* guesses) {
+  const auto unanswered = [](const History& of) {
+    std::vector<uint32_t> reads;
+    for (uint32_t i = 0; i < of.operations().size(); ++i) {
+      const Operation& op = of.operations()[i];
+      const bool read = op.function == kRead || op.function == kGet;
+      if (read && op.outcome == Outcome::kOk && op.output == kNoValue) reads.push_back(i);
+    }
+    return reads;
+  };
+  const std::vector<uint32_t> reads = unanswered(*history);
+  if (reads.empty()) return;
+  const std::string fact = "a read of nil says nothing, as in Knossos (the first is event " +
+                           std::to_string(history->operations()[reads[0]].ret) + ")";
+  HistoryEditor(history).Warn(fact);
+  guesses->all = {
+      {fact + ": give --nil-is-value if the key was absent, otherwise --omitted unknown", true,
+       false, 1}};
+  guesses->read_again = [unanswered](const History& first, uint32_t) {
+    History other = first;
+    HistoryEditor(&other).AnswerNull(unanswered(first));
+    return other;
+  };
+}
+
+OpenQuestions ApplyReading(const Reading& reading, History* history, bool own_model) {
   HistoryEditor edit(history);
   // The reader of records has put them in the order of their times already.
   if (reading.order == Reading::Order::kTime && !history->has_origins()) {
@@ -92,7 +146,9 @@ OpenQuestions ApplyReading(const Reading& reading, History* history) {
     edit.OrderByTime();
     edit.Warn("events are numbered in the order of their times");
   }
-  OpenQuestions open{FindChangedUpdates(*history), reading.order == Reading::Order::kUnsaid};
+  OpenQuestions open{.updates = {}, .order = reading.order == Reading::Order::kUnsaid};
+  if (own_model && reading.trust == Reading::Trust::kUnsaid) return open;
+  open.updates = FindChangedUpdates(*history);
   if (reading.trust == Reading::Trust::kInvocation) {
     edit.TrustInvocations(open.updates.contradicting);
   } else if (!open.updates.stored.empty()) {
@@ -117,7 +173,8 @@ std::string DoubtAbout(Verdict verdict, const History& history, const OpenQuesti
   };
   std::string doubt = DoubtOfUpdates(verdict, history, open.updates, rejudge);
   const bool decided = verdict == Verdict::kValid || verdict == Verdict::kInvalid;
-  if (doubt.empty() && open.order && decided) return DoubtOfOrder(verdict, history, rejudge);
+  if (doubt.empty() && open.order && decided) doubt = DoubtOfOrder(verdict, history, rejudge);
+  if (doubt.empty() && decided) doubt = DoubtOfGuesses(verdict, history, open.guesses, judge);
   return doubt;
 }
 

@@ -141,12 +141,15 @@ bool SaysNothing(const std::vector<std::string>& cells) {
   });
 }
 
-/// A row that names a function is an operation, even if its key or its client is called "total".
-bool IsRowOfTotals(const std::vector<std::string>& cells, std::span<const RecordColumn> columns) {
+/// A row that names a function is an operation, even if its key or its client is called "total". A
+/// user's model may have a function of that name.
+bool IsRowOfTotals(const std::vector<std::string>& cells, std::span<const RecordColumn> columns,
+                   bool own_model) {
   if (const std::string first = PlainName(cells[0]); first != "total" && first != "sum") {
     return false;
   }
-  for (size_t i = 1; i < std::min(cells.size(), columns.size()); ++i) {
+  for (size_t i = own_model && cells[0] != "Total" ? 0 : 1;
+       i < std::min(cells.size(), columns.size()); ++i) {
     const RecordRole role = columns[i].role;
     if ((role == RecordRole::kFunction || role == RecordRole::kType) && !cells[i].empty()) {
       return false;
@@ -167,7 +170,7 @@ void ReadRows(CsvRows rows, const std::vector<std::string>& header, RecordTable*
     rows.Next(&cells);
     if (rows.unclosed) collector->Abort(line, "a quote in this row is never closed");
     if (SaysNothing(cells) || cells == header) continue;  // joined files repeat the header
-    if (IsRowOfTotals(cells, columns)) {
+    if (IsRowOfTotals(cells, columns, table->names().for_own_model)) {
       collector->Warn(line, "the row of totals was left out");
       continue;
     }
@@ -185,12 +188,11 @@ void ReadRows(CsvRows rows, const std::vector<std::string>& header, RecordTable*
       if (role == RecordRole::kIgnored) continue;
       if (role >= RecordRole::kCall && role <= RecordRole::kTime) {
         table->SetTime(columns[i], TrimCell(cells[i]));
-      } else if (role == RecordRole::kUnrecognised) {
-        table->Set(columns[i], values.Bool(!cells[i].empty()));  // its values would only take room
       } else {
         const ValueId value = CellValue(cells[i], &values);
         // Keys such as "NA" and "1.0" are not the same as none and as 1.
         const bool kept = role == RecordRole::kKey && !cells[i].empty() &&
+                          values.kind(value) != ValueKind::kMap &&
                           !(values.IsInt(value) && cells[i].find_first_of(".,+") == cells[i].npos);
         table->Set(columns[i], kept ? values.String(cells[i]) : value);
       }
@@ -222,6 +224,10 @@ ValueId CellValue(std::string_view cell, ValueTable* values) {
   const bool whole = rest.empty() || rest == ".0" || rest == ",0" || rest == ".00" || rest == ",00";
   const bool padded = text.size() - rest.size() > 1 && (text[0] == '0' || text.starts_with("-0"));
   if (error == std::errc() && whole && !padded) return values->Int(number);
+  if (uint64_t large = 0; error == std::errc::result_out_of_range && rest.empty() && !padded &&
+                          std::from_chars(text.begin(), text.end(), large).ec == std::errc()) {
+    return values->Number(text);
+  }
   // A spreadsheet may write 1200 as 1.2E+03. It would have cut the digits of a longer number.
   if (double real = 0; text.find("E+") != text.npos &&
                        std::from_chars(text.begin(), text.end(), real).ptr == text.end() &&

@@ -74,7 +74,7 @@ class JsonRecordReader {
 
  public:
   JsonRecordReader(const RecordNames& names, EventCollector* collector)
-      : collector_(collector), table_(collector, names) {}
+      : given_(names), collector_(collector), table_(collector, names) {}
 
   void Take(std::string_view text, size_t line) {
     Element root;
@@ -118,7 +118,22 @@ class JsonRecordReader {
                              : std::string(literals_.at(static_cast<size_t>(double(value))));
   }
 
+  /// Whether --columns names this field, or with `part` a field inside it.
+  bool IsNamed(std::string_view name, bool part) const {
+    return std::ranges::any_of(given_.columns, [&](const auto& column) {
+      return part ? column.second.starts_with(std::string(name) + ".") : column.second == name;
+    });
+  }
+
   void Field(std::string_view outer, std::string_view name, Element value) {
+    if (!given_.columns.empty() && value.is_object()) {
+      const std::string whole = std::string(outer) + (outer.empty() ? "" : ".") + std::string(name);
+      if (IsNamed(whole, true)) {
+        const simdjson::dom::object inner(value);
+        for (const auto part : inner) Field(whole, part.key, part.value);
+        return;
+      }
+    }
     names_.append(outer).append(outer.empty() ? "" : ".").append(name).push_back('\0');
     elements_.push_back(value);
   }
@@ -141,7 +156,8 @@ class JsonRecordReader {
     for (const auto field : record) {
       const bool of_event = !value_is.empty() && PlainName(field.key) == "value";
       const std::string_view name = of_event ? value_is : field.key;
-      const std::string plain = field.value.is_object() ? PlainName(name) : "";
+      const std::string plain =
+          field.value.is_object() && !IsNamed(name, false) ? PlainName(name) : "";
       if (plain == "input" ||
           (plain == "output" && (structs || of_event || IsOutput(field.value)))) {
         const simdjson::dom::object inner(field.value);
@@ -237,6 +253,7 @@ class JsonRecordReader {
     return values.Map(parts);
   }
 
+  const RecordNames& given_;
   EventCollector* collector_;
   RecordTable table_;
   simdjson::dom::parser parser_;

@@ -48,7 +48,8 @@ constexpr RoleRow kRoleRows[] = {
      "resp received recv ack done t1 "},
     {RecordRole::kTime, "time", " time timestamp ts t "},
     {RecordRole::kIgnored, "ignore",
-     "  index seq seqno seqnum requestid reqid metadata comment note notes unnamed0 "},
+     "  index seq seqno seqnum requestid reqid metadata comment note notes unnamed0 traceid spanid "
+     "attempt attempts retry retries "},
 };
 
 constexpr std::pair<std::string_view, double> kUnitSuffixes[] = {
@@ -94,6 +95,12 @@ void FindTimeRole(std::string_view plain, RecordColumn* column) {
   }
 }
 
+/// Recognises "latency", "duration_ms" and "Elapsed (µs)".
+bool IsDuration(std::string_view plain) {
+  constexpr std::string_view kWords[] = {"latency", "duration", "elapsed", "took", "rtt"};
+  return std::ranges::any_of(kWords, [&](auto word) { return plain.starts_with(word); });
+}
+
 RecordColumn UsualColumn(const std::string& name) {
   RecordColumn column{name};
   if (!name.empty() && name != "#" && PlainName(name).empty()) return column;  // another script
@@ -103,6 +110,7 @@ RecordColumn UsualColumn(const std::string& name) {
   if (dot == name.npos || (!output && UsualRole(outer) != RecordRole::kValue)) {
     column.role = UsualRole(PlainName(name));
     if (column.role == RecordRole::kUnrecognised) FindTimeRole(PlainName(name), &column);
+    if (IsDuration(PlainName(name))) column.role = RecordRole::kIgnored;
     if (column.unit == 1e9 && name.find("\xc2\xb5s") != name.npos) column.unit = 1e3;  // µs
     return column;
   }
@@ -110,7 +118,10 @@ RecordColumn UsualColumn(const std::string& name) {
   const RecordRole role = UsualRole(inner);
   if (inner == "version") {
     column.role = output ? RecordRole::kSeenVersion : RecordRole::kVersion;
-  } else if (role == RecordRole::kProcess || role == RecordRole::kId) {
+  } else if (inner == "id") {
+    column.displaced = true;
+  } else if (role == RecordRole::kProcess || role == RecordRole::kId ||
+             role == RecordRole::kIgnored) {
     column.role = RecordRole::kIgnored;
   } else if (!output) {
     if (!IsTimeRole(role)) column.role = role == RecordRole::kType ? RecordRole::kFunction : role;
@@ -149,7 +160,6 @@ std::vector<std::string> RecordRoleNames() {
 std::vector<RecordColumn> RecordColumns(std::span<const std::string> names,
                                         const RecordNames& given) {
   std::vector<RecordColumn> columns;
-  std::vector<bool> named(names.size());
   for (const std::string& name : names) columns.push_back(UsualColumn(name));
   for (const auto& [option, name] : given.columns) {
     const auto* row = std::ranges::find(kRoleRows, option, &RoleRow::option);
@@ -159,15 +169,17 @@ std::vector<RecordColumn> RecordColumns(std::span<const std::string> names,
       const bool alike = !PlainName(name).empty() && PlainName(names[i]) == PlainName(name);
       if (exact ? names[i] == name : alike) {
         columns[i].role = row->role;
-        named[i] = true;
-      } else if (columns[i].role == row->role && !named[i]) {
-        columns[i].role = RecordRole::kIgnored;
+        columns[i].named = true;
+      } else if (columns[i].role == row->role && !columns[i].named) {
+        // It may be a second part of the key.
+        columns[i].displaced = row->role == RecordRole::kKey;
+        columns[i].role = columns[i].displaced ? RecordRole::kUnrecognised : RecordRole::kIgnored;
       }
     }
   }
   for (size_t i = 0; i < columns.size(); ++i) {
     RecordColumn& column = columns[i];
-    if (named[i] || column.role >= RecordRole::kIgnored) continue;
+    if (column.named || column.role >= RecordRole::kIgnored) continue;
     if (std::ranges::count(columns, column.role, &RecordColumn::role) < 2) continue;
     // Beside "start" and "end", "call" is what was called and "return" is what it returned.
     const std::string plain = PlainName(column.name);
@@ -188,7 +200,7 @@ std::string RivalColumns(std::span<const RecordColumn> columns) {
   for (const RecordColumn& column : columns) {
     if (column.role >= RecordRole::kIgnored) continue;
     const RecordColumn*& other = first[static_cast<size_t>(column.role)];
-    if (other != nullptr) {
+    if (other != nullptr && !(column.role == RecordRole::kKey && column.named)) {
       const std::string option = OptionOfRole(column.role);
       return "\"" + Excerpt(other->name) + "\" and \"" + Excerpt(column.name) +
              "\" could both be the column " + option + ": choose one with --columns " + option +

@@ -39,7 +39,9 @@ enum class RecordRole : uint8_t {
 struct RecordColumn {
   std::string name = {};  // as the file has it; "Input.Key" for a field of a struct
   RecordRole role = RecordRole::kUnrecognised;
-  double unit = 0;  // of a time, in nanoseconds; 0 if the name does not say
+  double unit = 0;         // of a time, in nanoseconds; 0 if the name does not say
+  bool named = false;      // --columns gave it its role
+  bool displaced = false;  // its name is a usual one, but it did not get that role
 };
 
 /// The lowercase letters and digits of a name, so that "Client ID" is the same as "client_id".

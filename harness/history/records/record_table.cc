@@ -14,6 +14,8 @@ bool IsFieldOfInput(const RecordColumn& column) {
          PlainName(column.name.substr(0, 5)) == "input";
 }
 
+}  // namespace
+
 std::string QuotedNames(const std::set<std::string>& names) {
   std::string text;
   for (const std::string& name : names) {
@@ -22,8 +24,6 @@ std::string QuotedNames(const std::set<std::string>& names) {
   }
   return text;
 }
-
-}  // namespace
 
 void FailRecord(const Origin& origin, const std::string& reason, EventCollector* collector) {
   const std::string record = "record " + std::to_string(origin.record) + ": ";
@@ -37,10 +37,17 @@ bool IsZeroValue(const ValueTable& values, ValueId value) {
 }
 
 std::vector<RecordColumn> RecordTable::Columns(std::span<const std::string> names, size_t line) {
-  std::vector<RecordColumn> columns = RecordColumns(names, names_);
+  std::vector<RecordColumn> columns = RecordColumns(names, file_.names);
   if (std::string rivals = RivalColumns(columns); !rivals.empty()) collector_->Abort(line, rivals);
   seen_.insert(names.begin(), names.end());
-  structs_ = structs_ || std::ranges::any_of(columns, IsFieldOfInput);
+  file_.structs = file_.structs || std::ranges::any_of(columns, IsFieldOfInput);
+  for (const RecordColumn& column : columns) {
+    if (column.role >= RecordRole::kCall) continue;
+    file_.columns[static_cast<size_t>(column.role)] = column.name;
+  }
+  compound_key_ = std::ranges::count(file_.names.columns, "key",
+                                     [](const auto& column) { return column.first; }) > 1;
+  has_calls_ = has_calls_ || HasRole(columns, RecordRole::kCall);
   has_returns_ = has_returns_ || HasRole(columns, RecordRole::kReturn);
   return columns;
 }
@@ -48,6 +55,8 @@ std::vector<RecordColumn> RecordTable::Columns(std::span<const std::string> name
 void RecordTable::Begin(Origin origin) {
   next_ = {};
   next_.origin = origin;
+  next_left_out_.clear();
+  next_key_.clear();
   time_ = {};
   has_call_ = broken_ = false;
 }
@@ -67,9 +76,13 @@ void RecordTable::SetTime(const RecordColumn& column, std::string_view text) {
 
 void RecordTable::Set(const RecordColumn& column, ValueId value) {
   if (column.role < RecordRole::kCall) next_[column.role] = value;
-  if (column.role != RecordRole::kUnrecognised || IsZeroValue(collector_->values(), value)) return;
-  next_.stray = collector_->values().String(column.name);
-  if (!unrecognised_.insert(column.name).second || !IsFieldOfInput(column)) return;
+  if (column.role == RecordRole::kKey && compound_key_) next_key_[column.name] = value;
+  if (column.role != RecordRole::kUnrecognised) return;
+  LeaveOut(column.name, column.displaced && PlainName(column.name).ends_with("id"), value);
+  if (column.displaced || !IsFieldOfInput(column) || IsZeroValue(collector_->values(), value) ||
+      !refused_.insert(column.name).second) {
+    return;
+  }
   FailRecord(next_.origin,
              "the field " + Excerpt(column.name) +
                  " may change what the operation does: say what " + "it is, as in --columns key=" +
@@ -77,11 +90,33 @@ void RecordTable::Set(const RecordColumn& column, ValueId value) {
              collector_);
 }
 
+void RecordTable::LeaveOut(const std::string& name, bool numbers_records, ValueId value) {
+  const auto [place, fresh] = left_out_.try_emplace(name, file_.left_out.size());
+  if (fresh) file_.left_out.push_back({name, numbers_records});
+  next_left_out_.emplace_back(place->second, value);
+}
+
+void RecordTable::KeepLeftOut(size_t record) {
+  for (const auto& [column, value] : next_left_out_) {
+    // Only the first columns are kept, so that a file whose records all differ needs little room.
+    if (column >= kMostLeftOutColumns) continue;
+    std::vector<ValueId>& cells = file_.left_out[column].cells;
+    if (record >= cells.size()) cells.resize(record + 1, kNoValue);
+    if (cells[record] == kNoValue || !IsZeroValue(collector_->values(), value))
+      cells[record] = value;
+  }
+}
+
 void RecordTable::End() {
   if (broken_) return;
+  if (!next_key_.empty()) {
+    std::vector<ValueId> parts;
+    for (const auto& [name, part] : next_key_) parts.push_back(part);
+    next_[RecordRole::kKey] = collector_->values().List(parts);
+  }
   if (!has_call_ && next_.Has(RecordRole::kType) && !has_returns_) return PairEvent();
   // Go leaves out a call at time 0 if the field has the tag omitempty.
-  if (!has_call_ && structs_ && next_.ret.known) next_.call.known = true;
+  if (!has_call_ && file_.structs && next_.ret.known) next_.call.known = true;
   if (!next_.call.known) {
     return FailRecord(next_.origin,
                       has_call_ ? "the operation has no call time"
@@ -91,9 +126,18 @@ void RecordTable::End() {
   if (next_.Has(RecordRole::kType)) {
     const RecordRole role =
         next_.Has(RecordRole::kFunction) ? RecordRole::kStatus : RecordRole::kFunction;
-    if (!next_.Has(role)) next_[role] = next_[RecordRole::kType];
+    if (!next_.Has(role)) {
+      next_[role] = next_[RecordRole::kType];
+    } else {
+      LeaveOut(file_.columns[static_cast<size_t>(RecordRole::kType)], false,
+               next_[RecordRole::kType]);
+    }
   }
-  records_.push_back(next_);
+  if (const RecordRole id = RecordRole::kId; next_.Has(id)) {
+    LeaveOut(file_.columns[static_cast<size_t>(id)], true, next_[id]);
+  }
+  KeepLeftOut(file_.records.size());
+  file_.records.push_back(next_);
 }
 
 /// For files with one record for the call and one for the return, like Porcupine's events.
@@ -119,13 +163,14 @@ void RecordTable::PairEvent() {
   if (call) {
     next_.call = time_;
     next_[RecordRole::kStatus] = next_[RecordRole::kOutput] = kNoValue;
-    open_.emplace(id, records_.size());
-    return records_.push_back(next_);
+    open_.emplace(id, file_.records.size());
+    KeepLeftOut(file_.records.size());
+    return file_.records.push_back(next_);
   }
-  Record& record = records_[open->second];
+  Record& record = file_.records[open->second];
+  KeepLeftOut(open->second);
   open_.erase(open);
   record.ret = time_;
-  record.stray = next_.stray;
   if (!next_.Has(RecordRole::kOutput) && next_[RecordRole::kValue] != kNoValue) {
     next_[RecordRole::kOutput] = next_[RecordRole::kValue];
   }
@@ -152,9 +197,9 @@ void RecordTable::CheckTimes(Record* record) {
 }
 
 void RecordTable::Finish() {
-  if (collector_->failed() || records_.empty()) return;
-  const size_t line = records_.front().origin.line;
-  for (const auto& [role, name] : names_.columns) {
+  if (collector_->failed() || file_.records.empty()) return;
+  const size_t line = file_.records.front().origin.line;
+  for (const auto& [role, name] : file_.names.columns) {
     const auto same = [&name](const std::string& s) { return PlainName(s) == PlainName(name); };
     if (role == "ignore" || std::ranges::any_of(seen_, same)) continue;
     collector_->Abort(line, "--columns names \"" + Excerpt(name) + "\", but the file has only " +
@@ -164,26 +209,20 @@ void RecordTable::Finish() {
     collector_->Abort(line, "none of " + QuotedNames(seen_) +
                                 " is known as the time of the return: give --columns return=NAME");
   }
+  if (events_ == 0 && !has_calls_ && file_.records.size() > 1) {
+    collector_->Abort(line, "no field has the time of the call: give --columns call=NAME");
+  }
   if (numbered_events_ != 0 && numbered_events_ != events_) {
     collector_->Abort(line, "only some events have a time: give a time to all of them, or to none");
   }
   if (const auto doubt = clock_.Undecided(); doubt.line != 0) {
     collector_->Abort(doubt.line, doubt.text);
   }
-  for (Record& record : records_) CheckTimes(&record);
-  if (!unrecognised_.empty()) {
-    collector_->Warn(
-        line, "left out " + QuotedNames(unrecognised_) + "; --columns can say what a column means");
-  }
-  std::vector<TimedOperation> operations = OperationsOf(records_, structs_, names_, collector_);
-  if (collector_->failed()) return;
-  records_ = {};
-  if (std::ranges::count(operations, kNoValue, &TimedOperation::client) == std::ssize(operations)) {
-    collector_->Warn(line, "no column names the client, so each operation is a process of its own");
-  }
-  const long double unit =
-      clock_.Unit(std::ranges::min(operations, {}, &TimedOperation::call).call);
-  AddTimedOperations(std::move(operations), numbered_events_ == 0 ? unit : 0, collector_);
+  for (Record& record : file_.records) CheckTimes(&record);
+  const auto call = [](const Record& record) { return record.call.value; };
+  if (numbered_events_ == 0)
+    file_.unit = clock_.Unit(call(std::ranges::min(file_.records, {}, call)));
+  AddRecords(std::move(file_), collector_);
 }
 
 }  // namespace cleave

@@ -25,21 +25,45 @@ struct Record {
   RecordTime call, ret;
   std::array<ValueId, static_cast<size_t>(RecordRole::kCall)> cells;  // kNoValue: no such field
   Origin origin;
-  ValueId stray = kNoValue;  // the name of an unrecognised field that is not empty
+};
+
+/// A column that has no role.
+struct LeftOutColumn {
+  std::string name;
+  bool numbers_records = false;     // by its name, such as "id"
+  std::vector<ValueId> cells = {};  // by record; it may end early
+  ValueId operator[](size_t record) const {
+    return record < cells.size() ? cells[record] : kNoValue;
+  }
+};
+
+inline constexpr size_t kMostLeftOutColumns = 64;
+
+/// A file that has been split into records, and not interpreted yet.
+struct RecordFile {
+  RecordNames names;
+  std::vector<Record> records = {};
+  std::array<std::string, static_cast<size_t>(RecordRole::kCall)> columns = {};  // names, by role
+  std::vector<LeftOutColumn> left_out = {};
+  bool structs = false;  // it has Porcupine's Input
+  long double unit = 0;  // as for AddTimedOperations
 };
 
 /// Reports an error with the line of a record, and with its number if the line has several.
 void FailRecord(const Origin& origin, const std::string& reason, EventCollector* collector);
+/// The names in quotes, as many as fit into a message.
+std::string QuotedNames(const std::set<std::string>& names);
 /// Whether Go writes this value for a field that was not set: null, false, 0 or "".
 bool IsZeroValue(const ValueTable& values, ValueId value);
 
 class RecordTable {
  public:
   RecordTable(EventCollector* collector, const RecordNames& names)
-      : collector_(collector), names_(names) {}
+      : collector_(collector), file_{names} {}
 
   /// The roles of the fields that the next records have. Ends reading if two have the same.
   std::vector<RecordColumn> Columns(std::span<const std::string> names, size_t line);
+  const RecordNames& names() const { return file_.names; }
   RecordClock& clock() { return clock_; }
 
   void Begin(Origin origin);
@@ -53,21 +77,25 @@ class RecordTable {
   void Finish();
 
  private:
+  void LeaveOut(const std::string& name, bool numbers_records, ValueId value);
+  void KeepLeftOut(size_t record);
   void PairEvent();
   void CheckTimes(Record* record);
 
   EventCollector* collector_;
-  const RecordNames& names_;
+  RecordFile file_;
   RecordClock clock_;
-  std::vector<Record> records_;
   Record next_;
+  std::vector<std::pair<size_t, ValueId>> next_left_out_;  // the column and the cell
+  std::map<std::string, ValueId> next_key_;                // its parts, if it has several
   RecordTime time_;
   bool has_call_ = false, broken_ = false;  // of next_
-  bool structs_ = false;                    // the file has Porcupine's Input
-  bool has_returns_ = false;
+  bool has_calls_ = false, has_returns_ = false;
   size_t events_ = 0, numbered_events_ = 0;  // the latter have no time
   std::map<ValueId, size_t> open_;  // the record of each call without a return, by id or process
-  std::set<std::string> seen_, unrecognised_;
+  std::set<std::string> seen_, refused_;
+  std::map<std::string, size_t> left_out_;  // places in RecordFile::left_out
+  bool compound_key_ = false;
 };
 
 }  // namespace cleave

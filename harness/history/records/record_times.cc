@@ -20,8 +20,8 @@ constexpr std::string_view kDecimalDigits = "0123456789";
 constexpr long double kSecond = 1e9L;
 
 bool MeansNever(std::string_view text) {
-  if (text.starts_with("0001-01-01") || text == "9223372036854775807" ||
-      text == "18446744073709551615") {
+  if (text.starts_with("0001-01-01") || text.starts_with("9223372036854775807") ||
+      text.starts_with("18446744073709551615")) {
     return true;  // Go's zero time, and the largest integers
   }
   if (text == "∞" || text == "–" || text == "—") return true;

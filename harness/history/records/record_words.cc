@@ -1,6 +1,7 @@
 // See record_words.h.
 #include "harness/history/records/record_words.h"
 
+#include <algorithm>
 #include <cctype>
 
 #include "harness/history/records/record_roles.h"
@@ -32,6 +33,11 @@ constexpr std::pair<std::string_view, std::string_view> kFunctionWords[] = {
     {"dequeue", " deq "},
 };
 
+bool HasWordPart(std::string_view text, std::initializer_list<std::string_view> parts) {
+  const std::string plain = PlainName(text);
+  return std::ranges::any_of(parts, [&](auto part) { return plain.find(part) != plain.npos; });
+}
+
 }  // namespace
 
 std::optional<RecordStatus> StatusNamed(const ValueTable& values, ValueId value) {
@@ -39,11 +45,29 @@ std::optional<RecordStatus> StatusNamed(const ValueTable& values, ValueId value)
   if (values.kind(value) == ValueKind::kTrue) return RecordStatus::kOk;
   if (values.kind(value) == ValueKind::kFalse) return RecordStatus::kNo;
   if (values.kind(value) != ValueKind::kString) return std::nullopt;
-  const std::string word = " " + PlainName(values.AsText(value)) + " ";
+  return StatusOfWord(values.AsText(value));
+}
+
+std::optional<RecordStatus> StatusOfWord(std::string_view word) {
+  const std::string padded = " " + PlainName(word) + " ";
   for (const auto& [status, words] : kStatusWords) {
-    if (words.find(word) != words.npos) return status;
+    if (words.find(padded) != words.npos) return status;
   }
   return std::nullopt;
+}
+
+bool SoundsLikeOutage(std::string_view error) {
+  return HasWordPart(error, {"timeout", "timedout", "deadline", "connect", "refused", "reset",
+                             "pipe", "socket", "network", "unreachable", "unavailable", "leader",
+                             "quorum", "cancel", "closed", "shutdown", "overload", "eof"}) &&
+         !SoundsAbsent(error);
+}
+
+bool SoundsAbsent(std::string_view value) {
+  constexpr std::string_view kWords[] = {"nil", "redisnil", "null", "none", "empty", "undefined"};
+  return value == "-1" || std::ranges::count(kWords, PlainName(value)) > 0 ||
+         HasWordPart(value, {"notfound", "nosuch", "notexist", "nonexist", "nokey", "novalue",
+                             "norows", "noent", "missing", "absent"});
 }
 
 std::string UsualFunctionName(std::string_view name) {

@@ -21,6 +21,14 @@ enum class RecordStatus : uint8_t {
 
 /// Nothing if the value is not a word for an outcome.
 std::optional<RecordStatus> StatusNamed(const ValueTable& values, ValueId value);
+std::optional<RecordStatus> StatusOfWord(std::string_view word);
+
+// These two only raise or calm a doubt. No record gets its meaning from them.
+
+/// Whether an error is about the network, the time or the cluster, and so not about a key.
+bool SoundsLikeOutage(std::string_view error);
+/// Whether a value may be a store's way to say that a key is absent.
+bool SoundsAbsent(std::string_view value);
 
 /// Cleave's name of a function: "write" for "SET", "cas" for "CompareAndSwap".
 std::string UsualFunctionName(std::string_view name);

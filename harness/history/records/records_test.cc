@@ -124,7 +124,8 @@ TEST(Records, LongTimesAreNotRoundedInSilence) {
 }
 
 TEST(Records, AMissingReturnIsInfo) {
-  for (const char* never : {"", "0", "-1", "NaN", "9223372036854775807", "0001-01-01T00:00:00Z"}) {
+  for (const char* never : {"", "0", "-1", "NaN", "9223372036854775807", "9223372036854775807.0",
+                            "0001-01-01T00:00:00Z"}) {
     EXPECT_THAT(RecordsIn(TableWithTimes({"1", never, "3", "4"})),
                 ElementsAre("0- write 1 (unknown outcome)", "2-3 read = 1"));
   }
@@ -225,6 +226,8 @@ TEST(Records, WhatCannotBeKnownIsAskedFor) {
       {GoOperation("{}", "{}", 1, 2), "begin with a capital letter"},
       {GoOperation(R"({"Op":"get","Shard":2})", "1", 1, 2), "--columns ignore=Input.Shard"},
       {GoOperation(R"({"Op":"get"})", R"({"Blob":"x"})", 1, 2), "--columns output=Output.Blob"},
+      {R"({"Input":{"Op":"get"},"At":1,"Return":2} {"Input":{"Op":"get"},"At":3,"Return":4})",
+       "--columns call=NAME"},
       {"op,value,start,latency\nwrite,1,1,2\n", "--columns return=NAME"},
       {"op,value,start,begin,end\nwrite,1,1,1,2\n", "choose one with --columns call=NAME"},
       {"op,value,status,start,end\nwrite,1,meh,1,2\n", "h:2: the status \"meh\" is unknown"},
