@@ -8,7 +8,6 @@
 #include "checkers/counter/counter.h"
 #include "checkers/counter/eventual_counter.h"
 #include "checkers/counter/unique_ids.h"
-#include "checkers/etcd/etcd.h"
 #include "checkers/lock/lock.h"
 #include "checkers/migration/migration.h"
 #include "checkers/mvcc/mvcc.h"

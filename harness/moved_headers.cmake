@@ -59,4 +59,9 @@ cleave_moved_headers(harness/cluster harness/cluster/calls blocked_call held_cal
   repeat_call traced_process unmodelled)
 cleave_moved_headers(harness/cluster harness/cluster/processes namespace_processes node_init
   node_run private_namespaces private_tmp processor_limit relay_signals)
+# The checker etcd is a part of checkers/mvcc, whose header declares CheckEtcd.
+foreach(name etcd etcd_facts etcd_ops etcd_store etcd_watches)
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/checkers/etcd/${name}.h
+    CONTENT "#include \"checkers/mvcc/mvcc.h\"\n")
+endforeach()
 include_directories(${PROJECT_BINARY_DIR}/moved)

@@ -22,7 +22,8 @@ std::string Refusal(const std::string& parameters) {
 TEST(Clock, ShowsWhatWasAskedAndWhatIsMeasured) {
   Harm harm(3);
   EXPECT_EQ(DumpJson(harm.Evidence("start-clock", R"({"nodes":["n2"],"change":"jump","ms":500})")),
-            R"({"asked-ms":{"n2":500.0},"measured-ms":{"n2":500.0},"effective":true})");
+            R"({"asked-ms":{"n2":500.0},"measured-ms":{"n2":500.0},"effective":true,)"
+            R"("clocks":true})");
   const Json healed = harm.Evidence("stop-clock");
   EXPECT_EQ(healed["healed"], true);
   EXPECT_EQ(DumpJson(healed["left-ms"]), R"({"n2":0.0})");

@@ -151,6 +151,8 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
   Json value = std::move(parameters);
   value["evidence"] = co_await InjectAndObserve(state, &failure);
   if (cues_ != nullptr) cues_->calls().Explain(state.info->name, &value["evidence"]);
+  // Checkers see only the history, and leases may end at any time while clocks are wrong.
+  if (state.info->strikes == Strikes::kClocks) value["evidence"]["clocks"] = true;
   fatal_.Injected(state.info->name, state.which);
   co_return Complete(std::move(value), failure);
 }

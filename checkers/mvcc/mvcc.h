@@ -1,14 +1,16 @@
 // Judges a versioned key-value store by the guarantees that etcd documents. See README.md.
 #pragma once
 
-#include "checkers/findings.h"
-#include "checkers/mvcc/mvcc_history.h"
+#include "checkers/checker.h"
 
 namespace cleave {
 
+/// For the operations of docs/mvcc.md.
 CheckResult CheckMvcc(const History& history, const CheckOptions& options);
+/// For the reports of etcd's robustness tests.
+CheckResult CheckEtcd(const History& history, const CheckOptions& options);
 
-/// The same for requests and watches that were read from another format.
-Shown JudgeMvcc(const MvccHistory& history, Findings* findings);
+/// Says which watches of a run delivered nothing, and so were not tested; "" if there are none.
+std::string SilentMvccWatches(const History& history);
 
 }  // namespace cleave

@@ -2,32 +2,56 @@
 #include "checkers/mvcc/mvcc_leases.h"
 
 #include <algorithm>
+#include <set>
+
+#include "harness/history/faults/fault_spans.h"
 
 namespace cleave {
+namespace {
 
-MvccLeases::MvccLeases(const MvccLog& log) : log_(log) {
-  const History& history = log.findings().history();
-  for (const FaultEvent& fault : history.faults()) {
-    if (history.FunctionName(fault.function).find("clock") != std::string::npos) {
-      clocks_are_right_ = false;
+/// The nemesis marks the evidence of each fault that strikes clocks. Histories without such marks
+/// can have only Cleave's own fault, or those of Jepsen.
+std::vector<std::pair<Position, Position>> TimesOfWrongClocks(const History& history) {
+  std::vector<std::pair<Position, Position>> times;
+  const Json::json_pointer mark("/evidence/clocks");
+  for (const FaultSpan& span : FaultSpans(history)) {
+    const bool marked = span.injected.contains(mark) && span.injected[mark] == true;
+    if (marked || (span.fault == "clock" && !span.action)) {
+      times.emplace_back(span.asked.position, span.last());
     }
   }
+  for (const FaultEvent& fault : history.faults()) {
+    const std::string& f = history.FunctionName(fault.function);
+    if (f != "bump-clock" && f != "strobe-clock" && f != "scramble-clock") continue;
+    times.emplace_back(fault.position, kNever);
+    break;
+  }
+  return times;
+}
+
+}  // namespace
+
+MvccLeases::MvccLeases(const MvccLog& log)
+    : log_(log),
+      leases_(log.history().leases.size()),
+      wrong_clocks_(TimesOfWrongClocks(log.findings().history())) {
   for (const MvccRequest& request : log.history().requests) {
     if (request.lease != 0) Take(request, request.lease);
-    std::set<int64_t> named;
-    for (const auto* branch : {&request.then, &request.otherwise}) {
-      if (request.ok() && branch != &request.steps()) continue;
-      for (const MvccStep& step : *branch) {
+    if (log.history().report) continue;
+    std::set<MvccLease> named;
+    for (const bool then : {true, false}) {
+      if (request.ok() && then != request.succeeded) continue;
+      for (const MvccStep& step : then ? request.then : request.otherwise) {
         if (step.lease != 0) named.insert(step.lease);
       }
     }
     // A refusal does not say which of several leases is missing.
     if (!request.ok() && named.size() > 1) continue;
-    for (const int64_t id : named) Take(request, id);
+    for (const MvccLease id : named) Take(request, id);
   }
-  for (const auto& row : leases_) {
-    const int64_t id = row.first;
-    const Lease& lease = row.second;
+  for (MvccLease id = 1; id < leases_.size(); ++id) {
+    Lease& lease = leases_[id];
+    std::ranges::stable_sort(lease.revocations, {}, &MvccRequest::revision);
     if (lease.denial == nullptr) continue;
     const MvccRequest& denial = *lease.denial;
     if (lease.use != nullptr && denial.ret < lease.use->call) {
@@ -35,14 +59,15 @@ MvccLeases::MvccLeases(const MvccLog& log) : log_(log) {
     } else if (!MayEndBefore(lease, denial.operation)) {
       log.Report("lost-lease", "", 0, {lease.grant->operation, denial.operation}, [&] {
         return "A lease disappeared long before its time.\n" + log.Name(lease.grant->operation) +
-               " created lease " + std::to_string(id) + " for " + std::to_string(lease.grant->ttl) +
-               " s. Nobody had revoked it, but " + log.Name(denial.operation) + " did not find it.";
+               " created lease " + log.history().leases[id] + " for " +
+               std::to_string(lease.grant->ttl) + " s. Nobody had revoked it, but " +
+               log.Name(denial.operation) + " did not find it.";
       });
     }
   }
 }
 
-void MvccLeases::Take(const MvccRequest& request, int64_t id) {
+void MvccLeases::Take(const MvccRequest& request, MvccLease id) {
   Lease& lease = leases_[id];
   if (request.kind == MvccRequest::Kind::kGrant) {
     if (request.ok()) lease.grant = &request;
@@ -51,6 +76,7 @@ void MvccLeases::Take(const MvccRequest& request, int64_t id) {
   const bool revokes = request.kind == MvccRequest::Kind::kRevoke;
   if (revokes && request.outcome != Outcome::kFail) {
     lease.first_revoke = std::min(lease.first_revoke, request.call);
+    if (!request.ok()) lease.unanswered.push_back(request.call);
   }
   const bool granted = lease.grant != nullptr && lease.grant->ret < request.call;
   if (request.refusal == MvccRequest::Refusal::kNoLease && granted &&
@@ -61,25 +87,30 @@ void MvccLeases::Take(const MvccRequest& request, int64_t id) {
   lease.use = &request;
   if (!revokes) {
     lease.used_until = std::max(lease.used_until, request.revision);
-  } else if (lease.revocation != nullptr) {
-    Revived(id, *lease.revocation, request);
+  } else if (const MvccRequest* const earlier = Revocation(id)) {
+    Revived(id, *earlier, request);
   } else {
-    lease.revocation = &request;
+    lease.revocations.push_back(&request);
   }
 }
 
-void MvccLeases::Revived(int64_t id, const MvccRequest& end, const MvccRequest& use) const {
+void MvccLeases::Revived(MvccLease id, const MvccRequest& end, const MvccRequest& use) const {
   log_.Report("revived-lease", "", use.revision, {end.operation, use.operation}, [&] {
     return "A lease came back after it had ended.\n" + log_.Name(end.operation) +
-           (end.ok() ? " revoked lease " : " did not find lease ") + std::to_string(id) + ", but " +
-           log_.Name(use.operation) + " found it afterwards.";
+           (end.ok() ? " revoked lease " : " did not find lease ") + log_.history().leases[id] +
+           ", but " + log_.Name(use.operation) + " found it afterwards.";
   });
 }
 
 bool MvccLeases::MayEndBefore(const Lease& lease, uint32_t operation) const {
   const History& history = log_.findings().history();
-  if (lease.first_revoke < history.operations()[operation].ret) return true;
-  if (lease.grant == nullptr || !clocks_are_right_ || log_.history().incomplete) return true;
+  const Position ret = history.operations()[operation].ret;
+  if (lease.first_revoke < ret || lease.grant == nullptr || log_.history().unread_writes) {
+    return true;
+  }
+  for (const auto& [from, until] : wrong_clocks_) {
+    if (from < ret && until > lease.grant->call) return true;
+  }
   const int64_t granted = history.times()[lease.grant->operation].call;
   const int64_t now = history.times()[operation].ret;
   if (granted == kNoTime || now == kNoTime) return true;
@@ -88,21 +119,33 @@ bool MvccLeases::MayEndBefore(const Lease& lease, uint32_t operation) const {
          0.5e9 * static_cast<double>(lease.grant->ttl);
 }
 
-bool MvccLeases::MayEnd(int64_t id, int64_t first, int64_t last) const {
-  const auto found = leases_.find(id);
-  if (found == leases_.end()) return id != 0;
-  const Lease& lease = found->second;
-  if (lease.revocation != nullptr) {
-    const int64_t revision = lease.revocation->revision;
-    return first <= revision && revision <= last &&
-           lease.revocation->call < log_.findings().op(log_.Witness(revision)).ret;
+bool MvccLeases::MayEnd(MvccLease id, int64_t first, int64_t last, size_t ends) const {
+  if (id == 0 || id == kUnknownLease) return id != 0;
+  if (RevocationIn(id, first, last) != nullptr) return true;
+  const Lease& lease = leases_[id];
+  if (log_.history().report) {
+    return ends < lease.unanswered.size() && lease.unanswered[ends] < log_.Seen(last);
   }
-  return lease.used_until < last && MayEndBefore(lease, log_.Witness(last));
+  return ends == 0 && lease.revocations.empty() && lease.used_until < last &&
+         MayEndBefore(lease, log_.Witness(last));
 }
 
-const MvccRequest* MvccLeases::Revocation(int64_t id) const {
-  const auto found = leases_.find(id);
-  return found == leases_.end() ? nullptr : found->second.revocation;
+const MvccRequest* MvccLeases::RevocationIn(MvccLease id, int64_t first, int64_t last) const {
+  const std::vector<const MvccRequest*>& all = leases_[id].revocations;
+  auto at = std::ranges::lower_bound(all, first, {}, &MvccRequest::revision);
+  for (; at != all.end() && (*at)->revision <= last; ++at) {
+    if ((*at)->call < log_.Seen((*at)->revision)) return *at;
+  }
+  return nullptr;
+}
+
+const MvccRequest* MvccLeases::Denial(MvccLease id) const {
+  return id == kUnknownLease ? nullptr : leases_[id].denial;
+}
+
+const MvccRequest* MvccLeases::Revocation(MvccLease id) const {
+  const bool none = id == kUnknownLease || log_.history().report || leases_[id].revocations.empty();
+  return none ? nullptr : leases_[id].revocations[0];
 }
 
 }  // namespace cleave

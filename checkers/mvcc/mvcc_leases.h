@@ -1,5 +1,6 @@
 // When each lease can have ended. A lease ends once, by a revocation or when it expires, and that
-// deletes all of its keys in one revision.
+// deletes all of its keys in one revision. In a report, only revocations end a lease, and each
+// may do so, because a report does not say whether a lease exists.
 #pragma once
 
 #include "checkers/mvcc/mvcc_log.h"
@@ -11,28 +12,35 @@ class MvccLeases {
   /// Reports leases that were lost, or that came back after their end.
   explicit MvccLeases(const MvccLog& log);
 
-  /// Whether the end of the lease can have made one of these revisions.
-  bool MayEnd(int64_t lease, int64_t first, int64_t last) const;
-  /// The ok revocation of a lease, or nullptr.
-  const MvccRequest* Revocation(int64_t lease) const;
+  /// Whether the end of the lease can have made one of these revisions, if it has had so many
+  /// `ends` without an answer before.
+  bool MayEnd(MvccLease lease, int64_t first, int64_t last, size_t ends = 0) const;
+  /// An ok revocation that can have made one of these revisions, or nullptr.
+  const MvccRequest* RevocationIn(MvccLease lease, int64_t first, int64_t last) const;
+  /// The ok revocation after which the lease never exists again, or nullptr.
+  const MvccRequest* Revocation(MvccLease lease) const;
+  /// The first answer that did not find the lease after its grant, or nullptr.
+  const MvccRequest* Denial(MvccLease lease) const;
 
  private:
   struct Lease {
-    const MvccRequest *grant = nullptr, *revocation = nullptr;  // ok ones
-    const MvccRequest* denial = nullptr;  // the first to return that did not find the lease
-    const MvccRequest* use = nullptr;     // the last to be called that found it
-    Position first_revoke = kNever;       // the first call of one that may have happened
-    int64_t used_until = 0;               // the last revision that attached a key
+    const MvccRequest* grant = nullptr;           // an ok one
+    std::vector<const MvccRequest*> revocations;  // the ok ones
+    std::vector<Position> unanswered;             // the calls of the revocations without an answer
+    const MvccRequest* denial = nullptr;          // the first to return that did not find the lease
+    const MvccRequest* use = nullptr;             // the last to be called that found it
+    Position first_revoke = kNever;               // the first call of one that may have happened
+    int64_t used_until = 0;                       // the last revision that attached a key
   };
 
-  void Take(const MvccRequest& request, int64_t id);
+  void Take(const MvccRequest& request, MvccLease id);
   /// Whether it can have ended before this operation returned.
   bool MayEndBefore(const Lease& lease, uint32_t operation) const;
-  void Revived(int64_t id, const MvccRequest& end, const MvccRequest& use) const;
+  void Revived(MvccLease id, const MvccRequest& end, const MvccRequest& use) const;
 
   const MvccLog& log_;
-  std::map<int64_t, Lease> leases_;
-  bool clocks_are_right_ = true;
+  std::vector<Lease> leases_;
+  std::vector<std::pair<Position, Position>> wrong_clocks_;  // from when until when
 };
 
 }  // namespace cleave

@@ -2,62 +2,144 @@
 #include "checkers/mvcc/mvcc_log.h"
 
 #include <algorithm>
+#include <numeric>
 
+#include "checkers/mvcc/mvcc_sort.h"
 #include "checkers/words.h"
 
 namespace cleave {
+namespace {
 
-std::string MvccKeyWords(std::string_view key) { return Shortened(DumpJson(std::string(key))); }
+constexpr auto kMvccPlace = [](const MvccChange& change) {
+  return std::pair(change.entry.mod, change.entry.key);
+};
+
+/// The model `etcd` has one name for all that the replay of its requests finds.
+const char* NameInEtcdReports(const char* name) {
+  const std::string_view text = name;
+  if (text == "conflicting-revision") return "read-of-unwritten";
+  const bool replayed = text.starts_with("wrong-") || text == "unexplained-change" ||
+                        text == "applied-twice" || text == "key-outlived-lease";
+  return replayed ? "non-linearizable" : name;
+}
+
+}  // namespace
+
+const MvccChange* MvccRevision::ChangeOf(MvccKey key) const {
+  const auto found = std::ranges::lower_bound(changes, std::pair(number, key), {}, kMvccPlace);
+  return found != changes.end() && found->entry.key == key ? &*found : nullptr;
+}
+
+MvccSpans::MvccSpans(std::vector<MvccSpan> spans) {
+  std::ranges::sort(spans);
+  for (const MvccSpan& span : spans) {
+    if (spans_.empty() || span.first - 1 > spans_.back().last) spans_.push_back(span);
+    spans_.back().last = std::max(spans_.back().last, span.last);
+  }
+}
+
+MvccSpan MvccSpans::Last(int64_t revision) const {
+  const auto after = std::ranges::upper_bound(spans_, revision, {}, &MvccSpan::first);
+  return after == spans_.begin() ? MvccSpan{0, -1} : after[-1];
+}
+
+int64_t MvccSpans::LastOutside(int64_t revision) const {
+  const MvccSpan span = Last(revision);
+  return span.last < revision ? revision : span.first - 1;
+}
 
 const char* MergeMvccFields(const MvccEntry& seen, MvccEntry* known) {
-  const auto differs = [](int64_t from, int64_t* to, int64_t unknown) {
+  const auto differs = [](auto from, auto* to, decltype(from) unknown) {
     if (*to == unknown) *to = from;
     return from != unknown && from != *to;
   };
-  if (differs(seen.version, &known->version, 0)) return "version";
+  if (known->value == kUnknownValue) known->value = seen.value;
+  if (known->version == kLaterVersion && seen.version > 1) known->version = seen.version;
+  const bool later = seen.version == kLaterVersion && known->version > 1;
+  if (!later && differs(seen.version, &known->version, 0)) return "version";
   if (differs(seen.create, &known->create, 0)) return "create revision";
   return differs(seen.lease, &known->lease, kUnknownLease) ? "lease" : nullptr;
 }
 
 MvccLog::MvccLog(const MvccHistory& history, Findings* findings)
-    : history_(history), findings_(*findings) {
+    : history_(history), findings_(*findings), foreign_(history.foreign) {
   FindSightings();
-  for (const MvccRequest& request : history.requests) TakePuts(request);
-  ForEachEntry(&MvccLog::JudgeValue);
+  BigVector<Sight> sights = Sights();
+  JudgeValues(sights);
   // Members that disagree about whether a write happened also disagree about later revisions.
   const int64_t diverged = horizon_;
+  changes_.reserve(history.requests.size());
+  writers_.reserve(history.requests.size());
   for (const MvccRequest& request : history.requests) {
     findings_.Step(16, request.operation);
-    if (!request.ok() || !request.Writes()) continue;
+    if (!request.writes) continue;
     if (request.revision < diverged) TakeWrite(request);
     went_back_ = went_back_ || request.revision >= diverged;
   }
   for (const MvccRequest& request : history.requests) JudgeRead(request);
   JudgeCompactions();
-  ForEachEntry(&MvccLog::Learn);
+  Learn(sights);
+  sights = BigVector<Sight>();
+  JudgeFuture();
+  Index();
 }
 
-void MvccLog::ForEachEntry(void (MvccLog::*take)(const MvccEntry&, int64_t, uint32_t)) {
-  for (const MvccWatch& watch : history_.watches) {
-    for (const MvccMessage& message : watch.messages) {
-      for (const MvccEvent& event : message.events) {
-        (this->*take)(event.entry, event.entry.mod, message.operation);
-        if (event.previous) (this->*take)(*event.previous, event.entry.mod - 1, message.operation);
-      }
-    }
-  }
+template <class Take>
+void MvccLog::ForEachEntry(Take take) const {
   for (const MvccRequest& request : history_.requests) {
     for (const MvccStep& step : request.steps()) {
       const int64_t at = step.at == 0 ? request.revision : std::min(step.at, request.revision);
-      for (const MvccEntry& entry : step.entries) (this->*take)(entry, at, request.operation);
+      for (const uint32_t entry : step.entries) take(entry, at, request.operation);
     }
   }
+  for (const MvccWatch& watch : history_.watches) {
+    if (watch.unread) continue;
+    for (const MvccMessage& message : watch.messages) {
+      for (const MvccEvent& event : message.events) {
+        const int64_t revision = history_.entries[event.entry].mod;
+        take(event.entry, revision, message.operation);
+        if (event.previous != kNone) take(event.previous, revision - 1, message.operation);
+      }
+    }
+  }
+}
+
+BigVector<MvccLog::Sight> MvccLog::Sights() const {
+  BigVector<Sight> sights(history_.entries.size());
+  ForEachEntry([&](uint32_t i, int64_t at, uint32_t source) {
+    Sight& sight = sights[i];
+    if (sight.source == kNone)
+      sight = {history_.entries[i].mod, history_.entries[i].key, i, source};
+    sight.until = std::max(sight.until, at);
+  });
+  std::erase_if(sights, [](const Sight& sight) { return sight.source == kNone; });
+  SortByRevision(&sights, [](const Sight& s) { return std::pair(s.mod, s.key); });
+  return sights;
+}
+
+std::span<const MvccRevision> MvccLog::revisions(int64_t first) const {
+  return {std::ranges::lower_bound(revisions_, first, {}, &MvccRevision::number), revisions_.end()};
+}
+
+std::span<const MvccChange* const> MvccLog::ChangesOf(MvccKey key, int64_t first) const {
+  const std::span all(by_key_.data() + first_of_key_[key], by_key_.data() + first_of_key_[key + 1]);
+  const auto revision = [](const MvccChange* change) { return change->entry.mod; };
+  return {std::ranges::lower_bound(all, first, {}, revision), all.end()};
+}
+
+const MvccChange* MvccLog::ChangeBefore(MvccKey key, int64_t revision) const {
+  const size_t before = ChangesOf(key).size() - ChangesOf(key, revision).size();
+  return before == 0 ? nullptr : by_key_[first_of_key_[key] + before - 1];
 }
 
 void MvccLog::Report(const char* name, const char* kind, int64_t revision,
                      std::initializer_list<uint32_t> operations,
                      const std::function<std::string()>& words) const {
   (std::string_view(name).starts_with("watch-") ? of_watches_ : of_others_) = true;
+  const auto is_request = [&](uint32_t i) { return i == kNone || history_.RequestOf(i); };
+  if (history_.report && std::ranges::all_of(operations, is_request)) {
+    name = NameInEtcdReports(name);
+  }
   findings_.Report(name, kNoKey, operations, [&] {
     return Explained{words(), {{"revision", revision}}, kind};
   });
@@ -73,39 +155,62 @@ const MvccRequest* MvccLog::CompactionOf(int64_t revision, Position position) co
 
 std::string MvccLog::Words(const MvccEntry& change) const {
   return (change.deleted() ? "the deletion of "
-                           : "the put of " + history_.text(change.value) + " to ") +
-         MvccKeyWords(change.key) + " at " + MvccRevisionWords(change.mod);
+                           : "the put of " + history_.ValueText(change.value) + " to ") +
+         KeyText(change.key) + " at " + MvccRevisionWords(change.mod);
+}
+
+std::string MvccLog::FieldWords(const MvccEntry& entry) const {
+  std::vector<std::string> known;
+  if (entry.version == kLaterVersion) known.emplace_back("a version above 1");
+  if (entry.version > 0) known.push_back("version " + std::to_string(entry.version));
+  if (entry.create > 0) known.push_back("create revision " + std::to_string(entry.create));
+  if (entry.lease != kUnknownLease && !history_.report) {
+    known.push_back(entry.lease == 0 ? "no lease" : "lease " + history_.leases[entry.lease]);
+  }
+  return Listed(known, " and ");
 }
 
 std::string MvccLog::Proof(const MvccChange& change) const {
-  const auto found = revisions_.find(change.entry.mod);
-  const bool made = found != revisions_.end() && found->second.writer != nullptr &&
-                    found->second.writer->operation == change.source;
   const MvccEntry& entry = change.entry;
-  const std::string key = MvccKeyWords(entry.key), revision = MvccRevisionWords(entry.mod);
-  const std::string did =
-      entry.deleted() ? " deleted " + key : " set " + key + " to " + history_.text(entry.value);
+  const std::string key = KeyText(entry.key), revision = MvccRevisionWords(entry.mod);
+  const std::string did = entry.deleted()
+                              ? " deleted " + key
+                              : " set " + key + " to " + history_.ValueText(entry.value);
+  if (change.source == kNone) return "The end of a lease" + did + " at " + revision + ".";
+  const MvccRequest* const request = history_.RequestOf(change.source);
+  const bool made =
+      request != nullptr && (!request->ok() || (request->writes && request->revision == entry.mod));
   return Capital(Name(change.source)) +
          (made ? did + " at " + revision : " shows that " + revision + did) + ".";
 }
 
 void MvccLog::FindSightings() {
-  std::vector<Sighting> all;
+  BigVector<int64_t> highest(findings_.history().operations().size());  // by operation
+  BigVector<uint32_t> by_return(findings_.history().event_count(), kNone);
   const auto add = [&](uint32_t operation, int64_t revision) {
-    if (revision > 0) all.push_back({findings_.op(operation).ret, revision, operation});
+    if (revision == 0) return;
+    highest[operation] = std::max(highest[operation], revision);
+    by_return[findings_.op(operation).ret] = operation;
   };
   for (const MvccRequest& request : history_.requests) add(request.operation, request.revision);
   for (const MvccWatch& watch : history_.watches) {
     add(watch.operation, watch.opened_at);
     for (const MvccMessage& message : watch.messages) {
       add(message.operation, message.progress);
-      for (const MvccEvent& event : message.events) add(message.operation, event.entry.mod);
+      for (const MvccEvent& event : message.events) {
+        add(message.operation, history_.entries[event.entry].mod);
+      }
     }
   }
-  std::ranges::sort(all, {}, [](const Sighting& s) { return std::pair(s.ret, -s.revision); });
-  for (const Sighting& sighting : all) {
-    if (sighting.revision > newest()) sightings_.push_back(sighting);
+  for (Position ret = 0; ret < by_return.size(); ++ret) {
+    const uint32_t i = by_return[ret];
+    if (i != kNone && highest[i] > newest()) sightings_.push_back({ret, i, highest[i]});
   }
+}
+
+int64_t MvccLog::NewestAt(Position position) const {
+  const Sighting* const before = NewestBefore(position);
+  return before == nullptr ? 0 : before->revision;
 }
 
 uint32_t MvccLog::Witness(int64_t revision) const {
@@ -117,26 +222,13 @@ const MvccLog::Sighting* MvccLog::NewestBefore(Position call) const {
   return after == sightings_.begin() ? nullptr : &after[-1];
 }
 
-void MvccLog::TakePuts(const MvccRequest& request) {
-  for (const auto* branch : {&request.then, &request.otherwise}) {
-    const bool possible =
-        request.ok() ? branch == &request.steps() : request.outcome == Outcome::kInfo;
-    for (const MvccStep& step : *branch) {
-      if (step.kind != MvccStep::Kind::kPut) continue;
-      Put& put = puts_[{step.range.key, step.value}];
-      put.possible = put.possible || possible;
-      if (!possible) put.failed = request.operation;
-    }
-  }
-}
-
 void MvccLog::TakeWrite(const MvccRequest& request) {
   const int64_t number = request.revision;
-  MvccRevision& revision = revisions_[number];
+  const auto earlier = writers_.find(number);
   const Sighting* const before = NewestBefore(request.call);
   const auto write = [&] { return Name(request.operation); };
-  if (revision.writer != nullptr) {
-    const uint32_t other = revision.writer->operation;
+  if (earlier != writers_.end()) {
+    const uint32_t other = earlier->second->operation;
     Report("duplicate-revision", "revision went back", number, {other, request.operation}, [&] {
       return "The store gave " + MvccRevisionWords(number) + " to two writes.\n" + Name(other) +
              " and " + write() + " both changed keys, and both got that revision.";
@@ -150,9 +242,9 @@ void MvccLog::TakeWrite(const MvccRequest& request) {
                     " was called and made " + MvccRevisionWords(number) + ".";
            });
   } else {
-    revision.writer = &request;
+    writers_.emplace(number, &request);
     const auto add = [&](const MvccEntry& entry) {
-      revision.changes.emplace(entry.key, MvccChange{entry, request.operation});
+      changes_.push_back({entry, request.operation});
     };
     for (const MvccStep& step : request.steps()) {
       if (step.kind == MvccStep::Kind::kPut) {
@@ -160,7 +252,7 @@ void MvccLog::TakeWrite(const MvccRequest& request) {
       }
       if (step.kind != MvccStep::Kind::kDelete) continue;
       if (!step.listed && step.count > 0) add({step.range.key, kNoValue, number});
-      for (const MvccEntry& entry : step.entries) add({entry.key, kNoValue, number});
+      for (const uint32_t i : step.entries) add({history_.entries[i].key, kNoValue, number});
     }
     return;
   }
@@ -171,22 +263,23 @@ void MvccLog::TakeWrite(const MvccRequest& request) {
 void MvccLog::JudgeRead(const MvccRequest& request) {
   const uint32_t read = request.operation;
   int64_t named = 0;
-  for (const auto* branch : {&request.then, &request.otherwise}) {
-    if (request.ok() && branch != &request.steps()) continue;
-    for (const MvccStep& step : *branch) named = std::max(named, step.at);
+  for (const MvccStep& step : request.steps()) named = std::max(named, step.at);
+  for (const MvccStep& step : request.otherwise) {
+    if (!request.ok()) named = std::max(named, step.at);
   }
-  if (request.ok() && named > request.revision - (request.Writes() ? 1 : 0)) {
+  if (request.ok() && named > request.revision - (request.writes ? 1 : 0)) {
     Report("future-read", "", named, {read}, [&] {
       return "A read returned the keys of a revision that the store had not reached.\n" +
              Name(read) + " read " + MvccRevisionWords(named) + ", and returned " +
              MvccRevisionWords(request.revision) + " as the current one.";
     });
   }
+  if (request.writes || request.local) return;
   const Sighting* const before = NewestBefore(request.call);
-  if (before == nullptr || request.local) return;
+  if (before == nullptr) return;
   const bool denied = request.refusal == MvccRequest::Refusal::kFutureRevision && named > 0 &&
                       named <= before->revision;
-  const bool old = request.revision > 0 && !request.Writes() && request.revision < before->revision;
+  const bool old = request.revision > 0 && request.revision < before->revision;
   if (!denied && !old) return;
   if (went_back_) {
     if (old) horizon_ = std::min(horizon_, request.revision);
@@ -226,66 +319,134 @@ void MvccLog::JudgeCompactions() const {
   }
 }
 
-void MvccLog::JudgeValue(const MvccEntry& entry, int64_t, uint32_t source) {
-  if (entry.deleted() || history_.incomplete) return;
-  Put& put = puts_[{entry.key, entry.value}];
-  if (std::exchange(put.possible, true)) return;  // it is reported once
-  horizon_ = std::min(horizon_, entry.mod);
-  const std::string shows = Proof({entry, source});
-  if (put.failed == kNone) {
-    Report("read-of-unwritten", "", entry.mod, {source}, [&] {
-      return "The store has a value that nobody wrote.\n" + shows + " No request puts that there.";
-    });
-  } else {
-    Report("failed-write-visible", "failed write", entry.mod, {put.failed, source}, [&] {
-      return "A write took effect, although the store had answered that it did not.\n" + shows +
-             " Only " + Name(put.failed) + " puts that there, and its answer says that it did not.";
-    });
+void MvccLog::JudgeValues(const BigVector<Sight>& sights) {
+  struct Put {
+    bool possible = false;    // a request that may have happened puts this value
+    uint32_t failed = kNone;  // a request that did not
+  };
+  boost::unordered_flat_map<std::pair<MvccKey, ValueId>, Put> puts;
+  puts.reserve(history_.requests.size());
+  for (const MvccRequest& request : history_.requests) {
+    for (const bool then : {true, false}) {
+      const bool possible =
+          request.ok() ? then == request.succeeded : request.outcome == Outcome::kInfo;
+      for (const MvccStep& step : then ? request.then : request.otherwise) {
+        if (step.kind != MvccStep::Kind::kPut) continue;
+        Put& put = puts[{step.range.key, step.value}];
+        put.possible = put.possible || possible;
+        if (!possible) put.failed = request.operation;
+      }
+    }
+  }
+  for (const Sight& sight : sights) {
+    const MvccEntry& entry = history_.entries[sight.entry];
+    if (entry.deleted() || entry.value == kUnknownValue || foreign_.Has(entry.mod)) continue;
+    Put& put = puts[{entry.key, entry.value}];
+    if (std::exchange(put.possible, true)) continue;  // it is reported once
+    if (puts.contains({entry.key, kUnknownValue})) continue;
+    horizon_ = std::min(horizon_, entry.mod);
+    const auto shows = [&] { return Proof({entry, sight.source}); };
+    if (put.failed == kNone) {
+      Report("read-of-unwritten", "", entry.mod, {sight.source}, [&] {
+        return "The store has a value that nobody wrote.\n" + shows() +
+               " No request puts that there.";
+      });
+    } else {
+      Report("failed-write-visible", "failed write", entry.mod, {put.failed, sight.source}, [&] {
+        return "A write took effect, although the store had answered that it did not.\n" + shows() +
+               " Only " + Name(put.failed) +
+               " puts that there, and its answer says that it did not.";
+      });
+    }
   }
 }
 
-void MvccLog::Learn(const MvccEntry& entry, int64_t at, uint32_t source) {
-  findings_.Step(16, source);
-  const int64_t number = entry.mod;
-  if (number > at) {
-    if (at >= horizon_) return;
-    return Report("future-read", "", at, {source}, [&] {
-      return "An answer about " + MvccRevisionWords(at) + " has a later change.\n" +
-             Proof({entry, source});
-    });
+void MvccLog::Learn(const BigVector<Sight>& sights) {
+  SortByRevision(&changes_, kMvccPlace);
+  changes_.erase(std::ranges::unique(changes_, {}, kMvccPlace).begin(), changes_.end());
+  const size_t written = changes_.size();  // the changes of gaps follow
+  size_t next = 0;
+  for (const Sight& sight : sights) {
+    findings_.Step(16, sight.source);
+    if (sight.until < sight.mod) continue;  // see JudgeFuture
+    const MvccChange seen = {history_.entries[sight.entry], sight.source, sight.source,
+                             sight.until};
+    const auto place = kMvccPlace(seen);
+    while (next < written && kMvccPlace(changes_[next]) < place) ++next;
+    if (next < written && kMvccPlace(changes_[next]) == place) {
+      Merge(seen, nullptr, &changes_[next]);
+    } else if (const auto writer = writers_.find(sight.mod); writer != writers_.end()) {
+      Merge(seen, writer->second, nullptr);
+    } else if (changes_.size() > written && kMvccPlace(changes_.back()) == place) {
+      Merge(seen, nullptr, &changes_.back());
+    } else {
+      changes_.push_back(seen);
+    }
   }
-  MvccRevision& revision = revisions_[number];
-  const auto found = revision.changes.find(entry.key);
-  const bool same = found != revision.changes.end() && found->second.entry.value == entry.value;
-  if (found == revision.changes.end() && revision.writer == nullptr) {
-    revision.changes.emplace(entry.key, MvccChange{entry, source});
-  } else if (!same) {
-    const bool known = found != revision.changes.end();
-    const uint32_t other = known ? found->second.source : revision.writer->operation;
+  std::ranges::inplace_merge(changes_, changes_.begin() + static_cast<ptrdiff_t>(written), {},
+                             kMvccPlace);
+}
+
+/// `known` is nullptr if the `writer` of the revision left the key alone.
+void MvccLog::Merge(const MvccChange& seen, const MvccRequest* writer, MvccChange* known) {
+  const MvccEntry& entry = seen.entry;
+  const int64_t number = entry.mod;
+  if (known == nullptr || !MayBeSameValue(entry.value, known->entry.value)) {
+    const uint32_t other = known != nullptr ? known->source : writer->operation;
     if (number < horizon_ && !went_back_) {
-      Report("conflicting-revision", "", number, {other, source}, [&] {
+      Report("conflicting-revision", "", number, {other, seen.source}, [&] {
         return "Two answers disagree about what " + MvccRevisionWords(number) + " changed.\n" +
-               (known ? Proof(found->second)
-                      : Name(other) + " made that revision, and left " + MvccKeyWords(entry.key) +
-                            " alone.") +
-               " " + Proof({entry, source});
+               (known != nullptr ? Proof(*known)
+                                 : Name(other) + " made that revision, and left " +
+                                       KeyText(entry.key) + " alone.") +
+               " " + Proof(seen);
       });
     }
     horizon_ = std::min(horizon_, number);
-  } else if (const char* field = MergeMvccFields(entry, &found->second.entry)) {
-    if (number >= horizon_ || !disputed_.insert(number).second) return;
-    const auto fields = [](const MvccEntry& e) {
-      return "version " + std::to_string(e.version) + ", create revision " +
-             std::to_string(e.create) + " and " +
-             (e.lease > 0 ? "lease " + std::to_string(e.lease) : "no lease");
-    };
-    Report("wrong-metadata", "", number, {found->second.source, source}, [&] {
-      return std::string("Answers disagree about the ") + field + " of " + MvccKeyWords(entry.key) +
-             ".\n" + Proof(found->second) + " Other answers give it " +
-             fields(found->second.entry) + ", but " + Name(source) + " gives it " + fields(entry) +
-             ".";
-    });
+    return;
   }
+  known->seen_until = std::max(known->seen_until, seen.seen_until);
+  if (known->entry.version == 0) known->describer = entry.version == 0 ? kNone : seen.source;
+  const char* const field = MergeMvccFields(entry, &known->entry);
+  if (field == nullptr || number >= horizon_ || std::exchange(disputed_, number) == number) return;
+  Report("wrong-metadata", "", number, {known->source, known->describer, seen.source}, [&] {
+    return std::string("Answers disagree about the ") + field + " of " + KeyText(entry.key) +
+           ".\n" + Proof(*known) + " Other answers give it " + FieldWords(known->entry) + ", but " +
+           Name(seen.source) + " gives it " + FieldWords(entry) + ".";
+  });
+}
+
+void MvccLog::JudgeFuture() const {
+  ForEachEntry([&](uint32_t i, int64_t at, uint32_t source) {
+    if (history_.entries[i].mod <= at || at >= horizon_) return;
+    Report("future-read", "", at, {source}, [&] {
+      return "An answer about " + MvccRevisionWords(at) + " has a later change.\n" +
+             Proof({history_.entries[i], source});
+    });
+  });
+}
+
+void MvccLog::Index() {
+  std::vector<MvccSpan> foreign = history_.foreign;
+  std::erase_if(foreign,
+                [&](MvccSpan s) { return s.first == s.last && writers_.contains(s.last); });
+  foreign_ = MvccSpans(std::move(foreign));
+  revisions_.reserve(changes_.size());
+  first_of_key_.resize(history_.keys.size() + 2);
+  for (const MvccChange& change : changes_) {
+    ++first_of_key_[change.entry.key + 2];
+    if (revisions_.empty() || revisions_.back().number != change.entry.mod) {
+      const auto writer = writers_.find(change.entry.mod);
+      revisions_.push_back({change.entry.mod, writer == writers_.end() ? nullptr : writer->second});
+    }
+    const size_t size = revisions_.back().changes.size();
+    revisions_.back().changes = {&change - size, size + 1};
+  }
+  writers_ = decltype(writers_)();
+  std::partial_sum(first_of_key_.begin(), first_of_key_.end(), first_of_key_.begin());
+  by_key_.resize(changes_.size());
+  for (const MvccChange& change : changes_)
+    by_key_[first_of_key_[change.entry.key + 1]++] = &change;
 }
 
 }  // namespace cleave

@@ -44,9 +44,8 @@ TEST(MvccOracle, AgreesIfAWatchHasSeenEveryRevision) {
   }
 }
 
-TEST(MvccOracle, InventsNothingAndMissesLittleInGapsThatNobodySaw) {
-  const MvccTally tally = CompareMvccWithOracle({});
-  EXPECT_LT(tally.missed.size(), tally.invalid / 20 + 1);
+TEST(MvccOracle, AgreesOnGapsThatNobodySaw) {
+  for (const std::string& history : CompareMvccWithOracle({}).missed) ADD_FAILURE() << history;
 }
 
 TEST(MvccOracle, LongCorrectHistoriesAreValid) {

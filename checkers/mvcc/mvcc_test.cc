@@ -162,10 +162,69 @@ TEST(Mvcc, KeysEndWithTheirLeaseAndNotBefore) {
   EXPECT_EQ(KindOf(leased + kRevoke + " fail lease-not-found"), "lost-lease");
   EXPECT_EQ(KindOf(leased + Get(3, "")), "lost-write");
   EXPECT_EQ(KindOf(leased + "+60000ms|" + Get(3, "")), "valid");
-  EXPECT_EQ(KindOf(leased + "nemesis: info start-clock {}|" + Get(3, "")), "valid");
   EXPECT_EQ(
       KindOf(leased + Put("b", 3, kLeased) + "+60000ms|" + Watch(4) + Events(Deletion("a", 4))),
       "unexplained-change");
+}
+
+TEST(Mvcc, OnlyAFaultThatStrikesClocksMayEndALeaseEarly) {
+  const std::string leased = Grant(60) + Put("a", 2, kLeased), gone = Get(3, "");
+  const std::string marked = R"(nemesis: info start-skew {"evidence":{"clocks":true}}|)";
+  EXPECT_EQ(KindOf(leased + marked + gone), "valid");
+  EXPECT_EQ(KindOf(leased + "nemesis: info start-clock {}|" + gone), "valid");
+  EXPECT_EQ(KindOf(leased + "nemesis: info start-show-clock {}|" + gone), "lost-write");
+  EXPECT_EQ(KindOf(leased + gone + marked), "lost-write");
+  EXPECT_EQ(KindOf(marked + "nemesis: info stop-skew {}|" + leased + gone), "lost-write");
+}
+
+TEST(Mvcc, ALeaseMayHaveAnyId) {
+  for (const std::string id : {"7587861234567890123", "-5", "18446744073709551615", "\"694d\""}) {
+    const std::string lease = R"(,"lease":)" + id;
+    const std::string put = R"(p0: grant({"ttl":60)" + lease + "})" + At(1) + Put("a", 2, lease);
+    EXPECT_EQ(KindOf(put + Get(2, Entry("a", 2, lease))), "valid") << id;
+    EXPECT_EQ(KindOf(put + Get(2, Entry("a", 2, kLeased))), "wrong-metadata") << id;
+    EXPECT_EQ(KindOf(put + Get(3, "")), "lost-write") << id;
+  }
+}
+
+TEST(Mvcc, NullIsAnAbsentFieldAndNumbersMayBeStrings) {
+  const std::string put = Grant(60) + Put("a", 2, kLeased) + Put("a", 3, R"(,"lease":null)");
+  const auto get = [](const std::string& entry) {
+    return R"(p1: get({"key":"a","end":null,"at":"2"})={"revision":"3","count":null,"kvs":[)" +
+           entry + "]}";
+  };
+  EXPECT_EQ(KindOf(put + get(R"({"key":"a","value":2,"mod":"2","lease":"7"})")), "valid");
+  EXPECT_EQ(KindOf(put + get(R"({"key":"a","value":3,"mod":"3","lease":null})")), "future-read");
+}
+
+TEST(Mvcc, ProgressNeverGoesBack) {
+  const std::string both = kTwo + Watch(2) + Events(kA + "," + kB);
+  EXPECT_EQ(KindOf(both + Progress(3) + Progress(3)), "valid");
+  EXPECT_EQ(KindOf(both + Progress(2)), "progress went back");
+  EXPECT_EQ(KindOf(both + Progress(5) + Progress(4)), "progress went back");
+}
+
+TEST(Mvcc, OneGapHasRoomForOneUnansweredRequest) {
+  const std::string deletes = R"(p8: delete({"key":"a"}) info|p9: delete({"key":"b"}) info|)";
+  EXPECT_EQ(KindOf(kTwo + deletes + Get(5, "")), "valid");
+  EXPECT_EQ(KindOf(kTwo + deletes + Get(4, "")), "non-linearizable");
+}
+
+TEST(Mvcc, ARunWhoseWatchesDeliverNothingIsVacuous) {
+  std::string run, silent = R"(p3@n3: watch({"id":2,"key":"a"}))" + At(11);
+  for (int revision = 2; revision < 12; ++revision) run += Put("a", revision);
+  run += Get(11, Entry("a", 11)) + Watch(2);
+  for (int n = 0; n < 20; ++n) silent += R"(p3@n3: poll({"id":2})={"messages":[]}|)";
+  EXPECT_EQ(VerdictOf("vacuous", run + Events(kA)), "valid");
+  EXPECT_EQ(VerdictOf("mvcc", run + Progress(1)), "valid");
+  EXPECT_EQ(VerdictOf("vacuous", run + Progress(1)), "vacuous");
+  EXPECT_THAT(ResultOf("vacuous", run + Events(kA) + silent).reason,
+              testing::StartsWith("no watch on n3 delivered an event"));
+}
+
+TEST(Mvcc, AFieldThatItDoesNotKnowCostsOnlyItsRequest) {
+  EXPECT_EQ(KindOf(kTwo + Get(3, kB, R"(,"sort":1)") + Watch(2) + Events(kB)), "missed event");
+  EXPECT_EQ(KindOf(Put("a", 2, R"(,"sync":1)") + Get(2, kA)), "unknown");
 }
 
 TEST(Mvcc, AFieldThatItDoesNotKnowIsNamed) {

@@ -2,6 +2,7 @@
 #include "checkers/mvcc/mvcc_watches.h"
 
 #include <algorithm>
+#include <set>
 
 #include "checkers/words.h"
 #include "harness/history/verdict_words.h"
@@ -19,12 +20,13 @@ class MvccWatchJudge {
   /// Returns no watch if it has an anomaly.
   MvccCoverage Run() {
     for (const MvccMessage& message : watch_.messages) {
-      for (const MvccEvent& event : message.events) Take(event.entry, message);
-      if (message.progress > 0 && first_ == 0) first_ = message.progress + 1;
-      if (message.progress > (promise_ == nullptr ? 0 : promise_->progress)) promise_ = &message;
-      Pass(message.progress, message);
+      log_.findings().Step(16 * message.events.size() + 1, message.operation);
+      for (const MvccEvent& event : message.events) {
+        Take(log_.history().entries[event.entry], message);
+      }
+      if (message.progress > 0) TakeProgress(message);
     }
-    if (passed_.empty()) return {};
+    if (passed_.empty() || watch_.unread) return {};
     FindMissed();
     return {reported_.empty() ? &watch_ : nullptr, first_, passed_.back().first};
   }
@@ -37,8 +39,8 @@ class MvccWatchJudge {
     log_.Report(name, kind, revision, {watch_.operation, one, other}, [&] {
       const MvccRange& range = watch_.range;
       return "A watch" + OnNode(log_.findings().history(), watch_.operation) + " " + what + ".\n" +
-             log_.Name(watch_.operation) + " asked for the changes of " + MvccKeyWords(range.key) +
-             (range.end.empty() ? "" : " up to " + MvccKeyWords(range.end)) +
+             log_.Name(watch_.operation) + " asked for the changes of " + log_.KeyText(range.key) +
+             (range.single ? "" : " up to " + log_.KeyText(range.end)) +
              (watch_.from == 0 ? "" : " from " + MvccRevisionWords(watch_.from) + " on") + ". " +
              Capital(why());
     });
@@ -48,6 +50,24 @@ class MvccWatchJudge {
     if (revision > (passed_.empty() ? 0 : passed_.back().first)) {
       passed_.emplace_back(revision, &message);
     }
+  }
+
+  /// A client that resumes from a notification that went back gets events twice.
+  void TakeProgress(const MvccMessage& message) {
+    if (first_ == 0) first_ = message.progress + 1;
+    if (!passed_.empty() && message.progress < passed_.back().first && !jumped_) {
+      const MvccMessage& before = *passed_.back().second;
+      Report("watch-progress-regressed", "progress went back", message.progress, before.operation,
+             message.operation, "announced less progress than it had made", [&] {
+               return log_.Name(before.operation) +
+                      (before.events.empty() ? " announced " : " delivered ") +
+                      MvccRevisionWords(passed_.back().first) + ". After that, " +
+                      log_.Name(message.operation) + " announced " +
+                      MvccRevisionWords(message.progress) + ".";
+             });
+    }
+    if (promise_ == nullptr || message.progress > promise_->progress) promise_ = &message;
+    Pass(message.progress, message);
   }
 
   void Take(const MvccEntry& event, const MvccMessage& message) {
@@ -86,7 +106,7 @@ class MvccWatchJudge {
                "announced progress before it had delivered the events",
                "announced that all events up to " + MvccRevisionWords(promise_->progress) +
                    " had been delivered");
-      } else if (event.mod == last_ && last_message_ != &message) {
+      } else if (event.mod == last_ && last_message_ != &message && !watch_.unread) {
         report("watch-split-revision", "split revision", last_message_->operation,
                "split one revision into two messages",
                "delivered a part of " + MvccRevisionWords(last_));
@@ -98,16 +118,29 @@ class MvccWatchJudge {
   }
 
   void FindMissed() {
-    const auto& revisions = log_.revisions();
+    const MvccRange& range = watch_.range;
     const int64_t last = std::min(passed_.back().first, log_.horizon() - 1);
-    for (auto at = revisions.lower_bound(first_); at != revisions.end() && at->first <= last;
-         ++at) {
-      log_.findings().Step(4 * at->second.changes.size() + 1, watch_.operation);
-      for (const auto& [key, change] : at->second.changes) {
-        if (!watch_.range.Has(key) || delivered_.contains({at->first, key})) continue;
-        return Missed(change);
+    const MvccChange* missed = nullptr;  // the first
+    const auto look = [&](const MvccChange& change) {
+      log_.findings().Step(4, watch_.operation);
+      const MvccEntry& entry = change.entry;
+      if (entry.mod > last || (missed != nullptr && entry.mod >= missed->entry.mod)) return false;
+      if (range.Has(entry.key) && !delivered_.contains({entry.mod, entry.key})) missed = &change;
+      return true;
+    };
+    if (range.end - range.key < last - first_) {
+      for (MvccKey key = range.key; key < range.end; ++key) {
+        log_.findings().Step(4, watch_.operation);
+        for (const MvccChange* change : log_.ChangesOf(key, first_)) {
+          if (!look(*change)) break;
+        }
+      }
+    } else {
+      for (const MvccRevision& revision : log_.revisions(first_)) {
+        if (!std::ranges::all_of(revision.changes, look)) break;
       }
     }
+    if (missed != nullptr) Missed(*missed);
   }
 
   void Missed(const MvccChange& change) {
@@ -149,7 +182,7 @@ class MvccWatchJudge {
   const MvccMessage *last_message_ = nullptr, *promise_ = nullptr;
   bool jumped_ = false;
   std::vector<Passage> passed_;  // the messages that first reached a revision
-  std::map<std::pair<int64_t, std::string_view>, uint32_t> delivered_;  // by which poll
+  boost::unordered_flat_map<std::pair<int64_t, MvccKey>, uint32_t> delivered_;  // by which poll
   std::set<std::string_view> reported_;
 };
 
@@ -162,6 +195,26 @@ std::vector<MvccCoverage> JudgeMvccWatches(const MvccLog& log) {
     if (coverage.watch != nullptr && coverage.first <= coverage.last) covered.push_back(coverage);
   }
   return covered;
+}
+
+MvccWatched::MvccWatched(const std::vector<MvccCoverage>& coverages, size_t keys) : keys_(keys) {
+  boost::unordered_flat_map<size_t, std::vector<MvccSpan>> spans;
+  for (const MvccCoverage& coverage : coverages) {
+    size_t left = keys + coverage.watch->range.key, right = keys + coverage.watch->range.end;
+    for (; left < right; left /= 2, right /= 2) {
+      if (left % 2 == 1) spans[left++].push_back({coverage.first, coverage.last});
+      if (right % 2 == 1) spans[--right].push_back({coverage.first, coverage.last});
+    }
+  }
+  for (auto& [node, own] : spans) nodes_.emplace(node, std::move(own));
+}
+
+bool MvccWatched::Has(MvccKey key, int64_t revision) const {
+  for (size_t node = keys_ + key; node > 0; node /= 2) {
+    const auto found = nodes_.find(node);
+    if (found != nodes_.end() && found->second.Has(revision)) return true;
+  }
+  return false;
 }
 
 }  // namespace cleave

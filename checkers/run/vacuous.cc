@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/function_named.h"
+#include "checkers/mvcc/mvcc.h"
 #include "checkers/run/commonest_error.h"
 #include "checkers/run/downtime.h"
 #include "checkers/run/service_times.h"
@@ -207,6 +208,7 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
     if (!unwritten.empty()) missing.push_back(unwritten);
   }
   if (!own_functions && NothingRead(history, functions)) missing.push_back("nothing was ever read");
+  if (std::string silent = SilentMvccWatches(history); !silent.empty()) missing.push_back(silent);
   const std::vector<FaultSpan> spans = FaultSpans(history);
   const std::string down = HardlyServed(history, spans.size());
   if (ok > 0 && !down.empty()) missing.push_back(down + QuoteCommonestError(history));

@@ -127,10 +127,11 @@ struct Store {
       next = std::min(next, message["events"][0]["mod"].get<int>());  // it may begin earlier
       break;
     }
+    int passed = 0;
     for (const Json& message : answer["messages"]) {
       const Json events = message.value("events", Json::array());
       const int last = events.empty() ? message.value("progress", 0) : int{events.back()["mod"]};
-      if (last > revision()) return false;
+      if (last > revision() || (last > 0 && last < std::exchange(passed, last))) return false;
       Json expected = Json::array();
       for (; next <= last; ++next) {
         for (const Json& event : Events(watch, next)) expected.push_back(event);

@@ -229,12 +229,22 @@ void ValueTable::PrefetchList(std::span<const ValueId> elements) const {
 }
 
 ValueId ValueTable::LooseList(std::span<const ValueId> elements) {
+  return Loose(ValueKind::kList, elements);
+}
+
+ValueId ValueTable::LooseMap(std::span<const ValueId> keys_and_values) {
+  return Loose(ValueKind::kMap, keys_and_values);
+}
+
+inline ValueId ValueTable::Loose(ValueKind kind, std::span<const ValueId> elements) {
   const uint64_t hash = HashBytes(elements.data(), elements.size_bytes(), 2);
   const auto tag = static_cast<uint32_t>(hash >> 32);
   Slot& recent = recent_lists_[hash % recent_lists_.size()];
-  if (recent.id != kNull && recent.hash == tag && HasElements(entries_[recent.id], elements))
+  if (recent.id != kNull && recent.hash == tag && entries_[recent.id].kind == kind &&
+      HasElements(entries_[recent.id], elements))
     return recent.id;
   recent = {NewList(elements), tag};
+  entries_[recent.id].kind = kind;
   return recent.id;
 }
 

@@ -1,7 +1,7 @@
 // Interned values: every distinct JSON value of a history gets one small dense id, so that checkers
 // compare and index by id and never look at text. Lists and maps hold the ids of their elements, so
 // the elements of a set that was read are dense numbers already. Invariant: equal values have equal
-// ids, except for lists that were added as LooseList.
+// ids, except for those that were added as loose.
 #pragma once
 
 #include <cstdint>
@@ -74,6 +74,8 @@ class ValueTable {
   /// which are such lists. Searching the whole table for each of them would take most of the time
   /// of reading.
   ValueId LooseList(std::span<const ValueId> elements);
+  /// The same for a map.
+  ValueId LooseMap(std::span<const ValueId> keys_and_values);
   /// Adds a loose list. The caller knows that no equal one was added recently.
   ValueId NewList(std::span<const ValueId> elements);
   /// Adds loose lists with the next ids, one between each two of `bounds`. Returns the elements of
@@ -135,6 +137,7 @@ class ValueTable {
   ValueId InternText(ValueKind kind, std::string_view text);
   bool HasElements(const Entry& entry, std::span<const ValueId> elements) const;
   ValueId InternElements(ValueKind kind, std::span<const ValueId> elements);
+  ValueId Loose(ValueKind kind, std::span<const ValueId> elements);
   ValueId Add(uint64_t payload, size_t size, ValueKind kind);
   ValueId NewInt(int64_t value);
   ValueId FindShortString(uint64_t packed);

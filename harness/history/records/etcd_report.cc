@@ -3,124 +3,181 @@
 
 #include <algorithm>
 
-#include "harness/history/json/json_array.h"
 #include "harness/history/reading/decoded_text.h"
+#include "harness/history/records/go_json.h"
 #include "harness/history/records/timed_operations.h"
 
 namespace cleave {
 namespace {
 
-bool IsUnsetInGo(const Json& json) {
-  return json.is_null() || json == false || json == 0 || json == "" ||
-         (json.is_structured() && json.empty());
-}
+/// A third of the size of a TimedOperation, which matters while millions are gathered and sorted.
+struct EtcdRecord {
+  int64_t call = 0, ret = 0;  // `ret` is 0 if there is none
+  ValueId input = kNull, output = kNull, error = kNoValue, client = kNoValue;
+  uint32_t line = 0, file = 0;
+  EventType type = EventType::kOk;
+};
 
-/// Releases differ in which empty fields they write. Elements of lists stay in their places.
-Json WithoutUnset(const Json& json) {
-  if (!json.is_structured()) return json;
-  Json kept = json.is_array() ? Json::array() : Json::object();
-  for (auto part = json.begin(); part != json.end(); ++part) {
-    Json value = WithoutUnset(*part);
-    if (json.is_array()) {
-      kept.push_back(std::move(value));
-    } else if (!IsUnsetInGo(value)) {
-      kept[part.key()] = std::move(value);
-    }
+void AddEtcdRecords(Column<EtcdRecord> records, EventCollector* collector) {
+  BigVector<std::pair<int64_t, size_t>> order;
+  order.reserve(records.size());
+  for (const EtcdRecord& record : records) order.emplace_back(record.call, order.size());
+  std::ranges::sort(order);
+  std::vector<TimedOperation> operations;
+  operations.reserve(records.size());
+  const FunctionId function = collector->builder().Function("etcd");
+  for (const auto& [call, i] : order) {
+    const EtcdRecord& record = records[i];
+    operations.push_back({.completion = {.type = record.type,
+                                         .function = function,
+                                         .value = record.output,
+                                         .error = record.error},
+                          .input = record.input,
+                          .client = record.client,
+                          .call = static_cast<long double>(call),
+                          .origin = {.line = record.line, .file = record.file}});
+    if (record.ret != 0) operations.back().ret = static_cast<long double>(record.ret);
   }
-  return kept;
+  records = {};
+  order = decltype(order)();
+  AddTimedOperations(std::move(operations), 1, collector);
 }
 
-Json FieldOfOperation(const Json& record, const char* name) {
-  return record.is_object() && record.contains(name) ? record[name] : Json();
-}
+class EtcdFileReader {
+ public:
+  /// The first releases wrote Go's error itself as "Err", which becomes {}. A false "IsCreate"
+  /// shows that the report has that field.
+  EtcdFileReader(TextSource* source, size_t lines, uint32_t file, EventCollector* collector,
+                 Column<EtcdRecord>* operations)
+      : json_(source, lines, {"Err", "IsCreate"}, "KVs", collector),
+        collector_(*collector),
+        values_(collector->values()),
+        operations_(*operations),
+        file_(file) {}
 
-void SetEtcdOutcome(const Json& output, ValueTable* values, TimedOperation* op) {
-  const Json response = WithoutUnset(output);
-  RawEvent& done = op->completion;
-  done.value = op->input;
-  const auto has = [&](const char* name) {
-    return response.is_object() && response.contains(name);
-  };
-  // The first releases wrote Go's error itself, which becomes {}.
-  if (has("Error") || !FieldOfOperation(output, "Err").is_null() || has("ResultUnknown") ||
-      has("PartialResponse") || has("Persisted") || output.is_null() || !op->ret) {
-    done.type = EventType::kInfo;
-    if (has("Error")) done.error = values->FromJson(response["Error"]);
-  } else if (has("ClientError")) {
-    done.type = EventType::kFail;
-    done.error = values->FromJson(response["ClientError"]);
-  } else {
-    done.type = EventType::kOk;
-    done.value = values->FromJson(response);
+  void Requests() {
+    while (json_.NextRecord()) Request();
   }
-}
 
-void TakeEtcdFile(TextSource* source, size_t lines, uint32_t file, EventCollector* collector,
-                  std::vector<TimedOperation>* operations) {
-  ValueTable& values = collector->values();
-  ReadJsonArray(source, lines, collector, [&](std::string_view text, size_t line) {
-    const Json record = TryParseJson(text);
-    if (record.is_discarded()) return collector->Fail(line, "malformed JSON");
-    const Json input = FieldOfOperation(record, "Input"), call = FieldOfOperation(record, "Call"),
-               ret = FieldOfOperation(record, "Return");
-    if (!input.is_object() || !call.is_number_integer() ||
-        !(ret.is_null() || ret.is_number_integer())) {
-      return collector->Fail(line,
-                             "an operation of etcd has an Input, and the integers Call and "
-                             "Return");
+  /// Each response of a watch becomes an operation that takes no time. One without a time comes
+  /// after `end`.
+  void Watches(const std::string& client, int64_t* end) {
+    for (int n = 1; json_.NextRecord(); ++n) Watch(client + "/watch-" + std::to_string(n), end);
+  }
+
+ private:
+  static int64_t After(int64_t time) { return time == INT64_MAX ? time : time + 1; }
+  bool IsMap(ValueId value) const { return values_.kind(value) == ValueKind::kMap; }
+
+  void Request() {
+    EtcdRecord op = {.line = static_cast<uint32_t>(json_.line()), .file = file_};
+    ValueId output = kNull;
+    std::optional<int64_t> call, ret = -1;
+    bool others = false;
+    int found = 0;  // of Output and Return
+    json_.Object([&](ValueId field) {
+      const std::string_view name = values_.AsText(field);
+      found += name == "Output" || name == "Return";
+      if (name == "Input") {
+        op.input = json_.Value();
+      } else if (name == "Output") {
+        output = json_.Value();
+      } else if (name == "ClientId" || name == "ClientID") {
+        op.client = json_.Value();
+      } else if (name == "Call") {
+        if (call = json_.Integer(); !call) json_.Value();
+      } else if (name == "Return") {
+        if (ret = json_.Integer(); !ret && json_.Value() == kNull) ret = -1;
+      } else {
+        others = !json_.IsEmpty(json_.Value()) || others;
+      }
+    });
+    if (others && found < 2) {
+      return collector_.Fail(op.line,
+                             "the operation has an unknown field in place of Output or Return");
     }
-    TimedOperation op;
-    op.completion.function = collector->builder().Function("etcd");
-    op.input = values.FromJson(WithoutUnset(input));
-    for (const char* name : {"ClientId", "ClientID"}) {
-      if (record.contains(name)) op.client = values.FromJson(record[name]);
+    if (!IsMap(op.input) || !call || !ret) {
+      return collector_.Fail(op.line,
+                             "an operation of etcd has an Input, and the integers Call and Return");
     }
-    op.call = static_cast<long double>(call.get<int64_t>());
+    op.call = *call;
     // A request without an answer returns at -1, at 0 or at the end of time.
-    const int64_t returned = ret.is_null() ? -1 : ret.get<int64_t>();
-    if (returned > 0 && returned != INT64_MAX) op.ret = static_cast<long double>(returned);
-    if (op.ret && *op.ret < op.call) {
-      return collector->Fail(line, "the operation returns before it is called");
+    if (*ret > 0 && *ret != INT64_MAX) op.ret = *ret;
+    if (op.ret != 0 && op.ret < op.call) {
+      return collector_.Fail(op.line, "the operation returns before it is called");
     }
-    op.origin = {.line = static_cast<uint32_t>(line), .file = file};
-    SetEtcdOutcome(FieldOfOperation(record, "Output"), &values, &op);
-    operations->push_back(op);
-  });
-}
+    SetOutcome(output, &op);
+    operations_.push_back(op);
+  }
 
-/// Each response of a watch becomes an operation that takes no time. One without a time comes
-/// after `end`.
-void TakeEtcdWatches(TextSource* source, const std::string& client, uint32_t file, long double* end,
-                     EventCollector* collector, std::vector<TimedOperation>* operations) {
-  ValueTable& values = collector->values();
-  int watches = 0;
-  ReadJsonArray(source, 0, collector, [&](std::string_view text, size_t line) {
-    const Json record = TryParseJson(text);
-    if (record.is_discarded()) return collector->Fail(line, "malformed JSON");
-    const Json request = FieldOfOperation(record, "Request");
-    const Json responses = FieldOfOperation(record, "Responses");
-    if (!request.is_object() || !(responses.is_array() || responses.is_null())) {
-      return collector->Fail(line, "a watch of etcd has a Request and a list of Responses");
+  void SetOutcome(ValueId output, EtcdRecord* op) const {
+    bool unknown = output == kNull || op->ret == 0;
+    ValueId error = kNoValue, refusal = kNoValue;
+    const auto parts = IsMap(output) ? values_.Elements(output) : std::span<const ValueId>();
+    for (size_t i = 0; i < parts.size(); i += 2) {
+      const std::string_view name = values_.AsText(parts[i]);
+      if (name == "Error") error = parts[i + 1];
+      if (name == "ClientError") refusal = parts[i + 1];
+      unknown = unknown || name == "Error" || name == "Err" || name == "ResultUnknown" ||
+                name == "PartialResponse" || name == "Persisted";
     }
-    const std::string name = client + "/watch-" + std::to_string(++watches);
-    TimedOperation op;
-    op.completion.function = collector->builder().Function("etcd");
-    op.completion.type = EventType::kOk;
-    op.input = values.FromJson({{"Type", "watch"}, {"ID", name}, {"Watch", WithoutUnset(request)}});
-    op.client = values.String(name);
-    op.origin = {.line = static_cast<uint32_t>(line), .file = file};
-    for (const Json& response : responses) {
-      const Json time = FieldOfOperation(response, "Time");
-      const bool timed = time.is_number_integer() && time > 0;
-      // The responses keep their order, also if a coarse clock gives several the same time.
-      op.call =
-          std::max(op.call + 1, timed ? static_cast<long double>(time.get<int64_t>()) : ++*end);
-      op.ret = op.call;
-      op.completion.value = values.FromJson(WithoutUnset(response));
-      operations->push_back(op);
+    op->type = unknown ? EventType::kInfo : refusal != kNoValue ? EventType::kFail : EventType::kOk;
+    op->output = op->type == EventType::kOk ? output : op->input;
+    op->error = unknown ? error : refusal;
+  }
+
+  void Watch(const std::string& name, int64_t* end) {
+    EtcdRecord op = {.line = static_cast<uint32_t>(json_.line()), .file = file_};
+    op.client = values_.String(name);
+    const size_t first = operations_.size();
+    ValueId request = kNull;
+    bool listed = false, others = false;
+    json_.Object([&](ValueId field) {
+      if (values_.AsText(field) == "Request") {
+        request = json_.Value();
+      } else if (values_.AsText(field) != "Responses") {
+        others = !json_.IsEmpty(json_.Value()) || others;
+      } else if (json_.Peek() == '[') {
+        json_.Array([&] { Response(&op, end); });
+        listed = true;
+      } else {
+        listed = json_.Value() == kNull;
+        others = true;
+      }
+    });
+    if (!IsMap(request) || (!listed && others)) {
+      operations_.truncate(first);
+      return collector_.Fail(op.line, "a watch of etcd has a Request and a list of Responses");
     }
-  });
-}
+    const ValueId input[] = {values_.String("Type"),  values_.String("watch"),
+                             values_.String("ID"),    op.client,
+                             values_.String("Watch"), request};
+    const ValueId same = values_.Map(input);
+    for (size_t i = first; i < operations_.size(); ++i) operations_[i].input = same;
+  }
+
+  void Response(EtcdRecord* op, int64_t* end) {
+    std::optional<int64_t> time;
+    fields_.clear();
+    json_.Object([&](ValueId field) {
+      if (values_.AsText(field) == "Time" && (time = json_.Integer())) return;
+      const ValueId value = json_.Value();
+      if (!json_.IsEmpty(value)) fields_.insert(fields_.end(), {field, value});
+    });
+    // The responses keep their order, also if a coarse clock gives several the same time.
+    op->call = std::max(After(op->call), time > 0 ? * time : * end = After(*end));
+    op->ret = op->call;
+    op->output = values_.LooseMap(fields_);
+    operations_.push_back(*op);
+  }
+
+  GoJsonReader json_;
+  EventCollector& collector_;
+  ValueTable& values_;
+  Column<EtcdRecord>& operations_;
+  const uint32_t file_;
+  std::vector<ValueId> fields_;
+};
 
 /// The files of this name in the clients' folders, in the order of their paths.
 std::vector<std::filesystem::path> FilesOfClients(const std::filesystem::path& folder,
@@ -145,32 +202,34 @@ bool IsEtcdReport(const std::filesystem::path& folder) {
 
 History ReadEtcdReport(const std::filesystem::path& folder) {
   EventCollector collector(folder.string());
-  std::vector<TimedOperation> operations;
+  Column<EtcdRecord> operations;
   for (const std::filesystem::path& file : FilesOfClients(folder, "operations.json")) {
     collector.Rename((folder / file).string());
     TextSource source = AsUtf8(WithoutZstd(TextSource::OpenFile(folder / file), folder / file));
     if (source.pending().empty()) continue;
-    TakeEtcdFile(&source, 0, collector.builder().AddFile(file.string()), &collector, &operations);
+    const uint32_t number = collector.builder().AddFile(file.string());
+    EtcdFileReader(&source, 0, number, &collector, &operations).Requests();
   }
-  long double end = 0;
-  for (const TimedOperation& op : operations) end = std::max(end, op.ret.value_or(op.call));
+  int64_t end = 0;
+  for (const EtcdRecord& op : operations) end = std::max({end, op.call, op.ret});
   for (const std::filesystem::path& file : FilesOfClients(folder, "watch.json")) {
     collector.Rename((folder / file).string());
     TextSource source = AsUtf8(WithoutZstd(TextSource::OpenFile(folder / file), folder / file));
     if (source.pending().empty()) continue;
-    TakeEtcdWatches(&source, file.parent_path().string(),
-                    collector.builder().AddFile(file.string()), &end, &collector, &operations);
+    const uint32_t number = collector.builder().AddFile(file.string());
+    EtcdFileReader(&source, 0, number, &collector, &operations)
+        .Watches(file.parent_path().string(), &end);
   }
   collector.Rename(folder.string());
   collector.builder().SetAllClients();
-  AddTimedOperations(std::move(operations), 1, &collector);
+  AddEtcdRecords(std::move(operations), &collector);
   return collector.Finish();
 }
 
 void ReadEtcdOperations(TextSource* source, size_t lines, EventCollector* collector) {
-  std::vector<TimedOperation> operations;
-  TakeEtcdFile(source, lines, 0, collector, &operations);
-  AddTimedOperations(std::move(operations), 1, collector);
+  Column<EtcdRecord> operations;
+  EtcdFileReader(source, lines, 0, collector, &operations).Requests();
+  AddEtcdRecords(std::move(operations), collector);
 }
 
 }  // namespace cleave

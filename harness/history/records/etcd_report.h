@@ -1,6 +1,6 @@
 // Reads the reports of etcd's robustness tests. Each client has a file client-N/operations.json of
 // Porcupine's operations. They all get the function "etcd", with the request and the response as
-// etcd wrote them, but without the fields that are empty. checkers/etcd knows what they mean.
+// etcd wrote them, but without the fields that are empty. checkers/mvcc knows what they mean.
 // Each response in client-N/watch.json is an operation too, whose request has the Type "watch".
 #pragma once
 

@@ -18,7 +18,9 @@ class TimedEvents {
       : operations_(std::move(operations)), unit_(unit), collector_(collector) {}
 
   void Run() {
-    std::ranges::stable_sort(operations_, {}, &TimedOperation::call);
+    if (!std::ranges::is_sorted(operations_, {}, &TimedOperation::call)) {
+      std::ranges::stable_sort(operations_, {}, &TimedOperation::call);
+    }
     collector_->builder().Reserve(2 * operations_.size());
     returned_.resize(operations_.size());
     for (uint32_t i = 0; i < operations_.size(); ++i) {
