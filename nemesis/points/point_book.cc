@@ -76,6 +76,11 @@ void PointBook::Learn(const std::string& node, const Json& seen) {
   const int life = seen.at("life");
   const bool restarted = std::exchange(before.life, life) != life && !first;
   recoveries_ += restarted;
+  if (seen.contains("unlisted") && problem_.empty()) {
+    problem_ =
+        node + " has more points than the " + std::to_string(seen.at("points").size()) +
+        " that Cleave lists, so the search never chooses the others. A schedule can name them";
+  }
   for (const Json& row : seen.at("points")) {
     const std::string name = row.at(0);
     const uint64_t count = row.at(1), more = count - std::exchange(before.counts[name], count);

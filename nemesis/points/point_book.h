@@ -26,7 +26,7 @@ class PointBook {
   /// Reads what earlier runs have struck, and adds to this file from now on. Returns what is wrong
   /// with it; then it is left alone.
   std::string Remember(const std::filesystem::path& file);
-  /// Why a strike could not be added to the file; "" if all were.
+  /// A warning that points were not listed, or that a strike was not added to the file; or "".
   const std::string& problem() const { return problem_; }
 
   /// Takes a node's answer to the task "points".

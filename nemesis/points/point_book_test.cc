@@ -104,5 +104,13 @@ TEST(PointFaults, MistakesInAScheduleAreNamed) {
   }
 }
 
+TEST(PointBook, WarnsOfPointsThatANodeHasNotListed) {
+  PointBook book;
+  LearnCounts(1, 1, 1, &book);
+  EXPECT_EQ(book.problem(), "");
+  book.Learn("n2", {{"life", 1}, {"points", Json::array()}, {"unlisted", 3}});
+  EXPECT_THAT(book.problem(), testing::StartsWith("n2 has more points"));
+}
+
 }  // namespace
 }  // namespace cleave

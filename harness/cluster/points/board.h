@@ -27,6 +27,9 @@ class BoardSlot {
   char text_[4 << 20];  // only the pages in use take memory
 };
 
+/// The name under which CallBoard::points counts the calls at points that it has no room for.
+inline constexpr char kUnlistedPoints[] = "unlisted";
+
 struct CallBoard {
   BoardSlot traps;   // {ID: TRAP}, from the node: see harness/run/faults/call_traps.h
   BoardSlot hits;    // {ID: HIT}, from the launcher

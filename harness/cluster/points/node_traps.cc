@@ -24,7 +24,11 @@ asio::awaitable<Json> NodeTraps::Perform(std::shared_ptr<NodeTraps> self, Json t
   if (task["do"] == "points") {
     result = {{"life", self->life_}, {"disk", self->own_disk_}, {"points", Json::array()}};
     for (const auto& [point, seen] : self->AllPoints()) {
-      result["points"].push_back(Json::array({point, seen.first, seen.second}));
+      if (point == kUnlistedPoints) {
+        result[kUnlistedPoints] = seen.first;
+      } else {
+        result["points"].push_back(Json::array({point, seen.first, seen.second}));
+      }
     }
     co_return result;
   }

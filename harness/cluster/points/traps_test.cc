@@ -101,6 +101,17 @@ TEST_F(Traps, AShortWriteWritesHalfAndMovesTheOffset) {
   EXPECT_EQ(Text("data/f"), "abcxy");
 }
 
+TEST_F(Traps, CallsAtPointsBeyondTheListAreCounted) {
+  Set(R"({"calls": ["rename"]})");
+  Start(R"(
+for n in range(2050): mkdir(''.join('ghijklmnop'[int(digit)] for digit in str(n)))
+rename('g', 'last'))");
+  Hit();
+  const Json seen = Do({{"do", "points"}});
+  EXPECT_EQ(seen["points"].size(), 2000u);
+  EXPECT_EQ(seen["unlisted"], 51);
+}
+
 TEST_F(Traps, OnlyOneSyncFails) {
   Set(R"({"calls": ["sync"], "answer": "eio"})");
   Start("f = open('f', O_CREAT | O_WRONLY); say(libc.fsync(f), get_errno(), libc.fsync(f))");

@@ -118,8 +118,8 @@ class PointWatcher {
   }
 
   void Count(const std::string& point, const SeenCall& seen, const RecentCalls* recent) {
-    if (points_.size() >= kMostPoints && !points_.contains(point)) return;
-    Counted& counted = points_[point];
+    const bool full = points_.size() >= kMostPoints && !points_.contains(point);
+    Counted& counted = full ? points_[kUnlistedPoints] : points_[point];
     if (publish_at_ == Clock::time_point::max()) publish_at_ = Clock::now() + kPublishCounts;
     if (counted.count++ > 0) return;
     publish_at_ = {};
