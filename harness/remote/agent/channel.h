@@ -13,7 +13,7 @@
 
 namespace cleave {
 
-inline constexpr int kAgentProtocol = 3;
+inline constexpr int kAgentProtocol = 4;
 /// Seconds of silence. The controller gives up first, so that no client sees what an agent's
 /// clean-up does to the store.
 inline constexpr int kControllerPatience = 15, kAgentPatience = 20;

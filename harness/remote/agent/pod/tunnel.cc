@@ -8,6 +8,9 @@
 
 namespace cleave {
 
+/// A receipt for every piece would double the messages.
+static constexpr size_t kBytesPerReceipt = Tunnel::kWindow / 4;
+
 struct Tunnel::Stream {
   Stream(int64_t number, asio::ip::tcp::socket its) : id(number), socket(std::move(its)) {}
   void Reset() {
@@ -20,6 +23,8 @@ struct Tunnel::Stream {
   asio::ip::tcp::socket socket;
   std::array<char, 16384> buffer = {};
   std::deque<std::string> unwritten;  // "" stands for the end
+  size_t in_flight = 0;               // sent, and not known to be written at the other end
+  size_t unreported = 0;              // written here
   bool connected = false;
   int open_directions = 2;
 };
@@ -54,7 +59,9 @@ void Tunnel::Read(const StreamPtr& stream) {
         if (!stream->socket.is_open()) return;
         if (!error) {
           send_({{"stream", stream->id}, {"bytes", Base64Encode({stream->buffer.data(), size})}});
-          return Read(stream);
+          stream->in_flight += size;
+          if (stream->in_flight < kWindow) Read(stream);
+          return;
         }
         if (error != asio::error::eof) return Break(stream);
         send_({{"stream", stream->id}, {"end", true}});
@@ -73,6 +80,10 @@ void Tunnel::Write(const StreamPtr& stream) {
     if (!stream->socket.is_open()) return;
     if (error) return Break(stream);
     if (stream->unwritten.front().erase(0, size).empty()) stream->unwritten.pop_front();
+    stream->unreported += size;
+    if (stream->unreported >= kBytesPerReceipt) {
+      send_({{"stream", stream->id}, {"written", std::exchange(stream->unreported, 0)}});
+    }
     Write(stream);
   };
   stream->socket.async_write_some(asio::buffer(stream->unwritten.front()), written);
@@ -88,6 +99,12 @@ void Tunnel::Take(const Json& message) {
   const auto found = streams_.find(message.at("stream").get<int64_t>());
   if (found == streams_.end()) return;
   const StreamPtr stream = found->second;
+  if (message.contains("written")) {
+    const bool waited = stream->in_flight >= kWindow;
+    stream->in_flight -= std::min(stream->in_flight, message.at("written").get<size_t>());
+    if (waited && stream->in_flight < kWindow) Read(stream);
+    return;
+  }
   const std::optional<std::string> bytes = Base64Decode(message.value("bytes", ""));
   if (!bytes || message.contains("reset")) {
     stream->Reset();

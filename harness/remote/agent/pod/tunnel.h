@@ -11,9 +11,14 @@
 
 namespace cleave {
 
-/// A message has "stream", and one of "bytes" (base64), "end" (no more will come) and "reset".
+/// A message has "stream", and one of "bytes" (base64), "end" (no more will come), "reset" and
+/// "written" (so many more bytes have left the other end).
 class Tunnel {
  public:
+  /// A stream is not read while so many of its bytes are on their way. So a side that does not read
+  /// holds up its peer, as with TCP, and fills neither the link nor the memory.
+  static constexpr size_t kWindow = size_t{256} << 10;
+
   explicit Tunnel(std::function<void(Json)> send) : send_(std::move(send)) {}
   ~Tunnel() { Clear(); }
   Tunnel(const Tunnel&) = delete;
