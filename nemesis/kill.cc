@@ -7,6 +7,7 @@
 #include <exception>
 #include <set>
 
+#include "harness/run/faults/moving_node.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 #include "nemesis/settle.h"
@@ -60,6 +61,13 @@ class Kill : public Fault {
 
   asio::awaitable<void> Heal(FaultContext& context) override {
     injected_ = false;
+    if (StartTogether(context.cluster)) {
+      const std::vector<std::string> all(down_.begin(), down_.end());
+      const std::function<asio::awaitable<void>(Node&)> revive = [this, &context](Node& node) {
+        return Revive(context.target, node);
+      };
+      co_return co_await ForNamedNodes(context.cluster, all, revive);
+    }
     std::exception_ptr first_error;
     // Docker hands out the lowest free address, so in this order containers get theirs back.
     std::vector<std::string> names(down_.begin(), down_.end());
@@ -70,9 +78,7 @@ class Kill : public Fault {
     for (const std::string& name : names) {
       Node& node = FindNode(context.cluster, name);
       try {
-        if (stopped_.contains(name)) node.Resume();
-        if (!node.Running()) co_await context.target.Start(node);
-        down_.erase(name);  // if the server ends again, that is its own doing
+        co_await Revive(context.target, node);
       } catch (...) {
         if (!first_error) first_error = std::current_exception();
       }
@@ -85,6 +91,20 @@ class Kill : public Fault {
   }
 
  private:
+  /// The start of a running store's server may last until its peers are back, too.
+  static bool StartTogether(const Cluster& cluster) {
+    return std::ranges::all_of(cluster.nodes(), [](const auto& node) {
+      return node->site().remote && node->data_directory().empty() &&
+             dynamic_cast<const MovingNode*>(node.get()) == nullptr;
+    });
+  }
+
+  asio::awaitable<void> Revive(Target& target, Node& node) {
+    if (stopped_.contains(node.name())) node.Resume();
+    if (!node.Running()) co_await target.Start(node);
+    down_.erase(node.name());  // if the server ends again, that is its own doing
+  }
+
   /// Stops all nodes before the first is killed, so that no node can see the others die one by one.
   /// A node that does not stop in time is killed all the same.
   asio::awaitable<void> StopAll(Cluster& cluster, const std::vector<Node*>& nodes) {

@@ -7,6 +7,7 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/cues.h"
+#include "nemesis/majority.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/settle.h"
 
@@ -108,6 +109,11 @@ asio::awaitable<Json> Nemesis::Choose(State& state, Json parameters) {
   parameters = co_await names_.PutNodes(context_, std::move(parameters));
   if (state.info->strikes == Strikes::kNodes) co_await SettleCluster(cluster_);
   parameters = co_await state.fault->Choose(context_, std::move(parameters));
+  if (std::ranges::count(keep_majority_, state.info->name) > 0) {
+    // While another fault is active, waiting would only hold up its end.
+    const std::chrono::seconds patience(HealOps().empty() ? 5 : 0);
+    co_await RequireMajorityLeft(context_, parameters, patience);
+  }
   const char* struck = state.info->strikes == Strikes::kLinks ? "links" : "nodes";
   for (const State& other : states_) {
     if (!other.active || other.info != state.info) continue;

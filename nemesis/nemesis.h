@@ -52,6 +52,8 @@ class Nemesis : public NemesisDriver {
   /// From now on, operations take effect when `cues` has planned them. It must outlive the last
   /// operation.
   void Follow(Cues* cues) { cues_ = cues; }
+  /// A start of these faults fails with "choose" unless a majority of the nodes would still serve.
+  void KeepMajority(std::vector<std::string> faults) { keep_majority_ = std::move(faults); }
 
  private:
   struct State {
@@ -106,6 +108,7 @@ class Nemesis : public NemesisDriver {
   LeaderNotes leaders_;
   FatalFaults fatal_;
   PointBook points_;
+  std::vector<std::string> keep_majority_;
   std::list<State> states_;  // in the order of healing
 };
 

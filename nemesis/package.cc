@@ -252,7 +252,8 @@ int Weight(const FaultInfo& fault, const std::string& shape, int nodes, const st
 std::vector<Stream> MakeStreams(const std::vector<std::string>& faults, int nodes,
                                 const std::string& overlap, uint64_t seed,
                                 const std::vector<NodeRole>& roles,
-                                std::span<const StoreAction> actions) {
+                                std::span<const StoreAction> actions,
+                                const std::vector<std::string>& minority_shapes) {
   std::vector<std::string> rivals = faults;
   std::erase_if(rivals, [&](const std::string& word) {
     const StoreAction* action = FindAction(actions, RequestedFault(word).fault);
@@ -278,7 +279,9 @@ std::vector<Stream> MakeStreams(const std::vector<std::string>& faults, int node
     for (const std::string& shape : UsualShapes(info)) {
       // A crash of all nodes shows whether the store had on disk what it acknowledged.
       const bool crash = info.Has(kMayCrashAll) && shape == "all";
-      if (!all_shapes && !crash && Taken(info, shape, nodes) > LargestMinority(nodes)) continue;
+      const bool many =
+          (all_shapes || crash) && std::ranges::count(minority_shapes, info.name) == 0;
+      if (!many && Taken(info, shape, nodes) > LargestMinority(nodes)) continue;
       if (!WhyNot(info, shape, nodes)) add(shape);
     }
     if (info.shapes.empty()) add("");
@@ -360,14 +363,16 @@ std::optional<std::string> ValidateNemesis(const std::vector<std::string>& fault
 GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes, int64_t interval,
                               uint64_t seed, const std::string& overlap,
                               const std::vector<NodeRole>& roles, const ActionBoard* actions,
-                              const PointBook* points) {
+                              const PointBook* points,
+                              const std::vector<std::string>& minority_shapes) {
   if (faults.empty()) return nullptr;
   const auto problem = ValidateNemesis(faults, nodes, roles);
   CHECK(!problem) << *problem;
   if (interval <= 0) interval = 5 * kSecond;
   std::span<const StoreAction> declared;
   if (actions != nullptr) declared = actions->actions;
-  const std::vector<Stream> streams = MakeStreams(faults, nodes, overlap, seed, roles, declared);
+  const std::vector<Stream> streams =
+      MakeStreams(faults, nodes, overlap, seed, roles, declared, minority_shapes);
   return gen::Nemesis(FromStart([=](int64_t now) {
     std::vector<Stream> started = streams;
     for (Stream& stream : started) {

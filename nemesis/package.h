@@ -54,11 +54,13 @@ std::optional<std::string> ValidateNemesis(const std::vector<std::string>& fault
 /// An action stops as soon as `actions` says that its work is done. Unless it disrupts or `overlap`
 /// is "none", it starts without regard to the faults. `actions` must outlive the generator.
 /// So must `points`. With it, a fault at points stops once it has struck, and starts again at once.
+/// The faults in `minority_shapes` never choose a shape beyond a minority, unless it is named.
 GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes, int64_t interval,
                               uint64_t seed, const std::string& overlap = "minority",
                               const std::vector<NodeRole>& roles = {},
                               const ActionBoard* actions = nullptr,
-                              const PointBook* points = nullptr);
+                              const PointBook* points = nullptr,
+                              const std::vector<std::string>& minority_shapes = {});
 
 /// Faults start only while `may_start` returns true. The generator is asked for the first time when
 /// that is so, and counts its times from there. Stops are never held back.

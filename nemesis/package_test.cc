@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <map>
+#include <set>
 
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/simulate.h"
@@ -52,6 +53,21 @@ std::vector<Taken> Play(GeneratorPtr g, int64_t duration) {
 }
 
 const std::vector<std::string> kAllFaults = {"partition", "kill", "pause"};
+
+TEST(NemesisGenerator, AFaultWithoutAWayBackChoosesNoMajority) {
+  using Faults = std::vector<std::string>;
+  for (const Faults& faults : {Faults{"kill"}, Faults{"kill", "pause"}}) {
+    for (const char* overlap : {"minority", "any"}) {
+      std::set<std::string> shapes;
+      const GeneratorPtr g =
+          NemesisGenerator(faults, 5, kSecond, 1, overlap, {}, nullptr, nullptr, {"kill"});
+      for (const Taken& taken : Play(g, 200 * kSecond)) {
+        if (taken.op.f == "start-kill") shapes.insert(taken.op.value.value("shape", ""));
+      }
+      EXPECT_THAT(shapes, UnorderedElementsAre("one", "minority", "leader"));
+    }
+  }
+}
 
 TEST(NemesisGenerator, InTenSecondsEveryFaultStartsAndStops) {
   for (const int nodes : {3, 5}) {

@@ -263,5 +263,16 @@ TEST(Faults, APausedNodeCanBeKilledAndStartedAgain) {
   EXPECT_EQ(evidence["effective"], true) << "it took effect until the kill";
 }
 
+TEST(KeepMajority, NoNodeEndsWhileAnotherOneIsStillAway) {
+  Harm harm(3);
+  harm.nemesis.KeepMajority({"kill", "shutdown"});
+  EXPECT_EQ(harm.Do("start-kill", R"({"nodes": ["n1"]})").error, "");
+  EXPECT_EQ(harm.Do("start-shutdown", R"({"nodes": ["n2"]})").text,
+            "left out to keep a majority, while n1 did not serve");
+  EXPECT_TRUE(harm.cluster.nodes()[1]->Running());
+  harm.Do("stop-kill");
+  EXPECT_EQ(harm.Do("start-shutdown", R"({"nodes": ["n2"]})").error, "");
+}
+
 }  // namespace
 }  // namespace cleave

@@ -15,6 +15,7 @@ rules:
   - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   # Only for the fault delete-pod.
   - {apiGroups: [""], resources: [pods], verbs: [delete]}
+  - {apiGroups: [apps], resources: [statefulsets], verbs: [get]}
 ---
 apiVersion: v1
 kind: ServiceAccount

@@ -12,6 +12,7 @@
 #include "harness/controller/run_plan.h"
 #include "harness/controller/running/remote_look.h"
 #include "harness/controller/running/remote_plan.h"
+#include "harness/controller/running/way_back.h"
 #include "harness/explore/explorer.h"
 #include "harness/suite/night_directory.h"
 #include "nemesis/registry.h"
@@ -84,6 +85,10 @@ void AddSearches(const SuiteArguments& arguments, Suite* suite) {
     if (!actions.empty()) {
       RequireConsent(actions, arguments.yes || options.yes);
       test.agreed = true;
+    }
+    if (!arguments.list) {
+      const auto words = MajorityWords(FindWayBack(widest).guarded);
+      setup.avoid.insert(setup.avoid.end(), words.begin(), words.end());
     }
     if (!arguments.list) setup.impossible = AskMachines(widest);
     test.search = MakeExplorer(std::move(setup));

@@ -44,6 +44,7 @@ INSTANTIATE_TEST_SUITE_P(Quick, LabEndToEnd,
                          testing::Values("Hosts.test_started", "Hosts.test_heal",
                                          "Hosts.test_refusals", "HostsWithStrangers.test_pid_files",
                                          "HostsWithStrangers.test_shared_master",
+                                         "HostsWithStrangers.test_interrupt",
                                          "ContainersWithData.test_vanishing"),
                          LabTestName);
 INSTANTIATE_TEST_SUITE_P(
@@ -62,7 +63,7 @@ INSTANTIATE_TEST_SUITE_P(NightlyDocker, LabEndToEnd,
                                          "Compose.test_stale_reads", "Compose.test_all_killed",
                                          "Compose.test_abandoned", "Compose.test_own_client",
                                          "Compose.test_data_in_memory", "Compose.test_urls",
-                                         "Compose.test_commands"),
+                                         "Compose.test_commands", "Compose.test_shared_network"),
                          LabTestName);
 INSTANTIATE_TEST_SUITE_P(
     NightlyTargets, LabEndToEnd,
@@ -97,7 +98,8 @@ INSTANTIATE_TEST_SUITE_P(Nightly, PodsEndToEnd,
                                          "kills_of_all", "abandoned", "partition_follows_a_new_pod",
                                          "restart_by_a_probe_is_no_crash", "back_off",
                                          "heal_thaws_what_a_killed_container_has_left",
-                                         "pod_security", "refusals", "least_rights", "guide"),
+                                         "pod_security", "refusals", "least_rights", "guide",
+                                         "without_the_right_to_read_sets", "no_way_back"),
                          LabTestName);
 
 }  // namespace

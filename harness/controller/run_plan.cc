@@ -26,6 +26,7 @@
 #include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/remote_look.h"
 #include "harness/controller/running/remote_plan.h"
+#include "harness/controller/running/way_back.h"
 #include "harness/controller/screen/fit_verdict.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/remote/connected_cluster.h"
@@ -57,7 +58,8 @@ GeneratorPtr NemesisGeneratorOf(const Plan& plan, const Target& target, Cues* cu
       !options.schedule.empty()
           ? ReplayGenerator(plan.schedule, cues)
           : NemesisGenerator(options.nemesis, options.nodes, options.nemesis_interval, options.seed,
-                             options.nemesis_overlap, roles, actions, points);
+                             options.nemesis_overlap, roles, actions, points,
+                             plan.way_back.minority_shapes);
   if (nemesis != nullptr && options.calm > 0) {
     // Long enough for each fault to start and stop once, even one after the other.
     const int64_t unrest = 2 * options.nemesis_interval * std::ssize(options.nemesis);
@@ -141,6 +143,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   Nemesis nemesis(*cluster, *target, plan.options.seed, directory.path() / "schedule.json", faults,
                   plan.schedule.names);
   nemesis.context().actions = &actions;
+  nemesis.KeepMajority(plan.way_back.guarded);
   Cues cues(io.get_executor(), plan.schedule, *cluster, *target, nemesis.names());
   cues.Watch(&actions);
   PointBook& points = nemesis.points();
@@ -158,6 +161,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
                   .roles = RolesOfNodes(plan.target->roles, plan.options.nodes)};
   if (plan.target->start_timeout > 0) setup.setup_time = plan.target->start_timeout;
   if (remote != nullptr) WatchMachines(*remote, &setup);
+  setup.excuse = plan.way_back.excuse;
   const bool own_check = plan.own && plan.own->HasOwnCheck();
   const Judges judges =
       own_check ? Judges{} : JudgesOf(setup.workload.checkers, {plan.options.consistency});
@@ -205,6 +209,9 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
     }
   }
   if (!cues.Waiting().empty()) outcome.warnings.push_back(cues.Waiting());
+  if (!setup.excuse.empty() && (!outcome.error.empty() || !nemesis.Active().empty())) {
+    outcome.warnings.push_back("the store may be down: " + setup.excuse);
+  }
   if (!points.problem().empty()) outcome.warnings.push_back(points.problem());
   return outcome;
 }
@@ -295,6 +302,7 @@ int RunInside(Plan plan) {
 
 std::vector<std::string> ActionsWith(const Plan& plan, const std::vector<std::string>& noticed) {
   std::vector<std::string> actions = ClusterActions(plan);
+  for (const std::string& action : plan.way_back.actions) actions.push_back(action);
   for (const std::string& action : ConnectActions(plan)) actions.push_back(action);
   if (actions.empty()) return actions;  // a local run
   for (const std::string& action : ControllerActions(plan.options)) actions.push_back(action);
@@ -306,7 +314,9 @@ std::vector<std::string> ActionsWith(const Plan& plan, const std::vector<std::st
 }  // namespace
 
 std::vector<std::string> ActionsOf(const Plan& plan) {
-  return ActionsWith(plan, ForeseenInStore(plan));
+  Plan looked = plan;
+  looked.way_back = FindWayBack(plan);
+  return ActionsWith(looked, ForeseenInStore(plan));
 }
 
 PlanOutcome RunPlan(const Plan& planned) {
@@ -322,6 +332,7 @@ PlanOutcome RunPlan(const Plan& planned) {
   for (const auto& flags : {plan.options.target_flags, plan.options.upgrade_flags})
     WithReleaseFolder(*plan.target, flags);
   LookAtMachines(&plan);
+  KeepWayBack(&plan);
   if (!plan.brief) {
     for (const std::string& note : plan.options.warnings)
       std::cerr << "cleave: note: " << note << "\n";

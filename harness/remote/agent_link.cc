@@ -5,6 +5,7 @@
 #include <sys/mman.h>
 
 #include <csignal>
+#include <iostream>
 #include <thread>
 
 #include "harness/base/version.h"
@@ -19,6 +20,7 @@ namespace cleave {
 static constexpr int kSetupPatience = 30;
 /// A command may close its output before it says why.
 static constexpr std::chrono::milliseconds kLastWordsTime{100};
+static constexpr std::chrono::seconds kSilentWait{15}, kWaitInHurry{3}, kLongestRequest{50};
 static constexpr int64_t kGreetingId = 0, kCleanedId = -1;  // events that are awaited like answers
 
 struct AgentLink::Pending {
@@ -163,9 +165,15 @@ asio::awaitable<std::string> AgentLink::Close() {
     connection_->open = false;
     connection_->channel->SetPatience(kSetupPatience);
     Send("close", nullptr);
+    const std::shared_ptr<Pending> cleaned = Expect(kCleanedId);
+    const Wait wait = {[cleaned] { return !cleaned->answer.is_null(); },
+                       [] { return "its agent to heal and clean up"; }, kLongestRequest,
+                       kWaitInHurry};
     try {
-      co_await Await(Expect(kCleanedId));
-    } catch (const AgentLost& error) {
+      co_await WaitFor(wait);
+      co_await Await(cleaned);
+    } catch (const std::runtime_error& error) {
+      Down("it was closed");
       co_return error.what();
     }
   }
@@ -211,6 +219,39 @@ std::string AgentLink::ErrorOf(const Json& answer) const {
 asio::awaitable<Json> AgentLink::Call(std::string method, Json arguments) {
   const std::shared_ptr<Pending> pending = Request(method, std::move(arguments));
   co_return co_await Await(pending);
+}
+
+asio::awaitable<Json> AgentLink::CallAndWait(std::string method, Json arguments, std::string what) {
+  const std::shared_ptr<Pending> pending = Request(method, std::move(arguments));
+  const Wait wait = {[pending] { return !pending->answer.is_null(); }, [what] { return what; },
+                     kLongestRequest};
+  co_await WaitFor(wait);
+  co_return co_await Await(pending);
+}
+
+asio::awaitable<void> AgentLink::WaitFor(Wait wait) {
+  const auto begin = std::chrono::steady_clock::now();
+  const std::string limit = std::to_string(wait.limit.count()) + " s";
+  asio::steady_timer timer(io_);
+  for (bool told = false; !wait.done();) {
+    const auto waited = std::chrono::steady_clock::now() - begin;
+    if (OutOfPatience() && waited > wait.least) {
+      throw std::runtime_error(machine_.Title() + ": interrupted while waiting for " + wait.what());
+    }
+    if (waited > wait.limit) {
+      throw std::runtime_error(machine_.Title() + ": waited " + limit + " for " + wait.what());
+    }
+    if (waited > kSilentWait && !std::exchange(told, true)) {
+      std::cerr << "cleave: note: " << machine_.Title() << ": waiting for " << wait.what()
+                << " (at most " << limit << ")\n";
+    }
+    timer.expires_after(std::chrono::milliseconds(waited < std::chrono::seconds(1) ? 2 : 20));
+    co_await timer.async_wait(asio::use_awaitable);
+  }
+}
+
+void AgentLink::Hurry() {
+  patience_ends_ = std::min(patience_ends_, std::chrono::steady_clock::now() + kWaitInHurry);
 }
 
 asio::awaitable<void> AgentLink::Settle() {

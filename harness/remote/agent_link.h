@@ -2,6 +2,7 @@
 // Nothing here blocks: a slow machine delays only those who wait for its answers.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
@@ -45,6 +46,8 @@ class AgentLink {
 
   /// Sends the request once it is awaited. The agent begins requests in their order.
   asio::awaitable<Json> Call(std::string method, Json arguments);
+  /// The same for a request that waits for the store. `what` is that of a Wait.
+  asio::awaitable<Json> CallAndWait(std::string method, Json arguments, std::string what);
   /// Sends it now, and does not wait. The next Settle throws if it failed.
   void Send(const std::string& method, Json arguments);
   /// Waits until all that was sent is done, and refreshes state().
@@ -54,6 +57,19 @@ class AgentLink {
   void ForgetState(const std::string& name) { state_.erase(name); }
   /// Adds a handler for what Agent::Push sends. The link itself raises "down" and "reconnected".
   void OnEvent(const std::string& event, std::function<void(const Json&)> handler);
+
+  /// Every wait for the machine's store, engine or kubelet.
+  struct Wait {
+    std::function<bool()> done;
+    std::function<std::string()> what;  // continues "waiting for"
+    std::chrono::seconds limit;
+    std::chrono::milliseconds least{100};  // how long it may last after Hurry
+  };
+  /// Says what it waits for if that takes long. Throws at the limit, and soon after Hurry.
+  asio::awaitable<void> WaitFor(Wait wait);
+  /// The user wants the run to end. Work that was begun goes on without the controller.
+  void Hurry();
+  bool OutOfPatience() const { return std::chrono::steady_clock::now() > patience_ends_; }
 
   /// While this is on, the agent may be silent or gone without being lost, because its container
   /// is paused or killed. Settle then returns at once, and Send drops what it cannot send.
@@ -90,6 +106,7 @@ class AgentLink {
   std::multimap<std::string, std::function<void(const Json&)>> handlers_;
   Json session_, opened_, state_ = Json::object();
   std::string lost_, send_error_;
+  std::chrono::steady_clock::time_point patience_ends_ = decltype(patience_ends_)::max();
   bool absent_ = false, restarts_ = false, cleaned_ = false;
   bool has_shell_ = false;    // one has asked for the upload
   bool lacks_shell_ = false;  // the engine's copy has worked instead

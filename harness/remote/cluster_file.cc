@@ -110,7 +110,8 @@ Machine WayIn(const Json& node, const std::filesystem::path& folder) {
 Json RunningOf(Json running, const Machine& machine) {
   if (running == true) running = Json::object();
   const JsonReader in(running);
-  in.RequireKeys({"pid_file", "unit", "start", "log", "port", "disposable"});
+  in.RequireKeys({"pid_file", "unit", "start", "log", "port", "disposable", "needs_bootstrap"});
+  in.Flag("needs_bootstrap");
   for (const char* key : {"start", "disposable"}) {
     if (in.Find(key)) WordsAt(running, key);
   }

@@ -28,6 +28,7 @@ struct Machine {
   std::string process = {};     // what "running" names, with its command line
   std::string url = {};         // of --connect, without secrets
   bool url_is_checked = false;  // it is known to lead to this machine
+  Json pod = nullptr;           // as Kubernetes has listed it
   // What faults strike: see node_addresses.h and ForwardsOfContainer.
   std::vector<std::string> addresses = {};
   Json forwards = Json::array();
@@ -41,6 +42,7 @@ struct ClusterFile {
   std::string controller = {};  // its address as the machines see it; "": found out
   bool whole_project = false;   // of Compose, without "services"
   std::vector<std::string> left_out = {};  // its containers that are not the store
+  std::string open_question = {};          // about that choice, for the confirmation
 
   /// The store runs already, on all machines.
   bool running() const { return !machines.front().running.is_null(); }

@@ -4,6 +4,7 @@
 #include <sys/mman.h>
 
 #include <fstream>
+#include <iostream>
 #include <thread>
 
 #include "harness/base/words.h"
@@ -14,7 +15,7 @@
 namespace cleave {
 namespace {
 
-constexpr std::chrono::seconds kEngineTime{60};
+constexpr std::chrono::seconds kEngineTime{60}, kLastWaitForGuard{2};
 constexpr std::chrono::milliseconds kGuardPoll{5};
 
 /// A frozen agent needs 20 s after its thaw to notice silence, which leaves 8 s for the guard.
@@ -94,8 +95,18 @@ asio::awaitable<Json> InspectContainer(const Machine& machine) {
   std::string text = co_await AskEngine(machine, "inspect");
   text.erase(0, text.find("[\n"));  // Warnings are in the same output.
   const Json list = TryParseJson(text.substr(0, text.rfind("\n]") + 2));
-  if (list.is_array() && list.size() == 1 && list[0].contains("State")) co_return list[0];
+  // Without these parts, a container would seem safe to kill.
+  const bool one = list.is_array() && list.size() == 1;
+  if (one && list[0].contains("State") && list[0].contains("HostConfig") &&
+      list[0].contains("Mounts")) {
+    co_return list[0];
+  }
   throw std::runtime_error(machine.Title() + ": its engine's `inspect` describes no container");
+}
+
+bool BorrowsNetwork(const Json& container) {
+  const Json mode = container.value(Json::json_pointer("/HostConfig/NetworkMode"), Json());
+  return mode.is_string() && mode.get<std::string>().starts_with("container:");
 }
 
 EngineFault::EngineFault(const Machine& machine, const std::string& id, const std::string& deed,
@@ -118,11 +129,17 @@ EngineFault::EngineFault(const Machine& machine, const std::string& id, const st
   guard_ = std::make_unique<ChildProcess>(command);
 }
 
-EngineFault::~EngineFault() {
+EngineFault::~EngineFault() {  // NOLINT(bugprone-exception-escape): only if no thread can be made
   beats_.Close();
-  for (auto looks = kEngineTime / kGuardPoll; looks > 0 && guard_->Running(); --looks) {
+  for (auto looks = kLastWaitForGuard / kGuardPoll; looks > 0 && guard_->Running(); --looks) {
     std::this_thread::sleep_for(kGuardPoll);
   }
+  if (!guard_->Running()) return;
+  std::cerr << "cleave: " << title_ << ": its engine is slow, so a guard process goes on healing "
+            << "it. If it stays down, run `cleave heal --cluster FILE`\n";
+  std::thread([guard = std::move(guard_)] {
+    while (guard->Running()) std::this_thread::sleep_for(kLastWaitForGuard);
+  }).detach();
 }
 
 bool EngineFault::Beat() {

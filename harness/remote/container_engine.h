@@ -15,6 +15,8 @@ namespace cleave {
 asio::awaitable<std::string> AskEngine(const Machine& machine, const char* verb);
 /// The object that `inspect` prints.
 asio::awaitable<Json> InspectContainer(const Machine& machine);
+/// Whether that object has the network of another container.
+bool BorrowsNetwork(const Json& container);
 
 /// The guard injects the fault, and heals it when its input ends or is silent. So the controller's
 /// death takes the same path as an ordinary heal, and cannot come between two steps.
@@ -24,7 +26,7 @@ class EngineFault {
   /// Guards that heal without the controller start their containers in the order of addresses.
   EngineFault(const Machine& machine, const std::string& id, const std::string& deed,
               std::chrono::seconds grace);
-  /// Heals, and blocks until that is done.
+  /// Heals. After some seconds it leaves that to the guard, which outlives this process.
   ~EngineFault();
 
   /// These wait for the engine, and throw with its words.

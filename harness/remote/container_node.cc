@@ -58,12 +58,13 @@ void ContainerNode::Want(std::string deed) {
   asio::co_spawn(tick_.get_executor(), Work(), [this](const std::exception_ptr& error) {
     if (!error_) error_ = error;
     busy_ = false;
-    if (!error && wanted_ != done_) return Want(wanted_);
+    if (!error && (wanted_ != done_ || revive_)) return Want(wanted_);
     idle_.cancel();
   });
 }
 
 asio::awaitable<void> ContainerNode::Work() {
+  if (std::exchange(revive_, false)) co_await AskEngine(agent_.machine(), "start");
   if (wanted_ != done_ && fault_) {
     const std::unique_ptr<EngineFault> ending = std::move(fault_);
     done_.clear();
@@ -129,17 +130,18 @@ NodeEnd ContainerNode::EndNow(const NodeEnd& first) const {
   return EndOfContainer(first_, last_, first);
 }
 
-asio::awaitable<void> ContainerNode::Idle() {
-  while (busy_) co_await idle_.async_wait(kAwaitTuple);
-}
-
 /// While a container runs without an agent, nobody can vouch for its links.
 asio::awaitable<void> ContainerNode::Settle() {
   if (!fault_ && agent_.absent()) Want(wanted_);  // A user's command may have brought it back.
-  co_await Idle();
-  while (!released_ && !fault_ && agent_.absent() && status_ == "running") {
-    co_await idle_.async_wait(kAwaitTuple);
-  }
+  const AgentLink::Wait steps = {
+      [this] {
+        return !busy_ && (released_ || fault_ || !agent_.absent() || status_ != "running");
+      },
+      [this] {
+        return wanted_.empty() ? "its engine to bring it back" : "its engine to " + wanted_;
+      },
+      std::chrono::minutes(2)};
+  co_await agent_.WaitFor(steps);
   if (error_) std::rethrow_exception(std::exchange(error_, nullptr));
   const std::shared_ptr<int> waiting = waiters_;
   co_await agent_.Settle();
@@ -147,13 +149,13 @@ asio::awaitable<void> ContainerNode::Settle() {
 
 asio::awaitable<void> ContainerNode::Release() {
   Want("");
-  co_await Idle();
+  while (busy_) co_await idle_.async_wait(kAwaitTuple);
   released_ = true;
   tick_.cancel();
 }
 
 asio::awaitable<void> ContainerNode::Start(const Program&) {
-  if (wanted_.empty()) co_await AskEngine(agent_.machine(), "start");  // It has ended by itself.
+  revive_ = wanted_.empty();
   Want("");
   co_await Settle();
 }

@@ -40,7 +40,6 @@ class ContainerNode : public RemoteNode, public MovingNode {
   asio::awaitable<void> Work();
   asio::awaitable<void> Rejoin();
   asio::awaitable<void> Inspect();
-  asio::awaitable<void> Idle();
   void FollowLog(const std::string& from);
   void Note(const std::string& text) const;
 
@@ -50,6 +49,7 @@ class ContainerNode : public RemoteNode, public MovingNode {
   std::chrono::seconds grace_{0};
   std::unique_ptr<EngineFault> fault_;
   bool busy_ = false, released_ = false;
+  bool revive_ = false;  // it has ended by itself, and is to be started
   std::exception_ptr error_;
   std::string id_, status_, started_;  // as the engine said last
   Json first_, last_;                  // its `inspect`

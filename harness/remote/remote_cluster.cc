@@ -8,6 +8,7 @@
 #include "harness/remote/kubernetes/agent_container.h"
 #include "harness/remote/kubernetes/pod_machines.h"
 #include "harness/remote/kubernetes/pod_node.h"
+#include "harness/remote/look/fault_risk.h"
 #include "harness/remote/remote_network.h"
 #include "harness/remote/remote_node.h"
 #include "harness/remote/store_limits.h"
@@ -19,6 +20,7 @@ RemoteCluster::RemoteCluster(asio::io_context& io, const ClusterFile& file,
                              std::vector<std::string> mechanisms)
     : io_(io) {
   if (!file.running()) mechanisms.emplace_back(kStartsServers);
+  const std::vector<FaultRisk> risks = LookAtSettings(file);  // An agent would not wait for it.
   try {
     RunUntilDone(io, ConnectMachines(io, file, std::move(mechanisms), &machines_));
     RunUntilDone(io,
@@ -26,6 +28,9 @@ RemoteCluster::RemoteCluster(asio::io_context& io, const ClusterFile& file,
   } catch (...) {
     Close();
     throw;
+  }
+  for (const FaultRisk& risk : risks) {
+    if (!risk.of_majority) machines_.links[risk.machine]->Lacks(risk.faults, risk.Refusal());
   }
   for (const auto& link : machines_.links) {
     for (const Json& done : link->opened().at("healed")) {

@@ -39,8 +39,14 @@ std::string RemoteNode::ExitDescription() const {
   return running_ ? "" : exit_words_;
 }
 
+asio::awaitable<Json> RemoteNode::Ask(const std::string& method, Json arguments) {
+  if (link_.machine().running.is_null()) return link_.Call(method, std::move(arguments));
+  return link_.CallAndWait(method, std::move(arguments),
+                           method == "start" ? "the store to start again" : "the store to end");
+}
+
 asio::awaitable<void> RemoteNode::Do(const char* method, Json arguments) {
-  auto call = link_.Call(method, std::move(arguments));
+  auto call = Ask(method, std::move(arguments));
   co_await std::move(call);
   co_await link_.Settle();
 }
@@ -73,7 +79,7 @@ asio::awaitable<void> RemoteNode::Start(const Program& program) {
   if (watcher_ != nullptr) watcher_->Starts(*this, program);
   running_ = starting_ = true;
   paused_ = false;
-  auto call = link_.Call("start", ToWire(program));
+  auto call = Ask("start", ToWire(program));
   try {
     co_await Guard(program.ports);
     co_await std::move(call);

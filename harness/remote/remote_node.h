@@ -46,6 +46,8 @@ class RemoteNode : public Node {
 
  private:
   /// Calls the method, and settles.
+  /// Starts or ends the server. Nobody knows how long a running store takes for that.
+  asio::awaitable<Json> Ask(const std::string& method, Json arguments);
   asio::awaitable<void> Do(const char* method, Json arguments);
   asio::awaitable<void> Guard(const std::vector<uint16_t>& ports);
   void TakeState(const Json& state);

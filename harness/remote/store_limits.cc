@@ -100,7 +100,11 @@ asio::awaitable<void> FindStoreLimits(AgentLink& link) {
     link.Lacks("fault pause", "a container without a cgroup cannot be paused");
   }
   link.Lacks("restart", WhyNoRestart(machine, container, survey.value("fleeting", Json::array())));
-  if (const std::string stranger = survey.value("stranger", ""); !stranger.empty()) {
+  std::string stranger = survey.value("stranger", "");
+  if (stranger.empty() && survey.value("sockets_hidden", false) && BorrowsNetwork(container)) {
+    stranger = "it borrows its network, and Cleave cannot see whether the store's port is its own";
+  }
+  if (!stranger.empty()) {
     const std::string also = link.opened().at("lacks").value("restart", "");
     link.Lacks("process", stranger + (also.empty() ? "" : ". Besides, " + also));
   }

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/safety_answer.h"
 #include "harness/run/client.h"
 #include "harness/run/cluster.h"
 #include "harness/run/nodes/roles.h"
@@ -215,6 +216,8 @@ struct ConnectInfo {
   bool only = false;                      // the target cannot start a store
   /// Why a run with these options is impossible; "" if it is possible. Connects to nothing.
   std::function<std::string(const TargetOptions& options)> why_not = {};
+  /// Whether somebody must bootstrap the store after a majority of its servers has ended.
+  SafetyAnswer needs_bootstrap = SafetyAnswer::CannotTell("Cleave does not know this store");
 };
 
 /// What the command line knows of a target: see targets/registry.h.

@@ -310,6 +310,7 @@ class Test : public std::enable_shared_from_this<Test> {
     phase.for_others = std::max(kRecoveryBesideHopeless, kRecoveryPerStart * start_time_);
     if (setup_.nemesis != nullptr) phase.unhealed = setup_.nemesis->Active();
     outcome_.recovery = co_await AwaitRecovery(phase);
+    if (!setup_.excuse.empty()) outcome_.recovery.excuses.push_back(setup_.excuse);
     if (!hurry_) co_await ReadAndWrite(phase);
     if (hurry_ && phase_ == "final") outcome_.recovery = Recovery{};
   }
@@ -423,6 +424,7 @@ class Test : public std::enable_shared_from_this<Test> {
       if (self->start_time_ > 0) self->crashes_.ReadLogs();
       if (self->phase_ == "setup") self->ExplainWait();
       self->HurryAfterSignal();
+      if (self->hurry_ && self->outcome_.interrupted && self->setup_.hurry) self->setup_.hurry();
       self->NoticeLostMachine();
       if (self->progress_.shown()) self->Draw();
       self->TickLater();

@@ -56,6 +56,9 @@ struct TestSetup {
   /// Why a machine is out of reach; "" while none is. That ends the test as a failure of the
   /// environment. May be empty.
   std::function<std::string()> lost = nullptr;
+  /// Ends the waits for machines, because the user has interrupted the test. May be empty.
+  std::function<void()> hurry = nullptr;
+  std::string excuse = {};  // why the store is not to blame if it does not recover
   /// Gives the machines back once the nodes are stopped, and adds warnings. May be empty.
   std::function<asio::awaitable<void>(std::vector<std::string>*)> release = nullptr;
   std::shared_ptr<SpareClients> spare = nullptr;  // `observe` must give it the events
@@ -81,7 +84,8 @@ struct TestOutcome {
 /// has no effect if it was ignored before, as by nohup. A second SIGINT or SIGTERM skips recovery
 /// and final reads: the test only heals and stops. A violation that was found online also ends the
 /// main phase, unless options.keep_going; recovery then follows only if the workload has final
-/// reads. No signal cuts healing short. A fault that is not healed after two attempts is a warning.
+/// reads. A signal cuts no healing short, only the wait for a running store's return. A fault that
+/// is not healed after two attempts is a warning.
 asio::awaitable<TestOutcome> RunTest(TestSetup& setup);
 
 /// Threads are dealt out to these nodes in turn.

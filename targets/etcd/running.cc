@@ -231,7 +231,8 @@ ConnectInfo EtcdConnect() {
       .flags = {"serializable", "lease"},
       .writes =
           "write keys under {prefix}{scope}/ and delete them at the end; their revisions count "
-          "towards etcd's quota until you compact"};
+          "towards etcd's quota until you compact",
+      .needs_bootstrap = SafetyAnswer::No()};
 }
 
 }  // namespace cleave

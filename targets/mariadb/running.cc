@@ -121,7 +121,10 @@ ConnectInfo MariadbConnectOf(bool galera) {
   return {.make = make,
           .schemes = {"mysql", "mariadb"},
           .flags = {"isolation", "sync-wait"},
-          .writes = kSqlWrites};
+          .writes = kSqlWrites,
+          .needs_bootstrap =
+              galera ? SafetyAnswer::Yes("after a full stop, you must bootstrap one Galera member")
+                     : SafetyAnswer::CannotTell("it may run Galera or Group Replication")};
 }
 
 }  // namespace

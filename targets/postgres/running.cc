@@ -98,7 +98,8 @@ ConnectInfo PostgresConnect() {
           [](const TargetOptions& options) { return std::make_unique<RunningPostgres>(options); },
       .schemes = {"postgresql", "postgres"},
       .flags = {"isolation"},
-      .writes = kSqlWrites};
+      .writes = kSqlWrites,
+      .needs_bootstrap = SafetyAnswer::No()};
 }
 
 }  // namespace cleave

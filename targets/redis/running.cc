@@ -309,7 +309,8 @@ ConnectInfo RedisConnect() {
       .make = [](const TargetOptions& options) { return std::make_unique<RunningRedis>(options); },
       .schemes = {"redis", "rediss", "valkey", "valkeys"},
       .flags = {"wait"},
-      .writes = "write keys under {prefix}{scope}/ and delete them at the end"};
+      .writes = "write keys under {prefix}{scope}/ and delete them at the end",
+      .needs_bootstrap = SafetyAnswer::No()};
 }
 
 }  // namespace cleave

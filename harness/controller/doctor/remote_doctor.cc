@@ -1,6 +1,7 @@
 // See remote_doctor.h.
 #include "harness/controller/doctor/remote_doctor.h"
 
+#include <algorithm>
 #include <iostream>
 
 #include "harness/base/consent.h"
@@ -11,6 +12,7 @@
 #include "harness/controller/running/remote_look.h"
 #include "harness/controller/running/remote_plan.h"
 #include "harness/remote/kubernetes/pod_machines.h"
+#include "harness/remote/look/fault_risk.h"
 #include "harness/run/faults/deletable_pod.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
@@ -81,7 +83,12 @@ int ExamineCluster(const std::filesystem::path& file, bool trials, bool yes) {
     }
   }
   const char* server = machines.running() ? "store" : "a small test server";
-  RequireConsent(ClusterActions(machines, trials ? server : "", announced), yes);
+  std::vector<std::string> actions = ClusterActions(machines, trials ? server : "", announced);
+  for (const FaultRisk& risk : LookAtSettings(WithNeedsOfFaults(machines, announced))) {
+    const std::string words = trials && !risk.of_majority ? risk.Words() : "";
+    if (!words.empty() && std::ranges::count(actions, words) == 0) actions.push_back(words);
+  }
+  RequireConsent(actions, yes);
   asio::io_context io;
   std::unique_ptr<RemoteCluster> cluster = ConnectFor(io, machines, faults);
   PrintMachines(cluster->machines());

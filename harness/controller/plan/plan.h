@@ -2,6 +2,7 @@
 // workload needs, and the faults and the schedule are possible.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -17,6 +18,15 @@ namespace cleave {
 struct ClusterFile;
 struct WorkloadFile;
 
+/// What a running cluster allows: see running/way_back.h.
+struct WayBack {
+  std::map<std::string, std::string> refused = {};  // faults, with the reason
+  std::vector<std::string> minority_shapes = {};    // faults that choose no larger shape
+  std::vector<std::string> guarded = {};  // those of them that must leave a majority at each start
+  std::vector<std::string> actions = {};  // for RequireConsent
+  std::string excuse = {};                // see TestSetup
+};
+
 struct Plan {
   TestOptions options;
   std::shared_ptr<const TargetInfo> target;
@@ -30,6 +40,7 @@ struct Plan {
   CommandGuard* guard = nullptr;  // RunPlan sets it for the fault `command`
   /// Those of a running store, as LookAtMachines has seen them.
   std::shared_ptr<const ClusterFile> machines = nullptr;
+  WayBack way_back = {};  // RunPlan sets it
 };
 
 /// The workload as this target can run it: without functions that the target does not offer, if the

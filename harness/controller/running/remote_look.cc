@@ -5,6 +5,7 @@
 #include <set>
 #include <tuple>
 
+#include "harness/base/safety_answer.h"
 #include "harness/base/suggest.h"
 #include "harness/controller/running/remote_plan.h"
 #include "harness/remote/look/url_route.h"
@@ -75,12 +76,20 @@ Json PortsOfStore(const Plan& plan, const RoutedUrl& routed, const Machine& mach
   return serves;
 }
 
-bool AnswersAt(const std::set<uint16_t>& ports, MachineSight* sight) {
+/// Containers that share a network all see its sockets. One that borrows the network is the store
+/// only if it is seen to hold the socket, and then the lender is not.
+bool OwnsSocket(const ListedSocket& socket, MachineSight* sight, const MachineSights& all) {
+  if (sight->borrows_network) return sight->Holds(socket);
+  return std::ranges::none_of(
+      all, [&](const auto& other) { return other->borrows_network && other->Holds(socket); });
+}
+
+bool AnswersAt(const std::set<uint16_t>& ports, MachineSight* sight, const MachineSights& all) {
   const auto wanted = [&](uint16_t port) {
     return ports.contains(port) || port == sight->machine().running.value("port", 0);
   };
   for (const ListedSocket& socket : sight->Sockets()) {
-    if (socket.listens && wanted(socket.port)) return true;
+    if (socket.listens && wanted(socket.port) && OwnsSocket(socket, sight, all)) return true;
   }
   return sight->blind && sight->status == "running" && std::ranges::any_of(sight->exposed, wanted);
 }
@@ -96,7 +105,12 @@ ClusterFile WithOnlyTheStore(ClusterFile file, const TargetInfo& target, const s
   }
   std::set<std::string> services, images;
   for (const auto& sight : sights) {
-    if (!AnswersAt(ports, sight.get())) continue;
+    if (!sight->no_inspection.empty()) {
+      throw std::runtime_error("cannot tell whether the store is in " + sight->machine().container +
+                               ": " + sight->no_inspection +
+                               "\n  name the store's \"services\" in the cluster file");
+    }
+    if (!AnswersAt(ports, sight.get(), sights)) continue;
     services.insert(sight->service);
     images.insert(sight->image);
   }
@@ -111,7 +125,15 @@ ClusterFile WithOnlyTheStore(ClusterFile file, const TargetInfo& target, const s
       file.left_out.push_back(sight->machine().container);
     }
   }
-  if (images.size() == 1 || file.left_out.empty()) return file;
+  if (images.size() == 1) return file;
+  if (file.left_out.empty()) {
+    file.open_question =
+        OpenQuestion{"all containers of the project are the store", "they have several images",
+                     "a proxy would be struck, and would count towards a majority",
+                     "name the store's \"services\" in the cluster file"}
+            .Words();
+    return file;
+  }
   throw UsageError("containers of several images answer at the port of " + target.name +
                    ", as a store and its proxy would\n  keep the store's services of these in "
                    "the cluster file: \"services\": " +

@@ -18,29 +18,6 @@
 namespace cleave {
 namespace {
 
-/// Returns why the run is impossible, or "".
-std::string KeepPossibleFaults(const std::function<std::string(const FaultInfo&)>& why_not,
-                               TestOptions* options) {
-  const std::vector<std::string> named = FaultsByName(*options);
-  std::map<std::string, std::vector<std::string>> left_out;  // by the reason
-  std::vector<std::string> kept;
-  for (const std::string& word : options->nemesis) {
-    const FaultInfo* fault = FindFault(RequestedFault(word).fault);
-    const std::string why = fault != nullptr ? why_not(*fault) : "";
-    if (!why.empty() && std::ranges::count(named, word) > 0) {
-      return "the fault " + word + " is impossible on this cluster: " + why;
-    }
-    (why.empty() ? kept : left_out[why]).push_back(word);
-  }
-  for (const auto& [why, faults] : left_out) {
-    if (kept.empty()) return "none of the faults is possible on this cluster: " + why;
-    options->warnings.push_back(Join(faults) + (faults.size() > 1 ? " are" : " is") +
-                                " left out: " + why);
-  }
-  options->nemesis = kept;
-  return "";
-}
-
 std::string AgentAction(const Machine& machine) {
   std::string text = "run its agent on " + machine.Title();
   if (!machine.container.empty()) {
@@ -91,6 +68,32 @@ void AddUrlActions(const std::vector<Machine>& machines, std::vector<std::string
 }
 
 }  // namespace
+
+std::string KeepPossibleFaults(const std::function<std::string(const FaultInfo&)>& why_not,
+                               TestOptions* options) {
+  const std::vector<std::string> named = FaultsByName(*options);
+  std::map<std::string, std::vector<std::string>> left_out;  // by the reason
+  std::vector<std::string> kept;
+  for (const std::string& word : options->nemesis) {
+    const FaultInfo* fault = FindFault(RequestedFault(word).fault);
+    const std::string why = fault != nullptr ? why_not(*fault) : "";
+    if (!why.empty() && std::ranges::count(named, word) > 0) {
+      return "the fault " + word + " is impossible on this cluster: " + why;
+    }
+    (why.empty() ? kept : left_out[why]).push_back(word);
+  }
+  for (const auto& [why, faults] : left_out) {
+    if (kept.empty()) return "none of the faults is possible on this cluster: " + why;
+    options->warnings.push_back(Join(faults) + (faults.size() > 1 ? " are" : " is") +
+                                " left out: " + why);
+  }
+  options->nemesis = kept;
+  return "";
+}
+
+ClusterFile WithNeedsOfFaults(const ClusterFile& file, const std::vector<std::string>& faults) {
+  return WithPodNeeds(file, NeedsOfFaults(faults));
+}
 
 const ClusterFile& ClusterFileAt(const std::filesystem::path& path) {
   static std::map<std::filesystem::path, ClusterFile> files;
@@ -146,7 +149,8 @@ std::vector<std::string> ClusterActions(const ClusterFile& file, const std::stri
   std::vector<std::string> actions;
   const bool pods = IsPod(file.machines[0]);
   // Without a server, `doctor` finds out which faults are possible, which takes all privileges.
-  const PodNeeds needs = server.empty() ? PodNeeds{.pause = true} : NeedsOfFaults(faults);
+  const PodNeeds needs =
+      server.empty() ? PodNeeds{.pause = true, .kill = true} : NeedsOfFaults(faults);
   if (pods) actions = PodActions(file, needs);
   if (!pods) std::ranges::transform(file.machines, std::back_inserter(actions), AgentAction);
   if (!file.running() && !server.empty()) {
@@ -155,6 +159,7 @@ std::vector<std::string> ClusterActions(const ClusterFile& file, const std::stri
         (file.machines[0].private_network ? "" : " and its ports closed to other machines"));
   }
   AddUrlActions(file.machines, &actions);
+  if (!file.open_question.empty()) actions.push_back(file.open_question);
   if (faults.empty()) return actions;
   actions.push_back((file.running() ? "strike the running " : "strike ") + server +
                     " with: " + Join(faults));
@@ -192,7 +197,7 @@ std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFil
       if (!file.running() && std::ranges::count(needs, need) == 0) needs.push_back(need);
     }
   }
-  return std::make_unique<RemoteCluster>(io, WithPodNeeds(file, NeedsOfFaults(faults)), needs);
+  return std::make_unique<RemoteCluster>(io, WithNeedsOfFaults(file, faults), needs);
 }
 
 std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
@@ -229,6 +234,9 @@ std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan) 
 void WatchMachines(RemoteCluster& cluster, TestSetup* setup) {
   setup->machines = cluster.machines().facts;
   setup->lost = [&cluster] { return cluster.Lost(); };
+  setup->hurry = [&cluster] {
+    for (const auto& link : cluster.machines().links) link->Hurry();
+  };
   setup->release = [&cluster](std::vector<std::string>* warnings) {
     return CloseMachines(cluster.machines(), warnings);
   };

@@ -18,6 +18,14 @@ const ClusterFile& ClusterFileAt(const std::filesystem::path& path);
 /// "" if the fault can strike a store that Cleave has not started.
 std::string WhyNotWhileRunning(const FaultInfo& fault);
 
+/// Leaves out the faults of packages for which `why_not` has a reason, with a warning. Returns why
+/// the run is impossible, or "".
+std::string KeepPossibleFaults(const std::function<std::string(const FaultInfo&)>& why_not,
+                               TestOptions* options);
+
+/// Tells pods what these faults need.
+ClusterFile WithNeedsOfFaults(const ClusterFile& file, const std::vector<std::string>& faults);
+
 /// A step of MakePlan, which changes no machine. Throws UsageError if options and file do not fit.
 void TakeClusterFile(TestOptions* options);
 

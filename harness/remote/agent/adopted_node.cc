@@ -49,13 +49,20 @@ class AdoptedNode : public Node {
   asio::awaitable<void> Start(const Program&) override {
     if (!Running()) {
       if (!store_.WhyNoStart().empty()) throw std::runtime_error(store_.WhyNoStart());
-      RecordEnd({});
-      store_.Launch();
-      for (const auto end = Clock::now() + kStartTime; !Running();) {
-        if (Clock::now() > end) throw std::runtime_error("its start command started no store");
+      if (Clock::now() > start_deadline_) {  // Otherwise an earlier start command is at work.
+        RecordEnd({});
+        store_.Launch();
+        start_deadline_ = Clock::now() + kStartTime;
+      }
+      for (const auto end = start_deadline_; !Running();) {
+        if (Clock::now() > end) {
+          throw std::runtime_error("its start command started no store within " +
+                                   std::to_string(kStartTime.count()) + " s");
+        }
         co_await Nap();
       }
     }
+    start_deadline_ = {};
     journal_.Forget("kill");
   }
 
@@ -145,6 +152,7 @@ class AdoptedNode : public Node {
   const std::filesystem::path logs_, no_data_;
   const bool visible_;
   mutable AdoptedStore store_;
+  Clock::time_point start_deadline_;
   bool paused_ = false;
   std::unique_ptr<ProcessorLimit> limit_;
   std::optional<LogFollower> follower_;
@@ -177,6 +185,18 @@ std::string WhyStranger(const Json& running) {
   }
 }
 
+/// A package manager replaces the program of a running server, as a StatefulSet does a template.
+std::string WhyRestartWouldUpgrade(pid_t pid) {
+  constexpr std::string_view kGone = " (deleted)";
+  std::error_code error;
+  const std::string program = std::filesystem::read_symlink(
+      "/proc/" + std::to_string(pid) + "/exe", error);  // WhyNotTheStore needs the same right.
+  if (!program.ends_with(kGone)) return "";
+  return "its program " + program.substr(0, program.size() - kGone.size()) +
+         " was replaced or removed after it started, so a restart may upgrade the store or fail. "
+         "Restart the store yourself first";
+}
+
 /// For FindStoreLimits. `contained`: the controller has the container's engine.
 Json SurveyStore(const Json& running, bool contained, const std::filesystem::path& folder) {
   AdoptedStore store(running);
@@ -185,13 +205,14 @@ Json SurveyStore(const Json& running, bool contained, const std::filesystem::pat
   Json survey = {{"ends_container", whole}};
   if (pids.empty()) return survey;
   if (whole) survey["stranger"] = WhyNotTheStore(running, pids);
+  if (whole) survey["sockets_hidden"] = SocketsOfContainerAreHidden();
   const bool ends = whole || (contained && ContainerEndsWith(pids[0]));
   survey["ends_container"] = ends;
   survey["fleeting"] = FleetingMounts(pids, ends, folder);
-  if (store.DiesWithLogin()) {
-    survey["warning"] =
-        "logind has KillUserProcesses, so a store that Cleave starts again ends when Cleave logs "
-        "out: allow sudo, or name its \"unit\"";
+  if (const SafetyAnswer dies = store.DiesWithLogin(); dies.kind() != SafetyAnswer::Kind::kNo) {
+    survey["warning"] = dies.why() +
+                        ", so a store that Cleave starts again may end when Cleave logs out: allow "
+                        "sudo, or name its \"unit\"";
   }
   return survey;
 }
@@ -209,6 +230,9 @@ void ServeAdoptedNode(Agent& agent) {
     agent.Lacks(running.contains("pid_1") ? "fault cpu" : "process", no_signals);
   } else if (!store.WhyNoStart().empty()) {
     agent.Lacks("restart", store.WhyNoStart());
+  } else if (const std::vector<pid_t> pids = store.Pids(); !pids.empty()) {
+    const std::string upgrade = WhyRestartWouldUpgrade(pids[0]);
+    if (!upgrade.empty()) agent.Lacks("restart", upgrade);
   }
   if (!stranger.empty()) {  // The node does not even learn of these processes.
     running.erase("pid_file");

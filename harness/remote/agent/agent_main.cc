@@ -14,6 +14,7 @@
 #include "harness/remote/agent/claim.h"
 #include "harness/remote/agent/greeting.h"
 #include "harness/remote/agent/pod/serve_pod.h"
+#include "harness/remote/agent/pod/store_files.h"
 #include "harness/remote/agent/worker.h"
 #include "harness/run/faults/call_traps.h"
 
@@ -69,6 +70,9 @@ void Supervise(const Json& request) {
 
 int AgentMain(int argc, char** argv) {
   if (IsNodeInit(argc, argv)) return NodeInitMain(argc, argv);
+  if (argc > 2 && std::string_view(argv[1]) == "files") {
+    return ReportFilesOfStore(argv[2], {argv + 3, argv + argc});
+  }
   const std::string_view word = argc == 2 ? argv[1] : "";
   if (word == "stay") return StayInPod();
   if (word == "expect") return ExpectAgentInPod();

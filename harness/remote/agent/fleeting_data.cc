@@ -44,17 +44,6 @@ bool IsFleeting(const ListedMount& mount) {
          (mount.type == "tmpfs" || mount.type == "ramfs" || mount.type == "overlay");
 }
 
-/// Engines, runtimes and servers make these anew at each start.
-bool IsMadeAnew(const std::string& name) {
-  for (const char* end : {".pid", ".lock", ".so"}) {
-    if (name.ends_with(end)) return true;
-  }
-  for (const char* begin : {"cleave-agent", "hsperfdata_", "PostgreSQL.", "sem."}) {
-    if (name.starts_with(begin)) return true;
-  }
-  return name == ".containerenv" || name == "secrets";
-}
-
 std::string DataIn(const std::vector<pid_t>& pids, const std::string& path,
                    const std::filesystem::path& agent_folder) {
   namespace fs = std::filesystem;
@@ -76,10 +65,22 @@ std::string DataIn(const std::vector<pid_t>& pids, const std::string& path,
     const std::string cwd = fs::read_symlink("/proc/" + std::to_string(pid) + "/cwd", ignored);
     if ((cwd + "/").starts_with(path + "/")) return "the store's working directory";
   }
-  return error == std::errc::permission_denied ? "files that Cleave cannot see" : "";
+  const bool vanished = error == std::errc::no_such_file_or_directory;
+  return error && !vanished && error != std::errc::not_a_directory ? "files that Cleave cannot see"
+                                                                   : "";
 }
 
 }  // namespace
+
+bool IsMadeAnew(const std::string& name) {
+  for (const char* end : {".pid", ".lock", ".so"}) {
+    if (name.ends_with(end)) return true;
+  }
+  for (const char* begin : {"cleave-agent", "hsperfdata_", "PostgreSQL.", "sem."}) {
+    if (name.starts_with(begin)) return true;
+  }
+  return name == ".containerenv" || name == "secrets";
+}
 
 Json FleetingMounts(const std::vector<pid_t>& pids, bool with_agent,
                     const std::filesystem::path& folder) {
@@ -88,7 +89,9 @@ Json FleetingMounts(const std::vector<pid_t>& pids, bool with_agent,
     if (!with_agent) lasting.insert(mount.device + mount.root);
   }
   Json found = Json::array();
-  for (const ListedMount& mount : MountsOf(pids.at(0))) {
+  const std::vector<ListedMount> mounts = MountsOf(pids.at(0));
+  if (mounts.empty()) throw std::runtime_error("the mounts of the store cannot be read");
+  for (const ListedMount& mount : mounts) {
     if (!IsFleeting(mount) || lasting.contains(mount.device + mount.root)) continue;
     if (!seen.insert(mount.path).second) continue;
     found.push_back({{"path", mount.path}, {"data", DataIn(pids, mount.path, folder)}});

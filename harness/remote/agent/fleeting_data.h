@@ -4,6 +4,7 @@
 #include <sys/types.h>
 
 #include <filesystem>
+#include <string>
 #include <vector>
 
 #include "harness/base/json.h"
@@ -15,6 +16,9 @@ namespace cleave {
 /// `folder` is no data.
 Json FleetingMounts(const std::vector<pid_t>& pids, bool with_agent,
                     const std::filesystem::path& folder);
+
+/// Whether engines, runtimes or servers make a file with this name anew at each start.
+bool IsMadeAnew(const std::string& name);
 
 /// Whether the container around the agent may end when this process does.
 bool ContainerEndsWith(pid_t pid);

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 #include <thread>
@@ -58,6 +59,17 @@ bool IsOnPath(const std::string& program) {
   return access(FindUserProgram(program).c_str(), X_OK) == 0;
 }
 
+std::string WhyNoStartOfUnit(const std::string& unit) {
+  if (geteuid() != 0) return "only root can start a unit";
+  std::error_code missing;
+  for (const std::string folder : {"/etc/systemd/system/", "/run/systemd/system/"}) {
+    if (std::filesystem::read_symlink(folder + unit, missing) != "/dev/null") continue;
+    return unit + " is masked, so systemd would not start it again";
+  }
+  if (!std::filesystem::exists("/run/systemd/transient/" + unit, missing)) return "";
+  return unit + " is transient, and would vanish with its processes: add \"start\"";
+}
+
 /// The server must keep no descriptor of the agent: not its link, its lock or its firewall table.
 [[noreturn]] void ExecuteDetached(char* const* argv) {
   setsid();
@@ -74,8 +86,9 @@ bool IsOnPath(const std::string& program) {
 }
 
 /// Distributions differ in the default, so only logind knows it. Without D-Bus, its files must do.
-bool LogindKillsThisSession() {
-  if (ProcessFile(getpid(), "cgroup").find("/session-") == std::string::npos) return false;
+SafetyAnswer LogindKillsThisSession() {
+  const bool in_session = ProcessFile(getpid(), "cgroup").find("/session-") != std::string::npos;
+  if (!in_session) return SafetyAnswer::No();
   constexpr const char* kAsk = R"sh({
     busctl --timeout 2 get-property org.freedesktop.login1 /org/freedesktop/login1 \
       org.freedesktop.login1.Manager KillUserProcesses ||
@@ -83,10 +96,13 @@ bool LogindKillsThisSession() {
     } 2>/dev/null </dev/null | tail -n 1)sh";
   const std::unique_ptr<FILE, int (*)(FILE*)> answer(popen(kAsk, "re"), pclose);
   char line[100] = {};
-  if (!answer || std::fgets(line, sizeof line, answer.get()) == nullptr) return false;
+  if (!answer || std::fgets(line, sizeof line, answer.get()) == nullptr) {
+    return SafetyAnswer::CannotTell("logind does not say whether it has KillUserProcesses");
+  }
   const std::string text = line;
-  return std::ranges::any_of(std::array{"true\n", "yes\n", "on\n", "1\n"},
-                             [&](const char* end) { return text.ends_with(end); });
+  const bool kills = std::ranges::any_of(std::array{"true\n", "yes\n", "on\n", "1\n"},
+                                         [&](const char* end) { return text.ends_with(end); });
+  return kills ? SafetyAnswer::Yes("logind has KillUserProcesses") : SafetyAnswer::No();
 }
 
 bool CanLeaveSession() { return geteuid() == 0 && IsOnPath("systemd-run"); }
@@ -169,12 +185,13 @@ std::string AdoptedStore::WhyNoStart() const {
     const std::string program = description_.at("start").at(0);
     return IsOnPath(program) ? "" : "it has no program " + program + " to start the store again";
   }
-  if (description_.contains("unit")) return geteuid() == 0 ? "" : "only root can start a unit";
+  if (description_.contains("unit")) return WhyNoStartOfUnit(description_.value("unit", ""));
   return "\"running\" has no \"start\", so the store could not be started again";
 }
 
-bool AdoptedStore::DiesWithLogin() const {
-  return description_.contains("start") && !CanLeaveSession() && LogindKillsThisSession();
+SafetyAnswer AdoptedStore::DiesWithLogin() const {
+  if (!description_.contains("start") || CanLeaveSession()) return SafetyAnswer::No();
+  return LogindKillsThisSession();
 }
 
 void AdoptedStore::Launch() const {
@@ -187,7 +204,8 @@ void AdoptedStore::Launch() const {
     // As root, the server would leave files that its usual user cannot write.
     words.insert(words.begin(), {"sudo", "-n", "-H", "-u", user, "--"});
   }
-  if (description_.contains("start") && CanLeaveSession() && LogindKillsThisSession()) {
+  if (description_.contains("start") && CanLeaveSession() &&
+      LogindKillsThisSession().kind() != SafetyAnswer::Kind::kNo) {
     // A store that lives until the logout is better than none.
     words.insert(words.begin(), {"sh", "-c", R"(s='systemd-run --scope --quiet --'
         $s true && exec $s "$@"; exec "$@")",

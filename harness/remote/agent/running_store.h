@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/base/json.h"
+#include "harness/base/safety_answer.h"
 
 namespace cleave {
 
@@ -30,7 +31,7 @@ class AdoptedStore {
   /// Why Launch cannot work, or "".
   std::string WhyNoStart() const;
   /// Whether logind would kill a store that Launch starts, when the agent's login ends.
-  bool DiesWithLogin() const;
+  SafetyAnswer DiesWithLogin() const;
   /// Runs the start command, detached from the agent. Does not wait.
   void Launch() const;
 

@@ -93,15 +93,23 @@ std::string ProcessFile(pid_t pid, const std::string& name) {
   return text.str();
 }
 
+bool SocketsOfContainerAreHidden() {
+  ListenerFinder finder;
+  for (const pid_t pid : AllProcesses()) finder.HeldBy(pid);
+  return finder.blind();
+}
+
 std::string WhyNotTheStore(const Json& running, const std::vector<pid_t>& pids) {
   const pid_t named = pids.at(0);
   const bool container = running.contains("pid_1");
   std::vector<ListedSocket> around = ListenersAround(getpid());
-  std::vector<ListedSocket> held = container ? around : std::vector<ListedSocket>();
+  std::vector<ListedSocket> held;
   ListenerFinder finder;
-  for (size_t i = 0; i < pids.size() && !container; ++i) {
-    std::ranges::copy(finder.HeldBy(pids[i]), std::back_inserter(held));
+  // A container that borrows the store's network sees the store's port, too.
+  for (const pid_t pid : container ? AllProcesses() : pids) {
+    std::ranges::copy(finder.HeldBy(pid), std::back_inserter(held));
   }
+  if (container && finder.blind()) held = around;
   around.insert(around.end(), held.begin(), held.end());
 
   Json wanted = running.value("serves", Json::array());
@@ -122,7 +130,8 @@ std::string WhyNotTheStore(const Json& running, const std::vector<pid_t>& pids) 
   const std::string subject = container ? "the container"
                                         : NameOfProcess(named) + " of " +
                                               running.value("pid_file", running.value("unit", ""));
-  if (finder.blind()) return "the sockets of " + subject + " cannot be seen: allow sudo";
+  if (finder.blind() && !container)
+    return "the sockets of " + subject + " cannot be seen: allow sudo";
   if (port.is_null()) return subject + " listens on no port, so it is not the store";
   return subject + " does not serve the store's port " + DumpJson(port.at("port")) +
          ". If it is the store, as behind a pooler, give its own \"port\" in \"running\"";

@@ -16,6 +16,9 @@ namespace cleave {
 /// do. The first of `pids` is the one that was named.
 std::string WhyNotTheStore(const Json& running, const std::vector<pid_t>& pids);
 
+/// Whether WhyNotTheStore must take every socket in the container's network for the container's.
+bool SocketsOfContainerAreHidden();
+
 /// A whole file of /proc/PID; "" if it cannot be read.
 std::string ProcessFile(pid_t pid, const std::string& name);
 

@@ -7,6 +7,7 @@
 #include "harness/remote/kubernetes/kubectl.h"
 #include "harness/remote/kubernetes/pod_machines.h"
 #include "harness/remote/kubernetes/pod_object.h"
+#include "harness/remote/kubernetes/pod_risks.h"
 
 namespace cleave {
 namespace {
@@ -35,8 +36,24 @@ std::vector<std::string> RanksToTry(const Json& site) {
   return ranks;
 }
 
-/// Returns the name of a container with this rank, which may not run yet. `kubectl debug` would do
-/// the same, but takes a security context only in recent versions.
+/// `kubectl debug` would do the same, but takes a security context only in recent versions.
+asio::awaitable<std::string> AddEphemeral(const Machine& machine, Json pod, const Json& container) {
+  pod["spec"]["ephemeralContainers"].push_back(container);
+  // The server checks the uid, and takes nothing but the list, to which one can only add.
+  pod["metadata"].erase("resourceVersion");
+  const std::string url = "/api/v1/namespaces/" + PodText(machine.running, "pod/namespace") +
+                          "/pods/" + PodText(machine.running, "pod/name") + "/ephemeralcontainers";
+  return Kubectl(machine.engine, {"replace", "--raw", url, "--filename=-"}, DumpJson(pod));
+}
+
+std::string FreeEphemeralName(const Json& pod, const std::string& beginning) {
+  const Json& others = PodPart(pod, "spec/ephemeralContainers");
+  size_t number = 1;
+  while (!NamedPart(others, beginning + std::to_string(number)).is_null()) ++number;
+  return beginning + std::to_string(number);
+}
+
+/// Returns the name of a container with this rank, which may not run yet.
 asio::awaitable<std::string> ClaimAgentContainer(const Machine& machine, Json pod,
                                                  std::string rank) {
   const Json site = machine.running.at("pod");
@@ -51,14 +68,9 @@ asio::awaitable<std::string> ClaimAgentContainer(const Machine& machine, Json po
     } catch (const KubectlError&) {  // NOLINT(bugprone-empty-catch): it has just ended
     }
   }
-  const Json container = AgentContainer(pod, PodText(site, "image"), rank);
-  pod["spec"]["ephemeralContainers"].push_back(container);
-  // The server checks the uid, and takes nothing but the list, to which one can only add.
-  pod["metadata"].erase("resourceVersion");
-  const std::string url = "/api/v1/namespaces/" + PodText(site, "namespace") + "/pods/" +
-                          PodText(site, "name") + "/ephemeralcontainers";
-  auto add = Kubectl(machine.engine, {"replace", "--raw", url, "--filename=-"}, DumpJson(pod));
-  co_await std::move(add);
+  const Json container =
+      AgentContainer(pod, PodText(site, "image"), rank, PodText(site, "container"));
+  co_await AddEphemeral(machine, pod, container);
   co_return PodText(container, "name");
 }
 
@@ -167,10 +179,77 @@ void SetPodLimits(AgentLink& link, const Json& pod, const Json& listening) {
   link.Lacks("fault cpu", "Cleave does not change the limits of a pod");
   link.Lacks("fault shutdown", "only the kubelet sends SIGTERM to a container: use delete-pod");
   if (!machine.address.empty() && machine.url.find(machine.address) != std::string::npos) {
-    link.Lacks("fault delete-pod", "--connect names its address, which would change");
+    link.Lacks(kOfDeletions, "--connect names its address, which would change");
   }
-  link.Lacks("fault delete-pod", WhyNoDeletion(pod, container, disposable));
+  link.Lacks(kOfDeletions, WhyNoDeletion(pod, container, disposable));
   link.Lacks("process", WhyPodIsStranger(machine.running, listening));
+}
+
+/// Returns what ReportFilesOfStore says. The agent's own container cannot see the store's
+/// processes, because a container that sees them ends with them.
+asio::awaitable<Json> LookAtFiles(const Machine& machine, Json pod,
+                                  std::vector<std::string> disposable) {
+  const Json site = machine.running.at("pod");
+  const std::string store = PodText(site, "container"), image = PodText(site, "image");
+  const bool privileged = PodText(site, "rank") == kPrivilegedRank;
+  Json look = AgentContainer(pod, image, privileged ? kPrivilegedRank : kPlainRank, store);
+  const std::string name = FreeEphemeralName(pod, "cleave-files-");
+  look["name"] = name;
+  look["targetContainerName"] = store;
+  look["command"] = Json::array({"cleave-agent", "files", RunningContainerId(pod, store)});
+  for (const std::string& path : PathsOfVolumes(pod, store)) look["command"].push_back(path);
+  for (const std::string& path : disposable) look["command"].push_back(path);
+  co_await AddEphemeral(machine, pod, look);
+  asio::steady_timer timer(co_await asio::this_coro::executor);
+  for (const auto end = std::chrono::steady_clock::now() + kPullTime;;) {
+    timer.expires_after(std::chrono::milliseconds(500));
+    co_await timer.async_wait(asio::use_awaitable);
+    pod = co_await GetPod(machine);
+    const Json& state = StateOfEphemeral(pod, name);
+    const Json report = TryParseJson(PodText(state, "terminated/message"));
+    if (report.contains("files") || report.contains("hidden")) co_return report;
+    AgentContainerRuns(pod, name, image);  // It throws after an end without a report.
+    if (std::chrono::steady_clock::now() > end) {
+      throw std::runtime_error("the container " + name + " has not ended in time");
+    }
+  }
+}
+
+/// Refuses the faults that would erase the store's files.
+asio::awaitable<void> SetLimitsOfFiles(AgentLink& link, Json pod) {
+  const Machine& machine = link.machine();
+  const auto disposable = machine.running.value("disposable", std::vector<std::string>());
+  std::vector<std::string> faults;
+  if (PodPart(machine.running, "pod/needs/kill") == true) faults = {"fault kill", "fault oom-kill"};
+  if (PodPart(machine.running, "pod/needs/deletion") == true) faults.emplace_back(kOfDeletions);
+  std::erase_if(faults,
+                [&](const auto& fault) { return link.opened().at("lacks").contains(fault); });
+  if (faults.empty() || std::ranges::count(disposable, "/") > 0) co_return;
+  FaultRisk risk = {
+      .faults = "",
+      .harm = SafetyAnswer::No(),
+      .question = {.whether = "the files of " + machine.Title() + " are on its volumes",
+                   .why = "",
+                   .risk = "a kill or a deletion erases all other files",
+                   .remedy = kRunAsStoreUser}};
+  Json report;
+  try {
+    report = co_await LookAtFiles(machine, pod, disposable);
+  } catch (const std::runtime_error& error) {
+    risk = RiskOfFailedLook(risk, error.what());
+  }
+  if (report.contains("hidden")) risk.harm = SafetyAnswer::CannotTell(PodText(report, "hidden"));
+  std::string open;
+  for (const std::string& fault : faults) {
+    if (report.contains("files")) {
+      risk.harm = LosesFiles(pod, PodText(machine.running, "pod/container"), disposable,
+                             report.at("files"), fault == kOfDeletions);
+      risk.question.remedy = "let the store write something first";
+    }
+    link.Lacks(fault, risk.Refusal());
+    if (open.empty()) open = risk.Words();
+  }
+  if (!open.empty()) std::cerr << "cleave: warning: Cleave will " << open << "\n";
 }
 
 }  // namespace
@@ -183,10 +262,8 @@ std::string PodSecurityRules(std::string refusal) {
   return refusal;
 }
 
-Json AgentContainer(const Json& pod, const std::string& image, const std::string& rank) {
-  const Json& others = PodPart(pod, "spec/ephemeralContainers");
-  size_t number = 1;
-  while (!NamedPart(others, NameOfRank(rank) + std::to_string(number)).is_null()) ++number;
+Json AgentContainer(const Json& pod, const std::string& image, const std::string& rank,
+                    const std::string& store) {
   Json security = {{"runAsUser", 0}, {"runAsNonRoot", false}, {"privileged", true}};
   if (rank != kPrivilegedRank) {
     security["privileged"] = security["allowPrivilegeEscalation"] = false;
@@ -195,12 +272,18 @@ Json AgentContainer(const Json& pod, const std::string& image, const std::string
   }
   if (rank == kNetworkRank) security["capabilities"]["add"] = Json::array({"NET_ADMIN", "NET_RAW"});
   if (rank == kPlainRank) {
-    // Some clusters admit only the users of the pod's namespace.
-    const Json& user = PodPart(pod, "spec/securityContext/runAsUser");
+    // Some clusters admit only the users of the pod's namespace. OpenShift sets it on containers.
+    const Json& own = PodPart(NamedPart(PodPart(pod, "spec/containers"), store), "securityContext");
+    const Json& seen = NamedPart(PodPart(pod, "status/containerStatuses"), store);
+    Json user = PodPart(own, "runAsUser"), group = PodPart(own, "runAsGroup");
+    if (user.is_null()) user = PodPart(pod, "spec/securityContext/runAsUser");
+    if (user.is_null()) user = PodPart(seen, "user/linux/uid");
+    if (group.is_null()) group = PodPart(seen, "user/linux/gid");
+    if (group.is_number() && group != 0) security["runAsGroup"] = group;
     security["runAsUser"] = user.is_number() && user != 0 ? user : Json(kNobody);
     security["runAsNonRoot"] = true;
   }
-  return {{"name", NameOfRank(rank) + std::to_string(number)},
+  return {{"name", FreeEphemeralName(pod, NameOfRank(rank))},
           {"image", image},
           {"command", Json::array({"cleave-agent", "stay"})},
           {"securityContext", security}};
@@ -243,14 +326,16 @@ asio::awaitable<void> FindPodLimits(AgentLink& link) {
                        {"auth", "can-i", "delete", "pods/" + PodText(machine.running, "pod/name")});
     try {
       co_await std::move(may);
-    } catch (const KubectlError&) {
-      link.Lacks("fault delete-pod", "RBAC does not allow you the verb delete on it");
+    } catch (const KubectlError& error) {
+      link.Lacks(kOfDeletions, "RBAC does not confirm that you have the verb delete on it: " +
+                                   std::string(error.what()));
     }
   }
   auto ask = link.Call("listening-ports", nullptr);
   const Json listening = co_await std::move(ask);
   machine.running["pod"]["ports"] = listening;
   SetPodLimits(link, pod, listening);
+  co_await SetLimitsOfFiles(link, pod);
 }
 
 }  // namespace cleave

@@ -15,8 +15,10 @@ inline constexpr const char *kPrivilegedRank = "privileged", *kNetworkRank = "ne
 /// How the names of such containers begin.
 inline std::string NameOfRank(const std::string& rank) { return "cleave-" + rank + "-"; }
 
-/// The entry for the pod's "ephemeralContainers", with a name that is not taken.
-Json AgentContainer(const Json& pod, const std::string& image, const std::string& rank);
+/// The entry for the pod's "ephemeralContainers", with a name that is not taken. Without
+/// privileges, it runs as the user of the container `store`.
+Json AgentContainer(const Json& pod, const std::string& image, const std::string& rank,
+                    const std::string& store = "");
 
 /// Keeps the names of the rules, without the details that Pod Security gives in brackets.
 std::string PodSecurityRules(std::string refusal);

@@ -6,7 +6,9 @@
 
 #include "harness/remote/agent/channel.h"
 #include "harness/remote/agent_command.h"
+#include "harness/run/faults/finish_within.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/run_until_done.h"
 
 namespace cleave {
 namespace {
@@ -35,7 +37,8 @@ std::string KubectlComplaint(const ScopedFd& errors) {
 }  // namespace
 
 asio::awaitable<std::string> Kubectl(std::vector<std::string> kubectl,
-                                     std::vector<std::string> arguments, std::string input) {
+                                     std::vector<std::string> arguments, std::string input,
+                                     std::function<bool()> give_up) {
   kubectl.insert(kubectl.end(), arguments.begin(), arguments.end());
   ChildOptions command = UserCommand(kubectl);
   const ScopedFd in = KubectlFile(), out = KubectlFile(), errors = KubectlFile();
@@ -46,6 +49,7 @@ asio::awaitable<std::string> Kubectl(std::vector<std::string> kubectl,
   ChildProcess process(command);
   asio::steady_timer timer(co_await asio::this_coro::executor);
   for (auto looks = kKubectlTime / kKubectlPoll; looks > 0 && process.Running(); --looks) {
+    if (give_up && give_up()) break;
     timer.expires_after(kKubectlPoll);
     co_await timer.async_wait(asio::use_awaitable);
   }
@@ -55,6 +59,14 @@ asio::awaitable<std::string> Kubectl(std::vector<std::string> kubectl,
   const std::string words = KubectlComplaint(errors);
   if (!words.empty()) throw KubectlError("kubectl: " + words);
   throw KubectlError("`kubectl " + arguments.at(0) + "` " + (late ? "got no answer" : ending));
+}
+
+std::string KubectlNow(const std::vector<std::string>& kubectl,
+                       std::vector<std::string> arguments) {
+  asio::io_context io;
+  std::string output;
+  RunUntilDone(io, KeepResult(Kubectl(kubectl, std::move(arguments)), &output));
+  return output;
 }
 
 PodWatch::PodWatch(asio::io_context& io, std::vector<std::string> kubectl, const std::string& space,

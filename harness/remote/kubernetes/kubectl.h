@@ -1,6 +1,7 @@
 // Runs the user's kubectl. A pod's Machine::engine has its words, with the context and namespace.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <stdexcept>
 #include <string>
@@ -21,9 +22,12 @@ class KubectlError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-/// Returns its standard output.
+/// Returns its standard output. It fails after a time, or once `give_up` returns true.
 asio::awaitable<std::string> Kubectl(std::vector<std::string> kubectl,
-                                     std::vector<std::string> arguments, std::string input = "");
+                                     std::vector<std::string> arguments, std::string input = "",
+                                     std::function<bool()> give_up = nullptr);
+/// The same outside a coroutine.
+std::string KubectlNow(const std::vector<std::string>& kubectl, std::vector<std::string> arguments);
 
 /// The URL for `kubectl get --raw`.
 inline std::string WatchOfPod(const std::string& space, const std::string& pod) {

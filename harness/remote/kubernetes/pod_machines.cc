@@ -9,23 +9,11 @@
 #include "harness/remote/kubernetes/kubectl.h"
 #include "harness/remote/kubernetes/pod_object.h"
 #include "harness/run/logins/secrets.h"
-#include "harness/run/run_until_done.h"
 
 namespace cleave {
 namespace {
 
 constexpr size_t kMostPods = 50;
-
-asio::awaitable<void> KeepKubectlOutput(asio::awaitable<std::string> call, std::string* output) {
-  *output = co_await std::move(call);
-}
-
-std::string KubectlNow(const std::vector<std::string>& kubectl, std::vector<std::string> words) {
-  asio::io_context io;
-  std::string output;
-  RunUntilDone(io, KeepKubectlOutput(Kubectl(kubectl, std::move(words)), &output));
-  return output;
-}
 
 /// "" if there is none, as in a pod, where kubectl uses the service account.
 std::string CurrentContext(const std::vector<std::string>& kubectl) {
@@ -55,7 +43,8 @@ void CheckPodKeys(const Json& file) {
   const Json* running = top.Find("running");
   if (running == nullptr || *running == true) return;
   const JsonReader store = top.Part("running", *running);
-  store.RequireKeys({"port", "disposable"});
+  store.RequireKeys({"port", "disposable", "needs_bootstrap"});
+  store.Flag("needs_bootstrap");
   if (const Json* port = store.Find("port")) store.Number("port", *port, 65535);
   if (const Json* paths = store.Find("disposable")) {
     for (const std::string& path : store.Words("disposable", "a list of paths", *paths)) {
@@ -127,6 +116,7 @@ ClusterFile ClusterOfPodList(const Json& file, const std::vector<std::string>& k
     machine.exec = machine.engine = kubectl;  // Until there is an agent, for the look.
     machine.exec.insert(machine.exec.end(), {"exec", "-i", name, "-c", container, "--"});
     machine.address = PodText(pod, "status/podIP");
+    machine.pod = pod;
     machine.directory = "/tmp";
     machine.agent = "cleave-agent";
     if (PodPart(file, "running").is_object()) machine.running = file.at("running");
@@ -144,6 +134,7 @@ ClusterFile WithPodNeeds(ClusterFile file, const PodNeeds& needs) {
     if (!IsPod(machine)) continue;
     machine.running["pod"]["needs"] = {{"network", needs.network},
                                        {"cgroup", needs.pause || needs.kill},
+                                       {"kill", needs.kill},
                                        {"deletion", needs.deletion}};
   }
   return file;
@@ -158,11 +149,18 @@ std::vector<std::string> PodActions(const ClusterFile& file, const PodNeeds& nee
   const char* how = needs.pause || needs.kill ? "PRIVILEGED"
                     : needs.network           ? "with NET_ADMIN and NET_RAW"
                                               : "without privileges";
-  return {"work in " + PlaceOfPods(PodText(first, "namespace"), PodText(first, "context")) +
-              ", on the pods " + Join(pods),
-          "add an ephemeral container to each, " + std::string(how) + ", from " +
-              PodText(first, "image"),
-          "LEAVE that container's entry in the pod: it ends after the run, but cannot be removed"};
+  std::vector<std::string> actions = {
+      "work in " + PlaceOfPods(PodText(first, "namespace"), PodText(first, "context")) +
+          ", on the pods " + Join(pods),
+      "add an ephemeral container to each, " + std::string(how) + ", from " +
+          PodText(first, "image"),
+      "LEAVE that container's entry in the pod: it ends after the run, but cannot be removed"};
+  if (needs.kill || needs.deletion) {
+    actions.emplace_back(
+        "add one more for a moment, to see whether the store's files are on its volumes; if it "
+        "cannot see that, warn and go on, at the risk of losing them");
+  }
+  return actions;
 }
 
 std::vector<std::string> PodFaultActions(const ClusterFile& file, const PodNeeds& needs) {

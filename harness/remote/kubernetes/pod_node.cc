@@ -3,11 +3,11 @@
 
 #include <fstream>
 #include <iomanip>
-#include <iostream>
 
 #include "harness/remote/agent_command.h"
 #include "harness/remote/kubernetes/agent_container.h"
 #include "harness/remote/kubernetes/pod_object.h"
+#include "harness/remote/kubernetes/pod_risks.h"
 #include "harness/run/run_until_done.h"
 
 namespace cleave {
@@ -147,7 +147,6 @@ asio::awaitable<void> PodNode::Rejoin() {
 
 asio::awaitable<void> PodNode::Release() {
   released_ = true;
-  signals_.reset();
   wake_.cancel();
   while (following_) co_await PodNap(10);
   watch_.reset();
@@ -155,7 +154,9 @@ asio::awaitable<void> PodNode::Release() {
 
 /// While a pod runs without an agent, nobody can vouch for its links.
 asio::awaitable<void> PodNode::Settle() {
-  while (joining_) co_await PodNap(10);
+  const AgentLink::Wait joined = {[this] { return !joining_; },
+                                  [] { return "the kubelet to start a new agent"; }, kPodTime};
+  co_await link_.WaitFor(joined);
   co_await link_.Settle();
 }
 
@@ -167,42 +168,23 @@ asio::awaitable<void> PodNode::Stop(std::chrono::milliseconds) {
   throw std::logic_error("only the kubelet can stop a container gently");
 }
 
-/// After Ctrl-C nobody wants to wait for a back-off. Without a test's handler, the signal ends the
-/// process, and must go on doing so.
-void PodNode::Strike() {
-  waits_ = 0;
-  struct sigaction now = {};
-  sigaction(SIGINT, nullptr, &now);
-  if (signals_ || now.sa_handler == SIG_DFL || now.sa_handler == SIG_IGN) return;
-  signals_.emplace(io_, SIGINT, SIGTERM).async_wait([this](boost::system::error_code error, int) {
-    if (!error) interrupted_ = true;
-  });
-}
-
 asio::awaitable<void> PodNode::Start(const Program&) {
-  const std::string title = link_.machine().Title();
-  if (!Running() && !interrupted_ && ++waits_ > kMostWaitsForKubelet) {
-    throw std::runtime_error(title + " ends again and again, and " + ExitDescription());
+  if (!Running() && !link_.OutOfPatience() && ++waits_ > kMostWaitsForKubelet) {
+    throw std::runtime_error(link_.machine().Title() + " ends again and again, and " +
+                             ExitDescription());
   }
-  const Time begin = PodNow();
-  for (bool told = false; !Running() && !interrupted_;) {
-    if (!link_.lost().empty()) throw AgentLost(link_.lost());
-    const bool backs_off = PodText(pod_, "metadata/uid") == joined_;
-    if (PodNow() - begin > (backs_off ? kPodTime + kLongestBackOff : kPodTime)) {
-      throw std::runtime_error(title + " has not come back: it " + ExitDescription());
-    }
-    if (PodNow() - begin > std::chrono::seconds(15) && !std::exchange(told, true)) {
-      Note("it " + ExitDescription());
-      std::cerr << "cleave: note: " << title << " " << ExitDescription() << "\n";
-    }
-    co_await PodNap(50);
-  }
+  const bool backs_off = PodText(pod_, "metadata/uid") == joined_;
+  const AgentLink::Wait back = {[this] { return Running() || !link_.lost().empty(); },
+                                [this] { return "its return, while it " + ExitDescription(); },
+                                backs_off ? kPodTime + kLongestBackOff : kPodTime};
+  co_await link_.WaitFor(back);
+  if (!link_.lost().empty()) throw AgentLost(link_.lost());
   co_await Settle();
 }
 
 void PodNode::KillProcess(int) {
   if (!Running()) return;
-  Strike();
+  waits_ = 0;
   killed_ = true;
   link_.Send("kill", nullptr);
 }
@@ -219,7 +201,7 @@ asio::awaitable<void> PodNode::Kill() {
 
 void PodNode::Pause() {
   if (!Running()) return;
-  Strike();
+  waits_ = 0;
   paused_ = true;
   link_.Send("pause", nullptr);
 }
@@ -257,20 +239,46 @@ Json PodNode::Pod() const {
           {"address", PodText(pod_, "status/podIP")}};
 }
 
+asio::awaitable<std::string> PodNode::Ask(std::vector<std::string> words, std::string input) {
+  return Kubectl(link_.machine().engine, std::move(words), std::move(input),
+                 [this] { return link_.OutOfPatience(); });
+}
+
+/// A rollout may have begun since the run did.
+asio::awaitable<void> PodNode::RequireSameSuccessor() {
+  const Json pod = pod_;
+  std::string set, error;
+  auto get = Ask({"get", "--raw", UrlOfStatefulSet(pod)}, "");
+  try {
+    set = co_await std::move(get);
+  } catch (const KubectlError& failure) {
+    error = failure.what();
+  }
+  const std::string why = RiskOfSuccessor(pod, set, error).Refusal();
+  if (!why.empty()) throw std::runtime_error(link_.machine().Title() + " is not deleted: " + why);
+}
+
 asio::awaitable<void> PodNode::DeletePod() {
   const std::string uid = PodText(pod_, "metadata/uid");
   if (uid.empty()) co_return;
-  Strike();
+  co_await RequireSameSuccessor();
+  waits_ = 0;
   killed_ = true;
   const Json options = {{"preconditions", {{"uid", uid}}}};
   const std::string url = "/api/v1/namespaces/" + Site("namespace") + "/pods/" + Site("name");
-  auto call =
-      Kubectl(link_.machine().engine, {"delete", "--raw", url, "--filename=-"}, DumpJson(options));
-  co_await std::move(call);
-  const Time end = PodNow() + kPodTime;
-  while (PodText(pod_, "metadata/uid") == uid && !interrupted_ && PodNow() < end) {
-    co_await PodNap(50);
+  // A kuberc may make `delete` interactive. An old kubectl knows neither that nor the flag.
+  std::vector<std::string> words = {"delete", "--raw", url, "--filename=-", "--interactive=false"};
+  for (bool done = false; !done; words.pop_back()) {
+    try {
+      co_await Ask(words, DumpJson(options));
+      done = true;
+    } catch (const KubectlError& error) {
+      if (std::string_view(error.what()).find("unknown flag: --interactive") == url.npos) throw;
+    }
   }
+  const AgentLink::Wait gone = {[this, uid] { return PodText(pod_, "metadata/uid") != uid; },
+                                [] { return "Kubernetes to remove it"; }, kPodTime};
+  co_await link_.WaitFor(gone);
 }
 
 }  // namespace cleave

@@ -54,7 +54,8 @@ class PodNode : public Node, public DeletablePod {
   asio::awaitable<void> Rejoin();
   void Watch();
   void FollowContainer(const std::string& id);
-  void Strike();
+  asio::awaitable<std::string> Ask(std::vector<std::string> words, std::string input);
+  asio::awaitable<void> RequireSameSuccessor();
   void Note(const std::string& text) const;
   std::string Site(const char* key) const;
 
@@ -62,7 +63,6 @@ class PodNode : public Node, public DeletablePod {
   AgentLink& link_;
   const std::filesystem::path logs_, no_data_;
   asio::steady_timer wake_;
-  std::optional<asio::signal_set> signals_;
   std::optional<PodWatch> watch_;
   std::optional<PodPorts> ports_;
   std::optional<LogFollower> follower_;
@@ -72,7 +72,7 @@ class PodNode : public Node, public DeletablePod {
   Time watched_, well_;            // when the watch began, and when a step last succeeded
   int waits_ = 0;                  // for Kubernetes, since the last fault
   bool paused_ = false, killed_ = false, joining_ = false;
-  bool following_ = true, released_ = false, interrupted_ = false;
+  bool following_ = true, released_ = false;
 };
 
 }  // namespace cleave

@@ -20,8 +20,7 @@ bool IsGivenUp(const std::string& path, const std::vector<std::string>& disposab
   return std::ranges::any_of(disposable, [&](const auto& folder) { return LiesIn(path, folder); });
 }
 
-/// The volumes that may hold the store's data.
-std::vector<WritableMount> DataMounts(const Json& pod, const std::string& container) {
+std::vector<WritableMount> WritableMounts(const Json& pod, const std::string& container) {
   std::vector<WritableMount> mounts;
   const Json& spec = NamedPart(PodPart(pod, "spec/containers"), container);
   for (const Json& mount : PodPart(spec, "volumeMounts")) {
@@ -35,9 +34,22 @@ std::vector<WritableMount> DataMounts(const Json& pod, const std::string& contai
     if (is("configMap") || is("secret") || is("projected") || is("downwardAPI") || is("image")) {
       continue;
     }
-    if (!is("emptyDir") || !LiesInScratchFolder(found.path)) mounts.push_back(found);
+    mounts.push_back(found);
   }
   return mounts;
+}
+
+/// The volumes that may hold the store's data.
+std::vector<WritableMount> DataMounts(const Json& pod, const std::string& container) {
+  std::vector<WritableMount> mounts = WritableMounts(pod, container);
+  std::erase_if(mounts, [](const WritableMount& mount) {
+    return mount.kind == "emptyDir" && LiesInScratchFolder(mount.path);
+  });
+  return mounts;
+}
+
+bool OutlivesPod(const std::string& kind) {
+  return kind == "persistentVolumeClaim" || kind == "nfs";
 }
 
 std::string HowToGiveUp(const std::string& path) {
@@ -135,13 +147,59 @@ std::string WhyNoDeletion(const Json& pod, const std::string& container,
   }
   const std::vector<WritableMount> mounts = DataMounts(pod, container);
   for (const WritableMount& mount : mounts) {
-    const bool lasts = mount.kind == "persistentVolumeClaim" || mount.kind == "nfs";
-    if (lasts || IsGivenUp(mount.path, disposable)) continue;
+    if (OutlivesPod(mount.kind) || IsGivenUp(mount.path, disposable)) continue;
     return "its successor may lack " + mount.path + ", which is a volume of the kind " +
            mount.kind + ". Use a PersistentVolumeClaim" + HowToGiveUp(mount.path);
   }
   if (!mounts.empty() || IsGivenUp("/", disposable)) return "";
   return "its successor would be empty. Give it a PersistentVolumeClaim" + HowToGiveUp("/");
+}
+
+std::vector<std::string> PathsOfVolumes(const Json& pod, const std::string& container) {
+  std::vector<std::string> paths;
+  for (const WritableMount& mount : WritableMounts(pod, container)) paths.push_back(mount.path);
+  return paths;
+}
+
+SafetyAnswer LosesFiles(const Json& pod, const std::string& container,
+                        const std::vector<std::string>& disposable, const Json& files,
+                        bool deletion) {
+  const std::vector<WritableMount> mounts = WritableMounts(pod, container);
+  const auto kept = [&](const std::string& path) {
+    WritableMount nearest;
+    for (const WritableMount& mount : mounts) {
+      if (LiesIn(path, mount.path) && mount.path > nearest.path) nearest = mount;
+    }
+    return !nearest.path.empty() && (!deletion || OutlivesPod(nearest.kind));
+  };
+  // The first kind of file that the store has decides. Those that may mislead come late.
+  struct Sign {
+    const char* how;
+    bool kept, also_scratch;
+  };
+  constexpr Sign kSigns[] = {{"open", false, false},  {"open", true, false},
+                             {"open", false, true},   {"open", true, true},
+                             {"cwd", true, true},     {"changed", false, true},
+                             {"changed", true, true}, {"log", true, false},
+                             {"log", false, false},   {"log", true, true}};
+  for (const Sign& sign : kSigns) {
+    for (const Json& file : files) {
+      const std::string path = PodText(file, "path");
+      if (PodText(file, "how") != sign.how) continue;
+      if (!sign.also_scratch && LiesInScratchFolder(path)) continue;
+      if (IsGivenUp(path, disposable) || kept(path) != sign.kept) continue;
+      if (sign.kept) return SafetyAnswer::No();
+      return SafetyAnswer::Yes(
+          "the store writes " + path + ", which " + (deletion ? "a deletion" : "a restart") +
+          " would erase. Keep it on a " + (deletion ? "PersistentVolumeClaim" : "volume") +
+          HowToGiveUp(path.substr(0, std::max<size_t>(1, path.rfind('/')))));
+    }
+  }
+  const auto given_up = [&](const Json& file) {
+    return IsGivenUp(PodText(file, "path"), disposable);
+  };
+  if (std::any_of(files.begin(), files.end(), given_up)) return SafetyAnswer::No();
+  return SafetyAnswer::CannotTell("the store has no file open, and has changed none on a volume");
 }
 
 }  // namespace cleave

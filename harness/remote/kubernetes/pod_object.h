@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/base/json.h"
+#include "harness/base/safety_answer.h"
 
 namespace cleave {
 
@@ -32,5 +33,12 @@ std::string WhyNoKill(const Json& pod, const std::string& container,
                       const std::vector<std::string>& disposable);
 std::string WhyNoDeletion(const Json& pod, const std::string& container,
                           const std::vector<std::string>& disposable);
+
+/// Where the container may write to a volume.
+std::vector<std::string> PathsOfVolumes(const Json& pod, const std::string& container);
+/// Whether a kill, or the pod's deletion, would erase the store's data. See FilesOfStore.
+SafetyAnswer LosesFiles(const Json& pod, const std::string& container,
+                        const std::vector<std::string>& disposable, const Json& files,
+                        bool deletion);
 
 }  // namespace cleave

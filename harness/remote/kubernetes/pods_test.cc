@@ -1,8 +1,14 @@
 // What Cleave makes of the API's pods. Whole runs are in lab/kubernetes_test.py.
 #include <gmock/gmock.h>
 
+#include <sstream>
+#include <thread>
+
 #include "harness/base/suggest.h"
+#include "harness/base/temporary_directory_test.h"
+#include "harness/remote/agent/pod/store_files.h"
 #include "harness/remote/agent/pod/tunnel.h"
+#include "harness/remote/agent_command.h"
 #include "harness/remote/kubernetes/agent_container.h"
 #include "harness/remote/kubernetes/heal_pod.h"
 #include "harness/remote/kubernetes/pod_machines.h"
@@ -101,6 +107,72 @@ TEST(Pods, FaultsThatWouldLoseDataAreRefused) {
   EXPECT_EQ(WhyNoKill(pod, "db", {"/"}) + WhyNoDeletion(pod, "db", {"/"}), "");
 }
 
+TEST(Pods, TheStoresFilesDecideWhichVolumeHoldsTheData) {
+  struct Row {
+    const char *files, *kill, *deletion;  // "HOW PATH …"; the file that is lost, "" or "?"
+  };
+  const Row rows[] = {
+      {"open /data/wal cwd /", "", ""},
+      {"open /db/wal cwd /data", "/db/wal", "/db/wal"},
+      {"open /data/wal open /db/index", "/db/index", "/db/index"},
+      {"open /data/wal open /var/tmp/sort log /opt/gc.log changed /conf.ini", "", ""},
+      {"open /tmp/db/wal cwd /data", "", "/tmp/db/wal"},
+      {"cwd /data", "", ""},
+      {"cwd /db changed /db/dump.rdb log /data/a.log", "/db/dump.rdb", "/db/dump.rdb"},
+      {"cwd / log /db/raft.log", "/db/raft.log", "/db/raft.log"},
+      {"open /cache/a", "", ""},
+      {"open /cache/a changed /db/dump", "/db/dump", "/db/dump"},
+      {"cwd /", "?", "?"}};
+  for (const Row& row : rows) {
+    Json files = Json::array();
+    std::istringstream words(row.files);
+    for (std::string how, path; words >> how >> path;)
+      files.push_back({{"how", how}, {"path", path}});
+    for (const bool deletion : {false, true}) {
+      const SafetyAnswer loses = LosesFiles(SamplePod(), "db", {"/cache"}, files, deletion);
+      const std::string lost = deletion ? row.deletion : row.kill;
+      using enum SafetyAnswer::Kind;
+      EXPECT_EQ(loses.kind(), lost.empty() ? kNo : lost == "?" ? kCannotTell : kYes) << row.files;
+      if (loses.kind() == kYes) {
+        EXPECT_THAT(loses.why(), HasSubstr("writes " + lost + ","));
+      }
+    }
+  }
+}
+
+TEST(Pods, TheLookSeesTheFilesThatAProcessWrites) {
+  const TemporaryDirectory folder;
+  const std::string volume = folder / "volume", old = folder.Write("other/old", "x");
+  last_write_time(std::filesystem::path(old),
+                  std::filesystem::file_time_type::clock::now() - std::chrono::hours(1));
+  ChildOptions shell = UserCommand(
+      {"sh", "-c",
+       "mkdir volume; echo >volume/dump; exec 3>wal 4<other/old 5>a.pid; : >up; sleep 600"});
+  shell.directory = folder;
+  shell.in = shell.out = shell.error = STDERR_FILENO;
+  const ChildProcess store(shell);
+  while (store.Running() && !exists(folder / "up")) std::this_thread::yield();
+  std::vector<std::string> seen;
+  for (const Json& file : FilesOfStore({store.pid()}, {volume, folder / "other"})) {
+    seen.push_back(PodText(file, "how") + " " + PodText(file, "path"));
+  }
+  EXPECT_THAT(seen, testing::UnorderedElementsAre("cwd " + folder.path().string(),
+                                                  "open " + (folder / "wal").string(),
+                                                  "changed " + volume + "/dump"));
+}
+
+TEST(Pods, APlainAgentRunsAsTheUserOfTheStoresContainer) {
+  Json pod = SamplePod();
+  const auto user = [&pod] {
+    return AgentContainer(pod, "agent:1", kPlainRank, "db")["securityContext"]["runAsUser"];
+  };
+  EXPECT_EQ(user(), 65534);
+  pod["spec"]["securityContext"]["runAsUser"] = 1001;
+  EXPECT_EQ(user(), 1001);
+  pod["spec"]["containers"][0]["securityContext"]["runAsUser"] = 1000680000;  // as on OpenShift
+  EXPECT_EQ(user(), 1000680000);
+}
+
 TEST(Pods, FaultsThatWouldNotHealAreRefused) {
   Json pod = SamplePod();
   pod["spec"]["restartPolicy"] = "Never";
@@ -142,14 +214,19 @@ TEST(Pods, HealVisitsOnlyAfterAPrivilegedContainerWasKilled) {
   EXPECT_FALSE(ran(kPrivilegedRank, 0));
 }
 
-TEST(PodTunnel, CarriesBytesBothWaysPastAHalfClose) {
+TEST(PodTunnel, CarriesBytesBothWaysPastAHalfCloseAndNoFasterThanTheyAreRead) {
   using asio::ip::tcp;
   asio::io_context io;
   tcp::acceptor entry(io, {asio::ip::address_v4::loopback(), 0});
   tcp::acceptor store(io, {asio::ip::address_v4::loopback(), 0});
   Tunnel* back = nullptr;
-  Tunnel far([&back](const Json& message) { back->Take(message); });
-  Tunnel near([&far](const Json& message) { far.Take(message); });
+  int64_t carried = 0;
+  const auto over_link = [&](Tunnel* to, const Json& message) {
+    carried += std::ssize(message.value("bytes", "")) * 3 / 4;
+    asio::post(io, [to, message] { to->Take(message); });
+  };
+  Tunnel far([&](const Json& message) { over_link(back, message); });
+  Tunnel near([&](const Json& message) { over_link(&far, message); });
   back = &near;
   tcp::socket client(io);
   client.connect(entry.local_endpoint());
@@ -157,12 +234,15 @@ TEST(PodTunnel, CarriesBytesBothWaysPastAHalfClose) {
   far.Dial(1, tcp::socket(io), store.local_endpoint(), [] { ADD_FAILURE(); });
   tcp::socket server = store.accept();
   std::string sent, request, answer;
-  for (int i = 0; i < 100'000; ++i) sent += static_cast<char>(i % 251);
+  for (int i = 0; i < 24'000'000; ++i) sent += static_cast<char>(i % 251);
   const auto pass = [&](tcp::socket& from, tcp::socket& to, std::string* got) {
     bool ended = false;
     asio::async_write(from, asio::buffer(sent), [&from](boost::system::error_code, size_t) {
       from.shutdown(tcp::socket::shutdown_send);
     });
+    carried = 0;
+    while (io.poll() > 0) continue;
+    EXPECT_LT(carried, std::ssize(sent) / 2);  // The kernel's buffers take some megabytes.
     asio::async_read(to, asio::dynamic_buffer(*got),
                      [&ended](boost::system::error_code, size_t) { ended = true; });
     while (!ended && io.run_one_for(std::chrono::seconds(60)) > 0) continue;

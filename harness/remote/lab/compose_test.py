@@ -91,14 +91,15 @@ class Compose(lab_test.Lab):
                 (cd /proc/$2/root && ls -A . dev tmp data 2>&1 | grep cleave); }
             done; pgrep -c cleave-agent; ls "$XDG_STATE_HOME/cleave" 2>/dev/null"""))
 
-    def up(self, services: dict[str, Service], port: int = 2379, **more: Any) -> None:
+    def up(self, services: dict[str, Service], port: int = 2379, sharers: int = 0,
+           **more: Any) -> None:
         project = {"name": "shop", "services": services, **more}
         Path("compose.yaml").write_text(json.dumps(project))
         subprocess.run("docker compose --progress quiet up -d".split(), check=True)
         self.addCleanup(sh, "docker compose down -t 0 --volumes --remove-orphans")
         stores = sum(service.get("scale", 1) for name, service in services.items()
                      if name.startswith(("etcd", "redis")))
-        self.assertTrue(wait_for(lambda: listeners(port) == stores))
+        self.assertTrue(wait_for(lambda: listeners(port) == stores + sharers))
         if "migrate" in services:
             sh("docker wait shop-migrate-1")
         self.describe(compose="shop")
@@ -277,6 +278,15 @@ class Compose(lab_test.Lab):
     def test_data_in_memory(self) -> None:
         self.up(etcd(volumes=[], tmpfs=["/data:uid=1001"]))
         self.cleave("test etcd --nemesis kill", 255, "its end would erase /data,")
+
+    def test_shared_network(self) -> None:
+        self.up({**etcd(), "app": {**APPLICATION, "network_mode": "service:etcd2"}}, sharers=1)
+        self.cleave("test etcd --nemesis kill", 255, "namespaces: shop-app-1 (network)")
+        self.assertIn("does not answer in them: shop-app-1\n",
+                      sh(f"{CLEAVE} test etcd --nemesis pause --cluster cluster.json"))
+        self.describe(compose="shop", services=["app"])
+        self.cleave("test etcd --nemesis pause", 255, "does not serve the store's port")
+        self.assertTrue(answers("app", "etcd1"))
 
     def test_urls(self) -> None:
         """Published ports in the wrong order, and one of them for all nodes."""

@@ -1,5 +1,6 @@
 """Cleave strikes only the store, and only where no data is lost. It is started like lab_test.py."""
 import json
+import signal
 import subprocess
 import unittest
 from pathlib import Path
@@ -26,7 +27,8 @@ class HostsWithStrangers(lab_test.Lab):
         sh("on h1 sh", f"""cd /mnt; exec >/dev/null 2>&1
             echo 4999 >/proc/sys/kernel/ns_last_pid
             sleep 999 & echo $! >sleep
-            {REDIS} --pidfile /mnt/store & {REDIS} --port 6380 --pidfile /mnt/other &
+            cp -L "$(command -v redis-server)" .
+            ./{REDIS} --pidfile /mnt/store & {REDIS} --port 6380 --pidfile /mnt/other &
             unshare --pid --fork --mount-proc sh -c "echo 4999 >/proc/sys/kernel/ns_last_pid
                 {REDIS} --port 6381 --pidfile /mnt/inside; :" &
             until [ -s store -a -s other -a -s inside ]; do sleep 0.1; done""")
@@ -49,6 +51,9 @@ class HostsWithStrangers(lab_test.Lab):
         self.cleave("test redis --connect redis://h1:6380 --nemesis pause", 255, "port 6380")
         name("store", port=6379)
         self.cleave("doctor", says="pause, cpu")
+        sh("on h1 rm /mnt/redis-server")
+        name("store", start=["true"])
+        self.cleave("test redis --nemesis kill", 255, "/mnt/redis-server was replaced or removed")
         self.describe(ssh=["h1"], running=True)
         output = sh(f"""{CLEAVE} test redis {SHORT} --cluster cluster.json --yes --nemesis command \
             --fault-inject 'touch on' --fault-prove 'test -e on' --fault-heal 'rm -f on'""")
@@ -77,6 +82,24 @@ class HostsWithStrangers(lab_test.Lab):
         events = map(json.loads, Path("store/latest/history.jsonl").read_text().splitlines())
         late = [e["node"] for e in events if e.get("error") == "timeout" and "node" in e]
         self.assertEqual(max(late, key=late.count), "n1")
+
+    def test_interrupt(self) -> None:
+        """The store cannot start until Cleave has ended."""
+        sh("on h1 install /dev/stdin /usr/local/bin/start-late", f"""#!/bin/sh
+            exec flock -n /var/tmp/lock sh -c "until [ -e /var/tmp/go ]; do sleep 0.1; done
+                exec {REDIS} --pidfile /var/tmp/pid" """)
+        sh("ssh h1 'touch /var/tmp/go; setsid -f start-late >/dev/null 2>&1'")
+        self.assertTrue(wait_for(lambda: "pid" in sh("on h1 ls /var/tmp")))
+        self.describe(ssh=["h1"], running={"pid_file": "/var/tmp/pid", "start": ["start-late"]})
+        self.before = self.state()
+        sh("on h1 rm /var/tmp/go")
+        run = self.schedule("redis", [{"after": {"ok": 5}, "f": "start-kill"}], 250)
+        self.await_fault(run, "start-kill")
+        run.send_signal(signal.SIGINT)
+        self.end(run, -signal.SIGINT, "not healed: kill n1")
+        self.assertIn("interrupted while waiting for the store to start again",
+                      json.dumps(fault_events()))
+        sh("ssh h1 touch /var/tmp/go")
 
     def test_shared_master(self) -> None:
         Path("config").write_text("Include /etc/ssh/ssh_config\nControlMaster auto\n"

@@ -17,7 +17,7 @@ ETCD = ["etcd", "--name=$(POD)", "--data-dir=/data/etcd", "--initial-cluster=" +
         "--listen-peer-urls=http://0.0.0.0:2380", "--listen-client-urls=http://0.0.0.0:2379",
         "--initial-advertise-peer-urls=http://$(POD).etcd:2380",
         "--advertise-client-urls=http://$(POD).etcd:2379"]
-REDIS = ["redis-server", "--protected-mode", "no", "--dir", "/data", "--appendonly", "yes"]
+REDIS = ["redis-server", "--protected-mode", "no", "--appendonly", "yes"]
 
 
 def kubectl(*words: str, text: str = "") -> str:
@@ -113,6 +113,6 @@ def start_etcd() -> None:
     start_store("etcd", 3, ETCD, {"httpGet": {"path": "/version", "port": 2379}})
 
 
-def start_redis() -> None:
+def start_redis(data: str = "/data") -> None:
     load_image("localhost/redis:1", "redis-server")
-    start_store("redis", 1, REDIS, {"tcpSocket": {"port": 6379}})
+    start_store("redis", 1, [*REDIS, "--dir", data], {"tcpSocket": {"port": 6379}})

@@ -231,6 +231,43 @@ class Pods(unittest.TestCase):
             said = self.cleave("test etcd --nemesis delete-pod --time-limit 5s --rate 10", 255)
             self.assertRegex(said, f"(cannot|the verb) {verb} ")
 
+    def test_without_the_right_to_read_sets(self) -> None:
+        self.describe(kubectl=["kubectl", "--as=system:serviceaccount:staging:cleave"])
+        role = (lab.ROOT / "docs/recipes/kubernetes-rbac.yaml").read_text()
+        kubectl("apply", "-f", "-", text=re.sub(".*statefulsets.*", "", role))
+        Path("kuberc").write_text("""---\n{apiVersion: kubectl.config.k8s.io/v1beta1,
+            kind: Preference, defaults: [{command: delete,
+            options: [{name: interactive, default: "true"}]}]}""")
+        os.environ["KUBERC"] = str(Path("kuberc").resolve())
+        self.addCleanup(os.environ.pop, "KUBERC")
+        said = self.cleave("test etcd --nemesis delete-pod --time-limit 30s --rate 10")
+        self.assertIn("WITHOUT KNOWING whether a deleted pod comes back as it was", said)
+        self.assertNotIn("are on its volumes\n", said)
+        self.assertEqual({len(event["value"].get("nodes", "1")) for event in fault_results()}, {1})
+
+    def test_no_way_back(self) -> None:
+        """A rollout begins during the run. Then a store has its data beside its volume."""
+        Path("faults.json").write_text(json.dumps({"faults": [
+            {"at": 0.2, "f": "start-delay"}, {"at": 10, "f": "start-delete-pod", "value": N1}]}))
+        run = self.begin("test etcd --schedule faults.json --rate 10 --time-limit 12s")
+        self.assertTrue(comes_true(lambda: bool(fault_results())))
+        before = [pod["metadata"]["uid"] for pod in lab.pods()]
+        update = json.dumps({"spec": {
+            "updateStrategy": {"type": "OnDelete", "rollingUpdate": None},
+            "template": {"metadata": {"labels": {"release": "next"}}}}})
+        kubectl("patch", "sts/etcd", "-p", update)
+        self.addCleanup(kubectl, "patch", "sts/etcd", "-p", update.replace('"next"', "null"))
+        run.wait()
+        self.assertIn("is not deleted: a deletion would change it", json.dumps(fault_results()))
+        self.assertIn("may upgrade the store", self.cleave("test etcd --nemesis delete-pod", 255))
+        self.assertEqual([pod["metadata"]["uid"] for pod in lab.pods()], before)
+        lab.start_redis("/tmp")
+        self.addCleanup(kubectl, "delete", "sts/redis", "--cascade=foreground")
+        self.describe(selector="app=redis")
+        for fault in ["kill", "delete-pod"]:
+            self.assertIn("the store writes /tmp/appendonlydir/",
+                          self.cleave(f"test redis --nemesis {fault}", 255))
+
     def test_guide(self) -> None:
         """It leaves out the commands that need a registry."""
         lab.load_packages(Path("packages"))

@@ -312,6 +312,8 @@ class Containers(Lab):
         self.assertIn("restarted", json.dumps(fault_events()))
         self.assertIn("etcd", Path("store/latest/nodes/n1/store.log").read_text())
         self.assertEqual(sh("podman exec s systemctl is-active db"), "active\n")
+        sh("podman exec s systemctl mask --runtime db")
+        self.cleave("test etcd --nemesis kill", 255, "db.service is masked")
 
     def test_guide(self):
         self.follow_guide("Test containers")

@@ -109,9 +109,11 @@ void MachineSight::AskEngine() {
   try {
     asio::io_context io;
     RunUntilDone(io, InspectInto(machine_, &container));
-  } catch (const std::runtime_error&) {
+  } catch (const std::runtime_error& error) {
+    no_inspection = error.what();
     return;
   }
+  borrows_network = BorrowsNetwork(container);
   service = TextOrNothing(container["Config"]["Labels"]["com.docker.compose.service"]);
   image = TextOrNothing(container["Config"]["Image"]);
   image = image.substr(0, image.find_first_of(":@", image.rfind('/') + 1));
@@ -159,6 +161,10 @@ std::vector<ListedSocket> MachineSight::Sockets() {
   }
   blind = table.empty();
   return ParseSocketTable(table);
+}
+
+bool MachineSight::Holds(const ListedSocket& socket) {
+  return Ask("ls -l /proc/[0-9]*/fd").find("socket:[" + socket.inode + "]") != std::string::npos;
 }
 
 MachineSights LookAt(const std::vector<Machine>& machines) {

@@ -24,6 +24,8 @@ class MachineSight {
   void Look();
   /// The machine's TCP sockets at this moment.
   std::vector<ListedSocket> Sockets();
+  /// Whether one of its processes is seen to hold this socket of its network.
+  bool Holds(const ListedSocket& socket);
   const Machine& machine() const { return machine_; }
 
   std::vector<std::string> addresses;  // without loopback
@@ -31,6 +33,8 @@ class MachineSight {
   std::string service;  // of Compose
   std::string image, status;      // of a container; the image without its tag
   std::vector<uint16_t> exposed;  // the ports that its image or its Compose file names
+  bool borrows_network = false;   // from another container
+  std::string no_inspection;      // why the engine has not described the container
   bool blind = false;             // Sockets has seen nothing
   std::string pid;      // that "running" names
   std::string command;  // of that process or of the container, shortened and without secrets

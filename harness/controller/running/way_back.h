@@ -1,0 +1,22 @@
+// A fault strikes a running cluster only if the cluster has a way back from it. This joins what the
+// target knows of its store with the owner's settings: see "A way back" in docs/faults.md.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/controller/plan/plan.h"
+
+namespace cleave {
+
+/// Reads the settings, and changes nothing. It is empty unless --cluster names a running store.
+WayBack FindWayBack(const Plan& plan);
+
+/// Sets Plan::way_back, and leaves out the faults and sequences that have none. Throws if one of
+/// them was asked for by name.
+void KeepWayBack(Plan* plan);
+
+/// The words of TargetInfo::avoid that keep sequences and searches to a minority.
+std::vector<std::string> MajorityWords(const std::vector<std::string>& faults);
+
+}  // namespace cleave

@@ -1,0 +1,72 @@
+// See majority.h.
+#include "nemesis/majority.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "harness/base/words.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/run/nodes/nodes.h"
+#include "nemesis/choice.h"
+#include "nemesis/named_nodes.h"
+
+namespace cleave {
+namespace {
+
+int NodesOfStart(const Schedule& schedule, int nodes, const Json& value) {
+  const Json start = SupposeNodes(schedule.names, nodes, value);
+  if (!start.is_object()) return 1;
+  if (start.contains("nodes")) return static_cast<int>(start.at("nodes").size());
+  return NodesTaken(start.value("shape", start.value("which", "one")), nodes);
+}
+
+}  // namespace
+
+bool NamesMajority(const std::string& word, int nodes) {
+  const std::optional<std::string> shape = RequestedFault(word).shape;
+  if (!shape) return false;
+  const bool role = std::ranges::count(NodeShapes(), *shape) == 0;
+  return role || NodesTaken(*shape, nodes) > LargestMinority(nodes);
+}
+
+bool SchedulesMajority(const Schedule& schedule, int nodes, const std::string& fault,
+                       const std::vector<std::string>& others) {
+  std::map<std::pair<std::string, std::string>, int> active;
+  for (const ScheduledFault& step : schedule.faults) {
+    const auto operation = FaultOperation::Parse(step.f);
+    if (!operation) continue;
+    if (operation->fault != fault && std::ranges::count(others, operation->fault) == 0) continue;
+    active[{operation->fault, operation->which}] =
+        operation->starts ? NodesOfStart(schedule, nodes, step.value) : 0;
+    int all = 0, own = 0;
+    for (const auto& [name, count] : active) {
+      all += count;
+      if (name.first == fault) own += count;
+    }
+    if (own > 0 && all > LargestMinority(nodes)) return true;
+  }
+  return false;
+}
+
+asio::awaitable<void> RequireMajorityLeft(FaultContext& context, Json parameters,
+                                          std::chrono::seconds patience) {
+  const auto end = std::chrono::steady_clock::now() + patience;
+  const auto struck = parameters.at("nodes").get<std::set<std::string>>();
+  const int most = LargestMinority(static_cast<int>(context.cluster.nodes().size()));
+  const bool one_round = true;
+  for (;;) {
+    const std::vector<Node*> down =
+        co_await WaitUntilReady(context.cluster, context.target, 0, &one_round, true);
+    std::vector<std::string> others;
+    for (const Node* node : down) {
+      if (!struck.contains(node->name())) others.push_back(node->name());
+    }
+    if (std::ssize(others) + std::ssize(struck) <= most) co_return;
+    if (std::chrono::steady_clock::now() < end) continue;
+    throw FaultError("left out to keep a majority" +
+                     (others.empty() ? "" : ", while " + Join(others) + " did not serve"));
+  }
+}
+
+}  // namespace cleave
