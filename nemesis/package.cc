@@ -385,6 +385,19 @@ GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes,
   }));
 }
 
+std::vector<Json> ShapesOfStarts(const std::string& fault, const std::vector<std::string>& faults,
+                                 int nodes, const std::vector<NodeRole>& roles,
+                                 std::span<const StoreAction> actions,
+                                 const std::vector<std::string>& minority_shapes) {
+  std::vector<Json> shapes;
+  for (const Stream& stream :
+       MakeStreams(faults, nodes, "minority", 0, roles, actions, minority_shapes)) {
+    if (stream.fault != fault) continue;
+    for (const WeighedShape& shape : stream.shapes) shapes.push_back(shape.parameters);
+  }
+  return shapes;
+}
+
 GeneratorPtr OnlyWhile(std::function<bool()> may_start, GeneratorPtr nemesis) {
   return std::make_shared<Guarded>(std::move(may_start), std::move(nemesis));
 }

@@ -62,6 +62,12 @@ GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes,
                               const PointBook* points = nullptr,
                               const std::vector<std::string>& minority_shapes = {});
 
+/// The parameters from which NemesisGenerator chooses when it starts this one of `faults`.
+std::vector<Json> ShapesOfStarts(const std::string& fault, const std::vector<std::string>& faults,
+                                 int nodes, const std::vector<NodeRole>& roles,
+                                 std::span<const StoreAction> actions,
+                                 const std::vector<std::string>& minority_shapes);
+
 /// Faults start only while `may_start` returns true. The generator is asked for the first time when
 /// that is so, and counts its times from there. Stops are never held back.
 GeneratorPtr OnlyWhile(std::function<bool()> may_start, GeneratorPtr nemesis);

@@ -175,6 +175,16 @@ bool MayBeSeveral(const FaultInfo& fault) {
   return fault.strikes != Strikes::kPackets && !WorksOnController(fault);
 }
 
+Json StrongParameters(const FaultInfo& fault) {
+  // Half of all packets or calls, because the store should still get some work done.
+  static const Json kStrong = ParseJson(R"({
+    "loss": {"percent": 50}, "duplicate": {"percent": 50}, "corrupt": {"percent": 50},
+    "reorder": {"percent": 50, "ms": 200}, "reset": {"percent": 50}, "rate": {"kbit": 100},
+    "flap": {"ms": 50}, "disk-errors": {"percent": 50}, "answer-lost": {"percent": 50},
+    "request-delayed": {"percent": 50}, "client-reset": {"percent": 50}})");
+  return kStrong.value(fault.name, Json::object());
+}
+
 bool StrikesClients(const FaultInfo& fault) { return fault.package == "clients"; }
 
 }  // namespace cleave

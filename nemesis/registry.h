@@ -19,6 +19,8 @@ const FaultInfo* FindFault(std::string_view name);
 bool MayBeSeveral(const FaultInfo& fault);
 /// Whether it lies between clients and the store. The package "all" leaves these faults out.
 bool StrikesClients(const FaultInfo& fault);
+/// Parameters with which the fault can hardly miss, for a run in which it has had no effect.
+Json StrongParameters(const FaultInfo& fault);
 /// Whether it needs nothing of the nodes' machines.
 inline bool WorksOnController(const FaultInfo& fault) { return fault.Has(kNeedsNoMachine); }
 

@@ -62,8 +62,8 @@ void AddSearchGroup(CLI::App* command, ExploreArguments* a) {
   command->add_flag("--first", a->first, "end at the first finding");
   command
       ->add_option("--known", a->known,
-                   "anomalies that are no finding; ANOMALY@TEXT only if the run's options or the "
-                   "crashed server's message have this text")
+                   "findings to accept, as the output prints them, or anomalies; ANOMALY@TEXT only "
+                   "if the run's options or the crashed server's message have this text")
       ->type_name("LIST")
       ->delimiter(',')
       ->allow_extra_args(false);

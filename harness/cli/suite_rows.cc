@@ -10,6 +10,7 @@
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/test_record.h"
 #include "targets/described_targets.h"
+#include "targets/registry.h"
 
 namespace cleave {
 namespace {
@@ -97,6 +98,7 @@ void CheckSuiteRows(Suite* suite) {
   constexpr size_t kMostErrors = 20;
   std::vector<std::string> errors;
   HiddenSettings settings;
+  std::map<std::string, std::shared_ptr<const std::vector<KnownBug>>> bugs;  // by target
   for (SuiteTest& test : suite->tests) {
     const bool from_file = test.request.given().empty();
     try {
@@ -106,7 +108,15 @@ void CheckSuiteRows(Suite* suite) {
       for (const auto& [option, text] : test.request.given()) {
         if (option->Is(TestOption::kSecret)) AddSecretsOfValue(text);
       }
-      const TestOptions options = PlanOfRequest(test.request).options;
+      const Plan plan = PlanOfRequest(test.request);
+      const TestOptions& options = plan.options;
+      auto& of_target = bugs[plan.target->name];
+      if (of_target == nullptr) {
+        of_target = std::make_shared<std::vector<KnownBug>>(
+            ReadKnownBugs(TargetsFolder(), plan.target->name));
+      }
+      test.expectation.bugs = of_target;
+      test.expectation.arguments = Join(test.request.Words(), " ");
       AddHiddenSettings(options, &settings);
       SetTimes(options, &test);
       // The look at a running store counts the connections and the room of one run only.

@@ -20,6 +20,7 @@
 #include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/plan/controller_faults.h"
 #include "harness/controller/plan/plan_actions.h"
+#include "harness/controller/plan/plan_overtime.h"
 #include "harness/controller/plan/plan_points.h"
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/controller/plan/repeat_command.h"
@@ -202,7 +203,10 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   if (!plan.options.schedule.empty())
     directory.WriteFile(kRequestedSchedule, ToText(plan.schedule));
   const std::jthread log_times = WatchLogTimes(directory.path());
+  const std::shared_ptr<Overtime> overtime = SetUpOvertime(plan, nemesis, &setup);
   TestOutcome outcome = RunToEnd(io, setup);
+  if (overtime && !overtime->Words().empty() && !plan.brief)
+    std::cerr << "cleave: note: " << overtime->Words() << "\n";
   if (setup.client_warnings && outcome.error_cause != kWorkloadFailed) {
     for (const std::string& warning : setup.client_warnings()) {
       outcome.warnings.push_back(Redact(warning));

@@ -44,7 +44,9 @@ class Test : public std::enable_shared_from_this<Test> {
   Test(TestSetup& setup, asio::any_io_executor executor)
       : setup_(setup),
         client_nodes_(NodesWithClients(setup)),
-        crashes_(setup.target, setup.nemesis, [this](Json exit) { NoteExit(std::move(exit)); }),
+        crashes_(
+            setup.target, setup.nemesis, [this](Json exit) { NoteExit(std::move(exit)); },
+            setup.options.cluster.empty() && !setup.options.running ? setup.directory.path() : ""),
         writes_(setup.workload),
         journal_(setup.directory.history()),
         runner_(executor, Config()),
@@ -71,7 +73,7 @@ class Test : public std::enable_shared_from_this<Test> {
     stopped_at_ = runner_.Now();
     co_await Guarded(stop);
     for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(nullptr);
-    NoticeLostMachine();
+    NoticeLoss();
     if (setup_.release) co_await setup_.release(&outcome_.warnings);
     Phase("done");
     std::function<asio::awaitable<void>()> note = [this] { return NoteEnd(); };
@@ -115,6 +117,7 @@ class Test : public std::enable_shared_from_this<Test> {
       crashes_.TakeOperation(NodeOf(event.process % setup_.options.concurrency), event);
     if (event.process == kNemesis) {
       struck_ = true;
+      nemesis_works_ = event.type == EventType::kInvoke;
       crashes_.NoteFaults();
       if (setup_.workload.after_fault) setup_.workload.after_fault();
     } else if (event.type != EventType::kInvoke) {
@@ -279,8 +282,8 @@ class Test : public std::enable_shared_from_this<Test> {
       ballast_time_ = runner_.Now() - before;
     }
     if (setup_.nemesis != nullptr) setup_.nemesis->MainPhaseBegan(runner_.Now());
-    GeneratorPtr generator =
-        MainGenerator(setup_.options, clients, setup_.nemesis_generator, setup_.spare.get());
+    GeneratorPtr generator = MainGenerator(setup_.options, clients, setup_.nemesis_generator,
+                                           setup_.spare.get(), setup_.overtime);
     if (!Convicted() && outcome_.error.empty() && !outcome_.interrupted)
       co_await runner_.Run(generator);
   }
@@ -406,11 +409,13 @@ class Test : public std::enable_shared_from_this<Test> {
     std::fprintf(stderr, "cleave: %s\n", notice.c_str());
   }
 
-  /// The loss is the cause of all other failures, and the store cannot recover from it.
-  void NoticeLostMachine() {
-    if (!setup_.lost || setup_.lost().empty()) return;
-    outcome_.error = Redact(setup_.lost());
-    outcome_.error_cause = kMachineLost;
+  /// A lost machine or a full disk is the cause of all other failures, so the run ends at once.
+  void NoticeLoss() {
+    const std::string lost = setup_.lost ? setup_.lost() : "";
+    if (lost.empty() && crashes_.FullDisk().empty()) return;
+    outcome_.error = Redact(lost.empty() ? crashes_.FullDisk() : lost);
+    if (outcome_.error_cause.empty()) outcome_.error_cause = kEnvironmentFailed;
+    if (!lost.empty()) outcome_.error_cause = kMachineLost;
     outcome_.recovery = Recovery{};
     hurry_ = true;
     StopClients();
@@ -425,7 +430,9 @@ class Test : public std::enable_shared_from_this<Test> {
       if (self->phase_ == "setup") self->ExplainWait();
       self->HurryAfterSignal();
       if (self->hurry_ && self->outcome_.interrupted && self->setup_.hurry) self->setup_.hurry();
-      self->NoticeLostMachine();
+      self->NoticeLoss();
+      if (!self->nemesis_works_ && (self->phase_ == "main" || self->phase_ == "final"))
+        self->crashes_.RestartInterrupted(self->redraw_.get_executor(), self->setup_.cluster);
       if (self->progress_.shown()) self->Draw();
       self->TickLater();
     });
@@ -461,7 +468,7 @@ class Test : public std::enable_shared_from_this<Test> {
   StartNotice start_notice_;
   TestOutcome outcome_;
   std::string phase_ = "setup";
-  bool prepared_ = false, hurry_ = false, cut_short_ = false;
+  bool prepared_ = false, hurry_ = false, cut_short_ = false, nemesis_works_ = false;
   bool struck_ = false;     // the nemesis has acted
   int64_t start_time_ = 0;  // nanoseconds until all nodes were ready
   int64_t ballast_time_ = 0, interrupted_at_ = 0, stopped_at_ = 0;

@@ -62,6 +62,9 @@ struct TestSetup {
   /// Gives the machines back once the nodes are stopped, and adds warnings. May be empty.
   std::function<asio::awaitable<void>(std::vector<std::string>*)> release = nullptr;
   std::shared_ptr<SpareClients> spare = nullptr;  // `observe` must give it the events
+  /// Is asked when the main phase would end. If it returns a generator for the nemesis, the clients
+  /// go on until that is exhausted. May be empty.
+  std::function<GeneratorPtr(int64_t now)> overtime = nullptr;
   /// RunTest sets this. It records an event in the history that is no operation and no fault.
   std::function<void(const std::string& what, Json value)> mark = nullptr;
 };
@@ -93,8 +96,9 @@ std::vector<Node*> NodesWithClients(const TestSetup& setup);
 
 /// The generator of the main phase: the workload's generator, bounded and paced as the options say,
 /// together with the nemesis's. It is exhausted when the clients' part is, and with
-/// options.rounds also when the nemesis's is.
+/// options.rounds also when the nemesis's is. For `overtime`, see TestSetup.
 GeneratorPtr MainGenerator(const TestOptions& options, GeneratorPtr clients, GeneratorPtr nemesis,
-                           SpareClients* spare = nullptr);
+                           SpareClients* spare = nullptr,
+                           std::function<GeneratorPtr(int64_t now)> overtime = nullptr);
 
 }  // namespace cleave

@@ -77,7 +77,11 @@ Scenario AsRun(const fs::path& run, const TestOptions& options, const MainPhase&
                     .op_timeout = options.op_timeout,
                     .keep_going = options.keep_going,
                     .keep_asking = options.keep_asking};
-  if (options.time_limit > 0) scenario.time = std::min(scenario.time, options.time_limit);
+  const bool overtime = std::ranges::any_of(scenario.schedule.faults, [&](const auto& fault) {
+    return options.schedule.empty() && !fault.early && fault.at > options.time_limit;
+  });
+  if (options.time_limit > 0 && !overtime)
+    scenario.time = std::min(scenario.time, options.time_limit);
   if (scenario.schedule.faults.empty()) scenario.ops = options.ops;
   scenario.ends_itself = phase.has_steps || scenario.ops > 0;
   const int64_t shift = std::max<int64_t>(0, phase.step.value_or(0) - phase.begin);

@@ -1,45 +1,41 @@
 // See classify.h. Invariant: an anomaly that the suite does not account for never ends up green.
 #include "harness/suite/classify.h"
 
-#include <fnmatch.h>
-
 #include <algorithm>
 #include <cstdio>
 
 #include "harness/base/words.h"
+#include "reports/suite/findings.h"
 
 namespace cleave {
 namespace {
 
 using Patterns = std::vector<std::string>;
 
-std::string Hyphenated(std::string text) {
-  std::replace(text.begin(), text.end(), ' ', '-');
-  return text;
-}
-
 bool IsAmong(const SeenAnomaly& seen, const Patterns& patterns) {
   return std::any_of(patterns.begin(), patterns.end(), [&seen](const std::string& pattern) {
-    const auto matches = [&pattern](const std::string& word) {
-      return fnmatch(Hyphenated(pattern).c_str(), Hyphenated(word).c_str(), FNM_CASEFOLD) == 0;
-    };
-    return matches(seen.name) || matches(seen.kind);
+    return NamesAnomaly(pattern, seen.name) || NamesAnomaly(pattern, seen.kind);
   });
 }
 
 /// A known anomaly may be ANOMALY@TEXT, so that it does not hide another bug of that name.
 std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation, const NightRun& run) {
+  if (expectation.known.empty()) return "";
+  const Patterns ids = AcceptingIds(run, seen);
   std::string facts = Join(run.explored.words, " ") + "\n" + seen.log_line;
-  // A node that does not recover has no message of its own.
+  // A node that does not recover has no message of its own, and neither has every crash.
   for (const SeenAnomaly& other : run.first.anomalies) {
-    if (other.name != seen.name) facts += "\n" + other.log_line;
+    if (other.name != seen.name || seen.log_line.empty()) facts += "\n" + other.log_line;
   }
   for (const KnownFailure& known : expectation.known) {
     for (const std::string& pattern : known.anomalies) {
       const size_t at = pattern.find('@');
       if (at != std::string::npos && facts.find(pattern.substr(at + 1)) == std::string::npos)
         continue;
-      if (IsAmong(seen, Patterns(1, pattern.substr(0, at)))) return known.ticket;
+      const std::string anomaly = pattern.substr(0, at);
+      const auto is_id = [&](const std::string& id) { return NamesAnomaly(anomaly, kIdMark + id); };
+      if (IsAmong(seen, Patterns(1, anomaly)) || std::ranges::any_of(ids, is_id))
+        return known.ticket;
     }
   }
   return "";
@@ -102,6 +98,7 @@ bool OnlyDidNotRecover(const NightRun& run) {
 }  // namespace
 
 void ClassifyRun(const Expectation& expectation, NightRun* run) {
+  if (expectation.bugs) RecogniseBugs(*expectation.bugs, expectation.arguments, run);
   for (SeenAnomaly& seen : run->first.anomalies) seen.ticket = TicketOf(seen, expectation, *run);
   ClassifyAttempt(expectation, run->first, run);
   if (!run->alone || !OnlyDidNotRecover(*run)) return;

@@ -39,12 +39,16 @@ void ReadChecker(const Json& checker, RunAttempt* attempt) {
   }
   if (verdict != "invalid") return;
   std::set<std::tuple<std::string, std::string, std::string>> seen;
+  bool logged = false;
   for (const Json& anomaly : ListAt(checker, "anomalies")) {
     const std::string text = TextAt(anomaly, "explanation");
     SeenAnomaly one = {TextAt(anomaly, "name"), KindOf(anomaly), WhatHappened(text)};
     // The server's log follows two lines of our own.
     const size_t log = text.find('\n', text.find('\n') + 1);
-    if (name == "crashes" && log != std::string::npos) one.log_line = LineOfCrash(text.substr(log));
+    if (name == "crashes" && log != std::string::npos)
+      one.log_line = MessageOfExit(logged ? Json() : At(anomaly, "detail"), text.substr(log));
+    // The exit that follows a failure in the log has only the last word of a shutdown.
+    logged = logged || At(anomaly, "detail").contains("failure");
     if (seen.emplace(one.name, one.kind, LogTemplate(one.log_line)).second)
       attempt->anomalies.push_back(std::move(one));
   }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/run/request/test_request.h"
+#include "harness/suite/known_bugs.h"
 #include "harness/suite/search.h"
 #include "harness/suite/versions.h"
 #include "reports/suite/night.h"
@@ -28,6 +29,8 @@ struct Expectation {
   double at_least = 0;              // see NightTest
   AffectedVersions versions;
   std::vector<KnownFailure> known;
+  std::shared_ptr<const std::vector<KnownBug>> bugs = nullptr;  // of its target
+  std::string arguments = {};                                   // of its test, for their signs
 };
 
 struct SuiteTest {

@@ -75,8 +75,11 @@ std::vector<RunGroup> GroupRuns(const std::vector<TestDigest>& tests) {
       const RunStatus status = test.StatusOf(*run);
       if (status == RunStatus::kPassed || status == RunStatus::kMissed) continue;
       if (status == RunStatus::kVacuous || grouped.contains(run)) continue;
-      const auto [place, fresh] =
-          places.try_emplace({status, run->causes.at(0), run->ticket}, groups.size());
+      // Crashes differ by their message, and one accepted id has many names.
+      const std::vector<std::string> ids = IdsOfFailures({run});
+      std::string cause = run->causes.at(0) + (ids.empty() ? "" : " " + ids[0]);
+      if (run->ticket.starts_with(std::string("--known ") + kIdMark)) cause.clear();
+      const auto [place, fresh] = places.try_emplace({status, cause, run->ticket}, groups.size());
       if (fresh) groups.push_back({status, run->causes[0], run->ticket, {}, 0});
       RunGroup& group = groups[place->second];
       if (fresh || group.tests.back().test != test.test) {
@@ -213,6 +216,27 @@ std::string RunGroup::Sentence(const NightRun& run) const {
     }
   }
   return run.sentence;
+}
+
+std::vector<std::string> RunGroup::KnownIds(const TestDigest& test) const {
+  std::vector<std::string> ids = finding.runs.empty() ? IdsOfFailures(test.runs) : finding.ids;
+  for (std::string& id : ids) id.insert(0, kIdMark);
+  return ids;
+}
+
+const PublishedBug* RunGroup::Bug(const TestDigest& test) const {
+  const std::vector<std::string> ids = KnownIds(test);
+  for (const SeenAnomaly& seen : test.runs.front()->first.anomalies) {
+    if (!ids.empty() && ids[0] == kIdMark + seen.bug.id) return &seen.bug;
+  }
+  return nullptr;
+}
+
+std::string KnownText(const Night& night, const NightTest& test,
+                      const std::vector<std::string>& ids) {
+  if (night.suite == "explore-" + test.name) return "--known " + Join(ids, ",");
+  return R"({"test": )" + DumpJson(test.name) + R"(, "anomaly": )" + DumpJson(ids) +
+         R"(, "ticket": "TICKET"})";
 }
 
 size_t NightDigest::Count(RunStatus status) const {

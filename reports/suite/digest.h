@@ -37,6 +37,11 @@ struct RunGroup {
 
   /// What went wrong in one of its runs.
   std::string Sentence(const NightRun& run) const;
+  /// The ids that accept the failures of one of its tests, with kIdMark; none unless it has failed
+  /// with anomalies.
+  std::vector<std::string> KnownIds(const TestDigest& test) const;
+  /// The bug that these failures look like; nullptr if there is none.
+  const PublishedBug* Bug(const TestDigest& test) const;
   /// Whether the run was shrunk for this group's sake.
   bool ShrunkIn(const NightRun& run) const {
     return finding.runs.empty() ? !run.explored.shrunk.is_null() : finding.ShrunkIn(run);
@@ -69,6 +74,11 @@ struct NightDigest {
 };
 
 NightDigest DigestNight(const Night& night, const Night* earlier = nullptr);
+
+/// What the user must write to accept these ids in this test: an option of `cleave explore`, or an
+/// entry of a suite's "known".
+std::string KnownText(const Night& night, const NightTest& test,
+                      const std::vector<std::string>& ids);
 
 /// The heading of all groups with this status: "Known failures".
 const char* StatusHeading(RunStatus status);

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "harness/base/words.h"
+#include "reports/facts.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -45,19 +46,24 @@ unsigned FamiliesOf(const SeenAnomaly& seen) {
 
 constexpr char kCrashAnomaly[] = "crashed", kNoRecoveryAnomaly[] = "did-not-recover";
 
+bool IsBlamed(const NightRun& run, const SeenAnomaly& seen) {
+  return run.status == RunStatus::kFailed && seen.ticket.empty() &&
+         std::ranges::count(run.causes, seen.name) > 0;
+}
+
+bool IsDown(const SeenAnomaly& seen) {
+  return seen.name == kCrashAnomaly || seen.name == kNoRecoveryAnomaly;
+}
+
 /// What the run is blamed for. Later crashes, and a node that stays down, follow from the first.
 std::vector<const SeenAnomaly*> BlamedIn(const NightRun& run) {
   std::vector<const SeenAnomaly*> blamed;
-  if (run.status != RunStatus::kFailed) return blamed;
-  const auto is_blamed = [&run](const SeenAnomaly& seen) {
-    return seen.ticket.empty() && std::ranges::count(run.causes, seen.name) > 0;
-  };
   const auto& all = run.first.anomalies;
-  const auto crash = std::ranges::find_if(
-      all, [&](const SeenAnomaly& seen) { return seen.name == kCrashAnomaly && is_blamed(seen); });
+  const auto crash = std::ranges::find_if(all, [&](const SeenAnomaly& seen) {
+    return seen.name == kCrashAnomaly && IsBlamed(run, seen);
+  });
   for (const SeenAnomaly& seen : all) {
-    const bool down = seen.name == kCrashAnomaly || seen.name == kNoRecoveryAnomaly;
-    if (is_blamed(seen) && (!down || crash == all.end() || &seen == &*crash))
+    if (IsBlamed(run, seen) && (!IsDown(seen) || crash == all.end() || &seen == &*crash))
       blamed.push_back(&seen);
   }
   return blamed;
@@ -102,6 +108,43 @@ struct SuspectFeatures {
   std::vector<std::string> names;
 };
 
+/// Small letters, digits and hyphens, so that a shell needs no quotes.
+std::string AsId(const std::string& words) {
+  std::string id;
+  for (const unsigned char c : words) {
+    if (std::isalnum(c) != 0) id += static_cast<char>(std::tolower(c));
+    if (std::isalnum(c) == 0 && !id.empty() && id.back() != '-') id += '-';
+  }
+  if (id.ends_with('-')) id.pop_back();
+  return id;
+}
+
+/// The gravest first.
+constexpr const char* kFamilyIds[] = {"lost-writes", "wrong-answers", "isolation"};
+
+/// A place in kFamilyIds, or beyond it. A kind that does not prove a loss is only a wrong answer.
+size_t RankOfFamily(const SeenAnomaly& seen) {
+  const unsigned families = SuspectFeatures(seen).names.empty() ? FamiliesOf(seen) : 0;
+  if (families == 0) return std::size(kFamilyIds);
+  return families == kLosesWrites ? 0 : families == kBreaksIsolation ? 2 : 1;
+}
+
+/// The crash that speaks for a node which stays down, or which ended without a message.
+const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen) {
+  if (!IsDown(seen) || !seen.log_line.empty()) return seen;
+  const SeenAnomaly* speaker = &seen;
+  for (const SeenAnomaly& other : run.first.anomalies) {
+    if (other.name != kCrashAnomaly) continue;
+    if (!other.log_line.empty()) return other;
+    if (speaker->name != kCrashAnomaly) speaker = &other;
+  }
+  return *speaker;
+}
+
+void AddOnce(const std::string& id, std::vector<std::string>* ids) {
+  if (std::ranges::count(*ids, id) == 0) ids->push_back(id);
+}
+
 /// Gives the anomalies of one bug the same key.
 class FindingKeys {
  public:
@@ -110,30 +153,35 @@ class FindingKeys {
     for (const NightRun* run : runs) {
       unsigned families = 0;
       for (const SeenAnomaly* seen : BlamedIn(*run)) {
+        if (!seen->bug.id.empty()) continue;
         const SuspectFeatures features(*seen);
         if (features.names.empty()) families |= FamiliesOf(*seen);
-        if (features.names.size() == 1) alone_.emplace(features.shape, features.names[0]);
+        if (features.names.size() == 1) alone_.insert(PlainFindingId(*run, *seen));
       }
       if (families > kBreaksIsolation) together_.insert(SideOf(*run));
     }
   }
 
-  std::string Of(const NightRun& run, const SeenAnomaly& seen) const {
-    if (const SuspectFeatures features(seen); !features.names.empty()) {
-      // If one feature is enough for such an anomaly, the others were there by chance.
-      for (const std::string& name : features.names) {
-        if (alone_.contains({features.shape, name})) return features.shape + " with " + name;
-      }
-      return features.shape + " with " + Join(features.names);
+  /// If one feature of SQL is enough for such an anomaly, the others were there by chance.
+  std::string IdOf(const NightRun& run, const SeenAnomaly& seen) const {
+    for (const std::string& id : AcceptingIds(run, seen)) {
+      if (alone_.contains(id)) return id;
     }
-    const unsigned families = FamiliesOf(seen);
-    if (families == 0) return seen.kind + ": " + LogTemplate(seen.log_line);
+    const bool sided = !apart_.empty() && IsOfFamily(run, seen);
+    return FindingId(run, seen) + (sided ? "-in-" + AsId(WorkloadOfRun(run)) : "");
+  }
+
+  std::string Of(const NightRun& run, const SeenAnomaly& seen) const {
+    if (!IsOfFamily(run, seen)) return IdOf(run, seen);
     const std::string side = SideOf(run);
-    const bool isolation = families == kBreaksIsolation && !together_.contains(side);
-    return side + (isolation ? "isolation" : "data");
+    const bool isolation = FindingId(run, seen) == kFamilyIds[2] && !together_.contains(side);
+    return side + (isolation ? "isolation" : "wrong data");
   }
 
  private:
+  static bool IsOfFamily(const NightRun& run, const SeenAnomaly& seen) {
+    return std::ranges::count(kFamilyIds, FindingId(run, seen)) > 0;
+  }
   std::string SideOf(const NightRun& run) const {
     return apart_.contains(WorkloadOfRun(run)) ? "calm " : "";
   }
@@ -142,8 +190,29 @@ class FindingKeys {
   /// The sides on which failures of isolation come with other wrong answers, so that one bug
   /// explains both.
   std::set<std::string> together_;
-  std::set<std::pair<std::string, std::string>> alone_;  // a shape, and its only feature
+  std::set<std::string> alone_;  // the ids of anomalies that have only one feature of SQL
 };
+
+/// Puts the gravest id first. Then adds those of the crashes that followed, which are no finding,
+/// but would become one as soon as the first crash is accepted.
+void CompleteIds(std::vector<SearchFinding>* findings) {
+  std::set<std::string> taken;
+  for (const SearchFinding& finding : *findings)
+    taken.insert(finding.ids.begin(), finding.ids.end());
+  for (SearchFinding& finding : *findings) {
+    std::ranges::sort(finding.ids, {}, [](const std::string& id) {
+      const auto family = [&id](const char* one) { return id.starts_with(one); };
+      return std::pair(std::ranges::find_if(kFamilyIds, family) - kFamilyIds, id);
+    });
+    if (!IsDown(*finding.sightings[0].anomaly)) continue;
+    for (const NightRun* run : finding.runs) {
+      for (const SeenAnomaly& seen : run->first.anomalies) {
+        const std::string id = FindingId(*run, seen);
+        if (IsDown(seen) && IsBlamed(*run, seen) && !taken.contains(id)) AddOnce(id, &finding.ids);
+      }
+    }
+  }
+}
 
 }  // namespace
 
@@ -162,15 +231,64 @@ std::string LogTemplate(const std::string& line) {
 }
 
 std::string LineOfCrash(const std::string& log) {
-  for (const char* sign : {"panic:", "Sanitizer", "assert", "Exception", "fatal", "panic"}) {
+  for (const char* sign : {"panic:", "panicked at", "fatal error:", "Sanitizer", "assert",
+                           "Exception", "[ERROR]", "fatal", "panic"}) {
     std::istringstream in(log);
     std::string last;  // earlier ones may be errors that it has got over
     for (std::string line; std::getline(in, line);) {
-      if (strcasestr(line.c_str(), sign) != nullptr) last = line;
+      if (strcasestr(line.c_str(), sign) == nullptr) continue;
+      if (*sign == '[') return line;  // the later errors only tell how it gave up
+      last = line;
     }
     if (!last.empty()) return last;
   }
   return "";
+}
+
+std::string MessageOfExit(const Json& exit, const std::string& log) {
+  std::string line = LineOfCrash(log);
+  if (line.empty()) line = TextAt(exit, "failure");
+  if (!line.empty() || CountAt(exit, "code") == 0) return line;
+  const std::string words = log.substr(0, log.find_last_not_of(" \r\n") + 1);
+  return words.substr(words.rfind('\n') + 1);
+}
+
+std::string PlainFindingId(const NightRun& run, const SeenAnomaly& seen) {
+  if (const SuspectFeatures features(seen); !features.names.empty())
+    return AsId(features.shape + " with " + Join(features.names, " and "));
+  size_t rank = RankOfFamily(seen);
+  if (rank == std::size(kFamilyIds)) {
+    const SeenAnomaly& speaker = SpeakerOf(run, seen);
+    return AsId(speaker.kind + " " + LogTemplate(speaker.log_line));
+  }
+  // A lost write also makes reads stale, and transactions inconsistent.
+  for (const SeenAnomaly& other : run.first.anomalies) rank = std::min(rank, RankOfFamily(other));
+  return kFamilyIds[rank];
+}
+
+std::string FindingId(const NightRun& run, const SeenAnomaly& seen) {
+  const std::string& published = SpeakerOf(run, seen).bug.id;
+  return published.empty() ? PlainFindingId(run, seen) : published;
+}
+
+std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& seen) {
+  std::vector<std::string> ids = {FindingId(run, seen)};
+  ids.push_back(ids[0] + "-in-" + AsId(WorkloadOfRun(run)));
+  if (!seen.bug.id.empty()) return ids;
+  const SuspectFeatures features(seen);
+  for (const std::string& name : features.names)
+    ids.push_back(AsId(features.shape + " with " + name));
+  return ids;
+}
+
+std::vector<std::string> IdsOfFailures(const std::vector<const NightRun*>& runs) {
+  std::vector<std::string> ids;
+  for (const NightRun* run : runs) {
+    for (const SeenAnomaly& seen : run->first.anomalies) {
+      if (IsBlamed(*run, seen)) AddOnce(FindingId(*run, seen), &ids);
+    }
+  }
+  return ids;
 }
 
 bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen) {
@@ -201,8 +319,10 @@ std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& 
       if (fresh || finding.runs.back() != run) finding.runs.push_back(run);
       const auto same = [seen](const Sighting& one) { return one.anomaly->kind == seen->kind; };
       if (std::ranges::none_of(finding.sightings, same)) finding.sightings.push_back({run, seen});
+      AddOnce(keys.IdOf(*run, *seen), &finding.ids);
     }
   }
+  CompleteIds(&findings);
   return findings;
 }
 

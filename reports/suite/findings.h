@@ -15,6 +15,24 @@ std::string LogTemplate(const std::string& line);
 /// The line of a server's log that says best why it ended; "" if none does.
 std::string LineOfCrash(const std::string& log);
 
+/// The same for the value of an event "server-exit". A server that exits with an error and without
+/// such a line is taken at its last word.
+std::string MessageOfExit(const Json& exit, const std::string& log);
+
+/// In --known and in a suite's "known", an id has this before it.
+inline constexpr char kIdMark[] = "id:";
+
+/// The id of the finding to which an anomaly of this run belongs: "lost-writes". It depends on that
+/// run alone, so it is the same every night.
+std::string FindingId(const NightRun& run, const SeenAnomaly& seen);
+/// The same, as if no bug had been published.
+std::string PlainFindingId(const NightRun& run, const SeenAnomaly& seen);
+/// All ids that accept the anomaly: its own, that within its workload, and those of each of its
+/// features of SQL.
+std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& seen);
+/// The ids of all that these runs have failed for.
+std::vector<std::string> IdsOfFailures(const std::vector<const NightRun*>& runs);
+
 /// Whether a run that shows `seen` has repeated the failure `wanted`. A lost write is not repeated
 /// by a stale read, although one bug may cause both, because it is the worse failure.
 bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen);
@@ -28,6 +46,8 @@ struct Sighting {
 struct SearchFinding {
   std::vector<const NightRun*> runs = {};
   std::vector<Sighting> sightings = {};  // the first one of each kind
+  /// They accept all anomalies of this finding, and none of another. The first stands for it.
+  std::vector<std::string> ids = {};
 
   /// Whether somebody has tried to shrink this finding in that run.
   bool ShrunkIn(const NightRun& run) const;

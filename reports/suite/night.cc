@@ -27,6 +27,12 @@ void AnomalyMembers(auto& anomaly, const auto& visit) {
   visit("sentence", anomaly.sentence);
 }
 
+void BugMembers(auto& bug, const auto& visit) {
+  visit("id", bug.id);
+  visit("title", bug.title);
+  visit("link", bug.link);
+}
+
 void AttemptMembers(auto& attempt, const auto& visit) {
   visit("directory", attempt.directory);
   visit("has_report", attempt.has_report);
@@ -108,6 +114,7 @@ void AddAttempt(const RunAttempt& attempt, Json& json) {
     AnomalyMembers(seen, Into(anomalies.emplace_back()));
     if (!seen.log_line.empty()) anomalies.back()["log_line"] = seen.log_line;
     if (!seen.ticket.empty()) anomalies.back()["ticket"] = seen.ticket;
+    if (!seen.bug.id.empty()) BugMembers(seen.bug, Into(anomalies.back()["bug"]));
   }
 }
 
@@ -119,6 +126,7 @@ RunAttempt AttemptFromJson(const Json& json) {
     AnomalyMembers(attempt.anomalies.emplace_back(), OutOf(seen));
     attempt.anomalies.back().log_line = seen.value("log_line", "");
     attempt.anomalies.back().ticket = seen.value("ticket", "");
+    if (seen.contains("bug")) BugMembers(attempt.anomalies.back().bug, OutOf(seen.at("bug")));
   }
   // Nights are downloaded, and a merge writes to this path.
   const std::filesystem::path path = attempt.directory;

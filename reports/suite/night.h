@@ -12,12 +12,20 @@
 
 namespace cleave {
 
+/// A bug of a store that the gallery or the target's pages describe.
+struct PublishedBug {
+  std::string id = {};  // "etcd-watch-misses-delete"; "": none
+  std::string title = {};
+  std::string link = {};  // a URL, or a page among Cleave's files
+};
+
 struct SeenAnomaly {
   std::string name;  // the checker's: "G2-item"
   std::string kind;  // the field's: "write skew"
   std::string sentence;
   std::string log_line = {};  // in which a server says why it crashed
   std::string ticket = {};    // if it is a known failure
+  PublishedBug bug = {};      // that it looks like
 };
 
 /// What one `cleave test` showed.

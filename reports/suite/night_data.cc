@@ -85,6 +85,16 @@ std::string NightJson(const NightDigest& digest) {
     json["changes"].push_back(
         {{"change", test.change}, {"test", test.test}, {"before", test.before}, {"now", test.now}});
   }
+  Json& findings = json["findings"] = Json::array();
+  for (const RunGroup& group : digest.groups) {
+    for (const TestDigest& test : group.tests) {
+      const std::vector<std::string> ids = group.KnownIds(test);
+      if (ids.empty()) continue;
+      findings.push_back(
+          {{"id", ids[0]}, {"test", test.test->name}, {"runs", test.runs.size()}, {"known", ids}});
+      if (const PublishedBug* bug = group.Bug(test)) findings.back()["link"] = bug->link;
+    }
+  }
   Json& runs = json["runs"] = Json::array();
   for (const TestDigest& test : digest.tests) {
     for (const NightRun* run : test.runs) {

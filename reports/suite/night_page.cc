@@ -96,7 +96,25 @@ std::string SightingsTable(const SearchFinding& finding) {
   return Table({"Seen as", "Example", "Report"}, rows, "One bug can cause all of these");
 }
 
-std::string FailingTests(const RunGroup& group, const std::vector<TestDigest>& tests) {
+std::string LinkIfAddress(const std::string& text) {
+  const bool address = text.starts_with("https://") || text.starts_with("http://");
+  return address ? LinkTo(text, text) : Escape(text);
+}
+
+std::string AdviceHtml(const Night& night, const RunGroup& group, const TestDigest& test) {
+  const std::vector<std::string> ids = group.KnownIds(test);
+  if (ids.empty()) return "";
+  std::string html;
+  if (const PublishedBug* bug = group.Bug(test)) {
+    html = "<p>It looks like a known bug: " + Escape(bug->title) + ". " + LinkIfAddress(bug->link) +
+           "</p>";
+  }
+  return html + "<p class=\"quiet\">To accept it: <code>" +
+         Escape(KnownText(night, *test.test, ids)) + "</code></p>";
+}
+
+std::string FailingTests(const Night& night, const RunGroup& group,
+                         const std::vector<TestDigest>& tests) {
   std::string html;
   for (const TestDigest& test : tests) {
     const NightRun& run = *test.runs.front();
@@ -113,7 +131,7 @@ std::string FailingTests(const RunGroup& group, const std::vector<TestDigest>& t
       const std::string label = test.runs.size() <= kMostOpenSeeds ? "By seed: " : "";
       html += "<div class=\"quiet\">" + label + SeedLinks(test, false) + "</div>";
     }
-    html += SightingsTable(group.finding);
+    html += AdviceHtml(night, group, test) + SightingsTable(group.finding);
     const auto shrunk = std::ranges::find_if(
         test.runs, [&group](const NightRun* one) { return group.ShrunkIn(*one); });
     html += (shrunk != test.runs.end() ? ShrunkHtml(**shrunk) : "") + "</div>";
@@ -121,14 +139,13 @@ std::string FailingTests(const RunGroup& group, const std::vector<TestDigest>& t
   return html;
 }
 
-std::string GroupArticle(const RunGroup& group) {
-  const bool address = group.ticket.starts_with("https://") || group.ticket.starts_with("http://");
-  const auto part = [&group](const auto& tests) { return FailingTests(group, tests); };
+std::string GroupArticle(const Night& night, const RunGroup& group) {
+  const auto part = [&](const auto& tests) { return FailingTests(night, group, tests); };
   return std::string("<article class=\"anomaly status-") + StatusName(group.status) +
          "\"><header><h3>" + Escape(group.cause) + "</h3>" +
          Span("quiet", CountOf(group.runs, "run") + " of " + CountOf(group.tests.size(), "test")) +
-         "<p>" + (address ? LinkTo(group.ticket, group.ticket) : Escape(group.ticket)) +
-         "</p></header>" + InParts(group.tests, 5, part) + "</article>";
+         "<p>" + LinkIfAddress(group.ticket) + "</p></header>" + InParts(group.tests, 5, part) +
+         "</article>";
 }
 
 std::string AllTests(std::vector<TestDigest> tests) {
@@ -164,7 +181,8 @@ std::string NightPage(const NightDigest& digest) {
   };
   if (!digest.against.empty()) section("changes", "Changes", ChangeTable(digest));
   std::map<RunStatus, std::string, std::greater<>> articles;
-  for (const RunGroup& group : digest.groups) articles[group.status] += GroupArticle(group);
+  for (const RunGroup& group : digest.groups)
+    articles[group.status] += GroupArticle(*digest.night, group);
   for (const auto& [status, html] : articles)
     section(StatusName(status), StatusHeading(status), html);
   std::string coverage;

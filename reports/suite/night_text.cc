@@ -48,6 +48,33 @@ std::string OtherKindsLine(const RunGroup& group) {
   return kinds.size() < 2 ? "" : "  " + OneLine("Seen as: " + Join(kinds)) + "\n";
 }
 
+/// The bug that a failure looks like, and how to accept the failure.
+std::string AdviceLines(const NightDigest& digest, const RunGroup& group, const TestDigest& test,
+                        const std::string& before, std::string (*escape)(const std::string&)) {
+  const std::vector<std::string> ids = group.KnownIds(test);
+  if (ids.empty()) return "";
+  std::string text;
+  if (const PublishedBug* bug = group.Bug(test))
+    text = before + escape("It looks like a known bug: " + bug->title + ". " + bug->link) + "\n";
+  return text + before + escape("To accept it: " + KnownText(*digest.night, *test.test, ids)) +
+         "\n";
+}
+
+/// One text for all findings of a search, also for those that the output leaves out.
+std::string AcceptAllLine(const NightDigest& digest) {
+  std::vector<std::string> ids;
+  size_t findings = 0;
+  for (const RunGroup& group : digest.groups) {
+    findings += !group.finding.runs.empty();
+    for (const std::string& id : group.KnownIds(group.tests[0])) {
+      if (std::ranges::count(ids, id) == 0) ids.push_back(id);
+    }
+  }
+  if (digest.tests.size() != 1 || findings < 2) return "";
+  return "\nTo accept all " + CountOf(findings, "finding") + ": " +
+         Printable(KnownText(*digest.night, *digest.tests[0].test, ids)) + "\n";
+}
+
 std::string CoverageLines(const NightDigest& digest, const std::string& before,
                           std::string (*escape)(const std::string&)) {
   std::string text;
@@ -84,7 +111,7 @@ std::string NightMarkdown(const NightDigest& digest) {
       const NightRun& run = *test.runs.front();
       text += "\n**" + Markdown(test.test->name) + "**: " + Markdown(group.Sentence(run)) +
               " See " + Markdown(EvidencePath(run.first)) + ".\n\n    " +
-              OneLine(test.Command(run)) + "\n";
+              OneLine(test.Command(run)) + "\n" + AdviceLines(digest, group, test, "\n", Markdown);
     }
     text += LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
   }
@@ -100,13 +127,15 @@ std::string NightText(const NightDigest& digest) {
       text += "  " + OneLine(test.test->name + ": " + group.Sentence(run)) + "\n    " +
               OneLine(test.Command(run)) + "\n" + OtherKindsLine(group);
       const Json& shrunk = run.explored.shrunk;
-      if (!group.ShrunkIn(run) || !shrunk.contains("command")) continue;
-      text += "  " + OneLine(TextAt(shrunk, "summary")) + "\n    " +
-              OneLine(TextAt(shrunk, "command")) + "\n";
+      if (group.ShrunkIn(run) && shrunk.contains("command")) {
+        text += "  " + OneLine(TextAt(shrunk, "summary")) + "\n    " +
+                OneLine(TextAt(shrunk, "command")) + "\n";
+      }
+      text += AdviceLines(digest, group, test, "  ", OneLine);
     }
     text += LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
   }
-  text += LeftOut(digest.groups.size(), kMostGroups, "group");
+  text += LeftOut(digest.groups.size(), kMostGroups, "group") + AcceptAllLine(digest);
   if (!digest.against.empty()) {
     text +=
         "\nChanges since " + OneLine(digest.against) + (digest.changes.empty() ? ": none\n" : "\n");

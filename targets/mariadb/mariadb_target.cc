@@ -121,6 +121,9 @@ TargetInfo MariadbTarget() {
   info.packages = {"mariadb-server"};
   info.nodes = 1;
   info.actions = MariadbActions();
+  // Without a synced binary log, clients can read commits that a crash takes back.
+  info.avoid = {"defaults"};
+  info.variants = {"--binary-log synced"};
   return info;
 }
 
@@ -129,6 +132,8 @@ TargetInfo MysqlTarget() {
   info.name = "mysql";
   info.summary = "Oracle's MySQL: one server";
   // MySQL keeps and syncs a binary log by default.
+  info.avoid.clear();
+  info.variants.clear();
   std::erase_if(info.flags, [](const TargetFlag& flag) {
     return flag.name == "binary-log" || flag.name == "innodb-snapshot-isolation";
   });

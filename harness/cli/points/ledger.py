@@ -1,9 +1,11 @@
-"""ledger.py IP BUG: a set with a log, snapshots and a header, for the tests of crash points.
+"""ledger.py IP BUG TIMER: a set with a log, snapshots and a header, for the tests of crash points.
 
 BUG is none, rename-before-sync or two-writes. Both bugs are a single misplaced system call.
+If TIMER is on, a signal arrives every millisecond. Python repeats no rename after an EINTR.
 """
 import json
 import os
+import signal
 import socket
 import sys
 
@@ -72,6 +74,9 @@ class Ledger:
 def main() -> None:
     ledger = Ledger(sys.argv[2])
     listener = socket.create_server((sys.argv[1], 7000))
+    if sys.argv[3:] == ["on"]:
+        signal.signal(signal.SIGALRM, lambda *_: None)
+        signal.setitimer(signal.ITIMER_REAL, 0.001, 0.001)
     while True:
         with listener.accept()[0] as client:
             try:

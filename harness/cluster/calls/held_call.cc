@@ -8,6 +8,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <cerrno>
 #include <cstddef>
 
@@ -26,6 +27,11 @@ constexpr uint32_t kNativeCalls = 0, kForeignCalls = 0;
 // Linux 6.6: the two threads hand their processor to each other, and wait for no scheduler.
 constexpr unsigned kWaitKillable = 1u << 5;
 constexpr unsigned long kSetListenerFlags = SECCOMP_IOW(4, uint64_t), kWakeSynchronously = 1;
+/// SECCOMP_FILTER_FLAG_RESTART_BEFORE_RECV: a call that a signal ends before the launcher has
+/// received it begins again, whatever the handler's flags are. Linux 7.3 does not have it yet.
+constexpr unsigned kRestartBeforeReceipt = 1u << 6;
+
+std::atomic<bool> any_call_interrupted = false;
 
 /// Appends instructions that hold the call, or else go on behind themselves. They look at the
 /// number first. So the kernel knows that other calls always pass, and skips the filter for them.
@@ -73,8 +79,11 @@ int HoldCalls(const std::vector<CallRule>& rules) {
   const sock_fprog filter = {static_cast<uint16_t>(code.size()), code.data()};
   // Without the second flag, old kernels slow filtered programs down to protect them from Spectre.
   constexpr auto kFlags = SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_SPEC_ALLOW;
-  long listener = syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, kFlags | kWaitKillable, &filter);
-  if (listener < 0) listener = syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, kFlags, &filter);
+  long listener = -1;
+  for (const unsigned more : {kWaitKillable | kRestartBeforeReceipt, kWaitKillable, 0u}) {
+    listener = syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, kFlags | more, &filter);
+    if (listener >= 0) break;
+  }
   if (listener >= 0) syscall(SYS_ioctl, listener, kSetListenerFlags, kWakeSynchronously);
   return static_cast<int>(listener);
 }
@@ -82,9 +91,12 @@ int HoldCalls(const std::vector<CallRule>& rules) {
 std::optional<HeldCall> HeldCall::Receive(int listener) {
   HeldCall call;
   call.listener_ = listener;
-  if (ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call.notice_) < 0) return std::nullopt;
-  return call;
+  if (ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call.notice_) == 0) return call;
+  if (errno == ENOENT) any_call_interrupted = true;
+  return std::nullopt;
 }
+
+bool HeldCall::AnyWasInterrupted() { return any_call_interrupted; }
 
 bool HeldCall::foreign() const { return notice_.data.arch != kNativeCalls; }
 
@@ -108,7 +120,9 @@ void HeldCall::Answer(int64_t result, uint32_t flags) const {
   answer.val = result;
   answer.error = result < 0 ? static_cast<int32_t>(result) : 0;
   answer.flags = flags;
-  while (ioctl(listener_, SECCOMP_IOCTL_NOTIF_SEND, &answer) < 0 && errno == EINTR) {
+  while (ioctl(listener_, SECCOMP_IOCTL_NOTIF_SEND, &answer) < 0) {
+    if (errno == ENOENT) any_call_interrupted = true;
+    if (errno != EINTR) return;
   }
 }
 

@@ -35,6 +35,9 @@ class HeldCall {
  public:
   /// Waits for the next call. Nothing if its thread was interrupted meanwhile.
   static std::optional<HeldCall> Receive(int listener);
+  /// Whether a signal has ever ended a call while this process held it. If the signal's handler
+  /// lacks SA_RESTART, the program then gets EINTR, even from a call that otherwise never does.
+  static bool AnyWasInterrupted();
 
   pid_t thread() const { return static_cast<pid_t>(notice_.pid); }
   int number() const { return notice_.data.nr; }

@@ -5,6 +5,8 @@
 
 #include <thread>
 
+#include "harness/run/faults/call_traps.h"
+
 namespace cleave {
 
 static constexpr UnmodelledCall kNoListener = {
@@ -47,8 +49,12 @@ int NodeCalls::Serve(int own_pid_namespace) {
 
 /// The filter holds this thread's calls, too. So an answer must not make one without a mark.
 void NodeCalls::AnswerAll() const {
-  for (;;) {
+  for (bool noted = false;;) {
     const std::optional<HeldCall> call = HeldCall::Receive(listener_.get());
+    // Before the next answer, because the server may be about to print its error and exit.
+    if (first_ && !noted && HeldCall::AnyWasInterrupted()) {
+      noted = unmodelled_->Append(kInterruptedCallsFile, "a signal interrupted a watched call\n");
+    }
     if (call) first_ ? first_(*call) : Pass(*call);
   }
 }

@@ -36,13 +36,16 @@ class UnmodelledLog {
     const std::string line = std::string(R"({"version":1,"call":")") + use.call +
                              R"(","effect":")" + use.effect + R"(","excuses":)" +
                              (use.excuses ? "true" : "false") + "}\n";
+    if (!Append(kUnmodelledFile, line)) noted_.erase(use.call);
+  }
+
+  /// Appends to another file of the node. Returns whether it could.
+  bool Append(const char* name, const std::string& line) const {
     // With the mark, because the launcher's filter may hold these calls.
     constexpr int kFlags = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC;
-    const ScopedFd file(static_cast<int>(
-        syscall(SYS_openat, directory_.get(), kUnmodelledFile, kFlags, 0644, 0, kPassMark)));
-    if (syscall(SYS_write, file.get(), line.data(), line.size(), 0, 0, kPassMark) < 0) {
-      noted_.erase(use.call);
-    }
+    const ScopedFd file(
+        static_cast<int>(syscall(SYS_openat, directory_.get(), name, kFlags, 0644, 0, kPassMark)));
+    return syscall(SYS_write, file.get(), line.data(), line.size(), 0, 0, kPassMark) >= 0;
   }
 
  private:

@@ -3,17 +3,20 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "harness/base/words.h"
 #include "harness/controller/judge/judge_points.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/nodes/server_exit.h"
 #include "reports/html.h"
+#include "reports/suite/findings.h"
 
 namespace cleave {
 namespace {
 
 constexpr size_t kMostCrashesShown = 10;
+constexpr char kAfterOurEintr[] = " by an EINTR from a system call that Cleave held";
 
 std::string HowItEnded(const Json& exit) {
   if (exit.contains("failure")) return "logged \"" + TextAt(exit, "failure") + "\"";
@@ -115,23 +118,33 @@ void ExplainMissingNodes(const History& history, CheckResult* recovery) {
 std::optional<CheckResult> JudgeCrashes(const History& history) {
   CheckResult result;
   result.checker = "crashes";
-  std::map<std::string, uint64_t> crashed, killed, explained;
+  std::map<std::string, uint64_t> crashed, killed, starved, explained;
+  std::set<std::pair<std::string, std::string>> shown;
   for (const FaultEvent& event : history.faults()) {
     if (history.FunctionName(event.function) != "server-exit") continue;
     const Json exit = history.values().ToJson(event.value);
     const std::string cause = TextAt(exit, "cause"), node = TextAt(exit, "node");
     if (cause == "fault") ++explained[node + " under " + TextAt(exit, "fault")];
     if (cause == "design") ++explained[node + " by design"];
+    if (cause == "interrupted") ++explained[node + kAfterOurEintr];
+    if (cause == "environment") ++starved[node];
     if (cause == "outside") ++killed[node];
     if (cause != "crash") continue;
     ++result.anomaly_count;
-    const bool first = ++crashed[node + " " + HowItEnded(exit)] == 1;
-    if (first && crashed.size() <= kMostCrashesShown)
+    const std::string ending = node + " " + HowItEnded(exit);
+    ++crashed[ending];
+    // Another message may be another bug, which a ticket for the first must not hide.
+    const bool first =
+        shown.emplace(ending, LogTemplate(MessageOfExit(exit, TextAt(exit, "log")))).second;
+    if (first && shown.size() <= kMostCrashesShown)
       result.anomalies.push_back(CrashAnomaly(history, event, exit));
   }
   if (!crashed.empty()) {
     result.verdict = Verdict::kInvalid;
     result.reason = "crashed: " + WithTimes(crashed);
+  } else if (!starved.empty()) {
+    result.verdict = Verdict::kUnknown;
+    result.reason = "the disk of the results was full, which ended " + WithTimes(starved);
   } else if (!killed.empty()) {
     result.verdict = Verdict::kUnknown;
     result.reason = "a SIGKILL that Cleave did not send ended " + WithTimes(killed) +

@@ -8,7 +8,7 @@
 
 namespace cleave {
 
-/// Invalid if a server crashed. Unknown if something outside the test killed one. No result if all
+/// Invalid if a server crashed. Unknown if something outside the test ended one. No result if all
 /// servers ended only when they were asked to.
 std::optional<CheckResult> JudgeCrashes(const History& history);
 

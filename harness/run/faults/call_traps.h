@@ -29,6 +29,10 @@
 
 namespace cleave {
 
+/// In a node's log directory. It gets a line for each start of the server in which a signal ended a
+/// call that Cleave held.
+inline constexpr char kInterruptedCallsFile[] = "interrupted-calls.txt";
+
 /// What `cleave doctor` calls the mechanism.
 inline constexpr char kCallsMechanism[] = "seccomp user notification";
 

@@ -62,6 +62,9 @@ inline Step Emit(const Context& context, Op op, GeneratorPtr next, int64_t time 
 /// operation.
 bool Blocked(const Context& context, const GeneratorPtr& self, Step* step);
 
+/// What is left of the generator inside a TimeLimit. Any other generator stays as it is.
+GeneratorPtr WithoutTimeLimit(GeneratorPtr g);
+
 /// A generator that changes what another one emits.
 class Wrapper : public Generator {
  public:

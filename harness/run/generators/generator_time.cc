@@ -26,6 +26,7 @@ class Bounded : public Wrapper {
     if (step.next) step.next = std::make_shared<Bounded>(duration_, cutoff, std::move(step.next));
     return step;
   }
+  const GeneratorPtr& unbounded() const { return g_; }
 
  private:
   GeneratorPtr With(GeneratorPtr g) const override {
@@ -77,6 +78,11 @@ class Paced : public Wrapper {
 
 GeneratorPtr TimeLimit(int64_t duration, GeneratorPtr g) {
   return std::make_shared<Bounded>(duration, INT64_MAX, std::move(g));
+}
+
+GeneratorPtr WithoutTimeLimit(GeneratorPtr g) {
+  const auto* bounded = dynamic_cast<const Bounded*>(g.get());
+  return bounded != nullptr ? bounded->unbounded() : std::move(g);
 }
 
 GeneratorPtr Stagger(uint64_t seed, int64_t mean, GeneratorPtr g) {

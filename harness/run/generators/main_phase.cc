@@ -8,29 +8,31 @@
 namespace cleave {
 namespace {
 
+using OvertimeSource = std::shared_ptr<const std::function<GeneratorPtr(int64_t)>>;
+
 // Like Any of two parts, but exhausted as soon as the first part is. With `both`, the second
-// part ends it, too.
+// part ends it, too. At that end, `overtime` may lift the first part's time limit and replace the
+// second part.
 class WhileFirst : public Generator {
  public:
-  WhileFirst(GeneratorPtr first, GeneratorPtr second, bool both)
-      : first_(std::move(first)), second_(std::move(second)), both_(both) {}
+  WhileFirst(GeneratorPtr first, GeneratorPtr second, bool both, OvertimeSource overtime)
+      : first_(std::move(first)),
+        second_(std::move(second)),
+        both_(both),
+        overtime_(std::move(overtime)) {}
   Step Next(const Context& context, const GeneratorPtr& self) const override {
     Step step = gen::Ask(first_, context);
-    if (step.kind == Step::Kind::kDone) return step;
+    if (step.kind == Step::Kind::kDone) return End(context);
     gen::Soonest soonest;
     Step other = gen::Ask(second_, context);
-    if (both_ && other.kind == Step::Kind::kDone) return other;
+    if (both_ && other.kind == Step::Kind::kDone) return End(context);
     // If both could go now, the fault goes first, because faults are rare.
     soonest.Offer(1, std::move(other));
     soonest.Offer(0, std::move(step));
     Step best = soonest.Take(self);
     if (best.kind == Step::Kind::kPending) return best;
-    if (soonest.index() == 0) {
-      best.next =
-          best.next ? std::make_shared<WhileFirst>(std::move(best.next), second_, both_) : nullptr;
-    } else {
-      best.next = std::make_shared<WhileFirst>(first_, std::move(best.next), both_);
-    }
+    best.next = soonest.index() == 0 ? With(std::move(best.next), second_)
+                                     : With(first_, std::move(best.next));
     return best;
   }
   GeneratorPtr Update(const Context& context, const GeneratorEvent& event,
@@ -38,13 +40,25 @@ class WhileFirst : public Generator {
     GeneratorPtr first = gen::Tell(first_, context, event);
     GeneratorPtr second = gen::Tell(second_, context, event);
     if (first == first_ && second == second_) return self;
-    return first ? std::make_shared<WhileFirst>(std::move(first), std::move(second), both_)
-                 : nullptr;
+    return With(std::move(first), std::move(second));
   }
 
  private:
+  GeneratorPtr With(GeneratorPtr first, GeneratorPtr second) const {
+    if (first == nullptr) return nullptr;
+    return std::make_shared<WhileFirst>(std::move(first), std::move(second), both_, overtime_);
+  }
+  Step End(const Context& context) const {
+    GeneratorPtr nemesis = overtime_ ? (*overtime_)(context.time) : nullptr;
+    if (nemesis == nullptr) return gen::Done();
+    return gen::Pending(std::make_shared<WhileFirst>(gen::WithoutTimeLimit(first_),
+                                                     gen::Nemesis(nemesis), true, nullptr),
+                        context.time);
+  }
+
   GeneratorPtr first_, second_;
   bool both_;
+  OvertimeSource overtime_;
 };
 
 }  // namespace
@@ -59,7 +73,7 @@ std::vector<Node*> NodesWithClients(const TestSetup& setup) {
 }
 
 GeneratorPtr MainGenerator(const TestOptions& options, GeneratorPtr clients, GeneratorPtr nemesis,
-                           SpareClients* spare) {
+                           SpareClients* spare, std::function<GeneratorPtr(int64_t)> overtime) {
   if (options.rate > 0) {
     uint64_t seed = Random::For(options.seed, "rate").Next();
     auto mean = static_cast<int64_t>(static_cast<double>(kSecond) / options.rate);
@@ -73,8 +87,10 @@ GeneratorPtr MainGenerator(const TestOptions& options, GeneratorPtr clients, Gen
   // all clients wait for answers.
   if (options.time_limit > 0) clients = gen::TimeLimit(options.time_limit, std::move(clients));
   if (!nemesis) return clients;
+  OvertimeSource source;
+  if (overtime) source = std::make_shared<OvertimeSource::element_type>(std::move(overtime));
   return std::make_shared<WhileFirst>(std::move(clients), gen::Nemesis(std::move(nemesis)),
-                                      options.rounds > 0);
+                                      options.rounds > 0, std::move(source));
 }
 
 }  // namespace cleave

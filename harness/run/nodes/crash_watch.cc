@@ -3,11 +3,16 @@
 #include "harness/run/nodes/crash_watch.h"
 
 #include <algorithm>
+#include <cstring>
 #include <fstream>
 #include <utility>
 
 #include "harness/base/words.h"
+#include "harness/run/asio.h"
+#include "harness/run/faults/call_traps.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/disk_room.h"
+#include "harness/run/nodes/last_words.h"
 
 namespace cleave {
 namespace {
@@ -19,14 +24,6 @@ constexpr std::chrono::seconds kAftermath{30};
 /// A server that crashes so often in a row, each time so soon, will not recover.
 constexpr int kHopelessStarts = 6;
 constexpr std::chrono::seconds kEarlyCrash{20};
-constexpr uint64_t kLastWordsBytes = 64 << 10;
-constexpr size_t kQuotedLines = 30, kQuotedColumns = 300;
-
-uint64_t SizeOfLog(const fs::path& log) {
-  std::error_code error;
-  const uint64_t size = fs::file_size(log, error);
-  return error ? 0 : size;
-}
 
 std::vector<fs::path> ServerLogs(const Node& node, const Program& program) {
   std::vector<fs::path> logs = {node.log_directory() / program.log};
@@ -39,24 +36,9 @@ std::vector<fs::path> ServerLogs(const Node& node, const Program& program) {
   return logs;
 }
 
-std::vector<std::string> LogLinesFrom(const fs::path& log, uint64_t from, size_t most) {
-  std::ifstream in(log, std::ios::binary);
-  in.seekg(static_cast<std::streamoff>(from));
-  std::vector<std::string> lines;
-  for (std::string line; lines.size() < most && std::getline(in, line);) lines.push_back(line);
-  return lines;
-}
-
-std::vector<std::string> LastWords(const fs::path& log, uint64_t begin) {
-  const uint64_t size = SizeOfLog(log);
-  if (size < begin) begin = 0;  // the log was rotated
-  return LogLinesFrom(log, std::max(begin, size - std::min(size, kLastWordsBytes)), SIZE_MAX);
-}
-
-std::string QuoteLog(std::vector<std::string> lines) {
-  if (lines.size() > kQuotedLines) lines.erase(lines.begin(), lines.end() - kQuotedLines);
-  for (std::string& line : lines) line = Redact(line).substr(0, kQuotedColumns);
-  return Join(lines, "\n");
+bool MentionsAny(const std::string& words, std::initializer_list<const char*> texts) {
+  return std::ranges::any_of(
+      texts, [&](const char* text) { return strcasestr(words.c_str(), text) != nullptr; });
 }
 
 /// No clean shutdown ends with one of these.
@@ -136,10 +118,12 @@ bool IsDeclared(const Program& program, const std::string& report) {
 
 void CrashWatch::Starts(const Node& node, const Program& program) {
   lives_.erase(&node);
+  interrupted_.erase(&node);
   if (!program.server) return;
   Life& life = lives_[&node];
   life.program = program;
   life.log_begins = SizeOfLog(node.log_directory() / program.log);
+  life.interruptions = SizeOfLog(node.log_directory() / kInterruptedCallsFile);
   for (const fs::path& log : ServerLogs(node, program)) life.read[log] = SizeOfLog(log);
   NoteFaults();
 }
@@ -178,11 +162,15 @@ void CrashWatch::Ended(const Node& node, ServerExit exit, bool asked) {
     if (exit.signal != 0) event["signal"] = exit.signal;
     if (exit.signal == 0) event["code"] = exit.code;
     event["file"] = life.program.log;
-    event["log"] = QuoteLog(LastWords(node.log_directory() / life.program.log, life.log_begins));
+    const std::string words =
+        QuoteLastWords(node.log_directory() / life.program.log, life.log_begins);
+    event["log"] = words;
     ExitKind ending = KindOfExit(exit);
     if (life.memory_error && ending != ExitKind::kStopped) ending = ExitKind::kMemoryError;
     const std::string fault = FaultBehind(node, life, ending);
     const char* cause = fault.empty() ? CauseOf(node, life, exit, ending) : "fault";
+    if (cause == std::string_view("crash")) cause = WhoElse(node, life, ending, words);
+    if (cause == std::string_view("interrupted")) interrupted_.insert(&node);
     const auto now = std::chrono::steady_clock::now();
     if (!life.served && now - life.began < kEarlyCrash && cause == std::string_view("crash"))
       streaks_[&node] = {before.count + 1, before.count > 0 ? before.first : life.began, now};
@@ -227,6 +215,30 @@ const char* CrashWatch::CauseOf(const Node& node, const Life& life, ServerExit e
   return orderly && !target_.MustRecover(node) ? "design" : "crash";
 }
 
+const char* CrashWatch::WhoElse(const Node& node, const Life& life, ExitKind ending,
+                                const std::string& words) {
+  if (ending == ExitKind::kMemoryError) return "crash";
+  const bool complains = MentionsAny(words, {"no space left", "ENOSPC", "quota exceeded"});
+  if (!FullDisk(complains).empty()) return "environment";
+  const bool held = SizeOfLog(node.log_directory() / kInterruptedCallsFile) > life.interruptions;
+  const bool says = MentionsAny(words, {"interrupted system call", "InterruptedError"}) ||
+                    words.find("EINTR") != std::string::npos;
+  return held && says ? "interrupted" : "crash";
+}
+
+const std::string& CrashWatch::FullDisk(bool server_complains) {
+  if (full_disk_.empty() && !disk_.empty()) full_disk_ = LackOfRoom(disk_, server_complains);
+  return full_disk_;
+}
+
+void CrashWatch::RestartInterrupted(const asio::any_io_executor& executor, Cluster& cluster) {
+  for (const auto& node : cluster.nodes()) {
+    if (interrupted_.erase(node.get()) == 0 || node->Running()) continue;
+    // If this start fails, the recovery makes the next one, and reports its error.
+    asio::co_spawn(executor, target_.Start(*node), asio::detached);
+  }
+}
+
 void CrashWatch::ReadLogs() {
   NoteFaults();
   for (auto& [node, life] : lives_) ReadLogs(*node, life, false);
@@ -259,7 +271,7 @@ void CrashWatch::TakeLine(const Node& node, Life& life, const fs::path& log,
   if ((!of_memory || life.memory_error) && life.logged.contains(FaultBehind(node, life, seems))) {
     return;
   }
-  const std::string report = QuoteLog(LogLinesFrom(log, life.read[log], kQuotedLines));
+  const std::string report = QuoteLogFrom(log, life.read[log]);
   // A bad disk makes a SIGBUS of the access to a mapped file, and runtimes report that alike.
   of_memory =
       of_memory && report.find("SIGBUS") == std::string::npos && !IsDeclared(life.program, report);
@@ -268,7 +280,7 @@ void CrashWatch::TakeLine(const Node& node, Life& life, const fs::path& log,
   const ExitKind ending = of_memory ? ExitKind::kMemoryError : ExitKind::kAborted;
   const std::string fault = FaultBehind(node, life, ending);
   if (failure.empty() || !life.logged.insert(fault).second) return;
-  Record(node, fault.empty() ? "crash" : "fault", fault, ending,
+  Record(node, fault.empty() ? WhoElse(node, life, ending, report) : "fault", fault, ending,
          {{"failure", Redact(failure)}, {"file", log.filename().string()}, {"log", report}});
 }
 

@@ -15,9 +15,11 @@ namespace cleave {
 
 class CrashWatch : public NodeWatcher {
  public:
-  /// `record` gets the value of each event. `nemesis` may be nullptr.
-  CrashWatch(const Target& target, const NemesisDriver* nemesis, std::function<void(Json)> record)
-      : target_(target), nemesis_(nemesis), record_(std::move(record)) {}
+  /// `record` gets the value of each event. `nemesis` may be nullptr. `disk` is a directory on the
+  /// disk of the servers' data; "" if they run on other machines.
+  CrashWatch(Target& target, const NemesisDriver* nemesis, std::function<void(Json)> record,
+             std::filesystem::path disk = {})
+      : target_(target), nemesis_(nemesis), record_(std::move(record)), disk_(std::move(disk)) {}
 
   void Starts(const Node& node, const Program& program) override;
   void Ended(const Node& node, ServerExit exit, bool asked) override;
@@ -37,6 +39,10 @@ class CrashWatch : public NodeWatcher {
                         std::chrono::nanoseconds least = std::chrono::seconds(5)) const;
   /// The store's conditions have changed, so the crashes so far say nothing about the next start.
   void ForgetCrashes() { streaks_.clear(); }
+  /// Looks at the disk: see LackOfRoom. Once it has been full, the answer stays.
+  const std::string& FullDisk(bool server_complains = false);
+  /// Starts the servers again that ended because of an EINTR that Cleave has caused.
+  void RestartInterrupted(const asio::any_io_executor& executor, Cluster& cluster);
 
  private:
   /// One start of a server.
@@ -44,6 +50,7 @@ class CrashWatch : public NodeWatcher {
     Program program;
     std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
     uint64_t log_begins = 0;                         // in the program's log
+    uint64_t interruptions = 0;                      // the size of kInterruptedCallsFile
     std::map<std::filesystem::path, uint64_t> read;  // bytes of each log
     /// The last fault that excused each ending, and until when it does.
     std::map<ExitKind, std::pair<std::string, std::chrono::steady_clock::time_point>> excuses;
@@ -63,12 +70,19 @@ class CrashWatch : public NodeWatcher {
   /// The fault that excuses this ending now; "" if there is none.
   std::string FaultBehind(const Node& node, const Life& life, ExitKind ending) const;
   const char* CauseOf(const Node& node, const Life& life, ServerExit exit, ExitKind ending) const;
+  /// The cause of an end that the store would be blamed for: "environment", "interrupted" or
+  /// "crash".
+  const char* WhoElse(const Node& node, const Life& life, ExitKind ending,
+                      const std::string& words);
   void Record(const Node& node, const char* cause, const std::string& fault, ExitKind ending,
               Json event) const;
 
-  const Target& target_;
+  Target& target_;
   const NemesisDriver* nemesis_;
   std::function<void(Json)> record_;
+  const std::filesystem::path disk_;
+  std::string full_disk_;
+  std::set<const Node*> interrupted_;
   std::map<const Node*, Life> lives_;
   std::map<const Node*, Streak> streaks_;
 };

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "harness/run/faults/call_traps.h"
 #include "harness/run/memory_test.h"
 
 namespace cleave {
@@ -42,6 +43,31 @@ TEST_F(CrashWatchTest, EveryEndHasItsCause) {
   EXPECT_EQ(Cause({.code = 143}, true), "");
   program_.server = false;
   EXPECT_EQ(Cause({.code = 1}), "");
+}
+
+TEST_F(CrashWatchTest, AnEintrIsCleavesOnlyIfASignalEndedAHeldCallOfThisStart) {
+  const std::string words = "InterruptedError: [Errno 4] Interrupted system call\n";
+  const auto after_interruption = [&](ServerExit exit, const std::string& last) {
+    watch_.Starts(node_, program_);
+    Print("a signal\n", kInterruptedCallsFile);
+    Print(last);
+    watch_.Ended(node_, exit, false);
+    return events_.back().value("cause", "");
+  };
+  EXPECT_EQ(after_interruption({.code = 1}, words), "interrupted");
+  EXPECT_EQ(after_interruption({.code = 1}, "KeyError: 7\n"), "crash");
+  EXPECT_EQ(after_interruption({.signal = SIGSEGV}, words), "crash");
+  EXPECT_EQ(Cause({.code = 1}, false, words), "crash");
+}
+
+TEST_F(CrashWatchTest, TheQuoteHasACauseThatStandsBeforeALongStack) {
+  for (const auto& [cause, frame] : {std::pair("panic: bad index", "main.step()\n\tstep.go:1\n"),
+                                     {"java.io.EOFException", "\tat Log.read(Log.java:1)\n"}}) {
+    std::string words = std::string("\x1b[0;31m") + cause + "\x1b[0m\n";
+    for (int i = 0; i < 9000; ++i) words += frame;
+    Cause({.code = 2}, false, words);
+    EXPECT_THAT(events_.back().value("log", ""), testing::StartsWith(std::string(cause) + "\n"));
+  }
 }
 
 TEST_F(CrashWatchTest, OnlyCrashesInARowShowThatAServerDiesAtEveryStart) {

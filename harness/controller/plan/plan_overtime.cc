@@ -1,0 +1,76 @@
+// See plan_overtime.h.
+#include "harness/controller/plan/plan_overtime.h"
+
+#include <algorithm>
+
+#include "harness/controller/plan/repeat_command.h"
+#include "harness/history/faults/requested_fault.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/package.h"
+#include "nemesis/points/point_fault.h"
+#include "nemesis/sequences.h"
+
+namespace cleave {
+namespace {
+
+/// The user of a running store has agreed to a time and a load. A schedule, a number of operations
+/// and the steps of a migration are exact.
+bool MustEndOnTime(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  return options.running || !options.schedule.empty() || options.ops > 0 ||
+         !plan.target->steps.empty();
+}
+
+std::vector<Json> ShapesInOvertime(const Plan& plan, const std::string& fault) {
+  const TestOptions& options = plan.options;
+  const TargetInfo& target = *plan.target;
+  std::vector<Json> shapes = ShapesOfStarts(fault, options.nemesis, options.nodes,
+                                            RolesOfNodes(target.roles, options.nodes),
+                                            target.actions, plan.way_back.minority_shapes);
+  // For random faults, the plan has left these out already.
+  std::erase_if(shapes, [&](const Json& shape) {
+    return !options.sequences.empty() && shape.contains("shape") &&
+           std::ranges::count(options.nemesis, fault) > 0 &&
+           IsAvoided(target.avoid, fault, shape["shape"].get<std::string>());
+  });
+  constexpr int kUndoSoon = 200;
+  const StoreAction* action = FindAction(target.actions, fault);
+  if (action == nullptr || !action->undo) return shapes;
+  for (Json& shape : shapes) shape[kUndoAfterMs] = kUndoSoon;
+  return shapes;
+}
+
+}  // namespace
+
+std::shared_ptr<Overtime> SetUpOvertime(const Plan& plan, Nemesis& nemesis, TestSetup* setup) {
+  if (setup->nemesis_generator == nullptr || MustEndOnTime(plan)) return nullptr;
+  const TestOptions& options = plan.options;
+  OvertimeStage stage;
+  const std::vector<std::string> named = FaultsByName(options);
+  for (const std::string& word : options.nemesis) {
+    auto& faults = std::ranges::count(named, word) > 0 ? stage.named : stage.package;
+    faults.push_back(RequestedFault(word).fault);
+  }
+  stage.rest = std::clamp(options.nemesis_interval / 2, kSecond / 4, 2 * kSecond);
+  stage.patience = std::clamp(options.recovery_time, 3 * kSecond, 30 * kSecond);
+  stage.final_reads = setup->workload.final_generator != nullptr;
+  stage.shapes = [&plan](const std::string& fault) { return ShapesInOvertime(plan, fault); };
+  stage.busy = [&nemesis](const std::string& fault) -> std::optional<bool> {
+    if (StrikesAtPoints(*FindFault(fault))) return nemesis.points().busy.contains(fault);
+    if (IsAction(*FindFault(fault))) return nemesis.context().actions->Of(fault).busy;
+    return std::nullopt;
+  };
+  stage.heal = [&nemesis] { return nemesis.HealOps(); };
+  stage.all_running = [&cluster = setup->cluster] {
+    return std::ranges::all_of(cluster.nodes(), [](const auto& node) { return node->Running(); });
+  };
+  const auto overtime = std::make_shared<Overtime>(std::move(stage));
+  setup->overtime = [overtime](int64_t now) { return overtime->Begin(now); };
+  setup->observe = [overtime, before = setup->observe](const Event& event) {
+    overtime->Take(event);
+    if (before) before(event);
+  };
+  return overtime;
+}
+
+}  // namespace cleave

@@ -1,0 +1,86 @@
+// See last_words.h.
+#include "harness/run/nodes/last_words.h"
+
+#include <algorithm>
+#include <fstream>
+
+#include "harness/base/words.h"
+#include "harness/run/logins/secrets.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kQuotedLines = 30, kQuotedColumns = 300, kLinesOfCause = 5;
+constexpr uint64_t kLongestDump = 2 << 20;
+
+/// Only a program that is ending prints these.
+constexpr std::string_view kSignsOfCause[] = {
+    "panic: ",   "panicked at", "fatal error: ",       "Sanitizer: ",     "Assertion ",
+    "ASSERTION", "_assert(",    "Exception in thread", "terminate called"};
+
+std::vector<std::string> LogLinesFrom(const std::filesystem::path& log, uint64_t from,
+                                      size_t most) {
+  std::ifstream in(log, std::ios::binary);
+  in.seekg(static_cast<std::streamoff>(from));
+  std::vector<std::string> lines;
+  for (std::string line; lines.size() < most && std::getline(in, line);) lines.push_back(line);
+  return lines;
+}
+
+std::string WithoutColours(std::string line) {
+  for (size_t at = 0; (at = line.find("\x1b[", at)) != std::string::npos;) {
+    line.erase(at, std::min(line.find_first_not_of("0123456789;", at + 2), line.size()) - at + 1);
+  }
+  return line;
+}
+
+std::string QuoteLogLines(std::vector<std::string> lines) {
+  for (std::string& line : lines) line = Redact(WithoutColours(line)).substr(0, kQuotedColumns);
+  return Join(lines, "\n");
+}
+
+/// The last line with a sign of a crash, or else the last one that is no frame of a stack.
+size_t PlaceOfCause(const std::vector<std::string>& lines) {
+  for (size_t i = lines.size(); i-- > 0;) {
+    const auto in_line = [&](auto sign) { return lines[i].find(sign) != std::string::npos; };
+    if (std::ranges::any_of(kSignsOfCause, in_line)) return i;
+  }
+  for (size_t i = lines.size(); i-- > 0;) {
+    if (lines[i].find_first_not_of(" \t") == 0) return i;
+  }
+  return lines.size();
+}
+
+}  // namespace
+
+uint64_t SizeOfLog(const std::filesystem::path& log) {
+  std::error_code error;
+  const uint64_t size = std::filesystem::file_size(log, error);
+  return error ? 0 : size;
+}
+
+std::vector<std::string> LastWords(const std::filesystem::path& log, uint64_t begin,
+                                   uint64_t bytes) {
+  const uint64_t size = SizeOfLog(log);
+  if (size < begin) begin = 0;  // the log was rotated
+  return LogLinesFrom(log, std::max(begin, size - std::min(size, bytes)), SIZE_MAX);
+}
+
+std::string QuoteLogFrom(const std::filesystem::path& log, uint64_t from) {
+  return QuoteLogLines(LogLinesFrom(log, from, kQuotedLines));
+}
+
+std::string QuoteLastWords(const std::filesystem::path& log, uint64_t begin) {
+  const std::vector<std::string> lines = LastWords(log, begin, kLongestDump);
+  const size_t cause = PlaceOfCause(lines);
+  std::vector<std::string> quote;
+  if (cause + kQuotedLines < lines.size()) {
+    for (size_t i = 0; i < kLinesOfCause; ++i) quote.push_back(lines[cause + i]);
+    quote.emplace_back("…");
+  }
+  const size_t last = std::min(lines.size(), kQuotedLines - quote.size());
+  quote.insert(quote.end(), lines.end() - static_cast<ptrdiff_t>(last), lines.end());
+  return QuoteLogLines(std::move(quote));
+}
+
+}  // namespace cleave

@@ -1,0 +1,25 @@
+// Reads and quotes what a server printed before it ended.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+namespace cleave {
+
+/// 0 if the file is missing.
+uint64_t SizeOfLog(const std::filesystem::path& log);
+
+/// The lines of the log's last `bytes`, but none before the offset `begin`.
+std::vector<std::string> LastWords(const std::filesystem::path& log, uint64_t begin,
+                                   uint64_t bytes = 64 << 10);
+
+/// Thirty lines from this offset on, without secrets and colours.
+std::string QuoteLogFrom(const std::filesystem::path& log, uint64_t from);
+
+/// The same of the log's end. If the cause of a crash stands before a long stack or dump, the quote
+/// begins with that cause.
+std::string QuoteLastWords(const std::filesystem::path& log, uint64_t begin);
+
+}  // namespace cleave

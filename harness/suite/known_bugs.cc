@@ -1,0 +1,106 @@
+// See known_bugs.h.
+#include "harness/suite/known_bugs.h"
+
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "harness/base/json_reader.h"
+#include "harness/base/suggest.h"
+#include "harness/base/words.h"
+#include "harness/suite/run_files.h"
+#include "harness/suite/suite.h"
+#include "reports/html.h"
+#include "reports/suite/findings.h"
+
+namespace cleave {
+namespace {
+
+/// A row of the gallery with the same name has the title, the link and the versions.
+KnownBug ReadKnownBug(const JsonReader& in, const std::vector<SuiteTest>& gallery) {
+  in.RequireKeys(
+      {"id", "targets", "title", "link", "anomaly", "options", "unless", "message", "affected"},
+      {"id", "anomaly"});
+  const auto row = std::ranges::find(gallery, in.Text("id"), &SuiteTest::name);
+  const Json about = row != gallery.end() ? row->about : Json();
+  KnownBug bug = {{in.Text("id"), in.Text("title", TextAt(about, "title")),
+                   in.Text("link", TextAt(about, "link"))},
+                  in.Texts("anomaly"),
+                  in.Texts("options"),
+                  in.Texts("unless"),
+                  in.Text("message"),
+                  row != gallery.end() ? row->expectation.versions : AffectedVersions()};
+  if (in.Find("affected") != nullptr) bug.versions.ranges = in.Texts("affected");
+  for (const std::string& range : bug.versions.ranges) InVersionRange("1", range);
+  if (bug.about.title.empty() || bug.about.link.empty())
+    in.Fail(bug.about.id + R"( needs a "title" and a "link", here or in the gallery)");
+  return bug;
+}
+
+bool HasAlternative(const std::string& text, const std::string& alternatives) {
+  std::istringstream in(alternatives);
+  for (std::string one; std::getline(in, one, '|');) {
+    if (text.find(one) != std::string::npos) return true;
+  }
+  return alternatives.empty();
+}
+
+bool ShowsBug(const KnownBug& bug, const std::string& options, const NightRun& run,
+              const SeenAnomaly& seen) {
+  const auto given = [&options](const std::string& text) { return HasAlternative(options, text); };
+  const auto names_it = [&](const std::string& pattern) {
+    return NamesAnomaly(pattern, seen.name) || NamesAnomaly(pattern, seen.kind) ||
+           NamesAnomaly(pattern, kIdMark + PlainFindingId(run, seen));
+  };
+  return std::ranges::any_of(bug.anomalies, names_it) && std::ranges::all_of(bug.options, given) &&
+         std::ranges::none_of(bug.unless, given) && HasAlternative(seen.log_line, bug.message) &&
+         IsAffected(bug.versions, run.first.store_version);
+}
+
+}  // namespace
+
+std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets,
+                                    const std::string& target) {
+  std::vector<KnownBug> bugs;
+  std::error_code absent;
+  for (const auto& folder : std::filesystem::directory_iterator(targets, absent)) {
+    const auto file = folder.path() / "known-bugs.json", rows = folder.path() / "gallery.json";
+    if (!exists(file, absent)) continue;
+    const Json json = TryParseJson(ReadFileEnd(file));
+    const JsonReader in(json, file.string());
+    in.RequireKeys({"version", "targets", "bugs"}, {"version", "targets", "bugs"});
+    if (json["version"] != 1) in.Fail("its version needs a newer Cleave");
+    if (std::ranges::count(in.Texts("targets"), target) == 0) continue;
+    const auto gallery = exists(rows, absent) ? ReadSuite(rows).tests : std::vector<SuiteTest>();
+    for (const Json& entry : json["bugs"]) {
+      const JsonReader bug = in.Part("bugs", entry);
+      const std::vector<std::string> only = bug.Texts("targets");
+      if (only.empty() || std::ranges::count(only, target) > 0)
+        bugs.push_back(ReadKnownBug(bug, gallery));
+    }
+  }
+  return bugs;
+}
+
+bool NamesAnomaly(const std::string& pattern, const std::string& word) {
+  const auto hyphenated = [](std::string text) {
+    std::ranges::replace(text, ' ', '-');
+    return text;
+  };
+  // Otherwise `*lost*` would also name every anomaly whose id has that word.
+  if (pattern.starts_with(kIdMark) != word.starts_with(kIdMark)) return false;
+  return fnmatch(hyphenated(pattern).c_str(), hyphenated(word).c_str(), FNM_CASEFOLD) == 0;
+}
+
+void RecogniseBugs(const std::vector<KnownBug>& bugs, const std::string& arguments, NightRun* run) {
+  // With a space at its end, a text can name a whole value.
+  const std::string options = arguments + " " + Join(run->explored.words, " ") + " ";
+  for (SeenAnomaly& seen : run->first.anomalies) {
+    const auto bug = std::ranges::find_if(
+        bugs, [&](const KnownBug& one) { return ShowsBug(one, options, *run, seen); });
+    seen.bug = bug != bugs.end() ? bug->about : PublishedBug();
+  }
+}
+
+}  // namespace cleave

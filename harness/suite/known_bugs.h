@@ -1,0 +1,34 @@
+// Recognises the bugs that the gallery and the targets' pages describe. Their signs are data, in
+// the known-bugs.json beside each target: see docs/gallery.md.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "harness/suite/versions.h"
+#include "reports/suite/night.h"
+
+namespace cleave {
+
+/// All of its signs must hold. In the texts, | separates alternatives.
+struct KnownBug {
+  PublishedBug about;
+  std::vector<std::string> anomalies;  // one of these: as in --known, but without @
+  std::vector<std::string> options;    // each is in the run's options
+  std::vector<std::string> unless;     // none is
+  std::string message;                 // is in the message of a crashed server
+  AffectedVersions versions;
+};
+
+/// Those of one target, from all folders in `targets`. Throws UsageError if a file is wrong.
+std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets,
+                                    const std::string& target);
+
+/// Whether the pattern, with a shell's wildcards, is this word. Spaces and hyphens are the same.
+bool NamesAnomaly(const std::string& pattern, const std::string& word);
+
+/// Gives each anomaly of the run the first bug whose signs hold. `arguments` are those of its test.
+void RecogniseBugs(const std::vector<KnownBug>& bugs, const std::string& arguments, NightRun* run);
+
+}  // namespace cleave
