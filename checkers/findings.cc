@@ -96,6 +96,10 @@ CheckResult Findings::Conclude(const char* checker, Shown shown) {
   if (result_.anomaly_count > 0) {
     result_.verdict = Verdict::kInvalid;
     result_.reason = CountsInWords(counts_);
+    if (!left_out_.empty()) result_.reason += "; besides, " + left_out_;
+  } else if (!left_out_.empty()) {
+    result_.verdict = Verdict::kUnknown;
+    result_.reason = left_out_;
   } else if (!shown.unknown.empty()) {
     result_.verdict = Verdict::kUnknown;
     result_.reason = std::move(shown.unknown);

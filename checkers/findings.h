@@ -78,6 +78,12 @@ class Findings {
   std::string Text(ValueId value) const { return values().ToShortText(value); }
   std::string Of(KeyId key) const;
 
+  /// Records that a part of the history was not judged. The verdict is then not valid.
+  void LeaveOut(const std::string& why) {
+    if (left_out_.empty()) left_out_ = why;
+  }
+  bool Any() const { return result_.anomaly_count > 0; }
+
   /// The verdict: invalid if there is an anomaly, unknown if `shown.unknown` says why, else valid.
   CheckResult Conclude(const char* checker, Shown shown);
 
@@ -92,9 +98,10 @@ class Findings {
   CheckResult result_;
   std::vector<std::pair<std::string_view, uint64_t>> counts_;  // by name, in order of appearance
   uint64_t held_ = 0;
+  std::string left_out_;  // why the first such part was not judged
 };
 
-/// Runs a checker, `look(Findings*) → Shown`. If it runs out of time or memory, the anomalies found
+/// Runs a checker, `look(Findings*) → Shown`. Whatever stops the checker, the anomalies found
 /// until then still count.
 template <class Look>
 CheckResult Judged(const char* checker, const History& history, const CheckOptions& options,
@@ -107,6 +114,9 @@ CheckResult Judged(const char* checker, const History& history, const CheckOptio
     shown.unknown = std::string("undecided: ") + late.what();
   } catch (const OutOfMemory& full) {
     shown.unknown = std::string("undecided: ") + full.what();
+  } catch (const std::exception& problem) {
+    if (!findings.Any()) throw;
+    findings.LeaveOut(problem.what());
   }
   return findings.Conclude(checker, std::move(shown));
 }

@@ -50,5 +50,18 @@ TEST(Findings, TheFirstLineSaysWhatHappenedWithoutProcessesAndEvents) {
   }
 }
 
+TEST(Findings, AValueThatCannotBeReadErasesNoAnomaly) {
+  const History history;
+  const auto judge = [&](int anomalies) {
+    return Judged("any", history, {}, [&](Findings* findings) -> Shown {
+      findings->CountMore("lost", anomalies);
+      throw std::invalid_argument("event 7 has no number");
+    });
+  };
+  EXPECT_EQ(judge(1).verdict, Verdict::kInvalid);
+  EXPECT_EQ(judge(1).reason, "1 lost; besides, event 7 has no number");
+  EXPECT_THROW(judge(0), std::invalid_argument);
+}
+
 }  // namespace
 }  // namespace cleave
