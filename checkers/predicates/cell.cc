@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "checkers/predicates/missing_writes.h"
 #include "checkers/predicates/row_log.h"
+#include "checkers/predicates/suspects.h"
 
 namespace cleave::predicates {
 namespace {
@@ -18,14 +20,25 @@ class CellObserver {
       : cell_(*cell), reads_(reads), first_rows_(cell->table->FirstRows(cell->number)) {}
 
   std::optional<Flaw> Look() {
-    if (Index() && FindEnds() && FindOpenLives() && Replay() && FindLosses()) ReadStatements();
+    if (Index() && FindEnds() && FindOpenLives() && Replay()) flaw_ = FindMissingWrite(&cell_);
+    if (!flaw_) ReadStatements();
+    if (!flaw_) flaw_ = FindFalseDuplicate(cell_);
     return std::move(flaw_);
   }
 
  private:
-  bool Fail(const char* name, std::string sentence, std::vector<int> transactions = {}) {
-    flaw_ = Flaw{name, std::move(sentence), std::move(transactions)};
+  bool Fail(const char* name, std::string sentence, std::vector<int> transactions = {},
+            Features needs = 0) {
+    flaw_ = Flaw{name, std::move(sentence), std::move(transactions), needs};
     return false;
+  }
+  /// A locking read never returns uncommitted rows, whatever the level is.
+  bool Trusts(const Statement& statement) const {
+    return reads_ ? statement.Reads() : statement.verb == Verb::kLock;
+  }
+  Features SuspectsOfTag(int tag) const {
+    const int author = AuthorOf(tag);
+    return author == kNobody ? 0 : SuspectsOf(cell_.StatementOf(author, tag % kTagsOfTransaction));
   }
 
   /// The attempt of a statement that can have written this tag, or kNobody.
@@ -50,7 +63,7 @@ class CellObserver {
   bool IsFirstRow(int tag) const { return tag < std::ssize(first_rows_); }
 
   bool Index() {
-    closed_ = cell_.dump.has_value();
+    cell_.closed = cell_.dump.has_value();
     for (int t = 0; t < std::ssize(cell_.attempts); ++t) {
       Attempt& attempt = cell_.attempts[t];
       const auto& statements = attempt.program.statements;
@@ -62,7 +75,7 @@ class CellObserver {
       // Its delete may have taken a row away, and the row's log with it.
       if (attempt.op->outcome == Outcome::kInfo &&
           std::ranges::count(statements, Verb::kDelete, &Statement::verb) > 0) {
-        closed_ = false;
+        cell_.closed = false;
       }
     }
     return true;
@@ -82,7 +95,8 @@ class CellObserver {
       const char* what = EndsInDelete(first.tags) ? "There were two deletes of "
                          : deleted                ? "After its delete, the table still holds "
                                                   : "The table ends with two copies of ";
-      return Fail("duplicated", what + RowWords(row) + ".", {last, other});
+      return Fail("duplicated", what + RowWords(row) + ".", {last, other},
+                  SuspectsOfTag(tags_.back()) | SuspectsOfTag(first.tags.back()));
     }
     cell_.lives.push_back({tags_, {}, true, row.values});
     return true;
@@ -95,7 +109,8 @@ class CellObserver {
         if (other.last[kId] != row.values[kId]) continue;
         return Fail("duplicate-key",
                     "The table ends with two rows of key " + to_string(row.values[kId]) + ".",
-                    {AuthorOf(other.tags.back()), AuthorOf(tags_.back())});
+                    {AuthorOf(other.tags.back()), AuthorOf(tags_.back())},
+                    SuspectsOfTag(other.tags.back()) | SuspectsOfTag(tags_.back()));
       }
     }
     for (const LoggedRow& row : cell_.gone) {
@@ -145,10 +160,10 @@ class CellObserver {
     for (int tag = 0; IsFirstRow(tag); ++tag) {
       if (LifeOf(tag) == kNobody) cell_.lives.push_back({std::vector<int>(1, tag)});
     }
-    for (int t = 0; reads_ && !closed_ && t < std::ssize(cell_.attempts); ++t) {
+    for (int t = 0; !cell_.closed && t < std::ssize(cell_.attempts); ++t) {
       const Attempt& attempt = cell_.attempts[t];
       for (int i = 0; attempt.ok() && i < std::ssize(attempt.answers); ++i) {
-        if (!attempt.program.statements[i].Reads()) continue;
+        if (!Trusts(attempt.program.statements[i])) continue;
         for (const LoggedRow& row : attempt.answers[i].rows) {
           if (!ReadLog(t, i, row)) return false;
           if (tags_.empty()) continue;
@@ -190,7 +205,7 @@ class CellObserver {
       return Fail("wrong-row",
                   "$1's write " + to_string(tag) +
                       " changed a row that did not match its predicate, or changed a row twice.",
-                  {t, old.writer});
+                  {t, old.writer}, SuspectsOf(statement));
     }
     writer.committed = true;
     Version made{!deletes, first ? statement.row : old.values, t, i};
@@ -219,32 +234,6 @@ class CellObserver {
     return true;
   }
 
-  bool FindLosses() {
-    for (const Life& life : cell_.lives) {
-      if (!closed_ || life.complete) continue;
-      return Fail("lost", "Row " + to_string(life.Id(1)) + " is gone, and nobody deleted it.");
-    }
-    for (int t = 0; t < std::ssize(cell_.attempts); ++t) {
-      const Attempt& attempt = cell_.attempts[t];
-      for (int i = 0; attempt.ok() && i < std::ssize(attempt.answers); ++i) {
-        const int count = attempt.answers[i].count;
-        if (count < 0 || attempt.UndoneTo(i) != kNobody) continue;
-        int found = 0;
-        for (const Life& life : cell_.lives) found += Hits(life, attempt.Tag(i));
-        const bool counts_more = attempt.program.statements[i].verb == Verb::kAssign;
-        if (found == count || (found < count && (!closed_ || counts_more))) continue;
-        return Fail(found < count ? "lost" : "wrong-count",
-                    "$1 committed, but its write " + to_string(attempt.Tag(i)) + " is in " +
-                        to_string(found) + " rows, and the server had reported " +
-                        to_string(count) + ".",
-                    {t});
-      }
-    }
-    return true;
-  }
-
-  static bool Hits(const Life& life, int tag) { return std::ranges::count(life.tags, tag) > 0; }
-
   /// The last version that the transaction has written before this statement, or 0.
   static int OwnVersion(const Life& life, int t, int i) {
     for (int v = static_cast<int>(life.versions.size()) - 1; v > 0; --v) {
@@ -264,15 +253,20 @@ class CellObserver {
       if (cell_.Writer(run.life, run.first) != kNobody || (next != kNobody && next != t)) continue;
       return cell_.runs.resize(first);
     }
-    cell_.facts.push_back({kind, Shadowed(kind, t, i, x), t, i, x, static_cast<uint32_t>(first),
-                           static_cast<uint32_t>(cell_.runs.size())});
+    const Statement& statement = cell_.StatementOf(t, i);
+    const bool promised =
+        kind == Fact::kMissed
+            ? statement.verb >= Verb::kLock && !MayEvadeScan(cell_, cell_.lives[x], statement.where)
+            : kind >= Fact::kLocked;
+    cell_.facts.push_back({kind, Shadowed(kind, t, i, x), promised, t, i, x,
+                           static_cast<uint32_t>(first), static_cast<uint32_t>(cell_.runs.size())});
   }
 
   bool Shadowed(Fact::Kind kind, int t, int i, int x) const {
     const auto earlier = std::span(cell_.attempts[t].program.statements).first(i);
     if (std::ranges::count(earlier, Verb::kAssign, &Statement::verb) > 0) return true;
     if (kind != Fact::kMissed || std::ranges::none_of(earlier, &Statement::Writes)) return false;
-    if (!closed_) return true;
+    if (!cell_.closed) return true;
     for (const Life& life : cell_.lives) {
       for (int v = OwnVersion(life, t, i); v > 0; --v) {
         for (const Version& version : cell_.lives[x].versions) {
@@ -300,44 +294,13 @@ class CellObserver {
     }
   }
 
-  /// Whether the row has matched from the table's beginning until the transaction ended. Then its
-  /// writes find the row at any level.
-  bool AlwaysMatched(int t, const Life& life, const Predicate& where) const {
-    if (!life.complete || !IsFirstRow(life.tags[0])) return false;
-    for (const Version& version : std::span(life.versions).subspan(1)) {
-      const int writer = version.writer;
-      if (writer != kNobody && cell_.attempts[writer].op->call > cell_.attempts[t].op->ret) break;
-      if (!version.exists || !where.Matches(version.values)) return false;
-    }
-    return true;
-  }
-
   /// Whether an earlier kAssign of the transaction has found another value in the row.
   bool AssignedOther(int t, int i, const Life& life, int value) const {
     for (int j = 0; j < i; ++j) {
       const Statement& one = cell_.StatementOf(t, j);
       if (one.verb != Verb::kAssign || one.to == value || one.where.attribute != kId) continue;
       if (one.where.parity >= 0 || cell_.attempts[t].UndoneTo(j) != kNobody) continue;
-      if (AlwaysMatched(t, life, {kId, one.where.low, one.where.high})) return true;
-    }
-    return false;
-  }
-
-  /// A write or a locking read must find a row whose key moved meanwhile (MDEV-27992). One that
-  /// moves within another index is a phantom, which InnoDB documents for READ COMMITTED.
-  bool MissesMovedRow(int t, int i, const Life& life, const Predicate& where) {
-    if (cell_.StatementOf(t, i).verb < Verb::kLock || !AlwaysMatched(t, life, where)) return false;
-    const Operation& op = *cell_.attempts[t].op;
-    for (int v = 2; v < std::ssize(life.versions); ++v) {
-      const int mover = life.versions[v].writer;
-      const Operation& move = *cell_.attempts[mover].op;
-      if (life.Id(v) == life.Id(v - 1) || mover == t) continue;
-      if (move.call > op.ret || move.ret < op.call) continue;
-      return !Fail("missed-row",
-                   "$1 missed a row that matched its predicate all the time, while $2 changed its "
-                   "key from " +
-                       to_string(life.Id(v - 1)) + " to " + to_string(life.Id(v)) + ".",
-                   {t, mover});
+      if (AlwaysMatched(cell_, t, life, {kId, one.where.low, one.where.high})) return true;
     }
     return false;
   }
@@ -348,9 +311,11 @@ class CellObserver {
     if (tags_.empty()) return true;
     const int x = LifeOf(tags_[0]), v = static_cast<int>(tags_.size());
     if (x == kNobody || !BeginsWith(cell_.lives[x].tags, tags_)) {
+      const std::vector<int>& kept = x == kNobody ? tags_ : cell_.lives[x].tags;
+      const auto instead = std::ranges::mismatch(kept, tags_).in1;
       return Fail("incompatible-order",
                   "$1 read " + RowWords(row) + ", but its later versions lack a part of that.",
-                  {t, AuthorOf(tags_.back())});
+                  {t, AuthorOf(tags_.back())}, instead == kept.end() ? 0 : SuspectsOfTag(*instead));
     }
     const Life& life = cell_.lives[x];
     const Version& version = life.versions[v];
@@ -360,7 +325,7 @@ class CellObserver {
                   "$1 read " + RowWords(row) +
                       (own > 0 ? ", although it had written another version of that row."
                                : ", and another version of that row in the same statement."),
-                  {t, cell_.Writer(x, next)});
+                  {t, cell_.Writer(x, next)}, SuspectsOfOldVersion(cell_, life, t, v, own));
     }
     seen_.push_back(x);
     if (!version.exists || version.values != row.values ||
@@ -375,7 +340,7 @@ class CellObserver {
       return Fail("internal",
                   "$1 set a row to a value that it had already, and then read another value: " +
                       RowWords(row) + ".",
-                  {t, cell_.Writer(x, next)});
+                  {t, cell_.Writer(x, next)}, kAssigns);
     }
     if (version.writer != kNobody && version.writer == cell_.Writer(x, next)) {
       return Fail("G1b",
@@ -383,6 +348,9 @@ class CellObserver {
                   {t, version.writer});
     }
     AddFact(Fact::kReturned, t, i, x, {x, v, next});
+    if (cell_.StatementOf(t, i).verb != Verb::kLock) return true;
+    const bool holds = cell_.one_server && cell_.attempts[t].UndoneTo(i) == kNobody;
+    AddFact(Fact::kLocked, t, i, x, {x, v, holds ? next : kNobody});
     return true;
   }
 
@@ -394,9 +362,15 @@ class CellObserver {
       if (const int own = OwnVersion(life, t, i); own > 0) {
         if (!life.versions[own].exists || !where.Matches(life.versions[own].values)) continue;
         const std::string row = "row " + to_string(life.Id(own));
-        return Fail("internal", "$1 did not find " + row + ", which it had written itself.", {t});
+        if (!cell_.attempts[t].ok()) {
+          flaw_ = TornCommit(cell_, t, i);
+          return false;
+        }
+        return Fail("internal", "$1 did not find " + row + ", which it had written itself.", {t},
+                    SuspectsOfOwnRow(cell_, life, own));
       }
-      if (kind == Fact::kMissed && MissesMovedRow(t, i, life, where)) return false;
+      if (kind == Fact::kMissed) flaw_ = FindMissedRow(cell_, t, i, life);
+      if (flaw_) return false;
       const size_t first = cell_.runs.size();
       AddRuns(t, x, where, false);
       AddFact(kind, t, i, x, first);
@@ -419,14 +393,13 @@ class CellObserver {
   bool ReadWrite(int t, int i) {
     const Attempt& attempt = cell_.attempts[t];
     const Statement& statement = attempt.program.statements[i];
-    if (statement.Inserts() && !statement.Updates() && attempt.answers[i].count == 0) {
-      // PostgreSQL documents that SERIALIZABLE may raise this error where no serial order would.
-      const bool postgres = cell_.table->dialect == Dialect::kPostgres;
-      if (closed_ && !(postgres && statement.verb == Verb::kCatch)) ReadTakenKey(t, i);
-      return true;
-    }
     for (int x = 0; x < std::ssize(cell_.lives); ++x) {
-      if (Hits(cell_.lives[x], attempt.Tag(i))) seen_.push_back(x);
+      if (cell_.lives[x].Has(attempt.Tag(i))) seen_.push_back(x);
+    }
+    const bool nothing = attempt.ok() ? attempt.answers[i].count == 0 : seen_.empty();
+    if (statement.Inserts() && !statement.Updates() && nothing) {
+      if (cell_.KnowsAllKeys()) ReadTakenKey(t, i);
+      return true;
     }
     // MERGE looks for the key like any other statement. Inserts ask the unique index.
     const bool by_index = statement.Inserts() && statement.verb != Verb::kMerge;
@@ -435,11 +408,12 @@ class CellObserver {
     return ReadAbsences(Fact::kFree, t, i, {kId, statement.to, statement.to});
   }
 
+  /// Of a transaction without an answer, the logs tell which rows each write found.
   void ReadStatements() {
-    for (int t = 0; reads_ && t < std::ssize(cell_.attempts); ++t) {
+    for (int t = 0; t < std::ssize(cell_.attempts); ++t) {
       const Attempt& attempt = cell_.attempts[t];
       bool blind = false;  // A write that is rolled back later may hide rows now.
-      for (int i = 0; attempt.ok() && i < std::ssize(attempt.answers); ++i) {
+      for (int i = 0; attempt.committed && i < std::ssize(attempt.program.statements); ++i) {
         const Statement& statement = attempt.program.statements[i];
         seen_.clear();
         if (statement.verb == Verb::kUndo) blind = false;
@@ -448,7 +422,7 @@ class CellObserver {
         } else if (statement.Writes() && !ReadWrite(t, i)) {
           return;
         }
-        if (!statement.Reads()) continue;
+        if (!attempt.ok() || !Trusts(statement)) continue;
         for (const LoggedRow& row : attempt.answers[i].rows) {
           if (!ReadRow(t, i, row)) return;
         }
@@ -460,7 +434,6 @@ class CellObserver {
   Cell& cell_;
   const bool reads_;
   const std::vector<Tuple> first_rows_;
-  bool closed_ = false;  // every life's end is known, unless the store has lost it
   std::vector<int> by_number_, tags_, seen_;
   std::optional<Flaw> flaw_;
 };

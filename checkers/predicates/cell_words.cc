@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "checkers/predicates/suspects.h"
 #include "checkers/predicates/transcript.h"
 #include "harness/base/words.h"
 
@@ -47,17 +48,35 @@ CycleShape ShapeOfSingle(const Cell& cell, const Dependency& missed, const Depen
   return {"G-single", "read skew", "A transaction saw only a part of what others had committed."};
 }
 
+/// `alone`: no version at all explains the fact.
+CycleShape ShapeOfFact(const Cell& cell, const Fact& fact, bool alone) {
+  if (!cell.attempts[fact.reader].ok() && fact.kind != Fact::kFree) {
+    return {"torn-commit", "",
+            "A transaction whose commit got no answer took effect only in part."};
+  }
+  switch (fact.kind) {
+    case Fact::kLocked:
+      return {"broken-lock", "",
+              "A transaction locked a row with SELECT FOR UPDATE, but what it got was not the "
+              "newest committed version until its commit."};
+    case Fact::kTaken:
+      return {"false-duplicate", "",
+              alone ? "An insert found a key taken that no committed row had."
+                    : "An insert found a key taken that no committed row had at that time."};
+    case Fact::kFree:
+      return {"duplicate-key", "", "A write took a key that another row had all the time."};
+    default:
+      return {"missed-row", "",
+              alone ? "A statement missed a row whose committed versions all matched."
+                    : "A write or a locking read missed a row that matched while it ran."};
+  }
+}
+
 CycleShape ShapeOfCycle(const Cell& cell, const Refutation& refutation) {
   const std::vector<Dependency>& cycle = refutation.cycle;
-  if (cycle.empty()) {
-    switch (refutation.facts[0]->kind) {
-      case Fact::kTaken:
-        return {"false-duplicate", "", "An insert found a key taken that no committed row had."};
-      case Fact::kFree:
-        return {"duplicate-key", "", "A write took a key that another row had all the time."};
-      default:
-        return {"missed-row", "", "A statement missed a row whose committed versions all matched."};
-    }
+  if (cycle.empty() || refutation.promise != nullptr) {
+    return ShapeOfFact(cell, cycle.empty() ? *refutation.facts[0] : *refutation.promise,
+                       cycle.empty());
   }
   const auto count = [&](Dependency::Type type) {
     return std::ranges::count(cycle, type, &Dependency::type);
@@ -112,6 +131,10 @@ std::string EdgeSentence(const Cell& cell, const Transcript& names, const Depend
   switch (fact.kind) {
     case Fact::kOverwrote: text += " changed " + row + " " + when + " it."; break;
     case Fact::kReturned: text += " returned " + row + " as it was " + when + " it."; break;
+    case Fact::kLocked:
+      text += " locked " + row + " as it was " + when + " it" +
+              (before ? ", so " + other + " had to wait for its commit." : ".");
+      break;
     case Fact::kMissed: text += " did not find " + row + ", so it came " + when + " it."; break;
     default:
       text += std::string(" found its key ") + (fact.kind == Fact::kFree ? "free" : "taken") +
@@ -184,30 +207,22 @@ Anomaly EvidenceOf(const History& history, const Cell& cell, const Transcript& t
   return anomaly;
 }
 
-/// Whether the transaction inserted a key that another row has had. No statement shows that.
-bool InsertsReusedKey(const Cell& cell, int t) {
-  for (const Life& own : cell.lives) {
-    if (own.versions.size() < 2 || own.versions[1].writer != t) continue;
-    const auto same = [&own](const Version& one) {
-      return one.exists && one.values[kId] == own.Id(1);
-    };
-    for (const Life& other : cell.lives) {
-      if (&other != &own && std::ranges::any_of(other.versions, same)) return true;
-    }
+/// "write skew with tid-scan". A search tells findings apart by these features, so one known bug
+/// does not hide another.
+void AddSuspects(Features suspects, Anomaly* anomaly) {
+  Json& names = anomaly->detail["needed-features"] = Json::array();
+  for (const Features one : EachFeature(anomaly->kind == kReusedKey ? kReuse : suspects)) {
+    names.push_back(FeatureNames(one));
   }
-  return false;
+  if (suspects == 0 || anomaly->kind == kReusedKey) return;
+  if (anomaly->kind.empty()) anomaly->kind = anomaly->name;
+  anomaly->kind += " with " + FeatureNames(suspects, " and ");
 }
 
-/// "write skew with tid-scan". A search tells findings apart by their kinds, so one known bug does
-/// not hide another. `used` are the features of the statements that matter.
-void AddSuspects(const Cell& cell, const Transcript& transcript, Features used, Anomaly* anomaly) {
-  used |= cell.table->features & kPlans;
-  for (const int t : transcript.attempts()) {
-    used |= FeaturesOf(cell.attempts[t].program.statements) & (kCrowds | kFirstSavepoint);
-  }
-  if ((used & kWithKnownBugs) == 0 || anomaly->kind == kReusedKey) return;
-  if (anomaly->kind.empty()) anomaly->kind = anomaly->name;
-  anomaly->kind += " with " + FeatureNames(used & kWithKnownBugs, " and ");
+void CiteLastRead(const History& history, const Cell& cell, Anomaly* anomaly) {
+  anomaly->operations.push_back(*cell.dump);
+  anomaly->detail["labels"][std::to_string(history.operations()[*cell.dump].call)] =
+      "the last read of table " + std::to_string(cell.table->number);
 }
 
 }  // namespace
@@ -238,11 +253,8 @@ Anomaly Explain(const History& history, const Cell& cell, const Refutation& refu
   anomaly.name = shape.name;
   anomaly.kind = shape.kind;
   anomaly.explanation = shape.happened;
-  std::vector<Statement> used;
-  for (const Fact* fact : refutation.facts) {
-    used.push_back(cell.StatementOf(fact->reader, fact->statement));
-  }
-  AddSuspects(cell, transcript, FeaturesOf(used), &anomaly);
+  AddSuspects(SuspectsOf(cell, refutation, transcript.attempts()), &anomaly);
+  if (cell.dump && anomaly.name == "torn-commit") CiteLastRead(history, cell, &anomaly);
   for (const Dependency& edge : refutation.cycle) {
     anomaly.detail["edges"].push_back(EdgeJson(cell, transcript, edge));
     anomaly.explanation += "\n" + EdgeSentence(cell, transcript, edge);
@@ -262,20 +274,14 @@ Anomaly Explain(const History& history, const Cell& cell, const Flaw& flaw) {
   Anomaly anomaly = EvidenceOf(history, cell, transcript);
   anomaly.name = flaw.name;
   anomaly.explanation = flaw.sentence;
-  Features used = 0;
-  for (const int t : transcript.attempts()) used |= FeaturesOf(cell.attempts[t].program.statements);
-  if (anomaly.name == "internal" && InsertsReusedKey(cell, flaw.transactions.at(0))) used |= kReuse;
-  AddSuspects(cell, transcript, used, &anomaly);
+  AddSuspects(flaw.needs, &anomaly);
   for (size_t i = 0; i < flaw.transactions.size(); ++i) {
     const size_t at = anomaly.explanation.find("$" + std::to_string(i + 1));
     if (at != std::string::npos)
       anomaly.explanation.replace(at, 2, transcript.Name(flaw.transactions[i]));
   }
-  if (cell.dump && (anomaly.operations.empty() || anomaly.name == "lost")) {
-    anomaly.operations.push_back(*cell.dump);
-    anomaly.detail["labels"][std::to_string(history.operations()[*cell.dump].call)] =
-        "the last read of table " + std::to_string(cell.table->number);
-  }
+  const bool lacks = anomaly.name == "lost" || anomaly.name == "torn-commit";
+  if (cell.dump && (anomaly.operations.empty() || lacks)) CiteLastRead(history, cell, &anomaly);
   return anomaly;
 }
 

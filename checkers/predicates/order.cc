@@ -59,9 +59,22 @@ class MomentGraph {
     Facts facts;
     facts.reserve(cell_.facts.size());
     for (const Fact& fact : cell_.facts) {
-      if (Counts(fact)) facts.push_back(&fact);
+      if (Counts(fact) || (level_.promises && fact.promised)) facts.push_back(&fact);
     }
     return facts;
+  }
+
+  /// Whether Adya's definition of the level covers the fact. Below SERIALIZABLE, a unique index
+  /// looks at the newest rows. Below snapshot isolation, so do the predicates of writes and of
+  /// locking reads. PostgreSQL documents duplicate-key errors that no serial order explains.
+  bool Counts(const Fact& fact) const {
+    const bool caught = fact.kind == Fact::kTaken && cell_.table->dialect == Dialect::kPostgres &&
+                        cell_.StatementOf(fact.reader, fact.statement).verb == Verb::kCatch;
+    if (caught || fact.kind == Fact::kLocked) return false;
+    if (fact.kind == Fact::kOverwrote || level_.strength == Strength::kSerial) return true;
+    if (level_.strength == Strength::kUncommitted || fact.kind >= Fact::kFree) return false;
+    if (fact.kind == Fact::kReturned || level_.strength == Strength::kSnapshot) return true;
+    return IsPlainRead(fact) && !fact.shadowed;
   }
 
   /// The shortest one, by a search from each moment.
@@ -111,26 +124,37 @@ class MomentGraph {
     return cell_.StatementOf(fact.reader, fact.statement).verb < Verb::kLock;
   }
 
-  /// Below SERIALIZABLE, a unique index looks at the newest rows. Below snapshot isolation, so do
-  /// the predicates of writes and of locking reads.
-  bool Counts(const Fact& fact) const {
-    if (fact.kind == Fact::kOverwrote || level_.strength == Strength::kSerial) return true;
-    if (level_.strength == Strength::kUncommitted || fact.kind >= Fact::kFree) return false;
-    if (fact.kind == Fact::kReturned || level_.strength == Strength::kSnapshot) return true;
-    return IsPlainRead(fact) && !fact.shadowed;
+  /// The version that a statement saw was committed before the moment `latest`, and was not yet
+  /// replaced at the moment `earliest`. Either may be kNobody.
+  struct Sight {
+    int earliest, latest;
+  };
+
+  Sight SightOf(const Fact& fact) const {
+    const int t = fact.reader;
+    const Strength strength = level_.strength;
+    const int own = strength == Strength::kStatement  ? Begin(t) + fact.statement
+                    : strength >= Strength::kSnapshot ? Begin(t)
+                                                      : kNobody;
+    if (fact.kind == Fact::kLocked) return {Commit(t), Commit(t)};
+    // A write may see newer rows than its transaction's selects do, but no older ones.
+    if (!Counts(fact))
+      return strength == Strength::kSerial ? Sight{kNobody, kNobody} : Sight{own, Commit(t)};
+    const bool snapshot = strength == Strength::kStatement ? IsPlainRead(fact) && !fact.shadowed
+                                                           : strength >= Strength::kSnapshot;
+    return snapshot ? Sight{own, own} : Sight{kNobody, Commit(t)};
   }
 
   void EachEdge(const Fact& fact, const Run& run, const auto& visit) const {
     const int t = fact.reader;
-    const bool own_moment =
-        level_.strength == Strength::kStatement && IsPlainRead(fact) && !fact.shadowed;
-    const bool snapshot = own_moment || level_.strength >= Strength::kSnapshot;
-    const int moment = own_moment ? Begin(t) + fact.statement : snapshot ? Begin(t) : Commit(t);
+    const auto [earliest, latest] = SightOf(fact);
     const int before = cell_.Writer(run.life, run.first), after = cell_.Writer(run.life, run.end);
     const auto type = fact.kind == Fact::kOverwrote ? Dependency::kWw : Dependency::kWr;
-    if (before != kNobody) visit(Commit(before), moment, Dependency{type, before, t, &fact, run});
-    if (!snapshot || after == kNobody || after == t) return;
-    visit(moment, Commit(after), Dependency{Dependency::kRw, t, after, &fact, run});
+    if (latest != kNobody && before != kNobody) {
+      visit(Commit(before), latest, Dependency{type, before, t, &fact, run});
+    }
+    if (earliest == kNobody || after == kNobody || after == t) return;
+    visit(earliest, Commit(after), Dependency{Dependency::kRw, t, after, &fact, run});
   }
 
   void EachFixedEdge(const auto& visit) const {
@@ -209,13 +233,15 @@ class MomentGraph {
   int moments_ = 0;
 };
 
-/// A cycle that needs neither a strong level nor a clock is the most telling one.
+/// A cycle that needs no vendor's promise, no strong level and no clock is the most telling one.
 Level WeakestThatFails(const Cell& cell, Level asked, Deadline* deadline) {
+  asked.promises = Holds(cell, {asked.strength, asked.timing, false}, deadline);
   for (const Strength strength :
        {Strength::kUncommitted, Strength::kCommitted, Strength::kSnapshot, asked.strength}) {
-    if (strength <= asked.strength && !Holds(cell, {strength}, deadline)) return {strength};
+    const Level weaker{strength, Timing::kAny, asked.promises};
+    if (strength <= asked.strength && !Holds(cell, weaker, deadline)) return weaker;
   }
-  const Level session{asked.strength, Timing::kSession};
+  const Level session{asked.strength, Timing::kSession, asked.promises};
   return Holds(cell, session, deadline) ? asked : session;
 }
 
@@ -242,7 +268,14 @@ Refutation Refute(const Cell& cell, Level level, Deadline* deadline) {
   Facts each = facts;
   std::ranges::stable_sort(each, std::greater(), &Fact::kind);
   for (const Fact* one : each) try_without([&](const Fact* fact) { return fact == one; });
-  return {level, facts, graph.Cycle(facts)};
+  // A lock explains more than a row that a write missed.
+  std::ranges::stable_partition(facts,
+                                [](const Fact* fact) { return fact->kind != Fact::kLocked; });
+  Refutation refutation{level, facts, graph.Cycle(facts)};
+  for (const Fact* fact : facts) {
+    if (!graph.Counts(*fact)) refutation.promise = fact;
+  }
+  return refutation;
 }
 
 }  // namespace cleave::predicates

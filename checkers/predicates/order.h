@@ -18,6 +18,7 @@ enum class Timing : uint8_t { kAny, kSession, kReal };
 struct Level {
   Strength strength;
   Timing timing = Timing::kAny;
+  bool promises = true;  // whether the vendors' promises count, beside Adya's definition
 };
 
 /// An edge of a cycle: `from` must come before `to`.
@@ -35,6 +36,7 @@ struct Refutation {
   /// If a fact has several runs, each choice closes a cycle, and this is that of the likeliest.
   /// Empty if a fact has no run at all.
   std::vector<Dependency> cycle;
+  const Fact* promise = nullptr;  // one of `facts` that Adya's definition of the level leaves out
 };
 
 /// Exact. It searches only among facts with several runs that propagation leaves open. Throws

@@ -69,9 +69,17 @@ std::map<int64_t, TableOperations> OperationsByTable(const History& history) {
   return tables;
 }
 
+/// An error is a symbol, or a list that begins with one.
+std::string_view ErrorSymbol(const ValueTable& values, ValueId error) {
+  if (error == kNoValue) return "";
+  if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
+  return values.kind(error) == ValueKind::kString ? values.AsText(error) : "";
+}
+
 Attempt ReadAttempt(const History& history, uint32_t i) {
   const Operation& op = history.operations()[i];
   Attempt attempt{i, &op, ReadTransaction(history.values(), op.input)};
+  attempt.error = ErrorSymbol(history.values(), history.errors()[i]);
   if (!attempt.ok() && !op.has_observed) return attempt;
   attempt.answers = ReadAnswers(history.values(), op.output);
   const std::vector<Statement>& statements = attempt.program.statements;
@@ -125,11 +133,37 @@ std::map<int, Cell> ReadCells(const History& history, const TableOperations& of,
       cell.table = table;
       cell.number = number;
       if (dumped) cell.dump = of.dump;
+      const auto elsewhere = [&history, &all = cell.attempts](const Attempt& one) {
+        return history.nodes()[one.operation] != history.nodes()[all[0].operation];
+      };
+      cell.one_server = table->dialect == Dialect::kPostgres ||
+                        !table->galera.value_or(std::ranges::any_of(cell.attempts, elsewhere));
     }
   } catch (const std::invalid_argument& error) {
     CannotRead(history, at, error.what());
   }
   return cells;
+}
+
+/// Like Observe, but it first looks for a row that no statement can have written.
+std::optional<Flaw> FindFlaw(const ValueTable& values, Cell* cell, bool reads) {
+  std::optional<Flaw> flaw;
+  const auto look = [&](const std::vector<LoggedRow>& rows, int reader) {
+    for (const LoggedRow& row : rows) {
+      if (flaw || row.unreadable == kNoValue) continue;
+      flaw = Flaw{"unreadable-row",
+                  (reader == kNobody ? "The table ends with the row " : "$1 read the row ") +
+                      values.ToShortText(row.unreadable) +
+                      ", but every row was written with three numbers and a log.",
+                  {reader}};
+    }
+  };
+  for (int t = 0; t < std::ssize(cell->attempts); ++t) {
+    for (const Answer& answer : cell->attempts[t].answers) look(answer.rows, t);
+  }
+  look(cell->rows, kNobody);
+  look(cell->gone, kNobody);
+  return flaw ? flaw : Observe(cell, reads);
 }
 
 class SqlJudge {
@@ -147,22 +181,11 @@ class SqlJudge {
 
   Shown JudgeAll() {
     for (const auto& [number, operations] : OperationsByTable(findings_.history())) {
-      SqlTable table;
-      bool unread = false;
-      for (auto& [place, cell] : ReadCells(findings_.history(), operations, &table)) {
-        try {
-          JudgeCell(&cell);
-        } catch (const std::invalid_argument& error) {
-          throw std::invalid_argument("cell " + std::to_string(place) + " of table " +
-                                      std::to_string(number) +
-                                      " cannot be judged: " + error.what());
-        }
-        unread = unread || (!cell.dump && !cell.attempts.empty());
+      try {
+        JudgeTable(operations);
+      } catch (const std::invalid_argument& error) {
+        findings_.LeaveOut(error.what());
       }
-      used_ |= table.features;
-      lacking_ |= table.lacks;
-      tables_ += !operations.transactions.empty();
-      unread_ += unread;
     }
     return Figures();
   }
@@ -180,11 +203,31 @@ class SqlJudge {
     });
   }
 
+  void JudgeTable(const TableOperations& operations) {
+    SqlTable table;
+    bool unread = false;
+    for (auto& [place, cell] : ReadCells(findings_.history(), operations, &table)) {
+      try {
+        JudgeCell(&cell);
+      } catch (const std::invalid_argument& error) {
+        findings_.LeaveOut("cell " + std::to_string(place) + " of table " +
+                           std::to_string(table.number) + " cannot be judged: " + error.what());
+      }
+      unread = unread || (!cell.dump && !cell.attempts.empty());
+    }
+    used_ |= table.features;
+    lacking_ |= table.lacks;
+    tables_ += !operations.transactions.empty();
+    unread_ += unread;
+  }
+
   void JudgeCell(Cell* cell) {
-    if (const std::optional<Flaw> flaw = Observe(cell, reads_))
+    if (const std::optional<Flaw> flaw = FindFlaw(findings_.values(), cell, reads_))
       return Report(flaw->name, *cell, *flaw);
     committed_ += std::ranges::count(cell->attempts, true, &Attempt::committed);
-    for (const Fact& fact : cell->facts) ++(fact.kind < Fact::kMissed ? on_rows_ : on_predicates_);
+    for (const Fact& fact : cell->facts) {
+      if (fact.kind != Fact::kLocked) ++(fact.kind < Fact::kMissed ? on_rows_ : on_predicates_);
+    }
     for (const Level level : levels_) {
       if (Holds(*cell, level, &deadline_)) continue;
       if (++cycles_ > kMostNamedCycles) return findings_.CountMore("further cycles", 1);
@@ -249,7 +292,8 @@ std::vector<PlayedScript> JudgeScripts(const History& history,
     const predicates::Level level = predicates::LevelNamed(level_of(table.number));
     PlayedScript& played = all.emplace_back();
     played.table = table.number;
-    if (const auto flaw = Observe(&cell, level.strength > predicates::Strength::kUncommitted)) {
+    const bool reads = level.strength > predicates::Strength::kUncommitted;
+    if (const auto flaw = predicates::FindFlaw(history.values(), &cell, reads)) {
       played.anomaly = Explain(history, cell, *flaw);
     } else if (!Holds(cell, level, &deadline)) {
       played.anomaly = Explain(history, cell, Refute(cell, level, &deadline));
@@ -261,6 +305,7 @@ std::vector<PlayedScript> JudgeScripts(const History& history,
     std::vector<int> attempts(cell.attempts.size());
     std::iota(attempts.begin(), attempts.end(), 0);
     const predicates::Transcript transcript(history, cell, std::move(attempts));
+    played.finished = played.finished && transcript.KeptTurns();
     played.schema = transcript.Schema();
     played.sql = transcript.Sql();
   }

@@ -19,7 +19,8 @@ std::vector<std::string> LevelsOfSql();
 struct PlayedScript {
   int table = 0;
   std::optional<Anomaly> anomaly = {};
-  /// Each transaction ran to its end or to a conflict, and the table was read afterwards.
+  /// Each transaction ran to its end or to a conflict, the statements kept their order, and the
+  /// table was read afterwards.
   bool finished = false;
   std::string schema = {}, sql = {};  // see transcript.h
 };

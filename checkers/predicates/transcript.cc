@@ -85,6 +85,36 @@ std::string Transcript::Schema() const {
   return Join(SqlText{table.dialect, table.features, kShownTable}.Create(table), ";\n") + ";\n";
 }
 
+bool Transcript::EndsTransaction(const Sent& sent) const {
+  return sent.statement + 1 == std::ssize(cell_.attempts[sent.attempt].answers);
+}
+
+bool Transcript::KeptTurns() const {
+  const auto turn = [&](const Sent& sent) {
+    return cell_.attempts[sent.attempt].program.turns.at(sent.statement);
+  };
+  for (const Sent& sent : sent_) {
+    const Attempt& attempt = cell_.attempts[sent.attempt];
+    if (attempt.error == "lock-wait-timeout" || attempt.error == "lock-not-available") return false;
+    // The clients let a statement be overtaken only after this time. Their clocks differ a little.
+    const int64_t patience = int64_t{1000} * attempt.program.batch.patience;
+    const auto overtakes = [&](const Sent& other) {
+      return turn(other) > turn(sent) && other.begin + kMicrosecondsOfWait < sent.end;
+    };
+    if (sent.end - sent.begin < patience || std::ranges::none_of(sent_, overtakes)) continue;
+    if (attempt.error == "deadlock" && EndsTransaction(sent)) continue;
+    // A wait for a lock ends when the holder ends, or a round trip later if the holder has failed.
+    const auto frees = [&](const Sent& other) {
+      return EndsTransaction(other) && sent.begin < other.begin && other.begin < sent.end &&
+             sent.end < other.end + (other.end - other.begin) + patience / 2;
+    };
+    const bool may_wait = &sent != &sent_.front() &&
+                          cell_.StatementOf(sent.attempt, sent.statement).verb < Verb::kCommit;
+    if (!may_wait || std::ranges::none_of(sent_, frees)) return false;
+  }
+  return true;
+}
+
 std::string Transcript::Result(const Sent& sent) const {
   const Attempt& attempt = cell_.attempts[sent.attempt];
   const Statement& statement = attempt.program.statements[sent.statement];
@@ -92,8 +122,8 @@ std::string Transcript::Result(const Sent& sent) const {
     return statement.verb < Verb::kCommit ? "" : FirstLineOfError(history_, attempt.operation);
   }
   const auto frees = [&](const Sent& other) {
-    const bool last = other.statement + 1 == std::ssize(cell_.attempts[other.attempt].answers);
-    return last && other.begin > sent.begin + kMicrosecondsOfWait && other.begin < sent.end;
+    return EndsTransaction(other) && other.begin > sent.begin + kMicrosecondsOfWait &&
+           other.begin < sent.end;
   };
   const bool locks = statement.verb >= Verb::kLock || cell_.table->dialect != Dialect::kPostgres;
   const bool waited = locks && statement.verb < Verb::kCommit && std::ranges::any_of(sent_, frees);
@@ -105,7 +135,11 @@ std::string Transcript::Result(const Sent& sent) const {
   if (statement.verb > Verb::kMerge) return "";
   if (answer.count >= 0) return wait + WrittenWords(statement, answer.count);
   std::vector<std::string> rows;
-  for (const auto& [values, log] : answer.rows) {
+  for (const auto& [values, log, unreadable] : answer.rows) {
+    if (unreadable != kNoValue) {
+      rows.push_back(history_.values().ToShortText(unreadable));
+      continue;
+    }
     rows.push_back("(" + std::to_string(values[kId]) + ", " + std::to_string(values[kGroup]) +
                    ", " + std::to_string(values[kValue]) + ", '" + std::string(log) + "')");
   }

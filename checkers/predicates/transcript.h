@@ -23,6 +23,9 @@ class Transcript {
   std::string Sql() const;
   /// The same transactions in the same order, on the rows as they were before.
   Script ToScript() const;
+  /// For transactions that take turns: whether every statement had ended before the next turn
+  /// began, unless it waited for a lock. False if a statement gave up its wait.
+  bool KeptTurns() const;
 
  private:
   struct Sent {
@@ -30,6 +33,7 @@ class Transcript {
     int64_t begin, end;  // microseconds
   };
 
+  bool EndsTransaction(const Sent& sent) const;
   std::string Result(const Sent& sent) const;
   std::vector<Tuple> RowsBefore() const;
 

@@ -7,20 +7,6 @@
 namespace cleave::predicates {
 namespace {
 
-ModelRows FirstModelRows(int cell) {
-  ModelRows rows;
-  int tag = 0;
-  for (const Tuple& row : SqlTable{.cells = cell + 1}.FirstRows(cell)) {
-    rows[tag] = {row, std::to_string(tag)};
-    ++tag;
-  }
-  return rows;
-}
-
-Json ModelRowJson(const std::pair<Tuple, std::string>& row) {
-  return Json::array({row.first[0], row.first[1], row.first[2], row.second});
-}
-
 bool HasModelKey(const ModelRows& rows, int id) {
   return std::ranges::any_of(rows, [id](const auto& row) { return row.second.first[kId] == id; });
 }
@@ -54,8 +40,15 @@ Json ExecuteOnModel(const Statement& statement, int tag, const ModelRows& seen, 
   return 1;
 }
 
+Json ResultOfLapse(const Statement& statement) {
+  if (statement.Reads() || statement.verb == Verb::kDelete) return Json::array();
+  return statement.verb == Verb::kInsert || statement.verb >= Verb::kUpsert ? 1 : 0;
+}
+
 /// Runs a transaction on *rows. Statement i sees view(i) and the own writes. Discarded if it fails.
-Json TransactOnModel(const Transaction& program, const auto& view, ModelRows* rows) {
+/// The statement `lapse` does nothing.
+Json TransactOnModel(const Transaction& program, const auto& view, ModelRows* rows,
+                     int lapse = -1) {
   const ModelRows before = *rows;
   ModelRows saved;
   Json results = Json::array();
@@ -71,8 +64,9 @@ Json TransactOnModel(const Transaction& program, const auto& view, ModelRows* ro
       if (!before.contains(life) || before.at(life) != row) seen[life] = row;
     }
     const int tag = program.number * kTagsOfTransaction + i;
-    Json result =
-        statement.verb > Verb::kMerge ? Json() : ExecuteOnModel(statement, tag, seen, rows);
+    Json result = statement.verb > Verb::kMerge ? Json()
+                  : i == lapse                  ? ResultOfLapse(statement)
+                                                : ExecuteOnModel(statement, tag, seen, rows);
     if (result.is_discarded()) return result;
     // The checker does not look at what a write returned that was undone.
     const bool undone = statement.Writes() && program.statements[i + 1].verb == Verb::kUndo;
@@ -86,9 +80,13 @@ Statement RandomModelStatement(TestRandom* random, const ModelCellOptions& optio
   const int base = options.cell * kCellWidth;
   const auto key = [&] { return base + (options.keys ? below(4) : (*fresh)++); };
   Statement made{static_cast<Verb>(below(2) == 0 ? 3 * below(2) : below(options.keys ? 11 : 7))};
+  if (options.simple && made.verb == Verb::kAssign) made.verb = Verb::kLock;
   made.where.attribute = below(2) == 0 ? kId : kGroup;
   made.where.low = base + below(made.where.attribute == kId ? 4 : 3);
   made.where.high = made.where.low + below(3) / 2;
+  if (options.simple && made.verb >= Verb::kLock && made.where.attribute == kGroup) {
+    made.where.high = made.where.low;
+  }
   made.where.parity = below(4) == 0 ? below(2) : -1;
   made.sets = below(2) == 0 ? kGroup : kValue;
   if (made.verb == Verb::kAssign) made.sets = kValue;
@@ -97,7 +95,7 @@ Statement RandomModelStatement(TestRandom* random, const ModelCellOptions& optio
   if (made.Inserts()) {
     made.row = {key(), base + below(3), below(3)};
     made.where = {kId, made.row[kId], made.row[kId]};
-  } else if (made.verb == Verb::kUpdate && made.where.attribute == kId &&
+  } else if (!options.simple && made.verb == Verb::kUpdate && made.where.attribute == kId &&
              made.where.low == made.where.high && below(3) == 0) {
     made.sets = kId;
     made.to = key();
@@ -110,6 +108,12 @@ bool ModelExplains(const ModelCell& cell, const std::vector<int>& order, bool sn
                    bool real_time, std::vector<ModelRows> states, size_t at = 0) {
   if (at == order.size()) return states.back() == cell.end;
   const ModelTransaction& next = cell.transactions[order[at]];
+  const bool known = next.outcome == Outcome::kOk;
+  if (!known) {
+    states.push_back(states.back());
+    if (ModelExplains(cell, order, snapshots, real_time, states, at + 1)) return true;
+    states.pop_back();
+  }
   for (size_t snapshot = snapshots ? 0 : at; snapshot <= at; ++snapshot) {
     bool fine = true;
     for (size_t other = snapshot; real_time && other < order.size(); ++other) {
@@ -119,7 +123,17 @@ bool ModelExplains(const ModelCell& cell, const std::vector<int>& order, bool sn
     const auto view = [&](int) { return states[snapshot]; };
     if (!fine) continue;
     const Json results = TransactOnModel(next.program, view, &own);
-    if (results.is_discarded() || results != next.results) continue;
+    if (results.is_discarded() || (known && results != next.results)) continue;
+    // Nobody has changed a row that the transaction locked.
+    const std::vector<Statement>& statements = next.program.statements;
+    for (size_t i = 0; known && i < statements.size(); ++i) {
+      if (statements[i].verb != Verb::kLock || statements[i + 1].verb == Verb::kUndo) continue;
+      for (const Json& row : results[i]) {
+        const auto old = states[snapshot].find(LifeOfModelRow(row));
+        if (old == states[snapshot].end()) continue;
+        fine = fine && rows.contains(old->first) && rows.at(old->first) == old->second;
+      }
+    }
     // The first committer wins. A row that was inserted and deleted again leaves no trace.
     for (const auto& [life, row] : states[snapshot]) {
       if (own.contains(life) && own.at(life) == row) continue;
@@ -149,6 +163,22 @@ bool SomeModelOrderExplains(const ModelCell& cell, bool snapshots, bool real_tim
 
 }  // namespace
 
+ModelRows FirstModelRows(int cell) {
+  ModelRows rows;
+  int tag = 0;
+  for (const Tuple& row : SqlTable{.cells = cell + 1}.FirstRows(cell)) {
+    rows[tag] = {row, std::to_string(tag)};
+    ++tag;
+  }
+  return rows;
+}
+
+Json ModelRowJson(const ModelRows::mapped_type& row) {
+  return Json::array({row.first[0], row.first[1], row.first[2], row.second});
+}
+
+int LifeOfModelRow(const Json& row) { return std::stoi(row[3].get<std::string>()); }
+
 ModelCell RandomModelCell(TestRandom* random, const ModelCellOptions& options) {
   ModelCell cell;
   std::vector<ModelRows> states(1, FirstModelRows(options.cell));
@@ -175,7 +205,9 @@ ModelCell RandomModelCell(TestRandom* random, const ModelCellOptions& options) {
       return states[snapshot];
     };
     ModelRows rows = states.back();
-    made.results = TransactOnModel(made.program, view, &rows);
+    const bool lapses = options.lapse_percent > 0 && random->Below(100) < options.lapse_percent;
+    const int lapse = lapses ? static_cast<int>(random->Below(statements.size() - 1)) : -1;
+    made.results = TransactOnModel(made.program, view, &rows, lapse);
     if (made.results.is_discarded()) continue;
     made.call = 2 * (10 * number - static_cast<int>(random->Below(30)));
     made.ret = 2 * (10 * number + static_cast<int>(random->Below(10))) + 1;
@@ -184,6 +216,36 @@ ModelCell RandomModelCell(TestRandom* random, const ModelCellOptions& options) {
   }
   cell.end = states.back();
   return cell;
+}
+
+void DamageModelCell(TestRandom* random, ModelCell* cell) {
+  std::vector<Json*> returned;
+  std::vector<Json> versions;
+  for (const auto& row : cell->end) versions.push_back(ModelRowJson(row.second));
+  for (ModelTransaction& one : cell->transactions) {
+    for (size_t i = 0; i < one.results.size(); ++i) {
+      if (!one.program.statements[i].Reads()) continue;
+      for (Json& row : one.results[i]) {
+        returned.push_back(&row);
+        versions.push_back(row);
+      }
+    }
+  }
+  if (!returned.empty() && random->Below(2) == 0) {
+    Json& row = *returned[random->Below(returned.size())];
+    std::erase_if(versions, [&](const Json& other) {
+      return other == row || LifeOfModelRow(other) != LifeOfModelRow(row);
+    });
+    if (!versions.empty()) row = versions[random->Below(versions.size())];
+    return;
+  }
+  for (auto& [life, row] : cell->end) {
+    std::string& log = row.second;
+    if (std::ranges::count(log, ',') < 2) continue;
+    // The tag of a write has three digits.
+    std::rotate(log.end() - 8, log.end() - 4, log.end());
+    return;
+  }
 }
 
 void AddModelTable(int table, const std::vector<ModelCell>& cells, bool dump, HistoryBuilder* to) {

@@ -76,6 +76,8 @@ constexpr IsolationProbe kIsolationProbes[] = {
 constexpr const char* kIsolationLegend =
     "seen: it happened. writes: it happened only to a transaction that also writes.\n"
     "-: the server prevented it in this script, which proves no more. ?: the script did not run.";
+constexpr const char* kWhyUnknownCells =
+    "A script also counts as not run if a slow statement upset its order. Try nearer the server.";
 
 predicates::Script ScriptOfProbe(const char* steps, const char* level) {
   Json json = {{"isolation", level}, {"cells", 0}, {"cell", 0}};
@@ -101,7 +103,9 @@ std::string HtmlOfPlay(const PlayedScript& played) {
     return "<p class=\"happened\">" + Escape(WhatHappened(played.anomaly->explanation)) + "</p>" +
            DependencyGraph(played.anomaly->detail) + sql;
   }
-  if (!played.finished) return "<p class=\"note\">The script did not run to its end.</p>" + sql;
+  if (!played.finished) {
+    return "<p class=\"note\">The script did not run to its end, or not in its order.</p>" + sql;
+  }
   return "<p class=\"quiet\">The server prevented it.</p>" + sql;
 }
 
@@ -145,6 +149,7 @@ bool ShowIsolation(const ScriptRun& run, const std::string& title,
     sections += "</section>";
   }
   std::cout << text.str() << "\n\n" << kIsolationLegend << std::endl;
+  if (!known) std::cout << kWhyUnknownCells << std::endl;
   const std::string top = "<section><h2>" + Escape(title) + "</h2>" +
                           Table(header, rows, "Each cell leads to its statements and results") +
                           "<p class=\"explanation\">" + kIsolationLegend +

@@ -23,6 +23,18 @@ class SqlEndToEnd : public testing::Test {
     EXPECT_EQ(result.exit_code, exit_code) << arguments << "\n" << result.output;
     return result.output;
   }
+  /// At READ COMMITTED no statement of this script waits, so every play has the same order.
+  std::string PlayPhantom() {
+    WriteFile(top_ / "phantom.json", R"({"version": 1, "times": 3, "scripts": [
+      {"cells": 0, "cell": 0, "rows": [], "features": "index", "transactions": [
+        {"do": [["select", ["grp", 2, 2]], ["select", ["grp", 2, 2]], ["commit"]],
+         "turns": [0, 4, 5]},
+        {"do": [["insert", [3, 2, 0]], ["commit"]], "turns": [1, 3]}]}]})");
+    return Cleave(
+        "test postgres --workload sql --script phantom.json --nemesis none "
+        "--isolation read-committed --consistency serializable",
+        1);
+  }
   TemporaryDirectory top_;
 };
 
@@ -40,19 +52,15 @@ TEST(SqlOptions, WrongFeaturesAndScriptsAreRefusedBeforeAnythingStarts) {
   }
 }
 
-/// At READ COMMITTED no statement of this script waits, so every play has the same order.
-TEST_F(SqlEndToEnd, APhantomIsFoundAndShrunkToItsStatements) {
+TEST_F(SqlEndToEnd, APhantomIsFound) {
   if (const std::string why = WhyNoNamespaces(); !why.empty()) GTEST_SKIP() << why;
-  WriteFile(top_ / "phantom.json", R"({"version": 1, "times": 3, "scripts": [
-    {"cells": 0, "cell": 0, "rows": [], "features": "index", "transactions": [
-      {"do": [["select", ["grp", 2, 2]], ["select", ["grp", 2, 2]], ["commit"]],
-       "turns": [0, 4, 5]},
-      {"do": [["insert", [3, 2, 0]], ["commit"]], "turns": [1, 3]}]}]})");
-  EXPECT_THAT(Cleave("test postgres --workload sql --script phantom.json --nemesis none "
-                     "--isolation read-committed --consistency serializable",
-                     1),
-              HasSubstr("PMP: "));
-  if (std::getenv("CLEAVE_NIGHTLY") == nullptr) return;
+  EXPECT_THAT(PlayPhantom(), HasSubstr("PMP: "));
+}
+
+TEST_F(SqlEndToEnd, APhantomIsShrunkToItsStatements) {
+  if (const std::string why = WhyNoNamespaces(); !why.empty()) GTEST_SKIP() << why;
+  if (std::getenv("CLEAVE_NIGHTLY") == nullptr) GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";
+  PlayPhantom();
   EXPECT_THAT(Cleave("shrink store/latest --runs 3", 1), HasSubstr("it needs: insert\n"));
 }
 

@@ -140,7 +140,12 @@ class PredicateClient : public Client {
       if (seat) co_await seat->Await(transaction.turns[i]);
       begin_ = Microseconds();
       committing_ = statement.Alone();
-      if (i == 0 && !committing_) co_await RunEach(*connection_, text.Begin(transaction.isolation));
+      if (i == 0 && !committing_) {
+        const bool script = seat && !transaction.isolation.empty();
+        if (script) seat->Hold();
+        co_await RunEach(*connection_, text.Begin(transaction.isolation));
+        if (script) seat->Release();
+      }
       Json result;
       if (statement.verb == Verb::kCommit) {
         co_await Commit();

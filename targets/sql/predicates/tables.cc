@@ -84,11 +84,15 @@ Json RowsJson(const SqlResult& result) {
   for (const auto& columns : result.rows) {
     Json row = Json::array();
     for (const std::optional<std::string>& column : columns) {
-      const std::string text = column.value_or("");
+      if (!column) {
+        row.push_back(nullptr);
+        continue;
+      }
       int number = 0;
-      const bool whole =
-          std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc();
-      row.push_back(whole && row.size() < 3 ? Json(number) : Json(text));
+      const char* const end = column->data() + column->size();
+      const auto [next, error] = std::from_chars(column->data(), end, number);
+      const bool whole = error == std::errc() && next == end;
+      row.push_back(whole && row.size() < 3 ? Json(number) : Json(*column));
     }
     rows.push_back(std::move(row));
   }
@@ -124,6 +128,10 @@ asio::awaitable<Json> CreateTable(SqlConnection& connection, SqlTable table, int
   table.lacks = asked & ~table.features;
   if (table.isolation.empty())
     table.isolation = co_await IsolationInForce(connection, table.dialect);
+  if (table.dialect != Dialect::kPostgres) {
+    const SqlResult wsrep = co_await connection.Run("SHOW GLOBAL VARIABLES LIKE 'wsrep_on'");
+    table.galera = !wsrep.rows.empty() && wsrep.rows[0].at(1) == "ON";
+  }
   co_return ToJson(table, true);
 }
 

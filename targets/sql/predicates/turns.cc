@@ -88,4 +88,17 @@ asio::awaitable<void> Seat::Await(int turn) {
   WakeOthers();
 }
 
+void Seat::Hold() {
+  held_since_ = Clock::now();
+  running_since_ = Clock::time_point::max();
+}
+
+void Seat::Release() {
+  running_since_ = Clock::now();
+  // BEGIN takes at most two round trips, so a distant server is known from the first statement on.
+  const std::chrono::duration<double> took = running_since_ - held_since_;
+  usual_statement = std::max(usual_statement, took.count() / 2);
+  WakeOthers();
+}
+
 }  // namespace cleave::predicates

@@ -19,6 +19,10 @@ class Seat {
 
   /// Returns when each statement with an earlier turn has ended, or seems to wait for a lock.
   asio::awaitable<void> Await(int turn);
+  /// The others wait from Hold until Release, however long that takes. Then the statement's time
+  /// begins anew. A script holds its turn during BEGIN, which takes round trips but no lock.
+  void Hold();
+  void Release();
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -32,6 +36,7 @@ class Seat {
   std::shared_ptr<Round> round_;
   asio::steady_timer timer_;
   int turn_ = -1;
+  Clock::time_point held_since_;
   Clock::time_point running_since_ = Clock::time_point::max();
 };
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <stdexcept>
+#include <utility>
 
 namespace cleave::predicates {
 namespace {
@@ -166,7 +167,7 @@ Features FeaturesOf(const std::vector<Statement>& statements) {
   Features features = 0;
   for (const Statement& statement : statements) {
     features |= kOfVerbs[static_cast<size_t>(statement.verb)];
-    if (statement.Updates() && statement.sets == kId) features |= kMoves;
+    if (statement.Moves()) features |= kMoves;
   }
   if (!statements.empty() && statements[0].verb == Verb::kSavepoint) features |= kFirstSavepoint;
   return features;
@@ -193,6 +194,7 @@ Json ToJson(const SqlTable& table, bool answer) {
   if (table.cell >= 0) json["rows"] = table.rows;
   if (answer) json["dialect"] = kDialectNames[static_cast<size_t>(table.dialect)];
   if (answer) json["lacks"] = FeatureNames(table.lacks);
+  if (answer && table.galera) json["galera"] = *table.galera;
   return json;
 }
 
@@ -235,6 +237,9 @@ SqlTable ReadTable(const ValueTable& values, ValueId value) {
   if (const ValueId dialect = read.Field(value, "dialect"); dialect != kNoValue) {
     table.dialect = static_cast<Dialect>(read.OneOf(kDialectNames, dialect, "a dialect"));
   }
+  if (const ValueId galera = read.Field(value, "galera"); galera != kNoValue) {
+    table.galera = values.kind(galera) != ValueKind::kFalse;
+  }
   const ValueId cell = read.Field(value, "cell");
   if (cell == kNoValue) return table;
   table.cell = read.Number(cell, "a \"cell\"", 0, kMostCells);
@@ -270,8 +275,14 @@ std::vector<LoggedRow> ReadRows(const ValueTable& values, ValueId value) {
   std::vector<LoggedRow> rows(list.size());
   for (size_t i = 0; i < list.size(); ++i) {
     const auto parts = read.List(list[i], "[id, grp, val, log]", 4, 4);
-    for (size_t j = 0; j < 3; ++j) rows[i].values[j] = read.Number(parts[j], "a number", INT32_MIN);
-    rows[i].log = read.Text(parts[3], "a log");
+    bool readable = values.kind(parts[3]) == ValueKind::kString;
+    if (readable) rows[i].log = values.AsText(parts[3]);
+    for (size_t j = 0; j < 3; ++j) {
+      const bool fits = values.IsInt(parts[j]) && std::in_range<int>(values.AsInt(parts[j]));
+      rows[i].values[j] = fits ? static_cast<int>(values.AsInt(parts[j])) : 0;
+      readable = readable && fits;
+    }
+    if (!readable) rows[i].unreadable = list[i];
   }
   return rows;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -67,6 +68,7 @@ struct Statement {
     return verb == Verb::kUpdate || verb == Verb::kAssign || verb == Verb::kUpsert ||
            verb == Verb::kMerge;
   }
+  bool Moves() const { return Updates() && sets == kId; }
   bool Alone() const { return verb == Verb::kAlter || verb == Verb::kCrowd; }
 };
 
@@ -99,6 +101,7 @@ struct SqlTable {
   // Only in the answer to `create`, whose `features` are without those that the server lacks.
   Dialect dialect = Dialect::kPostgres;
   Features lacks = 0;
+  std::optional<bool> galera = {};  // PostgreSQL and the histories of version 0.2 do not say
 
   std::vector<Tuple> FirstRows(int of_cell) const;
 };
@@ -106,6 +109,8 @@ struct SqlTable {
 struct LoggedRow {
   Tuple values;
   std::string_view log;  // "1,702,900"; lives as long as its ValueTable
+  /// The whole row, if a column has what no statement can have written, such as NULL.
+  ValueId unreadable = kNoValue;
 };
 
 /// What one statement returned.
