@@ -43,6 +43,7 @@ void ReadChecker(const Json& checker, RunAttempt* attempt) {
   for (const Json& anomaly : ListAt(checker, "anomalies")) {
     const std::string text = TextAt(anomaly, "explanation");
     SeenAnomaly one = {TextAt(anomaly, "name"), KindOf(anomaly), WhatHappened(text)};
+    one.features = NeededFeaturesAt(At(anomaly, "detail"), one.kind);
     // The server's log follows two lines of our own.
     const size_t log = text.find('\n', text.find('\n') + 1);
     if (name == "crashes" && log != std::string::npos)

@@ -90,17 +90,13 @@ std::set<std::string> WorkloadsWithABugOfTheirOwn(const std::vector<const NightR
   return two ? fail_calm : std::set<std::string>();
 }
 
-/// An anomaly of SQL names the features that it used: "write skew with crowd and tid-scan".
+/// An anomaly of SQL names the features that it needs.
 struct SuspectFeatures {
-  explicit SuspectFeatures(const SeenAnomaly& seen) {
-    const size_t with = seen.kind.find(" with ");
-    if (with == std::string::npos) return;
+  explicit SuspectFeatures(const SeenAnomaly& seen) : names(seen.features) {
     const std::string& name = seen.name;
     const bool cycle =
         name.starts_with('G') || name == "OTV" || name == "PMP" || name == "lost-update";
     shape = cycle ? "cycle" : name;
-    std::istringstream in(seen.kind.substr(with));
-    for (std::string joint, feature; in >> joint >> feature;) names.push_back(feature);
     std::ranges::sort(names);
   }
 
@@ -152,11 +148,18 @@ class FindingKeys {
       : apart_(WorkloadsWithABugOfTheirOwn(runs)) {
     for (const NightRun* run : runs) {
       unsigned families = 0;
+      std::map<std::string, std::string> features_by_id;
       for (const SeenAnomaly* seen : BlamedIn(*run)) {
         if (!seen->bug.id.empty()) continue;
         const SuspectFeatures features(*seen);
         if (features.names.empty()) families |= FamiliesOf(*seen);
-        if (features.names.size() == 1) alone_.insert(PlainFindingId(*run, *seen));
+        if (features.names.size() != 1) continue;
+        alone_.insert(PlainFindingId(*run, *seen));
+        features_by_id[PlainFindingId(*run, *seen)] = features.names[0];
+      }
+      for (const auto& [id, feature] : features_by_id) {
+        const std::string cycle = AsId("cycle with " + feature);
+        if (features_by_id.contains(cycle)) cycle_beside_[id] = cycle;
       }
       if (families > kBreaksIsolation) together_.insert(SideOf(*run));
     }
@@ -172,7 +175,10 @@ class FindingKeys {
   }
 
   std::string Of(const NightRun& run, const SeenAnomaly& seen) const {
-    if (!IsOfFamily(run, seen)) return IdOf(run, seen);
+    if (!IsOfFamily(run, seen)) {
+      const std::string id = IdOf(run, seen);
+      return cycle_beside_.contains(id) ? cycle_beside_.at(id) : id;
+    }
     const std::string side = SideOf(run);
     const bool isolation = FindingId(run, seen) == kFamilyIds[2] && !together_.contains(side);
     return side + (isolation ? "isolation" : "wrong data");
@@ -191,6 +197,8 @@ class FindingKeys {
   /// explains both.
   std::set<std::string> together_;
   std::set<std::string> alone_;  // the ids of anomalies that have only one feature of SQL
+  /// For such an id, that of a cycle with the same feature in the same run. One bug explains both.
+  std::map<std::string, std::string> cycle_beside_;
 };
 
 /// Puts the gravest id first. Then adds those of the crashes that followed, which are no finding,

@@ -70,8 +70,24 @@ TEST(SearchFindings, ABugThatNeedsNoFaultIsNotTheOneThatNeedsThem) {
   EXPECT_THAT(FindingsOf(night), ElementsAre("internal 2"));
 }
 
+SeenAnomaly OfOldSql(const char* name, const char* kind) {
+  SeenAnomaly seen{name, kind, ""};
+  seen.features = NeededFeaturesAt(Json(), kind);
+  return seen;
+}
+
+TEST(SearchFindings, AnAnomalyOfSqlBelongsToTheCyclesOfItsFeatureIfARunShowsBoth) {
+  const auto merge = [](const char* name) {
+    SeenAnomaly seen = OfKind(name);
+    seen.features = NeededFeaturesAt({{"needed-features", Json::array({"merge"})}}, name);
+    return seen;
+  };
+  EXPECT_THAT(FindingsIn({{merge("internal"), merge("PMP")}, {merge("PMP")}, {merge("lost")}}),
+              ElementsAre("internal 2", "lost 1"));
+}
+
 TEST(SearchFindings, TheCyclesOfOneFeatureOfSqlAreOneBug) {
-  const auto sql = [](const char* name, const char* kind) { return SeenAnomaly{name, kind, ""}; };
+  const auto sql = OfOldSql;
   EXPECT_THAT(FindingsIn({{sql("G2", "write skew with catch and ignore")},
                           {sql("G1c-realtime", "G1c-realtime with ignore")},
                           {sql("PMP", "phantom with ignore")},

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <sstream>
 #include <stdexcept>
 
 namespace cleave {
@@ -115,6 +116,7 @@ void AddAttempt(const RunAttempt& attempt, Json& json) {
     if (!seen.log_line.empty()) anomalies.back()["log_line"] = seen.log_line;
     if (!seen.ticket.empty()) anomalies.back()["ticket"] = seen.ticket;
     if (!seen.bug.id.empty()) BugMembers(seen.bug, Into(anomalies.back()["bug"]));
+    if (!seen.features.empty()) anomalies.back()["needed-features"] = seen.features;
   }
 }
 
@@ -127,6 +129,7 @@ RunAttempt AttemptFromJson(const Json& json) {
     attempt.anomalies.back().log_line = seen.value("log_line", "");
     attempt.anomalies.back().ticket = seen.value("ticket", "");
     if (seen.contains("bug")) BugMembers(attempt.anomalies.back().bug, OutOf(seen.at("bug")));
+    attempt.anomalies.back().features = NeededFeaturesAt(seen, attempt.anomalies.back().kind);
   }
   // Nights are downloaded, and a merge writes to this path.
   const std::filesystem::path path = attempt.directory;
@@ -138,6 +141,19 @@ RunAttempt AttemptFromJson(const Json& json) {
 }
 
 }  // namespace
+
+std::vector<std::string> NeededFeaturesAt(const Json& json, const std::string& kind) {
+  std::vector<std::string> features;
+  if (json.contains("needed-features")) {
+    for (const Json& one : json.at("needed-features")) {
+      if (one.is_string()) features.push_back(one.get<std::string>());
+    }
+    return features;
+  }
+  std::istringstream in(kind.substr(std::min(kind.find(" with "), kind.size())));
+  for (std::string joint, feature; in >> joint >> feature;) features.push_back(feature);
+  return features;
+}
 
 const char* StatusName(RunStatus status) { return kStatusNames.at(static_cast<size_t>(status)); }
 

@@ -26,7 +26,13 @@ struct SeenAnomaly {
   std::string log_line = {};  // in which a server says why it crashed
   std::string ticket = {};    // if it is a known failure
   PublishedBug bug = {};      // that it looks like
+
+  std::vector<std::string> features = {};  // of SQL, that the anomaly needs
 };
+
+/// The "needed-features" of an anomaly in a night, or of its detail in results.json. Files of
+/// version 0.2 have them only in the kind: "write skew with crowd and tid-scan".
+std::vector<std::string> NeededFeaturesAt(const Json& json, const std::string& kind);
 
 /// What one `cleave test` showed.
 struct RunAttempt {
