@@ -9,6 +9,9 @@ Record = dict[str, Any]
 FIELDS = ["client", "op", "key", "value", "expected", "result", "applied", "found", "error",
           "start", "end"]
 INPUT, OUTPUT = ["op", "key", "value", "expected"], ["result", "applied", "found", "error"]
+ABSENT: list[Record] = [  # how a read may say that it found no key
+    {"result": 0}, {"result": 0, "found": False}, {"result": -1}, {"result": "NOT_FOUND"},
+    {"result": "<nil>"}, {"error": "ENOENT"}, {"error": "no such key"}, {"error": "not found"}]
 
 
 def operations(random: Random) -> list[Record]:
@@ -61,20 +64,16 @@ def changed(random: Random, records: list[Record], form: str) -> list[Record]:
     """Renames, adds and omits fields. The records still say what happened, if one knows how."""
     records = [dict(r) for r in records]
     if random.random() < 0.5:
-        absent = random.choice([{"result": 0}, {"result": 0, "found": False}, {"result": -1},
-                                {"result": "NOT_FOUND"}, {"result": "<nil>"}, {"error": "ENOENT"},
-                                {"error": "no such key"}, {"error": "not found"}])
+        absent = random.choice(ABSENT)
         for r in records:
             if r["op"] == "get":
                 r |= absent if r["result"] is None else {"found": True} if "found" in absent else {}
     if random.random() < 0.3:
-        name, make = random.choice([
-            ("latency_ms", lambda: random.random()), ("run", lambda: "r7"),
-            ("region", lambda: random.choice(["east", "west"])),
-            ("token", lambda: f"t{random.getrandbits(40)}"),
-            ("size", lambda: random.randint(0, 3))])
+        name = random.choice(["latency_ms", "run", "region", "token", "size"])
         for r in records:
-            r[name] = make()
+            r[name] = {"latency_ms": random.random(), "run": "r7", "size": random.randint(0, 3),
+                       "region": random.choice(["east", "west"]),
+                       "token": f"t{random.getrandbits(40)}"}[name]
     if random.random() < 0.15:  # The key gets two parts, of which the usual one tells nothing.
         for r in records:
             r["bucket"], r["key"] = r["key"], "k"

@@ -88,6 +88,15 @@ class Fields(Case):
         self.doubt(table(header + ",ok", *cas, "cas,5->6,1,false"), settled)
         self.expect(table(header + ",ok", *cas, "cas,5->6,2,false"), "true")
 
+    def test_a_completion_may_repeat_its_invocation(self):
+        rows = [f"0,{kind},{call}\n" for call in ("write,1", "cas,1->2")
+                for kind in ("invoke", "ok")]
+        self.expect("process,type,f,value\n" + "".join(rows), "true")
+
+    def test_a_column_may_be_the_sum_of_a_counter(self):
+        rows = [f"add,1,{total}" for total in (1, 2, 3, 3, 5, 6, 7, 8)]
+        self.doubt(table("op,value,after", *rows, "read,8,8"), {"--columns ignore=after": "true"})
+
     def test_the_condition_of_a_put_is_not_dropped(self):
         self.doubt(table("op,value,expected", "put,1,7", "get,1,"),
                    {"--functions put=cas": "false", "--trust invocation": "true"})

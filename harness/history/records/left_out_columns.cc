@@ -17,6 +17,7 @@ struct CellCensus {
   size_t written = 0;      // cells that are values of the history
   bool outcomes = false;   // a cell is true, "timeout", 200, a map, or the like
   bool fractions = false;  // a measurement
+  bool integers = true;
 };
 
 CellCensus TakeCensus(const LeftOutColumn& column, RecordReading& in, RecordOutcomes& outcomes) {
@@ -28,6 +29,7 @@ CellCensus TakeCensus(const LeftOutColumn& column, RecordReading& in, RecordOutc
     census.distinct += fresh;
     if (in.IsZero(cell)) continue;
     ++census.filled;
+    census.integers = census.integers && in.values.IsInt(cell);
     census.written += in.written.contains(cell);
     if (!fresh || column.numbers_records || census.outcomes) continue;
     const std::string text = in.Text(cell);
@@ -52,7 +54,8 @@ class LeftOutDoubts {
       return true;
     }
     if (census.distinct == 1 && !in_.lacks_answers) return census.filled > 0;
-    if (in_.lacks_answers || census.outcomes || census.filled < records_ ||
+    const bool sums = census.integers && in_.used.contains(kAdd);
+    if (in_.lacks_answers || census.outcomes || sums || census.filled < records_ ||
         2 * census.written > census.filled) {
       Doubt(column, "ROLE", true, 0);
     } else if (!census.fractions) {

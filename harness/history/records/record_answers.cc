@@ -27,7 +27,7 @@ bool IsNamedColumn(const RecordNames& given, std::string_view role) {
 
 bool RecordAnswers::Answers(const Record& r, FunctionId f) {
   const ValueId output = r[Role::kOutput];
-  if (in_.IsZero(output) || outcomes_.InOutput(r, f)) return false;
+  if (in_.IsZero(output) || output == r[Role::kValue] || outcomes_.InOutput(r, f)) return false;
   return !in_.Is(output, ValueKind::kMap) || !in_.values.Elements(output).empty();
 }
 

@@ -49,7 +49,7 @@ constexpr RoleRow kRoleRows[] = {
     {RecordRole::kTime, "time", " time timestamp ts t "},
     {RecordRole::kIgnored, "ignore",
      "  index seq seqno seqnum requestid reqid metadata comment note notes unnamed0 traceid spanid "
-     "attempt attempts retry retries "},
+     "attempt attempts retry retries comments remark remarks "},
 };
 
 constexpr std::pair<std::string_view, double> kUnitSuffixes[] = {
