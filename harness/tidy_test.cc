@@ -62,6 +62,7 @@ const std::vector<Source>& Sources() {
 /// "harness/run" for harness/run/client.h, "checkers" for checkers/set/set.cc.
 std::string Room(const std::string& path) {
   if (path.starts_with("workloads/types/")) return "workloads/types";
+  if (path.starts_with("workloads/own/")) return "workloads/own";
   const size_t first = path.find('/');
   if (path.substr(0, first) != "harness") return path.substr(0, first);
   const size_t second = path.find('/', first + 1);
@@ -88,19 +89,21 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       {"workloads/types", {"harness/history"}},
       {"checkers", {"harness/history", "workloads/types"}},
       {"workloads", {"harness/history", "harness/run", "workloads/types"}},
+      {"workloads/own",
+       {"harness/history", "harness/run", "workloads/types", "checkers", "targets"}},
       {"targets", {"harness/history", "harness/run", "workloads/types"}},
       {"nemesis", {"harness/history", "harness/run"}},
       {"reports", {"harness/history", "harness/run"}},
       {"harness/controller",
        {"harness/history", "harness/run", "harness/cluster", "checkers", "workloads", "targets",
-        "nemesis", "reports", "harness/remote", "workloads/types"}},
+        "nemesis", "reports", "harness/remote", "workloads/types", "workloads/own"}},
       {"harness/shrink",
        {"harness/history", "harness/run", "harness/controller", "harness/suite", "nemesis",
         "reports"}},
       {"harness/suite", {"harness/history", "harness/run", "reports"}},
       {"harness/explore",
        {"harness/history", "harness/run", "harness/controller", "harness/suite", "workloads",
-        "targets", "nemesis", "reports", "workloads/types"}},
+        "targets", "nemesis", "reports", "workloads/types", "workloads/own"}},
       // The precompiled headers.
       {"harness", {"harness/history", "harness/run"}},
   };

@@ -18,10 +18,10 @@
 #include "harness/cli/reading_options.h"
 #include "harness/controller/guess/guess_model.h"
 #include "harness/controller/judge/judge.h"
-#include "harness/controller/own_workload/workload_file.h"
 #include "harness/run/record/history_file.h"
 #include "harness/run/workload_error.h"
 #include "targets/registry.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {

@@ -14,11 +14,11 @@
 #include "harness/cli/suite_console.h"
 #include "harness/cli/suite_rows.h"
 #include "harness/cli/test_arguments.h"
-#include "harness/controller/own_workload/workload_file.h"
 #include "harness/controller/run_plan.h"
 #include "harness/shrink/test_words.h"
 #include "reports/facts.h"
 #include "reports/html.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {

@@ -4,13 +4,13 @@
 #include "harness/base/consent.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/test_arguments.h"
-#include "harness/controller/own_workload/workload_file.h"
 #include "harness/controller/run_plan.h"
 #include "harness/controller/running/remote_look.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/test_record.h"
 #include "targets/described_targets.h"
 #include "targets/registry.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {

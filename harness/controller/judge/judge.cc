@@ -20,7 +20,6 @@
 #include "harness/controller/judge/judge_recovery.h"
 #include "harness/controller/judge/judge_run.h"
 #include "harness/controller/judge/judge_unmodelled.h"
-#include "harness/controller/own_workload/own_check.h"
 #include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/history/columns/spill.h"
@@ -32,6 +31,7 @@
 #include "nemesis/sequence_player.h"
 #include "reports/report.h"
 #include "reports/run_pace.h"
+#include "workloads/own/own_check.h"
 #include "workloads/registry.h"
 
 namespace cleave {
@@ -106,13 +106,6 @@ CheckResult ResultOfJudge(const std::string& name, bool first, const History& hi
 }
 
 }  // namespace
-
-std::vector<std::string> CheckerNames() {
-  std::vector<std::string> names;
-  for (const CheckerInfo& checker : Checkers()) names.push_back(checker.name);
-  for (const CheckerAlias& alias : CheckerAliases()) names.emplace_back(alias.alias);
-  return names;
-}
 
 HistoryFormat RequireFormat(const std::string& name) {
   if (const auto format = FindHistoryFormat(name)) return *format;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checkers/checker.h"
+#include "checkers/checker_names.h"
 #include "harness/base/json.h"
 #include "harness/history/format.h"
 #include "harness/history/history.h"
@@ -37,9 +38,6 @@ struct Judgement {
   std::vector<CheckResult> results;
   std::string promise;  // as in Judges
 };
-
-/// The names that --model accepts: every checker, then the aliases.
-std::vector<std::string> CheckerNames();
 
 /// The format that --format names. Throws UsageError for an unknown name.
 HistoryFormat RequireFormat(const std::string& name);

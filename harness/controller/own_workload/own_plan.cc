@@ -2,11 +2,11 @@
 #include "harness/controller/own_workload/own_plan.h"
 
 #include "harness/base/suggest.h"
-#include "harness/controller/own_workload/operations.h"
-#include "harness/controller/own_workload/own_client.h"
 #include "harness/run/clients/answers.h"
 #include "targets/user/data_types.h"
 #include "targets/user/own_workloads.h"
+#include "workloads/own/operations.h"
+#include "workloads/own/own_client.h"
 
 namespace cleave {
 namespace {

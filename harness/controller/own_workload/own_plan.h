@@ -1,9 +1,9 @@
 // Fits a user's workload to a target, and puts it into a run.
 #pragma once
 
-#include "harness/controller/own_workload/workload_file.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/run/test.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 

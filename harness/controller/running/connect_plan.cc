@@ -10,7 +10,6 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/suggest.h"
-#include "harness/controller/own_workload/workload_file.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/logins/secrets.h"
@@ -24,6 +23,7 @@
 #include "targets/running/time_limits.h"
 #include "targets/running_store.h"
 #include "targets/user/placeholders.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {

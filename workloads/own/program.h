@@ -7,8 +7,8 @@
 
 #include "harness/base/json.h"
 #include "harness/base/scoped_fd.h"
-#include "harness/controller/own_workload/workload_file.h"
 #include "harness/run/workload_error.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 

@@ -2,8 +2,8 @@
 // answers are recorded so that the user's check sees them as they were given.
 #pragma once
 
-#include "harness/controller/own_workload/workload_file.h"
 #include "harness/run/test.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 

@@ -2,8 +2,8 @@
 // The user's program says what each thread does next. Unlike other generators these keep state.
 #pragma once
 
-#include "harness/controller/own_workload/workload_file.h"
 #include "harness/run/workload.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "checkers/checker.h"
-#include "harness/controller/own_workload/workload_file.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 

@@ -1,14 +1,14 @@
 // See operations.h. The runner may ask a generator again and again before it takes an operation. So
 // each thread keeps its next operation until the invocation is recorded.
-#include "harness/controller/own_workload/operations.h"
+#include "workloads/own/operations.h"
 
 #include <deque>
 #include <set>
 
 #include "harness/base/words.h"
-#include "harness/controller/own_workload/program.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/generators/generator_parts.h"
+#include "workloads/own/program.h"
 
 namespace cleave {
 namespace {

@@ -4,8 +4,8 @@
 #include <mutex>
 
 #include "checkers/object/outside_model.h"
-#include "harness/controller/own_workload/own_check.h"
-#include "harness/controller/own_workload/program.h"
+#include "workloads/own/own_check.h"
+#include "workloads/own/program.h"
 
 namespace cleave {
 namespace {

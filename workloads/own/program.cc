@@ -1,5 +1,5 @@
 // See program.h.
-#include "harness/controller/own_workload/program.h"
+#include "workloads/own/program.h"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -1,12 +1,12 @@
 // See own_check.h.
-#include "harness/controller/own_workload/own_check.h"
+#include "workloads/own/own_check.h"
 
 #include <set>
 
 #include "checkers/by_key.h"
 #include "harness/base/words.h"
-#include "harness/controller/own_workload/program.h"
 #include "harness/history/verdict_words.h"
+#include "workloads/own/program.h"
 
 namespace cleave {
 namespace {

@@ -1,5 +1,5 @@
 // See own_client.h.
-#include "harness/controller/own_workload/own_client.h"
+#include "workloads/own/own_client.h"
 
 #include "harness/base/words.h"
 #include "harness/run/faults/first_fault.h"

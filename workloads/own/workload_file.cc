@@ -1,5 +1,5 @@
 // See workload_file.h.
-#include "harness/controller/own_workload/workload_file.h"
+#include "workloads/own/workload_file.h"
 
 #include <unistd.h>
 
@@ -7,14 +7,15 @@
 #include <map>
 #include <sstream>
 
+#include "checkers/checker_names.h"
 #include "harness/base/json_reader.h"
+#include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
-#include "harness/controller/judge/judge.h"
-#include "harness/controller/own_workload/program.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/run_directory.h"
 #include "targets/cache.h"
 #include "targets/registry.h"
+#include "workloads/own/program.h"
 
 namespace cleave {
 namespace {
