@@ -51,6 +51,26 @@ const std::vector<Question>& Questions() {
   return all;
 }
 
+/// The checkers that ask for one consequence of a promise, and not for all of it.
+const std::map<std::string, std::string> kProvenProperties = {
+    {"set", "reads have the acknowledged adds"},
+    {"eventual-set", "final reads have the acknowledged adds"},
+    {"counter", "reads lie within the sums of the adds"},
+    {"eventual-counter", "final reads lie within the sums of the adds"},
+    {"queue", "no element comes out twice or from nowhere"},
+    {"total-queue", "each element comes out once"},
+    {"log", "polls agree with the sends and with each other"},
+    {"bank", "the total of all balances is conserved"},
+    {"long-fork", "reads agree on the order of writes"},
+    {"g2", "only one insert of each pair succeeds"},
+    {"lock", "no two clients hold a lock at once"},
+    {"comments", "writes appear in their real-time order"},
+    {"sequential", "each client's writes appear in their order"},
+    {"monotonic", "values rise with their timestamps"},
+    {"causal", "a session sees its own past"},
+    {"unique-ids", "no identifier is handed out twice"},
+};
+
 std::string CanonicalChecker(std::string_view name) {
   const CheckerInfo* const info = FindChecker(name);
   return info == nullptr ? "" : info->name;
@@ -158,6 +178,11 @@ PromisedCheck FollowPromise(std::string_view name, const std::vector<std::string
   if (checkers.size() != 1) return {};
   followed.checker = *checkers.begin();
   return followed;
+}
+
+std::string ProvenBy(std::string_view checker, const std::vector<std::string>& levels) {
+  const auto property = kProvenProperties.find(CanonicalChecker(checker));
+  return property == kProvenProperties.end() || AllowsDuplicates(levels) ? "" : property->second;
 }
 
 bool ForbidsStaleReads(const std::vector<std::string>& levels) {

@@ -38,6 +38,10 @@ struct PromisedCheck {
 /// does not wait for convergence.
 PromisedCheck FollowPromise(std::string_view checker, const std::vector<std::string>& levels);
 
+/// What a valid verdict of the checker shows, if that is less than `levels`: "the total of all
+/// balances is conserved". "" if the checker decides the levels themselves.
+std::string ProvenBy(std::string_view checker, const std::vector<std::string>& levels);
+
 /// Whether one of the levels demands that a read shows everything acknowledged before its call.
 bool ForbidsStaleReads(const std::vector<std::string>& levels);
 

@@ -39,8 +39,9 @@ cleave_moved_headers(harness/run harness/run/record history_file log_times run_d
   write_record)
 cleave_moved_headers(harness/run harness/run/live interim_verdict progress service_watch)
 cleave_moved_headers(harness/run workloads/types bank rows)
+cleave_moved_headers(targets/user workloads/types data_types)
 cleave_moved_headers(harness/controller harness/controller/plan plan plan_actions plan_points
-  play_sequences sql_plan controller_faults repeat_command)
+  play_sequences controller_faults repeat_command)
 cleave_moved_headers(harness/controller harness/controller/running connect_plan heal_store
   remote_look remote_plan)
 cleave_moved_headers(harness/controller harness/controller/judge judge judge_crashes judge_points

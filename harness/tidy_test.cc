@@ -83,7 +83,7 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
   const std::map<std::string, std::set<std::string>> allowed = {
       {"harness/base", {}},  // Every folder may include it.
       {"harness/history", {}},
-      {"harness/run", {"harness/history"}},
+      {"harness/run", {"harness/history", "workloads/types"}},
       {"harness/cluster", {"harness/history", "harness/run"}},
       {"harness/remote", {"harness/history", "harness/run", "harness/cluster"}},
       {"workloads/types", {"harness/history"}},
@@ -229,7 +229,7 @@ TEST(Tidy, EveryRegistryRowHasItsFileAndEveryFileItsRow) {
   };
   const Registry registries[] = {
       {"nemesis", R"(^std::unique_ptr<Fault> (Make\w+)\(\))", R"(\b(Make\w+)[,}])", {}},
-      {"workloads", R"(^Workload (Make\w+)\()", R"(\b(Make\w+)\})", {}},
+      {"workloads", R"(^Workload (Make\w+)\()", R"(\b(Make\w+)[,}])", {}},
       {"targets", R"(^TargetInfo (\w+)\(\) \{)", R"(\b(\w+Target)\(\),)", {}},
       {"checkers", R"(^CheckResult (Check\w+)\(const History& history)", R"(\b(Check\w+)\})", {}},
       {"reports",
@@ -244,6 +244,61 @@ TEST(Tidy, EveryRegistryRowHasItsFileAndEveryFileItsRow) {
     EXPECT_FALSE(defined.empty()) << registry.folder;
     EXPECT_EQ(Matches(registry.folder, std::regex(registry.row), true), defined) << registry.folder;
   }
+}
+
+/// Whether the line treats a workload, a data type or a target specially. Many of their names are
+/// also those of checkers, functions or keys of JSON. So such a name counts only beside a word that
+/// says what it names, and one of the `unambiguous` names counts anywhere.
+bool ComparesWithName(const std::string& line, const std::set<std::string>& names,
+                      const std::set<std::string>& unambiguous) {
+  // A default, as in `workload = "register"`, is no comparison.
+  static const std::regex literal(R"re((?:[^ ]|[^=] |[=!]= )"([\w-]+)")re");
+  static const std::regex text(R"("[^"]*"|//.*)");
+  static const std::regex subject(R"(workload|target|interface|offer|info\.name)",
+                                  std::regex::icase);
+  static const std::regex comparison(R"([=!]=|count\(|find\(|contains\(|_with\(|\[\] =)");
+  if (line.find('"') == std::string::npos) return false;
+  const std::string bare = line.substr(0, line.find("// "));
+  for (std::sregex_iterator it(bare.begin(), bare.end(), literal), end; it != end; ++it) {
+    if (unambiguous.contains((*it)[1])) return true;
+    if (!names.contains((*it)[1])) continue;
+    const std::string code = std::regex_replace(line, text, "");
+    if (std::regex_search(code, subject) && std::regex_search(code, comparison)) return true;
+  }
+  return false;
+}
+
+/// What Cleave knows of a workload or a target belongs in its row, where a new one cannot miss it.
+TEST(Tidy, TheHarnessComparesWithNoNameOfAWorkloadOrATarget) {
+  const std::set<std::string> exceptions = {};  // Files. This list may only shrink.
+  const std::regex row(R"re(^ +\{(?:\.name = )?"([\w-]+)",)re");
+  std::set<std::string> names = Matches("workloads", row, true), unambiguous;
+  const std::set<std::string> checkers = Matches("checkers", std::regex("\"([\\w-]+)\""), true);
+  std::ranges::set_difference(names, checkers, std::inserter(unambiguous, unambiguous.end()));
+  unambiguous.erase("rows");
+  names.merge(Matches("workloads/types", row, false));
+  names.merge(Matches("targets", std::regex(R"re(info\.name = "([\w-]+)")re"), false));
+  for (const auto& entry : fs::directory_iterator(kRoot / "targets")) {
+    if (entry.is_directory()) names.insert(entry.path().filename());
+  }
+  for (const char* line : {R"(if (options.workload == "sql") return true;)",
+                           R"(if ("postgres" != options.target) return;)",
+                           R"(constexpr std::string_view kSqlTargets[] = {"galera"};)",
+                           R"(if (count(target->offers, "ids", &Offer::interface) > 0) {)",
+                           R"({"wr", {.weight = 4}},)"}) {
+    EXPECT_TRUE(ComparesWithName(line, names, unambiguous)) << line;
+  }
+  std::set<std::string> found;
+  for (const Source& source : Sources()) {
+    const bool test = IsTest(source.path) || source.path.ends_with("_test.h");
+    if (!source.path.starts_with("harness/") || test) continue;
+    for (const std::string& line : source.lines) {
+      if (!ComparesWithName(line, names, unambiguous)) continue;
+      found.insert(source.path);
+      EXPECT_TRUE(exceptions.contains(source.path)) << source.path << ": " << line;
+    }
+  }
+  EXPECT_TRUE(std::ranges::includes(found, exceptions)) << "an exception is no longer needed";
 }
 
 TEST(Tidy, TheTopLevelHoldsWhatTheDesignNames) {

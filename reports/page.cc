@@ -42,7 +42,11 @@ std::string Headline(const ReportInput& input, const std::string& verdict) {
   const std::string store = input.test ? input.test->target : "The store";
   const std::string promise = TextAt(input.results, "promise");
   const std::string level = promise.empty() ? "" : ": " + promise;
-  if (verdict == "valid") return "This run did not break the store's promise" + level + ".";
+  if (verdict == "valid") {
+    const std::string checked = TextAt(input.results, "checked");
+    return "This run did not break the store's promise" + level + "." +
+           (checked.empty() ? "" : " It checked only that " + checked + ".");
+  }
   if (OnlyRecoveryFailed(input)) return store + " did not recover. The evidence is below.";
   const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
   if (!anomalies.empty() && anomalies[0].checker == "crashes")

@@ -77,9 +77,15 @@ bool IsSetting(const TargetInfo& target, const std::string& flag) {
   return !found->any.empty() || (!target.file.empty() && !found->values.empty());
 }
 
-std::string PromiseOf(const TargetInfo& target, const std::string& interface) {
+std::string PromiseOf(const TargetInfo& target, const std::string& interface,
+                      const std::map<std::string, std::string>& flags) {
+  TargetOptions options;
+  options.flags = flags;
+  std::erase_if(options.flags, [](const auto& flag) { return flag.second.empty(); });
   for (const Offer& offer : target.offers) {
-    if (offer.interface == interface && !offer.promises.empty()) return offer.promises;
+    if (offer.interface != interface) continue;
+    if (offer.promises_with) return offer.promises_with(options);
+    if (!offer.promises.empty()) return offer.promises;
   }
   return target.promises;
 }

@@ -28,7 +28,8 @@ int OnlyNodes(const TargetInfo& target, const std::map<std::string, std::string>
 bool IsSetting(const TargetInfo& target, const std::string& flag);
 
 /// The consistency level that the target promises for this data type.
-std::string PromiseOf(const TargetInfo& target, const std::string& interface);
+std::string PromiseOf(const TargetInfo& target, const std::string& interface,
+                      const std::map<std::string, std::string>& flags = {});
 
 /// Servers run in another folder than the caller, and so may a repetition of the run.
 void MakePathsAbsolute(const TargetInfo& target, std::map<std::string, std::string>* settings);

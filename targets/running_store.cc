@@ -7,6 +7,7 @@
 #include "harness/run/nodes/nodes.h"
 #include "targets/running/time_limits.h"
 #include "targets/store_socket.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {
@@ -259,8 +260,7 @@ std::unique_ptr<Client> RunningStore::WithReadsOnReplica(
 
 bool RunningStore::AfterClients() {
   main_phase_ended_ = true;
-  // These clients hold a lock or a position, which their workload expects them to keep.
-  return options_.interface != "lock" && options_.interface != "log";
+  return !DataTypeNamed(options_.interface).clients_keep_state;
 }
 
 asio::awaitable<void> RunningStore::CleanUp() {

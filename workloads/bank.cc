@@ -38,6 +38,14 @@ Workload MakeBank(const WorkloadOptions& options) {
     Random random(seed + static_cast<uint64_t>(n));  // an account may be empty
     return std::vector{Transfer(random, 1)};
   };
+  workload.write_used_keys = [](int64_t) {
+    std::vector<Op> ops;
+    for (int64_t from = 0; from < kBankAccounts; ++from) {
+      const int64_t to = (from + 1) % kBankAccounts;
+      ops.push_back(MakeOp("transfer", {{"from", from}, {"to", to}, {"amount", 1}}));
+    }
+    return ops;
+  };
   workload.checkers = {"bank", "stats", "availability", "vacuous"};
   return workload;
 }

@@ -144,6 +144,13 @@ Workload MakeLog(const WorkloadOptions& options) {
   });
   workload.final_time = kFinalPollsTime;
   workload.write_again = [](int64_t n) { return std::vector{MakeOp("send", n, KeyName(0))}; };
+  workload.write_used_keys = [logs](int64_t n) {
+    std::vector<Op> ops;
+    for (int64_t log = 0; log < std::min(logs, kMostKeysWrittenAgain); ++log) {
+      ops.push_back(MakeOp("send", n + log, KeyName(log)));
+    }
+    return ops;
+  };
   workload.checkers = {"log", "stats", "availability", "vacuous"};
   return workload;
 }

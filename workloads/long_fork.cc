@@ -55,7 +55,7 @@ Workload MakeLongFork(const WorkloadOptions& options) {
     return op;
   });
   AddReadBack(options, ReadByTransactions(keys, 1), &workload);
-  workload.write_again = std::bind_front(WriteByTransaction, "w");
+  AddLastWrites("w", &workload);
   workload.checkers = {"long-fork", "stats", "availability", "vacuous"};
   return workload;
 }

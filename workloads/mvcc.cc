@@ -33,6 +33,7 @@ class MvccTraffic {
 
   int NodeOf(int32_t thread) const { return thread % nodes_; }
   int64_t n() const { return n_; }
+  const MvccKnowledge& known() const { return known_; }
   const MvccWatchers& watchers() const { return watchers_; }
 
   int64_t Earliest(const Context& context) const {
@@ -241,6 +242,14 @@ Workload MvccWorkload(const WorkloadOptions& options, bool compacts, bool old_re
                      gen::EachThread(std::make_shared<FinalMvccOps>(traffic)));
   workload.write_again = [](int64_t n) {
     return std::vector{MakeOp("put", {{"key", KeyName(0)}, {"value", -n}})};
+  };
+  workload.write_used_keys = [traffic](int64_t n) {
+    std::vector<Op> ops;
+    for (const auto& [key, entry] : traffic->known().entries) {
+      if (std::ssize(ops) == kMostKeysWrittenAgain) break;
+      ops.push_back(MakeOp("put", {{"key", key}, {"value", -n++}}));
+    }
+    return ops;
   };
   workload.checkers = {"mvcc", "stats", "availability", "vacuous"};
   return workload;

@@ -65,6 +65,7 @@ Workload MakeComments(const WorkloadOptions& options) {
   workload.result = ResultOfComments;
   AddReadBack(options, {.read = ReadOfKey}, &workload);
   workload.write_again = [](int64_t n) { return std::vector{MakeOp("write", 1, KeyName(n))}; };
+  WriteUsedKeys([](int64_t key, int64_t) { return MakeOp("write", 1, KeyName(key)); }, &workload);
   workload.checkers = {"comments", "stats", "availability", "vacuous"};
   workload.repeatable_reads = true;
   return workload;
@@ -89,6 +90,7 @@ Workload MakeSequential(const WorkloadOptions& options) {
   };
   AddReadBack(options, {.live = 3, .read = read}, &workload);
   workload.write_again = [write](int64_t n) { return std::vector{write(n)}; };
+  WriteUsedKeys([write](int64_t key, int64_t) { return write(key); }, &workload);
   workload.checkers = {"sequential", "stats", "availability", "vacuous"};
   workload.repeatable_reads = true;
   return workload;
@@ -109,6 +111,7 @@ Workload MakeMonotonic(const WorkloadOptions& options) {
   workload.write_again = [keys](int64_t n) {
     return std::vector{MakeOp("add", nullptr, KeyName(n + keys))};
   };
+  WriteUsedKeys([](int64_t key, int64_t) { return MakeOp("add", {}, KeyName(key)); }, &workload);
   workload.checkers = {"monotonic", "stats", "availability", "vacuous"};
   workload.repeatable_reads = true;
   return workload;

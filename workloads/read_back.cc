@@ -92,4 +92,15 @@ void AddReadBack(const WorkloadOptions& options, ReadBack how, Workload* workloa
   workload->coverage = [state] { return state->sweep.Coverage(); };
 }
 
+void WriteUsedKeys(std::function<Op(int64_t key, int64_t n)> write, Workload* workload) {
+  workload->write_used_keys = [write = std::move(write), coverage = workload->coverage](int64_t n) {
+    const int64_t keys = coverage().used, newest = std::min(keys, kMostKeysWrittenAgain / 5);
+    const int64_t old = keys - newest, sample = std::min(old, kMostKeysWrittenAgain - newest);
+    std::vector<Op> ops;
+    for (int64_t i = 1; i <= newest; ++i) ops.push_back(write(keys - i, n++));
+    for (int64_t i = 0; i < sample; ++i) ops.push_back(write(i * old / sample, n++));
+    return ops;
+  };
+}
+
 }  // namespace cleave

@@ -24,4 +24,8 @@ inline constexpr int64_t kMostGroupsReadBack = 10'000;
 /// two generators share what they have seen, so the workload serves for one run.
 void AddReadBack(const WorkloadOptions& options, ReadBack how, Workload* workload);
 
+/// Sets Workload::write_used_keys to the newest keys and a sample of all ages. Call it after
+/// AddReadBack. `n` is a number that no other operation of the run has.
+void WriteUsedKeys(std::function<Op(int64_t key, int64_t n)> write, Workload* workload);
+
 }  // namespace cleave

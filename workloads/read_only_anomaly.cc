@@ -54,7 +54,7 @@ Workload MakeReadOnlyAnomaly(const WorkloadOptions& options) {
     return op;
   });
   AddReadBack(options, ReadByTransactions(lists, at_once), &workload);
-  workload.write_again = std::bind_front(WriteByTransaction, "append");
+  AddLastWrites("append", &workload);
   workload.checkers = {"append", "stats", "availability", "vacuous"};
   return workload;
 }

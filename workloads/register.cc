@@ -96,11 +96,13 @@ Workload MakeRegister(const WorkloadOptions& options) {
   workload.generator = gen::Concurrent(threads, -1, make, KeyName);
   const auto read = [](int64_t key, int64_t) { return MakeOp("read", nullptr, KeyName(key)); };
   AddReadBack(options, {.live = keys_at_once, .read = read}, &workload);
-  workload.write_again = [has_cas](int64_t n) {
+  workload.write_again = [mix](int64_t n) {
     std::vector<Op> ops = {MakeOp("write", 1, KeyName(n))};
-    if (has_cas) ops.push_back(MakeOp("cas", Json::array({1, 2}), KeyName(n)));
+    if (mix.has_cas) ops.push_back(MakeOp("cas", Json::array({1, 2}), KeyName(n)));
+    if (mix.deletes) ops.push_back(MakeOp("delete", nullptr, KeyName(n)));
     return ops;
   };
+  WriteUsedKeys([](int64_t key, int64_t n) { return MakeOp("write", n, KeyName(key)); }, &workload);
   workload.checkers = {"linearizable", "stats", "availability", "vacuous"};
   workload.repeatable_reads = true;
   return workload;

@@ -71,6 +71,7 @@ Workload MakeRows(const WorkloadOptions& options) {
       gen::OnThreads([](int32_t thread) { return thread == 0; },
                      gen::Sequence({FinalScan("source"), FinalScan("destination")}));
   workload.final_time = 2 * kScan;
+  workload.why_no_writes = "the migration decides which store takes them";
   workload.checkers = {"migration", "stats", "availability", "vacuous"};
   return workload;
 }

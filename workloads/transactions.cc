@@ -12,6 +12,7 @@ namespace {
 constexpr int64_t kPool = 8;
 constexpr int64_t kWritesPerKey = 32;
 constexpr int64_t kKeysReadTogether = 4;
+constexpr int64_t kLateValue = 1'000'000'000;
 
 struct LiveKey {
   int64_t key;
@@ -93,10 +94,15 @@ ReadBack ReadByTransactions(int64_t width, int64_t live) {
   return {.width = width, .live = live, .read = read};
 }
 
-std::vector<Op> WriteByTransaction(const char* write, int64_t n) {
-  Op op = MakeOp("txn", Json::array());
-  op.value.push_back(MicroOp(write, n, n));
-  return {op};
+void AddLastWrites(const char* write, Workload* workload) {
+  const auto to_key = [write](int64_t key, int64_t n) {
+    Op op = MakeOp("txn", Json::array());
+    op.value.push_back(MicroOp(write, key, n));
+    return op;
+  };
+  workload->write_again = [to_key](int64_t n) { return std::vector{to_key(n, n)}; };
+  // One operation may write a key several times, so the values of a list may be ahead of `n`.
+  WriteUsedKeys([to_key](int64_t key, int64_t n) { return to_key(key, kLateValue + n); }, workload);
 }
 
 Workload TransactionWorkload(const WorkloadOptions& options, const char* name, const char* write) {
@@ -107,7 +113,7 @@ Workload TransactionWorkload(const WorkloadOptions& options, const char* name, c
   workload.generator = std::make_shared<Transactions>(options, name, write, pool);
   const int64_t width = std::min(kKeysReadTogether, options.max_txn_length);
   AddReadBack(options, ReadByTransactions(width, (pool + width - 1) / width), &workload);
-  workload.write_again = std::bind_front(WriteByTransaction, write);
+  AddLastWrites(write, &workload);
   workload.repeatable_reads = true;
   return workload;
 }

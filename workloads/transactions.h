@@ -21,7 +21,7 @@ ReadBack ReadByTransactions(int64_t width, int64_t live);
 /// a key. All keys are read back. The caller sets the checkers.
 Workload TransactionWorkload(const WorkloadOptions& options, const char* name, const char* write);
 
-/// For Workload::write_again. `write` is "w" or "append".
-std::vector<Op> WriteByTransaction(const char* write, int64_t n);
+/// Sets write_again and write_used_keys, after AddReadBack. `write` is "w" or "append".
+void AddLastWrites(const char* write, Workload* workload);
 
 }  // namespace cleave

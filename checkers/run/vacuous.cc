@@ -13,6 +13,7 @@
 #include "harness/base/words.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/faults/requested_fault.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {
@@ -130,12 +131,16 @@ bool CasWasCompared(const History& history, size_t i) {
   return values.AsText(error) == "mismatch" || values.AsText(error) == "key-does-not-exist";
 }
 
-/// "" unless transactions tried to write, and only those that merely read were ok.
-std::string NoTransactionWrote(const History& history) {
+/// "" unless calls of the function tried to write, and only those that merely read were ok.
+std::string NoTransactionWrote(const History& history, FunctionId function) {
   const ValueTable& values = history.values();
+  const std::string name(history.FunctionName(function));
   const ValueId r = values.FindString("r");
   const auto writes = [&](const Operation& op) {
-    if (op.function != kTxn || op.input == kNoValue || !values.IsList(op.input)) return false;
+    if (op.function != function || op.input == kNoValue) return false;
+    if (function != kTxn) return ChangesData(name, values.ToJson(op.input));
+    // Other tools have further names for the steps that write.
+    if (!values.IsList(op.input)) return false;
     return std::ranges::any_of(values.Elements(op.input), [&](ValueId mop) {
       return values.IsList(mop) && !values.Elements(mop).empty() && values.Elements(mop)[0] != r;
     });
@@ -147,8 +152,29 @@ std::string NoTransactionWrote(const History& history) {
     ++called;
   }
   if (called == 0) return "";
-  return "no txn that writes was ok, of " + std::to_string(called) +
+  return "no " + name + " that writes was ok, of " + std::to_string(called) +
          QuoteCommonestError(history, writes);
+}
+
+/// "" unless transactions tried to read, and none of those was ok.
+std::string NoTransactionRead(const History& history) {
+  const ValueTable& values = history.values();
+  const ValueId r = values.FindString("r");
+  const auto reads = [&](const Operation& op) {
+    if (op.function != kTxn || op.input == kNoValue || !values.IsList(op.input)) return false;
+    return std::ranges::any_of(values.Elements(op.input), [&](ValueId mop) {
+      return values.IsList(mop) && !values.Elements(mop).empty() && values.Elements(mop)[0] == r;
+    });
+  };
+  uint64_t called = 0;
+  for (const Operation& op : history.operations()) {
+    if (!reads(op)) continue;
+    if (op.outcome == Outcome::kOk) return "";
+    ++called;
+  }
+  if (called == 0) return "";
+  return "no txn that reads was ok, of " + std::to_string(called) +
+         QuoteCommonestError(history, reads);
 }
 
 /// Whether operations changed the state and none read it.
@@ -203,10 +229,13 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
                       std::to_string(count.first) +
                       (ok > 0 ? QuoteCommonestError(history, same) : ""));
   }
-  if (const auto txns = functions.find(kTxn); txns != functions.end() && txns->second.second > 0) {
-    const std::string unwritten = NoTransactionWrote(history);
+  for (const auto& [function, count] : functions) {
+    if (count.second == 0 || !OnlySomeCallsWrite(history.FunctionName(function))) continue;
+    const std::string unwritten = NoTransactionWrote(history, function);
     if (!unwritten.empty()) missing.push_back(unwritten);
   }
+  const std::string unread = own_functions ? NoTransactionRead(history) : "";
+  if (!unread.empty()) missing.push_back(unread);
   if (!own_functions && NothingRead(history, functions)) missing.push_back("nothing was ever read");
   if (std::string silent = SilentMvccWatches(history); !silent.empty()) missing.push_back(silent);
   const std::vector<FaultSpan> spans = FaultSpans(history);

@@ -4,6 +4,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/online/online.h"
+#include "checkers/promise.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
 #include "harness/controller/plan/plan.h"
@@ -89,6 +90,8 @@ void ListWorkloads() {
   for (const WorkloadInfo& info : Workloads()) {
     Line(info.name, info.summary);
     Line("", Needs(info) + "; checked by " + Join(info.make(WorkloadOptions{}).checkers));
+    const std::string proven = ProvenBy(info.make(WorkloadOptions{}).checkers.front(), {});
+    if (!proven.empty()) Line("", "proves only that " + proven);
   }
 }
 

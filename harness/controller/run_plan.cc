@@ -17,7 +17,6 @@
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/controller/doctor/mechanisms.h"
 #include "harness/controller/judge/judge.h"
-#include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/plan/controller_faults.h"
 #include "harness/controller/plan/plan_actions.h"
 #include "harness/controller/plan/plan_overtime.h"
@@ -47,6 +46,7 @@
 #include "nemesis/service_gate.h"
 #include "targets/releases/releases.h"
 #include "targets/tuning/tuning.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {
@@ -156,20 +156,20 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
                   .directory = directory,
                   .cluster = *cluster,
                   .target = *target,
-                  .workload = WorkloadOf(plan),
+                  .workload = plan.workload,
                   .nemesis = &nemesis,
                   .nemesis_generator = NemesisGeneratorOf(plan, *target, &cues, &actions, &points),
                   .roles = RolesOfNodes(plan.target->roles, plan.options.nodes)};
   if (plan.target->start_timeout > 0) setup.setup_time = plan.target->start_timeout;
   if (remote != nullptr) WatchMachines(*remote, &setup);
   setup.excuse = plan.way_back.excuse;
-  const bool own_check = plan.own && plan.own->HasOwnCheck();
+  const Workload& workload = plan.workload;
   const Judges judges =
-      own_check ? Judges{} : JudgesOf(setup.workload.checkers, {plan.options.consistency});
-  // Online checkers rely on the habits of Cleave's own workloads, such as unique values.
+      workload.follows_promise ? JudgesOf(workload.checkers, {plan.options.consistency}) : Judges{};
   const std::unique_ptr<OnlineChecker> online =
-      plan.options.online && !plan.own ? MakeOnlineChecker(judges.checkers.front(), judges.options)
-                                       : nullptr;
+      plan.options.online && workload.usual_values
+          ? MakeOnlineChecker(judges.checkers.front(), judges.options)
+          : nullptr;
   if (online) {
     setup.online.take = [&online, large = plan.options.value_size > 0](const Event& event) {
       if (large && (HasTornValue(event.value) || HasTornValue(event.observed))) {
@@ -193,10 +193,8 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   setup.judge_so_far = [history = directory.history(), judges](uint64_t bytes) {
     return JudgeSoFar(history, bytes, judges);
   };
-  if (plan.own) {
-    setup.judge_so_far = nullptr;
-    SetUpOwnWorkload(plan, &setup);
-  }
+  if (!workload.usual_values) setup.judge_so_far = nullptr;
+  if (workload.set_up) workload.set_up(&setup);
   nemesis.context().commands = plan.guard;
   actions.record = [&setup](Json value) { setup.mark(kActionEvent, std::move(value)); };
   RelayClients(io, &setup, &nemesis.context());
@@ -241,7 +239,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   const bool brief = plan.brief;
   const auto began = std::chrono::steady_clock::now();
   RecordedRun run = ReadRun(directory);
-  run.workload = plan.own;
+  run.workload = plan.workload.file;
   if (!run.test) return kEnvironment;
   NoteOutcome(outcome, &*run.test);  // A full disk may have kept it from test.json.
   const Judgement judgement = Judge(run, JudgesOf(run));
@@ -255,7 +253,8 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   if (!mistake.empty()) {
     std::cerr << "cleave: " << Redact(mistake)
               << "\n  The history is kept. To judge it again: " << CleaveAsCalled()
-              << " check --model " << plan.own->path.string() << " " << directory.string() << "\n";
+              << " check --model " << run.workload->path.string() << " " << directory.string()
+              << "\n";
   }
   for (const std::string& problem : WriteResults(run, judgement)) {
     std::cerr << "cleave: " << problem << "\n";

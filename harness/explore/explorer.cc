@@ -100,7 +100,9 @@ class Explorer : public RunSearch {
     if (!given.Flag().empty() && open("tuning=" + given.text)) return true;
     std::vector<TestRequest> bundles;
     for (const auto& one : space_.Values("variant")) bundles.push_back(space_.Variant(one.first));
-    for (const auto& one : space_.Values("sql")) bundles.push_back(space_.Variant(one.first));
+    for (const auto& [name, variants] : space_.base().target->workload_variants) {
+      for (const auto& one : space_.Values(name)) bundles.push_back(space_.Variant(one.first));
+    }
     for (const auto& one : space_.Values("load")) bundles.push_back(SearchSpace::Load(one.first));
     for (const TestRequest& options : bundles) {
       for (const auto& [own, text] : options.given()) {

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "workloads/registry.h"
+
 namespace cleave {
 namespace {
 
@@ -79,16 +81,8 @@ const std::map<std::string, double>& StrainFactors() {
 }
 
 WorkloadTraits TraitsOfWorkload(const std::string& name) {
-  // These see most kinds of anomaly. The others look for one each.
-  static const std::map<std::string, WorkloadTraits> broad = {
-      {"mvcc", {.weight = 40, .keeps_writes = true, .quick = true, .rests = true}},
-      {"mvcc-no-compaction", {.weight = 14, .keeps_writes = true, .quick = true, .rests = true}},
-      {"append", {.weight = 14, .keeps_writes = true, .quick = true, .keyed = true}},
-      {"set", {.weight = 10, .keeps_writes = true, .quick = true}},
-      {"register", {.weight = 10, .quick = true, .keyed = true}},
-      {"sql", {.weight = 8, .needs_no_faults = true}},
-      {"wr", {.weight = 4, .keyed = true}}};
-  return broad.contains(name) ? broad.at(name) : WorkloadTraits();
+  const WorkloadInfo* info = FindWorkload(name);
+  return info != nullptr ? info->search : WorkloadTraits();
 }
 
 }  // namespace cleave

@@ -5,6 +5,8 @@
 #include <map>
 #include <string>
 
+#include "harness/run/workload.h"
+
 namespace cleave {
 
 struct RunKind {
@@ -31,15 +33,7 @@ const std::map<std::string, double>& OpeningWeights();
 /// Operations that time out show nothing.
 const std::map<std::string, double>& StrainFactors();
 
-/// What a search knows of a workload.
-struct WorkloadTraits {
-  double weight = 1;
-  bool keeps_writes = false;     // every lost write shows; in a register, the next write hides it
-  bool quick = false;            // it gets through thousands of operations in seconds
-  bool rests = false;            // it has idle phases of its own
-  bool keyed = false;            // it follows --key-count and --ops-per-key
-  bool needs_no_faults = false;  // it looks for bugs of isolation
-};
+/// A user's file has the usual traits.
 WorkloadTraits TraitsOfWorkload(const std::string& name);
 
 }  // namespace cleave

@@ -4,10 +4,8 @@
 #include <algorithm>
 
 #include "harness/base/suggest.h"
-#include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/plan/plan_actions.h"
 #include "harness/controller/plan/play_sequences.h"
-#include "harness/controller/plan/sql_plan.h"
 #include "harness/explore/kinds.h"
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
@@ -15,6 +13,7 @@
 #include "nemesis/package.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
+#include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
 
 namespace cleave {
@@ -54,10 +53,11 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   AddOption("key-count", {{"0", 1}, {"3", 2}});
   AddOption("ops-per-key", {{"0", 1}, {"8", 1}});
   AddWorkloads();
-  if (!Fixed("workload") || options.workload == "sql") {
+  for (const auto& [workload, variants] : base_.target->workload_variants) {
+    if (Fixed("workload") && options.workload != workload) continue;
     TestOptions given = setup_.request.options();  // A plan has filled in the promise.
     given.running = options.running;
-    for (const auto& [words, weight] : SqlVariants(given)) Add("sql", words, weight);
+    for (const auto& [words, weight] : variants(given)) Add(workload, words, weight);
   }
   AddVariants();
   AddSettings();

@@ -45,8 +45,10 @@ class Trial {
     PickSettings(load == "idle");
     options_ = options_.With(SearchSpace::Load(load));
     options_ = options_.With(space_.Variant(PickVariant()));
-    if (options_.options().workload == "sql" || space_.base().options.workload == "sql")
-      options_ = options_.With(space_.Variant(Pick("sql")));
+    for (const auto& [name, variants] : space_.base().target->workload_variants) {
+      if (options_.options().workload == name || space_.base().options.workload == name)
+        options_ = options_.With(space_.Variant(Pick(name)));
+    }
     // A migration, and faults in an order that the user has given, need their usual time.
     const Plan& base = space_.base();
     if (!base.target->steps.empty()) return options_;

@@ -7,7 +7,7 @@ cleave_library(cleave_run cleave_pch_asio
   GLOB *.cc clients/*.cc faults/*.cc final/*.cc generators/*.cc live/*.cc load/*.cc logins/*.cc
     nodes/*.cc record/*.cc request/*.cc
   EXCLUDE ${tasks} FOR_TESTS simulate.cc
-  LINK cleave_node_tasks cleave_history)
+  LINK cleave_node_tasks cleave_types)
 if(CLEAVE_TESTS)
   target_link_libraries(cleave_run_test PRIVATE util)
 endif()

@@ -18,6 +18,8 @@
 
 namespace cleave {
 
+struct TestOptions;
+
 struct InstallCommand {
   std::vector<std::string> command;
   std::filesystem::path folder;  // where it runs
@@ -176,6 +178,8 @@ struct Offer {
   std::string interface;
   std::vector<std::string> functions;
   std::string promises = {};  // replaces TargetInfo::promises for this data type
+  /// Replaces both, if the promise depends on the target's flags.
+  std::function<std::string(const TargetOptions& options)> promises_with = nullptr;
 };
 
 /// A switch, unless it has values, a number or a folder.
@@ -199,6 +203,8 @@ struct TargetFlag {
   /// Values of a setting with which the promise holds too. `cleave explore` combines them, and
   /// --small-thresholds takes the first.
   std::vector<std::string> tries = {};
+  /// The only workload with which it may be given. That workload gets it in WorkloadOptions::flags.
+  std::string workload = {};
 };
 
 struct TargetBug {
@@ -274,6 +280,11 @@ struct TargetInfo {
   bool single_node = false;
   /// Nanoseconds until all nodes must be ready for the first time; 0: the usual time.
   int64_t start_timeout = 0;
+  /// Variants for the runs of single workloads, by their names: options, each with its weight. None
+  /// of them changes what `fixed` has.
+  using WeightedVariants = std::vector<std::pair<std::string, double>>;
+  std::map<std::string, std::function<WeightedVariants(const TestOptions& fixed)>>
+      workload_variants = {};
 };
 
 }  // namespace cleave

@@ -14,8 +14,8 @@
 #include "harness/run/faults/deletable_pod.h"
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/faults/heal_faults.h"
+#include "harness/run/final/last_writes.h"
 #include "harness/run/final/recovery.h"
-#include "harness/run/final/write_check.h"
 #include "harness/run/live/interim_verdict.h"
 #include "harness/run/live/progress.h"
 #include "harness/run/load/uneven_load.h"
@@ -113,31 +113,40 @@ class Test : public std::enable_shared_from_this<Test> {
   }
 
   void Observe(const Event& event) {
-    if (event.process != kNemesis)
-      crashes_.TakeOperation(NodeOf(event.process % setup_.options.concurrency), event);
     if (event.process == kNemesis) {
       struck_ = true;
       nemesis_works_ = event.type == EventType::kInvoke;
       crashes_.NoteFaults();
       if (setup_.workload.after_fault) setup_.workload.after_fault();
-    } else if (event.type != EventType::kInvoke) {
-      const int32_t thread = event.process % setup_.options.concurrency;
-      answers_.Take(event, NodeOf(thread), phase_ == "final", struck_);
-      if (phase_ == "main") writes_.Take(event, NodeOf(thread), struck_);
-      const auto& on_result = setup_.workload.on_result;
-      if (on_result && event.type == EventType::kOk)
-        on_result(thread, event.f, event.key, event.value);
+    } else {
+      ObserveClient(event);
     }
     if (setup_.observe) setup_.observe(event);
     if (!setup_.online.take || !outcome_.violation.empty()) return;
     outcome_.violation = setup_.online.take(event);
     if (outcome_.violation.empty()) return;
     Log("violation: " + outcome_.violation);
-    // Stops the runner later, because it is recording this event now.
-    asio::post(redraw_.get_executor(), [weak = weak_from_this()] {
+    if (Convicted()) StopSoon("main");  // Final reads go on: they show what became of everything.
+  }
+
+  void ObserveClient(const Event& event) {
+    const Workload& workload = setup_.workload;
+    const int32_t thread = event.process % setup_.options.concurrency;
+    crashes_.TakeOperation(NodeOf(thread), event);
+    if (phase_ == "main") writes_.Take(event, NodeOf(thread), struck_);
+    if (workload.on_event) workload.on_event(event);
+    if (event.type == EventType::kInvoke) return;
+    answers_.Take(event, NodeOf(thread), phase_ == "final", struck_);
+    if (phase_ == "final" && !answers_.NeverWorked(true).empty()) StopSoon("final");
+    if (workload.on_result && event.type == EventType::kOk)
+      workload.on_result(thread, event.f, event.key, event.value);
+  }
+
+  /// Not at once, because the runner is recording an event now.
+  void StopSoon(const char* phase) {
+    asio::post(redraw_.get_executor(), [weak = weak_from_this(), phase] {
       const auto self = weak.lock();
-      // Final reads go on: they show what became of everything.
-      if (self && self->Convicted() && self->phase_ == "main") self->runner_.Stop();
+      if (self && self->phase_ == phase) self->runner_.Stop();
     });
   }
 
@@ -322,23 +331,12 @@ class Test : public std::enable_shared_from_this<Test> {
     const Workload& workload = setup_.workload;
     Recovery& recovery = outcome_.recovery;
     const LastPhase last{phase, workload, runner_, client_nodes_};
-    if (workload.final_generator || workload.write_again) Phase("final");
+    const std::map<std::string, std::string> unready = recovery.missing;
+    if (workload.final_generator || workload.write_again || workload.go_on) Phase("final");
     if (workload.final_generator) co_await JudgeFinalReads(last, answers_, &recovery);
-    bool reachable = false;
     // Writes are worth the wait only if the run can still pass.
-    if (phase.limit > 0 && recovery.missing.empty() && recovery.unreadable.empty() &&
-        outcome_.violation.empty() && !outcome_.interrupted) {
-      co_await writes_.Run(last, setup_.options.concurrency, &recovery);
-      reachable = true;
-      if (!recovery.missing.empty()) runner_.CloseClients();  // a probe needs a connection
-      for (Node* node : client_nodes_) {
-        if (!reachable || !recovery.missing.contains(node->name())) continue;
-        reachable = co_await setup_.target.Ready(*node);
-      }
-    }
-    if (setup_.options.running && setup_.options.cluster.empty() && !reachable) {
-      recovery.excuses.emplace_back("the network between Cleave and the store may be down");
-    }
+    const bool writes = phase.limit > 0 && outcome_.violation.empty() && !outcome_.interrupted;
+    co_await EndRecovery(last, setup_.options, writes ? &writes_ : nullptr, unready, &recovery);
   }
 
   asio::awaitable<void> StopNodes() {

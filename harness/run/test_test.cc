@@ -170,12 +170,13 @@ TEST_F(TestTest, ANodeThatDoesNotServeAgainIsRecordedWithTheEndOfItsLog) {
               testing::AllOf(HasSubstr("n1 runs but does not become"), HasSubstr("\n  server")));
 }
 
-TEST_F(TestTest, ANodeThatAnswersAFinalReadHasRecovered) {
+TEST_F(TestTest, ANodeWhoseProbeFailsForGoodIsInDoubtAlthoughItsClientsGetAnswers) {
   nemesis_.on_start = [this] { target_.never_ready = "n1"; };
   setup_.options.recovery_time = 30 * kMillisecond;
   Run();
   EXPECT_EQ(Count("read", "ok"), 3);
-  EXPECT_TRUE(Record().recovery.missing.empty());
+  EXPECT_THAT(Record().recovery.missing, ElementsAre(testing::Key("n1")));
+  EXPECT_THAT(Record().recovery.excuses, ElementsAre(HasSubstr("perhaps from another node")));
 }
 
 TEST_F(TestTest, AServerThatEndsDuringRecoveryIsStartedAgain) {
@@ -202,13 +203,13 @@ TEST_F(TestTest, AServerThatEndedDoesNotServeWhateverItsProbeSays) {
   EXPECT_THAT(Record().recovery.missing.at("n2"), HasSubstr("n2 exited with 3"));
 }
 
-TEST_F(TestTest, OnlyNodesWithClientsMustServeAgain) {
+TEST_F(TestTest, NodesWithoutClientsMustServeAgainToo) {
   setup_.roles = {{"monitor", 1, false}, {"data", 2, true}, {"data", 2, true}};
   nemesis_.on_start = [this] { target_.never_ready = "n1"; };
   setup_.workload.final_generator = nullptr;
   setup_.options.recovery_time = 30 * kMillisecond;
   EXPECT_THAT(Run().warnings, ElementsAre(HasSubstr("did not recover: n1")));
-  EXPECT_TRUE(Record().recovery.missing.empty());
+  EXPECT_THAT(Record().recovery.missing, ElementsAre(testing::Key("n1")));
 }
 
 TEST_F(TestTest, AFaultThatIsNotHealedExcusesTheStore) {

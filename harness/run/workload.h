@@ -3,6 +3,8 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +12,10 @@
 #include "harness/run/generator.h"
 
 namespace cleave {
+
+struct Event;
+struct TestSetup;
+struct WorkloadFile;
 
 struct WorkloadOptions {
   uint64_t seed = 0;
@@ -27,6 +33,8 @@ struct WorkloadOptions {
   std::vector<std::string> missing = {};
   bool revisit = true;  // whether retired keys are read again during the run
   bool reads_may_lag = false;  // whether the store's promise allows stale reads
+  /// The flags that were given for this workload: see TargetFlag::workload.
+  std::map<std::string, std::string> flags = {};
   bool Misses(std::string_view function) const {
     return std::find(missing.begin(), missing.end(), function) != missing.end();
   }
@@ -38,6 +46,8 @@ struct KeyCoverage {
   int64_t unreadable = 0;  // keys that no node returned, although nodes returned others
 };
 
+/// A built-in workload and a user's file both make this value, and a run asks nothing else. It
+/// serves for one run, because its generators may share what they have seen.
 struct Workload {
   std::string interface;               // the data type that clients must speak
   std::vector<std::string> functions;  // what it calls of that type: a target must offer all
@@ -64,6 +74,46 @@ struct Workload {
   /// makes for one, in order, and its result from theirs. Both may be empty.
   std::function<std::vector<Op>(const Invocation& op)> calls = nullptr;
   std::function<Json(const Invocation& op, const std::vector<Json>& results)> result = nullptr;
+
+  /// In place of `write_again`, if only the workload's own code knows how to write: it goes on for
+  /// a few operations. Its threads change their roles with the round, where that is possible.
+  std::function<GeneratorPtr(int round)> go_on = nullptr;
+  /// Why it has neither. The verdict quotes this.
+  std::string why_no_writes = {};
+  /// One write to each of at most kMostKeysWrittenAgain keys that the run has used, always in the
+  /// same order. They may use the numbers from `n` on, one each. An empty list: those keys cannot
+  /// be written again. Not set: there is only one object.
+  std::function<std::vector<Op>(int64_t n)> write_used_keys = nullptr;
+  /// What a valid verdict shows, if that is less than the store's promise. The plan takes it from
+  /// the first checker: see ProvenBy in checkers/promise.h.
+  std::string proves = {};
+
+  /// Hears every invocation and completion of a client, also those of `go_on`. May be empty.
+  std::function<void(const Event& event)> on_event = nullptr;
+  /// Called when the run begins, for what a mere plan must not do, such as starting a program. It
+  /// may complete `setup->workload`, and give the run other clients. May be empty.
+  std::function<void(TestSetup* setup)> set_up = nullptr;
+  /// A file whose clients replace the target's, and make their own tables; "": there is none.
+  std::string client_file = {};
+  /// The user's file that the first checker comes from; nullptr if there is none.
+  std::shared_ptr<const WorkloadFile> file = nullptr;
+  /// Whether the first checker judges a consistency level, and not an invariant of its own.
+  bool follows_promise = true;
+  /// Whether it writes numbers, each only once to a key. Online checkers and large values need
+  /// that.
+  bool usual_values = true;
+};
+
+inline constexpr int64_t kMostKeysWrittenAgain = 100;
+
+/// What `cleave explore` knows of a workload.
+struct WorkloadTraits {
+  double weight = 1;             // more for those that see most kinds of anomaly
+  bool keeps_writes = false;     // every lost write shows; in a register, the next write hides it
+  bool quick = false;            // it gets through thousands of operations in seconds
+  bool rests = false;            // it has idle phases of its own
+  bool keyed = false;            // it follows --key-count and --ops-per-key
+  bool needs_no_faults = false;  // it looks for bugs of isolation
 };
 
 /// A row of workloads/registry.cc.
@@ -71,6 +121,13 @@ struct WorkloadInfo {
   std::string name;
   std::string summary;
   Workload (*make)(const WorkloadOptions& options);
+  WorkloadTraits search = {};
+  /// Functions that it calls only where a description offers them, and not on a built-in target.
+  std::vector<std::string> on_request = {};
+  /// Functions that `make` could do without, but that a target must offer all the same.
+  std::vector<std::string> insists_on = {};
+  /// Its checker reads the history key by key, so that a long history may stay on disk.
+  bool spills = false;
 };
 
 }  // namespace cleave

@@ -218,7 +218,7 @@ function functionsOf(Client) {
 
 /** Answers the requests of the role `workload`. */
 class Host {
-  generators = new Map();  // by slot
+  generators = new Map();  // by slot and phase
   shared = new Map();  // by key
 
   async describe() {
@@ -264,7 +264,8 @@ class Host {
   }
 
   next(request) {
-    const {key, slot, last} = request;
+    const {key, last} = request;
+    const slot = `${request.slot} ${request.final}`;
     const {generator, asked} =
         request.step === 0 ? {generator: this.begin(request)} : this.generators.get(slot);
     const {done, value} =

@@ -252,7 +252,7 @@ class Host:
     """Answers the requests of the role `workload`."""
 
     def __init__(self) -> None:
-        self.generators: dict[int, tuple[Any, Iterator[Any], Message]] = {}  # by slot
+        self.generators: dict[Any, tuple[Any, Iterator[Any], Message]] = {}  # by slot and phase
         self.shared: dict[Any, list[Any]] = {}  # by key
         self.generating = False
 
@@ -313,11 +313,11 @@ class Host:
                       '`yield op("read")`', place_of(function))
 
     def next(self, request: Message) -> Message:
-        last = None
+        last, slot = None, (request["slot"], request["final"])
         if request["step"] == 0:
             generator: Any = self.begin(request)
         else:
-            _, generator, asked = self.generators[request["slot"]]
+            _, generator, asked = self.generators[slot]
             if request["last"] is not None:
                 last = Operation({"result": None, **asked, **request["last"],
                                   "key": request["key"]})
@@ -332,7 +332,7 @@ class Host:
             advice = ("write `yield from`" if isinstance(made, types.GeneratorType) else
                       'yield op("name", value), BARRIER or sleep(seconds)')
             raise Mistake(f"it yielded {made!r:.80}: {advice}", place_of(generator))
-        self.generators[request["slot"]] = request["key"], generator, made.fields
+        self.generators[slot] = request["key"], generator, made.fields
         return made.fields
 
     def check(self, request: Message) -> Message:

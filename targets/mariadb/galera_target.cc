@@ -18,7 +18,7 @@
 #include "targets/releases/releases.h"
 #include "targets/sql/client.h"
 #include "targets/sql/maintenance.h"
-#include "targets/sql/predicates/predicate_client.h"
+#include "targets/sql/predicates/offer.h"
 #include "targets/transactions.h"
 #include "targets/tuning/tuning.h"
 
@@ -268,7 +268,11 @@ TargetInfo GaleraTarget() {
                 {"crash-recovery", "Starting crash recovery"}};
   info.make = [](const TargetOptions& options) { return std::make_unique<Galera>(options); };
   info.connect = GaleraConnect();
-  OfferPredicates(&info);
+  // SERIALIZABLE holds only among the transactions of one node.
+  OfferPredicates(&info, {{"serializable", "", 3},
+                          {"repeatable-read", "", 3},
+                          {"read-committed", "", 3},
+                          {"read-uncommitted", "read-uncommitted"}});
   info.packages = {"mariadb-server", "rsync"};  // the server's package depends on Galera's
   info.nodes = 3;
   info.replaces_nodes = true;

@@ -9,7 +9,7 @@
 #include "targets/releases/releases.h"
 #include "targets/sql/client.h"
 #include "targets/sql/maintenance.h"
-#include "targets/sql/predicates/predicate_client.h"
+#include "targets/sql/predicates/offer.h"
 #include "targets/tuning/tuning.h"
 
 namespace cleave {
@@ -96,9 +96,8 @@ class Mariadb : public Target {
   bool has_tables_ = false;
 };
 
-}  // namespace
-
-TargetInfo MariadbTarget() {
+/// MariaDB, with or without its setting for snapshot isolation.
+TargetInfo InnodbTarget(const std::string& snapshot_setting) {
   TargetInfo info;
   info.name = "mariadb";
   info.summary = "MariaDB: one server";
@@ -117,7 +116,13 @@ TargetInfo MariadbTarget() {
     return std::make_unique<Mariadb>(options, "mariadb");
   };
   info.connect = MariadbConnect();
-  OfferPredicates(&info);
+  // At REPEATABLE READ only plain selects use the snapshot.
+  OfferPredicates(&info,
+                  {{"serializable", "strict-serializable", 3},
+                   {"repeatable-read", "", 3},
+                   {"read-committed", "", 3},
+                   {"read-uncommitted", "read-uncommitted"}},
+                  snapshot_setting);
   info.packages = {"mariadb-server"};
   info.nodes = 1;
   info.actions = MariadbActions();
@@ -127,8 +132,12 @@ TargetInfo MariadbTarget() {
   return info;
 }
 
+}  // namespace
+
+TargetInfo MariadbTarget() { return InnodbTarget("innodb-snapshot-isolation"); }
+
 TargetInfo MysqlTarget() {
-  TargetInfo info = MariadbTarget();
+  TargetInfo info = InnodbTarget("");
   info.name = "mysql";
   info.summary = "Oracle's MySQL: one server";
   // MySQL keeps and syncs a binary log by default.

@@ -6,8 +6,8 @@
 #include <stdexcept>
 
 #include "harness/run/clients/answers.h"
-#include "targets/user/data_types.h"
 #include "targets/user/errors.h"
+#include "workloads/types/data_types.h"
 #include "workloads/types/rows.h"
 
 namespace cleave {

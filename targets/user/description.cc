@@ -8,11 +8,11 @@
 #include "harness/base/duration.h"
 #include "harness/base/words.h"
 #include "targets/user/actions/described_actions.h"
-#include "targets/user/data_types.h"
 #include "targets/user/description_reader.h"
 #include "targets/user/own_workloads.h"
 #include "targets/user/running.h"
 #include "targets/user/start_fields.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {

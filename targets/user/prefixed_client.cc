@@ -2,6 +2,7 @@
 #include "targets/user/prefixed_client.h"
 
 #include "targets/client_parts.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {
@@ -33,10 +34,7 @@ class PrefixedClient : public Client {
 
 }  // namespace
 
-bool CanPrefixKeys(const std::string& interface) {
-  return interface == "register" || interface == "append" || interface == "wr" ||
-         interface == "g2" || interface == "lock" || interface == "monotonic";
-}
+bool CanPrefixKeys(const std::string& interface) { return DataTypeNamed(interface).takes_prefix; }
 
 std::unique_ptr<Client> WithPrefixedKeys(std::string prefix, std::unique_ptr<Client> inner) {
   return std::make_unique<PrefixedClient>(std::move(prefix), std::move(inner));

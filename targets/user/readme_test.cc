@@ -4,9 +4,9 @@
 #include <string>
 
 #include "harness/base/readme_text_test.h"
-#include "targets/user/data_types.h"
 #include "targets/user/description.h"
 #include "targets/user/errors.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {

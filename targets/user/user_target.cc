@@ -16,7 +16,6 @@
 #include "targets/upload.h"
 #include "targets/user/actions/described_actions.h"
 #include "targets/user/client.h"
-#include "targets/user/data_types.h"
 #include "targets/user/described_commands.h"
 #include "targets/user/described_environment.h"
 #include "targets/user/description.h"
@@ -27,6 +26,7 @@
 #include "targets/user/readiness.h"
 #include "targets/user/running.h"
 #include "targets/user/server_start.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {

@@ -19,12 +19,14 @@ constexpr int64_t kMostIdleAnswers = 500;
 constexpr int64_t kPauseOfFinal = 100 * kMillisecond;
 /// A thread gives up its final operations after this time without an answer.
 constexpr int64_t kPatienceOfFinal = 10 * kSecond;
+/// One round of Workload::go_on ends after this time, or after so many operations for each thread.
+constexpr int64_t kTimeToGoOn = kSecond, kOperationsToGoOn = 6;
 
 /// The threads of one phase, in teams that share a key. In the final phase each is alone.
 class OwnPhase {
  public:
   OwnPhase(std::shared_ptr<WorkloadProgram> program, OwnOperationsOptions options, int team_size,
-           int team_count, const OwnPhase* before)
+           int team_count, OwnPhase* before)
       : program_(std::move(program)),
         options_(std::move(options)),
         before_(before),
@@ -40,6 +42,7 @@ class OwnPhase {
 
   /// Before each round of the final phase. The newest keys come first, because time may run out.
   void BeginRound() {
+    before_->rests_ = true;
     if (keys_ == 0) {
       keys_ = options_.keyed ? before_->keys_ : 1;
       for (int64_t key = keys_; key-- > 0;) waiting_.push_back(key);
@@ -52,7 +55,20 @@ class OwnPhase {
     }
   }
 
+  /// Lets the main phase go on for a moment. With a new `shift`, the threads take new keys and pass
+  /// their roles on. That needs a file that has changed its key before, because any other may rely
+  /// on never beginning again.
+  void GoOn(int shift, int64_t now) {
+    rests_ = false;
+    until_ = now + kTimeToGoOn;
+    allowed_ = kOperationsToGoOn * std::ssize(threads_);
+    if (shift == shift_ || !options_.keyed || keys_ <= std::ssize(teams_)) return;
+    shift_ = shift;
+    for (Thread& thread : threads_) thread.state = State::kDone;
+  }
+
   Step Next(const Context& context, const GeneratorPtr& self) {
+    if (context.time >= until_ || allowed_ <= 0) return gen::Done();
     for (bool changed = true; changed;) {
       changed = false;
       for (const int32_t thread : context.free) {
@@ -60,7 +76,7 @@ class OwnPhase {
       }
     }
     const size_t free = context.free.size(), first = free == 0 ? 0 : gen::Draw(context, 1, free);
-    int64_t due = INT64_MAX;
+    int64_t due = until_;
     for (size_t i = 0; i < free; ++i) {
       const int32_t thread = context.free[(first + i) % free];
       if (thread < 0) continue;
@@ -78,9 +94,11 @@ class OwnPhase {
   }
 
   void Take(const Event& event) {
+    if (rests_) return;
     Thread& thread = threads_[event.process % options_.workload.concurrency];
     if (event.type == EventType::kInvoke) {
       if (thread.state == State::kReady) thread.state = State::kBusy;
+      --allowed_;
       return;
     }
     if (thread.state != State::kBusy) return;
@@ -189,8 +207,9 @@ class OwnPhase {
     thread.state = State::kDone;
     if (limit > 0 && team.operations >= limit) return;
     const Json key = KeyOf(team);
+    const int role = (number - team.first + team.size - shift_ % team.size) % team.size;
     std::string fields = ",\"slot\":" + std::to_string(number) + ",\"key\":" + DumpJson(key) +
-                         ",\"thread\":" + std::to_string(number - team.first) +
+                         ",\"thread\":" + std::to_string(role) +
                          ",\"threads\":" + std::to_string(team.size) +
                          ",\"step\":" + std::to_string(thread.step) +
                          ",\"final\":" + (before_ != nullptr ? "true" : "false") +
@@ -227,29 +246,35 @@ class OwnPhase {
 
   const std::shared_ptr<WorkloadProgram> program_;
   const OwnOperationsOptions options_;
-  const OwnPhase* const before_;  // the main phase, if this is the final one
+  OwnPhase* const before_;  // the main phase, if this is the final one
   Random random_;
   std::vector<Thread> threads_;
   std::vector<Team> teams_;
   int64_t keys_ = 0;
   std::deque<int64_t> waiting_;  // for their final operations
   std::set<int64_t> read_, refused_;
+  // The rest is for the main phase.
+  bool rests_ = false;  // during the final one
+  int shift_ = 0;
+  int64_t until_ = INT64_MAX, allowed_ = INT64_MAX;  // a time, and a number of operations
 };
 
 class OwnGenerator : public Generator {
  public:
-  OwnGenerator(std::shared_ptr<OwnPhase> phase, bool begins_round)
-      : phase_(std::move(phase)), begins_round_(begins_round) {}
+  /// `begin` is called with the time when the generator is first asked. It may be empty.
+  explicit OwnGenerator(std::shared_ptr<OwnPhase> phase,
+                        std::function<void(int64_t)> begin = nullptr)
+      : phase_(std::move(phase)), begin_(std::move(begin)) {}
 
   Step Next(const Context& context, const GeneratorPtr& self) const override {
-    if (!begins_round_) return phase_->Next(context, self);
-    phase_->BeginRound();
-    return phase_->Next(context, std::make_shared<OwnGenerator>(phase_, false));
+    if (!begin_) return phase_->Next(context, self);
+    begin_(context.time);
+    return phase_->Next(context, std::make_shared<OwnGenerator>(phase_));
   }
 
  private:
   const std::shared_ptr<OwnPhase> phase_;
-  const bool begins_round_;
+  const std::function<void(int64_t)> begin_;
 };
 
 }  // namespace
@@ -266,13 +291,16 @@ std::function<void(const Event&)> AddOwnOperations(const WorkloadFile& file,
   const auto program = std::make_shared<WorkloadProgram>(file);
   const auto main = std::make_shared<OwnPhase>(program, options, size, teams, nullptr);
   const auto last = std::make_shared<OwnPhase>(program, options, 1, threads, main.get());
-  workload->generator = std::make_shared<OwnGenerator>(main, false);
+  workload->generator = std::make_shared<OwnGenerator>(main);
+  workload->go_on = [main](int turn) {
+    return std::make_shared<OwnGenerator>(main, std::bind_front(&OwnPhase::GoOn, main, turn));
+  };
   if (file.has_final) {
-    workload->final_generator = std::make_shared<OwnGenerator>(last, true);
+    workload->final_generator =
+        std::make_shared<OwnGenerator>(last, [last](int64_t) { last->BeginRound(); });
     workload->coverage = [last] { return last->Coverage(); };
   }
   return [main, last](const Event& event) {
-    if (event.process == kNemesis) return;
     main->Take(event);
     last->Take(event);
   };

@@ -15,7 +15,7 @@ struct OwnOperationsOptions {
 };
 
 /// Starts the program, and sets the generators of `workload`. They throw WorkloadError. Returns the
-/// function that must get each event before the generators do.
+/// function that must get each event of a client before the generators do.
 std::function<void(const Event&)> AddOwnOperations(const WorkloadFile& file,
                                                    const OwnOperationsOptions& options,
                                                    Workload* workload);

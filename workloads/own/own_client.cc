@@ -26,6 +26,7 @@ struct OwnClients {
   UserClients programs = {};
   std::map<std::string, int> failures = {};  // by function; -1 once it has been answered
   bool answered = false, final = false;
+  bool goes_on = false;  // see Workload::go_on, which must tell a refusal from an outage
 
   ChildOptions CommandFor(const std::string& role, const Node& node) const {
     ChildOptions child = file->CommandFor(role);
@@ -66,7 +67,8 @@ void MarkAnswer(const OwnClients& clients, Completion* done) {
   const UserError* known = FindUserError(done->error);
   if (known != nullptr && (!known->answered || done->error == "conflict")) return;
   done->served = true;
-  if (own_check && !done->observed && done->error != "mismatch") done->observed = done->error;
+  if (!own_check && !clients.goes_on) return;
+  if (!done->observed && done->error != "mismatch") done->observed = done->error;
 }
 
 class OwnClient : public Client {
@@ -185,6 +187,10 @@ void SetUpOwnClients(std::shared_ptr<const WorkloadFile> file,
         },
         last);
   }
+  setup->workload.go_on = [clients, go_on = setup->workload.go_on](int turn) {
+    clients->goes_on = true;
+    return go_on(turn);
+  };
   if (!clients->file->has_setup) return;
   setup->before_clients = [clients, first = NodesWithClients(*setup).front()] {
     return RunOwnSetup(clients, first);

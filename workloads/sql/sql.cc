@@ -8,6 +8,7 @@
 
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/sql/random_tables.h"
+#include "workloads/sql/script_file.h"
 
 namespace cleave {
 namespace predicates {
@@ -104,6 +105,18 @@ class TableAfterTable : public Generator {
   int open_ = 0, newest_ = 0, drop_ = 0;
 };
 
+/// Changes all rows of one cell of a table. The cell changes with `n`, because a session that was
+/// cut off may still hold the locks of another one.
+Op UpdateOfCell(const Json& table, int64_t n) {
+  const int cells = table.value("cells", 0);
+  const int cell = cells > 0 ? static_cast<int>(n % cells) : table.value("cell", 0);
+  const Statement update{Verb::kUpdate, {kId, cell * kCellWidth, (cell + 1) * kCellWidth - 1}};
+  return MakeOp("sql", ToJson(Transaction{.table = table.value("table", 0),
+                                          .cell = cell,
+                                          .number = 1,
+                                          .statements = {update, {Verb::kCommit}}}));
+}
+
 Workload WorkloadOfTables(const std::shared_ptr<TableSource>& source) {
   Workload workload;
   workload.interface = "sql";
@@ -116,6 +129,9 @@ Workload WorkloadOfTables(const std::shared_ptr<TableSource>& source) {
   };
   const auto dump = [source](int64_t, Random&) { return SlowSqlOp("dump", source->newest); };
   workload.final_generator = gen::EachThread(gen::Limit(1, gen::Fn(0, dump)));
+  workload.write_again = [source](int64_t n) {
+    return std::vector{UpdateOfCell(source->newest, n)};
+  };
   workload.checkers = {"sql", "stats", "availability", "vacuous"};
   return workload;
 }
@@ -123,7 +139,15 @@ Workload WorkloadOfTables(const std::shared_ptr<TableSource>& source) {
 }  // namespace
 }  // namespace predicates
 
-Workload MakeSql(const WorkloadOptions& options) { return SqlWithFeatures(options, {}); }
+Workload MakeSql(const WorkloadOptions& options) {
+  const auto script = options.flags.find("script"), features = options.flags.find("features");
+  if (script != options.flags.end()) {
+    return SqlOfScripts(ReadScriptFile(script->second, options.concurrency));
+  }
+  return SqlWithFeatures(
+      options,
+      predicates::ChooseFeatures(features != options.flags.end() ? features->second : "usual"));
+}
 
 Workload SqlWithFeatures(const WorkloadOptions& options, predicates::FeatureChoice choice) {
   using predicates::SqlTable;

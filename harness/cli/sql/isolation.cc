@@ -17,6 +17,7 @@
 #include "reports/frame.h"
 #include "reports/graph.h"
 #include "reports/html.h"
+#include "workloads/sql/sql.h"
 
 namespace cleave {
 namespace {
@@ -162,7 +163,7 @@ bool ShowIsolation(const ScriptRun& run, const std::string& title,
 
 int ProbeIsolation(const TestRequest& request) {
   const auto target = RequireTarget(request.options().target);
-  if (std::ranges::count(target->offers, "sql", &Offer::interface) == 0) {
+  if (!Offers(*target, MakeSql({}))) {
     throw UsageError(target->name + " is no SQL database: name postgres, mariadb, mysql or galera");
   }
   std::vector<predicates::Script> scripts;

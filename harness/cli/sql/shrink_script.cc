@@ -10,12 +10,15 @@
 
 #include "harness/base/write_file.h"
 #include "harness/cli/sql/play_scripts.h"
-#include "harness/controller/plan/sql_plan.h"
+#include "harness/controller/plan/plan.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/stopwatch.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/suite/digest.h"
+#include "targets/registry.h"
+#include "workloads/sql/script_file.h"
+#include "workloads/sql/sql.h"
 
 namespace cleave {
 namespace predicates {
@@ -199,8 +202,11 @@ std::optional<int> ShrinkToScript(const Original& original, const Rerun& rerun,
   TestRequest request = original.request;
   request.Set(&TestOptions::yes, true);  // PrepareRerun has asked.
   request.Set(&TestOptions::quiet, true);
-  const std::string level = request.options().consistency.empty() ? SqlPromiseOf(request.options())
-                                                                  : request.options().consistency;
+  const TestOptions& options = request.options();
+  const std::string level =
+      options.consistency.empty()
+          ? PromiseOf(*RequireTarget(options.target), MakeSql({}).interface, options.target_flags)
+          : options.consistency;
   predicates::ScriptShrinker shrinker(
       request, level == "linearizable" ? "strict-serializable" : level, rerun, arguments.quiet);
   const int times = static_cast<int>(std::min<size_t>(arguments.runs, 1000));

@@ -20,7 +20,6 @@
 #include "harness/controller/judge/judge_recovery.h"
 #include "harness/controller/judge/judge_run.h"
 #include "harness/controller/judge/judge_unmodelled.h"
-#include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/history/columns/spill.h"
 #include "harness/history/verdict_words.h"
@@ -32,6 +31,7 @@
 #include "reports/report.h"
 #include "reports/run_pace.h"
 #include "workloads/own/own_check.h"
+#include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
 
 namespace cleave {
@@ -151,6 +151,9 @@ std::string MistakeOfWorkload(const Judgement& judgement) {
 Judgement Judge(const History& history, const Judges& judges) {
   Judgement judgement;
   judgement.promise = judges.promise;
+  if (!judges.promise.empty()) {
+    judgement.proven = ProvenBy(judges.checkers.front(), judges.options.consistency_models);
+  }
   for (const std::string& name : judges.checkers) {
     const bool first = judgement.results.empty();
     judgement.results.push_back(ResultOfJudge(name, first, history, judges));
@@ -172,7 +175,9 @@ void AddEnd(const RunEnd& end, Judgement* judgement) {
     result.reason = reason;
     add(result);
   };
-  if (end.recovery.waited >= 0) add(JudgeRecovery(end.recovery, !end.error.empty()));
+  if (end.recovery.waited >= 0 || !end.recovery.untested.empty()) {
+    add(JudgeRecovery(end.recovery, !end.error.empty()));
+  }
   if (!end.error.empty()) doubt("environment", end.error);
   // The loss is the reason why faults or operations are missing.
   if (end.cause == kMachineLost && judgement->verdict == Verdict::kVacuous) {
@@ -207,6 +212,7 @@ Json ResultsJson(const Judgement& judgement, const History& history) {
                {"warnings", std::move(warnings)},
                {"checkers", std::move(checkers)}};
   if (!judgement.promise.empty()) json["promise"] = judgement.promise;
+  if (!judgement.proven.empty()) json["checked"] = judgement.proven;
   if (Json events = SequenceEventsOf(history); !events.empty()) json["sequences"] = events;
   if (Json pace = PaceOfRun(history); !pace.is_null()) json["pace"] = std::move(pace);
   return json;
@@ -227,9 +233,9 @@ RecordedRun ReadRun(const std::filesystem::path& directory) {
     throw UsageError(directory.string() + " is not a run directory: it has no history.jsonl");
   }
   std::optional<TestRecord> test = TestRecordFromJson(ReadJson(directory / "test.json"));
-  // Other workloads look values up at random, and their checkers need more than the history does.
+  const WorkloadInfo* workload = test ? FindWorkload(test->options.workload) : nullptr;
   std::optional<SpillScope> spill;
-  if (test && test->options.workload == "register") spill.emplace(directory);
+  if (workload != nullptr && workload->spills) spill.emplace(directory);
   return {directory, ReadHistory(HistoryFile(directory)), std::move(test),
           ReadJson(directory / "schedule.json"), StoredWorkloadFile(directory)};
 }
@@ -414,6 +420,8 @@ std::string Summary(const Judgement& judgement, const History& history, size_t m
     verdict += ": crashed";
   } else if (!judgement.promise.empty()) {
     verdict += " (promised: " + judgement.promise + ")";
+    const bool less = judgement.verdict == Verdict::kValid && !judgement.proven.empty();
+    if (less) verdict += ", checked only that " + judgement.proven;
   }
   std::string text = verdict + "\n";
   for (const std::string& warning : history.warnings()) text += "  note: " + warning + "\n";

@@ -37,6 +37,7 @@ struct Judgement {
   Verdict verdict = Verdict::kValid;
   std::vector<CheckResult> results;
   std::string promise;  // as in Judges
+  std::string proven = {};  // what a valid verdict shows, if that is less than the promise
 };
 
 /// The format that --format names. Throws UsageError for an unknown name.

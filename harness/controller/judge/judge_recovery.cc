@@ -8,14 +8,18 @@ namespace cleave {
 namespace {
 
 std::string RecoveredWords(const Recovery& recovery) {
-  std::string text = recovery.silent.empty() ? "every node" : "the store";
+  std::string text = recovery.silent.empty() && recovery.sees_nodes ? "every node" : "the store";
   text += " served again at the end, after " + Duration(recovery.waited);
   if (!recovery.silent.empty()) text += "; " + Join(recovery.silent) + " answered no final read";
-  if (recovery.keys <= 0) return text;
-  const std::string share = recovery.keys_read == recovery.keys
-                                ? "all "
-                                : "a sample of all ages, " + Grouped(recovery.keys_read) + " of ";
-  return text + "; final reads covered " + share + Grouped(recovery.keys) + " keys";
+  if (recovery.keys > 0) {
+    const std::string share = recovery.keys_read == recovery.keys
+                                  ? "all "
+                                  : "a sample of all ages, " + Grouped(recovery.keys_read) + " of ";
+    text += "; final reads covered " + share + Grouped(recovery.keys) + " keys";
+  }
+  std::vector<std::string> unchecked = recovery.unchecked;
+  if (!recovery.sees_nodes) unchecked.emplace_back("any nodes behind the addresses of --connect");
+  return text + (unchecked.empty() ? "" : "; not checked: " + Join(unchecked, ", and "));
 }
 
 }  // namespace
@@ -24,15 +28,16 @@ CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
   CheckResult result;
   result.checker = "recovery";
   const std::string time = Duration(recovery.waited);
-  if (recovery.missing.empty() && recovery.unreadable.empty()) {
-    result.reason = RecoveredWords(recovery);
+  const std::string& keys = recovery.unreadable.empty() ? recovery.unwritable : recovery.unreadable;
+  if (recovery.missing.empty() && keys.empty()) {
+    if (!recovery.untested.empty()) result.verdict = Verdict::kVacuous;
+    result.reason = recovery.untested.empty() ? RecoveredWords(recovery) : recovery.untested;
     return result;
   }
   std::vector<std::string> nodes, excuses = recovery.excuses;
   for (const auto& [node, seen] : recovery.missing) nodes.push_back(node);
   if (failed) excuses.emplace_back("the run failed");
-  const std::string what =
-      nodes.empty() ? recovery.unreadable : Join(nodes) + " did not serve again";
+  const std::string what = nodes.empty() ? keys : Join(nodes) + " did not serve again";
   result.reason = "did not recover: " + what + " within " + time;
   if (!excuses.empty()) {
     result.verdict = Verdict::kUnknown;
@@ -41,10 +46,10 @@ CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
     return result;
   }
   result.verdict = Verdict::kInvalid;
-  if (!recovery.unreadable.empty()) {
+  if (!keys.empty()) {
     Anomaly& anomaly = result.anomalies.emplace_back();
     anomaly.name = "did-not-recover";
-    anomaly.explanation = "Although every fault was healed, " + recovery.unreadable + ".";
+    anomaly.explanation = "Although every fault was healed, " + keys + ".";
   }
   result.anomaly_count = result.anomalies.size() + recovery.missing.size();
   for (const auto& [node, seen] : recovery.missing) {

@@ -5,16 +5,13 @@
 #include <cmath>
 #include <set>
 
-#include "checkers/promise.h"
 #include "harness/base/piped.h"
 #include "harness/base/suggest.h"
-#include "harness/controller/own_workload/own_plan.h"
 #include "harness/controller/plan/controller_faults.h"
 #include "harness/controller/plan/plan_actions.h"
 #include "harness/controller/plan/plan_points.h"
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/controller/plan/repeat_command.h"
-#include "harness/controller/plan/sql_plan.h"
 #include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/remote_plan.h"
 #include "harness/history/faults/requested_fault.h"
@@ -26,7 +23,6 @@
 #include "targets/registry.h"
 #include "targets/releases/releases.h"
 #include "targets/user/description.h"
-#include "workloads/registry.h"
 
 namespace cleave {
 namespace {
@@ -39,64 +35,6 @@ std::vector<std::string> Names(const Rows& rows, NameOf name) {
 }
 
 const auto kName = [](const auto& row) { return row.name; };
-
-const WorkloadInfo& RequireWorkload(const TargetInfo& target, const std::string& name) {
-  if (const WorkloadInfo* workload = FindWorkload(name)) return *workload;
-  std::vector<std::string> names = Names(Workloads(), kName);
-  for (const std::string& listed : ListedWorkloads(target)) names.push_back(listed);
-  throw UsageError(UnknownWord("workload", name, names) + ", or a file such as ./" + name + ".py");
-}
-
-bool IsOffered(const TargetInfo& target, const std::string& interface, const std::string& f) {
-  return std::any_of(target.offers.begin(), target.offers.end(), [&](const Offer& offer) {
-    return offer.interface == interface &&
-           std::find(offer.functions.begin(), offer.functions.end(), f) != offer.functions.end();
-  });
-}
-
-/// Throws UsageError with both lists: what the workload needs, and what the target offers.
-void RequireOffer(const TargetInfo& target, const std::string& workload_name,
-                  const Workload& workload) {
-  if (Offers(target, workload)) return;
-  const std::string refused = "target " + target.name + " cannot run workload " + workload_name;
-  for (const Offer& offer : target.offers) {
-    if (offer.interface != workload.interface) continue;
-    throw UsageError(refused + ": it needs " + workload.interface + " functions " +
-                     Join(workload.functions) + ", and the target offers " + Join(offer.functions));
-  }
-  throw UsageError(refused + ": it needs a " + workload.interface + " with " +
-                   Join(workload.functions) + ", and the target offers " +
-                   Join(Names(target.offers, [](const Offer& o) { return o.interface; })));
-}
-
-/// What the store promises, in the words of the workload's checker. If the checker cannot judge it,
-/// throws UsageError with the levels that it can judge, and with the workloads that would do.
-std::string RequirePromise(const TargetInfo& target, const TestOptions& options,
-                           const Workload& workload) {
-  const std::string level = !options.consistency.empty()  ? options.consistency
-                            : workload.interface == "sql" ? SqlPromiseOf(options)
-                                                          : PromiseOf(target, workload.interface);
-  if (std::ranges::count(PromiseNames(), level) == 0) {
-    const std::string where =
-        options.consistency.empty() ? " that " + target.name + " promises" : "";
-    throw UsageError(UnknownWord("consistency level" + where, level, PromiseNames()));
-  }
-  const auto judged = [&level](const Workload& by) -> std::string {
-    const std::string& checker = by.checkers.front();
-    const std::vector<std::string> levels = FollowPromise(checker, {level}).levels;
-    return !levels.empty() && PromisesOf(checker).contains(levels[0]) ? levels[0] : "";
-  };
-  const std::string promise = judged(workload);
-  if (!promise.empty()) return promise;
-  std::vector<std::string> others;
-  for (const WorkloadInfo& info : Workloads()) {
-    const Workload other = info.make(WorkloadOptions{});
-    if (Offers(target, other) && !judged(other).empty()) others.push_back(info.name);
-  }
-  throw UsageError("workload " + options.workload + " cannot judge the promise " + level +
-                   ", only " + ListNames(PromisesOf(workload.checkers.front())) +
-                   (others.empty() ? "" : "; workloads that can judge it: " + Join(others)));
-}
 
 void RequireBug(const TargetInfo& target, const std::string& bug) {
   if (bug.empty()) return;
@@ -285,44 +223,6 @@ Schedule TakeFaultsFromSchedule(const TargetInfo& target, TestOptions* options) 
 
 }  // namespace
 
-WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
-  WorkloadOptions workload;
-  workload.seed = options.seed;
-  workload.concurrency = options.concurrency;
-  workload.nodes = options.nodes;
-  workload.key_count = options.key_count;
-  workload.ops_per_key = options.ops_per_key;
-  workload.max_txn_length = options.max_txn_length;
-  workload.key_skew = options.key_skew;
-  workload.reads_may_lag = FindConsistencyModel(options.consistency) != nullptr &&
-                           !ForbidsStaleReads({options.consistency});
-  // The checkers of weaker levels must know which write a read saw, and all deletes look alike.
-  const std::string& level = options.consistency;
-  if (!level.empty() && FollowPromise("linearizable", {level}).checker != "linearizable") {
-    workload.missing.emplace_back("delete");
-  }
-  // A compaction would drop the old revisions of the user's own keys.
-  if (options.running) workload.missing.emplace_back("compact");
-  return workload;
-}
-
-Workload MakeWorkload(const WorkloadInfo& info, const TargetInfo& target, WorkloadOptions options) {
-  // Users judge runs of `register` again by weaker levels, which deletes would prevent. So it has
-  // them only where a description asks for them, and `register-delete` insists on them.
-  if (info.name == "register" && target.file.empty()) options.missing.emplace_back("delete");
-  Workload whole = info.make(options);
-  for (const std::string& f : whole.functions) {
-    if (f == "delete" && info.name == "register-delete") continue;
-    if (!IsOffered(target, whole.interface, f)) options.missing.push_back(f);
-  }
-  return options.missing.empty() ? whole : info.make(options);
-}
-
-bool Offers(const TargetInfo& target, const Workload& workload) {
-  return std::all_of(workload.functions.begin(), workload.functions.end(),
-                     [&](const auto& f) { return IsOffered(target, workload.interface, f); });
-}
-
 std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name) {
   if (IsTargetFile(name)) {
     return WithActionsDeclared(
@@ -352,22 +252,14 @@ Plan MakePlan(const TestOptions& options_given) {
   MakePathsAbsolute(*plan.target, &options.target_flags);
   MakePathsAbsolute(*plan.target, &options.upgrade_flags);
   PlanSequences(*plan.target, &options);
-  plan.own = FindOwnWorkload(*plan.target, options.workload);
-  if (plan.own) options.workload = plan.own->path;
+  const WorkloadSource source = FindWorkloadSource(plan.target, options.workload);
+  options.workload = source.word;
   options.command = ToCommand(options);
-  if (plan.own) options.workload = plan.own->name();
+  options.workload = source.name;
   plan.options = options;
-  if (plan.own) RequireOwnWorkload(plan);
-  if (!plan.own) plan.workload = &RequireWorkload(*plan.target, options.workload);
-  const Workload workload = WorkloadOf(plan);
-  RequireOffer(*plan.target, options.workload, workload);
-  if (!plan.own || !plan.own->HasOwnCheck()) {
-    plan.options.consistency = RequirePromise(*plan.target, options, workload);
-  }
-  if (options.value_size > 0 && (plan.own || !HasLargeValues(workload.interface))) {
-    throw UsageError("workload " + options.workload +
-                     " has no values for --value-size; register, append and wr have");
-  }
+  source.require(options);
+  plan.workload = source.make(options);
+  plan.options.consistency = RequireFit(*plan.target, options, plan.workload);
   RequireBug(*plan.target, options.bug);
   RequireFlags(*plan.target, options.target_flags);
   RequireFlags(*plan.target, options.upgrade_flags);
@@ -375,12 +267,8 @@ Plan MakePlan(const TestOptions& options_given) {
   RequireRelease(*plan.target, options.upgrade_flags, options);
   RequireStep(*plan.target, options.during);
   PlanRunningStore(&plan);
-  if (plan.options.running && !plan.own &&
-      std::ranges::count(WorkloadOf(plan).functions, "compact") > 0) {
-    throw UsageError("workload " + options.workload +
-                     " is not safe on a store that is running already: it compacts all keys, and "
-                     "can make the members diverge; use the workload mvcc");
-  }
+  plan.workload = source.make(plan.options);  // It depends on the promise, and on a running store.
+  RequireHarmless(*plan.target, plan.options, plan.workload);
   RequireNodes(*plan.target, plan.options);
   if (const auto problem = ValidateNemesis(options.nemesis, options.nodes,
                                            RolesOfNodes(plan.target->roles, options.nodes)))
@@ -399,19 +287,13 @@ std::unique_ptr<Target> MakeTarget(const Plan& plan) {
   options.bug = plan.options.bug;
   options.flags = WithReleaseFolder(*plan.target, plan.options.target_flags);
   options.seed = plan.options.seed;
-  options.interface = WorkloadOf(plan).interface;
-  options.empty = plan.own && plan.own->has_client;
+  options.interface = plan.workload.interface;
+  options.empty = !plan.workload.client_file.empty();
   std::unique_ptr<Target> target = plan.target->make(options);
   if (plan.options.upgrade_flags.empty()) return target;
   for (const auto& [flag, value] : WithReleaseFolder(*plan.target, plan.options.upgrade_flags))
     options.flags[flag] = value;
   return WithTwoConfigurations(std::move(target), plan.target->make(options));
-}
-
-Workload WorkloadOf(const Plan& plan) {
-  if (plan.own) return OutlineOfOwnWorkload(*plan.own, *plan.target);
-  if (UsesSql(plan.options)) return SqlWorkloadOf(plan.options, WorkloadOptionsOf(plan.options));
-  return MakeWorkload(*plan.workload, *plan.target, WorkloadOptionsOf(plan.options));
 }
 
 }  // namespace cleave

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/controller/plan/plan_workload.h"
 #include "harness/run/fault.h"
 #include "harness/run/target.h"
 #include "harness/run/test_options.h"
@@ -16,7 +17,6 @@
 namespace cleave {
 
 struct ClusterFile;
-struct WorkloadFile;
 
 /// What a running cluster allows: see running/way_back.h.
 struct WayBack {
@@ -30,9 +30,8 @@ struct WayBack {
 struct Plan {
   TestOptions options;
   std::shared_ptr<const TargetInfo> target;
-  /// One of these two is set. For a file, options.workload is its name, and the command its path.
-  const WorkloadInfo* workload = nullptr;
-  std::shared_ptr<const WorkloadFile> own = nullptr;
+  /// For a user's file, options.workload is its name, and the command has its path.
+  Workload workload = {};
   /// The content of options.schedule, with the target's roles replaced by nodes.
   Schedule schedule;
   /// Print errors only: the caller reads the results from the run directory.
@@ -42,13 +41,6 @@ struct Plan {
   std::shared_ptr<const ClusterFile> machines = nullptr;
   WayBack way_back = {};  // RunPlan sets it
 };
-
-/// The workload as this target can run it: without functions that the target does not offer, if the
-/// workload can do without them.
-Workload MakeWorkload(const WorkloadInfo& info, const TargetInfo& target, WorkloadOptions options);
-
-/// Whether the target's clients support the workload's interface with all functions that it calls.
-bool Offers(const TargetInfo& target, const Workload& workload);
 
 /// Finds a target by its name in the registry, or reads it from a JSON file (see IsTargetFile).
 /// Throws UsageError for an unknown name and for a wrong description.
@@ -61,7 +53,6 @@ Plan MakePlan(const TestOptions& options);
 
 /// The target with the plan's options.
 std::unique_ptr<Target> MakeTarget(const Plan& plan);
-Workload WorkloadOf(const Plan& plan);
-WorkloadOptions WorkloadOptionsOf(const TestOptions& options);
+inline const Workload& WorkloadOf(const Plan& plan) { return plan.workload; }
 
 }  // namespace cleave

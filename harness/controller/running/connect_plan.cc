@@ -23,7 +23,6 @@
 #include "targets/running/time_limits.h"
 #include "targets/running_store.h"
 #include "targets/user/placeholders.h"
-#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {
@@ -164,8 +163,8 @@ TargetOptions RunningTargetOptions(const Plan& plan) {
   TargetOptions options;
   options.flags = plan.options.target_flags;
   options.seed = plan.options.seed;
-  options.interface = WorkloadOf(plan).interface;
-  options.empty = plan.own && plan.own->has_client;
+  options.interface = plan.workload.interface;
+  options.empty = !plan.workload.client_file.empty();
   options.scope = plan.options.scope;
   options.clients = plan.options.concurrency;
   options.time_limit = plan.options.time_limit;
@@ -190,8 +189,8 @@ std::vector<std::string> ConnectActions(const Plan& plan) {
   if (options.rate == 0) load << ", as fast as the store answers";
   const Placeholders place = PlaceOfData(RunningTargetOptions(plan));
   std::vector<std::string> actions = {load.str(), Fill(plan.target->connect.writes, place)};
-  if (plan.own && plan.own->has_client) {
-    actions.push_back("run the client of " + plan.own->path.string() +
+  if (!plan.workload.client_file.empty()) {
+    actions.push_back("run the client of " + plan.workload.client_file +
                       " with your login. Cleave tells it that place, and removes all that is "
                       "there at the end, but CANNOT keep it from touching other data");
   }

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "workloads/types/data_types.h"
+
 namespace cleave {
 namespace {
 
@@ -14,9 +16,7 @@ struct {
   bool beside_the_usual = true;
 } own_reads;
 
-bool IsReadName(const std::string& f) {
-  return f == "read" || f == "get" || f == "r" || f == "scan" || f == "watch" || f == "poll";
-}
+bool IsReadName(const std::string& f) { return f == "r" || IsReadFunction(f); }
 
 /// Walks level by level instead of recursing, to need no stack.
 bool DeeperThan(const Json& json, int deepest) {

@@ -7,6 +7,7 @@
 #include "harness/base/random.h"
 #include "harness/history/torn_value.h"
 #include "harness/run/client.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {
@@ -82,9 +83,7 @@ void ShrinkTexts(const Json& key, size_t size, Json* json) {
 
 }  // namespace
 
-bool HasLargeValues(const std::string& interface) {
-  return interface == "register" || interface == "append" || interface == "wr";
-}
+bool HasLargeValues(const std::string& interface) { return DataTypeNamed(interface).large_values; }
 
 std::string LargeValue(const Json& key, int64_t number, size_t size) {
   const uint64_t seed = SeedOfValueKey(key);

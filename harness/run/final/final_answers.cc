@@ -19,6 +19,15 @@ std::string ErrorInOneLine(const Json& error) {
 
 void FinalAnswers::Take(const Event& event, const Node& asked, bool final, bool struck) {
   const bool answered = StoreAnswered(event);
+  Kind& kind = kinds_[{event.f, IsRead(event.f, event.value)}];
+  kind.answered |= answered;
+  kind.failed_since = answered ? 0 : kind.failed_since + 1;
+  kind.final |= final;
+  if (!kind.answered && !struck) {
+    ++kind.failed_calmly;
+    kind.failed_calmly_at_first += !final;
+    kind.error = ErrorInOneLine(event.error);
+  }
   if (!final) {
     if (answered) all_.Add(asked, struck);
     if (answered && IsRead(event.f, event.value)) reads_.Add(asked, struck);
@@ -33,6 +42,23 @@ void FinalAnswers::Take(const Event& event, const Node& asked, bool final, bool 
   ++reads.failed;
   reads.error = ErrorInOneLine(event.error);
   if (reads.answered > 0) error_ = reads.error;
+}
+
+std::string FinalAnswers::NeverWorked(bool at_first) const {
+  constexpr int64_t kEnoughFailures = 5, kFailuresOfAnOutage = 20;
+  std::string why;
+  bool from_the_start = true, others_worked = false, others_work = false;
+  for (const auto& [call, kind] : kinds_) {
+    others_worked |= kind.answered;
+    others_work |= kind.answered && kind.failed_since < kFailuresOfAnOutage;
+    if (!kind.final) continue;
+    if (kind.answered || kind.failed_calmly < kEnoughFailures) return "";
+    from_the_start &= kind.failed_calmly_at_first >= kEnoughFailures;
+    why = "nothing could be read back: " + call.first +
+          " has never worked, not even without a fault (" + kind.error + ")";
+  }
+  // A call that only the final phase makes may have come after the whole store had failed.
+  return (from_the_start ? others_worked : others_work && !at_first) ? why : "";
 }
 
 bool FinalAnswers::ServedBesideOthers(const Node* node) const {

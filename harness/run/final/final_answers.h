@@ -23,6 +23,10 @@ class FinalAnswers {
   /// used to answer beside the others. The followers of a store that answers only on its leader owe
   /// nothing.
   std::set<const Node*> Owing(const Target& target) const;
+  /// Why more final reads are useless; "" if they may still work. They are useless if such reads
+  /// have never worked, not even without a fault, while other operations do. The client is then the
+  /// likely cause. `at_first`: the main phase alone has shown that.
+  std::string NeverWorked(bool at_first) const;
   /// Corrects what the probes have said. `leader` counts if the target's clients follow it.
   void Judge(const RecoveryPhase& phase, const std::string& leader, const KeyCoverage& keys,
              Recovery* recovery) const;
@@ -33,8 +37,17 @@ class FinalAnswers {
     std::string error;  // the last one
   };
 
+  /// The calls of one function that only read, or its other calls.
+  struct Kind {
+    bool answered = false, final = false;
+    int64_t failed_since = 0;                               // its last answer
+    int64_t failed_calmly = 0, failed_calmly_at_first = 0;  // before the first fault
+    std::string error;                                      // the last one of these
+  };
+
   bool ServedBesideOthers(const Node* node) const;
 
+  std::map<std::pair<std::string, bool>, Kind> kinds_;
   Turns reads_, all_;
   std::map<const Node*, Reads> final_;
   std::set<std::string> answerers_;

@@ -66,6 +66,23 @@ TEST_F(FinalAnswersTest, AStoreThatServesLateHasTheWholeRecoveryTime) {
   EXPECT_EQ(Count("read", "ok"), 3);
 }
 
+TEST_F(FinalAnswersTest, ANodeWhoseProbeIsLateHasRecoveredIfItAnswers) {
+  nemesis_.on_start = [this] { target_.never_ready = "n1"; };
+  const Recovery recovery = RunWith([this](const std::string&, bool final) {
+    if (final) target_.never_ready = "";
+    return true;
+  });
+  EXPECT_THAT(recovery.missing, testing::IsEmpty());
+}
+
+TEST_F(FinalAnswersTest, FinalReadsThatNeverWorkedWithoutAFaultBlameNoNode) {
+  setup_.nemesis_generator = nullptr;
+  setup_.options.recovery_time = 3'600 * kSecond;
+  const Recovery recovery = RunWith([](const std::string&, bool final) { return !final; });
+  EXPECT_THAT(recovery.missing, testing::IsEmpty());
+  EXPECT_THAT(recovery.untested, testing::HasSubstr("read has never worked"));
+}
+
 TEST_F(FinalAnswersTest, ClientsThatNeverGotAnAnswerExcuseTheStore) {
   EXPECT_THAT(RunWith([](const std::string&, bool) { return false; }).excuses,
               testing::ElementsAre("its clients never got an answer"));

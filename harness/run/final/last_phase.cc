@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "harness/run/logins/secrets.h"
+
 namespace cleave {
 namespace {
 
@@ -23,6 +25,7 @@ asio::awaitable<int64_t> ReadUntilAnswered(const LastPhase& phase, const FinalAn
     if (std::ranges::all_of(phase.nodes, hopeless)) co_return waited;
     GeneratorPtr round = gen::TimeLimit(workload.final_time, gen::Clients(reads));
     co_await phase.runner.Run(round);
+    if (!answers.NeverWorked(false).empty()) co_return waited;
     std::set<const Node*> owing = answers.Owing(phase.recovery.target);
     std::erase_if(owing, hopeless);
     const bool all = KeysCovered(workload).unreadable > 0;
@@ -54,6 +57,8 @@ asio::awaitable<void> JudgeFinalReads(const LastPhase& phase, const FinalAnswers
   const int64_t limit = phase.recovery.limit;
   const int64_t begin = phase.runner.Now() - std::max<int64_t>(0, recovery->waited);
   const int64_t waited = co_await ReadUntilAnswered(phase, answers, begin);
+  recovery->untested = Redact(answers.NeverWorked(false));
+  if (!recovery->untested.empty()) co_return;
   Target& target = phase.recovery.target;
   std::optional<std::string> leader;
   if (target.ClientsFollowLeader()) leader = co_await target.Leader();

@@ -75,7 +75,7 @@ asio::awaitable<Recovery> AwaitRecovery(RecoveryPhase phase) {
   for (const Node* node : waiting) {
     const std::string seen = DescribeNode(*node, phase.target);
     phase.warn("did not recover: " + seen);
-    if (!HasClients(phase, node) || !phase.target.MustRecover(*node)) continue;
+    if (!phase.target.MustRecover(*node)) continue;
     recovery.missing[node->name()] = seen;
     if (node->Exit().signal == SIGKILL) {
       recovery.excuses.push_back("something killed the server of " + node->name());

@@ -35,8 +35,8 @@ struct RecoveryPhase {
 bool HasClients(const RecoveryPhase& phase, const Node* node);
 
 /// Starts servers that do not run, and waits until every node is ready. Warns of those that are not
-/// when the time is up. Recovery::missing has those of them that clients talk to, unless the target
-/// says that the store is not to blame.
+/// when the time is up. Recovery::missing has them, with or without clients, unless the target says
+/// that the store is not to blame.
 asio::awaitable<Recovery> AwaitRecovery(RecoveryPhase phase);
 
 }  // namespace cleave

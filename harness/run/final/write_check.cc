@@ -6,14 +6,22 @@
 
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/nodes.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {
 
-/// From the second round on, a write may take this long: a slow store is not a broken one.
-constexpr int64_t kPatienceWithWrites = 10 * kSecond;
 /// The time is up only after so many rounds in which no node came further.
 constexpr int kFewestIdleRounds = 2;
+
+}  // namespace
+
+bool AnsweredWrite(const Event& event) {
+  if (event.type != EventType::kFail || StoreAnswered(event)) return StoreAnswered(event);
+  const Json& error = event.error.is_array() && !event.error.empty() ? event.error[0] : event.error;
+  return error == "key-does-not-exist" || error == "key-already-exists" || error == "lock-lost" ||
+         error == "insufficient";
+}
 
 std::string CommonestOf(const std::vector<std::string>& errors) {
   std::map<std::string, size_t> counts;
@@ -25,9 +33,7 @@ std::string CommonestOf(const std::vector<std::string>& errors) {
   return *std::max_element(errors.rbegin(), errors.rend(), rarer);
 }
 
-}  // namespace
-
-WriteCheck::WriteCheck(const Workload& workload) {
+WriteCheck::WriteCheck(const Workload& workload) : workload_(workload) {
   if (!workload.write_again) return;
   for (const Op& op : workload.write_again(0)) calls_.push_back({op.f});
 }
@@ -35,15 +41,39 @@ WriteCheck::WriteCheck(const Workload& workload) {
 /// The first call must change something. A later one may fail because of the data: a replica may
 /// not have the first one's write yet, and a lease may end.
 bool WriteCheck::Passes(const Call& call, const Event& event) const {
-  if (event.type == EventType::kOk || &call == &calls_.front()) return event.type == EventType::kOk;
-  const Json& error = event.error.is_array() && !event.error.empty() ? event.error[0] : event.error;
-  return StoreAnswered(event) || error == "key-does-not-exist" || error == "lock-lost";
+  const bool first = !workload_.go_on && &call == &calls_.front();
+  return first ? event.type == EventType::kOk : AnsweredWrite(event);
+}
+
+/// The value of a completion is a result, which does not show whether the call wrote.
+bool WriteCheck::Writes(const Event& event) {
+  if (event.type != EventType::kInvoke) return writing_.erase(event.process) > 0;
+  const bool own_functions = !workload_.client_file.empty();
+  if (!IsRead(event.f, event.value) && (own_functions || ChangesData(event.f, event.value))) {
+    writing_.insert(event.process);
+  }
+  return false;
 }
 
 void WriteCheck::Take(const Event& event, const Node& asked, bool struck) {
-  const auto call = std::ranges::find(calls_, event.f, &Call::f);
-  if (call == calls_.end() || IsRead(event.f, event.value)) return;
-  if (Passes(*call, event)) call->before.Add(asked, struck);
+  if (!Writes(event)) return;
+  auto call = std::ranges::find(calls_, event.f, &Call::f);
+  if (call == calls_.end() && event.type == EventType::kOk) {
+    if (workload_.go_on) call = calls_.insert(call, {event.f});
+    if (!workload_.go_on) left_out_.insert(event.f);
+  }
+  if (call == calls_.end() || !Passes(*call, event)) return;
+  call->before.Add(asked, struck);
+  ++call->count;
+}
+
+/// Takes the completion of a last write. Returns whether it has passed.
+bool WriteCheck::Note(Call& call, const Event& event, const Node* node) {
+  if (event.type == EventType::kOk) writable_.insert(node);
+  const bool passes = Passes(call, event);
+  if (passes) passes_ += call.passed.insert(node).second;
+  if (!passes) call.errors[node].push_back(ErrorInOneLine(event.error));
+  return passes;
 }
 
 /// While no node has passed a call, all owe it, because any of them may lead now. After that, only
@@ -51,7 +81,12 @@ void WriteCheck::Take(const Event& event, const Node& asked, bool struck) {
 WriteCheck::Nodes WriteCheck::Owing(size_t index, const Target& target) const {
   const Call& call = calls_[index];
   if (call.before.nodes().empty()) return {};  // it never worked, which makes the run vacuous
-  Nodes owing = index == 0 ? asked_ : calls_[index - 1].passed;
+  Nodes owing;
+  if (!workload_.go_on) owing = index == 0 ? asked_ : calls_[index - 1].passed;
+  // The workload chooses who calls what, so a node owes only what has failed there repeatedly.
+  for (const auto& [node, errors] : call.errors) {
+    if (workload_.go_on && errors.size() > 1) owing.insert(node);
+  }
   if (call.passed.empty()) return owing;
   if (!call.before.SideBySide() || target.ClientsFollowLeader()) return {};
   std::erase_if(owing, [&](const Node* node) {
@@ -59,6 +94,36 @@ WriteCheck::Nodes WriteCheck::Owing(size_t index, const Target& target) const {
            !target.MustRecover(*node);
   });
   return owing;
+}
+
+/// Whether a workload that goes on has not yet made one of its common writes where it used to.
+bool WriteCheck::Unsettled(const Target& target) const {
+  int64_t all = 0;
+  for (const Call& call : calls_) all += call.count;
+  return std::ranges::any_of(calls_, [&](const Call& call) {
+    if (call.errors.empty() && 10 * call.count < all) return false;
+    if (call.passed.empty() || writable_.empty()) return true;
+    return call.before.SideBySide() && !target.ClientsFollowLeader() &&
+           !std::ranges::includes(call.passed, call.before.nodes());
+  });
+}
+
+asio::awaitable<void> WriteCheck::GoOn(const LastPhase& phase, int64_t timeout) {
+  bool failed = false;
+  const std::function<void(const Event&)> take = [&](const Event& event) {
+    if (workload_.on_event) workload_.on_event(event);
+    const auto call = std::ranges::find(calls_, event.f, &Call::f);
+    if (!Writes(event) || call == calls_.end()) return;
+    const auto thread = static_cast<size_t>(event.process % threads_);
+    failed |= !Note(*call, event, phase.nodes[thread % phase.nodes.size()]);
+  };
+  const auto patient = [timeout](Op op) {
+    op.timeout = std::max(op.timeout, timeout);
+    return op;
+  };
+  const GeneratorPtr more = gen::Clients(gen::Map(patient, workload_.go_on(turn_)));
+  co_await phase.runner.RunUnrecorded(more, take);
+  turn_ += failed;  // Perhaps only another node takes writes now.
 }
 
 asio::awaitable<void> WriteCheck::Round(const LastPhase& phase, Nodes nodes, int64_t timeout) {
@@ -78,13 +143,7 @@ asio::awaitable<void> WriteCheck::Round(const LastPhase& phase, Nodes nodes, int
     const std::function<void(const Event&)> take = [&](const Event& event) {
       if (event.type == EventType::kInvoke) return;
       const int32_t thread = event.process % threads_;
-      const Node* node = phase.nodes[thread];
-      if (Passes(call, event)) {
-        passes_ += call.passed.insert(node).second;
-      } else {
-        call.errors[node].push_back(ErrorInOneLine(event.error));
-        ops.erase(thread);
-      }
+      if (!Note(call, event, phase.nodes[thread])) ops.erase(thread);
     };
     const GeneratorPtr all = gen::Any(std::move(each));
     co_await phase.runner.RunUnrecorded(all, take);
@@ -100,11 +159,14 @@ asio::awaitable<void> WriteCheck::Run(const LastPhase& phase, int threads, Recov
                 phase.nodes.begin() + std::min<ptrdiff_t>(threads, std::ssize(phase.nodes)));
   int64_t waited = 0;
   int idle = 0;
+  // If only one thread of a workload writes, it takes a round for each node to try them all.
+  const int fewest = kFewestIdleRounds + (workload_.go_on ? static_cast<int>(asked_.size()) : 0);
   for (unsigned round = 0; !*phase.recovery.give_up; ++round) {
     Nodes owing;
     for (size_t i = 0; i < calls_.size(); ++i) owing.merge(Owing(i, target));
-    if (owing.empty()) break;
-    if (idle >= kFewestIdleRounds && phase.runner.Now() - begin >= phase.recovery.Limit()) {
+    const bool curious = workload_.go_on && idle < fewest && Unsettled(target);
+    if (owing.empty() && !curious) break;
+    if (idle >= fewest && phase.runner.Now() - begin >= phase.recovery.Limit()) {
       Blame(phase, recovery);
       recovery->waited = std::max(recovery->waited, phase.recovery.Limit());
       co_return;
@@ -113,10 +175,14 @@ asio::awaitable<void> WriteCheck::Run(const LastPhase& phase, int threads, Recov
     // A client may cling to a former leader, so it is replaced, but ever more rarely: a new one may
     // be slow to start. Without final reads, clients may still hold locks of the main phase.
     const bool renew = round == 0 ? !phase.workload.final_generator : std::has_single_bit(round);
-    if (renew) phase.runner.CloseClients();
-    waited = round == 0 ? 0 : phase.runner.Now() - begin;
+    if (renew && !owing.empty()) phase.runner.CloseClients();
+    if (round > 0 && !owing.empty()) waited = phase.runner.Now() - begin;
     const int64_t before = passes_, timeout = round == 0 ? 0 : std::min(limit, kPatienceWithWrites);
-    co_await Round(phase, owing, timeout);
+    if (workload_.go_on) {
+      co_await GoOn(phase, timeout);
+    } else {
+      co_await Round(phase, owing, timeout);
+    }
     idle = passes_ == before ? idle + 1 : 0;
   }
   if (recovery->waited >= 0) recovery->waited += waited;
@@ -139,7 +205,8 @@ void WriteCheck::Blame(const LastPhase& phase, Recovery* recovery) const {
           (node->Running() ? EndOfNewestLog(*node) : DescribeNode(*node));
       if (!target.MustRecover(*node)) excuses.insert("it may need an operator");
       const bool any_would_do = call.before.SideBySide() || target.ClientsFollowLeader();
-      if (asked_.size() < phase.nodes.size() && !any_would_do) {
+      const size_t asked = workload_.go_on ? call.errors.size() : asked_.size();
+      if (asked < phase.nodes.size() && !any_would_do) {
         excuses.insert("not every node was asked");
       }
     }

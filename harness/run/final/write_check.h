@@ -12,34 +12,55 @@
 
 namespace cleave {
 
+/// From the second attempt on, a write may take this long: a slow store is not a broken one.
+inline constexpr int64_t kPatienceWithWrites = 10 * kSecond;
+
+/// Whether a write is ok, or has failed because of the data.
+bool AnsweredWrite(const Event& event);
+std::string CommonestOf(const std::vector<std::string>& errors);
+
 class WriteCheck {
  public:
   explicit WriteCheck(const Workload& workload);
 
-  /// Takes every completion of the main phase. `asked` is the node of its thread.
+  /// Takes every event of a client in the main phase. `asked` is the node of its thread.
   void Take(const Event& event, const Node& asked, bool struck);
-  /// Repeats Workload::write_again for the recovery time at most. Adds the nodes that still owe an
-  /// answer to Recovery::missing. `threads` is the number of clients.
+  /// Repeats Workload::write_again or go_on, for the recovery time at most. Adds the nodes that
+  /// still owe an answer to Recovery::missing. `threads` is the number of clients.
   asio::awaitable<void> Run(const LastPhase& phase, int threads, Recovery* recovery);
+  /// The nodes through which a write was ok in Run.
+  const std::set<const Node*>& writable() const { return writable_; }
+  /// The functions that have written in the main phase, and that Run does not call.
+  const std::set<std::string>& left_out() const { return left_out_; }
 
  private:
   using Nodes = std::set<const Node*>;
   /// One function of Workload::write_again. A node is asked for it once it has passed the one
-  /// before.
+  /// before. With Workload::go_on, it is any function that has written in the main phase.
   struct Call {
     std::string f;
     Turns before = {};
+    int64_t count = 0;  // of the answers in `before`
     Nodes passed = {};
     std::map<const Node*, std::vector<std::string>> errors = {};
   };
 
   bool Passes(const Call& call, const Event& event) const;
+  /// Whether the event belongs to a call that changes data. It must get every invocation.
+  bool Writes(const Event& event);
+  bool Note(Call& call, const Event& event, const Node* node);
   Nodes Owing(size_t call, const Target& target) const;
+  bool Unsettled(const Target& target) const;
+  asio::awaitable<void> GoOn(const LastPhase& phase, int64_t timeout);
   asio::awaitable<void> Round(const LastPhase& phase, Nodes nodes, int64_t timeout);
   void Blame(const LastPhase& phase, Recovery* recovery) const;
 
+  const Workload& workload_;
   std::vector<Call> calls_;
-  Nodes asked_;
+  std::set<int64_t> writing_;  // processes
+  std::set<std::string> left_out_;
+  Nodes asked_, writable_;
+  int turn_ = 0;  // the next one for Workload::go_on
   int32_t threads_ = 1;
   int64_t number_ = 0;  // the next one for Workload::write_again
   int64_t passes_ = 0;

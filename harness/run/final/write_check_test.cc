@@ -117,6 +117,23 @@ TEST_F(WriteCheckTest, ARunningStoreThatCanBeReachedHasNoExcuse) {
   const Recovery recovery = RunWith([](const std::string&, bool again) { return !again; });
   EXPECT_EQ(recovery.missing.size(), 3u);
   EXPECT_THAT(recovery.excuses, IsEmpty());
+  EXPECT_FALSE(recovery.sees_nodes);
+}
+
+TEST_F(WriteCheckTest, AKeyInUseMayBeWritableLateAndOnlyThroughOneNode) {
+  setup_.options.recovery_time = 3'600 * kSecond;
+  bool used_keys = false;
+  setup_.workload.write_used_keys = [&](int64_t n) {
+    used_keys = true;
+    return std::vector{MakeOp("write", n, "k0"), MakeOp("write", n + 1, "k1")};
+  };
+  int refusals = 3;
+  const Recovery recovery = RunWith([&](const std::string& node, bool) {
+    return !used_keys || (node == "n3" && --refusals < 0);
+  });
+  EXPECT_EQ(refusals, -2);
+  EXPECT_EQ(recovery.unwritable, "");
+  EXPECT_THAT(recovery.unchecked, IsEmpty());
 }
 
 TEST_F(WriteCheckTest, TheAnswersBeforeTheFirstFaultTellEqualsFromALeader) {

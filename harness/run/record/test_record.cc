@@ -95,6 +95,10 @@ void RecordFields(Record& r, const Visit& visit) {
     recovery("keys", r.recovery.keys);
     recovery("keys_read", r.recovery.keys_read);
     recovery("unreadable", r.recovery.unreadable);
+    recovery("unwritable", r.recovery.unwritable);
+    recovery("untested", r.recovery.untested);
+    recovery("sees_nodes", r.recovery.sees_nodes);
+    recovery("unchecked", r.recovery.unchecked);
   });
   visit("warnings", r.warnings);
 }

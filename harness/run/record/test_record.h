@@ -23,6 +23,11 @@ struct Recovery {
   std::vector<std::string> silent = {};  // nodes that answered no final read, and need not
   int64_t keys = 0, keys_read = 0;       // that the run used, and that final reads returned
   std::string unreadable = {};           // how many keys no node returned, and why; "": none
+  std::string unwritable = {};           // a key in use that no node could write; "": none
+  /// Why the final reads could show nothing, although the store may be well; "": they could.
+  std::string untested = {};
+  bool sees_nodes = true;                   // false: a load balancer may hide some of them
+  std::vector<std::string> unchecked = {};  // what else it does not show: "writes, because …"
 };
 
 /// The values of "error_cause" in test.json.

@@ -73,6 +73,10 @@ TestRecord Unusual() {
   record.interrupted = true;
   record.recovery = {5,      {{"n1", "n1 exited with 1."}}, {"kill was not healed"}, {"n2"}, 9, 8,
                      "1 key"};
+  record.recovery.unwritable = "another key";
+  record.recovery.untested = "no read has worked";
+  record.recovery.sees_nodes = false;
+  record.recovery.unchecked = {"writes"};
   record.warnings = {"clock is left out"};
   return record;
 }

@@ -177,15 +177,4 @@ std::unique_ptr<Client> MakePredicateClient(SqlDatabase database) {
   return std::make_unique<predicates::PredicateClient>(std::move(database));
 }
 
-void OfferPredicates(TargetInfo* info) {
-  info->offers.push_back({"sql", {"create", "sql", "dump"}});
-  info->flags.push_back({.name = "features",
-                         .summary = "what the workload sql uses (docs/sql.md)",
-                         .number = "LIST"});
-  info->flags.push_back({.name = "script",
-                         .summary = "a file of scripts that the workload sql plays",
-                         .number = "FILE"});
-  info->connect.flags.insert(info->connect.flags.end(), {"features", "script"});
-}
-
 }  // namespace cleave

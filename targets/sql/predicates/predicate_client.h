@@ -1,4 +1,4 @@
-// The client of the workload `sql`, and the flags of that workload.
+// The client of the workload `sql`.
 #pragma once
 
 #include "targets/sql/client.h"
@@ -6,8 +6,5 @@
 namespace cleave {
 
 std::unique_ptr<Client> MakePredicateClient(SqlDatabase database);
-
-/// Adds the data type `sql`, --features and --script. Call it once `connect` is set.
-void OfferPredicates(TargetInfo* info);
 
 }  // namespace cleave

@@ -1,7 +1,6 @@
-// Fits a user's workload to a target, and puts it into a run.
+// Makes a Workload of a user's file, for one target.
 #pragma once
 
-#include "harness/controller/plan/plan.h"
 #include "harness/run/test.h"
 #include "workloads/own/workload_file.h"
 
@@ -15,15 +14,16 @@ std::shared_ptr<const WorkloadFile> FindOwnWorkload(const TargetInfo& target,
 /// The names of the workloads that the target's description lists.
 std::vector<std::string> ListedWorkloads(const TargetInfo& target);
 
-/// Its data type and its checkers. It has no generators before SetUpOwnWorkload.
-Workload OutlineOfOwnWorkload(const WorkloadFile& file, const TargetInfo& target);
 /// The file's check comes first. The others are those of every run.
 std::vector<std::string> CheckersOfOwnWorkload(const WorkloadFile& file);
 
-/// Throws UsageError if the plan's file cannot run with its target and options.
-void RequireOwnWorkload(const Plan& plan);
+/// Throws UsageError if the file cannot run with this target and these options.
+void RequireOwnWorkload(const WorkloadFile& file, const TargetInfo& target,
+                        const TestOptions& options);
 
-/// Stores the file in the run, and starts it. Call it after others have set `observe`.
-void SetUpOwnWorkload(const Plan& plan, TestSetup* setup);
+/// It has no generators before Workload::set_up has stored the file in the run, and started it.
+Workload WorkloadOfFile(const std::shared_ptr<const WorkloadFile>& file,
+                        const std::shared_ptr<const TargetInfo>& target,
+                        const WorkloadOptions& options);
 
 }  // namespace cleave

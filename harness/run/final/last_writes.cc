@@ -1,0 +1,193 @@
+// See last_writes.h.
+#include "harness/run/final/last_writes.h"
+
+#include <algorithm>
+
+#include "harness/base/words.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/nodes.h"
+#include "harness/run/workload_error.h"
+
+namespace cleave {
+namespace {
+
+/// A slow store gets fewer writes.
+constexpr int64_t kTimeForUsedKeys = 5 * kSecond;
+constexpr int kFewestAttemptsOfKey = 3;
+constexpr int64_t kTimeForLastProbe = 10 * kSecond;
+
+/// A shard that is read-only may have none of the new keys. So each key is written once, through
+/// any node that takes writes. Those that fail are repeated one by one, through all nodes.
+class UsedKeys {
+ public:
+  UsedKeys(const LastPhase& phase, const TestOptions& options)
+      : phase_(phase), options_(options), number_(kFirstNumber + phase.runner.counts().invoked) {}
+
+  asio::awaitable<void> Run(std::set<const Node*> writable, Recovery* recovery) {
+    const int64_t begin = phase_.runner.Now();
+    const std::vector<size_t> failed = co_await WriteEach(std::move(writable), recovery);
+    for (size_t i = 0; i < failed.size(); ++i) {
+      errors_.clear();
+      for (int attempt = 0; !*phase_.recovery.give_up; ++attempt) {
+        const bool late = phase_.runner.Now() - begin >= phase_.recovery.Limit();
+        if (late && attempt >= kFewestAttemptsOfKey) {
+          Blame(failed[i], failed.size() - i - 1, recovery);
+          co_return;
+        }
+        const std::set<const Node*> all(phase_.nodes.begin(), phase_.nodes.end());
+        if (attempt > 0) co_await phase_.BeforeNextRound(all);
+        const bool written = co_await WriteOne(failed[i]);
+        if (written) break;
+      }
+    }
+  }
+
+ private:
+  static constexpr int64_t kFirstNumber = 1'000'000;  // above those of WriteCheck
+
+  std::vector<Op> NewWrites() {
+    number_ += kMostKeysWrittenAgain;
+    return phase_.workload.write_used_keys(number_);
+  }
+
+  /// Returns the places of the writes that have failed.
+  asio::awaitable<std::vector<size_t>> WriteEach(std::set<const Node*> writable,
+                                                 Recovery* recovery) {
+    const std::vector<Op> ops = NewWrites();
+    if (ops.empty()) recovery->unchecked.emplace_back("writes to the keys that were in use");
+    std::vector<GeneratorPtr> each;
+    each.reserve(ops.size());
+    for (const Op& op : ops) each.push_back(gen::Once(op));
+    std::map<int64_t, size_t> open;  // by process
+    std::vector<size_t> failed;
+    size_t next = 0;
+    const std::function<void(const Event&)> take = [&](const Event& event) {
+      if (event.type == EventType::kInvoke) open[event.process] = next++;
+      if (event.type != EventType::kInvoke && !AnsweredWrite(event)) {
+        failed.push_back(open.at(event.process));
+      }
+    };
+    const auto takes_writes = [&](int32_t thread) {
+      return thread >= 0 && writable.contains(phase_.nodes[thread % phase_.nodes.size()]);
+    };
+    const GeneratorPtr all = gen::TimeLimit(
+        kTimeForUsedKeys, gen::OnThreads(takes_writes, gen::Sequence(std::move(each))));
+    co_await phase_.runner.RunUnrecorded(all, take);
+    co_return failed;
+  }
+
+  asio::awaitable<bool> WriteOne(size_t place) {
+    bool written = false;
+    const std::function<void(const Event&)> take = [&](const Event& event) {
+      if (event.type == EventType::kInvoke) return;
+      written = AnsweredWrite(event);
+      if (!written) errors_.push_back(ErrorInOneLine(event.error));
+    };
+    // One node after the other, because writes at the same time may abort each other.
+    for (int32_t thread = 0; thread < Asked() && !written && !*phase_.recovery.give_up; ++thread) {
+      Op op = NewWrites().at(place);
+      op.timeout = std::min(phase_.recovery.limit, kPatienceWithWrites);
+      const auto only = [thread](int32_t other) { return other == thread; };
+      const GeneratorPtr one = gen::OnThreads(only, gen::Once(std::move(op)));
+      co_await phase_.runner.RunUnrecorded(one, take);
+    }
+    co_return written;
+  }
+
+  int32_t Asked() const {
+    return std::min(options_.concurrency, static_cast<int32_t>(phase_.nodes.size()));
+  }
+
+  void Blame(size_t place, size_t more, Recovery* recovery) {
+    const Op op = NewWrites().at(place);
+    const std::string error = CommonestOf(errors_);
+    const std::string others =
+        more > 0 ? "; " + std::to_string(more) + " more keys had failed" : "";
+    recovery->unwritable =
+        Redact("no node took the " + op.f + " " + DumpJson(op.key.is_null() ? op.value : op.key) +
+               " (" + std::to_string(errors_.size()) + " attempts, " + error + others + ")");
+    recovery->waited = std::max(recovery->waited, phase_.recovery.Limit());
+    std::vector<std::string>& excuses = recovery->excuses;
+    const auto must = [this](const Node* node) {
+      return phase_.recovery.target.MustRecover(*node);
+    };
+    if (!std::ranges::all_of(phase_.nodes, must)) excuses.emplace_back("it may need an operator");
+    if (Asked() < std::ssize(phase_.nodes)) excuses.emplace_back("not every node was asked");
+    if (options_.running && error.find("timeout") != std::string::npos) {
+      excuses.emplace_back("a session that was cut off may still hold a lock");
+    }
+  }
+
+  const LastPhase& phase_;
+  const TestOptions& options_;
+  int64_t number_;
+  std::vector<std::string> errors_;  // of the current key
+};
+
+asio::awaitable<void> JudgeLastWrites(const LastPhase& phase, const TestOptions& options,
+                                      WriteCheck& writes, Recovery* recovery) {
+  const Workload& workload = phase.workload;
+  std::string why_not = workload.why_no_writes;
+  try {
+    co_await writes.Run(phase, options.concurrency, recovery);
+    if (!recovery->missing.empty() || *phase.recovery.give_up) co_return;
+    if (writes.writable().empty() && why_not.empty())
+      why_not = "the workload made none that was ok";
+    if (why_not.empty() && workload.write_used_keys) {
+      UsedKeys keys(phase, options);
+      co_await keys.Run(writes.writable(), recovery);
+    }
+  } catch (const WorkloadError& mistake) {
+    // The history is whole. The file may just not expect to go on after its final operations.
+    phase.recovery.warn(mistake.what());
+    why_not = "the workload could not go on";
+  }
+  if (!why_not.empty()) recovery->unchecked.push_back("writes, because " + why_not);
+  const std::vector<std::string> others(writes.left_out().begin(), writes.left_out().end());
+  if (why_not.empty() && !others.empty()) recovery->unchecked.push_back("calls of " + Join(others));
+}
+
+/// A client may have asked another node than its own, so a probe that still fails leaves a doubt.
+asio::awaitable<void> ProbeAgain(const LastPhase& phase, std::map<std::string, std::string> unready,
+                                 Recovery* recovery) {
+  const RecoveryPhase& with = phase.recovery;
+  if (unready.empty()) co_return;
+  phase.runner.CloseClients();  // A probe needs a connection.
+  const std::vector<Node*> waiting = co_await WaitUntilReady(
+      with.cluster, with.target, std::min(with.limit, kTimeForLastProbe), with.give_up, true);
+  for (const Node* node : waiting) {
+    if (!unready.contains(node->name()) || *with.give_up) continue;
+    recovery->missing[node->name()] = unready.at(node->name());
+    recovery->waited = std::max(recovery->waited, with.limit);
+    recovery->excuses.push_back("the probe of " + node->name() +
+                                " fails, but its clients get answers, perhaps from another node");
+  }
+}
+
+}  // namespace
+
+asio::awaitable<void> EndRecovery(const LastPhase& phase, const TestOptions& options,
+                                  WriteCheck* writes, std::map<std::string, std::string> unready,
+                                  Recovery* recovery) {
+  const auto well = [recovery] {
+    return recovery->missing.empty() && recovery->unreadable.empty() &&
+           recovery->unwritable.empty() && recovery->untested.empty();
+  };
+  bool reachable = false;
+  if (writes != nullptr && well()) {
+    co_await JudgeLastWrites(phase, options, *writes, recovery);
+    if (well()) co_await ProbeAgain(phase, std::move(unready), recovery);
+    reachable = true;
+    if (!recovery->missing.empty()) phase.runner.CloseClients();  // A probe needs a connection.
+    for (Node* node : phase.nodes) {
+      if (!reachable || !recovery->missing.contains(node->name())) continue;
+      reachable = co_await phase.recovery.target.Ready(*node);
+    }
+  }
+  recovery->sees_nodes = !options.running || !options.cluster.empty();
+  if (!recovery->sees_nodes && !reachable) {
+    recovery->excuses.emplace_back("the network between Cleave and the store may be down");
+  }
+}
+
+}  // namespace cleave

@@ -1,0 +1,160 @@
+// See own_plan.h.
+#include "workloads/own/own_plan.h"
+
+#include <set>
+
+#include "harness/base/suggest.h"
+#include "harness/run/clients/answers.h"
+#include "targets/user/own_workloads.h"
+#include "workloads/own/operations.h"
+#include "workloads/own/own_client.h"
+#include "workloads/types/data_types.h"
+
+namespace cleave {
+namespace {
+
+const Offer* OfferOf(const TargetInfo& target, const std::string& interface) {
+  const auto offer = std::ranges::find(target.offers, interface, &Offer::interface);
+  return offer == target.offers.end() ? nullptr : &*offer;
+}
+
+std::map<std::string, std::string> FlagsWithDefaults(const TargetInfo& target,
+                                                     std::map<std::string, std::string> flags) {
+  for (const TargetFlag& flag : target.flags) {
+    flags.emplace(flag.name, flag.values.empty() ? "" : flag.values.front());
+  }
+  // What the target says itself is more exact, and differs only in case.
+  for (const char* told : {"bin", "isolation"}) {
+    if (target.file.empty()) flags.erase(told);
+  }
+  return flags;
+}
+
+std::string DataTypeOfFile(const WorkloadFile& file, const TargetInfo& target) {
+  if (file.has_client) {
+    // It only decides how the servers are set up.
+    const bool usual = OfferOf(target, "register") != nullptr || target.offers.empty();
+    return usual ? "register" : target.offers.front().interface;
+  }
+  if (!file.data_type.empty()) return file.data_type;
+  const std::string name = file.path.stem();
+  return OwnWorkloadsOf(target).contains(name) ? name : "register";
+}
+
+/// Cleave cannot invent a user's write, but it can repeat one that the data type calls repeatable.
+class RepeatableWrites {
+ public:
+  explicit RepeatableWrites(const DataType& type) : type_(type) {}
+
+  void Take(const Event& event) {
+    const DataFunction* function = type_.Find(event.f);
+    if (function == nullptr || !function->repeatable) return;
+    if (event.type == EventType::kInvoke) {
+      open_[event.process] = MakeOp(event.f, event.value, event.key);
+      return;
+    }
+    const auto call = open_.extract(event.process);
+    if (!call || event.type != EventType::kOk || !ChangesData(event.f, call.mapped().value)) return;
+    if (keys_.insert(DumpJson(event.key)).second) writes_.push_back(call.mapped());
+  }
+
+  std::vector<Op> Sample() const {
+    std::vector<Op> sample;
+    const int64_t all = std::ssize(writes_), count = std::min(all, kMostKeysWrittenAgain);
+    for (int64_t i = 0; i < count; ++i) sample.push_back(writes_[i * all / count]);
+    return sample;
+  }
+
+ private:
+  const DataType& type_;
+  std::map<int64_t, Op> open_;  // by process
+  std::set<std::string> keys_;
+  std::vector<Op> writes_;  // the first one of each key
+};
+
+void SetUpOwnWorkload(const std::shared_ptr<const TargetInfo>& target, const WorkloadOptions& made,
+                      TestSetup* setup) {
+  Workload& workload = setup->workload;
+  const WorkloadFile& file = *workload.file;
+  const DataType& type = DataTypeNamed(file.has_client ? "" : workload.interface);
+  const bool own_functions = !type.described;
+  StoreWorkloadFile(file, setup->directory.path());
+  OwnOperationsOptions options{made, file.keyed && (own_functions || type.keyed)};
+  // The client of a description is the user's too, and may have further functions.
+  if (!file.has_client && target->file.empty()) {
+    options.functions = OfferOf(*target, workload.interface)->functions;
+    std::erase_if(options.functions, [&](const std::string& f) {
+      return setup->options.running && type.Find(f) != nullptr && !type.Find(f)->harm.empty();
+    });
+  }
+  SetReadFunctions(file.reads, !own_functions);
+  const auto writes = std::make_shared<RepeatableWrites>(type);
+  workload.on_event = [writes, take = AddOwnOperations(file, options, &workload)](const Event& e) {
+    take(e);
+    writes->Take(e);
+  };
+  if (options.keyed) workload.write_used_keys = [writes](int64_t) { return writes->Sample(); };
+  SetUpOwnClients(workload.file, FlagsWithDefaults(*target, setup->options.target_flags),
+                  own_functions, setup);
+}
+
+}  // namespace
+
+std::shared_ptr<const WorkloadFile> FindOwnWorkload(const TargetInfo& target,
+                                                    const std::string& word) {
+  const auto listed = OwnWorkloadsOf(target);
+  if (listed.contains(word)) return LoadWorkloadFile(listed.at(word), target.name);
+  return IsWorkloadPath(word) ? LoadWorkloadFile(word, target.name) : nullptr;
+}
+
+std::vector<std::string> ListedWorkloads(const TargetInfo& target) {
+  std::vector<std::string> names;
+  for (const auto& [name, file] : OwnWorkloadsOf(target)) names.push_back(name);
+  return names;
+}
+
+std::vector<std::string> CheckersOfOwnWorkload(const WorkloadFile& file) {
+  return {file.HasOwnCheck() ? file.name() : file.check, "stats", "availability", "vacuous"};
+}
+
+void RequireOwnWorkload(const WorkloadFile& file, const TargetInfo& target,
+                        const TestOptions& options) {
+  const std::string path = file.path;
+  if (!file.has_ops) {
+    throw UsageError(path + " has no `ops`, so it can only judge: cleave check --model " + path);
+  }
+  if (file.threads > options.concurrency) {
+    throw UsageError(path + " needs --concurrency " + std::to_string(file.threads) + " or more");
+  }
+  if (file.HasOwnCheck() && !options.consistency.empty()) {
+    throw UsageError(path + " has its own check, so --consistency would have no effect");
+  }
+  if (!target.steps.empty()) throw UsageError("a migration cannot run the workload " + path);
+  if (file.has_client) return;
+  const std::string interface = DataTypeOfFile(file, target);
+  const bool listed = OwnWorkloadsOf(target).contains(file.path.stem());
+  if (listed && !HasDescribedClient(target)) {
+    throw UsageError(path + " has no Client, and " + target.file.string() + " has no \"client\"");
+  }
+  if (OfferOf(target, interface) != nullptr || (listed && file.data_type.empty())) return;
+  std::vector<std::string> offered;
+  for (const Offer& offer : target.offers) offered.push_back(offer.interface);
+  throw UsageError("target " + target.name + " has no data type " + interface + " for " + path +
+                   ": give the file a Client, or one of these as data_type: " + Join(offered));
+}
+
+Workload WorkloadOfFile(const std::shared_ptr<const WorkloadFile>& file,
+                        const std::shared_ptr<const TargetInfo>& target,
+                        const WorkloadOptions& options) {
+  Workload workload;
+  workload.interface = DataTypeOfFile(*file, *target);
+  workload.checkers = CheckersOfOwnWorkload(*file);
+  workload.set_up = std::bind_front(SetUpOwnWorkload, target, options);
+  if (file->has_client) workload.client_file = file->path;
+  workload.file = file;
+  workload.follows_promise = !file->HasOwnCheck();
+  workload.usual_values = false;
+  return workload;
+}
+
+}  // namespace cleave

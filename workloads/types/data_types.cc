@@ -1,0 +1,151 @@
+// See data_types.h. docs/client-protocol.md says what each function does.
+#include "workloads/types/data_types.h"
+
+#include <algorithm>
+
+namespace cleave {
+namespace {
+
+/// Whether a list like [["r", …], ["w", …]] has a step with one of these names.
+bool HasStep(const Json& steps, std::initializer_list<std::string_view> names) {
+  return steps.is_array() && std::ranges::any_of(steps, [names](const Json& step) {
+           return step.is_array() && !step.empty() && step[0].is_string() &&
+                  std::ranges::count(names, step[0].get_ref<const std::string&>()) > 0;
+         });
+}
+
+bool TxnWrites(const Json& value) { return !value.is_array() || HasStep(value, {"w", "append"}); }
+
+bool SqlWrites(const Json& value) {
+  return value.contains("do") && HasStep(value["do"], {"update", "assign", "delete", "insert",
+                                                       "ignore", "catch", "upsert", "merge"});
+}
+
+DataFunction Reading(const char* name, AnswerShape answer) { return {name, answer, true}; }
+
+std::vector<DataType> AllDataTypes() {
+  using enum AnswerShape;
+  return {
+      {.name = "register",
+       .functions =
+           {Reading("read", kAny), {.name = "write", .repeatable = true}, {"cas"}, {"delete"}},
+       .keyed = true,
+       .takes_prefix = true,
+       .large_values = true},
+      {"set", {{"add"}, Reading("read", kList)}},
+      {.name = "append",
+       .functions = {{.name = "txn", .answer = kTransaction, .writes = TxnWrites}},
+       .takes_prefix = true,
+       .large_values = true},
+      {.name = "wr",
+       .functions = {{"txn", kTransaction, false, TxnWrites, true}},
+       .takes_prefix = true,
+       .large_values = true},
+      {"bank", {{"transfer"}, Reading("read", kObject)}},
+      {.name = "g2", .functions = {{"insert"}}, .keyed = true, .takes_prefix = true},
+      {"counter", {{"add"}, Reading("read", kNumber)}},
+      {"queue", {{"enqueue"}, {"dequeue", kAny}, {"drain", kList}}},
+      {.name = "lock",
+       .functions = {{"acquire", kOptional}, {"release", kOptional}, {"commit", kOptional}},
+       .keyed = true,
+       .takes_prefix = true,
+       .clients_keep_state = true},
+      {.name = "rows",
+       .functions =
+           {{"write"}, {"insert"}, Reading("scan", kTables), Reading("watch", kTables), {"alter"}},
+       .keyed = true},
+      {.name = "log",
+       .functions = {{"send", kOffset}, Reading("poll", kRecords)},
+       .keyed = true,
+       .clients_keep_state = true},
+      {.name = "monotonic",
+       .functions = {{"add", kStampedRow}, Reading("read", kStampedRows)},
+       .keyed = true,
+       .takes_prefix = true},
+      {"ids", {{"generate", kIdentifier}}},
+      {.name = "mvcc",
+       .functions = {Reading("get", kAny),
+                     {"put", kAny},
+                     {"delete", kAny},
+                     {"transact", kAny},
+                     {"grant", kAny},
+                     {"revoke", kAny},
+                     Reading("watch", kAny),
+                     Reading("poll", kAny),
+                     {.name = "compact",
+                      .answer = kAny,
+                      .harm = "it compacts all keys, and can make the members diverge"}},
+       .described = false},
+      {.name = "sql",
+       .functions = {{"create", kAny},
+                     {.name = "sql", .answer = kAny, .writes = SqlWrites},
+                     {.name = "dump", .answer = kAny, .writes = [](const Json&) { return false; }}},
+       .described = false},
+  };
+}
+
+/// Functions of one name agree in whether they write.
+const DataFunction* FirstFunctionNamed(std::string_view name) {
+  for (const DataType& type : DataTypes()) {
+    if (const DataFunction* function = type.Find(name)) return function;
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+const DataFunction* DataType::Find(std::string_view function) const {
+  const auto found = std::ranges::find(functions, function, &DataFunction::name);
+  return found == functions.end() ? nullptr : &*found;
+}
+
+std::span<const DataType> DataTypes() {
+  static const std::vector<DataType> types = AllDataTypes();
+  return types;
+}
+
+const DataType& DataTypeNamed(std::string_view name) {
+  static const DataType unknown = {.name = "", .functions = {}, .described = false};
+  const auto found = std::ranges::find(DataTypes(), name, &DataType::name);
+  return found == DataTypes().end() ? unknown : *found;
+}
+
+bool IsReadFunction(std::string_view function) {
+  const DataFunction* found = FirstFunctionNamed(function);
+  return found != nullptr && found->reads;
+}
+
+bool ChangesData(std::string_view function, const Json& value) {
+  const DataFunction* found = FirstFunctionNamed(function);
+  return found == nullptr || (found->writes != nullptr ? found->writes(value) : !found->reads);
+}
+
+bool OnlySomeCallsWrite(std::string_view function) {
+  const DataFunction* found = FirstFunctionNamed(function);
+  return found != nullptr && found->writes != nullptr;
+}
+
+std::vector<std::string> UserInterfaces() {
+  std::vector<std::string> names;
+  for (const DataType& type : DataTypes()) {
+    if (type.described) names.push_back(type.name);
+  }
+  return names;
+}
+
+std::vector<std::string> UserFunctions(std::string_view interface) {
+  std::vector<std::string> names;
+  const DataType& type = DataTypeNamed(interface);
+  for (const DataFunction& function : type.functions) {
+    if (type.described) names.push_back(function.name);
+  }
+  return names;
+}
+
+std::optional<AnswerShape> AnswerShapeOf(std::string_view interface, std::string_view function) {
+  const DataType& type = DataTypeNamed(interface);
+  const DataFunction* found = type.described ? type.Find(function) : nullptr;
+  return found == nullptr ? std::nullopt : std::optional(found->answer);
+}
+
+}  // namespace cleave
