@@ -37,7 +37,7 @@ cleave_moved_headers(harness/run harness/run/nodes command crash_watch durable_f
   free_port nodes on_node roles server_exit start_notice two_configurations)
 cleave_moved_headers(harness/run harness/run/record history_file log_times run_directory test_record
   write_record)
-cleave_moved_headers(harness/run harness/run/live interim_verdict progress service_watch)
+cleave_moved_headers(harness/run harness/run/live progress service_watch)
 cleave_moved_headers(harness/run workloads/types bank rows)
 cleave_moved_headers(targets/user workloads/types data_types)
 cleave_moved_headers(harness/controller harness/controller/plan plan plan_actions plan_points
@@ -65,4 +65,6 @@ foreach(name etcd etcd_facts etcd_ops etcd_store etcd_watches)
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/checkers/etcd/${name}.h
     CONTENT "#include \"checkers/mvcc/mvcc.h\"\n")
 endforeach()
+# What this header declared is gone. Released code that only includes it still compiles.
+file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/harness/run/interim_verdict.h CONTENT "")
 include_directories(${PROJECT_BINARY_DIR}/moved)

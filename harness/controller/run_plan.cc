@@ -190,10 +190,6 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   }
   SetUpSequences(io.get_executor(), *plan.target, &setup, &points);
   SetUpSpareClients(&setup);
-  setup.judge_so_far = [history = directory.history(), judges](uint64_t bytes) {
-    return JudgeSoFar(history, bytes, judges);
-  };
-  if (!workload.usual_values) setup.judge_so_far = nullptr;
   if (workload.set_up) workload.set_up(&setup);
   nemesis.context().commands = plan.guard;
   actions.record = [&setup](Json value) { setup.mark(kActionEvent, std::move(value)); };

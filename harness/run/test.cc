@@ -16,7 +16,6 @@
 #include "harness/run/faults/heal_faults.h"
 #include "harness/run/final/last_writes.h"
 #include "harness/run/final/recovery.h"
-#include "harness/run/live/interim_verdict.h"
 #include "harness/run/live/progress.h"
 #include "harness/run/load/uneven_load.h"
 #include "harness/run/logins/secrets.h"
@@ -52,8 +51,7 @@ class Test : public std::enable_shared_from_this<Test> {
         runner_(executor, Config()),
         signals_(executor, SIGINT, SIGTERM),
         redraw_(executor),
-        progress_(STDERR_FILENO, !setup.options.quiet),
-        verdict_(progress_.shown() && !setup.online.take ? setup.judge_so_far : nullptr) {
+        progress_(STDERR_FILENO, !setup.options.quiet) {
     if (!HangupIsIgnored()) signals_.add(SIGHUP);
     if (setup.options.running) signals_.add(SIGQUIT);  // to clean up
   }
@@ -444,8 +442,7 @@ class Test : public std::enable_shared_from_this<Test> {
     int64_t completed = state.counts.ok + state.counts.fail + state.counts.info;
     double seconds = static_cast<double>(state.elapsed - drawn_at_) / kSecond;
     state.rate = static_cast<double>(completed - drawn_completed_) / seconds;
-    state.verdict = setup_.online.words ? setup_.online.words()
-                                        : verdict_.Words(state.elapsed, journal_.bytes());
+    if (setup_.online.words) state.verdict = setup_.online.words();
     if (setup_.nemesis != nullptr) state.faults = setup_.nemesis->Active();
     drawn_at_ = state.elapsed;
     drawn_completed_ = completed;
@@ -462,7 +459,6 @@ class Test : public std::enable_shared_from_this<Test> {
   asio::signal_set signals_;
   asio::steady_timer redraw_;
   Progress progress_;
-  InterimVerdict verdict_;
   StartNotice start_notice_;
   TestOutcome outcome_;
   std::string phase_ = "setup";

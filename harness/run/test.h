@@ -43,9 +43,6 @@ struct TestSetup {
   Online online = {};
   /// Gets every invocation and completion once it is recorded. May be empty.
   std::function<void(const Event& event)> observe = nullptr;
-  /// The verdict for the live line if there is no `online`: see InterimVerdict. If this is empty
-  /// too, the line has no verdict.
-  std::function<std::string(uint64_t bytes)> judge_so_far = nullptr;
   /// Opens a client in place of Target::Open. May be empty.
   std::function<std::unique_ptr<Client>(Node& node, int32_t process)> open = nullptr;
   /// What these clients need once the store is ready, and what is to be said about them at the end.

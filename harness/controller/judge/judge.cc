@@ -37,10 +37,6 @@
 namespace cleave {
 namespace {
 
-// Limits for a verdict during a run, so that judging does not disturb the run.
-constexpr std::chrono::seconds kTimeSoFar{2};
-constexpr uint64_t kMemorySoFar = uint64_t{256} << 20;
-
 Json CountsOf(const History& history) {
   uint64_t counts[3] = {};
   for (const Operation& op : history.operations()) ++counts[static_cast<size_t>(op.outcome)];
@@ -184,22 +180,6 @@ void AddEnd(const RunEnd& end, Judgement* judgement) {
     judgement->verdict = Verdict::kUnknown;
   }
   if (end.interrupted) doubt("interrupted", "the run did not go to its end");
-}
-
-std::string JudgeSoFar(const std::filesystem::path& history, uint64_t bytes, Judges judges) {
-  std::string text(bytes, '\0');
-  std::ifstream in(history, std::ios::binary);
-  in.read(text.data(), static_cast<std::streamsize>(bytes));
-  text.resize(static_cast<size_t>(in.gcount()));
-  judges.checkers.resize(1);
-  judges.options.timeout = kTimeSoFar;
-  judges.options.memory = kMemorySoFar;
-  judges.options.max_anomalies = 1;
-  const Judgement judgement = Judge(ReadHistoryText(text, history.string()), judges);
-  if (judgement.verdict == Verdict::kValid) return "valid";
-  if (judgement.verdict != Verdict::kInvalid) return "";
-  const std::string& anomaly = judgement.results[0].anomalies.at(0).name;
-  return anomaly == "lost" ? "" : "INVALID: " + anomaly;  // what is missing may still come
 }
 
 Json ResultsJson(const Judgement& judgement, const History& history) {

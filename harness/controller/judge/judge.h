@@ -69,11 +69,6 @@ struct RunEnd {
 /// its history shows.
 void AddEnd(const RunEnd& end, Judgement* judgement);
 
-/// Judges the first `bytes` of the history of a run that is still going on, for the progress line.
-/// Takes a few seconds at most. Returns "valid", "INVALID: stale-read" (the name of the first
-/// anomaly), or "" if undecided.
-std::string JudgeSoFar(const std::filesystem::path& history, uint64_t bytes, Judges judges);
-
 /// The content of results.json.
 Json ResultsJson(const Judgement& judgement, const History& history);
 
