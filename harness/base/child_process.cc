@@ -14,8 +14,6 @@
 #include <sstream>
 #include <system_error>
 
-#include "harness/base/scoped_fd.h"
-
 namespace cleave {
 namespace {
 
@@ -116,5 +114,19 @@ const std::string& ChildProcess::End() {
                               : "killed by signal " + std::to_string(WTERMSIG(status));
   return ending_;
 }
+
+PipedProcess::Pipe::Pipe() {
+  int ends[2];
+  Checked(pipe2(ends, O_CLOEXEC), "pipe");
+  read = ScopedFd(ends[0]);
+  write = ScopedFd(ends[1]);
+}
+
+PipedProcess::PipedProcess(ChildOptions options, Pipe input, Pipe output)
+    : ChildProcess({std::move(options.argv), std::move(options.environment),
+                    std::move(options.directory), input.read.get(), output.write.get(),
+                    options.error}),
+      to(std::move(input.write)),
+      from(std::move(output.read)) {}
 
 }  // namespace cleave

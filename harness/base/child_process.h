@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/scoped_fd.h"
+
 namespace cleave {
 
 /// The program's path by the user's PATH; "" if there is none. A path is returned as it is.
@@ -46,6 +48,21 @@ class ChildProcess {
   pid_t pid_;
   std::string ending_;  // "": not waited for yet
   int exit_code_ = -1;
+};
+
+/// A child whose standard input and output are pipes, whatever the options say of these two.
+class PipedProcess : public ChildProcess {
+ public:
+  explicit PipedProcess(ChildOptions options) : PipedProcess(std::move(options), {}, {}) {}
+
+  ScopedFd to, from;  // our ends, which the owner may take
+
+ private:
+  struct Pipe {
+    Pipe();
+    ScopedFd read, write;
+  };
+  PipedProcess(ChildOptions options, Pipe input, Pipe output);
 };
 
 }  // namespace cleave

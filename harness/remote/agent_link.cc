@@ -39,16 +39,9 @@ struct AgentLink::Connection {
   Connection(asio::io_context& io, ChildOptions command)
       : errors(Checked(memfd_create("errors", MFD_CLOEXEC), "memfd_create")),
         ending(std::make_shared<asio::steady_timer>(io)) {
-    int to[2], from[2];
-    Checked(pipe2(to, O_CLOEXEC), "pipe");
-    ScopedFd its_input(to[0]), output(to[1]);
-    Checked(pipe2(from, O_CLOEXEC), "pipe");
-    ScopedFd input(from[0]), its_output(from[1]);
-    command.in = its_input.get();
-    command.out = its_output.get();
     command.error = errors.get();
-    process = std::make_unique<ChildProcess>(command);
-    channel = std::make_shared<Channel>(io, std::move(input), std::move(output));
+    process = std::make_unique<PipedProcess>(command);
+    channel = std::make_shared<Channel>(io, std::move(process->from), std::move(process->to));
   }
   ~Connection() {  // NOLINT(bugprone-exception-escape): only if no thread can be made
     channel->Close();
@@ -70,7 +63,7 @@ struct AgentLink::Connection {
 
   ScopedFd errors;
   std::shared_ptr<asio::steady_timer> ending;
-  std::unique_ptr<ChildProcess> process;
+  std::unique_ptr<PipedProcess> process;
   std::shared_ptr<Channel> channel;
   std::map<int64_t, std::shared_ptr<Pending>> pending;
   int64_t last_id = 0;

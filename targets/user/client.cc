@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "harness/base/child_process.h"
+#include "harness/base/line_buffer.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/words.h"
 #include "harness/run/clients/client_link.h"
@@ -34,29 +35,18 @@ constexpr std::chrono::seconds kStartTime{30};
 constexpr std::chrono::seconds kFirstAnswerTime{10};
 constexpr size_t kReadSize = 64 << 10;
 
-struct Pipe {
-  ScopedFd read, write;
-  Pipe() {
-    int ends[2];
-    Checked(pipe2(ends, O_CLOEXEC), "pipe");
-    read = ScopedFd(ends[0]);
-    write = ScopedFd(ends[1]);
-  }
-};
-
 /// A process of the user's program, and the pipes to and from it.
 class Conversation {
  public:
   Conversation(const asio::any_io_executor& executor, const UserClientOptions& options)
       : to_(executor), from_(executor) {
-    Pipe to, from;
     const ScopedFd log(Checked(
         open(options.log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644), options.log));
-    const ChildOptions child{options.argv,  options.environment, options.directory,
-                             to.read.get(), from.write.get(),    log.get()};
+    const ChildOptions child{options.argv, options.environment, options.directory, -1, -1,
+                             log.get()};
     StartClientProgram([&] { process_.emplace(child); });
-    to_.assign(to.write.Release());
-    from_.assign(from.read.Release());
+    to_.assign(process_->to.Release());
+    from_.assign(process_->from.Release());
     from_.non_blocking(true);
   }
 
@@ -89,24 +79,33 @@ class Conversation {
   /// Reads the next line, without its newline. The error is not_found when the line is too long,
   /// and eof when the process has closed its output.
   asio::awaitable<std::pair<error_code, std::string>> ReadLine() {
-    auto [error, size] = co_await asio::async_read_until(
-        from_, asio::dynamic_buffer(unread_, kMaxAnswerBytes), '\n', kAwaitTuple);
-    std::pair<error_code, std::string> line(error, "");
-    if (!error) line.second = TakeLine(size);
-    co_return line;
+    std::pair<error_code, std::string> result;
+    for (bool ended = false; !result.first;) {
+      if (std::optional<std::string> line = WrittenLine(&ended)) {
+        if (line->size() >= kMaxAnswerBytes) result.first = asio::error::not_found;
+        result.second = std::move(*line);
+        break;
+      }
+      if (ended || unread_.rest().size() >= kMaxAnswerBytes) {
+        result.first = ended ? asio::error::eof : asio::error::not_found;
+        break;
+      }
+      std::tie(result.first) = co_await from_.async_wait(stream_descriptor::wait_read, kAwaitTuple);
+    }
+    co_return result;
   }
   /// Returns the next line that was already written, or nullopt when there is no complete line.
   /// `ended` says whether the process has closed its output.
   std::optional<std::string> WrittenLine(bool* ended) {
     char buffer[kReadSize];
     error_code error;
-    while (!error && unread_.find('\n') == std::string::npos && unread_.size() < kMaxAnswerBytes) {
-      unread_.append(buffer, from_.read_some(asio::buffer(buffer), error));
+    std::optional<std::string> line = unread_.Take();
+    while (!line && !error && unread_.rest().size() < kMaxAnswerBytes) {
+      unread_.Append({buffer, from_.read_some(asio::buffer(buffer), error)});
+      line = unread_.Take();
     }
     *ended = error && error != asio::error::would_block;
-    const size_t end = unread_.find('\n');
-    if (end == std::string::npos) return std::nullopt;
-    return TakeLine(end + 1);
+    return line;
   }
   /// Kills the process and returns how it ended, such as "exited with 1".
   const std::string& End() { return process_->End(); }
@@ -121,15 +120,10 @@ class Conversation {
     to_.io_control(bytes);
     return bytes.get();
   }
-  std::string TakeLine(size_t size) {
-    std::string line = unread_.substr(0, size - 1);
-    unread_.erase(0, size);
-    return line;
-  }
 
-  std::optional<ChildProcess> process_;
+  std::optional<PipedProcess> process_;
   stream_descriptor to_, from_;
-  std::string unread_;
+  LineBuffer unread_;
   size_t written_ = 0;
   std::optional<steady_clock::time_point> reads_since_;
 };

@@ -27,25 +27,14 @@ void SurviveClosedPipes() {
 
 WorkloadProgram::WorkloadProgram(const WorkloadFile& file) : path_(file.path) {
   SurviveClosedPipes();
-  {
-    int in[2], out[2];
-    Checked(pipe2(in, O_CLOEXEC), "pipe");
-    const ScopedFd its_input(in[0]);
-    to_ = ScopedFd(in[1]);
-    Checked(pipe2(out, O_CLOEXEC), "pipe");
-    const ScopedFd its_output(out[1]);
-    from_ = ScopedFd(out[0]);
-    Checked(fcntl(to_.get(), F_SETFL, O_NONBLOCK), "fcntl");
-    ChildOptions child = file.CommandFor("workload");
-    child.in = its_input.get();
-    child.out = its_output.get();
-    child.error = STDERR_FILENO;
-    try {
-      process_.emplace(child);
-    } catch (const std::system_error& error) {
-      Fail(std::string(error.what()) + ". Does its first line name a program that exists?");
-    }
+  ChildOptions child = file.CommandFor("workload");
+  child.error = STDERR_FILENO;
+  try {
+    process_.emplace(child);
+  } catch (const std::system_error& error) {
+    Fail(std::string(error.what()) + ". Does its first line name a program that exists?");
   }
+  Checked(fcntl(process_->to.get(), F_SETFL, O_NONBLOCK), "fcntl");
   description_ = Ask("describe", ",\"version\":1", kTimeToLoad);
 }
 
@@ -74,34 +63,34 @@ Json WorkloadProgram::Ask(const char* what, const std::string& fields,
 void WorkloadProgram::Exchange(const std::string& request, std::chrono::milliseconds time) {
   using std::chrono::steady_clock;
   const auto deadline = steady_clock::now() + time + kTimeToExplain;
-  size_t sent = 0, end = unread_.find('\n');
-  while (end == std::string::npos) {
+  const int to = process_->to.get(), from = process_->from.get();
+  size_t sent = 0;
+  std::optional<std::string> line = unread_.Take();
+  while (!line) {
     if (sent < request.size()) {
-      const ssize_t count = write(to_.get(), request.data() + sent, request.size() - sent);
+      const ssize_t count = write(to, request.data() + sent, request.size() - sent);
       if (count > 0) sent += static_cast<size_t>(count);
       if (count < 0 && errno == EPIPE) sent = request.size();  // It may have said why it left.
     }
-    pollfd waiting[] = {{from_.get(), POLLIN, 0}, {to_.get(), POLLOUT, 0}};
+    pollfd waiting[] = {{from, POLLIN, 0}, {to, POLLOUT, 0}};
     const int ready = poll(waiting, sent < request.size() ? 2 : 1, 100);
     if (ready > 0 && waiting[0].revents != 0) {
       char buffer[1 << 14];
-      const ssize_t count = read(from_.get(), buffer, sizeof buffer);
+      const ssize_t count = read(from, buffer, sizeof buffer);
       if (count == 0) FailAsEnded();
-      const size_t known = unread_.size();
-      if (count > 0) unread_.append(buffer, static_cast<size_t>(count));
-      end = unread_.find('\n', known);
-      if (unread_.size() > kLongestWorkloadAnswer) Fail("it writes a line without end");
+      if (count > 0) unread_.Append({buffer, static_cast<size_t>(count)});
+      line = unread_.Take();
+      if (unread_.rest().size() > kLongestWorkloadAnswer) Fail("it writes a line without end");
     } else if (ready == 0 && !process_->Running()) {
       FailAsEnded();  // A child of it keeps the pipe open.
     }
-    if (end == std::string::npos && steady_clock::now() > deadline) {
+    if (!line && steady_clock::now() > deadline) {
       Fail("it has not answered \"" + std::string(asked_) + "\" within " +
            std::to_string(time.count() / 1000) +
            " s. Does it hang, or does it not flush its output after each line?");
     }
   }
-  line_.assign(unread_, 0, end);
-  unread_.erase(0, end + 1);
+  line_ = std::move(*line);
 }
 
 void WorkloadProgram::FailAsEnded() {

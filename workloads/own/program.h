@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "harness/base/json.h"
-#include "harness/base/scoped_fd.h"
+#include "harness/base/line_buffer.h"
 #include "harness/run/workload_error.h"
 #include "workloads/own/workload_file.h"
 
@@ -44,9 +44,9 @@ class WorkloadProgram {
   [[noreturn]] void FailAsEnded();
 
   const std::string path_;
-  std::optional<ChildProcess> process_;
-  ScopedFd to_, from_;
-  std::string unread_, line_, error_;
+  std::optional<PipedProcess> process_;
+  LineBuffer unread_;
+  std::string line_, error_;
   const char* asked_ = "";
   int64_t id_ = 0;
   Json description_;

@@ -37,17 +37,14 @@ void Channel::Read() {
 }
 
 void Channel::TakeInput(std::string_view input) {
-  for (size_t end = input.find('\n'); end != input.npos; end = input.find('\n')) {
-    line_ += input.substr(0, end);
-    input.remove_prefix(end + 1);
-    Json message = line_.starts_with('{') ? TryParseJson(line_) : Json();
-    if (!message.is_object() && !line_.empty()) skipped_ += line_ + "\n";
+  unread_.Append(input);
+  while (const std::optional<std::string> line = unread_.Take()) {
+    Json message = line->starts_with('{') ? TryParseJson(*line) : Json();
+    if (!message.is_object() && !line->empty()) skipped_ += *line + "\n";
     if (skipped_.size() > kMostSkipped) skipped_.erase(0, skipped_.size() - kMostSkipped);
-    line_.clear();
     if (message.is_object() && in_.is_open()) take_(std::move(message));
   }
-  line_ += input;
-  if (line_.size() > kLongestMessage) End("it sends a line without an end");
+  if (unread_.rest().size() > kLongestMessage) End("it sends a line without an end");
 }
 
 void Channel::SendBytes(std::string bytes) {

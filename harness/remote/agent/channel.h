@@ -8,6 +8,7 @@
 #include <string>
 
 #include "harness/base/json.h"
+#include "harness/base/line_buffer.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/run/asio.h"
 
@@ -35,7 +36,7 @@ class Channel : public std::enable_shared_from_this<Channel> {
   void SendBytes(std::string bytes);
   size_t backlog() const { return backlog_; }
   /// The end of what Listen has skipped. Docker prints some of its errors there.
-  std::string skipped() const { return skipped_ + line_; }
+  std::string skipped() const { return skipped_ + std::string(unread_.rest()); }
   /// No handler is called afterwards.
   void Close();
 
@@ -51,7 +52,8 @@ class Channel : public std::enable_shared_from_this<Channel> {
   std::function<void(Json)> take_;
   std::function<void(const std::string&)> ended_;
   std::array<char, 65536> buffer_ = {};
-  std::string line_, skipped_;
+  LineBuffer unread_;
+  std::string skipped_;
   std::deque<std::string> unsent_;
   size_t sent_ = 0, backlog_ = 0;  // bytes: of the first of unsent_, and left in all
   int patience_ = 0, silent_ = 0;

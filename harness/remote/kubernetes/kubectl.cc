@@ -77,18 +77,9 @@ PodWatch::PodWatch(asio::io_context& io, std::vector<std::string> kubectl, const
   ChildOptions command = UserCommand(kubectl);
   command.argv.insert(command.argv.begin(),
                       {"/bin/sh", "-c", R"("$@" & exec >&-; read -r _; kill 0)", "-"});
-  int to[2], from[2];
-  Checked(pipe2(to, O_CLOEXEC), "pipe");
-  const ScopedFd its_input(to[0]);
-  ScopedFd alive(to[1]);
-  Checked(pipe2(from, O_CLOEXEC), "pipe");
-  ScopedFd events(from[0]);
-  const ScopedFd its_output(from[1]);
-  command.in = its_input.get();
-  command.out = its_output.get();
   command.error = errors_.get();
-  process_ = std::make_unique<ChildProcess>(command);
-  channel_ = std::make_shared<Channel>(io, std::move(events), std::move(alive));
+  process_ = std::make_unique<PipedProcess>(command);
+  channel_ = std::make_shared<Channel>(io, std::move(process_->from), std::move(process_->to));
   channel_->Listen(
       [take = std::move(take)](Json event) {
         if (event["type"] == "DELETED") take(nullptr);

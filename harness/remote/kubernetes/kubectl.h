@@ -52,7 +52,7 @@ class PodWatch {
 
  private:
   ScopedFd errors_;
-  std::unique_ptr<ChildProcess> process_;
+  std::unique_ptr<PipedProcess> process_;
   std::shared_ptr<Channel> channel_;
   bool ended_ = false;
 };
