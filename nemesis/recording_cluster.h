@@ -9,18 +9,14 @@
 
 #include "harness/base/words.h"
 #include "harness/run/asio.h"
-#include "harness/run/cluster.h"
+#include "harness/run/nodes/named_cluster.h"
 #include "harness/run/target.h"
 
 namespace cleave {
 
-class RecordingNode : public Node {
+class RecordingNode : public NamedNode {
  public:
-  explicit RecordingNode(std::string name) : name_(std::move(name)) {}
-  const std::string& name() const override { return name_; }
-  const std::string& address() const override { return name_; }
-  const std::filesystem::path& data_directory() const override { return data; }
-  const std::filesystem::path& log_directory() const override { return logs; }
+  using NamedNode::NamedNode;
   asio::awaitable<void> Start(const Program& program) override {
     ++starts;
     processes = {{next_pid_++, 'S', Join(program.argv, " ")}, {next_pid_++, 'S', "child"}};
@@ -60,7 +56,6 @@ class RecordingNode : public Node {
         unaffected};
   }
 
-  std::filesystem::path data, logs;
   std::vector<ProcessState> processes;
   double processor_share = 1;
   ProcessorUse processor;  // what is measured
@@ -74,7 +69,7 @@ class RecordingNode : public Node {
   std::string kill_error, pause_error;  // if not empty: thrown after the call took effect
 
  private:
-  std::string name_, ended_ = "killed by signal 9";
+  std::string ended_ = "killed by signal 9";
   int next_pid_ = 100;
 };
 
@@ -102,23 +97,12 @@ class RecordingNetwork : public Network {
   bool deaf = false;  // Cut and Disturb do nothing
 };
 
-class RecordingCluster : public Cluster {
+class RecordingCluster : public NamedCluster<RecordingNode, RecordingNetwork> {
  public:
   /// A server runs on every node.
   explicit RecordingCluster(int n) {
-    for (int i = 1; i <= n; ++i) {
-      auto node = std::make_unique<RecordingNode>("n" + std::to_string(i));
-      node->processes = {{10 * i, 'S', "server"}};
-      nodes_.push_back(std::move(node));
-    }
+    for (int i = 1; i <= n; ++i) Add().processes = {{10 * i, 'S', "server"}};
   }
-  std::span<const std::unique_ptr<Node>> nodes() const override { return nodes_; }
-  RecordingNetwork& network() override { return network_; }
-  RecordingNode& node(int i) { return static_cast<RecordingNode&>(*nodes_[i]); }
-
- private:
-  std::vector<std::unique_ptr<Node>> nodes_;
-  RecordingNetwork network_;
 };
 
 /// Starts "server" on a node.

@@ -20,6 +20,7 @@
 #include "harness/base/temporary_directory_test.h"
 #include "harness/base/unprivileged.h"
 #include "harness/run/cluster.h"
+#include "harness/run/nodes/named_cluster.h"
 
 namespace cleave {
 
@@ -36,30 +37,22 @@ inline std::vector<pid_t> ProcessTree(pid_t root) {
 }
 
 /// Runs one server at a time. The server and its files are gone when the node is destroyed.
-class LoopbackNode : public Node {
+class LoopbackNode : public NamedNode {
  public:
-  LoopbackNode(std::string name, std::string address, const std::filesystem::path& root)
-      : name_(std::move(name)),
-        address_(std::move(address)),
-        data_(root / name_ / "data"),
-        logs_(root / name_ / "logs") {
-    std::filesystem::create_directories(data_);
-    std::filesystem::create_directories(logs_);
+  LoopbackNode(const std::string& name, std::string address, const std::filesystem::path& root)
+      : NamedNode(name, std::move(address), root / name / "logs") {
+    data = root / name / "data";
+    std::filesystem::create_directories(data);
     prctl(PR_SET_CHILD_SUBREAPER, 1);  // lets this process wait for a killed server's children
   }
   ~LoopbackNode() override { KillNow(); }
 
-  const std::string& name() const override { return name_; }
-  const std::string& address() const override { return address_; }
-  const std::filesystem::path& data_directory() const override { return data_; }
-  const std::filesystem::path& log_directory() const override { return logs_; }
-
   asio::awaitable<void> Start(const Program& program) override {
-    if (Running()) throw std::logic_error(name_ + " runs already");
+    if (Running()) throw std::logic_error(name() + " runs already");
     std::vector<char*> argv;
     for (const std::string& word : program.argv) argv.push_back(const_cast<char*>(word.c_str()));
     argv.push_back(nullptr);
-    const std::string log = logs_ / program.log;
+    const std::string log = logs / program.log;
     stop_signal_ = program.stop_signal;
     pid_ = fork();
     if (pid_ == 0) {
@@ -97,11 +90,10 @@ class LoopbackNode : public Node {
     return Running() || status_ < 0 ? ServerExit{} : ServerExit::OfWaitStatus(status_);
   }
   std::string ExitDescription() const override { return Exit().Text(); }
-  std::vector<ProcessState> Processes() const override { return {}; }
 
   /// What the server wrote to this log file, for messages of failed tests.
   std::string Log(const std::string& file) const {
-    std::ifstream log(logs_ / file);
+    std::ifstream log(logs / file);
     return std::string(std::istreambuf_iterator<char>(log), {});
   }
 
@@ -118,41 +110,29 @@ class LoopbackNode : public Node {
     pid_ = -1;
   }
 
-  std::string name_, address_;
-  std::filesystem::path data_, logs_;
   mutable pid_t pid_ = -1;
   mutable int status_ = -1;  // of the last program that ended
   int stop_signal_ = SIGTERM;
 };
 
+/// A base class, so that the directory outlives the nodes.
+struct LoopbackRoot {
+  TemporaryDirectory root_;
+};
+
 /// The nodes n1 … nN, in a temporary directory that is deleted with the cluster.
-class LoopbackCluster : public Cluster, private Network {
+class LoopbackCluster : private LoopbackRoot, public NamedCluster<LoopbackNode> {
  public:
   explicit LoopbackCluster(int count) {
     // Each test process gets its own network in 127/8, because etcd and others need fixed ports.
     const int pid = getpid();
     const std::string net =
         "127." + std::to_string(64 + pid / 200 % 128) + "." + std::to_string(1 + pid % 200) + ".";
-    for (int i = 1; i <= count; ++i) {
-      nodes_.push_back(
-          std::make_unique<LoopbackNode>("n" + std::to_string(i), net + std::to_string(i), root_));
-    }
+    for (int i = 1; i <= count; ++i) Add(net + std::to_string(i), root());
   }
 
-  std::span<const std::unique_ptr<Node>> nodes() const override { return nodes_; }
-  Network& network() override { return *this; }
   const std::filesystem::path& root() const { return root_; }
-  std::string Log(int node, const std::string& file) const {
-    return static_cast<const LoopbackNode&>(*nodes_[node]).Log(file);
-  }
-
- private:
-  void Cut(std::span<const Link>) override { throw std::logic_error("loopback cannot be cut"); }
-  std::vector<Link> CutLinks() const override { return {}; }
-  uint64_t DroppedPackets() const override { return 0; }
-
-  TemporaryDirectory root_;
-  std::vector<std::unique_ptr<Node>> nodes_;
+  std::string Log(int index, const std::string& file) const { return node(index).Log(file); }
 };
 
 }  // namespace cleave

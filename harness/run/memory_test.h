@@ -8,23 +8,17 @@
 
 #include "harness/base/temporary_directory_test.h"
 #include "harness/run/asio.h"
+#include "harness/run/nodes/named_cluster.h"
 #include "harness/run/record/test_record.h"
 #include "harness/run/test.h"
 
 namespace cleave {
 
-class MemoryNode : public Node {
+class MemoryNode : public NamedNode {
  public:
-  MemoryNode(std::string name, std::filesystem::path logs)
-      : name_(std::move(name)), logs_(std::move(logs)) {
-    std::filesystem::create_directories(logs_);
-  }
-  const std::string& name() const override { return name_; }
-  const std::string& address() const override { return name_; }
-  const std::filesystem::path& data_directory() const override { return logs_; }
-  const std::filesystem::path& log_directory() const override { return logs_; }
+  using NamedNode::NamedNode;
   asio::awaitable<void> Start(const Program& program) override {
-    std::ofstream(logs_ / "stdout.log") << "starting\n" << program.argv[0] << "\n";
+    std::ofstream(logs / "stdout.log") << "starting\n" << program.argv[0] << "\n";
     running_ = program.argv[0] != "exits";
     exit_ = running_ ? "" : "exited with 3";
     ++starts;
@@ -44,7 +38,6 @@ class MemoryNode : public Node {
   void Resume() override {}
   bool Running() const override { return running_; }
   std::string ExitDescription() const override { return exit_; }
-  std::vector<ProcessState> Processes() const override { return {}; }
 
   void Crash() {
     running_ = false;
@@ -54,33 +47,15 @@ class MemoryNode : public Node {
   int starts = 0, stops = 0, kills = 0;
 
  private:
-  std::string name_, exit_;
-  std::filesystem::path logs_;
+  std::string exit_;
   bool running_ = false;
 };
 
-class NoNetwork : public Network {
- public:
-  void Cut(std::span<const Link>) override {}
-  std::vector<Link> CutLinks() const override { return {}; }
-  uint64_t DroppedPackets() const override { return 0; }
-};
-
-class MemoryCluster : public Cluster {
+class MemoryCluster : public NamedCluster<MemoryNode> {
  public:
   MemoryCluster(int n, const std::filesystem::path& run) {
-    for (int i = 1; i <= n; ++i) {
-      std::string name = "n" + std::to_string(i);
-      nodes_.push_back(std::make_unique<MemoryNode>(name, run / "nodes" / name));
-    }
+    for (int i = 0; i < n; ++i) Add("", run / "nodes" / NextName());
   }
-  std::span<const std::unique_ptr<Node>> nodes() const override { return nodes_; }
-  Network& network() override { return network_; }
-  MemoryNode& node(int i) { return static_cast<MemoryNode&>(*nodes_[i]); }
-
- private:
-  std::vector<std::unique_ptr<Node>> nodes_;
-  NoNetwork network_;
 };
 
 class OkClient : public Client {
