@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/run/generator.h"
+#include "harness/run/spawn.h"
 #include "nemesis/points/point_book.h"
 
 namespace cleave {
@@ -77,7 +78,7 @@ void Cues::Begin(int64_t now) {
   }
   if (!store_ && (leader || snapshots)) {
     store_ = std::make_shared<Store>();
-    asio::co_spawn(executor_, Store::Watch(store_, target_, leader, snapshots), asio::detached);
+    Spawn(executor_, "the schedule's watch", Store::Watch(store_, target_, leader, snapshots));
   }
   CountFromHere(now);
 }

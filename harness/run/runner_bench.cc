@@ -10,6 +10,7 @@
 
 #include "harness/run/asio.h"
 #include "harness/run/runner.h"
+#include "harness/run/spawn.h"
 
 namespace cleave {
 namespace {
@@ -60,7 +61,7 @@ class Bench {
     fs::remove_all(directory_);
   }
   void Run(int64_t ops, int64_t mean = 0) {
-    asio::co_spawn(io_, runner_->Run(Usual(ops, mean)), asio::detached);
+    Spawn(io_.get_executor(), "the runner", runner_->Run(Usual(ops, mean)));
     io_.run();
     io_.restart();
   }

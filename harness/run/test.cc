@@ -23,6 +23,7 @@
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/start_notice.h"
 #include "harness/run/record/write_record.h"
+#include "harness/run/spawn.h"
 #include "harness/run/workload_error.h"
 
 namespace cleave {
@@ -58,6 +59,9 @@ class Test : public std::enable_shared_from_this<Test> {
 
   asio::awaitable<TestOutcome> Run() {
     setup_.mark = Notes().record;
+    on_spawn_error = [weak = weak_from_this()](const std::string& text) {
+      if (const auto self = weak.lock()) self->Warn(text);
+    };
     AwaitSignal();
     TickLater();
     for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(&crashes_);
@@ -76,6 +80,7 @@ class Test : public std::enable_shared_from_this<Test> {
     Phase("done");
     std::function<asio::awaitable<void>()> note = [this] { return NoteEnd(); };
     co_await Guarded(note);
+    on_spawn_error = nullptr;
     Close();
     outcome_.counts = runner_.counts();
     co_return outcome_;

@@ -1,6 +1,8 @@
 // See ambush.h.
 #include "nemesis/points/ambush.h"
 
+#include "harness/run/spawn.h"
+
 namespace cleave {
 
 struct Ambush::Shared {
@@ -15,7 +17,7 @@ struct Ambush::Shared {
 
   static void Set(const std::shared_ptr<Shared>& self, Node* on, const Json& trap) {
     ++self->requests;
-    asio::co_spawn(self->executor, Watch(self, on, trap), asio::detached);
+    Spawn(self->executor, "the wait for a crash point", Watch(self, on, trap));
   }
 
   /// A null trap is only removed.

@@ -3,6 +3,7 @@
 #include "nemesis/points/point_fault.h"
 
 #include "harness/run/faults/call_traps.h"
+#include "harness/run/spawn.h"
 #include "nemesis/points/hunt.h"
 
 namespace cleave {
@@ -32,7 +33,7 @@ class HuntingFault : public PointFault {
     hunt_ = std::make_shared<PointHunt>(std::move(setup));
     healed_ = false;
     const auto executor = co_await asio::this_coro::executor;
-    asio::co_spawn(executor, PointHunt::Run(hunt_), asio::detached);
+    Spawn(executor, "a fault at a system call", PointHunt::Run(hunt_));
   }
 
   asio::awaitable<void> Heal(FaultContext&) override {

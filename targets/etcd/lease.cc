@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/run/spawn.h"
 #include "targets/etcd/gateway.h"
 
 namespace cleave {
@@ -76,7 +77,7 @@ asio::awaitable<void> EtcdLease::Live(std::shared_ptr<State> state) {
 EtcdLease::EtcdLease(const asio::any_io_executor& executor, const Where& where, std::string id,
                      std::chrono::milliseconds ttl)
     : state_(std::make_shared<State>(executor, where, std::move(id), ttl)) {
-  asio::co_spawn(executor, Live(state_), asio::detached);
+  Spawn(executor, "the renewal of a lease", Live(state_));
 }
 
 EtcdLease::~EtcdLease() {

@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "harness/run/nodes/on_node.h"
+#include "harness/run/spawn.h"
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/galera_operator.h"
 #include "targets/mariadb/galera_state.h"
@@ -80,12 +81,12 @@ class Galera : public Target {
     hands.waits = [this](Node& node) { return Waits(node); };
     hands.position = [this](Node& node) { return Transactions(node); };
     hands.start = [this](Node& node, bool first) { return Start(node, first); };
-    asio::co_spawn(
-        co_await asio::this_coro::executor,
-        [](std::shared_ptr<GaleraOperator> watching) -> asio::awaitable<void> {
-          co_await watching->Watch();
-        }(std::make_shared<GaleraOperator>(*cluster_, std::move(hands))),
-        asio::detached);
+    const auto watch = [](std::shared_ptr<GaleraOperator> watching) -> asio::awaitable<void> {
+      co_await watching->Watch();
+    };
+    const auto executor = co_await asio::this_coro::executor;
+    Spawn(executor, "Galera's operator",
+          watch(std::make_shared<GaleraOperator>(*cluster_, std::move(hands))));
   }
 
   /// Without a position in the cluster's history, the node copies all data from another one.

@@ -1,6 +1,8 @@
 // See after_start.h.
 #include "targets/user/after_start.h"
 
+#include "harness/run/spawn.h"
+
 namespace cleave {
 
 AfterStart::~AfterStart() {
@@ -12,9 +14,11 @@ void AfterStart::Begin(const asio::any_io_executor& executor, const Node& node,
   End(node);
   const auto course = courses_[node.name()] = std::make_shared<Course>();
   // The handler keeps the signal alive.
-  asio::co_spawn(
-      executor, Follow(course, node, std::move(steps)),
-      asio::bind_cancellation_slot(course->cancel.slot(), [course](const std::exception_ptr&) {}));
+  const auto ended = [course](const std::exception_ptr& error) {
+    ReportSpawnError("a command after a start", error);
+  };
+  asio::co_spawn(executor, Follow(course, node, std::move(steps)),
+                 asio::bind_cancellation_slot(course->cancel.slot(), ended));
 }
 
 void AfterStart::End(const Node& node) {

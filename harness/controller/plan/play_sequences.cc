@@ -6,6 +6,7 @@
 #include "harness/base/suggest.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/spare_clients.h"
+#include "harness/run/spawn.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/composed/composed.h"
@@ -121,8 +122,8 @@ void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& inf
   if (!HasSequences(info, setup->options)) return;
   const auto question = [executor, setup](bool for_leader) -> SequenceStage::Question {
     return [=](std::function<void(const std::string&)> answer) {
-      asio::co_spawn(executor, AskStore(setup->target, for_leader, std::move(answer)),
-                     asio::detached);
+      Spawn(executor, "a question to the store",
+            AskStore(setup->target, for_leader, std::move(answer)));
     };
   };
   SequenceStage stage;

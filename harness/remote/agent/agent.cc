@@ -4,6 +4,7 @@
 #include <fcntl.h>
 
 #include "harness/remote/agent/channel.h"
+#include "harness/run/spawn.h"
 
 namespace cleave {
 
@@ -60,7 +61,7 @@ void Agent::Serve(Json opened) {
   channel_->Beat();
   channel_->SetPatience(kAgentPatience);
   channel_->Listen(
-      [this](Json request) { asio::co_spawn(io_, Answer(std::move(request)), asio::detached); },
+      [this](Json request) { Spawn(io_.get_executor(), "a request", Answer(std::move(request))); },
       [this](const std::string&) { io_.stop(); });
   io_.run();
 }

@@ -9,6 +9,7 @@
 #include "harness/remote/kubernetes/pod_object.h"
 #include "harness/remote/kubernetes/pod_risks.h"
 #include "harness/run/run_until_done.h"
+#include "harness/run/spawn.h"
 
 namespace cleave {
 namespace {
@@ -54,7 +55,7 @@ PodNode::PodNode(asio::io_context& io, AgentLink& link, std::filesystem::path lo
     wake_.cancel();
   });
   well_ = PodNow();
-  asio::co_spawn(io, Follow(), asio::detached);
+  Spawn(io.get_executor(), "the watch of a pod", Follow());
 }
 
 std::string PodNode::Site(const char* key) const {

@@ -6,6 +6,7 @@
 #include <boost/beast/http.hpp>
 
 #include "harness/run/asio.h"
+#include "harness/run/spawn.h"
 
 namespace cleave::embedded {
 namespace {
@@ -72,9 +73,9 @@ asio::awaitable<void> Refuse(tcp::socket& socket, Answer answer) {
 HttpServer::HttpServer(asio::io_context& io, const Endpoint& endpoint, Handler handle)
     : io_(io), handle_(std::move(handle)), acceptor_(Listen(io, endpoint)) {
   const auto serve = [this](tcp::socket socket) {
-    asio::co_spawn(io_, Serve(std::move(socket)), asio::detached);
+    Spawn(io_.get_executor(), "a client's connection", Serve(std::move(socket)));
   };
-  asio::co_spawn(io_, AcceptAll(acceptor_, serve), asio::detached);
+  Spawn(io_.get_executor(), "the port for clients", AcceptAll(acceptor_, serve));
 }
 
 asio::awaitable<void> HttpServer::Serve(tcp::socket socket) {

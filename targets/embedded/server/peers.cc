@@ -6,6 +6,7 @@
 #include <boost/asio/experimental/awaitable_operators.hpp>
 
 #include "harness/run/asio.h"
+#include "harness/run/spawn.h"
 #include "targets/embedded/code.h"
 
 namespace cleave::embedded {
@@ -87,15 +88,15 @@ Peers::Peers(asio::io_context& io, const ServerOptions& options,
     asio::ip::make_address(peers[peer].address, error);
     if (error) throw std::runtime_error(peers[peer].address + " is not an IP address");
     links_.push_back(std::make_shared<Link>(io, peers[peer]));
-    if (peer != self) asio::co_spawn(io_, WriteTo(links_.back()), asio::detached);
+    if (peer != self) Spawn(io_.get_executor(), "a link to a peer", WriteTo(links_.back()));
   }
   const auto read = [this](tcp::socket socket) {
-    asio::co_spawn(io_, ReadFrom(std::move(socket)), asio::detached);
+    Spawn(io_.get_executor(), "a link from a peer", ReadFrom(std::move(socket)));
   };
-  asio::co_spawn(io_, AcceptAll(acceptor_, read), asio::detached);
+  Spawn(io_.get_executor(), "the port for peers", AcceptAll(acceptor_, read));
   if (!options.datagrams) return;
   datagrams_ = OpenForDatagrams(io, peers[self]);
-  asio::co_spawn(io_, ReadDatagrams(), asio::detached);
+  Spawn(io_.get_executor(), "the port for datagrams", ReadDatagrams());
 }
 
 Peers::~Peers() {
