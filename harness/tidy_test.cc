@@ -74,6 +74,10 @@ bool IsTest(const std::string& path) {
          path.find("_test_") != std::string::npos;
 }
 
+std::string_view Unindented(std::string_view line) {
+  return line.substr(std::min(line.find_first_not_of(' '), line.size()));
+}
+
 /// Code points, not bytes.
 size_t Width(const std::string& line) {
   return std::count_if(line.begin(), line.end(), [](char c) { return (c & 0xC0) != 0x80; });
@@ -148,6 +152,42 @@ TEST(Tidy, ChanceComesFromTheRunsSeed) {
       EXPECT_FALSE(std::regex_search(line, chance)) << source.path << ": " << line;
     }
   }
+}
+
+/// A handler that is empty may name the one error that it expects, but not every error. A coroutine
+/// that nobody waits for is started with Spawn.
+TEST(Tidy, NoExceptionIsDiscarded) {
+  // This list may only shrink. Each of these places says why no error can matter there.
+  const std::map<std::string, int> exceptions = {
+      {"harness/controller/run_plan.cc", 1},
+      {"harness/run/clients/answers.cc", 1},
+      {"harness/shrink/original.cc", 1},
+      {"nemesis/actions/action.cc", 2},
+      {"nemesis/cues.cc", 1},
+      {"nemesis/damage.cc", 1},
+      {"nemesis/kill.cc", 2},
+      {"targets/running/look.cc", 1},
+      {"targets/user/start_fields.cc", 1},
+  };
+  const std::regex catches_all(R"(catch \((\.\.\.|const std::exception& ?\w*)\) \{ *(\}|//.*)?$)");
+  const std::regex drops(R"(asio::detached|\]\((const )?std::exception_ptr&?[,)])");
+  std::map<std::string, int> found;
+  for (const Source& source : Sources()) {
+    if (IsTest(source.path)) continue;
+    for (auto line = source.lines.begin(); line != source.lines.end(); ++line) {
+      const auto has = [&](const char* word) { return line->find(word) != std::string::npos; };
+      if (!has("catch") && !has("exception_ptr") && !has("detached")) continue;
+      const auto next = std::find_if(line + 1, source.lines.end(), [](const std::string& text) {
+        return !Unindented(text).starts_with("//");
+      });
+      const bool empty = line->ends_with("{}") ||
+                         (next != source.lines.end() && Unindented(*next).starts_with('}'));
+      if (std::regex_search(*line, drops) || (empty && std::regex_search(*line, catches_all))) {
+        ++found[source.path];
+      }
+    }
+  }
+  EXPECT_EQ(found, exceptions);
 }
 
 TEST(Tidy, NoLineIsLongerThanAHundredColumns) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/run/asio.h"
+#include "harness/run/spawn.h"
 
 namespace cleave {
 
@@ -21,7 +22,7 @@ class BadServer {
 
   BadServer(asio::io_context& io, std::vector<Script> scripts, std::string greeting = "")
       : state_(std::make_shared<State>(io, std::move(scripts), std::move(greeting))) {
-    asio::co_spawn(io, Accept(state_), asio::detached);
+    Spawn(io.get_executor(), "the bad server", Accept(state_));
   }
   uint16_t port() const { return state_->port; }
   const std::vector<std::string>& requests() const { return state_->requests; }
@@ -49,8 +50,7 @@ class BadServer {
     for (const Script& script : state->scripts) {
       asio::ip::tcp::socket socket = co_await state->acceptor.async_accept(asio::use_awaitable);
       ++state->accepted;
-      asio::co_spawn(state->acceptor.get_executor(), Serve(state, std::move(socket), &script),
-                     asio::detached);
+      Spawn(state->acceptor.get_executor(), "its script", Serve(state, std::move(socket), &script));
     }
     state->acceptor.close();  // further connections are refused, so that no test waits
   }

@@ -14,7 +14,7 @@ namespace cleave {
 /// warning of the text. While this is empty, the text goes to standard error.
 inline thread_local std::function<void(const std::string&)> on_spawn_error;
 
-/// The handler of co_spawn that reports an exception. A cancelled coroutine has not failed.
+/// For a handler of co_spawn: reports an exception. A cancelled coroutine has not failed.
 inline void ReportSpawnError(const char* what, const std::exception_ptr& error) {
   std::string text = std::string(what) + " ended with an error: ";
   try {
