@@ -64,9 +64,9 @@ class ReleasedFiles : public testing::Test {
       ASSERT_EQ(RunShell(unpack + top_.path().string()).exit_code, 0);
     }
   }
-  std::string Cleave(const std::string& arguments, int exit_code) {
+  std::string Cleave(const std::string& arguments, int exit_code, const char* release = "6e27c27") {
     const ProgramResult result =
-        RunShell("cd '" + (top_ / "6e27c27").string() + "' && " + kProgram + " " + arguments);
+        RunShell("cd '" + (top_ / release).string() + "' && " + kProgram + " " + arguments);
     EXPECT_EQ(result.exit_code, exit_code) << arguments << "\n" << result.output;
     return result.output;
   }
@@ -111,6 +111,47 @@ TEST_F(ReleasedFiles, ASearchNamesItsOptionsInTheSameOrder) {
   EXPECT_EQ(ReadNight(top_ / "6e27c27/new").tests.at(0).arguments,
             "etcd --time-limit 9s --nodes 3 --nemesis none --no-online --bug '' --serializable "
             "--bin /usr/bin --avoid clock --avoid kill:all --favour-new");
+}
+
+TEST_F(ReleasedFiles, TheFlagsOfEachReleaseAreStillInTheHelp) {
+  std::map<std::string, std::string> helps;
+  for (const auto& release : std::filesystem::directory_iterator(top_.path())) {
+    std::ifstream in(release.path() / "options.tsv");
+    for (std::string command, flag; std::getline(in, command, '\t') && std::getline(in, flag);) {
+      if (!helps.contains(command)) helps[command] = RunCleave(command + " --help").output;
+      EXPECT_THAT(helps[command], testing::ContainsRegex("[ ,]" + flag + "[^a-z-]")) << command;
+    }
+  }
+  EXPECT_TRUE(helps.contains("isolation"));
+}
+
+TEST_F(ReleasedFiles, RunsOfSqlAndMvccKeepTheirAnomalies) {
+  const auto anomalies = [](const Json& results) {
+    std::set<std::string> names;
+    for (const Json& checker : results.at("checkers")) {
+      for (const Json& anomaly : checker.value("anomalies", Json::array())) {
+        names.insert(anomaly.at("name").get<std::string>());
+      }
+    }
+    return names;
+  };
+  for (const std::string run : {"sql-invalid", "mvcc-invalid"}) {
+    const std::filesystem::path results = top_ / "168f41e" / run / "results.json";
+    const std::set<std::string> stored = anomalies(ReadUserJson(results));
+    ASSERT_FALSE(stored.empty()) << run;
+    std::filesystem::remove(results);
+    Cleave("check " + run, 1, "168f41e");
+    Cleave("report " + run, 0, "168f41e");
+    EXPECT_THAT(anomalies(ReadUserJson(results)), testing::IsSupersetOf(stored)) << run;
+  }
+}
+
+TEST_F(ReleasedFiles, TheFilesOfTheThirdReleaseStillOpen) {
+  EXPECT_THAT(Cleave("suite suite.json --output night", 1, "168f41e"),
+              HasSubstr("4 runs finished, 0 left"));
+  EXPECT_THAT(Cleave("trend night explore", 0, "168f41e"), HasSubstr("2 nights"));
+  const std::string script = top_ / "168f41e/script.json";
+  EXPECT_NO_THROW(PlanOfRow({"postgres", "--workload", "sql", "--script", script}));
 }
 
 TEST_F(ReleasedFiles, ClusterFilesArePlanned) {
