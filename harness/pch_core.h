@@ -21,3 +21,4 @@
 #include <vector>
 
 #include "harness/base/json.h"
+#include "harness/pch_templates.h"

@@ -23,6 +23,8 @@ class Launcher : public testing::Test {
     for (const char* file : {"cleave", "targets/packages.sh", "harness/expected_skips.txt"}) {
       fs::copy_file(fs::path(__FILE__).parent_path() / "../.." / file, root_.path() / file);
     }
+    root_.Write("harness/slow_tests.txt", "# a comment\nLong.One\nLong.Two\n");
+    Tool("apt-cache", "exit 100");
     Tool("systemctl", Log("systemctl \"$@\""));
     Tool("dpkg-query", "[ -e " + Path("missing") + " ] || echo installed");
     Tool("id", "echo 0");
@@ -31,8 +33,9 @@ class Launcher : public testing::Test {
                       "\nmkdir -p \"$6/harness/history\" \"$6/harness/run\" \"$6/checkers\"");
     // The program that it builds says how it was called.
     Tool("ninja", Log("ninja \"$@\"") +
+                      "\nprogram=$2/cleave; [ \"$3\" != cleave-demo ] || program=$2/$3"
                       "\nprintf '#!/bin/sh\\necho \"program $CLEAVE_COMMAND:\" \"$@\"\\n' "
-                      ">\"$2/cleave\"\nchmod 755 \"$2/cleave\"");
+                      ">\"$program\"\nchmod 755 \"$program\"");
     Tool("ctest", Log("ctest \"$@\"") + "\necho '100% tests passed'; mkdir -p " +
                       "\"$2/Testing/Temporary\"; touch \"$2/Testing/Temporary/LastTest.log\"");
   }
@@ -78,6 +81,32 @@ TEST_F(Launcher, BuildsOnceAndBecomesTheProgramThatKnowsHowItWasCalled) {
   EXPECT_EQ(first.exit_code, 0);
   EXPECT_THAT(first.output, HasSubstr("program ./cleave: test raft\n"));
   EXPECT_EQ(Launch("doctor").output, "program ./cleave: doctor\n");
+}
+
+TEST_F(Launcher, TheFirstDemoBuildsOnlyItsOwnProgramAndNoOtherCommandRunsThat) {
+  EXPECT_THAT(Launch("demo").output, HasSubstr("program ./cleave: demo\n"));
+  EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_OPTIMISE=nothing\n"));
+  EXPECT_THAT(Calls(), testing::EndsWith("build/release cleave-demo\n"));
+  EXPECT_EQ(Launch("demo").output, "program ./cleave: demo\n");
+  EXPECT_THAT(Launch("check file").output, HasSubstr("cleave: building"));
+  EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_OPTIMISE=hot\n"));
+  fs::remove(Path("build/release/cleave-demo"));
+  EXPECT_EQ(Launch("demo").output, "program ./cleave: demo\n");
+}
+
+TEST_F(Launcher, TheUsersCompilerIsKept) {
+  EXPECT_EQ(RunShell(Environment() + "CXX=my++ ./cleave doctor").exit_code, 0);
+  EXPECT_THAT(Calls(), Not(HasSubstr("clang")));
+}
+
+TEST_F(Launcher, SlowTestsRunOnlyIfTheyAreAskedFor) {
+  EXPECT_THAT(Launch("selftest").output, HasSubstr("--slow runs the slow tests"));
+  EXPECT_THAT(Calls(), testing::EndsWith("-j4 -E Long.One|Long.Two\n"));
+  EXPECT_THAT(Launch("selftest --slow").output, Not(HasSubstr("left out")));
+  EXPECT_THAT(Calls(), testing::EndsWith("-j4 -R Long.One|Long.Two\n"));
+  EXPECT_EQ(Launch("selftest --all").exit_code, 0);
+  EXPECT_THAT(Calls(), testing::EndsWith("-j4\n"));
+  EXPECT_EQ(Launch("selftest --slow -R Long").exit_code, 254);
 }
 
 TEST_F(Launcher, SaysThatItBuildsWhatHasChanged) {
@@ -189,7 +218,7 @@ TEST_F(Launcher, TheUsersChoiceOfTestsIsJoinedWithItsOwn) {
                                  "-R history -E slow -j 1\n"));
   EXPECT_THAT(Calls(), Not(HasSubstr("CLEAVE_SANITIZE")));
   EXPECT_EQ(Launch("selftest --repeat until-fail:9").exit_code, 0);
-  EXPECT_THAT(Calls(), HasSubstr("-j4 --repeat until-fail:9\n"));
+  EXPECT_THAT(Calls(), HasSubstr("-j4 -E Long.One|Long.Two --repeat until-fail:9\n"));
 }
 
 TEST_F(Launcher, SanitizersRunTheUnitTestsAloneInBuildsOfTheirOwn) {

@@ -63,7 +63,7 @@ try_sources() {
   as root 'chown -R user /srv/cleave.git; echo "user ALL=(ALL) NOPASSWD: ALL" >/etc/sudoers.d/user'
   as user 'rm -rf cleave; git clone file:///srv/cleave.git; cd cleave
     time ./cleave demo
-    ./cleave selftest
+    ./cleave selftest --all
     CLEAVE_NIGHTLY=1 ./cleave selftest -R README'
 }
 

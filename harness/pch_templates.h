@@ -1,0 +1,76 @@
+// Uses the templates that nearly every file uses. Clang then instantiates them once, in the
+// precompiled header, instead of once in each batch of files. Nothing calls this code. g++ would
+// still instantiate them in each batch, so it does not see them.
+#pragma once
+
+#include <algorithm>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/base/json.h"
+
+#ifdef __clang__
+namespace cleave::precompiled {
+
+template <typename T>
+void UseWithJson(Json& json, const std::string& key, T value) {
+  json = {{"a", value}, {key, std::as_const(value)}, {"c", T(value)}};
+  json[key] = value;
+  value = json.at("a").get<T>();
+  value = json.value("a", value);
+  value = json.value(key, T());
+}
+
+template <typename T>
+void UseInContainers(Json& json, const std::string& key, T value) {
+  UseWithJson(json, key, value);
+  std::vector<T> list = {value}, other(list.begin(), list.end());
+  list.push_back(value);
+  list.push_back(T(value));
+  list.insert(list.end(), other.begin(), other.end());
+  list.erase(std::find(list.begin(), list.end(), value));
+  list.resize(list.size());
+  other = list;
+  other = std::move(list);
+  std::sort(other.begin(), other.end());
+  json = other;
+  std::set<T> set(other.begin(), other.end());
+  set.insert(value);
+  set.insert(T(value));
+  set.erase(value);
+  std::map<std::string, T> map = {{key, value}}, copy = map;
+  map[key] = copy[std::string(key)];
+  map.erase(map.find(key));
+  copy = map;
+  std::optional<T> maybe = value, none = std::nullopt;
+  none = maybe;
+  none = std::move(maybe);
+}
+
+inline bool UseCommonTemplates(Json& json, const std::string& key) {
+  UseInContainers(json, key, key);
+  UseInContainers(json, key, 0);
+  UseInContainers(json, key, int64_t{0});
+  UseInContainers(json, key, uint32_t{0});
+  UseInContainers(json, key, json);
+  UseWithJson(json, key, size_t{0});
+  UseWithJson(json, key, 0.0);
+  UseWithJson(json, key, false);
+  const std::string text = json["a"];
+  const int number = json[0];
+  const int64_t wide = json[key];
+  const std::vector<std::string> words = json;
+  for (const auto& [name, value] : json.items()) json.push_back(value.value(name, ""));
+  json.update(Json::object({{"a", Json::array()}}));
+  json.erase("a");
+  return json == "a" || json == text || json == number || json == wide || json == true ||
+         json.contains("a") || json.contains(key) || json.find("a") == json.end() || words.empty();
+}
+
+}  // namespace cleave::precompiled
+#endif
