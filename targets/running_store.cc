@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/consent.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/nodes.h"
 #include "targets/running/time_limits.h"
@@ -105,6 +106,14 @@ std::string RunningStore::Explained(const StoreError& error) const {
   return error.what() + (full ? "; a lower --concurrency leaves more free" : AdviceFor(error));
 }
 
+std::vector<std::string> RunningStore::Warnings() const {
+  std::vector<std::string> warnings = warnings_;
+  for (const OpenQuestion& question : findings_.open()) {
+    if (claimed_) warnings.push_back("no check could tell whether " + question.whether);
+  }
+  return warnings;
+}
+
 asio::awaitable<void> RunningStore::Prepare(Cluster& cluster) {
   cluster_ = &cluster;
   not_ready_.resize(cluster.nodes().size());
@@ -119,6 +128,8 @@ asio::awaitable<void> RunningStore::Prepare(Cluster& cluster) {
     for (const std::string& action : findings_.noticed()) {
       warnings_.push_back("a later look at the store showed that Cleave would also " + action);
     }
+    // The user has agreed to this late look, and must hear its doubts before the first write.
+    if (!findings_.open().empty()) RequireConsent(OpenQuestions(), true);
   }
   co_await MakeScope();
   co_await ForEachNode(cluster, await);
@@ -151,7 +162,11 @@ asio::awaitable<void> RunningStore::MakeScope() {
     co_await FinishWithin(kFurnishTime, Furnish());
   } catch (const StoreError& error) {
     claimed_ = claimed_ || !error.definite;
-    throw std::runtime_error("cannot create " + ScopeWords() + ": " + Explained(error));
+    // The clean-up cannot see a write that still waits in the server.
+    const std::string late = "\n  the store may still do it; then run `cleave heal --connect URL " +
+                             ("--ended " + options_.scope + "`");
+    throw std::runtime_error("cannot create " + ScopeWords() + ": " + Explained(error) +
+                             (error.symbol == "timeout" && ListsLeftovers() ? late : ""));
   }
 }
 
@@ -232,12 +247,17 @@ asio::awaitable<void> RunningStore::FindServer(size_t* last, Fits fits, StoreErr
   const bool one_address = std::ranges::all_of(
       urls_, [this](const StoreUrl& url) { return url.Server() == urls_[0].Server(); });
   size_t tries = one_address ? kTriesOfOneAddress : urls_.size();
+  std::set<std::string> unfit;
   for (size_t first = *last, i = 0; i < tries; ++i) {
     const size_t server = (first + i) % urls_.size();
     try {
       RequirePresent(server);
       const bool found = co_await fits(server);
-      if (!found) continue;
+      if (!found) {
+        unfit.insert(urls_[server].Text());
+        continue;
+      }
+      if (unfit.contains(urls_[server].Text())) address_has_replicas_ = true;
       *last = server;
       co_return;
     } catch (const StoreError& error) {

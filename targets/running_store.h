@@ -25,7 +25,7 @@ class RunningStore : public Target {
   explicit RunningStore(TargetOptions options) : options_(std::move(options)) {}
 
   std::string Version() const override { return version_; }
-  std::vector<std::string> Warnings() const override { return warnings_; }
+  std::vector<std::string> Warnings() const override;
   /// Looks at the store, makes the run's scope, and waits until every server shows it.
   asio::awaitable<void> Prepare(Cluster& cluster) override;
   asio::awaitable<void> Start(Node& node) override;
@@ -48,6 +48,8 @@ class RunningStore : public Target {
   /// TargetOptions::scope must be that of the leftover. Throws like CleanUp.
   asio::awaitable<void> RemoveLeftover(Leftover leftover);
 
+  /// What the checks so far could not tell, as actions of Cleave.
+  std::vector<std::string> OpenQuestions() const;
   virtual bool ListsLeftovers() const { return true; }
   /// Where FindLeftovers has looked: "keys that begin with /scratch/cleave_".
   virtual std::string SearchedWords() const { return ""; }
@@ -71,11 +73,9 @@ class RunningStore : public Target {
   /// Logs in for the first time, and checks that the server can be tested. Writes nothing.
   virtual asio::awaitable<void> Greet(size_t server) = 0;
   /// Adds to findings_ what a run would disturb through the clients of this server. Writes nothing.
-  virtual asio::awaitable<void> Inspect(size_t /*server*/) { co_return; }
-  /// Of the server that these clients write to; nullopt if it has no limit, or does not tell it.
-  virtual asio::awaitable<std::optional<DataRoom>> RoomOf(size_t /*server*/) {
-    co_return std::nullopt;
-  }
+  virtual asio::awaitable<void> Inspect(size_t server);
+  /// Of the server that these clients write to.
+  virtual asio::awaitable<DataRoom> RoomOf(size_t /*server*/) { co_return DataRoom(); }
   /// A client's connection that has been served once; nullptr if the store has no limit on them.
   virtual asio::awaitable<std::shared_ptr<void>> HoldConnection(size_t /*server*/) {
     co_return nullptr;
@@ -112,6 +112,7 @@ class RunningStore : public Target {
   void RequireConnections(const ConnectionRoom& room);
   /// A client that finds fewer free after its login gives its connection back.
   int64_t ConnectionsToLeave() const { return main_phase_ended_ ? 1 : to_leave_; }
+  bool MainPhaseEnded() const { return main_phase_ended_; }
   /// The value of one of OwnParameters, or "".
   std::string OwnParameter(const std::string& name) const;
   size_t IndexOf(const Node& node) const;
@@ -148,7 +149,9 @@ class RunningStore : public Target {
   std::string LackOfConnections(int64_t free, const std::string& why) const;
   asio::awaitable<void> TryConnections(size_t server);
   asio::awaitable<void> RequireRoom(size_t server);
+  void RefuseAddressOfReplicas();
   asio::awaitable<void> WatchRoom(size_t server, RunNotes notes);
+  void EndEarly(const RunNotes& notes, const std::string& why);
 
   std::map<std::string, std::string> own_parameters_;
   std::vector<size_t> primaries_, replicas_;  // for each node: the server that is tried first
@@ -159,6 +162,7 @@ class RunningStore : public Target {
   int64_t moves_ = 0;
   int64_t to_leave_ = 1;
   bool limit_is_known_ = false, main_phase_ended_ = false;
+  bool address_has_replicas_ = false;  // one address has led to a replica, and then to the primary
   std::vector<std::string> not_ready_;
   std::chrono::nanoseconds probe_time_ = std::chrono::milliseconds(900);
   bool claimed_ = false, prepared_ = false;

@@ -66,6 +66,24 @@ TEST(MvccWorkload, AStoreThatMayNotBeCompactedGetsNothingHarmful) {
   }
 }
 
+TEST(MvccWorkload, NoWatchOfARunningStoreNamesARevisionBeforeTheFirstAnswer) {
+  int watches = 0;
+  for (uint64_t seed = 1; seed <= 20; ++seed) {
+    const Workload workload = FindWorkload("mvcc")->make({.seed = seed, .missing = {"compact"}});
+    std::vector<int32_t> threads = {0};
+    const Context context = {.free = threads, .threads = threads, .processes = &threads};
+    GeneratorPtr generator = workload.generator;
+    for (int i = 0; i < 50; ++i) {
+      const Step step = generator->Next(context, generator);
+      generator = step.next;
+      generator->Update(context, {EventType::kInvoke, &step.op, 0, 0, 0}, generator);
+      watches += step.op.f == "watch";
+      EXPECT_FALSE(step.op.f == "watch" && step.op.value.contains("from")) << seed;
+    }
+  }
+  EXPECT_GT(watches, 40);
+}
+
 TEST(MvccWorkload, EndsEvenWhenFinalReadsNeverSucceed) {
   EXPECT_LT(FinalInvocations(Make("mvcc"), Crashing(kSecond)).size(), 1000u);
 }

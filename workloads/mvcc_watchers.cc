@@ -18,7 +18,8 @@ MvccWatchers::MvccWatchers(const WorkloadOptions& options, bool own_store)
     : random_(Random::For(options.seed, "mvcc watchers")),
       followed_(static_cast<size_t>(options.nodes)),
       asks_progress_(random_.Chance(0.5)),
-      crowds_(random_.Chance(0.3) && own_store) {}
+      crowds_(random_.Chance(0.3) && own_store),
+      own_store_(own_store) {}
 
 Op MvccWatchers::Reopen(const Watcher& watcher, int64_t n) {
   Json request = watcher.request;
@@ -69,7 +70,9 @@ std::optional<Op> MvccWatchers::New(int node, int64_t n, const MvccRequests& req
   // A crowd that is behind a compaction gets all of its cancellations at once.
   const int64_t from =
       crowd && random.Chance(0.7) ? known.compacted - 10 : starts[random.Below(std::size(starts))];
-  if (from > 0) request["from"] = from;
+  // Before the first answer these are the store's first revisions. For a watch from there, etcd
+  // reads the history of all keys, also of the user's.
+  if (from > 0 && (own_store_ || known.newest > 0)) request["from"] = from;
   if (random.Chance(0.5)) request["prev"] = true;
   if (asks_progress_ && !crowd && random.Chance(0.2)) request["ask-progress"] = true;
   if (crowd) request["crowd"] = kMvccCrowd;

@@ -43,7 +43,7 @@ class MvccWatchers {
   std::map<int64_t, Watcher> watchers_;  // by the id of the last watch
   Random random_;
   std::vector<bool> followed_;  // by node: whether it has its lasting watcher
-  const bool asks_progress_, crowds_;
+  const bool asks_progress_, crowds_, own_store_;
 };
 
 }  // namespace cleave

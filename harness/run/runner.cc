@@ -68,6 +68,7 @@ struct Runner::Worker {
   int32_t process = 0;  // the process of that operation
   /// When to cancel the operation, and then when to abandon it; or when a sleep or a pause ends.
   int64_t deadline = INT64_MAX;
+  int64_t pause = 0;                     // the last one; 0 after an operation that was served
   bool busy = false, cancelled = false;  // a worker that pauses is neither busy nor free
 };
 
@@ -327,9 +328,11 @@ void Runner::Finish(Worker& worker, EventType type, bool served) {
   --busy_;
   held_ = Step{};
   if (served) {
+    worker.pause = 0;
     Free(worker);
   } else {
-    worker.deadline = now + config_.pause;
+    worker.pause = std::max(config_.pause, std::min(2 * worker.pause, config_.longest_pause));
+    worker.deadline = now + worker.pause;
     next_deadline_ = std::min(next_deadline_, worker.deadline);
   }
   if (generator_) {
@@ -459,6 +462,7 @@ void Runner::End(std::exception_ptr error) {
   for (const auto& worker : workers_) {
     if (error != nullptr) GiveUp(*worker);
     worker->deadline = INT64_MAX;  // pauses end with the run
+    worker->pause = 0;
   }
   context_.free = context_.threads;
   timer_.cancel();

@@ -30,6 +30,8 @@ struct RunnerConfig {
   /// How long a process waits after an operation that its node did not serve. Otherwise refusals
   /// would fill the history, and keep a server busy that is just recovering.
   int64_t pause = kSecond / 10;
+  /// The pause doubles up to this with each such operation in a row; 0: it never grows.
+  int64_t longest_pause = 0;
   uint64_t seed = 0;  // for choices between equals
   /// Opens a client for a process. If it throws, the operation fails, because nothing was sent.
   std::function<std::unique_ptr<Client>(int32_t process, int32_t thread)> open;

@@ -240,16 +240,16 @@ TEST_F(RunnerTest, AfterAnExceptionAReadHasFailedAndAnythingElseIsUnknown) {
                           "1 invoke read null", R"(1 fail read null ["exception","broken pipe"])"));
 }
 
-TEST_F(RunnerTest, AProcessWaitsAfterAnOperationThatItsNodeDidNotServe) {
+TEST_F(RunnerTest, AProcessWaitsLongerAfterEachOperationThatItsNodeDidNotServe) {
   config_.concurrency = 1;
   config_.pause = 20 * kMillisecond;
+  config_.longest_pause = kSecond;
   behaviour_ = [](const Invocation&) -> asio::awaitable<Completion> {
     throw StoreError("connection-refused", "", true);
   };
-  Run(gen::Phases({Writes(1), Writes(1)}));
-  const auto lines = Lines();
-  ASSERT_EQ(lines.size(), 4u);
-  EXPECT_GE(lines[2]["time"].get<int64_t>() - lines[1]["time"].get<int64_t>(), config_.pause);
+  Run(gen::Phases({Writes(1), Writes(2)}));
+  const auto at = [lines = Lines()](size_t i) { return lines.at(i)["time"].get<int64_t>(); };
+  for (const int n : {1, 2}) EXPECT_GE(at(2 * n) - at(2 * n - 1), n * config_.pause);
 }
 
 TEST_F(RunnerTest, TheWaitOfAProcessEndsWithTheRunOrItsTimeAndDelaysNoAnswer) {

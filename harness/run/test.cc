@@ -96,6 +96,8 @@ class Test : public std::enable_shared_from_this<Test> {
     if (!options.fault_inject.empty()) config.nemesis_timeout += 4 * options.fault_timeout;
     if (setup_.nemesis != nullptr) config.nemesis_timeout += setup_.nemesis->ExtraTime();
     config.nemesis_timeout += ExtraTimeForPods(setup_.cluster).count();
+    // Somebody else's store must not be flooded with logins while it is in trouble.
+    if (options.running) config.longest_pause = kSecond;
     config.seed = options.seed;
     config.open = [this](int32_t process, int32_t thread) {
       Node& node = NodeOf(thread);

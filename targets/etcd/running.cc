@@ -36,6 +36,13 @@ int64_t EtcdGauge(const std::string& metrics, const std::string& name) {
   return static_cast<int64_t>(std::strtod(metrics.c_str() + line + name.size() + 2, nullptr));
 }
 
+constexpr const char* kEtcdStatusRemedy = "etcdctl user grant-role USER root";
+
+SafetyAnswer WhyNoEtcdStatus(const Json& status) {
+  return SafetyAnswer::CannotTell(status.empty() ? "this user may not read etcd's status"
+                                                 : "etcd's status was unexpected");
+}
+
 class RunningEtcd : public RunningStore {
  public:
   using RunningStore::RunningStore;
@@ -106,6 +113,11 @@ class RunningEtcd : public RunningStore {
                        "choose another ?prefix=");
     }
     const Json status = co_await StatusOf(server);
+    if (!status.contains("dbSize")) {
+      findings_.LeaveOpen(WhyNoEtcdStatus(status),
+                          {"etcd has raised an alarm",
+                           "the run would write to a damaged or full store", kEtcdStatusRemedy});
+    }
     for (const Json& error : status.value("errors", Json::array())) {
       const std::string text = error.is_string() ? error.get<std::string>() : "";
       if (text.find("alarm:") == std::string::npos) continue;
@@ -116,26 +128,33 @@ class RunningEtcd : public RunningStore {
   }
 
   /// One member over its quota makes the whole cluster refuse writes, until somebody compacts it.
-  asio::awaitable<std::optional<DataRoom>> RoomOf(size_t server) override {
+  asio::awaitable<DataRoom> RoomOf(size_t server) override {
     constexpr int64_t kUsualQuota = int64_t{2} << 30;
     DataRoom room;
     const std::string metrics = co_await MetricsOf(server);
     room.used = EtcdGauge(metrics, "etcd_mvcc_db_total_size_in_bytes");
     room.limit = EtcdGauge(metrics, "etcd_server_quota_backend_bytes");
+    room.name = "quota";
+    room.harm = "make etcd refuse all writes";
+    room.remedy = "compact and defragment it, or raise --quota-backend-bytes";
     if (room.used == 0 || room.limit == 0) {
       const Json status = co_await StatusOf(server);
       room.used = std::strtoll(status.value("dbSize", "").c_str(), nullptr, 10);
       room.limit = std::strtoll(status.value("dbSizeQuota", "").c_str(), nullptr, 10);  // from 3.6
     }
+    if (room.limit == 0) room.limit = quotas_[server];  // A fault may have struck /metrics.
+    quotas_[server] = room.limit;
+    const SafetyAnswer hidden =
+        SafetyAnswer::CannotTell("neither /metrics nor the status tells it");
+    const std::string remedy = "let this machine read etcd's /metrics";
     if (room.limit == 0 && room.used > 0 && room.used < kUsualQuota) {
-      findings_.Notice("assume etcd's usual quota of 2 GiB, because it does not tell its own");
+      findings_.LeaveOpen(hidden, {"etcd has its usual quota of 2 GiB",
+                                   "with a lower one, a run could " + room.harm, remedy});
       room.limit = kUsualQuota;
     }
-    if (room.limit == 0) findings_.Notice("write without knowing how near etcd is to its quota");
-    if (room.limit <= 0) co_return std::nullopt;
-    room.name = "quota";
-    room.harm = "make etcd refuse all writes";
-    room.remedy = "compact and defragment it, or raise --quota-backend-bytes";
+    const bool known = room.limit != 0 && room.used > 0;
+    room.limited = known ? SafetyAnswer::Of(room.limit > 0) : hidden;
+    if (!known) room.remedy = remedy;
     co_return room;
   }
 
@@ -158,7 +177,7 @@ class RunningEtcd : public RunningStore {
       const HttpReply reply = co_await http.Request(method, path, body);
       co_return reply.status == 200 ? reply.body : std::string();
     } catch (const StoreError&) {
-      co_return "";
+      co_return "";  // The caller asks for the status instead, which fails if etcd is away.
     }
   }
 
@@ -218,6 +237,7 @@ class RunningEtcd : public RunningStore {
   }
 
   std::vector<std::shared_ptr<EtcdLogin>> logins_;
+  std::map<size_t, int64_t> quotas_;  // by server, as last seen
   std::string prefix_;
   const std::shared_ptr<EtcdWatches> watches_ = MakeEtcdWatches();
 };

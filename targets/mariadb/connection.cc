@@ -77,6 +77,7 @@ MariadbConnection::MariadbConnection(std::optional<TimePoint> deadline)
 }
 
 MariadbConnection::~MariadbConnection() {
+  if (socket_ && unfinished_ && abandoned_) abandoned_->Add(server_, socket_->native_handle());
   // mysql_close sends a farewell. It would block while an unfinished request fills the socket's
   // buffer.
   if (socket_ && unfinished_) shutdown(socket_->native_handle(), SHUT_RDWR);
@@ -88,13 +89,27 @@ asio::awaitable<std::unique_ptr<MariadbConnection>> MariadbConnection::Open(
     MariadbServer server, std::optional<std::chrono::milliseconds> time) {
   std::optional<TimePoint> deadline;
   if (time) deadline = std::chrono::steady_clock::now() + *time;
+  if (server.abandoned) server.abandoned->RequireRoom(server.Name());
   std::unique_ptr<MariadbConnection> connection(new MariadbConnection(deadline));
+  connection->abandoned_ = server.abandoned;
+  connection->server_ = server.Name();
   if (server.login) {
     co_await connection->LogIn(server);
   } else {
     co_await connection->Connect(server);
   }
-  co_await connection->Run("SET SESSION TRANSACTION ISOLATION LEVEL " + server.isolation);
+  try {
+    if (!server.isolation.empty()) {
+      co_await connection->Run("SET SESSION TRANSACTION ISOLATION LEVEL " + server.isolation);
+    }
+  } catch (const StoreError& error) {
+    // TiDB, and servers that say "not supported yet".
+    if (error.symbol != "error-8048" && error.symbol != "error-1235") throw;
+    throw StoreError(error.symbol,
+                     "the server refuses the level " + server.isolation + " (" + error.what() +
+                         "): choose another with --isolation",
+                     true);
+  }
   if (server.sync_wait) {
     co_await connection->Run("SET SESSION wsrep_sync_wait = " + std::to_string(*server.sync_wait));
   }

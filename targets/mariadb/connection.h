@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "harness/run/asio.h"
+#include "targets/sql/abandoned_sessions.h"
 #include "targets/sql/connection.h"
 
 struct st_mysql;
@@ -30,13 +31,17 @@ struct MariadbServer {
   std::string address;  // may be a name
   uint16_t port = kMariadbPort;
   /// The isolation level of every transaction: "READ COMMITTED", "REPEATABLE READ" or
-  /// "SERIALIZABLE".
+  /// "SERIALIZABLE". "": the server's default.
   std::string isolation = "SERIALIZABLE";
   /// Galera's wsrep_sync_wait: before which statements the node waits until it has applied what the
   /// cluster committed. Bits: 1 reads, 2 UPDATE and DELETE, 4 INSERT. nullopt: do not set it.
   std::optional<int> sync_wait;
   /// nullptr: kMariadbUser, without TLS.
   std::shared_ptr<const MariadbLogin> login = nullptr;
+  /// Only for the clients of a workload.
+  std::shared_ptr<AbandonedSessions> abandoned = nullptr;
+
+  std::string Name() const { return address + ":" + std::to_string(port); }
 };
 
 class MariadbConnection : public SqlConnection {
@@ -80,6 +85,8 @@ class MariadbConnection : public SqlConnection {
   bool lacks_tls_ = false;   // the login needs it, and the server offers none
   bool alive_ = true;        // no error has ended it
   bool unfinished_ = false;  // a call of the library has not ended
+  std::shared_ptr<AbandonedSessions> abandoned_;
+  std::string server_;  // its name in abandoned_
 };
 
 }  // namespace cleave

@@ -56,6 +56,7 @@ constexpr ErrorNumber kNumbers[] = {
     {1406, "data-too-long", Effect::kNone},           // ER_DATA_TOO_LONG
     {1792, "read-only", Effect::kNone},               // ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION
     {1836, "read-only", Effect::kNone},               // ER_READ_ONLY_MODE
+    {1874, "read-only", Effect::kNone},               // ER_INNODB_READ_ONLY
     {1927, "connection-killed", Effect::kLost},       // ER_CONNECTION_KILLED
     {2002, "connection-failed", Effect::kNone},       // CR_CONNECTION_ERROR
     {2003, "connection-failed", Effect::kNone},       // CR_CONN_HOST_ERROR

@@ -124,7 +124,9 @@ class Galera : public Target {
   }
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
-    return MakeMariadbClient(options_.interface, ServerOf(node));
+    MariadbServer server = ServerOf(node);
+    server.abandoned = abandoned_;
+    return MakeMariadbClient(options_.interface, server);
   }
 
   std::map<std::string, std::string> Access(const Node& node) const override {
@@ -235,6 +237,7 @@ class Galera : public Target {
   }
 
   const TargetOptions options_;
+  const std::shared_ptr<AbandonedSessions> abandoned_ = std::make_shared<AbandonedSessions>();
   const std::string flush_;  // innodb_flush_log_at_trx_commit
   MariadbOnNodes programs_;
   std::map<std::string, std::string> providers_;  // by node

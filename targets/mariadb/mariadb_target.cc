@@ -79,7 +79,9 @@ class Mariadb : public Target {
   }
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
-    return MakeMariadbClient(options_.interface, MariadbServerOf(node, options_));
+    MariadbServer server = MariadbServerOf(node, options_);
+    server.abandoned = abandoned_;
+    return MakeMariadbClient(options_.interface, server);
   }
 
   std::map<std::string, std::string> Access(const Node& node) const override {
@@ -93,6 +95,7 @@ class Mariadb : public Target {
   const std::string name_;  // of the target
   MariadbOnNodes programs_;
   std::string server_;  // the node's name
+  const std::shared_ptr<AbandonedSessions> abandoned_ = std::make_shared<AbandonedSessions>();
   bool has_tables_ = false;
 };
 

@@ -1,8 +1,8 @@
 // What a new table can disturb in a running MariaDB or MySQL. Everything here only reads. What the
-// server lacks or hides is skipped.
+// server lacks or hides becomes an open question.
 #pragma once
 
-#include <optional>
+#include <string>
 
 #include "harness/run/target.h"
 #include "targets/running/findings.h"
@@ -15,9 +15,14 @@ namespace cleave {
 asio::awaitable<bool> InspectMariadb(SqlConnection& connection, const TargetOptions& options,
                                      StoreFindings* findings);
 
-/// For a server that takes writes. Throws StoreRefused if it replicates from another one.
-asio::awaitable<void> RefuseWritableReplica(SqlConnection& connection, StoreFindings* findings);
+/// After so many interrupted logins in a row the server blocks this machine: see login_pace.h.
+asio::awaitable<int64_t> InterruptedLoginLimit(SqlConnection& connection,
+                                               const TargetOptions& options,
+                                               StoreFindings* findings);
 
-asio::awaitable<std::optional<ConnectionRoom>> MariadbConnectionsLeft(SqlConnection& connection);
+/// The statement that lets this account read the status of the binary log and of replication.
+asio::awaitable<std::string> GrantToSeeReplication(SqlConnection& connection);
+
+asio::awaitable<ConnectionRoom> MariadbConnectionsLeft(SqlConnection& connection);
 
 }  // namespace cleave

@@ -1,9 +1,16 @@
 // A running MariaDB, MySQL or Galera cluster.
 #include "targets/mariadb/running.h"
 
+#include <strings.h>
+
+#include <utility>
+
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/login.h"
+#include "targets/mariadb/login_pace.h"
 #include "targets/mariadb/neighbours.h"
+#include "targets/mariadb/replica.h"
+#include "targets/running/time_limits.h"
 #include "targets/sql/running.h"
 
 namespace cleave {
@@ -13,6 +20,17 @@ namespace {
 constexpr const char* kMariadbSession =
     "SET SESSION autocommit = 1, completion_type = 0, default_storage_engine = InnoDB, "
     "innodb_lock_wait_timeout = 1";
+/// Aurora's readers have only the second.
+constexpr const char* kReadOnlyVariables =
+    "SHOW VARIABLES WHERE Variable_name IN ('read_only', 'innodb_read_only')";
+constexpr const char* kSessionVariables =
+    "SHOW VARIABLES WHERE Variable_name IN ('autocommit', 'transaction_isolation', 'tx_isolation')";
+
+/// The variable got a new name with MySQL 8 and MariaDB 11.
+SqlReply IsolationVariable(const SqlReply& variables) {
+  const SqlReply level = variables.Variable("transaction_isolation");
+  return level.Unknown() ? variables.Variable("tx_isolation") : level;
+}
 
 class RunningMariadb : public RunningSql {
  public:
@@ -30,13 +48,19 @@ class RunningMariadb : public RunningSql {
     return access;
   }
 
+  bool AfterClients() override {
+    for (auto& [name, pace] : paces_) pace.ShortenPause();
+    return RunningSql::AfterClients();
+  }
+
  private:
   void Configure(StoreUrl& url) override {
     MariadbServer& server = servers_.emplace_back();
     server.login = std::make_shared<MariadbLogin>(ReadMariadbLogin(url));
     server.address = url.host;
     if (url.port != 0) server.port = url.port;
-    server.isolation = IsolationOf(options_, "repeatable-read");
+    // `cleave heal` has no clients, and must also work where a level is refused.
+    server.isolation = options_.clients == 0 ? "" : IsolationOf(options_, "repeatable-read");
     if (galera_) server.sync_wait = std::stoi(options_.Flag("sync-wait", "1"));
   }
 
@@ -45,16 +69,53 @@ class RunningMariadb : public RunningSql {
     if (urls_[server].port != 0) servers_[server].port = urls_[server].port;
   }
 
-  asio::awaitable<Connection> LogIn(size_t server) override {
-    Connection connection = co_await MariadbConnection::Open(servers_[server]);
+  asio::awaitable<Connection> LogIn(size_t index, SqlLogin login) override {
+    MariadbServer server = servers_[index];
+    server.abandoned = login.abandoned;
+    Connection connection = co_await OpenAtPace(server);
     co_await connection->Run(kMariadbSession);
     co_await EnterScope(*connection);
     co_return connection;
   }
 
-  asio::awaitable<bool> TakesWrites(SqlConnection& connection) override {
-    const std::string read_only = co_await AskSql(connection, "SELECT @@read_only");
-    co_return read_only == "0" || read_only == "OFF";
+  asio::awaitable<Connection> OpenAtPace(MariadbServer server) {
+    using End = LoginPace::End;
+    LoginPace& pace = paces_[server.Name()];
+    while (pace.Crowded()) co_await SpareTheStore(std::chrono::milliseconds(5));
+    const LoginPace::Time now = std::chrono::steady_clock::now();
+    if (pace.Pauses(now)) {
+      throw StoreError("backing-off",
+                       "Cleave pauses after interrupted logins, so that the server does not block "
+                       "this machine (max_connect_errors)",
+                       true);
+    }
+    pace.Begin(now);
+    try {
+      Connection connection = co_await MariadbConnection::Open(std::move(server));
+      pace.Finish(End::kLoggedIn);
+      co_return connection;
+    } catch (const StoreError& error) {
+      pace.Finish(error.definite ? End::kRefused : End::kInterrupted);
+      throw;
+    } catch (const std::exception&) {  // It was cancelled.
+      pace.Finish(End::kInterrupted);
+      throw;
+    }
+  }
+
+  asio::awaitable<SafetyAnswer> IsReadOnly(SqlConnection& connection) override {
+    const SqlReply variables = co_await AskServer(connection, kReadOnlyVariables);
+    const SafetyAnswer server = variables.Variable("read_only").IsOn();
+    const SqlReply engine = variables.Variable("innodb_read_only");
+    co_return server.kind() != SafetyAnswer::Kind::kNo || engine.Unknown() ? server : engine.IsOn();
+  }
+
+  asio::awaitable<void> RequirePrimary(SqlConnection& connection) override {
+    if (galera_ || findings_.Allows(Hazard::kReplica)) co_return;
+    // If this account cannot tell, the look has told the user.
+    const SafetyAnswer replica = co_await AppliesReplication(connection);
+    if (replica.kind() != SafetyAnswer::Kind::kYes) co_return;
+    throw StoreError("no-primary", "a server takes writes, but " + replica.why(), true);
   }
 
   /// Filters of replication judge a statement by the session's database, and a row by its table's.
@@ -79,20 +140,55 @@ class RunningMariadb : public RunningSql {
   asio::awaitable<void> InspectPrimary(SqlConnection& connection) override {
     const bool logs_new_schema = co_await InspectMariadb(connection, options_, &findings_);
     if (!logs_new_schema) places_.new_schema = false;
+    if (options_.empty) co_return;
+    const SqlReply variables = co_await AskServer(connection, kSessionVariables);
+    RequireIsolation(IsolationOf(options_, "repeatable-read"), IsolationVariable(variables));
+    RequireSetting("autocommit", "ON", variables.Variable("autocommit"));
+    if (!database_.empty()) co_await RequireDatabase(connection, database_);
+  }
+
+  asio::awaitable<void> RequireDatabase(SqlConnection& connection, std::string database) {
+    // With lower_case_table_names the server changes the name's case.
+    const SqlReply shown = co_await AskServer(connection, "SELECT COALESCE(DATABASE(), 'none')");
+    if (strcasecmp(shown.Value().value_or("").c_str(), database.c_str()) == 0) co_return;
+    RequireSetting("database", database, shown);
+  }
+
+  /// A workload's client names the run's schema in its login, so that must exist by now.
+  asio::awaitable<void> InspectFirstTable(SqlConnection&) override {
+    if (!options_.empty) co_return;
+    MariadbServer server = servers_[primary_];
+    const auto login = std::make_shared<MariadbLogin>(*server.login);
+    login->options["database"] = scope_.name;
+    server.login = login;
+    const Connection connection = co_await OpenAtPace(server);
+    co_await RequireDatabase(*connection, scope_.name);
+  }
+
+  /// Nothing but a statement sets the level of a workload's client.
+  asio::awaitable<void> NoticeDefaultIsolation(MariadbServer server) {
+    const std::string wanted = std::exchange(server.isolation, "");
+    const Connection connection = co_await OpenAtPace(server);
+    const SqlReply variables = co_await AskServer(*connection, kSessionVariables);
+    findings_.Notice("leave it to the workload's client to set the level " + wanted +
+                     "; its sessions begin with " +
+                     IsolationVariable(variables).Value().value_or("an unknown level"));
   }
 
   asio::awaitable<void> InspectSession(SqlConnection& connection) override {
     if (!galera_) co_await RefuseWritableReplica(connection, &findings_);
   }
 
-  asio::awaitable<std::optional<ConnectionRoom>> ConnectionsLeft(
-      SqlConnection& connection) override {
+  asio::awaitable<ConnectionRoom> ConnectionsLeft(SqlConnection& connection) override {
     return MariadbConnectionsLeft(connection);
   }
 
   asio::awaitable<void> Greet(size_t server) override {
-    const Connection connection = co_await LogIn(server);
+    const Connection connection = co_await LogInToCheck(server);
     version_ = co_await AskSql(*connection, "SELECT VERSION()");
+    const int64_t limit = co_await InterruptedLoginLimit(*connection, options_, &findings_);
+    paces_[servers_[server].Name()].SetLimit(limit);
+    if (options_.empty) co_await NoticeDefaultIsolation(servers_[server]);
     if (galera_) {
       const std::string on = co_await AskSql(*connection, "SELECT @@global.wsrep_on");
       if (on != "1" && on != "ON") throw std::runtime_error("it is no member of a Galera cluster");
@@ -100,6 +196,7 @@ class RunningMariadb : public RunningSql {
     }
     const bool writable = co_await TakesWrites(*connection);
     if (!writable) co_return;
+    primary_ = server;
     if (!HasOneUrlForAll() && ++writable_ > 1) {
       throw StoreRefused(
           "another server takes writes, too, and writes to a replica would stop its replication: "
@@ -110,7 +207,9 @@ class RunningMariadb : public RunningSql {
 
   const bool galera_;
   std::vector<MariadbServer> servers_;
+  std::map<std::string, LoginPace> paces_;  // by MariadbServer::Name
   int writable_ = 0;
+  size_t primary_ = 0;    // at the look
   std::string database_;  // of the tables; "": the run's own, or that of the login
 };
 

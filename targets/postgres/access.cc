@@ -1,6 +1,9 @@
 // See access.h.
 #include "targets/postgres/access.h"
 
+#include <cctype>
+#include <vector>
+
 namespace cleave {
 
 void AddPostgresAccess(StoreUrl url, std::map<std::string, std::string>* access) {
@@ -20,6 +23,27 @@ void AddPostgresAccess(StoreUrl url, std::map<std::string, std::string>* access)
   for (const auto& [name, value] : variables) {
     if (!value.empty()) values[name] = value;  // Otherwise the caller's counts, as for Cleave.
   }
+}
+
+std::map<std::string, std::string> SettingsInOptions(const std::string& options) {
+  std::vector<std::string> words(1);
+  for (size_t i = 0; i < options.size(); ++i) {
+    if (options[i] == ' ') {
+      words.emplace_back();
+      continue;
+    }
+    if (options[i] == '\\' && i + 1 < options.size()) ++i;
+    words.back() += options[i];
+  }
+  std::map<std::string, std::string> settings;
+  for (const std::string& word : words) {
+    const size_t begin = word.starts_with('-') ? 2 : 0, equals = word.find('=', begin);
+    if (equals == std::string::npos) continue;
+    std::string name = word.substr(begin, equals - begin);
+    for (char& c : name) c = c == '-' ? '_' : static_cast<char>(std::tolower(c));
+    settings[name] = word.substr(equals + 1);
+  }
+  return settings;
 }
 
 }  // namespace cleave

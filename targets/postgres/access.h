@@ -12,4 +12,7 @@ namespace cleave {
 /// SCHEMA if it has one. So a client needs no statement for either.
 void AddPostgresAccess(StoreUrl url, std::map<std::string, std::string>* access);
 
+/// The settings in libpq's parameter `options`: "-c role=app --search-path=shop".
+std::map<std::string, std::string> SettingsInOptions(const std::string& options);
+
 }  // namespace cleave

@@ -101,16 +101,25 @@ pg_conn* BeginToConnect(const PostgresServer& server) {
 PostgresConnection::PostgresConnection(pg_conn* connection, std::optional<TimePoint> deadline)
     : connection_(connection), deadline_(deadline) {}
 
-PostgresConnection::~PostgresConnection() { PQfinish(connection_); }
+PostgresConnection::~PostgresConnection() {
+  const bool logs_in = !Alive() && PQstatus(connection_) != CONNECTION_BAD;
+  const bool waits = logs_in || PQtransactionStatus(connection_) == PQTRANS_ACTIVE;
+  PQfinish(connection_);
+  if (waits && abandoned_ && socket_) abandoned_->Add(server_, socket_->native_handle());
+}
 
 asio::awaitable<std::unique_ptr<PostgresConnection>> PostgresConnection::Open(
     PostgresServer server, std::optional<std::chrono::milliseconds> time) {
   std::optional<TimePoint> deadline;
   if (time) deadline = std::chrono::steady_clock::now() + *time;
+  const std::string name = server.url.empty() ? server.address : server.url;
+  if (server.abandoned) server.abandoned->RequireRoom(name);
   pg_conn* started = BeginToConnect(server);
   if (started == nullptr) throw std::bad_alloc();
   std::unique_ptr<PostgresConnection> connection(new PostgresConnection(started, deadline));
   if (!server.url.empty()) connection->isolation_ = server.isolation;
+  connection->abandoned_ = server.abandoned;
+  connection->server_ = name;
   co_await connection->Connect();
   if (server.advisory_locks > 0) {
     const std::vector<std::string> count(1, std::to_string(server.advisory_locks));
@@ -212,6 +221,13 @@ bool PostgresConnection::InTransaction() const {
 }
 
 int PostgresConnection::AnnouncedProcess() const { return PQbackendPID(connection_); }
+
+std::string PostgresConnection::AskedUser() const { return PQuser(connection_); }
+
+std::string PostgresConnection::AskedOptions() const {
+  const char* options = PQoptions(connection_);
+  return options == nullptr ? "" : options;
+}
 
 bool PostgresConnection::Alive() const { return PQstatus(connection_) == CONNECTION_OK; }
 

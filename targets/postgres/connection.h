@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/run/asio.h"
+#include "targets/sql/abandoned_sessions.h"
 #include "targets/sql/connection.h"
 
 struct pg_conn;
@@ -32,6 +33,8 @@ struct PostgresServer {
   /// Of a server that was running before; replaces address, port, user and database. The session
   /// gets no settings, because a pooler may share it: each BEGIN names `isolation` instead.
   std::string url = {};
+  /// Only for the clients of a workload.
+  std::shared_ptr<AbandonedSessions> abandoned = nullptr;
 };
 
 /// A standby does not support serializable transactions.
@@ -53,6 +56,9 @@ class PostgresConnection : public SqlConnection {
   bool Alive() const override;
   /// The process that the server named at the login. A pooler makes one up.
   int AnnouncedProcess() const;
+  /// What the login has asked for, from the URL or from libpq's variables and files.
+  std::string AskedUser() const;
+  std::string AskedOptions() const;
 
  private:
   using Socket = asio::posix::stream_descriptor;
@@ -70,6 +76,8 @@ class PostgresConnection : public SqlConnection {
   std::optional<TimePoint> deadline_;
   std::shared_ptr<Socket> socket_;
   std::string isolation_;  // "": the session has it
+  std::shared_ptr<AbandonedSessions> abandoned_;
+  std::string server_;  // its name in abandoned_
 };
 
 }  // namespace cleave

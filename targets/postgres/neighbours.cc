@@ -4,56 +4,64 @@
 #include "targets/postgres/neighbours.h"
 
 #include <algorithm>
-#include <cstdlib>
+#include <optional>
 
 #include "harness/base/words.h"
-#include "targets/sql/running.h"
+#include "targets/postgres/standbys.h"
+#include "targets/sql/questions.h"
+#include "targets/sql/scope.h"
 
 namespace cleave {
 namespace {
 
-using CatalogNames = std::vector<std::string>;
-
 constexpr const char* kStopsSubscribers = ", and a subscriber stops at a table that it lacks";
 constexpr const char* kOtherDatabase = "test in another database of this server";
+constexpr const char* kWhetherPublished = "a publication would get the run's tables";
+constexpr const char* kRiskOfPublication = "a subscriber stops at a table that it lacks";
 
 /// A question whose rows are names. Its words stand before and after each name.
 struct PostgresNeighbour {
   const char* sql;
   const char *before, *after;
   std::optional<Hazard> hazard;  // none: it is only noticed
+  const char *whether, *risk;    // see OpenQuestion
 };
 
 constexpr PostgresNeighbour kPostgresNeighbours[] = {
     {"SELECT pubname FROM pg_publication WHERE puballtables", "the publication ",
-     " is FOR ALL TABLES, and a subscriber stops at a table that it lacks", Hazard::kPublication},
+     " is FOR ALL TABLES, and a subscriber stops at a table that it lacks", Hazard::kPublication,
+     kWhetherPublished, kRiskOfPublication},
     // These two plugins send only the tables that somebody has listed.
     {"SELECT slot_name || ' (' || plugin || ')' FROM pg_replication_slots "
      "WHERE database = current_database() AND plugin NOT IN ('pgoutput', 'pglogical_output')",
      "the logical slot ", " captures every table, and its consumer may fail on a new one",
-     Hazard::kChangeCapture},
+     Hazard::kChangeCapture, "a logical slot captures every table",
+     "its consumer may fail on a new table"},
     {"SELECT slot_name FROM pg_replication_slots WHERE NOT active AND restart_lsn IS NOT NULL",
-     "add to the WAL that the inactive slot ", " holds back", std::nullopt},
+     "add to the WAL that the inactive slot ", " holds back", std::nullopt,
+     "an inactive slot holds back WAL", "the run's writes would stay on the server's disk"},
     {"SELECT evtname FROM pg_event_trigger WHERE evtenabled IN ('O', 'A')",
-     "fire the event trigger ", " when it creates and drops tables", std::nullopt},
+     "fire the event trigger ", " when it creates and drops tables", std::nullopt,
+     "the database has event triggers", "they would fire for the run's tables"},
 };
 
-/// Each row has a schema in quotes, and a publication. They came with PostgreSQL 15.
+/// This catalog came with PostgreSQL 15, as did publications of schemas.
 constexpr const char* kSchemaPublications =
-    R"(SELECT '"' || replace(nspname, '"', '""') || '" ' || pubname FROM pg_publication_namespace )"
+    "SELECT pubname, nspname FROM pg_publication_namespace "
     "JOIN pg_namespace n ON n.oid = pnnspid JOIN pg_publication p ON p.oid = pnpubid";
 
-constexpr const char* kMissingStandby =
-    "SELECT current_setting('synchronous_standby_names') "
-    "WHERE current_setting('synchronous_commit') NOT IN ('off', 'local') "
-    "AND NOT EXISTS (SELECT FROM pg_stat_replication)";
+constexpr const char* kWantedStandbys =
+    "SELECT current_setting('synchronous_commit') NOT IN ('off', 'local'), "
+    "current_setting('synchronous_standby_names'), quote_ident(current_user)";
+constexpr const char* kWalSenders =
+    "SELECT coalesce(application_name, ''), coalesce(sync_state, '') FROM pg_stat_replication";
 
 /// Superusers may use the reserved connections, but Cleave leaves them to administrators.
 constexpr const char* kTightestPostgresLimit =
     "WITH sessions AS (SELECT datid, usesysid FROM pg_stat_activity "
     "  WHERE datid IS NOT NULL AND usesysid IS NOT NULL), "
     "me AS (SELECT * FROM pg_roles WHERE rolname = session_user AND NOT rolsuper) "
-    "SELECT room || ' ' || name FROM ("
+    "SELECT room, name FROM ("
     "SELECT current_setting('max_connections')::int "
     "  - current_setting('superuser_reserved_connections')::int "
     "  - coalesce(current_setting('reserved_connections', true)::int, 0) "
@@ -69,47 +77,71 @@ constexpr const char* kWritableSchemas =
     "SELECT nspname FROM pg_namespace WHERE has_schema_privilege(oid, 'CREATE') "
     "AND has_schema_privilege(oid, 'USAGE') AND nspname !~ '^(pg_|information_schema$)' ORDER BY 1";
 
-asio::awaitable<CatalogNames> NamesInCatalog(SqlConnection& connection, std::string sql,
-                                             std::optional<Hazard> hazard,
-                                             StoreFindings* findings) {
-  std::string why;
-  const auto names = co_await SqlColumn(connection, std::move(sql), 0, &why);
-  if (hazard && why == "sqlstate-42501") {
-    findings->Refuse(*hazard, "this user may not read which tables are replicated",
-                     "grant SELECT on the catalogs pg_publication* and pg_replication_slots");
-  }
-  co_return names.value_or(CatalogNames());
+/// Everybody may read these catalogs, unless an administrator has taken that away on purpose.
+void RefuseHiddenCatalog(const SqlReply& reply, Hazard hazard, StoreFindings* findings) {
+  if (!reply.Denied()) return;
+  findings->Refuse(hazard, "this user may not read which tables are replicated",
+                   "grant SELECT on the catalogs pg_publication* and pg_replication_slots");
 }
 
-asio::awaitable<CatalogNames> PublicationsOfSchema(SqlConnection& connection, std::string schema,
-                                                   StoreFindings* findings) {
-  const CatalogNames pairs =
-      co_await NamesInCatalog(connection, kSchemaPublications, Hazard::kPublication, findings);
-  const std::string start = QuotedSqlName(schema, '"') + " ";
-  CatalogNames publications;
-  for (const std::string& pair : pairs) {
-    if (pair.starts_with(start)) publications.push_back(pair.substr(start.size()));
-  }
-  co_return publications;
+/// Yes has the name of a publication.
+asio::awaitable<SafetyAnswer> IsSchemaPublished(SqlConnection& connection, std::string schema,
+                                                StoreFindings* findings) {
+  const SqlReply reply = co_await AskServer(connection, kSchemaPublications);
+  if (reply.Unknown()) co_return SafetyAnswer::No();
+  RefuseHiddenCatalog(reply, Hazard::kPublication, findings);
+  const auto publications = reply.Column(), schemas = reply.Column(1);
+  if (!publications || !schemas) co_return reply.CannotTell();
+  const auto found = std::ranges::find(*schemas, schema);
+  if (found == schemas->end()) co_return SafetyAnswer::No();
+  co_return SafetyAnswer::Yes(publications->at(found - schemas->begin()));
+}
+
+asio::awaitable<void> RefuseMissingStandby(SqlConnection& connection, StoreFindings* findings) {
+  SafetyCheck check = {"the synchronous standbys are connected",
+                       "without them every commit hangs, and keeps its session"};
+  const SqlReply wanted = co_await AskServer(connection, kWantedStandbys);
+  const std::string setting = wanted.Value(1).value_or("");
+  if (!findings->Holds(wanted.IsOn(), check) || setting.empty()) co_return;
+  const SqlReply senders = co_await AskServer(connection, kWalSenders);
+  const auto names = senders.Column(), states = senders.Column(1);
+  check.remedy = "GRANT pg_read_all_stats TO " + wanted.Value(2).value_or("USER");
+  const SafetyAnswer lacks =
+      names && states ? LacksSynchronousStandby(setting, *names, *states) : senders.CannotTell();
+  if (!findings->Holds(lacks, check)) co_return;
+  throw StoreRefused("every commit would hang, because a synchronous standby (" + setting +
+                     ") is not connected\n  start the standby first");
 }
 
 asio::awaitable<PostgresPlaces> PlacesForTables(SqlConnection& connection, std::string schema,
                                                 StoreFindings* findings) {
+  const SafetyCheck of_publication = {kWhetherPublished, kRiskOfPublication};
+  const SafetyCheck of_rights = {"this user may create the tables",
+                                 "the run would fail at its start"};
   PostgresPlaces places;
-  const bool chosen = !schema.empty();
-  const std::string may_create =
-      co_await SqlFact(connection, "SELECT has_database_privilege(current_database(), 'CREATE')");
-  places.new_schema = !chosen && may_create != "f";
-  if (!chosen) schema = co_await SqlFact(connection, "SELECT current_schema()");
-  const auto writable = co_await SqlColumn(connection, kWritableSchemas);
-  const CatalogNames publications = co_await PublicationsOfSchema(connection, schema, findings);
+  places.new_schema = schema.empty();
+  if (schema.empty()) {
+    const SqlReply session =
+        co_await AskServer(connection,
+                           "SELECT NOT has_database_privilege(current_database(), 'CREATE'), "
+                           "coalesce(current_schema(), '')");
+    places.new_schema = !findings->Holds(session.IsOn(), of_rights);
+    if (!session.Value(1)) findings->LeaveOpen(session.CannotTell(), of_publication);
+    schema = session.Value(1).value_or("");
+  }
+  const SqlReply rights = co_await AskServer(connection, kWritableSchemas);
+  const auto writable = rights.Column();
+  if (!writable) findings->LeaveOpen(rights.CannotTell(), of_rights);
   const bool permitted = !writable || std::ranges::count(*writable, schema) > 0;
+  const SafetyAnswer publication = co_await IsSchemaPublished(connection, schema, findings);
+  const bool published = findings->Holds(publication, of_publication);
   if (places.new_schema) {
-    places.existing_schema = permitted && publications.empty();
+    places.existing_schema = permitted && !published;
     co_return places;
   }
   if (!permitted) {
-    const auto all = co_await SqlColumn(connection, "SELECT nspname FROM pg_namespace");
+    const SqlReply schemas = co_await AskServer(connection, "SELECT nspname FROM pg_namespace");
+    const auto all = schemas.Column();
     const bool exists = !all || std::ranges::count(*all, schema) > 0;
     std::string why = exists ? "permission denied for schema " + schema
                              : "the schema " + schema + " does not exist";
@@ -121,11 +153,11 @@ asio::awaitable<PostgresPlaces> PlacesForTables(SqlConnection& connection, std::
     throw StoreRefused(why + "\n  add ?schema=" + writable->front() +
                        " to the URL; this user may create tables in: " + Join(*writable));
   }
-  for (const std::string& name : publications) {
-    findings->Refuse(
-        Hazard::kPublication,
-        "the publication " + name + " has all tables of the schema " + schema + kStopsSubscribers,
-        "name another schema with ?schema=NAME, or " + std::string(kOtherDatabase));
+  if (published) {
+    findings->Refuse(Hazard::kPublication,
+                     "the publication " + publication.why() + " has all tables of the schema " +
+                         schema + kStopsSubscribers,
+                     "name another schema with ?schema=NAME, or " + std::string(kOtherDatabase));
   }
   co_return places;
 }
@@ -135,21 +167,20 @@ asio::awaitable<PostgresPlaces> PlacesForTables(SqlConnection& connection, std::
 asio::awaitable<PostgresPlaces> InspectPostgres(SqlConnection& connection, std::string schema,
                                                 StoreFindings* findings) {
   for (const PostgresNeighbour& neighbour : kPostgresNeighbours) {
-    const CatalogNames names =
-        co_await NamesInCatalog(connection, neighbour.sql, neighbour.hazard, findings);
-    if (names.empty()) continue;
-    const std::string words = neighbour.before + Join(names, " and ") + neighbour.after;
+    const SqlReply reply = co_await AskServer(connection, neighbour.sql);
+    if (neighbour.hazard) RefuseHiddenCatalog(reply, *neighbour.hazard, findings);
+    const SafetyAnswer names = reply.HasNames();
+    if (!findings->Holds(names, {neighbour.whether, neighbour.risk})) continue;
+    const std::string words = neighbour.before + names.why() + neighbour.after;
     if (neighbour.hazard) {
       findings->Refuse(*neighbour.hazard, words, kOtherDatabase);
     } else {
       findings->Notice(words);
     }
   }
-  const std::string standbys = co_await SqlFact(connection, kMissingStandby);
-  if (!standbys.empty()) {
-    throw StoreRefused("every commit would hang, because no synchronous standby (" + standbys +
-                       ") is connected\n  start the standby first");
-  }
+  // The run's first table does not exist yet. This shows whether that later check will work.
+  co_await RefusePublishedTable(connection, "", findings);
+  co_await RefuseMissingStandby(connection, findings);
   co_return co_await PlacesForTables(connection, std::move(schema), findings);
 }
 
@@ -157,21 +188,21 @@ asio::awaitable<void> RefusePublishedTable(SqlConnection& connection, std::strin
                                            StoreFindings* findings) {
   const std::string sql =
       "SELECT pubname FROM pg_publication_tables WHERE tablename = '" + scope + "_run'";
-  const CatalogNames names = co_await NamesInCatalog(connection, sql, std::nullopt, findings);
-  for (const std::string& name : names) {
-    findings->Refuse(
-        Hazard::kPublication,
-        "no row was written, because new tables join the publication " + name + kStopsSubscribers,
-        kOtherDatabase);
-  }
+  const SqlReply reply = co_await AskServer(connection, sql);
+  const SafetyAnswer names = reply.HasNames();
+  if (!findings->Holds(names, {kWhetherPublished, kRiskOfPublication})) co_return;
+  findings->Refuse(Hazard::kPublication,
+                   "no row was written, because new tables join the publication " + names.why() +
+                       kStopsSubscribers,
+                   kOtherDatabase);
 }
 
-asio::awaitable<std::optional<ConnectionRoom>> PostgresConnectionsLeft(SqlConnection& connection) {
-  const std::string tightest = co_await SqlFact(connection, kTightestPostgresLimit);
-  if (tightest.empty()) co_return std::nullopt;
+asio::awaitable<ConnectionRoom> PostgresConnectionsLeft(SqlConnection& connection) {
+  const SqlReply tightest = co_await AskServer(connection, kTightestPostgresLimit);
   ConnectionRoom room;
-  room.left = std::strtoll(tightest.c_str(), nullptr, 10);
-  room.limit = tightest.substr(tightest.find(' ') + 1);
+  room.left = tightest.Number().value_or(0);
+  room.limit = tightest.Value(1).value_or("");
+  if (!tightest.Number()) room.limited = tightest.CannotTell();
   co_return room;
 }
 

@@ -1,8 +1,7 @@
 // What a new table can disturb in a running PostgreSQL. Everything here only reads catalogs that
-// every user may read. A catalog that the server lacks counts as empty.
+// every user may read. A catalog that the server lacks becomes an open question.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "targets/running/findings.h"
@@ -23,6 +22,6 @@ asio::awaitable<PostgresPlaces> InspectPostgres(SqlConnection& connection, std::
 asio::awaitable<void> RefusePublishedTable(SqlConnection& connection, std::string scope,
                                            StoreFindings* findings);
 
-asio::awaitable<std::optional<ConnectionRoom>> PostgresConnectionsLeft(SqlConnection& connection);
+asio::awaitable<ConnectionRoom> PostgresConnectionsLeft(SqlConnection& connection);
 
 }  // namespace cleave

@@ -11,6 +11,11 @@
 namespace cleave {
 namespace {
 
+/// A pooler passes on the name of the application.
+constexpr const char* kBusyPostgresSessions =
+    "SELECT count(*) FROM pg_stat_activity WHERE state = 'active' AND usename = session_user "
+    "AND application_name = current_setting('application_name')";
+
 class RunningPostgres : public RunningSql {
  public:
   explicit RunningPostgres(const TargetOptions& options)
@@ -18,11 +23,16 @@ class RunningPostgres : public RunningSql {
 
   std::map<std::string, std::string> Access(const Node& node) const override {
     std::map<std::string, std::string> access = RunningSql::Access(node);
-    AddPostgresAccess(ParseStoreUrls(access.at("URL")).front(), &access);
+    AddAccessOfUrl(ParseStoreUrls(access.at("URL")).front(), &access);
     return access;
   }
 
  private:
+  static void AddAccessOfUrl(StoreUrl url, std::map<std::string, std::string>* access) {
+    url.parameters["options"] = url.Parameter("options", "PGOPTIONS");
+    AddPostgresAccess(std::move(url), access);
+  }
+
   std::string WithContent() const override { return " CASCADE"; }
 
   void Configure(StoreUrl& url) override {
@@ -32,30 +42,78 @@ class RunningPostgres : public RunningSql {
     AddSecret(EnvironmentVariable("PGPASSWORD"));
   }
 
-  asio::awaitable<Connection> LogIn(size_t index) override {
-    return LogInWith(index, IsolationOf(options_, "read-committed"));
-  }
-
-  asio::awaitable<Connection> LogInToReplica(size_t index) override {
-    const std::string level = IsolationOf(options_, "read-committed");
-    return LogInWith(index, level == "serializable" ? kIsolationOfStandbys : level);
-  }
-
-  asio::awaitable<Connection> LogInWith(size_t index, std::string isolation) {
+  asio::awaitable<Connection> LogIn(size_t index, SqlLogin login) override {
     PostgresServer server;
     server.url = urls_[index].Text();
-    server.isolation = std::move(isolation);
+    server.isolation = IsolationOf(options_, "read-committed");
+    if (login.to_replica && server.isolation == "serializable") {
+      server.isolation = kIsolationOfStandbys;
+    }
+    server.abandoned = login.abandoned;
     co_return co_await PostgresConnection::Open(server);
   }
 
-  asio::awaitable<bool> TakesWrites(SqlConnection& connection) override {
-    const std::string read_only = co_await AskSql(connection, "SHOW transaction_read_only");
-    co_return read_only == "off";
+  asio::awaitable<SafetyAnswer> IsReadOnly(SqlConnection& connection) override {
+    const SqlReply read_only = co_await AskServer(connection, "SHOW transaction_read_only");
+    co_return read_only.IsOn();
   }
 
   asio::awaitable<void> Greet(size_t server) override {
-    const Connection connection = co_await LogIn(server);
+    const Connection connection = co_await LogInToCheck(server);
     version_ = co_await AskSql(*connection, "SHOW server_version");
+    if (options_.empty) co_await ReadBackForOwnClient(server);
+  }
+
+  /// A workload's client gets its schema and its level only from the `options` of its URL.
+  asio::awaitable<void> ReadBackForOwnClient(size_t index) {
+    const std::string level = IsolationOf(options_, "");
+    std::map<std::string, std::string> access;
+    access["SCHEMA"] = scope_.name;
+    access["ISOLATION"] = level;
+    AddAccessOfUrl(urls_[index], &access);
+    PostgresServer server;
+    server.url = access.at("URL");
+    Connection connection;
+    try {
+      connection = co_await PostgresConnection::Open(server);
+    } catch (const StoreError& error) {
+      if (std::string(error.what()).find("startup parameter") == std::string::npos) throw;
+      throw StoreRefused("the workload's client could not set its schema: " +
+                         std::string(error.what()) + "\n  connect to the server itself");
+    }
+    // Only SHOW works on a standby whose transactions would be serializable.
+    const SqlReply path = co_await AskServer(*connection, "SHOW search_path");
+    RequireSetting("search_path", scope_.name, path);
+    const SqlReply shown = co_await AskServer(*connection, "SHOW default_transaction_isolation");
+    RequireIsolation(level, shown);
+  }
+
+  /// Reads back what the user's own `options` and each BEGIN ask for.
+  asio::awaitable<void> ReadBack(SqlConnection& connection) {
+    const auto& postgres = dynamic_cast<PostgresConnection&>(connection);
+    const std::map<std::string, std::string> asked = SettingsInOptions(postgres.AskedOptions());
+    const SqlReply role = co_await AskServer(connection, "SELECT current_user");
+    if (asked.contains("role") && asked.at("role") != "none") {
+      RequireSetting("role", asked.at("role"), role);
+    } else if (findings_.Holds(
+                   LacksSetting("role", postgres.AskedUser(), role),
+                   {"sessions have the role of the login", "they may have more rights"})) {
+      findings_.Notice("work as the role " + role.Value().value_or(""));
+    }
+    if (asked.contains("search_path") && OwnParameter("schema").empty()) {
+      const SqlReply path = co_await AskServer(connection, "SHOW search_path");
+      const SafetyAnswer lacks = LacksSetting("search_path", asked.at("search_path"), path);
+      // A new schema does not depend on the path.
+      if (lacks.kind() != SafetyAnswer::Kind::kNo) places_.existing_schema = false;
+      if (!places_.new_schema) RequireSetting("search_path", asked.at("search_path"), path);
+    }
+    // These clients send single statements, so they also work where a pooler forbids BEGIN.
+    const std::string& type = options_.interface;
+    if (options_.empty || type == "register" || type == "set" || type == "counter") co_return;
+    co_await connection.Run("BEGIN READ ONLY");
+    const SqlReply level = co_await AskServer(connection, "SHOW transaction_isolation");
+    co_await connection.Run("ROLLBACK");
+    RequireIsolation(IsolationOf(options_, "read-committed"), level);
   }
 
   asio::awaitable<void> InspectPrimary(SqlConnection& connection) override {
@@ -63,25 +121,39 @@ class RunningPostgres : public RunningSql {
         co_await InspectPostgres(connection, OwnParameter("schema"), &findings_);
     places_.new_schema = places.new_schema;
     places_.existing_schema = places.existing_schema;
-    const bool pooled = co_await IsPooled(connection);
-    if (pooled) findings_.Notice("share a pooler's connections with its other clients");
+    co_await ReadBack(connection);
+    const SafetyAnswer pooled = co_await IsPooled(connection);
+    if (findings_.Holds(pooled, {"the address is that of a pooler",
+                                 "its other clients may have to wait for connections"})) {
+      findings_.Notice("share a pooler's connections with its other clients");
+    }
   }
 
   asio::awaitable<void> InspectFirstTable(SqlConnection& connection) override {
     return RefusePublishedTable(connection, scope_.name, &findings_);
   }
 
-  asio::awaitable<std::optional<ConnectionRoom>> ConnectionsLeft(
-      SqlConnection& connection) override {
-    const bool pooled = co_await IsPooled(connection);
-    if (pooled) co_return std::nullopt;  // Its idle connections would count as taken.
-    co_return co_await PostgresConnectionsLeft(connection);
+  asio::awaitable<ConnectionRoom> ConnectionsLeft(SqlConnection& connection) override {
+    const SafetyAnswer pooled = co_await IsPooled(connection);
+    if (pooled.kind() == SafetyAnswer::Kind::kNo) {
+      co_return co_await PostgresConnectionsLeft(connection);
+    }
+    // A pooler's idle connections would count as taken. The trial of connections finds its limit.
+    ConnectionRoom room;
+    room.limited = pooled.kind() == SafetyAnswer::Kind::kYes ? SafetyAnswer::No() : pooled;
+    co_return room;
   }
 
-  static asio::awaitable<bool> IsPooled(SqlConnection& connection) {
-    const std::string process = co_await SqlFact(connection, "SELECT pg_backend_pid()");
+  asio::awaitable<int64_t> BusySessions(SqlConnection& connection) override {
+    const SqlReply busy = co_await AskServer(connection, kBusyPostgresSessions);
+    co_return busy.Number().value_or(0);
+  }
+
+  static asio::awaitable<SafetyAnswer> IsPooled(SqlConnection& connection) {
+    const SqlReply process = co_await AskServer(connection, "SELECT pg_backend_pid()");
+    if (!process.Number()) co_return process.CannotTell();
     const int announced = dynamic_cast<PostgresConnection&>(connection).AnnouncedProcess();
-    co_return !process.empty() && process != std::to_string(announced);
+    co_return SafetyAnswer::Of(process.Number() != announced);
   }
 
   std::string Quoted(const std::string& schema) const override {

@@ -18,39 +18,49 @@ asio::awaitable<RedisReply> TellRedis(RedisConnection& connection, const Words&.
   return AskRedis(connection, {std::string(words)...}, kRedisLoginTime);
 }
 
-/// The "name:value" lines of INFO, or the pairs of HELLO as such lines. "" if the server refuses
-/// the command: an ACL may forbid INFO, and HELLO came with Redis 6.
-asio::awaitable<std::string> RedisFacts(RedisConnection& connection, const char* command,
-                                        const char* argument) {
+/// What INFO, HELLO or CONFIG GET has said.
+struct RedisFacts {
+  std::string lines;  // "name:value"
+  std::string why;    // for a fact that is missing
+
+  std::optional<std::string> Text(const std::string& name) const {
+    const size_t line = lines.find("\n" + name + ":"), value = line + name.size() + 2;
+    if (line == std::string::npos) return std::nullopt;
+    return lines.substr(value, lines.find('\r', value) - value);
+  }
+  std::optional<int64_t> Number(const std::string& name) const {
+    const std::string text = Text(name).value_or("");
+    if (text.empty() || text.find_first_not_of("0123456789") < text.size()) return std::nullopt;
+    return std::strtoll(text.c_str(), nullptr, 10);
+  }
+  SafetyAnswer CannotTell() const { return SafetyAnswer::CannotTell(why); }
+};
+
+/// An ACL may forbid INFO, managed servers have no CONFIG, and HELLO came with Redis 6. Every other
+/// error is thrown.
+template <class... Words>
+asio::awaitable<RedisFacts> AskForFacts(RedisConnection& connection, const char* command,
+                                        Words... words) {
+  RedisFacts facts;
   try {
-    const RedisReply reply = co_await TellRedis(connection, command, argument);
-    std::string lines = reply.text;
+    const RedisReply reply = co_await TellRedis(connection, command, words...);
+    facts.lines = reply.text;
     for (size_t i = 0; i + 1 < reply.elements.size(); i += 2) {
-      lines += "\r\n" + reply.elements[i].text + ":" + reply.elements[i + 1].text;
+      facts.lines += "\r\n" + reply.elements[i].text + ":" + reply.elements[i + 1].text;
     }
-    co_return lines;
+    facts.why = std::string("the answer to ") + command + " does not say it";
   } catch (const StoreError& error) {
     if (error.symbol != "not-allowed" && error.symbol != "redis-error") throw;
-    co_return "";
+    facts.why = std::string(command) + " is refused (" + error.what() + ")";
   }
+  co_return facts;
 }
 
-std::string RedisFact(const std::string& lines, const std::string& name) {
-  const size_t line = lines.find("\n" + name + ":"), value = line + name.size() + 2;
-  return line == std::string::npos ? "" : lines.substr(value, lines.find('\r', value) - value);
-}
-
-int64_t RedisCount(const std::string& text) { return std::strtoll(text.c_str(), nullptr, 10); }
-
-/// "" if the server refuses CONFIG, as managed ones do.
-asio::awaitable<std::string> RedisSetting(RedisConnection& connection, const char* name) {
-  try {
-    const RedisReply reply = co_await TellRedis(connection, "CONFIG", "GET", name);
-    co_return reply.elements.size() == 2 ? reply.elements[1].text : std::string();
-  } catch (const StoreError& error) {
-    if (error.symbol != "not-allowed" && error.symbol != "redis-error") throw;
-    co_return "";
-  }
+/// HELLO has the role and the mode. An older server has them in INFO.
+asio::awaitable<RedisFacts> AskForIdentity(RedisConnection& connection, const char* section) {
+  const RedisFacts hello = co_await AskForFacts(connection, "HELLO", "2");
+  if (hello.Text("role") || hello.Text("mode")) co_return hello;
+  co_return co_await AskForFacts(connection, "INFO", section);
 }
 
 class RunningRedis : public RunningStore {
@@ -108,13 +118,19 @@ class RunningRedis : public RunningStore {
     co_return connection;
   }
 
-  /// A proxy may tell no role.
+  std::string AllowInfo() const {
+    return "ACL SETUSER " + (urls_[0].user.empty() ? "default" : urls_[0].user) + " +info";
+  }
+
+  /// A proxy may tell no role. It then counts as a master, and the question stays open.
   asio::awaitable<bool> IsMaster(size_t server, Connection* connection) {
     connection->reset();
     *connection = co_await LogIn(server);
-    std::string facts = co_await RedisFacts(**connection, "HELLO", "2");
-    if (facts.empty()) facts = co_await RedisFacts(**connection, "INFO", "replication");
-    co_return facts.empty() || RedisFact(facts, "role") == "master";
+    const RedisFacts facts = co_await AskForIdentity(**connection, "replication");
+    const std::optional<std::string> role = facts.Text("role");
+    co_return !findings_.Holds(
+        role ? SafetyAnswer::Of(*role != "master") : facts.CannotTell(),
+        {"the server is a replica", "a replica that takes writes would lose them", AllowInfo()});
   }
 
   asio::awaitable<Connection> ToMaster(size_t own) {
@@ -158,9 +174,13 @@ class RunningRedis : public RunningStore {
   }
 
   asio::awaitable<void> RequireTestable(RedisConnection& connection) {
-    const std::string hello = co_await RedisFacts(connection, "HELLO", "2");
-    version_ = RedisFact(hello, "version");
-    const std::string mode = RedisFact(hello, "mode");
+    const RedisFacts facts = co_await AskForIdentity(connection, "server");
+    version_ = facts.Text("version").value_or(facts.Text("redis_version").value_or(""));
+    const std::string mode = facts.Text("mode").value_or(facts.Text("redis_mode").value_or(""));
+    if (mode.empty()) {
+      findings_.LeaveOpen(facts.CannotTell(), {"the server belongs to a Redis Cluster",
+                                               "keys on its other nodes would stay", AllowInfo()});
+    }
     if (mode == "cluster") throw std::runtime_error("Redis Cluster is not supported");
     if (mode == "sentinel") {
       throw std::runtime_error("it is a sentinel: name the master and its replicas");
@@ -186,31 +206,37 @@ class RunningRedis : public RunningStore {
     }
     const Connection master = co_await ToMaster(server);
     co_await TellRedis(*master, "GET", prefix_);  // An ACL may forbid these keys.
-    const std::string clients = co_await RedisFacts(*master, "INFO", "clients");
-    if (clients.empty()) {
-      findings_.Notice("write without knowing whether keys get evicted, because INFO is refused");
+    const RedisFacts clients = co_await AskForFacts(*master, "INFO", "clients");
+    const std::optional<int64_t> taken = clients.Number("connected_clients");
+    RedisFacts limit = clients;  // INFO has it from Redis 7.
+    if (taken && !limit.Number("maxclients")) {
+      limit = co_await AskForFacts(*master, "CONFIG", "GET", "maxclients");
     }
-    std::string most = RedisFact(clients, "maxclients");  // from Redis 7
-    if (most.empty()) most = co_await RedisSetting(*master, "maxclients");
-    if (!most.empty() && !clients.empty()) {
-      const int64_t left = RedisCount(most) - RedisCount(RedisFact(clients, "connected_clients"));
-      RequireConnections({left, "maxclients"});
+    const std::optional<int64_t> most = limit.Number("maxclients");
+    RequireConnections({most.value_or(0) - taken.value_or(0), "maxclients",
+                        most && taken ? SafetyAnswer::Yes() : limit.CannotTell()});
+    const char* const setting = "notify-keyspace-events";
+    const RedisFacts config = co_await AskForFacts(*master, "CONFIG", "GET", setting);
+    const std::optional<std::string> events = config.Text(setting);
+    if (findings_.Holds(
+            events ? SafetyAnswer::Of(!events->empty()) : config.CannotTell(),
+            {"keyspace notifications are on", "subscribers would hear of the run's keys"})) {
+      findings_.Notice("cause keyspace notifications (" + events.value_or("") + ")");
     }
-    const std::string events = co_await RedisSetting(*master, "notify-keyspace-events");
-    if (!events.empty()) findings_.Notice("cause keyspace notifications (" + events + ")");
   }
 
-  asio::awaitable<std::optional<DataRoom>> RoomOf(size_t server) override {
+  asio::awaitable<DataRoom> RoomOf(size_t server) override {
     const Connection master = co_await ToMaster(server);
-    const std::string memory = co_await RedisFacts(*master, "INFO", "memory");
+    const RedisFacts memory = co_await AskForFacts(*master, "INFO", "memory");
+    const auto limit = memory.Number("maxmemory"), used = memory.Number("used_memory");
     DataRoom room;
-    room.limit = RedisCount(RedisFact(memory, "maxmemory"));
-    if (room.limit <= 0) co_return std::nullopt;
-    room.used = RedisCount(RedisFact(memory, "used_memory"));
+    room.limited = limit && used ? SafetyAnswer::Of(*limit > 0) : memory.CannotTell();
+    room.limit = limit.value_or(0);
+    room.used = used.value_or(0);
     room.name = "maxmemory";
-    const bool evicts = RedisFact(memory, "maxmemory_policy") != "noeviction";
+    const bool evicts = memory.Text("maxmemory_policy") != "noeviction";
     room.harm = evicts ? "evict your keys" : "make Redis refuse your writes";
-    room.remedy = "raise maxmemory, or test another server";
+    room.remedy = limit && used ? "raise maxmemory, or test another server" : AllowInfo();
     co_return room;
   }
 

@@ -43,6 +43,16 @@ void StoreFindings::Refuse(Hazard hazard, const std::string& harm, const std::st
                      NameOfHazard(hazard) + " to the URL");
 }
 
+bool StoreFindings::Holds(const SafetyAnswer& answer, const SafetyCheck& check) {
+  if (answer.kind() == SafetyAnswer::Kind::kCannotTell) LeaveOpen(answer, check);
+  return answer.kind() == SafetyAnswer::Kind::kYes;
+}
+
+void StoreFindings::LeaveOpen(const SafetyAnswer& answer, const SafetyCheck& check) {
+  if (std::ranges::count(open_, check.whether, &OpenQuestion::whether) > 0) return;
+  open_.push_back({check.whether, answer.why(), check.risk, check.remedy});
+}
+
 int64_t DataRoom::Needed() const { return std::min(int64_t{256} << 20, limit / 2); }
 
 std::string DataRoom::Words() const {

@@ -1,7 +1,9 @@
 // The part of RunningStore that only reads: the look before the first write, and the watch over the
 // store's room while clients work.
 #include <algorithm>
+#include <utility>
 
+#include "harness/run/clients/answers.h"
 #include "targets/running/time_limits.h"
 #include "targets/running_store.h"
 
@@ -14,6 +16,11 @@ constexpr std::chrono::seconds kLeastWaitForPool{1};
 constexpr std::chrono::seconds kConnectionTrialTime{10};
 /// No workload fills a store faster, in bytes a millisecond.
 constexpr int64_t kFastestFill = 20'000;
+/// The run ends if the store answers so often in a row, but does not tell its room.
+constexpr int kMostBlindLooks = 3;
+/// With these errors the clients may still be filling the store. All others come from faults.
+constexpr std::string_view kErrorsOfBlindLook[] = {"nonsense", "too-many-clients", "not-allowed",
+                                                   "login-needed"};
 
 std::string ConcurrencyAdvice(int64_t clients) {
   if (clients < 1) return "no --concurrency is low enough: wait for free connections";
@@ -25,7 +32,21 @@ std::string ConcurrencyAdvice(int64_t clients) {
 asio::awaitable<std::vector<std::string>> RunningStore::Look() {
   co_await ReachAll();
   co_await InspectAll();
-  co_return findings_.noticed();
+  std::vector<std::string> actions = findings_.noticed();
+  for (std::string& question : OpenQuestions()) actions.push_back(std::move(question));
+  co_return actions;
+}
+
+std::vector<std::string> RunningStore::OpenQuestions() const {
+  std::vector<std::string> actions;
+  for (const OpenQuestion& question : findings_.open()) actions.push_back(question.Words());
+  return actions;
+}
+
+asio::awaitable<void> RunningStore::Inspect(size_t) {
+  findings_.Notice(
+      "check nothing of the store but its address: not its role, limits or neighbours");
+  co_return;
 }
 
 asio::awaitable<void> RunningStore::ReachAll() {
@@ -40,12 +61,24 @@ asio::awaitable<void> RunningStore::InspectAll() {
       co_await FinishWithin(patience_, Inspect(server));
       co_await FinishWithin(patience_, RequireRoom(server));
       if (!options_.looked) co_await TryConnections(server);
+      RefuseAddressOfReplicas();
     } catch (const StoreRefused& refusal) {
       throw StoreRefused(refused + refusal.what());
     } catch (const StoreError& error) {
       throw std::runtime_error(refused + Explained(error));
+    } catch (const std::exception& error) {
+      throw StoreRefused(refused + "a safety check failed unexpectedly: " + error.what());
     }
   }
+}
+
+/// Cleave's own clients connect until they meet the primary. A user's client takes what it gets.
+void RunningStore::RefuseAddressOfReplicas() {
+  if (!options_.empty || !address_has_replicas_) return;
+  findings_.Refuse(Hazard::kReplica,
+                   "the address also leads to replicas, where the workload's client would read "
+                   "stale data",
+                   "name the primary's own address");
 }
 
 size_t RunningStore::ServersWithClients() const { return ClientsFollowLeader() ? 1 : urls_.size(); }
@@ -57,6 +90,10 @@ int64_t RunningStore::ConnectionsNeeded() const {
 }
 
 void RunningStore::RequireConnections(const ConnectionRoom& room) {
+  if (!findings_.Holds(room.limited, {"the store is near its limit of connections",
+                                      "the run's clients may leave only one for others"})) {
+    return;
+  }
   limit_is_known_ = true;
   const int64_t free = room.left + 1;
   // All clients may be logging in at once, only to find that they must leave.
@@ -108,41 +145,56 @@ asio::awaitable<void> RunningStore::TryConnections(size_t server) {
 }
 
 asio::awaitable<void> RunningStore::RequireRoom(size_t server) {
-  const std::optional<DataRoom> room = co_await RoomOf(server);
-  if (!room) co_return;
-  if (room->limit - room->used < room->Needed()) {
-    findings_.Refuse(Hazard::kRoom, room->Words() + ", so a run could " + room->harm, room->remedy);
+  const DataRoom room = co_await RoomOf(server);
+  if (!findings_.Holds(room.limited, {"the store is near its " + room.name,
+                                      "a run could " + room.harm, room.remedy})) {
+    co_return;
+  }
+  if (room.limit - room.used < room.Needed()) {
+    findings_.Refuse(Hazard::kRoom, room.Words() + ", so a run could " + room.harm, room.remedy);
   }
   if (findings_.Allows(Hazard::kRoom)) co_return;
-  findings_.Notice("end the run early if the store comes near its " + room->name);
+  findings_.Notice("end the run early if the store comes near its " + room.name);
   with_limit_.push_back(server);
 }
 
 asio::awaitable<void> RunningStore::BeforeClients(RunNotes notes) {
   const auto executor = co_await asio::this_coro::executor;
-  for (const size_t server : with_limit_) {
-    asio::co_spawn(executor, WatchRoom(server, notes), [](const std::exception_ptr&) {});
-  }
+  const auto ended = [this, notes](const std::exception_ptr& error) {
+    if (error)
+      EndEarly(notes, "because the watch of the store's room failed: " + ExceptionText(error));
+  };
+  for (const size_t server : with_limit_) asio::co_spawn(executor, WatchRoom(server, notes), ended);
 }
 
 asio::awaitable<void> RunningStore::WatchRoom(size_t server, RunNotes notes) {
+  int blind = 0;
   for (int64_t spare = 0; !main_phase_ended_;) {
     const int64_t pause = std::clamp<int64_t>(spare / kFastestFill, 100, 5000);
     co_await SpareTheStore(std::chrono::milliseconds(pause));
-    std::optional<DataRoom> room;
+    DataRoom room;
     try {
       if (!main_phase_ended_) co_await FinishWithin(patience_, KeepResult(RoomOf(server), &room));
-    } catch (const StoreError&) {
-      room.reset();  // A fault may have struck the server.
+    } catch (const StoreError& error) {
+      if (std::ranges::count(kErrorsOfBlindLook, error.symbol) == 0) continue;
+      room.limited = SafetyAnswer::CannotTell(error.what());
     }
-    if (!room || main_phase_ended_) continue;
-    spare = room->limit - room->used - room->Needed() / 2;
-    if (spare >= 0) continue;
-    main_phase_ended_ = true;
-    warnings_.push_back("the run ended early, before it could " + room->harm + ": " +
-                        room->Words());
-    notes.end_main_phase();
+    if (room.limited.kind() == SafetyAnswer::Kind::kCannotTell) {
+      spare = 0;
+      if (++blind < kMostBlindLooks) continue;
+      EndEarly(notes, "because the store no longer tells its room: " + room.limited.why());
+    }
+    blind = 0;
+    if (room.limited.kind() != SafetyAnswer::Kind::kYes) continue;
+    spare = room.limit - room.used - room.Needed() / 2;
+    if (spare < 0) EndEarly(notes, "before it could " + room.harm + ": " + room.Words());
   }
+}
+
+void RunningStore::EndEarly(const RunNotes& notes, const std::string& why) {
+  if (std::exchange(main_phase_ended_, true)) return;
+  warnings_.push_back("the run ended early, " + why);
+  notes.end_main_phase();
 }
 
 }  // namespace cleave

@@ -2,69 +2,90 @@
 #include "targets/sql/running.h"
 
 #include <algorithm>
+#include <cctype>
 
-#include "harness/base/words.h"
 #include "targets/client_parts.h"
 
 namespace cleave {
+namespace {
 
-asio::awaitable<std::optional<std::vector<std::string>>> SqlColumn(SqlConnection& connection,
-                                                                   std::string sql, size_t column,
-                                                                   std::string* why) {
-  std::optional<std::vector<std::string>> values;
-  try {
-    const SqlResult result = co_await connection.Run(std::move(sql));
-    values.emplace();
-    for (const auto& row : result.rows) {
-      if (column < row.size()) values->push_back(row[column].value_or(""));
-    }
-  } catch (const StoreError& error) {
-    if (!connection.Alive()) throw;
-    if (why != nullptr) *why = error.symbol;
-  }
-  co_return values;
+constexpr const char* kRiskOfDroppedSetting =
+    "the run could use other tables or rights than you expect, or blame the store wrongly";
+/// For a server that does not tell its limit of connections.
+constexpr int64_t kAbandonedInDoubt = 10;
+
+/// "REPEATABLE-READ" and "repeatable read" have one rank. -1 for an unknown level.
+int RankOfIsolation(std::string level) {
+  const std::vector<std::string> levels = {"read uncommitted", "read committed", "repeatable read",
+                                           "serializable"};
+  for (char& c : level) c = c == '-' ? ' ' : static_cast<char>(std::tolower(c));
+  const auto found = std::ranges::find(levels, level);
+  return found == levels.end() ? -1 : static_cast<int>(found - levels.begin());
 }
 
-asio::awaitable<std::string> SqlFact(SqlConnection& connection, std::string sql, size_t column) {
-  const auto values = co_await SqlColumn(connection, std::move(sql), column);
-  co_return values && !values->empty() ? values->front() : std::string();
-}
+}  // namespace
 
 asio::awaitable<std::string> RunningSql::AskSql(SqlConnection& connection, std::string sql) {
   const SqlResult result = co_await connection.Run(std::move(sql));
   co_return result.rows.at(0).at(0).value_or("");
 }
 
-asio::awaitable<bool> RunningSql::IsPrimary(size_t server, Connection* connection) {
-  connection->reset();
-  *connection = co_await LogIn(server);
-  co_return co_await TakesWrites(**connection);
+SafetyAnswer RunningSql::LacksSetting(const std::string& name, const std::string& wanted,
+                                      const SqlReply& shown) {
+  const std::optional<std::string> value = shown.Value();
+  if (!value) return shown.CannotTell();
+  if (*value == wanted) return SafetyAnswer::No();
+  return SafetyAnswer::Yes("a session asks for the " + name + " " + wanted + ", and gets " +
+                           *value);
 }
 
-asio::awaitable<RunningSql::Connection> RunningSql::ToPrimary(size_t own) {
-  if (!ClientsFollowLeader()) {
+void RunningSql::RequireSetting(const std::string& name, const std::string& wanted,
+                                const SqlReply& shown) {
+  const SafetyAnswer lacks = LacksSetting(name, wanted, shown);
+  if (findings_.Holds(lacks, {"sessions get their " + name, kRiskOfDroppedSetting})) {
+    throw StoreRefused(lacks.why() + kDroppedByPooler);
+  }
+}
+
+void RunningSql::RequireIsolation(const std::string& wanted, const SqlReply& shown) {
+  const std::string level = shown.Value().value_or("");
+  if (RankOfIsolation(level) == RankOfIsolation(wanted)) return;
+  if (RankOfIsolation(level) > RankOfIsolation(wanted)) {
+    return findings_.Notice("run at the level " + level + ", which the server gives for " + wanted);
+  }
+  const bool known = RankOfIsolation(level) >= 0;
+  RequireSetting("isolation level", wanted,
+                 known || level.empty() ? shown : SqlReply(SqlReply::Rows()));
+}
+
+asio::awaitable<bool> RunningSql::TakesWrites(SqlConnection& connection) {
+  const SafetyAnswer read_only = co_await IsReadOnly(connection);
+  if (read_only.kind() == SafetyAnswer::Kind::kCannotTell) {
+    throw StoreError("no-role", "cannot tell whether the server is read-only: " + read_only.why(),
+                     true);
+  }
+  co_return read_only.kind() == SafetyAnswer::Kind::kNo;
+}
+
+asio::awaitable<bool> RunningSql::HasRole(size_t server, SqlLogin login, Connection* connection) {
+  connection->reset();
+  *connection = co_await LogIn(server, login);
+  const bool writable = co_await TakesWrites(**connection);
+  if (login.to_replica) co_return !writable;
+  // A replica that a fault has restarted may have forgotten that it was read-only.
+  if (writable && has_clients_ && urls_.size() > 1) co_await RequirePrimary(**connection);
+  co_return writable;
+}
+
+asio::awaitable<RunningSql::Connection> RunningSql::ToServer(size_t own, SqlLogin login) {
+  if (!ClientsFollowLeader() && !login.to_replica) {
     RequirePresent(own);
-    co_return co_await WithoutEffect(LogIn(own));
+    co_return co_await WithoutEffect(LogIn(own, login));
   }
   Connection connection;
-  const std::function<asio::awaitable<bool>(size_t)> is_primary = [&](size_t server) {
-    return IsPrimary(server, &connection);
-  };
-  co_await FindPrimary(own, is_primary);
-  co_return connection;
-}
-
-asio::awaitable<bool> RunningSql::IsReplica(size_t server, Connection* connection) {
-  connection->reset();
-  *connection = co_await LogInToReplica(server);
-  const bool primary = co_await TakesWrites(**connection);
-  co_return !primary;
-}
-
-asio::awaitable<RunningSql::Connection> RunningSql::ToReplica(size_t own) {
-  Connection connection;
-  const Fits is_replica = [&](size_t server) { return IsReplica(server, &connection); };
-  co_await FindReplica(own, is_replica);
+  const Fits fits = [&](size_t server) { return HasRole(server, login, &connection); };
+  asio::awaitable<void> search = login.to_replica ? FindReplica(own, fits) : FindPrimary(own, fits);
+  co_await std::move(search);
   co_return connection;
 }
 
@@ -72,12 +93,17 @@ asio::awaitable<RunningSql::Connection> RunningSql::ToReplica(size_t own) {
 /// that connect again and again would fill the server.
 asio::awaitable<void> RunningSql::ConnectClient(size_t own, bool replica, Connection& connection) {
   if (connection) co_return;
-  asio::awaitable<Connection> login = replica ? ToReplica(own) : ToPrimary(own);
-  Connection opened = co_await std::move(login);
-  const std::optional<ConnectionRoom> room = co_await ConnectionsLeft(*opened);
-  if (room && room->left < ConnectionsToLeave()) {
+  const SqlLogin login = {replica, abandoned_};
+  Connection opened = co_await ToServer(own, login);
+  if (!MainPhaseEnded()) {
+    const int64_t busy = co_await BusySessions(*opened);
+    abandoned_->RequireFewerThanLimit(busy - options_.clients);
+  }
+  // The look has told the user if the server hides its limits.
+  const ConnectionRoom room = co_await ConnectionsLeft(*opened);
+  if (room.limited.kind() == SafetyAnswer::Kind::kYes && room.left < ConnectionsToLeave()) {
     throw StoreError("too-many-connections",
-                     "Cleave leaves the last connections of " + room->limit +
+                     "Cleave leaves the last connections of " + room.limit +
                          " to others; a lower --concurrency needs fewer",
                      true);
   }
@@ -85,6 +111,7 @@ asio::awaitable<void> RunningSql::ConnectClient(size_t own, bool replica, Connec
 }
 
 std::unique_ptr<Client> RunningSql::Open(Node& node, int32_t) {
+  has_clients_ = true;
   const auto client = [this, own = IndexOf(node)](bool replica) {
     const auto connect = [this, own, replica](Connection& connection) {
       return ConnectClient(own, replica, connection);
@@ -102,6 +129,11 @@ std::map<std::string, std::string> RunningSql::Access(const Node& node) const {
   return access;
 }
 
+bool RunningSql::AfterClients() {
+  abandoned_->Forget();  // Sessions that never end must not keep out the final reads.
+  return RunningStore::AfterClients();
+}
+
 std::vector<std::string> RunningSql::OwnParameters() const { return {"allow", "reads", "schema"}; }
 
 std::string RunningSql::AdviceFor(const StoreError& error) const {
@@ -117,9 +149,9 @@ asio::awaitable<void> RunningSql::Inspect(size_t server) {
     PlaceIn(schema);
   }
   if (ReadsOnReplica()) {
-    const Connection replica = co_await ToReplica(server);
-    const std::optional<ConnectionRoom> of_replica = co_await ConnectionsLeft(*replica);
-    if (of_replica) RequireConnections(*of_replica);
+    const SqlLogin login = {true};
+    const Connection replica = co_await ToServer(server, login);
+    co_await RequireConnectionsOf(*replica);
     findings_.Notice("send reads to a replica, and the final reads to the primary");
   }
   const Connection primary = co_await ToPrimary(server);
@@ -133,8 +165,15 @@ asio::awaitable<void> RunningSql::Inspect(size_t server) {
           "that may create one, without ?schema=");
     }
   }
-  const std::optional<ConnectionRoom> room = co_await ConnectionsLeft(*primary);
-  if (room) RequireConnections(*room);
+  co_await RequireConnectionsOf(*primary);
+}
+
+asio::awaitable<void> RunningSql::RequireConnectionsOf(SqlConnection& connection) {
+  const ConnectionRoom room = co_await ConnectionsLeft(connection);
+  RequireConnections(room);
+  const bool known = room.limited.kind() == SafetyAnswer::Kind::kYes;
+  const int64_t limit = known ? std::max<int64_t>(room.left / 4, 2) : kAbandonedInDoubt;
+  abandoned_->SetLimit(std::min(abandoned_->limit(), limit));
 }
 
 asio::awaitable<std::shared_ptr<void>> RunningSql::HoldConnection(size_t server) {
@@ -179,7 +218,7 @@ asio::awaitable<void> RunningSql::Furnish() {
 }
 
 asio::awaitable<bool> RunningSql::SeesScope(size_t server) {
-  const Connection connection = co_await LogIn(server);
+  const Connection connection = co_await LogInToCheck(server);
   try {
     co_await connection->Run("SELECT id FROM " + scope_.Table("run"));
     co_return true;
@@ -193,7 +232,8 @@ asio::awaitable<bool> RunningSql::SeesScope(size_t server) {
 
 asio::awaitable<int64_t> RunningSql::LeadingTerm(size_t server) {
   Connection connection;
-  const bool primary = co_await IsPrimary(server, &connection);
+  const SqlLogin login;
+  const bool primary = co_await HasRole(server, login, &connection);
   co_return primary ? 1 : 0;
 }
 
@@ -217,12 +257,17 @@ asio::awaitable<bool> RunningSql::Remove(size_t server) {
   if (!scope_.own_schema) co_return true;
   // MariaDB would drop whatever somebody has put into the schema.
   const std::string in_schema = "_schema = '" + scope_.name + "'";
-  const auto foreign = co_await SqlColumn(
+  const SqlReply content = co_await AskServer(
       *primary, "SELECT table_name FROM information_schema.tables WHERE table" + in_schema +
                     " UNION SELECT routine_name FROM information_schema.routines WHERE routine" +
                     in_schema);
-  if (foreign && !foreign->empty()) {
-    throw StoreError("not-ours", "it holds " + Join(*foreign) + ", which Cleave did not create");
+  const SafetyAnswer foreign = content.HasNames();
+  switch (foreign.kind()) {
+    case SafetyAnswer::Kind::kYes:
+      throw StoreError("not-ours", "it holds " + foreign.why() + ", which Cleave did not create");
+    case SafetyAnswer::Kind::kCannotTell:
+      throw StoreError("not-ours", "it may hold what Cleave did not create: " + foreign.why());
+    case SafetyAnswer::Kind::kNo: break;
   }
   co_await primary->Run("DROP SCHEMA IF EXISTS " + scope_.name);
   co_return true;
@@ -249,8 +294,9 @@ asio::awaitable<bool> RunningSql::ListLeftovers(std::vector<Leftover>* found) {
     leftover.schema = schema;
     leftover.words = own_schema ? "the schema " + schema
                                 : "the tables " + scope.name + "_… in the schema " + schema;
-    leftover.owner = co_await SqlFact(
+    const SqlReply owner = co_await AskServer(
         *primary, "SELECT record FROM " + Quoted(schema) + "." + scope.Table("owner"));
+    leftover.owner = owner.Value().value_or("");  // A run without a record counts as alive.
     found->push_back(std::move(leftover));
   }
   co_return true;

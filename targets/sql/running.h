@@ -3,7 +3,9 @@
 #pragma once
 
 #include "targets/running_store.h"
+#include "targets/sql/abandoned_sessions.h"
 #include "targets/sql/client.h"
+#include "targets/sql/questions.h"
 #include "targets/sql/scope.h"
 
 namespace cleave {
@@ -11,14 +13,11 @@ namespace cleave {
 inline constexpr const char* kSqlWrites =
     "create tables {scope}_… {schema}, and drop them at the end";
 
-/// A column of all rows. nullopt if the server refuses the question and the session goes
-/// on, because it has no such table or variable, or hides it. `why` then gets the error's symbol.
-asio::awaitable<std::optional<std::vector<std::string>>> SqlColumn(SqlConnection& connection,
-                                                                   std::string sql,
-                                                                   size_t column = 0,
-                                                                   std::string* why = nullptr);
-/// The first value of that column; "" if there is none.
-asio::awaitable<std::string> SqlFact(SqlConnection& connection, std::string sql, size_t column = 0);
+/// Who logs in.
+struct SqlLogin {
+  bool to_replica = false;
+  std::shared_ptr<AbandonedSessions> abandoned = nullptr;  // only for the clients of a workload
+};
 
 class RunningSql : public RunningStore {
  public:
@@ -29,19 +28,26 @@ class RunningSql : public RunningStore {
   std::unique_ptr<Client> Open(Node& node, int32_t process) override;
   /// The run's place is its SCHEMA, so keys have no prefix.
   std::map<std::string, std::string> Access(const Node& node) const override;
+  bool AfterClients() override;
 
  protected:
   using Connection = std::unique_ptr<SqlConnection>;
 
-  virtual asio::awaitable<Connection> LogIn(size_t server) = 0;
-  virtual asio::awaitable<bool> TakesWrites(SqlConnection& connection) = 0;
-  virtual asio::awaitable<Connection> LogInToReplica(size_t server) { return LogIn(server); }
+  virtual asio::awaitable<Connection> LogIn(size_t server, SqlLogin login) = 0;
+  asio::awaitable<Connection> LogInToCheck(size_t server) { return LogIn(server, SqlLogin()); }
+  virtual asio::awaitable<SafetyAnswer> IsReadOnly(SqlConnection& connection) = 0;
+  /// Throws StoreError if the server does not tell.
+  asio::awaitable<bool> TakesWrites(SqlConnection& connection);
+  /// Throws StoreError if a server that takes writes has turned out to be a replica during the run.
+  virtual asio::awaitable<void> RequirePrimary(SqlConnection&) { co_return; }
   /// Adds to findings_, and may narrow places_. Writes nothing.
   virtual asio::awaitable<void> InspectPrimary(SqlConnection& connection) = 0;
   /// Gets each connection of the trial, because one address may lead to several servers.
   virtual asio::awaitable<void> InspectSession(SqlConnection&) { co_return; }
-  /// nullopt if the limits are hidden, or are not those that clients meet.
-  virtual asio::awaitable<std::optional<ConnectionRoom>> ConnectionsLeft(SqlConnection&) = 0;
+  virtual asio::awaitable<ConnectionRoom> ConnectionsLeft(SqlConnection&) = 0;
+  /// How many sessions of the run are in a statement, as far as the server tells. Behind a pooler,
+  /// AbandonedSessions cannot see them.
+  virtual asio::awaitable<int64_t> BusySessions(SqlConnection&) { co_return 0; }
   /// Throws if the first table has got a neighbour that its first row would harm.
   virtual asio::awaitable<void> InspectFirstTable(SqlConnection&) { co_return; }
   /// A schema's name for statements.
@@ -52,6 +58,18 @@ class RunningSql : public RunningStore {
   virtual void PlaceIn(const std::string& schema) = 0;
   /// The first column of the first row; "" for NULL.
   static asio::awaitable<std::string> AskSql(SqlConnection& connection, std::string sql);
+
+  // A pooler or proxy may drop what a session has set. These compare it with what the server shows.
+
+  /// Yes says what the session has instead.
+  static SafetyAnswer LacksSetting(const std::string& name, const std::string& wanted,
+                                   const SqlReply& shown);
+  /// Throws StoreRefused.
+  void RequireSetting(const std::string& name, const std::string& wanted, const SqlReply& shown);
+  /// Throws StoreRefused if the level is weaker than `wanted`.
+  void RequireIsolation(const std::string& wanted, const SqlReply& shown);
+  static constexpr const char* kDroppedByPooler =
+      "\n  a pooler or proxy may have dropped the setting: connect to the server itself";
 
   SqlScope scope_;
   /// Where the tables may go. A new schema is tried first.
@@ -74,14 +92,17 @@ class RunningSql : public RunningStore {
   asio::awaitable<bool> Remove(size_t server) override;
   std::string ScopeWords() const override;
 
-  asio::awaitable<bool> IsPrimary(size_t server, Connection* connection);
-  asio::awaitable<Connection> ToPrimary(size_t own);
-  asio::awaitable<bool> IsReplica(size_t server, Connection* connection);
-  asio::awaitable<Connection> ToReplica(size_t own);
+  asio::awaitable<bool> HasRole(size_t server, SqlLogin login, Connection* connection);
+  /// A connection to the primary, or to a replica if `login` asks for one.
+  asio::awaitable<Connection> ToServer(size_t own, SqlLogin login);
+  asio::awaitable<Connection> ToPrimary(size_t own) { return ToServer(own, SqlLogin()); }
+  asio::awaitable<void> RequireConnectionsOf(SqlConnection& connection);
   asio::awaitable<void> ConnectClient(size_t own, bool replica, Connection& connection);
   std::string CreateMark() const;
 
   const SqlStatements& statements_;
+  const std::shared_ptr<AbandonedSessions> abandoned_ = std::make_shared<AbandonedSessions>();
+  bool has_clients_ = false;
 };
 
 }  // namespace cleave

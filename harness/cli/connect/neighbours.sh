@@ -7,7 +7,6 @@
 # The test sets the variables with the ports.
 : "${PRIMARY:?}" "${REPLICA:?}" "${SUBSCRIBER:?}" "${POOLER:?}" "${BALANCER:?}" "${HERE:?}"
 for folder in /usr/lib/postgresql/*/bin /usr/sbin; do PATH=$folder:$PATH; done
-
 eventually() {
   tries=600
   until "$@" >last-try 2>&1; do
@@ -56,6 +55,7 @@ unix_socket_dir =
 auth_type = trust
 auth_file = users
 max_client_conn = 12
+ignore_startup_parameters = options
 END
   pgbouncer pooler.ini &
   balance
@@ -72,6 +72,11 @@ left_postgres() {
   pg "$PRIMARY" "SELECT nspname FROM pg_namespace WHERE nspname ~ '^cleave'
     UNION SELECT tablename FROM pg_tables WHERE tablename ~ '^cleave' ORDER BY 1"
 }
+standby() {
+  pg "$PRIMARY" "ALTER SYSTEM SET synchronous_standby_names = '$1'"
+  pg "$PRIMARY" 'SELECT pg_reload_conf()'
+  eventually prints "$1" pg "$PRIMARY" 'SHOW synchronous_standby_names'
+}
 # Replaces the publication that the subscriber follows.
 publish() { pg "$PRIMARY" "DROP PUBLICATION feed; CREATE PUBLICATION feed FOR $1"; }
 
@@ -84,10 +89,13 @@ start_mariadb() {
     --server-id="$port" --innodb-flush-log-at-trx-commit=0 --max-connections=30 "$@" &
   eventually my "$name" 'SELECT 1'
 }
-serve_mariadb() {
+install_mariadb() {
   mariadb-install-db --no-defaults --datadir="$PWD/primary" --tmpdir="$PWD" --skip-test-db --force \
     --innodb-log-file-size=8M --auth-root-authentication-method=normal
   cp -a primary replica
+}
+serve_mariadb() {
+  install_mariadb
   start_mariadb primary "$PRIMARY" --log-bin=log "$@"
   start_mariadb replica "$REPLICA" --read-only
   my replica "CHANGE MASTER TO MASTER_HOST='127.0.0.1', MASTER_PORT=$PRIMARY, MASTER_USER='root';
@@ -123,6 +131,15 @@ filter() {
 serve_logged() { serve_mariadb --binlog-do-db=shop; }
 works_logged() { works_mariadb; }
 left_logged() { left_mariadb; }
+# A writer that counts interrupted logins, as by default, and a reader like those of Aurora.
+serve_reader() {
+  install_mariadb
+  start_mariadb primary "$PRIMARY" --skip-name-resolve=0 --log-bin=log --max-connections=151
+  start_mariadb replica "$REPLICA" --innodb-read-only
+  my primary 'CREATE DATABASE shop'
+}
+works_reader() { my primary 'SELECT 1' && my replica 'SELECT 1'; }
+left_reader() { left_mariadb; }
 
 rd() { redis-cli -e -p "$PRIMARY" "$@"; }
 serve_redis() {

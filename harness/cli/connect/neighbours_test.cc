@@ -47,7 +47,17 @@ const std::vector<NeighbourRow> kBesidePostgres = {
     {"", "app@127.0.0.1:$PRIMARY/shop?reads=replica", "--yes", 255, "needs the URL of a replica"},
     {"", "app@127.0.0.1:$BALANCER/shop?reads=replica",
      "--yes --workload append --consistency snapshot-isolation", 0, "send reads to a replica"},
-    {"pg $PRIMARY \"SELECT pg_create_logical_replication_slot('cdc', 'test_decoding')\"",
+    {"", "app@127.0.0.1:$POOLER/session", "--yes --workload $HERE/idle_client.py", 255,
+     "asks for the search_path cleave_.*pooler or proxy"},
+    {"", "app@127.0.0.1:$BALANCER/shop", "--yes --workload $HERE/idle_client.py", 255,
+     "also leads to replicas"},
+    {"", "admin@127.0.0.1:$POOLER/session?options=-crole%3Dapp", "--yes", 255,
+     "asks for the role app, and gets admin"},
+    {"", "admin@127.0.0.1:$PRIMARY/shop?options=-crole%3Dapp", "--yes", 0, "VALID"},
+    {"standby '*'", "app@127.0.0.1:$PRIMARY/shop", "--yes", 0,
+     "WITHOUT KNOWING whether the synchronous standbys.*GRANT pg_read_all_stats TO app.*VALID"},
+    {"standby ''; pg $PRIMARY \"SELECT pg_create_logical_replication_slot('cdc', "
+     "'test_decoding')\"",
      "app@127.0.0.1:$PRIMARY/shop", "--yes", 255, "logical slot cdc .test_decoding."},
     {"", "admin@127.0.0.1:$PRIMARY/postgres", "", 254, "inactive slot cdc holds back"},
     {R"sh(pg $PRIMARY "SELECT pg_drop_replication_slot('cdc');
@@ -86,6 +96,8 @@ const std::vector<NeighbourRow> kBesideMariadb = {
      "max_user_connections.*--concurrency"},
     {"", "app@127.0.0.1:$PRIMARY/shop", "--concurrency 30", 255, "max_connections.*--concurrency"},
     {"", "metered@127.0.0.1:$PRIMARY/shop", "--yes", 255, "MAX_QUERIES_PER_HOUR"},
+    {"", "root@127.0.0.1:$PRIMARY/shop", "--yes --workload $HERE/idle_client.py", 0,
+     "client to set the level serializable; its sessions begin with REPEATABLE-READ.*VALID"},
     {"my replica 'SET GLOBAL read_only = 0'", "app@127.0.0.1:$REPLICA/shop", "--yes", 255,
      "a replica without read_only"},
     {"", "app@127.0.0.1:$BALANCER/shop", "--yes", 255, "a replica without read_only"},
@@ -93,7 +105,14 @@ const std::vector<NeighbourRow> kBesideMariadb = {
 
 const std::vector<NeighbourRow> kBesideFilteredLog = {
     {"", "root@127.0.0.1:$PRIMARY/shop", "--yes", 0, "into shop, because binlog-do-db.*VALID"},
-    {"", "app@127.0.0.1:$PRIMARY/shop", "--yes", 0, "VALID"},  // It cannot see the filter.
+    {"", "app@127.0.0.1:$PRIMARY/shop", "--yes", 0,
+     "WITHOUT KNOWING whether the binary log.*GRANT BINLOG MONITOR.* TO 'app'@'%'.*VALID"},
+};
+
+const std::vector<NeighbourRow> kBesideReader = {
+    {"", "root@127.0.0.1:$PRIMARY,127.0.0.1:$REPLICA/mysql?reads=replica", "", 254,
+     "send reads to a replica"},
+    {"", "root@127.0.0.1:$REPLICA/mysql", "--yes", 255, "every server is a replica or read-only"},
 };
 
 const std::vector<NeighbourRow> kBesideRedis = {
@@ -146,25 +165,76 @@ using HangingSessionsEndToEnd = StoreWithNeighbours;
 
 TEST_F(HangingSessionsEndToEnd, LeaveConnectionsForOthers) {
   Serve("postgres");
+  ExpectEnd(R"sh(standby gone
+      for user in admin app; do
+        "$CLEAVE" test postgres --connect "postgresql://$user@127.0.0.1:$PRIMARY/shop" --yes
+      done; standby '')sh",
+            0, "standby .gone. is not connected.*standby .gone. is not connected");
   // Without its synchronous standby, each write keeps its session after the client has given up.
-  ExpectEnd(R"sh(
-      standby() { pg $PRIMARY "ALTER SYSTEM SET synchronous_standby_names = '$1'"
-                  pg $PRIMARY 'SELECT pg_reload_conf()'; }
-      "$CLEAVE" test postgres --connect "postgresql://app@127.0.0.1:$PRIMARY/shop" --yes \
-        --concurrency 6 --rate 100 --op-timeout 1s --time-limit 5m &
+  for (const std::string url : {"$PRIMARY/shop", "$POOLER/session"}) {
+    ExpectEnd("rm -rf store; url=postgresql://app@127.0.0.1:" + url + R"sh(
+      "$CLEAVE" test postgres --connect "$url" --yes --workload set \
+        --concurrency 4 --rate 100 --op-timeout 200ms --time-limit 5m &
       eventually grep -q '"ok"' store/latest/history.jsonl && standby gone &&
-        eventually grep -q 'to others' store/latest/history.jsonl &&
-        psql -XAt -h 127.0.0.1 -p $PRIMARY -U own shop -c "SELECT 'another client is served'"
+        eventually grep -q sessions-hang store/latest/history.jsonl &&
+        pg $PRIMARY "SELECT 'at most half: ' || (count(*) <= 20) FROM pg_stat_activity
+          WHERE usename = 'app' AND state = 'active'"
       standby ''; kill $!; wait)sh",
-            0, "another client is served");
+              0, "at most half: true");
+    ExpectUnharmed();
+  }
+}
+
+using SafetyChecksEndToEnd = StoreWithNeighbours;
+
+TEST_F(SafetyChecksEndToEnd, InterruptedLoginsStayFarBelowMaxConnectErrors) {
+  Serve("reader");
+  ExpectEnd(R"sh(
+      echo '{"faults": [{"at": 0.5, "f": "start-client-reset", "value": {"percent": 100}},
+                        {"at": 2.5, "f": "stop-client-reset"}]}' >resets.json
+      "$CLEAVE" test mariadb --connect "mysql://root@127.0.0.1:$PRIMARY/shop" --yes \
+        --concurrency 40 --schedule resets.json --time-limit 3s
+      grep -q backing-off store/latest/history.jsonl &&
+        my primary "SELECT IF(variable_value < 60, 'few', variable_value)
+          FROM information_schema.global_status WHERE variable_name = 'Aborted_connects'")sh",
+            0, "\nfew");
   ExpectUnharmed();
 }
+
+TEST_F(SafetyChecksEndToEnd, ARunEndsWhenItCanNoLongerWatchTheRoom) {
+  Serve("redis");
+  ExpectEnd(R"sh(rd CONFIG SET maxmemory 1gb; rd ACL SETUSER narrow +info
+      "$CLEAVE" test redis --yes --rate 50 --time-limit 2m \
+        --connect "redis://narrow:narrow-word@127.0.0.1:$PRIMARY?prefix=scratch:" &
+      eventually grep -q '"ok"' store/latest/history.jsonl && rd ACL SETUSER narrow -info
+      wait $!)sh",
+            0, "ended early, because the store no longer tells its room");
+  ExpectUnharmed();
+}
+
+class FailingChecksEndToEnd : public StoreWithNeighbours,
+                              public testing::WithParamInterface<Neighbourhood> {};
+
+TEST_P(FailingChecksEndToEnd, NeverGoOnInSilence) {
+  Serve(GetParam().store);
+  ExpectEnd(R"(python3 "$HERE/failing_checks.py" "$CLEAVE" )" + std::string(GetParam().target) +
+                " $PRIMARY",
+            0, "[1-9][0-9]* refused, [1-9][0-9]* open, 0 silent");
+}
+
+INSTANTIATE_TEST_SUITE_P(Stores, FailingChecksEndToEnd,
+                         testing::Values(Neighbourhood{"postgres", "postgres", "", {}},
+                                         Neighbourhood{"reader", "mariadb", "", {}},
+                                         Neighbourhood{"redis", "redis", "", {}},
+                                         Neighbourhood{"etcd", "etcd", "", {}}),
+                         [](const auto& test) { return std::string(test.param.target); });
 
 INSTANTIATE_TEST_SUITE_P(
     Stores, NeighboursEndToEnd,
     testing::Values(Neighbourhood{"postgres", "postgres", "postgresql://", kBesidePostgres},
                     Neighbourhood{"mariadb", "mariadb", "mysql://", kBesideMariadb},
                     Neighbourhood{"logged", "mariadb", "mysql://", kBesideFilteredLog},
+                    Neighbourhood{"reader", "mariadb", "mysql://", kBesideReader},
                     Neighbourhood{"redis", "redis", "redis://", kBesideRedis},
                     Neighbourhood{"etcd", "etcd", "http://", kBesideEtcd}),
     [](const auto& test) { return std::string(test.param.store); });

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <iomanip>
 #include <map>
+#include <set>
 #include <sstream>
 
 #include "harness/base/scoped_fd.h"
@@ -115,6 +116,12 @@ bool CanLookBeforeRun(const TestOptions& options) {
                               [](const StoreUrl& url) { return url.host.empty(); });
 }
 
+/// The scopes of runs whose look before the question has failed. They must look again in full.
+std::set<std::string>& ScopesWithoutLook() {
+  static std::set<std::string> scopes;
+  return scopes;
+}
+
 /// The values for ConnectInfo::writes.
 Placeholders PlaceOfData(const TargetOptions& options) {
   std::string prefix, schema;
@@ -168,7 +175,7 @@ TargetOptions RunningTargetOptions(const Plan& plan) {
   options.scope = plan.options.scope;
   options.clients = plan.options.concurrency;
   options.time_limit = plan.options.time_limit;
-  options.looked = CanLookBeforeRun(plan.options);
+  options.looked = CanLookBeforeRun(plan.options) && !ScopesWithoutLook().contains(options.scope);
   if (plan.options.connect.empty()) return options;
   for (const StoreUrl& url : ParseStoreUrls(plan.options.connect)) {
     options.urls.push_back((plan.target->connect.schemes.empty() ? url : InOwnDialect(url)).Text());
@@ -194,6 +201,9 @@ std::vector<std::string> ConnectActions(const Plan& plan) {
                       " with your login. Cleave tells it that place, and removes all that is "
                       "there at the end, but CANNOT keep it from touching other data");
   }
+  if (!CanLookBeforeRun(options)) {
+    actions.emplace_back("check the store only after this question, and print what stays unknown");
+  }
   if (OnlyConnects(options) && options.nemesis.empty()) actions.emplace_back("inject no faults");
   return actions;
 }
@@ -215,8 +225,10 @@ std::vector<std::string> LookAtStore(const Plan& plan) {
     // first heal what a killed run has done to the store.
     const bool may_run = plan.options.yes || isatty(STDIN_FILENO) != 0;
     if (may_run && OnlyConnects(plan.options)) throw std::runtime_error(Redact(error.what()));
+    ScopesWithoutLook().insert(plan.options.scope);
     return {"look at the store first, which has just failed: " + Redact(error.what())};
   }
+  for (std::string& action : noticed) action = Redact(action);
   return noticed;
 }
 
@@ -225,7 +237,8 @@ std::vector<std::string> ForeseenInStore(const Plan& plan) {
   const TestOptions& options = plan.options;
   if (!CanLookBeforeRun(options)) return {};
   const auto [known, is_new] = foreseen.try_emplace(
-      plan.target->name + " " + std::to_string(options.concurrency) + " " + options.connect);
+      plan.target->name + " " + std::to_string(options.concurrency) + " " + options.connect +
+      (RunningTargetOptions(plan).empty ? " with its own client" : ""));
   try {
     if (is_new) known->second = LookAtStore(plan);
   } catch (const std::runtime_error& error) {

@@ -97,6 +97,7 @@ bool HealStore(const StoreHealing& healing, std::ostream& out) {
   }
   std::vector<std::string> actions;
   const std::vector<Leftover> dead = LeftoversOfDeadRuns(found, healing.ended, &actions, out);
+  for (const std::string& question : store->OpenQuestions()) actions.push_back(Redact(question));
   if (!dead.empty()) RequireConsent(actions, healing.yes);
   bool all = true;
   for (const Leftover& leftover : dead) {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "targets/sql/running.h"
+#include "targets/sql/questions.h"
 #include "workloads/types/sql/sql_text.h"
 
 namespace cleave::predicates {
@@ -58,12 +58,14 @@ asio::awaitable<std::string> IsolationInForce(SqlConnection& connection, Dialect
   std::string level;
   if (dialect == Dialect::kPostgres) {
     co_await connection.Run("BEGIN");
-    level = co_await SqlFact(connection, "SHOW transaction_isolation");
+    const SqlReply shown = co_await AskServer(connection, "SHOW transaction_isolation");
+    level = shown.Value().value_or("");
     co_await connection.Run("ROLLBACK");
   } else {
-    level = co_await SqlFact(
+    const SqlReply shown = co_await AskServer(
         connection,
-        "SHOW VARIABLES WHERE Variable_name IN ('transaction_isolation', 'tx_isolation')", 1);
+        "SHOW VARIABLES WHERE Variable_name IN ('transaction_isolation', 'tx_isolation')");
+    level = shown.Value(1).value_or("");
   }
   for (char& c : level) c = c == '-' ? ' ' : static_cast<char>(std::tolower(c));
   const bool known = level == "serializable" || level == "repeatable read" ||
@@ -75,7 +77,14 @@ asio::awaitable<std::string> IsolationInForce(SqlConnection& connection, Dialect
 
 asio::awaitable<SqlResult> RunEach(SqlConnection& connection, std::vector<std::string> statements) {
   SqlResult result;
-  for (std::string& sql : statements) result = co_await connection.Run(std::move(sql));
+  for (std::string& sql : statements) {
+    const bool optional = sql.starts_with("VACUUM");  // It only permits more plans.
+    try {
+      result = co_await connection.Run(std::move(sql));
+    } catch (const StoreError& error) {
+      if (!optional || !connection.Alive() || !IsLack(error)) throw;
+    }
+  }
   co_return result;
 }
 
@@ -101,7 +110,11 @@ Json RowsJson(const SqlResult& result) {
 
 asio::awaitable<Json> CreateTable(SqlConnection& connection, SqlTable table, int drop) {
   SqlText text{table.dialect, 0, TableName(drop)};
-  if (drop > 0) co_await SqlFact(connection, text.Drop());
+  try {
+    if (drop > 0) co_await connection.Run(text.Drop());
+  } catch (const StoreError&) {
+    if (!connection.Alive()) throw;  // Otherwise the old table stays until the run's end.
+  }
   text.name = TableName(table.number);
   const Features asked = table.features;
   const Features possible = table.dialect == Dialect::kPostgres ? asked : asked & ~kOnlyOfPostgres;
@@ -141,7 +154,8 @@ asio::awaitable<Json> DumpTable(SqlConnection& connection, SqlTable table) {
   answer["rows"] = Json::array();
   // A node of Galera must have caught up, whatever --sync-wait says. Other servers may refuse this.
   if (table.dialect == Dialect::kMariadb) {
-    co_await SqlFact(connection, "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1");
+    [[maybe_unused]] const SqlReply waited =
+        co_await AskServer(connection, "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1");
   }
   try {
     co_await RunEach(connection, text.Begin("repeatable read"));
