@@ -166,7 +166,6 @@ TEST(Tidy, NoExceptionIsDiscarded) {
       {"nemesis/cues.cc", 1},
       {"nemesis/damage.cc", 1},
       {"nemesis/kill.cc", 2},
-      {"targets/running/look.cc", 1},
       {"targets/user/start_fields.cc", 1},
   };
   const std::regex catches_all(R"(catch \((\.\.\.|const std::exception& ?\w*)\) \{ *(\}|//.*)?$)");
