@@ -52,6 +52,20 @@ std::string Reason(const std::vector<FaultSpan>& spans, const ServiceTimes& all,
          " (" + by_kind + "), " + Duration(time) + " in all; " + gap;
 }
 
+/// Silence counts until the clients stop, because a store that is not asked cannot answer. But a
+/// store that never comes back is also down while the run waits for it. `last` is the time of the
+/// clients' last event.
+int64_t EndOfAsking(const History& history, const ServiceTimes& all, int64_t begin, int64_t last) {
+  const int64_t stopped = ClientsStopped(history);
+  if (stopped == kNoTime) return last;
+  int64_t dead = history.times().back().call > stopped ? last : kNoTime;  // final reads
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) == "server-exit") dead = std::max(dead, event.time);
+  }
+  const bool for_good = dead > stopped && all.FirstAnswerSince(stopped) == kNotInTheRun;
+  return std::max(begin, for_good ? dead : std::min(stopped, last));
+}
+
 double Ms(int64_t nanoseconds) { return static_cast<double>(nanoseconds) / 1e6; }
 
 /// The time from `from` to `to`; null if `to` is not in the run, or after `until`.
@@ -153,10 +167,8 @@ CheckResult CheckAvailability(const History& history, const CheckOptions&) {
     result.reason = "no operation has a time";
     return result;
   }
-  // Whoever is not asked cannot answer.
-  const int64_t stopped = ClientsStopped(history);
-  if (stopped != kNoTime) end = std::clamp(stopped, begin, end);
   for (ServiceTimes& node : nodes) node.Sort();
+  end = EndOfAsking(history, nodes[0], begin, end);
   const std::vector<FaultSpan> spans = FaultSpans(history);
   const std::vector<Strike> strikes = Strikes(spans, nodes, end);
   Json faults = Json::array();
@@ -177,7 +189,7 @@ CheckResult CheckAvailability(const History& history, const CheckOptions&) {
       {"longest-gap-ms", Ms(gap.length)},
       {"gap-begins-ms", Ms(gap.begin)},
       {"asked-ms", Ms(end - begin)},
-      {"answers", std::lower_bound(answers.begin(), answers.end(), end) - answers.begin()},
+      {"answers", std::upper_bound(answers.begin(), answers.end(), end) - answers.begin()},
       {"served-share", nodes[0].ServedShare(begin, end)},
       {"latency-ms", nullptr},
       {"by-node", std::move(by_node)},

@@ -56,6 +56,7 @@ Json LatencyByFault(const History& history, int64_t end, const std::vector<Strik
   };
   AnswerRanges without;
   std::map<std::string, AnswerRanges> during;
+  std::map<std::string, Answers::const_iterator> counted_until;
   auto well = answers.begin();  // the first answer that was called when all was well again
   for (const Strike& strike : strikes) {
     const auto begun = first_called_at(strike.begun);
@@ -63,7 +64,11 @@ Json LatencyByFault(const History& history, int64_t end, const std::vector<Strik
     well = std::max(well, first_called_at(std::max(strike.well, strike.healed)));
     AnswerRanges& ranges = during[strike.span->fault];
     if (!strike.alone && ever_alone.contains(strike.span->fault)) continue;
-    ranges.emplace_back(begun, first_called_at(strike.stopped));
+    // Two faults of one kind may overlap, and an answer counts once.
+    auto& counted = counted_until.try_emplace(strike.span->fault, begun).first->second;
+    const auto from = std::max(counted, begun);
+    counted = std::max(from, first_called_at(strike.stopped));
+    ranges.emplace_back(from, counted);
   }
   without.emplace_back(well, answers.end());
   Json by_fault = Json::object();

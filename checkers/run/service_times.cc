@@ -2,8 +2,28 @@
 #include "checkers/run/service_times.h"
 
 #include <algorithm>
+#include <set>
 
 namespace cleave {
+namespace {
+
+constexpr int64_t kNoticeableSilence = 100'000'000;
+
+/// A store that refuses an operation for a reason in its data, such as a conflict, is not away.
+bool FoundStoreAway(const History& history, size_t operation) {
+  constexpr std::string_view kAway[] = {
+      "timeout", "connection-closed",      "connection-refused", "unreachable", "crash",
+      "error",   "temporarily-unavailable"};
+  const Outcome outcome = history.operations()[operation].outcome;
+  if (outcome != Outcome::kFail) return outcome == Outcome::kInfo;
+  const ValueTable& values = history.values();
+  ValueId error = history.errors()[operation];
+  if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
+  return error != kNoValue && values.kind(error) == ValueKind::kString &&
+         std::ranges::count(kAway, values.AsText(error)) > 0;
+}
+
+}  // namespace
 
 int64_t ClientsStopped(const History& history) {
   for (const FaultEvent& event : history.faults()) {
@@ -85,15 +105,35 @@ int64_t ServiceTimes::FirstErrorSince(int64_t from) const {
 
 double ServiceTimes::ServedShare(int64_t from, int64_t until) const {
   if (until <= from) return 0;
-  const int64_t usual = (until - from) / (std::ssize(answers_) + 1);
-  const int64_t noticeable = std::max<int64_t>(100'000'000, 10 * usual);
-  int64_t away = 0, last = from;
+  std::vector<Silence> silences;
+  int64_t last = from, answers = 0;
   auto it = std::lower_bound(answers_.begin(), answers_.end(), from);
-  for (; it != answers_.end() && *it < until; last = *it++) {
-    if (*it - last > noticeable) away += *it - last;
+  for (; it != answers_.end() && *it < until; last = *it++, ++answers) {
+    if (*it - last > kNoticeableSilence) silences.push_back({last, *it - last});
   }
-  if (until - last > noticeable) away += until - last;
-  return 1 - static_cast<double>(away) / static_cast<double>(until - from);
+  if (until - last > kNoticeableSilence) silences.push_back({last, until - last});
+  std::set<uint16_t> asked;
+  std::vector<std::set<uint16_t>> away(silences.size());  // the nodes of each silence
+  for (size_t i = 0; i < history_->operations().size() && !silences.empty(); ++i) {
+    const auto [call, ret] = history_->times()[i];
+    const uint16_t node = history_->nodes()[i];
+    if (call < from || call > until || (node_ != 0 && node != node_)) continue;
+    asked.insert(node);
+    if (!FoundStoreAway(*history_, i)) continue;
+    for (const int64_t time : {call, ret == kNoTime ? until : std::min(ret, until)}) {
+      const auto next = std::ranges::upper_bound(silences, time, {}, &Silence::begin);
+      if (next == silences.begin() || time > (next - 1)->begin + (next - 1)->length) continue;
+      away[next - 1 - silences.begin()].insert(node);
+    }
+  }
+  const auto whole = static_cast<double>(until - from);
+  double down = 0;
+  for (size_t i = 0; i < silences.size(); ++i) {
+    const auto length = static_cast<double>(silences[i].length);
+    const bool unusual = length * static_cast<double>(answers) >= 10 * (whole - length);
+    if (unusual || (!asked.empty() && away[i] == asked)) down += length;
+  }
+  return 1 - down / whole;
 }
 
 }  // namespace cleave

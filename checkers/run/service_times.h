@@ -43,8 +43,9 @@ class ServiceTimes {
   int64_t FirstErrorSince(int64_t from) const;
   /// The longest time without an answer from `from` to `until`; the first, if several are as long.
   Silence LongestSilence(int64_t from, int64_t until) const;
-  /// The share of the time in which answers came. A silence counts if it is longer than 0.1 s and
-  /// than ten usual ones, because clients may be slow.
+  /// The share of the time in which answers came. Clients may be slow, so a silence counts only if
+  /// it is longer than 0.1 s, and either lasts ten times as long as the others do on average, or
+  /// the clients of every node found the store away during it. O(operations · log(silences)).
   double ServedShare(int64_t from, int64_t until) const;
 
  private:
