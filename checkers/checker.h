@@ -49,6 +49,9 @@ struct CheckOptions {
   /// Those that a package named. There are many, and some may meet nothing that they can strike. So
   /// it is enough if one took effect.
   std::vector<std::string> package_faults;
+  /// Somebody has stated `consistency_models`, as every run does. Checkers with a narrow question
+  /// then ask for more (with_promise.h).
+  bool promised = false;
 };
 
 /// A row of the registry. `name` is the name on the command line and in workloads.

@@ -38,9 +38,13 @@ Position FinalPhase(const History& history) {
   return kNever;
 }
 
-bool HadTimeToConverge(const History& history, uint32_t first, uint32_t last) {
+int64_t TimeBetween(const History& history, uint32_t first, uint32_t last) {
   const int64_t from = history.times()[first].ret, to = history.times()[last].call;
-  return from >= 0 && to >= from && to - from >= kConvergenceTime;
+  return from >= 0 && to >= from ? to - from : 0;
+}
+
+bool HadTimeToConverge(const History& history, uint32_t first, uint32_t last) {
+  return TimeBetween(history, first, last) >= kConvergenceTime;
 }
 
 std::vector<ReplicaReads> ReadsOfReplicas(const History& history, std::span<const uint32_t> reads,

@@ -20,6 +20,9 @@ std::vector<uint32_t> FinalReads(const History& history, std::span<const uint32_
 /// Where the final reads of one of Cleave's runs begin; kNever if the history has none.
 Position FinalPhase(const History& history);
 
+/// Nanoseconds from the return of one operation to the call of another; 0 if that is not known.
+int64_t TimeBetween(const History& history, uint32_t first, uint32_t last);
+
 /// Whether kConvergenceTime lies between the return of one operation and the call of another.
 bool HadTimeToConverge(const History& history, uint32_t first, uint32_t last);
 

@@ -3,6 +3,7 @@
 // balance may become negative.
 #include "workloads/bank.h"
 
+#include "workloads/catch_up.h"
 #include "workloads/recent_keys.h"
 #include "workloads/types/bank.h"
 
@@ -34,6 +35,7 @@ Workload MakeBank(const WorkloadOptions& options) {
     return random.Chance(0.5) ? Balances() : Transfer(random, kMostMoved);
   });
   workload.final_generator = gen::EachThread(UntilOkWithin(Balances()));
+  AwaitLag(options, Balances(), &workload);
   workload.write_again = [seed](int64_t n) {
     Random random(seed + static_cast<uint64_t>(n));  // an account may be empty
     return std::vector{Transfer(random, 1)};

@@ -43,7 +43,30 @@ class CatchUp : public Generator {
   int64_t begin_, wait_;
 };
 
+/// Waits for kLongestLag from when it is first asked. Later rounds of final reads do not wait.
+class AfterLag : public Generator {
+ public:
+  explicit AfterLag(GeneratorPtr reads) : reads_(std::move(reads)) {}
+
+  Step Next(const Context& context, const GeneratorPtr& self) const override {
+    if (until_ < 0) until_ = context.time + kLongestLag;
+    return context.time < until_ ? gen::Pending(self, until_) : gen::Ask(reads_, context);
+  }
+
+ private:
+  GeneratorPtr reads_;
+  mutable int64_t until_ = -1;
+};
+
 }  // namespace
+
+void AwaitLag(const WorkloadOptions& options, const Op& read, Workload* workload) {
+  if (!options.reads_may_lag) return;
+  const GeneratorPtr first = gen::EachThread(gen::UntilOk(gen::Limit(3, gen::Repeat(read))));
+  workload->final_generator =
+      gen::Then(first, std::make_shared<AfterLag>(workload->final_generator));
+  workload->final_time += kLongestLag;
+}
 
 void AddCatchUp(const Op& read, Workload* workload) {
   const auto sets = std::make_shared<FinalSets>();

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "workloads/catch_up.h"
 #include "workloads/recent_keys.h"
 #include "workloads/transactions.h"
 
@@ -56,6 +57,7 @@ Workload MakeLongFork(const WorkloadOptions& options) {
   });
   AddReadBack(options, ReadByTransactions(keys, 1), &workload);
   AddLastWrites("w", &workload);
+  AwaitLag(options, ReadByTransactions(keys, 1).read(0, 0), &workload);
   workload.checkers = {"long-fork", "stats", "availability", "vacuous"};
   return workload;
 }

@@ -2,6 +2,7 @@
 // store, so they need no data type of their own, and a sharded store has them on several shards.
 #include "workloads/order.h"
 
+#include "workloads/catch_up.h"
 #include "workloads/read_back.h"
 #include "workloads/recent_keys.h"
 
@@ -89,6 +90,7 @@ Workload MakeSequential(const WorkloadOptions& options) {
     return op.f == "read" ? Json::array({op.value, Json(results)}) : Json();
   };
   AddReadBack(options, {.live = 3, .read = read}, &workload);
+  AwaitLag(options, read(0, 0), &workload);
   workload.write_again = [write](int64_t n) { return std::vector{write(n)}; };
   WriteUsedKeys([write](int64_t key, int64_t) { return write(key); }, &workload);
   workload.checkers = {"sequential", "stats", "availability", "vacuous"};

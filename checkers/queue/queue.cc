@@ -6,6 +6,8 @@
 #include "checkers/findings.h"
 #include "checkers/moments.h"
 #include "checkers/promise.h"
+#include "checkers/queue/empty_answers.h"
+#include "checkers/with_promise.h"
 #include "checkers/words.h"
 
 namespace cleave {
@@ -105,26 +107,13 @@ class QueueOfKey {
     } else if (op.function == kDequeue) {
       if (ok && op.output != kNoValue && op.output != kNull) {
         Out(i, op.output);
-      } else if (ok || FoundEmpty(i)) {
+      } else if (FoundQueueEmpty(findings_.history(), i)) {
         found_empty_ = i;  // null comes out of an empty queue
       }
     }
     if (found_empty_ == i && (last_look_ == kNone || op.call > findings_.op(last_look_).call)) {
       last_look_ = i;
     }
-  }
-
-  /// Whether a failed dequeue found the queue empty: it observed [] or null, or its error says so.
-  bool FoundEmpty(uint32_t i) const {
-    const ValueTable& values = findings_.values();
-    const Operation& op = findings_.op(i);
-    if (op.has_observed) {
-      return op.output == kNull || (values.IsList(op.output) && values.Elements(op.output).empty());
-    }
-    ValueId error = findings_.history().errors()[i];
-    if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
-    if (error == kNoValue || values.kind(error) != ValueKind::kString) return false;
-    return values.AsText(error) == "empty" || values.AsText(error) == "exhausted";
   }
 
   void Out(uint32_t i, ValueId v) {
@@ -302,8 +291,9 @@ CheckResult CheckQueue(const History& history, const CheckOptions& options) {
 }
 
 CheckResult CheckTotalQueue(const History& history, const CheckOptions& options) {
-  return Judged("total-queue", history, options,
-                [&](Findings* findings) { return LookAtQueues(findings, true); });
+  const auto look = [](Findings* findings) { return LookAtQueues(findings, true); };
+  return WithPromise(Judged("total-queue", history, options, look), history, options,
+                     JudgeEmptyAnswers);
 }
 
 }  // namespace cleave

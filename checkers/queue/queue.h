@@ -15,7 +15,7 @@ CheckResult CheckQueue(const History& history, const CheckOptions& options);
 /// never came out although a drain, or a dequeue that found the queue empty, was called after its
 /// acknowledgement. A dequeue of unknown outcome may have taken one such element. Unknown if
 /// nothing came out, if elements are missing and nobody looked for them, or if a drain of unknown
-/// outcome may have taken them.
+/// outcome may have taken them. With a promise, see also empty_answers.h.
 CheckResult CheckTotalQueue(const History& history, const CheckOptions& options);
 
 }  // namespace cleave

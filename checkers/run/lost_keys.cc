@@ -1,23 +1,16 @@
 // See lost_keys.h.
 #include "checkers/run/lost_keys.h"
 
+#include <algorithm>
 #include <unordered_map>
 
+#include "checkers/final_reads.h"
+#include "checkers/no_index.h"
+#include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
 namespace {
-
-/// Replicas may lag by this many nanoseconds.
-constexpr int64_t kLongestLag = 5'000'000'000;
-
-Position FinalReadsBegin(const History& history) {
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != "phase") continue;
-    if (history.values().ToText(event.value) == R"({"phase":"final"})") return event.position;
-  }
-  return kNever;
-}
 
 /// Calls `visit(key, writes, value)` for each access of an ok operation.
 template <class Visit>
@@ -39,7 +32,7 @@ void EachKeyAccess(const History& history, const Operation& op, const Visit& vis
 std::unordered_map<ValueId, uint32_t> AbsentKeys(const History& history) {
   constexpr uint32_t kPresent = UINT32_MAX;
   const ValueTable& values = history.values();
-  const Position begin = FinalReadsBegin(history);
+  const Position begin = FinalPhase(history);
   const auto ops = history.operations();
   std::unordered_map<ValueId, uint32_t> keys;
   for (auto i = static_cast<uint32_t>(ops.size()); i-- > 0 && ops[i].call > begin;) {
@@ -57,35 +50,103 @@ std::unordered_map<ValueId, uint32_t> AbsentKeys(const History& history) {
   return keys;
 }
 
+/// What the final reads show of a key.
+struct FinalValue {
+  ValueId value;
+  uint32_t read;              // the last one
+  bool agreed = true;         // all show `value`
+  Position written = kNever;  // when the write of `value` was acknowledged
+  uint32_t seen_by = kNone;   // the last operation that has read `value`
+};
+
+std::unordered_map<ValueId, FinalValue> FinalValues(const History& history) {
+  const ValueTable& values = history.values();
+  const Position begin = FinalPhase(history);
+  const auto ops = history.operations();
+  std::unordered_map<ValueId, FinalValue> keys;
+  for (auto i = static_cast<uint32_t>(ops.size()); i-- > 0 && ops[i].call > begin;) {
+    EachKeyAccess(history, ops[i], [&](ValueId key, bool writes, ValueId value) {
+      FinalValue& known = keys.try_emplace(key, FinalValue{value, i}).first->second;
+      const bool lists = values.IsList(value) && values.IsList(known.value);
+      const bool same =
+          lists ? std::ranges::equal(values.Elements(value), values.Elements(known.value))
+                : value == known.value;
+      known.agreed = known.agreed && same && !writes;
+    });
+  }
+  std::erase_if(keys, [](const auto& key) { return !key.second.agreed; });
+  return keys;
+}
+
+/// Whether operation `i`, which wrote `value`, must have left another state than the final one.
+/// Blind writes to a register may take effect in any order, so they prove nothing.
+bool IsMissing(const History& history, uint32_t i, ValueId value, const FinalValue& final) {
+  const ValueTable& values = history.values();
+  const Operation& op = history.operations()[i];
+  if (!values.IsList(final.value)) return final.seen_by == i && final.written < op.call;
+  return op.function == kTxn && std::ranges::count(values.Elements(final.value), value) == 0;
+}
+
+CheckResult LostResult(Anomaly first, uint64_t count, const std::string& what) {
+  first.name = "lost";
+  return {
+      "read-back", Verdict::kInvalid, "lost: " + Grouped(count) + what, {std::move(first)}, count,
+      nullptr};
+}
+
 }  // namespace
 
 std::optional<CheckResult> FindLostKeys(const History& history) {
   std::unordered_map<ValueId, uint32_t> absent = AbsentKeys(history);
-  CheckResult result;
+  uint64_t count = 0;
   Anomaly first;
   for (uint32_t i = 0; i < history.operations().size() && !absent.empty(); ++i) {
     EachKeyAccess(history, history.operations()[i], [&](ValueId key, bool writes, ValueId) {
       const auto found = writes ? absent.find(key) : absent.end();
       if (found == absent.end()) return;
       const uint32_t read = found->second;
-      const int64_t written = history.times()[i].ret, asked = history.times()[read].call;
-      if (written < 0 || asked < written || asked - written < kLongestLag) return;
+      if (TimeBetween(history, i, read) < kLongestLag) return;
       absent.erase(found);
-      if (++result.anomaly_count > 1) return;
+      if (++count > 1) return;
       first.operations = {i, read};
       first.explanation = "The store lost key " + history.values().ToShortText(key) +
                           ".\nEvery final read found it absent, the last one " +
                           HowLongAfter(history, i, read) + " a write to it was acknowledged.";
     });
   }
-  if (result.anomaly_count == 0) return std::nullopt;
-  first.name = "lost";
-  result.checker = "read-back";
-  result.verdict = Verdict::kInvalid;
-  result.reason =
-      "lost: " + Grouped(result.anomaly_count) + " of the keys with acknowledged writes";
-  result.anomalies.push_back(std::move(first));
-  return result;
+  if (count == 0) return std::nullopt;
+  return LostResult(std::move(first), count, " of the keys with acknowledged writes");
+}
+
+std::optional<CheckResult> FindLostLastWrites(const History& history) {
+  std::unordered_map<ValueId, FinalValue> keys = FinalValues(history);
+  uint64_t count = 0;
+  Anomaly first;
+  for (uint32_t i = 0; i < history.operations().size() && !keys.empty(); ++i) {
+    const Operation& op = history.operations()[i];
+    const auto access = [&](ValueId key, bool writes, ValueId value) {
+      const auto found = keys.find(key);
+      if (found == keys.end()) return;
+      FinalValue& final = found->second;
+      if (value == final.value && writes) final.written = op.ret;
+      if (value == final.value && !writes) final.seen_by = i;
+      if (!writes || value == final.value || !IsMissing(history, i, value, final)) return;
+      if (TimeBetween(history, i, final.read) < kLongestLag || ++count > 1) return;
+      first.operations = {i, final.read};
+      first.explanation = "The store lost the write of " + history.values().ToShortText(value) +
+                          " to key " + history.values().ToShortText(key) +
+                          ".\nEvery final read shows a state without it, the last one " +
+                          HowLongAfter(history, i, final.read) + " it was acknowledged.";
+    };
+    EachKeyAccess(history, op, access);
+    if (op.function != kCas || op.outcome != Outcome::kOk || op.key == kNoKey) continue;
+    if (!history.values().IsList(op.input)) continue;
+    const auto change = history.values().Elements(op.input);
+    for (size_t at = 0; at < change.size(); ++at)
+      access(history.keys()[op.key], at > 0, change[at]);
+  }
+  if (count == 0) return std::nullopt;
+  return LostResult(std::move(first), count, " of the acknowledged writes");
 }
 
 }  // namespace cleave

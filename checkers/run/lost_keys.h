@@ -14,4 +14,9 @@ namespace cleave {
 /// O(micro-operations).
 std::optional<CheckResult> FindLostKeys(const History& history);
 
+/// The same for keys that are still there. All final reads agree on a list that lacks an
+/// acknowledged element, or on a value that an acknowledged cas or transaction has read and
+/// replaced. No value may be written twice to a key. O(micro-operations · length of a list).
+std::optional<CheckResult> FindLostLastWrites(const History& history);
+
 }  // namespace cleave

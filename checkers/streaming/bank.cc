@@ -6,6 +6,8 @@
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
+#include "checkers/streaming/transfers.h"
+#include "checkers/with_promise.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -283,7 +285,7 @@ class BankOfKey {
 }  // namespace
 
 CheckResult CheckBank(const History& history, const CheckOptions& options) {
-  return Judged("bank", history, options, [&](Findings* findings) {
+  CheckResult narrow = Judged("bank", history, options, [&](Findings* findings) {
     findings->Hold(history.values().size() * (2 * sizeof(uint32_t) + sizeof(ValueId)),
                    "the balances");
     std::vector<uint32_t> judged(history.values().size()), known(history.values().size());
@@ -308,6 +310,7 @@ CheckResult CheckBank(const History& history, const CheckOptions& options) {
                   (keys.size() > 1 ? "the sum of their key" : std::to_string(f.total));
     return shown;
   });
+  return WithPromise(std::move(narrow), history, options, AccountForTransfers);
 }
 
 }  // namespace cleave

@@ -5,10 +5,13 @@
 #include "checkers/streaming/comments.h"
 
 #include <algorithm>
+#include <boost/unordered/unordered_flat_set.hpp>
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
 #include "checkers/moments.h"
+#include "checkers/streaming/sightings.h"
+#include "checkers/with_promise.h"
 #include "checkers/words.h"
 
 namespace cleave {
@@ -150,10 +153,74 @@ class CommentsOfKey {
   std::vector<ValueId> touched_;
 };
 
+/// A read, and the places of the writes that it shows among those of its key, in ascending order.
+using ShownComments = std::pair<uint32_t, std::vector<uint32_t>>;
+
+/// Of two reads, one must show all that the other shows.
+void ChainComments(Findings* findings, std::span<const uint32_t> writes,
+                   std::vector<ShownComments> reads) {
+  std::ranges::stable_sort(reads, {}, [](const ShownComments& read) { return read.second.size(); });
+  const auto only_in = [&](const ShownComments& a, const ShownComments& b) {
+    const auto found = std::ranges::find_if(
+        a.second, [&](uint32_t place) { return !std::ranges::binary_search(b.second, place); });
+    return found == a.second.end() ? kNone : writes[*found];
+  };
+  for (size_t i = 1; i < reads.size(); ++i) {
+    const uint32_t a = reads[i - 1].first, b = reads[i].first, x = only_in(reads[i - 1], reads[i]);
+    if (x == kNone) continue;
+    const uint32_t y = only_in(reads[i], reads[i - 1]);
+    findings->Report("incomparable-reads", findings->op(a).key, {a, b, x, y}, [&] {
+      const std::string first = findings->Text(findings->op(x).input);
+      const std::string second = findings->Text(findings->op(y).input);
+      return Explained{"Two reads" + findings->Of(findings->op(a).key) + " disagree whether " +
+                           first + " or " + second + " was written first.\n" + findings->Name(a) +
+                           " shows only " + first + ", and " + findings->Name(b) + " only " +
+                           second + ".",
+                       {}};
+    });
+  }
+}
+
+/// With the narrow question, this is linearizability: the reads form a chain of growing sets, which
+/// puts all operations into layers, and no pair of operations contradicts real time.
+Shown FollowComments(Findings* findings) {
+  Sightings sightings(findings, [&](uint32_t write, uint32_t) {
+    return "id " + findings->Text(findings->op(write).input) +
+           findings->Of(findings->op(write).key);
+  });
+  const ByKey keys(findings->history());
+  for (size_t k = 0; k < keys.size(); ++k) {
+    std::vector<uint32_t> writes;
+    boost::unordered_flat_set<ValueId> ids;
+    for (const uint32_t i : keys.Operations(k)) {
+      const Operation& op = findings->op(i);
+      const bool writes_id = op.function != kRead && op.outcome != Outcome::kFail;
+      if (writes_id && ids.insert(op.input).second) writes.push_back(i);
+    }
+    std::vector<ShownComments> reads;
+    for (const uint32_t i : keys.Operations(k)) {
+      const Operation& op = findings->op(i);
+      if (op.function != kRead || op.outcome != Outcome::kOk) continue;
+      if (!findings->values().IsList(op.output)) continue;
+      const auto seen = findings->values().Elements(op.output);
+      ids.clear();
+      ids.insert(seen.begin(), seen.end());
+      reads.emplace_back().first = i;
+      for (uint32_t place = 0; place < writes.size(); ++place) {
+        const bool shown = ids.contains(findings->op(writes[place]).input);
+        shown ? sightings.Shows(i, writes[place]) : sightings.Lacks(i, writes[place]);
+        if (shown) reads.back().second.push_back(place);
+      }
+    }
+    ChainComments(findings, writes, std::move(reads));
+  }
+  return sightings.Judge();
+}
+
 }  // namespace
 
 CheckResult CheckComments(const History& history, const CheckOptions& options) {
-  return Judged("comments", history, options, [&](Findings* findings) {
+  CheckResult narrow = Judged("comments", history, options, [&](Findings* findings) {
     findings->Hold(history.values().size() * sizeof(Comment), "the comments");
     std::vector<Comment> comments(history.values().size());
     const Moments moments(history);
@@ -169,6 +236,7 @@ CheckResult CheckComments(const History& history, const CheckOptions& options) {
                   " reads that saw a write saw all that had been acknowledged before it";
     return shown;
   });
+  return WithPromise(std::move(narrow), history, options, FollowComments);
 }
 
 }  // namespace cleave

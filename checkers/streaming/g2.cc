@@ -2,7 +2,9 @@
 #include "checkers/streaming/g2.h"
 
 #include "checkers/by_key.h"
+#include "checkers/final_reads.h"
 #include "checkers/findings.h"
+#include "checkers/with_promise.h"
 
 namespace cleave {
 namespace {
@@ -37,13 +39,52 @@ void BothCommitted(Findings* findings, uint32_t first, uint32_t second, ValueId 
   });
 }
 
+/// The final inserts of a run read the keys back.
+void RowIsGone(Findings* findings, uint32_t first, uint32_t second, ValueId key) {
+  findings->Report("lost", findings->op(second).key, {first, second}, [&] {
+    return Explained{"The store lost the row of key " + findings->Text(key) + ".\n" +
+                         findings->Name(first) + " was acknowledged. After the store had " +
+                         "recovered, " + findings->Name(second) + " found no row.",
+                     {{"key", findings->values().ToShortJson(key)}}};
+  });
+}
+
+/// An insert that fails with `too-late` has read a row, which somebody must have inserted.
+Shown FindUninsertedRows(Findings* findings) {
+  const History& history = findings->history();
+  const ValueTable& values = history.values();
+  const auto ops = history.operations();
+  const ValueId too_late = values.FindString("too-late");
+  std::vector<Position> inserted(values.size(), kNever);  // by key: from when on a row may exist
+  for (uint32_t i = 0; i < ops.size(); ++i) {
+    Position& first = inserted[KeyOfInsert(*findings, i)];
+    if (ops[i].outcome != Outcome::kFail) first = std::min(first, ops[i].call);
+  }
+  for (uint32_t i = 0; i < ops.size() && too_late != kNoValue; ++i) {
+    ValueId error = history.errors()[i];
+    if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
+    const ValueId key = KeyOfInsert(*findings, i);
+    if (ops[i].outcome != Outcome::kFail || error != too_late || inserted[key] < ops[i].ret)
+      continue;
+    findings->Report("unexpected", ops[i].key, {i}, [&] {
+      return Explained{"An insert found a row of key " + findings->Text(key) +
+                           ", which nobody had inserted.\n" + findings->Name(i) +
+                           " failed with too-late, but every insert that was called before it " +
+                           "returned had certainly failed.",
+                       {{"key", values.ToShortJson(key)}}};
+    });
+  }
+  return {};
+}
+
 }  // namespace
 
 CheckResult CheckG2(const History& history, const CheckOptions& options) {
-  return Judged("g2", history, options, [&](Findings* findings) {
+  CheckResult narrow = Judged("g2", history, options, [&](Findings* findings) {
     const FunctionId insert = FunctionNamed(history, "insert");
     findings->Hold(history.values().size() * sizeof(Inserts), "the keys");
     std::vector<Inserts> keys(history.values().size());
+    const Position final_phase = FinalPhase(history);
     for (uint32_t i = 0; i < history.operations().size(); ++i) {
       const Operation& op = history.operations()[i];
       if (op.function != insert) UnknownFunction(history, i, "insert");
@@ -54,6 +95,8 @@ CheckResult CheckG2(const History& history, const CheckOptions& options) {
       if (op.outcome != Outcome::kOk) continue;
       if (++key.committed == 1) {
         key.first = i;
+      } else if (findings->op(key.first).ret < final_phase && op.call > final_phase) {
+        RowIsGone(findings, key.first, i, name);
       } else {
         BothCommitted(findings, key.first, i, name);
       }
@@ -71,6 +114,7 @@ CheckResult CheckG2(const History& history, const CheckOptions& options) {
                   " keys that two transactions wanted, only one inserted";
     return shown;
   });
+  return WithPromise(std::move(narrow), history, options, FindUninsertedRows);
 }
 
 }  // namespace cleave

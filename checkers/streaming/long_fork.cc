@@ -8,6 +8,8 @@
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
+#include "checkers/streaming/sightings.h"
+#include "checkers/with_promise.h"
 
 namespace cleave {
 namespace {
@@ -211,11 +213,61 @@ class Forks {
   uint64_t reads_ = 0;
 };
 
+/// Calls `visit(key, value)` for each micro-operation `f` of a transaction.
+template <class Visit>
+void EachForkMop(const ValueTable& values, ValueId txn, std::string_view f, Visit visit) {
+  if (!values.IsList(txn)) return;
+  for (const ValueId mop : values.Elements(txn)) {
+    if (!values.IsList(mop) || values.Elements(mop).size() != 3) continue;
+    const auto parts = values.Elements(mop);
+    if (values.kind(parts[0]) == ValueKind::kString && values.AsText(parts[0]) == f)
+      visit(parts[1], parts[2]);
+  }
+}
+
+/// Compares each key that was read with its write.
+Shown FollowForkWrites(Findings* findings) {
+  struct ForkWrite {
+    uint32_t operation;  // one that failed, only if all did
+    ValueId value;
+    bool twice = false;
+  };
+  const auto ops = findings->history().operations();
+  boost::unordered_flat_map<std::pair<KeyId, ValueId>, ForkWrite> writes;
+  for (uint32_t i = 0; i < ops.size(); ++i) {
+    EachForkMop(findings->values(), ops[i].input, "w", [&](ValueId key, ValueId value) {
+      ForkWrite& write = writes.try_emplace({ops[i].key, key}, ForkWrite{i, value}).first->second;
+      if (ops[write.operation].outcome == Outcome::kFail) write = {i, value};
+      write.twice |= write.operation != i && ops[i].outcome != Outcome::kFail;
+    });
+  }
+  Sightings sightings(
+      findings, [&](uint32_t, ValueId key) { return "the write of key " + findings->Text(key); });
+  for (uint32_t i = 0; i < ops.size(); ++i) {
+    if (ops[i].outcome != Outcome::kOk) continue;
+    EachForkMop(findings->values(), ops[i].output, "r", [&](ValueId key, ValueId value) {
+      const auto found = writes.find({ops[i].key, key});
+      const ForkWrite write = found == writes.end() ? ForkWrite{kNone, kNoValue} : found->second;
+      if (write.twice || write.value == kNull) return;
+      if (value == kNull) {
+        if (write.operation != kNone) sightings.Lacks(i, write.operation, key);
+      } else if (value == write.value && sightings.CanPrecede(write.operation, i)) {
+        sightings.Shows(i, write.operation, key);
+      } else {
+        sightings.Unwritten(i, write.operation,
+                            findings->Text(value) + " in key " + findings->Text(key));
+      }
+    });
+  }
+  return sightings.Judge();
+}
+
 }  // namespace
 
 CheckResult CheckLongFork(const History& history, const CheckOptions& options) {
-  return Judged("long-fork", history, options,
-                [&](Findings* findings) { return Forks(findings).Run(); });
+  const auto narrow = [](Findings* findings) { return Forks(findings).Run(); };
+  return WithPromise(Judged("long-fork", history, options, narrow), history, options,
+                     FollowForkWrites);
 }
 
 }  // namespace cleave

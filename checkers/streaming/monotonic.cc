@@ -1,10 +1,14 @@
 // See monotonic.h.
 #include "checkers/streaming/monotonic.h"
 
+#include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
+#include <map>
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
+#include "checkers/streaming/sightings.h"
+#include "checkers/with_promise.h"
 #include "harness/history/numbers/decimal.h"
 
 namespace cleave {
@@ -14,6 +18,37 @@ namespace {
 struct StampedRow {
   ValueId value = kNoValue, stamp = kNoValue, process = kNoValue;
 };
+
+[[noreturn]] void BadStampedRow(const Findings& findings, uint32_t i, ValueId row) {
+  throw std::invalid_argument("a row is {val, sts, proc} or [val, sts, proc], its val a whole " +
+                              std::string("number; ") + findings.Name(i) + " has " +
+                              findings.Text(row));
+}
+
+/// Reads the row `id`, which operation `i` has returned.
+StampedRow StampedRowOf(const Findings& findings, uint32_t i, ValueId id) {
+  const ValueTable& values = findings.values();
+  StampedRow row;
+  if (values.IsInt(id)) {
+    row.value = id;
+  } else if (values.IsList(id)) {
+    const auto parts = values.Elements(id);
+    if (parts.size() > 0) row.value = parts[0];
+    if (parts.size() > 1) row.stamp = parts[1];
+    if (parts.size() > 2) row.process = parts[2];
+  } else if (values.kind(id) == ValueKind::kMap) {
+    const auto parts = values.Elements(id);
+    for (size_t at = 0; at + 1 < parts.size(); at += 2) {
+      const auto name = values.kind(parts[at]) == ValueKind::kString ? values.AsText(parts[at])
+                                                                     : std::string_view();
+      if (name == "val") row.value = parts[at + 1];
+      if (name == "sts") row.stamp = parts[at + 1];
+      if (name == "proc") row.process = parts[at + 1];
+    }
+  }
+  if (!values.IsInt(row.value)) BadStampedRow(findings, i, id);
+  return row;
+}
 
 /// The adds of a value, by outcome, and the last read that has it.
 struct StampedAdd {
@@ -61,39 +96,12 @@ class MonotonicOfKey {
     } else if (op.function != kRead) {
       UnknownFunction(findings_.history(), i, "add, read");
     } else if (op.outcome == Outcome::kOk && op.output != kNoValue && op.output != kNull) {
-      if (!values().IsList(op.output)) Bad(i, op.output);
+      if (!values().IsList(op.output)) BadStampedRow(findings_, i, op.output);
       reads_.push_back(i);
     }
   }
-  [[noreturn]] void Bad(uint32_t i, ValueId row) const {
-    throw std::invalid_argument("a row is {val, sts, proc} or [val, sts, proc], its val a whole " +
-                                std::string("number; ") + findings_.Name(i) + " has " +
-                                findings_.Text(row));
-  }
 
-  StampedRow Row(uint32_t i, ValueId id) const {
-    StampedRow row;
-    if (values().IsInt(id)) {
-      row.value = id;
-    } else if (values().IsList(id)) {
-      const auto parts = values().Elements(id);
-      if (parts.size() > 0) row.value = parts[0];
-      if (parts.size() > 1) row.stamp = parts[1];
-      if (parts.size() > 2) row.process = parts[2];
-    } else if (values().kind(id) == ValueKind::kMap) {
-      const auto parts = values().Elements(id);
-      for (size_t at = 0; at + 1 < parts.size(); at += 2) {
-        const auto name = values().kind(parts[at]) == ValueKind::kString
-                              ? values().AsText(parts[at])
-                              : std::string_view();
-        if (name == "val") row.value = parts[at + 1];
-        if (name == "sts") row.stamp = parts[at + 1];
-        if (name == "proc") row.process = parts[at + 1];
-      }
-    }
-    if (!values().IsInt(row.value)) Bad(i, id);
-    return row;
-  }
+  StampedRow Row(uint32_t i, ValueId id) const { return StampedRowOf(findings_, i, id); }
 
   bool StampFalls(ValueId a, ValueId b) const {
     return a != kNoValue && b != kNoValue && CompareNumbers(values(), a, b) > 0;
@@ -205,10 +213,106 @@ class MonotonicOfKey {
   bool inputs_name_values_ = true;  // every acknowledged add inserted its input
 };
 
+/// Follows each row of one key from its add through all reads. A store that has lost a row gives
+/// its value to the next add, so the last read alone does not show the loss.
+class StampedRowsOfKey {
+ public:
+  StampedRowsOfKey(Findings* findings, Sightings* sightings)
+      : findings_(*findings), sightings_(*sightings) {}
+
+  void Run(std::span<const uint32_t> operations) {
+    std::vector<uint32_t> reads;
+    for (const uint32_t i : operations) {
+      const Operation& op = findings_.op(i);
+      const bool answered =
+          op.outcome == Outcome::kOk && op.output != kNoValue && op.output != kNull;
+      if (op.function == kRead && answered) reads.push_back(i);
+      if (op.function != kAdd || op.outcome == Outcome::kFail) continue;
+      answered ? Added(i, StampedRowOf(findings_, i, op.output)) : silent_.push_back(i);
+    }
+    std::ranges::sort(reads, {}, [&](uint32_t read) { return findings_.op(read).ret; });
+    for (const uint32_t read : reads) {
+      for (const ValueId id : findings_.values().Elements(findings_.op(read).output)) {
+        Seen(read, StampedRowOf(findings_, read, id));
+      }
+      // A row that only a later read discovers was not known when this read was called.
+      for (const auto& [value, origin] : origins_) {
+        if (origin.read != read && !origin.reported) sightings_.Lacks(read, origin.source, value);
+      }
+    }
+  }
+
+ private:
+  struct RowOrigin {
+    uint32_t source;  // its add, or else the first read that showed it
+    ValueId stamp;
+    uint32_t read = kNone;  // the last one that showed it
+    bool reported = false;
+  };
+
+  void Added(uint32_t add, const StampedRow& row) {
+    const auto [origin, fresh] = origins_.try_emplace(row.value, RowOrigin{add, row.stamp});
+    if (!fresh) Twice(&origin->second, add, row);
+  }
+
+  void Seen(uint32_t read, const StampedRow& row) {
+    const auto [place, fresh] = origins_.try_emplace(row.value, RowOrigin{read, row.stamp});
+    RowOrigin& origin = place->second;
+    origin.read = read;
+    if (origin.reported) return;
+    // Each add without an answer can have written one row.
+    const uint32_t add = !fresh ? origin.source : used_ < silent_.size() ? silent_[used_] : kNone;
+    if (!sightings_.CanPrecede(add, read)) {
+      origin.reported = true;
+      return sightings_.Unwritten(
+          read, add, "value " + findings_.Text(row.value) + findings_.Of(findings_.op(read).key));
+    }
+    used_ += fresh;
+    if (StampsDiffer(origin.stamp, row.stamp)) return Twice(&origin, read, row);
+    sightings_.Shows(read, origin.source, row.value);
+  }
+
+  bool StampsDiffer(ValueId a, ValueId b) const {
+    if (a == b || a == kNoValue || b == kNoValue) return false;
+    const auto first = DecimalOf(findings_.values(), a), second = DecimalOf(findings_.values(), b);
+    return first && second && *first != *second;
+  }
+
+  void Twice(RowOrigin* origin, uint32_t second, const StampedRow& row) {
+    origin->reported = true;
+    const KeyId key = findings_.op(second).key;
+    findings_.Report("duplicates", key, {origin->source, second}, [&] {
+      return Explained{
+          "Two rows" + findings_.Of(key) + " got the value " + findings_.Text(row.value) +
+              ", so one of them was lost or overlooked.\n" + findings_.Name(origin->source) +
+              " returned it with stamp " + findings_.Text(origin->stamp) + ", and " +
+              findings_.Name(second) + " with stamp " + findings_.Text(row.stamp) + ".",
+          {{"value", findings_.values().ToShortJson(row.value)}}};
+    });
+  }
+
+  Findings& findings_;
+  Sightings& sightings_;
+  std::map<ValueId, RowOrigin> origins_;  // by value
+  std::vector<uint32_t> silent_;          // adds that may have written a row, and did not say which
+  size_t used_ = 0;                       // how many of these a row needs
+};
+
+Shown FollowStampedRows(Findings* findings) {
+  Sightings sightings(findings, [&](uint32_t source, ValueId value) {
+    return "value " + findings->Text(value) + findings->Of(findings->op(source).key);
+  });
+  const ByKey keys(findings->history());
+  for (size_t i = 0; i < keys.size(); ++i) {
+    StampedRowsOfKey(findings, &sightings).Run(keys.Operations(i));
+  }
+  return sightings.Judge();
+}
+
 }  // namespace
 
 CheckResult CheckMonotonic(const History& history, const CheckOptions& options) {
-  return Judged("monotonic", history, options, [&](Findings* findings) {
+  CheckResult narrow = Judged("monotonic", history, options, [&](Findings* findings) {
     findings->Hold(history.values().size() * sizeof(StampedAdd), "the values");
     std::vector<StampedAdd> adds(history.values().size());
     const ByKey keys(history);
@@ -227,6 +331,7 @@ CheckResult CheckMonotonic(const History& history, const CheckOptions& options) 
                   " reads rise in the order of their stamps";
     return shown;
   });
+  return WithPromise(std::move(narrow), history, options, FollowStampedRows);
 }
 
 }  // namespace cleave

@@ -6,6 +6,8 @@
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
+#include "checkers/streaming/sightings.h"
+#include "checkers/with_promise.h"
 
 namespace cleave {
 namespace {
@@ -20,7 +22,8 @@ class SubkeyReads {
       findings_.Step(1, i);
       const Operation& op = ops[i];
       if (op.function == kWrite) {
-        writer_.try_emplace(uint64_t{op.key} << 32 | op.input, i);
+        uint32_t& writer = writer_.try_emplace(uint64_t{op.key} << 32 | op.input, i).first->second;
+        if (ops[writer].outcome == Outcome::kFail) writer = i;
       } else if (op.function != kRead) {
         UnknownFunction(findings_.history(), i, "read, write");
       }
@@ -41,7 +44,39 @@ class SubkeyReads {
     return shown;
   }
 
+  /// Compares each subkey that was read with its write. Call Run first.
+  Shown Follow() const {
+    const auto name = [this](uint32_t op, uint32_t number) {
+      const KeyId key = findings_.op(op).key;
+      return "subkey " + std::to_string(number) +
+             (key != kNoKey ? findings_.Of(key) : " of " + findings_.Text(findings_.op(op).input));
+    };
+    Sightings sightings(&findings_, name);
+    for (const auto& [read, write, list] : reads_) {
+      const auto seen = values().Elements(list);
+      for (auto number = static_cast<uint32_t>(seen.size()); const ValueId value : seen) {
+        // Jepsen's subkeys are names. On an independent key, each subkey holds its number.
+        const bool right = findings_.op(read).key == kNoKey || value == values().FindInt(number);
+        if (value == kNull) {
+          if (write != kNone) sightings.Lacks(read, write, number);
+        } else if (right && sightings.CanPrecede(write, read)) {
+          sightings.Shows(read, write, number);
+        } else {
+          sightings.Unwritten(read, write, findings_.Text(value) + " in " + name(read, number));
+          break;
+        }
+        --number;
+      }
+    }
+    return sightings.Judge();
+  }
+
  private:
+  struct SubkeyRead {
+    uint32_t read, write;
+    ValueId list;
+  };
+
   const ValueTable& values() const { return findings_.values(); }
 
   void Read(uint32_t i) {
@@ -58,6 +93,8 @@ class SubkeyReads {
     }
     const auto seen = values().Elements(list);
     findings_.Step(seen.size(), i);
+    const auto writer = writer_.find(uint64_t{findings_.op(i).key} << 32 | key);
+    reads_.push_back({i, writer == writer_.end() ? kNone : writer->second, list});
     ValueId later = kNoValue;  // the last seen subkey, written after those that follow in the list
     bool bad = false;          // only the first gap of a read is reported
     for (size_t at = 0; at < seen.size(); ++at) {
@@ -74,8 +111,7 @@ class SubkeyReads {
   }
 
   void Bad(uint32_t read, ValueId key, ValueId later, size_t at, size_t size) {
-    const auto it = writer_.find(uint64_t{findings_.op(read).key} << 32 | key);
-    const uint32_t write = it == writer_.end() ? kNone : it->second;
+    const uint32_t write = reads_.back().write;
     findings_.Report("trailing-nil", findings_.op(read).key, {read, write}, [&] {
       return Explained{"A read saw a later write of a client, but not an earlier one.\n" +
                            findings_.Name(read) + " saw subkey " + findings_.Text(later) + " of " +
@@ -88,14 +124,20 @@ class SubkeyReads {
 
   Findings& findings_;
   boost::unordered_flat_map<uint64_t, uint32_t> writer_;  // by (independent key, key written)
+  std::vector<SubkeyRead> reads_;
   uint64_t all_ = 0, some_ = 0, none_ = 0;
 };
 
 }  // namespace
 
 CheckResult CheckSequential(const History& history, const CheckOptions& options) {
-  return Judged("sequential", history, options,
-                [&](Findings* findings) { return SubkeyReads(findings).Run(); });
+  const auto narrow = [](Findings* findings) { return SubkeyReads(findings).Run(); };
+  const auto more = [](Findings* findings) {
+    SubkeyReads reads(findings);
+    reads.Run();
+    return reads.Follow();
+  };
+  return WithPromise(Judged("sequential", history, options, narrow), history, options, more);
 }
 
 }  // namespace cleave

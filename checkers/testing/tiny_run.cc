@@ -98,8 +98,8 @@ bool AnyTinyOrder(
 
 std::string FirstDisagreement(std::string_view checker, const CheckOptions& options,
                               const std::function<TinyRun(TestRandom*)>& make,
-                              const std::function<bool(const TinyRun&)>& possible) {
-  const uint64_t histories = AskedHistories().value_or(100'000);
+                              const std::function<bool(const TinyRun&)>& possible, uint64_t runs) {
+  const uint64_t histories = AskedHistories().value_or(runs);
   uint64_t valid = 0, invalid = 0;
   for (uint64_t seed = 0; seed < histories; ++seed) {
     TestRandom random(seed);

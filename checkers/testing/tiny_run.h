@@ -36,10 +36,11 @@ bool AnyTinyOrder(const TinyRun& run,
                   const std::function<bool(const std::vector<const TinyCall*>& before,
                                            const TinyCall& next)>& follows);
 
-/// Compares a checker with an oracle on CLEAVE_ORACLE_HISTORIES seeded runs, or 100,000. Returns
+/// Compares a checker with an oracle on CLEAVE_ORACLE_HISTORIES seeded runs, or `runs`. Returns
 /// the first run on which they disagree, or says that a verdict was rare; "" if all is well.
 std::string FirstDisagreement(std::string_view checker, const CheckOptions& options,
                               const std::function<TinyRun(TestRandom*)>& make,
-                              const std::function<bool(const TinyRun&)>& possible);
+                              const std::function<bool(const TinyRun&)>& possible,
+                              uint64_t runs = 100'000);
 
 }  // namespace cleave

@@ -19,7 +19,10 @@ void AddRunChecks(const History& history, Judgement* judgement, bool own_workloa
     judgement->results.insert(judgement->results.begin(), *torn);
     judgement->verdict = Verdict::kInvalid;
   }
-  const std::optional<CheckResult> lost = own_workload ? std::nullopt : FindLostKeys(history);
+  std::optional<CheckResult> lost = own_workload ? std::nullopt : FindLostKeys(history);
+  // Other anomalies, such as lost updates, would show up again under this name.
+  const bool clean = !own_workload && judgement->verdict != Verdict::kInvalid;
+  if (clean && !lost) lost = FindLostLastWrites(history);
   for (const auto& result : {lost, JudgeCrashes(history), SummarizePoints(history)}) {
     if (!result) continue;
     judgement->results.push_back(*result);

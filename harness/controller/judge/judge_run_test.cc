@@ -27,6 +27,18 @@ TEST(LostKeys, AKeyIsLostIfEveryFinalReadMissesAnOldAcknowledgedWrite) {
   EXPECT_EQ(OfFinalReads("p0: ax1 ok | +6000ms", "p1: rx ok"), Verdict::kInvalid);
 }
 
+TEST(LostKeys, TheLastWritesOfAKeyThatIsStillThereAreLostToo) {
+  EXPECT_EQ(OfFinalReads("p0: ax1 ok | p0: ax2 ok | +6000ms", "p1: rx1 ok"), Verdict::kInvalid);
+  EXPECT_EQ(OfFinalReads("p0: ax1 ok | p0: ax2 ok | +6000ms", "p1: rx1 ok | p2: rx12 ok"),
+            Verdict::kValid);
+  EXPECT_EQ(OfFinalReads("p0: ax1 ok | +6000ms | p0: ax2 ok", "p1: rx1 ok"), Verdict::kValid);
+  EXPECT_EQ(OfFinalReads("p0: k.w1 ok | p1: k.c1>2 ok | +6000ms", "p1: k.r=1"), Verdict::kInvalid);
+  EXPECT_EQ(OfFinalReads("p0: wx1 ok | p1: rx=1wx2 ok | +6000ms", "p1: rx=1 ok"),
+            Verdict::kInvalid);
+  // A weak level may put a blind write first.
+  EXPECT_EQ(OfFinalReads("p0: wx1 ok | p1: wx2 ok | +6000ms", "p1: rx=1 ok"), Verdict::kValid);
+}
+
 TEST(LostKeys, AKeyThatMayHaveBeenDeletedIsNotLost) {
   const auto verdict = [](const std::string& outcome) {
     const std::string history = R"(
