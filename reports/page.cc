@@ -84,6 +84,14 @@ std::string WithCode(std::string_view text) {
          "</code>" + WithCode(text.substr(close + 1));
 }
 
+std::string HealthNotes(const ReportInput& input) {
+  std::string html;
+  for (const Json& warning : ListAt(At(input.results, "health"), "warnings")) {
+    html += "<p class=\"note\"><b>Warning:</b> " + Escape(TextAt(warning, "text")) + "</p>";
+  }
+  return html;
+}
+
 std::string Banner(const ReportInput& input) {
   const std::string verdict = TextAt(input.results, "verdict", "not judged");
   uint64_t counts[3] = {};
@@ -111,8 +119,8 @@ std::string Banner(const ReportInput& input) {
          seeded + "</p><h1>" + VerdictBadge(verdict) + " <span class=\"headline\">" +
          WithCode(happened.empty() ? Headline(input, verdict) : happened) + "</span></h1>" +
          (happened.empty() ? "" : "<p>" + Escape(Headline(input, verdict)) + "</p>") +
-         (OnlyRecoveryFailed(input) ? "" : Why(input, verdict)) + "<div class=\"figures\">" +
-         figures + "</div></div>";
+         (OnlyRecoveryFailed(input) ? "" : Why(input, verdict)) + HealthNotes(input) +
+         "<div class=\"figures\">" + figures + "</div></div>";
 }
 
 Json FaultsForPage(const ReportInput& input, const Clock& clock, size_t most) {

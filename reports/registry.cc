@@ -18,6 +18,7 @@ constexpr Section kSections[] = {
     {"throughput", "Throughput", RenderThroughput},
     {"faults", "Faults", RenderFaults},
     {"availability", "Availability", RenderAvailability},
+    {"resources", "Resources", RenderResources},
     {"statistics", "Statistics", RenderStatistics},
     {"logs", "Node logs", RenderLogs},
     {"options", "All options", RenderOptions},

@@ -19,6 +19,7 @@ std::string RenderLatency(const ReportInput& input);       // latency.cc
 std::string RenderThroughput(const ReportInput& input);    // throughput.cc
 std::string RenderFaults(const ReportInput& input);        // faults.cc
 std::string RenderAvailability(const ReportInput& input);  // availability.cc
+std::string RenderResources(const ReportInput& input);     // resources.cc
 std::string RenderStatistics(const ReportInput& input);    // statistics.cc
 std::string RenderLogs(const ReportInput& input);          // logs.cc
 std::string RenderOptions(const ReportInput& input);       // options.cc

@@ -15,6 +15,7 @@
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/cluster/processes/relay_signals.h"
+#include "harness/cluster/processes/watch_resources.h"
 #include "harness/controller/doctor/mechanisms.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/controller/plan/controller_faults.h"
@@ -198,6 +199,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
     directory.WriteFile(kRequestedSchedule, ToText(plan.schedule));
   const std::jthread log_times = WatchLogTimes(directory.path());
   const std::shared_ptr<Overtime> overtime = SetUpOvertime(plan, nemesis, &setup);
+  const std::jthread resources = WatchResources(directory.path());
   TestOutcome outcome = RunToEnd(io, setup);
   if (overtime && !overtime->Words().empty() && !plan.brief)
     std::cerr << "cleave: note: " << overtime->Words() << "\n";

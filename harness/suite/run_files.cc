@@ -110,6 +110,9 @@ RunAttempt ReadAttempt(const fs::path& run) {
   attempt.verdict = TextAt(results, "verdict");
   attempt.store_version = TextAt(At(test, "target"), "version");
   attempt.ok = CountAt(At(results, "counts"), "ok");
+  for (const Json& warning : ListAt(At(results, "health"), "warnings")) {
+    attempt.warnings.push_back(TextAt(warning, "text"));
+  }
   attempt.recovery = LongestRecovery(results, test);
   for (const Json& checker : ListAt(results, "checkers")) ReadChecker(checker, &attempt);
   return attempt;

@@ -110,6 +110,7 @@ void NightMembers(auto& night, const auto& visit) {
 void AddAttempt(const RunAttempt& attempt, Json& json) {
   AttemptMembers(attempt, Into(json));
   json["ok"] = attempt.ok;
+  if (!attempt.warnings.empty()) json["warnings"] = attempt.warnings;
   Json& anomalies = json["anomalies"] = Json::array();
   for (const SeenAnomaly& seen : attempt.anomalies) {
     AnomalyMembers(seen, Into(anomalies.emplace_back()));
@@ -124,6 +125,7 @@ RunAttempt AttemptFromJson(const Json& json) {
   RunAttempt attempt;
   AttemptMembers(attempt, OutOf(json));
   if (json.contains("ok")) json.at("ok").get_to(attempt.ok);
+  if (json.contains("warnings")) json.at("warnings").get_to(attempt.warnings);
   for (const Json& seen : json.at("anomalies")) {
     AnomalyMembers(attempt.anomalies.emplace_back(), OutOf(seen));
     attempt.anomalies.back().log_line = seen.value("log_line", "");

@@ -48,6 +48,7 @@ struct RunAttempt {
   int jobs = 1;     // how many runs the suite allowed at once
   double p50 = -1, p99 = -1, recovery = -1;  // milliseconds; -1: not measured
   uint64_t ok = 0;                           // operations; nights of version 0.1 did not count them
+  std::vector<std::string> warnings = {};    // that the store stays slow, or leaks
 };
 
 /// What a run means for the night, from best to worst.

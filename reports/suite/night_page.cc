@@ -8,6 +8,7 @@
 #include "reports/suite/coverage.h"
 #include "reports/suite/folding.h"
 #include "reports/suite/night_pages.h"
+#include "reports/suite/warnings.h"
 
 namespace cleave {
 namespace {
@@ -32,6 +33,10 @@ std::string NightBanner(const NightDigest& digest) {
                      "</h1>";
   for (const std::string& problem : night.problems) {
     html += "<p class=\"note\">" + Escape(problem) + "</p>";
+  }
+  for (const auto& [run, text] : WarningsOfNight(digest)) {
+    html += "<p class=\"note\"><b>Warning:</b> " + Escape(text) + " " +
+            LinkTo(EvidencePath(run->first), "Report") + "</p>";
   }
   if (digest.incomplete && !night.merged) {
     html += night.out_of_budget

@@ -6,6 +6,7 @@
 #include "reports/html.h"
 #include "reports/suite/coverage.h"
 #include "reports/suite/night_pages.h"
+#include "reports/suite/warnings.h"
 
 namespace cleave {
 namespace {
@@ -103,6 +104,8 @@ std::string NightMarkdown(const NightDigest& digest) {
       "## " + Markdown(digest.title) + ": " + digest.verdict() + "\n\n" + digest.headline + "\n";
   for (const std::string& problem : digest.night->problems)
     text += "\n> " + Markdown(problem) + "\n";
+  for (const auto& warning : WarningsOfNight(digest))
+    text += "\n> Warning: " + Markdown(warning.text) + "\n";
   text += CoverageLines(digest, "\n", Markdown);
   if (!digest.against.empty()) text += ChangesMarkdown(digest);
   for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
@@ -150,6 +153,8 @@ std::string NightText(const NightDigest& digest) {
   for (char& c : verdict) c = static_cast<char>(std::toupper(c));
   text += "\n" + verdict + ": " + digest.headline + "\n";
   for (const std::string& problem : digest.night->problems) text += "  " + OneLine(problem) + "\n";
+  for (const auto& warning : WarningsOfNight(digest))
+    text += "  warning: " + OneLine(warning.text) + "\n";
   return text + CoverageLines(digest, "  ", OneLine);
 }
 

@@ -9,6 +9,7 @@
 #include <sstream>
 #include <system_error>
 
+#include "checkers/health/health.h"
 #include "checkers/nothing_checked.h"
 #include "checkers/promise.h"
 #include "checkers/run/vacuous.h"
@@ -28,6 +29,7 @@
 #include "harness/run/workload_error.h"
 #include "nemesis/package.h"
 #include "nemesis/sequence_player.h"
+#include "reports/html.h"
 #include "reports/report.h"
 #include "reports/run_pace.h"
 #include "workloads/own/own_check.h"
@@ -121,6 +123,7 @@ Judges JudgesOf(std::vector<std::string> checkers, const std::vector<std::string
   }
   checkers.front() = std::move(promised.checker);
   options.consistency_models = std::move(promised.levels);
+  options.promised = true;
   const std::string promise = Join(options.consistency_models);
   return {std::move(checkers), std::move(options), promise};
 }
@@ -193,6 +196,7 @@ Json ResultsJson(const Judgement& judgement, const History& history) {
                {"checkers", std::move(checkers)}};
   if (!judgement.promise.empty()) json["promise"] = judgement.promise;
   if (!judgement.proven.empty()) json["checked"] = judgement.proven;
+  if (!judgement.health.is_null()) json["health"] = judgement.health;
   if (Json events = SequenceEventsOf(history); !events.empty()) json["sequences"] = events;
   if (Json pace = PaceOfRun(history); !pace.is_null()) json["pace"] = std::move(pace);
   return json;
@@ -290,6 +294,8 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
   if (const std::optional<TestRecord>& test = run.test) {
     AddEnd({test->error, test->interrupted, test->recovery, test->error_cause}, &judgement);
     AddRunChecks(run.history, &judgement, run.workload != nullptr);
+    std::ifstream samples(run.directory / kResourcesFile);
+    judgement.health = HealthOfRun(run.history, samples, test->options.value_size);
   }
   AddUnmodelled(run.directory, &judgement);
   return judgement;
@@ -404,6 +410,9 @@ std::string Summary(const Judgement& judgement, const History& history, size_t m
     if (less) verdict += ", checked only that " + judgement.proven;
   }
   std::string text = verdict + "\n";
+  for (const Json& warning : ListAt(judgement.health, "warnings")) {
+    text += "  warning: " + TextAt(warning, "text") + "\n";
+  }
   for (const std::string& warning : history.warnings()) text += "  note: " + warning + "\n";
   for (const CheckResult& result : judgement.results) {
     // An environment's error quotes logs below its first line. results.json has them.

@@ -38,6 +38,7 @@ struct Judgement {
   std::vector<CheckResult> results;
   std::string promise;  // as in Judges
   std::string proven = {};  // what a valid verdict shows, if that is less than the promise
+  Json health = nullptr;    // of a run: see checkers/health/health.h
 };
 
 /// The format that --format names. Throws UsageError for an unknown name.
