@@ -60,6 +60,8 @@ cleave_moved_headers(harness/cluster harness/cluster/calls blocked_call held_cal
   repeat_call traced_process unmodelled)
 cleave_moved_headers(harness/cluster harness/cluster/processes namespace_processes node_init
   node_run private_namespaces private_tmp processor_limit relay_signals)
+cleave_moved_headers(harness/controller/own_workload workloads/own operations own_check own_client
+  own_plan program workload_file)
 # The checker etcd is a part of checkers/mvcc, whose header declares CheckEtcd.
 foreach(name etcd etcd_facts etcd_ops etcd_store etcd_watches)
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/checkers/etcd/${name}.h
