@@ -65,6 +65,28 @@ MvccLeases::MvccLeases(const MvccLog& log)
       });
     }
   }
+  if (!log.history().report && leases_.size() > 1) FindEnds();
+}
+
+void MvccLeases::FindEnds() {
+  const auto& requests = log_.history().requests;
+  // The oldest revision that a request from this one on found.
+  std::vector<int64_t> oldest(requests.size() + 1, INT64_MAX);
+  for (size_t i = requests.size(); i-- > 0;) {
+    const MvccRequest& request = requests[i];
+    const int64_t found = request.revision - (request.writes ? 1 : 0);
+    oldest[i] = std::min(oldest[i + 1], request.local || request.revision == 0 ? INT64_MAX : found);
+  }
+  for (Lease& lease : leases_) {
+    if (!lease.revocations.empty()) {
+      lease.end = {lease.revocations[0], lease.revocations[0]->revision};
+    }
+    if (lease.denial == nullptr) continue;
+    const auto later =
+        std::ranges::upper_bound(requests, lease.denial->ret, {}, &MvccRequest::call);
+    const int64_t revision = oldest[static_cast<size_t>(later - requests.begin())];
+    if (revision < lease.end.revision) lease.end = {lease.denial, revision};
+  }
 }
 
 void MvccLeases::Take(const MvccRequest& request, MvccLease id) {
@@ -87,8 +109,8 @@ void MvccLeases::Take(const MvccRequest& request, MvccLease id) {
   lease.use = &request;
   if (!revokes) {
     lease.used_until = std::max(lease.used_until, request.revision);
-  } else if (const MvccRequest* const earlier = Revocation(id)) {
-    Revived(id, *earlier, request);
+  } else if (!lease.revocations.empty() && !log_.history().report) {
+    Revived(id, *lease.revocations[0], request);
   } else {
     lease.revocations.push_back(&request);
   }
@@ -137,15 +159,6 @@ const MvccRequest* MvccLeases::RevocationIn(MvccLease id, int64_t first, int64_t
     if ((*at)->call < log_.Seen((*at)->revision)) return *at;
   }
   return nullptr;
-}
-
-const MvccRequest* MvccLeases::Denial(MvccLease id) const {
-  return id == kUnknownLease ? nullptr : leases_[id].denial;
-}
-
-const MvccRequest* MvccLeases::Revocation(MvccLease id) const {
-  const bool none = id == kUnknownLease || log_.history().report || leases_[id].revocations.empty();
-  return none ? nullptr : leases_[id].revocations[0];
 }
 
 }  // namespace cleave

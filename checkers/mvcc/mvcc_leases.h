@@ -7,6 +7,11 @@
 
 namespace cleave {
 
+struct MvccLeaseEnd {
+  const MvccRequest* request = nullptr;  // it revoked the lease, or did not find it
+  int64_t revision = INT64_MAX;          // the keys of the lease are gone from here on
+};
+
 class MvccLeases {
  public:
   /// Reports leases that were lost, or that came back after their end.
@@ -17,10 +22,10 @@ class MvccLeases {
   bool MayEnd(MvccLease lease, int64_t first, int64_t last, size_t ends = 0) const;
   /// An ok revocation that can have made one of these revisions, or nullptr.
   const MvccRequest* RevocationIn(MvccLease lease, int64_t first, int64_t last) const;
-  /// The ok revocation after which the lease never exists again, or nullptr.
-  const MvccRequest* Revocation(MvccLease lease) const;
-  /// The first answer that did not find the lease after its grant, or nullptr.
-  const MvccRequest* Denial(MvccLease lease) const;
+  /// When the lease had ended for good, if an answer shows that.
+  MvccLeaseEnd End(MvccLease lease) const {
+    return lease == kUnknownLease ? MvccLeaseEnd() : leases_[lease].end;
+  }
 
  private:
   struct Lease {
@@ -29,11 +34,13 @@ class MvccLeases {
     std::vector<Position> unanswered;             // the calls of the revocations without an answer
     const MvccRequest* denial = nullptr;          // the first to return that did not find the lease
     const MvccRequest* use = nullptr;             // the last to be called that found it
-    Position first_revoke = kNever;               // the first call of one that may have happened
-    int64_t used_until = 0;                       // the last revision that attached a key
+    MvccLeaseEnd end;
+    Position first_revoke = kNever;  // the first call of one that may have happened
+    int64_t used_until = 0;          // the last revision that attached a key
   };
 
   void Take(const MvccRequest& request, MvccLease id);
+  void FindEnds();
   /// Whether it can have ended before this operation returned.
   bool MayEndBefore(const Lease& lease, uint32_t operation) const;
   void Revived(MvccLease id, const MvccRequest& end, const MvccRequest& use) const;

@@ -163,16 +163,19 @@ void MvccReplay::Apply(MvccChange change) {
 }
 
 void MvccReplay::Outlives(const MvccChange& change, int64_t at, uint32_t reader,
-                          const MvccRequest* end) {
+                          const MvccRequest* revocation) {
   const MvccLease lease = change.entry.lease;
-  if (end == nullptr) end = leases_.Revocation(lease);
-  if (end == nullptr || end->revision > at) return;
+  const MvccLeaseEnd end =
+      revocation != nullptr ? MvccLeaseEnd{revocation, at} : leases_.End(lease);
+  if (end.revision > at) return;
   if (doubts_ && !outlived_.insert(lease).second) return;
-  object_("key-outlived-lease", "", at, {change.source, end->operation, reader}, [&] {
+  object_("key-outlived-lease", "", at, {change.source, end.request->operation, reader}, [&] {
     return log_.KeyText(change.entry.key) + " outlived its lease.\n" + log_.Proof(change) +
            " That put has lease " + log_.history().leases[lease] + ", which " +
-           log_.Name(end->operation) + " had ended at " + MvccRevisionWords(end->revision) +
-           ". The key still existed at " + MvccRevisionWords(at) + ".";
+           log_.Name(end.request->operation) +
+           (end.request->ok() ? " had ended at " : " did not find by ") +
+           MvccRevisionWords(end.revision) + ". The key still existed at " + MvccRevisionWords(at) +
+           ".";
   });
 }
 

@@ -49,7 +49,7 @@ class MvccReplay {
   std::string State(const MvccChange& last) const;
   /// Objects to a key that exists at this revision, if its lease had ended by then.
   void Outlives(const MvccChange& change, int64_t at, uint32_t reader,
-                const MvccRequest* end = nullptr);
+                const MvccRequest* revocation = nullptr);
   void WrongRange(const Look& look, const std::string& what);
   /// Returns whether the key is as the entry shows it.
   bool SeesEntry(const Look& look, const MvccEntry& entry, const char* anomaly);

@@ -160,6 +160,9 @@ TEST(Mvcc, KeysEndWithTheirLeaseAndNotBefore) {
   EXPECT_EQ(KindOf(leased + kRevoke + At(2)), "key-outlived-lease");
   EXPECT_EQ(KindOf(leased + kRevoke + At(3) + kRevoke + At(3)), "revived-lease");
   EXPECT_EQ(KindOf(leased + kRevoke + " fail lease-not-found"), "lost-lease");
+  const std::string expired = leased + "+60000ms|" + kRevoke + " fail lease-not-found|";
+  EXPECT_EQ(KindOf(expired + Get(3, "")), "valid");
+  EXPECT_EQ(KindOf(expired + Get(2, Entry("a", 2, kLeased))), "key-outlived-lease");
   EXPECT_EQ(KindOf(leased + Get(3, "")), "lost-write");
   EXPECT_EQ(KindOf(leased + "+60000ms|" + Get(3, "")), "valid");
   EXPECT_EQ(
