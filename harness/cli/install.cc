@@ -46,7 +46,7 @@ void AddLauncherCommands(CLI::App& app, Action* action) {
   for (const auto& [name, summary, options] :
        {LauncherCommand{
             "selftest", "Build and run the tests (in a source checkout)",
-            "--slow runs only the slow tests, which are otherwise left out. --all runs both kinds.\n"
+            "--slow runs only the slow tests, which are otherwise left out. --all runs all tests.\n"
             "-R REGEX runs only the tests whose names match, and builds only their programs.\n"
             "-E REGEX leaves out the tests whose names match.\n"
             "--sanitizers instead runs the unit tests under the address and undefined-behaviour\n"

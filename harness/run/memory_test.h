@@ -16,7 +16,8 @@ namespace cleave {
 
 class MemoryNode : public NamedNode {
  public:
-  using NamedNode::NamedNode;
+  MemoryNode(std::string name, std::filesystem::path folder)
+      : NamedNode(std::move(name), "", std::move(folder)) {}
   asio::awaitable<void> Start(const Program& program) override {
     std::ofstream(logs / "stdout.log") << "starting\n" << program.argv[0] << "\n";
     running_ = program.argv[0] != "exits";
@@ -54,7 +55,7 @@ class MemoryNode : public NamedNode {
 class MemoryCluster : public NamedCluster<MemoryNode> {
  public:
   MemoryCluster(int n, const std::filesystem::path& run) {
-    for (int i = 0; i < n; ++i) Add("", run / "nodes" / NextName());
+    for (int i = 0; i < n; ++i) Add(run / "nodes" / NextName());
   }
 };
 

@@ -12,6 +12,7 @@
 #include "harness/base/write_file.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/spawn.h"
 #include "targets/http_client.h"
 #include "targets/user/start_fields.h"
 #include "targets/user/tcp_probe.h"
@@ -147,7 +148,8 @@ void Readiness::AdvanceRemoteSetup(const asio::any_io_executor& executor) {
     const ChildOptions child =
         commands_.OnNode(*first_, "setup", description_.setup, values_.at(first_->name()));
     asio::co_spawn(executor, commands_.Run(*first_, "setup", child, kLimit),
-                   [kept = remote_setup_](const std::exception_ptr&, CommandResult result) {
+                   [kept = remote_setup_](const std::exception_ptr& error, CommandResult result) {
+                     ReportSpawnError("the command \"setup\"", error);
                      *kept = std::move(result);
                    });
   }

@@ -13,6 +13,7 @@
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/disk_room.h"
 #include "harness/run/nodes/last_words.h"
+#include "harness/run/spawn.h"
 
 namespace cleave {
 namespace {
@@ -235,7 +236,7 @@ void CrashWatch::RestartInterrupted(const asio::any_io_executor& executor, Clust
   for (const auto& node : cluster.nodes()) {
     if (interrupted_.erase(node.get()) == 0 || node->Running()) continue;
     // If this start fails, the recovery makes the next one, and reports its error.
-    asio::co_spawn(executor, target_.Start(*node), asio::detached);
+    Spawn(executor, "the start of an interrupted server", target_.Start(*node));
   }
 }
 
