@@ -81,7 +81,7 @@ class ValueTable {
   /// Adds loose lists with the next ids, one between each two of `bounds`. Returns the elements of
   /// all of them, which the caller must set.
   std::span<ValueId> NewLists(std::span<const uint32_t> bounds);
-  /// Keys and values alternate. Maps whose entries are in different orders are different values.
+  /// Keys and values alternate. The order of the entries does not matter, and the first is kept.
   ValueId Map(std::span<const ValueId> keys_and_values);
   ValueId FromJson(const Json& json);
 

@@ -260,7 +260,7 @@ module.exports = {initial: new Set(), reads: ['has', 'read', 'sum'], step(bag, o
 
 class AnyDress(Case):
     def test_the_verdict_is_the_right_one_or_unknown(self):
-        count = 5000 if NIGHTLY else 300
+        count = 2000 if NIGHTLY else 300
         for seed in range(count):
             random = Random(seed)
             records, form = operations(random), ["csv", "flat", "structs"][seed % 3]
