@@ -35,9 +35,13 @@ class DiskFault : public Fault {
     }
     const Json files = TakeMember("files", &parameters);
     if (!files.is_null() && !files.is_string()) throw FaultError("\"files\" must be a string");
+    const Json restart = TakeMember("restart", &parameters);
+    if (!restart.is_null() && !restart.is_boolean())
+      throw FaultError("\"restart\" must be true or false");
     parameters = co_await ChooseNodes(context, std::move(parameters));
     parameters.update(numbers);
     if (!files.is_null()) parameters["files"] = files;
+    if (!restart.is_null()) parameters["restart"] = restart;
     co_return parameters;
   }
 
@@ -55,7 +59,13 @@ class DiskFault : public Fault {
       trouble.seed = Random::For(parameters.value("seed", uint64_t{0}), node.name()).Next();
       node.TroubleDisk(trouble);
     }
-    co_return;
+    if (!parameters.value("restart", false)) co_return;
+    // A server that has reserved its space may need no more for hours, but a start makes new files.
+    for (const auto& [name, before] : before_) {
+      Node& node = FindNode(context.cluster, name);
+      co_await context.target.Stop(node, kGrace);
+      co_await context.target.Start(node);
+    }
   }
 
   asio::awaitable<void> Heal(FaultContext& context) override {

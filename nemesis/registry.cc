@@ -181,7 +181,8 @@ Json StrongParameters(const FaultInfo& fault) {
     "loss": {"percent": 50}, "duplicate": {"percent": 50}, "corrupt": {"percent": 50},
     "reorder": {"percent": 50, "ms": 200}, "reset": {"percent": 50}, "rate": {"kbit": 100},
     "flap": {"ms": 50}, "disk-errors": {"percent": 50}, "answer-lost": {"percent": 50},
-    "request-delayed": {"percent": 50}, "client-reset": {"percent": 50}})");
+    "request-delayed": {"percent": 50}, "client-reset": {"percent": 50},
+    "disk-full": {"restart": true}})");
   return kStrong.value(fault.name, Json::object());
 }
 

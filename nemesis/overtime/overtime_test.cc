@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 
 #include "harness/history/faults/requested_fault.h"
+#include "nemesis/registry.h"
+#include "nemesis/rehearsal.h"
 
 namespace cleave {
 namespace {
@@ -122,6 +124,14 @@ TEST_F(OvertimeTest, ClientsThatAFaultHasStarvedGetMoreTime) {
   MainPhase("kill", true);
   EXPECT_THAT(Play(0), testing::ElementsAre("stop-kill"));
   EXPECT_GT(now_, 6 * kSecond);
+}
+
+TEST(StrongParameters, EveryFaultAcceptsItsOwn) {
+  for (const FaultInfo& fault : Faults()) {
+    const Json strong = StrongParameters(fault);
+    if (strong.empty()) continue;
+    EXPECT_EQ(Rehearse(fault, strong, 3), std::nullopt) << fault.name;
+  }
 }
 
 }  // namespace
