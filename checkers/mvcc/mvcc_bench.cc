@@ -26,8 +26,8 @@ void MvccGrowth(benchmark::State& state) {
 BENCHMARK(MvccGrowth)->Arg(0)->Arg(1)->Iterations(1)->Unit(benchmark::kMillisecond);
 
 /// Measures reading and checking. `write(n, path)` writes n requests to a file or a folder.
-template <class Write>
-void MvccFileGrowth(benchmark::State& state, const char* checker, Write write) {
+void MvccFileGrowth(benchmark::State& state, const char* checker,
+                    const std::function<void(int64_t, const std::filesystem::path&)>& write) {
   const auto path = std::filesystem::temp_directory_path() / ("mvcc-" + std::to_string(getpid()));
   const auto make = [&](int64_t n) {
     std::filesystem::remove_all(path);
