@@ -27,9 +27,6 @@ constexpr uint32_t kNativeCalls = 0, kForeignCalls = 0;
 // Linux 6.6: the two threads hand their processor to each other, and wait for no scheduler.
 constexpr unsigned kWaitKillable = 1u << 5;
 constexpr unsigned long kSetListenerFlags = SECCOMP_IOW(4, uint64_t), kWakeSynchronously = 1;
-/// SECCOMP_FILTER_FLAG_RESTART_BEFORE_RECV: a call that a signal ends before the launcher has
-/// received it begins again, whatever the handler's flags are. Linux 7.3 does not have it yet.
-constexpr unsigned kRestartBeforeReceipt = 1u << 6;
 
 std::atomic<bool> any_call_interrupted = false;
 
@@ -80,7 +77,7 @@ int HoldCalls(const std::vector<CallRule>& rules) {
   // Without the second flag, old kernels slow filtered programs down to protect them from Spectre.
   constexpr auto kFlags = SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_SPEC_ALLOW;
   long listener = -1;
-  for (const unsigned more : {kWaitKillable | kRestartBeforeReceipt, kWaitKillable, 0u}) {
+  for (const unsigned more : {kWaitKillable, 0u}) {
     listener = syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, kFlags | more, &filter);
     if (listener >= 0) break;
   }
