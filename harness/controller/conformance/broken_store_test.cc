@@ -126,7 +126,8 @@ class BrokenRun {
       EXPECT_EQ(verdict, refusals_ > 0 ? Verdict::kVacuous : Verdict::kValid);
       EXPECT_TRUE(refusals_ == 0 || summary.find("it is broken") != std::string::npos);
     } else if (how_.defect >= Defect::kAmnesia) {
-      EXPECT_FALSE(headline.starts_with("VALID (promised") && headline.ends_with(")"));
+      const bool claims = headline.starts_with("VALID (promised") && headline.ends_with(")");
+      EXPECT_FALSE(claims && (how_.defect == Defect::kAmnesia || reads_ > 0));
     } else if (verdict != Verdict::kValid || !Excused(run.test->recovery)) {
       ExpectNoRecovery(verdict, run.test->recovery, summary);
     }
@@ -188,6 +189,7 @@ class BrokenRun {
 
   Completion Serve(const Invocation& op, const std::string& node) {
     const bool stale = how_.defect == Defect::kStaleReads;
+    reads_ += !Writes(op);
     if (stale && served_ % 30 == 0) copy_ = std::exchange(next_copy_, store_);
     const Completion done = (stale && !Writes(op) ? copy_ : store_).Apply(candidate_.model, op);
     // The calls of one operation have one deadline.
@@ -238,7 +240,7 @@ class BrokenRun {
   bool healed_ = false;
   SmallStore store_, copy_, next_copy_;
   std::map<int32_t, int64_t> deadlines_;  // by thread
-  int served_ = 0, refusals_ = 0;
+  int served_ = 0, reads_ = 0, refusals_ = 0;
   std::map<std::string, std::map<std::string, int>> answers_;  // by function and node
   std::map<Json, size_t> old_keys_;                            // in the order of their first writes
   RunDirectory directory_;
