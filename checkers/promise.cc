@@ -53,20 +53,19 @@ const std::vector<Question>& Questions() {
 
 /// The checkers that ask for one consequence of a promise, and not for all of it.
 const std::map<std::string, std::string> kProvenProperties = {
-    {"set", "reads have the acknowledged adds"},
+    {"set", "no acknowledged add is lost"},
     {"eventual-set", "final reads have the acknowledged adds"},
     {"counter", "reads lie within the sums of the adds"},
     {"eventual-counter", "final reads lie within the sums of the adds"},
     {"queue", "no element comes out twice or from nowhere"},
-    {"total-queue", "each element comes out once"},
+    {"total-queue", "each element comes out once, in any order"},
     {"log", "polls agree with the sends and with each other"},
-    {"bank", "the total of all balances is conserved"},
-    {"long-fork", "reads agree on the order of writes"},
-    {"g2", "only one insert of each pair succeeds"},
+    {"bank", "the total is conserved and balances follow the transfers"},
+    {"long-fork", "writes are kept and reads agree on their order"},
+    {"g2", "no two inserts of one key succeed"},
     {"lock", "no two clients hold a lock at once"},
-    {"comments", "writes appear in their real-time order"},
-    {"sequential", "each client's writes appear in their order"},
-    {"monotonic", "values rise with their timestamps"},
+    {"sequential", "each client's writes are kept and appear in their order"},
+    {"monotonic", "rows are kept and values rise with their timestamps"},
     {"causal", "a session sees its own past"},
     {"unique-ids", "no identifier is handed out twice"},
 };
@@ -181,6 +180,8 @@ PromisedCheck FollowPromise(std::string_view name, const std::vector<std::string
 }
 
 std::string ProvenBy(std::string_view checker, const std::vector<std::string>& levels) {
+  const bool strict = levels.empty() || ForbidsStaleReads(levels);
+  if (strict && CanonicalChecker(checker) == "set") return "";  // It then decides linearizability.
   const auto property = kProvenProperties.find(CanonicalChecker(checker));
   return property == kProvenProperties.end() || AllowsDuplicates(levels) ? "" : property->second;
 }

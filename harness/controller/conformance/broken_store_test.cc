@@ -125,6 +125,8 @@ class BrokenRun {
     } else if (how_.defect >= Defect::kNoWrites) {
       EXPECT_EQ(verdict, refusals_ > 0 ? Verdict::kVacuous : Verdict::kValid);
       EXPECT_TRUE(refusals_ == 0 || summary.find("it is broken") != std::string::npos);
+    } else if (how_.defect == Defect::kAmnesia && setup_.workload.final_generator) {
+      EXPECT_EQ(verdict, Verdict::kInvalid);
     } else if (how_.defect >= Defect::kAmnesia) {
       const bool claims = headline.starts_with("VALID (promised") && headline.ends_with(")");
       EXPECT_FALSE(claims && (how_.defect == Defect::kAmnesia || reads_ > 0));

@@ -117,7 +117,7 @@ WorkloadSource FindWorkloadSource(const std::shared_ptr<const TargetInfo>& targe
     WorkloadOptions made = WorkloadOptionsOf(options);
     made.flags = FlagsOfWorkload(*target, options);
     Workload workload = make(made);
-    if (workload.follows_promise) {
+    if (!options.consistency.empty() && workload.follows_promise) {
       workload.proves = ProvenBy(workload.checkers.front(), {options.consistency});
     }
     return workload;
