@@ -290,8 +290,8 @@ TEST(Tidy, EveryRegistryRowHasItsFileAndEveryFileItsRow) {
 /// says what it names, and one of the `unambiguous` names counts anywhere.
 bool ComparesWithName(const std::string& line, const std::set<std::string>& names,
                       const std::set<std::string>& unambiguous) {
-  // A default, as in `workload = "register"`, is no comparison.
-  static const std::regex literal(R"re((?:[^ ]|[^=] |[=!]= )"([\w-]+)")re");
+  // A default, as in `workload = "register"`, is no comparison. Nor is a list in JSON.
+  static const std::regex literal(R"re((?:[^ \[]|[^=] |[=!]= )"([\w-]+)")re");
   static const std::regex text(R"("[^"]*"|//.*)");
   static const std::regex subject(R"(workload|target|interface|offer|info\.name)",
                                   std::regex::icase);
@@ -314,7 +314,9 @@ TEST(Tidy, TheHarnessComparesWithNoNameOfAWorkloadOrATarget) {
   std::set<std::string> names = Matches("workloads", row, true), unambiguous;
   const std::set<std::string> checkers = Matches("checkers", std::regex("\"([\\w-]+)\""), true);
   std::ranges::set_difference(names, checkers, std::inserter(unambiguous, unambiguous.end()));
-  unambiguous.erase("rows");
+  // A single word may well mean something else too.
+  std::erase_if(unambiguous, [](const auto& name) { return name.find('-') == std::string::npos; });
+  unambiguous.insert({"register", "wr"});
   names.merge(Matches("workloads/types", row, false));
   names.merge(Matches("targets", std::regex(R"re(info\.name = "([\w-]+)")re"), false));
   for (const auto& entry : fs::directory_iterator(kRoot / "targets")) {
