@@ -62,6 +62,10 @@ TEST_F(FindingIds, ACrashHasTheIdOfItsMessageAndSoHasItsAftermath) {
   EXPECT_THAT(Left({"crashed@too large", "did-not-recover"}), testing::IsEmpty());
 }
 
+SeenAnomaly OfSql(const char* name, const char* kind) {
+  return {.name = name, .kind = kind, .sentence = "", .features = NeededFeaturesAt({}, kind)};
+}
+
 TEST_F(FindingIds, EachTextAcceptsItsFindingAndNoOther) {
   const std::vector<SeenAnomaly> pool = {Seen("stale read"),
                                          Seen("lost write"),
@@ -71,9 +75,9 @@ TEST_F(FindingIds, EachTextAcceptsItsFindingAndNoOther) {
                                          Seen("crashed"),
                                          Seen("crashed", "panic: a"),
                                          Seen("crashed", "panic: a b"),
-                                         {"G2", "write skew with move", ""},
-                                         {"G1c", "G1c with move and reuse", ""},
-                                         {"internal", "internal with reuse", ""}};
+                                         OfSql("G2", "write skew with move"),
+                                         OfSql("G1c", "G1c with move and reuse"),
+                                         OfSql("internal", "internal with reuse")};
   Random random(1);
   for (int trial = 0; trial < 500; ++trial) {
     std::vector<std::vector<SeenAnomaly>> runs(random.Between(1, 8));

@@ -148,18 +148,11 @@ class FindingKeys {
       : apart_(WorkloadsWithABugOfTheirOwn(runs)) {
     for (const NightRun* run : runs) {
       unsigned families = 0;
-      std::map<std::string, std::string> features_by_id;
       for (const SeenAnomaly* seen : BlamedIn(*run)) {
         if (!seen->bug.id.empty()) continue;
         const SuspectFeatures features(*seen);
         if (features.names.empty()) families |= FamiliesOf(*seen);
-        if (features.names.size() != 1) continue;
-        alone_.insert(PlainFindingId(*run, *seen));
-        features_by_id[PlainFindingId(*run, *seen)] = features.names[0];
-      }
-      for (const auto& [id, feature] : features_by_id) {
-        const std::string cycle = AsId("cycle with " + feature);
-        if (features_by_id.contains(cycle)) cycle_beside_[id] = cycle;
+        if (features.names.size() == 1) alone_.insert(PlainFindingId(*run, *seen));
       }
       if (families > kBreaksIsolation) together_.insert(SideOf(*run));
     }
@@ -175,10 +168,7 @@ class FindingKeys {
   }
 
   std::string Of(const NightRun& run, const SeenAnomaly& seen) const {
-    if (!IsOfFamily(run, seen)) {
-      const std::string id = IdOf(run, seen);
-      return cycle_beside_.contains(id) ? cycle_beside_.at(id) : id;
-    }
+    if (!IsOfFamily(run, seen)) return IdOf(run, seen);
     const std::string side = SideOf(run);
     const bool isolation = FindingId(run, seen) == kFamilyIds[2] && !together_.contains(side);
     return side + (isolation ? "isolation" : "wrong data");
@@ -197,8 +187,6 @@ class FindingKeys {
   /// explains both.
   std::set<std::string> together_;
   std::set<std::string> alone_;  // the ids of anomalies that have only one feature of SQL
-  /// For such an id, that of a cycle with the same feature in the same run. One bug explains both.
-  std::map<std::string, std::string> cycle_beside_;
 };
 
 /// Puts the gravest id first. Then adds those of the crashes that followed, which are no finding,

@@ -76,14 +76,14 @@ SeenAnomaly OfOldSql(const char* name, const char* kind) {
   return seen;
 }
 
-TEST(SearchFindings, AnAnomalyOfSqlBelongsToTheCyclesOfItsFeatureIfARunShowsBoth) {
+TEST(SearchFindings, TheFeaturesOfSqlHaveAKeyOfTheirOwn) {
   const auto merge = [](const char* name) {
     SeenAnomaly seen = OfKind(name);
     seen.features = NeededFeaturesAt({{"needed-features", Json::array({"merge"})}}, name);
     return seen;
   };
-  EXPECT_THAT(FindingsIn({{merge("internal"), merge("PMP")}, {merge("PMP")}, {merge("lost")}}),
-              ElementsAre("internal 2", "lost 1"));
+  EXPECT_THAT(FindingsIn({{merge("G2")}, {merge("PMP")}, {OfKind("G2")}}),
+              ElementsAre("G2 2", "G2 1"));
 }
 
 TEST(SearchFindings, TheCyclesOfOneFeatureOfSqlAreOneBug) {
