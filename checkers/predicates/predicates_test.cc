@@ -306,6 +306,8 @@ TEST(SqlChecker, OnlyTheFeaturesOfTheProofAreNamed) {
             R"(internal with merge ["merge"])");
   EXPECT_EQ(named({bystander, {merge, "1"}}, R"([0,0,4,"0,200"],[1,1,1,"1"])"),
             R"(lost with merge ["merge"])");
+  EXPECT_EQ(named({bystander, {select + "," + merge + "," + select, first + ",1,[]"}}, rows),
+            R"(internal with merge ["merge"])");
   EXPECT_EQ(named({bystander}, kUntouchedRows), " []");
   EXPECT_EQ(named({{R"(["select",["id",1,1]],)" + merge, R"([[1,1,1,"1"]],1)"},
                    {select + R"(,["assign",["id",1,1],["val",4]])", first + ",1"}},

@@ -42,6 +42,9 @@ Features SuspectsOfOldVersion(const Cell& cell, const Life& life, int t, int rea
 
 Features SuspectsOfOwnRow(const Cell& cell, const Life& life, int own) {
   Features suspects = life.Id(own) == life.Id(1) ? Features{0} : kMoves;
+  // A MERGE may have updated another version than the log shows.
+  const Version& mine = life.versions[own];
+  if (own > 1) suspects |= SuspectsOf(cell.StatementOf(mine.writer, mine.statement)) & kMerges;
   const auto same = [&](const Version& one) {
     return one.exists && one.values[kId] == life.Id(own);
   };
