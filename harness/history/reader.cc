@@ -228,15 +228,25 @@ void RefuseNothing(std::string_view text, EventCollector* collector) {
   }
 }
 
+/// Whether --columns says that JSON holds records. Events too may name a key or ignore a field.
+bool ColumnsMeanRecords(std::string_view text, const RecordNames& names) {
+  if (names.columns.empty()) return false;
+  const auto has = [&](std::string_view part) { return text.find(part) != text.npos; };
+  const bool events = has("\"process\"") && has("\"type\"") &&
+                      ((has("\"f\"") && has("\"invoke\"")) || has("[[\""));
+  return !events || std::ranges::any_of(names.columns, [](const auto& column) {
+    return column.first != "key" && column.first != "ignore";
+  });
+}
+
 /// `line` is the number of lines before `text`.
 HistoryFormat Detect(std::string_view text, size_t line, const RecordNames& names,
                      EventCollector* collector) {
   const HistoryFormat format = DetectFormat(text);
   if (!names.columns.empty()) {  // the usual names are missing, by which records are recognised
     if (format == HistoryFormat::kDetect) return HistoryFormat::kCsv;
-    if (format == HistoryFormat::kJsonLines || format == HistoryFormat::kJsonArray) {
-      return HistoryFormat::kRecords;
-    }
+    const bool json = format == HistoryFormat::kJsonLines || format == HistoryFormat::kJsonArray;
+    if (json && ColumnsMeanRecords(text, names)) return HistoryFormat::kRecords;
   }
   if (format != HistoryFormat::kDetect) return format;
   collector->Abort(line + 1,
@@ -284,7 +294,7 @@ History Read(TextSource bytes, std::string_view name, const ReadOptions& options
   } else if (format == HistoryFormat::kJsonArray || format == HistoryFormat::kJsonLines) {
     const HistoryFormat special = DetectJsonRecords(text);  // people say json for these too
     if (special != HistoryFormat::kDetect) format = special;
-    if (!options.records.columns.empty()) format = HistoryFormat::kRecords;
+    if (ColumnsMeanRecords(text, options.records)) format = HistoryFormat::kRecords;
   }
   if (format == HistoryFormat::kJsonArray && text[text.find_first_not_of(kSpace)] != '[') {
     format = HistoryFormat::kJsonLines;  // people say json for both
@@ -304,14 +314,15 @@ History Read(TextSource bytes, std::string_view name, const ReadOptions& options
     default: LineReader(source, &collector, format, blank).Run();
   }
   History history = collector.Finish();
-  if (options.guesses == nullptr) return history;
-  *options.guesses = std::move(collector.guesses());
+  if (options.guesses != nullptr) *options.guesses = std::move(collector.guesses());
   const bool forgets_nil = format == HistoryFormat::kEdn || format == HistoryFormat::kJepsenText ||
                            format == HistoryFormat::kJepsenLog;
-  if (forgets_nil && (collector.has_deletes() || options.records.for_own_model) &&
+  if (options.guesses != nullptr && forgets_nil &&
+      (collector.has_deletes() || options.records.for_own_model) &&
       options.records.omitted != RecordNames::Omitted::kUnknown) {
     DoubtNilReads(&history, options.guesses);
   }
+  collector.left_out().Finish(name, options.records, &history, options.guesses);
   return history;
 }
 

@@ -60,6 +60,25 @@ def as_events(records: list[Record]) -> str:
     return "".join(json.dumps(e) + "\n" for *_, e in sorted(events, key=lambda e: e[:2]))
 
 
+def changed_events(random: Random, text: str) -> str:
+    """Moves the key or the results of events to other fields, and adds a field of no meaning."""
+    events = [json.loads(line) for line in text.splitlines()]
+    key = random.choice(["key", "key", "path", "bucket"])
+    result = random.choice(["value", "value", "value", "result", "ret", "Wert"])
+    echo, extra = random.random() < 0.5, random.choice(["run", "region", "token", "cost"])
+    for e in events:
+        e[key] = e.pop("key")
+        if key == "bucket":
+            e["key"] = "k"
+        if e["type"] == "ok" and e["f"] in ("get", "delete"):
+            e[result] = e.pop("value")
+            if echo:
+                e.setdefault("value", None)
+        e[extra] = {"run": "r7", "region": e["process"] % 2, "token": f"t{e['process']}",
+                    "cost": random.random()}[extra]
+    return "".join(json.dumps(dict(random.sample(list(e.items()), len(e)))) + "\n" for e in events)
+
+
 def changed(random: Random, records: list[Record], form: str) -> list[Record]:
     """Renames, adds and omits fields. The records still say what happened, if one knows how."""
     records = [dict(r) for r in records]

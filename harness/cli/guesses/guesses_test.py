@@ -12,7 +12,7 @@ from collections import Counter
 from pathlib import Path
 from random import Random
 
-from dresses import as_events, changed, operations, written
+from dresses import as_events, changed, changed_events, operations, written
 
 CLEAVE = os.path.abspath(sys.argv.pop(1))
 NIGHTLY = os.environ.get("CLEAVE_NIGHTLY") == "1"
@@ -128,6 +128,36 @@ class Fields(Case):
         tagged = flat({"op": "put", "value": 1}, {"op": "get", "result": {"Read": {"n": 1}}})
         self.expect(tagged, "unknown", "-m linearizable")
         self.expect(tagged, "true", "--columns output=result.Read.n")
+
+
+class FieldsOfEvents(Case):
+    def forms(self, *operations):
+        """Each operation is (f, the fields of its invocation, those of its completion)."""
+        rows = [{"process": 0, "type": kind, "f": f} | fields for f, *both in operations
+                for kind, fields in zip(["invoke", "ok"], both)]
+        maps = (" ".join(f":{name} {json.dumps(v)}" for name, v in row.items()) for row in rows)
+        return ["".join(json.dumps(row) + "\n" for row in rows), json.dumps(rows),
+                re.sub(r'(:type|:f) "(\w+)"', r"\1 :\2", "".join(f"{{{m}}}\n" for m in maps))]
+
+    def test_a_field_may_be_the_key(self):
+        a, b = {"path": "/a", "value": 1}, {"path": "/b", "value": 2}
+        for text in self.forms(("write", a, a), ("write", b, b), ("read", {"path": "/a"}, a)):
+            self.doubt(text, {"--columns key=path": "true", "--columns ignore=path": "false"})
+
+    def test_a_field_may_be_the_result(self):
+        one = {"value": 1}
+        for text in self.forms(("write", one, one), ("read", one, one | {"got_back": 2})):
+            self.doubt(text, {"--value-field got_back": "false",
+                              "--columns ignore=got_back": "true"})
+        cas = {"value": [1, 2]}
+        for text in self.forms(("write", one, one), ("cas", cas, cas | {"result": False})):
+            self.doubt(text, {"--columns ignore=result": "true"})
+
+    def test_other_fields_are_named_and_cost_no_verdict(self):
+        for seen, verdict in ((1, "true"), (2, "false")):
+            for text in self.forms(("write", {"value": 1}, {"value": 1, "rev": 7, "debug": 1}),
+                                   ("read", {}, {"value": seen, "rev": 8, "latency": 3})):
+                self.assertIn('left out "rev";', self.expect(text, verdict))
 
 
 class Guesses(Case):
@@ -269,8 +299,9 @@ class AnyDress(Case):
             for i in range(3):
                 text = written(random, changed(random, records, form), form)
                 (self.folder / f"{seed}.changed{i}").write_text(text)
+            (self.folder / f"{seed}.moved").write_text(changed_events(random, as_events(records)))
         verdicts = dict(re.findall(r"(.*)\t(.*)", self.check("-m", "linearizable", "*").stdout))
-        self.assertEqual(len(verdicts), 5 * count)
+        self.assertEqual(len(verdicts), 6 * count)
         seen, wrong = Counter(), []
         for name, verdict in verdicts.items():
             seed, dress = name.split(".")
@@ -284,6 +315,7 @@ class AnyDress(Case):
         for verdict in ("true", "false"):
             self.assertGreater(seen["plain", verdict], count // 5)
             self.assertGreater(seen["changed", verdict], count // 4)
+            self.assertGreater(seen["moved", verdict], count // 20)
 
 
 if __name__ == "__main__":

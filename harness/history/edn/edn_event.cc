@@ -16,6 +16,7 @@ const char* EdnEventParser::Parse(const char* p, RawEvent* event, std::optional<
   event->has_function = false;
   index->reset();
   problem_.reset();
+  collector_->left_out().BeginEvent();
   seen_ = 0;
   compound_f_ = kNull;
   has_process_ = has_parts_ = false;
@@ -40,8 +41,8 @@ const char* EdnEventParser::Parse(const char* p, RawEvent* event, std::optional<
 const char* EdnEventParser::Entry(const char* p, RawEvent* event, std::optional<int64_t>* index) {
   const char* const begin = p;
   EventField field = EventField::kUnknown;
+  std::string_view name;
   if (*p == ':') {
-    std::string_view name;
     if ((p = scanner_.Token(p, &name)) == nullptr) return nullptr;
     field = EventFieldByName(name.substr(1), collector_->spelling(), seen_);
     if (field != EventField::kUnknown && (seen_ & static_cast<unsigned>(field)) != 0) {
@@ -53,7 +54,20 @@ const char* EdnEventParser::Entry(const char* p, RawEvent* event, std::optional<
   }
   if ((p = scanner_.Blank(p)) == nullptr) return nullptr;
   if (*p == '}') return scanner_.Fail(begin, "a map in which a key has no value");
-  return field == EventField::kUnknown ? scanner_.Skip(p) : Field(field, p, event, index);
+  if (field != EventField::kUnknown) return Field(field, p, event, index);
+  return name.empty() ? scanner_.Skip(p) : Unknown(name.substr(1), p);
+}
+
+// A form that can be skipped is never an error here, so a second scanner interns it.
+const char* EdnEventParser::Unknown(std::string_view name, const char* p) {
+  const char* const behind = scanner_.Skip(p);
+  if (behind == nullptr || scanner_.AtEnd(behind) || IsIrrelevantEventField(name)) return behind;
+  EdnScanner second(&values_);
+  second.Begin(behind + 1, 0);
+  ValueId value = kNull;
+  if (second.Value(p, &value) == nullptr) value = values_.String(Excerpt({p, behind}));
+  collector_->left_out().Take(name, value);
+  return behind;
 }
 
 const char* EdnEventParser::Field(EventField field, const char* p, RawEvent* event,

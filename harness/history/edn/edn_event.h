@@ -28,7 +28,7 @@ class EdnEventParser {
 
   /// Parses the form at p and sets `event`, and `index` if the event has one. Returns the position
   /// after the form, or null when the scanner returns null. If the form is well-formed EDN but not
-  /// an event, problem() says why. Skips unknown fields.
+  /// an event, problem() says why. The collector gets the unknown fields.
   const char* Parse(const char* p, RawEvent* event, std::optional<int64_t>* index);
   std::optional<std::string>& problem() { return problem_; }
 
@@ -36,6 +36,7 @@ class EdnEventParser {
   const char* Entry(const char* p, RawEvent* event, std::optional<int64_t>* index);
   const char* Field(EventField field, const char* p, RawEvent* event,
                     std::optional<int64_t>* index);
+  const char* Unknown(std::string_view name, const char* p);
   const char* Number(EventField field, const char* p, RawEvent* event,
                      std::optional<int64_t>* index);
   const char* Name(EventField field, const char* p, RawEvent* event);

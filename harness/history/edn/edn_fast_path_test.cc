@@ -42,7 +42,7 @@ std::string RandomEdnEvents(Random& random, int operations, bool independent) {
         ":f :" + f,
         ":type :" + (i % 2 == 0 ? "invoke" : OneOfEdn(random, {"ok", "ok", "fail", "info"})),
         ":value " + (independent ? "[:k " + value + "]" : value)};
-    for (const char* field : {":node ", ":error ", ":other "}) {
+    for (const char* field : {":node ", ":error ", ":debug "}) {
       if (random.Chance(0.1)) fields.push_back(field + RandomEdnValue(random, 1));
     }
     random.Shuffle(fields);

@@ -78,6 +78,7 @@ class EventLexer {
     std::string_view name;
     if (*p != ':' || (p = Name(p + 1, &name)) == nullptr || !Eat(p, " ")) return nullptr;
     field = EventFieldByName(name);
+    if (field == EventField::kUnknown && !IsIrrelevantEventField(name)) return nullptr;
     return OtherField(p, field, event);
   }
 

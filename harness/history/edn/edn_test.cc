@@ -85,12 +85,12 @@ TEST(EdnValue, AnIntegerBeyond64BitsKeepsItsDigits) {
   EXPECT_EQ(h.values().AsText(h.operations()[0].input), "123456789012345678901234");
 }
 
-TEST(EdnValue, TimesAndUnknownFieldsAreNotInterned) {
+TEST(EdnValue, TimesAndIrrelevantFieldsAreNotInterned) {
   std::string text;
   for (int i = 0; i < 1000; ++i) {
     text += "{:process 0, :type :" + std::string(i % 2 ? "ok" : "invoke") +
             ", :f :write, :value 1" + ", :time " + std::to_string(1'000'000 + i) + ", :index " +
-            std::to_string(i) + ", :clock {:n1 " + std::to_string(2'000'000 + i) + "}}\n";
+            std::to_string(i) + ", :debug {:n1 " + std::to_string(2'000'000 + i) + "}}\n";
   }
   EXPECT_LT(ReadHistoryText(text, "h").values().size(), 20u);
 }

@@ -317,6 +317,7 @@ class LineLexer {
     std::string_view name;
     if ((p = PlainString(p, &name)) == nullptr || *p != ':') return nullptr;
     if (EventFieldByName(name) != EventField::kUnknown) return nullptr;
+    if (!IsIrrelevantEventField(name)) return nullptr;
     return values_.Skip(AfterBlank(p + 1));
   }
 

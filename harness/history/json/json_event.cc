@@ -98,6 +98,7 @@ class JsonEventParser::Impl {
     if (root.get(fields)) return "an event must be a JSON object";
     *event = RawEvent();
     event->has_function = false;
+    collector_->left_out().BeginEvent();
     seen_ = 0;
     compound_f_ = kNull;
     has_process_ = false;
@@ -115,8 +116,10 @@ class JsonEventParser::Impl {
   std::optional<std::string> Field(std::string_view name, element value, RawEvent* event,
                                    std::optional<int64_t>* index) {
     const EventField field = EventFieldByName(name, collector_->spelling(), seen_);
-    // Unknown fields stay in the file and mean nothing here.
-    if (field == EventField::kUnknown) return std::nullopt;
+    if (field == EventField::kUnknown) {
+      if (!IsIrrelevantEventField(name)) collector_->left_out().Take(name, Intern(value));
+      return std::nullopt;
+    }
     const unsigned bit = static_cast<unsigned>(field);
     if (seen_ & bit) return "the field \"" + std::string(name) + "\" appears twice";
     seen_ |= bit;

@@ -39,6 +39,12 @@ void EventCollector::SupplyInvocation(const RawEvent& event, size_t line) {
   invocation.type = EventType::kInvoke;
   invocation.function = kTxn;
   builder_.Add(invocation);
+  ++events_;
+}
+
+void EventCollector::KeepLeftOut(const RawEvent& event) {
+  if (event.process != kNemesis) left_out_.Keep(events_);
+  left_out_.BeginEvent();
 }
 
 void EventCollector::NoteGap(int64_t index, size_t line) {

@@ -11,6 +11,7 @@
 #include "harness/history/history.h"
 #include "harness/history/reader.h"
 #include "harness/history/reading/guesses.h"
+#include "harness/history/reading/left_out_fields.h"
 
 namespace cleave {
 
@@ -30,6 +31,7 @@ class EventCollector {
   /// For a history of several files: the name in the next messages.
   void Rename(std::string name) { name_ = std::move(name); }
   ReaderGuesses& guesses() { return guesses_; }
+  LeftOutFields& left_out() { return left_out_; }
   HistoryBuilder& builder() { return builder_; }
   ValueTable& values() { return builder_.values(); }
 
@@ -38,6 +40,8 @@ class EventCollector {
     if (lost_event_) return;
     has_deletes_ |= event.function == kDelete;
     if (!has_invocations_) SupplyInvocation(event, line);
+    if (left_out_.pending()) KeepLeftOut(event);
+    ++events_;
     if (auto problem = builder_.Add(event)) Note(line, std::move(*problem));
   }
   /// The "index" that an event carries. A gap in the numbers becomes a warning.
@@ -66,6 +70,7 @@ class EventCollector {
 
  private:
   void Note(size_t line, std::string reason);
+  void KeepLeftOut(const RawEvent& event);
   void NoteGap(int64_t index, size_t line);
   void SupplyInvocation(const RawEvent& event, size_t line);
 
@@ -74,6 +79,8 @@ class EventCollector {
   ValueSpelling spelling_;
   HistoryBuilder builder_;
   ReaderGuesses guesses_;
+  LeftOutFields left_out_;
+  Position events_ = 0;
   std::vector<std::string> errors_;
   std::string last_error_;
   std::unordered_map<std::string, int32_t> process_names_;

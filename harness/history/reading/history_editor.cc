@@ -44,6 +44,31 @@ void HistoryEditor::ForgetAnswers(std::span<const uint32_t> operations) {
   }
 }
 
+void HistoryEditor::SetValues(std::span<const uint32_t> operations, std::span<const ValueId> inputs,
+                              std::span<const ValueId> outputs) {
+  for (size_t i = 0; i < operations.size(); ++i) {
+    Operation& op = h_.operations_[operations[i]];
+    if (inputs[i] != kNoValue) op.input = inputs[i];
+    if (outputs[i] != kNoValue) op.output = outputs[i];
+  }
+}
+
+void HistoryEditor::SplitKeys(std::span<const uint32_t> operations,
+                              std::span<const ValueId> parts) {
+  std::vector<ValueId> keys;
+  std::map<ValueId, KeyId> ids;
+  for (size_t i = 0; i < operations.size(); ++i) {
+    KeyId& key = h_.operations_[operations[i]].key;
+    ValueId name = parts[i] == kNoValue ? kNull : parts[i];
+    if (key != kNoKey) name = h_.values_.List(std::vector{name, h_.keys_[key]});
+    if (name == kNull) continue;
+    const auto [id, fresh] = ids.emplace(name, static_cast<KeyId>(keys.size()));
+    if (fresh) keys.push_back(name);
+    key = id->second;
+  }
+  h_.keys_ = std::move(keys);
+}
+
 /// The input is a list of [f key value]. A read without an answer is left out.
 ValueId HistoryEditor::AsInvoked(const Operation& op) {
   ValueTable& values = h_.values_;

@@ -24,6 +24,11 @@ class HistoryEditor {
   void AnswerNull(std::span<const uint32_t> operations) {
     for (const uint32_t i : operations) h_.operations_[i].output = kNull;
   }
+  /// Each operation gets its input and its output, except where that is kNoValue.
+  void SetValues(std::span<const uint32_t> operations, std::span<const ValueId> inputs,
+                 std::span<const ValueId> outputs);
+  /// Each operation gets its part as a key, or as a further part of its key. Name all operations.
+  void SplitKeys(std::span<const uint32_t> operations, std::span<const ValueId> parts);
   /// Orders and numbers events by their times. Operations of different processes that touch are
   /// concurrent. An event without a time has that of the event above it. O(n log n).
   void OrderByTime();
