@@ -120,7 +120,8 @@ NodeSamples AfterStart(const History& history, NodeSamples life) {
   for (size_t i = std::ranges::lower_bound(times, begin, {}, &Times::call) - times.begin();
        i < times.size() && times[i].call < std::min(started, life.back()->ms * 1'000'000); ++i) {
     if (history.operations()[i].outcome != Outcome::kOk) continue;
-    if (history.node_names()[history.nodes()[i]] == life.front()->node) started = times[i].ret;
+    if (history.node_names()[history.nodes()[i]] != life.front()->node) continue;
+    started = std::min(started, times[i].ret);
   }
   return {std::ranges::find_if(life, [&](auto* s) { return s->ms * 1'000'000 >= started; }),
           life.end()};

@@ -96,6 +96,19 @@ TEST(Health, SteadyGrowthIsAWarning) {
       "");
 }
 
+TEST(Health, TheFirstAnswerEndsTheStartAlthoughOperationsAlwaysOverlap) {
+  std::string text = "p0@n1: w1 | ";
+  std::stringstream samples;
+  samples << kResourcesHead << '\n';
+  for (int64_t n = 1; n <= 50; ++n) {
+    text += n % 2 == 1 ? "p1@n1: w1 | +198ms | p0: ok | " : "p0@n1: w1 | +198ms | p1: ok | ";
+    samples << ResourceSample{200 * n, 50, "n1", 1, 5'000'000, 9'000'000, 10 * n, 2, 4096} << '\n';
+  }
+  const Json warnings = HealthOfRun(ParseNotation(text), samples, 0).at("warnings");
+  ASSERT_EQ(warnings.size(), 1U);
+  EXPECT_EQ(warnings[0].at("name"), "descriptor-growth");
+}
+
 TEST(Health, GrowthThatHealthyStoresShowIsNone) {
   EXPECT_EQ(GrowthOf(LeakMemory, 100'000), "");
   EXPECT_EQ(GrowthOf([](ResourceSample& s) { s.memory += s.ms * 20'000; }), "");
