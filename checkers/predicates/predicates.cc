@@ -43,7 +43,7 @@ Level LevelNamed(const std::string& name) {
 
 struct TableOperations {
   uint32_t create = kNone, dump = kNone;  // the last ones that were ok
-  std::vector<uint32_t> transactions = {};
+  std::vector<uint32_t> transactions = {}, earlier_dumps = {};
 };
 
 [[noreturn]] void CannotRead(const History& history, uint32_t i, const std::string& why) {
@@ -63,6 +63,7 @@ std::map<int64_t, TableOperations> OperationsByTable(const History& history) {
       tables[history.values().AsInt(number)].transactions.push_back(i);
     } else if (op.outcome == Outcome::kOk) {
       TableOperations& table = tables[history.values().AsInt(number)];
+      if (op.function == dump && table.dump != kNone) table.earlier_dumps.push_back(table.dump);
       (op.function == create ? table.create : table.dump) = i;
     }
   }
@@ -182,7 +183,9 @@ class SqlJudge {
   Shown JudgeAll() {
     for (const auto& [number, operations] : OperationsByTable(findings_.history())) {
       try {
+        const uint64_t before = reports_;
         JudgeTable(operations);
+        if (reports_ == before) JudgeEarlierDumps(operations);
       } catch (const std::invalid_argument& error) {
         findings_.LeaveOut(error.what());
       }
@@ -192,6 +195,7 @@ class SqlJudge {
 
  private:
   void Report(const char* name, const Cell& cell, const auto& proof) {
+    ++reports_;
     if (findings_.Full() && findings_.Count(name) > 0) return findings_.CountMore(name, 1);
     Anomaly made = Explain(findings_.history(), cell, proof);
     // A frequent bug must leave room for the examples of a rare one.
@@ -219,6 +223,26 @@ class SqlJudge {
     lacking_ |= table.lacks;
     tables_ += !operations.transactions.empty();
     unread_ += unread;
+  }
+
+  /// Each client dumps the table at the end. A node may lag, so only the last dump must have every
+  /// write, but no dump may have a row that nobody wrote.
+  void JudgeEarlierDumps(TableOperations operations) {
+    const auto ops = findings_.history().operations();
+    const ValueId judged = operations.dump == kNone ? kNoValue : ops[operations.dump].output;
+    for (const uint32_t dump : operations.earlier_dumps) {
+      if (ops[dump].output == judged) continue;
+      operations.dump = dump;
+      SqlTable table;
+      for (auto& [place, cell] : ReadCells(findings_.history(), operations, &table)) {
+        if (!cell.dump) break;
+        const std::optional<Flaw> flaw = FindFlaw(findings_.values(), &cell, false);
+        const std::string_view name = flaw ? flaw->name : "";
+        if (name == "unwritten" || name == "wrong-values" || name == "unreadable-row") {
+          return Report(flaw->name, cell, *flaw);
+        }
+      }
+    }
   }
 
   void JudgeCell(Cell* cell) {
@@ -263,6 +287,7 @@ class SqlJudge {
   std::map<std::string, int> examples_;
   bool reads_ = false;
   uint64_t committed_ = 0, tables_ = 0, unread_ = 0, cycles_ = 0, on_rows_ = 0, on_predicates_ = 0;
+  uint64_t reports_ = 0;
   Features used_ = 0, lacking_ = 0;
 };
 

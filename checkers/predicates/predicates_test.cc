@@ -75,6 +75,23 @@ TEST(SqlChecker, WriteSkewOnAPredicateIsG2AndSnapshotIsolationAllowsIt) {
   EXPECT_EQ(NameByHand("snapshot-isolation", all, rows), "valid");
 }
 
+TEST(SqlChecker, AnEarlierDumpMayLagButHasNoRowThatNobodyWrote) {
+  const auto name = [](const std::string& row) -> std::string {
+    const std::string others = R"(,[1,1,1,"1"],[2,1,2,"2"]]})";
+    const History history = ParseNotation(
+        R"(p0: create({"table":1,"cells":1}) ok
+           p0: sql({"table":1,"cell":0,"n":1,"do":[["update",["id",0,0],["val",5]],["commit"]]}))"
+        R"(={"results":[1,null]} | p0: dump({"table":1})={"rows":[)" +
+        row + others + R"( | p1: dump({"table":1})={"rows":[[0,0,5,"0,100"])" + others);
+    const CheckResult result = RunChecker(*FindChecker("sql"), history, AtSqlLevel("serializable"));
+    return result.anomalies.empty() ? VerdictName(result.verdict) : result.anomalies[0].name;
+  };
+  EXPECT_EQ(name(R"([0,0,5,"0,100"])"), "valid");
+  EXPECT_EQ(name(R"([0,0,0,"0"])"), "valid");
+  EXPECT_EQ(name(R"([0,0,9,"0,100"])"), "wrong-values");
+  EXPECT_EQ(name(R"([0,0,5,"0,700"])"), "unwritten");
+}
+
 TEST(SqlChecker, APhantomIsPmpAndASnapshotForEachStatementAllowsIt) {
   const std::vector<ByHand> all = {
       {R"(["select",["grp",2,2]],["select",["grp",2,2]])", R"([],[[3,2,0,"200"]])"},
