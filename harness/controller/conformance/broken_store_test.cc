@@ -32,6 +32,7 @@ enum class Defect : uint8_t {
   kAmnesia,
   // From the beginning:
   kStaleReads,
+  kInventedValue,
   kNoWrites,
   kNoReads,
 };
@@ -68,6 +69,46 @@ std::vector<Json> KeysWritten(const Invocation& op) {
     if (micro[0] != "r") keys.push_back(micro[1]);
   }
   return keys;
+}
+
+/// Why the workload cannot notice a value that nobody wrote; "" if it must.
+std::string WhyInventionsPass(const Workload& workload) {
+  if (workload.file) return "a user's file judges only its own invariant";
+  const auto chosen_by_store = [](const DataFunction& function) {
+    return function.answer == AnswerShape::kIdentifier || function.answer == AnswerShape::kOptional;
+  };
+  return std::ranges::all_of(DataTypeNamed(workload.interface).functions, chosen_by_store)
+             ? "its answers have only identifiers or tokens, which the store chooses"
+             : "";
+}
+
+/// Puts a value that nobody wrote into an ok answer. Returns false if that has no room for one.
+bool InventValue(const std::string& type, const Invocation& op, Json& answer) {
+  constexpr int kInvented = 999'999;
+  if (op.f == "txn") {
+    const auto read = std::find_if(answer.begin(), answer.end(),
+                                   [](const Json& micro) { return micro[0] == "r"; });
+    if (read == answer.end()) return false;
+    if (type == "wr") (*read)[2] = kInvented;
+    if (type == "append") (*read)[2].push_back(kInvented);
+  } else if (op.f == "read" && type == "bank") {
+    answer["0"] = kInvented;
+  } else if (op.f == "read" && answer.is_array()) {
+    answer.push_back(type == "set" ? Json(kInvented) : Json::array({kInvented, kInvented}));
+  } else if (op.f == "read" || op.f == "dequeue") {
+    answer = kInvented;
+  } else if (op.f == "poll" && type == "log" && !answer.empty()) {
+    answer.back()[1] = kInvented;
+  } else if (op.f == "scan" && op.value == "destination") {
+    answer["tickets"].push_back(kInvented);
+  } else if (op.f == "get" && !answer["kvs"].empty()) {
+    answer["kvs"][0]["value"] = kInvented;
+  } else if (op.f == "dump" && !answer["rows"].empty()) {
+    answer["rows"][0][2] = kInvented;
+  } else {
+    return false;
+  }
+  return true;
 }
 
 class BrokenRun {
@@ -125,6 +166,9 @@ class BrokenRun {
     } else if (how_.defect >= Defect::kNoWrites) {
       EXPECT_EQ(verdict, refusals_ > 0 ? Verdict::kVacuous : Verdict::kValid);
       EXPECT_TRUE(refusals_ == 0 || summary.find("it is broken") != std::string::npos);
+    } else if (how_.defect == Defect::kInventedValue) {
+      EXPECT_TRUE(invented_) << "InventValue needs a case for this data type";
+      EXPECT_EQ(judgement.results.at(0).verdict, Verdict::kInvalid);
     } else if (how_.defect == Defect::kAmnesia && setup_.workload.final_generator) {
       EXPECT_EQ(verdict, Verdict::kInvalid);
     } else if (how_.defect >= Defect::kAmnesia) {
@@ -189,11 +233,25 @@ class BrokenRun {
            (how_.node.empty() || how_.node == node);
   }
 
+  /// One wrong answer must be enough. But an insert shows a row only by refusing, and the other
+  /// insert of its pair may explain that, so all inserts refuse.
+  void Invent(const Invocation& op, Completion* done) {
+    if (candidate_.model == "g2") {
+      *done = Refused("too-late");
+      invented_ = true;
+    }
+    invented_ = invented_ || InventValue(candidate_.model, op, done->value);
+  }
+
   Completion Serve(const Invocation& op, const std::string& node) {
     const bool stale = how_.defect == Defect::kStaleReads;
     reads_ += !Writes(op);
     if (stale && served_ % 30 == 0) copy_ = std::exchange(next_copy_, store_);
-    const Completion done = (stale && !Writes(op) ? copy_ : store_).Apply(candidate_.model, op);
+    Completion done = (stale && !Writes(op) ? copy_ : store_).Apply(candidate_.model, op);
+    const bool invents = how_.defect == Defect::kInventedValue;
+    if (invents && served_ > kFewestOperations / 2 && done.outcome == Outcome::kOk) {
+      Invent(op, &done);
+    }
     // The calls of one operation have one deadline.
     if (healed_ || std::exchange(deadlines_[op.thread], op.deadline) == op.deadline) return done;
     if (done.outcome == Outcome::kOk) ++answers_[FunctionOf(op)][node];
@@ -202,7 +260,7 @@ class BrokenRun {
       for (const Json& key : KeysWritten(op)) old_keys_.emplace(key, old_keys_.size());
     }
     const auto everywhere = [](const auto& f) { return AnsweredEverywhere(f.second); };
-    if (++served_ >= kFewestOperations &&
+    if (++served_ >= kFewestOperations && invents == invented_ &&
         (!ByNode() || std::ranges::all_of(answers_, everywhere))) {
       target_.notes.end_main_phase();
     }
@@ -239,7 +297,7 @@ class BrokenRun {
 
   const Candidate candidate_;
   const Breakage how_;
-  bool healed_ = false;
+  bool healed_ = false, invented_ = false;
   SmallStore store_, copy_, next_copy_;
   std::map<int32_t, int64_t> deadlines_;  // by thread
   int served_ = 0, reads_ = 0, refusals_ = 0;
@@ -260,6 +318,7 @@ std::vector<Breakage> BreakagesOf(const Workload& workload, int* turn) {
   std::vector<Breakage> all = {
       {}, {Defect::kOldKeysReadOnly}, {Defect::kNoWrites}, {Defect::kNoReads}};
   if (workload.follows_promise) all.insert(all.end(), {{Defect::kAmnesia}, {Defect::kStaleReads}});
+  if (WhyInventionsPass(workload).empty()) all.push_back({Defect::kInventedValue});
   std::vector<std::string> functions = workload.functions;
   // A user's file does not say which functions it calls.
   if (functions.empty()) functions = {""};
