@@ -34,9 +34,11 @@ std::string NightBanner(const NightDigest& digest) {
   for (const std::string& problem : night.problems) {
     html += "<p class=\"note\">" + Escape(problem) + "</p>";
   }
-  for (const auto& [run, text] : WarningsOfNight(digest)) {
-    html += "<p class=\"note\"><b>Warning:</b> " + Escape(text) + " " +
-            LinkTo(EvidencePath(run->first), "Report") + "</p>";
+  for (const auto& [run, test, lines] : WarningsOfNight(digest)) {
+    html += "<p class=\"note\"><b>Warning:</b> " + Escape(test) + " " +
+            LinkTo(EvidencePath(run->first), "Report");
+    for (const std::string& line : lines) html += "<br>" + Escape(line);
+    html += "</p>";
   }
   if (digest.incomplete && !night.merged) {
     html += night.out_of_budget

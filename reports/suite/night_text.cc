@@ -104,8 +104,10 @@ std::string NightMarkdown(const NightDigest& digest) {
       "## " + Markdown(digest.title) + ": " + digest.verdict() + "\n\n" + digest.headline + "\n";
   for (const std::string& problem : digest.night->problems)
     text += "\n> " + Markdown(problem) + "\n";
-  for (const auto& warning : WarningsOfNight(digest))
-    text += "\n> Warning: " + Markdown(warning.text) + "\n";
+  for (const auto& warning : WarningsOfNight(digest)) {
+    text += "\n> Warning: " + Markdown(warning.test) + "\n";
+    for (const std::string& line : warning.lines) text += "> - " + Markdown(line) + "\n";
+  }
   text += CoverageLines(digest, "\n", Markdown);
   if (!digest.against.empty()) text += ChangesMarkdown(digest);
   for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
@@ -153,8 +155,10 @@ std::string NightText(const NightDigest& digest) {
   for (char& c : verdict) c = static_cast<char>(std::toupper(c));
   text += "\n" + verdict + ": " + digest.headline + "\n";
   for (const std::string& problem : digest.night->problems) text += "  " + OneLine(problem) + "\n";
-  for (const auto& warning : WarningsOfNight(digest))
-    text += "  warning: " + OneLine(warning.text) + "\n";
+  for (const auto& warning : WarningsOfNight(digest)) {
+    text += "  warning: " + OneLine(warning.test) + "\n";
+    for (const std::string& line : warning.lines) text += "    " + OneLine(line) + "\n";
+  }
   return text + CoverageLines(digest, "  ", OneLine);
 }
 

@@ -10,7 +10,8 @@ namespace cleave {
 
 struct NightWarning {
   const NightRun* run;  // the first of its test that has warnings
-  std::string text;
+  std::string test;     // "etcd (2 of 5 runs)"
+  std::vector<std::string> lines;
 };
 
 /// One for each test with warnings. The last one counts the tests that are left out.
@@ -26,13 +27,12 @@ inline std::vector<NightWarning> WarningsOfNight(const NightDigest& digest) {
       ++left_out;
       continue;
     }
-    std::string text = test.test->name + " (" + std::to_string(runs.size()) + " of " +
-                       std::to_string(test.runs.size()) + " runs):";
-    for (const std::string& sentence : runs[0]->first.warnings) text += " " + sentence;
-    warnings.push_back({runs[0], text});
+    const std::string name = test.test->name + " (" + std::to_string(runs.size()) + " of " +
+                             std::to_string(test.runs.size()) + " runs)";
+    warnings.push_back({runs[0], name, runs[0]->first.warnings});
   }
   if (left_out > 0)
-    warnings.back().text += " More tests with warnings: " + std::to_string(left_out) + ".";
+    warnings.back().lines.push_back("More tests with warnings: " + std::to_string(left_out) + ".");
   return warnings;
 }
 
