@@ -39,9 +39,15 @@ void MvccBuilder::FindFields(ValueId map, std::span<const std::string_view> name
   if (values_.kind(map) != ValueKind::kMap) throw MvccUnread{map, "a map"};
   const std::span<const ValueId> parts = values_.Elements(map);
   for (size_t i = 0; i < parts.size(); i += 2) {
-    const std::string_view name = WordOf(values_, parts[i]);
-    if (parts[i + 1] == kNull && name != "value") continue;
-    const auto known = std::ranges::find(names, name);
+    if (parts[i + 1] == kNull && WordOf(values_, parts[i]) != "value") continue;
+    auto& [name, literal] = literals_[parts[i] % literals_.size()];
+    auto known = names.end();
+    if (name == parts[i]) known = std::ranges::find(names, literal, &std::string_view::data);
+    if (known == names.end()) {
+      known = std::ranges::find(names, WordOf(values_, parts[i]));
+      name = parts[i];
+      literal = known == names.end() ? nullptr : known->data();
+    }
     found[known - names.begin()] = parts[known == names.end() ? i : i + 1];
   }
 }

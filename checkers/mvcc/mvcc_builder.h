@@ -26,7 +26,7 @@ class MvccBuilder {
 
  protected:
   /// The values of these fields, and then the name of another field that the map has. kNoValue
-  /// stands for an absent one, and for null unless the field is "value".
+  /// stands for an absent one, and for null unless the field is "value". The names are literals.
   template <size_t N>
   std::array<ValueId, N + 1> Fields(ValueId map, const std::string_view (&names)[N]) const {
     std::array<ValueId, N + 1> found;
@@ -77,6 +77,8 @@ class MvccBuilder {
   MvccKey NewKey(std::string_view text);
 
   BigVector<uint32_t> made_;  // by value: the key of a string, or the entry of a map
+  /// The literal that the name of a field was last equal to. Its address is quick to compare.
+  mutable std::array<std::pair<ValueId, const char*>, 256> literals_ = {};
   boost::unordered_flat_map<ValueId, MvccLease> lease_of_;
   std::map<std::string, MvccLease> lease_named_;
 };

@@ -2,6 +2,7 @@
 #include "checkers/mvcc/mvcc_log.h"
 
 #include <algorithm>
+#include <bit>
 #include <numeric>
 
 #include "checkers/mvcc/mvcc_sort.h"
@@ -62,14 +63,17 @@ const char* MergeMvccFields(const MvccEntry& seen, MvccEntry* known) {
 }
 
 MvccLog::MvccLog(const MvccHistory& history, Findings* findings)
-    : history_(history), findings_(*findings), foreign_(history.foreign) {
+    : history_(history),
+      findings_(*findings),
+      beginning_(history.Beginning()),
+      foreign_(history.foreign) {
   FindSightings();
   BigVector<Sight> sights = Sights();
   JudgeValues(sights);
   // Members that disagree about whether a write happened also disagree about later revisions.
   const int64_t diverged = horizon_;
   changes_.reserve(history.requests.size());
-  writers_.reserve(history.requests.size());
+  near_writers_.resize(history.requests.size() + 1);
   for (const MvccRequest& request : history.requests) {
     findings_.Step(16, request.operation);
     if (!request.writes) continue;
@@ -218,17 +222,28 @@ uint32_t MvccLog::Witness(int64_t revision) const {
 }
 
 const MvccLog::Sighting* MvccLog::NewestBefore(Position call) const {
-  const auto after = std::ranges::lower_bound(sightings_, call, {}, &Sighting::ret);
-  return after == sightings_.begin() ? nullptr : &after[-1];
+  // Most questions come in the order of the calls.
+  std::span<const Sighting> part = std::span(sightings_).subspan(hint_);
+  part = part.first(std::min<size_t>(part.size(), 8));
+  if (part.empty() || call <= part.front().ret || call > part.back().ret) part = sightings_;
+  const auto after = std::ranges::lower_bound(part, call, {}, &Sighting::ret);
+  if (after == part.begin()) return nullptr;
+  hint_ = static_cast<size_t>(&after[-1] - sightings_.data());
+  return &after[-1];
+}
+
+const MvccRequest*& MvccLog::Writer(int64_t revision) {
+  const bool near = revision >= beginning_ && revision - beginning_ < std::ssize(near_writers_);
+  return near ? near_writers_[static_cast<size_t>(revision - beginning_)] : far_writers_[revision];
 }
 
 void MvccLog::TakeWrite(const MvccRequest& request) {
   const int64_t number = request.revision;
-  const auto earlier = writers_.find(number);
+  const MvccRequest*& writer = Writer(number);
   const Sighting* const before = NewestBefore(request.call);
   const auto write = [&] { return Name(request.operation); };
-  if (earlier != writers_.end()) {
-    const uint32_t other = earlier->second->operation;
+  if (writer != nullptr) {
+    const uint32_t other = writer->operation;
     Report("duplicate-revision", "revision went back", number, {other, request.operation}, [&] {
       return "The store gave " + MvccRevisionWords(number) + " to two writes.\n" + Name(other) +
              " and " + write() + " both changed keys, and both got that revision.";
@@ -242,7 +257,7 @@ void MvccLog::TakeWrite(const MvccRequest& request) {
                     " was called and made " + MvccRevisionWords(number) + ".";
            });
   } else {
-    writers_.emplace(number, &request);
+    writer = &request;
     const auto add = [&](const MvccEntry& entry) {
       changes_.push_back({entry, request.operation});
     };
@@ -324,23 +339,42 @@ void MvccLog::JudgeValues(const BigVector<Sight>& sights) {
     bool possible = false;    // a request that may have happened puts this value
     uint32_t failed = kNone;  // a request that did not
   };
-  boost::unordered_flat_map<std::pair<MvccKey, ValueId>, Put> puts;
-  puts.reserve(history_.requests.size());
+  // Most entries are what the answered write of their revision put. Only the others are hashed.
+  using Pair = std::pair<MvccKey, ValueId>;
+  BigVector<Pair> answered(std::bit_ceil(history_.requests.size()), Pair(0, kNoValue));
+  const auto answered_at = [&](int64_t revision) -> Pair& {
+    return answered[static_cast<size_t>(revision) & (answered.size() - 1)];
+  };
+  for (const MvccRequest& request : history_.requests) {
+    for (const MvccStep& step : request.steps()) {
+      if (!request.writes || step.kind != MvccStep::Kind::kPut) continue;
+      answered_at(request.revision) = {step.range.key, step.value};
+    }
+  }
+  boost::unordered_flat_map<Pair, Put> puts;
+  std::vector<const Sight*> others;
+  for (const Sight& sight : sights) {
+    const MvccEntry& entry = history_.entries[sight.entry];
+    if (entry.deleted() || entry.value == kUnknownValue || foreign_.Has(entry.mod)) continue;
+    if (answered_at(sight.mod) != Pair(entry.key, entry.value)) others.push_back(&sight);
+  }
+  for (const Sight* sight : others) puts[{sight->key, history_.entries[sight->entry].value}] = {};
   for (const MvccRequest& request : history_.requests) {
     for (const bool then : {true, false}) {
       const bool possible =
           request.ok() ? then == request.succeeded : request.outcome == Outcome::kInfo;
       for (const MvccStep& step : then ? request.then : request.otherwise) {
         if (step.kind != MvccStep::Kind::kPut) continue;
+        if (step.value != kUnknownValue && !puts.contains({step.range.key, step.value})) continue;
         Put& put = puts[{step.range.key, step.value}];
         put.possible = put.possible || possible;
         if (!possible) put.failed = request.operation;
       }
     }
   }
-  for (const Sight& sight : sights) {
+  for (const Sight* const other : others) {
+    const Sight& sight = *other;
     const MvccEntry& entry = history_.entries[sight.entry];
-    if (entry.deleted() || entry.value == kUnknownValue || foreign_.Has(entry.mod)) continue;
     Put& put = puts[{entry.key, entry.value}];
     if (std::exchange(put.possible, true)) continue;  // it is reported once
     if (puts.contains({entry.key, kUnknownValue})) continue;
@@ -375,8 +409,8 @@ void MvccLog::Learn(const BigVector<Sight>& sights) {
     while (next < written && kMvccPlace(changes_[next]) < place) ++next;
     if (next < written && kMvccPlace(changes_[next]) == place) {
       Merge(seen, nullptr, &changes_[next]);
-    } else if (const auto writer = writers_.find(sight.mod); writer != writers_.end()) {
-      Merge(seen, writer->second, nullptr);
+    } else if (const MvccRequest* const writer = Writer(sight.mod)) {
+      Merge(seen, writer, nullptr);
     } else if (changes_.size() > written && kMvccPlace(changes_.back()) == place) {
       Merge(seen, nullptr, &changes_.back());
     } else {
@@ -429,20 +463,20 @@ void MvccLog::JudgeFuture() const {
 void MvccLog::Index() {
   std::vector<MvccSpan> foreign = history_.foreign;
   std::erase_if(foreign,
-                [&](MvccSpan s) { return s.first == s.last && writers_.contains(s.last); });
+                [&](MvccSpan s) { return s.first == s.last && Writer(s.last) != nullptr; });
   foreign_ = MvccSpans(std::move(foreign));
   revisions_.reserve(changes_.size());
   first_of_key_.resize(history_.keys.size() + 2);
   for (const MvccChange& change : changes_) {
     ++first_of_key_[change.entry.key + 2];
     if (revisions_.empty() || revisions_.back().number != change.entry.mod) {
-      const auto writer = writers_.find(change.entry.mod);
-      revisions_.push_back({change.entry.mod, writer == writers_.end() ? nullptr : writer->second});
+      revisions_.push_back({change.entry.mod, Writer(change.entry.mod)});
     }
     const size_t size = revisions_.back().changes.size();
     revisions_.back().changes = {&change - size, size + 1};
   }
-  writers_ = decltype(writers_)();
+  near_writers_ = decltype(near_writers_)();
+  far_writers_ = decltype(far_writers_)();
   std::partial_sum(first_of_key_.begin(), first_of_key_.end(), first_of_key_.begin());
   by_key_.resize(changes_.size());
   for (const MvccChange& change : changes_)

@@ -107,6 +107,8 @@ class MvccLog {
 
   void FindSightings();
   const Sighting* NewestBefore(Position call) const;
+  /// The place for the answered write of a revision, which holds nullptr if there is none.
+  const MvccRequest*& Writer(int64_t revision);
   void TakeWrite(const MvccRequest& request);
   void JudgeRead(const MvccRequest& request);
   void JudgeCompactions() const;
@@ -123,13 +125,17 @@ class MvccLog {
 
   const MvccHistory& history_;
   Findings& findings_;
-  boost::unordered_flat_map<int64_t, const MvccRequest*> writers_;  // while the log is built
-  BigVector<MvccChange> changes_;                                   // by revision and key
+  // The writers are only kept while the log is built. Most revisions are near the beginning.
+  const int64_t beginning_;
+  BigVector<const MvccRequest*> near_writers_;
+  boost::unordered_flat_map<int64_t, const MvccRequest*> far_writers_;
+  BigVector<MvccChange> changes_;  // by revision and key
   BigVector<MvccRevision> revisions_;
   BigVector<const MvccChange*> by_key_;  // by key and revision
   std::vector<uint32_t> first_of_key_;   // indices into by_key_
   MvccSpans foreign_;
   BigVector<Sighting> sightings_;  // each higher and later than the one before
+  mutable size_t hint_ = 0;        // the sighting that NewestBefore found last
   int64_t disputed_ = 0;           // the last revision whose fields were reported
   bool went_back_ = false;
   mutable bool of_watches_ = false, of_others_ = false;  // whether such anomalies were reported

@@ -63,6 +63,13 @@ void MvccReplay::OnObjection(Objection object) {
 
 void MvccReplay::LookBefore(int64_t revision) {
   for (; next_ < looks_.size() && looks_[next_].at < std::min(revision, log_.horizon()); ++next_) {
+    // The events of many watches are scattered in memory.
+    if (next_ + 16 < looks_.size()) {
+      __builtin_prefetch(looks_[next_ + 16].event);
+      const MvccEvent* const soon = looks_[next_ + 8].event;
+      if (soon != nullptr) __builtin_prefetch(&entries_[soon->entry]);
+      if (soon != nullptr) __builtin_prefetch(&entries_[soon->previous]);
+    }
     Judge(looks_[next_]);
   }
 }

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "checkers/mvcc/mvcc_builder.h"
+#include "checkers/mvcc/mvcc_sort.h"
 #include "checkers/shapes/forms.h"
 
 namespace cleave {
@@ -19,12 +20,14 @@ class MvccReportReader : public MvccBuilder {
   explicit MvccReportReader(const History& history) : MvccBuilder(history, true) {
     for (; at_ < history_.operations().size(); ++at_) {
       const Operation& op = history_.operations()[at_];
-      if (op.outcome == Outcome::kFail) continue;
+      if (op.outcome == Outcome::kFail || AddResponse(op)) continue;
       const std::string_view type = WordOf(values_, FieldOf(values_, op.input, "Type"));
       const bool ok = op.outcome == Outcome::kOk;
       try {
         if (type == "watch") {
-          Response(op);
+          read_.watches.push_back(Watch(op.input));
+          open_[op.input] = static_cast<uint32_t>(read_.watches.size() - 1);
+          AddResponse(op);
         } else if (type != "defragment" && (ok || type != "range")) {
           Request(type, op);
         }
@@ -37,6 +40,7 @@ class MvccReportReader : public MvccBuilder {
         }
       }
     }
+    ReadResponses();
     // The first reports do not say which events create a key.
     for (MvccEntry& entry : read_.entries) {
       if (entry.version == kLaterVersion && !tells_creations_) entry.version = 0;
@@ -280,23 +284,41 @@ class MvccReportReader : public MvccBuilder {
     return {at_, false, Flag(progress) ? Number(revision) : 0, events};
   }
 
-  void Response(const Operation& op) {
-    if (!open_.contains(op.input)) {
-      read_.watches.push_back(Watch(op.input));
-      open_[op.input] = read_.watches.size() - 1;
-    }
-    size_t& watch = open_[op.input];
-    try {
-      read_.watches[watch].messages.push_back(Message(op.output));
-    } catch (const MvccUnread& unread) {
-      Lose(unread);
-      // The rest counts as another watch, whose start is unknown.
-      const MvccWatch& old = read_.watches[std::exchange(watch, read_.watches.size())];
-      read_.watches.push_back({.operation = at_, .range = old.range, .unread = old.unread});
+  /// Returns false unless the operation is a response of an open watch.
+  bool AddResponse(const Operation& op) {
+    const auto open = open_.find(op.input);
+    if (open != open_.end()) responses_.push_back({open->second, at_, op.output});
+    return open != open_.end();
+  }
+
+  /// Reads one watch after the other, because the values of a watch lie together in memory.
+  void ReadResponses() {
+    SortByRevision(&responses_, [](const Response& r) { return std::pair(int64_t{r.watch}, 0); });
+    for (auto next = responses_.begin(); next != responses_.end();) {
+      size_t watch = next->watch;
+      const auto end =
+          std::find_if(next, responses_.end(), [&](const Response& r) { return r.watch != watch; });
+      read_.watches[watch].messages.reserve(static_cast<size_t>(end - next));
+      for (; next != end; ++next) {
+        at_ = next->operation;
+        try {
+          read_.watches[watch].messages.push_back(Message(next->output));
+        } catch (const MvccUnread& unread) {
+          Lose(unread);
+          // The rest counts as another watch, whose start is unknown.
+          const MvccWatch& old = read_.watches[std::exchange(watch, read_.watches.size())];
+          read_.watches.push_back({.operation = at_, .range = old.range, .unread = old.unread});
+        }
+      }
     }
   }
 
-  boost::unordered_flat_map<ValueId, size_t> open_;  // by the input, which names the watch
+  struct Response {
+    uint32_t watch = 0, operation = 0;
+    ValueId output = kNull;
+  };
+  boost::unordered_flat_map<ValueId, uint32_t> open_;  // by the input, which names the watch
+  BigVector<Response> responses_;
   bool tells_creations_ = false;
 };
 

@@ -19,6 +19,8 @@ class MvccWatchJudge {
 
   /// Returns no watch if it has an anomaly.
   MvccCoverage Run() {
+    passed_.reserve(watch_.messages.size());
+    delivered_.reserve(watch_.messages.size());
     for (const MvccMessage& message : watch_.messages) {
       log_.findings().Step(16 * message.events.size() + 1, message.operation);
       for (const MvccEvent& event : message.events) {

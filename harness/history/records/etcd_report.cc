@@ -23,24 +23,25 @@ void AddEtcdRecords(Column<EtcdRecord> records, EventCollector* collector) {
   order.reserve(records.size());
   for (const EtcdRecord& record : records) order.emplace_back(record.call, order.size());
   std::ranges::sort(order);
-  std::vector<TimedOperation> operations;
-  operations.reserve(records.size());
   const FunctionId function = collector->builder().Function("etcd");
-  for (const auto& [call, i] : order) {
-    const EtcdRecord& record = records[i];
-    operations.push_back({.completion = {.type = record.type,
-                                         .function = function,
-                                         .value = record.output,
-                                         .error = record.error},
-                          .input = record.input,
-                          .client = record.client,
-                          .call = static_cast<long double>(call),
-                          .origin = {.line = record.line, .file = record.file}});
-    if (record.ret != 0) operations.back().ret = static_cast<long double>(record.ret);
-  }
-  records = {};
-  order = decltype(order)();
-  AddTimedOperations(std::move(operations), 1, collector);
+  const auto named = [](const EtcdRecord& record) { return record.client != kNoValue; };
+  const ValueId unnamed =
+      std::ranges::any_of(records, named) ? collector->values().String("unnamed") : kNoValue;
+  const auto operation = [&](size_t i) {
+    if (i + 8 < order.size()) __builtin_prefetch(&records[order[i + 8].second]);
+    const EtcdRecord& record = records[order[i].second];
+    TimedOperation op = {.completion = {.type = record.type,
+                                        .function = function,
+                                        .value = record.output,
+                                        .error = record.error},
+                         .input = record.input,
+                         .client = record.client == kNoValue ? unnamed : record.client,
+                         .call = static_cast<long double>(record.call),
+                         .origin = {.line = record.line, .file = record.file}};
+    if (record.ret != 0) op.ret = static_cast<long double>(record.ret);
+    return op;
+  };
+  AddTimedOperations(order.size(), operation, 1, collector);
 }
 
 class EtcdFileReader {

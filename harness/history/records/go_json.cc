@@ -104,12 +104,30 @@ ValueId GoJsonReader::Parsed(size_t size) {
   return values_.FromJson(json);
 }
 
+/// Most strings are a few names of fields. The value table is only quick for short ones.
+inline ValueId GoJsonReader::Interned(std::string_view text) {
+  const size_t size = text.size();
+  if (size < 8 || size > 24) return values_.String(text);
+  const auto word = [&](size_t at) {
+    uint64_t bytes;
+    std::memcpy(&bytes, text.data() + at, 8);
+    return bytes;
+  };
+  const uint64_t first = word(0), middle = word(size / 2 - 4), last = word(size - 8);
+  Recent& recent = recent_[(first + 3 * last) * 0x9e3779b97f4a7c15 >> 56];
+  const auto& [own_size, own_first, own_middle, own_last] = recent.text;
+  if (own_size != size || own_first != first || own_middle != middle || own_last != last) {
+    recent = {{size, first, middle, last}, values_.String(text)};
+  }
+  return recent.id;
+}
+
 ValueId GoJsonReader::String() {
   if (Peek() != '"') Malformed();
   const char* const plain = EndOfPlainGoText(at_ + 1);
   if (*plain == '"') {
     const char* const first = std::exchange(at_, plain + 1) + 1;
-    return values_.String({first, plain});
+    return Interned({first, plain});
   }
   bool escaped = false;
   for (size_t size = 1;; ++size) {

@@ -3,6 +3,7 @@
 // are interned without their empty fields. Every error ends the reading with a HistoryError.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -69,6 +70,7 @@ class GoJsonReader {
   /// The number, `true`, `false` or `null` at at_.
   std::string_view Word();
   ValueId String();
+  ValueId Interned(std::string_view text);
   /// Interns a token that needs the full parser, and moves past it.
   ValueId Parsed(size_t size);
 
@@ -81,6 +83,11 @@ class GoJsonReader {
   const ValueId true_, false_, zero_, no_text_, no_list_, no_map_, repeated_;
   std::vector<ValueId> kept_;
   std::vector<ValueId> parts_;  // of the lists and maps that are open
+  struct Recent {
+    std::array<uint64_t, 4> text = {};  // its size, and three words that cover it
+    ValueId id = kNull;
+  };
+  std::vector<Recent> recent_ = std::vector<Recent>(256);
 };
 
 }  // namespace cleave

@@ -2,10 +2,9 @@
 #include "harness/history/records/timed_operations.h"
 
 #include <algorithm>
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <cmath>
-#include <queue>
-#include <tuple>
-#include <unordered_map>
+#include <map>
 
 #include "harness/history/reading/event_fields.h"
 
@@ -14,22 +13,17 @@ namespace {
 
 class TimedEvents {
  public:
-  TimedEvents(std::vector<TimedOperation> operations, long double unit, EventCollector* collector)
-      : operations_(std::move(operations)), unit_(unit), collector_(collector) {}
+  TimedEvents(long double unit, EventCollector* collector) : unit_(unit), collector_(collector) {}
 
-  void Run() {
-    if (!std::ranges::is_sorted(operations_, {}, &TimedOperation::call)) {
-      std::ranges::stable_sort(operations_, {}, &TimedOperation::call);
+  void Run(size_t count, const std::function<TimedOperation(size_t)>& operation) {
+    collector_->builder().Reserve(2 * count);
+    for (uint32_t i = 0; i < count; ++i) {
+      TimedOperation op = operation(i);
+      if (i == 0) start_ = op.call;
+      while (!open_.empty() && open_.begin()->first.first < op.call) Close(open_.begin());
+      Call(i, op);
     }
-    collector_->builder().Reserve(2 * operations_.size());
-    returned_.resize(operations_.size());
-    for (uint32_t i = 0; i < operations_.size(); ++i) {
-      for (; !open_.empty() && open_.top().first < operations_[i].call; open_.pop()) {
-        Return(open_.top().second);
-      }
-      Call(i);
-    }
-    for (; !open_.empty(); open_.pop()) Return(open_.top().second);
+    while (!open_.empty()) Close(open_.begin());
     if (overlaps_ == 0) return;
     collector_->Warn(
         first_overlap_,
@@ -41,44 +35,44 @@ class TimedEvents {
  private:
   /// A client has more than one process only if its operations touch or overlap.
   struct Client {
-    std::vector<int32_t> idle;
-    size_t processes = 0;
+    std::vector<int32_t> idle;  // of its other processes
+    bool busy = false;          // its own process is
+    uint32_t processes = 0;
     int32_t own = 0;
     uint32_t latest = 0;  // the operation that was called last
   };
+  /// By the time of the return, and then by the order of the calls.
+  using Open = std::map<std::pair<long double, uint32_t>, TimedOperation>;
 
   int64_t Nanoseconds(long double time) const {
-    const long double since = (time - operations_.front().call) * unit_;
+    const long double since = (time - start_) * unit_;
     return unit_ == 0 || since > 9e18L ? kNoTime : std::llround(since);
   }
 
-  int32_t IdleProcess(uint32_t i) {
-    const TimedOperation& op = operations_[i];
+  int32_t IdleProcess(uint32_t i, const TimedOperation& op) {
     if (op.client == kNoValue) return nameless_++;
     Client& client = clients_[op.client];
     const uint32_t previous = std::exchange(client.latest, i);
     // A lock belongs to a process, so a client must not change its process while it holds one.
     const bool locks = op.completion.function == kAcquire || op.completion.function == kRelease;
-    if (locks && previous != i && client.processes > 0 && operations_[previous].ret == op.call) {
-      Return(previous);
+    if (locks && client.processes > 0) {
+      if (const auto open = open_.find({op.call, previous}); open != open_.end()) Close(open);
     }
-    if (client.processes == 0 || client.idle.empty()) {
+    if (client.processes == 0 || (client.busy && client.idle.empty())) {
       const ValueTable& values = collector_->values();
       const bool text = values.kind(op.client) == ValueKind::kString;
       std::string name = text ? std::string(values.AsText(op.client)) : values.ToText(op.client);
       if (++client.processes > 1 || name.ends_with("nemesis")) {
         name += "/" + std::to_string(client.processes);
       }
-      client.idle.push_back(collector_->ProcessByName(name));
-      if (client.processes == 1) client.own = client.idle.back();
+      const int32_t fresh = collector_->ProcessByName(name);
+      if (client.processes == 1) client.own = fresh;
+      if (client.processes > 1) client.idle.push_back(fresh);
     }
-    auto chosen = std::ranges::find(client.idle, client.own);
-    if (chosen == client.idle.end()) {
-      --chosen;
-      if (overlaps_++ == 0) first_overlap_ = op.origin.line;
-    }
-    const int32_t process = *chosen;
-    client.idle.erase(chosen);
+    if (!std::exchange(client.busy, true)) return client.own;
+    if (overlaps_++ == 0) first_overlap_ = op.origin.line;
+    const int32_t process = client.idle.back();
+    client.idle.pop_back();
     return process;
   }
 
@@ -91,9 +85,8 @@ class TimedEvents {
     if (problem) collector_->Fail(op->origin.line, std::move(*problem));
   }
 
-  void Call(uint32_t i) {
-    TimedOperation& op = operations_[i];
-    op.completion.process = IdleProcess(i);
+  void Call(uint32_t i, TimedOperation& op) {
+    op.completion.process = IdleProcess(i, op);
     RawEvent invocation = op.completion;
     invocation.type = EventType::kInvoke;
     invocation.value = op.input;
@@ -102,26 +95,29 @@ class TimedEvents {
     collector_->Add(invocation, op.origin.line);
     collector_->builder().AddOrigin(op.origin);
     // It does not matter when a client gave up, and its process is free for the next operation.
-    if (op.completion.type == EventType::kInfo) return Return(i);
-    open_.emplace(*op.ret, i);
+    if (op.completion.type == EventType::kInfo) return Return(op);
+    open_.emplace_hint(open_.end(), std::pair(*op.ret, i), op);
   }
 
-  void Return(uint32_t i) {
-    if (returned_[i]) return;
-    returned_[i] = true;
-    TimedOperation& op = operations_[i];
+  void Close(Open::iterator open) {
+    Return(open->second);
+    open_.erase(open);
+  }
+
+  void Return(TimedOperation& op) {
     op.completion.time = op.ret ? Nanoseconds(*op.ret) : kNoTime;
     collector_->Add(op.completion, op.origin.line);
-    if (op.client != kNoValue) clients_[op.client].idle.push_back(op.completion.process);
+    if (op.client == kNoValue) return;
+    Client& client = clients_.at(op.client);
+    if (op.completion.process != client.own) return client.idle.push_back(op.completion.process);
+    client.busy = false;
   }
 
-  using Pending = std::pair<long double, uint32_t>;  // the time of the return, and the operation
-  std::vector<TimedOperation> operations_;
   const long double unit_;
+  long double start_ = 0;  // the first call
   EventCollector* collector_;
-  std::priority_queue<Pending, std::vector<Pending>, std::greater<>> open_;
-  std::vector<bool> returned_;
-  std::unordered_map<ValueId, Client> clients_;
+  Open open_;
+  boost::unordered_flat_map<ValueId, Client> clients_;
   int32_t nameless_ = 0;
   size_t overlaps_ = 0, first_overlap_ = 0;
 };
@@ -137,7 +133,16 @@ void AddTimedOperations(std::vector<TimedOperation> operations, long double unit
       if (nameless(op)) op.client = collector->values().String("unnamed");
     }
   }
-  TimedEvents(std::move(operations), unit, collector).Run();
+  if (!std::ranges::is_sorted(operations, {}, &TimedOperation::call)) {
+    std::ranges::stable_sort(operations, {}, &TimedOperation::call);
+  }
+  AddTimedOperations(
+      operations.size(), [&](size_t i) { return operations[i]; }, unit, collector);
+}
+
+void AddTimedOperations(size_t count, const std::function<TimedOperation(size_t)>& operation,
+                        long double unit, EventCollector* collector) {
+  TimedEvents(unit, collector).Run(count, operation);
 }
 
 }  // namespace cleave

@@ -1,6 +1,7 @@
 // Turns operations that have a call time and a return time into the events of a history.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -23,5 +24,10 @@ struct TimedOperation {
 /// nanoseconds in one unit of the times; if it is 0, the events get no times. O(n log n).
 void AddTimedOperations(std::vector<TimedOperation> operations, long double unit,
                         EventCollector* collector);
+/// The same for operations that are too many to keep. `operation(i)` is called once for each i
+/// below `count`, in order, and returns them in the order of their calls. Either all of them have a
+/// client, or none.
+void AddTimedOperations(size_t count, const std::function<TimedOperation(size_t)>& operation,
+                        long double unit, EventCollector* collector);
 
 }  // namespace cleave
