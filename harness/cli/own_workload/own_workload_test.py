@@ -243,6 +243,23 @@ class Runs(Case):
             "ready": ["true"], "client": ["python3", "client.py"], "probe_timeout": "30s"}))
         self.assertIn("negate.py: valid", self.cleave(0, "test", "s/s.json", *QUICK, "--ops", "20"))
 
+    def describe(self, client, **members):
+        """A store that consists of its only client."""
+        self.write("s/client.py", "from cleave_client import Fail, serve\n"
+                   + textwrap.dedent(client) + "serve(Client)\n")
+        self.write("s/s.json", json.dumps({
+            "name": "s", "nodes": 1, "start": ["sleep", "600"], "ready": ["true"],
+            "client": ["python3", "client.py"], "probe_timeout": "30s", **members}))
+        return ["test", "s/s.json", "--op-timeout", "30s", "--concurrency", "1", "--ops", "40"]
+
+    def test_an_action_spares_the_data_type_of_a_file(self):
+        self.write("w.py", PYTHON + "def ops(t): yield op('read')\ndef check(h): pass\n")
+        test = self.describe("class Client: pass\n", offers={"register": ["read", "write"]},
+                             actions={"tidy": {"do": ["true"], "not_with": ["register"]}})
+        test += ["--workload", "w.py", "--nemesis"]
+        self.assertIn("would break the workload w.py", self.cleave(254, *test, "tidy"))
+        self.assertIn("impossible in this run", self.cleave(254, *test, "actions"))
+
 
 class Postgres(Case):
     def test_the_template_overbooks_at_repeatable_read_only(self):

@@ -10,6 +10,7 @@
 #include "harness/run/logins/secrets.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/sequences.h"
+#include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
 
 namespace cleave {
@@ -45,6 +46,21 @@ void RequireScheduledActions(const Plan& plan) {
   }
 }
 
+/// The data type for which the workload uses the target's client; "" if it has its own client.
+std::string DataTypeInUse(const Workload& workload) {
+  return workload.client_file.empty() ? workload.interface : "";
+}
+
+/// WhyNoAction knows only the workloads that are built in.
+bool BreaksOwnWorkload(const StoreAction& action, const TargetInfo& target,
+                       const std::string& word) {
+  const auto file = action.not_with.empty() ? nullptr : FindOwnWorkload(target, word);
+  if (file == nullptr) return false;
+  const std::shared_ptr<const TargetInfo> not_owned(std::shared_ptr<const TargetInfo>(), &target);
+  const std::string type = DataTypeInUse(WorkloadOfFile(file, not_owned, {}));
+  return std::ranges::count(action.not_with, type) > 0;
+}
+
 }  // namespace
 
 std::string WhyNoAction(const StoreAction& action, const TestOptions& options) {
@@ -78,6 +94,7 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
   bool any = false;
   for (const StoreAction& action : target.actions) {
     if (!WhyNoAction(action, options).empty() || IsAvoided(target.avoid, action.name)) continue;
+    if (BreaksOwnWorkload(action, target, options.workload)) continue;
     any = true;
     const auto names_it = [&](const std::string& word) {
       return RequestedFault(word).fault == action.name;
@@ -97,7 +114,10 @@ void RequireActions(const Plan& plan) {
     if (action == nullptr) {
       throw UsageError("target " + plan.target->name + " has no action " + name);
     }
-    const std::string why = WhyNoAction(*action, plan.options);
+    std::string why = WhyNoAction(*action, plan.options);
+    if (why.empty() && std::ranges::count(action->not_with, DataTypeInUse(plan.workload)) > 0) {
+      why = "it would break the workload " + plan.options.workload;
+    }
     if (!why.empty()) throw UsageError(Join({"the action", name, "is impossible:", why}, " "));
   }
   RequireScheduledActions(plan);
