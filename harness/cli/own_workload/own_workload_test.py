@@ -260,6 +260,22 @@ class Runs(Case):
         self.assertIn("would break the workload w.py", self.cleave(254, *test, "tidy"))
         self.assertIn("impossible in this run", self.cleave(254, *test, "actions"))
 
+    def test_the_last_writes_take_turns(self):
+        # Account 0 is empty, and each transfer that would fill it fails at first.
+        test = self.describe("""
+            class Client:
+                balances, seen = [0] + [10] * 6 + [20], []
+                def read(self, key, value): return dict(enumerate(self.balances))
+                def transfer(self, key, value):
+                    if value["to"] == 0 and value not in self.seen:
+                        self.seen.append(value)
+                        raise Fail("conflict")
+                    if self.balances[value["from"]] < value["amount"]: raise Fail("overdrawn")
+                    self.balances[value["from"]] -= value["amount"]
+                    self.balances[value["to"]] += value["amount"]
+            """, offers={"bank": ["transfer", "read"]})
+        self.cleave(0, *test, "--nemesis", "none", "--recovery-time", "10s")
+
 
 class Postgres(Case):
     def test_the_template_overbooks_at_repeatable_read_only(self):

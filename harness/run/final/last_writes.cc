@@ -25,20 +25,23 @@ class UsedKeys {
 
   asio::awaitable<void> Run(std::set<const Node*> writable, Recovery* recovery) {
     const int64_t begin = phase_.runner.Now();
-    const std::vector<size_t> failed = co_await WriteEach(std::move(writable), recovery);
-    for (size_t i = 0; i < failed.size(); ++i) {
-      errors_.clear();
-      for (int attempt = 0; !*phase_.recovery.give_up; ++attempt) {
-        const bool late = phase_.runner.Now() - begin >= phase_.recovery.Limit();
-        if (late && attempt >= kFewestAttemptsOfKey) {
-          Blame(failed[i], failed.size() - i - 1, recovery);
-          co_return;
-        }
-        const std::set<const Node*> all(phase_.nodes.begin(), phase_.nodes.end());
-        if (attempt > 0) co_await phase_.BeforeNextRound(all);
-        const bool written = co_await WriteOne(failed[i]);
-        if (written) break;
+    const std::set<const Node*> all(phase_.nodes.begin(), phase_.nodes.end());
+    std::vector<size_t> failed = co_await WriteEach(std::move(writable), recovery);
+    while (!failed.empty() && !*phase_.recovery.give_up) {
+      const size_t place = failed.front();
+      const bool late = phase_.runner.Now() - begin >= phase_.recovery.Limit();
+      const bool written = co_await WriteOne(place);
+      if (written) {
+        failed.erase(failed.begin());
+        continue;
       }
+      if (++attempts_[place] >= kFewestAttemptsOfKey && late && !*phase_.recovery.give_up) {
+        Blame(place, failed.size() - 1, recovery);
+        co_return;
+      }
+      // The keys take turns, because one write may need another: a transfer needs money.
+      if (!late) std::ranges::rotate(failed, failed.begin() + 1);
+      co_await phase_.BeforeNextRound(all);
     }
   }
 
@@ -81,7 +84,7 @@ class UsedKeys {
     const std::function<void(const Event&)> take = [&](const Event& event) {
       if (event.type == EventType::kInvoke) return;
       written = AnsweredWrite(event);
-      if (!written) errors_.push_back(ErrorInOneLine(event.error));
+      if (!written) errors_[place].push_back(ErrorInOneLine(event.error));
     };
     // One node after the other, because writes at the same time may abort each other.
     for (int32_t thread = 0; thread < Asked() && !written && !*phase_.recovery.give_up; ++thread) {
@@ -100,12 +103,13 @@ class UsedKeys {
 
   void Blame(size_t place, size_t more, Recovery* recovery) {
     const Op op = NewWrites().at(place);
-    const std::string error = CommonestOf(errors_);
+    const std::vector<std::string>& errors = errors_.at(place);
+    const std::string error = CommonestOf(errors);
     const std::string others =
         more > 0 ? "; " + std::to_string(more) + " more keys had failed" : "";
     recovery->unwritable =
         Redact("no node took the " + op.f + " " + DumpJson(op.key.is_null() ? op.value : op.key) +
-               " (" + std::to_string(errors_.size()) + " attempts, " + error + others + ")");
+               " (" + std::to_string(errors.size()) + " attempts, " + error + others + ")");
     recovery->waited = std::max(recovery->waited, phase_.recovery.Limit());
     std::vector<std::string>& excuses = recovery->excuses;
     const auto must = [this](const Node* node) {
@@ -121,7 +125,9 @@ class UsedKeys {
   const LastPhase& phase_;
   const TestOptions& options_;
   int64_t number_;
-  std::vector<std::string> errors_;  // of the current key
+  // By the place of a write. An attempt asks each node.
+  std::map<size_t, int> attempts_;
+  std::map<size_t, std::vector<std::string>> errors_;
 };
 
 asio::awaitable<void> JudgeLastWrites(const LastPhase& phase, const TestOptions& options,
