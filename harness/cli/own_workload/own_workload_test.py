@@ -2,6 +2,7 @@
 import json
 import os
 import shutil
+import socket
 import subprocess
 import sys
 import tempfile
@@ -275,6 +276,22 @@ class Runs(Case):
                     self.balances[value["to"]] += value["amount"]
             """, offers={"bank": ["transfer", "read"]})
         self.cleave(0, *test, "--nemesis", "none", "--recovery-time", "10s")
+
+    def test_large_values_are_not_written_again_to_a_running_store(self):
+        test = self.describe("""
+            import json, os
+            from pathlib import Path
+            class Client:
+                def read(self, key, value):
+                    return json.loads(Path(key).read_text()) if os.path.exists(key) else None
+                def write(self, key, value): Path(key).write_text(json.dumps(value))
+            """, offers={"register": ["read", "write"]})
+        server = socket.create_server(("127.0.0.1", 0))
+        self.addCleanup(server.close)
+        test += ["--connect", f"127.0.0.1:{server.getsockname()[1]}", "--yes"]
+        unchecked = "writes to the keys that were in use"
+        self.assertNotIn(unchecked, self.cleave(0, *test))
+        self.assertIn(unchecked, self.cleave(0, *test, "--value-size", "1000"))
 
 
 class Postgres(Case):

@@ -56,7 +56,9 @@ class UsedKeys {
   /// Returns the places of the writes that have failed.
   asio::awaitable<std::vector<size_t>> WriteEach(std::set<const Node*> writable,
                                                  Recovery* recovery) {
-    const std::vector<Op> ops = NewWrites();
+    // Nobody watches the room of a running store now, and large values could use up what is left.
+    const bool may_fill = options_.running && options_.value_size > 0;
+    const std::vector<Op> ops = may_fill ? std::vector<Op>() : NewWrites();
     if (ops.empty()) recovery->unchecked.emplace_back("writes to the keys that were in use");
     std::vector<GeneratorPtr> each;
     each.reserve(ops.size());
