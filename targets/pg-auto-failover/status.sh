@@ -2,7 +2,10 @@
 question=$1 role=$2 ip=$3 monitor=$4
 . "$(dirname "$0")/programs.sh"
 export PGCONNECT_TIMEOUT=1
-if [ "$question" = ready ]; then
+if [ "$question" = ready ] && [ "$role" = monitor ]; then
+  # The monitor is not to blame for a server that stays behind.
+  psql -h "$monitor" -U autoctl_node -d pg_auto_failover -Atc "select count(*) from pgautofailover.node"
+elif [ "$question" = ready ]; then
   # Every node is where the monitor wants it, and one can take over from the other.
   psql -h "$monitor" -U autoctl_node -d pg_auto_failover -Atc "
     select count(*) > 1 and bool_and(reportedstate = goalstate and goalstate in ('primary', 'secondary'))
