@@ -117,7 +117,8 @@ WorkloadSource FindWorkloadSource(const std::shared_ptr<const TargetInfo>& targe
     WorkloadOptions made = WorkloadOptionsOf(options);
     made.flags = FlagsOfWorkload(*target, options);
     Workload workload = make(made);
-    if (!options.consistency.empty() && workload.follows_promise) {
+    // RequirePromise refuses an unknown level, with a hint.
+    if (std::ranges::count(PromiseNames(), options.consistency) > 0 && workload.follows_promise) {
       workload.proves = ProvenBy(workload.checkers.front(), {options.consistency});
     }
     return workload;
