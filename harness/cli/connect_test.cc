@@ -102,6 +102,20 @@ TEST_F(ConnectEndToEnd, MariadbIsValidAndUntouched) { ExpectAll(kSecuredMariadb)
 TEST_F(ConnectEndToEnd, EtcdIsValidAndUntouched) { ExpectAll(kSecuredEtcd); }
 TEST_F(ConnectEndToEnd, RedisIsValidAndUntouched) { ExpectAll(kSecuredRedis); }
 
+TEST_F(ConnectEndToEnd, AStatementThatWaitsForALockTimesOutUnderTls) {
+  Serve(kSecuredMariadb);
+  directory_.Write("await.sh", R"(until grep -qs "\"type\":\"$1\"" store/latest/history.jsonl; do
+    sleep 0.1; done)");
+  const std::string run = kProgram + (" test mariadb --connect '" + Url()) +
+                          "' --yes --op-timeout 2s --rate 20 --time-limit 100s";
+  ExpectEnd(run + R"( & timeout 60 sh await.sh ok || touch failed
+    { echo 'FLUSH TABLES WITH READ LOCK;'; timeout 30 sh await.sh info || touch failed; } |
+      mariadb --no-defaults -S socket -u root
+    kill $!; wait $!; test ! -e failed)",
+            0);
+  ExpectNoTrace();
+}
+
 TEST_F(ConnectEndToEnd, ARunThatIsStoppedOrKilledRemovesItsKeys) {
   Serve(kSecuredRedis);
   // The output ends only when the last process has ended.

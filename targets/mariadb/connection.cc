@@ -3,6 +3,7 @@
 #include "targets/mariadb/connection.h"
 
 #include <errmsg.h>
+#include <fcntl.h>
 #include <mysql.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -164,6 +165,10 @@ asio::awaitable<void> MariadbConnection::LogIn(const MariadbServer& server) {
   if (lacks_tls_ || (needs_tls && mysql_get_ssl_cipher(connection_) == nullptr)) {
     throw StoreError("tls", "TLS is required, and the server does not offer it", true);
   }
+  // The handshake leaves the socket blocking. A statement would then stop all of Cleave until the
+  // server answers, which is never if the statement waits for the lock of another client.
+  const int socket = mysql_get_socket(connection_);
+  fcntl(socket, F_SETFL, fcntl(socket, F_GETFL) | O_NONBLOCK);
 }
 
 void MariadbConnection::FinishLogin(int came, bool needs_tls) {
