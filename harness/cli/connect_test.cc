@@ -110,7 +110,7 @@ TEST_F(ConnectEndToEnd, AStatementThatWaitsForALockTimesOutUnderTls) {
                           "' --yes --op-timeout 2s --rate 20 --time-limit 100s";
   ExpectEnd(run + R"( & timeout 60 sh await.sh ok || touch failed
     { echo 'FLUSH TABLES WITH READ LOCK;'; timeout 30 sh await.sh info || touch failed; } |
-      mariadb --no-defaults -S socket -u root
+      mariadb --no-defaults --skip-ssl -S "$PWD/socket" -u root
     kill $!; wait $!; test ! -e failed)",
             0);
   ExpectNoTrace();
