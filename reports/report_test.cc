@@ -57,8 +57,11 @@ TEST(Report, LoadsNothing) {
 TEST(Report, HasEverySection) {
   const TemporaryDirectory directory;
   WriteSampleLogs({}, directory.path());
-  const std::string page =
-      Render(MakeSampleRun({.operations = 300, .verdict = "invalid"}), directory.path());
+  SampleRun run = MakeSampleRun({.operations = 300, .verdict = "invalid"});
+  run.results["health"] =
+      ParseJson(R"({"resources": {"n1": {"descriptors": {"first": 9, "last": 70, "peak": 70}}}})");
+  const std::string page = Render(run, directory.path());
+  EXPECT_THAT(page, HasSubstr("9 → 70"));
   for (const Section& section : Sections()) {
     if (section.name == std::string_view("migration")) continue;  // the sample is none
     EXPECT_THAT(page, HasSubstr("<section id=\"" + std::string(section.name) + "\""))
