@@ -30,8 +30,11 @@ constexpr std::chrono::milliseconds kRedisProbeTimeout{220};
 constexpr std::chrono::seconds kFailoverTime{20};
 
 /// A node runs one program, so this starts both. The sentinel is killed when the server ends for
-/// any reason.
-constexpr const char* kStartBoth = R"(setpriv --pdeathsig KILL "$1" "$2" & shift 2; exec "$@")";
+/// any reason. A sentinel that was killed alone, as by `oom-kill`, is started again, as a service
+/// manager would do.
+constexpr const char* kStartBoth =
+    R"(setpriv --pdeathsig KILL sh -c 'while setpriv --pdeathsig KILL "$@"; [ $? = 137 ]; do )"
+    R"(sleep 0.2; done' sh "$1" "$2" & shift 2; exec "$@")";
 
 const std::vector<Tuning> kRedisTuning = {
     {"auto-aof-rewrite-min-size", "a smaller log is not rewritten", {"16kb", "256kb"}},

@@ -32,6 +32,21 @@ TEST_F(RedisTest, EveryFunctionIsServed) {
   EXPECT_EQ(Ok(*queue, "drain", nullptr), Json::array());
 }
 
+TEST_F(RedisTest, ASentinelThatWasKilledAloneComesBack) {
+  START_NODES(1);
+  int killed = 0;
+  for (const pid_t pid : ProcessTree(getpid())) {
+    std::string name;
+    std::ifstream("/proc/" + std::to_string(pid) + "/comm") >> name;
+    if (name != "redis-sentinel") continue;
+    killed += kill(pid, SIGKILL) == 0 ? 1 : 0;
+    while (kill(pid, 0) == 0) usleep(1'000);
+  }
+  ASSERT_EQ(killed, 1);
+  AwaitReady();
+  Ok(*Open("register"), "write", 1, "k");
+}
+
 asio::awaitable<void> TransferMany(Client& client, int count, int& ok, int& refused) {
   for (int i = 0; i < count; ++i) {
     Invocation invocation;
