@@ -33,8 +33,9 @@ bool AnyProcessWith(const std::string& text) {
     const std::string name = entry.path().filename();
     if (name.find_first_not_of("0123456789") != std::string::npos) continue;
     if (name == std::to_string(getpid())) continue;
-    std::ifstream in(entry.path() / "cmdline", std::ios::binary);
-    const std::string command((std::istreambuf_iterator<char>(in)), {});
+    // A process may end during the read. getline then fails, where an iterator would throw.
+    std::string command;
+    std::getline(std::ifstream(entry.path() / "cmdline", std::ios::binary), command, '\xff');
     if (command.find(text) != std::string::npos) return true;
   }
   return false;
