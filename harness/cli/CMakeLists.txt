@@ -40,6 +40,12 @@ if(CLEAVE_TESTS)
   add_test(NAME cleave_cli:GuessesEndToEnd
     COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/guesses/guesses_test.py
             $<TARGET_FILE:cleave>)
+  foreach(part Audit RedisAudit)
+    add_test(NAME cleave_cli:${part}EndToEnd
+      COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/audit/audit_test.py
+              $<TARGET_FILE:cleave> ${part})
+  endforeach()
+  set_tests_properties(cleave_cli:RedisAuditEndToEnd PROPERTIES LABELS real-server)
   foreach(part Checks Runs Postgres)
     add_test(NAME cleave_cli:OwnWorkload${part}EndToEnd
       COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/own_workload/own_workload_test.py

@@ -27,6 +27,7 @@ PLACES = [
     ("description", STORE | {"offers": WRONG}, "store/properties/offers"),
     ("description", STORE | {"peers": WRONG}, "store/properties/peers"),
     ("description", STORE | {"actions": {"a": {"do": ["true"]} | WRONG}}, "action"),
+    ("description", STORE | {"audit": WRONG}, "audit"),
     ("description", STORE | {"exits": [WRONG]}, "store/properties/exits/items"),
     ("description", {"name": "m", "source": "a", "destination": "b"} | WRONG, "migration"),
     *(("description", STORE | {"offers": {name: [*WRONG]}},

@@ -20,6 +20,7 @@
 #include "harness/controller/judge/judge.h"
 #include "harness/controller/plan/controller_faults.h"
 #include "harness/controller/plan/plan_actions.h"
+#include "harness/controller/plan/plan_audit.h"
 #include "harness/controller/plan/plan_overtime.h"
 #include "harness/controller/plan/plan_points.h"
 #include "harness/controller/plan/play_sequences.h"
@@ -191,6 +192,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   }
   SetUpSequences(io.get_executor(), *plan.target, &setup, &points);
   SetUpSpareClients(&setup);
+  SetUpAudit(plan, &setup);
   if (workload.set_up) workload.set_up(&setup);
   nemesis.context().commands = plan.guard;
   actions.record = [&setup](Json value) { setup.mark(kActionEvent, std::move(value)); };

@@ -5,6 +5,7 @@ cleave_library(cleave_node_tasks cleave_pch_asio GLOB ${tasks}
   LINK cleave_base Boost::boost Threads::Threads)
 cleave_library(cleave_run cleave_pch_asio
   GLOB *.cc clients/*.cc faults/*.cc final/*.cc generators/*.cc live/*.cc load/*.cc logins/*.cc
+    audit/*.cc
     nodes/*.cc record/*.cc request/*.cc
   EXCLUDE ${tasks} FOR_TESTS simulate.cc
   LINK cleave_node_tasks cleave_types)

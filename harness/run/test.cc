@@ -9,6 +9,7 @@
 
 #include "harness/base/hangup.h"
 #include "harness/run/asio.h"
+#include "harness/run/audit/audit.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/clients/workload_client.h"
 #include "harness/run/faults/deletable_pod.h"
@@ -126,6 +127,7 @@ class Test : public std::enable_shared_from_this<Test> {
     } else {
       ObserveClient(event);
     }
+    if (setup_.audit) setup_.audit->Take(event, phase_ == "final");
     if (setup_.observe) setup_.observe(event);
     if (!setup_.online.take || !outcome_.violation.empty()) return;
     outcome_.violation = setup_.online.take(event);
@@ -342,6 +344,7 @@ class Test : public std::enable_shared_from_this<Test> {
     // Writes are worth the wait only if the run can still pass.
     const bool writes = phase.limit > 0 && outcome_.violation.empty() && !outcome_.interrupted;
     co_await EndRecovery(last, setup_.options, writes ? &writes_ : nullptr, unready, &recovery);
+    if (setup_.audit) co_await setup_.audit->Run(last, &outcome_);
   }
 
   asio::awaitable<void> StopNodes() {

@@ -18,6 +18,7 @@
 
 namespace cleave {
 
+class Audit;
 class SpareClients;
 
 /// What a test is made of. Everything that it refers to must outlive the test.
@@ -58,6 +59,7 @@ struct TestSetup {
   std::string excuse = {};  // why the store is not to blame if it does not recover
   /// Gives the machines back once the nodes are stopped, and adds warnings. May be empty.
   std::function<asio::awaitable<void>(std::vector<std::string>*)> release = nullptr;
+  std::shared_ptr<Audit> audit = nullptr;         // nullptr: there is none
   std::shared_ptr<SpareClients> spare = nullptr;  // `observe` must give it the events
   /// Is asked when the main phase would end. If it returns a generator for the nemesis, the clients
   /// go on until that is exhausted. May be empty.
@@ -76,6 +78,7 @@ struct TestOutcome {
   Recovery recovery;
   std::vector<std::string> warnings;  // e.g. nodes that did not recover, faults that did not heal
   RunnerCounts counts;
+  Json audit = nullptr;  // see audit/audit_record.h
 };
 
 /// Runs the test. Never throws because of the environment.

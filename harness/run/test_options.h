@@ -51,6 +51,8 @@ struct TestOptions {
   std::filesystem::path store = "store";
   std::filesystem::path schedule;  // replay this schedule.json in place of --nemesis
   bool online = true;              // judge while the run goes on, if the workload's checker can
+  bool audit = false;              // every step of the audit, also where the store promises none
+  bool no_audit = false;
   bool keep_going = false;         // do not stop at the first violation
   bool capture = false;            // write every packet of the nodes into files
   bool quiet = false;

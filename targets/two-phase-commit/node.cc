@@ -163,6 +163,11 @@ void Node::Progress() {
   journal_.Replace({std::move(snapshot)});
 }
 
+Answer Node::Dump() const {
+  if (!memory_.prepared.empty()) return {503, "a transaction is prepared"};
+  return {200, memory_.values.Dump({{"shard", options_.names[options_.self]}})};
+}
+
 Value Node::Status() const {
   Value blocked = Value::array();
   for (const auto& [id, prepared] : memory_.prepared) {

@@ -29,6 +29,7 @@ class Node : public embedded::Protocol {
   std::vector<embedded::Response> TakeResponses() override;
   std::vector<std::string> TakeNotes() override { return std::exchange(notes_, {}); }
   Value Status() const override;
+  Answer Dump() const override;
 
  private:
   /// An operation whose keys are all on one node. That node runs it alone.

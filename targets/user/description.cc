@@ -7,6 +7,7 @@
 
 #include "harness/base/duration.h"
 #include "harness/base/words.h"
+#include "targets/audit/audit_file.h"
 #include "targets/user/actions/described_actions.h"
 #include "targets/user/description_reader.h"
 #include "targets/user/own_workloads.h"
@@ -259,6 +260,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   }
   require("after_start", out.after_start, all);
   for (const auto& [field, command] : out.action_commands) require(field, command, all);
+  require("audit", WordsOfAudit(in), all);
   require("peers", {out.peer}, peer);
   require("install", out.install, {});
   for (const auto& [name, text] : out.environment) require("environment", {text}, all);
@@ -274,7 +276,8 @@ const std::vector<std::string>& UserDescriptionFields() {
       "setup",    "up",      "probe_timeout", "conda",  "survives", "avoid",    "variants",
       "packages", "install", "replace",       "exits",  "failures", "cleanup",  "releases",
       "files",    "from_setup", "after_start", "private_tmp", "start_timeout",
-      "tuning",   "paths",   "single_node", "actions", "workloads"};
+      "tuning",   "paths",   "single_node", "actions", "workloads",
+      "audit"};
   return kFields;
 }
 

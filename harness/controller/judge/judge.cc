@@ -18,6 +18,7 @@
 #include "harness/controller/guess/doubt_guess.h"
 #include "harness/controller/guess/guess_model.h"
 #include "harness/controller/guess/read_independent.h"
+#include "harness/controller/judge/judge_audit.h"
 #include "harness/controller/judge/judge_recovery.h"
 #include "harness/controller/judge/judge_run.h"
 #include "harness/controller/judge/judge_unmodelled.h"
@@ -294,6 +295,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
   if (const std::optional<TestRecord>& test = run.test) {
     AddEnd({test->error, test->interrupted, test->recovery, test->error_cause}, &judgement);
     AddRunChecks(run.history, &judgement, run.workload != nullptr);
+    AddAudit(*test, run.history, &judgement);
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, test->options.value_size);
   }
@@ -404,6 +406,8 @@ std::string Summary(const Judgement& judgement, const History& history, size_t m
       verdict += ": " + WhatHappened(missing.explanation);
   } else if (first != judgement.results.end() && first->checker == "crashes") {
     verdict += ": crashed";
+  } else if (first != judgement.results.end() && first->checker == "audit") {
+    verdict += ": " + first->anomalies.at(0).name;
   } else if (!judgement.promise.empty()) {
     verdict += " (promised: " + judgement.promise + ")";
     const bool less = judgement.verdict == Verdict::kValid && !judgement.proven.empty();

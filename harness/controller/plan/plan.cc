@@ -9,6 +9,7 @@
 #include "harness/base/suggest.h"
 #include "harness/controller/plan/controller_faults.h"
 #include "harness/controller/plan/plan_actions.h"
+#include "harness/controller/plan/plan_audit.h"
 #include "harness/controller/plan/plan_points.h"
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/controller/plan/repeat_command.h"
@@ -274,6 +275,7 @@ Plan MakePlan(const TestOptions& options_given) {
                                            RolesOfNodes(plan.target->roles, options.nodes)))
     throw UsageError(*problem);
   RequireActions(plan);
+  RequireAudit(plan);
   PlanPoints(&plan);
   RequireFaultCommands(options);
   RequireReplacements(*plan.target, options);

@@ -49,6 +49,7 @@ class TwoConfigurations : public Target {
   std::map<std::string, std::string> Access(const Node& node) const override {
     return first_->Access(node);
   }
+  const Target& first() const { return *first_; }
 
  private:
   Target& Of(const Node& node) const { return upgraded_.contains(&node) ? *second_ : *first_; }
@@ -62,6 +63,11 @@ class TwoConfigurations : public Target {
 std::unique_ptr<Target> WithTwoConfigurations(std::unique_ptr<Target> first,
                                               std::unique_ptr<Target> second) {
   return std::make_unique<TwoConfigurations>(std::move(first), std::move(second));
+}
+
+const Target& FirstConfiguration(const Target& target) {
+  const auto* both = dynamic_cast<const TwoConfigurations*>(&target);
+  return both != nullptr ? both->first() : target;
 }
 
 }  // namespace cleave

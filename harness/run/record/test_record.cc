@@ -100,6 +100,7 @@ void RecordFields(Record& r, const Visit& visit) {
     recovery("sees_nodes", r.recovery.sees_nodes);
     recovery("unchecked", r.recovery.unchecked);
   });
+  visit("audit", r.audit);
   visit("warnings", r.warnings);
 }
 

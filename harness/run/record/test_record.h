@@ -52,6 +52,7 @@ struct TestRecord {
   std::string error_cause = {};  // one of the three above; "" without an error
   bool interrupted = false;
   Recovery recovery;
+  Json audit = nullptr;  // see audit/audit_record.h; null: there was none
   std::vector<std::string> warnings;
   /// What the workload called. It leaves out what the target does not offer, e.g. cas.
   std::vector<std::string> functions;

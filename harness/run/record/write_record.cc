@@ -11,6 +11,7 @@ void NoteOutcome(const TestOutcome& outcome, TestRecord* record) {
   record->error_cause = outcome.error_cause;
   record->interrupted = outcome.interrupted;
   record->recovery = outcome.recovery;
+  record->audit = outcome.audit;
 }
 
 void RecordTest(const TestSetup& setup, const TestOutcome& outcome, bool done) {

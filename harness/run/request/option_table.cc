@@ -108,6 +108,11 @@ const std::vector<TestOption>& TestOptionTable() {
        "how long the nodes may take until all of them serve again after the last fault, or the run "
        "is invalid; on a slow machine at least ten times as long as they took to start; 0: do not "
        "wait, and do not judge"},
+      {"Verdict", "audit", &O::audit, "", 0, 80,
+       "at the end, also compare the store with its backup and with itself after a restart, even "
+       "if it is not known to survive one; an audit that cannot be made gives the verdict unknown"},
+      {"Verdict", "no-audit", &O::no_audit, "", 0, 81,
+       "at the end, neither compare the replicas nor restart the nodes"},
       {"Verdict", "online", &O::online, "", kHasNo, 33,
        "judge during the run (the default if the checker can: see `cleave list checkers`)"},
       {"Verdict", "keep-going", &O::keep_going, "", kEachRun, 34,

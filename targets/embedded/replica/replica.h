@@ -33,6 +33,7 @@ class Replica : public Protocol {
   Value Status() const override;
   std::optional<uint64_t> Leads() const override;
   std::string State() const override { return state_.Serialize(); }
+  Answer Dump() const override { return {200, state_.Dump({{"position", applied_}})}; }
 
  private:
   /// Where an operation came from: a client of this node, or a follower that forwarded it.

@@ -154,6 +154,18 @@ void StateMachine::ForgetOldSessions() {
   std::erase_if(sessions_, [&](const auto& item) { return item.second.index < median; });
 }
 
+std::string StateMachine::Dump(const Value& first) const {
+  std::string lines = first.dump();
+  for (const auto& [key, value] : values_) {
+    lines += "\n" + Value({{"name", "key/" + key}, {"value", value}, {"key", key}}).dump();
+  }
+  for (const auto& [client, session] : sessions_) {
+    const Value value = {{"sequence", session.sequence}, {"answer", session.answer.body}};
+    lines += "\n" + Value({{"name", "session/" + client}, {"value", value}}).dump();
+  }
+  return lines;
+}
+
 std::string StateMachine::Serialize() const {
   Value values = Value::object();
   for (const auto& [key, value] : values_) values[key] = value;

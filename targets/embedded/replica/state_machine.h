@@ -46,6 +46,8 @@ class StateMachine {
   size_t keys() const { return values_.size(); }
   size_t sessions() const { return sessions_.size(); }
 
+  /// The line `first`, and then one for each value and session: see harness/run/audit/README.md.
+  std::string Dump(const Value& first) const;
   std::string Serialize() const;
   /// Throws std::exception when `state` was not written by Serialize.
   void Restore(const std::string& state);

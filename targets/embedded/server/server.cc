@@ -50,7 +50,9 @@ Server::~Server() { disk_.join(); }
 void Server::Handle(const std::string& method, const std::string& target, const std::string& body,
                     HttpServer::Done done) {
   auto parsed = ParseRequest(method, target, body);
-  if (auto* answer = std::get_if<Answer>(&parsed)) {
+  if (method == "GET" && target == "/v1/dump") {
+    done(protocol_->Dump());
+  } else if (auto* answer = std::get_if<Answer>(&parsed)) {
     done(std::move(*answer));
   } else if (std::holds_alternative<StatusRequest>(parsed)) {
     Value status = protocol_->Status();

@@ -1,0 +1,141 @@
+"""audit_test.py CLEAVE [CLASS]: the audit finds each defect of a small store, and nothing else."""
+import json
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+CLEAVE = sys.argv.pop(1)
+SCRIPT = str(Path(__file__).resolve().parent / "store.py")
+DUMP = {"dump": [sys.executable, "-S", SCRIPT, "dump", "{mode}", "{data}"], "local": "*.seen",
+        "patience": "500ms"}
+CALM = ["--nemesis", "none", "--ops", "30"]
+KILL = {"faults": [{"after": {"ok": 10}, "f": "start-kill", "value": {"nodes": ["n1"]}},
+                   {"after": {"ms": 0}, "f": "stop-kill"}]}
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(tempfile.mkdtemp()).resolve()
+        self.addCleanup(shutil.rmtree, self.folder)
+        self.run_folder = self.folder / "store/latest"
+
+    def cleave(self, code, *arguments):
+        done = subprocess.run([CLEAVE, *arguments], cwd=self.folder, stdin=subprocess.DEVNULL,
+                              capture_output=True, text=True, timeout=240)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def anomalies(self):
+        results = json.loads((self.run_folder / "results.json").read_text())
+        return [anomaly for checker in results["checkers"] for anomaly in checker["anomalies"]]
+
+
+class Audit(Case):
+    def store(self, code, mode, audit, *options, nodes=3):
+        def command(role):
+            return [sys.executable, "-S", SCRIPT, role, "{mode}", "{data}"]
+
+        # The probe waits for what the server does at its start.
+        ready = ["sh", "-c", "flock -n {data}/up true; test $? = 1"]
+        store = {"name": "s", "offers": {"set": ["add", "read"]}, "settings": {"mode": mode},
+                 "start": command("serve"), "ready": ready, "client": command("client")}
+        (self.folder / "s.json").write_text(json.dumps(store | ({"audit": audit} if audit else {})))
+        (self.folder / "kill.json").write_text(json.dumps(KILL))
+        return self.cleave(code, "test", "s.json", "--nodes", str(nodes), "--concurrency", "1",
+                           "--op-timeout", "30s", *(options or CALM))
+
+    def starts(self):
+        return len((self.run_folder / "nodes/n1/data/starts").read_text())
+
+    def test_a_replica_that_only_lags_or_is_not_ready_yet_agrees(self):
+        for mode in "lags", "late":
+            said = self.store(0, mode, DUMP | {"patience": "30s"})
+            self.assertIn("audit: valid (the replicas on n1, n2, n3 agree on", said)
+            self.assertEqual(self.starts(), 1)
+
+    def test_a_replica_that_differs_at_the_same_position_has_diverged(self):
+        said = self.store(1, "diverged", DUMP)
+        self.assertIn("The data of n3 differs from the others' in \"set\"", said)
+        [anomaly] = self.anomalies()
+        self.assertEqual((anomaly["kind"], anomaly["detail"]["nodes"]),
+                         ("diverged in members", ["n3"]))
+        self.assertRegex(anomaly["operations"][0]["text"], r"^add \d")
+        self.assertIn("members", (self.run_folder / "nodes/n3/audit/dump.jsonl").read_text())
+        self.assertIn("differs from the others", (self.run_folder / "junit.xml").read_text())
+        self.assertIn("INVALID: diverged", self.cleave(1, "check", "store/latest"))
+        self.assertNotIn("audit:", self.store(0, "diverged", DUMP, *CALM, "--no-audit"))
+
+    def test_a_replica_that_stays_behind_is_stuck(self):
+        self.store(1, "stuck", DUMP, *CALM, "--recovery-time", "1s")
+        self.assertEqual([anomaly["name"] for anomaly in self.anomalies()], ["stuck-replica"])
+
+    def test_a_dump_that_fails_is_no_difference(self):
+        said = self.store(0, "broken", DUMP)
+        self.assertIn("n1, n2 agree on", said)
+        self.assertIn("not checked: the data of n3 (it exited with 1: no such table)", said)
+        self.assertIn("line 1 is wrong", self.store(2, "half", DUMP, *CALM, "--audit"))
+
+    def test_a_store_in_memory_is_restarted_only_on_request(self):
+        self.assertNotIn("audit:", self.store(0, "memory", None, nodes=1))
+        self.assertEqual(self.starts(), 1)
+        for audit in None, DUMP:
+            said = self.store(1, "memory", audit, *CALM, "--audit", nodes=1)
+            self.assertIn("INVALID: changed-by-restart", said)
+        command = json.loads((self.run_folder / "test.json").read_text())["options"]["command"]
+        self.assertIn("--audit", command)
+        unless = {"restart": "kill", "restart_unless": "mode=memory"}
+        self.store(0, "memory", unless, nodes=1)
+
+    def test_a_run_that_killed_every_node_ends_with_another_restart(self):
+        kill = ["--schedule", "kill.json", "--rate", "50", "--time-limit", "1s"]
+        self.assertIn("1 final read gave the same answer after a kill and restart",
+                      self.store(0, "plain", None, *kill, nodes=1))
+        self.assertIn("INVALID: changed-by-restart",
+                      self.store(1, "second-restart", None, *kill, nodes=1))
+
+    def test_a_store_that_promises_a_restart_must_come_back(self):
+        said = self.store(1, "no-restart", {"restart": "stop"}, *CALM, "--recovery-time", "1s",
+                          nodes=1)
+        self.assertIn("the journal is unreadable", said)
+        self.assertIn("did-not-recover", [anomaly["name"] for anomaly in self.anomalies()])
+
+    def test_the_integrity_check_and_each_backup_count(self):
+        audit = DUMP | {"integrity": ["sh", "-c", "echo page 7 is torn; exit 65"],
+                        "backups": {"whole": DUMP["dump"], "empty": ["true"]}}
+        said = self.store(1, "plain", audit, nodes=1)
+        self.assertEqual([anomaly["name"] for anomaly in self.anomalies()],
+                         ["corrupt", "backup-differs"])
+        self.assertIn("page 7 is torn", said)
+        self.assertIn('the backup "whole" of n1 restores its data', said)
+
+    def test_a_running_store_is_never_audited(self):
+        said = self.cleave(254, "test", "redis", "--connect", "redis://127.0.0.1:1", "--audit")
+        self.assertIn("a store that it did not start", said)
+
+    def test_the_embedded_store_is_compared_and_restarted(self):
+        said = self.cleave(0, "test", "raft", "--nodes", "3", "--nemesis", "none", "--ops", "100")
+        self.assertRegex(said, r"agree on \d+ objects; each of 3 nodes has the same data after")
+
+
+class RedisAudit(Case):
+    def test_a_replica_that_confirms_writes_and_applies_none_has_diverged(self):
+        server, sentinel = shutil.which("redis-server"), shutil.which("redis-sentinel")
+        if not server or not sentinel:
+            self.skipTest("redis-server or redis-sentinel is not installed")
+        (self.folder / "redis-sentinel").write_text(f'#!/bin/sh\nexec {sentinel} "$@"\n')
+        (self.folder / "redis-server").write_text(
+            '#!/bin/sh\ncase $1 in */n3/*) set -- "$@" --rename-command SADD "";; esac\n'
+            f'exec {server} "$@"\n')
+        for program in self.folder.iterdir():
+            program.chmod(0o755)
+        said = self.cleave(1, "test", "redis-sentinel", "--nodes", "3", "--workload", "set",
+                           "--nemesis", "none", "--ops", "50", "--bin", ".", "--audit")
+        self.assertEqual([(anomaly["name"], anomaly["detail"]["nodes"])
+                          for anomaly in self.anomalies()], [("diverged", ["n3"])])
+        self.assertIn('the backup "rewritten-log" of n1 restores its data', said)
+
+
+unittest.main()

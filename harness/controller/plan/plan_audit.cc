@@ -1,0 +1,45 @@
+// See plan_audit.h.
+#include "harness/controller/plan/plan_audit.h"
+
+#include "checkers/promise.h"
+#include "checkers/transactions/consistency_models.h"
+#include "harness/run/audit/audit.h"
+#include "targets/audit/audit_file.h"
+#include "targets/releases/releases.h"
+
+namespace cleave {
+namespace {
+
+/// "" if the run can have an audit.
+std::string WhyTargetHasNoAudit(const Plan& plan) {
+  // Other people's writes would look like differences, and the audit reads all data.
+  if (plan.options.running)
+    return "Cleave neither dumps nor restarts a store that it did not start";
+  return plan.target->steps.empty() ? "" : "a migration compares its stores by itself";
+}
+
+}  // namespace
+
+void RequireAudit(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  if (!options.no_audit) RequireAuditFile(*plan.target);
+  if (!options.audit) return;
+  if (options.no_audit) throw UsageError("give either --audit or --no-audit");
+  const std::string why = options.recovery_time == 0
+                              ? "it must wait for the store, which --recovery-time 0 forbids"
+                              : WhyTargetHasNoAudit(plan);
+  if (!why.empty()) throw UsageError("--audit is impossible: " + why);
+}
+
+void SetUpAudit(const Plan& plan, TestSetup* setup) {
+  if (plan.options.no_audit || !WhyTargetHasNoAudit(plan).empty()) return;
+  TargetOptions options;
+  options.flags = WithReleaseFolder(*plan.target, plan.options.target_flags);
+  options.interface = plan.workload.interface;
+  AuditPlan audit = AuditPlanOf(*plan.target, options, setup->target, setup->cluster);
+  const std::string& level = plan.options.consistency;
+  audit.reads_may_lag = FindConsistencyModel(level) == nullptr || !ForbidsStaleReads({level});
+  setup->audit = std::make_shared<Audit>(std::move(audit), *setup);
+}
+
+}  // namespace cleave

@@ -1,0 +1,28 @@
+// The audit at the end of a run: it compares the replicas with each other, with a backup, and with
+// themselves after a restart. README.md has the rules.
+#pragma once
+
+#include "harness/run/audit/run_memory.h"
+#include "harness/run/test.h"
+
+namespace cleave {
+
+class Audit {
+ public:
+  Audit(AuditPlan plan, const TestSetup& setup)
+      : plan_(std::move(plan)), setup_(setup), memory_(setup.cluster) {}
+
+  /// Takes every event of the history. `final`: it belongs to the final reads.
+  void Take(const Event& event, bool final) { memory_.Take(event, final); }
+
+  /// Sets `outcome->audit`, unless there is nothing to audit or the run has failed already. It
+  /// comes after all else, so that its restart cannot cure what the other checks look for.
+  asio::awaitable<void> Run(const LastPhase& phase, TestOutcome* outcome);
+
+ private:
+  const AuditPlan plan_;
+  const TestSetup& setup_;
+  RunMemory memory_;
+};
+
+}  // namespace cleave

@@ -1,0 +1,75 @@
+// See audit_record.h.
+#include "harness/run/audit/audit_record.h"
+
+#include <algorithm>
+
+#include "harness/run/logins/secrets.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kMostFieldsReported = 8, kMostPlacesShown = 3;
+
+/// The words by which the judge looks for the last operations, the best first.
+Json CluesOf(const CopyDifference& difference) {
+  Json clues = Json::array({difference.key});
+  for (const auto& scalars : {ScalarsOnlyIn(difference.usual_value, difference.other_value),
+                              ScalarsOnlyIn(difference.other_value, difference.usual_value)}) {
+    if (scalars.empty() || scalars.front().size() > 100) continue;
+    std::string word = scalars.front();
+    std::erase(word, '"');
+    clues.push_back(word);
+  }
+  return clues;
+}
+
+}  // namespace
+
+void AuditRecord::Add(const char* list, Json item) {
+  RedactStrings(&item);
+  json_["version"] = 1;
+  json_[list].push_back(std::move(item));
+}
+
+void AuditRecord::Unchecked(const std::string& what, bool failure) {
+  Add(failure ? "failed" : "not_offered", what);
+}
+
+void AuditRecord::Found(const std::string& anomaly, const std::string& explanation,
+                        const std::vector<std::string>& nodes) {
+  Add("findings", {{"name", anomaly}, {"explanation", explanation}, {"nodes", nodes}});
+}
+
+void AuditRecord::Found(const std::string& anomaly, const std::string& what, const std::string& why,
+                        const std::vector<std::string>& nodes,
+                        const std::vector<CopyDifference>& differences) {
+  std::map<std::string, std::vector<const CopyDifference*>> by_field;
+  for (const CopyDifference& difference : differences) {
+    std::string field = difference.field.substr(0, 40);
+    std::erase_if(field,
+                  [](unsigned char c) { return std::isdigit(c) != 0 || c < ' ' || c > '~'; });
+    if (!by_field.contains(field) && by_field.size() >= kMostFieldsReported) field.clear();
+    by_field[field].push_back(&difference);
+  }
+  for (const auto& [field, group] : by_field) {
+    std::set<std::string> objects;
+    for (const CopyDifference* difference : group) objects.insert(difference->object);
+    std::string text = what + " in " + DumpJson(group.front()->object.substr(0, 100));
+    if (objects.size() > 1) text += " and " + std::to_string(objects.size() - 1) + " more";
+    text += ".\n";
+    Json first = Json::array();
+    for (size_t i = 0; i < std::min(group.size(), kMostPlacesShown); ++i) {
+      text += DescribeDifference(*group[i]) + "\n";
+      first.push_back(group[i]->path);
+    }
+    Add("findings", {{"name", anomaly},
+                     {"explanation", text + why},
+                     {"nodes", nodes},
+                     {"field", field},
+                     {"objects", objects.size()},
+                     {"paths", first},
+                     {"clues", CluesOf(*group.front())}});
+  }
+}
+
+}  // namespace cleave

@@ -1,0 +1,213 @@
+// See dump.h.
+#include "harness/run/audit/dump.h"
+
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "harness/base/words.h"
+
+namespace cleave {
+namespace {
+
+void TakeDumpLine(const Json& line, Dump* dump, Dump::Shard** shard) {
+  const auto require = [](bool right, const char* what) {
+    if (!right) throw std::runtime_error(what);
+  };
+  require(line.is_object(), "it is no JSON object");
+  if (line.contains("name")) {
+    require(line["name"].is_string(), "\"name\" is no string");
+    const auto& name = line["name"].get_ref<const std::string&>();
+    if (line.contains("transient") && line["transient"] == true) {
+      dump->transient.insert(name);
+      return;
+    }
+    require(line.contains("value"), "\"value\" is missing");
+    const Json key = line.value("key", Json(name.substr(name.rfind('/') + 1)));
+    const DumpedObject object = {DumpJson(line["value"]),
+                                 key.is_string() ? key.get<std::string>() : DumpJson(key)};
+    require((*shard)->objects.emplace(name, object).second, "an earlier line has this name");
+    return;
+  }
+  require(line.contains("shard") || line.contains("position"), "\"name\" is missing");
+  if (line.contains("shard")) {
+    require(line["shard"].is_string(), "\"shard\" is no string");
+    *shard = &dump->shards[line["shard"].get<std::string>()];
+  }
+  if (!line.contains("position")) return;
+  require(line["position"].is_number(), "\"position\" is no number");
+  (*shard)->position = line["position"].get<double>();
+}
+
+std::optional<Json> CopyOfValue(const Json* value) {
+  if (value == nullptr) return std::nullopt;
+  return std::optional<Json>(std::in_place, *value);
+}
+
+/// Adds the deepest places at which the values differ. nullptr is a value that is absent.
+void FindDifferences(const std::string& path, const std::string& field, const Json* a,
+                     const Json* b, const Ignored& ignored, std::vector<CopyDifference>* found) {
+  const bool both = a != nullptr && b != nullptr;
+  if ((both ? *a == *b : a == b) || ignored.Has(path)) return;
+  if (both && a->is_object() && b->is_object()) {
+    std::map<std::string, std::pair<const Json*, const Json*>> fields;
+    for (const auto& item : a->items()) fields[item.key()].first = &item.value();
+    for (const auto& item : b->items()) fields[item.key()].second = &item.value();
+    for (const auto& [name, values] : fields) {
+      FindDifferences(path + "." + name, name, values.first, values.second, ignored, found);
+    }
+    return;
+  }
+  if (both && a->is_array() && b->is_array() && a->size() == b->size()) {
+    const size_t before = found->size();
+    for (size_t i = 0; i < a->size(); ++i) {
+      FindDifferences(path + "." + std::to_string(i), field, &(*a)[i], &(*b)[i], ignored, found);
+    }
+    // A list of scalars is easier to understand as a whole.
+    if (found->size() == before || a->front().is_structured()) return;
+    found->resize(before);
+  }
+  CopyDifference& difference = found->emplace_back();
+  difference.path = path;
+  difference.field = field;
+  difference.usual_value = CopyOfValue(a);
+  difference.other_value = CopyOfValue(b);
+}
+
+std::vector<CopyDifference> DifferencesOfObject(const std::string& name, const DumpedObject* a,
+                                                const DumpedObject* b, const Ignored& ignored) {
+  std::vector<CopyDifference> found;
+  if (a != nullptr && b != nullptr ? a->value == b->value : a == b) return found;
+  const Json first = ParseJson(a != nullptr ? a->value : "0");
+  const Json second = ParseJson(b != nullptr ? b->value : "0");
+  const size_t slash = name.find('/');
+  FindDifferences(name, slash == std::string::npos ? "" : name.substr(0, slash),
+                  a != nullptr ? &first : nullptr, b != nullptr ? &second : nullptr, ignored,
+                  &found);
+  for (CopyDifference& difference : found) {
+    difference.object = name;
+    difference.key = (a != nullptr ? a : b)->key;
+  }
+  return found;
+}
+
+void CollectScalars(const Json& value, std::vector<std::string>* scalars) {
+  if (!value.is_structured()) {
+    scalars->push_back(DumpJson(value));
+    return;
+  }
+  for (const Json& part : value) CollectScalars(part, scalars);
+}
+
+constexpr size_t kLongestValueShown = 120;
+
+std::string BeginningOfValue(std::string text) {
+  if (text.size() <= kLongestValueShown) return text;
+  size_t size = kLongestValueShown;
+  while ((text[size] & 0xC0) == 0x80) --size;  // never inside a character
+  return text.substr(0, size) + "…";
+}
+
+}  // namespace
+
+DumpedObjects Dump::AllObjects() const {
+  DumpedObjects all;
+  for (const auto& [name, shard] : shards) all.insert(shard.objects.begin(), shard.objects.end());
+  return all;
+}
+
+Dump ParseDump(std::string text) {
+  Dump dump;
+  Dump::Shard* shard = &dump.shards[""];
+  std::istringstream in(text);
+  size_t number = 1;
+  for (std::string line; std::getline(in, line); ++number) {
+    if (line.find_first_not_of(" \t\r") == std::string::npos) continue;
+    try {
+      TakeDumpLine(TryParseJson(line), &dump, &shard);
+    } catch (const std::runtime_error& error) {
+      throw std::runtime_error("line " + std::to_string(number) + " is wrong, because " +
+                               error.what() + ": " + BeginningOfValue(line));
+    }
+  }
+  dump.text = std::move(text);
+  return dump;
+}
+
+bool Ignored::Has(const std::string& path) const {
+  return paths.contains(path) || std::ranges::any_of(patterns, [&](const std::string& pattern) {
+           return fnmatch(pattern.c_str(), path.c_str(), 0) == 0;
+         });
+}
+
+std::vector<CopyDifference> CompareCopies(const std::vector<DumpCopy>& copies,
+                                          const Ignored& ignored) {
+  struct Group {
+    const DumpedObject* object;
+    std::vector<std::string> copies;
+  };
+  std::set<std::string> names;
+  for (const DumpCopy& copy : copies) {
+    for (const auto& [name, object] : *copy.objects) names.insert(name);
+  }
+  std::vector<CopyDifference> all;
+  for (const std::string& name : names) {
+    std::vector<Group> groups;
+    for (const DumpCopy& copy : copies) {
+      const auto at = copy.objects->find(name);
+      const DumpedObject* object = at == copy.objects->end() ? nullptr : &at->second;
+      auto group = groups.begin();
+      while (group != groups.end() &&
+             !DifferencesOfObject(name, group->object, object, ignored).empty()) {
+        ++group;
+      }
+      if (group == groups.end()) group = groups.insert(group, Group{object, {}});
+      group->copies.push_back(copy.name);
+    }
+    const Group* usual = &groups.front();
+    for (const Group& group : groups) {
+      if (group.copies.size() > usual->copies.size()) usual = &group;
+    }
+    for (const Group& group : groups) {
+      if (&group == usual) continue;
+      for (CopyDifference& one : DifferencesOfObject(name, usual->object, group.object, ignored)) {
+        one.usual = usual->copies;
+        one.others = group.copies;
+        all.push_back(std::move(one));
+      }
+    }
+  }
+  return all;
+}
+
+std::vector<std::string> ScalarsOnlyIn(const std::optional<Json>& value,
+                                       const std::optional<Json>& other) {
+  std::vector<std::string> ours, theirs, only;
+  if (value) CollectScalars(*value, &ours);
+  if (other) CollectScalars(*other, &theirs);
+  std::multiset<std::string> unmatched(theirs.begin(), theirs.end());
+  for (std::string& scalar : ours) {
+    if (!unmatched.extract(scalar)) only.push_back(std::move(scalar));
+  }
+  return only;
+}
+
+std::string DescribeDifference(const CopyDifference& difference) {
+  const auto side = [](const std::vector<std::string>& copies, const std::optional<Json>& value,
+                       const std::optional<Json>& other) {
+    const std::string who = Join(copies) + (copies.size() > 1 ? " have " : " has ");
+    if (!value) return who + "none";
+    const std::string text = DumpJson(*value);
+    if (text.size() <= kLongestValueShown || !value->is_array() || !other)
+      return who + BeginningOfValue(text);
+    const std::vector<std::string> only = ScalarsOnlyIn(value, other);
+    return who + std::to_string(value->size()) + " elements" +
+           (only.empty() ? "" : ", which alone include " + BeginningOfValue(Join(only)));
+  };
+  return BeginningOfValue(difference.path) + ": " +
+         side(difference.usual, difference.usual_value, difference.other_value) + "; " +
+         side(difference.others, difference.other_value, difference.usual_value);
+}
+
+}  // namespace cleave

@@ -1,0 +1,54 @@
+// See replicas.h.
+#include "harness/run/audit/replicas.h"
+
+#include <algorithm>
+
+namespace cleave {
+
+std::vector<CopyDifference> ChangesOfNodes(const Dumps& before, const Dumps& after,
+                                           const Ignored& ignored) {
+  const DumpedObjects none;
+  std::vector<CopyDifference> all;
+  for (const auto& [node, dump] : before) {
+    if (!after.contains(node)) continue;
+    for (const auto& [name, shard] : dump.shards) {
+      const DumpedObjects* now = &none;
+      for (const auto& [other, holder] : after) {
+        if (holder.shards.contains(name) && (now == &none || other == node))
+          now = &holder.shards.at(name).objects;
+      }
+      const std::vector<DumpCopy> copies = {{node + " before", &shard.objects},
+                                            {node + " afterwards", now}};
+      std::ranges::move(CompareCopies(copies, ignored), std::back_inserter(all));
+    }
+  }
+  return all;
+}
+
+ReplicaView LookAtReplicas(const Dumps& dumps, const Ignored& ignored, bool changed,
+                           std::map<std::string, double>* goals) {
+  std::map<std::string, std::vector<DumpCopy>> shards;
+  for (const auto& [node, dump] : dumps) {
+    for (const auto& [name, shard] : dump.shards) {
+      shards[name].push_back({node, &shard.objects});
+      if (changed) (*goals)[name] = std::max((*goals)[name], shard.position.value_or(0));
+    }
+  }
+  ReplicaView view;
+  for (const auto& [name, copies] : shards) {
+    if (copies.size() < 2) continue;
+    view.objects += copies.front().objects->size();
+    view.replicated = view.objects > 0 || shards.size() == 1;
+    const std::vector<CopyDifference> found = CompareCopies(copies, ignored);
+    if (found.empty()) continue;
+    view.differences.insert(view.differences.end(), found.begin(), found.end());
+    for (const DumpCopy& copy : copies) {
+      const std::optional<double> at = dumps.at(copy.name).shards.at(name).position;
+      view.placed = view.placed && at.has_value();
+      if (at && *at < (*goals)[name]) view.lagging[copy.name] += (*goals)[name] - *at;
+    }
+  }
+  return view;
+}
+
+}  // namespace cleave

@@ -1,0 +1,27 @@
+// Compares the dumps of a cluster's nodes, shard by shard. No I/O.
+#pragma once
+
+#include "harness/run/audit/dump.h"
+
+namespace cleave {
+
+using Dumps = std::map<std::string, Dump>;  // by node
+
+/// Compares each node that is in both with itself. Another node may have taken over a shard.
+std::vector<CopyDifference> ChangesOfNodes(const Dumps& before, const Dumps& after,
+                                           const Ignored& ignored);
+
+struct ReplicaView {
+  std::vector<CopyDifference> differences;
+  size_t objects = 0;                     // that have several copies
+  bool replicated = false;                // there was something to compare
+  bool placed = true;                     // all copies that differ have a position
+  std::map<std::string, double> lagging;  // how far these nodes are behind
+};
+
+/// `goals` keeps the furthest position of each shard from when the data last `changed`. Positions
+/// may grow for ever with heartbeats, so a node lags only until it has come that far.
+ReplicaView LookAtReplicas(const Dumps& dumps, const Ignored& ignored, bool changed,
+                           std::map<std::string, double>* goals);
+
+}  // namespace cleave

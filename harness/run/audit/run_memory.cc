@@ -1,0 +1,155 @@
+// See run_memory.h.
+#include "harness/run/audit/run_memory.h"
+
+#include <algorithm>
+
+#include "harness/history/faults/requested_fault.h"
+#include "harness/run/clients/answers.h"
+
+namespace cleave {
+namespace {
+
+/// The final reads begin with the newest keys, and go on with a sample of all ages.
+constexpr size_t kMostReadsRepeated = 500;
+constexpr int64_t kTimeOfRepeatedReads = 20 * kSecond;
+constexpr char kDisagreeingNodes[] = "answers of the nodes";
+
+std::string WordOfKey(const Json& key) {
+  return key.is_null() ? "" : key.is_string() ? key.get<std::string>() : DumpJson(key);
+}
+
+std::string NameOfRead(const std::string& f, const Json& key, const Json& value) {
+  return f + (key.is_null() ? "" : " " + WordOfKey(key)) +
+         (value.is_null() ? "" : " " + DumpJson(value));
+}
+
+/// A set comes in any order.
+Json InOneOrder(const Json& value) {
+  if (!value.is_array()) return value;
+  std::multimap<std::string, const Json*> elements;
+  for (const Json& element : value) elements.emplace(DumpJson(element), &element);
+  Json sorted = Json::array();
+  for (const auto& [text, element] : elements) sorted.push_back(*element);
+  return sorted;
+}
+
+}  // namespace
+
+bool HasWholeWord(const std::string& text, const std::string& word) {
+  const auto letter = [&text](size_t at) {
+    return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
+  };
+  if (word.empty()) return false;
+  for (size_t at = text.find(word); at != std::string::npos; at = text.find(word, at + 1)) {
+    if (!letter(at - 1) && !letter(at + word.size())) return true;
+  }
+  return false;
+}
+
+void RunMemory::Take(const Event& event, bool final) {
+  if (event.process == kNemesis) {
+    TakeFault(event);
+  } else if (event.type == EventType::kInfo) {
+    unknown_.emplace(WordOfKey(event.key), std::optional<Json>(std::in_place, event.value));
+  } else if (!final) {
+    written_ = written_ || (event.type == EventType::kOk && !IsRead(event.f, event.value));
+  } else if (event.type == EventType::kInvoke) {
+    open_reads_[event.process] = MakeOp(event.f, event.value, event.key);
+  } else if (event.type == EventType::kOk && reads_.size() < kMostReadsRepeated) {
+    const Op& op = open_reads_[event.process];
+    if (IsRead(op.f, op.value)) reads_.emplace(NameOfRead(op.f, op.key, op.value), op);
+  }
+}
+
+void RunMemory::TakeFault(const Event& event) {
+  const auto operation = FaultOperation::Parse(event.f);
+  if (!operation || event.type == EventType::kInvoke) return;
+  const bool down =
+      std::ranges::none_of(cluster_.nodes(), [](const auto& node) { return node->Running(); });
+  // A single server has decided on all earlier writes once it has read its files again.
+  if (all_down_ && !down && cluster_.nodes().size() == 1) unknown_.clear();
+  all_down_ = down;
+  if (!down || !written_ || !operation->starts) return;
+  if (operation->fault == "kill" || operation->fault == "power-loss") restart_ = AuditPlan::kKill;
+  if (operation->fault == "shutdown" && restart_ != AuditPlan::kKill) restart_ = AuditPlan::kStop;
+}
+
+asio::awaitable<Dump> RunMemory::ReadAgain(const LastPhase& phase, int threads) const {
+  std::vector<GeneratorPtr> each;
+  for (const auto& [name, op] : reads_) each.push_back(gen::Once(op));
+  std::map<int32_t, std::string> open;
+  std::map<std::string, std::map<std::string, Json>> answers;
+  std::set<int32_t> refusing;
+  const std::function<void(const Event&)> take = [&](const Event& event) {
+    if (event.type == EventType::kInvoke) {
+      open[event.process] = NameOfRead(event.f, event.key, event.value);
+    } else if (event.type == EventType::kOk) {
+      const Json value = InOneOrder(event.value);
+      answers[open[event.process]][DumpJson(value)] = value;
+    } else if (!StoreAnswered(event)) {
+      refusing.insert(event.process % threads);
+    }
+  };
+  // Thread i talks to node i. A node that refuses, as a follower may, is not asked again.
+  for (int32_t thread = 0; thread < std::min<int64_t>(threads, std::ssize(phase.nodes)); ++thread) {
+    const auto asks = [thread](int32_t other) { return other == thread; };
+    const auto goes_on = [&refusing, thread](const Op&) { return !refusing.contains(thread); };
+    const GeneratorPtr all = gen::TimeLimit(
+        kTimeOfRepeatedReads, gen::OnThreads(asks, gen::Filter(goes_on, gen::Sequence(each))));
+    if (!*phase.recovery.give_up) co_await phase.runner.RunUnrecorded(all, take);
+  }
+  std::string text;
+  for (const auto& [name, values] : answers) {
+    Json all = Json::array();
+    for (const auto& [spelt, value] : values) all.push_back(value);
+    Json line = {{"name", name}, {"key", WordOfKey(reads_.at(name).key)}};
+    line["value"] = all.size() == 1 ? all[0] : Json({{kDisagreeingNodes, all}});
+    text += DumpJson(line) + "\n";
+  }
+  co_return ParseDump(std::move(text));
+}
+
+void KeepSettledAnswers(const DumpedObjects& earlier, DumpedObjects* answers) {
+  std::erase_if(*answers, [&earlier](const auto& answer) {
+    const auto& [name, object] = answer;
+    return !earlier.contains(name) || earlier.at(name).value != object.value ||
+           object.value.starts_with(std::string("{\"") + kDisagreeingNodes);
+  });
+}
+
+std::vector<CopyDifference> ChangedAnswers(const DumpedObjects& before,
+                                           const DumpedObjects& after) {
+  std::vector<CopyDifference> changes;
+  for (const auto& [name, object] : before) {
+    if (!after.contains(name) || after.at(name).value == object.value) continue;
+    CopyDifference change = {
+        name, object.key, name, "", {"the read before"}, {"the read afterwards"}, {}, {}};
+    change.usual_value.emplace(ParseJson(object.value));
+    change.other_value.emplace(ParseJson(after.at(name).value));
+    const bool same = ScalarsOnlyIn(change.usual_value, change.other_value).empty() &&
+                      ScalarsOnlyIn(change.other_value, change.usual_value).empty();
+    if (!same) changes.push_back(std::move(change));
+  }
+  return changes;
+}
+
+bool RunMemory::MayBeLateWrite(const CopyDifference& change) const {
+  const std::vector<std::string> lost = ScalarsOnlyIn(change.usual_value, change.other_value);
+  std::vector<std::string> gained = ScalarsOnlyIn(change.other_value, change.usual_value);
+  std::erase(gained, "null");
+  return std::ranges::any_of(unknown_, [&](const auto& write) {
+    const auto& [key, value] = write;
+    const std::string text = DumpJson(*value);
+    // The store may spell a key with a prefix. A transaction has its keys in its value, and a
+    // plain value without a key goes to the workload's only object.
+    const bool keyless =
+        change.key.empty() || !value->is_structured() || HasWholeWord(text, change.key);
+    const bool touches = key.empty() ? keyless : HasWholeWord(change.key, key);
+    // A write that only takes something away names it, or has no value.
+    const auto names = [&text](const std::string& scalar) { return HasWholeWord(text, scalar); };
+    const bool removes = value->is_null() || (!lost.empty() && std::ranges::all_of(lost, names));
+    return touches && (!gained.empty() || removes);
+  });
+}
+
+}  // namespace cleave

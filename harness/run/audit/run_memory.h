@@ -1,0 +1,49 @@
+// What the audit must know of the run before it: the final reads, the writes whose outcome is
+// unknown, and whether the faults have already demanded that the store survive a restart.
+#pragma once
+
+#include "harness/history/event.h"
+#include "harness/run/audit/audit_plan.h"
+#include "harness/run/audit/dump.h"
+#include "harness/run/final/last_phase.h"
+
+namespace cleave {
+
+class RunMemory {
+ public:
+  explicit RunMemory(Cluster& cluster) : cluster_(cluster) {}
+
+  /// Takes every event of the history. `final`: it belongs to the final reads.
+  void Take(const Event& event, bool final);
+
+  /// How a fault has ended all servers at once, after the store had acknowledged a write.
+  AuditPlan::Restart restart() const { return restart_; }
+  bool has_reads() const { return !reads_.empty(); }
+
+  /// Repeats the final reads through every node, outside the history. Each read that was answered
+  /// is an object of the result. If the nodes disagree, its value has all their answers.
+  asio::awaitable<Dump> ReadAgain(const LastPhase& phase, int threads) const;
+
+  /// Whether a write whose outcome is unknown may have made this change, by taking effect late.
+  bool MayBeLateWrite(const CopyDifference& change) const;
+
+ private:
+  void TakeFault(const Event& event);
+
+  Cluster& cluster_;
+  std::map<int32_t, Op> open_reads_;                         // by process
+  std::map<std::string, Op> reads_;                          // by their names in a dump
+  std::multimap<std::string, std::optional<Json>> unknown_;  // the values of writes, by key
+  AuditPlan::Restart restart_ = AuditPlan::kUnknown;
+  bool written_ = false, all_down_ = false;
+};
+
+/// Keeps the answers of ReadAgain on which the nodes agree, and that an `earlier` call got too.
+void KeepSettledAnswers(const DumpedObjects& earlier, DumpedObjects* answers);
+/// A read that has failed shows no change. Nor does a list in another order.
+std::vector<CopyDifference> ChangedAnswers(const DumpedObjects& before, const DumpedObjects& after);
+
+/// Whether the word is in the text, and is no part of a longer one.
+bool HasWholeWord(const std::string& text, const std::string& word);
+
+}  // namespace cleave
