@@ -20,7 +20,7 @@ enum FailureFamily : unsigned { kLosesWrites = 1, kAnswersWrongly = 2, kBreaksIs
 constexpr std::pair<unsigned, std::string_view> kFailureFamilies[] = {
     {kLosesWrites,
      " lost-write lost-append diverged incompatible-order wrong-final-read below-bounds "
-     "inconsistent-offsets non-linearizable "},
+     "inconsistent-offsets non-linearizable changed-by-restart stuck-replica "},
     {kAnswersWrongly,
      " stale-read non-linearizable incomparable-reads incompatible-order reordered unexpected "
      "unwritten duplicate duplicates duplicate-elements read-of-unwritten cas-of-unwritten "

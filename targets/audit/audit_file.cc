@@ -24,7 +24,7 @@ struct AuditFields {
   std::map<std::string, Command> commands;  // "dump", "integrity" and "backups.NAME"
   Command url;                              // its port and path, if the dump has one
   std::vector<std::string> restart_unless;  // "NAME=VALUE"
-  int64_t timeout = 60'000'000'000;
+  int64_t restart_from = 0, timeout = 60'000'000'000;
 };
 
 constexpr std::string_view kOfBackup = "backups.";
@@ -42,7 +42,7 @@ int64_t ReadAuditTime(const JsonReader& in, const std::string& key, int64_t othe
 AuditFields ReadAuditFields(const JsonReader& in) {
   static const RE2 kUrl(R"(http://\{ip\}:(\d{1,5}|\{\w+\})(/.*))"), kName(R"([\w-]{1,40})");
   in.RequireKeys({"dump", "integrity", "backups", "local", "volatile", "restart", "rolling",
-                  "patience", "timeout", "version", "restart_unless"});
+                  "patience", "timeout", "version", "restart_unless", "restart_from"});
   if (in.Find("version") && *in.Find("version") != 1) in.Fail("its version needs a newer Cleave");
   AuditFields fields;
   const std::string dump = std::string(kCommandExpected) + R"(, or "http://{ip}:{port}/path")";
@@ -78,6 +78,7 @@ AuditFields ReadAuditFields(const JsonReader& in) {
   }
   plan.rolling = in.Flag("rolling");
   plan.patience = ReadAuditTime(in, "patience", plan.patience);
+  fields.restart_from = ReadAuditTime(in, "restart_from", 0);
   fields.timeout = ReadAuditTime(in, "timeout", fields.timeout);
   return fields;
 }
@@ -174,6 +175,8 @@ AuditPlan AuditPlanOf(const TargetInfo& info, const TargetOptions& options, cons
                                  : ReadAuditFile(commands.file);
   const std::chrono::milliseconds limit(fields.timeout / 1'000'000);
   AuditPlan plan = fields.plan;
+  if (options.time_limit < fields.restart_from && plan.restart != AuditPlan::kNever)
+    plan.restart = AuditPlan::kUnknown;
   for (const TargetFlag& flag : info.flags) {
     const std::string value = options.Flag(flag.name, flag.values.empty() ? "" : flag.values[0]);
     if (std::ranges::count(fields.restart_unless, flag.name + "=" + value) > 0)

@@ -14,7 +14,8 @@ std::vector<std::string> WordsOfAudit(const DescriptionReader& description);
 /// Throws UsageError if a compiled target has an audit file that is wrong.
 void RequireAuditFile(const TargetInfo& info);
 
-/// `target` was made with `options`. It and the cluster must outlive the plan.
+/// `target` was made with `options`, whose time limit is compared with "restart_from". The target
+/// and the cluster must outlive the plan.
 AuditPlan AuditPlanOf(const TargetInfo& info, const TargetOptions& options, const Target& target,
                       const Cluster& cluster);
 

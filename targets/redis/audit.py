@@ -184,9 +184,11 @@ def restored_lines(original: Server, through_log: bool) -> list[dict[str, Any]]:
     import shutil
     import subprocess
 
-    program = original.info("server")["executable"]
+    # A server that was found in PATH reports its name as if it lay in its data directory.
+    reported = original.info("server")["executable"]
+    program = shutil.which(reported) or shutil.which(os.path.basename(reported)) or ""
     folder, name = (original.call("CONFIG", "GET", key)[1] for key in ("dir", "dbfilename"))
-    if not os.path.isdir(folder) or not os.access(program, os.X_OK):
+    if not os.path.isdir(folder) or not program:
         leave(NOT_OFFERED, "the server's files are on another machine")
     original.call("SAVE")
     os.chdir(os.environ["CLEAVE_SCRATCH"])

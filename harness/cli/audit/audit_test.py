@@ -13,7 +13,7 @@ DUMP = {"dump": [sys.executable, "-S", SCRIPT, "dump", "{mode}", "{data}"], "loc
         "patience": "500ms"}
 CALM = ["--nemesis", "none", "--ops", "30"]
 KILL = {"faults": [{"after": {"ok": 10}, "f": "start-kill", "value": {"nodes": ["n1"]}},
-                   {"after": {"ms": 0}, "f": "stop-kill"}]}
+                   {"after": {"ok": 5}, "f": "stop-kill"}]}
 
 
 class Case(unittest.TestCase):
@@ -65,7 +65,7 @@ class Audit(Case):
         self.assertRegex(anomaly["operations"][0]["text"], r"^add \d")
         self.assertIn("members", (self.run_folder / "nodes/n3/audit/dump.jsonl").read_text())
         self.assertIn("differs from the others", (self.run_folder / "junit.xml").read_text())
-        self.assertIn("INVALID: diverged", self.cleave(1, "check", "store/latest"))
+        self.assertIn("diverged: The data of n3", self.cleave(1, "check", "store/latest"))
         self.assertNotIn("audit:", self.store(0, "diverged", DUMP, *CALM, "--no-audit"))
 
     def test_a_replica_that_stays_behind_is_stuck(self):
@@ -116,7 +116,7 @@ class Audit(Case):
         self.assertIn("a store that it did not start", said)
 
     def test_the_embedded_store_is_compared_and_restarted(self):
-        said = self.cleave(0, "test", "raft", "--nodes", "3", "--nemesis", "none", "--ops", "100")
+        said = self.cleave(0, "test", "raft", "--nodes", "3", *CALM, "--audit")
         self.assertRegex(said, r"agree on \d+ objects; each of 3 nodes has the same data after")
 
 

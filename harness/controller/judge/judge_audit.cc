@@ -39,12 +39,13 @@ std::vector<uint32_t> LastWritesNaming(const History& history, const std::string
   return found;
 }
 
-Anomaly AnomalyOfFinding(const Json& finding, const History& history) {
+/// With `alone`, the field is part of the kind, so that a suite tells the findings apart.
+Anomaly AnomalyOfFinding(const Json& finding, const History& history, bool alone) {
   Anomaly anomaly;
   anomaly.name = TextAt(finding, "name");
   anomaly.explanation = TextAt(finding, "explanation");
   const std::string field = TextAt(finding, "field");
-  if (!field.empty()) anomaly.kind = anomaly.name + " in " + field;
+  if (alone && !field.empty()) anomaly.kind = anomaly.name + " in " + field;
   for (const char* key : {"nodes", "objects", "paths"}) {
     if (finding.contains(key)) anomaly.detail[key] = finding[key];
   }
@@ -62,9 +63,13 @@ void AddAudit(const TestRecord& test, const History& history, Judgement* judgeme
   result.checker = "audit";
   result.data = test.audit;
   if (result.data.is_object()) result.data.erase("findings");
+  // Beside another anomaly, the differences are most likely traces of the same bug.
+  const bool alone =
+      judgement->results.empty() || judgement->results[0].verdict != Verdict::kInvalid;
   std::vector<std::string> parts;
   for (const Json& finding : ListAt(test.audit, "findings")) {
-    const std::string name = result.anomalies.emplace_back(AnomalyOfFinding(finding, history)).name;
+    const std::string name =
+        result.anomalies.emplace_back(AnomalyOfFinding(finding, history, alone)).name;
     if (std::ranges::count(parts, name) == 0) parts.push_back(name);
   }
   result.anomaly_count = result.anomalies.size();

@@ -36,6 +36,8 @@ void SetUpAudit(const Plan& plan, TestSetup* setup) {
   TargetOptions options;
   options.flags = WithReleaseFolder(*plan.target, plan.options.target_flags);
   options.interface = plan.workload.interface;
+  options.time_limit = plan.options.ops > 0 ? 0 : plan.options.time_limit;
+  if (plan.options.audit) options.time_limit = INT64_MAX;
   AuditPlan audit = AuditPlanOf(*plan.target, options, setup->target, setup->cluster);
   const std::string& level = plan.options.consistency;
   audit.reads_may_lag = FindConsistencyModel(level) == nullptr || !ForbidsStaleReads({level});

@@ -18,7 +18,7 @@ namespace {
 
 using Differences = std::vector<CopyDifference>;
 
-/// For copies that have applied the same log, and for reads that must not be stale.
+/// For copies that have applied the same log.
 constexpr int64_t kPatienceWithoutLag = 3 * kSecond;
 constexpr auto kTimeOfCleanStop = std::chrono::seconds(20);
 constexpr int kAttemptsOfCommand = 3;
@@ -63,6 +63,7 @@ class AuditSteps {
         phase_(phase),
         stop_([&phase, &interrupted] { return interrupted || *phase.recovery.give_up; }),
         limit_(std::max(phase.recovery.limit, 2 * plan.patience)),
+        for_lag_(std::min(limit_, 6 * plan.patience)),
         ignored_{.patterns = plan.local} {}
 
   asio::awaitable<Json> Run() {
@@ -81,7 +82,7 @@ class AuditSteps {
     } else if (at_rest) {
       co_await CompareDumpsAcross(restart);
     }
-    co_return stop_() ? Json() : record_.json();
+    co_return stop_() && !record_.json().contains("findings") ? Json() : record_.json();
   }
 
  private:
@@ -175,7 +176,7 @@ class AuditSteps {
           co_return false;
         }
       }
-      const int64_t needed = !now.lagging.empty() ? limit_
+      const int64_t needed = !now.lagging.empty() ? for_lag_
                              : now.placed         ? std::min(plan_.patience, kPatienceWithoutLag)
                                                   : plan_.patience;
       if (pace.waited() - still_since >= needed) {
@@ -284,7 +285,8 @@ class AuditSteps {
     RecoveryPhase recovery = phase_.recovery;
     // Its warnings would blame a fault, and the record says the rest.
     recovery.warn = [this](const std::string& what) { setup_.directory.log().Write(what); };
-    phase_.runner.CloseClients();
+    // A server may wait for its clients before it ends.
+    if (how == AuditPlan::kStop) phase_.runner.CloseClients();
     const auto nodes = setup_.cluster.nodes();
     for (size_t turn = 0; turn < (plan_.rolling ? nodes.size() : 1) && !stop_(); ++turn) {
       const auto due = [&](const Node& node) { return !plan_.rolling || &node == &*nodes[turn]; };
@@ -353,7 +355,8 @@ class AuditSteps {
       after = std::move(dumps);
       if (after.empty()) co_return;
       Differences found = ChangesOfNodes(dumps_, after, ignored_);
-      if (found.empty() || pace.waited() - still_since >= plan_.patience) {
+      const int64_t needed = SomeNodeIsBehind(dumps_, after) ? for_lag_ : plan_.patience;
+      if (found.empty() || pace.waited() - still_since >= needed) {
         const size_t objects = after.begin()->second.AllObjects().size();
         ReportRestart(how, std::move(found), after,
                       after.size() > 1
@@ -379,13 +382,16 @@ class AuditSteps {
 
   asio::awaitable<void> CompareReadsAcross(AuditPlan::Restart how) {
     if (!memory_.has_reads()) {
-      const bool wanted = setup_.options.audit || plan_.restart != AuditPlan::kUnknown;
-      if (wanted) record_.Unchecked("a restart (there is no dump, and no final read)", false);
+      record_.Unchecked("a restart (there is no dump, and no final read to repeat)", false);
       co_return;
     }
     AuditPace pace;
-    while (plan_.reads_may_lag && pace.waited() < kLongestLag && !stop_()) co_await pace.Pause();
-    const Dumps first = co_await ReadAsDumps();
+    Dumps first = co_await ReadAsDumps();
+    if (memory_.drains()) first = co_await ReadAsDumps();  // The last writes have left something.
+    while (plan_.reads_may_lag && pace.waited() < kLongestLag && !stop_()) {
+      co_await pace.Pause();
+      first = co_await ReadAsDumps();
+    }
     dumps_ = co_await ReadAsDumps();
     DumpedObjects& wanted = dumps_.begin()->second.shards[""].objects;
     KeepSettledAnswers(first.begin()->second.shards.at("").objects, &wanted);
@@ -395,7 +401,8 @@ class AuditSteps {
     }
     const bool back = co_await Restart(how);
     if (!back) co_return;
-    const int64_t patience = plan_.reads_may_lag ? plan_.patience : kPatienceWithoutLag;
+    const int64_t for_reads = memory_.drains() ? 0 : kPatienceWithoutLag;
+    const int64_t patience = plan_.reads_may_lag ? plan_.patience : for_reads;
     pace = AuditPace();
     for (int64_t unanswered_until = 0; !stop_();) {
       co_await pace.Pause();
@@ -426,7 +433,8 @@ class AuditSteps {
   const RunMemory& memory_;
   const LastPhase& phase_;
   const std::function<bool()> stop_;
-  const int64_t limit_;  // nanoseconds for a store that makes progress, or is known to lag
+  const int64_t limit_;    // nanoseconds for a store that makes progress
+  const int64_t for_lag_;  // and for a node that makes none, but knows that it is behind
   Ignored ignored_;
   AuditRecord record_;
   Dumps dumps_;  // the last ones before the restart

@@ -12,15 +12,15 @@ constexpr size_t kMostFieldsReported = 8, kMostPlacesShown = 3;
 
 /// The words by which the judge looks for the last operations, the best first.
 Json CluesOf(const CopyDifference& difference) {
-  Json clues = Json::array({difference.key});
+  const std::string& key = difference.key;
+  std::vector<std::string> words = {key, key.substr(key.find_last_of("/:") + 1)};
   for (const auto& scalars : {ScalarsOnlyIn(difference.usual_value, difference.other_value),
                               ScalarsOnlyIn(difference.other_value, difference.usual_value)}) {
-    if (scalars.empty() || scalars.front().size() > 100) continue;
-    std::string word = scalars.front();
-    std::erase(word, '"');
-    clues.push_back(word);
+    if (!scalars.empty()) words.push_back(scalars.back());
   }
-  return clues;
+  for (std::string& word : words) std::erase(word, '"');
+  std::erase_if(words, [](const std::string& word) { return word == "null" || word.size() > 200; });
+  return words;
 }
 
 }  // namespace

@@ -25,6 +25,17 @@ std::vector<CopyDifference> ChangesOfNodes(const Dumps& before, const Dumps& aft
   return all;
 }
 
+bool SomeNodeIsBehind(const Dumps& before, const Dumps& after) {
+  for (const auto& [node, dump] : after) {
+    for (const auto& [name, shard] : dump.shards) {
+      const auto& earlier = before.at(node).shards;
+      if (shard.position && earlier.contains(name) && shard.position < earlier.at(name).position)
+        return true;
+    }
+  }
+  return false;
+}
+
 ReplicaView LookAtReplicas(const Dumps& dumps, const Ignored& ignored, bool changed,
                            std::map<std::string, double>* goals) {
   std::map<std::string, std::vector<DumpCopy>> shards;

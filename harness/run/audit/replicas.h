@@ -11,6 +11,9 @@ using Dumps = std::map<std::string, Dump>;  // by node
 std::vector<CopyDifference> ChangesOfNodes(const Dumps& before, const Dumps& after,
                                            const Ignored& ignored);
 
+/// Whether a node has not yet come back to its own earlier position.
+bool SomeNodeIsBehind(const Dumps& before, const Dumps& after);
+
 struct ReplicaView {
   std::vector<CopyDifference> differences;
   size_t objects = 0;                     // that have several copies

@@ -57,7 +57,10 @@ void RunMemory::Take(const Event& event, bool final) {
     open_reads_[event.process] = MakeOp(event.f, event.value, event.key);
   } else if (event.type == EventType::kOk && reads_.size() < kMostReadsRepeated) {
     const Op& op = open_reads_[event.process];
-    if (IsRead(op.f, op.value)) reads_.emplace(NameOfRead(op.f, op.key, op.value), op);
+    const bool reads = IsRead(op.f, op.value);
+    const bool drains = !reads && once_ && op.value.is_null() && event.value.is_array();
+    drains_ = drains_ || drains;
+    if (reads || drains) reads_.emplace(NameOfRead(op.f, op.key, op.value), op);
   }
 }
 

@@ -11,7 +11,8 @@ namespace cleave {
 
 class RunMemory {
  public:
-  explicit RunMemory(Cluster& cluster) : cluster_(cluster) {}
+  /// `once`: the store promises that an element which was taken from it never comes back.
+  RunMemory(Cluster& cluster, bool once) : cluster_(cluster), once_(once) {}
 
   /// Takes every event of the history. `final`: it belongs to the final reads.
   void Take(const Event& event, bool final);
@@ -19,6 +20,8 @@ class RunMemory {
   /// How a fault has ended all servers at once, after the store had acknowledged a write.
   AuditPlan::Restart restart() const { return restart_; }
   bool has_reads() const { return !reads_.empty(); }
+  /// Whether a final read takes away what it returns, so that its first answer must count.
+  bool drains() const { return drains_; }
 
   /// Repeats the final reads through every node, outside the history. Each read that was answered
   /// is an object of the result. If the nodes disagree, its value has all their answers.
@@ -31,11 +34,12 @@ class RunMemory {
   void TakeFault(const Event& event);
 
   Cluster& cluster_;
+  const bool once_;
   std::map<int32_t, Op> open_reads_;                         // by process
   std::map<std::string, Op> reads_;                          // by their names in a dump
   std::multimap<std::string, std::optional<Json>> unknown_;  // the values of writes, by key
   AuditPlan::Restart restart_ = AuditPlan::kUnknown;
-  bool written_ = false, all_down_ = false;
+  bool written_ = false, all_down_ = false, drains_ = false;
 };
 
 /// Keeps the answers of ReadAgain on which the nodes agree, and that an `earlier` call got too.

@@ -157,11 +157,11 @@ void StateMachine::ForgetOldSessions() {
 std::string StateMachine::Dump(const Value& first) const {
   std::string lines = first.dump();
   for (const auto& [key, value] : values_) {
-    lines += "\n" + Value({{"name", "key/" + key}, {"value", value}, {"key", key}}).dump();
+    lines += "\n" + Value({{"name", "key " + key}, {"value", value}, {"key", key}}).dump();
   }
   for (const auto& [client, session] : sessions_) {
-    const Value value = {{"sequence", session.sequence}, {"answer", session.answer.body}};
-    lines += "\n" + Value({{"name", "session/" + client}, {"value", value}}).dump();
+    const Value value = {session.sequence, session.answer.body};
+    lines += "\n" + Value({{"name", "session " + client}, {"value", value}}).dump();
   }
   return lines;
 }
