@@ -175,8 +175,8 @@ AuditPlan AuditPlanOf(const TargetInfo& info, const TargetOptions& options, cons
                                  : ReadAuditFile(commands.file);
   const std::chrono::milliseconds limit(fields.timeout / 1'000'000);
   AuditPlan plan = fields.plan;
-  if (options.time_limit < fields.restart_from && plan.restart != AuditPlan::kNever)
-    plan.restart = AuditPlan::kUnknown;
+  const bool brief = options.time_limit < fields.restart_from;
+  if (brief && plan.restart != AuditPlan::kNever) plan.restart = AuditPlan::kUnknown;
   for (const TargetFlag& flag : info.flags) {
     const std::string value = options.Flag(flag.name, flag.values.empty() ? "" : flag.values[0]);
     if (std::ranges::count(fields.restart_unless, flag.name + "=" + value) > 0)
@@ -184,6 +184,7 @@ AuditPlan AuditPlanOf(const TargetInfo& info, const TargetOptions& options, cons
   }
   for (const auto& entry : fields.commands) {
     const std::string& field = entry.first;
+    if (brief && field.starts_with(kOfBackup)) continue;
     AuditCommand& place = field == "dump"        ? plan.dump
                           : field == "integrity" ? plan.integrity
                                                  : plan.backups[field.substr(kOfBackup.size())];

@@ -106,7 +106,7 @@ class Protocol {
   virtual std::optional<uint64_t> Leads() const { return std::nullopt; }
   /// The node's data, if all nodes should have the same once nothing is under way; otherwise "".
   virtual std::string State() const { return ""; }
-  /// For GET /v1/dump: the node's own data, in the format of the audit. 503 while it is not at rest.
+  /// For GET /v1/dump: the node's own data, in the audit's format. 503 while it is not at rest.
   virtual Answer Dump() const { return {501, "this protocol has no dump"}; }
 };
 
