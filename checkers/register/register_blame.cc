@@ -34,7 +34,7 @@ class FirstWrong {
     const bool swap = op(guilty.late).kind == Kind::kWrite ||
                       (op(other.late).kind != Kind::kWrite && other.known > guilty.known);
     if (swap) std::swap(guilty, other);
-    if (!swap && !op(guilty.late).changes() && !op(cited).changes()) return violation;
+    if (!swap && guilty.late == cited && !op(cited).changes()) return violation;
     violation.ops = {Before(guilty, other.late), other.late, Before(other, guilty.late),
                      guilty.late};
     return violation;
@@ -95,9 +95,23 @@ class FirstWrong {
   bool unique_ = true;                   // no value is written twice
 };
 
+/// Of the reads of one value that all came too late, takes the one that returned first.
+ZoneViolation WithFirstStaleRead(const RegisterKey& key, ZoneViolation violation) {
+  uint32_t& late = violation.ops[0];
+  if (key.ops[late].kind != RegisterOp::Kind::kRead) return violation;
+  for (uint32_t i = 0; i < key.ops.size(); ++i) {
+    const RegisterOp& op = key.ops[i];
+    const bool stale = op.kind == RegisterOp::Kind::kRead && op.a == key.ops[late].a &&
+                       op.call > key.ops[violation.ops[1]].ret;
+    if (stale && op.ret < key.ops[late].ret) late = i;
+  }
+  return violation;
+}
+
 }  // namespace
 
 ZoneViolation AccuseFirstWrong(const RegisterKey& key, const ZoneViolation& violation) {
+  if (violation.kind == ZoneViolation::Kind::kBackwards) return WithFirstStaleRead(key, violation);
   if (violation.kind != ZoneViolation::Kind::kOverwritten) return violation;
   return FirstWrong(key).In(violation);
 }

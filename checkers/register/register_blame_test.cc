@@ -39,6 +39,15 @@ TEST(RegisterBlame, ACasThatMayHaveBeenRightIsNotAccused) {
             "stale-read: A read returned 2");
 }
 
+// The last one is often a final read, which made the healing look guilty.
+TEST(RegisterBlame, OfSeveralStaleReadsTheFirstIsAccused) {
+  for (const char* change : {"w2", "c1>2"}) {
+    const History history =
+        ParseNotation(std::string("p0: w1 ok | p0: ") + change + " ok | p1: r=1 | p2: r=1");
+    EXPECT_EQ(CheckLinearizable(history, {}).anomalies.at(0).operations.back(), 2U) << change;
+  }
+}
+
 TEST(RegisterBlame, AStaleReadBeforeAWrongCasComesFirst) {
   EXPECT_EQ(Accusation("p0: w1 ok | p0: w2 ok | p2: r=1 | p1: c1>3 ok"),
             "stale-read: A read returned 1");
