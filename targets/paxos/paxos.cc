@@ -34,7 +34,7 @@ void Paxos::Tick(int64_t now) {
   if (!leads()) {
     Ask();
   } else if (Living() < Quorum()) {
-    Note("has not heard from a majority");
+    Note("WARNING has not heard from a majority");
     StepDown();
   } else {
     Heartbeat();

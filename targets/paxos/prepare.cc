@@ -90,6 +90,9 @@ void Paxos::OnPrepare(const Message& m) {
   for (auto slot = slots_.upper_bound(m.chosen); slot != slots_.end(); ++slot) {
     answer.proposals.push_back(slot->second);
   }
+  Note("promises ballot " + std::to_string(m.ballot) + " to node " + std::to_string(m.from + 1) +
+       ", and reports " + std::to_string(answer.proposals.size()) + " commands after slot " +
+       std::to_string(m.chosen));
   journal_.SendOnceDurable(Coded(answer));
 }
 
@@ -111,7 +114,9 @@ void Paxos::Lead() {
   leader_ = options_.self;
   inherited_ = found_.empty() ? chosen_ : found_.rbegin()->first;
   Note("leads ballot " + std::to_string(promised_) + " and proposes slots " +
-       std::to_string(chosen_ + 1) + " to " + std::to_string(inherited_) + " again");
+       std::to_string(chosen_ + 1) + " to " + std::to_string(inherited_) + " again, with " +
+       std::to_string(std::count(helpers_.begin(), helpers_.end(), true)) + " promises of " +
+       std::to_string(options_.nodes()));
   // Any of these may have been chosen, so they keep their commands. An empty command fills a gap.
   std::vector<Proposal> proposals;
   for (uint64_t slot = chosen_ + 1; slot <= inherited_; ++slot) {

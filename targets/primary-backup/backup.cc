@@ -61,7 +61,7 @@ void PrimaryBackup::Accept(std::vector<Entry> entries) {
 
 void PrimaryBackup::Truncate(uint64_t index) {
   CHECK(index > commit_ || options_.bug != kNoBug) << "a command that counts was replaced";
-  Note("drops its entries from index " + std::to_string(index) + " to " +
+  Note("WARNING drops its entries from index " + std::to_string(index) + " to " +
        std::to_string(log_.LastIndex()));
   log_.Truncate(index);
   commit_ = std::min(commit_, log_.LastIndex());

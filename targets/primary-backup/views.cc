@@ -106,6 +106,9 @@ void PrimaryBackup::Ask(const View& view) {
 /// Drops all data. An asynchronous primary may have acknowledged commands that the next one lacks,
 /// and a state machine cannot take back what it has applied.
 void PrimaryBackup::StartOver() {
+  if (log_.LastIndex() > 0) {
+    Note("WARNING drops all its entries, up to index " + std::to_string(log_.LastIndex()));
+  }
   log_.Reset(0, 0);
   snapshot_ = nullptr;
   auto nothing = std::make_shared<Snapshot>();

@@ -88,6 +88,10 @@ void RaftCore::HandleVoteRequest(const Message& m) {
   reply.granted =
       m.term == hard_.term && UpToDate(m) && (hard_.vote == kNobody || hard_.vote == m.from);
   if (reply.granted && hard_.vote == kNobody) {
+    Note("votes for node " + std::to_string(m.from + 1) + " in term " + std::to_string(m.term) +
+         ", whose log ends at index " + std::to_string(m.index) + " of term " +
+         std::to_string(m.log_term) + "; its own ends at index " +
+         std::to_string(log_.LastIndex()) + " of term " + std::to_string(log_.LastTerm()));
     hard_.vote = m.from;
     hard_dirty_ = true;
     ResetElectionTimer();
@@ -103,6 +107,10 @@ void RaftCore::HandleVoteReply(const Message& m) {
   if (options_.bug == kVoteCountedTwice && votes_[m.from]) votes_.push_back(true);
   votes_[m.from] = true;
   const auto count = std::count(votes_.begin(), votes_.end(), true);
+  if (!pre) {
+    Note("has the vote of node " + std::to_string(m.from + 1) + ", and counts " +
+         std::to_string(count) + " of " + std::to_string(options_.nodes));
+  }
   if (count < static_cast<int64_t>(Majority())) return;
   if (pre)
     Campaign(false);
@@ -135,7 +143,7 @@ void RaftCore::CheckQuorum() {
     if (peer != options_.self && now_ - progress_[peer].heard < options_.quorum_timeout) ++heard;
   }
   if (heard >= Majority()) return;
-  Note("has not heard from a majority");
+  Note("WARNING has not heard from a majority");
   BecomeFollower(hard_.term, kNobody);
 }
 

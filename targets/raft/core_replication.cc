@@ -17,8 +17,8 @@ void RaftCore::AppendEntry(Entry entry) {
 
 void RaftCore::TruncateLog(uint64_t index) {
   CHECK(index > commit_ || options_.bug != kNoBug) << "a committed entry was replaced";
-  Note("drops its entries from index " + std::to_string(index) + " to " +
-       std::to_string(log_.LastIndex()));
+  Note("WARNING drops its entries from index " + std::to_string(index) + " to " +
+       std::to_string(log_.LastIndex()) + "; its commit index is " + std::to_string(commit_));
   log_.Truncate(index);
   commit_ = std::min(commit_, log_.LastIndex());
   stable_ = std::min(stable_, index - 1);

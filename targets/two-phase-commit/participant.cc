@@ -83,7 +83,8 @@ void Node::Finish(const Id& id, bool commit) {
   Value record = {{"f", "finish"}, {"id", id}, {"commit", commit}};
   if (now_ - prepared.heard >= patience_) {
     record["block"] = Block(id, prepared);
-    notes_.push_back("keys are free again after " +
+    notes_.push_back(std::string(commit ? "commits" : "aborts") +
+                     ", so keys are free again after " +
                      FormatDuration((now_ - prepared.heard) * 1'000'000) + ": " +
                      record["block"]["keys"].dump());
   }
@@ -141,7 +142,7 @@ void Node::AskAgain() {
     if (prepared.blocked || now_ - prepared.heard < patience_) continue;
     prepared.blocked = true;
     notes_.push_back(
-        "keys are blocked, because " + options_.names[id.first] +
+        "WARNING keys are blocked, because " + options_.names[id.first] +
         ", which coordinates the transaction, is silent: " + Block(id, prepared).at("keys").dump());
     // Bug commits-alone: it does not wait any longer.
     if (options_.bug == kCommitsAlone) alone.push_back(id);

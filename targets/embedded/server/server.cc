@@ -19,6 +19,21 @@ int64_t NowMs() {
 /// The longest sleep in milliseconds. Clients' deadlines are checked at least this often.
 constexpr int64_t kMaxSleepMs = 50;
 
+constexpr int64_t kStateEveryMs = 500;
+
+/// The part of a status by which people compare nodes: " role=leader term=2 commit=17".
+std::string StateWords(const Value& status) {
+  std::string words;
+  for (const char* name : {"role", "term", "view", "last_index", "commit", "snapshot_index", "keys",
+                           "prepared", "decisions"}) {
+    if (!status.contains(name)) continue;
+    const Value& value = status.at(name);
+    words += std::string(" ") + name + "=" +
+             (value.is_string() ? value.get<std::string>() : value.dump());
+  }
+  return words;
+}
+
 }  // namespace
 
 Server::Server(asio::io_context& io, const ServerOptions& options)
@@ -36,12 +51,11 @@ Server::Server(asio::io_context& io, const ServerOptions& options)
   } catch (const std::exception& error) {
     throw StorageError("corrupt: " + (options.data / "log").string() + ": " + error.what());
   }
-  if (!storage_.mended().empty()) Say(storage_.mended());
+  if (!storage_.mended().empty()) Say("WARNING " + storage_.mended());
   Say("started as a node of " + options.protocol->name + " with " + std::to_string(records.size()) +
       " records, clients at port " + std::to_string(http_.port()));
-  if (options.node.bug != kNoBug) {
-    Say("runs with the seeded bug " + std::string(options.node.bug));
-  }
+  Say("recovered from its disk:" + StateWords(protocol_->Status()));
+  state_due_ = NowMs() + kStateEveryMs;
   Pump();
 }
 
@@ -93,6 +107,11 @@ void Server::Pump() {
     done(std::move(response.answer));
   }
   for (const std::string& note : protocol_->TakeNotes()) Say(note);
+  if (NowMs() >= state_due_) {
+    state_due_ = NowMs() + kStateEveryMs;
+    const std::string state = StateWords(protocol_->Status());
+    if (state != std::exchange(said_state_, state)) Say("state:" + state);
+  }
   Arm();
 }
 
@@ -145,12 +164,12 @@ void Server::Arm() {
 void Server::Say(const std::string& text) const {
   const auto now = std::chrono::system_clock::now();
   const std::time_t seconds = std::chrono::system_clock::to_time_t(now);
-  const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch());
+  const auto us = std::chrono::duration_cast<std::chrono::microseconds>(now.time_since_epoch());
   std::tm utc;
   gmtime_r(&seconds, &utc);
   char time[32];
   std::strftime(time, sizeof(time), "%H:%M:%S", &utc);
-  std::printf("%s.%03d %s %s\n", time, static_cast<int>(ms.count() % 1000),
+  std::printf("%s.%06d %s %s\n", time, static_cast<int>(us.count() % 1'000'000),
               options_.node.names[options_.node.self].c_str(), text.c_str());
   std::fflush(stdout);
 }

@@ -34,6 +34,8 @@ class Server {
   std::unique_ptr<Protocol> protocol_;
   asio::steady_timer timer_;
   int64_t armed_ = 0;  // when the timer will fire, in milliseconds; 0: not set
+  int64_t state_due_ = 0;  // when the log gets the state again, if it has changed
+  std::string said_state_;
   bool pump_posted_ = false;
   bool writing_ = false;
   uint64_t next_request_ = 1;
