@@ -150,6 +150,18 @@ std::string EscapeXml(std::string_view text) {
   return out;
 }
 
+std::string WithCode(std::string_view text) {
+  std::string html;
+  for (;;) {
+    const size_t open = text.find('`');
+    const size_t close = open == text.npos ? open : text.find('`', open + 1);
+    if (close == text.npos) return html + Escape(text);
+    html += Escape(text.substr(0, open)) + "<code>" +
+            Escape(text.substr(open + 1, close - open - 1)) + "</code>";
+    text.remove_prefix(close + 1);
+  }
+}
+
 std::string RelativeLink(const std::string& path) {
   std::string link;
   for (const char c : path) {

@@ -19,6 +19,8 @@ std::string Escape(std::string_view text);
 /// Escapes text for an attribute. Also escapes newlines and tabs, because XML would turn them into
 /// spaces, and replaces U+FFFE and U+FFFF, which XML forbids.
 std::string EscapeXml(std::string_view text);
+/// Escapes a sentence, and sets what it quotes in backticks as code.
+std::string WithCode(std::string_view text);
 /// A relative link. Bytes that are not allowed in a URL are percent-encoded.
 std::string RelativeLink(const std::string& path);
 /// Repairs text like Escape, but without entities: valid UTF-8, no control characters.

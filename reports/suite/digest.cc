@@ -151,6 +151,39 @@ std::string_view ChangeOf(const TestDigest& before, const TestDigest& now) {
   return shared == 0 || (turned_red && shared < causes.size()) ? "new" : "still failing";
 }
 
+/// A test's options, each with its values: "--rate 100".
+std::set<std::string> OptionsOfTest(const NightTest& test) {
+  std::set<std::string> options;
+  for (size_t at = 0, end = 0; at < test.arguments.size(); at = end + 1) {
+    end = std::min(test.arguments.find(" --", at), test.arguments.size());
+    options.insert(test.arguments.substr(at, end - at));
+  }
+  return options;
+}
+
+/// A test may fail anew only because its command or its store has changed.
+std::string DifferencesOf(const TestDigest& before, const TestDigest& now) {
+  if (before.test == nullptr || now.test == nullptr) return "";
+  std::vector<std::string> parts;
+  const auto compare = [&](const char* what, const auto& values_of) {
+    const std::set<std::string> old = values_of(before), fresh = values_of(now);
+    if (old == fresh || old.empty() || fresh.empty()) return;
+    std::vector<std::string> gone, added;
+    std::ranges::set_difference(old, fresh, std::back_inserter(gone));
+    std::ranges::set_difference(fresh, old, std::back_inserter(added));
+    parts.push_back(what + (gone.empty() ? "none" : Join(gone, " ")) + " → " +
+                    (added.empty() ? "none" : Join(added, " ")));
+  };
+  compare("arguments: ", [](const TestDigest& test) { return OptionsOfTest(*test.test); });
+  compare("store version: ", [](const TestDigest& test) {
+    std::set<std::string> versions;
+    for (const NightRun* run : test.runs) versions.insert(run->first.store_version);
+    versions.erase("");
+    return versions;
+  });
+  return Join(parts, "; ");
+}
+
 std::vector<TestChange> ChangesSince(const Night& earlier, const std::vector<TestDigest>& tests) {
   std::map<std::string, std::pair<TestDigest, TestDigest>> pairs;
   for (const TestDigest& test : DigestTests(earlier)) pairs[test.test->name].first = test;
@@ -159,7 +192,8 @@ std::vector<TestChange> ChangesSince(const Night& earlier, const std::vector<Tes
   for (const char* change : {"new", "fixed", "still failing", "not judged"}) {
     for (const auto& [name, pair] : pairs) {
       if (ChangeOf(pair.first, pair.second) != change) continue;
-      changes.push_back({change, name, FailureWords(pair.first), FailureWords(pair.second)});
+      changes.push_back({change, name, FailureWords(pair.first), FailureWords(pair.second),
+                         DifferencesOf(pair.first, pair.second)});
     }
   }
   return changes;
@@ -270,6 +304,14 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
     digest.changes = ChangesSince(*earlier, digest.tests);
   }
   return digest;
+}
+
+std::string NotShrunkWords(const RunGroup& group) {
+  const auto shrunk = [&group](const NightRun* run) { return group.ShrunkIn(*run); };
+  if (group.finding.runs.empty() || std::ranges::any_of(group.finding.runs, shrunk)) return "";
+  return "The search had no time to shrink this finding, or was told not to. In the search's "
+         "folder, run: cleave shrink " +
+         CommandLine({group.tests[0].runs[0]->first.directory});
 }
 
 const char* StatusHeading(RunStatus status) {

@@ -53,6 +53,7 @@ struct TestChange {
   std::string change;  // "new", "fixed", "still failing" or "not judged"
   std::string test;
   std::string before, now;  // "2 of 3 failed: stale-read"
+  std::string differences;  // "arguments: --rate 100 → --rate 200"; "": it is the same test
 };
 
 /// Points into the night, which must outlive it.
@@ -79,6 +80,9 @@ NightDigest DigestNight(const Night& night, const Night* earlier = nullptr);
 /// entry of a suite's "known".
 std::string KnownText(const Night& night, const NightTest& test,
                       const std::vector<std::string>& ids);
+
+/// Says that a finding of a search was not shrunk, and how to do that; "" for other groups.
+std::string NotShrunkWords(const RunGroup& group);
 
 /// The heading of all groups with this status: "Known failures".
 const char* StatusHeading(RunStatus status);

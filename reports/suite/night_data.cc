@@ -84,6 +84,7 @@ std::string NightJson(const NightDigest& digest) {
   for (const TestChange& test : digest.changes) {
     json["changes"].push_back(
         {{"change", test.change}, {"test", test.test}, {"before", test.before}, {"now", test.now}});
+    if (!test.differences.empty()) json["changes"].back()["differences"] = test.differences;
   }
   Json& findings = json["findings"] = Json::array();
   for (const RunGroup& group : digest.groups) {

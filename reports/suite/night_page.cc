@@ -14,6 +14,7 @@ namespace cleave {
 namespace {
 
 constexpr size_t kMostOpenSeeds = 6;  // more are folded, and the fold says what they are
+constexpr size_t kMostInBanner = 3;   // failures
 
 std::string LinkTo(const std::string& address, const std::string& text) {
   return "<a href=\"" + Escape(address) + "\">" + Escape(text) + "</a>";
@@ -31,6 +32,12 @@ std::string NightBanner(const NightDigest& digest) {
                      "\"><p class=\"what\">" + Escape(digest.title + " · " + StartOf(night)) +
                      "</p><h1>" + VerdictBadge(digest.verdict()) + Escape(digest.headline) +
                      "</h1>";
+  for (size_t i = 0; i < digest.groups.size() && i < kMostInBanner; ++i) {
+    const RunGroup& group = digest.groups[i];
+    if (group.status != RunStatus::kFailed) continue;
+    html += "<p class=\"why\"><b>" + Escape(group.cause) +
+            "</b>: " + WithCode(Shorten(group.Sentence(*group.tests[0].runs[0]), 300)) + "</p>";
+  }
   for (const std::string& problem : night.problems) {
     html += "<p class=\"note\">" + Escape(problem) + "</p>";
   }
@@ -50,9 +57,12 @@ std::string NightBanner(const NightDigest& digest) {
   if (!covered.empty()) html += "<p>" + covered + "</p>";
   double seconds = 0;
   for (const NightRun& run : night.runs) seconds += run.first.seconds;
+  const auto count = [](size_t number, const std::string& noun) {
+    return Figure(Grouped(number), noun + (number == 1 ? "" : "s"));
+  };
   return html + "<div class=\"figures\">" +
-         (covered.empty() ? Figure(Grouped(digest.tests.size()), "tests") : "") +
-         Figure(Grouped(night.runs.size()), "finished runs") +
+         (covered.empty() ? count(digest.tests.size(), "test") : "") +
+         count(night.runs.size(), "finished run") +
          Figure(ShortTime(seconds * 1000), "of all runs together") + "</div></div>";
 }
 
@@ -65,9 +75,9 @@ std::string ChangeTable(const NightDigest& digest) {
                         : test.change == "fixed" ? "badge valid"
                                                  : "badge";
     rows.push_back({Span(style, test.change), Span("test-name", test.test), Escape(test.before),
-                    Escape(test.now)});
+                    Escape(test.now), Escape(test.differences)});
   }
-  return TableOfTests({"Change", "Test", "Before", "Now"}, rows, since);
+  return TableOfTests({"Change", "Test", "Before", "Now", "What changed"}, rows, since);
 }
 
 /// A link to each run. With `status`, those that did not pass say so.
@@ -126,7 +136,7 @@ std::string FailingTests(const Night& night, const RunGroup& group,
   for (const TestDigest& test : tests) {
     const NightRun& run = *test.runs.front();
     html += "<div class=\"failing\"><h4>" + Escape(test.test->name) + "</h4><p class=\"why\">" +
-            Escape(group.Sentence(run)) + " " +
+            WithCode(group.Sentence(run)) + " " +
             LinkTo(EvidencePath(run.first), run.first.has_report ? "Report" : "Output") + "</p>";
     if (run.causes.size() > 1 && group.finding.runs.empty()) {
       html +=
@@ -141,7 +151,9 @@ std::string FailingTests(const Night& night, const RunGroup& group,
     html += AdviceHtml(night, group, test) + SightingsTable(group.finding);
     const auto shrunk = std::ranges::find_if(
         test.runs, [&group](const NightRun* one) { return group.ShrunkIn(*one); });
-    html += (shrunk != test.runs.end() ? ShrunkHtml(**shrunk) : "") + "</div>";
+    html +=
+        (shrunk != test.runs.end() ? ShrunkHtml(**shrunk) : Span("quiet", NotShrunkWords(group))) +
+        "</div>";
   }
   return html;
 }

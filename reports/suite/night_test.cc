@@ -75,6 +75,28 @@ TEST(Night, ATestIsFixedOnlyIfItsRunsSaySo) {
                                    "t5 not judged", "t6 not judged"));
 }
 
+TEST(Night, AChangeNamesTheArgumentsAndTheVersionThatDiffer) {
+  Night before = SampleNight({"p"}), now = SampleNight({"f"});
+  before.tests[0].arguments = "raft --rate 100 --nodes 3";
+  now.tests[0].arguments = "raft --nodes 3 --rate 200";
+  before.runs[0].first.store_version = "1.0";
+  now.runs[0].first.store_version = "1.1";
+  const NightDigest digest = DigestNight(now, &before);
+  for (const std::string& text : {NightPage(digest), NightText(digest), NightMarkdown(digest)}) {
+    EXPECT_THAT(text, HasSubstr("arguments: --rate 100 → --rate 200; store version: 1.0 → 1.1"));
+  }
+  EXPECT_THAT(NightPage(digest), HasSubstr("<span>test</span>"));
+}
+
+TEST(Night, ASearchNamesItsFindingAtTheTopAndSaysThatItWasNotShrunk) {
+  Night night = SampleNight({"f"});
+  night.tests[0].explore = {.budget = 60, .finished = true};
+  night.runs[0].first.anomalies = {{"lost", "lost write", "7 is gone."}};
+  const std::string page = NightPage(DigestNight(night));
+  EXPECT_THAT(page.substr(0, page.find("<section")), HasSubstr("<b>lost write</b>: 7 is gone."));
+  EXPECT_THAT(page, HasSubstr("cleave shrink runs/t0/0"));
+}
+
 TEST(Night, EveryOutputHasTheSentenceTheReportAndTheCommand) {
   const Night night = SampleNight({"pf", "fg", "ke"});
   const NightDigest digest = DigestNight(night);

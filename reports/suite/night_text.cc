@@ -86,13 +86,17 @@ std::string CoverageLines(const NightDigest& digest, const std::string& before,
   return text;
 }
 
+std::string DifferencesNote(const TestChange& test) {
+  return test.differences.empty() ? "" : "; changed " + test.differences;
+}
+
 std::string ChangesMarkdown(const NightDigest& digest) {
   std::string text = "\n### Changes since " + Markdown(digest.against) + "\n\n";
   if (digest.changes.empty()) return text + "No test failed in either night.\n";
   text += "| change | test | before | now |\n|---|---|---|---|\n";
   for (const TestChange& test : FirstOf(digest.changes, kMostChanges)) {
     text += "| " + test.change + " | " + Markdown(test.test) + " | " + Markdown(test.before) +
-            " | " + Markdown(test.now) + " |\n";
+            " | " + Markdown(test.now + DifferencesNote(test)) + " |\n";
   }
   return text + LeftOut(digest.changes.size(), kMostChanges, "test");
 }
@@ -136,6 +140,8 @@ std::string NightText(const NightDigest& digest) {
         text += "  " + OneLine(TextAt(shrunk, "summary")) + "\n    " +
                 OneLine(TextAt(shrunk, "command")) + "\n";
       }
+      if (const std::string words = NotShrunkWords(group); !words.empty())
+        text += "  " + OneLine(words) + "\n";
       text += AdviceLines(digest, group, test, "  ", OneLine);
     }
     text += LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
@@ -147,7 +153,7 @@ std::string NightText(const NightDigest& digest) {
   }
   for (const TestChange& test : FirstOf(digest.changes, kMostChanges)) {
     text += OneLine("  " + test.change + ": " + test.test + " (before: " + test.before +
-                    "; now: " + test.now) +
+                    "; now: " + test.now + DifferencesNote(test)) +
             ")\n";
   }
   text += LeftOut(digest.changes.size(), kMostChanges, "test");
