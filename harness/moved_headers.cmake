@@ -62,11 +62,13 @@ cleave_moved_headers(harness/cluster harness/cluster/processes namespace_process
   node_run private_namespaces private_tmp processor_limit relay_signals)
 cleave_moved_headers(harness/controller/own_workload workloads/own operations own_check own_client
   own_plan program workload_file)
+cleave_moved_headers(reports reports/timeline timed_lines)
 # The checker etcd is a part of checkers/mvcc, whose header declares CheckEtcd.
 foreach(name etcd etcd_facts etcd_ops etcd_store etcd_watches)
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/checkers/etcd/${name}.h
     CONTENT "#include \"checkers/mvcc/mvcc.h\"\n")
 endforeach()
-# What this header declared is gone. Released code that only includes it still compiles.
+# What these headers declared is gone. Released code that only includes them still compiles.
+file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/reports/story.h CONTENT "")
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/harness/run/interim_verdict.h CONTENT "")
 include_directories(${PROJECT_BINARY_DIR}/moved)

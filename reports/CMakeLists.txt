@@ -5,11 +5,12 @@ add_custom_command(OUTPUT ${embedded}
   COMMAND ${CMAKE_COMMAND} -DASSETS=${assets} -DOUTPUT=${embedded}
           -P ${CMAKE_CURRENT_SOURCE_DIR}/embed.cmake
   DEPENDS embed.cmake ${assets}/report.css ${assets}/data.js ${assets}/view.js ${assets}/charts.js
-          ${assets}/gaps.js ${assets}/timeline.js ${assets}/page.js
+          ${assets}/gaps.js ${assets}/nodes.js ${assets}/timeline.js ${assets}/logs.js
+          ${assets}/page.js
   VERBATIM)
 add_custom_target(cleave_reports_assets DEPENDS ${embedded})
 
-cleave_library(cleave_reports cleave_pch_core
+cleave_library(cleave_reports cleave_pch_core GLOB *.cc timeline/*.cc
   LINK cleave_run PkgConfig::GRAPHVIZ ZLIB::ZLIB)
 add_dependencies(cleave_reports cleave_reports_assets)
 add_dependencies(cleave_generated cleave_reports_assets)

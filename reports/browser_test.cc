@@ -34,6 +34,8 @@ const probe = async () => {
   const details = document.getElementById('details');
   const canvas = document.getElementById('timeline-canvas');
   addEventListener('error', event => { root.dataset.error = event.message; });
+  const nav = document.querySelector('nav');
+  root.dataset.navigation = nav.scrollWidth <= nav.clientWidth;
   root.dataset.overflow = Math.max(0, root.scrollWidth - innerWidth);
   const accused = document.querySelector('.accused')?.getBoundingClientRect();
   const pane = document.querySelector('.scroll:has(.accused)')?.getBoundingClientRect();
@@ -82,6 +84,58 @@ const probe = async () => {
 probe();
 </script>)";
 
+/// Selects, searches and filters the logs. A sample's line begins with its millisecond.
+constexpr char kLogProbe[] = R"(<script>
+const probe = async () => {
+  const root = document.documentElement, frame = () => new Promise(done => setTimeout(done, 60));
+  while (!root.dataset.ready && !root.dataset.error) await frame();
+  addEventListener('error', event => { root.dataset.error = event.message; });
+  const one = selector => document.querySelector(selector), list = one('#log-lines');
+  const all = selector => [...list.querySelectorAll(selector)];
+  const count = () => one('#log-count').textContent.split(' ')[0];
+  const set = (id, value, type) => {
+    one(id).value = value;
+    one(id).dispatchEvent(new Event(type));
+  };
+  const seconds = row => parseFloat(row.querySelector('time').textContent);
+  const atCursor = () => {
+    const cursor = one('.cursor'), top = cursor.offsetTop - list.scrollTop, time = seconds(cursor);
+    return top >= 0 && top < list.clientHeight && seconds(cursor.previousSibling) <= time &&
+        seconds(cursor.nextSibling) >= time && seconds(cursor.nextSibling) < time + 0.002;
+  };
+  root.dataset.folds = all('.fold').length > 0 && all('.warning').length > 0;
+  const fold = one('.fold'), place = fold.dataset.place;
+  fold.click();
+  root.dataset.unfolds = one(`[data-place="${place}"]`).className;
+  set('#log-level', '0', 'change');
+  const canvas = one('#timeline-canvas'), box = canvas.getBoundingClientRect();
+  canvas.dispatchEvent(new KeyboardEvent('keydown', {key: 'Home'}));
+  const before = seconds(one('.cursor')), at = {clientX: box.left + 99, clientY: box.top + 20};
+  for (const type of ['pointerdown', 'pointerup']) canvas.dispatchEvent(new PointerEvent(type, at));
+  root.dataset.time = atCursor() && seconds(one('.cursor')) < before;
+  one('[data-operation]').click();
+  root.dataset.operation = atCursor() &&
+      one('#details code').textContent.trim() === one('.cursor span').textContent;
+  const first = +list.firstChild.dataset.place;
+  list.scrollTop = list.scrollHeight;
+  list.dispatchEvent(new Event('scroll'));
+  root.dataset.scrolls = list.firstChild.dataset.place > first && list.children.length < 300;
+  one('#log-nodes [value=""]').click();
+  root.dataset.all = count();
+  set('#log-level', '2', 'change');
+  root.dataset.warnings = count();
+  one('#log-nodes [value="n2"]').click();
+  root.dataset.others = count() + ' ' + all('b').some(node => node.textContent === 'n2');
+  set('#log-level', 'fold', 'change');
+  set('#log-search', '"TERM 7 " -leader', 'input');
+  root.dataset.found = count();
+  set('#log-search', 'onerror', 'input');
+  root.dataset.hostile = all('[data-place]').filter(row => row.innerText.includes('<img ')).length;
+  root.dataset.elements = all('img').length;
+};
+probe();
+</script>)";
+
 class Browser : public ::testing::Test {
  protected:
   void SetUp() override {
@@ -90,15 +144,15 @@ class Browser : public ::testing::Test {
 
   /// Loads the page and returns the root element's attributes after the script ran, e.g. `
   /// lang="en" data-ready="true"`.
-  std::string Load(const SampleOptions& options, bool probe, int width = 1280) {
+  std::string Load(const SampleOptions& options, const char* probe, int width = 1280) {
     const SampleRun run = MakeSampleRun(options);
     WriteSampleLogs(options, directory_);
     std::string page =
         RenderReport({directory_, run.history, run.test, run.schedule, run.results}, limits_);
-    if (probe) {
+    if (probe != nullptr) {
       page = std::regex_replace(page, std::regex("<meta http-equiv=[^>]*>"), "",
                                 std::regex_constants::format_first_only);
-      page.insert(page.rfind("</body>"), kProbe);
+      page.insert(page.rfind("</body>"), probe);
     }
     const std::filesystem::path file = directory_ / "report.html";
     std::ofstream(file, std::ios::binary) << page;
@@ -123,13 +177,13 @@ class Browser : public ::testing::Test {
 };
 
 TEST_F(Browser, DrawsUnderItsOwnPolicy) {
-  const std::string root = Load({.operations = 5000, .verdict = "invalid"}, false);
+  const std::string root = Load({.operations = 5000, .verdict = "invalid"}, nullptr);
   EXPECT_THAT(root, HasSubstr("data-ready=\"true\""));
   EXPECT_THAT(root, Not(HasSubstr("data-error")));
 }
 
 TEST_F(Browser, EveryControlWorks) {
-  const std::string root = Load({.operations = 5000, .verdict = "invalid"}, true);
+  const std::string root = Load({.operations = 5000, .verdict = "invalid"}, kProbe);
   EXPECT_THAT(root, HasSubstr("data-probed=\"true\""));
   EXPECT_THAT(root, Not(HasSubstr("data-error")));
   EXPECT_THAT(root, Not(HasSubstr("data-jump=\"undefined\"")));
@@ -137,15 +191,16 @@ TEST_F(Browser, EveryControlWorks) {
   EXPECT_THAT(root, HasSubstr("data-key=\"Event "));
   EXPECT_THAT(root, HasSubstr("data-event=\"Event "));
   EXPECT_THAT(root, HasSubstr("data-completes=\"true\""));
+  EXPECT_THAT(root, HasSubstr("data-navigation=\"true\"")) << "it is cut";
   EXPECT_THAT(root, HasSubstr("data-themed=\"true\""));
   EXPECT_THAT(root, HasSubstr("data-requests=\"0\""));
 }
 
 TEST_F(Browser, APageThatLeavesOperationsOutHasTheSameThroughputAndLinks) {
   const SampleOptions options{.operations = 20'000, .verdict = "invalid"};
-  const std::string whole = Load(options, true);
+  const std::string whole = Load(options, kProbe);
   limits_.operations = 5000;
-  const std::string part = Load(options, true);
+  const std::string part = Load(options, kProbe);
   EXPECT_THAT(part, Not(HasSubstr("data-error")));
   EXPECT_THAT(part, HasSubstr("data-linked=\"true\""));
   EXPECT_THAT(part, HasSubstr("data-lanes=\"10\""));
@@ -158,8 +213,19 @@ TEST_F(Browser, APageThatLeavesOperationsOutHasTheSameThroughputAndLinks) {
   }
 }
 
+TEST_F(Browser, AHundredThousandLogLinesCanBeSelectedSearchedAndFiltered) {
+  const std::string root = Load(
+      {.operations = 5000, .verdict = "invalid", .hostile = "<img onerror=x>", .log_lines = 20'000},
+      kLogProbe);
+  EXPECT_THAT(root, Not(HasSubstr("data-error")));
+  EXPECT_THAT(root, HasSubstr(R"(data-folds="true" data-unfolds="info" data-time="true" )"
+                              R"(data-operation="true" data-scrolls="true" data-all="100,005" )"
+                              R"(data-warnings="1,000" data-others="800 false" data-found="156" )"
+                              R"(data-hostile="4" data-elements="0")"));
+}
+
 TEST_F(Browser, FitsAPhone) {
-  const std::string root = Load({.operations = 3000, .verdict = "invalid"}, true, 360);
+  const std::string root = Load({.operations = 3000, .verdict = "invalid"}, kProbe, 360);
   EXPECT_THAT(root, HasSubstr("data-overflow=\"0\""));
   EXPECT_THAT(root, HasSubstr("data-accused=\"true\"")) << "the accused operation is out of view";
 }
@@ -170,13 +236,13 @@ TEST_F(Browser, HostileTextRunsNothing) {
             .verdict = "invalid",
             .hostile = "</script><script>document.documentElement.dataset.broken=1</script>"
                        "<img src=x onerror=\"document.documentElement.dataset.broken=1\">"},
-           true);
+           kProbe);
   EXPECT_THAT(root, HasSubstr("data-probed=\"true\""));
   EXPECT_THAT(root, Not(HasSubstr(" data-broken")));
 }
 
 TEST_F(Browser, DrawsAMillionOperations) {
-  const std::string root = Load({.operations = 1'000'000}, false);
+  const std::string root = Load({.operations = 1'000'000}, nullptr);
   EXPECT_THAT(root, HasSubstr("data-ready=\"true\""));
 }
 

@@ -29,7 +29,7 @@ std::string RenderCheckers(const ReportInput& input) {
   for (const Json& checker : checkers) {
     const uint64_t anomalies = CountAt(checker, "anomaly-count");
     rows.push_back({"<b>" + Escape(TextAt(checker, "checker")) + "</b>",
-                    VerdictBadge(TextAt(checker, "verdict")), Escape(TextAt(checker, "reason")),
+                    VerdictBadge(TextAt(checker, "verdict")), WithCode(TextAt(checker, "reason")),
                     anomalies == 0 ? "none" : Grouped(anomalies)});
     notes += Doubts(checker);
   }

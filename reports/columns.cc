@@ -136,6 +136,10 @@ std::string ColumnWriter::Render(const char* name) const {
   return RenderColumn({name, delta_ ? "delta" : "plain", bytes_});
 }
 
+std::string RenderBytesColumn(const char* name, std::string bytes) {
+  return RenderColumn({name, "bytes", std::move(bytes)});
+}
+
 std::string Deflate(std::string_view bytes) {
   constexpr int kLevel = 4;  // within 5 % of the default level's size, in half its time
   uLongf size = compressBound(bytes.size());

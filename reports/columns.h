@@ -30,6 +30,9 @@ class ColumnWriter {
   std::string bytes_;
 };
 
+/// Bytes as a <script> element.
+std::string RenderBytesColumn(const char* name, std::string bytes);
+
 std::string Deflate(std::string_view bytes);  // zlib format
 
 /// Returns a <script> element for each column, with its name and coding as attributes. Together

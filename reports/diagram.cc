@@ -21,6 +21,10 @@ int WidthOf(const std::string& text) {
   return static_cast<int>(static_cast<double>(code_points) * kCharWidth);
 }
 
+std::string FaultLabel(const FaultSpan& fault) {
+  return Printable(Shorten(WithoutBackticks(Describe(fault)), kMostFault));
+}
+
 struct Bar {
   uint32_t operation;
   Position call, ret;
@@ -119,7 +123,8 @@ class Diagram {
   std::string NameOf(const Bar& bar) const {
     const std::string& node = history_.node_names()[history_.nodes()[bar.operation]];
     return (node.empty() ? "" : Printable(Shorten(node, 40)) + " · ") + "process " +
-           history_.ProcessName(history_.operations()[bar.operation].process);
+           history_.ProcessName(history_.operations()[bar.operation].process) +
+           (bar.call > final_phase_ ? " · final read, after healing" : "");
   }
 
   /// The x of a position. Positions that are not drawn get an x between their neighbours.
@@ -170,7 +175,7 @@ class Diagram {
   /// Widens the diagram for the text of a fault that lasted beyond the last operation.
   void MakeRoomFor(const FaultSpan& fault) {
     if (!Visible(fault) || fault.last() <= positions_.back()) return;
-    const std::string text = Printable(Shorten(Describe(fault), kMostFault));
+    const std::string text = FaultLabel(fault);
     width_ = std::max(width_, LeftOf(fault) + WidthOf(text) + 16);
   }
 
@@ -180,7 +185,7 @@ class Diagram {
     const int left = LeftOf(fault);
     const int right = fault.last() > positions_.back() ? width_ : At(fault.last());
     const int y = static_cast<int>(fault_rows_++) * kFaultHeight + 2;
-    std::string text = Printable(Shorten(Describe(fault), kMostFault));
+    std::string text = FaultLabel(fault);
     if (WidthOf(text) + 12 > right - left) text = Printable(fault.fault);
     if (WidthOf(text) + 12 > right - left) text = "";
     return "<g class=\"fault " + Kind(fault.fault) + "\"><title>" + Escape(Describe(fault)) +
@@ -253,6 +258,7 @@ class Diagram {
 
   const History& history_;
   Clock clock_;
+  const Position final_phase_ = FinalPhaseOf(history_);
   const DiagramNotes& notes_;
   const int above_bar_, row_height_;
   std::vector<Bar> bars_;

@@ -76,8 +76,8 @@ std::string FaultsThen(const History& history, const std::vector<uint32_t>& oper
   const Position end = SpanOf(history, operations).second;
   std::string html = "<p>Faults active then: ";
   for (size_t f = 0; f < faults.size() && f < kMostFaults; ++f) {
-    html += (f == 0 ? "" : ", ") +
-            Span("chip " + Kind(faults[f].fault), Shorten(Describe(faults[f]), 200));
+    html += (f == 0 ? "" : ", ") + Span("chip " + Kind(faults[f].fault),
+                                        Shorten(WithoutBackticks(Describe(faults[f])), 200));
     std::string during;
     size_t count = 0;
     for (const uint32_t i : operations) {
@@ -122,17 +122,18 @@ DiagramNotes NotesOn(const History& history, const Json& detail,
 }
 
 std::string DiagramOf(const History& history, const std::vector<uint32_t>& operations,
-                      const std::vector<FaultSpan>& faults, const Json& detail) {
+                      const std::vector<FaultSpan>& faults, const Json& detail,
+                      bool name_faults = true) {
   const auto [first, last] = SpanOf(history, operations);
   std::vector<FaultSpan> active;
   for (const FaultSpan& fault : faults) {
-    if (Overlap(fault, first, last)) active.push_back(fault);
+    if (Overlap(fault, first, last) && !NeverStruck(fault)) active.push_back(fault);
   }
   std::vector<uint32_t> drawn = operations;
   const DiagramNotes notes = NotesOn(history, detail, &drawn);
   return "<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"Diagram\">" +
          SpaceTimeDiagram(history, drawn, active, notes) + "</div>" +
-         (faults.empty() ? "" : FaultsThen(history, operations, active, notes));
+         (faults.empty() || !name_faults ? "" : FaultsThen(history, operations, active, notes));
 }
 
 /// The parts of `detail` that the page does not show in another form.
@@ -159,6 +160,17 @@ std::string SqlOfAnomaly(const Json& detail) {
          Escape(TextAt(detail, "schema")) + "</pre></details>";
 }
 
+/// The explanation without its first line.
+std::string ProofOf(const Json& anomaly) {
+  const std::string why = WhyItIsWrong(TextAt(anomaly, "explanation"));
+  const std::string name = TextAt(anomaly, "name");
+  const bool quotes_log = name == "crashed" || name == "did-not-recover";
+  const std::string words = quotes_log ? WhatHappened(why) : why;
+  if (why.empty()) return "";
+  return "<p class=\"explanation\">" + WithCode(words) + "</p>" +
+         (words == why ? "" : "<pre tabindex=\"0\">" + Escape(WhyItIsWrong(why)) + "</pre>");
+}
+
 /// `report` is the address of the page with the timeline; "" means this page.
 std::string RenderAnomaly(const CitedAnomaly& cited, size_t number, const History& history,
                           const Clock& clock, const std::vector<FaultSpan>& faults,
@@ -176,8 +188,8 @@ std::string RenderAnomaly(const CitedAnomaly& cited, size_t number, const Histor
     html += " · key <code>" + Escape(key.is_string() ? key.get<std::string>() : DumpJson(key)) +
             "</code>";
   }
-  html += "</p></header><p class=\"happened\">" + Escape(WhatHappened(explanation)) + "</p>";
-  const std::string graph = DependencyGraph(detail), why = WhyItIsWrong(explanation);
+  html += "</p></header><p class=\"happened\">" + WithCode(WhatHappened(explanation)) + "</p>";
+  const std::string graph = DependencyGraph(detail);
   if (!graph.empty()) {
     html +=
         "<p class=\"quiet\">An arrow leads from a transaction to one that must come later.</p>" +
@@ -185,11 +197,7 @@ std::string RenderAnomaly(const CitedAnomaly& cited, size_t number, const Histor
         (history.node_names().size() > 1 ? ", and on which nodes:</p>" : ":</p>");
   }
   if (!operations.empty()) html += DiagramOf(history, operations, faults, detail);
-  // The sentences below the graph say the same.
-  const bool quotes_log = cited.checker == "crashes" || cited.checker == "recovery";
-  const std::string words = quotes_log ? WhatHappened(why) : why;
-  if (graph.empty() && !why.empty()) html += "<p class=\"explanation\">" + Escape(words) + "</p>";
-  if (words != why) html += "<pre tabindex=\"0\">" + Escape(WhyItIsWrong(why)) + "</pre>";
+  if (graph.empty()) html += ProofOf(anomaly);  // the sentences below a graph say the same
   html += SqlOfAnomaly(detail);
   if (!operations.empty()) {
     html += (operations.size() > kSelfEvident ? PartialOrders(detail, history) : "") +
@@ -234,11 +242,20 @@ std::string RenderAnomaly(const ReportInput& input, size_t number, const std::st
   const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
   if (number >= anomalies.size() || !anomalies[number].anomaly->is_object()) return "";
   return RenderAnomaly(anomalies[number], number, input.history, Clock(input.history),
-                       FaultSpans(input.history), report);
+                       FaultsAsStruck(input.history), report);
+}
+
+std::string PictureOfAnomaly(const History& history, const Json& anomaly) {
+  const Json& detail = At(anomaly, "detail");
+  const std::vector<uint32_t> operations = OperationsOf(anomaly, history);
+  const std::string graph = DependencyGraph(detail);
+  if (!graph.empty()) return graph;
+  if (operations.empty()) return ProofOf(anomaly);
+  return DiagramOf(history, operations, FaultsAsStruck(history), detail, false) + ProofOf(anomaly);
 }
 
 std::string RenderEvidence(const ReportInput& input) {
-  const std::vector<FaultSpan> faults = FaultSpans(input.history);
+  const std::vector<FaultSpan> faults = FaultsAsStruck(input.history);
   const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
   if (anomalies.empty()) return NoAnomaly(input.history, faults);
   const Clock clock(input.history);
@@ -255,9 +272,10 @@ std::string RenderEvidence(const ReportInput& input) {
       open += anomaly;
       continue;
     }
-    collapsed += "<details class=\"log\"><summary>" + Escape(name) + ": " +
-                 Span("quiet", Shorten(WhatHappened(TextAt(cited, "explanation")), 200)) +
-                 "</summary>" + anomaly + "</details>";
+    collapsed +=
+        "<details class=\"log\"><summary>" + Escape(name) + ": " +
+        Span("quiet", WithoutBackticks(Shorten(WhatHappened(TextAt(cited, "explanation")), 200))) +
+        "</summary>" + anomaly + "</details>";
   }
   for (const Json& checker : ListAt(input.results, "checkers")) {
     found += CountAt(checker, "anomaly-count");

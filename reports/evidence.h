@@ -11,4 +11,7 @@ namespace cleave {
 /// address of the run's report, for links to its timeline. Returns "" if there is no such anomaly.
 std::string RenderAnomaly(const ReportInput& input, size_t number, const std::string& report);
 
+/// The shortest proof of an anomaly: its cycle, or else its diagram and its explanation.
+std::string PictureOfAnomaly(const History& history, const Json& anomaly);
+
 }  // namespace cleave

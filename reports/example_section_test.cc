@@ -43,7 +43,7 @@ TEST(ExampleSection, RendersATable) {
   const SampleRun run = MakeSampleRun({.operations = 300});
   const std::string html =
       RenderBusiestKeys({"", run.history, run.test, run.schedule, run.results});
-  EXPECT_THAT(html, ::testing::HasSubstr(">&quot;k7&quot;</td>"));
+  EXPECT_THAT(html, ::testing::HasSubstr(">&quot;k15&quot;</td>"));
 }
 
 TEST(ExampleSection, IsWhatTheReadmeShows) {

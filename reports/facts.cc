@@ -2,6 +2,7 @@
 #include "reports/facts.h"
 
 #include "harness/base/visible_text.h"
+#include "harness/base/words.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -57,6 +58,15 @@ std::string Describe(const FaultSpan& fault) {
   const Json& place = EvidenceOfPlace(fault);
   if (!place.is_null()) return TextAt(place, "place");
   std::string text = fault.fault;
+  if (fault.injected.contains("how") && fault.healed) {
+    const std::string node = TextAt(At(fault.removed, "evidence"), "restarted");
+    return text + (node.empty() ? ", which never struck" : ", which only restarted " + node);
+  }
+  if (const std::string change = TextAt(fault.injected, "change"); !change.empty()) {
+    const bool drifts = fault.injected.contains("ppm");
+    return text + " " + change + " by " + DumpJson(At(fault.injected, drifts ? "ppm" : "ms")) +
+           (drifts ? " ppm: " : " ms: ") + Join(fault.nodes, " ");
+  }
   const std::string shape = TextAt(fault.parameters, "shape", TextAt(fault.injected, "shape"));
   if (!shape.empty() && shape != "groups") text += " " + shape;  // the groups are added below
   const Json& groups = At(fault.injected, "groups").is_array() ? At(fault.injected, "groups")
@@ -72,6 +82,46 @@ std::string Describe(const FaultSpan& fault) {
   if (!fault.nodes.empty()) text += ":";
   for (const std::string& node : fault.nodes) text += " " + node;
   return text;
+}
+
+std::string WithoutBackticks(std::string text) {
+  std::erase(text, '`');
+  return text;
+}
+
+std::vector<FaultSpan> FaultsAsStruck(const History& history) {
+  std::vector<FaultSpan> faults = FaultSpans(history);
+  const auto times = history.times();
+  for (FaultSpan& fault : faults) {
+    const Json& evidence = EvidenceOfPlace(fault);
+    if (!evidence.contains("after-ms") || !fault.stopped || fault.begun.time == kNoTime) continue;
+    const auto waited = static_cast<int64_t>(std::min(CountAt(evidence, "after-ms"), 1ul << 40));
+    const int64_t time = std::min(fault.begun.time + waited * 1'000'000, fault.stopped.time);
+    const auto next = std::ranges::lower_bound(times, time, {}, &Times::call);
+    const Position call =
+        next == times.end() ? kNever : history.operations()[next - times.begin()].call;
+    fault.asked = fault.begun = {std::min(call, fault.stopped.position), time};
+  }
+  return faults;
+}
+
+bool NeverStruck(const FaultSpan& fault) {
+  return fault.refused ||
+         (fault.injected.contains("how") && fault.healed && EvidenceOfPlace(fault).is_null() &&
+          !At(fault.removed, "evidence").contains("restarted"));
+}
+
+bool EndsServers(const FaultSpan& fault) {
+  return At(At(fault.injected, "evidence"), "gone") == true ||
+         At(EvidenceOfPlace(fault), "gone") == true;
+}
+
+Position FinalPhaseOf(const History& history) {
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != "phase") continue;
+    if (TextAt(history.values().ToJson(event.value), "phase") == "final") return event.position;
+  }
+  return kNever;
 }
 
 std::string Kind(const std::string& fault) {

@@ -18,6 +18,19 @@ const Json& EvidenceOfPlace(const FaultSpan& fault);
 /// A short description of a fault: "partition halves: n1 n2 | n3 n4 n5", "kill: n3".
 std::string Describe(const FaultSpan& fault);
 
+/// For places that cannot set code apart, such as a drawing.
+std::string WithoutBackticks(std::string text);
+
+/// FaultSpans, in which a fault at a system call begins when it struck, not when its trap was set.
+std::vector<FaultSpan> FaultsAsStruck(const History& history);
+/// Whether the fault was refused, or its trap was never sprung. Pictures leave such a fault out.
+bool NeverStruck(const FaultSpan& fault);
+/// Whether the servers of the fault's nodes were down until it healed.
+bool EndsServers(const FaultSpan& fault);
+
+/// The event with which the final reads begin; kNever if there is none.
+Position FinalPhaseOf(const History& history);
+
 /// The style class of a fault, e.g. "kind-partition"; "kind-other" if the fault has no class.
 std::string Kind(const std::string& fault);
 

@@ -61,8 +61,9 @@ std::string RenderHeld(const ReportInput& input) {
   const RunFigures figures = FiguresOf(input.results);
   // Never judged, or a history without times.
   if (figures.answers_per_second.empty() || figures.served_share.empty()) return "";
+  const std::string level = LevelWords(figures);
   std::string html =
-      Figure(LevelWords(figures), "strongest consistency that held") +
+      Figure(level, level.starts_with("not ") ? "consistency" : "strongest consistency that held") +
       Figure(WrongWords(figures), "lost or wrong") +
       Figure(Percent(figures.served_share[0]), "availability") +
       Figure(Grouped(std::llround(figures.answers_per_second[0])), "throughput (ops/s)");

@@ -1,6 +1,7 @@
 // Renders report.html: banner, navigation, sections, and the data for the script.
 #include <algorithm>
 #include <cstdio>
+#include <numeric>
 
 #include "harness/base/write_file.h"
 #include "reports/facts.h"
@@ -10,6 +11,8 @@
 #include "reports/registry.h"
 #include "reports/report.h"
 #include "reports/selection.h"
+#include "reports/timeline/timeline_data.h"
+#include "reports/timeline/violation.h"
 
 namespace cleave {
 namespace {
@@ -25,7 +28,7 @@ std::string Why(const ReportInput& input, const std::string& verdict) {
   for (const Json& checker : ListAt(input.results, "checkers")) {
     if (TextAt(checker, "verdict") != verdict) continue;
     html += "<p class=\"why\"><b>" + Escape(TextAt(checker, "checker")) +
-            "</b>: " + Escape(Shorten(TextAt(checker, "reason"), 800)) + "</p>";
+            "</b>: " + WithCode(Shorten(TextAt(checker, "reason"), 800)) + "</p>";
   }
   return html;
 }
@@ -70,18 +73,8 @@ std::string Headline(const ReportInput& input, const std::string& verdict) {
 
 /// What the first anomaly is, so that the head says it in one sentence; "" if there is none.
 std::string FirstAnomaly(const ReportInput& input) {
-  const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
-  if (anomalies.empty()) return "";
-  return Shorten(WhatHappened(TextAt(*anomalies[0].anomaly, "explanation")), 400);
-}
-
-/// Sentences quote system calls in backticks, as the terminal shows them.
-std::string WithCode(std::string_view text) {
-  const size_t open = text.find('`');
-  const size_t close = open == text.npos ? open : text.find('`', open + 1);
-  if (close == text.npos) return Escape(text);
-  return Escape(text.substr(0, open)) + "<code>" + Escape(text.substr(open + 1, close - open - 1)) +
-         "</code>" + WithCode(text.substr(close + 1));
+  const std::optional<FirstViolation> first = FirstViolationOf(input);
+  return first ? Shorten(WhatHappened(TextAt(first->anomaly, "explanation")), 400) : "";
 }
 
 std::string HealthNotes(const ReportInput& input) {
@@ -125,18 +118,22 @@ std::string Banner(const ReportInput& input) {
 
 Json FaultsForPage(const ReportInput& input, const Clock& clock, size_t most) {
   Json faults = Json::array();
-  const std::vector<FaultSpan> spans = FaultSpans(input.history);
+  const std::vector<FaultSpan> spans = FaultsAsStruck(input.history);
   const std::vector<NodeRecoveries> recoveries = Recoveries(input.history, clock, spans);
   for (const size_t i : SelectFaults(input.history, input.results, spans, most)) {
     const FaultSpan& span = spans[i];
-    if (span.refused) continue;
+    if (NeverStruck(span)) continue;
     const int64_t end = span.healed ? clock.At(span.healed) : clock.end();
     int64_t recovered = end;  // when the last node answered again
     for (const auto& [node, time] : recoveries[i]) recovered = std::max(recovered, time);
     faults.push_back({{"fault", span.fault},
                       {"kind", Kind(span.fault)},
-                      {"text", Shorten(Describe(span), 160)},
+                      {"text", Shorten(WithoutBackticks(Describe(span)), 160)},
+                      {"nodes", span.nodes},
+                      {"down", EndsServers(span)},
+                      {"cut", ListAt(At(span.injected, "evidence"), "cut")},
                       {"start", clock.At(span.begun ? span.begun : span.asked)},
+                      {"stopped", span.healed ? clock.At(span.stopped) : end},
                       {"end", end},
                       {"recovered", recovered}});
   }
@@ -193,20 +190,30 @@ std::string UndrawnFaultsNote(const History& history, size_t most) {
          Grouped(faults) + " faults.</p>";
 }
 
-}  // namespace
+/// The places of the sections, in the order of the page. After a first violation, its reader
+/// wants the timeline, and then the proofs.
+std::vector<size_t> OrderOfSections(bool failed) {
+  std::vector<size_t> order(Sections().size());
+  std::iota(order.begin(), order.end(), 0);
+  if (!failed) return order;
+  for (const std::string_view name : {"evidence", "timeline", "migration", "failovers", "first"}) {
+    std::ranges::stable_partition(order, [name](size_t i) { return Sections()[i].name == name; });
+  }
+  return order;
+}
 
-std::string RenderReport(const ReportInput& input) { return RenderReport(input, {}); }
-
-std::string RenderReport(const ReportInput& input, const ReportLimits& limits) {
-  constexpr size_t kFrameBytes = 100'000;  // style, script, banner and headings
+std::string RenderPage(const ReportInput& input, const ReportLimits& limits, TimedLines lines) {
+  constexpr size_t kFrameBytes = 120'000;  // style, script, banner and headings
   std::vector<std::string> contents = SectionContents(input, limits.bytes / 2);
-  const std::string page_data = EscapeJson(PageData(input, limits.faults));
-  size_t used = kFrameBytes + page_data.size();
+  Json data = PageData(input, limits.faults);
+  const std::string logs = TimelineColumns(input, std::move(lines), limits.bytes / 4, &data);
+  const std::string page_data = EscapeJson(data);
+  size_t used = kFrameBytes + page_data.size() + logs.size();
   for (const std::string& content : contents) used += content.size();
   const OperationData operations =
       FitOperations(input, limits.operations, limits.bytes - std::min(used, limits.bytes));
   std::string navigation, body;
-  for (size_t i = 0; i < contents.size(); ++i) {
+  for (const size_t i : OrderOfSections(input.test && data.contains("first"))) {
     const Section& section = Sections()[i];
     std::string& content = contents[i];
     if (content.empty()) continue;
@@ -231,12 +238,25 @@ std::string RenderReport(const ReportInput& input, const ReportLimits& limits) {
                      : "Written by Cleave from the run directory. <code>cleave report RUN</code> "
                        "writes it again.";
   frame.data = "<script type=\"application/json\" id=\"page-data\">" + page_data + "</script>\n" +
-               operations.elements;
+               operations.elements + logs;
   return RenderFrame(frame);
 }
 
+}  // namespace
+
+std::string RenderReport(const ReportInput& input) { return RenderReport(input, {}); }
+
+std::string RenderReport(const ReportInput& input, const ReportLimits& limits) {
+  return RenderPage(input, limits, ReadTimedLines(input));
+}
+
 void WriteReport(const ReportInput& input, const std::filesystem::path& html) {
-  ReplaceFile(html, RenderReport(input));
+  TimedLines lines = ReadTimedLines(input);
+  const bool failed_run = !lines.lines.empty() && !AnomaliesOf(input.results).empty() &&
+                          html == input.run_directory / "report.html";
+  const std::string text = failed_run ? TimelineText(lines) : "";
+  ReplaceFile(html, RenderPage(input, {}, std::move(lines)));
+  if (failed_run) ReplaceFile(input.run_directory / kTimelineFile, text);
 }
 
 void WriteJUnit(const ReportInput& input, const std::filesystem::path& xml) {

@@ -7,10 +7,10 @@ namespace cleave {
 namespace {
 
 constexpr Section kSections[] = {
+    {"first", "First violation", RenderFirstViolation},
     {"held", "What held", RenderHeld},
     {"migration", "Migration", RenderMigration},
     {"evidence", "Evidence", RenderEvidence},
-    {"story", "Step by step", RenderStory},
     {"run", "What was tested", RenderRun},
     {"checkers", "Checkers", RenderCheckers},
     {"timeline", "Timeline", RenderTimeline},

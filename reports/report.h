@@ -17,7 +17,8 @@ struct ReportLimits {
 };
 
 /// Writes a single HTML file that needs no network. 1,000,000 operations take a few seconds. Throws
-/// std::system_error with the path if the file cannot be written.
+/// std::system_error with the path if the file cannot be written. Beside the report.html of a run
+/// with an anomaly it writes timeline.txt, which has the merged logs for grep and less.
 void WriteReport(const ReportInput& input, const std::filesystem::path& html);
 /// Returns the page as text, without writing a file.
 std::string RenderReport(const ReportInput& input);

@@ -38,7 +38,7 @@ TEST_P(Hostile, TextStaysTextEverywhere) {
                          std::sregex_iterator());
   };
   EXPECT_EQ(count("<script"), count("</script>"));
-  EXPECT_EQ(count("<script"), 1 + 14 + 1);  // data, columns, code
+  EXPECT_EQ(count("<script"), 1 + 18 + 1);  // data, columns, code
   EXPECT_FALSE(Json(page).dump().empty());  // valid UTF-8, or this throws
 }
 INSTANTIATE_TEST_SUITE_P(
@@ -111,7 +111,7 @@ TEST(Report, LogsAreCutToTheirLastLines) {
   WriteSampleLogs({}, directory.path());
   const std::string page = Render(MakeSampleRun({.operations = 30}), directory.path());
   EXPECT_THAT(page, HasSubstr("499 INFO"));
-  EXPECT_THAT(page, Not(HasSubstr("\n200 INFO")));
+  EXPECT_THAT(page, Not(HasSubstr(" 200 INFO")));
   EXPECT_THAT(page, HasSubstr("href=\"nodes/n1/raft.log\""));
 }
 

@@ -8,9 +8,10 @@
 
 namespace cleave {
 
+std::string RenderFirstViolation(const ReportInput& input);  // first_violation.cc
+
 std::string RenderHeld(const ReportInput& input);          // held.cc
 std::string RenderEvidence(const ReportInput& input);      // evidence.cc
-std::string RenderStory(const ReportInput& input);         // story.cc
 std::string RenderRun(const ReportInput& input);           // run.cc
 std::string RenderMigration(const ReportInput& input);     // migration.cc
 std::string RenderCheckers(const ReportInput& input);      // checkers.cc

@@ -1,5 +1,5 @@
-// The frame of the timeline: its controls, its canvases and its details. assets/timeline.js draws
-// the timeline from the columns at the end of the page.
+// The frame of the timeline: its controls, its canvases, its details and its list of log lines.
+// assets/timeline.js and assets/logs.js fill them from the columns at the end of the page.
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
@@ -16,6 +16,22 @@ std::string OutcomeFilter(const char* outcome, const char* meaning) {
   return std::string("<label class=\"outcome ") + outcome + "\" title=\"" + meaning +
          "\"><input type=\"checkbox\" checked data-outcome=\"" + outcome + "\"> " + outcome +
          "</label>";
+}
+
+std::string LogPanel(bool failed) {
+  return std::string(
+             "<div id=\"log-panel\" hidden><div class=\"toolbar\" role=\"toolbar\" "
+             "aria-label=\"Logs\"><input type=\"search\" id=\"log-search\" "
+             "aria-label=\"Search the logs\" placeholder=\"Search the logs: term -heartbeat\">"
+             "<select id=\"log-level\" class=\"button\" aria-label=\"Level\">"
+             "<option value=\"fold\">Fold routine lines</option>"
+             "<option value=\"0\">All lines</option><option value=\"1\">Info and above</option>"
+             "<option value=\"2\">Warnings and errors</option><option value=\"3\">Errors</option>"
+             "</select><span id=\"log-nodes\"></span>"
+             "<span id=\"log-count\" class=\"quiet\" role=\"status\"></span>") +
+         (failed ? "<a class=\"quiet\" href=\"timeline.txt\">timeline.txt</a>" : "") +
+         "</div><div id=\"log-lines\" tabindex=\"0\" role=\"region\" "
+         "aria-label=\"The logs of all nodes\"></div></div>";
 }
 
 }  // namespace
@@ -39,11 +55,14 @@ std::string RenderTimeline(const ReportInput& input) {
          "<p id=\"search-result\" class=\"quiet\" role=\"status\"></p>"
          "<canvas id=\"timeline-canvas\" class=\"chart\" tabindex=\"0\" role=\"application\" "
          "aria-roledescription=\"timeline\" aria-describedby=\"timeline-help\" "
-         "aria-label=\"Operations by process over time\"></canvas>"
+         "aria-label=\"Operations by node and process over time\"></canvas>"
          "<canvas id=\"overview-canvas\" class=\"chart\" aria-hidden=\"true\"></canvas>"
-         "<div id=\"details\" class=\"details\" aria-live=\"polite\"><p class=\"quiet\">"
-         "Select an operation to see its details.</p></div>"
+         "<div id=\"details\" class=\"details\" aria-live=\"polite\"></div>" +
+         LogPanel(anomalies && !input.run_directory.empty()) +
          "<details class=\"help\"><summary>Mouse and keyboard</summary><p id=\"timeline-help\">"
+         "Click on a time or an operation to see the logs around it, and on a line to see all of "
+         "it. A line has the time of its own stamp, without injected clock skew, or else the time "
+         "at which Cleave saw it. "
          "Drag to move. Pinch or use Ctrl + wheel to zoom; while the timeline has the focus, the "
          "wheel alone zooms. Double-click to zoom in. Keys: ← → select the previous or next "
          "operation of a process, ↑ ↓ select another process, + − zoom, Shift + ← → move, Page Up "

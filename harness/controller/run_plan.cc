@@ -46,6 +46,7 @@
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/service_gate.h"
+#include "reports/timeline/violation.h"
 #include "targets/releases/releases.h"
 #include "targets/tuning/tuning.h"
 #include "workloads/own/workload_file.h"
@@ -248,7 +249,14 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   const std::string mistake = MistakeOfWorkload(judgement);
   if (!brief && outcome.error_cause != kSetupFailed && outcome.error_cause != kWorkloadFailed &&
       mistake.empty()) {
-    std::cout << ForStandardOutput(Summary(judgement, run.history), "the report") << std::flush;
+    std::string next;
+    if (judgement.verdict == Verdict::kInvalid) {
+      for (const auto& [purpose, command] : NextCommands(CleaveAsCalled(), directory)) {
+        next += "  " + purpose + ": " + command + "\n";
+      }
+    }
+    std::cout << ForStandardOutput(Summary(judgement, run.history), "the report", next)
+              << std::flush;
   }
   if (!mistake.empty()) {
     std::cerr << "cleave: " << Redact(mistake)

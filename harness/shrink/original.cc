@@ -13,7 +13,7 @@
 #include "nemesis/registry.h"
 #include "reports/facts.h"
 #include "reports/html.h"
-#include "reports/story.h"
+#include "reports/timeline/violation.h"
 
 namespace cleave {
 namespace {
@@ -185,7 +185,7 @@ std::vector<int64_t> AccusedTimes(const RecordedRun& run, const std::string& nam
   const Json results = TryParseJson(ReadFileEnd(run.directory / "results.json"));
   for (const CitedAnomaly& cited : AnomaliesOf(results)) {
     if (TextAt(*cited.anomaly, "name") != name || !times.empty()) continue;
-    for (const StoryEvent& event : AccusedEvents(run.history, *cited.anomaly)) {
+    for (const AccusedEvent& event : AccusedEvents(run.history, *cited.anomaly)) {
       // Final reads only reveal what went wrong before.
       if (event.time - phase.begin > phase.length) continue;
       times.push_back(event.end - phase.step.value_or(phase.begin));

@@ -6,7 +6,6 @@
 #include "reports/facts.h"
 #include "reports/frame.h"
 #include "reports/html.h"
-#include "reports/story.h"
 
 namespace cleave {
 namespace {
@@ -63,11 +62,10 @@ std::string ShrinkPage(const Json& result, const std::filesystem::path& director
     frame.body += "<section id=\"" + id + "\"><h2>" + title + "</h2>" + html + "</section>";
   };
   add("schedule", "Schedule", ShrinkRecipe(result));
-  add("story", "Step by step",
-      "<p>This is <a href=\"run/report.html\">one run</a> of the schedule. Its times include the "
-      "store's start, and other nodes may have the roles.</p>" +
-          StoryHtml(StoryOf(input, anomaly)));
-  add("evidence", "Evidence", RenderAnomaly(input, shown, "run/report.html"));
+  add("evidence", "Evidence",
+      "<p>This is one run of the schedule, in which other nodes may have the roles. Its <a "
+      "href=\"run/report.html#timeline\">timeline</a> has the faults and the logs.</p>" +
+          RenderAnomaly(input, shown, "run/report.html"));
   add("trail", "How it shrank",
       JsonToHtml(result["trail"], "The changes that were kept, out of " +
                                       Grouped(CountAt(result, "runs")) + " runs"));

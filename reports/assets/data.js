@@ -59,6 +59,7 @@ const loadColumns = async () => {
   run.outcome = Uint8Array.from(column('outcome'));
   loadTexts(raw['text-size'], raw.text);
   if (raw.index) loadSelection(column);
+  if (raw['log-text']) loadLogs(column, raw['log-text']);
 };
 
 // The process of an operation, as the history's file has it.

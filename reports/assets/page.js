@@ -1,7 +1,7 @@
 // Handles the reader's input (keys, pointers, search, theme, copying), and starts the page.
 const hit = event => {
   const box = timeline.canvas.getBoundingClientRect(), shape = geometry();
-  const x = event.clientX - box.left, row = Math.floor((event.clientY - box.top - shape.head) / shape.rowHeight);
+  const x = event.clientX - box.left, row = shape.tops.findIndex(top => top > event.clientY - box.top) - 1;
   const lane = timeline.lanes[row + timeline.top];
   if (!lane || row < 0 || row >= shape.rows || x < laneLeft) return -1;
   const slack = (view.to - view.from) / box.width * 4, time = timeAt(x, box.width);
@@ -62,12 +62,12 @@ const onKey = event => {
   action();
 };
 
-// One pointer drags, and two pointers pinch. A press without a movement selects an operation.
+// One pointer drags, and two pointers pinch. A press without a movement selects an operation or a time.
 const startPointers = canvas => {
   const pointers = timeline.pointers;
   let moved = 0;
   canvas.addEventListener('pointerdown', event => {
-    canvas.setPointerCapture(event.pointerId);
+    if (event.isTrusted) canvas.setPointerCapture(event.pointerId);
     pointers.set(event.pointerId, event);
     moved = 0;
   });
@@ -95,7 +95,10 @@ const startPointers = canvas => {
     pointers.set(event.pointerId, event);
   });
   const end = event => {
-    if (pointers.delete(event.pointerId) && event.type === 'pointerup' && moved < 4) select(hit(event), false);
+    if (!pointers.delete(event.pointerId) || event.type !== 'pointerup' || moved >= 4) return;
+    const i = hit(event), time = timeAt(event.clientX - canvas.getBoundingClientRect().left, canvas.clientWidth);
+    select(i, false);
+    if (i < 0) selectTime(Math.min(Math.max(time, 0), run.end));
   };
   for (const type of ['pointerup', 'pointercancel']) canvas.addEventListener(type, end);
   canvas.addEventListener('pointerleave', () => { timeline.hovered = -1; redraw(); });
@@ -199,6 +202,20 @@ const startControls = () => {
       select(i, true);
     });
   }
+  for (const link of document.querySelectorAll('[data-time]')) {
+    link.addEventListener('click', () => {
+      showFirstViolation();
+      selectTime(+link.dataset.time);
+    });
+  }
+};
+
+// Shows the time from the faults before the first violation to that violation.
+const showFirstViolation = () => {
+  const {from, moment: end} = page.first, margin = Math.max((end - from) * 0.15, 1e9);
+  timeline.anomaly = page.first.anomaly;
+  show(from - margin, end + margin);
+  selectTime(end);
 };
 
 const startTimeline = () => {
@@ -211,6 +228,7 @@ const startTimeline = () => {
   startPointers(timeline.canvas);
   startOverview(timeline.overview);
   startControls();
+  startLogs();
   addPainter(timeline.canvas, drawTimeline);
   addPainter(timeline.overview, drawOverview);
 };
@@ -242,6 +260,14 @@ const showAccused = () => {
   }
 };
 
+// The first screen has room for a few lines of a crash: the top of its backtrace, or else its last words.
+const showCrash = () => {
+  const quote = document.querySelector('#first pre');
+  if (!quote || /From \S+:$/.test(quote.previousSibling.textContent)) return;
+  const lines = quote.textContent.split('\n'), at = lines.lastIndexOf('Backtrace:');
+  quote.scrollTop = quote.scrollHeight * (at < 0 ? 1 : at / lines.length);
+};
+
 const startCopying = () => {
   for (const button of document.querySelectorAll('[data-copy]')) {
     button.addEventListener('click', async () => {
@@ -264,12 +290,14 @@ const start = async () => {
   startTheme();
   startCopying();
   showAccused();
+  showCrash();
   addEventListener('toggle', showAccused, true);  // a diagram that was collapsed had no size
   try {
     await loadColumns();
     startTimeline();
     startCharts();
     showAll();
+    if (page.first && logs.count > 0) showFirstViolation();
     paintEverything();
     addEventListener('resize', redraw);
     addEventListener('scroll', schedulePaint, {passive: true});

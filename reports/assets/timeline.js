@@ -1,8 +1,9 @@
-// Draws the timeline, with a lane for each client thread. A process keeps its lane. When an unknown outcome
+// Draws the timeline. Each node has a strip (nodes.js), and below it a lane for each client thread that it served.
+// A process keeps its lane. When an unknown outcome
 // ends the process, the next process of the thread takes over the lane. Lanes store their operations in order,
 // with running counts of fails and infos. So two binary searches find the content of any pixel, exactly and at
 // any zoom level, without precomputed levels of detail.
-const timeline = {lanes: [], lane: null, top: 0, selected: -1, anomaly: -1, hovered: -1,
+const timeline = {lanes: [], lane: null, top: 0, selected: -1, anomaly: -1, hovered: -1, cursor: 0,
                   shown: [true, true, true], key: 0, ink: null, pointers: new Map()};
 const laneLeft = 58, mostDetail = 6000;
 
@@ -33,13 +34,23 @@ const assignLanes = () => {
       retired.push({lane: at, end, wanted: lanes[at].wanted});
     }
   }
-  // Sort the lanes by the number of their first process.
-  const order = lanes.map((_, i) => i).sort((a, b) => lanes[a].first - lanes[b].first);
-  const rank = new Uint32Array(lanes.length);
-  order.forEach((old, place) => { rank[old] = place; });
-  for (let i = 0; i < run.count; ++i) lane[i] = rank[lane[i]];
-  timeline.lane = lane;
-  timeline.laneCount = lanes.length;
+  groupByNode(lane, lanes.map(({first}) => first));
+};
+
+// Splits the threads' lanes by node, and sorts them by node and by the number of their first process. A node's
+// strip is a lane without operations.
+const groupByNode = (lane, firstProcess) => {
+  const names = namesOfNodes(), placeOfNode = page.nodes.map(name => names.indexOf(name)), threads = firstProcess.length;
+  const rows = names.map((name, node) => ({name, node, first: -Infinity})), rowOf = new Map();
+  const keyOf = i => run.node[i] * threads + lane[i];
+  for (let i = 0; i < run.count; ++i) {
+    if (rowOf.has(keyOf(i))) continue;
+    rows.push({node: placeOfNode[run.node[i]], first: firstProcess[lane[i]]});
+    rowOf.set(keyOf(i), rows.at(-1));
+  }
+  rows.sort((a, b) => a.node - b.node || a.first - b.first).forEach((row, place) => { row.place = place; });
+  for (let i = 0; i < run.count; ++i) lane[i] = rowOf.get(keyOf(i)).place;
+  Object.assign(timeline, {lane, laneCount: rows.length, nodeCount: names.length, nodeOf: rows.map(row => row.name)});
 };
 
 // Fills the lanes with the operations that pass the filters.
@@ -62,18 +73,28 @@ const fillLanes = () => {
 const placeAt = (lane, time, low = 0) =>
   firstPlace(low, lane.used, place => run.call[lane.operations[place]] < time);
 
+// The visible rows begin with timeline.top. `tops` has the y of each, and of the end of the last one.
 const geometry = () => {
-  const canvas = timeline.canvas, width = canvas.clientWidth || 600;
-  const room = Math.min(Math.max(innerHeight * 0.6, 240), 560);
-  const rowHeight = Math.min(Math.max(Math.floor(room / timeline.laneCount), 12), 28);
-  const rows = Math.min(Math.max(Math.floor(room / rowHeight), 1), timeline.laneCount);
-  timeline.top = Math.min(Math.max(timeline.top, 0), timeline.laneCount - rows);
-  return {width, rowHeight, rows, head: faultSpace, height: faultSpace + rows * rowHeight + 22};
+  const {canvas, laneCount, nodeCount, nodeOf} = timeline, width = canvas.clientWidth || 600;
+  // The logs must fit on the screen too.
+  const room = Math.min(Math.max(innerHeight * (logs.count > 0 ? 0.38 : 0.6), 240, nodeCount * (nodeHeight + 24)), 560);
+  const share = Math.floor((room - nodeCount * nodeHeight) / (laneCount - nodeCount));
+  const rowHeight = nodeCount > 0 ? Math.min(Math.max(share, 5), 18) : Math.min(Math.max(share, 12), 28);
+  const heightOf = row => nodeOf[row] === undefined ? rowHeight : nodeHeight;
+  let lastTop = laneCount - 1;
+  for (let used = heightOf(lastTop); lastTop > 0 && (used += heightOf(lastTop - 1)) <= room;) --lastTop;
+  timeline.top = Math.min(Math.max(timeline.top, 0), lastTop);
+  const head = nodeCount > 0 ? 16 : faultSpace, tops = [head];
+  for (let row = timeline.top; row < laneCount && tops.at(-1) + heightOf(row) <= head + room; ++row) {
+    tops.push(tops.at(-1) + heightOf(row));
+  }
+  return {width, rowHeight, rows: tops.length - 1, head, tops, height: tops.at(-1) + 22};
 };
 const xOf = (time, width) => laneLeft + (time - view.from) / (view.to - view.from) * (width - laneLeft);
 const timeAt = (x, width) => view.from + (x - laneLeft) / (width - laneLeft) * (view.to - view.from);
 
 const drawOperation = (context, i, y, height, width) => {
+  if (height < 8) [y, height] = [y - 1, height + 3];  // a thin lane has no room for margins
   const outcome = run.outcome[i], from = xOf(run.call[i], width);
   const to = Math.max(xOf(endOf(i), width), from + 1.5), left = Math.max(from, laneLeft - 2);
   const wide = Math.min(to, width + 2) - left;
@@ -135,7 +156,7 @@ const outline = (context, i, width, shape, colour) => {
   if (row < 0 || row >= shape.rows) return;
   const from = xOf(run.call[i], width), to = Math.max(xOf(endOf(i), width), from + 6);
   if (to < laneLeft || from > width) return;
-  const y = shape.head + row * shape.rowHeight;
+  const y = shape.tops[row];
   context.strokeStyle = colour;
   context.lineWidth = 2;
   context.strokeRect(from - 2, y, to - from + 4, shape.rowHeight);
@@ -147,10 +168,33 @@ const processAt = lane => {
   return place < 0 ? '' : 'p ' + processOf(lane.operations[place]);
 };
 
+const drawNodeName = (context, name, y, width) => {
+  context.fillStyle = palette.quiet;
+  context.fillRect(0, y, width, 0.5);
+  context.save();
+  context.fillStyle = palette.ink;
+  context.font = '650 13px ' + palette.font;
+  context.fillText(name, 4, y + 11, laneLeft - 8);
+  context.restore();
+};
+
+// Draws a line at the first violation, and one at the selected time.
+const drawMoments = (context, width, shape) => {
+  const marks = [[page.first?.moment, palette.warn, 'first violation']];
+  if (logs.count > 0 && timeline.cursor !== page.first?.moment) marks.push([timeline.cursor, palette.accent, '']);
+  for (const [time, colour, label] of marks) {
+    if (!(time >= view.from && time <= view.to)) continue;
+    const x = xOf(time, width), room = context.measureText(label).width;
+    context.fillStyle = colour;
+    context.fillRect(x - 0.75, shape.head - 12, 1.5, shape.tops.at(-1) - shape.head + 12);
+    if (timeline.nodeCount > 0) context.fillText(label, x - room > laneLeft ? x - room - 4 : x + 4, 8);
+  }
+};
+
 const drawTimeline = () => {
   const shape = geometry(), {context, width} = prepare(timeline.canvas, shape.height);
-  const bottom = shape.head + shape.rows * shape.rowHeight;
-  drawFaultBands(context, laneLeft, width, shape.head, bottom - shape.head);
+  const bottom = shape.tops.at(-1), nodes = timeline.nodeOf.slice(timeline.top, timeline.top + shape.rows);
+  if (timeline.nodeCount === 0) drawFaultBands(context, laneLeft, width, shape.head, bottom - shape.head);
   drawTimeAxis(context, laneLeft, width, bottom, shape.head);
   const rows = timeline.lanes.slice(timeline.top, timeline.top + shape.rows);
   const ranges = rows.map(lane => [Math.max(placeAt(lane, view.from) - 1, 0), placeAt(lane, view.to)]);
@@ -160,7 +204,11 @@ const drawTimeline = () => {
   context.rect(laneLeft, shape.head, width - laneLeft, bottom - shape.head);
   context.clip();
   rows.forEach((lane, row) => {
-    const y = shape.head + row * shape.rowHeight;
+    const y = shape.tops[row];
+    if (nodes[row] !== undefined) {
+      const next = nodes.findIndex((name, later) => later > row && name !== undefined);
+      return drawNode(context, nodes[row], y, shape.tops.at(next), width);
+    }
     if (!detailed) return drawDense(context, lane, y, shape.rowHeight, width);
     for (let place = ranges[row][0]; place < ranges[row][1]; ++place) {
       drawOperation(context, lane.operations[place], y, shape.rowHeight, width);
@@ -173,11 +221,15 @@ const drawTimeline = () => {
   if (timeline.hovered >= 0) outline(context, timeline.hovered, width, shape, palette.quiet);
   if (timeline.selected >= 0) outline(context, timeline.selected, width, shape, palette.accent);
   context.restore();
+  drawMoments(context, width, shape);
+  rows.forEach((lane, row) => {
+    if (nodes[row] !== undefined) return drawNodeName(context, nodes[row], shape.tops[row], width);
+    context.fillStyle = palette.quiet;
+    if (shape.rowHeight >= 10) context.fillText(processAt(lane), 4, shape.tops[row] + shape.rowHeight / 2);
+  });
   context.fillStyle = palette.quiet;
-  rows.forEach((lane, row) =>
-    context.fillText(processAt(lane), 4, shape.head + (row + 0.5) * shape.rowHeight));
   for (const [row, name] of ['partition', 'kill', 'pause'].entries()) {
-    if (page.faults.some(fault => fault.fault === name)) {
+    if (timeline.nodeCount === 0 && page.faults.some(fault => fault.fault === name)) {
       context.fillText(name, 4, shape.head - 14 * (3 - row) + 9);
     }
   }
@@ -237,6 +289,7 @@ const drawOverview = () => {
 const select = (i, reveal) => {
   timeline.selected = i;
   showDetails(i);
+  if (i >= 0) selectTime(run.call[i], describe(i));
   if (i >= 0 && reveal) {
     const rows = geometry().rows, row = timeline.lane[i];
     if (row < timeline.top || row >= timeline.top + rows) timeline.top = row - (rows >> 1);
@@ -276,7 +329,7 @@ const showDetails = i => {
     return element;
   };
   box.replaceChildren();
-  if (i < 0) return void (add(box, 'p', 'Select an operation to see its details.').className = 'quiet');
+  if (i < 0) return;
   const outcome = outcomes[run.outcome[i]], head = add(box, 'p', '');
   add(head, 'span', outcome).className = 'outcome ' + outcome;
   add(head, 'code', ' ' + describe(i));

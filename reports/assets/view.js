@@ -43,7 +43,7 @@ const showAll = () => show(-0.01 * run.end, run.end * 1.01);
 const palette = {};
 const readPalette = () => {
   const style = getComputedStyle(document.documentElement);
-  for (const name of ['ink', 'quiet', 'line', 'surface', 'raised', 'accent', 'ok', 'fail', 'info', 'warn',
+  for (const name of ['ink', 'quiet', 'line', 'surface', 'raised', 'accent', 'ok', 'fail', 'info', 'warn', 'good',
                       'partition', 'kill', 'pause', 'other']) {
     palette[name] = style.getPropertyValue('--' + name).trim();
   }

@@ -137,7 +137,7 @@ class Maker {
     const int64_t key = static_cast<int64_t>(chance_.Below(20));
     const ValueId key_id = options_.hostile.empty() ? values.String("k" + std::to_string(key))
                                                     : values.String(options_.hostile);
-    thread->node = static_cast<int>(chance_.Below(kNodes));
+    thread->node = thread->process % options_.concurrency % kNodes;
     thread->event = {
         .type = EventType::kInvoke,
         .process = thread->process,
@@ -393,13 +393,16 @@ SampleRun MakeSampleRun(const SampleOptions& options) {
 }
 
 void WriteSampleLogs(const SampleOptions& options, const std::filesystem::path& directory) {
+  std::ofstream(directory / "harness.log") << "2026-01-31T09:30:00.000Z phase setup\n";
   for (int node = 0; node < kNodes; ++node) {
     const std::filesystem::path folder = directory / "nodes" / NodeName(node);
     std::filesystem::create_directories(folder);
     std::ofstream log(folder / "raft.log", std::ios::binary);
-    for (int line = 0; line < 500; ++line) {
-      log << line << " INFO term " << line / 40 << " became "
-          << (line % 40 == 0 ? "leader" : "follower") << "\n";
+    for (int line = 0; line < options.log_lines; ++line) {
+      char stamp[32];
+      std::snprintf(stamp, sizeof stamp, "09:30:%02d.%03d ", line / 1000 % 60, line % 1000);
+      log << stamp << line << (line % 100 == 50 ? " WARN slow disk in" : " INFO") << " term "
+          << line / 40 << (line % 40 == 0 ? " became leader" : " heartbeat") << "\n";
     }
     log << options.hostile << "\n";
   }

@@ -19,6 +19,7 @@ struct SampleOptions {
   /// Text to put into everything that comes from outside: values, keys, nodes, errors, options,
   /// evidence and logs.
   std::string hostile = "";
+  int log_lines = 500;  // of each node, a millisecond apart
 };
 
 struct SampleRun {

@@ -33,6 +33,7 @@
 #include "reports/html.h"
 #include "reports/report.h"
 #include "reports/run_pace.h"
+#include "reports/timeline/violation.h"
 #include "workloads/own/own_check.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
@@ -75,6 +76,18 @@ void CompareWithOnline(const std::string& violation, Judgement* judgement) {
   online.verdict =
       judgement->results.front().verdict == Verdict::kValid ? Verdict::kUnknown : Verdict::kInvalid;
   judgement->verdict = std::max(judgement->verdict, online.verdict);
+}
+
+/// A later anomaly may be smaller, but only a consequence of the one that stopped the run.
+void PutTheStoppingAnomalyFirst(const History& history, Position stop, CheckResult* result) {
+  const auto in_time = [&](uint32_t i) {
+    const Operation& op = history.operations()[i];
+    return (op.outcome == Outcome::kInfo ? op.call : op.ret) <= stop;
+  };
+  const auto first = std::ranges::find_if(result->anomalies, [&](const Anomaly& anomaly) {
+    return !anomaly.operations.empty() && std::ranges::all_of(anomaly.operations, in_time);
+  });
+  if (first != result->anomalies.end()) std::rotate(result->anomalies.begin(), first, first + 1);
 }
 
 /// The values of the "sequence" events, for those who do not read the history.
@@ -290,6 +303,10 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
   if (guessed && judgement.results.size() == 1) {
     DoubtIfWronglyGuessed(run.history, judges.options, &judgement.results[0]);
     judgement.verdict = judgement.results[0].verdict;
+  }
+  if (!judges.violation.empty() && !judgement.results.empty()) {
+    PutTheStoppingAnomalyFirst(run.history, EventOfViolation(judges.violation),
+                               &judgement.results[0]);
   }
   CompareWithOnline(judges.violation, &judgement);
   if (const std::optional<TestRecord>& test = run.test) {

@@ -78,11 +78,17 @@ std::string FitVerdict(const std::string& summary, const std::string& rest, size
   return fitted;
 }
 
-std::string ForStandardOutput(const std::string& summary, const std::string& rest) {
+std::string ForStandardOutput(const std::string& summary, const std::string& rest,
+                              const std::string& commands) {
   winsize size{};
-  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col < 40) return summary;
+  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col < 40) return summary + commands;
   // In a low window, scrolling is better than a verdict without evidence.
-  return FitVerdict(summary, rest, size.ws_col, std::max<size_t>(size.ws_row, 24));
+  size_t rows = std::max<size_t>(size.ws_row, 24);
+  std::istringstream lines(commands);
+  for (std::string line; std::getline(lines, line);) {
+    rows -= std::min<size_t>(line.size() / size.ws_col + 1, 2);
+  }
+  return FitVerdict(summary, rest, size.ws_col, rows) + commands;
 }
 
 }  // namespace cleave

@@ -11,6 +11,8 @@ std::string FitVerdict(const std::string& summary, const std::string& rest, size
                        size_t rows);
 
 /// FitVerdict if standard output is a terminal that knows its size. A file or a pipe gets all.
-std::string ForStandardOutput(const std::string& summary, const std::string& rest);
+/// The lines of `commands` follow whole and unwrapped, so that they can be copied.
+std::string ForStandardOutput(const std::string& summary, const std::string& rest,
+                              const std::string& commands = "");
 
 }  // namespace cleave

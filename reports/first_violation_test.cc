@@ -1,0 +1,56 @@
+// Tests the first screen of a failed run.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/history/notation.h"
+#include "reports/sections.h"
+
+namespace cleave {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+std::string FirstScreenOf(const std::string& notation, int read, const std::string& violation) {
+  Json results = ParseJson(R"({"checkers": [{"anomalies": [{"name": "lost",
+      "operations": [{"index": 0}, {}], "detail": {"element": 1}}]}]})");
+  results["checkers"][0]["anomalies"][0]["operations"][1]["index"] = read;
+  TestRecord test;
+  test.violation = violation;
+  return RenderFirstViolation({"/a run", ParseNotation(notation), test, nullptr, results});
+}
+
+TEST(FirstScreen, ShowsTheReadThatStoppedTheRunAndLabelsTheFinalRead) {
+  const std::string html = FirstScreenOf(R"(p0: a1 ok | nemesis: info leader {"node":"n1"}
+      nemesis: info start-kill {"nodes":["n1"]} | p1@n2: r=[] | nemesis: info stop-kill {}
+      nemesis: info start-pause {} | nemesis: info phase {"phase":"final"} | p2@n3: r=[])",
+                                         9, "missing-element at event 5");
+  EXPECT_THAT(html, HasSubstr(">n2 · process 1<"));
+  EXPECT_THAT(html, HasSubstr("n3 · process 2 · final read"));
+  EXPECT_THAT(html, HasSubstr("still active at the violation; n1 was the leader"));
+  EXPECT_THAT(html, HasSubstr("0.005 s</a><b>The first violation: n2 answered <code>read"));
+  EXPECT_THAT(html, Not(HasSubstr("chip kind-pause"))) << "it came later";
+  EXPECT_THAT(html, HasSubstr("cleave replay &#39;/a run&#39; --on-failure hold"));
+}
+
+TEST(FirstScreen, ShowsTheEarliestAnomalyAlthoughALaterOneIsSmaller) {
+  const Json results = ParseJson(R"({"checkers": [{"anomalies": [
+      {"operations": [{"index": 4}]}, {"operations": [{"index": 0}, {"index": 2}]}]}]})");
+  const History history = ParseNotation("p0: w1 ok | p1: r=nil | p2: r=7");
+  EXPECT_THAT(RenderFirstViolation({"", history, TestRecord(), nullptr, results}),
+              HasSubstr("The first violation: process 1: read = null"));
+}
+
+TEST(FirstScreen, ACrashPointStandsWhereItStruckAndAnUnsprungTrapNowhere) {
+  const std::string arm = "nemesis: info start-crash-point {\"how\":\"kill\"} | +1000ms\n";
+  const std::string html = FirstScreenOf(
+      "p0: a1 ok\n" + arm + "nemesis: info stop-crash-point {}\n" + arm +
+          R"(nemesis: info stop-crash-point {"evidence":{"place":"at`sync`","after-ms":765}}
+             p1: r=[])",
+      6, "");
+  EXPECT_THAT(html, HasSubstr(">1.769 s</a><div><span class=\"chip kind-other\">at<code>sync<"));
+  EXPECT_THAT(html, Not(HasSubstr("crash-point")));
+}
+
+}  // namespace
+}  // namespace cleave

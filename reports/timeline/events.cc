@@ -1,0 +1,100 @@
+// See events.h.
+#include "reports/timeline/events.h"
+
+#include "harness/base/words.h"
+#include "harness/run/nodes/server_exit.h"
+#include "reports/destroyed.h"
+#include "reports/facts.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+void AddFaultLines(const FaultSpan& fault, const Clock& clock, std::vector<TimedLine>* lines) {
+  constexpr size_t kMostLosses = 8;
+  const std::string node = fault.nodes.size() == 1 ? fault.nodes[0] : "";
+  const int64_t begin = clock.At(fault.asked);
+  lines->push_back(
+      {begin, LineKind::kFault, node, Shorten(WithoutBackticks(Describe(fault)), 300)});
+  // A power loss destroys at once. Other faults know their effect only at their end.
+  const bool at_once = EndsServers(fault) || !fault.healed;
+  const int64_t end = fault.healed ? clock.At(fault.stopped) : begin;
+  if (fault.healed) {
+    std::string what = fault.fault + (fault.nodes.empty() ? "" : " of " + Join(fault.nodes));
+    if (!fault.action) what += ", done at " + clock.Text(clock.At(fault.healed));
+    lines->push_back({std::max(begin, end), LineKind::kHeal, node,
+                      (fault.action ? "end of " : "healing the ") + what});
+  }
+  const std::vector<std::string> losses = WhatFaultDestroyed(fault);
+  for (size_t i = 0; i < losses.size() && i < kMostLosses; ++i) {
+    lines->push_back({at_once ? begin : end, at_once ? LineKind::kFault : LineKind::kHeal, node,
+                      Shorten(losses[i], 300)});
+  }
+}
+
+std::string ExitWords(const Json& exit) {
+  if (exit.contains("failure")) return "the server logged " + TextAt(exit, "failure");
+  const Json& signal = At(exit, "signal");
+  return signal.is_number_integer() ? "the server died of " + NameOfSignal(signal.get<int>())
+                                    : "the server exited with " + DumpJson(At(exit, "code"));
+}
+
+}  // namespace
+
+std::vector<TimedLine> EventsOfRun(const ReportInput& input,
+                                   const std::optional<FirstViolation>& first) {
+  const History& history = input.history;
+  const Clock clock(history);
+  std::vector<TimedLine> lines;
+  for (const FaultSpan& fault : FaultsAsStruck(history)) {
+    if (!NeverStruck(fault)) AddFaultLines(fault, clock, &lines);
+  }
+  for (const FaultEvent& event : history.faults()) {
+    const std::string& name = history.FunctionName(event.function);
+    if (name != "phase" && name != "server-exit") continue;
+    const Json value = history.values().ToJson(event.value);
+    const int64_t time = clock.At({event.position, event.time});
+    if (name == "phase") {
+      lines.push_back({time, LineKind::kPhase, "", "phase " + TextAt(value, "phase")});
+      continue;
+    }
+    const std::string node = TextAt(value, "node");
+    lines.push_back({time, LineKind::kError, node, ExitWords(value)});
+    for (const Json& frame : ListAt(value, "backtrace")) {
+      if (!frame.is_string()) continue;
+      lines.push_back({time, LineKind::kError, node, "  in " + frame.get<std::string>()});
+    }
+  }
+  const std::vector<LeaderNamed> leaders = LeadersNamed(history);
+  for (size_t i = 0; i + 1 < leaders.size(); ++i) {
+    const auto& [time, node] = leaders[i];
+    lines.push_back({time, LineKind::kLeader, node,
+                     node.empty() ? "the store names no leader" : "the store names it as leader"});
+  }
+  if (!first) return lines;
+  for (const AccusedEvent& event : AccusedEvents(history, first->anomaly)) {
+    lines.push_back({event.time, LineKind::kAccused, event.node, event.text});
+  }
+  lines.push_back({first->moment, LineKind::kAccused, "",
+                   "the first violation: " + WithoutBackticks(first->what)});
+  return lines;
+}
+
+std::vector<LeaderNamed> LeadersNamed(const History& history) {
+  const Clock clock(history);
+  std::vector<LeaderNamed> leaders;
+  int64_t end = clock.end();
+  for (const FaultEvent& event : history.faults()) {
+    const std::string& name = history.FunctionName(event.function);
+    if (name != "leader" && name != "phase") continue;
+    const Json value = history.values().ToJson(event.value);
+    const int64_t time = clock.At({event.position, event.time});
+    if (TextAt(value, "phase") == "heal") end = time;
+    if (name == "leader" && (!leaders.empty() || At(value, "node").is_string()))
+      leaders.push_back({time, TextAt(value, "node")});
+  }
+  if (!leaders.empty()) leaders.push_back({std::max(end, leaders.back().time), ""});
+  return leaders;
+}
+
+}  // namespace cleave

@@ -1,0 +1,140 @@
+// See log_line.h. It uses no regular expressions, because a page may have 100,000 lines.
+#include "reports/timeline/log_line.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kLogHeadBytes = 64;  // a time or a level after these is a part of the message
+
+/// Whether the text has this form at `at`. A 9 stands for any digit.
+bool HasLogForm(std::string_view text, size_t at, std::string_view form) {
+  const auto fits = [](char c, char wanted) {
+    return wanted == '9' ? c >= '0' && c <= '9' : c == wanted;
+  };
+  return at <= text.size() && std::ranges::equal(text.substr(at, form.size()), form, fits);
+}
+
+std::string LowerLogText(std::string_view text) {
+  std::string lower(text);
+  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  return lower;
+}
+
+bool IsOneOfWords(std::string_view word, std::string_view words) {
+  return !word.empty() && words.find(" " + LowerLogText(word) + " ") != words.npos;
+}
+
+std::optional<LineKind> LevelOfWord(std::string_view word) {
+  constexpr std::pair<LineKind, std::string_view> kLevels[] = {
+      {LineKind::kInfo, " i inf info note notice log "},
+      {LineKind::kWarning, " w wrn warn warning "},
+      {LineKind::kError, " e f err error ftl fatal panic crit critical emer severe "},
+      {LineKind::kDebug, " d d1 d2 dbg debug trace "}};
+  for (const auto& [level, words] : kLevels) {
+    if (IsOneOfWords(word, words)) return level;
+  }
+  return std::nullopt;
+}
+
+std::optional<LineKind> LevelOfLogText(std::string_view text) {
+  for (const char* crash : {"panic:", "fatal error:", "Traceback (", "terminate called"}) {
+    if (text.starts_with(crash)) return LineKind::kError;
+  }
+  // "E0131 …" is an error, and "2:M # …" a warning.
+  if (HasLogForm(text, 1, "9999 ") && text[0] > '9') return LevelOfWord(text.substr(0, 1));
+  const size_t blank = text.find(' ');
+  if (HasLogForm(text, 0, "9") && HasLogForm(text, blank, " # ")) return LineKind::kWarning;
+  const auto letter = [](char c) { return std::isalpha(static_cast<unsigned char>(c)) != 0; };
+  for (size_t at = 0, end = 0; at < std::min(text.size(), kLogHeadBytes); at = end + 1) {
+    end = std::find_if_not(text.begin() + at, text.end(), letter) - text.begin();
+    const std::string_view word = text.substr(at, end - at);
+    // In a sentence, such as "no error", the word is no level.
+    const bool marked = std::ranges::all_of(word, [](char c) { return c < 'a'; }) ||
+                        (at > 0 && text[at - 1] == '[') || text.substr(0, at).ends_with("level=");
+    if (!marked || word.size() < 3) continue;
+    if (const auto level = LevelOfWord(word)) return level;
+  }
+  return std::nullopt;
+}
+
+/// Reads the first "9:30:00" or "09:30:00.123", and returns the text without it and its date.
+std::string TakeLogStamp(std::string_view text, ParsedLogLine* line) {
+  size_t at = 0;
+  while (at < kLogHeadBytes - 20 && !HasLogForm(text, at, "9:99:99")) ++at;
+  if (!HasLogForm(text, at, "9:99:99")) return std::string(text);
+  const auto digit = [text](size_t i) -> int64_t { return text[i] - '0'; };
+  const bool tens = at > 0 && HasLogForm(text, at - 1, "9");
+  const int64_t hours = (tens ? 10 * digit(at - 1) : 0) + digit(at);
+  const int64_t minutes = 60 * hours + 10 * digit(at + 2) + digit(at + 3);
+  line->resolution = 1'000'000'000;
+  line->stamp = (60 * minutes + 10 * digit(at + 5) + digit(at + 6)) * line->resolution;
+  size_t end = at + 7;
+  if (HasLogForm(text, end, ".9") || HasLogForm(text, end, ",9")) {
+    while (HasLogForm(text, ++end, "9")) *line->stamp += digit(end) * (line->resolution /= 10);
+  }
+  for (const std::string_view zone : {"Z", " UTC", " GMT", "+99:99", "-99:99", "]", "|", " "}) {
+    if (HasLogForm(text, end, zone)) end += zone.size();
+  }
+  std::string_view before = text.substr(0, at);
+  for (;; before.remove_suffix(3)) {
+    before = before.substr(0, before.find_last_not_of("0123456789-/T [") + 1);
+    const std::string_view last = before.substr(before.size() - std::min<size_t>(before.size(), 3));
+    if (!IsOneOfWords(last, " jan feb mar apr may jun jul aug sep oct nov dec ")) break;
+  }
+  if (!before.empty()) before = text.substr(0, std::min(at, text.find(' ', before.size()) + 1));
+  return std::string(before) + std::string(text.substr(end));
+}
+
+void ReadLogObject(const Json& object, ParsedLogLine* line) {
+  std::string fields;
+  for (const auto& [name, member] : object.items()) {
+    const Json& value = member.contains("$date") ? member["$date"] : member;
+    const std::string text = value.is_string() ? value.get<std::string>() : DumpJson(value);
+    if (!line->stamp && IsOneOfWords(name, " t ts time timestamp @timestamp ")) {
+      if (value.is_string()) TakeLogStamp(text, line);
+      if (value.is_number() && value.get<double>() > 1e9 && value.get<double>() < 1e10) {
+        line->stamp = std::llround(std::fmod(value.get<double>(), 86'400) * 1e6) * 1000;
+        line->resolution = value.is_number_float() ? 1000 : 1'000'000'000;
+      }
+      if (line->stamp) continue;
+    } else if (!line->level && IsOneOfWords(name, " s lvl level @level severity log.level ")) {
+      line->level = LevelOfWord(text);
+      if (line->level) continue;
+    } else if (line->text.empty() && IsOneOfWords(name, " msg message @message ")) {
+      line->text = text;
+      continue;
+    }
+    fields += "  " + name + "=" + text;
+  }
+  line->text += fields;
+}
+
+}  // namespace
+
+ParsedLogLine ParseLogLine(std::string_view text) {
+  ParsedLogLine line;
+  const Json object = text.starts_with("{\"") ? TryParseJson(text) : Json();
+  if (object.is_object()) {
+    ReadLogObject(object, &line);
+  } else {
+    line.text = TakeLogStamp(text, &line);
+    line.level = LevelOfLogText(line.text);
+  }
+  return line;
+}
+
+bool MentionsLeadership(std::string_view text) {
+  const std::string lower = " " + LowerLogText(text.substr(0, 200));
+  for (const char* word : {"leader", " leads", "leading", " elect", "primary", "master", "promot",
+                           "stepp", "failover", " follows"}) {
+    if (lower.find(word) != lower.npos) return true;
+  }
+  return false;
+}
+
+}  // namespace cleave

@@ -1,0 +1,69 @@
+// See timeline_data.h. reports/README.md describes the columns.
+#include "reports/timeline/timeline_data.h"
+
+#include <map>
+
+#include "reports/columns.h"
+#include "reports/facts.h"
+#include "reports/html.h"
+#include "reports/timeline/events.h"
+
+namespace cleave {
+namespace {
+
+std::string ColumnsOfLines(const std::vector<TimedLine>& lines, Json* sources) {
+  constexpr int kLeadershipBit = 16;
+  std::map<std::pair<std::string, std::string>, int64_t> numbers;
+  ColumnWriter time(true), source(false), kind(false);
+  std::string text;
+  *sources = Json::array();
+  for (const TimedLine& line : lines) {
+    const auto [known, fresh] = numbers.try_emplace({line.node, line.file}, numbers.size());
+    if (fresh) sources->push_back({{"node", line.node}, {"file", line.file}});
+    time.Add(line.time / 1000);
+    source.Add(known->second);
+    kind.Add(static_cast<int>(line.kind) + (line.leadership ? kLeadershipBit : 0));
+    text += line.text + "\n";
+  }
+  if (lines.empty()) return "";
+  return time.Render("log-time") + source.Render("log-source") + kind.Render("log-kind") +
+         RenderBytesColumn("log-text", std::move(text));
+}
+
+}  // namespace
+
+std::string TimelineColumns(const ReportInput& input, TimedLines timed, size_t bytes, Json* page) {
+  constexpr size_t kMostLinesInPage = 200'000;
+  const History& history = input.history;
+  const Clock clock(history);
+  std::string columns;
+  for (size_t most = kMostLinesInPage; most > 0; most = timed.lines.size() / 2) {
+    KeepNearFocus(most, &timed);
+    columns = ColumnsOfLines(timed.lines, &(*page)["sources"]);
+    if (columns.size() <= bytes) break;
+  }
+  (*page)["logs-cut"] = timed.cut;
+  (*page)["cluster"] = input.test ? input.test->nodes : std::vector<std::string>();
+  Json exits = Json::array();
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != "server-exit") continue;
+    const Json exit = history.values().ToJson(event.value);
+    if (exit.contains("failure")) continue;  // it only logged one
+    exits.push_back({{"node", TextAt(exit, "node")},
+                     {"file", TextAt(exit, "file")},
+                     {"time", clock.At({event.position, event.time})}});
+  }
+  (*page)["exits"] = std::move(exits);
+  Json& leaders = (*page)["leaders"] = Json::array();
+  for (const auto& [time, node] : LeadersNamed(history)) {
+    leaders.push_back({{"node", node}, {"time", time}});
+  }
+  if (const std::optional<FirstViolation> first = FirstViolationOf(input)) {
+    (*page)["first"] = {
+        {"from", first->from}, {"moment", first->moment}, {"anomaly", first->number}};
+    (*page)["anomalies"][first->number]["operations"] = OperationsOf(first->anomaly, history);
+  }
+  return columns;
+}
+
+}  // namespace cleave

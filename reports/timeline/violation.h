@@ -1,0 +1,41 @@
+// The violation that a report begins with: its operations, its moment, and the faults before it.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/history/faults/fault_spans.h"
+#include "harness/run/section.h"
+
+namespace cleave {
+
+/// An operation that an anomaly cites, or the crash that it is.
+struct AccusedEvent {
+  int64_t time = 0, end = 0;  // on the page's clock
+  std::string node, text;
+};
+std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anomaly);
+
+struct FirstViolation {
+  size_t number = 0;  // in AnomaliesOf
+  /// The anomaly that stopped the run, or else the earliest. It also cites the stopping operation
+  /// if that one already lacks its element, because the checker of sets cites only the last read.
+  Json anomaly;
+  std::optional<uint32_t> stopper;  // the operation at whose response the run noticed a violation
+  int64_t moment = 0;               // when the violation was certain
+  std::string what;                 // happened then: "n2 answered `read k0 = 3`"
+  int64_t from = 0;                 // when the first of its operations and `faults` began
+  std::vector<FaultSpan> faults;    // the few that are nearest to its operations, in their order
+  size_t other_faults = 0;          // that also began before the moment
+};
+std::optional<FirstViolation> FirstViolationOf(const ReportInput& input);
+
+/// The event in TestRecord::violation; kNever if it names none.
+Position EventOfViolation(const std::string& violation);
+
+/// What to do with a failed run: each command, after what it is for. `cleave` is the program.
+std::vector<std::pair<std::string, std::string>> NextCommands(const std::string& cleave,
+                                                              const std::filesystem::path& run);
+
+}  // namespace cleave
