@@ -341,10 +341,11 @@ class Test : public std::enable_shared_from_this<Test> {
     const std::map<std::string, std::string> unready = recovery.missing;
     if (workload.final_generator || workload.write_again || workload.go_on) Phase("final");
     if (workload.final_generator) co_await JudgeFinalReads(last, answers_, &recovery);
+    if (setup_.audit) co_await setup_.audit->BeforeLastWrites(last, &outcome_);
     // Writes are worth the wait only if the run can still pass.
     const bool writes = phase.limit > 0 && outcome_.violation.empty() && !outcome_.interrupted;
     co_await EndRecovery(last, setup_.options, writes ? &writes_ : nullptr, unready, &recovery);
-    if (setup_.audit) co_await setup_.audit->Run(last, &outcome_);
+    if (setup_.audit) co_await setup_.audit->AfterLastWrites(last, &outcome_);
   }
 
   asio::awaitable<void> StopNodes() {

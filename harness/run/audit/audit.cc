@@ -8,6 +8,7 @@
 #include "harness/base/write_file.h"
 #include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/audit/audit_pace.h"
 #include "harness/run/audit/audit_record.h"
 #include "harness/run/audit/replicas.h"
 #include "harness/run/logins/secrets.h"
@@ -24,25 +25,6 @@ constexpr auto kTimeOfCleanStop = std::chrono::seconds(20);
 constexpr int kAttemptsOfCommand = 3;
 constexpr char kOfLastWrites[] = "The data includes Cleave's last writes, which the history lacks.";
 
-/// The pauses between rounds, which double. A long round counts as a short one, because this
-/// machine may have stood still, and the store with it.
-class AuditPace {
- public:
-  asio::awaitable<void> Pause() {
-    asio::steady_timer timer(co_await asio::this_coro::executor, pause_);
-    co_await timer.async_wait(asio::use_awaitable);
-    pause_ = std::min(2 * pause_, std::chrono::milliseconds(1000));
-    const auto now = std::chrono::steady_clock::now();
-    waited_ += std::min<int64_t>((now - std::exchange(last_, now)).count(), 3 * kSecond);
-  }
-  int64_t waited() const { return waited_; }
-
- private:
-  std::chrono::steady_clock::time_point last_ = std::chrono::steady_clock::now();
-  std::chrono::milliseconds pause_{20};
-  int64_t waited_ = 0;
-};
-
 std::string Counted(size_t count, const std::string& noun) {
   return Grouped(count) + " " + noun + (count == 1 ? "" : "s");
 }
@@ -52,6 +34,29 @@ std::vector<std::string> NodesIn(const Dumps& dumps) {
   for (const auto& [node, dump] : dumps) nodes.push_back(node);
   return nodes;
 }
+
+bool HasFailedOtherwise(const TestOutcome& outcome) {
+  const Recovery& recovery = outcome.recovery;
+  return outcome.interrupted || !outcome.violation.empty() || !outcome.error.empty() ||
+         !recovery.missing.empty() || !recovery.unreadable.empty() ||
+         !recovery.unwritable.empty() || !recovery.untested.empty();
+}
+
+/// Why an audit could blame a correct store; "" if it cannot.
+std::string WhyNoAudit(const TestSetup& setup, const LastPhase& phase, const Recovery& recovery) {
+  if (phase.recovery.limit == 0) return "--recovery-time is 0";
+  if (!recovery.excuses.empty()) return recovery.excuses.front();
+  for (const auto& node : setup.cluster.nodes()) {
+    if (!node->Running()) return node->name() + " does not run";
+    if (setup.nemesis == nullptr || setup.options.audit) continue;
+    for (const Excuse& excuse : setup.nemesis->ExcusesOf(node->name())) {
+      if (excuse.worst == ExitKind::kMemoryError) return excuse.fault + " may have damaged data";
+    }
+  }
+  return "";
+}
+
+}  // namespace
 
 class AuditSteps {
  public:
@@ -66,23 +71,33 @@ class AuditSteps {
         for_lag_(std::min(limit_, 6 * plan.patience)),
         ignored_{.patterns = plan.local} {}
 
-  asio::awaitable<Json> Run() {
+  asio::awaitable<void> Look() {
+    if (plan_.dump) at_rest_ = co_await CompareReplicas(false);
+    if (plan_.integrity) co_await CheckIntegrity();
+  }
+
+  asio::awaitable<void> RestoreAndRestart() {
     const bool asked = setup_.options.audit;
     const AuditPlan::Restart restart = HowToRestart();
     const bool backups = !plan_.backups.empty() && (asked || setup_.cluster.nodes().size() == 1);
-    bool at_rest = true;
-    if (plan_.dump) at_rest = co_await CompareReplicas(backups || restart != AuditPlan::kNever);
-    if (plan_.integrity) co_await CheckIntegrity();
+    if (asked && restart == AuditPlan::kNever)
+      record_.Unchecked("a restart, which the store does not survive", false);
+    if (!at_rest_ || (!backups && restart == AuditPlan::kNever)) co_return;
+    if (!dumps_.empty()) at_rest_ = co_await CompareReplicas(true);
+    if (!at_rest_) co_return;
     ignored_.patterns.insert(ignored_.patterns.end(), plan_.not_kept.begin(), plan_.not_kept.end());
-    if (backups && at_rest && !dumps_.empty()) co_await CompareBackups();
-    if (restart == AuditPlan::kNever) {
-      if (asked) record_.Unchecked("a restart, which the store does not survive", false);
-    } else if (dumps_.empty()) {
+    if (backups && !dumps_.empty()) co_await CompareBackups();
+    if (restart == AuditPlan::kNever) co_return;
+    if (dumps_.empty()) {
       co_await CompareReadsAcross(restart);
-    } else if (at_rest) {
+    } else {
       co_await CompareDumpsAcross(restart);
     }
-    co_return stop_() && !record_.json().contains("findings") ? Json() : record_.json();
+  }
+
+  /// An audit that was cut short shows nothing but what it has found.
+  Json Record() const {
+    return stop_() && !record_.json().contains("findings") ? Json() : record_.json();
   }
 
  private:
@@ -149,7 +164,7 @@ class AuditSteps {
     co_return dumps;
   }
 
-  /// Returns whether the dumps are at rest. `twice`: later steps need that even if they agree.
+  /// Returns whether the dumps are at rest. `twice`: they must repeat, even if they agree.
   asio::awaitable<bool> CompareReplicas(bool twice) {
     std::map<std::string, double> goals, lagged;
     AuditPace pace;
@@ -161,7 +176,7 @@ class AuditSteps {
       const bool changed = first || !changes.empty();
       const ReplicaView now = LookAtReplicas(dumps_, ignored_, changed, &goals);
       if (now.differences.empty() && (!changed || !twice || dumps_.empty())) {
-        if (now.replicated) {
+        if (now.replicated && !twice) {
           record_.Passed("the replicas on " + Join(NodesIn(dumps_)) + " agree on " +
                          Counted(now.objects, "object"));
         }
@@ -439,38 +454,28 @@ class AuditSteps {
   AuditRecord record_;
   Dumps dumps_;  // the last ones before the restart
   std::set<std::string> left_out_;
+  bool at_rest_ = true;
 };
 
-/// Why an audit could blame a correct store; "" if it cannot.
-std::string WhyNoAudit(const TestSetup& setup, const LastPhase& phase, const Recovery& recovery) {
-  if (phase.recovery.limit == 0) return "--recovery-time is 0";
-  if (!recovery.excuses.empty()) return recovery.excuses.front();
-  for (const auto& node : setup.cluster.nodes()) {
-    if (!node->Running()) return node->name() + " does not run";
-    if (setup.nemesis == nullptr || setup.options.audit) continue;
-    for (const Excuse& excuse : setup.nemesis->ExcusesOf(node->name())) {
-      if (excuse.worst == ExitKind::kMemoryError) return excuse.fault + " may have damaged data";
-    }
-  }
-  return "";
-}
-
-}  // namespace
-
-asio::awaitable<void> Audit::Run(const LastPhase& phase, TestOutcome* outcome) {
-  const Recovery& recovery = outcome->recovery;
-  const bool failed = !outcome->violation.empty() || !outcome->error.empty() ||
-                      !recovery.missing.empty() || !recovery.unreadable.empty() ||
-                      !recovery.unwritable.empty() || !recovery.untested.empty();
-  if (failed || outcome->interrupted || *phase.recovery.give_up) co_return;
-  const std::string why_not = WhyNoAudit(setup_, phase, recovery);
+asio::awaitable<void> Audit::BeforeLastWrites(const LastPhase& phase, TestOutcome* outcome) {
+  if (HasFailedOtherwise(*outcome) || *phase.recovery.give_up) co_return;
+  const std::string why_not = WhyNoAudit(setup_, phase, outcome->recovery);
   if (why_not.empty()) {
-    AuditSteps steps(plan_, setup_, memory_, phase, outcome->interrupted);
-    outcome->audit = co_await steps.Run();
+    steps_ = std::make_shared<AuditSteps>(plan_, setup_, memory_, phase, outcome->interrupted);
+    co_await steps_->Look();
+    outcome->audit = steps_->Record();
   } else if (plan_.dump || setup_.options.audit) {
     AuditRecord record;
     record.Unchecked("the stored data (" + why_not + ")", false);
     outcome->audit = record.json();
+  }
+}
+
+asio::awaitable<void> Audit::AfterLastWrites(const LastPhase& phase, TestOutcome* outcome) {
+  const std::shared_ptr<AuditSteps> steps = std::move(steps_);
+  if (steps && !HasFailedOtherwise(*outcome) && !*phase.recovery.give_up) {
+    co_await steps->RestoreAndRestart();
+    outcome->audit = steps->Record();
   }
   if (!outcome->audit.contains("failed")) co_return;
   for (const Json& what : outcome->audit["failed"]) {

@@ -7,6 +7,8 @@
 
 namespace cleave {
 
+class AuditSteps;
+
 class Audit {
  public:
   Audit(AuditPlan plan, const TestSetup& setup)
@@ -15,14 +17,17 @@ class Audit {
   /// Takes every event of the history. `final`: it belongs to the final reads.
   void Take(const Event& event, bool final) { memory_.Take(event, final); }
 
-  /// Sets `outcome->audit`, unless there is nothing to audit or the run has failed already. It
-  /// comes after all else, so that its restart cannot cure what the other checks look for.
-  asio::awaitable<void> Run(const LastPhase& phase, TestOutcome* outcome);
+  /// Compares the replicas, before the last writes can overwrite a difference. This and the next
+  /// set `outcome->audit`, unless there is nothing to audit or the run has failed already.
+  asio::awaitable<void> BeforeLastWrites(const LastPhase& phase, TestOutcome* outcome);
+  /// The restart comes after all else, so that it cannot cure what the other checks look for.
+  asio::awaitable<void> AfterLastWrites(const LastPhase& phase, TestOutcome* outcome);
 
  private:
   const AuditPlan plan_;
   const TestSetup& setup_;
   RunMemory memory_;
+  std::shared_ptr<AuditSteps> steps_;
 };
 
 }  // namespace cleave

@@ -8,7 +8,7 @@
 namespace cleave {
 namespace {
 
-constexpr size_t kMostFieldsReported = 8, kMostPlacesShown = 3;
+constexpr size_t kMostFieldsReported = 8, kMostPlacesShown = 3, kMostPathsKept = 50;
 
 /// The words by which the judge looks for the last operations, the best first.
 Json CluesOf(const CopyDifference& difference) {
@@ -53,14 +53,16 @@ void AuditRecord::Found(const std::string& anomaly, const std::string& what, con
   }
   for (const auto& [field, group] : by_field) {
     std::set<std::string> objects;
-    for (const CopyDifference* difference : group) objects.insert(difference->object);
+    Json first = Json::array();
+    for (const CopyDifference* difference : group) {
+      if (objects.insert(difference->object).second && first.size() < kMostPathsKept)
+        first.push_back(difference->path.substr(0, 200));
+    }
     std::string text = what + " in " + DumpJson(group.front()->object.substr(0, 100));
     if (objects.size() > 1) text += " and " + std::to_string(objects.size() - 1) + " more";
     text += ".\n";
-    Json first = Json::array();
     for (size_t i = 0; i < std::min(group.size(), kMostPlacesShown); ++i) {
       text += DescribeDifference(*group[i]) + "\n";
-      first.push_back(group[i]->path);
     }
     Add("findings", {{"name", anomaly},
                      {"explanation", text + why},

@@ -1,0 +1,32 @@
+// Measures how long the audit has waited for a store.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "harness/run/asio.h"
+#include "harness/run/generator.h"
+
+namespace cleave {
+
+/// The pauses between rounds, which double. A long round counts as a short one, because this
+/// machine may have stood still, and the store with it.
+class AuditPace {
+ public:
+  asio::awaitable<void> Pause() {
+    asio::steady_timer timer(co_await asio::this_coro::executor, pause_);
+    co_await timer.async_wait(asio::use_awaitable);
+    pause_ = std::min(2 * pause_, std::chrono::milliseconds(1000));
+    const auto now = std::chrono::steady_clock::now();
+    waited_ += std::min<int64_t>((now - std::exchange(last_, now)).count(), 3 * kSecond);
+  }
+  int64_t waited() const { return waited_; }
+
+ private:
+  std::chrono::steady_clock::time_point last_ = std::chrono::steady_clock::now();
+  std::chrono::milliseconds pause_{20};
+  int64_t waited_ = 0;
+};
+
+}  // namespace cleave
