@@ -12,7 +12,6 @@
 #include "harness/run/audit/audit.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/clients/workload_client.h"
-#include "harness/run/faults/deletable_pod.h"
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/faults/heal_faults.h"
 #include "harness/run/final/last_writes.h"
@@ -24,6 +23,7 @@
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/start_notice.h"
 #include "harness/run/record/write_record.h"
+#include "harness/run/request/runner_limits.h"
 #include "harness/run/spawn.h"
 #include "harness/run/workload_error.h"
 
@@ -89,17 +89,7 @@ class Test : public std::enable_shared_from_this<Test> {
 
  private:
   RunnerConfig Config() {
-    RunnerConfig config;
-    const TestOptions& options = setup_.options;
-    config.concurrency = options.concurrency;
-    config.op_timeout = options.op_timeout;
-    // `command` runs a proof, the injection, and proofs of which the last may begin at the limit.
-    if (!options.fault_inject.empty()) config.nemesis_timeout += 4 * options.fault_timeout;
-    if (setup_.nemesis != nullptr) config.nemesis_timeout += setup_.nemesis->ExtraTime();
-    config.nemesis_timeout += ExtraTimeForPods(setup_.cluster).count();
-    // Somebody else's store must not be flooded with logins while it is in trouble.
-    if (options.running) config.longest_pause = kSecond;
-    config.seed = options.seed;
+    RunnerConfig config = RunnerLimitsOf(setup_);
     config.open = [this](int32_t process, int32_t thread) {
       Node& node = NodeOf(thread);
       auto client = setup_.open ? setup_.open(node, process) : setup_.target.Open(node, process);
