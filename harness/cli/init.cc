@@ -21,6 +21,32 @@ struct InitArguments {
   bool workload = false;
 };
 
+struct ClientLanguage {
+  std::string name, command;  // the beginning of "client", as JSON
+  std::string build;          // what the user runs in the folder after each change; "": nothing
+  /// Each file that is written, and its template. The first one is the client.
+  std::vector<std::pair<std::string, std::string>> files;
+};
+
+const std::vector<ClientLanguage>& ClientLanguages() {
+  static const std::vector<ClientLanguage> languages = {
+      {"python", R"("python3", "client.py")", "", {{"client.py", "client.py"}}},
+      {"javascript", R"("node", "client.js")", "", {{"client.js", "client.js"}}},
+      {"go",
+       R"("./client")",
+       "go build -o client .",
+       {{"client.go", "client.go"},
+        {"go.mod", "go.mod"},
+        {"cleave/client.go", "../cleave_client.go"}}},
+      {"rust",
+       R"("./target/debug/client")",
+       "cargo build",
+       {{"src/main.rs", "client.rs"},
+        {"Cargo.toml", "Cargo.toml"},
+        {"src/cleave_client.rs", "../cleave_client.rs"}}}};
+  return languages;
+}
+
 void RequireStoreName(const std::string& name) {
   const auto plain = [](unsigned char c) { return std::isalnum(c) != 0; };
   const auto allowed = [&](char c) { return plain(c) || c == '.' || c == '_' || c == '-'; };
@@ -58,8 +84,8 @@ void WriteNewFiles(const std::filesystem::path& folder,
     if (!exists(symlink_status(folder / name))) continue;
     throw UsageError((folder / name).string() + " exists already, so nothing was written");
   }
-  create_directories(folder);
   for (const auto& [name, text] : files) {
+    create_directories((folder / name).parent_path());
     std::ofstream out(folder / name);
     out << text << std::flush;
     if (!out) throw std::runtime_error("cannot write " + (folder / name).string());
@@ -72,22 +98,28 @@ int InitStore(const InitArguments& arguments) {
   if (!folder.has_filename()) folder = folder.parent_path();
   const std::string name = folder.filename();
   RequireStoreName(name);
-  const bool python = arguments.language == "python";
-  const std::string client = python ? "client.py" : "client.js";
-  const std::map<std::string, std::string> words = {
-      {"@NAME@", name}, {"@CLIENT@", client}, {"@INTERPRETER@", python ? "python3" : "node"}};
+  const ClientLanguage& language =
+      *std::ranges::find(ClientLanguages(), arguments.language, &ClientLanguage::name);
+  const std::string& client = language.files[0].first;
+  const std::map<std::string, std::string> words = {{"@NAME@", name},
+                                                    {"\"@CLIENT@\"", language.command}};
   std::map<std::string, std::string> files = {
       {name + ".json", FilledTemplate("store.json", words)}};
-  for (const char* file : {client.c_str(), "suite.json", "server.py"}) {
-    files[file] = FilledTemplate(file, words);
-  }
+  for (const char* file : {"suite.json", "server.py"}) files[file] = FilledTemplate(file, words);
+  for (const auto& [file, source] : language.files) files[file] = FilledTemplate(source, words);
   // Copies, so that editors find them wherever the folder is checked out.
   for (const std::string schema : {"description.schema.json", "suite.schema.json"}) {
     files[schema] = FilledTemplate("../../schemas/" + schema, {});
   }
   // Otherwise a project around the folder could make the client an ES module.
-  if (!python) files["package.json"] = "{\"private\": true, \"type\": \"commonjs\"}\n";
+  if (client.ends_with(".js")) {
+    files["package.json"] = "{\"private\": true, \"type\": \"commonjs\"}\n";
+  }
   WriteNewFiles(folder, files);
+  if (!language.build.empty()) {
+    std::cout << "\nBuild the client now, and after each change:\n  (cd " << folder.string()
+              << " && " << language.build << ")\n";
+  }
   std::cout << "\nThese run at once, against the small store in server.py:\n  " << CleaveAsCalled()
             << " test " << (folder / name).string() << ".json --time-limit 10s\n  "
             << CleaveAsCalled() << " suite " << (folder / "suite.json").string()
@@ -101,6 +133,10 @@ int InitWorkload(const InitArguments& arguments) {
   if (!folder.has_filename()) folder = folder.parent_path();
   RequireStoreName(folder.filename());
   const bool python = arguments.language == "python";
+  if (!python && arguments.language != "javascript") {
+    throw UsageError("--workload takes --language python or javascript; a workload in " +
+                     arguments.language + " speaks docs/workload-protocol.md itself");
+  }
   const std::string name = python ? "orders.py" : "orders.js";
   const std::map<std::string, std::string> words = {{"@NAME@", folder.filename()},
                                                     {"@WORKLOAD@", name}};
@@ -133,7 +169,7 @@ void AddInit(CLI::App& app, Action* action) {
   command->add_flag("--workload", arguments->workload,
                     "write a workload with its own operations, client and check, and no store");
   command->add_option("--language", arguments->language, "of the client or the workload")
-      ->check(CLI::IsMember({"python", "javascript"}))
+      ->check(CLI::IsMember({"python", "javascript", "go", "rust"}))
       ->capture_default_str();
   command->footer(
       "It never overwrites a file.\n\nExamples:\n  cleave init mystore\n"

@@ -110,8 +110,28 @@ def eslint(files: list[Path], build: Path) -> list[Command]:
              f"{HERE}/eslint.config.js", *map(str, files)]]
 
 
+def formatter(name: str, command: Command) -> list[Command]:
+    """The tests that build Go and Rust run `go vet`, and make rustc's warnings errors."""
+    if shutil.which(name) is None:
+        print(f"cleave: some files are not linted, because there is no {name}")
+        return []
+    return [command]
+
+
+def gofmt(files: list[Path], _: Path) -> list[Command]:
+    return formatter("gofmt", ["sh", "-c", 'd=$(gofmt -d "$@") && echo "$d" && [ -z "$d" ]', "-",
+                               *map(str, files)])
+
+
+def rustfmt(files: list[Path], _: Path) -> list[Command]:
+    # From its input, rustfmt does not look for the modules that a file names.
+    each = 'for f; do rustfmt --edition 2021 <"$f" | diff -u "$f" - || exit 1; done'
+    return formatter("rustfmt", ["sh", "-c", each, "-", *map(str, files)])
+
+
 LINTERS = [({".cc", ".h"}, clang_tidy), ({".sh", ".bash", ".sbatch"}, shellcheck),
-           ({".py"}, flake8_and_mypy), ({".js", ".mjs"}, eslint)]
+           ({".py"}, flake8_and_mypy), ({".js", ".mjs"}, eslint), ({".go"}, gofmt),
+           ({".rs"}, rustfmt)]
 
 
 def passes(command: Command) -> bool:

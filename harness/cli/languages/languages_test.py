@@ -1,0 +1,151 @@
+"""languages_test.py CLEAVE [LANGUAGE]: all client modules speak the protocol in the same way.
+
+Each has the same client in testdata. A read returns the number of its connection, a txn its key and
+value, and the key of a write says what goes wrong. Connecting fails while the file `refuse` exists,
+and hangs while `stall` does. Go and Rust are Debian's, and use no network.
+"""
+import json
+import os
+import shutil
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+from scripted_test import ROOT, main, needs_namespaces, run  # noqa: E402
+
+CLEAVE = Path(sys.argv.pop(1)).absolute()
+TESTDATA = Path(__file__).resolve().parent / "testdata"
+MODULES = str(ROOT / "targets/clients")
+
+
+def require(result, code=0):
+    assert result.returncode == code, result.stdout + result.stderr
+    return result.stdout
+
+
+class Conformance:
+    def setUp(self):
+        for name in "connections", "refuse", "stall":
+            Path(name).unlink(missing_ok=True)
+        self.client = self.enterContext(subprocess.Popen(
+            self.command, text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+            stderr=subprocess.DEVNULL,
+            env=os.environ | {"PYTHONPATH": MODULES, "NODE_PATH": MODULES}))
+        self.addCleanup(self.client.kill)
+        self.id = 0
+
+    def ask(self, f, key="k", value=None, timeout_ms=60_000):
+        self.id += 1
+        request = {"id": self.id, "f": f, "key": key, "value": value, "timeout_ms": timeout_ms}
+        print(json.dumps(request), file=self.client.stdin, flush=True)
+        response = json.loads(self.client.stdout.readline() or "null")
+        self.assertTrue(response is None or response["id"] == self.id)
+        return response
+
+    def expect(self, words, *request, **options):
+        response = self.ask(*request, **options)
+        detail = response.get("error", response.get("value"))
+        self.assertEqual(f"{response['type']} {detail}", words)
+        self.assertEqual(response.get("reusable", False), response["type"] == "info")
+        return response
+
+    def test_a_refusal_keeps_the_connection(self):
+        self.assertEqual(self.expect("ok 1", "read")["host"], "n2")
+        self.expect("ok None", "write")
+        self.expect("fail conflict", "write", "fail")
+        self.assertNotIn("observed", self.expect("fail mismatch", "cas"))
+        self.assertIsNone(self.expect("fail mismatch", "cas", "empty")["observed"])
+        self.expect("ok 1", "read")
+        self.client.stdin.close()
+        self.assertEqual(self.client.wait(60), 0)
+
+    def test_only_what_certainly_did_not_happen_fails_and_each_error_reconnects(self):
+        errors = {"reset": "info connection-closed", "other": "info crash",
+                  "definite": "fail abort", "hang": "info timeout"}
+        for number, (key, words) in enumerate(errors.items(), 1):
+            self.expect(f"ok {number}", "read")
+            self.expect(words, "write", key, timeout_ms=200 if key == "hang" else 60_000)
+        self.expect("ok 5", "read")
+
+    def test_an_operation_without_a_connection_fails_and_is_never_sent(self):
+        for name, timeout_ms in ("refuse", 60_000), ("stall", 1000):
+            Path(name).touch()
+            self.expect("fail unreachable", "write", "typo", timeout_ms=timeout_ms)
+            Path(name).unlink()
+        self.assertEqual(self.ask("read")["type"], "ok")
+
+    def test_keys_and_values_arrive_whole(self):
+        value = [["append", 2**53 - 1, None], {"ä\n\"": "x" * 200_000}]
+        self.assertEqual(self.ask("txn", "ü k", value)["value"], ["ü k", value])
+        self.assertEqual(self.ask("txn", 7)["value"], ["7", None])
+
+    def test_a_mistake_in_the_client_ends_it(self):
+        self.assertIsNone(self.ask("write", "typo"))
+        self.assertNotEqual(self.client.wait(60), 0)
+
+
+class Python(Conformance, unittest.TestCase):
+    command = ["python3", "-B", TESTDATA / "client.py"]
+
+
+class JavaScript(Conformance, unittest.TestCase):
+    command = ["node", TESTDATA / "client.js"]
+
+
+class Compiled(Conformance):
+    @classmethod
+    def setUpClass(cls):
+        if not all(map(os.path.exists, cls.needs)):
+            raise unittest.SkipTest(f"this machine lacks {' or '.join(cls.needs)}")
+        shutil.rmtree("mine", ignore_errors=True)
+        require(run(CLEAVE, "init", "mine", "--language", cls.__name__.lower()))
+        shutil.copy(f"mine/{cls.source}", "template")
+        cls.build(TESTDATA / f"client{Path(cls.source).suffix}")
+        cls.command = [shutil.copy(f"mine/{cls.program}", "./conformance")]
+
+    @classmethod
+    def build(cls, source):
+        shutil.copy(source, f"mine/{cls.source}")
+        environment = {"PATH": "/usr/bin:/bin", "HOME": os.getcwd(), "GOPROXY": "off",
+                       "GOFLAGS": "-buildvcs=false", "CGO_ENABLED": "1", "RUSTFLAGS": "-Dwarnings",
+                       "CARGO_PROFILE_DEV_DEBUG": "0"}
+        require(run("sh", "-c", cls.script, cwd="mine", env=environment))
+
+    def test_what_init_writes_runs_at_once(self):
+        needs_namespaces()
+        self.build("template")
+        require(run(CLEAVE, "test", "mine/mine.json", "--nemesis", "none", "--ops", 200,
+                    "--concurrency", 2, "--op-timeout", "30s"))
+
+    def test_the_client_catches_the_seeded_bug_of_the_example_store(self):
+        needs_namespaces()
+        store = shutil.copytree(ROOT / "targets/example-store", Path(self.__class__.__name__))
+        self.build(store / f"client{Path(self.source).suffix}")
+        file = store / "example-store.json"
+        client = [os.path.abspath(f"mine/{self.program}"), "{ip}", "{port}"]
+        file.write_text(json.dumps(json.loads(file.read_text()) | {"client": client}))
+        test = [CLEAVE, "test", file, "--json", "--rate", 100, "--concurrency", 6, "--nemesis"]
+        require(run(*test, "none", "--ops", 200, "--set", "quorum=2"))
+        broken = require(run(*test, "partition", "--nemesis-interval", "2s", "--time-limit", "2m",
+                             "--set", "quorum=1"), 1)
+        results = Path(json.loads(broken)["directory"], "results.json")
+        first = json.loads(results.read_text())["checkers"][0]
+        self.assertEqual((first["checker"], first["verdict"]), ("linearizable", "invalid"))
+
+
+class Go(Compiled, unittest.TestCase):
+    needs = ["/usr/bin/go"]
+    source, program = "client.go", "client"
+    script = "go vet ./... && go build -o client ."
+
+
+class Rust(Compiled, unittest.TestCase):
+    needs = ["/usr/bin/cargo", "/usr/share/doc/librust-serde-json-dev"]
+    source, program = "src/main.rs", "target/debug/client"
+    script = """cargo build --offline --config 'source.crates-io.replace-with="debian"' \\
+                --config 'source.debian.directory="/usr/share/cargo/registry"'"""
+
+
+main()

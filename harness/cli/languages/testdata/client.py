@@ -1,0 +1,47 @@
+"""The client of languages_test.py, which says what it does."""
+import os
+import time
+
+from cleave_client import Fail, serve
+
+
+class Client:
+    served_by = "n2"
+
+    def __init__(self):
+        with open("connections", "a") as file:
+            file.write(".")
+            self.number = file.tell()
+        if os.path.exists("refuse"):
+            raise ConnectionRefusedError()
+        while os.path.exists("stall"):
+            time.sleep(100)
+
+    async def read(self, key, value):
+        print("noise")
+        return self.number
+
+    def txn(self, key, value):
+        return [str(key), value]
+
+    def cas(self, key, value):
+        if key == "empty":
+            raise Fail("mismatch", observed=None)
+        return False
+
+    def write(self, key, value):
+        if key == "typo":
+            misspelled()  # noqa: F821
+        while key == "hang":
+            try:
+                time.sleep(100)
+            except Exception:
+                pass
+        errors = {"fail": Fail("conflict"), "definite": KeyError(), "other": ValueError(),
+                  "reset": ConnectionResetError()}
+        if key in errors:
+            raise errors[key]
+        return self
+
+
+serve(Client, {KeyError: "abort"})

@@ -1,0 +1,31 @@
+"""What the tests in Python share. They find this file through their parent folder."""
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+def needs_namespaces():
+    if subprocess.call(["unshare", "-rn", "true"]) != 0:
+        raise unittest.SkipTest("this machine allows no user namespaces")
+
+
+def run(*words, **options):
+    return subprocess.run([str(word) for word in words], capture_output=True, text=True,
+                          stdin=subprocess.DEVNULL, timeout=500, **options)
+
+
+def main():
+    """Runs the tests in a folder of their own, and tells the launcher of a skip."""
+    with tempfile.TemporaryDirectory() as folder:
+        os.chdir(folder)
+        os.environ["XDG_CACHE_HOME"] = f"{folder}/cache"
+        result = unittest.main(exit=False).result
+    if not result.wasSuccessful():
+        sys.exit(1)
+    if result.skipped:
+        print(f"{sys.argv[0]}: Skipped\n{result.skipped[0][1]}\n[  SKIPPED ]")
