@@ -1,11 +1,12 @@
 add_subdirectory(gallery)
 # What the command `demo` needs of this folder.
 set(demo demo.cc guards.cc help_markdown.cc request/parse_request.cc target_arguments.cc
-  target_help.cc test_arguments.cc)
+  target_help.cc test_arguments.cc result/json_output.cc usage/help_format.cc
+  usage/jepsen_words.cc usage/parse_errors.cc)
 cleave_library(cleave_cli_demo cleave_pch_cli GLOB ${demo} LINK cleave_controller)
 cleave_library(cleave_cli cleave_pch_cli TEST_PCH cleave_pch_asio_test EXCLUDE main.cc ${demo}
   GLOB *.cc actions/*.cc connect/*.cc described/*.cc pinned/*.cc points/*.cc request/*.cc
-    sql/*.cc
+    result/*.cc sql/*.cc usage/*.cc
   LINK cleave_cli_demo cleave_explore cleave_gallery cleave_shrink)
 add_executable(cleave main.cc)
 cleave_use_pch(cleave cleave_pch_cli)
@@ -52,6 +53,21 @@ if(CLEAVE_TESTS)
               $<TARGET_FILE:cleave> ${part})
   endforeach()
   set_tests_properties(cleave_cli:OwnWorkloadPostgresEndToEnd PROPERTIES LABELS real-server)
+  add_test(NAME cleave_cli:JsonResultEndToEnd
+    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/result/result_test.py
+            $<TARGET_FILE:cleave>)
+  add_test(NAME cleave_cli:CommandLineEndToEnd
+    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/usage/command_line_test.py
+            $<TARGET_FILE:cleave>)
+  set(may_skip cleave_cli:JsonResultEndToEnd cleave_cli:CommandLineEndToEnd)
+  foreach(language Python JavaScript Go Rust)
+    add_test(NAME cleave_cli:LanguagesEndToEnd.${language}
+      COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/languages/languages_test.py
+              $<TARGET_FILE:cleave> ${language})
+    list(APPEND may_skip cleave_cli:LanguagesEndToEnd.${language})
+  endforeach()
+  set_tests_properties(${may_skip} PROPERTIES TIMEOUT 600
+    SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")
   add_subdirectory(guides)
   # Each header that was released is still found. They are only preprocessed.
   list(TRANSFORM FUSE_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE fuse_folders)

@@ -198,11 +198,16 @@ int Check(const CheckArguments& arguments) {
         WriteProofs(arguments.proofs, judged.judgement, judged.run.history, witnesses,
                     judged.judges.options);
       });
-      printer.Write([&] { reports.Add(path, judged.run, judged.judgement); });
-      if (judged.run.directory.empty()) continue;
-      for (const std::string& problem : WriteResults(judged.run, judged.judgement)) {
-        std::cerr << "cleave: warning: " << problem << "\n";
+      std::string report;
+      printer.Write([&] { report = reports.Add(path, judged.run, judged.judgement); });
+      if (!judged.run.directory.empty()) {
+        const std::vector<std::string> problems = WriteResults(judged.run, judged.judgement);
+        for (const std::string& problem : problems) {
+          std::cerr << "cleave: warning: " << problem << "\n";
+        }
+        if (report.empty() && problems.empty()) report = judged.run.directory / "report.html";
       }
+      printer.Written(report);
     } catch (const std::exception& error) {
       const bool usage = dynamic_cast<const UsageError*>(&error) != nullptr;
       printer.AddFailure(path, ErrorInWords(error, path), usage ? kBadUsage : kUnreadable);
@@ -216,7 +221,7 @@ int Check(const CheckArguments& arguments) {
 }  // namespace
 
 void AddCheck(CLI::App& app, Action* action) {
-  CLI::App* command = app.add_subcommand("check", "Judge a recorded run, or histories from files");
+  CLI::App* command = app.add_subcommand("check", "Check a recorded run, or histories from files");
   auto arguments = std::make_shared<CheckArguments>();
   CheckOptions& options = arguments->options;
   command
@@ -231,10 +236,10 @@ void AddCheck(CLI::App& app, Action* action) {
       "from functions and values");
   command->add_flag(
       "--execute-workload", arguments->execute_workload,
-      "judge a run by the workload file that is stored in it; that executes its code");
+      "check a run with the workload file that is stored in it; that executes its code");
   command
       ->add_option("-c,--consistency,--consistency-models", arguments->consistency,
-                   "what the store promises: linearizable, sequential, causal, read-your-writes, "
+                   "the consistency model: linearizable, sequential, causal, read-your-writes, "
                    "snapshot-isolation, read-committed, PL-3, …; for transactions also several, "
                    "with commas or blanks (default: what the run's test.json says, otherwise "
                    "linearizable, which is strict-serializable for transactions)")

@@ -4,9 +4,12 @@
 #include <unistd.h>
 
 #include <iostream>
+#include <utility>
 
 #include "harness/cli/guards.h"
+#include "harness/cli/result/command_result.h"
 #include "harness/controller/screen/fit_verdict.h"
+#include "harness/suite/run_files.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -71,15 +74,26 @@ void CheckPrinter::Add(const std::string& path, const Judgement& judgement,
   if (json_) {
     Json json = ResultsJson(judgement, history);
     json["file"] = path;
-    std::cout << DumpJson(json) << std::endl;
+    waiting_ = std::move(json);
   } else if (terminal_) {
-    std::cout << ForStandardOutput(path + ": " + Summary(judgement, history), "--report FILE")
-              << std::flush;
+    PrintVerdict(Summary(judgement, history), "--report FILE", path + ": ");
   } else {
     PrintLine(path, Word(judgement.verdict));
+    for (const Json& warning : ListAt(judgement.health, "warnings")) {
+      Explain(path + ": warning: " + TextAt(warning, "text"));
+    }
     for (const std::string& warning : history.warnings()) Explain("note: " + warning);
     if (judgement.verdict != Verdict::kValid) Explain(path + ": " + Why(judgement, history));
   }
+}
+
+void CheckPrinter::Written(const std::filesystem::path& report) {
+  if (waiting_.is_null()) return;
+  Json json = std::exchange(waiting_, nullptr);
+  CommandEnd end{.seen = AttemptOfResults(json), .report = report};
+  end.exit_code = end.seen.verdict == "valid" ? 0 : end.seen.verdict == "invalid" ? 1 : 2;
+  json.update(ResultOfCommand(end));
+  std::cout << DumpJson(json) << std::endl;
 }
 
 void CheckPrinter::Write(const std::function<void()>& write) {
@@ -92,11 +106,14 @@ void CheckPrinter::Write(const std::function<void()>& write) {
 }
 
 void CheckPrinter::AddFailure(const std::string& path, const std::string& why, int exit_code) {
+  Written("");
   ++failures_;
   failure_ = std::max(failure_, exit_code);
   std::cerr << "cleave: " << why << "\n";
   if (json_) {
-    std::cout << DumpJson(Json{{"file", path}, {"error", why}}) << std::endl;
+    Json json = {{"file", path}, {"error", why}};
+    json.update(ResultWith(exit_code == kUnwritten ? "error" : "bad-usage", why));
+    std::cout << DumpJson(json) << std::endl;
   } else if (!terminal_) {
     PrintLine(path, "unknown");
   }
@@ -111,7 +128,7 @@ int CheckPrinter::End() const {
     paths += count;
     if (count > 0) text += ", " + std::to_string(count) + " " + VerdictName(verdict);
   }
-  if (failures_ > 0) text += ", " + std::to_string(failures_) + " could not be judged";
+  if (failures_ > 0) text += ", " + std::to_string(failures_) + " could not be checked";
   if (terminal_ && !json_ && paths > 1) {
     std::cout << paths << " paths: " << text.substr(2) << std::endl;
   }

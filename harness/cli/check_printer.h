@@ -14,6 +14,8 @@ class CheckPrinter {
  public:
   explicit CheckPrinter(bool json);
   void Add(const std::string& path, const Judgement& judgement, const History& history);
+  /// Follows each Add. The JSON object waits for it, because it names the report; "": none.
+  void Written(const std::filesystem::path& report);
   /// A path that could not be judged; `why` also goes to standard error.
   void AddFailure(const std::string& path, const std::string& why, int exit_code);
   /// Calls `write`, which writes files after the verdict was printed. If it throws, the verdict
@@ -30,6 +32,7 @@ class CheckPrinter {
   Verdict worst_ = Verdict::kValid;
   int failure_ = 0;
   bool json_, terminal_;
+  Json waiting_;
 };
 
 }  // namespace cleave

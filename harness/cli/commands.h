@@ -3,6 +3,8 @@
 
 #include <CLI/CLI.hpp>
 #include <functional>
+#include <string>
+#include <vector>
 
 namespace cleave {
 
@@ -31,5 +33,10 @@ void AddHeal(CLI::App& app, Action* action);
 void AddInstall(CLI::App& app, Action* action);
 /// Commands that only the launcher can run, such as "selftest": the program has their help.
 void AddLauncherCommands(CLI::App& app, Action* action);
+/// Only the completions of the shells call it, so the help does not show it.
+void AddComplete(CLI::App& app, Action* action);
+
+/// What `cleave list` can list.
+std::vector<std::string> ListableKinds();
 
 }  // namespace cleave

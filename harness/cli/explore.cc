@@ -2,10 +2,13 @@
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
+#include "harness/cli/result/json_output.h"
 #include "harness/cli/suite_rows.h"
 #include "harness/cli/suite_run.h"
 #include "harness/cli/target_arguments.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/cli/usage/help_format.h"
+#include "harness/cli/usage/jepsen_words.h"
 
 namespace cleave {
 namespace {
@@ -32,7 +35,7 @@ std::vector<std::string> WrittenWordsOf(const SuiteTest& test) {
 int Explore(const ExploreArguments& arguments) {
   Suite suite;
   SuiteTest& test = suite.tests.emplace_back();
-  test.request = WithAbsoluteFolders(arguments.test, arguments.test.Has(&TestOptions::cluster));
+  test.request = WithAbsoluteFolders(WithoutJepsenNames(arguments.test), arguments.test);
   test.search_options = arguments.search;
   test.name = RequireTarget(test.request.options().target)->name;
   test.written = WrittenWordsOf(test);
@@ -53,7 +56,7 @@ int Explore(const ExploreArguments& arguments) {
 void AddSearchGroup(CLI::App* command, ExploreArguments* a) {
   SuiteArguments& s = a->suite;
   command->option_defaults()->group("Search");
-  command->add_option("--budget", a->budget, "search and shrink for so long")
+  command->add_option("--budget", a->budget, "the time for searching and shrinking")
       ->type_name("TIME")
       ->capture_default_str();
   command->add_option("-j,--jobs", s.jobs, "runs at once; always 1 with --connect or --cluster")
@@ -79,6 +82,7 @@ void AddSearchGroup(CLI::App* command, ExploreArguments* a) {
       ->type_name("K/N");
   command->add_flag("--yes,-y", s.yes, "do not ask before using a running store or other machines");
   command->add_flag("--quiet", s.quiet, "no progress line");
+  AddJsonOption(command);
   command->option_defaults()->group("Choice of runs");
   AddSearchOptions(command, &a->search);
 }
@@ -94,7 +98,8 @@ void AddExplore(CLI::App& app, Action* action) {
     command->remove_option(command->get_option(own));
   for (CLI::Option* option : command->get_options()) {
     // `cleave test --help` has the others.
-    if (option != command->get_help_ptr() && !option->get_positional()) option->group("");
+    if (option == command->get_help_ptr() || option->get_positional()) continue;
+    option->group(kUnlistedGroup);
   }
   command->get_option("--target")->description("as for `cleave test`");
   AddSearchGroup(command, a.get());

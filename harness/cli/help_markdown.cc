@@ -24,7 +24,7 @@ void PrintMarkdownGroup(const CLI::App& command, const std::string& group) {
   const auto options = command.get_options([&](const CLI::Option* option) {
     return option->get_group() == group && option != command.get_help_ptr();
   });
-  if (group.empty() || options.empty()) return;
+  if (group.empty() || group == kUnlistedGroup || options.empty()) return;
   if (group != CLI::OptionDefaults().get_group()) std::cout << "\n### " << group << "\n";
   std::cout << "\n";
   if (group == kTargetFlagsGroup) {

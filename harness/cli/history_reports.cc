@@ -26,9 +26,9 @@ std::filesystem::path HistoryReports::PageInDirectory(const std::string& path) {
   return std::filesystem::path(files_.directory) / (name + ".html");
 }
 
-void HistoryReports::Add(const std::string& path, const RecordedRun& run,
-                         const Judgement& judgement) {
-  if ((files_.page + files_.directory + files_.junit).empty()) return;
+std::string HistoryReports::Add(const std::string& path, const RecordedRun& run,
+                                const Judgement& judgement) {
+  if ((files_.page + files_.directory + files_.junit).empty()) return "";
   // No run directory, because links to its files would be wrong from where the page lies.
   const ReportInput input{"",
                           run.history,
@@ -38,7 +38,10 @@ void HistoryReports::Add(const std::string& path, const RecordedRun& run,
                           path == "-" ? "standard input" : path};
   if (!files_.junit.empty()) junit_.Add(input);
   if (!files_.page.empty()) WriteReport(input, files_.page);
-  if (!files_.directory.empty()) WriteReport(input, PageInDirectory(path));
+  if (files_.directory.empty()) return files_.page;
+  const std::filesystem::path page = PageInDirectory(path);
+  WriteReport(input, page);
+  return page;
 }
 
 void HistoryReports::AddFailure(const std::string& path, const std::string& why) {

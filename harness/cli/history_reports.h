@@ -19,8 +19,9 @@ class HistoryReports {
   /// `histories` is how many will be judged. Throws UsageError if one page is asked for several.
   HistoryReports(ReportFiles files, size_t histories);
 
-  /// Adds a history that was judged, and writes its page. Throws like WriteReport.
-  void Add(const std::string& path, const RecordedRun& run, const Judgement& judgement);
+  /// Adds a history that was judged, and writes its page. Returns the page, or "" if nobody asked
+  /// for one. Throws like WriteReport.
+  std::string Add(const std::string& path, const RecordedRun& run, const Judgement& judgement);
   /// Adds a history that could not be judged. Only junit.xml has those.
   void AddFailure(const std::string& path, const std::string& why);
   /// Writes junit.xml. Throws like WriteReport.

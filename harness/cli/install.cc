@@ -12,9 +12,9 @@ void AddInstall(CLI::App& app, Action* action) {
       app.add_subcommand("install", "Install a target's programs, without starting services");
   auto name = std::make_shared<std::string>();
   command
-      ->add_option("target", *name,
-                   "a target, see `cleave list targets`; or a JSON file that describes your own "
-                   "store")
+      ->add_option(
+          "target", *name,
+          "a target, see `cleave list targets`; or a target file (JSON) for your own store")
       ->required();
   auto release = std::make_shared<std::string>();
   const CLI::Option* named =

@@ -1,4 +1,7 @@
 // cleave list: prints the targets, workloads, faults and checkers in the registries.
+#include <sys/ioctl.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <iostream>
 
@@ -12,6 +15,7 @@
 #include "nemesis/composed/composed.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences.h"
+#include "reports/html.h"
 #include "targets/registry.h"
 #include "workloads/registry.h"
 
@@ -45,31 +49,41 @@ void ListFlags(const TargetInfo& target) {
   }
 }
 
+void ListTarget(const TargetInfo& target) {
+  Line(target.name, target.summary);
+  for (const Offer& offer : target.offers) {
+    Line("", offer.interface + ": " + Join(offer.functions) +
+                 (offer.promises.empty() ? "" : "; promises " + offer.promises));
+  }
+  for (const TargetBug& bug : target.bugs) Line("", "--bug " + bug.name + ": " + bug.summary);
+  ListFlags(target);
+  if (!target.problem.empty()) Line("", target.problem);
+  if (target.promises != TargetInfo{}.promises) Line("", "promises: " + target.promises);
+  if (target.nodes > 0) Line("", "nodes: " + std::to_string(target.nodes));
+  for (const NodeRole& role : target.roles) {
+    Line("",
+         "role " + role.name + ": " +
+             (role.nodes > 0 ? std::to_string(role.nodes) + " of the nodes" : "all other nodes"));
+  }
+  for (const StoreAction& action : target.actions) {
+    Line("", "action " + action.name + ": " + action.summary);
+  }
+  if (!target.steps.empty()) Line("", "--during " + Join(target.steps, "|"));
+  if (!target.packages.empty()) Line("", "packages: " + Join(target.packages));
+  if (!target.conda.empty()) Line("", "conda-forge: " + Join(target.conda.front().packages));
+}
+
+/// The details of all targets would fill many screens.
 void ListTargets() {
+  winsize size{};
+  const bool brief = ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0;
+  const size_t room = std::max<size_t>(size.ws_col == 0 ? 100 : size.ws_col, 60) - 24;
   for (const TargetInfo& target : Targets()) {
-    Line(target.name, target.summary);
-    for (const Offer& offer : target.offers) {
-      Line("", offer.interface + ": " + Join(offer.functions) +
-                   (offer.promises.empty() ? "" : "; promises " + offer.promises));
-    }
-    for (const TargetBug& bug : target.bugs) Line("", "--bug " + bug.name + ": " + bug.summary);
-    ListFlags(target);
-    if (!target.problem.empty()) Line("", target.problem);
-    if (target.promises != TargetInfo{}.promises) Line("", "promises: " + target.promises);
-    if (target.nodes > 0) Line("", "nodes: " + std::to_string(target.nodes));
-    for (const NodeRole& role : target.roles) {
-      Line("",
-           "role " + role.name + ": " +
-               (role.nodes > 0 ? std::to_string(role.nodes) + " of the nodes" : "all other nodes"));
-    }
-    for (const StoreAction& action : target.actions) {
-      Line("", "action " + action.name + ": " + action.summary);
-    }
-    if (!target.steps.empty()) Line("", "--during " + Join(target.steps, "|"));
-    if (!target.packages.empty()) Line("", "packages: " + Join(target.packages));
-    if (!target.conda.empty()) Line("", "conda-forge: " + Join(target.conda.front().packages));
+    if (!brief) ListTarget(target);
+    if (brief) Line(target.name, Shorten(target.summary, std::min<size_t>(room, 76)));
   }
   Line("FILE.json", "your own store, described by a file: see docs/your-own-store.md");
+  if (brief) std::cout << "\n`cleave list targets NAME` shows its data types, settings and bugs.\n";
 }
 
 /// Names the functions that the workload cannot do without, then the others.
@@ -98,7 +112,8 @@ void ListWorkloads() {
 void ListFaults() {
   for (const FaultInfo& fault : Faults()) {
     Line(fault.name, fault.summary);
-    Line("", "package: " + fault.package + (fault.also_in.empty() ? "" : ", " + fault.also_in));
+    const std::string also = fault.also_in.empty() ? "" : ", " + fault.also_in;
+    if (!fault.only_by_name) Line("", "package: " + fault.package + also);
     const std::vector<std::string> shapes = UsualShapes(fault);
     if (!shapes.empty()) Line("", "shapes: " + Join(shapes));
     if (!fault.only_named.empty()) Line("", "only if named: " + Join(fault.only_named));
@@ -140,8 +155,11 @@ void ListMatrix() {
   }
 }
 
-int List(const std::string& what) {
-  if (what == "targets") {
+int List(const std::string& what, const std::string& name) {
+  if (!name.empty()) {
+    if (what != "targets") throw UsageError("only `list targets` takes a name");
+    ListTarget(*RequireTarget(name));
+  } else if (what == "targets") {
     ListTargets();
   } else if (what == "workloads") {
     ListWorkloads();
@@ -157,13 +175,16 @@ int List(const std::string& what) {
   } else if (what == "matrix") {
     ListMatrix();
   } else {
-    throw UsageError(UnknownWord(
-        "list", what, {"targets", "workloads", "matrix", "faults", "checkers", "sequences"}));
+    throw UsageError(UnknownWord("list", what, ListableKinds()));
   }
   return 0;
 }
 
 }  // namespace
+
+std::vector<std::string> ListableKinds() {
+  return {"targets", "workloads", "matrix", "faults", "checkers", "sequences"};
+}
 
 void AddList(CLI::App& app, Action* action) {
   CLI::App* command = app.add_subcommand("list", "List targets, workloads, faults or checkers");
@@ -173,8 +194,11 @@ void AddList(CLI::App& app, Action* action) {
                    "targets, workloads, matrix (which target runs which workload), faults, "
                    "sequences or checkers")
       ->required();
-  command->footer("Example:\n  cleave list matrix");
-  command->callback([action, what] { *action = [what] { return List(*what); }; });
+  auto name = std::make_shared<std::string>();
+  command->add_option("name", *name, "a target or a target file, to show only its details");
+  command->footer("Examples:\n  cleave list matrix\n  cleave list targets raft");
+  command->callback(
+      [action, what, name] { *action = [what, name] { return List(*what, *name); }; });
 }
 
 }  // namespace cleave

@@ -12,13 +12,14 @@
 #include "harness/cli/commands.h"
 #include "harness/cli/guards.h"
 #include "harness/cli/help_markdown.h"
+#include "harness/cli/result/json_output.h"
+#include "harness/cli/usage/help_format.h"
+#include "harness/cli/usage/parse_errors.h"
 #include "harness/cluster/processes/node_init.h"
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/controller/run_plan.h"
-#include "harness/controller/screen/wrapped.h"
 #include "harness/history/verdict.h"
 #include "harness/run/logins/secret_arguments.h"
-#include "harness/run/logins/secrets.h"
 #include "targets/system/bundled_libraries.h"
 
 namespace cleave {
@@ -30,9 +31,9 @@ constexpr int kBadUsage = 254;
 constexpr void (*kCommands[])(CLI::App&, Action*) = {AddDemo};
 #else
 constexpr void (*kCommands[])(CLI::App&, Action*) = {
-    AddDemo,    AddTest,  AddExplore, AddIsolation, AddReplay,           AddShrink, AddSuite,
-    AddGallery, AddCheck, AddVerify,  AddReport,    AddCompare,          AddTrend,  AddList,
-    AddDoctor,  AddHeal,  AddInit,    AddInstall,   AddLauncherCommands,
+    AddDemo,    AddTest,  AddExplore, AddIsolation, AddReplay,           AddShrink,   AddSuite,
+    AddGallery, AddCheck, AddVerify,  AddReport,    AddCompare,          AddTrend,    AddList,
+    AddDoctor,  AddHeal,  AddInit,    AddInstall,   AddLauncherCommands, AddComplete,
 };
 #endif
 
@@ -48,43 +49,19 @@ std::string PathOf(const CLI::App& app) {
   return chosen.empty() ? "" : chosen.front()->get_name() + " " + PathOf(*chosen.front());
 }
 
-std::vector<std::string> SubcommandNames(const CLI::App& command) {
-  std::vector<std::string> names;
-  for (const CLI::App* sub : command.get_subcommands([](const CLI::App*) { return true; })) {
-    names.push_back(sub->get_name());
-  }
-  return names;
+/// Prints the error, also as the result of --json.
+int Refuse(const std::exception& error, const std::string& message) {
+  std::cerr << "cleave: " << message << "\n";
+  PrintJsonResult(ResultOfError(error, message));
+  return dynamic_cast<const UsageError*>(&error) != nullptr ? kBadUsage : kEnvironment;
 }
 
-std::vector<std::string> OptionNames(const CLI::App& command) {
-  std::vector<std::string> names;
-  for (const CLI::Option* option : command.get_options()) {
-    if (option->get_description().empty()) continue;  // not for users
-    for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
-  }
-  return names;
-}
-
-/// Returns CLI11's message. For an unknown word, returns the nearest known word and the list of
-/// all, and for a missing argument its meaning.
-std::string Explain(const CLI::App& app, const CLI::ParseError& error, int argc, char** argv) {
-  const CLI::App& command = Chosen(app);
-  if (&command == &app && argc > 1 && argv[1][0] != '-') {
-    return UnknownWord("command", argv[1], SubcommandNames(app));
-  }
-  for (const std::string& extra : command.remaining()) {
-    const std::string word = extra.substr(0, extra.find('='));
-    if (word.starts_with("-")) return UnknownWord("option", word, OptionNames(command));
-    const std::vector<std::string> subcommands = SubcommandNames(command);
-    if (!subcommands.empty()) return UnknownWord("command", extra, subcommands);
-    return "unexpected argument '" + WithoutSecrets(extra) + "'";
-  }
-  for (const CLI::Option* option : command.get_options()) {
-    if (option->get_required() && option->count() == 0) {
-      return option->get_name(true) + " is missing: " + option->get_description();
-    }
-  }
-  return error.what();
+/// Turns `help test` into `test --help`.
+std::vector<std::string> WithHelpAsOption(std::vector<std::string> words) {
+  if (words.empty() || words[0] != "help") return words;
+  std::erase(words, "help");
+  words.emplace_back("--help");
+  return words;
 }
 
 /// Ends the program by the signal that interrupted its run. A shell then ends the loop that the
@@ -96,39 +73,49 @@ int DieBy(int signal) {
   return 128 + signal;  // the signal is blocked
 }
 
-int Main(int argc, char** argv) {
+int Main(const std::vector<std::string>& words) {
   CLI::App app(
       "Cleave tests the consistency of replicated stores: it runs a workload against a cluster\n"
-      "while injecting faults, judges the recorded history, and reports what broke and why.",
+      "while injecting faults, checks the recorded history, and reports what broke and why.",
       "cleave");
   app.set_version_flag("--version", std::string("cleave ") + CleaveVersion());
   app.require_subcommand(1);
+  app.formatter(std::make_shared<HelpFormat>());
   app.footer(
       "First steps:\n"
       "  cleave demo                    a healthy store and one with a bug, in two minutes\n"
       "  cleave doctor                  what works on this machine\n"
-      "  cleave test raft --help        all options of a test\n\n"
+      "  cleave help test               the options of a command\n\n"
       "Exit: 0 valid, 1 invalid, 2 unknown or vacuous, 130 interrupted by Ctrl-C, 254 bad usage,\n"
       "255 the environment failed.");
   Action action;
   for (const auto add : kCommands) add(app, &action);
   AddHelpMarkdown(app);
-  if (argc == 1) {
-    std::cout << Wrapped(app.help());
+  if (words.empty()) {
+    std::cout << TidyHelp(app.help());
     return kBadUsage;  // 0 would mean that a store is valid
   }
+  const auto named = [&words](const CLI::App* command) { return command->get_name() == words[0]; };
+  if (!words[0].starts_with('-') && app.get_subcommands(named).empty()) {
+    throw UsageError(UnknownWord("command", words[0], SubcommandNames(app)) +
+                     "\n  see: cleave --help");
+  }
   try {
-    app.parse(argc, argv);
+    app.parse(std::vector(words.rbegin(), words.rend()));
   } catch (const CLI::Success& success) {
     std::ostringstream help;
     const int code = app.exit(success, help);
-    std::cout << Wrapped(help.str());
+    std::cout << TidyHelp(help.str());
     return code;
   } catch (const CLI::ParseError& error) {
-    std::cerr << "cleave: " << Explain(app, error, argc, argv) << "\n  see: cleave " << PathOf(app)
-              << "--help\n";
-    return kBadUsage;
+    BeginJsonOutput(Chosen(app), words);
+    throw UsageError(ExplainParseError(Chosen(app), error) + "\n  see: cleave " + PathOf(app) +
+                     "--help");
+  } catch (const UsageError&) {  // of a command's callback
+    BeginJsonOutput(Chosen(app), words);
+    throw;
   }
+  BeginJsonOutput(Chosen(app), words);
   const int code = action();
   return RelayedInterrupt() == 0 ? code : DieBy(RelayedInterrupt());
 }
@@ -143,15 +130,9 @@ int main(int argc, char** argv) {
   cleave::FindAuthoritiesForOpenssl();
   try {
     std::vector<std::string> words = cleave::TakeSecretArguments(argc, argv);
-    std::vector<char*> whole;
-    whole.reserve(words.size());
-    for (std::string& word : words) whole.push_back(word.data());
-    return cleave::Main(argc, whole.data());
-  } catch (const cleave::UsageError& error) {
-    std::cerr << "cleave: " << error.what() << "\n";
-    return cleave::kBadUsage;
+    if (!words.empty()) words.erase(words.begin());
+    return cleave::Main(cleave::WithHelpAsOption(std::move(words)));
   } catch (const std::exception& error) {
-    std::cerr << "cleave: " << cleave::ErrorInWords(error) << "\n";
-    return cleave::kEnvironment;
+    return cleave::Refuse(error, cleave::ErrorInWords(error));
   }
 }

@@ -57,7 +57,8 @@ bool NeedsTheReader(const std::string& arguments) {
 
 TEST(Help, TheOptionsOfATestAreGrouped) {
   const std::string help = RunCleave("test --help").output;
-  EXPECT_THAT(Between(help, "\nWorkload:", "\nFaults:"), HasSubstr("--concurrency"));
+  EXPECT_THAT(Between(help, "\nWorkload:", "\nFaults:"), HasSubstr("--key-count"));
+  EXPECT_THAT(Between(help, "\nCommon options:", "\nRun:"), HasSubstr("--concurrency"));
   EXPECT_THAT(Between(help, "\nFaults:", "\nVerdict:"), HasSubstr("--nemesis-overlap"));
   EXPECT_THAT(help, AllOf(HasSubstr("--lease"), HasSubstr("--topology")));
 }

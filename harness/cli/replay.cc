@@ -4,6 +4,7 @@
 #include "harness/base/words.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/rerun.h"
+#include "harness/cli/result/command_result.h"
 #include "harness/cli/suite_console.h"
 #include "harness/controller/run_plan.h"
 #include "reports/html.h"
@@ -47,9 +48,12 @@ int ReplayRun(const RerunArguments& arguments) {
   };
   ReplayEnds ends;
   std::string example;
+  CommandEnd all{.directory = rerun.output};
   rerun.trials.keep_all = true;
   rerun.trials.on_result = [&](TrialEnd end, const RunAttempt& attempt) {
     ++ends[end];
+    all.Add(attempt);
+    if (!attempt.anomalies.empty()) all.report = rerun.output / attempt.directory / "report.html";
     if (end == TrialEnd::kFailed) example = rerun.output / attempt.directory / "report.html";
     say("  " + attempt.directory + ": " + ReplayResult(attempt));
   };
@@ -57,16 +61,29 @@ int ReplayRun(const RerunArguments& arguments) {
   trials.Publish(original.replay);
   say("The run was " + ReplayResult(original.result) + ". Replaying it " +
       CountOf(arguments.runs, "time") + ": " + SizeInWords(original.replay) + ".");
-  MeasureFresh(original.replay, trials, rerun.limits);
+  try {
+    MeasureFresh(original.replay, trials, rerun.limits);
+  } catch (const std::runtime_error& error) {
+    if (!JsonWasAsked() || !all.seen.anomalies.empty() || all.seen.error.empty()) throw;
+    std::cerr << "cleave: " << error.what() << "\n";
+    all.exit_code = kEnvironment;
+    PrintJsonResult(ResultOfCommand(all, &rerun.plan));
+    return kEnvironment;
+  }
   console.Print(ReplayEnding(ends, trials.runs(), arguments.runs) +
                 "  runs: " + rerun.output.string() + "\n");
   if (!example.empty()) console.Print("  report: " + example + "\n");
   if (example.empty() && trials.runs() > 0 && !original.result.anomalies.empty()) {
     say("  A rare failure may still be there: `cleave shrink` tries harder to bring it back.");
   }
-  if (ends[TrialEnd::kFailed] + ends[TrialEnd::kOther] > 0) return SuiteConsole::Finish(1);
-  if (ends[TrialEnd::kError] > 0) return SuiteConsole::Finish(kEnvironment);
-  return SuiteConsole::Finish(ends[TrialEnd::kValid] == arguments.runs ? 0 : 2);
+  const size_t failed = ends[TrialEnd::kFailed] + ends[TrialEnd::kOther];
+  all.exit_code = ends[TrialEnd::kValid] == arguments.runs ? 0 : 2;
+  if (ends[TrialEnd::kError] > 0) all.exit_code = kEnvironment;
+  if (failed > 0) all.exit_code = 1;
+  all.interrupted = SuiteConsole::Interrupted();
+  if (!example.empty()) all.report = example;
+  if (JsonWasAsked()) PrintJsonResult(ResultOfRuns(all, &rerun.plan, trials.runs(), failed));
+  return SuiteConsole::Finish(all.exit_code);
 }
 
 }  // namespace
@@ -76,6 +93,7 @@ void AddReplay(CLI::App& app, Action* action) {
       app.add_subcommand("replay", "Repeat a run with its faults by role, and count the failures");
   auto arguments = std::make_shared<RerunArguments>();
   AddRerunOptions(command, arguments.get());
+  AddJsonOption(command);
   command->footer(
       R"(Exit: 0 all valid, 1 one was invalid, 2 undecided or incomplete, 130 interrupted by Ctrl-C,
 254 bad usage, 255 the environment failed.

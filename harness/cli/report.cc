@@ -35,7 +35,7 @@ void AddReport(CLI::App& app, Action* action) {
   auto directory = std::make_shared<std::string>();
   command->add_option("run", *directory, "a run directory")->required();
   command->footer(
-      "Judges the run first if it has no results yet. `cleave check RUN` always judges it again, "
+      "Checks the run first if it has no results yet. `cleave check RUN` always checks it again, "
       "even\n"
       "if results.json is damaged.\n\n"
       "Example:\n  cleave report store/latest");

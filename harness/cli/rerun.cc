@@ -129,7 +129,7 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
   original->request =
       FixedRequest(ParseTestWords(original->words), changes, original->as_run.ends_itself);
   if (!changes.Has(&TestOptions::workload)) ChooseWorkloadOfRun(arguments.yes, original);
-  Plan plan = PlanOfOriginal(*original, &rerun.redact);
+  Plan& plan = rerun.plan = PlanOfOriginal(*original, &rerun.redact);
   plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
   const TestOptions& options = plan.options;
   original->shared = options.running || !options.cluster.empty() || !options.fault_inject.empty();

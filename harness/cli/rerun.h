@@ -3,6 +3,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "harness/controller/plan/plan.h"
 #include "harness/shrink/child_trials.h"
 #include "harness/shrink/search.h"
 
@@ -23,6 +24,7 @@ struct Rerun {
   ChildTrialOptions trials;
   ShrinkOptions limits;
   Redactor redact;
+  Plan plan;  // of the original
 };
 
 /// Gives the original its request, checks that it can run again, and asks for consent.

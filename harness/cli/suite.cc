@@ -8,21 +8,21 @@ namespace {
 void AddAgainst(CLI::App* command, SuiteArguments* a) {
   command
       ->add_option("--against", a->against,
-                   "an earlier night: say what is new, fixed and still failing")
+                   "an earlier suite run: say what is new, fixed and still failing")
       ->type_name("DIR");
 }
 
 void AddSuiteMerge(CLI::App* suite, SuiteArguments* a) {
-  CLI::App* command = suite->add_subcommand("merge", "Join the shards of a night");
+  CLI::App* command = suite->add_subcommand("merge", "Join the shards of a suite run");
   command->add_option("shards", a->shards, "the output directories of all shards")->required();
   command
       ->add_option("--output", a->output,
-                   "for the whole night (default: store/suites/merged/<UTC time>)")
+                   "for the whole suite run (default: store/suites/merged/<UTC time>)")
       ->type_name("DIR");
   AddAgainst(command, a);
   command->footer(
-      "A shard that is missing, doubled, unfinished or of another night is an error. The page is\n"
-      "written all the same, and the exit code is 255, or 1 if a run failed.\n\n"
+      "A shard that is missing, doubled, unfinished or of another suite run is an error. The\n"
+      "page is written all the same, and the exit code is 255, or 1 if a run failed.\n\n"
       "Example:\n  cleave suite merge shards/* --output tonight --against yesterday");
 }
 
@@ -41,7 +41,7 @@ void AddSuite(CLI::App& app, Action* action) {
       ->type_name("TIME");
   command
       ->add_option("--output", a->output,
-                   "for the results; a night that is there is resumed (default: "
+                   "for the results; a suite run that is there is resumed (default: "
                    "store/suites/NAME/<UTC time>)")
       ->type_name("DIR");
   AddAgainst(command, a.get());

@@ -49,8 +49,12 @@ void SuiteConsole::Show(const NightProgress& progress) {
   const std::string count = Grouped(progress.finished) +
                             (progress.planned > 0 ? " of " + Grouped(progress.planned) : "") +
                             " done";
+  std::vector<std::string> names = progress.running;
+  for (size_t i = 0; terminal_ && i < progress.trials.size(); ++i) {
+    if (!progress.trials[i].empty()) names[i] += " (" + progress.trials[i] + ")";
+  }
   const std::string running =
-      (Interrupted() ? "; stopping: " : "; running: ") + Printable(Join(progress.running));
+      (Interrupted() ? "; stopping: " : "; running: ") + Printable(Join(names));
   const std::string line =
       count + ", about " + RoughTime(progress.seconds_left) + " left" + running;
   // A log gets a line only when a run starts or ends.

@@ -7,6 +7,7 @@
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/explore_rows.h"
+#include "harness/cli/result/command_result.h"
 #include "harness/cli/suite_console.h"
 #include "harness/cli/suite_rows.h"
 #include "harness/run/record/run_directory.h"
@@ -172,6 +173,23 @@ std::string NightEnding(const NightDigest& digest, const fs::path& directory) {
   return NightText(digest) + "  page: " + (directory / "index.html").string() + "\n";
 }
 
+/// Only `explore` has --json. Known failures are no anomalies of the result.
+Json ResultOfSearch(const SuiteTest& test, const NightDigest& digest, const fs::path& directory) {
+  CommandEnd end{.exit_code = digest.exit_code,
+                 .interrupted = SuiteConsole::Interrupted(),
+                 .directory = directory,
+                 .report = directory / "index.html"};
+  for (const NightRun& run : digest.night->runs) {
+    if (run.status != RunStatus::kFailed && run.status != RunStatus::kError) continue;
+    RunAttempt attempt = run.alone.value_or(run.first);
+    std::erase_if(attempt.anomalies, [](const SeenAnomaly& seen) { return !seen.ticket.empty(); });
+    end.Add(attempt);
+  }
+  if (end.seen.reason.empty()) end.seen.reason = digest.headline;
+  const Plan plan = PlanOfRequest(test.request);
+  return ResultOfRuns(end, &plan, digest.night->runs.size(), digest.Count(RunStatus::kFailed));
+}
+
 }  // namespace
 
 int RunSuiteFile(const SuiteArguments& arguments) {
@@ -216,6 +234,7 @@ int RunSuite(Suite suite, const SuiteArguments& arguments) {
     console.Print("  to resume: the same command, with --output " + directory.path().string() +
                   "\n");
   }
+  if (JsonWasAsked()) PrintJsonResult(ResultOfSearch(suite.tests[0], digest, directory.path()));
   return SuiteConsole::Finish(digest.exit_code);
 }
 

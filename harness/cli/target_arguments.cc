@@ -1,9 +1,12 @@
 // See target_arguments.h.
 #include "harness/cli/target_arguments.h"
 
+#include <unistd.h>
+
 #include "harness/base/suggest.h"
 #include "harness/cli/target_help.h"
 #include "targets/registry.h"
+#include "targets/user/description.h"
 
 namespace cleave {
 namespace {
@@ -26,6 +29,24 @@ void AddTargetFlag(const std::string& target, const TargetFlag& flag,
   known->help += (same ? ", " : "; ") + target + meaning;
 }
 
+/// --bin FILE means its folder. A file that the target does not start would silently go untested.
+std::filesystem::path FolderOfServer(const std::filesystem::path& program,
+                                     const std::string& target) {
+  const std::filesystem::path file = RequireTarget(target)->file, whole = absolute(program);
+  const std::string name = program.filename(), folder = whole.parent_path();
+  if (access(program.c_str(), X_OK) != 0) {
+    throw UsageError("--bin: " + program.string() + " is not executable");
+  }
+  if (!file.empty()) {
+    const std::vector<std::string> start = ReadUserDescription(file).start;
+    if (!start.empty() && start[0] == name) return folder;
+  }
+  throw UsageError("--bin: " +
+                   (file.empty() ? target + " takes a folder of programs"
+                                 : "\"start\" does not begin with \"" + name + "\"") +
+                   ". To look for all programs there first, give --bin " + folder);
+}
+
 }  // namespace
 
 const std::vector<TestOption>& TestOptionsWithTargets() {
@@ -42,16 +63,20 @@ const std::vector<TestOption>& TestOptionsWithTargets() {
   return all;
 }
 
-TestRequest WithAbsoluteFolders(const TestRequest& request, bool cluster) {
-  return request.Edited([cluster](GivenOption& given) {
+TestRequest WithAbsoluteFolders(const TestRequest& request, const TestRequest& test) {
+  const bool cluster = test.Has(&TestOptions::cluster);
+  return request.Edited([cluster, &test](GivenOption& given) {
     if (!given.option->Is(TestOption::kOfTarget) || !given.option->Is(TestOption::kPath))
       return true;
     if (given.option->kind == "FILE") return true;  // It is read on this machine.
-    const std::filesystem::path folder = given.text;
+    std::filesystem::path folder = given.text;
     const std::string flag = "--" + given.option->name;
     std::error_code error;
     if (cluster && !folder.is_absolute()) {
       throw UsageError(flag + ": give the whole path of " + given.text + " on the nodes");
+    }
+    if (!cluster && flag == "--bin" && is_regular_file(folder, error)) {
+      folder = FolderOfServer(folder, test.options().target);
     }
     if (!cluster && !is_directory(folder, error)) {
       throw UsageError(flag + ": there is no folder " + given.text);
@@ -69,7 +94,7 @@ std::map<std::string, std::string> UpgradeFlagsOf(const TestRequest& request) {
     for (const GivenOption& given : upgrade.given()) {
       if (given.Flag().empty()) throw UsageError("it may have only options of the target");
     }
-    return WithAbsoluteFolders(upgrade, request.Has(&TestOptions::cluster)).options().target_flags;
+    return WithAbsoluteFolders(upgrade, request).options().target_flags;
   } catch (const UsageError& error) {
     throw UsageError("--upgrade \"" + line + "\": " + error.what());
   }

@@ -53,13 +53,29 @@ void ShowOnlyOptionsOf(const TargetInfo& target, CLI::App* command) {
   offer("--during", "faults start only during this step", target.steps);
   CLI::Option* nemesis = command->get_option("--nemesis");
   std::string faults = nemesis->get_description();
-  if (!target.actions.empty()) faults += "\nits actions, or all of them as `actions`:";
+  if (!target.actions.empty()) faults += "\nits admin operations, or all of them as `actions`:";
   for (const StoreAction& action : target.actions) {
     faults.append("\n  ").append(action.name).append(": ").append(action.summary);
   }
   nemesis->description(faults);
   command->description("Test " + target.name + (target.summary.empty() ? "" : ": ") +
                        target.summary);
+}
+
+/// The help prints the group of --help first. A target's own options stay under its name.
+void PutCommonOptionsFirst(CLI::App* command) {
+  for (const char* name :
+       {"--help", "--time-limit", "--nodes", "--seed", "--connect", "--workload", "--concurrency",
+        "--rate", "--nemesis", "--consistency", "--set", "--bin", "--json"}) {
+    CLI::Option* option = command->get_option(name);
+    if (option->get_group() == kTargetFlagsGroup) {
+      option->description("run your build of the store: its folder, or the program of \"start\"");
+    } else if (option->get_group().empty() || option->get_group().starts_with("Options of ")) {
+      continue;
+    }
+    option->group("Common options");
+  }
+  command->get_option("--target")->group(kUnlistedGroup);
 }
 
 /// Keeps the examples that test this target, because the others use options that it lacks.
@@ -83,7 +99,8 @@ void NarrowHelpToTarget(CLI::App* command) {
       command->footer(
           FooterFor(command->get_footer(), command->get_option("--target")->results().front()));
     }
-    return CLI::Formatter().make_help(command, std::move(name), mode);
+    if (command->get_name() == "test") PutCommonOptionsFirst(command);
+    return HelpFormat().make_help(command, std::move(name), mode);
   });
 }
 

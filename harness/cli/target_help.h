@@ -3,13 +3,13 @@
 
 #include <CLI/CLI.hpp>
 
-namespace cleave {
+#include "harness/cli/usage/help_format.h"
 
-/// The heading of the options that belong to single targets.
-inline constexpr char kTargetFlagsGroup[] = "Options of single targets";
+namespace cleave {
 
 /// If the command line names a target, the help shows its flags, settings, bugs and steps, and
 /// hides those of all others. The parser still knows them, so that it can explain a wrong one.
+/// The help of `test` begins with the options that most people need.
 void NarrowHelpToTarget(CLI::App* command);
 
 }  // namespace cleave

@@ -1,11 +1,19 @@
 // cleave test: runs one test against one target.
+#include <unistd.h>
+
+#include <iostream>
+
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
+#include "harness/cli/result/command_result.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/controller/run_plan.h"
+#include "harness/run/record/run_directory.h"
 #include "harness/suite/child_run.h"
+#include "harness/suite/run_files.h"
+#include "reports/html.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -17,28 +25,58 @@ struct FromSuite {
   std::string store;
 };
 
+/// The check during the run cannot know what later reads will show, so it may use another name.
+void ExplainEarlyName(const CommandEnd& end) {
+  const std::string violation = TextAt(ReadJson(end.directory / "test.json"), "violation");
+  const std::string early = violation.substr(0, violation.find(' '));
+  if (!early.empty() && std::ranges::count(end.seen.anomalies, early, &SeenAnomaly::name) == 0) {
+    std::cout << "  note: " << early << " was the first sign; the whole history shows "
+              << end.seen.anomalies[0].name << "\n";
+  }
+}
+
 int RunOneTest(const TestRequest& request, const FromSuite& suite) {
   if (suite.pid != 0) DieWithSuite(suite.pid);
   if (suite.pid != 0) SetExitCodeOfCrash(kCrashedChild);
   Plan plan = MakePlan(ToTestOptions(request));
   // Only now, so that the recorded command does not repeat the run into the suite's directory.
   if (!suite.store.empty()) plan.options.store = suite.store;
-  return RunPlan(plan).exit_code;
+  PlanOutcome outcome;
+  try {
+    outcome = RunPlan(plan);
+  } catch (const UsageError&) {
+    throw;
+  } catch (const std::runtime_error& error) {
+    std::cerr << "cleave: " << error.what() << "\n";
+    outcome = {.exit_code = kEnvironment, .error = error.what()};
+  }
+  CommandEnd end{.exit_code = outcome.exit_code, .interrupted = outcome.interrupted};
+  const bool advise = end.exit_code == ExitCode(Verdict::kInvalid) && isatty(STDOUT_FILENO) != 0;
+  if (!outcome.directory.empty() && (advise || JsonWasAsked())) {
+    end.seen = ReadAttempt(outcome.directory);
+    end.directory = outcome.directory;
+    end.report = outcome.directory / "report.html";
+  }
+  if (!outcome.error.empty()) end.seen.reason = outcome.error;
+  if (advise && !end.seen.anomalies.empty()) ExplainEarlyName(end);
+  if (JsonWasAsked()) PrintJsonResult(ResultOfCommand(end, &plan));
+  return outcome.exit_code;
 }
 
 }  // namespace
 
 void AddTest(CLI::App& app, Action* action) {
   CLI::App* command =
-      app.add_subcommand("test", "Test a target: run a workload under faults, judge, report");
+      app.add_subcommand("test", "Test a target: run a workload under faults, check, report");
   auto request = std::make_shared<TestRequest>();
   AddTestOptions(command, request.get());
+  AddJsonOption(command);
   auto suite = std::make_shared<FromSuite>();
   command->add_option("--suite-pid", suite->pid)->group("");
   command->add_option("--suite-store", suite->store)->group("");
   command->footer(
       "Starts a cluster of private Linux namespaces, without root. Ctrl-C ends the run early and "
-      "judges\n"
+      "checks\n"
       "it; a second Ctrl-C also skips the final reads. Nothing keeps running afterwards.\n"
       "Exit: 0 valid, 1 invalid, 2 unknown or vacuous, 130 interrupted by Ctrl-C, whatever the\n"
       "verdict, 254 bad usage, 255 the environment failed and no violation was found before.\n\n"

@@ -4,7 +4,9 @@
 #include <algorithm>
 
 #include "harness/base/suggest.h"
+#include "harness/cli/result/json_output.h"
 #include "harness/cli/target_arguments.h"
+#include "harness/cli/usage/jepsen_words.h"
 #include "harness/controller/doctor/mechanisms.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/controller/plan/plan_actions.h"
@@ -69,9 +71,11 @@ std::vector<std::string> FaultsOf(std::vector<std::string> words, TestOptions* o
     throw UsageError("--nemesis " + nemesis + " is impossible with --connect, because it needs " +
                      "the store's machines (--cluster); --nemesis clients is possible");
   }
-  throw UsageError("none of the faults of --nemesis " + nemesis + " is possible here" +
-                   (options->warnings.empty() ? " on --nodes " + std::to_string(options->nodes)
-                                              : ":\n" + Join(options->warnings, "\n")));
+  const std::string none = "none of the faults of --nemesis " + nemesis + " is possible here";
+  if (options->warnings.empty()) {
+    throw UsageError(none + " on --nodes " + std::to_string(options->nodes));
+  }
+  throw UnsupportedUsage(none + ":\n" + Join(options->warnings, "\n"));
 }
 
 /// The default faults come in the usual sequences, unless an option gives them another rhythm, or
@@ -112,9 +116,10 @@ void GoBeyondQuorum(std::vector<std::string>* faults) {
 
 }  // namespace
 
-TestOptions ToTestOptions(const TestRequest& request) {
-  if (!request.Has(&TestOptions::target)) throw UsageError("target is required");
-  TestOptions options = WithAbsoluteFolders(request, request.Has(&TestOptions::cluster)).options();
+TestOptions ToTestOptions(const TestRequest& typed) {
+  if (!typed.Has(&TestOptions::target)) throw UsageError("target is required");
+  const TestRequest request = WithoutJepsenNames(typed);
+  TestOptions options = WithAbsoluteFolders(request, request).options();
   const auto target = RequireTarget(options.target);
   if (!request.Has(&TestOptions::workload)) options.workload = target->workload;
   if (options.small_thresholds) ChooseSmallThresholds(*target, &options.target_flags);

@@ -27,6 +27,6 @@ TestRequest ParseTestLine(const std::string& line);
 TestRequest ParseTestChanges(const std::vector<std::string>& words);
 
 /// Throws UsageError for options that do not fit together.
-TestOptions ToTestOptions(const TestRequest& request);
+TestOptions ToTestOptions(const TestRequest& typed);
 
 }  // namespace cleave

@@ -39,14 +39,14 @@ int WriteTrend(const std::vector<std::string>& directories, const std::filesyste
 
 void AddTrend(CLI::App& app, Action* action) {
   CLI::App* command = app.add_subcommand(
-      "trend", "Draw many nights of a suite: failure rate, recovery time, p50 and p99");
+      "trend", "Draw many runs of a suite: failure rate, recovery time, p50 and p99");
   auto nights = std::make_shared<std::vector<std::string>>();
   auto page = std::make_shared<std::string>("trend.html");
   command->add_option("nights", *nights, "output directories of `cleave suite`; quoted globs work")
       ->required();
   command->add_option("--output", *page, "where to write the page")->capture_default_str();
   command->footer(
-      "Needs only night.json and runs.jsonl of each night. Exit: 0, whatever their verdicts "
+      "Needs only night.json and runs.jsonl of each suite run. Exit: 0, whatever their verdicts "
       "are.\n\n"
       "Example:\n  cleave trend store/suites/nightly/*");
   command->callback(

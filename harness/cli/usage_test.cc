@@ -26,9 +26,9 @@ TEST(Usage, WithoutArgumentsTheProgramShowsWhatItCanDoAndDoesNotPass) {
   ExpectRefused("", "Test a target: run a workload under faults");
 }
 
-TEST(Usage, AnUnknownOptionIsRefusedWithTheNearestWordAndTheList) {
+TEST(Usage, AnUnknownOptionIsRefusedWithTheNearestWord) {
   ExpectRefused("test raft --nemsis kill", "unknown option '--nemsis': did you mean '--nemesis'?");
-  ExpectRefused("test raft --nemsis kill", "--concurrency");
+  ExpectRefused("test raft --nemsis kill", "?\n  see: cleave test --help");
 }
 
 TEST(Usage, AnUnknownTargetWorkloadFaultShapeOrBugIsRefusedWithTheList) {

@@ -10,6 +10,7 @@
 #include "checkers/online/online.h"
 #include "harness/base/consent.h"
 #include "harness/base/environment.h"
+#include "harness/base/shared_text.h"
 #include "harness/base/version.h"
 #include "harness/base/write_file.h"
 #include "harness/cluster/local_cluster.h"
@@ -255,8 +256,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
         next += "  " + purpose + ": " + command + "\n";
       }
     }
-    std::cout << ForStandardOutput(Summary(judgement, run.history), "the report", next)
-              << std::flush;
+    PrintVerdict(Summary(judgement, run.history), "the report", "", next);
   }
   if (!mistake.empty()) {
     std::cerr << "cleave: " << Redact(mistake)
@@ -278,10 +278,11 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   return judged && mistake.empty() ? ExitCode(judgement.verdict) : kEnvironment;
 }
 
-int RunInside(Plan plan) {
+int RunInside(Plan plan, SharedText* path) {
   std::optional<asio::io_context> io(std::in_place, 1);
   std::unique_ptr<RemoteCluster> remote = ConnectCluster(*io, &plan);
   RunDirectory directory(plan.options.store, plan.target->name, plan.options.workload);
+  path->Set(directory.path());
   std::optional<OutliveCaller> to_clean_up;
   if (OnlyConnects(plan.options)) to_clean_up.emplace();
   const TestOutcome outcome = Execute(*io, plan, directory, std::move(remote));
@@ -330,6 +331,13 @@ std::vector<std::string> ActionsOf(const Plan& plan) {
   return ActionsWith(looked, ForeseenInStore(plan));
 }
 
+void RequireMachine(const Plan& plan) {
+  if (plan.options.cluster.empty() && !plan.options.running) RequireMechanisms(plan);
+  // A release that is missing is named before the run has a directory.
+  for (const auto& flags : {plan.options.target_flags, plan.options.upgrade_flags})
+    WithReleaseFolder(*plan.target, flags);
+}
+
 PlanOutcome RunPlan(const Plan& planned) {
   Plan plan = planned;
   const std::unique_ptr<CommandGuard> guard = GuardFaultCommands(plan.options);
@@ -338,10 +346,7 @@ PlanOutcome RunPlan(const Plan& planned) {
   // passed on to the programs that the run starts.
   std::signal(SIGPIPE, [](int) {});
   const bool local = plan.options.cluster.empty() && !plan.options.running;
-  if (local) RequireMechanisms(plan);
-  // A release that is missing is named before the run has a directory.
-  for (const auto& flags : {plan.options.target_flags, plan.options.upgrade_flags})
-    WithReleaseFolder(*plan.target, flags);
+  RequireMachine(plan);
   LookAtMachines(&plan);
   KeepWayBack(&plan);
   if (!plan.brief) {
@@ -349,17 +354,19 @@ PlanOutcome RunPlan(const Plan& planned) {
       std::cerr << "cleave: note: " << note << "\n";
   }
   if (!local) RequireConsent(ActionsWith(plan, LookAtStore(plan)), plan.options.yes);
-  const auto run = [&plan] {
+  SharedText directory, failure;
+  const auto run = [&] {
     try {
-      return RunInside(plan);
+      return RunInside(plan, &directory);
     } catch (const std::exception& error) {
+      failure.Set(Redact(error.what()));
       std::cerr << "cleave: " << Redact(error.what()) << "\n";
       return kEnvironment;
     }
   };
   // Namespaces would keep ssh and container engines from their work.
   const int code = local ? EnterPrivateNamespaces(run) : RunInChild(run);
-  return {code, RelayedInterrupt() != 0};
+  return {code, RelayedInterrupt() != 0, directory.Get(), failure.Get()};
 }
 
 }  // namespace cleave

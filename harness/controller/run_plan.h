@@ -17,7 +17,12 @@ struct PlanOutcome {
   /// By Ctrl-C or SIGTERM. The caller should not start another run: main.cc ends the program by the
   /// same signal, whatever the command returns.
   bool interrupted = false;
+  std::filesystem::path directory = {};  // "" if the run never had one
+  std::string error = {};                // that was printed, and that the run's files lack
 };
+
+/// Throws if this machine lacks a mechanism of a fault, or a release of the store.
+void RequireMachine(const Plan& plan);
 
 /// What the run does to the user's machines and stores, for RequireConsent. Empty if it is local.
 std::vector<std::string> ActionsOf(const Plan& plan);

@@ -4,36 +4,44 @@
 set -euo pipefail
 here=$(dirname "$0") program=$1 prefix=$2
 
-help_of() {
-  echo .nf
-  "$program" "$@" --help | sed -E "s|^(Usage: )?/.*/cleave |\1cleave |" | awk '
-    # Wraps the text of an option within its column.
-    { while (length($0) > 100 && match(substr($0, 1, 100), / [^ ]*$/) > 40) {
-        print substr($0, 1, RSTART - 1); $0 = sprintf("%30s%s", "", substr($0, RSTART + 1)) }
-      print }' | sed 's/\\/\\e/g; s/-/\\-/g; s/^/\\\&/'
-  echo .fi
-}
-
-# The sections of the commands below these words.
-sections() {
-  local command
-  for command in $("$program" "$@" --help |
-    sed -n '/source checkout/d; /^subcommands:/I,/^$/s/^  \([a-z][-a-z]*\) .*/\1/p'); do
-    echo .SS cleave "$@" "$command"
-    help_of "$@" "$command"
-    sections "$@" "$command"
-  done
+# Turns the reference into roff, which the reader's terminal then wraps.
+commands() {
+  "$program" --help-markdown | sed 's/\\/\\e/g; s/\[\([^]]*\)\]([^)]*)/\1/g; s/…/.../g' | awk '
+    /^## / { shown = 1; heading = substr($0, 4); next }
+    !shown || /^$/ { next }
+    heading && /source checkout/ { shown = 0; next }
+    heading { print ".SS " heading; heading = "" }
+    /^### / { print ".PP\n.I " substr($0, 5); next }
+    { option = sub(/^- `/, "") && sub(/`: /, "\\fR\n\\&"); gsub(/`/, ""); gsub(/-/, "\\-")
+      print (option ? ".TP\n\\fB" : ".PP\n\\&") $0 }'
 }
 
 mkdir -p "$prefix/share/man/man1"
 gzip -9n >"$prefix/share/man/man1/cleave.1.gz" <<END
-.TH CLEAVE 1 "" "$("$program" --version)"
+.TH CLEAVE 1 "" cleave
 .SH NAME
 cleave \- test the consistency of replicated stores under faults
+.SH SYNOPSIS
+.B cleave
+.I COMMAND
+.RI [ OPTION "...] [" ARGUMENT ...]
+.br
+.B cleave help
+.I COMMAND
 .SH DESCRIPTION
-$(help_of)
+.nh
+.ad l
+$("$program" --help | sed '/^Usage/,$d')
+.B cleave help
+adds examples to the options of each command.
 .SH COMMANDS
-$(sections)
+$(commands)
+.SH EXIT STATUS
+$("$program" --help | sed -n '/^Exit: /,$ { s/^Exit: //; /./p }')
+.SH ENVIRONMENT
+.TP
+.B NO_COLOR
+If it is set, the verdict has no colour.
 .SH SEE ALSO
 The manual begins at share/doc/cleave/README.md in the installation's prefix.
 END

@@ -49,9 +49,12 @@ tar -xOf cleave-agent-*.tar manifest.json | grep -E '"localhost/cleave-agent:[[:
 cleave check --model list-append --report report.html "$here/write_skew.edn" || [ $? = 1 ]
 grep -q 'class="edge' report.html
 zgrep -x '.SS cleave gallery run' deb/usr/share/man/man1/cleave.1.gz
+zgrep -x '.SH SYNOPSIS' deb/usr/share/man/man1/cleave.1.gz
+test -f deb/usr/share/cleave/runners/cmake/CMakeLists.txt
 
 completion() {
-  bash -c '. "$0"; COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); _cleave cleave "${!#}"; echo "${COMPREPLY[@]}"' \
+  bash -c '. "$0"; COMP_LINE=$* word=${!#}; COMP_POINT=${#COMP_LINE}; _cleave cleave "${word##*[:=]}"
+    echo "${COMPREPLY[@]}"' \
     "$prefix/share/bash-completion/completions/cleave" cleave "$@"
 }
 [ "$(completion doc)" = doctor ]
@@ -59,3 +62,5 @@ completion() {
 [ "$(completion test etcd --seri)" = --serializable ]
 [ "$(completion test etcd --nemesis pow)" = power-loss ]
 [ "$(completion test raft --bug stale-r)" = stale-read ]
+[ "$(completion test etcd --nemesis kill,pow)" = kill,power-loss ]
+[ "$(completion test etcd --nemesis kill:lead)" = leader ]

@@ -287,6 +287,7 @@ class Test : public std::enable_shared_from_this<Test> {
       co_await runner_.Run(ballast);
       ballast_time_ = runner_.Now() - before;
     }
+    limit_at_ = runner_.Now() + setup_.options.time_limit;
     if (setup_.nemesis != nullptr) setup_.nemesis->MainPhaseBegan(runner_.Now());
     GeneratorPtr generator = MainGenerator(setup_.options, clients, setup_.nemesis_generator,
                                            setup_.spare.get(), setup_.overtime);
@@ -436,10 +437,8 @@ class Test : public std::enable_shared_from_this<Test> {
   }
 
   void Draw() {
-    ProgressState state;
-    state.phase = phase_;
-    state.elapsed = runner_.Now();
-    state.counts = runner_.counts();
+    ProgressState state{.phase = phase_, .elapsed = runner_.Now(), .counts = runner_.counts()};
+    if (phase_ == "main") state.left = limit_at_ - state.elapsed;
     int64_t completed = state.counts.ok + state.counts.fail + state.counts.info;
     double seconds = static_cast<double>(state.elapsed - drawn_at_) / kSecond;
     state.rate = static_cast<double>(completed - drawn_completed_) / seconds;
@@ -467,7 +466,7 @@ class Test : public std::enable_shared_from_this<Test> {
   bool struck_ = false;     // the nemesis has acted
   int64_t start_time_ = 0;  // nanoseconds until all nodes were ready
   int64_t ballast_time_ = 0, interrupted_at_ = 0, stopped_at_ = 0;
-  int64_t drawn_at_ = 0, drawn_completed_ = 0;
+  int64_t drawn_at_ = 0, drawn_completed_ = 0, limit_at_ = 0;
 };
 
 }  // namespace

@@ -102,19 +102,24 @@ std::string KindOf(const Json& anomaly) {
   return KindOfName(TextAt(anomaly, "name"), At(anomaly, "detail"));
 }
 
-RunAttempt ReadAttempt(const fs::path& run) {
-  const Json results = TryParseJson(ReadFileEnd(run / "results.json"));
-  const Json test = TryParseJson(ReadFileEnd(run / "test.json"));
+RunAttempt AttemptOfResults(const Json& results) {
   RunAttempt attempt;
-  attempt.has_report = fs::exists(run / "report.html");
   attempt.verdict = TextAt(results, "verdict");
-  attempt.store_version = TextAt(At(test, "target"), "version");
   attempt.ok = CountAt(At(results, "counts"), "ok");
   for (const Json& warning : ListAt(At(results, "health"), "warnings")) {
     attempt.warnings.push_back(TextAt(warning, "text"));
   }
-  attempt.recovery = LongestRecovery(results, test);
   for (const Json& checker : ListAt(results, "checkers")) ReadChecker(checker, &attempt);
+  return attempt;
+}
+
+RunAttempt ReadAttempt(const fs::path& run) {
+  const Json results = TryParseJson(ReadFileEnd(run / "results.json"));
+  const Json test = TryParseJson(ReadFileEnd(run / "test.json"));
+  RunAttempt attempt = AttemptOfResults(results);
+  attempt.has_report = fs::exists(run / "report.html");
+  attempt.store_version = TextAt(At(test, "target"), "version");
+  attempt.recovery = LongestRecovery(results, test);
   return attempt;
 }
 

@@ -17,6 +17,8 @@ inline constexpr char kInterruptedRun[] = "interrupted";
 /// What results.json and test.json say. There is no verdict if they are missing or damaged. An
 /// invalid run has at least one anomaly.
 RunAttempt ReadAttempt(const std::filesystem::path& run);
+/// The part of it that results.json has.
+RunAttempt AttemptOfResults(const Json& results);
 
 /// Removes the servers' data.
 void RemoveServerData(const std::filesystem::path& run);

@@ -16,6 +16,7 @@
 #include "harness/suite/run_files.h"
 #include "harness/suite/run_queue.h"
 #include "harness/suite/stopwatch.h"
+#include "reports/suite/coverage.h"
 
 namespace cleave {
 namespace {
@@ -209,6 +210,8 @@ class NightRunner {
     NightProgress progress{night_.runs.size(), search_ ? 0 : queue_.planned(), {}, 0};
     double work = queue_.WorkLeft(), longest = 0;
     for (const Job& job : jobs_) {
+      const std::string trial = TrialInBrief(job.queued.explored);
+      progress.trials.push_back(job.queued.shrink > 0 ? "" : trial);
       progress.running.push_back(night_.tests[job.queued.test].name +
                                  (job.queued.shrink > 0 ? " (shrinking)"
                                   : job.queued.repeats  ? " (again, alone)"

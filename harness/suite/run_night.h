@@ -14,6 +14,7 @@ struct NightProgress {
   size_t finished = 0, planned = 0;  // a search has no planned runs
   std::vector<std::string> running;  // names of tests
   double seconds_left = 0;
+  std::vector<std::string> trials = {};  // for each running test: what a search tries, or ""
 };
 
 /// The functions are called on the thread of RunNight, and each may be empty.

@@ -29,8 +29,9 @@ TEST(WarningsEndToEnd, ReachTheVerdictTheReportAndTheSuitesPage) {
   const ProgramResult night = RunShell(here + kProgram + " suite suite.json --output night");
   ASSERT_EQ(night.exit_code, 0) << night.output;
   EXPECT_TRUE(night.output.find("warning: worn") != std::string::npos) << night.output;
+  RunShell(here + kProgram + " check night/runs/*/* >verdict 2>night/checked; true");
   for (const char* file :
-       {"index.html", "summary.md", "runs/*/*/report.html", "runs/*/*/output.log"}) {
+       {"index.html", "summary.md", "runs/*/*/report.html", "runs/*/*/output.log", "checked"}) {
     const std::string output = RunShell(here + "cat night/" + file).output;
     for (const char* warning :
          {"The store stayed slow", "The memory of n1 grew", "The open descriptors of n1 grew",

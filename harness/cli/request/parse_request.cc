@@ -3,6 +3,8 @@
 #include "harness/cli/target_arguments.h"
 #include "harness/cli/target_help.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/cli/usage/jepsen_words.h"
+#include "harness/cli/usage/parse_errors.h"
 #include "nemesis/package.h"
 
 namespace cleave {
@@ -26,7 +28,7 @@ class TestWordParser : public CLI::App {
     try {
       parse(std::move(words));
     } catch (const CLI::ParseError& error) {
-      throw UsageError(error.what());
+      throw UsageError(InOwnWords(error));
     }
     if (!remaining().empty()) Refuse(remaining()[0].substr(0, remaining()[0].find('=')));
     if (search != nullptr) *search = search_;
@@ -48,11 +50,7 @@ class TestWordParser : public CLI::App {
  private:
   void Refuse(const std::string& word) const {
     if (!word.starts_with("-")) throw UsageError("unexpected argument '" + word + "'");
-    std::vector<std::string> names;
-    for (const CLI::Option* option : get_options()) names.push_back(option->get_name());
-    const std::string nearest = Nearest(word, names);
-    throw UsageError("unknown option '" + word + "'" +
-                     (nearest.empty() ? "" : ": did you mean '" + nearest + "'?"));
+    throw UsageError(UnknownOption(*this, word));
   }
 
   TestRequest request_;
@@ -70,6 +68,7 @@ CLI::Option* AddTestOption(CLI::App* command, const TestOption& row, TestRequest
   std::string names = "--" + row.name, help = row.help;
   if (row.Sets(&TestOptions::target)) names = "target," + names;
   if (row.Sets(&TestOptions::yes)) names += ",-y";
+  if (row.Sets(&TestOptions::workload)) names += ",-w";
   if (row.Is(TestOption::kHasNo)) names += ",!--no-" + row.name;
   if (const size_t at = help.find("{packages}"); at != std::string::npos) {
     help.replace(at, std::strlen("{packages}"), Join(Packages()));
@@ -87,6 +86,7 @@ CLI::Option* AddTestOption(CLI::App* command, const TestOption& row, TestRequest
       text = on ? "true" : "false";
     }
     try {
+      if (row.Sets(&TestOptions::concurrency)) RefuseClientsPerNode(text, *request);
       request->Add(row, text);
     } catch (const UsageError& error) {
       throw CLI::ValidationError(error.what());
@@ -113,17 +113,19 @@ void AddSearchOptions(CLI::App* command, SearchOptions* search) {
   const auto list = [command](const char* name, std::vector<std::string>& lists, const char* help) {
     command->add_option(name, lists, help)->type_name("LIST")->allow_extra_args(false);
   };
-  list("--avoid", search->avoid,
-       "faults, shapes, sequences and workloads that the store need not survive: clock,kill:all");
+  list(
+      "--avoid", search->avoid,
+      "faults, selectors, sequences and workloads that the store need not survive: clock,kill:all");
   list("--survives", search->survives, "further faults that it must survive: replace,damage:flip");
   command->add_flag("--favour-new", search->favour_new,
                     "prefer options that showed new errors or log lines");
   command
       ->add_option("--shrink-budget", search->shrink_budget,
-                   "so much of the budget may go to shrinking (default: a third)")
+                   "the most time for shrinking (default: a third)")
       ->type_name("TIME");
   command->add_flag_callback(
-      "--no-shrink", [search] { search->shrink_budget = "0"; }, "spend all of it on searching");
+      "--no-shrink", [search] { search->shrink_budget = "0"; },
+      "spend the whole budget on searching");
 }
 
 TestRequest ParseTestWords(const std::vector<std::string>& words, SearchOptions* search) {

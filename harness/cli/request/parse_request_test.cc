@@ -30,6 +30,15 @@ TEST(TestRequest, HasTypedValuesAndKeepsTheirSpellingAndOrder) {
             "raft --rate 0.5 --no-online --time-limit 5m --datagrams --yes --nemesis kill,pause");
 }
 
+TEST(TestRequest, JepsensNamesBecomeCleaves) {
+  const auto options = [](const char* line) { return ToTestOptions(ParseTestLine(line)); };
+  EXPECT_EQ(options("raft -w list-append").workload, "append");
+  EXPECT_EQ(options("raft -w rw-register").workload, "wr");
+  EXPECT_EQ(options("raft -w cas-register").workload, "register");
+  EXPECT_THAT(options("raft --nemesis kill,packet,bitflip").nemesis,
+              testing::IsSupersetOf({"kill", "delay", "loss", "damage:flip"}));
+}
+
 TEST(TestRequest, AValueMayLookLikeAnOption) {
   const TestRequest request = ParseTestWords({"raft", "--fault-inject", "--nodes=3"});
   EXPECT_EQ(request.options().fault_inject, "--nodes=3");

@@ -6,9 +6,14 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <cstdio>
+#include <iostream>
 #include <sstream>
+#include <utility>
 #include <vector>
 
+#include "harness/base/environment.h"
+#include "harness/base/words.h"
 #include "harness/controller/screen/wrapped.h"
 
 namespace cleave {
@@ -17,6 +22,13 @@ namespace {
 using ScreenLines = std::vector<std::string>;
 
 constexpr size_t kRowsBelowVerdict = 4;  // the note, the report's path on two rows, and the prompt
+
+ScreenLines LinesOfSummary(const std::string& summary) {
+  ScreenLines lines;
+  std::istringstream text(summary);
+  for (std::string line; std::getline(text, line);) lines.push_back(line);
+  return lines;
+}
 
 bool IsEvidenceLine(const std::string& line) { return line.starts_with("      "); }
 
@@ -60,9 +72,7 @@ bool ThinFirstEvidence(ScreenLines* lines) {
 
 std::string FitVerdict(const std::string& summary, const std::string& rest, size_t columns,
                        size_t rows) {
-  ScreenLines lines;
-  std::istringstream text(summary);
-  for (std::string line; std::getline(text, line);) lines.push_back(line);
+  ScreenLines lines = LinesOfSummary(summary);
   const ScreenLines whole = ScreenRows(lines, columns, SIZE_MAX);
   ScreenLines shown = whole;
   for (size_t most = SIZE_MAX; shown.size() + kRowsBelowVerdict > rows && most > 1;) {
@@ -78,17 +88,53 @@ std::string FitVerdict(const std::string& summary, const std::string& rest, size
   return fitted;
 }
 
-std::string ForStandardOutput(const std::string& summary, const std::string& rest,
-                              const std::string& commands) {
+std::string FoldPassedChecks(const std::string& summary) {
+  const ScreenLines lines = LinesOfSummary(summary);
+  bool keep = summary.starts_with("VALID");
+  std::string text;
+  std::vector<std::string> passed;
+  for (auto line = lines.begin(); line != lines.end(); ++line) {
+    const size_t colon = line->find(": ");
+    const bool valid = line->starts_with("  ") && !line->starts_with("   ") &&
+                       colon != std::string::npos &&
+                       (*line + " (").compare(colon, 9, ": valid (") == 0;
+    const bool has_notes = line + 1 != lines.end() && line[1].starts_with("    ");
+    if (valid && !std::exchange(keep, false) && !has_notes) {
+      passed.push_back(line->substr(2, colon - 2));
+    } else {
+      text += *line + "\n";
+    }
+  }
+  return passed.size() < 2 ? summary : text + "  passed checks: " + Join(passed) + "\n";
+}
+
+void PrintVerdict(const std::string& summary, const std::string& rest, const std::string& prefix,
+                  const std::string& commands) {
   winsize size{};
-  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col < 40) return summary + commands;
+  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col < 40) {
+    std::cout << prefix << summary << commands << std::flush;
+    return;
+  }
   // In a low window, scrolling is better than a verdict without evidence.
   size_t rows = std::max<size_t>(size.ws_row, 24);
-  std::istringstream lines(commands);
-  for (std::string line; std::getline(lines, line);) {
+  for (const std::string& line : LinesOfSummary(commands)) {
     rows -= std::min<size_t>(line.size() / size.ws_col + 1, 2);
   }
-  return FitVerdict(summary, rest, size.ws_col, rows) + commands;
+  const std::string text =
+      FitVerdict(prefix + FoldPassedChecks(summary), rest, size.ws_col, rows) + commands;
+  const std::string word = summary.substr(0, summary.find_first_of(" :\n"));
+  // Wrapping only adds to the prefix, or takes single blanks from it.
+  const size_t at = text.find(word, prefix.empty() ? 0 : prefix.size() - 2);
+  if (at == std::string::npos || !EnvironmentVariable("NO_COLOR").empty() ||
+      EnvironmentVariable("TERM") == "dumb") {
+    std::cout << text << std::flush;
+    return;
+  }
+  // std::cout escapes control characters, so the colour goes past it.
+  const char* colour = word == "VALID" ? "32" : word == "INVALID" ? "31" : "33";
+  std::cout << text.substr(0, at) << std::flush;
+  std::printf("\033[1;%sm%s\033[0m", colour, word.c_str());
+  std::cout << text.substr(at + word.size()) << std::flush;
 }
 
 }  // namespace cleave

@@ -10,9 +10,14 @@ namespace cleave {
 std::string FitVerdict(const std::string& summary, const std::string& rest, size_t columns,
                        size_t rows);
 
-/// FitVerdict if standard output is a terminal that knows its size. A file or a pipe gets all.
-/// The lines of `commands` follow whole and unwrapped, so that they can be copied.
-std::string ForStandardOutput(const std::string& summary, const std::string& rest,
-                              const std::string& commands = "");
+/// Replaces the lines of the checks that passed by one line with their names. A valid verdict keeps
+/// the line of its first check, which says what was shown. A check with notes keeps its line too.
+std::string FoldPassedChecks(const std::string& summary);
+
+/// Prints a Summary behind `prefix`. A terminal that knows its size gets it folded and fitted, and
+/// the verdict in colour unless NO_COLOR is set. A file or a pipe gets all of it, plain. The lines
+/// of `commands` follow whole and unwrapped, so that they can be copied.
+void PrintVerdict(const std::string& summary, const std::string& rest,
+                  const std::string& prefix = "", const std::string& commands = "");
 
 }  // namespace cleave

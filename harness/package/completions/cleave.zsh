@@ -1,6 +1,6 @@
 #compdef cleave
-# Completes cleave's commands, options, targets, workloads and faults.
+# Completes cleave's commands, options and values.
 local program=${words[1]:c:A}
-local -a found=($(${program:h}/../libexec/cleave/complete $program ${words[2,CURRENT-1]} 2>/dev/null))
-[[ $PREFIX = -* ]] || found=(${found:#-*})
+local helper=${program:h}/../libexec/cleave/complete
+local -a found=($(CLEAVE_WORD=$PREFIX $helper $program ${words[2,CURRENT-1]} 2>/dev/null))
 compadd -a found || _files

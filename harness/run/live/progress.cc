@@ -22,9 +22,11 @@ void Put(int fd, const std::string& text) {
 }  // namespace
 
 std::string FormatProgress(const ProgressState& state, size_t width) {
+  const std::string left =
+      state.left > 0 ? ", " + std::to_string((state.left - 1) / kSecond + 1) + "s left" : "";
   char numbers[200];
-  std::snprintf(numbers, sizeof numbers, " %.1fs  %.0f op/s  ok %lld fail %lld info %lld",
-                static_cast<double>(state.elapsed) / kSecond, state.rate,
+  std::snprintf(numbers, sizeof numbers, " %.1fs%s  %.0f op/s  ok %lld fail %lld info %lld",
+                static_cast<double>(state.elapsed) / kSecond, left.c_str(), state.rate,
                 static_cast<long long>(state.counts.ok), static_cast<long long>(state.counts.fail),
                 static_cast<long long>(state.counts.info));
   std::string line = state.phase + numbers;

@@ -11,9 +11,10 @@ namespace cleave {
 struct ProgressState {
   std::string phase;
   int64_t elapsed = 0;  // nanoseconds
+  int64_t left = 0;     // until the time limit; shown if it is positive
   RunnerCounts counts;
-  double rate = 0;                  // completed operations a second, lately
-  std::vector<std::string> faults;  // active now
+  double rate = 0;                       // completed operations a second, lately
+  std::vector<std::string> faults = {};  // active now
   std::string verdict = "no verdict yet";
 };
 

@@ -10,10 +10,9 @@ const std::vector<TestOption>& TestOptionTable() {
   // Group, name, member, default, traits, place, help, kind of value, key.
   static const std::vector<TestOption> table = {
       {"", "target", &O::target, "", kPath | kSecret, -1,
-       "the store to test: see `cleave list targets`; or a JSON file that describes your own "
-       "store"},
+       "the store to test: see `cleave list targets`; or a target file (JSON) for your own store"},
       {"Run", "time-limit", &O::time_limit, "60s", kTime | kEachRun | kAlways, 24,
-       "length of the main phase (30s, 5m)"},
+       "length of the main phase, such as 30s or 5m"},
       {"Run", "ops", &O::ops, "0", kEachRun, 25,
        "end the main phase after this many operations; 0: no limit"},
       {"Run", "nodes", &O::nodes, "", kEachRun | kAlways, 21,
@@ -44,9 +43,9 @@ const std::vector<TestOption>& TestOptionTable() {
       {"Workload", "ballast", &O::ballast, "0", 0, 60,
        "operations at full speed before the first fault and before the time limit begins"},
       {"Workload", "burst", &O::burst, "0", 0, 61,
-       "every few seconds, so many operations go at full speed"},
+       "every few seconds, this many operations go at full speed"},
       {"Workload", "op-timeout", &O::op_timeout, "2s", kTime | kEachRun | kAlways, 26,
-       "how long a client waits for an answer"},
+       "how long a client waits for a response"},
       {"Workload", "keep-asking", &O::keep_asking, "", kHasNo | kEachRun, 32,
        "one client of a node that is cut off or paused keeps reading (the default with sequences)"},
       {"Workload", "key-count", &O::key_count, "0", 0, 28,
@@ -61,14 +60,14 @@ const std::vector<TestOption>& TestOptionTable() {
        "bytes of each value of a register or list; a torn value is an anomaly; 0: small numbers"},
 
       {"Faults", "nemesis", &O::nemesis, "", kOfNemesis | kEachRun | kAlways, 4,
-       "faults, each with an optional shape: partition:halves,kill,pause; packages of faults: "
+       "faults, each with an optional selector: partition:halves,kill,pause; fault groups: "
        "{packages}; or none (default: partition,kill,pause; on a single node kill,pause; for a "
        "migration none)"},
       {"Faults", "sequences", &O::sequences, "", kOfNemesis | kEachRun, 8,
        "the order of the faults: names from `cleave list sequences`, usual, all, or none for a "
        "random order (default: usual, if no other option chooses faults)"},
       {"Faults", "rounds", &O::rounds, "", kOfNemesis | kEachRun, 9,
-       "end the main phase when each sequence was played so often"},
+       "end the main phase when each sequence has run this many times"},
       {"Faults", "nemesis-interval", &O::nemesis_interval, "",
        kTime | kOfNemesis | kEachRun | kAlways, 5,
        "mean time between a fault's start and stop (default: 5s, less in short runs; for a "
@@ -77,15 +76,15 @@ const std::vector<TestOption>& TestOptionTable() {
        "how far different faults overlap: none: one fault at a time; minority: as long as a "
        "majority of the nodes is left (fewer than 5 nodes: one at a time); any: without a limit"},
       {"Faults", "calm", &O::calm, "0s", kTime | kOfNemesis | kEachRun, 7,
-       "after each fault had its turn, let all of them end, and start none for so long; 0: never"},
+       "after each fault had its turn, end all of them, and start none for this time; 0: never"},
       // It has no member, because it becomes a shape of the fault.
       {"Faults", "beyond-quorum", std::monostate(), "", kEachRun | kUnstored, 0,
-       "the fault damage may strike every node, not only a minority of them"},
+       "the fault damage may corrupt files on every node, not only on a minority"},
       {"Faults", "schedule", &O::schedule, "", kPath | kEachRun, 10,
        "replay the faults of this schedule.json instead of --nemesis; a relative path is also "
        "looked for among the files of the target"},
       {"Faults", "during", &O::during, "", 0, 11,
-       "faults start only during this step of a migration: see `cleave list targets`", "STEP"},
+       "faults start only during this step of a migration: see `cleave list targets NAME`", "STEP"},
       {"Faults", "upgrade", &O::upgrade_flags, "", kSecret, 14,
        "the options with which the fault upgrade starts nodes again, e.g. "
        "\"--bin /opt/etcd-3.5/bin\" or \"--set quorum=2\"",
@@ -100,30 +99,29 @@ const std::vector<TestOption>& TestOptionTable() {
        "time for each of these"},
 
       {"Verdict", "consistency", &O::consistency, "", 0, 3,
-       "what the store promises: linearizable, sequential, causal, snapshot-isolation, "
-       "read-committed, …; a run is invalid if the store breaks this promise (default: see "
-       "`cleave list targets`)",
+       "the consistency model to check: linearizable, sequential, causal, snapshot-isolation, "
+       "read-committed, … (default: see `cleave list targets NAME`)",
        "LEVEL"},
       {"Verdict", "recovery-time", &O::recovery_time, "2m", kTime | kAlways, 27,
-       "how long the nodes may take until all of them serve again after the last fault, or the run "
-       "is invalid; on a slow machine at least ten times as long as they took to start; 0: do not "
-       "wait, and do not judge"},
+       "how long the nodes may take until all are available again after the last fault, or the "
+       "run is invalid; on a slow machine at least ten times as long as they took to start; 0: do "
+       "not wait, and do not check"},
       {"Verdict", "audit", &O::audit, "", 0, 80,
        "at the end, also compare the store with its backup and with itself after a restart, even "
        "if it is not known to survive one; an audit that cannot be made gives the verdict unknown"},
       {"Verdict", "no-audit", &O::no_audit, "", 0, 81,
        "at the end, neither compare the replicas nor restart the nodes"},
       {"Verdict", "online", &O::online, "", kHasNo, 33,
-       "judge during the run (the default if the checker can: see `cleave list checkers`)"},
+       "check during the run (the default if the checker can: see `cleave list checkers`)"},
       {"Verdict", "keep-going", &O::keep_going, "", kEachRun, 34,
        "do not stop at the first violation"},
 
       {"Target", "bug", &O::bug, "", 0, 12,
-       "switch on a seeded bug of the target: see `cleave list targets`"},
+       "switch on a seeded bug of the target: see `cleave list targets NAME`"},
       {"Target", "small-thresholds", &O::small_thresholds, "", kEachRun | kUnstored, 0,
        "choose the settings with which snapshots, log rotation and compaction happen in seconds"},
       {"Target", "set", &O::target_flags, "", kSecret, 13,
-       "a setting of the target: see `cleave list targets`; may be repeated", "NAME=VALUE",
+       "a setting of the target: see `cleave list targets NAME`; may be repeated", "NAME=VALUE",
        "target_flags"}};
   return table;
 }

@@ -1,0 +1,91 @@
+// See command_result.h. A test runner skips an unsupported test, so a doubtful case is an error.
+#include "harness/cli/result/command_result.h"
+
+#include <algorithm>
+
+#include "harness/cluster/processes/private_namespaces.h"
+#include "harness/controller/run_plan.h"
+#include "targets/described_targets.h"
+
+namespace cleave {
+namespace {
+
+/// The error has come as text from another process. Its later lines may quote a server's log.
+bool SaysThatStoreIsMissing(const Plan& plan, const std::string& error) {
+  const std::string first = error.substr(0, error.find('\n'));
+  const auto says = [&first](const char* words) { return first.find(words) != std::string::npos; };
+  // The program that the caller has built must be there, and so must those of the caller's file.
+  if (plan.options.target_flags.contains("bin")) return false;
+  return says(" is not installed: run `") || says(": \"check\" exited with ") ||
+         (says("\": there is no program ") && !IsTargetFile(plan.options.target));
+}
+
+/// What this machine lacks; "": nothing.
+std::string WhyUnsupported(const Plan& plan, const std::string& error) {
+  if (plan.options.running || !plan.options.cluster.empty()) return "";
+  try {
+    EnterPrivateNamespaces([] { return 0; });
+    RequireMachine(plan);
+  } catch (const std::runtime_error& lack) {
+    return lack.what();
+  }
+  return SaysThatStoreIsMissing(plan, error) ? error : "";
+}
+
+std::string StatusOfEnd(const CommandEnd& end) {
+  if (end.exit_code == ExitCode(Verdict::kInvalid)) return "invalid";
+  if (end.interrupted) return "interrupted";
+  if (end.exit_code == 0) return "valid";
+  if (end.exit_code != ExitCode(Verdict::kUnknown)) return "error";
+  return end.seen.verdict == "vacuous" ? "vacuous" : "unknown";
+}
+
+}  // namespace
+
+void CommandEnd::Add(const RunAttempt& run) {
+  for (const SeenAnomaly& anomaly : run.anomalies) {
+    const auto same = [&anomaly](const SeenAnomaly& old) {
+      return old.name == anomaly.name && old.kind == anomaly.kind;
+    };
+    if (std::ranges::none_of(seen.anomalies, same)) seen.anomalies.push_back(anomaly);
+  }
+  if (run.verdict == "valid" || !seen.error.empty()) return;
+  if (!seen.reason.empty() && run.error.empty()) return;
+  seen.reason = run.reason;
+  seen.error = run.error;
+}
+
+Json ResultOfCommand(const CommandEnd& end, const Plan* plan) {
+  const std::string status = StatusOfEnd(end);
+  if (status == "error" && plan != nullptr) {
+    const std::string lack = WhyUnsupported(*plan, end.seen.reason);
+    if (!lack.empty()) return ResultWith("unsupported", lack);
+  }
+  Json result = ResultWith(status, "");
+  std::string message = status;
+  if (status != "valid" && status != "invalid" && !end.seen.reason.empty()) {
+    message += ": " + end.seen.reason;
+  }
+  for (const SeenAnomaly& seen : end.seen.anomalies) {
+    result["anomalies"].push_back(
+        Json{{"name", seen.name}, {"kind", seen.kind}, {"explanation", seen.sentence}});
+    message += "\n  " + seen.name + ": " + seen.sentence;
+  }
+  std::error_code missing;
+  if (exists(end.directory, missing)) result["directory"] = absolute(end.directory).string();
+  if (exists(end.report, missing)) {
+    result["report"] = absolute(end.report).string();
+    message += "\n  report: " + absolute(end.report).string();
+  }
+  result["message"] = message;
+  return result;
+}
+
+Json ResultOfRuns(const CommandEnd& end, const Plan* plan, size_t runs, size_t failed) {
+  Json result = ResultOfCommand(end, plan);
+  result["runs"] = runs;
+  result["failed"] = failed;
+  return result;
+}
+
+}  // namespace cleave

@@ -1,0 +1,95 @@
+"""command_line_test.py CLEAVE: help, errors, completion, and what only a terminal shows."""
+import os
+import shlex
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+from scripted_test import ROOT, main, needs_namespaces, run  # noqa: E402
+
+CLEAVE = Path(sys.argv.pop(1)).absolute()
+
+
+def piped(line, **variables):
+    done = run(CLEAVE, *shlex.split(line), env=os.environ | variables)
+    return done.stdout + done.stderr
+
+
+def on_terminal(line, variables=""):
+    command = f"stty cols 100 rows 50; TERM=xterm NO_COLOR= {variables} '{CLEAVE}' {line}"
+    return run("script", "-qc", command, "/dev/null").stdout
+
+
+class Words(unittest.TestCase):
+    def test_help_is_a_command_too(self):
+        for words in "", "test", "gallery run", "test raft":
+            self.assertEqual(piped(f"help {words}"), piped(f"{words} --help"))
+        self.assertIn("did you mean 'test'?", piped("help tset"))
+
+    def test_no_help_has_the_parsers_notation(self):
+        for line in piped("--help-markdown").splitlines():
+            if line.startswith("## cleave "):
+                self.assertNotRegex(piped(f"help {line[10:]}"),
+                                    r"\b(U?INT|FLOAT|REQUIRED)\b|:\{|e\}")
+
+    def test_errors_are_in_the_users_words(self):
+        for line, words in {
+            "explore raft --time-limit": "cleave: --time-limit needs a value",
+            "explore raft --calm soon": "cleave: --calm: 'soon' is not a duration",
+            "test --rate": "cleave: --rate needs a value",
+            "test raft --nodes 3 --nodes 5": "--nodes is given more than once",
+            "test raft --rounds -1": "--rounds takes a whole number from 0 to 1000000, not '-1'",
+            "init a --language rsut": "unknown value of --language 'rsut': did you mean 'rust'?",
+            "check x --permits many": "--permits cannot take the value 'many'",
+            "test raft --nodes 3 --concurrency 2n": "2n on 3 nodes is 6",
+            "test raft --test-count 3": "`cleave replay RUN --runs N`",
+            "init a --workload --language go": "--workload takes --language python or javascript",
+        }.items():
+            self.assertIn(words, piped(line))
+
+    def test_completion_knows_values(self):
+        for line, expected in {
+            "he": "heal help", "help expl": "explore", "list seq": "sequences",
+            "list targets example-s": "example-store", "test raft --no-onl": "--no-online",
+            "explore raft --time-l": "--time-limit", "test raft -w long": "long-fork",
+            "test raft --nemesis kill,power": "kill,power-loss",
+            "test raft --nemesis=kill:lead": "--nemesis=kill:leader",
+            "test example-store --set q": "quorum=1 quorum=2",
+            "test postgres --isolation rep": "repeatable-read",
+            "test raft --sequences compo": "composed", "check -c read-com": "read-committed",
+            "init a --language r": "rust", "gallery run al": "all", "test raft --store ": "",
+        }.items():
+            before, _, word = line.rpartition(" ")
+            self.assertEqual(piped(f"complete -- {before}", CLEAVE_WORD=word).split(),
+                             expected.split(), line)
+
+
+class Terminal(unittest.TestCase):
+    def test_targets_get_one_line_each(self):
+        self.assertNotIn("--bug", on_terminal("list targets"))
+        self.assertIn("--bug stale-read", on_terminal("list targets raft"))
+        self.assertIn(piped("list targets raft"), piped("list targets"))
+
+    def test_the_verdict_has_colour_unless_the_user_refuses_it(self):
+        check = f"check '{ROOT}/harness/package/write_skew.edn'"
+        self.assertIn("\x1b[1;31mINVALID\x1b[0m", on_terminal(check))
+        self.assertNotIn("\x1b", on_terminal(check, "NO_COLOR=1") + on_terminal(f"{check} | cat"))
+
+    def test_a_valid_run_keeps_the_line_of_its_data(self):
+        needs_namespaces()
+        shown = on_terminal("test raft --nodes 1 --nemesis none --ops 100")
+        self.assertRegex(shown, r"\[1;32mVALID.*\n  linearizable: valid ")
+        self.assertRegex(shown, r"\n  passed checks: stats")
+
+    def test_a_run_shows_its_time_left_and_folds_what_passed(self):
+        needs_namespaces()
+        test = "test raft --nodes 3 --bug lost-update-cas --nemesis none --rate 300"
+        shown = on_terminal(f"{test} --keep-going --time-limit 3s")
+        self.assertRegex(shown, r"s, [123]s left  ")
+        self.assertRegex(shown, r"\n  passed checks: .*stats")
+        self.assertNotIn("stats: valid", shown)
+        self.assertIn("stats: valid", piped(test))
+
+
+main()

@@ -1,0 +1,31 @@
+// Formats the help of all commands, without the parser's notation for types and ranges.
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <string>
+#include <vector>
+
+namespace cleave {
+
+/// The heading of the options that belong to single targets. The help has only their names.
+inline constexpr char kTargetFlagsGroup[] = "Options of single targets";
+/// The group of options that the help of another command has. Options without a group are hidden
+/// too, but CLI11 then leaves their names out of its errors.
+inline constexpr char kUnlistedGroup[] = "Unlisted";
+
+/// The only values that the option takes; none if it takes others too.
+std::vector<std::string> ChoicesOfOption(const CLI::Option& option);
+
+class HelpFormat : public CLI::Formatter {
+ public:
+  std::string make_group(std::string group, bool positional,
+                         std::vector<const CLI::Option*> options) const override;
+  std::string make_option_name(const CLI::Option* option, bool positional) const override;
+  std::string make_option_opts(const CLI::Option* option) const override;
+  std::string make_option_desc(const CLI::Option* option) const override;
+};
+
+/// The help as it is printed: wrapped, and with one empty line between its parts.
+std::string TidyHelp(std::string help);
+
+}  // namespace cleave

@@ -1,0 +1,20 @@
+// Understands the spellings that users bring from Jepsen, or says what to write instead.
+#pragma once
+
+#include <string>
+
+#include "harness/run/request/test_request.h"
+
+namespace cleave {
+
+/// Replaces Jepsen's names of workloads and faults by Cleave's. A workload or an admin operation of
+/// the target keeps its name.
+TestRequest WithoutJepsenNames(const TestRequest& request);
+
+/// What to use in place of an option of Jepsen's `test`; "" for any other word.
+std::string AdviceForJepsenOption(const std::string& option);
+
+/// Throws UsageError with the number for a concurrency such as 2n.
+void RefuseClientsPerNode(const std::string& concurrency, const TestRequest& request);
+
+}  // namespace cleave
