@@ -1,6 +1,7 @@
 # What is installed beside the programs. package.sh packs the same files.
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/targets DESTINATION share/cleave USE_SOURCE_PERMISSIONS
   REGEX "\\.(cc|h|md|png)$|/(CMakeLists\\.txt|packages\\.sh|node_modules|__pycache__)$" EXCLUDE)
+install(DIRECTORY runners DESTINATION share/cleave PATTERN __pycache__ EXCLUDE)
 
 # The manual keeps the layout of the sources, so that its links work.
 install(FILES ${PROJECT_SOURCE_DIR}/README.md DESTINATION share/doc/cleave)
@@ -31,6 +32,10 @@ install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND
 if(CLEAVE_TESTS AND NOT CLEAVE_SANITIZE)
   add_test(NAME cleave_package:PackagesEndToEnd
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package_test.sh ${PROJECT_BINARY_DIR})
+  add_test(NAME cleave_package:RunnersEndToEnd
+    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/runners_test.py ${PROJECT_BINARY_DIR})
+  set_tests_properties(cleave_package:RunnersEndToEnd PROPERTIES TIMEOUT 600
+    SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")
   add_test(NAME cleave_package:InRootLeavesTheKernelAlone
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/in_root_test.sh)
   set_tests_properties(cleave_package:InRootLeavesTheKernelAlone PROPERTIES SKIP_RETURN_CODE 77)

@@ -1,0 +1,47 @@
+# cleave_add_test(NAME name [BINARY target] COMMAND test|explore|check ARGUMENT…)
+#
+# Adds a test that passes if Cleave's verdict is valid, and is skipped if this machine cannot run it.
+# BINARY is the executable that "start" in the target file names. Relative paths begin at the folder
+# of the calling CMakeLists.txt. It needs CMake 3.16.
+#
+# These variables, of CMake or of the environment, are read when the build is configured:
+# CLEAVE_PROGRAM names the program, CLEAVE_STORE the folder for the runs, and with CLEAVE_NO_SKIP=1
+# a test fails instead of being skipped.
+foreach(_cleave_variable CLEAVE_PROGRAM CLEAVE_STORE CLEAVE_NO_SKIP)
+  if(NOT ${_cleave_variable} AND NOT "$ENV{${_cleave_variable}}" STREQUAL "")
+    set(${_cleave_variable} "$ENV{${_cleave_variable}}" CACHE STRING "See Cleave.cmake" FORCE)
+  endif()
+endforeach()
+find_program(CLEAVE_PROGRAM cleave)
+
+function(cleave_add_test)
+  cmake_parse_arguments(PARSE_ARGV 0 ARG "" "NAME;BINARY" COMMAND)
+  list(POP_FRONT ARG_COMMAND command)
+  if(NOT ARG_NAME OR ARG_UNPARSED_ARGUMENTS OR NOT command MATCHES "^(test|explore|check)$")
+    message(FATAL_ERROR "cleave_add_test needs NAME, and COMMAND with test, explore or check")
+  endif()
+  # Each test has a folder of its own, so that parallel tests do not collide.
+  file(RELATIVE_PATH folder "${CMAKE_BINARY_DIR}" "${CMAKE_CURRENT_BINARY_DIR}/${ARG_NAME}")
+  if(NOT CLEAVE_STORE)
+    set(CLEAVE_STORE "${CMAKE_BINARY_DIR}/cleave-runs")
+  endif()
+  if(command STREQUAL "check")
+    set(options --directory "${CLEAVE_STORE}/${folder}")
+  else()
+    set(options --store "${CLEAVE_STORE}/${folder}")
+  endif()
+  if(ARG_BINARY)
+    list(APPEND options --bin "$<TARGET_FILE:${ARG_BINARY}>")
+  endif()
+  if(CLEAVE_PROGRAM)
+    add_test(NAME "${ARG_NAME}" WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}"
+      COMMAND "${CLEAVE_PROGRAM}" ${command} --json ${options} ${ARG_COMMAND})
+    set(skip "{\"version\":[0-9]+,\"status\":\"unsupported\"")
+  else()
+    add_test(NAME "${ARG_NAME}" COMMAND sh -c "echo cleave is not in PATH && false")
+    set(skip "cleave is not in PATH")
+  endif()
+  if(NOT CLEAVE_NO_SKIP)
+    set_tests_properties("${ARG_NAME}" PROPERTIES SKIP_REGULAR_EXPRESSION "${skip}")
+  endif()
+endfunction()

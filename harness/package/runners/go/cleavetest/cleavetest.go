@@ -1,0 +1,97 @@
+// Package cleavetest runs Cleave as a part of a test.
+//
+//	func TestSurvivesKills(t *testing.T) {
+//		cleavetest.Valid(t, "test", "kv.json", "--bin", server, "--nemesis", "kill")
+//	}
+//
+// CLEAVE_PROGRAM names the program, CLEAVE_STORE the folder for the runs, and with
+// CLEAVE_NO_SKIP=1 a test fails instead of being skipped.
+package cleavetest
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"testing"
+)
+
+// Result is what --json prints.
+type Result struct {
+	Status, Message, Report, Directory string
+	Anomalies                          []struct{ Name, Kind, Explanation string }
+}
+
+// The option that keeps the files of each command apart from those of other tests.
+var folderOptions = map[string]string{
+	"test": "--store", "explore": "--store", "replay": "--output", "check": "--directory"}
+
+func skip(t testing.TB, reason string) {
+	t.Helper()
+	if os.Getenv("CLEAVE_NO_SKIP") == "1" {
+		t.Fatal(reason)
+	}
+	t.Skip(reason)
+}
+
+// Valid is Run, and fails the test unless the verdict is valid.
+func Valid(t testing.TB, command string, arguments ...string) Result {
+	t.Helper()
+	result := Run(t, command, arguments...)
+	if result.Status != "valid" {
+		t.Fatal(result.Message)
+	}
+	return result
+}
+
+// Run runs test, explore, replay or check. It skips the test if this machine cannot run it. The
+// files of the run are kept if the test fails.
+func Run(t testing.TB, command string, arguments ...string) Result {
+	t.Helper()
+	program, store := os.Getenv("CLEAVE_PROGRAM"), os.Getenv("CLEAVE_STORE")
+	if program == "" {
+		program = "cleave"
+		if _, err := exec.LookPath(program); err != nil {
+			skip(t, "cleave is not in PATH")
+		}
+	}
+	if store == "" {
+		store = os.TempDir()
+	}
+	if err := os.MkdirAll(store, 0o777); err != nil {
+		t.Fatal(err)
+	}
+	folder, err := os.MkdirTemp(store, "cleave-")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if !t.Failed() {
+			os.RemoveAll(folder)
+		}
+	})
+	words := append([]string{command, "--json", folderOptions[command], folder}, arguments...)
+	var text bytes.Buffer
+	cleave := exec.Command(program, words...)
+	cleave.Stderr = &text
+	// If `go test` ends at its timeout, Cleave notices that the pipe is closed, and ends by itself.
+	output, err := cleave.Output()
+	if err != nil {
+		t.Log(text.String())
+	}
+	// `check` has a result for each path.
+	for results := json.NewDecoder(bytes.NewReader(output)); results.More(); {
+		var result Result
+		if results.Decode(&result) != nil {
+			break
+		}
+		if result.Status == "unsupported" {
+			skip(t, result.Message)
+		}
+		if result.Status != "valid" || err == nil && !results.More() {
+			return result
+		}
+	}
+	t.Fatalf("%s %s: %v", program, command, err)
+	return Result{}
+}

@@ -1,0 +1,89 @@
+"""The fixture `cleave`, which runs Cleave as a part of a test.
+
+Put this file beside conftest.py, and write there: pytest_plugins = ["pytest_cleave"]
+
+    def test_survives_kills(cleave, server):
+        cleave("test", "kv.json", "--bin", server, "--nemesis", "kill")
+
+CLEAVE_PROGRAM names the program, CLEAVE_STORE the folder for the runs, and with CLEAVE_NO_SKIP=1 a
+test fails instead of being skipped.
+"""
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+from typing import Any, Iterator
+
+import pytest
+
+# The option that keeps the files of each command apart from those of other tests.
+_FOLDER_OPTIONS = {"test": "--store", "explore": "--store", "replay": "--output",
+                   "check": "--directory"}
+_CLEAN_UP_SECONDS = 30
+
+
+def _skip(reason: str) -> None:
+    __tracebackhide__ = True
+    if os.environ.get("CLEAVE_NO_SKIP") == "1":
+        pytest.fail(reason, pytrace=False)
+    pytest.skip(reason)
+
+
+def _output_of(words: list[str]) -> tuple[int, list[bytes]]:
+    """If pytest is killed, Cleave notices that the pipe is closed, and ends by itself."""
+    with subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as process:
+        try:
+            output = process.communicate()[0]
+        except BaseException:  # a timeout, or Ctrl-C
+            process.terminate()
+            try:
+                process.wait(_CLEAN_UP_SECONDS)
+            finally:
+                process.kill()
+            raise
+    return process.returncode, output.splitlines()
+
+
+class Cleave:
+    def __init__(self) -> None:
+        self.disposable: list[str] = []
+
+    def __call__(self, command: str, *arguments: object, expect: str = "valid") -> dict[str, Any]:
+        """Runs test, explore, replay or check, and returns the result of --json.
+
+        The test fails unless the status is `expect`, and the files of the run are then kept.
+        """
+        __tracebackhide__ = True
+        program = os.environ.get("CLEAVE_PROGRAM") or shutil.which("cleave")
+        if program is None:
+            _skip("cleave is not in PATH")
+        store = os.environ.get("CLEAVE_STORE") or tempfile.gettempdir()
+        os.makedirs(store, exist_ok=True)
+        folder = tempfile.mkdtemp(prefix="cleave-", dir=store)
+        words = [program, command, "--json", _FOLDER_OPTIONS[command], folder, *arguments]
+        code, lines = _output_of([str(word) for word in words])
+        results: list[dict[str, Any]] = [json.loads(line) for line in lines]
+        if not results:
+            pytest.fail(f"cleave ended with {code} and no result", pytrace=False)
+        # `check` has a result for each path.
+        result = next((each for each in results if each["status"] != expect), results[0])
+        if result["status"] == "unsupported":
+            self.disposable.append(folder)
+            _skip(result["message"])
+        if result["status"] != expect or (expect == "valid" and code != 0):
+            pytest.fail(f"cleave exited with {code}: {result['message']}", pytrace=False)
+        self.disposable.append(folder)
+        return result
+
+
+def _fixture() -> Iterator[Cleave]:
+    runner = Cleave()
+    yield runner
+    for folder in runner.disposable:
+        shutil.rmtree(folder, ignore_errors=True)
+
+
+cleave = pytest.fixture(name="cleave")(_fixture)

@@ -1,0 +1,105 @@
+"""runners_test.py BUILD: each runner's example works from an installation, outside the checkout."""
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import time
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
+from scripted_test import main, needs_namespaces, run  # noqa: E402
+
+BUILD = Path(sys.argv.pop(1)).absolute()
+
+
+def setUpModule():
+    needs_namespaces()
+    prefix = Path("an installation").absolute()
+    installed = run("cmake", "--install", BUILD, "--prefix", prefix)
+    assert installed.returncode == 0, installed.stderr
+    shutil.copytree(prefix / "share/cleave/runners", "examples")
+    os.environ.update(PATH=f"{prefix}/bin:/usr/bin:/bin", GOPROXY="off", GOFLAGS="-buildvcs=false",
+                      GOCACHE=os.path.abspath("go-cache"))
+
+
+def processes_in(store):
+    """Cleave has the store among its arguments, and the servers work in it."""
+    found = []
+    for process in Path("/proc").glob("[0-9]*"):
+        try:
+            if store in (process / "cmdline").read_text() + os.readlink(process / "cwd"):
+                found.append(process.name)
+        except (OSError, UnicodeError):  # It has ended, or is somebody else's.
+            pass
+    return found
+
+
+class Example:
+    def setUp(self):
+        if run("sh", "-c", self.needs).returncode != 0:
+            self.skipTest(f"this fails here: {self.needs}")
+        self.store = os.path.abspath(self.id())
+        self.options = {"cwd": f"examples/{self.folder}",
+                        "env": os.environ | {"CLEAVE_STORE": self.store}}
+
+    def test_one_passes_one_fails_with_its_report_and_one_is_skipped(self):
+        done = run("sh", "-c", self.command, **self.options)
+        self.assertNotEqual(done.returncode, 0)
+        for pattern in self.outcomes:
+            self.assertRegex(done.stdout + done.stderr, pattern)
+        report = re.search(r"report: (/\S+\.html)", done.stdout)[1]
+        self.assertTrue(report.startswith(self.store) and Path(report).is_file(), report)
+        results = json.loads(Path(report).with_name("results.json").read_text())
+        self.assertIn(results["checkers"][0]["anomalies"][0]["name"] + ": ", done.stdout)
+
+    def test_a_skip_can_be_made_a_failure(self):
+        self.options["env"]["CLEAVE_NO_SKIP"] = "1"
+        done = run("sh", "-c", f"{self.command} {self.only % 'tcd'}", **self.options)
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn("install etcd --release 3.4.16", done.stdout)
+
+    def test_a_runner_that_ends_early_leaves_nothing_behind(self):
+        # The wrapper makes the passing test endless.
+        endless = Path("endless").absolute()
+        endless.write_text('#!/bin/bash\n'
+                           'exec cleave "${@/#200/100000000}" --time-limit 1h --rate 20')
+        endless.chmod(0o755)
+        self.options["env"]["CLEAVE_PROGRAM"] = str(endless)
+        with subprocess.Popen(["sh", "-c", self.killable], stdout=subprocess.DEVNULL,
+                              stderr=subprocess.DEVNULL, **self.options) as runner:
+            while runner.poll() is None and not list(Path(self.store).glob("**/client.log")):
+                time.sleep(0.05)
+            self.assertTrue(processes_in(self.store))
+            runner.kill()
+        deadline = time.monotonic() + 120
+        while processes_in(self.store) and time.monotonic() < deadline:
+            time.sleep(0.1)
+        self.assertEqual(processes_in(self.store), [])
+
+
+class Pytest(Example, unittest.TestCase):
+    folder, needs, only = "pytest", "python3 -c 'import pytest'", "-k %s"
+    command = "python3 -m pytest"
+    killable = f"exec {command} -k linearizable"
+    outcomes = ["1 failed, 1 passed, 1 skipped"]
+
+
+class CTest(Example, unittest.TestCase):
+    folder, needs, only = "cmake", "ctest --version", "-R %s"
+    build = "rm -rf build && cmake -G Ninja -B build && cmake --build build && cd build"
+    command = f"{build} && ctest -j3 --output-on-failure"
+    killable = f"{build} && exec ctest -R linearizable"
+    outcomes = [r"linearizable \.+ +Passed", r"kills \.+\*+Failed", r"comparison \.+\*+Skipped"]
+
+
+class Go(Example, unittest.TestCase):
+    folder, needs, only = "go", "go version", "-run %s"
+    command = "go vet ./... && go test -v"
+    killable = "go test -c -o kv.test && exec ./kv.test -test.run Linearizable"
+    outcomes = ["PASS: TestIsLinearizable", "FAIL: TestSurvivesKills", "SKIP: TestAnOldEtcd"]
+
+
+main()
