@@ -12,7 +12,7 @@ commands() {
     heading && /source checkout/ { shown = 0; next }
     heading { print ".SS " heading; heading = "" }
     /^### / { print ".PP\n.I " substr($0, 5); next }
-    { option = sub(/^- `/, "") && sub(/`: /, "\\fR\n\\&"); gsub(/`/, ""); gsub(/-/, "\\-")
+    { option = sub(/^- `/, "") && sub(/`: /, "\\fR\n"); gsub(/`/, ""); gsub(/-/, "\\-")
       print (option ? ".TP\n\\fB" : ".PP\n\\&") $0 }'
 }
 
