@@ -109,6 +109,8 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
     visible.insert(visible.end(), {log_directory_, site().scratch, ProgramPath(program.argv[0])});
     environment.push_back(kKeptInTmp + ("=" + EntriesOfTmp(visible)));
   }
+  if (starts_ > 0) environment.push_back(kEarlierStarts + ("=" + std::to_string(starts_)));
+  ++starts_;
   LauncherSetup setup{{}, report_write.get(), net_namespace.get(), board.get()};
   for (const std::string& line : environment) setup.environment.push_back(line.c_str());
   setup.environment.push_back(nullptr);

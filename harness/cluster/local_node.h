@@ -73,6 +73,7 @@ class LocalNode : public Node {
   std::unique_ptr<Disk> disk_;        // nullptr: the machine's own disk
   std::shared_ptr<NodeTraps> traps_;  // nullptr: nobody watches the calls of its servers
   std::shared_ptr<NodeRun> run_;
+  int starts_ = 0;
   bool paused_ = false;                    // the program that runs now
   std::unique_ptr<ProcessorLimit> limit_;  // nullptr: programs run whenever they can
   int stop_signal_ = 0;                    // of the program that was started last

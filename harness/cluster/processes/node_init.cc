@@ -91,6 +91,23 @@ pid_t StartProgram(char** argv, bool not_root, int report) {
   return pid;
 }
 
+/// Each start has a new pid namespace, which counts from 1 again. Some stores tell the lives of a
+/// server apart by its process id. The steps are wide, so that its children get new ids too, and
+/// so that no process has the id in an old pid file.
+void SkipProcessIds(int earlier_starts) {
+  constexpr int64_t kStep = 997, kIds = 30'011;  // primes; pid_max may be 32,768
+  constexpr int kSmallStep = 40, kSmallSteps = 25;  // if each id costs a fork
+  const std::string last = std::to_string(1 + earlier_starts * kStep % kIds);
+  // The file belongs to the writer's pid namespace. Some kernels and containers do not offer it.
+  const ScopedFd file(open("/proc/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC));
+  if (write(file.get(), last.data(), last.size()) > 0) return;
+  for (int i = 0; i < earlier_starts % kSmallSteps * kSmallStep; ++i) {
+    const pid_t pid = fork();
+    if (pid == 0) _exit(0);
+    if (pid > 0) waitpid(pid, nullptr, 0);
+  }
+}
+
 void MountOwn(const char* directory, int report) {
   if (mount("tmpfs", directory, "tmpfs", MS_NOSUID | MS_NODEV, nullptr) == 0) return;
   if (errno != ENOENT) Fail(report, errno, std::string("mounting ") + directory);
@@ -146,6 +163,8 @@ bool HasLivingOrphans() {
   Require(chdir(directory), report, directory);
   const rlimit no_core = {0, 0};
   setrlimit(RLIMIT_CORE, &no_core);
+  if (const char* starts = getenv(kEarlierStarts)) SkipProcessIds(atoi(starts));
+  unsetenv(kEarlierStarts);
   const pid_t program = StartProgram(argv + 9, not_root, report);
   Report(report, "started");
   const int status = RelaySignals(program);

@@ -16,6 +16,10 @@ namespace cleave {
 /// argv[1] that makes an executable a node's launcher.
 inline constexpr const char* kNodeInitCommand = "internal-node";
 
+/// If a launcher has this variable, its value counts the node's earlier programs. The program then
+/// gets another process id than those had, as on a real machine.
+inline constexpr const char* kEarlierStarts = "CLEAVE_EARLIER_STARTS";
+
 /// Every main that makes a local cluster begins with `if (IsNodeInit(argc, argv)) return
 /// NodeInitMain(argc, argv);`.
 bool IsNodeInit(int argc, char** argv);
