@@ -17,6 +17,8 @@ namespace {
 using ActionClock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kActionPoll{5}, kFirstUndoRest{200}, kLongestUndoRest{2000};
+/// A server may end only a moment after the command that has told it to.
+constexpr std::chrono::seconds kTimeToExitAfterAction{5};
 constexpr int64_t kLongestActionRest = 24 * 3600 * 1000;  // milliseconds
 
 /// The end of what a command has printed, without secrets.
@@ -177,6 +179,13 @@ class ActionFault : public Fault {
     if (left()) throw FaultError("\"undo\" failed: " + work_->undone.output);
     // Servers start here and not in the background, where that would race with other faults.
     Node& node = *work_->node;
+    const auto exit_by = work_->progress.began + kTimeToExitAfterAction +
+                         std::chrono::milliseconds(work_->done.milliseconds);
+    while (action.then == StoreAction::kStart && work_->succeeded > 0 && node.Running() &&
+           ActionClock::now() < exit_by) {
+      timer.expires_after(kActionPoll);
+      co_await timer.async_wait(asio::use_awaitable);
+    }
     if (action.then == StoreAction::kReplace) {
       co_await node.Kill();
       co_await WipeOn(node);
