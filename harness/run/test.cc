@@ -48,7 +48,6 @@ class Test : public std::enable_shared_from_this<Test> {
         crashes_(
             setup.target, setup.nemesis, [this](Json exit) { NoteExit(std::move(exit)); },
             setup.options.cluster.empty() && !setup.options.running ? setup.directory.path() : ""),
-        writes_(setup.workload),
         journal_(setup.directory.history()),
         runner_(executor, Config()),
         signals_(executor, SIGINT, SIGTERM),
@@ -130,7 +129,7 @@ class Test : public std::enable_shared_from_this<Test> {
     const Workload& workload = setup_.workload;
     const int32_t thread = event.process % setup_.options.concurrency;
     crashes_.TakeOperation(NodeOf(thread), event);
-    if (phase_ == "main") writes_.Take(event, NodeOf(thread), struck_);
+    if (phase_ == "main") writes_->Take(event, NodeOf(thread), struck_);
     if (workload.on_event) workload.on_event(event);
     if (event.type == EventType::kInvoke) return;
     answers_.Take(event, NodeOf(thread), phase_ == "final", struck_);
@@ -263,22 +262,15 @@ class Test : public std::enable_shared_from_this<Test> {
     };
     const int64_t begin = runner_.Now();
     if (!setup_.options.running) co_await ForEachNode(setup_.cluster, start);
-    auto waiting = co_await WaitUntilReady(setup_.cluster, setup_.target, setup_.setup_time,
-                                           &outcome_.interrupted, false);
+    start_notice_.Begin(setup_.cluster, "start", begin);
+    co_await start_notice_.AwaitStart(setup_.cluster, setup_.target, setup_.setup_time,
+                                      &outcome_.interrupted);
     if (outcome_.interrupted) co_return;
-    if (!waiting.empty()) {
-      // The others may only wait for the node whose probe fails.
-      const auto failing = std::find_if(waiting.begin(), waiting.end(), [this](const Node* node) {
-        return !setup_.target.WhyNotReady(*node).empty();
-      });
-      if (failing != waiting.end()) waiting.front() = *failing;
-      throw std::runtime_error("not ready after " + std::to_string(setup_.setup_time / kSecond) +
-                               " s: node " + DescribeNode(*waiting.front(), setup_.target));
-    }
     start_time_ = runner_.Now() - begin;
     for (const auto& node : setup_.cluster.nodes()) crashes_.Served(*node);
     co_await setup_.target.BeforeClients(Notes());
     if (setup_.before_clients) co_await setup_.before_clients();
+    writes_.emplace(setup_.workload);  // It may have changed just now.
     prepared_ = true;
     Phase("main");
     GeneratorPtr clients = setup_.workload.generator;
@@ -319,6 +311,8 @@ class Test : public std::enable_shared_from_this<Test> {
     phase.progress = [this] { crashes_.ForgetCrashes(); };
     phase.for_others = std::max(kRecoveryBesideHopeless, kRecoveryPerStart * start_time_);
     if (setup_.nemesis != nullptr) phase.unhealed = setup_.nemesis->Active();
+    phase.waits = [this](const std::vector<Node*>& nodes) { start_notice_.Waits(nodes); };
+    start_notice_.Begin(setup_.cluster, "recover", runner_.Now());
     outcome_.recovery = co_await AwaitRecovery(phase);
     if (!setup_.excuse.empty()) outcome_.recovery.excuses.push_back(setup_.excuse);
     if (!hurry_) co_await ReadAndWrite(phase);
@@ -335,7 +329,7 @@ class Test : public std::enable_shared_from_this<Test> {
     if (setup_.audit) co_await setup_.audit->BeforeLastWrites(last, &outcome_);
     // Writes are worth the wait only if the run can still pass.
     const bool writes = phase.limit > 0 && outcome_.violation.empty() && !outcome_.interrupted;
-    co_await EndRecovery(last, setup_.options, writes ? &writes_ : nullptr, unready, &recovery);
+    co_await EndRecovery(last, setup_.options, writes ? &*writes_ : nullptr, unready, &recovery);
     if (setup_.audit) co_await setup_.audit->AfterLastWrites(last, &outcome_);
   }
 
@@ -400,7 +394,7 @@ class Test : public std::enable_shared_from_this<Test> {
   }
 
   void ExplainWait() {
-    const std::string notice = start_notice_.Take(setup_.cluster, setup_.target, runner_.Now());
+    const std::string notice = start_notice_.Take(setup_.target, runner_.Now());
     if (notice.empty()) return;
     Log(notice);
     progress_.Clear();
@@ -425,7 +419,7 @@ class Test : public std::enable_shared_from_this<Test> {
       auto self = weak.lock();
       if (error || !self || self->phase_ == "done") return;
       if (self->start_time_ > 0) self->crashes_.ReadLogs();
-      if (self->phase_ == "setup") self->ExplainWait();
+      if (self->phase_ == "setup" || self->phase_ == "recovery") self->ExplainWait();
       self->HurryAfterSignal();
       if (self->hurry_ && self->outcome_.interrupted && self->setup_.hurry) self->setup_.hurry();
       self->NoticeLoss();
@@ -453,7 +447,7 @@ class Test : public std::enable_shared_from_this<Test> {
   const std::vector<Node*> client_nodes_;
   CrashWatch crashes_;
   FinalAnswers answers_;
-  WriteCheck writes_;
+  std::optional<WriteCheck> writes_;
   Journal journal_;
   Runner runner_;
   asio::signal_set signals_;

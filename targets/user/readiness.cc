@@ -69,7 +69,7 @@ std::string Readiness::WhyNot(const Node& node) const {
   const bool may_need_setup = !description_.HasUp() && !description_.ready_url.starts_with("tcp");
   if (!AwaitsSetup() || !may_need_setup) return last->second.failure;
   return last->second.failure +
-         "\n  \"setup\" waits for this probe. If the probe needs the setup, add the probe \"up\".";
+         "\n\"setup\" waits for this probe. If the probe needs the setup, add the probe \"up\".";
 }
 
 void Readiness::AdvanceSetup() {

@@ -67,10 +67,12 @@ asio::awaitable<Recovery> AwaitRecovery(RecoveryPhase phase) {
     const int64_t begin = Now(), round = std::min(kRound, phase.limit - recovery.waited);
     waiting = co_await WaitUntilReady(phase.cluster, phase.target, round, phase.give_up, true);
     recovery.waited += std::min(Now() - begin, kLongestRound);
+    phase.waits(waiting);
     if (waiting.size() < fewest) phase.progress();
     fewest = std::min(fewest, waiting.size());
   } while (std::ranges::any_of(waiting, may_come) && !*phase.give_up &&
            recovery.waited < phase.Limit());
+  phase.waits(std::vector<Node*>());
   if (*phase.give_up) co_return Recovery{};
   for (const Node* node : waiting) {
     const std::string seen = DescribeNode(*node, phase.target);

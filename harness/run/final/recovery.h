@@ -25,6 +25,8 @@ struct RecoveryPhase {
   std::function<bool(const Node&)> hopeless = [](const Node&) { return false; };
   /// Called at first, and when fewer nodes are waiting: a server may have crashed for their lack.
   std::function<void()> progress = [] {};
+  /// Gets the nodes that are not ready, after each round of probes. At last it gets none.
+  std::function<void(const std::vector<Node*>&)> waits = [](const std::vector<Node*>&) {};
   /// Nanoseconds for the others, once a node is hopeless. They may lack a quorum without it.
   int64_t for_others = INT64_MAX;
 

@@ -27,13 +27,6 @@ std::vector<std::string> LogLinesFrom(const std::filesystem::path& log, uint64_t
   return lines;
 }
 
-std::string WithoutColours(std::string line) {
-  for (size_t at = 0; (at = line.find("\x1b[", at)) != std::string::npos;) {
-    line.erase(at, std::min(line.find_first_not_of("0123456789;", at + 2), line.size()) - at + 1);
-  }
-  return line;
-}
-
 std::string QuoteLogLines(std::vector<std::string> lines) {
   for (std::string& line : lines) line = Redact(WithoutColours(line)).substr(0, kQuotedColumns);
   return Join(lines, "\n");
@@ -52,6 +45,13 @@ size_t PlaceOfCause(const std::vector<std::string>& lines) {
 }
 
 }  // namespace
+
+std::string WithoutColours(std::string line) {
+  for (size_t at = 0; (at = line.find("\x1b[", at)) != std::string::npos;) {
+    line.erase(at, std::min(line.find_first_not_of("0123456789;", at + 2), line.size()) - at + 1);
+  }
+  return line;
+}
 
 uint64_t SizeOfLog(const std::filesystem::path& log) {
   std::error_code error;

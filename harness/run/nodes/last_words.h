@@ -8,6 +8,9 @@
 
 namespace cleave {
 
+/// Without the escape sequences of a terminal.
+std::string WithoutColours(std::string line);
+
 /// 0 if the file is missing.
 uint64_t SizeOfLog(const std::filesystem::path& log);
 

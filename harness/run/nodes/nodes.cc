@@ -7,6 +7,7 @@
 
 #include "harness/run/asio.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/last_words.h"
 
 namespace cleave {
 namespace {
@@ -144,7 +145,7 @@ std::string EndOfLog(const fs::path& log) {
   in.seekg(std::max<int64_t>(0, size - 16'384));
   std::deque<std::string> lines;
   for (std::string line; std::getline(in, line);) {
-    lines.push_back(Redact(line).substr(0, 500));
+    lines.push_back(Redact(WithoutColours(line)).substr(0, 500));
     if (lines.size() > kLogLines) lines.pop_front();
   }
   DropRepetitions(&lines);

@@ -1,33 +1,35 @@
-// Tells why the nodes are not ready yet, long before the test gives up on them.
+// Tells which nodes are not ready yet and why, long before the test gives up on them.
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "harness/run/generator.h"
 #include "harness/run/target.h"
 
 namespace cleave {
 
+/// All times are nanoseconds since the test began.
 class StartNotice {
  public:
-  /// Returns what a failing probe says, if that is new and it is time to tell; otherwise "".
-  /// `now` is in nanoseconds since the test began.
-  std::string Take(const Cluster& cluster, const Target& target, int64_t now) {
-    if (now < next_) return "";
-    for (const auto& node : cluster.nodes()) {
-      const std::string why = target.WhyNotReady(*node);
-      if (why.empty()) continue;
-      if (why == told_) break;
-      told_ = why;
-      next_ = 2 * now;
-      return "still waiting for " + node->name() + ": " + why;
-    }
-    return "";
-  }
+  /// The test begins to wait until all nodes `verb`: "start" or "recover".
+  void Begin(const Cluster& cluster, const char* verb, int64_t now);
+  /// The nodes that the last probes have not found ready. None: the wait is over.
+  void Waits(std::vector<Node*> nodes) { waiting_ = std::move(nodes); }
+  /// Returns "" unless it is time to tell. The pauses between two notices double.
+  std::string Take(const Target& target, int64_t now);
+
+  /// Waits for the first start, for `limit` at most. Throws with a node that is not ready by then.
+  asio::awaitable<void> AwaitStart(Cluster& cluster, Target& target, int64_t limit,
+                                   const bool* give_up);
 
  private:
-  int64_t next_ = 5 * kSecond;
-  std::string told_;
+  /// The others may only wait for the node whose probe fails.
+  const Node& MostTelling(const Target& target) const;
+
+  std::vector<Node*> waiting_;
+  const char* verb_ = "";
+  int64_t began_ = 0, next_ = 0;  // the second counts from the first
 };
 
 }  // namespace cleave

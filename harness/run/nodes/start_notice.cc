@@ -1,0 +1,74 @@
+// See start_notice.h.
+#include "harness/run/nodes/start_notice.h"
+
+#include <algorithm>
+
+#include "harness/base/words.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/nodes.h"
+
+namespace cleave {
+namespace {
+
+constexpr int64_t kFirstNotice = 5 * kSecond;
+/// Until then the start may be healthy but slow, and a whole traceback with advice would mislead.
+constexpr int64_t kFullNotice = 40 * kSecond;
+
+/// The first line, and the last of the indented ones that follow it, which are a program's output.
+std::string InOneLine(std::string why) {
+  size_t end = why.find('\n');
+  const std::string first = why.substr(0, end);
+  while (end != std::string::npos && why[end + 1] == ' ') end = why.find('\n', end + 1);
+  why = why.substr(0, end);
+  if (why == first) return first;
+  const std::string last = why.substr(why.rfind('\n') + 1);
+  return first + " … " + last.substr(std::min(last.find_first_not_of(' '), last.size()));
+}
+
+}  // namespace
+
+void StartNotice::Begin(const Cluster& cluster, const char* verb, int64_t now) {
+  waiting_.clear();
+  for (const auto& node : cluster.nodes()) waiting_.push_back(node.get());
+  verb_ = verb;
+  began_ = now;
+  next_ = kFirstNotice;
+}
+
+const Node& StartNotice::MostTelling(const Target& target) const {
+  const auto failing = std::ranges::find_if(waiting_, [&](const Node* node) {
+    return !node->Running() || !target.WhyNotReady(*node).empty();
+  });
+  return failing == waiting_.end() ? *waiting_.front() : **failing;
+}
+
+std::string StartNotice::Take(const Target& target, int64_t now) {
+  const int64_t waited = now - began_;
+  if (waiting_.empty() || waited < next_) return "";
+  const bool full = next_ == kFullNotice;
+  while (next_ <= waited) next_ *= 2;
+  const Node& node = MostTelling(target);
+  std::string why = target.WhyNotReady(node);
+  if (why.empty()) why = "its server runs, but does not serve clients yet";
+  if (!node.Running()) why = "its server does not run, and " + node.ExitDescription();
+  std::vector<std::string> names;
+  for (const Node* one : waiting_) names.push_back(one->name());
+  return Redact("still waiting for " + Join(names) + " to " + verb_ + " after " +
+                std::to_string(waited / kSecond) + " s. " + node.name() + ": " +
+                (full ? why : InOneLine(why)));
+}
+
+asio::awaitable<void> StartNotice::AwaitStart(Cluster& cluster, Target& target, int64_t limit,
+                                              const bool* give_up) {
+  const auto now = [] { return std::chrono::steady_clock::now().time_since_epoch().count(); };
+  const int64_t end = now() + limit;
+  do {
+    const int64_t round = std::min<int64_t>(kSecond, end - now());
+    waiting_ = co_await WaitUntilReady(cluster, target, round, give_up, false);
+  } while (!waiting_.empty() && !*give_up && now() < end);
+  if (waiting_.empty() || *give_up) co_return;
+  throw std::runtime_error("not ready after " + std::to_string(limit / kSecond) + " s: node " +
+                           DescribeNode(MostTelling(target), target));
+}
+
+}  // namespace cleave
