@@ -24,6 +24,7 @@
 #include "harness/controller/plan/plan_audit.h"
 #include "harness/controller/plan/plan_overtime.h"
 #include "harness/controller/plan/plan_points.h"
+#include "harness/controller/plan/plan_refusals.h"
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/controller/running/connect_plan.h"
@@ -196,6 +197,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   SetUpSpareClients(&setup);
   SetUpAudit(plan, &setup);
   if (workload.set_up) workload.set_up(&setup);
+  FitToRefusals(plan, &setup);
   nemesis.context().commands = plan.guard;
   actions.record = [&setup](Json value) { setup.mark(kActionEvent, std::move(value)); };
   RelayClients(io, &setup, &nemesis.context());

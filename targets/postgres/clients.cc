@@ -81,6 +81,28 @@ constexpr SqlStatements kPostgresStatements = {
     .postgres = true,
 };
 
+constexpr SqlStatements kPlainPostgresStatements = {
+    .create_kv = "CREATE TABLE IF NOT EXISTS kv (k text PRIMARY KEY, value text NOT NULL)",
+    .create_elements =
+        "CREATE TABLE IF NOT EXISTS elements (k text, element text, PRIMARY KEY (k, element))",
+    .begin = "BEGIN",
+    .begin_to_read = "BEGIN",
+    .read = "SELECT value FROM kv WHERE k = $1",
+    .read_list = "SELECT '[' || value || ']' FROM kv WHERE k = $1",
+    .read_elements = "SELECT element FROM elements WHERE k = $1",
+    .write = "INSERT INTO kv VALUES ($1, $2) ON CONFLICT (k) DO UPDATE SET value = excluded.value",
+    .append =
+        "INSERT INTO kv VALUES ($1, $2) ON CONFLICT (k) DO UPDATE "
+        "SET value = kv.value || ',' || excluded.value",
+    .add_number =
+        "INSERT INTO kv VALUES ($1, $2) ON CONFLICT (k) DO UPDATE "
+        "SET value = (kv.value::bigint + excluded.value::bigint)::text",
+    .add_element = "INSERT INTO elements VALUES ($1, $2) ON CONFLICT DO NOTHING",
+    .rows = kPostgresRows,
+    .stamps = kPostgresStatements.stamps,
+    .postgres = true,
+};
+
 // Writes a record of this transaction to the log. So its commit waits for the standby, which has
 // then received everything that the transaction can have seen.
 constexpr const char* kConfirmation = "pg_logical_emit_message(true, 'cleave', 'read')";
@@ -88,6 +110,7 @@ constexpr const char* kConfirmation = "pg_logical_emit_message(true, 'cleave', '
 }  // namespace
 
 const SqlStatements& PostgresStatements() { return kPostgresStatements; }
+const SqlStatements& PlainPostgresStatements() { return kPlainPostgresStatements; }
 
 asio::awaitable<void> MakePostgresTables(SqlConnection& connection, const std::string& interface) {
   return MakeSqlTables(connection, kPostgresStatements, interface);

@@ -12,6 +12,8 @@ namespace cleave {
 
 struct SqlStatements;
 const SqlStatements& PostgresStatements();
+/// For compatible servers: values are text, and no statement has a subquery or READ ONLY.
+const SqlStatements& PlainPostgresStatements();
 
 /// See MakeSqlTables.
 asio::awaitable<void> MakePostgresTables(SqlConnection& connection, const std::string& interface);

@@ -121,7 +121,10 @@ class SqlClient : public Client, private TransactionalStore {
   asio::awaitable<Completion> Swap(const Invocation& invocation) {
     const std::string key = StoreKey(interface_, invocation.key);
     co_await Begin();
-    Json seen = co_await Read(key);
+    std::string read = sql_.read;
+    if (sql_.lock_to_swap) read += " FOR UPDATE";
+    const SqlResult row = co_await Run(read, Parameters(key));
+    Json seen = SqlValue(row);
     if (seen != invocation.value.at(0)) {
       co_await Rollback();
       co_return Mismatch(std::move(seen));

@@ -47,6 +47,8 @@ struct SqlStatements {
   const char* remove = "DELETE FROM kv WHERE k = $1";
   SqlStampStatements stamps = {};
   bool postgres = false;  // the dialect of the workload `sql`; otherwise MySQL's
+  /// Whether a cas without `swap` locks the row that it compares. It is then atomic at any level.
+  bool lock_to_swap = false;
 };
 
 struct SqlDatabase {

@@ -31,6 +31,11 @@ std::vector<Offer> ReadOffers(const DescriptionReader& in) {
   std::vector<Offer> offers;
   for (const auto& [interface, functions] : json.items()) {
     const std::vector<std::string> known = UserFunctions(interface);
+    if (known.empty() && !DataTypeNamed(interface).functions.empty()) {
+      in.Fail("only a built-in client has the data type " + interface +
+              R"(: borrow one, as in "client": "postgresql://USER@{ip}:{port}/DATABASE", and )"
+              R"(leave "offers" out)");
+    }
     if (known.empty()) in.Fail(UnknownWord("data type in \"offers\"", interface, UserInterfaces()));
     Offer offer{interface, in.Words("offers", what, functions)};
     for (const std::string& f : offer.functions) {
@@ -38,6 +43,26 @@ std::vector<Offer> ReadOffers(const DescriptionReader& in) {
       in.Fail(UnknownWord("function of \"" + interface + "\" in \"offers\"", f, known));
     }
     offers.push_back(std::move(offer));
+  }
+  return offers;
+}
+
+/// With a borrowed client, "offers" chooses among its data types. A list takes all their functions.
+std::vector<Offer> ChooseOffers(const DescriptionReader& in, const std::vector<Offer>& all) {
+  const Json* json = in.Find("offers");
+  if (json == nullptr) return all;
+  std::vector<Offer> offers;
+  std::vector<std::string> names;
+  for (const Offer& offer : all) names.push_back(offer.interface);
+  const std::string what = R"(a list of data types, e.g. ["append", "sql"])";
+  if (json->is_object()) offers = ReadOffers(in);
+  for (const auto& name : offers.empty() ? in.Words("offers", what, *json) : Command()) {
+    offers.push_back({name, {}});
+  }
+  for (Offer& offer : offers) {
+    const auto lent = std::ranges::find(all, offer.interface, &Offer::interface);
+    if (lent == all.end()) in.Fail(UnknownWord("data type of this client", offer.interface, names));
+    if (offer.functions.empty()) offer = *lent;
   }
   return offers;
 }
@@ -150,6 +175,8 @@ void ReadPromises(const DescriptionReader& in, UserDescription* out) {
       R"(a consistency level, or one for each data type, e.g. {"append": "snapshot-isolation"})";
   if (const Json* json = in.Find("promises"); json == nullptr || json->is_string()) {
     out->promises = in.Text("promises", out->promises);
+    if (json == nullptr) return;
+    for (Offer& offer : out->offers) offer.promises_with = nullptr;
     return;
   }
   std::vector<std::string> offered;
@@ -159,6 +186,7 @@ void ReadPromises(const DescriptionReader& in, UserDescription* out) {
     if (at == offered.end()) in.Fail(UnknownWord("data type in \"promises\"", interface, offered));
     if (!level.is_string() || level == "") in.Expect("promises", what, level);
     out->offers[at - offered.begin()].promises = level.get<std::string>();
+    out->offers[at - offered.begin()].promises_with = nullptr;
   }
 }
 
@@ -242,6 +270,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
       }
     }
   };
+  if (out.borrowed) require("client", {out.borrowed->text}, all);
   for (const auto& [field, texts] :
        std::vector<std::pair<std::string, Command>>{{"check", out.check},
                                                     {"version", out.version},
@@ -296,7 +325,9 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   out.name = in.Name();
   out.summary = in.Text("summary", "described by " + out.file.string());
   const auto workloads = ReadOwnWorkloads(in, out.file);
-  if (workloads.empty() || in.Find("offers")) out.offers = ReadOffers(in);
+  ReadClientUrl(in, &out);
+  if (out.borrowed) out.offers = ChooseOffers(in, out.offers);
+  if (!out.borrowed && (workloads.empty() || in.Find("offers"))) out.offers = ReadOffers(in);
   // Its first workload is then the target's usual one.
   if (out.offers.empty()) out.offers = {{workloads.begin()->first, {}}};
   if (const Json* nodes = in.Find("nodes")) out.nodes = in.Number("nodes", *nodes, kMostNodes);
@@ -322,7 +353,12 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
     out.replace = *replace == true ? out.start : in.CommandOf("replace", *replace);
   }
   ReadStop(in, &out);
-  if (!out.start.empty() || in.Find("ready")) ReadProbe(in, "ready", &out.ready, &out.ready_url);
+  // A node without clients may not have the client's port.
+  if (out.borrowed && in.Find("ready") == nullptr && in.Find("serves") == nullptr) {
+    out.ready_url = UsualProbeOf(*out.borrowed);
+  } else if (!out.start.empty() || in.Find("ready")) {
+    ReadProbe(in, "ready", &out.ready, &out.ready_url);
+  }
   ReadSetup(in, &out);
   ReadStartFields(in, &out);
   ReadProbeTimeout(in, &out);
@@ -330,7 +366,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   ReadFailures(in, &out);
   out.leader = in.CommandOf("leader");
   if (workloads.empty()) in.Require("client", kCommandExpected);
-  out.client = in.CommandOf("client");
+  if (!out.borrowed) out.client = in.CommandOf("client");
   out.log = in.Text("log", out.log);
   if (out.log.find('/') != std::string::npos) in.Expect("log", "a file's name", out.log);
   out.not_root = in.Flag("not_root");

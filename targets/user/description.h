@@ -7,6 +7,7 @@
 #include <chrono>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -14,6 +15,7 @@
 #include "harness/base/json.h"
 #include "harness/base/suggest.h"
 #include "harness/run/target.h"
+#include "targets/user/borrowed/client_url.h"
 #include "targets/user/placeholders.h"
 #include "targets/user/templates.h"
 
@@ -43,6 +45,7 @@ struct UserDescription {
   std::vector<NodeRole> roles;       // empty: all nodes do the same
   std::map<std::string, std::string> environment;  // of every command
   Command install, check, version, start, stop, ready, leader, client;
+  std::optional<ClientUrl> borrowed;  // instead of `client`
   Command replace;                    // starts a server whose disk is new; empty: impossible
   std::string hint;                   // what to do when `check` fails
   std::vector<std::string> packages;  // Debian packages for `cleave install`

@@ -27,4 +27,10 @@ bool HasDescribedClient(const TargetInfo& target) {
   return ReadDescriptionFile(target.file).contains("client");
 }
 
+bool HasBuiltInClient(const TargetInfo& target) {
+  if (std::error_code none; !is_regular_file(target.file, none)) return target.file.empty();
+  const Json client = ReadDescriptionFile(target.file).value("client", Json());
+  return client.is_string() || client.is_object();
+}
+
 }  // namespace cleave

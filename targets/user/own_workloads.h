@@ -18,5 +18,7 @@ std::map<std::string, std::filesystem::path> ReadOwnWorkloads(const DescriptionR
 std::map<std::string, std::filesystem::path> OwnWorkloadsOf(const TargetInfo& target);
 /// A description whose workloads all bring their clients needs no "client".
 bool HasDescribedClient(const TargetInfo& target);
+/// Whether its clients are Cleave's own, because it is built in or borrows them.
+bool HasBuiltInClient(const TargetInfo& target);
 
 }  // namespace cleave

@@ -15,6 +15,7 @@
 #include "targets/tuning/described_tuning.h"
 #include "targets/upload.h"
 #include "targets/user/actions/described_actions.h"
+#include "targets/user/borrowed/borrowed_clients.h"
 #include "targets/user/client.h"
 #include "targets/user/described_commands.h"
 #include "targets/user/described_environment.h"
@@ -64,12 +65,16 @@ class User : public DescribedStore {
       common_[setting.name] = options.Flag(setting.name, setting.values.front());
     }
     AddSecretSettings();
+    const auto& client = description_->borrowed;
+    if (client) borrowed_.emplace(*client, options, description_->offers);
   }
 
   std::string Version() const override { return version_; }
-  Json Description() const override { return description_->json; }
+  Json Description() const override {
+    return borrowed_ ? borrowed_->WithRefusals(description_->json) : description_->json;
+  }
   std::vector<std::string> Warnings() const override {
-    std::vector<std::string> warnings = clients_.tally().Warnings();
+    auto warnings = borrowed_ ? borrowed_->notes() : clients_.tally().Warnings();
     if (!led_ && !leader_failure_.empty()) {
       warnings.push_back("no leader was ever found: \"leader\" " + leader_failure_);
     }
@@ -158,8 +163,17 @@ class User : public DescribedStore {
     co_await node.Kill();
   }
 
-  asio::awaitable<bool> Ready(Node& node) override { return servers_.Ready(node); }
-  std::string WhyNotReady(const Node& node) const override { return servers_.WhyNotReady(node); }
+  asio::awaitable<bool> Ready(Node& node) override {
+    const bool ready = co_await servers_.Ready(node);
+    if (!ready || !borrowed_) co_return ready;
+    const auto roles = RolesOfNodes(description_->roles, values_.size());
+    if (!roles.empty() && !roles[servers_.IndexOf(node)].clients) co_return true;
+    co_return co_await borrowed_->Ready(values_.at(node.name()), description_->probe_timeout);
+  }
+  std::string WhyNotReady(const Node& node) const override {
+    const std::string why = servers_.WhyNotReady(node);
+    return why.empty() && borrowed_ ? borrowed_->WhyNotReady(node) : why;
+  }
 
   void TakeSetupOutput(const std::string& output) override {
     readiness_.TakeSetupOutput(output);
@@ -200,6 +214,7 @@ class User : public DescribedStore {
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
     const Placeholders& values = values_.at(node.name());
+    if (borrowed_) return borrowed_->Open(values);
     if (description_->client.empty()) {
       throw EnvironmentError(description_->file.string() + ": \"client\" is missing");
     }
@@ -220,6 +235,7 @@ class User : public DescribedStore {
       for (char& c : upper) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
       access[upper] = std::to_string(description_->PortOf(name, servers_.IndexOf(node)));
     }
+    if (borrowed_) borrowed_->AddAccess(values_.at(node.name()), &access);
     return access;
   }
 
@@ -340,6 +356,7 @@ class User : public DescribedStore {
   DescribedCommands commands_;
   const std::string bin_;
   UserClients clients_;
+  std::optional<BorrowedClients> borrowed_;
   Placeholders common_;                         // the same for all nodes
   std::map<std::string, Placeholders> values_;  // by node
   Cluster* cluster_ = nullptr;
@@ -409,6 +426,7 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
     return std::make_unique<User>(description, options);
   };
   info.connect = DescribedConnect(*description);
+  if (description->borrowed) LendClient(*description->borrowed, &info);
   info.require_installed = [description] { RequireInstalled(description); };
   return info;
 }

@@ -35,6 +35,8 @@ CORRECT: list[tuple[str, Any]] = [
         "from_setup": {"a": "secret"}, "start_timeout": "5m", "private_tmp": True,
         "ports": {"port": {"first": 1, "step": 2}},
         "files": {"b": ["x"], "c": {"template": ["x"], "in_data": "c"}}}),
+    ("description", {"name": "s", "start": ["true"], "offers": ["sql"],
+                     "client": {"url": "mysql://root@{ip}:4000/test", "definite": [9007]}}),
     ("description", STORE | {"roles": {"a": 1, "b": "rest"}, "promises": {"set": "linearizable"}}),
     ("description", MOVE | {"run": ["true"], "promises": "prefix", "recovery": False}),
     ("description", MOVE | {"application": ["true"], "client": ["true"], "ready": ["true"]}),

@@ -14,17 +14,6 @@ bool IsMissingTable(const StoreError& error) {
   return error.symbol == "sqlstate-42P01" || error.symbol == "no-such-table";
 }
 
-/// Whether the server does not know or permit the statement. Other errors may pass with time.
-bool IsLack(const StoreError& error) {
-  // MySQL: no SUPER for a trigger, not supported yet, switched off, partitions with foreign keys.
-  constexpr const char* kLacks[] = {"sqlstate-42", "sqlstate-0A", "syntax-error", "access-denied",
-                                    "error-1419",  "error-1227",  "error-1235",   "error-1289",
-                                    "error-1506",  "error-1071",  "error-1524",   "error-8200"};
-  return !IsMissingTable(error) && std::ranges::any_of(kLacks, [&](const char* lack) {
-    return error.symbol.starts_with(lack);
-  });
-}
-
 asio::awaitable<bool> Accepts(SqlConnection& connection, std::vector<std::string> statements) {
   try {
     co_await RunEach(connection, std::move(statements));
@@ -53,7 +42,20 @@ std::vector<std::string> TrialOf(Features feature, const SqlText& text, int cell
   return sql;
 }
 
-/// The level of the session's transactions, in small letters with blanks.
+}  // namespace
+
+bool IsLack(const StoreError& error) {
+  // MySQL: no SUPER for a trigger, not supported yet, switched off, partitions with foreign keys.
+  // TiDB has the numbers from 8000.
+  constexpr const char* kLacks[] = {"sqlstate-42", "sqlstate-0A", "syntax-error", "access-denied",
+                                    "error-1419",  "error-1227",  "error-1235",   "error-1289",
+                                    "error-1506",  "error-1071",  "error-1524",   "error-8200",
+                                    "error-8048"};
+  return !IsMissingTable(error) && std::ranges::any_of(kLacks, [&](const char* lack) {
+    return error.symbol.starts_with(lack);
+  });
+}
+
 asio::awaitable<std::string> IsolationInForce(SqlConnection& connection, Dialect dialect) {
   std::string level;
   if (dialect == Dialect::kPostgres) {
@@ -72,8 +74,6 @@ asio::awaitable<std::string> IsolationInForce(SqlConnection& connection, Dialect
                      level == "read committed" || level == "read uncommitted";
   co_return known ? level : std::string();
 }
-
-}  // namespace
 
 asio::awaitable<SqlResult> RunEach(SqlConnection& connection, std::vector<std::string> statements) {
   SqlResult result;
@@ -118,18 +118,21 @@ asio::awaitable<Json> CreateTable(SqlConnection& connection, SqlTable table, int
   text.name = TableName(table.number);
   const Features asked = table.features;
   const Features possible = table.dialect == Dialect::kPostgres ? asked : asked & ~kOnlyOfPostgres;
-  // It tries all features, then all but one, and at last none of those that shape the schema.
-  const Features doubtful = possible & (kOfSchema | kDeletes);
-  std::vector<Features> omissions = EachFeature(doubtful);
-  omissions.insert(omissions.begin(), 0);
-  bool made = false;
-  for (size_t i = 0; !made && i < omissions.size(); ++i) {
-    text.features = possible & ~omissions[i];
-    made = co_await Accepts(connection, text.Create(table));
-    if (!made) co_await connection.Run(text.Drop());
+  text.features = possible;
+  const bool made = co_await Accepts(connection, text.Create(table));
+  if (!made) {
+    // Each feature that shapes the schema is added by itself, because several may be lacking.
+    const Features doubtful = possible & (kOfSchema | kDeletes);
+    text.features &= ~doubtful;
+    for (const Features feature : EachFeature(doubtful)) {
+      co_await connection.Run(text.Drop());
+      text.features |= feature;
+      const bool accepted = co_await Accepts(connection, text.Create(table));
+      if (!accepted) text.features &= ~feature;
+    }
+    co_await connection.Run(text.Drop());
+    co_await RunEach(connection, text.Create(table));
   }
-  if (!made) text.features = possible & ~doubtful;
-  if (!made) co_await RunEach(connection, text.Create(table));
   table.features = text.features;
   for (const Features feature : EachFeature(text.features)) {
     std::vector<std::string> trial = TrialOf(feature, text, std::max(table.cell, 0));

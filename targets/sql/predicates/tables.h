@@ -9,6 +9,11 @@
 
 namespace cleave::predicates {
 
+/// Whether the server does not know or permit the statement. Other errors may pass with time.
+bool IsLack(const StoreError& error);
+/// The level of the session's transactions, in small letters with blanks; "" if it is unknown.
+asio::awaitable<std::string> IsolationInForce(SqlConnection& connection, Dialect dialect);
+
 /// Returns the result of the last one.
 asio::awaitable<SqlResult> RunEach(SqlConnection& connection, std::vector<std::string> statements);
 /// [[id, grp, val, "log"]…].
