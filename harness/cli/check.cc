@@ -85,9 +85,11 @@ struct Judged {
   Judgement judgement;
 };
 
-/// A workload may import a driver that `cleave install` has fetched for its target.
-std::string TargetOf(const RecordedRun& run) {
-  return run.test && FindTarget(run.test->target) != nullptr ? run.test->target : "";
+/// A workload gets the run's settings, and may import a driver that was fetched for its target.
+std::shared_ptr<const WorkloadFile> LoadFor(const RecordedRun& run, const std::string& file) {
+  if (!run.test) return LoadWorkloadFile(file);
+  const std::string store = FindTarget(run.test->target) != nullptr ? run.test->target : "";
+  return LoadWorkloadFile(file, store, run.test->options.target_flags);
 }
 
 Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadOptions read,
@@ -95,7 +97,7 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadO
   const std::string& model = arguments.model;
   const bool recorded = path != "-" && IsRun(path) && !MayBeFolder(read.format);
   RecordedRun run = recorded ? ReadRun(path) : RecordedRun{};
-  const auto file = IsWorkloadPath(model) ? LoadWorkloadFile(model, TargetOf(run)) : nullptr;
+  const auto file = IsWorkloadPath(model) ? LoadFor(run, model) : nullptr;
   const auto& judging = model.empty() ? run.workload : file;
   const bool own = judging && judging->HasOwnCheck();
   read.records.for_own_model = own;
@@ -110,8 +112,7 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadO
   // The formats without times define their initial state.
   open.initial = !run.test && !own && !read.records.has_initial && run.history.real_time();
   if (model.empty() && run.workload && run.workload->HasOwnCheck()) {
-    if (arguments.execute_workload)
-      run.workload = LoadWorkloadFile(run.workload->path, TargetOf(run));
+    if (arguments.execute_workload) run.workload = LoadFor(run, run.workload->path);
     if (!arguments.execute_workload) run.directory.clear();  // Its verdict must not be overwritten.
   }
   if (!model.empty()) {

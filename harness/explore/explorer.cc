@@ -98,6 +98,7 @@ class Explorer : public RunSearch {
     if (space_.setup().request.Mentions(given)) return false;
     const TestOption& option = *given.option;
     if (!given.Flag().empty() && open("tuning=" + given.text)) return true;
+    if (!given.Flag().empty() && open("setting=" + given.text)) return true;
     std::vector<TestRequest> bundles;
     for (const auto& one : space_.Values("variant")) bundles.push_back(space_.Variant(one.first));
     for (const auto& [name, variants] : space_.base().target->workload_variants) {

@@ -177,6 +177,16 @@ void SearchSpace::AddVariants() {
 }
 
 void SearchSpace::AddSettings() {
+  const TestOptions& given = setup_.request.options();  // A plan has filled in the defaults.
+  const Weighted workloads = Fixed("workload") ? Weighted{{given.workload, 1}} : Values("workload");
+  for (const auto& workload : workloads) {
+    for (const auto& choices : ChoicesOfOwnWorkload(*base_.target, workload.first)) {
+      if (given.target_flags.contains(choices[0].substr(0, choices[0].find('=')))) continue;
+      for (const std::string& one : choices) {
+        if (!items_.contains("setting=" + one)) Add("setting", one, 1);
+      }
+    }
+  }
   if (base_.options.running) return;
   for (const RarePath& path : base_.target->paths) items_["path=" + path.name] = "";
   for (const TargetFlag& flag : base_.target->flags) {

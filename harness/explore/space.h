@@ -51,8 +51,8 @@ class SearchSpace {
   bool VariantFits(const std::string& value, int nodes) const;
 
   /// A dimension is an option of `cleave test`, or "order" (see kinds.h), "sequence", "fault",
-  /// "shape", "action", "rhythm", "variant", "tuning" or "load". It has no values if it does not
-  /// vary.
+  /// "shape", "action", "rhythm", "variant", "tuning", "setting" (of a user's workload) or "load".
+  /// It has no values if it does not vary.
   const Weighted& Values(std::string_view dimension) const;
   /// The space of the runs on one node; null unless "nodes" has the value 1.
   const SearchSpace* single() const { return single_.get(); }

@@ -6,6 +6,7 @@
 
 #include "harness/base/words.h"
 #include "harness/explore/trial_faults.h"
+#include "workloads/own/own_plan.h"
 
 namespace cleave {
 namespace {
@@ -100,6 +101,12 @@ class Trial {
 
   /// Each setting takes its turns by itself, so that their values combine.
   void PickSettings(bool idle) {
+    const std::string workload = space_.setup().request.With(options_).options().workload;
+    for (const auto& choices : ChoicesOfOwnWorkload(*space_.base().target, workload)) {
+      const std::string setting =
+          Pick("setting", [&](const auto& one) { return std::ranges::count(choices, one) > 0; });
+      if (!setting.empty()) options_.Add(TestOptionNamed("set"), setting);
+    }
     for (const TargetFlag& flag : space_.base().target->flags) {
       if (flag.tries.empty()) continue;
       const std::string prefix = flag.name + "=", unset = flag.name + kUnsetSetting;

@@ -28,6 +28,7 @@ constexpr std::pair<const char*, const char*> kDimensionTitles[] = {
     {"variant", "Variants"},
     {"load", "Load"},
     {"tuning", "Settings"},
+    {"setting", "Settings of the workload"},
     {"key-count", "Keys at once"},
     {"ops-per-key", "Operations on a key"}};
 

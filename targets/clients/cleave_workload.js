@@ -20,7 +20,7 @@ const BARRIER = new Request({barrier: true});
 const ILLEGAL = Symbol('ILLEGAL');
 
 // The host sets and reads these.
-const hosted = {offered: undefined, undelivered: new Map()};
+const hosted = {offered: undefined, undelivered: new Map(), settings: {}, declared: {}};
 
 const shown = (value) => require('node:util').inspect(value, {breakLength: Infinity}).slice(0, 80);
 

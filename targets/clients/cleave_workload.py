@@ -32,6 +32,9 @@ class Workload:
     data_type: str | None = None  # of the target's own client, if the file has no Client
     refusals: Collection[str] = ()  # the errors of failed operations that `step` gets
     by_process = False  # whether `step` gets Operation.process
+    # What --set may change: {"batch": [1, 10], "table": "orders"}. A list has the allowed values,
+    # the default first. When the workload runs, this has the chosen value of each.
+    settings: dict[str, Any] = {}
 
 
 class Request:
@@ -254,6 +257,8 @@ def anomaly(name: str, *evidence: str | Operation) -> Anomaly:
 
 class Store:
     """How a client reaches its node: host, port, url, prefix, the target's options, and more."""
+
+    settings: dict[str, Any] = {}  # those of the workload
 
     def __getattr__(self, name: str) -> Any:
         value = os.environ.get("STORE_" + name.upper())

@@ -10,11 +10,13 @@ const {Worker, isMainThread, workerData} = require('node:worker_threads');
 
 const client = require('./cleave_client');
 const {ILLEGAL, internal} = require('./cleave_workload');
+const {chooseSettings, misspelt} = require('./cleave_workload_settings');
 
 const {Anomaly, Mistake, Operation, Request, canonical, hosted, plain, shown} = internal;
 const FILE = isMainThread ? path.resolve(process.argv[2]) : workerData.file;
 const FOLDER = path.dirname(FILE) + path.sep;
-const OURS = [__filename, require.resolve('./cleave_client'), require.resolve('./cleave_workload')];
+const OURS = [__filename, './cleave_client', './cleave_workload', './cleave_workload_settings']
+    .map((name) => require.resolve(name));
 const FRAME = /^(?:\s+at (?:.*?\()?(?:async )?)?(?:file:\/\/)?(\/.*?|node:.*?):(\d+)(?::\d+\)?)?$/;
 const MOST_ANOMALIES = 1000;  // of one key
 const LONG = '\0long integer';  // marks one while a request is parsed
@@ -103,6 +105,9 @@ async function load() {
     throw new Mistake('it exports no workload: write `module.exports = {*ops(t) {…}, *check(h) ' +
         '{…}}`. A program that speaks the protocol itself needs a line #! and chmod +x');
   }
+  hosted.settings = workload.settings ?? Made.settings ?? {};
+  hosted.declared = chooseSettings(hosted.settings);
+  if (typeof Made === 'function' && Made.settings) workload.settings ??= Made.settings;
   return [workload, workload.Client ?? Made.Client ?? exported.Client];
 }
 
@@ -241,6 +246,7 @@ class Host {
       data_type: workload.dataType, refusals: list(workload.refusals),
       by_process: workload.byProcess, permits: workload.permits,
       initial: typeof check === 'string' ? workload.initial : undefined,
+      settings: hosted.declared, notes: misspelt(this.workload),
       files: Object.keys(require.cache).filter(isUsers),
     };
   }
@@ -364,7 +370,7 @@ async function serveWorkload(write) {
 
 /** How a client reaches its node: host, port, url, prefix, the target's options, and more. */
 function storeOf() {
-  const store = {};
+  const store = {settings: hosted.settings};
   for (const [variable, value] of Object.entries(process.env)) {
     if (!variable.startsWith('STORE_')) continue;
     const name = variable.slice(6).toLowerCase().replace(/_(.)/g, (_, c) => c.toUpperCase());

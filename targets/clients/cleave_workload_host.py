@@ -23,6 +23,7 @@ from typing import Any, Callable, Iterator, TextIO
 
 import cleave_client
 import cleave_workload
+import cleave_workload_settings
 from cleave_workload import (ILLEGAL, Anomaly, History, Mistake, Operation, Request, Store, Thread,
                              Workload, plain)
 
@@ -31,7 +32,9 @@ Message = dict[str, Any]
 FILE = os.path.abspath(sys.argv[1])
 FOLDER = os.path.dirname(FILE) + os.sep
 OURS = {os.path.abspath(name) for name in (__file__, cleave_client.__file__,
-                                           cleave_workload.__file__)}
+                                           cleave_workload.__file__,
+                                           cleave_workload_settings.__file__)}
+DECLARED: dict[str, Any] = {}  # the workload's settings
 MOST_ANOMALIES = 1000  # of one key
 # If the user's own line raises one of these, the store is not the cause.
 MISTAKES = (ArithmeticError, AssertionError, AttributeError, ImportError, LookupError, NameError,
@@ -121,6 +124,8 @@ def load() -> tuple[Any, Any]:
     if not kinds and not {"ops", "check", "step"} & vars(module).keys():
         raise Mistake("it has no class that derives from cleave_workload.Workload. A program that "
                       "speaks the protocol itself needs a line #! and chmod +x")
+    Store.settings = getattr(kinds[0] if kinds else module, "settings", {})
+    DECLARED.update(cleave_workload_settings.choose_settings(Store.settings))
     workload = kinds[0]() if kinds else Workload()
     if not kinds:
         vars(workload).update(vars(module))
@@ -266,7 +271,7 @@ class Host:
 
         setattr(time, "sleep", guarded_sleep)
         self.workload, self.client = load()
-        workload = self.workload
+        workload, notes = self.workload, cleave_workload_settings.misspelt(self.workload)
         check = getattr(workload, "check", None)
         if hasattr(workload, "step") and check is not None:
             raise Mistake("it has both check and step: keep one", place_of(workload.step))
@@ -284,7 +289,7 @@ class Host:
                      "function" if callable(check) else check,
             "client": self.client is not None, "setup": hasattr(self.client, "setup"),
             "files": [file for file in files if isinstance(file, str) and is_users(file)],
-            "interpreter": sys.executable}
+            "interpreter": sys.executable, "settings": plain(DECLARED), "notes": notes}
         for name in ("threads", "keyed", "reads", "data_type", "refusals", "by_process", "permits"):
             answer[name] = plain(getattr(workload, name, None))
         if isinstance(check, str):

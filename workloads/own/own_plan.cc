@@ -38,7 +38,7 @@ std::string DataTypeOfFile(const WorkloadFile& file, const TargetInfo& target) {
   }
   if (!file.data_type.empty()) return file.data_type;
   const std::string name = file.path.stem();
-  return OwnWorkloadsOf(target).contains(name) ? name : "register";
+  return OwnWorkloadsOf(target).contains(name) && !HasBuiltInClient(target) ? name : "register";
 }
 
 /// Cleave cannot invent a user's write, but it can repeat one that the data type calls repeatable.
@@ -81,7 +81,7 @@ void SetUpOwnWorkload(const std::shared_ptr<const TargetInfo>& target, const Wor
   StoreWorkloadFile(file, setup->directory.path());
   OwnOperationsOptions options{made, file.keyed && (own_functions || type.keyed)};
   // The client of a description is the user's too, and may have further functions.
-  if (!file.has_client && target->file.empty()) {
+  if (!file.has_client && HasBuiltInClient(*target)) {
     options.functions = OfferOf(*target, workload.interface)->functions;
     std::erase_if(options.functions, [&](const std::string& f) {
       return setup->options.running && type.Find(f) != nullptr && !type.Find(f)->harm.empty();
@@ -94,17 +94,32 @@ void SetUpOwnWorkload(const std::shared_ptr<const TargetInfo>& target, const Wor
     writes->Take(e);
   };
   if (options.keyed) workload.write_used_keys = [writes](int64_t) { return writes->Sample(); };
-  SetUpOwnClients(workload.file, FlagsWithDefaults(*target, setup->options.target_flags),
-                  own_functions, setup);
+  auto flags = FlagsWithDefaults(*target, setup->options.target_flags);
+  // A setting of the workload must not replace a fact of the store, such as its prefix.
+  for (const auto& [name, value] : file.values) flags.erase(name);
+  SetUpOwnClients(workload.file, std::move(flags), own_functions, setup);
 }
 
 }  // namespace
 
-std::shared_ptr<const WorkloadFile> FindOwnWorkload(const TargetInfo& target,
-                                                    const std::string& word) {
+std::shared_ptr<const WorkloadFile> FindOwnWorkload(
+    const TargetInfo& target, const std::string& word,
+    const std::map<std::string, std::string>& given) {
   const auto listed = OwnWorkloadsOf(target);
-  if (listed.contains(word)) return LoadWorkloadFile(listed.at(word), target.name);
-  return IsWorkloadPath(word) ? LoadWorkloadFile(word, target.name) : nullptr;
+  if (listed.contains(word)) return LoadWorkloadFile(listed.at(word), target.name, given);
+  return IsWorkloadPath(word) ? LoadWorkloadFile(word, target.name, given) : nullptr;
+}
+
+std::vector<std::vector<std::string>> ChoicesOfOwnWorkload(const TargetInfo& target,
+                                                           const std::string& word) {
+  std::vector<std::vector<std::string>> choices;
+  const auto file = FindOwnWorkload(target, word);
+  for (const TargetFlag& setting : file ? file->settings : std::vector<TargetFlag>()) {
+    if (setting.values.size() < 2) continue;
+    choices.emplace_back();
+    for (const auto& value : setting.values) choices.back().push_back(setting.name + "=" + value);
+  }
+  return choices;
 }
 
 std::vector<std::string> ListedWorkloads(const TargetInfo& target) {
@@ -129,10 +144,16 @@ void RequireOwnWorkload(const WorkloadFile& file, const TargetInfo& target,
   if (file.HasOwnCheck() && !options.consistency.empty()) {
     throw UsageError(path + " has its own check, so --consistency would have no effect");
   }
+  for (const TargetFlag& flag : target.flags) {
+    if (!file.values.contains(flag.name)) continue;
+    throw UsageError(path + " and the target " + target.name + " both have a setting " + flag.name +
+                     ": rename that of the workload");
+  }
   if (!target.steps.empty()) throw UsageError("a migration cannot run the workload " + path);
   if (file.has_client) return;
   const std::string interface = DataTypeOfFile(file, target);
-  const bool listed = OwnWorkloadsOf(target).contains(file.path.stem());
+  const bool listed =
+      OwnWorkloadsOf(target).contains(file.path.stem()) && !HasBuiltInClient(target);
   if (listed && !HasDescribedClient(target)) {
     throw UsageError(path + " has no Client, and " + target.file.string() + " has no \"client\"");
   }

@@ -8,8 +8,13 @@ namespace cleave {
 
 /// The file that --workload names, directly or through the target's description; nullptr for any
 /// other word. Throws like LoadWorkloadFile.
-std::shared_ptr<const WorkloadFile> FindOwnWorkload(const TargetInfo& target,
-                                                    const std::string& word);
+std::shared_ptr<const WorkloadFile> FindOwnWorkload(
+    const TargetInfo& target, const std::string& word,
+    const std::map<std::string, std::string>& given = {});
+
+/// For each of that file's settings with a list of values, all of these as NAME=VALUE.
+std::vector<std::vector<std::string>> ChoicesOfOwnWorkload(const TargetInfo& target,
+                                                           const std::string& word);
 
 /// The names of the workloads that the target's description lists.
 std::vector<std::string> ListedWorkloads(const TargetInfo& target);

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <fstream>
+#include <iostream>
 #include <map>
 #include <sstream>
 
@@ -16,6 +17,7 @@
 #include "targets/cache.h"
 #include "targets/registry.h"
 #include "workloads/own/program.h"
+#include "workloads/own/settings.h"
 
 namespace cleave {
 namespace {
@@ -50,6 +52,7 @@ std::map<std::string, std::string> EnvironmentOfWorkload(const std::string& stor
     const std::string variable = *entry;
     const size_t equals = variable.find('=');
     if (equals == std::string::npos || variable.starts_with("STORE_")) continue;
+    if (variable.starts_with(kSettingVariable)) continue;  // A replay would not repeat it.
     environment[variable.substr(0, equals)] = variable.substr(equals + 1);
   }
   const auto append = [&](const char* variable, const std::string& folder) {
@@ -86,7 +89,13 @@ std::vector<std::vector<std::string>> CommandsOfWorkload(const fs::path& file,
   const std::string source = SourceOf(file), type = file.extension();
   const bool program = access(file.c_str(), X_OK) == 0 &&
                        (source.starts_with("#!") || source.starts_with("\177ELF"));
-  if (program && source.find("cleave_workload") == std::string::npos) return {{file}};
+  const bool alone = program && source.find("cleave_workload") == std::string::npos;
+  if ((type == ".sh" || (alone && source.starts_with("#!"))) &&
+      source.substr(0, source.find('\n')).ends_with('\r')) {
+    throw WorkloadError(file.string() + " has the line ends of Windows (CRLF), so it cannot run. " +
+                        "Convert it: sed -i 's/\\r$//' " + file.string());
+  }
+  if (alone) return {{file}};
   const bool python = type == ".py", node = type == ".js" || type == ".cjs" || type == ".mjs";
   if (!python && !node && program) return {{file}};
   if (!python && !node && type != ".sh") {
@@ -136,7 +145,7 @@ void ReadWorkloadAnswer(const Json& answer, WorkloadFile* file) {
   ReadWorkloadCheck(in, file);
   in.RequireKeys({"id", "version", "check", "initial", "permits", "ops", "final", "client", "setup",
                   "keyed", "by_process", "threads", "data_type", "reads", "refusals", "files",
-                  "interpreter"});
+                  "interpreter", "settings", "notes"});
   const auto names = [&in](const char* key, const std::vector<std::string>& otherwise) {
     if (in.Find(key) == nullptr) return otherwise;
     return in.Find(key)->empty() ? std::vector<std::string>() : in.Texts(key);
@@ -169,7 +178,13 @@ WorkloadFile AskWorkloadFile(const fs::path& path, const std::string& store) {
   for (const auto& argv : CommandsOfWorkload(path, file.command.environment.at("PATH"), store)) {
     file.command.argv = argv;
     try {
-      ReadWorkloadAnswer(WorkloadProgram(file).description(), &file);
+      const Json answer = WorkloadProgram(file).description();
+      ReadWorkloadAnswer(answer, &file);
+      ReadWorkloadSettings(answer, &file);
+      const JsonReader in(answer, path);
+      for (const std::string& note : in.Texts("notes")) {
+        std::cerr << "cleave: note: " << path.string() << ": " << note << "\n";
+      }
       return file;
     } catch (const MissingLibrary&) {
       if (!missing) missing = std::current_exception();
@@ -192,14 +207,23 @@ bool IsWorkloadPath(const std::string& word) {
   return word.find_first_of("./") != std::string::npos;
 }
 
-std::shared_ptr<const WorkloadFile> LoadWorkloadFile(const fs::path& path,
-                                                     const std::string& store) {
+std::shared_ptr<const WorkloadFile> LoadWorkloadFile(
+    const fs::path& path, const std::string& store,
+    const std::map<std::string, std::string>& given) {
   // A suite or a search plans the same test many times.
   static std::map<std::string, std::shared_ptr<const WorkloadFile>> loaded;
   const fs::path found = FindWorkloadPath(path);
   auto& file = loaded[store + ":" + found.string()];
   if (!file) file = std::make_shared<const WorkloadFile>(AskWorkloadFile(found, store));
-  return file;
+  WorkloadFile chosen = *file;
+  if (!ChooseWorkloadSettings(given, &chosen)) return file;
+  auto& other = loaded[store + ":" + found.string() + DumpJson(Json(chosen.values))];
+  if (other) return other;
+  // Its threads and its check may depend on the settings.
+  chosen.model_program = nullptr;
+  chosen.modules.clear();
+  ReadWorkloadAnswer(WorkloadProgram(chosen).description(), &chosen);
+  return other = std::make_shared<const WorkloadFile>(std::move(chosen));
 }
 
 void StoreWorkloadFile(const WorkloadFile& file, const fs::path& run) {
@@ -218,6 +242,9 @@ void StoreWorkloadFile(const WorkloadFile& file, const fs::path& run) {
   Json json = {{"version", 1}, {"file", file.name()}, {"check", file.check}};
   if (!file.initial.empty()) json["initial"] = ParseJson(file.initial);
   if (file.permits > 0) json["permits"] = file.permits;
+  for (const auto& [name, value] : file.values) {
+    json["settings"][name] = IsSecretName(name) ? kRedacted : Redact(value);
+  }
   ReplaceFile(run / "workload.json", DumpJson(json, 2) + "\n");
 }
 

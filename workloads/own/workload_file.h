@@ -2,11 +2,13 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "harness/base/child_process.h"
+#include "harness/run/target.h"
 
 namespace cleave {
 
@@ -27,6 +29,8 @@ struct WorkloadFile {
   std::string initial = {};  // these two are options of a named checker; "" and 0: not given
   int permits = 0;
   std::vector<std::filesystem::path> modules = {};  // that it has loaded from its folder
+  std::vector<TargetFlag> settings = {};
+  std::map<std::string, std::string> values = {};  // of all its settings
   /// A model keeps nothing from one history to the next, so one process serves them all.
   mutable std::shared_ptr<WorkloadProgram> model_program = nullptr;
 
@@ -39,10 +43,12 @@ struct WorkloadFile {
 bool IsWorkloadPath(const std::string& word);
 
 /// Executes the file to ask it, once for each process. A bare name may also be one of the shipped
-/// examples. `store` names the target whose fetched libraries the file may use. Throws UsageError
-/// if there is no such file, and WorkloadError.
-std::shared_ptr<const WorkloadFile> LoadWorkloadFile(const std::filesystem::path& path,
-                                                     const std::string& store = "");
+/// examples. `store` names the target whose fetched libraries the file may use. `given` is what
+/// --set says, also for the target. Throws UsageError for a missing file or a wrong setting, and
+/// WorkloadError.
+std::shared_ptr<const WorkloadFile> LoadWorkloadFile(
+    const std::filesystem::path& path, const std::string& store = "",
+    const std::map<std::string, std::string>& given = {});
 
 /// Copies the file and its modules into the folder `workload` of a run, and writes workload.json.
 void StoreWorkloadFile(const WorkloadFile& file, const std::filesystem::path& run);

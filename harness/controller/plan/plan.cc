@@ -17,6 +17,7 @@
 #include "harness/controller/running/remote_plan.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/large_values.h"
+#include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/two_configurations.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
@@ -55,16 +56,20 @@ void RequireStep(const TargetInfo& target, const std::string& step) {
     throw UsageError(UnknownWord("step of " + target.name, step, target.steps));
 }
 
-void RequireFlags(const TargetInfo& target, const std::map<std::string, std::string>& flags) {
+void RequireFlags(const TargetInfo& target, const std::map<std::string, std::string>& flags,
+                  const std::map<std::string, std::string>& of_workload = {}) {
   const auto names = Names(target.flags, kName);
   for (const auto& [flag, value] : flags) {
+    if (of_workload.contains(flag)) continue;
     const auto named = std::find(names.begin(), names.end(), flag);
     if (named == names.end()) {
       if (flag == "release") ReleaseFolder(target, value);  // says what the target lacks
       std::vector<std::string> settings, others;
       for (const auto& name : names) (IsSetting(target, name) ? settings : others).push_back(name);
-      if (!target.file.empty() || !Nearest(flag, settings).empty()) {
-        throw UsageError(UnknownWord("setting of " + target.name, flag, settings));
+      for (const auto& [name, usual] : of_workload) settings.push_back(name);
+      if (!target.file.empty() || !of_workload.empty() || !Nearest(flag, settings).empty()) {
+        const std::string owners = target.name + (of_workload.empty() ? "" : " or its workload");
+        throw UsageError(UnknownWord("setting of " + owners, flag, settings));
       }
       throw UsageError("target " + target.name + " has no --" + flag +
                        "; its flags: " + (others.empty() ? "none" : "--" + Join(others, ", --")) +
@@ -253,7 +258,12 @@ Plan MakePlan(const TestOptions& options_given) {
   MakePathsAbsolute(*plan.target, &options.target_flags);
   MakePathsAbsolute(*plan.target, &options.upgrade_flags);
   PlanSequences(*plan.target, &options);
-  const WorkloadSource source = FindWorkloadSource(plan.target, options.workload);
+  const WorkloadSource source =
+      FindWorkloadSource(plan.target, options.workload, options.target_flags);
+  // The defaults too, so that a later change of a default does not change the recorded command.
+  for (const auto& [name, value] : source.settings) {
+    if (!IsSecretName(name)) options.target_flags[name] = value;
+  }
   options.workload = source.word;
   options.command = ToCommand(options);
   options.workload = source.name;
@@ -262,7 +272,7 @@ Plan MakePlan(const TestOptions& options_given) {
   plan.workload = source.make(options);
   plan.options.consistency = RequireFit(*plan.target, options, plan.workload);
   RequireBug(*plan.target, options.bug);
-  RequireFlags(*plan.target, options.target_flags);
+  RequireFlags(*plan.target, options.target_flags, source.settings);
   RequireFlags(*plan.target, options.upgrade_flags);
   RequireRelease(*plan.target, options.target_flags, options);
   RequireRelease(*plan.target, options.upgrade_flags, options);

@@ -100,13 +100,15 @@ std::map<std::string, std::string> FlagsOfWorkload(const TargetInfo& target,
 }  // namespace
 
 WorkloadSource FindWorkloadSource(const std::shared_ptr<const TargetInfo>& target,
-                                  const std::string& word) {
+                                  const std::string& word,
+                                  const std::map<std::string, std::string>& given) {
   WorkloadSource source{word, word, [](const TestOptions&) {}, nullptr};
   std::function<Workload(const WorkloadOptions&)> make;
-  if (const auto file = FindOwnWorkload(*target, word)) {
+  if (const auto file = FindOwnWorkload(*target, word, given)) {
+    source.settings = file->values;
     source.name = file->name();
     source.word = file->path;
-    source.require = [=](const TestOptions& given) { RequireOwnWorkload(*file, *target, given); };
+    source.require = [=](const TestOptions& asked) { RequireOwnWorkload(*file, *target, asked); };
     make = std::bind_front(WorkloadOfFile, file, target);
   } else {
     make = [target, &info = RequireWorkload(*target, word)](const WorkloadOptions& options) {

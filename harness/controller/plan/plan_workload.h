@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -18,11 +19,14 @@ struct WorkloadSource {
   /// Throws UsageError if it cannot run with these options.
   std::function<void(const TestOptions& options)> require;
   std::function<Workload(const TestOptions& options)> make;
+  /// The values of its own settings, with the defaults. --set gives them like the target's.
+  std::map<std::string, std::string> settings = {};
 };
 
 /// Throws UsageError for an unknown word, and WorkloadError for a file that cannot be loaded.
 WorkloadSource FindWorkloadSource(const std::shared_ptr<const TargetInfo>& target,
-                                  const std::string& word);
+                                  const std::string& word,
+                                  const std::map<std::string, std::string>& given = {});
 
 /// Throws UsageError if the target or the options do not fit the workload. Returns the consistency
 /// level that the run is judged by; "" if the workload has an invariant of its own.

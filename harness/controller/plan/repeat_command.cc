@@ -43,7 +43,9 @@ std::vector<std::string> TargetWords(const std::string& target,
   const auto info = RequireTarget(target);
   std::vector<std::string> words;
   for (const auto& [flag, value] : flags) {
-    const bool setting = IsSetting(*info, flag);
+    // One that the target lacks is a setting of the workload.
+    const bool setting =
+        IsSetting(*info, flag) || std::ranges::count(info->flags, flag, &TargetFlag::name) == 0;
     words.push_back(setting ? "--set" : "--" + flag);
     if (setting) {
       words.push_back(flag + "=" + value);

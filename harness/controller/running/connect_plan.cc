@@ -24,6 +24,7 @@
 #include "targets/running/time_limits.h"
 #include "targets/running_store.h"
 #include "targets/user/placeholders.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {
@@ -154,6 +155,7 @@ void PlanRunningStore(Plan* plan) {
   }
   for (const auto& [flag, value] : options.target_flags) {
     if (std::ranges::count(target.connect.flags, flag) > 0) continue;
+    if (plan->workload.file && plan->workload.file->values.contains(flag)) continue;
     throw UsageError((IsSetting(target, flag) ? "--set " : "--") + flag +
                      " configures a server that Cleave starts, and this store is running already");
   }
