@@ -68,6 +68,12 @@ if(CLEAVE_TESTS)
   endforeach()
   set_tests_properties(${may_skip} PROPERTIES TIMEOUT 600
     SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")
+  foreach(part Descriptions Servers Settings Restarts)
+    add_test(NAME cleave_cli:Described${part}EndToEnd
+      COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/described/described_test.py
+              $<TARGET_FILE:cleave> ${part})
+  endforeach()
+  set_tests_properties(cleave_cli:DescribedServersEndToEnd PROPERTIES LABELS real-server)
   add_subdirectory(guides)
   # Each header that was released is still found. They are only preprocessed.
   list(TRANSFORM FUSE_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE fuse_folders)
