@@ -136,7 +136,7 @@ class Servers(Case):
                               "none,insert,merge,index,partitions,padding")
         self.assertIn("VACUUM is left out", said)
         self.assertRegex(said, r"lacks\s+them:\s+merge,\s+partitions,\s+padding\n")
-        self.assertIn("values are stored as text",
+        self.assertIn("uses plainer statements",
                       self.run_store(0, store, *CALM, "--workload", "append", "--ops", "60"))
 
     def test_a_server_that_refuses_serializable_is_not_checked_as_serializable(self):

@@ -112,6 +112,7 @@ asio::awaitable<bool> BorrowedClients::Ready(Placeholders values, std::chrono::m
 asio::awaitable<void> BorrowedClients::Try(StoreUrl url) {
   for (;;) {
     Refusals refusals;
+    std::string refused;
     try {
       co_await protocol_->Prepare(url, &refusals);
       co_await TryFunctions(url, &refusals);
@@ -121,11 +122,14 @@ asio::awaitable<void> BorrowedClients::Try(StoreUrl url) {
         refusals_.promise = refusals.promise;
         co_return;
       }
+      refused = "the function " + refusals.functions.front();
     } catch (const StoreError& error) {
       if (!RefusesForGood(error) || !protocol_->Simplify()) throw;
+      refused = FirstLineOf(error);
     }
-    refusals_.notes.emplace_back(
-        "values are stored as text, because the server refuses a statement for jsonb");
+    refusals_.notes.push_back(
+        "the client uses plainer statements, because the server refuses the usual ones (" +
+        refused + ")");
   }
 }
 

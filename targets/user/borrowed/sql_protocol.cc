@@ -86,7 +86,7 @@ class BorrowedSql : public BorrowedProtocol {
   }
 
   asio::awaitable<void> Prepare(StoreUrl url, Refusals* refusals) override {
-    sessions_ = std::make_shared<BorrowedSqlSessions>(BorrowedSqlSessions{Statements()});
+    sessions_ = NewSessions();
     const auto connection = co_await LogInToBorrowedSql(url);
     co_await ChooseLevel(*connection, refusals);
     if (options_.empty) co_return;
@@ -120,10 +120,10 @@ class BorrowedSql : public BorrowedProtocol {
   }
 
  private:
-  const SqlStatements& Statements() const {
-    return !postgres_ ? MariadbStatements()
-           : plain_   ? PlainPostgresStatements()
-                      : PostgresStatements();
+  std::shared_ptr<BorrowedSqlSessions> NewSessions() const {
+    const SqlStatements& of_postgres = plain_ ? PlainPostgresStatements() : PostgresStatements();
+    const BorrowedSqlSessions sessions{postgres_ ? of_postgres : MariadbStatements()};
+    return std::make_shared<BorrowedSqlSessions>(sessions);
   }
 
   /// Takes the strongest level, up to the wanted one, that the server accepts and does not weaken.
@@ -171,7 +171,7 @@ class BorrowedSql : public BorrowedProtocol {
   const std::string wanted_;
   std::string level_;
   bool plain_;
-  std::shared_ptr<BorrowedSqlSessions> sessions_;
+  std::shared_ptr<BorrowedSqlSessions> sessions_ = NewSessions();
 };
 
 }  // namespace
