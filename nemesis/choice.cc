@@ -29,7 +29,7 @@ int NodesTaken(std::string_view shape, int nodes) {
   if (shape == "one" || shape == "leader" || shape == "single-link") return 1;
   if (shape == "halves") return nodes / 2;
   if (shape == "majority") return nodes / 2 + 1;
-  if (shape == "all") return nodes;
+  if (shape == "all" || shape == kForGood) return nodes;
   return LargestMinority(nodes);
 }
 

@@ -37,6 +37,8 @@ asio::awaitable<int> LeaderIndex(FaultContext& context);
 
 /// The shapes of faults that affect whole nodes: "one", "minority", "majority", "all", "leader".
 const std::vector<std::string>& NodeShapes();
+/// A further shape of the fault upgrade: all nodes, which keep the new options when it ends.
+inline constexpr char kForGood[] = "for-good";
 
 /// Partitions whose shape ends with this drop packets in one direction only.
 inline constexpr std::string_view kOneWay = "-one-way";

@@ -37,12 +37,18 @@ std::string WordsOnlyIn(const std::string& command, const std::string& other) {
 class Upgrade : public Fault {
  public:
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
-    co_return co_await ChooseNodes(context, std::move(parameters));
+    const bool for_good = parameters.contains("shape") && parameters["shape"] == kForGood;
+    if (for_good) parameters["shape"] = "all";
+    Json chosen = co_await ChooseNodes(context, std::move(parameters));
+    if (for_good) chosen["shape"] = kForGood;
+    co_return chosen;
   }
 
   /// Stops at the first node that does not serve again, as a careful operator does.
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
     injected_ = true;
+    again_ = for_good_;
+    for_good_ = for_good_ || (parameters.contains("shape") && parameters["shape"] == kForGood);
     before_.clear();
     for (int index : NodesFromJson(context.cluster, parameters["nodes"], "nodes")) {
       Node& node = *context.cluster.nodes()[index];
@@ -54,12 +60,13 @@ class Upgrade : public Fault {
 
   asio::awaitable<void> Heal(FaultContext& context) override {
     injected_ = false;
+    if (for_good_) upgraded_.clear();
     std::set<std::string> nodes = upgraded_;
     nodes.insert(stopped_.begin(), stopped_.end());
     std::exception_ptr first_error;
     for (const std::string& name : nodes) {
       try {
-        co_await Restart(context.target, FindNode(context.cluster, name), false);
+        co_await Restart(context.target, FindNode(context.cluster, name), for_good_);
       } catch (...) {
         if (!first_error) first_error = std::current_exception();
       }
@@ -87,7 +94,9 @@ class Upgrade : public Fault {
     if (injected_) {
       evidence["changed"] = changed;
       if (!unchanged.empty()) evidence["unchanged"] = unchanged;
-      evidence["effective"] = !changed.empty() && unchanged.empty();
+      evidence["effective"] = again_ ? !unchanged.empty() : !changed.empty() && unchanged.empty();
+    } else if (for_good_) {
+      evidence["healed"] = stopped_.empty();
     } else {
       evidence["as-before"] = unchanged;
       if (!changed.empty()) evidence["still-changed"] = changed;
@@ -117,6 +126,8 @@ class Upgrade : public Fault {
   std::map<std::string, std::string> before_;  // by node: its command line before the last Inject
   std::set<std::string> upgraded_, stopped_;
   bool injected_ = false;
+  /// Few stores support a downgrade. After the first time, this shape is a rolling restart.
+  bool for_good_ = false, again_ = false;
 };
 
 }  // namespace

@@ -27,6 +27,7 @@ std::vector<TargetInfo> AllTargets() {
   const std::filesystem::path folder = TargetsFolder();
   for (TargetInfo& target : targets) {
     if (std::filesystem::exists(folder / target.name)) target.schedules = folder / target.name;
+    if (!target.api.empty()) target.api = folder / target.api;
   }
   // Migrations come last, because they name the stores.
   for (const std::filesystem::path& described : {folder, folder / "migration"}) {

@@ -6,7 +6,7 @@ set(demo demo.cc guards.cc help_markdown.cc request/parse_request.cc target_argu
 cleave_library(cleave_cli_demo cleave_pch_cli GLOB ${demo} LINK cleave_controller)
 cleave_library(cleave_cli cleave_pch_cli TEST_PCH cleave_pch_asio_test EXCLUDE main.cc ${demo}
   GLOB *.cc actions/*.cc connect/*.cc described/*.cc pinned/*.cc points/*.cc request/*.cc
-    result/*.cc sql/*.cc usage/*.cc
+    requests/*.cc result/*.cc sql/*.cc usage/*.cc
   LINK cleave_cli_demo cleave_explore cleave_gallery cleave_shrink)
 add_executable(cleave main.cc)
 cleave_use_pch(cleave cleave_pch_cli)
@@ -74,6 +74,12 @@ if(CLEAVE_TESTS)
               $<TARGET_FILE:cleave> ${part})
   endforeach()
   set_tests_properties(cleave_cli:DescribedServersEndToEnd PROPERTIES LABELS real-server)
+  foreach(part Requests RedisRequests)
+    add_test(NAME cleave_cli:${part}EndToEnd
+      COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/requests/requests_test.py
+              $<TARGET_FILE:cleave> ${part})
+  endforeach()
+  set_tests_properties(cleave_cli:RedisRequestsEndToEnd PROPERTIES LABELS real-server)
   add_subdirectory(guides)
   # Each header that was released is still found. They are only preprocessed.
   list(TRANSFORM FUSE_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE fuse_folders)

@@ -111,7 +111,7 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadO
   open.guesses = std::move(guesses);
   // The formats without times define their initial state.
   open.initial = !run.test && !own && !read.records.has_initial && run.history.real_time();
-  if (model.empty() && run.workload && run.workload->HasOwnCheck()) {
+  if (model.empty() && own && !run.workload->HasRequests()) {
     if (arguments.execute_workload) run.workload = LoadFor(run, run.workload->path);
     if (!arguments.execute_workload) run.directory.clear();  // Its verdict must not be overwritten.
   }

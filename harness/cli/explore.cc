@@ -59,9 +59,11 @@ void AddSearchGroup(CLI::App* command, ExploreArguments* a) {
   command->add_option("--budget", a->budget, "the time for searching and shrinking")
       ->type_name("TIME")
       ->capture_default_str();
-  command->add_option("-j,--jobs", s.jobs, "runs at once; always 1 with --connect or --cluster")
-      ->check(CLI::Range(1, 256))
-      ->capture_default_str();
+  command
+      ->add_option("-j,--jobs", s.jobs,
+                   "runs at once (default: more while cores are idle; always 1 with --connect or "
+                   "--cluster)")
+      ->check(CLI::Range(1, 256));
   command->add_flag("--first", a->first, "end at the first finding");
   command
       ->add_option("--known", a->known,
@@ -110,7 +112,10 @@ Exit: 0 nothing found, 1 a finding, 2 undecided, 130 interrupted by Ctrl-C, 254 
 Examples:
   cleave explore raft --bug clock-lease --first
   cleave explore etcd --nodes 3 --budget 8h --jobs 4)");
-  command->callback([action, a] { *action = [a] { return Explore(*a); }; });
+  command->callback([action, a, command] {
+    a->suite.add_jobs = command->count("--jobs") == 0;
+    *action = [a] { return Explore(*a); };
+  });
 }
 
 }  // namespace cleave

@@ -141,6 +141,39 @@ TEST_F(Exploring, AStoreWhoseDefaultsLoseDataRunsOnlyWithItsVariants) {
   EXPECT_THAT(Trials("redis-sentinel --nodes 3", 4), testing::ContainsRegex("[^2] --time-limit"));
 }
 
+TEST_F(Exploring, RandomRequestsGetALargeShareUnlessTheyAreAvoided) {
+  const std::vector<std::string> runs = Alternatives(Trials("redis-sentinel", 60), '\n');
+  const auto count = [&runs](const char* text) {
+    return std::ranges::count_if(runs, [text](const std::string& run) {
+      return run.find(text) != std::string::npos;
+    });
+  };
+  EXPECT_GE(count("--workload api"), 18);
+  EXPECT_GE(count("--beside api"), 3);
+  EXPECT_THAT(Trials("redis-sentinel --workload set", 20), Not(HasSubstr("api")));
+  setup_.avoid = {"api"};
+  EXPECT_THAT(Trials("redis-sentinel", 20), Not(HasSubstr("api")));
+}
+
+TEST_F(Exploring, TheLastRequestOfAShrunkScriptIsOftenSkipped) {
+  const auto search = Search("redis-sentinel --workload api");
+  NightRun run;
+  run.explored.shrunk = ParseJson(R"({"to-skip": ["xclaim"]})");
+  search->LearnFromShrinking(run);
+  size_t skipped = 0;
+  for (uint64_t seed = 0; seed < 20; ++seed)
+    skipped += std::ranges::count(search->Next(seed, 1000).value().words, "xclaim");
+  EXPECT_THAT(skipped, testing::AllOf(testing::Gt(8U), testing::Lt(20U)));
+}
+
+TEST_F(Exploring, RareVariantsHaveTheirTurnUnlessAnOptionIsFixed) {
+  const std::string words = Trials("etcd", 60);
+  for (const char* text : {"--nemesis replace ", "--value-size 20000 --rate 100", "--serializable"})
+    EXPECT_THAT(words, HasSubstr(text));
+  EXPECT_THAT(Trials("etcd --rate 50 --workload set --nemesis kill", 30),
+              Not(testing::ContainsRegex("replace|--value-size|--serializable")));
+}
+
 TEST_F(Exploring, AfterAFindingNoRunStopsAtItsFirstAnomaly) {
   const auto search = Search("raft");
   NightRun run;

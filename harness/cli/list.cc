@@ -17,6 +17,7 @@
 #include "nemesis/sequences.h"
 #include "reports/html.h"
 #include "targets/registry.h"
+#include "workloads/own/api/api_plan.h"
 #include "workloads/registry.h"
 
 namespace cleave {
@@ -107,6 +108,8 @@ void ListWorkloads() {
     const std::string proven = ProvenBy(info.make(WorkloadOptions{}).checkers.front(), {});
     if (!proven.empty()) Line("", "proves only that " + proven);
   }
+  Line(kApiWorkload, "random requests from the store's whole API, without a model");
+  Line("", "needs the target's file of requests; checked by the audit, crashes and recovery");
 }
 
 void ListFaults() {

@@ -129,6 +129,10 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
   original->request =
       FixedRequest(ParseTestWords(original->words), changes, original->as_run.ends_itself);
   if (!changes.Has(&TestOptions::workload)) ChooseWorkloadOfRun(arguments.yes, original);
+  if (const std::string beside = original->request.options().beside;
+      IsWorkloadPath(beside) && !changes.Has(&TestOptions::beside)) {
+    RequireConsent({"execute the code of the run's requests, " + Printable(beside)}, arguments.yes);
+  }
   Plan& plan = rerun.plan = PlanOfOriginal(*original, &rerun.redact);
   plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
   const TestOptions& options = plan.options;

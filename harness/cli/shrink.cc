@@ -4,6 +4,7 @@
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/cli/commands.h"
+#include "harness/cli/requests/shrink_requests.h"
 #include "harness/cli/rerun.h"
 #include "harness/cli/sql/shrink_script.h"
 #include "harness/cli/suite_console.h"
@@ -63,6 +64,11 @@ int ShrinkRun(const RerunArguments& arguments) {
   const NightDirectory directory(rerun.output);
   NightOptions unused;
   SuiteConsole console(true, &unused);
+  if (const auto script = ShrinkRequests(original, directory, arguments.quiet, &rerun)) {
+    console.Print(ShrinkText(*script, rerun.output));
+    WriteShrinkFiles(*script, directory.path());
+    return SuiteConsole::Finish(1);
+  }
   if (!arguments.quiet) ShowShrinking(original, arguments.budget, &rerun);
   ChildTrials trials(rerun.trials, directory);
   ShrinkOutcome outcome{original, directory.path(), rerun.redact,
@@ -98,6 +104,7 @@ void AddShrink(CLI::App& app, Action* action) {
   command->footer(
       R"(Writes schedule.json, suite.json, shrink.json and report.html, also after Ctrl-C.
 For the workload sql it writes script.sql and script.json: a few statements in a fixed order.
+For the workload api it also writes a script in the store's own language, and requests.json.
 Exit: 0 the run is valid, 1 its failure came back, 2 it did not, 130 interrupted by Ctrl-C,
 254 bad usage, 255 the environment failed.
 

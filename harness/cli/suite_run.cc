@@ -199,6 +199,7 @@ int RunSuiteFile(const SuiteArguments& arguments) {
 int RunSuite(Suite suite, const SuiteArguments& arguments) {
   NightOptions options;
   options.jobs = arguments.jobs;
+  options.add_jobs = arguments.add_jobs && std::ranges::none_of(suite.tests, &SuiteTest::alone);
   if (options.jobs > 1 && std::ranges::any_of(suite.tests, &SuiteTest::alone)) {
     std::cerr << "cleave: note: one job, because the runs would share a store or its machines\n";
     options.jobs = 1;

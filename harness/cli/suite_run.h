@@ -14,6 +14,7 @@ struct SuiteArguments {
   std::string store = "store";
   std::vector<std::string> only, shards;
   int jobs = 1;
+  bool add_jobs = false;  // see NightOptions
   bool list = false, quiet = false, yes = false;
 };
 

@@ -7,7 +7,9 @@
 #include "harness/base/suggest.h"
 #include "harness/explore/observe.h"
 #include "harness/explore/trial.h"
+#include "reports/html.h"
 #include "targets/tuning/tuning.h"
+#include "workloads/own/api/api_plan.h"
 
 namespace cleave {
 namespace {
@@ -29,6 +31,7 @@ class Explorer : public RunSearch {
     for (const NightRun& run : resumed) {
       CountTrial(run.explored, &tonight_);
       CountTrialTime(run, &tonight_);
+      LearnFromShrinking(run);
       go_on_ = go_on_ || run.first.verdict == "invalid";
     }
     for (const auto& [anomaly, finding] : memory_.findings) {
@@ -57,6 +60,7 @@ class Explorer : public RunSearch {
     for (int attempts = 1;; ++attempts) {
       ChosenTrial trial = ChooseTrial(space_, memory_, tonight_, limit, random);
       if (go_on_ && !space_.Fixed("keep-going")) trial.options.Set(&TestOptions::keep_going, true);
+      SkipKnownRequests(random, &trial.options);
       ExploredRun run{trial.options.Words(), trial.chosen};
       CountTrial(run, &tonight_);
       const std::string refusal = space_.Refusal(trial.options);
@@ -78,7 +82,28 @@ class Explorer : public RunSearch {
     go_on_ = go_on_ || run->first.verdict == "invalid";
   }
 
+  void LearnFromShrinking(const NightRun& run) override {
+    std::vector<std::string> names;
+    for (const Json& name : ListAt(run.explored.shrunk, "to-skip")) {
+      if (name.is_string()) names.push_back(name);
+    }
+    if (!names.empty()) culprits_.insert(Join(names, ","));
+  }
+
  private:
+  /// A bug that comes within seconds hides others. But the request that shows it may also be a step
+  /// towards another bug, so it is skipped only in most runs.
+  void SkipKnownRequests(Random& random, TestRequest* options) const {
+    const TestOptions all = space_.setup().request.With(*options).options();
+    if (space_.Fixed("skip-requests") || (all.workload != kApiWorkload && all.beside.empty()))
+      return;
+    std::vector<std::string> skipped;
+    for (const std::string& names : culprits_) {
+      if (random.Chance(0.75)) skipped.push_back(names);
+    }
+    if (!skipped.empty()) options->Add(TestOptionNamed("skip-requests"), Join(skipped, ","));
+  }
+
   /// The target's declarations may have changed, and an earlier night may come from anywhere. So
   /// only what could be chosen tonight is repeated.
   bool StillAllowed(const SearchMemory::Finding& finding) const {
@@ -104,6 +129,8 @@ class Explorer : public RunSearch {
     for (const auto& [name, variants] : space_.base().target->workload_variants) {
       for (const auto& one : space_.Values(name)) bundles.push_back(space_.Variant(one.first));
     }
+    for (const auto& one : space_.Values("rare-variant"))
+      bundles.push_back(space_.RareVariant(one.first));
     for (const auto& one : space_.Values("load")) bundles.push_back(SearchSpace::Load(one.first));
     for (const TestRequest& options : bundles) {
       for (const auto& [own, text] : options.given()) {
@@ -111,7 +138,8 @@ class Explorer : public RunSearch {
       }
     }
     if (option.Sets(&TestOptions::time_limit) || option.Sets(&TestOptions::rounds) ||
-        option.Sets(&TestOptions::nemesis_interval) || option.Sets(&TestOptions::keep_going)) {
+        option.Sets(&TestOptions::nemesis_interval) || option.Sets(&TestOptions::keep_going) ||
+        option.Sets(&TestOptions::skip_requests)) {
       return true;
     }
     const auto allowed = [&](const std::string& value) {
@@ -140,6 +168,7 @@ class Explorer : public RunSearch {
   SearchMemory memory_;
   ChoiceCounts tonight_;
   std::vector<ExploredRun> again_;
+  std::set<std::string> culprits_;  // of each shrunk script, what its last request has used
   bool has_file_ = true;
   bool go_on_;  // a run must not stop at a bug that is known, because it may have another one
 };

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "workloads/own/api/api_plan.h"
 #include "workloads/registry.h"
 
 namespace cleave {
@@ -47,6 +48,21 @@ const RunKind& RunKindNamed(const std::string& name) {
                     {"op-timeout=2s", 10},
                     {"load=idle", 2},
                     {"load=bursts", 0}}),
+      // The workload api, without faults. The audit of a single node restores its backups.
+      {.name = kRequestsKind,
+       .weight = 4,
+       .weights = {{"rate=30", 0},
+                   {"rate=100", 0},
+                   {"rate=300", 1},
+                   {"rate=1000", 8},
+                   {"rate=3000", 4},
+                   {"nodes=1", 6},
+                   {"nodes=4", 0.3},
+                   {"nodes=5", 1},
+                   {"concurrency=5", 8},
+                   {"concurrency=20", 0},
+                   {"op-timeout=500ms", 0},
+                   {"load=idle", 0}}},
       {.name = kCalmKind,
        .weights = {{"rate=30", 0},
                    {"rate=100", 0},
@@ -81,6 +97,8 @@ const std::map<std::string, double>& StrainFactors() {
 }
 
 WorkloadTraits TraitsOfWorkload(const std::string& name) {
+  // The audit sees every lost write.
+  if (name == kApiWorkload) return {.keeps_writes = true};
   const WorkloadInfo* info = FindWorkload(name);
   return info != nullptr ? info->search : WorkloadTraits();
 }

@@ -22,7 +22,8 @@ struct RunKind {
 
 inline constexpr char kWrittenKind[] = "sequences", kRandomKind[] = "random",
                       kComposedKind[] = "composed", kPointsKind[] = "points",
-                      kMaintenanceKind[] = "maintenance", kCalmKind[] = "calm";
+                      kMaintenanceKind[] = "maintenance", kCalmKind[] = "calm",
+                      kRequestsKind[] = "requests";
 
 /// Any other name is taken for a run whose faults do not vary.
 const RunKind& RunKindNamed(const std::string& name);

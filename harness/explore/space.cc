@@ -8,11 +8,14 @@
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/explore/kinds.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/run/workload_error.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
+#include "targets/releases/releases.h"
+#include "workloads/own/api/api_plan.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
 
@@ -53,6 +56,7 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   AddOption("key-count", {{"0", 1}, {"3", 2}});
   AddOption("ops-per-key", {{"0", 1}, {"8", 1}});
   AddWorkloads();
+  AddRequests();
   for (const auto& [workload, variants] : base_.target->workload_variants) {
     if (Fixed("workload") && options.workload != workload) continue;
     TestOptions given = setup_.request.options();  // A plan has filled in the promise.
@@ -65,6 +69,7 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   AddFaults();
   AddOrders();
   if (!Values("nodes").empty()) AddSingleNode();
+  AddRareVariants();
 }
 
 TestRequest SearchSpace::Load(const std::string& value) {
@@ -155,6 +160,74 @@ void SearchSpace::AddWorkloads() {
   }
 }
 
+void SearchSpace::AddRequests() {
+  constexpr double kShare = 0.4;  // of the runs with faults
+  if (base_.target->api.empty() || Fixed("workload") || Fixed("beside") ||
+      items_.contains(std::string("workload=") + kApiWorkload)) {
+    return;
+  }
+  std::string why_not = kNeedNotSurvive;
+  try {
+    if (!IsAvoided(limits_.avoid, kApiWorkload)) why_not = Refusal("workload", kApiWorkload);
+  } catch (const WorkloadError& error) {
+    why_not = error.what();  // The other workloads do without the library that it lacks.
+  }
+  double others = 0;
+  for (const auto& [name, weight] : Values("workload")) others += weight;
+  Add("workload", kApiWorkload, std::max(1.0, others * kShare / (1 - kShare)), why_not);
+  if (why_not.empty()) AddOption("beside", {{kApiWorkload, 1}});
+  if (!Values("beside").empty()) Add("beside", "none", 3);
+}
+
+TestRequest SearchSpace::RareVariant(const std::string& value) const {
+  // An upgrade has one option with two words.
+  const size_t quote = value.find(" '");
+  std::vector<std::string> words = Alternatives(value == "none" ? "" : value.substr(0, quote), ' ');
+  if (quote != std::string::npos && value.ends_with('\''))
+    words.push_back(value.substr(quote + 2, value.size() - quote - 3));
+  return setup_.parse(words);
+}
+
+const SearchSpace& SearchSpace::WithRareVariant(const std::string& value) const {
+  std::shared_ptr<const SearchSpace>& space = rare_[value];
+  if (space) return *space;
+  ExploreSetup setup = setup_;
+  setup.nested = true;
+  setup.request = setup.request.With(RareVariant(value));
+  space = std::make_shared<SearchSpace>(std::move(setup));
+  return *space;
+}
+
+void SearchSpace::AddRareVariants() {
+  constexpr double kUsualPerRare = 8;
+  const TargetInfo& target = *base_.target;
+  if (setup_.nested || base_.options.running || !base_.options.cluster.empty()) return;
+  std::vector<std::string> variants = target.rare_variants;
+  const auto needs = [this](const char* fault) {
+    return !Fixed("nemesis") && !Fixed("schedule") && !IsAvoided(limits_.avoid, fault) &&
+           !items_.contains(std::string("shape=") + fault + ":one");
+  };
+  if (target.replaces_nodes && limits_.nodes >= 3 && needs("replace"))
+    variants.emplace_back("--nemesis replace --nemesis-interval 5s");
+  const std::string release = ReleaseIn(target, base_.options.target_flags);
+  const std::string older = release.empty() ? "" : ReleaseBefore(target, release);
+  if (!older.empty() && needs("upgrade")) {
+    variants.push_back("--release " + older + " --nemesis upgrade:for-good --nemesis-interval 5s " +
+                       "--upgrade '--release " + release + "'");
+  }
+  for (const std::string& variant : variants) {
+    const TestRequest options = RareVariant(variant);
+    const bool fixed = std::ranges::any_of(options.given(), [&](const GivenOption& given) {
+      return setup_.request.Mentions(given) && (given.Flag() != "release" || given.text != older);
+    });
+    if (fixed || items_.contains("rare-variant=" + variant)) continue;
+    const std::string workload = "workload=" + options.Text(&TestOptions::workload);
+    const bool left_out = items_.contains(workload) && !items_.at(workload).empty();
+    Add("rare-variant", variant, 1, left_out ? items_.at(workload) : Refusal(options));
+  }
+  if (!Values("rare-variant").empty()) Add("rare-variant", "none", kUsualPerRare);
+}
+
 void SearchSpace::AddVariants() {
   if (base_.options.running) return;
   const auto fixed = [this](const GivenOption& given) { return setup_.request.Mentions(given); };
@@ -220,6 +293,7 @@ void SearchSpace::AddSingleNode() {
     return;
   }
   ExploreSetup alone = setup_;
+  alone.nested = true;
   alone.request.Add(TestOptionNamed("nodes"), "1");
   single_ = std::make_shared<SearchSpace>(std::move(alone));
   Add("nodes", "1", 1);
@@ -334,6 +408,9 @@ void SearchSpace::AddFocusedKinds() {
   for (const auto& workload : Values("workload"))
     isolation = isolation || TraitsOfWorkload(workload.first).needs_no_faults;
   AddKind(kCalmKind, true, isolation ? 14 : 1);
+  const auto api =
+      std::ranges::count(Values("workload"), kApiWorkload, &Weighted::value_type::first);
+  AddKind(kRequestsKind, api > 0 || base_.options.workload == kApiWorkload);
 }
 
 }  // namespace cleave

@@ -22,6 +22,7 @@ struct ExploreSetup {
   std::filesystem::path memory;
   bool favour_new = false;
   bool has_known_failures = false;
+  bool nested = false;  // the request has a rare variant, or a single node
   /// The planner and the parser of `cleave test`. Both throw UsageError. Only variants and the
   /// findings of earlier nights come as words.
   std::function<Plan(const TestRequest&)> plan;
@@ -51,11 +52,14 @@ class SearchSpace {
   bool VariantFits(const std::string& value, int nodes) const;
 
   /// A dimension is an option of `cleave test`, or "order" (see kinds.h), "sequence", "fault",
-  /// "shape", "action", "rhythm", "variant", "tuning", "setting" (of a user's workload) or "load".
-  /// It has no values if it does not vary.
+  /// "shape", "action", "rhythm", "variant", "rare-variant", "tuning", "setting" (of a user's
+  /// workload) or "load". It has no values if it does not vary.
   const Weighted& Values(std::string_view dimension) const;
   /// The space of the runs on one node; null unless "nodes" has the value 1.
   const SearchSpace* single() const { return single_.get(); }
+  /// The options of a value of "rare-variant", and the space of the runs that have them.
+  TestRequest RareVariant(const std::string& value) const;
+  const SearchSpace& WithRareVariant(const std::string& value) const;
   /// The options of a value of the dimension "load".
   static TestRequest Load(const std::string& value);
   /// For the fewest nodes, not counting a single one.
@@ -71,7 +75,9 @@ class SearchSpace {
   TestRequest WholeVariant(const std::string& value) const;
   void AddNodes();
   void AddWorkloads();
+  void AddRequests();
   void AddVariants();
+  void AddRareVariants();
   void AddSettings();
   void AddLoads();
   void AddSingleNode();
@@ -90,6 +96,7 @@ class SearchSpace {
   std::map<std::string, Weighted> values_;
   std::map<std::string, std::string> items_;
   std::shared_ptr<const SearchSpace> single_;
+  mutable std::map<std::string, std::shared_ptr<const SearchSpace>> rare_;
 };
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 
 #include "harness/base/words.h"
 #include "harness/explore/trial_faults.h"
+#include "workloads/own/api/api_plan.h"
 #include "workloads/own/own_plan.h"
 
 namespace cleave {
@@ -50,6 +51,10 @@ class Trial {
       if (options_.options().workload == name || space_.base().options.workload == name)
         options_ = options_.With(space_.Variant(Pick(name)));
     }
+    const auto fits = [this](const std::string& beside) {
+      return beside == "none" || options_.options().workload != kApiWorkload;
+    };
+    if (const std::string beside = Pick("beside", fits); beside != "none") Set("beside", beside);
     // A migration, and faults in an order that the user has given, need their usual time.
     const Plan& base = space_.base();
     if (!base.target->steps.empty()) return options_;
@@ -72,7 +77,12 @@ class Trial {
 
   WorkloadTraits PickWorkload() {
     const RunKind& kind = turns_.kind();
-    const std::string name = Pick("workload", nullptr, [&kind](const auto& one, double weight) {
+    // The calm runs are left to the workloads with a model.
+    const auto fits = [&](const std::string& one) {
+      if (kind.name == kRequestsKind) return one == kApiWorkload;
+      return one != kApiWorkload || kind.name != kCalmKind || space_.Fixed("nemesis");
+    };
+    const std::string name = Pick("workload", fits, [&kind](const auto& one, double weight) {
       const WorkloadTraits traits = TraitsOfWorkload(one);
       const bool declared = weight > traits.weight;
       if (kind.name == kCalmKind && traits.needs_no_faults) return 16 * weight;
@@ -133,11 +143,8 @@ class Trial {
   TestRequest options_;
 };
 
-}  // namespace
-
-ChosenTrial ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
-                        const ChoiceCounts& tonight, double most, Random& random) {
-  ChoiceTurns turns(memory, tonight, random);
+ChosenTrial ChooseInSpace(const SearchSpace& space, const SearchMemory& memory, ChoiceTurns& turns,
+                          double most, Random& random) {
   const std::string kind = turns.Pick(space, "order");
   const SearchSpace* single = space.single();
   const bool alone = single != nullptr &&
@@ -152,6 +159,18 @@ ChosenTrial ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
   turns.TakeSingleNode();
   ChosenTrial trial = {Trial(*single, memory, turns, random, "1").Choose(most), turns.chosen()};
   trial.options.Add(TestOptionNamed("nodes"), "1");
+  return trial;
+}
+
+}  // namespace
+
+ChosenTrial ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
+                        const ChoiceCounts& tonight, double most, Random& random) {
+  ChoiceTurns turns(memory, tonight, random);
+  const std::string rare = turns.opening() ? "" : turns.Pick(space, "rare-variant");
+  if (rare.empty() || rare == "none") return ChooseInSpace(space, memory, turns, most, random);
+  ChosenTrial trial = ChooseInSpace(space.WithRareVariant(rare), memory, turns, most, random);
+  trial.options = space.RareVariant(rare).With(trial.options);
   return trial;
 }
 

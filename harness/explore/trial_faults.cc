@@ -35,7 +35,8 @@ class FaultChooser {
 
   TrialFaults Choose() {
     const std::string& kind = trial_.turns.kind().name;
-    const std::string rhythm = kind == kCalmKind ? "" : Pick("rhythm");
+    const bool calm = kind == kCalmKind || kind == kRequestsKind;
+    const std::string rhythm = calm ? "" : Pick("rhythm");
     const bool measured = trial_.failover > 0 && !trial_.turns.opening();
     beat_ = std::max(measured ? kShortestBeat : kFirstBeat, trial_.failover);
     beat_ *= rhythm == "slow" ? 4 : rhythm == "fast" ? 0.5 : 1;
@@ -45,7 +46,7 @@ class FaultChooser {
     if (kind == kComposedKind) AddComposed();
     if (kind == kPointsKind) AddPoints();
     if (kind == kMaintenanceKind) AddMaintenance();
-    if (kind == kCalmKind && random_.Chance(0.4)) AddCalmActions();
+    if (calm && random_.Chance(0.4)) AddCalmActions();
     Set("nemesis", faults_.empty() ? "none" : Join(faults_, ","));
     return run_;
   }

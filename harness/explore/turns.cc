@@ -27,7 +27,7 @@ std::string ValueChosen(const ExploredRun& run, std::string_view prefix) {
 /// The key under which a choice is counted, in a run of this scope that has made these choices.
 std::string InScope(const std::string& scope, const std::vector<std::string>& chosen,
                     const std::string& choice) {
-  if (choice.starts_with(kKindChoice)) return "/" + choice;
+  if (choice.starts_with(kKindChoice) || choice.starts_with("rare-variant=")) return "/" + choice;
   const bool alone = !choice.starts_with("nodes=") && std::ranges::count(chosen, kSingleNode) > 0;
   return scope + (alone ? " alone/" : "/") + choice;
 }

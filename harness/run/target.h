@@ -273,6 +273,11 @@ struct TargetInfo {
   std::vector<std::string> survives = {}, avoid = {};
   /// Further options with which the promise holds, for `cleave explore`: "--datagrams".
   std::vector<std::string> variants = {};
+  /// Options that some runs of a search get, beside a variant. They may change the promise.
+  std::vector<std::string> rare_variants = {};
+  /// The file with the requests of the workload api; empty: there is none. The registry looks for
+  /// a relative one in TargetsFolder.
+  std::filesystem::path api = {};
   ConnectInfo connect = {};
   ReleaseSources releases = {};
   std::vector<RarePath> paths = {};

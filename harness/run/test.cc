@@ -71,6 +71,7 @@ class Test : public std::enable_shared_from_this<Test> {
     std::function<asio::awaitable<void>()> stop = [this] { return StopNodes(); };
     co_await Guarded(body);
     co_await Guarded(heal);
+    if (setup_.after_faults) co_await Guarded(setup_.after_faults);
     if (outcome_.error.empty() && prepared_ && !hurry_ && WantsMore()) co_await Guarded(after);
     stopped_at_ = runner_.Now();
     co_await Guarded(stop);

@@ -50,6 +50,8 @@ struct TestSetup {
   /// Both may be empty.
   std::function<asio::awaitable<void>()> before_clients = nullptr;
   std::function<std::vector<std::string>()> client_warnings = nullptr;
+  /// Ends what `before_clients` has started, once the faults are healed. May be empty.
+  std::function<asio::awaitable<void>()> after_faults = nullptr;
   Json machines = Json::object();  // see TestRecord
   /// Why a machine is out of reach; "" while none is. That ends the test as a failure of the
   /// environment. May be empty.

@@ -13,6 +13,9 @@ namespace cleave {
 struct TestOptions {
   std::string target;
   std::string workload = "register";
+  std::string beside;                      // "api" or a file: requests beside the workload
+  std::filesystem::path requests;          // a list that the workload api sends
+  std::vector<std::string> skip_requests;  // kinds that it never sends
   std::string consistency;  // the level that the store promises; "": the target says it
   /// Faults with an optional shape each: "partition", "partition:halves", "kill", "pause".
   std::vector<std::string> nemesis;

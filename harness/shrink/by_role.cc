@@ -4,6 +4,7 @@
 #include <set>
 
 #include "harness/shrink/scenario.h"
+#include "nemesis/choice.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -56,6 +57,10 @@ void TidyRecordedFault(int nodes, ScheduledFault* fault) {
   Json& value = fault->value;
   if (CountNodeWords(value) == 0) return;
   const std::string shape = TextAt(value, "shape");
+  if (shape == kForGood) {
+    value.erase("nodes");
+    return;
+  }
   if (shape == "leader" && StruckNodes(value).size() == 1) {
     fault->leader = StruckNodes(value)[0].get<std::string>();
   }

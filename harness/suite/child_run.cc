@@ -160,7 +160,12 @@ std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store)
       "test",          "--quiet", "--seed",      std::to_string(run.seed),
       "--suite-store", store,     "--suite-pid", std::to_string(getpid())};
   if (run.test->agreed) words.emplace_back("--yes");
-  std::ranges::move(run.test->request.Words(), std::back_inserter(words));
+  // A run that upgrades to the release of its search begins with another one.
+  const TestRequest fixed = run.test->request.Edited([&run](const GivenOption& given) {
+    return !given.option->Is(TestOption::kOfTarget) ||
+           std::ranges::count(run.explored, "--" + given.option->name) == 0;
+  });
+  std::ranges::move(fixed.Words(), std::back_inserter(words));
   std::ranges::copy(run.explored, std::back_inserter(words));
   return words;
 }
@@ -237,7 +242,7 @@ Json ShrinkChild(const ChildRun& run, double budget, int jobs, const NightDirect
   Json brief = {{"seconds", age.seconds()}};
   if (!run.anomaly.empty()) brief["anomaly"] = run.anomaly;
   if (!result.is_object()) brief["summary"] = Shorten(run.redact("It failed: " + end.output), 600);
-  for (const char* key : {"status", "summary", "fresh", "steps", "command"}) {
+  for (const char* key : {"status", "summary", "fresh", "steps", "command", "to-skip"}) {
     if (result.contains(key)) brief[key] = result.at(key);
   }
   // A schedule that never failed again is no recipe.

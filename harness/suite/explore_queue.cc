@@ -28,11 +28,19 @@ std::vector<NightRun> ExploredRunsOf(const Night* night, const NightTest& test) 
   return runs;
 }
 
-/// One small schedule is enough for all anomalies of a finding.
-bool NeedsShrinking(const SearchFinding& finding) {
+/// One small schedule is enough for all anomalies of a finding. But a run that has skipped the last
+/// request of a script shows another bug than that script.
+bool NeedsShrinking(const SearchFinding& finding, const NightRun& failed) {
+  const std::vector<std::string>& words = failed.explored.words;
+  const auto option = std::ranges::find(words, "--skip-requests");
+  const std::string skipped = words.end() - option < 2 ? "" : "," + option[1] + ",";
   size_t attempts = 0;
   for (const NightRun* run : finding.runs) {
-    if (finding.ShrunkIn(*run))
+    const Json& used = ListAt(run->explored.shrunk, "to-skip");
+    const bool other = std::any_of(used.begin(), used.end(), [&skipped](const Json& name) {
+      return name.is_string() && skipped.find("," + name.get<std::string>() + ",") != skipped.npos;
+    });
+    if (finding.ShrunkIn(*run) && !other)
       attempts += run->explored.shrunk.contains("command") ? kShrinkAttempts : 1;
   }
   return attempts < kShrinkAttempts;
@@ -77,7 +85,7 @@ std::optional<QueuedRun> ExploreQueue::Shrinking(size_t place) const {
   left = std::min(left, SecondsLeft()) - kShrinkEnds;
   if (left < kShortestShrink) return std::nullopt;
   for (const SearchFinding& finding : FindingsOfSearch(runs)) {
-    if (std::ranges::count(finding.runs, &run) == 0 || !NeedsShrinking(finding)) continue;
+    if (std::ranges::count(finding.runs, &run) == 0 || !NeedsShrinking(finding, run)) continue;
     QueuedRun queued{index_, run.seed, place};
     queued.shrink = std::min(left, std::clamp(left / 2, kUsefulShrink, kLongestShrink));
     for (const SeenAnomaly& seen : run.first.anomalies) {
@@ -112,6 +120,7 @@ void ExploreQueue::Finished(size_t place, bool repeated) {
   NightRun& run = night_.runs[place];
   run.explored.spent = spent_ + age_.seconds();
   if (!repeated) test_.search->Learn(&run);
+  if (repeated) test_.search->LearnFromShrinking(run);
   errors_ = run.status == RunStatus::kError ? errors_ + 1 : 0;
   FollowUp(place);
 }

@@ -147,7 +147,7 @@ void TrimNodeFiles(const fs::path& run) {
 
 void KeepOnlyRecords(const fs::path& run) {
   std::error_code ignored;
-  for (const char* name : {"nodes", "history.jsonl", "report.html", "junit.xml"})
+  for (const char* name : {"nodes", "history.jsonl", "beside.jsonl", "report.html", "junit.xml"})
     fs::remove_all(run / name, ignored);
 }
 

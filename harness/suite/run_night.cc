@@ -15,6 +15,7 @@
 #include "harness/suite/explore_queue.h"
 #include "harness/suite/run_files.h"
 #include "harness/suite/run_queue.h"
+#include "harness/suite/spare_cores.h"
 #include "harness/suite/stopwatch.h"
 #include "reports/suite/coverage.h"
 
@@ -133,9 +134,16 @@ class NightRunner {
     unpublished_ = false;
   }
 
+  bool HasRoom() {
+    return std::ssize(jobs_) < options_.jobs ||
+           (options_.add_jobs && search_ && spare_.AllowAnother(jobs_.size()));
+  }
+
+  /// How many runs may share the machine, as far as one of them can know.
+  int UsualJobs() const { return options_.add_jobs ? std::max(options_.jobs, 2) : options_.jobs; }
+
   void StartJobs() {
-    while (!stop_ && std::ssize(jobs_) < options_.jobs &&
-           (jobs_.empty() || !jobs_.front().queued.repeats)) {
+    while (!stop_ && (jobs_.empty() || !jobs_.front().queued.repeats) && HasRoom()) {
       const std::optional<QueuedRun> next =
           search_ ? search_->Next(jobs_.empty()) : queue_.Next(SecondsLeft(), jobs_.empty());
       if (!next) return;
@@ -154,7 +162,7 @@ class NightRunner {
     if (queued.shrink > 0) {
       run.explored.shrunk =
           ShrinkChild({&test, run.seed, run.first.directory, suite_.redact, {}, queued.anomaly},
-                      queued.shrink, options_.jobs, directory_, stop_);
+                      queued.shrink, UsualJobs(), directory_, stop_);
       return run.explored.shrunk.is_null() ? std::nullopt : std::optional(run);
     }
     const std::string folder =
@@ -168,7 +176,7 @@ class NightRunner {
       run.alone = attempt;
     } else {
       run.first = *attempt;
-      run.first.jobs = options_.jobs;
+      run.first.jobs = UsualJobs();
     }
     ClassifyRun(test.expectation, &run);
     if (test.search && !queued.repeats) {
@@ -234,6 +242,7 @@ class NightRunner {
   RunQueue queue_;
   std::unique_ptr<ExploreQueue> search_;  // takes the place of `queue_`
   Stopwatch age_, published_;
+  SpareCores spare_;
   bool unpublished_ = false, interrupted_ = false;
   std::atomic<bool> stop_ = false;
   std::list<Job> jobs_;  // last, because its destructor waits for threads that use the rest

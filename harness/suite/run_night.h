@@ -20,6 +20,7 @@ struct NightProgress {
 /// The functions are called on the thread of RunNight, and each may be empty.
 struct NightOptions {
   int jobs = 1;
+  bool add_jobs = false;           // a search gets further jobs while cores are idle
   double budget = 0;               // seconds; 0: none
   bool compact = true;             // compress histories, and cut the logs of passed runs
   const Night* earlier = nullptr;  // to compare with

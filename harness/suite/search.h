@@ -31,6 +31,8 @@ class RunSearch {
   virtual void Observe(const std::filesystem::path& directory, ExploredRun* run) const = 0;
   /// Takes a finished run, and leaves of its `news` only what no run has shown before.
   virtual void Learn(NightRun* run) = 0;
+  /// Takes a run again when it has been shrunk.
+  virtual void LearnFromShrinking(const NightRun&) {}
 };
 
 }  // namespace cleave

@@ -26,6 +26,8 @@ constexpr std::pair<const char*, const char*> kDimensionTitles[] = {
     {"rate", "Rate"},
     {"op-timeout", "Timeout"},
     {"variant", "Variants"},
+    {"rare-variant", "Rare variants"},
+    {"beside", "Beside the workload"},
     {"load", "Load"},
     {"tuning", "Settings"},
     {"setting", "Settings of the workload"},

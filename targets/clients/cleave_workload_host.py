@@ -363,6 +363,9 @@ class Host:
             raise Mistake("this anomaly is never yielded: write `yield anomaly(...)`", place)
         return {"anomalies": found, "functions": sorted(history.asked)}
 
+    def script(self, request: Message) -> Message:
+        return {"text": self.workload.script(request["steps"]), "suffix": self.workload.suffix}
+
     def object(self, request: Message) -> Message:
         self.model = Model(self.workload, request)
         return {"state": 0}

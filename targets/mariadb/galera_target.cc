@@ -272,6 +272,8 @@ TargetInfo GaleraTarget() {
                 {"crash-recovery", "Starting crash recovery"}};
   info.make = [](const TargetOptions& options) { return std::make_unique<Galera>(options); };
   info.connect = GaleraConnect();
+  info.rare_variants = {"--value-size 20000 --rate 100"};
+  info.api = "mariadb/api.py";
   // SERIALIZABLE holds only among the transactions of one node.
   OfferPredicates(&info, {{"serializable", "", 3},
                           {"repeatable-read", "", 3},

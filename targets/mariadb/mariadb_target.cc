@@ -119,6 +119,8 @@ TargetInfo InnodbTarget(const std::string& snapshot_setting) {
     return std::make_unique<Mariadb>(options, "mariadb");
   };
   info.connect = MariadbConnect();
+  info.rare_variants = {"--value-size 20000 --rate 100"};
+  info.api = "mariadb/api.py";
   // At REPEATABLE READ only plain selects use the snapshot.
   OfferPredicates(&info,
                   {{"serializable", "strict-serializable", 3},
@@ -146,6 +148,7 @@ TargetInfo MysqlTarget() {
   // MySQL keeps and syncs a binary log by default.
   info.avoid.clear();
   info.variants.clear();
+  info.api.clear();
   std::erase_if(info.flags, [](const TargetFlag& flag) {
     return flag.name == "binary-log" || flag.name == "innodb-snapshot-isolation";
   });

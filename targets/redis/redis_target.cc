@@ -236,6 +236,8 @@ TargetInfo RedisSentinelTarget() {
   // By default Redis answers before it has synced or replicated a write, and says so.
   info.avoid = {"defaults"};
   info.variants = {"--nodes 1 --appendfsync always", "--nodes 3 --appendfsync always --wait 2"};
+  info.rare_variants = {"--value-size 20000 --rate 100"};
+  info.api = "redis/api.py";
   // It syncs its directory, so it does not rely on the journal of one file system.
   info.survives = {"power-loss:all-strict", "crash-point:power-loss-strict"};
   info.make = [](const TargetOptions& options) {

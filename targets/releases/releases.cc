@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <cstring>
 #include <fstream>
 
 #include "harness/base/suggest.h"
@@ -48,6 +49,24 @@ std::string ReleaseOrigin(const TargetInfo& target, const std::string& version) 
   std::string origin;
   std::getline(std::ifstream(ReleaseFolder(target, version) / "cleave-release"), origin);
   return origin;
+}
+
+std::string ReleaseBefore(const TargetInfo& target, const std::string& version) {
+  static const RE2 kSeries("([0-9]+)[.]([0-9]+)[0-9.]*");
+  int major = 0, minor = 0, other_major = 0, other_minor = 0;
+  std::string best;
+  std::error_code none;
+  if (!RE2::FullMatch(version, kSeries, &major, &minor)) return best;
+  for (const auto& folder :
+       std::filesystem::directory_iterator(ReleaseFolder(target, version).parent_path(), none)) {
+    const std::string other = folder.path().filename();
+    if (RE2::FullMatch(other, kSeries, &other_major, &other_minor) && other_major == major &&
+        other_minor + 1 >= minor && strverscmp(other.c_str(), version.c_str()) < 0 &&
+        strverscmp(other.c_str(), best.c_str()) > 0 && exists(folder.path() / "cleave-release")) {
+      best = other;
+    }
+  }
+  return best;
 }
 
 std::map<std::string, std::string> WithReleaseFolder(const TargetInfo& target,

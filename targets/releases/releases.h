@@ -22,6 +22,10 @@ std::filesystem::path ReleaseFolder(const TargetInfo& target, const std::string&
 /// Where a fetched release came from, in one line; "" if it was not fetched.
 std::string ReleaseOrigin(const TargetInfo& target, const std::string& version);
 
+/// The newest fetched release that is older than this one, by at most one minor version. Stores
+/// support a rolling upgrade from there. "" if there is none.
+std::string ReleaseBefore(const TargetInfo& target, const std::string& version);
+
 /// The flags with the --bin that --release stands for. Throws NotInstalled.
 std::map<std::string, std::string> WithReleaseFolder(const TargetInfo& target,
                                                      std::map<std::string, std::string> flags);

@@ -304,6 +304,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "log",      "stop",    "not_root",      "leader", "check",    "hint",     "version",
       "setup",    "up",      "probe_timeout", "conda",  "survives", "avoid",    "variants",
       "packages", "install", "replace",       "exits",  "failures", "cleanup",  "releases",
+      "api",      "rare_variants",
       "files",    "from_setup", "after_start", "private_tmp", "start_timeout",
       "tuning",   "paths",   "single_node", "actions", "workloads",
       "audit"};

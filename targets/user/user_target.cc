@@ -415,6 +415,8 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   info.survives = description->survives;
   info.avoid = description->avoid;
   info.variants = description->variants;
+  info.rare_variants = in.Texts("rare_variants");
+  if (in.Find("api") != nullptr) info.api = description->file.parent_path() / in.Text("api");
   info.nodes = description->nodes;
   info.replaces_nodes = !description->replace.empty();
   info.promises = description->promises;

@@ -6,6 +6,7 @@
 #include "checkers/by_key.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
+#include "workloads/own/api/requests.h"
 #include "workloads/own/program.h"
 
 namespace cleave {
@@ -155,6 +156,7 @@ std::string OperationFields(const History& history, uint32_t operation) {
 
 CheckResult RunOwnCheck(const WorkloadFile& file, const History& history,
                         const CheckOptions& options) {
+  if (file.HasRequests()) return JudgeRequests(history);
   CheckResult result;
   result.verdict = Verdict::kUnknown;
   try {

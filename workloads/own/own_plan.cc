@@ -6,6 +6,7 @@
 #include "harness/base/suggest.h"
 #include "harness/run/clients/answers.h"
 #include "targets/user/own_workloads.h"
+#include "workloads/own/api/api_plan.h"
 #include "workloads/own/operations.h"
 #include "workloads/own/own_client.h"
 #include "workloads/types/data_types.h"
@@ -78,7 +79,8 @@ void SetUpOwnWorkload(const std::shared_ptr<const TargetInfo>& target, const Wor
   const WorkloadFile& file = *workload.file;
   const DataType& type = DataTypeNamed(file.has_client ? "" : workload.interface);
   const bool own_functions = !type.described;
-  StoreWorkloadFile(file, setup->directory.path());
+  const bool beside = file.HasRequests() && !setup->options.beside.empty();
+  if (!beside) StoreWorkloadFile(file, setup->directory.path());
   OwnOperationsOptions options{made, file.keyed && (own_functions || type.keyed)};
   // The client of a description is the user's too, and may have further functions.
   if (!file.has_client && HasBuiltInClient(*target)) {
@@ -87,7 +89,7 @@ void SetUpOwnWorkload(const std::shared_ptr<const TargetInfo>& target, const Wor
       return setup->options.running && type.Find(f) != nullptr && !type.Find(f)->harm.empty();
     });
   }
-  SetReadFunctions(file.reads, !own_functions);
+  if (!beside) SetReadFunctions(file.reads, !own_functions);
   const auto writes = std::make_shared<RepeatableWrites>(type);
   workload.on_event = [writes, take = AddOwnOperations(file, options, &workload)](const Event& e) {
     take(e);
@@ -107,6 +109,7 @@ std::shared_ptr<const WorkloadFile> FindOwnWorkload(
     const std::map<std::string, std::string>& given) {
   const auto listed = OwnWorkloadsOf(target);
   if (listed.contains(word)) return LoadWorkloadFile(listed.at(word), target.name, given);
+  if (word == kApiWorkload) return RequireRequestsFile(target, word, given);
   return IsWorkloadPath(word) ? LoadWorkloadFile(word, target.name, given) : nullptr;
 }
 

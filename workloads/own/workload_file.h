@@ -16,6 +16,7 @@ class WorkloadProgram;
 
 struct WorkloadFile {
   static constexpr char kFunction[] = "function", kModel[] = "model";
+  static constexpr char kRequests[] = "requests";  // the check of the workload api: see api/
 
   std::filesystem::path path = {};  // absolute
   /// Without the role, which is the last argument. No arguments: the file must not be executed.
@@ -35,7 +36,8 @@ struct WorkloadFile {
   mutable std::shared_ptr<WorkloadProgram> model_program = nullptr;
 
   std::string name() const { return path.filename(); }
-  bool HasOwnCheck() const { return check == kFunction || check == kModel; }
+  bool HasRequests() const { return check == kRequests; }
+  bool HasOwnCheck() const { return check == kFunction || check == kModel || HasRequests(); }
   ChildOptions CommandFor(const std::string& role) const;
 };
 

@@ -34,6 +34,7 @@
 #include "reports/report.h"
 #include "reports/run_pace.h"
 #include "reports/timeline/violation.h"
+#include "workloads/own/api/requests.h"
 #include "workloads/own/own_check.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
@@ -279,6 +280,9 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
     if (!run.test->violation.empty() && !run.test->options.keep_going) {
       std::erase(checkers, "vacuous");
     }
+    // A shrunk list of requests is short on purpose.
+    const TestOptions& given = run.test->options;
+    if (!given.requests.empty() && given.nemesis.empty()) std::erase(checkers, "vacuous");
   }
   if (run.workload) {
     return JudgesOf(run.workload, {checkers.begin() + 1, checkers.end()}, levels, options);
@@ -315,6 +319,10 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     AddAudit(*test, run.history, &judgement);
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, test->options.value_size);
+  }
+  if (const auto beside = run.directory / kBesideHistory; run.test && exists(beside)) {
+    judgement.results.push_back(JudgeRequests(ReadHistory(beside)));
+    judgement.verdict = std::max(judgement.verdict, judgement.results.back().verdict);
   }
   AddUnmodelled(run.directory, &judgement);
   return judgement;

@@ -25,6 +25,7 @@
 #include "targets/registry.h"
 #include "targets/releases/releases.h"
 #include "targets/user/description.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {
@@ -257,6 +258,9 @@ Plan MakePlan(const TestOptions& options_given) {
   }
   MakePathsAbsolute(*plan.target, &options.target_flags);
   MakePathsAbsolute(*plan.target, &options.upgrade_flags);
+  if (!options.requests.empty()) options.requests = std::filesystem::absolute(options.requests);
+  if (std::filesystem::exists(options.beside) && IsWorkloadPath(options.beside))
+    options.beside = std::filesystem::absolute(options.beside);
   PlanSequences(*plan.target, &options);
   const WorkloadSource source =
       FindWorkloadSource(plan.target, options.workload, options.target_flags);

@@ -6,6 +6,7 @@
 #include "checkers/promise.h"
 #include "harness/base/suggest.h"
 #include "targets/registry.h"
+#include "workloads/own/api/api_plan.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
 #include "workloads/types/data_types.h"
@@ -17,6 +18,7 @@ const WorkloadInfo& RequireWorkload(const TargetInfo& target, const std::string&
   if (const WorkloadInfo* workload = FindWorkload(name)) return *workload;
   std::vector<std::string> names;
   for (const WorkloadInfo& info : Workloads()) names.push_back(info.name);
+  if (!target.api.empty()) names.emplace_back(kApiWorkload);
   for (const std::string& listed : ListedWorkloads(target)) names.push_back(listed);
   throw UsageError(UnknownWord("workload", name, names) + ", or a file such as ./" + name + ".py");
 }
@@ -106,8 +108,10 @@ WorkloadSource FindWorkloadSource(const std::shared_ptr<const TargetInfo>& targe
   std::function<Workload(const WorkloadOptions&)> make;
   if (const auto file = FindOwnWorkload(*target, word, given)) {
     source.settings = file->values;
-    source.name = file->name();
-    source.word = file->path;
+    if (word != kApiWorkload || target->api.empty()) {
+      source.name = file->name();
+      source.word = file->path;
+    }
     source.require = [=](const TestOptions& asked) { RequireOwnWorkload(*file, *target, asked); };
     make = std::bind_front(WorkloadOfFile, file, target);
   } else {
@@ -119,6 +123,7 @@ WorkloadSource FindWorkloadSource(const std::shared_ptr<const TargetInfo>& targe
     WorkloadOptions made = WorkloadOptionsOf(options);
     made.flags = FlagsOfWorkload(*target, options);
     Workload workload = make(made);
+    PlanRequests(target, options, &workload);
     // RequirePromise refuses an unknown level, with a hint.
     if (std::ranges::count(PromiseNames(), options.consistency) > 0 && workload.follows_promise) {
       workload.proves = ProvenBy(workload.checkers.front(), {options.consistency});

@@ -15,6 +15,7 @@
 #include "nemesis/registry.h"
 #include "nemesis/sequence_player.h"
 #include "nemesis/sequences.h"
+#include "workloads/own/api/api_plan.h"
 #include "workloads/registry.h"
 
 namespace cleave {
@@ -85,7 +86,7 @@ void RequireAvoidable(const std::vector<std::string>& avoid) {
   std::vector<std::string> known = Packages();
   std::erase(known, "all");
   for (const FaultInfo& fault : FaultsAndActions()) known.push_back(fault.name);
-  known.insert(known.end(), {kAllActions, kComposedSequence, kTargetDefaults});
+  known.insert(known.end(), {kAllActions, kComposedSequence, kTargetDefaults, kApiWorkload});
   for (const FaultSequence& sequence : FaultSequences()) known.push_back(sequence.name);
   for (const WorkloadInfo& workload : Workloads()) known.push_back(workload.name);
   for (const std::string& word : avoid) {

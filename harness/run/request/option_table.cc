@@ -58,6 +58,13 @@ const std::vector<TestOption>& TestOptionTable() {
        "Zipf exponent for the keys of transactions; 0: uniform"},
       {"Workload", "value-size", &O::value_size, "0", 0, 70,
        "bytes of each value of a register or list; a torn value is an anomaly; 0: small numbers"},
+      {"Workload", "beside", &O::beside, "", kPath, 71,
+       "api, or a file of your own: random requests on other keys, while the workload runs", "api"},
+      {"Workload", "skip-requests", &O::skip_requests, "", 0, 72,
+       "kinds of request, or their features, that the workload api leaves out"},
+      {"Workload", "requests", &O::requests, "", kPath, 73,
+       "the workload api sends only the requests in this file, which `cleave shrink` writes",
+       "FILE"},
 
       {"Faults", "nemesis", &O::nemesis, "", kOfNemesis | kEachRun | kAlways, 4,
        "faults, each with an optional selector: partition:halves,kill,pause; fault groups: "

@@ -1,0 +1,140 @@
+"""requests_test.py CLEAVE [CLASS]: the workload api, from a user's file to a shrunk script."""
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+CLEAVE = sys.argv.pop(1)
+QUICK = ["--nemesis", "none", "--op-timeout", "30s", "--concurrency", "3", "--rate", "0"]
+# It forgets to log "double" for a key that is locked, and it crashes if that key is then dropped.
+SERVER = """
+import http.server, json, os, sys
+data, locked, log = {}, set(), open("log", "a+", buffering=1)
+def apply(command, key, *number):
+    if command == "set": data[key] = int(number[0])
+    if command == "lock": locked.add(key)
+    if command == "double": data[key] = 2 * data.get(key, 0) + 1
+    if command == "drop": data.pop(key, None)
+log.seek(0)
+for line in log: apply(*line.split())
+class Handler(http.server.BaseHTTPRequestHandler):
+    def log_message(self, *_): pass
+    def answer(self, code, text):
+        self.send_response(code)
+        self.end_headers()
+        self.wfile.write(text.encode())
+    def do_GET(self):
+        self.answer(200, "".join(json.dumps({"name": k, "value": v}) + "\\n" for k, v in data.items()))
+    def do_POST(self):
+        words = self.path[1:].split("/")
+        if words[0] == "never": return self.answer(400, "")
+        if words[0] == "drop" and words[1] in locked and sys.argv[2] == "crash": os.abort()
+        apply(*words)
+        if not (words[0] == "double" and words[1] in locked and sys.argv[2] == "forget"):
+            print(*words, file=log)
+        self.answer(200, "done")
+http.server.HTTPServer((sys.argv[1], 7000), Handler).serve_forever()
+"""
+REQUESTS = """
+import http.client
+from cleave_api import Api, Connection, Rejected, Template
+class Client(Connection):
+    def __init__(self, store): self.host = store.host
+    def send(self, text):
+        server = http.client.HTTPConnection(self.host, 7000)
+        server.request("POST", "/" + text.replace(" ", "/"))
+        if server.getresponse().status != 200: raise Rejected("no such command")
+class Requests(Api):
+    length = 20
+    templates = {"set": Template("set {scope}:{word} {small}", always=True),
+                 "lock": "lock {scope}:{word}", "double": "double {scope}:{word}",
+                 "drop": Template("drop {scope}:{word}", alone=True), "never": "never {scope}"}
+"""
+STORE = {"name": "toy", "nodes": 1, "offers": {"register": ["read", "write"]}, "client": ["false"],
+         "settings": {"bug": ["none", "forget", "crash"]}, "api": "requests.py",
+         "start": [sys.executable, "{dir}/server.py", "{ip}", "{bug}"], "ready": "tcp://{ip}:7000",
+         "audit": {"dump": "http://{ip}:7000/", "restart": "kill", "patience": "1s"}}
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(tempfile.mkdtemp()).resolve()
+        self.addCleanup(shutil.rmtree, self.folder)
+        for name, text in ("server.py", SERVER), ("requests.py", REQUESTS), \
+                          ("toy.json", json.dumps(STORE)):
+            (self.folder / name).write_text(text)
+
+    def cleave(self, code, *arguments):
+        environment = os.environ | {"PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}"}
+        done = subprocess.run([CLEAVE, *arguments], cwd=self.folder, env=environment, text=True,
+                              stdin=subprocess.DEVNULL, capture_output=True, timeout=400)
+        if code is not None:
+            self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def sent(self, history):
+        events = map(json.loads, (self.folder / "store/latest" / history).read_text().splitlines())
+        return [e["value"] for e in events if e["type"] == "invoke" and e["f"] == "request"]
+
+
+class Requests(Case):
+    def test_the_share_of_kinds_is_told_and_judged_again_without_the_file(self):
+        output = self.cleave(0, "test", "toy.json", "--workload", "api", *QUICK, "--ops", "400",
+                             "--skip-requests", "drop")
+        self.assertIn("3 of 4 kinds succeeded at least once, which is 75%; never ok: never", output)
+        for request in self.sent("history.jsonl"):
+            self.assertIn(request["scope"], request["text"])
+        (self.folder / "requests.py").unlink()
+        (self.folder / "store/latest/results.json").unlink()
+        self.cleave(0, "check", "store/latest")
+        self.assertIn("3 of 4 kinds", (self.folder / "store/latest/results.json").read_text())
+
+    def test_a_forgotten_write_is_shrunk_to_its_two_requests(self):
+        self.assertIn("changed-by-restart", self.cleave(
+            1, "test", "toy.json", "--workload", "api", "--set", "bug=forget", *QUICK, "--ops=400"))
+        self.assertIn("to 2 requests and no faults: failed 1 of 1 fresh run",
+                      self.cleave(1, "shrink", "store/latest", "--runs", "1", "--output", "small"))
+        self.assertRegex((self.folder / "small/script.txt").read_text(),
+                         r"\n#.*\nlock (api000:.)\ndouble \1\n$")
+        self.cleave(0, "test", "toy.json", "--workload", "api", *QUICK, "--requests",
+                    "small/requests.json")
+
+    @unittest.skipUnless(os.environ.get("CLEAVE_NIGHTLY") == "1", "it needs CLEAVE_NIGHTLY=1")
+    def test_a_crash_names_no_scope_and_is_shrunk_all_the_same(self):
+        options = ["--set", "bug=crash", "--recovery-time", "0", "--time-limit", "3s"]
+        self.cleave(1, "test", "toy.json", "--workload", "api", *QUICK, *options)
+        self.assertIn("to 2 requests and no faults",
+                      self.cleave(1, "shrink", "store/latest", "--runs", "1", "--output", "small"))
+
+    def test_what_cannot_work_is_refused_before_anything_starts(self):
+        (self.folder / "empty.json").write_text('{"version": 1, "requests": []}')
+        for words, why in [
+                ("redis-sentinel --workload api --connect redis://127.0.0.1:1", "not safe"),
+                ("redis-sentinel --beside api --connect redis://127.0.0.1:1", "not safe"),
+                ("raft --workload api", "has no requests"),
+                ("toy.json --beside set", "--beside takes api"),
+                ("toy.json --workload api --beside api", "with a model"),
+                ("toy.json --skip-requests drop", "needs --workload api"),
+                ("toy.json --workload api --requests none.json", "no file of requests"),
+                ("toy.json --workload api --requests empty.json", "not empty")]:
+            self.assertIn(why, self.cleave(254, "test", *words.split()))
+        self.assertFalse((self.folder / "store").exists())
+
+
+@unittest.skipUnless(shutil.which("redis-sentinel"), "redis-sentinel is not installed")
+class RedisRequests(Case):
+    def test_derived_requests_succeed_beside_a_model_and_keep_off_its_keys(self):
+        output = self.cleave(0, "test", "redis-sentinel", "--nodes", "1", "--beside", "api",
+                             "--workload", "append", "--nemesis", "none", "--rate", "200",
+                             "--op-timeout", "30s", "--ops", "600", "--no-audit")
+        self.assertRegex(output, r"requests: valid \(\d\d+ of 1\d\d kinds succeeded")
+        self.assertEqual(self.sent("history.jsonl"), [])
+        for request in self.sent("beside.jsonl"):
+            self.assertNotRegex(request["text"], r"(?m)^(SHUTDOWN|DEBUG|MIGRATE|FLUSHALL|MODULE)")
+
+
+unittest.main()

@@ -1,0 +1,312 @@
+"""The requests of the workload api for Redis and Valkey, alone, with sentinels or as a cluster.
+
+Most come from the server's own COMMAND DOCS, so a new command or option needs no change here.
+A request has one command on each line, as redis-cli reads them. If the first line ends with &,
+another connection sends it, so that the next line can wake a client that is blocked.
+"""
+from __future__ import annotations
+
+import functools
+import json
+import re
+import shlex
+import socket
+import time
+from typing import Any, Iterator
+
+from cleave_api import Api, Connection, Fail, Kind, Rejected, Scope, Template, kind
+
+Argument = dict[str, Any]
+
+# The commands of these groups touch the connection or the machine, or have a kind of their own.
+NOT_DATA = {"server", "connection", "cluster", "sentinel", "scripting", "pubsub", "transactions",
+            "module"}
+NEEDS_MUCH_MEMORY = {"lcs"}
+# Each of them makes a key that the others of its group need.
+CREATE = {"set", "rpush", "sadd", "zadd", "hset", "xadd", "xgroup|create", "pfadd", "geoadd"}
+# A huge offset or count would fill the memory, so only these arguments go to the extremes.
+UNBOUNDED = re.compile(r"increment|decrement|start|stop|end|threshold|value|weight|entries-.*")
+NOT_SERVING = ("CLUSTERDOWN", "TRYAGAIN", "LOADING", "MISCONF", "READONLY", "MASTERDOWN",
+               "NOREPLICAS", "MOVED", "ASK ")
+MOST_REDIRECTIONS = 4
+WORD = re.compile(r'"(?:[^"\\]|\\.)*"|\S+')
+
+
+def words_of(line: str) -> list[str]:
+    return [json.loads(word) if word[0] == '"' else word for word in WORD.findall(line)]
+
+
+def line_of(*words: object) -> str:
+    return " ".join(word if re.fullmatch(r"""[^\s"'\\]+""", word)
+                    else json.dumps(word, ensure_ascii=False) for word in map(str, words))
+
+
+class Error(str):
+    """An error reply."""
+
+
+class Server:
+    def __init__(self, host: str, port: int):
+        self.host = host
+        self.socket = socket.create_connection((host, port))
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.replies = self.socket.makefile("rb")
+
+    def write(self, commands: list[list[str]]) -> None:
+        parts = []
+        for command in commands:
+            parts.append(b"*%d\r\n" % len(command))
+            parts += [b"$%d\r\n%s\r\n" % (len(word), word) for word in map(str.encode, command)]
+        self.socket.sendall(b"".join(parts))
+
+    def read(self) -> Any:
+        line = self.replies.readline()
+        if not line.endswith(b"\r\n"):
+            raise ConnectionResetError(f"{self.host} closed the connection")
+        mark, text = line[:1], line[1:-2].decode(errors="replace")
+        if mark not in b"$*":
+            return Error(text) if mark == b"-" else text
+        if text == "-1":
+            return None
+        if mark == b"$":
+            return self.replies.read(int(text) + 2)[:-2].decode(errors="replace")
+        return [self.read() for _ in range(int(text))]
+
+    def call(self, *commands: list[str]) -> list[Any]:
+        self.write(list(commands))
+        return [self.read() for _ in commands]
+
+
+def paired(items: list[Any]) -> dict[str, Any]:
+    return dict(zip(items[::2], items[1::2]))
+
+
+def arguments_of(doc: dict[str, Any]) -> list[Argument]:
+    arguments = [paired(one) for one in doc.get("arguments", [])]
+    return [{**{field: one[field] for field in ("name", "type", "token", "flags") if field in one},
+             **({"arguments": arguments_of(one)} if "arguments" in one else {})}
+            for one in arguments]
+
+
+class Client(Connection):
+    def __init__(self, store: Any):
+        self.port, self.hosts = store.port, store.hosts.split(",")
+        self.server = Server(store.host, self.port)
+
+    def close(self) -> None:
+        self.server.replies.close()
+        self.server.socket.close()
+
+    def describe(self) -> Any:
+        docs, info = self.server.call(["COMMAND", "DOCS"], ["INFO", "cluster"])
+        if isinstance(docs, Error):
+            raise Rejected(docs)  # before version 7
+        commands = {}
+        known = {one[0]: one for top in self.server.call(["COMMAND"])[0] for one in [top, *top[9]]}
+        for name, fields in paired(docs).items():
+            doc = paired(fields)
+            for full, own in paired(doc.get("subcommands", [name, fields])).items():
+                if doc["group"] in NOT_DATA:
+                    continue
+                flags, dangerous = known[full][2], "@dangerous" in known[full][6]
+                # SORT counts as dangerous because it may be slow.
+                if (dangerous and name != "sort") or name in NEEDS_MUCH_MEMORY:
+                    continue
+                if "write" in flags or "readonly" in flags:
+                    commands[full] = {"group": doc["group"], "writes": "write" in flags,
+                                      "blocks": "blocking" in flags,
+                                      "arguments": arguments_of(paired(own))}
+        return {"cluster": "cluster_enabled:1" in info, "commands": commands}
+
+    def send(self, text: str) -> Any:
+        commands = [words_of(line) for line in text.split("\n")]
+        waiter = commands.pop(0)[:-1] if text.split("\n")[0].endswith(" &") else None
+        asking: list[list[str]] = []
+        for _ in range(MOST_REDIRECTIONS):
+            other = Server(self.server.host, self.port) if waiter else None
+            if other and waiter:
+                other.write([waiter])
+                time.sleep(0.003)
+            answers = self.server.call(*asking, *commands)[len(asking):]
+            answers += [other.read()] if other else []
+            errors = [answer for answer in answers if isinstance(answer, Error)]
+            moved = next((e.split() for e in errors if e.startswith(("MOVED ", "ASK "))), None)
+            if not moved or (host := moved[2].rsplit(":", 1)[0]) not in self.hosts:
+                break
+            self.server, asking = Server(host, self.port), [["ASKING"]] * (moved[0] == "ASK")
+        # A part of several commands may have been executed, so only one alone certainly fails.
+        if errors and errors[0].startswith(NOT_SERVING):
+            if len(answers) > 1:
+                raise ConnectionError(errors[0])
+            raise Fail("temporarily-unavailable", errors[0], reconnect=True)
+        if commands[-1] == ["EXEC"] and not errors:
+            errors = [answer for answer in answers[-1] if isinstance(answer, Error)]
+        if errors:
+            raise Rejected(errors[0])
+        return answers[-1]
+
+
+def stream_id(r: Scope) -> str:
+    if r.extreme():
+        return r.one("0-0", "1-18446744073709551615", "18446744073709551615-18446744073709551615")
+    return f"{r.random.randint(1, 2 + r.state.get('added', 0))}-{r.one(0, 0, 0, 0, 0, 1)}"
+
+
+def text_for(r: Scope, command: str, name: str) -> object:
+    """A value for an argument of which COMMAND DOCS only says that it is a string."""
+    if command[0] == "x" and re.search(r"\bid\b|^(start|end|lastid)$", name):
+        if command == "xadd" and not r.feature("any id"):
+            r.state["added"] = r.state.get("added", 0) + 1
+            return f"{r.state['added']}-{r.one(0, 0, 0, '*')}"
+        special = {"xreadgroup": ">", "xgroup|create": "0", "xautoclaim": "0"}.get(command)
+        return special if special and r.random.random() < 0.7 else r.one(
+            *[stream_id(r)] * 6, "0", "-" if name == "start" else "+" if name == "end" else "$")
+    if name in ("min", "max", "start", "stop"):
+        if "lex" in command:
+            return r.one("-", "+", "[" + r.word(), "(" + r.word())
+        return r.one(*[r.small() - 1] * 4, "-inf", "+inf", f"({r.small()}")
+    if name == "encoding":
+        return r.one("u8", "i5", "u1", "i64", "u63")
+    if re.search("idle|threshold|offset|numfields", name):
+        return r.one(0, r.small())
+    if re.search("group|consumer|member|field|pivot", name):
+        return r.text() if r.extreme() else r.fixed(name, "a", None) or r.word()
+    return r.one(r.text(), r.text(), r.integer(), 1.5)
+
+
+def number_for(r: Scope, command: str, argument: Argument, count: int) -> object:
+    name = argument["name"]
+    milli = "milli" in name or name == "ms"
+    if argument.get("token") == "BLOCK" or name == "timeout":
+        return 50 if argument["type"] == "integer" else 0.05
+    # A key expires within a second or not for days, so that the store comes to rest.
+    if argument["type"] == "unix-time" or "unix" in name:
+        return r.one(1, *[4_000_000_000 * (1000 if milli else 1) + r.small()] * 3)
+    if milli or "seconds" in name:
+        return r.one(0, 1, 1, 10**9, 10**9, 10**9 + 1)
+    if argument["type"] == "double":
+        return r.one("inf", "-inf", "1e308", "5e-324", "-0") if r.extreme() else r.one(
+            r.small(), r.small(), 0.1, -2.5)
+    if name.startswith("num"):
+        return count
+    if command == "setbit" and name == "value":
+        return r.one(0, 1)
+    if UNBOUNDED.fullmatch(name):
+        return r.one(r.integer(), r.integer(), -1, 200)
+    if name == "offset" and r.extreme():
+        return 70000
+    return r.one(*[r.small()] * 9, -1)
+
+
+class Requests(Api):
+    suffix, head = ".sh", "#!/bin/sh"
+    length, scopes = 60, 500
+    cluster = False
+    templates = {
+        "rewrite-log": Template("CONFIG SET aof-use-rdb-preamble {yes|no}\nBGREWRITEAOF",
+                                weight=0.01),
+        "snapshot": Template("CONFIG SET rdbcompression {yes|no}\nBGSAVE SCHEDULE", weight=0.003),
+        "encodings": Template(
+            "CONFIG SET {hash-max-ziplist-entries|zset-max-ziplist-entries|set-max-intset-entries|"
+            "list-max-ziplist-size|list-compress-depth|stream-node-max-entries} {1|2|3|128}",
+            weight=0.03),
+        "lazy-freeing": Template(
+            "CONFIG SET lazyfree-lazy-{expire|server-del|user-del} {yes|no}", weight=0.01)}
+
+    def key(self, r: Scope) -> str:
+        # The action reshard moves the slots of these tags.
+        tag = "{%s}" % r.fixed("tag", "a", "b", "c") if self.cluster else ""
+        return f"{r.name}:{r.one(*'abc'[:r.fixed('keys', 1, 1, 2, 3)])}{tag}"
+
+    def words(self, r: Scope, command: str, arguments: list[Argument], count: int) -> list[object]:
+        """`count` is the length of every list in the command, so that NUMKEYS is right."""
+        words: list[object] = []
+        for one in arguments:
+            flags, form, name = one.get("flags", []), one["type"], one["name"]
+            if "optional" in flags and not r.feature(f"{command}.{name}"):
+                continue
+            for turn in range(count if "multiple" in flags else 1):
+                if "token" in one and (turn == 0 or "multiple_token" in flags):
+                    words.append(one["token"])
+                if form in ("oneof", "block"):
+                    parts = one["arguments"] if form == "block" else [r.one(*[
+                        part for part in one["arguments"] if part.get("token") != "BYLEX"])]
+                    words += self.words(r, command, parts, count)
+                elif form == "key":
+                    words.append(self.key(r))
+                elif form == "pattern":
+                    words.append(r.one("#", "*", f"{r.name}:*", f"{r.name}:*->a"))
+                elif form == "string":
+                    words.append(text_for(r, command, name))
+                elif form != "pure-token":
+                    words.append(number_for(r, command, one, count))
+        return words
+
+    def command(self, r: Scope, name: str) -> str:
+        arguments = self.commands[name]["arguments"]
+        return line_of(*name.upper().split("|"), *self.words(r, name, arguments, r.one(1, 1, 2, 3)))
+
+    def any_command(self, r: Scope) -> str:
+        own = [k for k in r.kinds if k.name.replace(":", "|") in self.commands]
+        return self.command(r, r.draw(own).name.replace(":", "|")) if own else "PING"
+
+    def request(self, name: str, r: Scope) -> str:
+        """The command alone, or in one of the ways that are replicated differently."""
+        line = self.command(r, name)
+        waits = self.commands[name]["blocks"] and (name[0] != "x" or " BLOCK " in line)
+        if waits and r.random.random() < 0.3 and r.feature("blocked"):
+            return f"{line} &\n{self.any_command(r)}"
+        if waits or (r.random.random() < 0.3 and r.feature("multi")):
+            return "\n".join(["MULTI", line, *[self.any_command(r) for _ in range(r.one(0, 0, 2))],
+                              "EXEC"])
+        if r.random.random() < 0.3 and r.feature("script"):
+            return f'EVAL "return redis.call(unpack(ARGV))" 1 {self.key(r)} {line}'
+        if not self.cluster and r.random.random() < 0.2 and r.feature("database"):
+            return f"SELECT 1\n{line}\nSELECT 0"
+        return line
+
+    commands: dict[str, Any] = {}
+
+    def derive(self, description: Any) -> Iterator[Kind]:
+        self.cluster, self.commands = description["cluster"], description["commands"]
+        for name, about in sorted(self.commands.items()):
+            group = {"generic": "", "bitmap": "string"}.get(about["group"], about["group"])
+            group = "lex" if name.endswith("bylex") else group
+            # The commands for all types mostly remove what the others have built.
+            weight = 2 if name in CREATE else 1 if about["writes"] and group else 0.1
+            if not self.cluster or name != "move":
+                yield Kind(name.replace("|", ":"), functools.partial(self.request, name), weight,
+                           group, always=name in CREATE)
+
+    @kind(weight=2, group="lex", always=True)
+    def zadd_equal(self, r: Scope) -> str:
+        """The order by name is only defined among equal scores."""
+        return line_of("ZADD", self.key(r), 0, r.text())
+
+    @kind(weight=0.1)
+    def restore(self, r: Scope) -> str:
+        code = ("return redis.call('RESTORE', KEYS[2], ARGV[1], "
+                "redis.call('DUMP', KEYS[1]) or '', 'REPLACE')")
+        return line_of("EVAL", code, 2, self.key(r), self.key(r), r.one(0, 0, 1, 10**9))
+
+    @kind(weight=0.1)
+    def function(self, r: Scope) -> str:
+        if r.random.random() < 0.2:
+            return f"FUNCTION DELETE {r.name}"
+        code = (f"#!lua name={r.name}\nredis.register_function('{r.name}', "
+                "function(keys, words) return redis.call(unpack(words)) end)")
+        return (f"{line_of('FUNCTION', 'LOAD', 'REPLACE', code)}\n"
+                f"FCALL {r.name} 1 {self.key(r)} {self.any_command(r)}")
+
+    @kind(weight=0.003)
+    def swap_databases(self, r: Scope) -> str | None:
+        """The other workloads use database 0."""
+        return None if self.cluster else r.one("SWAPDB 1 2", "SELECT 2\nFLUSHDB ASYNC\nSELECT 0")
+
+    def line(self, text: str) -> str:
+        first, _, rest = text.partition("\n")
+        if first.endswith(" &"):
+            return f"{self.line(first[:-2])} &\nsleep 0.02\n{self.line(rest)}\nwait"
+        if rest:
+            return f"redis-cli -c <<'END'\n{text}\nEND"
+        return "redis-cli -c " + shlex.join(words_of(text))

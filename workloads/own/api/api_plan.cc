@@ -1,0 +1,220 @@
+// See api_plan.h.
+#include "workloads/own/api/api_plan.h"
+
+#include <deque>
+
+#include "harness/base/suggest.h"
+#include "harness/run/clients/answers.h"
+#include "harness/run/generators/generator_parts.h"
+#include "workloads/own/api/requests.h"
+#include "workloads/own/own_plan.h"
+
+namespace cleave {
+namespace {
+
+/// Sends a list of requests. Each client keeps its next one until the store may have got it.
+class RequestReplay : public Generator {
+ public:
+  /// With `lasts` it never ends, so that the faults of a schedule have their time.
+  RequestReplay(const ApiRequests& requests, int threads, bool lasts)
+      : clients_(threads), lasts_(lasts) {
+    for (const ApiRequest& one : requests) clients_[one.client % threads].left.push_back(one);
+  }
+
+  Step Next(const Context& context, const GeneratorPtr& self) const override {
+    if (!begin_) begin_ = context.time;
+    int64_t due = INT64_MAX;
+    for (const int32_t thread : context.free) {
+      if (thread < 0 || clients_[thread].left.empty()) continue;
+      const ApiRequest& next = clients_[thread].left.front();
+      due = std::min(due, *begin_ + next.at);
+      if (due > context.time) continue;
+      const Json value = {{"kind", next.kind}, {"text", next.text}, {"scope", next.scope}};
+      Step step = gen::Emit(context, MakeOp("request", value, next.scope), self);
+      step.thread = thread;
+      return step;
+    }
+    const bool done = std::ranges::all_of(clients_, [](const auto& c) { return c.left.empty(); });
+    return done && !lasts_ ? gen::Done() : gen::Pending(self, due);
+  }
+
+  void Take(const Event& event) {
+    constexpr int kMostAttempts = 50, kMostMisses = 3;
+    ReplayClient& client = clients_[event.process % clients_.size()];
+    if (event.type == EventType::kInvoke || client.left.empty()) return;
+    const bool again = !StoreAnswered(event) &&
+                       (event.type == EventType::kFail || client.left.front().kind == kBeginKind);
+    if (again && ++client.attempts < kMostAttempts) return;
+    client.attempts = 0;
+    const std::string scope = client.left.front().scope;
+    client.left.pop_front();
+    // Without faults, such a scope is stuck, and each further request would wait for its timeout.
+    client.misses = StoreAnswered(event) ? 0 : client.misses + 1;
+    if (lasts_ || client.misses < kMostMisses) return;
+    client.misses = 0;
+    std::erase_if(client.left, [&scope](const ApiRequest& one) { return one.scope == scope; });
+  }
+
+ private:
+  struct ReplayClient {
+    std::deque<ApiRequest> left;
+    int attempts = 0, misses = 0;
+  };
+  std::vector<ReplayClient> clients_;
+  const bool lasts_;
+  mutable std::optional<int64_t> begin_;
+};
+
+/// Lets the file's workload follow the options, once it is set up.
+void SetUpRequests(const std::function<void(TestSetup*)>& as_usual, TestSetup* setup) {
+  Workload& workload = setup->workload;
+  const TestOptions& options = setup->options;
+  WorkloadFile file = *workload.file;
+  file.command.environment["CLEAVE_API_SKIP"] = Join(options.skip_requests, ",");
+  file.command.environment["CLEAVE_API_BESIDE"] = options.beside;
+  workload.file = std::make_shared<const WorkloadFile>(std::move(file));
+  as_usual(setup);
+  // These writes are not recorded, so a difference that they cause could not be shrunk.
+  workload.go_on = nullptr;
+  workload.write_used_keys = nullptr;
+  workload.why_no_writes = "the final requests take their place";
+  if (options.requests.empty()) return;
+  const auto replay = std::make_shared<RequestReplay>(
+      ReadRequestFile(options.requests), options.concurrency, !options.nemesis.empty());
+  workload.generator = replay;
+  workload.on_event = [replay](const Event& event) { replay->Take(event); };
+  workload.final_generator = nullptr;
+  workload.coverage = nullptr;
+  workload.why_no_writes = "only the given requests are sent";
+}
+
+/// Requests with clients and a history of their own, so that no checker of a model sees them.
+class BesideRequests : public std::enable_shared_from_this<BesideRequests> {
+ public:
+  explicit BesideRequests(TestSetup setup) : setup_(std::move(setup)) {
+    const auto set_up = setup_.workload.set_up;
+    set_up(&setup_);
+  }
+
+  asio::awaitable<void> Start(std::function<asio::awaitable<void>()> first) {
+    constexpr double kHighestRate = 300;
+    if (first) co_await first();
+    if (setup_.before_clients) co_await setup_.before_clients();
+    const auto executor = co_await asio::this_coro::executor;
+    const TestOptions& options = setup_.options;
+    runner_.emplace(executor, Config());
+    ended_.emplace(executor, asio::steady_timer::time_point::max());
+    const double rate = options.rate > 0 ? std::min(options.rate, kHighestRate) : kHighestRate;
+    const GeneratorPtr paced =
+        gen::Stagger(options.seed, static_cast<int64_t>(1e9 / rate), setup_.workload.generator);
+    asio::co_spawn(executor, runner_->Run(paced),
+                   [self = shared_from_this()](const std::exception_ptr& error) {
+                     self->error_ = error;
+                     self->over_ = true;
+                     self->ended_->cancel();
+                   });
+  }
+
+  asio::awaitable<void> Stop() {
+    if (!runner_) co_return;
+    // The runner may not have begun yet, and then it does not hear the first call.
+    while (!over_) {
+      runner_->Stop();
+      boost::system::error_code cancelled;
+      ended_->expires_after(std::chrono::milliseconds(100));
+      co_await ended_->async_wait(asio::redirect_error(asio::use_awaitable, cancelled));
+    }
+    runner_.reset();
+    journal_->Close();
+    if (error_) std::rethrow_exception(error_);
+  }
+
+ private:
+  RunnerConfig Config() {
+    const auto node_of = [nodes = NodesWithClients(setup_)](int32_t thread) {
+      return nodes[static_cast<size_t>(thread) % nodes.size()];
+    };
+    RunnerConfig config;
+    config.concurrency = setup_.options.concurrency;
+    config.op_timeout = setup_.options.op_timeout;
+    config.seed = setup_.options.seed;
+    config.open = [this, node_of](int32_t process, int32_t thread) {
+      return setup_.open(*node_of(thread), process);
+    };
+    config.node_of = [node_of](int32_t thread) { return node_of(thread)->name(); };
+    config.journal = &journal_.emplace(setup_.directory.path() / kBesideHistory);
+    config.observe = setup_.workload.on_event;
+    return config;
+  }
+
+  TestSetup setup_;
+  std::optional<Journal> journal_;
+  std::optional<Runner> runner_;
+  std::optional<asio::steady_timer> ended_;
+  std::exception_ptr error_;
+  bool over_ = false;
+};
+
+void SetUpBeside(const std::shared_ptr<const TargetInfo>& target,
+                 const std::shared_ptr<const WorkloadFile>& file, TestSetup* setup) {
+  constexpr int kClients = 3;
+  TestSetup own = *setup;
+  own.before_clients = nullptr;
+  own.options.concurrency = std::max(kClients, file->threads);
+  own.workload = WorkloadOfFile(file, target,
+                                {.seed = own.options.seed, .concurrency = own.options.concurrency});
+  own.workload.set_up = std::bind_front(SetUpRequests, own.workload.set_up);
+  const auto beside = std::make_shared<BesideRequests>(std::move(own));
+  setup->before_clients = [beside, first = setup->before_clients] { return beside->Start(first); };
+  setup->after_faults = [beside] { return beside->Stop(); };
+}
+
+}  // namespace
+
+std::shared_ptr<const WorkloadFile> RequireRequestsFile(
+    const TargetInfo& target, const std::string& word,
+    const std::map<std::string, std::string>& settings) {
+  if (word != kApiWorkload && !IsWorkloadPath(word)) {
+    throw UsageError("--beside takes api, or a file of requests such as ./" + word + ".py");
+  }
+  if (word == kApiWorkload && target.api.empty()) {
+    throw UsageError("target " + target.name + " has no requests for the workload api: " +
+                     (target.file.empty() ? "give a file of your own in its place"
+                                          : target.file.string() + " needs \"api\" for that"));
+  }
+  auto file =
+      LoadWorkloadFile(word == kApiWorkload ? target.api.string() : word, target.name, settings);
+  if (file->HasRequests() && file->has_client) return file;
+  throw UsageError(file->path.string() + " is no file of requests: it needs a class that derives " +
+                   "from cleave_api.Api, and a class Client");
+}
+
+void PlanRequests(const std::shared_ptr<const TargetInfo>& target, const TestOptions& options,
+                  Workload* workload) {
+  const bool alone = workload->file && workload->file->HasRequests();
+  const bool beside = !options.beside.empty();
+  if (!alone && !options.requests.empty()) throw UsageError("--requests needs --workload api");
+  if (!alone && !beside) {
+    if (options.skip_requests.empty()) return;
+    throw UsageError("--skip-requests needs --workload api or --beside api");
+  }
+  if (options.running || !options.connect.empty()) {
+    throw UsageError(
+        "the workload api is not safe on a store that is running already: it sends random "
+        "requests, administration included. Let Cleave start the store");
+  }
+  if (alone && beside) throw UsageError("--beside needs a --workload with a model, such as set");
+  if (!target->steps.empty()) throw UsageError("a migration cannot run the workload api");
+  if (alone) {
+    if (!options.requests.empty()) ReadRequestFile(options.requests);
+    workload->set_up = std::bind_front(SetUpRequests, workload->set_up);
+    return;
+  }
+  workload->set_up = [target, file = RequireRequestsFile(*target, options.beside),
+                      first = workload->set_up](TestSetup* setup) {
+    if (first) first(setup);
+    SetUpBeside(target, file, setup);
+  };
+}
+
+}  // namespace cleave
