@@ -1,0 +1,153 @@
+"""audit.py dump|restore IP PORT: one member's own state, for the audit."""
+from __future__ import annotations
+
+import base64
+import hashlib
+import http.client
+import json
+import os
+import shutil
+import socket
+import subprocess
+import sys
+import time
+from typing import Any, Iterator
+
+from gateway import EtcdError, Gateway
+
+DAMAGED, NOT_OFFERED, NOT_READY = 65, 69, 75
+PEER_PORT = 2380
+# In seconds. The dump waits for the end of a very short lease, and marks the other short ones.
+VERY_SHORT_LEASE, SHORT_LEASE = 3, 3600
+
+
+def leave(code: int, why: object) -> None:
+    print(why, file=sys.stderr)
+    sys.exit(code)
+
+
+def readable(encoded: str) -> str:
+    data = base64.b64decode(encoded)
+    return data.decode("latin-1") if len(data) < 500 else "sha1 " + hashlib.sha1(data).hexdigest()
+
+
+def lease_ids(etcd: Gateway) -> list[str]:
+    return sorted(lease["ID"] for lease in etcd.post("lease/leases").get("leases", []))
+
+
+def keys(etcd: Gateway) -> Iterator[Any]:
+    start = b"\0"
+    while True:
+        page = etcd.post("kv/range", key=base64.b64encode(start).decode(), range_end="AA==",
+                         limit=10000, serializable=True)
+        yield from page.get("kvs", [])
+        if not page.get("more"):
+            return
+        start = base64.b64decode(page["kvs"][-1]["key"]) + b"\0"
+
+
+def history_hash(host: str, peer_port: int) -> Any:
+    """HashKV covers all revisions. The gateway of older releases lacks it, but peers may ask."""
+    peer = http.client.HTTPConnection(host, peer_port, timeout=20)
+    peer.request("GET", "/members/hashkv", b"{}")
+    response = peer.getresponse()
+    if response.status != 200:
+        return None
+    reply = json.load(response)
+    return {"hash": reply.get("hash"), "compacted": reply.get("compact_revision")}
+
+
+def objects(etcd: Gateway, peer_port: int) -> Iterator[dict[str, Any]]:
+    yield {"position": int(etcd.post("maintenance/status").get("raftAppliedIndex", 0))}
+    # These requests pass through the log, but each member answers them from its own database.
+    for user in etcd.post("auth/user/list").get("users", []):
+        roles = etcd.post("auth/user/get", name=user).get("roles", [])
+        yield {"name": f"user/{user}", "value": {"roles": sorted(roles)}}
+    for role in etcd.post("auth/role/list").get("roles", []):
+        granted = [[readable(p.get("key", "")), readable(p.get("range_end", "")),
+                    p.get("permType", "READ")]
+                   for p in etcd.post("auth/role/get", role=role).get("perm", [])]
+        yield {"name": f"role/{role}", "value": {"permissions": sorted(granted)}}
+    for alarm in etcd.post("maintenance/alarm").get("alarms", []):
+        yield {"name": f"alarm/{alarm.get('memberID')}/{alarm.get('alarm')}", "value": True}
+
+    leases, expiring = lease_ids(etcd), set()
+    for lease in leases:
+        # Only the leader knows these details. Whether the lease exists is the member's own state.
+        details = etcd.post("lease/timetolive", ID=lease, keys=True)
+        seconds = int(details.get("grantedTTL", 0))
+        if 0 < seconds <= VERY_SHORT_LEASE:
+            leave(NOT_READY, f"the lease {lease} is about to expire")
+        if 0 < seconds <= SHORT_LEASE:
+            expiring.add(lease)
+        yield {"name": f"lease/{lease}", "transient": lease in expiring,
+               "value": {"ttl": seconds, "keys": sorted(map(readable, details.get("keys", [])))}}
+    for pair in keys(etcd):
+        yield {"name": "key/" + readable(pair.pop("key")),
+               "transient": pair.get("lease") in expiring,
+               "value": {**pair, "value": readable(pair.get("value", ""))}}
+    yield {"name": "revision", "transient": bool(expiring),
+           "value": etcd.post("maintenance/status")["header"]["revision"]}
+    yield {"name": "history", "transient": bool(expiring) or "STORE_COMPACT_EVERY" in os.environ,
+           "value": history_hash(etcd.http.host, peer_port)}
+    if lease_ids(etcd) != leases:
+        leave(NOT_READY, "a lease has just expired")
+
+
+def dump(etcd: Gateway, peer_port: int = PEER_PORT) -> None:
+    print("\n".join(map(json.dumps, objects(etcd, peer_port))))
+
+
+def free_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return int(listener.getsockname()[1])
+
+
+def restore(etcd: Gateway) -> None:
+    """Restores a snapshot with the tool that came with the server."""
+    server = shutil.which("etcd") or "etcd"
+    tools = [os.path.join(os.path.dirname(server), name) for name in ("etcdutl", "etcdctl")]
+    tools = list(filter(os.path.exists, tools))
+    if not tools:
+        leave(NOT_OFFERED, "there is neither etcdutl nor etcdctl beside etcd")
+    os.chdir(os.environ["CLEAVE_SCRATCH"])
+    with open("snapshot", "wb") as file:
+        for piece in etcd.stream("maintenance/snapshot", {}):
+            file.write(base64.b64decode(piece.get("blob", "")))
+    ports = free_port(), free_port()
+    client, peer = (f"http://127.0.0.1:{port}" for port in ports)
+    identity = ["--data-dir=data", "--name=copy", f"--initial-cluster=copy={peer}",
+                f"--initial-advertise-peer-urls={peer}"]
+    # Variables such as ETCD_NAME must not reach the copy.
+    restored = subprocess.run([tools[0], "snapshot", "restore", "snapshot", *identity],
+                              text=True, capture_output=True, env={"ETCDCTL_API": "3"})
+    if restored.returncode != 0:
+        leave(DAMAGED, restored.stderr[-1000:])
+    with open("log", "w+") as log:
+        copy = subprocess.Popen(
+            [server, *identity, f"--listen-peer-urls={peer}", f"--listen-client-urls={client}",
+             f"--advertise-client-urls={client}", "--heartbeat-interval=10",
+             "--election-timeout=100"], stdout=log, stderr=log, env={"LANG": "C"})
+        try:
+            while copy.poll() is None:
+                try:
+                    return dump(Gateway("127.0.0.1", ports[0]), ports[1])
+                except (OSError, EtcdError):
+                    time.sleep(0.05)
+        finally:
+            copy.kill()
+            copy.wait()
+        log.seek(0)
+        said = log.read()[-1000:]
+        leave(NOT_READY if "address already in use" in said else DAMAGED, said)
+
+
+if __name__ == "__main__":
+    try:
+        member = Gateway(sys.argv[2], int(sys.argv[3]))
+        if sys.argv[1] == "restore":
+            restore(member)
+        else:
+            dump(member)
+    except (OSError, EtcdError) as problem:
+        leave(NOT_READY, problem)
