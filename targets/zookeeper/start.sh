@@ -13,7 +13,7 @@ clientPort=$3
 clientPortAddress=$2
 maxClientCnxns=0
 admin.enableServer=false
-4lw.commands.whitelist=srvr
+4lw.commands.whitelist=srvr,mntr
 $(printf '%s\n' $5)
 END
 exec sh "$(dirname "$0")/java.sh" \
