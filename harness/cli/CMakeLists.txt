@@ -80,6 +80,10 @@ if(CLEAVE_TESTS)
               $<TARGET_FILE:cleave> ${part})
   endforeach()
   set_tests_properties(cleave_cli:RedisRequestsEndToEnd PROPERTIES LABELS real-server)
+  add_test(NAME cleave_cli:StoresRequestsEndToEnd
+    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/requests/stores_test.py
+            $<TARGET_FILE:cleave>)
+  set_tests_properties(cleave_cli:StoresRequestsEndToEnd PROPERTIES LABELS real-server)
   add_subdirectory(guides)
   # Each header that was released is still found. They are only preprocessed.
   list(TRANSFORM FUSE_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE fuse_folders)
