@@ -69,7 +69,7 @@ std::vector<int> NodesFromJson(const Cluster& cluster, const Json& names, std::s
 }
 
 std::vector<int> ShuffledNodes(FaultContext& context, int first) {
-  std::vector<int> order(context.cluster.nodes().size());
+  std::vector<int> order(context.StoreNodes());
   std::iota(order.begin(), order.end(), 0);
   context.random.Shuffle(order);
   if (first >= 0) std::iter_swap(order.begin(), std::find(order.begin(), order.end(), first));

@@ -22,10 +22,14 @@ struct Cue {
   std::string node;             // for all but `new_leader`: this node; "": any
   /// Nanoseconds to wait after that; without an event, after the operation before it took effect.
   int64_t delay = 0;
+  /// Only --failovers waits for these, for at most `limit` nanoseconds: see LeaderWatch. The node
+  /// that must be replaced has the name "old". Names are chosen anew once the store is steady.
+  enum Awaits { kNothing, kReplaced, kSteady } awaits = kNothing;
+  int64_t limit = 0;
 
   bool HasEvent() const {
     return ok > 0 || new_leader || !log.empty() || needs_snapshot || !action.empty() ||
-           !call.empty();
+           !call.empty() || awaits != kNothing;
   }
 };
 

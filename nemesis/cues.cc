@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/history/verdict_words.h"
 #include "harness/run/generator.h"
 #include "harness/run/spawn.h"
 #include "nemesis/points/point_book.h"
@@ -128,6 +129,12 @@ bool Cues::Postpones(const std::string& f, int64_t due, int64_t now) {
 }
 
 void Cues::End() {
+  if (watch_ != nullptr && !std::exchange(ended_, true)) {
+    watch_->End();
+    const std::string waited = Waiting();
+    if (!waited.empty())
+      watch_->Record("schedule", {{"waited", waited}, {"needed", Next()->new_leader}});
+  }
   ended_ = true;
   calls_.Await(nullptr, "");
   calls_.Invoked();
@@ -139,6 +146,10 @@ void Cues::Done() {
 }
 
 void Cues::Take(const Event& event) {
+  if (event.process == kNemesis && event.f.starts_with("start-")) {
+    if (event.value.contains(kCauseOfFailover)) cause_ = event.value.value(kCauseOfFailover, "");
+    failed_ = failed_ || !event.error.is_null();
+  }
   const Cue* cue = Next();
   if (cue == nullptr || event.type != EventType::kOk || happened_) return;
   if (!cue->f.empty() && cue->f != event.f) return;
@@ -157,9 +168,33 @@ std::optional<int64_t> Cues::Due(int64_t now) {
     const auto age = std::chrono::steady_clock::now() - actions_->Of(cue->action).began;
     happened_ = now - std::chrono::nanoseconds(age).count();
   }
+  if (!happened_ && cue->awaits != Cue::kNothing) AwaitFailover(*cue, now);
   if (!happened_ && calls_.Happened()) happened_ = now;
   if (!happened_) return std::nullopt;
   return *happened_ + cue->delay;
+}
+
+/// A store that does not become steady gets no further fault, because it may not survive one.
+void Cues::AwaitFailover(const Cue& cue, int64_t now) {
+  const bool steady = cue.awaits == Cue::kSteady;
+  if (steady && !std::exchange(checking_, true)) watch_->AwaitSteady();
+  const std::string& old = names_.NodeOf("old");
+  const bool done = steady ? watch_->WhyNotSteady().empty() : watch_->Replaced(old);
+  if (!done && now < effect_ + cue.limit && (steady || !failed_)) return;
+  happened_ = now;
+  if (!done) {
+    const std::string limit = Duration(cue.limit);
+    const std::string waited =
+        steady    ? "the failovers ended, because after " + limit + " " + watch_->WhyNotSteady()
+        : failed_ ? cause_ + ": a fault could not be injected"
+                  : cause_ + " of " + old + ": no other node led and took writes within " + limit;
+    watch_->Record("schedule", {{"waited", waited}, {"needed", steady}});
+  }
+  failovers_ += done && !steady;
+  if (!steady) return;
+  over_ = !done || failovers_ >= schedule_.failovers || next_ + 1 == schedule_.faults.size();
+  checking_ = failed_ = false;
+  names_.Forget();
 }
 
 bool Cues::SeenInLogs(const Cue& cue) {
@@ -180,6 +215,7 @@ bool Cues::NeedsSnapshot(const Cue& cue) const {
 std::string Cues::Waiting() const {
   const Cue* cue = Next();
   if (cue == nullptr || !cue->HasEvent() || happened_ || rounds_ > 0) return "";
+  if (schedule_.failovers > 0) return "";  // The verdict counts them.
   const bool gave_up = !cue->log.empty() && pattern_ && pattern_->undecided() > 0;
   return "faults[" + std::to_string(next_) +
          "] of the schedule never began: " + schedule_.faults[next_].f + " waited in vain" +

@@ -10,6 +10,7 @@
 #include "harness/run/cluster.h"
 #include "harness/run/target.h"
 #include "nemesis/actions/action.h"
+#include "nemesis/failovers/leader_watch.h"
 #include "nemesis/named_nodes.h"
 #include "nemesis/new_lines.h"
 #include "nemesis/points/call_cue.h"
@@ -33,6 +34,10 @@ class Cues {
   void Watch(const ActionBoard* actions) { actions_ = actions; }
   /// Needed if a fault strikes at a point.
   void Watch(const PointBook* points) { points_ = points; }
+  /// Needed for --failovers, and to record which steps have waited in vain.
+  void Watch(LeaderWatch* watch) { watch_ = watch; }
+  /// Whether the schedule of --failovers has done its work, or the store is not fit for more.
+  bool over() const { return over_; }
   /// The schedule begins. May be called again as long as no fault was asked for.
   void Begin(int64_t now);
   /// The next operation should take effect at this time. It is invoked earlier, to get ready.
@@ -65,6 +70,7 @@ class Cues {
   struct Store;
   const Cue* Next() const;
   void CountFromHere(int64_t now);
+  void AwaitFailover(const Cue& cue, int64_t now);
   bool SeenInLogs(const Cue& cue);
   bool NeedsSnapshot(const Cue& cue) const;
 
@@ -86,6 +92,10 @@ class Cues {
   const PointBook* points_ = nullptr;
   int64_t postponed_ = 0, late_ = 0;  // the latter of the next operation
   bool ended_ = false;
+  LeaderWatch* watch_ = nullptr;
+  std::string cause_;  // of the failover that is under way
+  int failovers_ = 0;
+  bool checking_ = false, failed_ = false, over_ = false;  // failed: a fault of this failover
   NewLines lines_;
   std::optional<LogPattern> pattern_;
 };

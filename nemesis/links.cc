@@ -2,6 +2,7 @@
 #include "nemesis/links.h"
 
 #include <algorithm>
+#include <set>
 
 #include "nemesis/choice.h"
 #include "nemesis/shapes.h"
@@ -122,8 +123,14 @@ asio::awaitable<Shape> ChooseShape(FaultContext& context, const std::string& fau
                                    Json* parameters) {
   std::string name = (*parameters)["shape"].get<std::string>();
   if (name == "groups") co_return ShapeOfGroups(context.cluster, *parameters);
-  RequireNodes(fault, name, static_cast<int>(context.cluster.nodes().size()));
+  RequireNodes(fault, name, context.StoreNodes());
   int leader = -1;
+  // The replicas of a user's store may exchange nothing, and its run cannot try again in overtime.
+  const bool few_links = name == "single-link" || name == "bridge" || name == "majorities-ring";
+  if (few_links && context.target.ClientsFollowLeader() &&
+      context.cluster.nodes()[0]->site().remote) {
+    leader = co_await LeaderIndex(context);
+  }
   if (name == "leader") {
     leader = co_await LeaderIndex(context);
     if (leader < 0) {
@@ -133,13 +140,18 @@ asio::awaitable<Shape> ChooseShape(FaultContext& context, const std::string& fau
   }
   const std::vector<int> order = ShuffledNodes(context, leader);
   Shape shape = MakeShape(name, order, context.random);
+  if (!few_links && !context.members.empty()) {
+    for (const std::string& node : context.Coordinators()) {
+      shape.groups.back().push_back(NodeIndex(context.cluster, node));
+    }
+    shape = Groups(shape.groups);
+  }
   if (one_way && context.random.Chance(0.5)) shape = Reversed(std::move(shape));
   co_return shape;
 }
 
 /// One way: packets from an earlier node to a later one.
-std::vector<Link> AllLinks(const Cluster& cluster, bool one_way) {
-  const int n = static_cast<int>(cluster.nodes().size());
+std::vector<Link> AllLinks(int n, bool one_way) {
   std::vector<Link> links;
   for (int from = 0; from < n; ++from) {
     for (int to = one_way ? from + 1 : 0; to < n; ++to) {
@@ -147,6 +159,17 @@ std::vector<Link> AllLinks(const Cluster& cluster, bool one_way) {
     }
   }
   return links;
+}
+
+/// Coordinators and proxies are no part of the store's majority.
+std::vector<int> TouchedByLinks(const FaultContext& context, const std::vector<Link>& links) {
+  const int n = context.StoreNodes();
+  std::vector<Link> inner = links;
+  std::erase_if(inner, [n](const Link& link) { return std::max(link.first, link.second) >= n; });
+  if (!inner.empty()) return TouchedNodes(inner, n);
+  std::set<int> ends;
+  for (const auto& [from, to] : links) ends.insert(std::min(from, to));
+  return {ends.begin(), ends.end()};
 }
 
 }  // namespace
@@ -157,7 +180,7 @@ asio::awaitable<Json> ChooseLinks(FaultContext& context, const std::string& faul
   RequireTypes(cluster, parameters, std::move(others));
   if (!parameters.contains("links") && parameters.value("shape", "") == kAllLinks) {
     parameters["links"] =
-        LinksToJson(cluster, AllLinks(cluster, parameters.value("one-way", false)));
+        LinksToJson(cluster, AllLinks(context.StoreNodes(), parameters.value("one-way", false)));
   } else if (!parameters.contains("links")) {
     Normalize(&parameters);
     const bool one_way = parameters["one-way"].get<bool>();
@@ -167,8 +190,7 @@ asio::awaitable<Json> ChooseLinks(FaultContext& context, const std::string& faul
   }
   const std::vector<Link> links = LinksFromJson(cluster, parameters["links"]);
   if (links.empty()) throw FaultError("the " + fault + " strikes no link");
-  const int n = static_cast<int>(cluster.nodes().size());
-  parameters["nodes"] = NodeNames(cluster, TouchedNodes(links, n));
+  parameters["nodes"] = NodeNames(cluster, TouchedByLinks(context, links));
   co_return parameters;
 }
 

@@ -7,6 +7,7 @@
 
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/run/nodes/first_nodes.h"
 #include "harness/run/nodes/nodes.h"
 #include "nemesis/choice.h"
 #include "nemesis/named_nodes.h"
@@ -53,11 +54,12 @@ asio::awaitable<void> RequireMajorityLeft(FaultContext& context, Json parameters
                                           std::chrono::seconds patience) {
   const auto end = std::chrono::steady_clock::now() + patience;
   const auto struck = parameters.at("nodes").get<std::set<std::string>>();
-  const int most = LargestMinority(static_cast<int>(context.cluster.nodes().size()));
+  const int most = LargestMinority(context.StoreNodes());
+  FirstNodes store(context.cluster, context.StoreNodes());
   const bool one_round = true;
   for (;;) {
     const std::vector<Node*> down =
-        co_await WaitUntilReady(context.cluster, context.target, 0, &one_round, true);
+        co_await WaitUntilReady(store, context.target, 0, &one_round, true);
     std::vector<std::string> others;
     for (const Node* node : down) {
       if (!struck.contains(node->name())) others.push_back(node->name());

@@ -39,8 +39,8 @@ namespace {
 
 using Nodes = std::map<std::string, std::string>;
 
-void PutOthers(size_t nodes, Json* parameters) {
-  std::set<std::string> named;
+/// `named` has the nodes that are left out in any case.
+void PutOthers(size_t nodes, std::set<std::string> named, Json* parameters) {
   ForEachWord(parameters, [&](std::string* word) { named.insert(*word); });
   if (!named.contains(kOtherNodes)) return;
   const auto put = [&](Json& list) {
@@ -96,7 +96,7 @@ Json SupposeNodes(const NodeNameRoles& roles, int nodes, Json parameters) {
   }
   Substitute(supposed, &parameters);
   TakeMember(kAsLeader, &parameters);
-  PutOthers(nodes, &parameters);
+  PutOthers(nodes, {}, &parameters);
   return parameters;
 }
 
@@ -121,7 +121,14 @@ asio::awaitable<Json> NamedNodes::PutNodes(FaultContext& context, Json parameter
   if (!now.empty()) co_await Choose(context, &now);
   now.insert(chosen_.begin(), chosen_.end());
   Substitute(now, &parameters);
-  PutOthers(context.cluster.nodes().size(), &parameters);
+  std::set<std::string> spared;
+  const Json except = TakeMember(kExceptNodes, &parameters);
+  for (const Json& node : except) spared.insert(node.get<std::string>());
+  for (const auto& [name, role] : context.members) {
+    if (role == kProxyRole) spared.insert(name);
+  }
+  TakeMember(kCauseOfFailover, &parameters);
+  PutOthers(context.cluster.nodes().size(), std::move(spared), &parameters);
   co_return parameters;
 }
 

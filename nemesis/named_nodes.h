@@ -14,6 +14,10 @@ using NodeNameRoles = std::map<std::string, std::string>;
 
 /// In "nodes" and "groups": every node that the fault does not name.
 inline constexpr char kOtherNodes[] = "others";
+/// A parameter beside "others": the nodes that it leaves out. It always leaves out proxies.
+inline constexpr char kExceptNodes[] = "except";
+/// A parameter that only tells the history which failover of --failovers a fault begins.
+inline constexpr char kCauseOfFailover[] = "cause";
 /// A parameter of every fault. The node that it names trades names with the node that leads, for
 /// this fault and all later ones.
 inline constexpr char kAsLeader[] = "as-leader";

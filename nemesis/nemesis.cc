@@ -68,7 +68,14 @@ void Nemesis::MainPhaseBegan(int64_t time) {
 }
 
 void Nemesis::MainPhaseEnded() {
-  if (cues_ != nullptr) cues_->End();
+  if (told_of_end_ != nullptr) told_of_end_->End();
+}
+
+void Nemesis::SetMembers(int store_nodes, const std::vector<NodeRole>& roles) {
+  for (size_t i = store_nodes; i < roles.size(); ++i) {
+    context_.members[cluster_.nodes()[i]->name()] = roles[i].name;
+  }
+  schedule_.nodes = store_nodes;
 }
 
 /// A stop waits for a run of the action, and for attempts to undo it, of which the last may begin

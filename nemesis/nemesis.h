@@ -49,9 +49,14 @@ class Nemesis : public NemesisDriver {
   FaultContext& context() { return context_; }
   PointBook& points() { return points_; }
   NamedNodes& names() { return names_; }
-  /// From now on, operations take effect when `cues` has planned them. It must outlive the last
-  /// operation.
-  void Follow(Cues* cues) { cues_ = cues; }
+  /// Tells `cues` when the main phase ends. If `planned`, operations take effect when `cues` has
+  /// planned them. It must outlive the last operation.
+  void Follow(Cues* cues, bool planned = true) {
+    told_of_end_ = cues;
+    cues_ = planned ? cues : nullptr;
+  }
+  /// The nodes after the first `store_nodes` are coordinators and proxies. `roles` has all nodes.
+  void SetMembers(int store_nodes, const std::vector<NodeRole>& roles);
   /// A start of these faults fails with "choose" unless a majority of the nodes would still serve.
   void KeepMajority(std::vector<std::string> faults) { keep_majority_ = std::move(faults); }
 
@@ -100,7 +105,7 @@ class Nemesis : public NemesisDriver {
   std::string schedule_error_;  // why the schedule could not be written, or ""
   Schedule schedule_;
   int64_t epoch_ = 0;
-  Cues* cues_ = nullptr;
+  Cues *cues_ = nullptr, *told_of_end_ = nullptr;
   std::chrono::steady_clock::time_point invoked_;  // the last operation
   std::chrono::steady_clock::time_point began_;    // its work, after the wait for its time
   std::optional<FirstFault> first_fault_;

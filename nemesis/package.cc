@@ -343,7 +343,8 @@ std::optional<std::string> ValidateNemesis(const std::vector<std::string>& fault
       return UnknownWord("fault", requested.fault, names);
     }
     if (requested.shape && IsRole(*requested.shape, roles)) {
-      const auto problem = Rehearse(*info, OnRole(*info, *requested.shape, roles), nodes);
+      const auto problem =
+          Rehearse(*info, OnRole(*info, *requested.shape, roles), static_cast<int>(roles.size()));
       if (problem) return problem;
       continue;
     }

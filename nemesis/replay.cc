@@ -27,6 +27,7 @@ class Replay : public Generator {
     if (fault.after) {
       const std::optional<int64_t> known = cues_->Due(context.time);
       if (!known) return gen::Pending(self, context.time + kEventPoll);
+      if (cues_->over()) return gen::Done();
       due = *known;
     }
     Json value = fault.value;

@@ -35,6 +35,7 @@ struct Schedule {
   // Recorded schedules do not have these, but what came of them.
   NodeNameRoles names = {};
   bool repeat = false;  // begins again after the last fault
+  int failovers = 0;    // of --failovers: it ends after so many
 };
 
 /// Where a run keeps the schedule that --schedule gave it.

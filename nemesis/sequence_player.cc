@@ -107,6 +107,9 @@ class SequencePlayer {
     } else if (Cast(NamesOfStep(step), now)) {
       op_ = MakeOp(FaultOperation{true, step.value("start", "")}.name(),
                    ParametersOfStep(step, cast_, leader_));
+      for (const std::string& node : stage_.coordinators) {
+        if (step.contains("isolate")) op_->value["groups"][1].push_back(node);
+      }
       if (std::exchange(just_asked_, false) && leads_) op_->value[kLedBy] = leader_;
     }
     return false;
@@ -178,7 +181,8 @@ class SequencePlayer {
     if (!wrote) return !others;
     if (!thorough || !leads_ || !watch_.Away(leader_)) return true;
     // The clients of other nodes may have found their way to the old leader.
-    return Ask(stage_.leader, kSecond / 5, now).value_or(leader_) != leader_;
+    const std::string leader = Ask(stage_.leader, kSecond / 5, now).value_or("");
+    return !leader.empty() && leader != leader_;
   }
 
   /// Whether all nodes have answered during this step, or any. A node counts only if it has ever

@@ -33,6 +33,7 @@ struct SequenceStage {
   std::vector<std::string> avoid;  // see TargetInfo
   std::vector<StoreAction> actions = {};
   std::function<bool()> hunting = nullptr;  // see PointBook::busy
+  std::vector<std::string> coordinators = {};  // an isolated node loses these too
 };
 
 /// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and

@@ -32,7 +32,7 @@ std::string FaultTable(const Json& faults) {
     }
   }
   std::sort(nodes.begin(), nodes.end());
-  Row header = {"Fault", "At", "Succeeded after", "Any node"};
+  Row header = {"Fault", "At", "Writes down", "Succeeded after", "Any node"};
   header.insert(header.end(), nodes.begin(), nodes.end());
   std::vector<Row> rows;
   for (const Json& fault : faults) {
@@ -42,13 +42,14 @@ std::string FaultTable(const Json& faults) {
              Milliseconds(At(times, "recovery-ms"));
     };
     const std::string name = TextAt(fault, "fault");
-    Row row = {Span("chip " + Kind(name), name), Milliseconds(At(fault, "at-ms")), FirstOk(fault),
-               cell(fault)};
+    Row row = {Span("chip " + Kind(name), name), Milliseconds(At(fault, "at-ms")),
+               Milliseconds(At(fault, "write-gap-ms")), FirstOk(fault), cell(fault)};
     for (const std::string& node : nodes) row.push_back(cell(At(At(fault, "nodes"), node)));
     rows.push_back(std::move(row));
   }
   return Table(
       header, rows,
+      "Writes down: the longest time without an acknowledged write. "
       "Succeeded after: time from injection to the first ok answer during the fault. Nodes: "
       "time from injection to the first error → time from heal to the first ok answer");
 }

@@ -17,8 +17,9 @@ constexpr size_t kMostSeeds = 6;
 using Parts = std::vector<std::pair<std::string, std::string>>;
 
 std::string OptionWords(const std::string& name, const Json& value) {
-  static const std::set<std::string> kTimes = {"time limit", "nemesis interval", "calm",
-                                               "op timeout", "recovery time"};
+  static const std::set<std::string> kTimes = {"time limit",      "nemesis interval", "calm",
+                                               "op timeout",      "recovery time",    "max rto",
+                                               "failover timeout"};
   const bool no_time = kTimes.contains(name) && value == 0;
   if (no_time || value == "" || value == false || (value.is_array() && value.empty())) {
     return "no " + name;
@@ -174,6 +175,9 @@ void AddFaultRows(const std::string& name, Rows* rows) {
   const auto recovery = [&](const RunFigures& f) { return of(f).Recovery(); };
   rows->Add("downtime, max", unserved, Longest, ShortTime);
   rows->Add("downtime, median", unserved, MedianOf, ShortTime);
+  rows->Add(
+      "write downtime, max", [&](const RunFigures& f) { return of(f).Unwritten(); }, Longest,
+      ShortTime);
   rows->Add("recovery time, max", recovery, Longest, ShortTime);
   rows->Add("recovery time, median", recovery, MedianOf, ShortTime);
   rows->Add(
@@ -184,12 +188,24 @@ void AddFaultRows(const std::string& name, Rows* rows) {
       ShortTime);
 }
 
+void AddFailoverRows(Rows* rows) {
+  const auto times = [](const RunFigures& f) { return f.failover_times; };
+  const auto losses = [](const RunFigures& f) { return f.failover_losses; };
+  rows->Title("Failovers");
+  rows->Add("measured", [](const RunFigures& f) { return Grouped(f.failover_times.size()); });
+  rows->Add("writes down (RTO), max", times, Longest, ShortTime);
+  rows->Add("writes down (RTO), median", times, MedianOf, ShortTime);
+  rows->Add("writes lost (RPO), max", losses, Longest, Rounded);
+  rows->Add("writes lost (RPO), median", losses, MedianOf, Rounded);
+}
+
 void AddRows(Comparison* comparison) {
   Rows rows(comparison);
   std::vector<std::string> faults;
-  bool several = false, shared = false;
+  bool several = false, shared = false, failovers = false;
   for (const ComparedColumn& column : comparison->columns) {
     several = several || column.runs.size() > 1;
+    failovers = failovers || !column.figures.failover_times.empty();
     for (const FaultFigures& fault : column.figures.faults) {
       shared = shared || fault.never_alone();
       if (std::find(faults.begin(), faults.end(), fault.fault) != faults.end()) continue;
@@ -205,6 +221,7 @@ void AddRows(Comparison* comparison) {
   rows.Add(
       "throughput (ops/s)", [](const RunFigures& f) { return f.answers_per_second; }, MedianOf,
       Rounded);
+  if (failovers) AddFailoverRows(&rows);
   rows.Title("Without faults");
   rows.Add(
       "median latency", [](const RunFigures& f) { return f.latency.median; }, MedianOf, ShortTime);

@@ -38,7 +38,8 @@ std::string StrikeTable(const RunFigures& figures) {
   for (const FaultFigures& fault : figures.faults) {
     shared = shared || fault.never_alone();
     unseen = unseen || fault.Recovery().empty();
-    rows.push_back({Struck(fault), LongestCell(fault.Unserved()), LongestCell(fault.Recovery()),
+    rows.push_back({Struck(fault), LongestCell(fault.Unserved()), LongestCell(fault.Unwritten()),
+                    LongestCell(fault.Recovery()),
                     Change(figures.latency.median, fault.latency.median),
                     Change(figures.latency.slowest, fault.latency.slowest)});
   }
@@ -50,7 +51,8 @@ std::string StrikeTable(const RunFigures& figures) {
   if (shared) {
     notes += " *: other faults were in force at the same time, and may have caused this as well.";
   }
-  return Table({"Fault", "Max downtime", "Max recovery time", "Median latency", "p99 latency"},
+  return Table({"Fault", "Max downtime", "Max write downtime", "Max recovery time",
+                "Median latency", "p99 latency"},
                rows, "What each fault did") +
          "<p class=\"quiet\">" + Escape(notes) + "</p>";
 }

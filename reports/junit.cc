@@ -60,10 +60,13 @@ std::string TestCase(const Json& checker, const std::string& suite, const std::s
   const std::string verdict = TextAt(checker, "verdict", "unknown");
   std::string xml = "    <testcase classname=\"" + EscapeXml(suite) + "\" name=\"" +
                     EscapeXml(TextAt(checker, "checker")) + "\" time=\"0\"";
-  if (element.empty()) return xml + "/>\n";
+  std::string warning = EscapeXml(TextAt(At(checker, "data"), "warning"));
+  if (!warning.empty()) warning = "      <system-out>warning: " + warning + "</system-out>\n";
+  if (element.empty())
+    return xml + (warning.empty() ? "/>\n" : ">\n" + warning + "    </testcase>\n");
   return xml + ">\n      <" + element + " type=\"" + EscapeXml(verdict) + "\" message=\"" +
          EscapeXml(Message(checker)) + "\">" + EscapeXml(EvidenceText(checker)) + "</" + element +
-         ">\n    </testcase>\n";
+         ">\n" + warning + "    </testcase>\n";
 }
 
 /// A test case that ended without a verdict.

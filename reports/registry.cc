@@ -8,6 +8,7 @@ namespace {
 
 constexpr Section kSections[] = {
     {"first", "First violation", RenderFirstViolation},
+    {"failovers", "Failovers", RenderFailovers},
     {"held", "What held", RenderHeld},
     {"migration", "Migration", RenderMigration},
     {"evidence", "Evidence", RenderEvidence},

@@ -64,6 +64,7 @@ TEST(Report, HasEverySection) {
   EXPECT_THAT(page, HasSubstr("9 → 70"));
   for (const Section& section : Sections()) {
     if (section.name == std::string_view("migration")) continue;  // the sample is none
+    if (section.name == std::string_view("failovers")) continue;  // nor has it any
     EXPECT_THAT(page, HasSubstr("<section id=\"" + std::string(section.name) + "\""))
         << section.name;
   }

@@ -58,8 +58,8 @@ void ReadAvailability(const Json& data, RunFigures* figures) {
     const double unserved = NumberAt(strike, "longest-gap-ms");
     if (!At(strike, "alone").is_boolean() || unserved < 0) continue;  // of an older version
     FaultFigures* fault = FaultNamed(TextAt(strike, "fault"), &figures->faults);
-    fault->strikes.push_back(
-        {unserved, NumberAt(strike, "all-recovered-ms"), At(strike, "alone") == true});
+    fault->strikes.push_back({unserved, NumberAt(strike, "all-recovered-ms"),
+                              At(strike, "alone") == true, NumberAt(strike, "write-gap-ms")});
   }
   for (FaultFigures& fault : figures->faults) {
     fault.latency = LatencyOf(At(At(latency, "during"), fault.fault));
@@ -134,6 +134,14 @@ std::vector<double> FaultFigures::Unserved() const {
   return times;
 }
 
+std::vector<double> FaultFigures::Unwritten() const {
+  std::vector<double> times;
+  for (const StrikeFigures& strike : strikes) {
+    if ((strike.alone || never_alone()) && strike.unwritten >= 0) times.push_back(strike.unwritten);
+  }
+  return times;
+}
+
 std::vector<double> FaultFigures::Recovery() const {
   std::vector<double> times;
   for (const StrikeFigures& strike : strikes) {
@@ -151,6 +159,8 @@ void RunFigures::Add(const RunFigures& more) {
   AddTo(&answers_per_second, more.answers_per_second);
   AddTo(&served_share, more.served_share);
   AddTo(&latency, more.latency);
+  AddTo(&failover_times, more.failover_times);
+  AddTo(&failover_losses, more.failover_losses);
   for (const FaultFigures& fault : more.faults) {
     FaultFigures* known = FaultNamed(fault.fault, &faults);
     known->strikes.insert(known->strikes.end(), fault.strikes.begin(), fault.strikes.end());
@@ -177,6 +187,10 @@ RunFigures FiguresOf(const Json& results) {
     }
   }
   ReadAvailability(DataOf(results, "availability"), &figures);
+  for (const Json& row : ListAt(DataOf(results, "failovers"), "rows")) {
+    figures.failover_times.push_back(std::max(0.0, NumberAt(row, "writes-down-ms")));
+    if (NumberAt(row, "lost") >= 0) figures.failover_losses.push_back(NumberAt(row, "lost"));
+  }
   return figures;
 }
 

@@ -16,6 +16,7 @@ struct StrikeFigures {
   double unserved = 0;   // the longest time without an answer, until all was well again
   double recovery = -1;  // from its end until every node had answered again; -1: not in this run
   bool alone = true;     // no other fault was in force at the same time
+  double unwritten = -1;  // the longest time without an acknowledged write; -1: not measured
 };
 
 /// How long answers took, in milliseconds: a value for each run that has any.
@@ -33,6 +34,7 @@ struct FaultFigures {
   bool never_alone() const;
   /// Of the strikes that were alone; of all if none was.
   std::vector<double> Unserved() const;
+  std::vector<double> Unwritten() const;
   std::vector<double> Recovery() const;  // without those that the run did not show
 };
 
@@ -45,6 +47,8 @@ struct RunFigures {
   std::vector<double> answers_per_second, served_share;  // a value for each run
   LatencyFigures latency;                                // without faults
   std::vector<FaultFigures> faults;                      // in the order in which they first struck
+  /// Of each failover: the milliseconds without writes, and the lost writes if they were counted.
+  std::vector<double> failover_times = {}, failover_losses = {};
 
   void Add(const RunFigures& more);
   const FaultFigures* Find(const std::string& fault) const;

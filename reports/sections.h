@@ -10,6 +10,7 @@ namespace cleave {
 
 std::string RenderFirstViolation(const ReportInput& input);  // first_violation.cc
 
+std::string RenderFailovers(const ReportInput& input);     // failovers.cc
 std::string RenderHeld(const ReportInput& input);          // held.cc
 std::string RenderEvidence(const ReportInput& input);      // evidence.cc
 std::string RenderRun(const ReportInput& input);           // run.cc

@@ -133,6 +133,7 @@ asio::awaitable<void> RunningStore::Prepare(Cluster& cluster) {
   }
   co_await MakeScope();
   co_await ForEachNode(cluster, await);
+  co_await PrepareDirect();
   prepared_ = true;
 }
 
@@ -149,7 +150,13 @@ asio::awaitable<void> RunningStore::Reach(size_t server) {
   } catch (const StoreRefused& refusal) {
     throw StoreRefused("cannot test " + urls_[server].PublicText() + ": " + refusal.what());
   } catch (const std::exception& error) {
-    throw CannotConnect(urls_[server], error.what());
+    if (cluster_ == nullptr || !cluster_->nodes()[server]->site().remote) {
+      throw CannotConnect(urls_[server], error.what());
+    }
+    throw CannotConnect(urls_[server],
+                        error.what() + ("\n  if " + cluster_->nodes()[server]->name()) +
+                            " is no server of the store, leave it out of the cluster file, or name "
+                            "it among the \"coordinators\" or \"proxies\"");
   }
   // A login on another continent takes longer than probes usually may.
   probe_time_ = std::max(probe_time_, 2 * (steady_clock::now() - begin));
@@ -194,6 +201,7 @@ asio::awaitable<void> RunningStore::Start(Node& node) {
 
 asio::awaitable<bool> RunningStore::Ready(Node& node) {
   const size_t server = IndexOf(node);
+  if (server == urls_.size()) co_return node.Running();  // a coordinator or a proxy
   try {
     RequirePresent(server);
     bool sees = false;  // Lost data is a matter for the checkers.
@@ -207,30 +215,6 @@ asio::awaitable<bool> RunningStore::Ready(Node& node) {
   }
   co_await SpareTheStore();
   co_return false;
-}
-
-asio::awaitable<void> RunningStore::AskForTerm(size_t server,
-                                               std::shared_ptr<std::vector<int64_t>> terms) {
-  int64_t* term = &terms->at(server);
-  try {
-    RequirePresent(server);
-    co_await FinishWithin(probe_time_, KeepResult(LeadingTerm(server), term));
-  } catch (const std::exception&) {
-    *term = 0;  // It is down or paused.
-  }
-}
-
-asio::awaitable<std::optional<std::string>> RunningStore::Leader() {
-  if (HasOneUrlForAll()) co_return std::nullopt;
-  // Shared, because the questions go on if this coroutine is cancelled.
-  const auto terms = std::make_shared<std::vector<int64_t>>(urls_.size());
-  const std::function<asio::awaitable<void>(Node&)> ask = [&](Node& node) {
-    return AskForTerm(IndexOf(node), terms);
-  };
-  co_await ForEachNode(*cluster_, ask);
-  const auto highest = std::ranges::max_element(*terms);
-  if (*highest == 0) co_return std::nullopt;
-  co_return cluster_->nodes()[highest - terms->begin()]->name();
 }
 
 asio::awaitable<void> RunningStore::FindPrimary(size_t own, Fits is_primary) {

@@ -13,6 +13,7 @@
 
 #include "harness/run/faults/moving_node.h"
 #include "harness/run/logins/store_url.h"
+#include "harness/run/nodes/replica_probe.h"
 #include "harness/run/target.h"
 #include "targets/running/findings.h"
 #include "targets/running/leftover.h"
@@ -20,7 +21,7 @@
 namespace cleave {
 
 /// Servers are numbered like the nodes of the cluster, from 0.
-class RunningStore : public Target {
+class RunningStore : public Target, public ReplicaProbe {
  public:
   explicit RunningStore(TargetOptions options) : options_(std::move(options)) {}
 
@@ -32,6 +33,11 @@ class RunningStore : public Target {
   asio::awaitable<bool> Ready(Node& node) override;
   std::string WhyNotReady(const Node& node) const override { return not_ready_[IndexOf(node)]; }
   asio::awaitable<std::optional<std::string>> Leader() override;
+  asio::awaitable<bool> Follows(Node& node) override;
+  bool Leaderless() const override { return direct_ ? direct_->leaderless_ : leaderless_; }
+  /// Behind a load balancer: `direct` is the same store with URLs that have no host. It writes
+  /// nothing. Call this before Prepare.
+  void AskNodesThrough(std::shared_ptr<RunningStore> direct) { direct_ = std::move(direct); }
   asio::awaitable<void> BeforeClients(RunNotes notes) override;
   bool AfterClients() override;
   asio::awaitable<void> CleanUp() override;
@@ -90,6 +96,8 @@ class RunningStore : public Target {
   virtual asio::awaitable<bool> SeesScope(size_t server) = 0;
   /// The term in which the server leads, from 1; 0 if it does not.
   virtual asio::awaitable<int64_t> LeadingTerm(size_t /*server*/) { co_return 0; }
+  /// Whether a server that answers gets the leader's writes, as far as it tells.
+  virtual asio::awaitable<bool> Replicates(size_t server);
   /// Removes some of the run's data. Returns true once nothing is left.
   virtual asio::awaitable<bool> Remove(size_t server) = 0;
   /// "the keys that begin with cleave_…/".
@@ -118,6 +126,11 @@ class RunningStore : public Target {
   size_t IndexOf(const Node& node) const;
   /// As behind a load balancer. No answer then tells which node has given it.
   bool HasOneUrlForAll() const;
+  /// The node that answers at the server's URL; "" if it is unknown. Behind a load balancer it is
+  /// known by an identity, which LeadingTerm must note if `tells_identities_`.
+  std::string NodeBehind(size_t server, const std::string& identity = "") const;
+  void NoteIdentity(size_t server, const std::string& identity);
+  bool NeedsIdentities() const { return direct_ != nullptr; }
 
   const TargetOptions options_;
   Cluster* cluster_ = nullptr;
@@ -125,6 +138,7 @@ class RunningStore : public Target {
   std::string version_;
   StoreFindings findings_;
   std::chrono::seconds patience_{8};  // for each step of Prepare and CleanUp
+  bool tells_identities_ = false;
 
  private:
   void ReadUrls();
@@ -135,6 +149,9 @@ class RunningStore : public Target {
   asio::awaitable<void> Reach(size_t server);
   asio::awaitable<void> MakeScope();
   asio::awaitable<void> AwaitScope(size_t server);
+
+  // See running/leaders.cc.
+  asio::awaitable<void> PrepareDirect();
   asio::awaitable<void> AskForTerm(size_t server, std::shared_ptr<std::vector<int64_t>> terms);
 
   // See running/follow_nodes.cc.
@@ -160,6 +177,11 @@ class RunningStore : public Target {
   std::shared_ptr<std::function<void()>> follow_;
   std::set<size_t> vacant_;  // see NodeEnd
   int64_t moves_ = 0;
+  std::shared_ptr<RunningStore> direct_;
+  std::map<std::string, size_t> identities_;
+  std::vector<int64_t> leads_since_;  // the question at which each server began to lead; 0: none
+  int64_t questions_ = 0;
+  bool leaderless_ = false;
   int64_t to_leave_ = 1;
   bool limit_is_known_ = false, main_phase_ended_ = false;
   bool address_has_replicas_ = false;  // one address has led to a replica, and then to the primary

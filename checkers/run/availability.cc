@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <map>
 
+#include "checkers/run/failovers.h"
 #include "checkers/run/fault_latency.h"
 #include "checkers/run/service_times.h"
+#include "checkers/run/write_times.h"
 #include "checkers/words.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict_words.h"
@@ -18,7 +20,15 @@ constexpr size_t kMostFaults = 15'000;  // a night has thousands
 // a store needs as long to elect a leader.
 constexpr int64_t kShortestSilence = 1'000'000'000;
 
-bool WasInForce(const FaultSpan& fault) { return !fault.refused && fault.begun.time != kNoTime; }
+bool WasInForce(const FaultSpan& fault) {
+  return !fault.refused && !(fault.failed && fault.effective == false) &&
+         fault.begun.time != kNoTime;
+}
+
+/// An injection such as a switchover may return only when the outage is over.
+int64_t AskedAt(const Strike& strike) {
+  return strike.span->asked.time != kNoTime ? strike.span->asked.time : strike.begun;
+}
 
 /// When the fault stopped; `end` if it never did.
 int64_t StopOf(const FaultSpan& fault, int64_t end) {
@@ -73,8 +83,18 @@ Json Elapsed(int64_t from, int64_t to, int64_t until = kNotInTheRun - 1) {
   return to > until ? Json() : Json(Ms(to - from));
 }
 
+/// Whether only the leader answers, and has changed. Its predecessor then never answers again.
+bool OnlyLeadersAnswer(const History& history, const std::vector<ServiceTimes>& nodes,
+                       const std::vector<FaultSpan>& spans) {
+  const auto served = [&](const ServiceTimes& node) {
+    return node.ServedBefore(spans[0].asked.time);
+  };
+  return !spans.empty() && std::count_if(nodes.begin() + 1, nodes.end(), served) == 1 &&
+         Leaders(history).named().size() > 1;
+}
+
 /// When every node that had served before the fault had served again.
-int64_t AllServedAgain(const std::vector<ServiceTimes>& nodes, int64_t begun, int64_t healed) {
+int64_t AllServedAgain(std::span<const ServiceTimes> nodes, int64_t begun, int64_t healed) {
   int64_t last = nodes[0].FirstAnswerSince(healed);
   for (size_t n = 1; n < nodes.size(); ++n) {
     if (nodes[n].ServedBefore(begun)) last = std::max(last, nodes[n].FirstAnswerSince(healed));
@@ -84,7 +104,7 @@ int64_t AllServedAgain(const std::vector<ServiceTimes>& nodes, int64_t begun, in
 
 /// The faults that were in force, with what the figures need to know of each.
 std::vector<Strike> Strikes(const std::vector<FaultSpan>& spans,
-                            const std::vector<ServiceTimes>& nodes, int64_t end) {
+                            std::span<const ServiceTimes> nodes, int64_t end) {
   std::vector<Strike> strikes;
   for (const FaultSpan& span : spans) {
     if (!WasInForce(span)) continue;
@@ -114,7 +134,7 @@ Json NoticedJson(const Strike& strike, const ServiceTimes& node, int64_t well, i
   return {
       {"first-error-ms", Elapsed(strike.begun, node.FirstErrorSince(strike.begun), strike.healed)},
       {"recovery-ms", Elapsed(strike.healed, again)},
-      {"longest-gap-ms", Ms(node.LongestSilence(strike.begun, end).length)}};
+      {"longest-gap-ms", Ms(node.LongestSilence(AskedAt(strike), end).length)}};
 }
 
 Json FaultJson(const Strike& strike, const std::vector<ServiceTimes>& nodes,
@@ -140,6 +160,40 @@ Json FaultJson(const Strike& strike, const std::vector<ServiceTimes>& nodes,
     json["nodes"][names[n]] = NoticedJson(strike, nodes[n], 0, until);
   }
   return json;
+}
+
+/// A store may go on serving reads while it takes no writes, as under synchronous replication.
+void AddWriteGaps(const History& history, const std::vector<Strike>& strikes, int64_t any_gap,
+                  CheckResult* result) {
+  const OkTimes writes(history, true);
+  if (writes.empty()) return;
+  Json& faults = result->data["faults"];
+  for (size_t i = 0; i < faults.size(); ++i) {
+    const auto next = std::ranges::upper_bound(strikes.begin() + std::ptrdiff_t(i) + 1,
+                                               strikes.end(), strikes[i].healed, {}, AskedAt);
+    const int64_t until = next == strikes.end() ? INT64_MAX : AskedAt(*next);
+    faults[i]["write-gap-ms"] = Ms(writes.Longest(AskedAt(strikes[i]), until).length);
+  }
+  const int64_t gap = writes.Longest(INT64_MIN, INT64_MAX).length;
+  result->data["write-gap-ms"] = Ms(gap);
+  if (strikes.empty() || gap < any_gap + 2 * kShortestSilence) return;
+  result->reason += "; no write was acknowledged for " + Duration(gap);
+}
+
+/// Cleave opens no more connections to a user's store while many of its sessions hang there.
+std::string OwnRefusals(const History& history) {
+  const ValueTable& values = history.values();
+  const ValueId symbol = values.FindString("sessions-hang");
+  if (symbol == kNoValue) return "";
+  const auto refused = std::ranges::count_if(history.errors(), [&](ValueId error) {
+    return values.IsList(error) && std::ranges::count(values.Elements(error), symbol) > 0;
+  });
+  if (2 * refused <=
+      std::ranges::count(history.operations(), Outcome::kFail, &Operation::outcome)) {
+    return "";
+  }
+  return "; Cleave itself held back " + NumberOf("operation", refused) +
+         " while writes hung, so reads may have been possible";
 }
 
 }  // namespace
@@ -170,7 +224,8 @@ CheckResult CheckAvailability(const History& history, const CheckOptions&) {
   for (ServiceTimes& node : nodes) node.Sort();
   end = EndOfAsking(history, nodes[0], begin, end);
   const std::vector<FaultSpan> spans = FaultSpans(history);
-  const std::vector<Strike> strikes = Strikes(spans, nodes, end);
+  const size_t awaited = OnlyLeadersAnswer(history, nodes, spans) ? 1 : nodes.size();
+  const std::vector<Strike> strikes = Strikes(spans, std::span(nodes).first(awaited), end);
   Json faults = Json::array();
   for (size_t i = 0; i < strikes.size() && i < kMostFaults; ++i) {
     faults.push_back(FaultJson(strikes[i], nodes, history.node_names(), end));
@@ -199,6 +254,8 @@ CheckResult CheckAvailability(const History& history, const CheckOptions&) {
     result.reason += "; only the first " + NumberOf("fault", kMostFaults) + " have figures";
   }
   nodes.clear();  // makes room for the latencies
+  AddWriteGaps(history, strikes, gap.length, &result);
+  result.reason += OwnRefusals(history);
   result.data["latency-ms"] = LatencyByFault(history, end, strikes);
   return result;
 }

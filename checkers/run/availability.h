@@ -11,6 +11,8 @@ namespace cleave {
 ///   alone             whether no other fault was in force before it was healed
 ///   first-ok-ms       from the fault to the first ok operation that was called during it; null if
 ///                     nothing succeeded until the fault stopped
+///   write-gap-ms      the longest time without an acknowledged write, from the start of the
+///                     injection until the next fault; also for the whole run
 ///   all-recovered-ms  from the heal until each node that had served before had served again
 ///
 /// For each fault and node, and for all nodes together:

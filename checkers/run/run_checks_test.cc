@@ -75,7 +75,7 @@ TEST(Availability, ReportsTheLongestGapPerNodeAndFault) {
   const CheckResult result = CheckAvailability(ParseNotation(kKill), {});
   const Json& fault = result.data["faults"][0];
   // n1 had no answer at all until it had recovered; n2 one, 104 ms after the fault.
-  EXPECT_EQ(fault["nodes"]["n1"]["longest-gap-ms"], 768.0);
+  EXPECT_EQ(fault["nodes"]["n1"]["longest-gap-ms"], 769.0);
   EXPECT_EQ(fault["nodes"]["n2"]["longest-gap-ms"], 666.0);
   EXPECT_EQ(fault["longest-gap-ms"], 664.0);
 }

@@ -18,6 +18,7 @@
 #include "harness/cli/reading_options.h"
 #include "harness/controller/guess/guess_model.h"
 #include "harness/controller/judge/judge.h"
+#include "harness/controller/judge/judge_failovers.h"
 #include "harness/run/record/history_file.h"
 #include "harness/run/workload_error.h"
 #include "targets/registry.h"
@@ -45,6 +46,7 @@ struct CheckArguments {
   uint64_t memory_mib = 4096;
   bool json = false;
   bool execute_workload = false;
+  std::string max_rto, max_rpo;
 };
 
 /// A line for each format.
@@ -97,6 +99,7 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadO
   const std::string& model = arguments.model;
   const bool recorded = path != "-" && IsRun(path) && !MayBeFolder(read.format);
   RecordedRun run = recorded ? ReadRun(path) : RecordedRun{};
+  SetFailoverLimits(arguments.max_rto, arguments.max_rpo, model.empty(), &run);
   const auto file = IsWorkloadPath(model) ? LoadFor(run, model) : nullptr;
   const auto& judging = model.empty() ? run.workload : file;
   const bool own = judging && judging->HasOwnCheck();
@@ -253,6 +256,8 @@ void AddCheck(CLI::App& app, Action* action) {
                    "proscribe: G-single, lost-update, …")
       ->delimiter(',')
       ->allow_extra_args(false);
+  command->add_option("--max-rto", arguments->max_rto, "runs: as for `test`")->type_name("TIME");
+  command->add_option("--max-rpo", arguments->max_rpo, "runs: as for `test`")->type_name("LOSS");
   command->add_flag("--wfr-keys", options.wfr_keys,
                     "transactions: assume that a transaction which reads a key and then writes it "
                     "writes a later version");

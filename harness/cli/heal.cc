@@ -6,6 +6,7 @@
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
 #include "harness/controller/running/heal_store.h"
+#include "harness/controller/running/remote_plan.h"
 
 namespace cleave {
 namespace {
@@ -18,7 +19,7 @@ int HealMachinesAndStore(const std::string& cluster, const StoreHealing& store) 
   }
   bool healed = true;
   if (!cluster.empty()) {
-    const ClusterFile file = ReadClusterFile(cluster);
+    const ClusterFile& file = ClusterFileAt(cluster);
     healed = HealMachines(file, std::cout);
     if (file.running() && store.urls.empty()) {
       std::cout << "The store's keys and tables were not looked at: add --connect URL.\n";
@@ -50,6 +51,7 @@ void AddHeal(CLI::App& app, Action* action) {
       "Examples:\n  cleave heal --cluster hosts.json\n"
       "  cleave heal --connect postgresql://me@db1/scratch");
   command->callback([action, file, store] {
+    store->cluster = *file;
     *action = [file, store] { return HealMachinesAndStore(*file, *store); };
   });
 }

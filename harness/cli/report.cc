@@ -5,6 +5,7 @@
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
 #include "harness/controller/judge/judge.h"
+#include "harness/controller/judge/judge_failovers.h"
 #include "harness/run/record/run_directory.h"
 
 namespace cleave {
@@ -18,9 +19,10 @@ int Report(const std::string& directory) {
   const RecordedRun run = ReadRun(directory);
   const Json results = ReadJson(run.directory / "results.json");
   // A run that crashed was never judged. One of another tool may suggest no model to judge it by.
-  const std::vector<std::string> problems = results.is_null() && !CheckersOf(run).empty()
-                                                ? WriteResults(run, Judge(run, JudgesOf(run)))
-                                                : WriteReports(run, results);
+  const std::vector<std::string> problems =
+      results.is_null() && !CheckersOf(run).empty()
+          ? WriteResults(run, Judge(run, JudgesOf(run)))
+          : WriteReports(run, WithFailoverTable(run, results));
   for (const std::string& problem : problems) std::cerr << "cleave: " << problem << "\n";
   if (!problems.empty()) return 255;
   std::cout << (run.directory / "report.html").string() << "\n";

@@ -10,6 +10,7 @@
 #include "harness/controller/doctor/mechanisms.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/controller/plan/plan_actions.h"
+#include "harness/controller/plan/plan_failovers.h"
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/remote_look.h"
@@ -135,6 +136,7 @@ TestOptions ToTestOptions(const TestRequest& typed) {
     GoBeyondQuorum(&options.nemesis);
   }
   AddSequences(request, *target, &options);
+  ChooseForFailovers(request, *target, &options);
   if (!request.Has(&TestOptions::nemesis_interval)) {
     options.nemesis_interval = target->nemesis_interval > 0
                                    ? target->nemesis_interval

@@ -22,6 +22,7 @@
 #include "harness/controller/plan/controller_faults.h"
 #include "harness/controller/plan/plan_actions.h"
 #include "harness/controller/plan/plan_audit.h"
+#include "harness/controller/plan/plan_failovers.h"
 #include "harness/controller/plan/plan_overtime.h"
 #include "harness/controller/plan/plan_points.h"
 #include "harness/controller/plan/plan_refusals.h"
@@ -37,6 +38,7 @@
 #include "harness/run/asio.h"
 #include "harness/run/clients/large_values.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/first_nodes.h"
 #include "harness/run/record/log_times.h"
 #include "harness/run/record/write_record.h"
 #include "harness/run/test.h"
@@ -59,9 +61,9 @@ namespace {
 GeneratorPtr NemesisGeneratorOf(const Plan& plan, const Target& target, Cues* cues,
                                 const ActionBoard* actions, const PointBook* points) {
   const TestOptions& options = plan.options;
-  const auto roles = RolesOfNodes(plan.target->roles, options.nodes);
+  const auto roles = RolesOfRun(*plan.target, options);
   GeneratorPtr nemesis =
-      !options.schedule.empty()
+      !options.schedule.empty() || options.failovers > 0
           ? ReplayGenerator(plan.schedule, cues)
           : NemesisGenerator(options.nemesis, options.nodes, options.nemesis_interval, options.seed,
                              options.nemesis_overlap, roles, actions, points,
@@ -149,17 +151,19 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   Nemesis nemesis(*cluster, *target, plan.options.seed, directory.path() / "schedule.json", faults,
                   plan.schedule.names);
   nemesis.context().actions = &actions;
+  nemesis.SetMembers(plan.options.nodes, RolesOfRun(*plan.target, plan.options));
+  FirstNodes store(*cluster, plan.options.nodes);
   nemesis.KeepMajority(plan.way_back.guarded);
   Cues cues(io.get_executor(), plan.schedule, *cluster, *target, nemesis.names());
   cues.Watch(&actions);
   PointBook& points = nemesis.points();
   OpenPointBook(plan, &points);
   cues.Watch(&points);
-  if (!plan.schedule.faults.empty()) nemesis.Follow(&cues);
+  nemesis.Follow(&cues, !plan.schedule.faults.empty());
   TestSetup setup{.options = plan.options,
                   .version = CleaveVersion(),
                   .directory = directory,
-                  .cluster = *cluster,
+                  .cluster = store,
                   .target = *target,
                   .workload = plan.workload,
                   .nemesis = &nemesis,
@@ -190,10 +194,11 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
     setup.observe = [&cues](const Event& event) { cues.Take(event); };
   } else if (setup.nemesis_generator != nullptr) {
     setup.observe = [&gate](const Event& event) { gate.Take(event); };
-    setup.nemesis_generator = OnlyWhile(
-        [&] { return gate.Open() || WaitsInVain(*cluster, nemesis); }, setup.nemesis_generator);
+    setup.nemesis_generator = OnlyWhile([&] { return gate.Open() || WaitsInVain(store, nemesis); },
+                                        setup.nemesis_generator);
   }
-  SetUpSequences(io.get_executor(), *plan.target, &setup, &points);
+  SetUpSequences(io.get_executor(), *plan.target, &setup, &points,
+                 nemesis.context().Coordinators());
   SetUpSpareClients(&setup);
   SetUpAudit(plan, &setup);
   if (workload.set_up) workload.set_up(&setup);
@@ -205,6 +210,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
     directory.WriteFile(kRequestedSchedule, ToText(plan.schedule));
   const std::jthread log_times = WatchLogTimes(directory.path());
   const std::shared_ptr<Overtime> overtime = SetUpOvertime(plan, nemesis, &setup);
+  const std::unique_ptr<LeaderWatch> leaders = SetUpLeaderWatch(io.get_executor(), &cues, &setup);
   const std::jthread resources = WatchResources(directory.path());
   TestOutcome outcome = RunToEnd(io, setup);
   if (overtime && !overtime->Words().empty() && !plan.brief)
@@ -214,7 +220,8 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
       outcome.warnings.push_back(Redact(warning));
     }
   }
-  if (!cues.Waiting().empty()) outcome.warnings.push_back(cues.Waiting());
+  const bool stopped = !outcome.violation.empty() && !plan.options.keep_going;
+  if (!cues.Waiting().empty() && !stopped) outcome.warnings.push_back(cues.Waiting());
   if (!setup.excuse.empty() && (!outcome.error.empty() || !nemesis.Active().empty())) {
     outcome.warnings.push_back("the store may be down: " + setup.excuse);
   }
@@ -283,6 +290,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
 int RunInside(Plan plan, SharedText* path) {
   std::optional<asio::io_context> io(std::in_place, 1);
   std::unique_ptr<RemoteCluster> remote = ConnectCluster(*io, &plan);
+  ScheduleFailovers(&plan);
   RunDirectory directory(plan.options.store, plan.target->name, plan.options.workload);
   path->Set(directory.path());
   std::optional<OutliveCaller> to_clean_up;

@@ -157,7 +157,7 @@ Machine MachineOf(Json node, const Json& file, const std::filesystem::path& fold
 
 Json NodesOfFile(const Json& file) {
   const std::string form = FormOf(file, {"nodes", "ssh", "containers", "compose", "kubernetes"},
-                                  {"version", "controller", "services"});
+                                  {"version", "controller", "services", "coordinators", "proxies"});
   Demand(form == "compose" || !file.contains("services"), "\"services\" needs \"compose\"");
   if (form == "nodes") return file[form];
   const Keys services = file.contains("services") ? WordsAt(file, "services") : Keys{};
@@ -168,6 +168,45 @@ Json NodesOfFile(const Json& file) {
   for (const std::string& name : names)
     nodes.push_back({{form == "ssh" ? form : "container", name}});
   return nodes;
+}
+
+/// An entry is written like those of the file's form, or like one of "nodes". The "running" of the
+/// file names the store's process, so a member has none but its own.
+void AddMembers(Json file, const std::filesystem::path& folder, const char* key, const char* role,
+                ClusterFile* cluster) {
+  if (!file.contains(key)) return;
+  Demand(cluster->running(), std::string("\"") + key + "\" is for a store that is \"running\"");
+  Demand(file[key].is_array(), std::string("\"") + key + "\" must be a list");
+  file["running"] = true;
+  Json nodes = Json::array();
+  for (const Json& entry : file[key]) {
+    if (!entry.is_string()) {
+      nodes.push_back(entry);
+    } else if (file.contains("compose")) {
+      const Keys service = {entry.get<std::string>()};
+      for (const std::string& name :
+           ContainersOfProject(EngineOf(file), file["compose"], service)) {
+        nodes.push_back({{"container", name}});
+      }
+    } else {
+      nodes.push_back({{file.contains("containers") ? "container" : "ssh", entry}});
+    }
+  }
+  for (const Json& node : nodes) {
+    Machine member = MachineOf(node, file, folder);
+    const auto same = [&member](const Machine& other) { return other.label == member.label; };
+    if (cluster->whole_project) std::erase_if(cluster->machines, same);
+    Demand(std::ranges::none_of(cluster->machines, same) &&
+               std::ranges::none_of(cluster->members, same),
+           member.label + " is named twice");
+    Demand(!cluster->machines.empty(), "no container is left for the store");
+    Demand(!member.running.is_null(), member.label + " must be \"running\"");
+    member.role = role;
+    cluster->members.push_back(std::move(member));
+  }
+  for (size_t i = 0; i < cluster->machines.size(); ++i) {
+    cluster->machines[i].name = "n" + std::to_string(i + 1);
+  }
 }
 
 ClusterFile ClusterOfJson(const Json& file, const std::filesystem::path& folder) {
@@ -192,6 +231,8 @@ ClusterFile ClusterOfJson(const Json& file, const std::filesystem::path& folder)
       throw UsageError("node " + name + ": " + error.what());
     }
   }
+  AddMembers(file, folder, "coordinators", "coordinator", &cluster);
+  AddMembers(file, folder, "proxies", "proxy", &cluster);
   return cluster;
 }
 
@@ -207,7 +248,9 @@ ClusterFile ReadClusterFile(const std::filesystem::path& path) {
   try {
     return ClusterOfJson(file, absolute(path).parent_path());
   } catch (const UsageError& error) {
-    throw UsageError(path.string() + ": " + error.what() + "\n  see docs/cluster-files.md");
+    throw UsageError(
+        path.string() + ": " + error.what() + "\n  see " +
+        (file.contains("kubernetes") ? "docs/kubernetes.md" : "docs/cluster-files.md"));
   }
 }
 

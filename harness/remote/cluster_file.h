@@ -32,9 +32,15 @@ struct Machine {
   // What faults strike: see node_addresses.h and ForwardsOfContainer.
   std::vector<std::string> addresses = {};
   Json forwards = Json::array();
+  int direct_port = 0;    // of its server, if clients come through a load balancer
+  std::string role = {};  // "coordinator", "proxy" or "api-server"; "": it is a node of the store
+  bool spared = false;    // such a member, of which faults strike only the links
+  bool numbered = true;   // false: its name may be another one in a test
 
   /// "n1 (ssh db1)".
-  std::string Title() const { return name + " (" + label + ")"; }
+  std::string Title() const { return numbered ? name + " (" + label + ")" : label; }
+  /// It gets no agent. The others drop what they exchange with its `forwards`.
+  bool IsPeer() const { return exec.empty() && !role.empty(); }
 };
 
 struct ClusterFile {
@@ -43,6 +49,9 @@ struct ClusterFile {
   bool whole_project = false;   // of Compose, without "services"
   std::vector<std::string> left_out = {};  // its containers that are not the store
   std::string open_question = {};          // about that choice, for the confirmation
+  /// What faults reach and clients do not use. Peers come last. A run numbers them after its nodes.
+  std::vector<Machine> members = {};
+  std::vector<Machine> peers = {};  // those of a run's members that `machines` lacks
 
   /// The store runs already, on all machines.
   bool running() const { return !machines.front().running.is_null(); }

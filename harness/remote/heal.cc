@@ -1,6 +1,8 @@
 // See heal.h. Every agent replays the journal of the one before, so it is enough to start one.
 #include "harness/remote/heal.h"
 
+#include <algorithm>
+
 #include "harness/base/words.h"
 #include "harness/remote/container_node.h"
 #include "harness/remote/kubernetes/heal_pod.h"
@@ -38,7 +40,13 @@ asio::awaitable<void> VisitToHeal(asio::io_context& io, Machine machine, bool an
 
 bool HealMachines(const ClusterFile& file, std::ostream& out) {
   bool all = true;
-  for (const Machine& machine : file.machines) {
+  std::vector<Machine> machines = file.machines;
+  std::ranges::copy_if(file.members, std::back_inserter(machines),
+                       [](const Machine& member) { return !member.IsPeer(); });
+  for (size_t i = 0; i < machines.size(); ++i) {
+    Machine& machine = machines[i];
+    machine.name = "n" + std::to_string(i + 1);
+    machine.numbered = !file.whole_project;
     asio::io_context io;
     Machines visited;
     std::vector<std::string> done, failures;

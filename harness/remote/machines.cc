@@ -146,6 +146,7 @@ asio::awaitable<void> ForEachLink(Machines& machines,
 
 asio::awaitable<void> ConnectMachines(asio::io_context& io, const ClusterFile& file,
                                       std::vector<std::string> mechanisms, Machines* machines) {
+  machines->peers = file.peers;
   for (const Machine& machine : file.machines) {
     machines->links.push_back(std::make_unique<AgentLink>(io, machine));
     machines->facts[machine.name] = nullptr;  // fixes the order
@@ -171,7 +172,10 @@ asio::awaitable<void> ConnectMachines(asio::io_context& io, const ClusterFile& f
 }
 
 void SendPaths(Machines& machines) {
-  const Json nodes = NodesOfSession(machines);
+  Json nodes = NodesOfSession(machines);
+  for (const Machine& peer : machines.peers) {
+    nodes.push_back({{"addresses", Json::array()}, {"forwards", peer.forwards}});
+  }
   for (const auto& link : machines.links) {
     if (!link->connected() || link->opened().at("lacks").contains("network")) continue;
     link->Send("paths", nodes);

@@ -14,6 +14,7 @@ struct Machines {
   std::vector<std::unique_ptr<AgentLink>> links = {};
   std::vector<std::string> controller = {};   // its addresses, as the machines see it
   std::vector<std::string> ssh_clients = {};  // where the logins came from, e.g. a jump host
+  std::vector<Machine> peers = {};            // they follow the links as nodes
   Json facts = Json::object();                // of each node, for test.json
 };
 

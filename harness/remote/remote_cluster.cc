@@ -12,9 +12,21 @@
 #include "harness/remote/remote_network.h"
 #include "harness/remote/remote_node.h"
 #include "harness/remote/store_limits.h"
+#include "harness/run/nodes/named_cluster.h"
 #include "harness/run/run_until_done.h"
 
 namespace cleave {
+namespace {
+
+/// See Machine::IsPeer. Only partitions reach it.
+class PeerNode : public NamedNode {
+ public:
+  using NamedNode::NamedNode;
+  bool Running() const override { return true; }
+  void Resume() override {}
+};
+
+}  // namespace
 
 RemoteCluster::RemoteCluster(asio::io_context& io, const ClusterFile& file,
                              std::vector<std::string> mechanisms)
@@ -43,6 +55,7 @@ RemoteCluster::RemoteCluster(asio::io_context& io, const ClusterFile& file,
 
 std::string RemoteCluster::WhyNot(const std::string& mechanism) const {
   for (const auto& link : machines_.links) {
+    if (link->machine().spared && mechanism != "network" && mechanism != "packet sockets") continue;
     const std::string why = link->opened().at("lacks").value(mechanism, "");
     if (!why.empty()) return link->machine().Title() + ": " + why;
   }
@@ -65,6 +78,10 @@ void RemoteCluster::MakeNodes(const std::filesystem::path& run_directory) {
     }
     nodes_.push_back(std::make_unique<RemoteNode>(
         *link, logs, machine.private_network ? std::vector<std::string>() : admitted));
+  }
+  for (const Machine& peer : machines_.peers) {
+    nodes_.push_back(
+        std::make_unique<PeerNode>(peer.name, "", absolute(run_directory) / "nodes" / peer.name));
   }
   SendPaths(machines_);  // A ContainerNode has found its forwards.
   RunUntilDone(io_, ForEachLink(machines_, [](AgentLink& link) { return link.Settle(); }));

@@ -92,6 +92,10 @@ class RemoteNetwork : public Network {
         for (const Json& link : said.at(kind)) links.push_back(link.get<Link>());
       }
     }
+    // What goes to a peer is dropped by its sender, whose agent has got the same request.
+    std::ranges::copy_if(asked_[kind], std::back_inserter(links), [&](const Link& link) {
+      return kind == kCut && link.second >= std::ssize(machines_.links);
+    });
     std::ranges::sort(links);
     return links;
   }

@@ -20,6 +20,8 @@ class ActionBoard;
 class ClientRelay;
 class CommandGuard;
 
+inline constexpr char kProxyRole[] = "proxy";
+
 struct FaultContext {
   Cluster& cluster;
   Target& target;
@@ -28,6 +30,18 @@ struct FaultContext {
   ClientRelay* clients = nullptr;
   CommandGuard* commands = nullptr;
   ActionBoard* actions = nullptr;
+  /// The role of each node at the end of the cluster that is not the store's: a coordinator or a
+  /// proxy. No shape chooses these.
+  std::map<std::string, std::string> members = {};
+
+  int StoreNodes() const { return static_cast<int>(cluster.nodes().size() - members.size()); }
+  std::vector<std::string> Coordinators() const {
+    std::vector<std::string> names;
+    for (const auto& [name, role] : members) {
+      if (role != kProxyRole) names.push_back(name);
+    }
+    return names;
+  }
 };
 
 /// Breaks the cluster in one way, and proves it.

@@ -37,6 +37,12 @@ void ReadChecker(const Json& checker, RunAttempt* attempt) {
     attempt->p50 = FigureAt(At(At(total, "latency-ms"), "ok"), "p50");
     attempt->p99 = FigureAt(At(At(total, "latency-ms"), "ok"), "p99");
   }
+  if (name == "failovers") {
+    for (const Json& row : ListAt(At(checker, "data"), "rows")) {
+      attempt->rto = std::max(attempt->rto, FigureAt(row, "writes-down-ms"));
+      attempt->rpo = std::max(attempt->rpo, FigureAt(row, "lost"));
+    }
+  }
   if (verdict != "invalid") return;
   std::set<std::tuple<std::string, std::string, std::string>> seen;
   bool logged = false;

@@ -47,6 +47,8 @@ void AttemptMembers(auto& attempt, const auto& visit) {
   visit("p50_ms", attempt.p50);
   visit("p99_ms", attempt.p99);
   visit("recovery_ms", attempt.recovery);
+  visit("rto_ms", attempt.rto);
+  visit("rpo_writes", attempt.rpo);
 }
 
 void RunMembers(auto& run, const auto& visit) {

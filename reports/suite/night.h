@@ -49,6 +49,7 @@ struct RunAttempt {
   double p50 = -1, p99 = -1, recovery = -1;  // milliseconds; -1: not measured
   uint64_t ok = 0;                           // operations; nights of version 0.1 did not count them
   std::vector<std::string> warnings = {};    // that the store stays slow, or leaks
+  double rto = -1, rpo = -1;  // of the worst failover: milliseconds without writes; lost writes
 };
 
 /// What a run means for the night, from best to worst.

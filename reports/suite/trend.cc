@@ -13,11 +13,17 @@
 namespace cleave {
 namespace {
 
-constexpr std::array kTrendTitles = {"Failure rate", "Recovery time", "Latency, p50",
-                                     "Latency, p99"};
+constexpr std::array kTrendTitles = {"Failure rate",
+                                     "Recovery time",
+                                     "Latency, p50",
+                                     "Latency, p99",
+                                     "Writes down in a failover (RTO)",
+                                     "Writes lost in a failover (RPO)"};
+constexpr size_t kRtoFigure = 4, kRpoFigure = 5;
 constexpr size_t kMostChartedPoints = 20'000;  // tests × nights: about 10 MB of charts
 
 TrendUnit UnitOfFigure(size_t figure) {
+  if (figure == kRpoFigure) return TrendUnit::kCount;
   return figure == 0 ? TrendUnit::kShare : TrendUnit::kMilliseconds;
 }
 
@@ -42,8 +48,11 @@ TrendFigures FiguresOfTests(std::span<const TestDigest> tests) {
     figures.decided += test.decided();
   }
   figures.points = {FailureRate(figures.failures, figures.decided),
-                    Quartiles(tests, &RunAttempt::recovery), Quartiles(tests, &RunAttempt::p50),
-                    Quartiles(tests, &RunAttempt::p99)};
+                    Quartiles(tests, &RunAttempt::recovery),
+                    Quartiles(tests, &RunAttempt::p50),
+                    Quartiles(tests, &RunAttempt::p99),
+                    Quartiles(tests, &RunAttempt::rto),
+                    Quartiles(tests, &RunAttempt::rpo)};
   return figures;
 }
 
@@ -59,6 +68,8 @@ std::string TrendCharts(const std::vector<TrendNight>& nights, const std::string
                        : night.tests.contains(test) ? night.tests.at(test).points[figure]
                                                     : TrendPoint());
     }
+    const auto measured = [](const TrendPoint& point) { return point.value >= 0; };
+    if (figure >= kRtoFigure && std::ranges::none_of(points, measured)) continue;
     html += TrendChart(kTrendTitles[figure], UnitOfFigure(figure), labels, points);
   }
   return "<div class=\"trend\">" + html + "</div>";
@@ -82,12 +93,12 @@ std::string NightTable(const std::vector<TrendNight>& nights) {
                     night->undecided == 0 ? "" : Grouped(night->undecided),
                     Span("mark", TrendWords(all.points[0], TrendUnit::kShare))});
     for (size_t figure = 1; figure < all.points.size(); ++figure) {
-      rows.back().push_back(TrendValue(all.points[figure].value, TrendUnit::kMilliseconds));
+      rows.back().push_back(TrendValue(all.points[figure].value, UnitOfFigure(figure)));
     }
   }
-  return TableOfKnown(
-      {"Night", "Verdict", "Failed", "No verdict", "Failure rate", "Recovery", "p50", "p99"}, rows,
-      "The newest night comes first");
+  return TableOfKnown({"Night", "Verdict", "Failed", "No verdict", "Failure rate", "Recovery",
+                       "p50", "p99", "RTO", "RPO"},
+                      rows, "The newest night comes first");
 }
 
 std::string TrendsByTest(const std::vector<TrendNight>& nights) {

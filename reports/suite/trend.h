@@ -16,7 +16,7 @@ TrendPoint FailureRate(size_t failures, size_t runs);
 
 struct TrendFigures {
   size_t failures = 0, decided = 0;
-  std::array<TrendPoint, 4> points;  // failure rate, recovery time, p50, p99
+  std::array<TrendPoint, 6> points;  // failure rate, recovery time, p50, p99, RTO, RPO
 };
 
 /// All that the page needs of a night, so that a year of them fits into memory.

@@ -23,7 +23,7 @@ std::string ChartLabel(double x, double y, const char* anchor, const std::string
 
 /// A round number above all intervals, whose half is round too.
 double AxisEnd(const std::vector<TrendPoint>& points, TrendUnit unit) {
-  double highest = unit == TrendUnit::kShare ? 0.01 : 0.2;
+  double highest = unit == TrendUnit::kShare ? 0.01 : unit == TrendUnit::kCount ? 2 : 0.2;
   for (const TrendPoint& point : points) highest = std::max(highest, point.high);
   const double power = std::pow(10, std::floor(std::log10(highest)));
   return highest <= power ? power : 2 * power * std::ceil(highest / (2 * power));
@@ -34,6 +34,7 @@ double AxisEnd(const std::vector<TrendPoint>& points, TrendUnit unit) {
 std::string TrendValue(double value, TrendUnit unit) {
   if (value < 0) return "–";
   if (unit == TrendUnit::kMilliseconds) return ShortTime(value);
+  if (unit == TrendUnit::kCount) return Grouped(std::llround(value));
   char text[32];
   std::snprintf(text, sizeof text, "%.*g %%", value > 0.99 ? 4 : 2, value * 100);
   return text;

@@ -11,7 +11,7 @@ struct TrendPoint {
   double value = -1, low = -1, high = -1;
 };
 
-enum class TrendUnit : char { kShare, kMilliseconds };
+enum class TrendUnit : char { kShare, kMilliseconds, kCount };
 
 /// "4.2 %" or "41 ms"; "–" for a negative value.
 std::string TrendValue(double value, TrendUnit unit);

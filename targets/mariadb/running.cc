@@ -38,6 +38,7 @@ class RunningMariadb : public RunningSql {
       : RunningSql(options, MariadbStatements()), galera_(galera) {}
 
   bool ClientsFollowLeader() const override { return !galera_; }
+  const char* IdentityQuery() const override { return "SELECT CONCAT(@@hostname, @@server_id)"; }
 
   std::map<std::string, std::string> Access(const Node& node) const override {
     std::map<std::string, std::string> access = RunningSql::Access(node);

@@ -5,6 +5,7 @@
 #include "targets/postgres/clients.h"
 
 #include "targets/postgres/primary.h"
+#include "targets/served_by.h"
 #include "targets/sql/client.h"
 
 namespace cleave {
@@ -118,10 +119,14 @@ asio::awaitable<void> MakePostgresTables(SqlConnection& connection, const std::s
 
 std::unique_ptr<Client> MakePostgresClient(const PostgresClientOptions& options) {
   const auto primary = std::make_shared<PostgresPrimary>(options.server, options.other);
-  return MakeSqlClient(
+  std::unique_ptr<Client> client = MakeSqlClient(
       options.interface,
       {kPostgresStatements, [primary](auto& connection) { return primary->Connect(connection); },
        options.confirm_reads ? kConfirmation : ""});
+  if (options.other_node.empty()) return client;
+  return std::make_unique<ServedByClient>(std::move(client), [primary, node = options.other_node] {
+    return primary->UsesOther() ? node : "";
+  });
 }
 
 }  // namespace cleave

@@ -25,6 +25,7 @@ struct PostgresClientOptions {
   std::optional<PostgresServer> other;
   /// Reads, too, succeed only when the synchronous standby has everything that they have seen.
   bool confirm_reads = false;
+  std::string other_node = {};  // the name of the node of `other`
 };
 
 /// See MakeSqlClient.

@@ -23,6 +23,8 @@ class PostgresPrimary {
   /// is idle, or nullptr. Throws StoreError, "no-primary" if both servers are standbys. Then
   /// `connection` is nullptr, and no statement was sent that changes anything.
   asio::awaitable<void> Connect(std::unique_ptr<SqlConnection>& connection);
+  /// Whether that connection leads to the other server.
+  bool UsesOther() const { return asked_ != nullptr; }
 
  private:
   asio::awaitable<std::unique_ptr<SqlConnection>> Find(std::unique_ptr<SqlConnection> connection);

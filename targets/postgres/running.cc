@@ -33,6 +33,21 @@ class RunningPostgres : public RunningSql {
     AddPostgresAccess(std::move(url), access);
   }
 
+  const char* IdentityQuery() const override {
+    return "SELECT extract(epoch FROM pg_postmaster_start_time())";
+  }
+
+  /// A standby that cannot follow its primary still answers queries.
+  asio::awaitable<bool> Replicates(size_t server) override {
+    const SqlLogin login = {true};
+    const Connection connection = co_await LogIn(server, login);
+    const bool writable = co_await TakesWrites(*connection);
+    if (writable) co_return false;
+    const SqlReply receivers =
+        co_await AskServer(*connection, "SELECT count(*) FROM pg_stat_wal_receiver");
+    co_return receivers.Number() != 0;
+  }
+
   std::string WithContent() const override { return " CASCADE"; }
 
   void Configure(StoreUrl& url) override {

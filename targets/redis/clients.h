@@ -19,6 +19,7 @@ struct RedisClientOptions {
   /// Connects to the master, in the place of the sentinel. Throws a definite StoreError.
   std::function<asio::awaitable<std::unique_ptr<RedisConnection>>()> connect = {};
   std::string prefix = {};  // of every key
+  std::shared_ptr<std::string> master = nullptr;  // gets the address that the sentinel names
 };
 
 /// Makes a client that talks to the master which the sentinel names. Throws std::invalid_argument

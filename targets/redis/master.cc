@@ -104,6 +104,7 @@ asio::awaitable<void> RedisMaster::Connect() {
                      true);
   }
   master_ = std::move(connection);
+  if (options_.master) *options_.master = named_.address;
 }
 
 asio::awaitable<void> RedisMaster::Find() {

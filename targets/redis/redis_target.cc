@@ -16,6 +16,7 @@
 #include "targets/redis/running.h"
 #include "targets/redis/sentinel.h"
 #include "targets/releases/releases.h"
+#include "targets/served_by.h"
 #include "targets/transactions.h"
 #include "targets/tuning/tuning.h"
 
@@ -157,7 +158,11 @@ class RedisSentinel : public Target {
   }
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
-    return MakeRedisClient({interface_, {node.address(), kSentinelPort}, wait_});
+    RedisClientOptions options = {interface_, {node.address(), kSentinelPort}, wait_};
+    options.master = std::make_shared<std::string>();
+    return std::make_unique<ServedByClient>(MakeRedisClient(options), [this, at = options.master] {
+      return names_.contains(*at) ? names_.at(*at) : "";
+    });
   }
 
  private:

@@ -7,6 +7,7 @@
 #include "harness/base/environment.h"
 #include "targets/redis/clients.h"
 #include "targets/running_store.h"
+#include "targets/served_by.h"
 
 namespace cleave {
 namespace {
@@ -71,12 +72,16 @@ class RunningRedis : public RunningStore {
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
     const size_t own = IndexOf(node);
-    RedisClientOptions client = {.interface = options_.interface,
-                                 .sentinel = {},
-                                 .wait = std::stoi(options_.Flag("wait", "0")),
-                                 .connect = [this, own] { return ToMaster(own); },
-                                 .prefix = prefix_};
-    return WithReadsOnReplica(MakeRedisClient(client), [&] {
+    const auto found = std::make_shared<size_t>(own);
+    RedisClientOptions client = {
+        .interface = options_.interface,
+        .sentinel = {},
+        .wait = std::stoi(options_.Flag("wait", "0")),
+        .connect = [this, own, found] { return ToMaster(own, found.get()); },
+        .prefix = prefix_};
+    auto writer = std::make_unique<ServedByClient>(MakeRedisClient(client),
+                                                   [this, found] { return NodeBehind(*found); });
+    return WithReadsOnReplica(std::move(writer), [&] {
       client.wait = 0;
       client.connect = [this, own] { return ToReplica(own); };
       return MakeRedisClient(client);
@@ -133,9 +138,10 @@ class RunningRedis : public RunningStore {
         {"the server is a replica", "a replica that takes writes would lose them", AllowInfo()});
   }
 
-  asio::awaitable<Connection> ToMaster(size_t own) {
+  asio::awaitable<Connection> ToMaster(size_t own, size_t* found = nullptr) {
     Connection connection;
     const std::function<asio::awaitable<bool>(size_t)> is_master = [&](size_t server) {
+      if (found != nullptr) *found = server;
       return IsMaster(server, &connection);
     };
     co_await FindPrimary(own, is_master);

@@ -27,6 +27,7 @@ void RunningStore::FollowNodes() {
   for (const StoreUrl& url : urls_) first.push_back({url.host, url.port});
   follow_ = std::make_shared<std::function<void()>>([this, first] {
     for (size_t server = 0; server < first.size(); ++server) Follow(server, first[server]);
+    if (direct_ && direct_->follow_) (*direct_->follow_)();
   });
   for (const auto& node : cluster_->nodes()) {
     if (auto* moving = dynamic_cast<MovingNode*>(node.get())) moving->OnMove(follow_);

@@ -154,7 +154,10 @@ asio::awaitable<void> RunningStore::RequireRoom(size_t server) {
     findings_.Refuse(Hazard::kRoom, room.Words() + ", so a run could " + room.harm, room.remedy);
   }
   if (findings_.Allows(Hazard::kRoom)) co_return;
-  findings_.Notice("end the run early if the store comes near its " + room.name);
+  // After the question this is no news: a run that does end early says why.
+  if (cluster_ == nullptr) {
+    findings_.Notice("end the run early if the store comes near its " + room.name);
+  }
   with_limit_.push_back(server);
 }
 

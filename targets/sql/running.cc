@@ -5,6 +5,7 @@
 #include <cctype>
 
 #include "targets/client_parts.h"
+#include "targets/served_by.h"
 
 namespace cleave {
 namespace {
@@ -83,7 +84,10 @@ asio::awaitable<RunningSql::Connection> RunningSql::ToServer(size_t own, SqlLogi
     co_return co_await WithoutEffect(LogIn(own, login));
   }
   Connection connection;
-  const Fits fits = [&](size_t server) { return HasRole(server, login, &connection); };
+  const Fits fits = [&](size_t server) {
+    if (login.found != nullptr) *login.found = server;
+    return HasRole(server, login, &connection);
+  };
   asio::awaitable<void> search = login.to_replica ? FindReplica(own, fits) : FindPrimary(own, fits);
   co_await std::move(search);
   co_return connection;
@@ -91,9 +95,8 @@ asio::awaitable<RunningSql::Connection> RunningSql::ToServer(size_t own, SqlLogi
 
 /// The session of a client that gave up may hang in the server for long. Without the check, clients
 /// that connect again and again would fill the server.
-asio::awaitable<void> RunningSql::ConnectClient(size_t own, bool replica, Connection& connection) {
-  if (connection) co_return;
-  const SqlLogin login = {replica, abandoned_};
+asio::awaitable<void> RunningSql::OpenForClient(size_t own, SqlLogin login,
+                                                Connection& connection) {
   Connection opened = co_await ToServer(own, login);
   if (!MainPhaseEnded()) {
     const int64_t busy = co_await BusySessions(*opened);
@@ -110,13 +113,32 @@ asio::awaitable<void> RunningSql::ConnectClient(size_t own, bool replica, Connec
   connection = InSqlScope(scope_, std::move(opened));
 }
 
+/// A pooler may hand a connection to another server at any time, so the question is repeated.
+asio::awaitable<void> RunningSql::ConnectClient(size_t own, bool replica, Connection& connection,
+                                                Served* served) {
+  constexpr std::chrono::milliseconds kAskAgain{250};
+  if (!connection) {
+    *served = Served{own};
+    const SqlLogin login = {replica, abandoned_, &served->server};
+    co_await OpenForClient(own, login, connection);
+  }
+  const auto now = std::chrono::steady_clock::now();
+  if (!NeedsIdentities() || now < served->asked + kAskAgain) co_return;
+  served->asked = now;
+  const SqlReply identity = co_await AskServer(*connection, IdentityQuery());
+  served->identity = identity.Value().value_or("");
+}
+
 std::unique_ptr<Client> RunningSql::Open(Node& node, int32_t) {
   has_clients_ = true;
   const auto client = [this, own = IndexOf(node)](bool replica) {
-    const auto connect = [this, own, replica](Connection& connection) {
-      return ConnectClient(own, replica, connection);
+    const auto served = std::make_shared<Served>();
+    const auto connect = [this, own, replica, served](Connection& connection) {
+      return ConnectClient(own, replica, connection, served.get());
     };
-    return MakeSqlClient(options_.interface, {statements_, connect});
+    return std::make_unique<ServedByClient>(
+        MakeSqlClient(options_.interface, {statements_, connect}),
+        [this, served] { return NodeBehind(served->server, served->identity); });
   };
   return WithReadsOnReplica(client(false), [&] { return client(true); });
 }
@@ -234,6 +256,10 @@ asio::awaitable<int64_t> RunningSql::LeadingTerm(size_t server) {
   Connection connection;
   const SqlLogin login;
   const bool primary = co_await HasRole(server, login, &connection);
+  if (tells_identities_) {
+    const SqlReply identity = co_await AskServer(*connection, IdentityQuery());
+    if (identity.Value()) NoteIdentity(server, identity.Value().value_or(""));
+  }
   co_return primary ? 1 : 0;
 }
 

@@ -17,6 +17,7 @@ inline constexpr const char* kSqlWrites =
 struct SqlLogin {
   bool to_replica = false;
   std::shared_ptr<AbandonedSessions> abandoned = nullptr;  // only for the clients of a workload
+  size_t* found = nullptr;                                 // gets the server of ToServer
 };
 
 class RunningSql : public RunningStore {
@@ -50,6 +51,8 @@ class RunningSql : public RunningStore {
   virtual asio::awaitable<int64_t> BusySessions(SqlConnection&) { co_return 0; }
   /// Throws if the first table has got a neighbour that its first row would harm.
   virtual asio::awaitable<void> InspectFirstTable(SqlConnection&) { co_return; }
+  /// A query whose answer differs from server to server.
+  virtual const char* IdentityQuery() const = 0;
   /// A schema's name for statements.
   virtual std::string Quoted(const std::string& schema) const = 0;
   /// What follows DROP SCHEMA NAME, so that its content goes with it.
@@ -97,7 +100,15 @@ class RunningSql : public RunningStore {
   asio::awaitable<Connection> ToServer(size_t own, SqlLogin login);
   asio::awaitable<Connection> ToPrimary(size_t own) { return ToServer(own, SqlLogin()); }
   asio::awaitable<void> RequireConnectionsOf(SqlConnection& connection);
-  asio::awaitable<void> ConnectClient(size_t own, bool replica, Connection& connection);
+  /// The server of a client's connection.
+  struct Served {
+    size_t server = 0;
+    std::string identity = {};
+    std::chrono::steady_clock::time_point asked = {};
+  };
+  asio::awaitable<void> ConnectClient(size_t own, bool replica, Connection& connection,
+                                      Served* served);
+  asio::awaitable<void> OpenForClient(size_t own, SqlLogin login, Connection& connection);
   std::string CreateMark() const;
 
   const SqlStatements& statements_;

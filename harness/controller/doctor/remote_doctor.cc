@@ -70,6 +70,7 @@ int ExamineCluster(const std::filesystem::path& file, bool trials, bool yes) {
   ClusterFile machines = ClusterFileAt(file);
   if (trials && machines.running()) machines = WithProcesses(machines);
   if (machines.whole_project) {
+    for (Machine& machine : machines.machines) machine.numbered = false;
     std::cerr << "cleave: note: doctor knows no store, so it takes all containers of the project; "
                  "\"services\" in the cluster file names fewer\n";
   }

@@ -19,6 +19,7 @@
 #include "harness/controller/guess/guess_model.h"
 #include "harness/controller/guess/read_independent.h"
 #include "harness/controller/judge/judge_audit.h"
+#include "harness/controller/judge/judge_failovers.h"
 #include "harness/controller/judge/judge_recovery.h"
 #include "harness/controller/judge/judge_run.h"
 #include "harness/controller/judge/judge_unmodelled.h"
@@ -317,6 +318,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     AddEnd({test->error, test->interrupted, test->recovery, test->error_cause}, &judgement);
     AddRunChecks(run.history, &judgement, run.workload != nullptr);
     AddAudit(*test, run.history, &judgement);
+    AddFailovers(run.history, *test, &judgement);
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, test->options.value_size);
   }
@@ -449,7 +451,7 @@ std::string Summary(const Judgement& judgement, const History& history, size_t m
     text += "  " + result.checker + ": " + VerdictName(result.verdict) +
             (reason.empty() ? "" : " (" + reason + ")") + "\n";
     for (const std::string& note : Lint(result.data)) text += "    note: " + note + "\n";
-    text += AnomaliesText(result, history, max_anomalies);
+    text += FailoverText(result) + AnomaliesText(result, history, max_anomalies);
   }
   return text;
 }

@@ -10,6 +10,7 @@
 #include "harness/controller/plan/controller_faults.h"
 #include "harness/controller/plan/plan_actions.h"
 #include "harness/controller/plan/plan_audit.h"
+#include "harness/controller/plan/plan_failovers.h"
 #include "harness/controller/plan/plan_points.h"
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/controller/plan/repeat_command.h"
@@ -213,8 +214,10 @@ Schedule TakeFaultsFromSchedule(const TargetInfo& target, TestOptions* options) 
                      std::to_string(schedule.nodes) + " nodes: give --nodes " +
                      std::to_string(schedule.nodes));
   }
-  PutNodesForRoles(RolesOfNodes(target.roles, options->nodes), &schedule);
-  ValidateSchedule(schedule, options->nodes, options->schedule.string());
+  const std::vector<NodeRole> roles = RolesOfRun(target, *options);
+  PutNodesForRoles(roles, &schedule);
+  ValidateSchedule(schedule, std::max(options->nodes, static_cast<int>(roles.size())),
+                   options->schedule.string());
   std::set<std::string> faults;
   for (const ScheduledFault& fault : schedule.faults) {
     if (fault.after && fault.after->needs_snapshot && !target.knows_snapshots) {
@@ -285,9 +288,10 @@ Plan MakePlan(const TestOptions& options_given) {
   plan.workload = source.make(plan.options);  // It depends on the promise, and on a running store.
   RequireHarmless(*plan.target, plan.options, plan.workload);
   RequireNodes(*plan.target, plan.options);
-  if (const auto problem = ValidateNemesis(options.nemesis, options.nodes,
-                                           RolesOfNodes(plan.target->roles, options.nodes)))
+  if (const auto problem =
+          ValidateNemesis(options.nemesis, options.nodes, RolesOfRun(*plan.target, options)))
     throw UsageError(*problem);
+  RequireCountableLoss(plan);
   RequireActions(plan);
   RequireAudit(plan);
   PlanPoints(&plan);
@@ -298,7 +302,7 @@ Plan MakePlan(const TestOptions& options_given) {
 }
 
 std::unique_ptr<Target> MakeTarget(const Plan& plan) {
-  if (plan.options.running) return plan.target->connect.make(RunningTargetOptions(plan));
+  if (plan.options.running) return MakeRunningTarget(plan);
   TargetOptions options;
   options.bug = plan.options.bug;
   options.flags = WithReleaseFolder(*plan.target, plan.options.target_flags);

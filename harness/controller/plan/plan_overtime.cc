@@ -17,7 +17,7 @@ namespace {
 /// and the steps of a migration are exact.
 bool MustEndOnTime(const Plan& plan) {
   const TestOptions& options = plan.options;
-  return options.running || !options.schedule.empty() || options.ops > 0 ||
+  return options.running || !options.schedule.empty() || options.ops > 0 || options.failovers > 0 ||
          !plan.target->steps.empty();
 }
 

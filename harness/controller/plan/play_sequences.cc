@@ -119,7 +119,7 @@ void PlanSequences(const TargetInfo& target, TestOptions* options) {
 }
 
 void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& info, TestSetup* setup,
-                    const PointBook* points) {
+                    const PointBook* points, std::vector<std::string> coordinators) {
   if (!HasSequences(info, setup->options)) return;
   const auto question = [executor, setup](bool for_leader) -> SequenceStage::Question {
     return [=](std::function<void(const std::string&)> answer) {
@@ -139,6 +139,7 @@ void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& inf
     asio::post(executor, [mark = setup->mark, value] { mark(kSequenceEvent, value); });
   };
   stage.avoid = info.avoid;
+  stage.coordinators = std::move(coordinators);
   stage.actions = info.actions;
   if (points != nullptr) stage.hunting = [points] { return !points->busy.empty(); };
   PlayedSequences played = PlaySequences(setup->options, std::move(stage));

@@ -25,7 +25,7 @@ void PlanSequences(const TargetInfo& target, TestOptions* options);
 
 /// Replaces the setup's faults and its observer, if its options have sequences that can be played.
 void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& info, TestSetup* setup,
-                    const PointBook* points = nullptr);
+                    const PointBook* points = nullptr, std::vector<std::string> coordinators = {});
 
 /// Gives the setup its spare clients, if options and workload allow them.
 void SetUpSpareClients(TestSetup* setup);

@@ -57,6 +57,7 @@ std::vector<std::string> TargetWords(const std::string& target,
 }
 
 std::vector<std::string> FaultsByName(const TestOptions& options) {
+  if (options.failovers > 0) return {};  // Any of its faults will do.
   std::vector<std::string> faults = options.nemesis;
   for (const std::string& fault : ExpandPackages(options.packages, options.nodes)) {
     std::erase(faults, fault);
@@ -69,6 +70,7 @@ std::vector<std::string> ToCommand(const TestOptions& options) {
   said.connect = PublicStoreUrls(options.connect);
   said.nemesis = options.packages;
   for (const std::string& word : FaultsByName(options)) said.nemesis.push_back(word);
+  if (options.failovers > 0) said.nemesis = options.nemesis;
   if (said.nemesis.empty()) said.nemesis = {"none"};
   std::multimap<int, const TestOption*> rows;
   for (const TestOption& row : TestOptionTable()) rows.emplace(row.place, &row);

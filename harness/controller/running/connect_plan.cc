@@ -13,6 +13,7 @@
 #include "harness/base/suggest.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
+#include "harness/remote/cluster_file.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/logins/store_url.h"
 #include "harness/run/record/run_directory.h"
@@ -187,11 +188,30 @@ TargetOptions RunningTargetOptions(const Plan& plan) {
   return options;
 }
 
+std::unique_ptr<Target> MakeRunningTarget(const Plan& plan) {
+  TargetOptions options = RunningTargetOptions(plan);
+  std::unique_ptr<Target> target = plan.target->connect.make(options);
+  const int port = plan.machines ? plan.machines->machines[0].direct_port : 0;
+  auto* const store = dynamic_cast<RunningStore*>(target.get());
+  if (port == 0 || store == nullptr) return target;
+  for (std::string& text : options.urls) {
+    StoreUrl url = ParseStoreUrls(text).front();
+    url.host.clear();
+    url.port = static_cast<uint16_t>(port);
+    for (const char* place : {"host", "hostaddr", "port"}) url.parameters.erase(place);
+    text = url.Text();
+  }
+  const std::shared_ptr<Target> direct = plan.target->connect.make(options);
+  store->AskNodesThrough(std::dynamic_pointer_cast<RunningStore>(direct));
+  return target;
+}
+
 std::vector<std::string> ConnectActions(const Plan& plan) {
   const TestOptions& options = plan.options;
   if (!options.running) return {};
   std::ostringstream load;
   load << "connect " << options.concurrency << " clients to " << ServersOf(options) << " for ";
+  if (options.failovers > 0) load << "at most ";
   if (options.time_limit > 0) load << Duration(options.time_limit);
   if (options.time_limit == 0) load << options.ops << " operations";
   if (options.rate > 0) load << ", at up to " << options.rate << " operations a second";
@@ -202,6 +222,12 @@ std::vector<std::string> ConnectActions(const Plan& plan) {
     actions.push_back("run the client of " + plan.workload.client_file +
                       " with your login. Cleave tells it that place, and removes all that is "
                       "there at the end, but CANNOT keep it from touching other data");
+  }
+  if (options.failovers > 0) {
+    actions.push_back("cause " + std::to_string(options.failovers) +
+                      " FAILOVERS, each with a fault of up to " +
+                      Duration(options.failover_timeout) +
+                      ". Other clients may lose commits too, and another node may lead afterwards");
   }
   if (!CanLookBeforeRun(options)) {
     actions.emplace_back("check the store only after this question, and print what stays unknown");

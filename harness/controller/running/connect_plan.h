@@ -20,6 +20,10 @@ void PlanRunningStore(Plan* plan);
 /// The options for ConnectInfo::make.
 TargetOptions RunningTargetOptions(const Plan& plan);
 
+/// If one URL serves all nodes of a cluster, the store also gets a way to each node, to learn which
+/// one leads.
+std::unique_ptr<Target> MakeRunningTarget(const Plan& plan);
+
 /// What the run does to a running store, for RequireConsent. Empty if Cleave starts the store.
 /// In ConnectInfo::writes it fills {scope}, the URL's {prefix}, and {schema} with words for the
 /// place of tables.

@@ -6,6 +6,8 @@
 #include "harness/base/consent.h"
 #include "harness/base/suggest.h"
 #include "harness/controller/plan/plan.h"
+#include "harness/controller/running/remote_look.h"
+#include "harness/remote/look/machine_sight.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/run_until_done.h"
 #include "targets/dialects.h"
@@ -30,6 +32,24 @@ std::shared_ptr<const TargetInfo> TargetToHeal(const std::string& name, const St
   if (!target->connect.make) throw UsageError("target " + name + " tests no running store");
   if (url.scheme.empty() || schemes.empty() || takes_url(*target)) return target;
   throw UsageError("--connect: a URL of " + name + " begins with " + schemes.front() + "://");
+}
+
+/// As for `test`, a URL without a host stands for each of the store's machines.
+std::vector<StoreUrl> OnEachMachine(const StoreUrl& url, const StoreHealing& healing,
+                                    const TargetInfo& target) {
+  TestOptions options;
+  options.target = healing.target.empty() ? target.name : healing.target;
+  options.cluster = healing.cluster;
+  options.connect = healing.urls;
+  std::vector<StoreUrl> urls;
+  for (const auto& sight : LookAt(MachinesOfStore(options).machines)) {
+    std::string& host = urls.emplace_back(url).host = sight->machine().address;
+    if (host.empty() && !sight->addresses.empty()) host = sight->addresses[0];
+    if (!host.empty()) continue;
+    throw UsageError("cannot find the address of " + sight->machine().label +
+                     ": name a host in --connect");
+  }
+  return urls;
 }
 
 /// A target that has not connected yet, for the data of one run.
@@ -79,6 +99,10 @@ bool HealStore(const StoreHealing& healing, std::ostream& out) {
     url = InOwnDialect(url);
   }
   const std::shared_ptr<const TargetInfo> target = TargetToHeal(healing.target, urls.front());
+  const bool hostless = urls.size() == 1 && urls[0].host.empty() &&
+                        !urls[0].parameters.contains("host") &&
+                        !urls[0].parameters.contains("socket");
+  if (hostless && !healing.cluster.empty()) urls = OnEachMachine(urls[0], healing, *target);
   asio::io_context io;
   const std::shared_ptr<RunningStore> store = StoreToHeal(*target, urls, "cleave_");
   std::vector<Leftover> found;

@@ -13,6 +13,7 @@ struct StoreHealing {
   /// Runs of which the user knows that they have ended. One that is seen running stays even so.
   std::vector<std::string> ended = {};
   bool yes = false;
+  std::string cluster = {};  // the file whose machines a URL without a host stands for
 };
 
 /// Lists all runs that have data in the store, asks, and removes the data of the dead ones. Returns

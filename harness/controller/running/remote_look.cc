@@ -8,6 +8,7 @@
 #include "harness/base/safety_answer.h"
 #include "harness/base/suggest.h"
 #include "harness/controller/running/remote_plan.h"
+#include "harness/remote/kubernetes/pod_machines.h"
 #include "harness/remote/look/url_route.h"
 #include "targets/dialects.h"
 
@@ -94,14 +95,24 @@ bool AnswersAt(const std::set<uint16_t>& ports, MachineSight* sight, const Machi
   return sight->blind && sight->status == "running" && std::ranges::any_of(sight->exposed, wanted);
 }
 
+/// The ports of etcd, Consul, ZooKeeper and Redis Sentinel.
+const std::set<uint16_t> kPortsOfCoordinators = {2379, 8500, 2181, 26379};
+
 /// Leaves out the application and whatever else is not the store. A container that is down or
 /// paused may be a node if it has the store's image. If none is the store, its login says more.
-ClusterFile WithOnlyTheStore(ClusterFile file, const TargetInfo& target, const std::string& urls) {
+ClusterFile WithOnlyTheStore(ClusterFile file, const TargetInfo& target, const std::string& urls,
+                             bool find_coordinators) {
   const MachineSights sights = LookAt(file.machines);
   const std::vector<uint16_t> usual = UsualPorts(target);
   std::set<uint16_t> ports(usual.begin(), usual.end());
-  for (const RoutedUrl& url : RouteUrls(target, urls, sights)) {
-    ports.insert(url.route.ports.begin(), url.route.ports.end());
+  const std::vector<RoutedUrl> routed = RouteUrls(target, urls, sights);
+  // One URL for several servers leads to a load balancer, whose port is not the store's.
+  const auto serves = [&](const auto& sight) { return AnswersAt(ports, sight.get(), sights); };
+  const bool balanced = routed.size() == 1 && routed[0].route.machine &&
+                        !serves(sights[*routed[0].route.machine]) &&
+                        std::ranges::count_if(sights, serves) > 1;
+  for (const RoutedUrl& url : routed) {
+    if (!balanced) ports.insert(url.route.ports.begin(), url.route.ports.end());
   }
   std::set<std::string> services, images;
   for (const auto& sight : sights) {
@@ -116,11 +127,14 @@ ClusterFile WithOnlyTheStore(ClusterFile file, const TargetInfo& target, const s
   }
   if (services.empty()) return file;
   file.machines.clear();
+  int found = 0;
   for (const auto& sight : sights) {
     const bool unseen = sight->blind && images.contains(sight->image);
     if (unseen || services.contains(sight->service)) {
       Machine& machine = file.machines.emplace_back(sight->machine());
       machine.name = "n" + std::to_string(file.machines.size());
+    } else if (find_coordinators && AnswersAt(kPortsOfCoordinators, sight.get(), sights)) {
+      file.members.insert(file.members.begin() + found++, sight->machine())->role = "coordinator";
     } else {
       file.left_out.push_back(sight->machine().container);
     }
@@ -170,10 +184,19 @@ std::string ProcessOfSight(const MachineSight& sight) {
   return "process " + sight.pid + ", " + sight.command;
 }
 
+/// The port at which each server answers behind a load balancer; 0 if Cleave cannot ask them.
+int PortBehindProxy(const TargetInfo& target, const RoutedUrl& url, const Machine& machine) {
+  if (url.hostless || url.unix_socket || target.connect.schemes.empty()) return 0;
+  if (machine.running.contains("port")) return machine.running.value("port", 0);
+  if (url.route.machine && !url.route.ports.empty()) return url.route.ports[0];
+  return UsualPortOf(target.connect.schemes[0]);
+}
+
 void LookAfresh(Plan* plan) {
   TestOptions& options = plan->options;
   const ClusterFile& whole = MachinesOfStore(options);
   ClusterFile file = FirstMachines(options);
+  if (IsPod(file.machines[0]) && plan->target->roles.empty()) RefuseStrayPods(file);
   MachineSights sights = LookAt(file.machines);
   std::vector<RoutedUrl> urls = RouteUrls(*plan->target, options.connect, sights);
   const bool for_all = urls.size() < file.machines.size();
@@ -191,6 +214,7 @@ void LookAfresh(Plan* plan) {
     machine.running["serves"] = PortsOfStore(*plan, url, machine, i);
     if (!for_all) texts.push_back(url.url.Text());
     if (url.hostless) continue;
+    if (for_all) machine.direct_port = PortBehindProxy(*plan->target, url, machine);
     machine.url = url.url.PublicText();
     machine.url_is_checked = url.route.machine == i;
   }
@@ -202,14 +226,30 @@ void LookAfresh(Plan* plan) {
 
 const ClusterFile& MachinesOfStore(const TestOptions& options) {
   const ClusterFile& file = ClusterFileAt(options.cluster);
-  if (!file.whole_project || !file.running()) return file;
+  // A leader that keeps its coordinator keeps its lead, so --failovers looks for one.
+  const bool find = options.failovers > 0 && std::ranges::all_of(file.members, [](const auto& one) {
+                      return one.role == kProxyRole;
+                    });
+  const bool pods = IsPod(file.machines[0]);
+  if (!file.running() || !(pods ? find : file.whole_project)) return file;
   const std::shared_ptr<const TargetInfo> target = RequireTarget(options.target);
   if (!target->connect.make || !target->roles.empty()) return file;
   static std::map<std::string, ClusterFile> stores;
   const std::string key =
-      Join({absolute(options.cluster).string(), target->name, options.connect}, "\n");
-  if (!stores.contains(key)) stores[key] = WithOnlyTheStore(file, *target, options.connect);
-  return stores[key];
+      Join({absolute(options.cluster).string(), target->name, options.connect, find ? "find" : ""},
+           "\n");
+  if (stores.contains(key)) return stores[key];
+  if (!pods) return stores[key] = WithOnlyTheStore(file, *target, options.connect, find);
+  ClusterFile& store = stores[key] = file;
+  try {
+    store.members.push_back(ApiServerOf(file));
+  } catch (const std::runtime_error& error) {
+    store.open_question = std::string(
+                              "leave the way to the API server open, which may prevent "
+                              "failovers, because its address is unknown: ") +
+                          error.what();
+  }
+  return store;
 }
 
 void LookAtMachines(Plan* plan) {
@@ -217,9 +257,10 @@ void LookAtMachines(Plan* plan) {
   if (options.cluster.empty() || !options.running) return;
   // The rows of a suite mostly have the same machines, and a look takes a login on each.
   static std::map<std::string, std::pair<std::string, std::shared_ptr<const ClusterFile>>> seen;
-  const std::string key = Join(
-      {options.cluster.string(), options.target, std::to_string(options.nodes), options.connect},
-      "\n");
+  const std::string key =
+      Join({options.cluster.string(), options.target, std::to_string(options.nodes),
+            options.connect, options.failovers > 0 ? "failovers" : ""},
+           "\n");
   if (!seen.contains(key)) {
     LookAfresh(plan);
     seen[key] = {options.connect, plan->machines};

@@ -57,8 +57,12 @@ void AddUrlActions(const std::vector<Machine>& machines, std::vector<std::string
   if (machines[0].url.empty() || machines.size() == 1) return;
   const auto same = [&](const Machine& machine) { return machine.url == machines[0].url; };
   if (std::ranges::all_of(machines, same)) {
-    return actions->push_back("reach all " + std::to_string(machines.size()) + " nodes through " +
-                              machines[0].url);
+    return actions->push_back(
+        "reach all " + std::to_string(machines.size()) + " nodes through " + machines[0].url +
+        (machines[0].direct_port == 0
+             ? ""
+             : ", and log in to each at its own address and port " +
+                   std::to_string(machines[0].direct_port) + " to learn which one leads"));
   }
   for (const Machine& machine : machines) {
     if (machine.url.empty()) continue;
@@ -110,6 +114,29 @@ ClusterFile FirstMachines(const TestOptions& options) {
                      options.cluster.string() + " names " + std::to_string(file.machines.size()));
   }
   file.machines.resize(nodes);
+  return file;
+}
+
+std::vector<NodeRole> RolesOfRun(const TargetInfo& target, const TestOptions& options) {
+  std::vector<NodeRole> roles = RolesOfNodes(target.roles, options.nodes);
+  if (options.cluster.empty()) return roles;
+  for (const Machine& member : MachinesOfStore(options).members) {
+    if (roles.empty()) roles.assign(options.nodes, {"store"});
+    roles.push_back({member.role, 1, false});
+  }
+  return roles;
+}
+
+ClusterFile WithMembers(ClusterFile file, const TestOptions& options) {
+  for (Machine& member : std::exchange(file.members, {})) {
+    member.name = "n" + std::to_string(file.machines.size() + file.peers.size() + 1);
+    const auto named = [&member](const std::string& word) {
+      const RequestedFault requested(word);
+      return requested.shape == member.role && FindFault(requested.fault)->package != "network";
+    };
+    member.spared = options.schedule.empty() && std::ranges::none_of(options.nemesis, named);
+    (member.IsPeer() ? file.peers : file.machines).push_back(std::move(member));
+  }
   return file;
 }
 
@@ -186,7 +213,21 @@ std::vector<std::string> ClusterActions(const Plan& plan) {
   std::erase_if(faults, [](const std::string& word) {
     return WorksOnController(*FindFault(RequestedFault(word).fault));
   });
-  return ClusterActions(MachinesOfPlan(plan), plan.target->name, faults);
+  std::vector<std::string> actions =
+      ClusterActions(MachinesOfPlan(plan), plan.target->name, faults);
+  const ClusterFile whole = WithMembers(MachinesOfPlan(plan), options);
+  for (const Machine& member : whole.machines) {
+    if (member.role.empty()) continue;
+    actions.push_back(
+        (IsPod(member) ? "add such a container to " + member.Title() : AgentAction(member)) +
+        ": it is a " + member.role + ", and faults may strike " +
+        (member.spared ? "its links" : "it"));
+  }
+  for (const Machine& peer : whole.peers) {
+    actions.push_back("let partitions cut pods off from " + peer.Title() +
+                      ", by rules in the pods");
+  }
+  return actions;
 }
 
 std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFile& file,
@@ -217,7 +258,7 @@ std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
 std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan) {
   TestOptions& options = plan->options;
   if (options.cluster.empty()) return nullptr;
-  auto cluster = ConnectFor(io, MachinesOfPlan(*plan), FaultsToEquip(*plan));
+  auto cluster = ConnectFor(io, WithMembers(MachinesOfPlan(*plan), options), FaultsToEquip(*plan));
   const size_t known = options.warnings.size();
   const std::string why = KeepPossibleFaults(
       [&](const FaultInfo& fault) { return WhyImpossibleOn(*cluster, fault); }, &options);

@@ -32,6 +32,13 @@ void TakeClusterFile(TestOptions* options);
 /// The first `options.nodes` machines of MachinesOfStore.
 ClusterFile FirstMachines(const TestOptions& options);
 
+/// The role of each node, followed by those of the cluster file's coordinators and proxies. Empty
+/// if there are no roles and no such members.
+std::vector<NodeRole> RolesOfRun(const TargetInfo& target, const TestOptions& options);
+
+/// Moves the members behind the machines, or among the peers.
+ClusterFile WithMembers(ClusterFile file, const TestOptions& options);
+
 /// For RequireConsent. The first is empty without --cluster.
 std::vector<std::string> ClusterActions(const Plan& plan);
 std::vector<std::string> ClusterActions(const ClusterFile& file, const std::string& server,

@@ -109,7 +109,8 @@ WayBack FindWayBack(const Plan& plan) {
   const TestOptions& options = plan.options;
   WayBack way;
   if (options.cluster.empty() || !options.running) return way;
-  const ClusterFile file = WithNeedsOfFaults(FirstMachines(options), options.nemesis);
+  const ClusterFile file =
+      WithNeedsOfFaults(WithMembers(FirstMachines(options), options), options.nemesis);
   std::vector<std::string> ending;
   for (const std::string& word : options.nemesis) {
     const FaultInfo& fault = *FindFault(RequestedFault(word).fault);
@@ -117,6 +118,7 @@ WayBack FindWayBack(const Plan& plan) {
   }
   if (ending.empty()) return way;
   std::vector<FaultRisk> risks = LookAtSettings(file);
+  std::erase_if(risks, [&](const FaultRisk& risk) { return file.machines[risk.machine].spared; });
   const Json& said = PodPart(file.machines[0].running, "needs_bootstrap");
   if (said == false || options.nodes == 1) {
     std::erase_if(risks, [](const FaultRisk& risk) { return risk.of_majority; });

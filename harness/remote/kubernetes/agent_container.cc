@@ -148,19 +148,26 @@ std::string WhyRankIsRefused(const Json& site, const std::string& rank, const st
                                     : "is refused: " + words);
 }
 
-/// "" if the pod listens on one of the store's ports, or if these are unknown.
-std::string WhyPodIsStranger(const Json& running, const Json& listening) {
+/// "" if the store's container listens on one of the store's ports, or if these are unknown. `own`
+/// has the ports of that container, or is null.
+std::string WhyPodIsStranger(const Json& running, const Json& listening, const Json& own) {
   Json wanted = Json::array();
   for (const Json& each : PodPart(running, "serves")) wanted.push_back(each.at("port"));
   if (running.contains("port")) wanted = Json::array({running.at("port")});
   const auto served =
       std::find_first_of(wanted.begin(), wanted.end(), listening.begin(), listening.end());
+  const bool sidecar = own.is_array() && std::find_first_of(wanted.begin(), wanted.end(),
+                                                            own.begin(), own.end()) == wanted.end();
+  if (served != wanted.end() && sidecar) {
+    return "another container than " + PodText(running, "pod/container") + " serves the port " +
+           DumpJson(*served) + R"(. Name the store's "container", or its "port" in "running")";
+  }
   if (wanted.empty() || served != wanted.end()) return "";
   return "it does not serve the store's port " + DumpJson(wanted[0]) +
          R"( on its address. Narrow the "selector", or give the store's "port" in "running")";
 }
 
-void SetPodLimits(AgentLink& link, const Json& pod, const Json& listening) {
+void SetPodLimits(AgentLink& link, const Json& pod, const Json& listening, const Json& own) {
   const Machine& machine = link.machine();
   const Json& site = machine.running.at("pod");
   const std::string container = PodText(site, "container");
@@ -182,7 +189,7 @@ void SetPodLimits(AgentLink& link, const Json& pod, const Json& listening) {
     link.Lacks(kOfDeletions, "--connect names its address, which would change");
   }
   link.Lacks(kOfDeletions, WhyNoDeletion(pod, container, disposable));
-  link.Lacks("process", WhyPodIsStranger(machine.running, listening));
+  link.Lacks("process", WhyPodIsStranger(machine.running, listening, own));
 }
 
 /// Returns what ReportFilesOfStore says. The agent's own container cannot see the store's
@@ -334,7 +341,9 @@ asio::awaitable<void> FindPodLimits(AgentLink& link) {
   auto ask = link.Call("listening-ports", nullptr);
   const Json listening = co_await std::move(ask);
   machine.running["pod"]["ports"] = listening;
-  SetPodLimits(link, pod, listening);
+  auto ask_own = link.Call("own-ports", nullptr);
+  const Json own = co_await std::move(ask_own);
+  SetPodLimits(link, pod, listening, own);
   co_await SetLimitsOfFiles(link, pod);
 }
 

@@ -22,7 +22,7 @@ std::string CurrentContext(const std::vector<std::string>& kubectl) {
 
 void CheckPodKeys(const Json& file) {
   const JsonReader top(file);
-  top.RequireKeys({"kubernetes", "version", "running"});
+  top.RequireKeys({"kubernetes", "version", "running", "coordinators", "proxies"});
   const JsonReader in = top.Part("kubernetes", file.at("kubernetes"));
   in.RequireKeys({"namespace", "selector", "image", "container", "context", "kubectl"},
                  {"namespace", "selector"});
@@ -84,9 +84,72 @@ ClusterFile ClusterOfPods(const Json& file) {
     in.Fail("kubectl has no current context: choose one, or name it as \"context\"");
   }
   kubectl.push_back("--namespace=" + in.Text("namespace"));
-  const std::string list =
-      KubectlNow(kubectl, {"get", "pods", "--selector=" + in.Text("selector"), "--output=json"});
-  return ClusterOfPodList(file, kubectl, context, TryParseJson(list));
+  const auto pods = [&](const Json& named) {
+    const std::string selector = "--selector=" + PodText(named, "kubernetes/selector");
+    const std::string list = KubectlNow(kubectl, {"get", "pods", selector, "--output=json"});
+    return ClusterOfPodList(named, kubectl, context, TryParseJson(list));
+  };
+  ClusterFile cluster = pods(file);
+  bool api_server = false;
+  for (const auto& [key, role] : {std::pair("coordinators", "coordinator"), {"proxies", "proxy"}}) {
+    if (!file.contains(key)) continue;
+    for (const std::string& word : JsonReader(file).Words(key, "a list of selectors", file[key])) {
+      api_server = api_server || word == kApiServer;
+      if (word == kApiServer) continue;
+      Json named = {{"kubernetes", file.at("kubernetes")}};
+      named["kubernetes"]["selector"] = word;
+      named["kubernetes"].erase("container");
+      for (Machine& member : pods(named).machines) {
+        if (std::ranges::count(cluster.machines, member.label, &Machine::label) +
+                std::ranges::count(cluster.members, member.label, &Machine::label) >
+            0) {
+          throw UsageError("two selectors match the " + member.label);
+        }
+        member.role = role;
+        cluster.members.push_back(std::move(member));
+      }
+    }
+  }
+  if (api_server) cluster.members.push_back(ApiServerOf(cluster));
+  return cluster;
+}
+
+/// Some networks put the server in the place of its service before the pod's rules see a packet.
+Machine ApiServerOf(const ClusterFile& file) {
+  const auto get = [&file](const std::string& kind) {
+    const std::string url = "/api/v1/namespaces/default/" + kind + "/kubernetes";
+    return TryParseJson(KubectlNow(file.machines[0].engine, {"get", "--raw", url}));
+  };
+  Machine peer = {.label = "the API server", .role = kApiServer};
+  const auto add = [&peer](const Json& address, const Json& ports) {
+    for (const Json& port : ports) peer.forwards.push_back(Json::array({address, port.at("port")}));
+  };
+  const Json service = get("services"), ends = get("endpoints");
+  for (const Json& ip : PodPart(service, "spec/clusterIPs"))
+    add(ip, PodPart(service, "spec/ports"));
+  for (const Json& subset : PodPart(ends, "subsets")) {
+    for (const Json& end : PodPart(subset, "addresses")) add(end.at("ip"), subset.at("ports"));
+  }
+  if (peer.forwards.empty()) throw std::runtime_error("the service kubernetes has no address");
+  return peer;
+}
+
+void RefuseStrayPods(const ClusterFile& file) {
+  const auto kind = [](const Machine& machine) {
+    const std::string name = PodText(machine.running, "pod/container");
+    std::string image = PodText(NamedPart(PodPart(machine.pod, "spec/containers"), name), "image");
+    image.erase(std::min(image.size(), image.find_first_of(":@", image.rfind('/') + 1)));
+    return std::pair(name, image);
+  };
+  for (const Machine& machine : file.machines) {
+    const auto own = kind(machine);
+    const auto strangers = std::ranges::count_if(file.machines, [&](const Machine& other) {
+      return kind(other).first != own.first && kind(other).second != own.second;
+    });
+    if (2 * strangers <= std::ssize(file.machines)) continue;
+    throw UsageError("the " + machine.label + " matches the \"selector\", but runs " + own.second +
+                     ", unlike most others\n  narrow the selector to the store's own pods");
+  }
 }
 
 ClusterFile ClusterOfPodList(const Json& file, const std::vector<std::string>& kubectl,
@@ -132,10 +195,11 @@ ClusterFile ClusterOfPodList(const Json& file, const std::vector<std::string>& k
 ClusterFile WithPodNeeds(ClusterFile file, const PodNeeds& needs) {
   for (Machine& machine : file.machines) {
     if (!IsPod(machine)) continue;
+    const bool struck = !machine.spared;
     machine.running["pod"]["needs"] = {{"network", needs.network},
-                                       {"cgroup", needs.pause || needs.kill},
-                                       {"kill", needs.kill},
-                                       {"deletion", needs.deletion}};
+                                       {"cgroup", struck && (needs.pause || needs.kill)},
+                                       {"kill", struck && needs.kill},
+                                       {"deletion", struck && needs.deletion}};
   }
   return file;
 }

@@ -30,4 +30,13 @@ ClusterFile WithPodNeeds(ClusterFile file, const PodNeeds& needs);
 std::vector<std::string> PodActions(const ClusterFile& file, const PodNeeds& needs);
 std::vector<std::string> PodFaultActions(const ClusterFile& file, const PodNeeds& needs);
 
+/// Among "coordinators", and as a role.
+inline constexpr char kApiServer[] = "api-server";
+/// A peer with the addresses at which pods reach it. Throws if kubectl may not read them.
+Machine ApiServerOf(const ClusterFile& file);
+
+/// Throws UsageError for a pod whose container and image are not those of most others, such as that
+/// of a backup with the store's label.
+void RefuseStrayPods(const ClusterFile& file);
+
 }  // namespace cleave

@@ -44,7 +44,7 @@ PodNode::PodNode(asio::io_context& io, AgentLink& link, std::filesystem::path lo
   create_directories(logs_);
   const Machine& machine = link.machine();
   RunUntilDone(io, GetPodInto(machine, &pod_));
-  if (machine.url.empty() && machine.running.contains("serves")) {
+  if ((machine.url.empty() || machine.direct_port != 0) && machine.running.contains("serves")) {
     ports_.emplace(io, link, PortsForClients(machine.running));
   }
   FollowContainer(RunningContainerId(pod_, Site("container")));

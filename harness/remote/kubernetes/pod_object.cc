@@ -143,7 +143,8 @@ std::string WhyNoDeletion(const Json& pod, const std::string& container,
   // Nobody can tell what an operator does. A ReplicaSet runs two servers on one volume for a while.
   if (owner != "StatefulSet") {
     return "it belongs to a " + owner +
-           ", and only a StatefulSet is known to give a successor the same name and data";
+           ", and only a StatefulSet is known to give a successor the same name and data. If you "
+           "know that it does, use --nemesis command --fault-inject 'kubectl delete pod …'";
   }
   const std::vector<WritableMount> mounts = DataMounts(pod, container);
   for (const WritableMount& mount : mounts) {

@@ -94,6 +94,15 @@ void AddRisksOfPod(const Machine& machine, std::vector<FaultRisk>* risks) {
                        "a deletion erases all other files", kRunAsStoreUser}});
   }
   const std::string no_kill = WhyNoKill(machine.pod, name, disposable);
+  // These are known before a container is added to the pod, which cannot be undone.
+  const std::string no_deletion = WhyNoDeletion(machine.pod, name, disposable);
+  if (PodPart(machine.running, "pod/needs/deletion") == true && !no_deletion.empty()) {
+    risks->push_back({kOfDeletions, SafetyAnswer::Yes(no_deletion), {}});
+  }
+  for (const char* fault : {"fault kill", "fault oom-kill"}) {
+    if (PodPart(machine.running, "pod/needs/kill") != true || no_kill.empty()) continue;
+    risks->push_back({fault, SafetyAnswer::Yes(no_kill), {}});
+  }
   if (container.contains("livenessProbe") && !no_kill.empty()) {
     risks->push_back({"fault pause",
                       SafetyAnswer::CannotTell("the container has a livenessProbe"),

@@ -5,11 +5,21 @@
 
 #include "harness/base/words.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/logins/store_url.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/workload_error.h"
 
 namespace cleave {
 namespace {
+
+/// As behind a load balancer.
+bool HasOneAddressForAll(const TestOptions& options) {
+  if (options.connect.empty() || options.nodes == 1) return false;
+  const std::vector<StoreUrl> urls = ParseStoreUrls(options.connect);
+  return std::ranges::all_of(urls, [&urls](const StoreUrl& url) {
+    return !url.host.empty() && url.Text() == urls[0].Text();
+  });
+}
 
 /// A slow store gets fewer writes.
 constexpr int64_t kTimeForUsedKeys = 5 * kSecond;
@@ -192,8 +202,9 @@ asio::awaitable<void> EndRecovery(const LastPhase& phase, const TestOptions& opt
       reachable = co_await phase.recovery.target.Ready(*node);
     }
   }
-  recovery->sees_nodes = !options.running || !options.cluster.empty();
-  if (!recovery->sees_nodes && !reachable) {
+  const bool only_connects = options.running && options.cluster.empty();
+  recovery->sees_nodes = !only_connects && !HasOneAddressForAll(options);
+  if (only_connects && !reachable) {
     recovery->excuses.emplace_back("the network between Cleave and the store may be down");
   }
 }

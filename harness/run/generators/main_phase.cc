@@ -90,7 +90,8 @@ GeneratorPtr MainGenerator(const TestOptions& options, GeneratorPtr clients, Gen
   OvertimeSource source;
   if (overtime) source = std::make_shared<OvertimeSource::element_type>(std::move(overtime));
   return std::make_shared<WhileFirst>(std::move(clients), gen::Nemesis(std::move(nemesis)),
-                                      options.rounds > 0, std::move(source));
+                                      options.rounds > 0 || options.failovers > 0,
+                                      std::move(source));
 }
 
 }  // namespace cleave

@@ -46,6 +46,10 @@ TestRecord Unusual() {
   o.command = {"cleave", "test", "etcd"};
   o.sequences = {"one"};
   o.rounds = 2;
+  o.failovers = 3;
+  o.failover_timeout = 13;
+  o.max_rto = 14;
+  o.max_rpo = "5s";
   o.keep_asking = true;
   o.fault_inject = "inject";
   o.fault_heal = "heal";

@@ -75,6 +75,12 @@ const std::vector<TestOption>& TestOptionTable() {
        "random order (default: usual, if no other option chooses faults)"},
       {"Faults", "rounds", &O::rounds, "", kOfNemesis | kEachRun, 9,
        "end the main phase when each sequence has run this many times"},
+      {"Faults", "failovers", &O::failovers, "", kOfNemesis | kEachRun, 90,
+       "cause this many failovers: by a crash, isolation, a switchover and a freeze, with and "
+       "without lagging replicas; --nemesis chooses among kill, pause and partition (defaults "
+       "then: --workload set, --rate 50, as much time as it takes)"},
+      {"Faults", "failover-timeout", &O::failover_timeout, "2m", kTime | kOfNemesis | kEachRun, 91,
+       "how long --failovers waits for a new leader, and then for the old one to follow it"},
       {"Faults", "nemesis-interval", &O::nemesis_interval, "",
        kTime | kOfNemesis | kEachRun | kAlways, 5,
        "mean time between a fault's start and stop (default: 5s, less in short runs; for a "
@@ -118,6 +124,12 @@ const std::vector<TestOption>& TestOptionTable() {
        "if it is not known to survive one; an audit that cannot be made gives the verdict unknown"},
       {"Verdict", "no-audit", &O::no_audit, "", 0, 81,
        "at the end, neither compare the replicas nor restart the nodes"},
+      {"Verdict", "max-rto", &O::max_rto, "0s", kTime, 92,
+       "the run is invalid if no write is acknowledged for longer after a fault; 0: no limit"},
+      {"Verdict", "max-rpo", &O::max_rpo, "", 0, 93,
+       "accept that each failover loses N acknowledged writes (100), or those of less than "
+       "this time (5s)",
+       "LOSS"},
       {"Verdict", "online", &O::online, "", kHasNo, 33,
        "check during the run (the default if the checker can: see `cleave list checkers`)"},
       {"Verdict", "keep-going", &O::keep_going, "", kEachRun, 34,

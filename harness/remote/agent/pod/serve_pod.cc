@@ -4,6 +4,7 @@
 #include <set>
 
 #include "harness/remote/agent/pod/container_cgroup.h"
+#include "harness/remote/agent/pod/port_owners.h"
 #include "harness/remote/agent/pod/tunnel.h"
 #include "harness/remote/agent/socket_table.h"
 #include "harness/remote/agent/store_identity.h"
@@ -75,6 +76,7 @@ void ServeStoreContainer(Agent& agent) {
     store->cgroup = ContainerCgroup::Find("/sys/fs/cgroup", store->id);
     return Json{{"found", !store->cgroup.path().empty()}, {"thawed", store->cgroup.Thaw()}};
   });
+  agent.Add("own-ports", [store](const Json&) { return PortsOfCgroup(store->cgroup.path()); });
   agent.Add("pause", [store, &agent](const Json&) {
     agent.journal().Record("freeze", store->cgroup.path());
     store->cgroup.Freeze();

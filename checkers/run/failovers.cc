@@ -1,0 +1,277 @@
+// See failovers.h.
+#include "checkers/run/failovers.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <unordered_map>
+#include <unordered_set>
+
+#include "checkers/final_reads.h"
+#include "harness/base/words.h"
+
+namespace cleave {
+namespace {
+
+constexpr int64_t kLatestSight = 3'000'000'000;  // the run asks for the leader at least so often
+constexpr int64_t kLongestAftermath = 30'000'000'000;  // of a fault that is healed
+
+using FailoversByTime = std::map<int64_t, Failover>;
+
+int64_t HealedAt(const FaultSpan& span) { return span.healed ? span.healed.time : INT64_MAX / 2; }
+
+/// The first of the overlapping faults that made `old` lose its lead at `time`; nullptr if no fault
+/// was near. Faults on that node come first, and those before `since` are used up.
+const FaultSpan* CauseOfChange(const std::vector<FaultSpan>& spans, const Leaders::Change& old,
+                               int64_t since, int64_t time) {
+  const auto asked = [](const FaultSpan& span) { return span.asked.time; };
+  const FaultSpan *own = nullptr, *other = nullptr;
+  for (auto span = std::ranges::lower_bound(spans, time, {}, asked); span != spans.begin();) {
+    if ((--span)->asked.time < since) break;
+    const bool near = HealedAt(*span) + kLongestAftermath > time;
+    if (near && other == nullptr && span->asked.time > old.time) other = &*span;
+    if (std::ranges::count(span->nodes, old.node) == 0) continue;
+    if (own == nullptr ? near : HealedAt(*span) > own->asked.time) own = &*span;
+  }
+  return own != nullptr ? own : other;
+}
+
+FailoversByTime BeginningsOfFailovers(const std::vector<FaultSpan>& spans, const Leaders& leaders,
+                                      const OkTimes& writes) {
+  FailoversByTime found;
+  int64_t busy = INT64_MIN;
+  for (const FaultSpan& span : spans) {
+    if (span.asked.time >= busy) found[span.asked.time].from = leaders.At(span.asked.time);
+    busy = std::max(busy, HealedAt(span));
+  }
+  int64_t since = INT64_MIN;
+  for (size_t i = 1; i < leaders.named().size(); ++i) {
+    const auto &old = leaders.named()[i - 1], &now = leaders.named()[i];
+    const FaultSpan* cause = CauseOfChange(spans, old, since, now.time);
+    const int64_t begin = cause != nullptr
+                              ? cause->asked.time
+                              : std::max(old.time, writes.LastBefore(now.time - kLatestSight));
+    Failover& failover = found[begin];
+    failover.from = old.node;
+    failover.to = now.node;
+    failover.changed = now.time;
+    since = std::max(begin + 1, now.time - kLatestSight);
+  }
+  return found;
+}
+
+void AddCauses(const std::vector<FaultSpan>& spans, FailoversByTime* found) {
+  std::map<int64_t, std::vector<std::string>> names;
+  for (const FaultSpan& span : spans) {
+    auto& [begin, failover] = *std::prev(found->upper_bound(span.asked.time));
+    if (std::ranges::count(names[begin], span.fault) == 0) names[begin].push_back(span.fault);
+    const int64_t stopped = span.stopped ? span.stopped.time : HealedAt(span);
+    failover.stopped = failover.healed == 0 ? stopped : std::min(failover.stopped, stopped);
+    failover.healed = std::max(failover.healed, HealedAt(span));
+    if (span.injected.contains("shape") && span.injected.at("shape") == "leader") {
+      failover.aimed = true;
+      if (failover.from.empty() && span.nodes.size() == 1) failover.from = span.nodes[0];
+    }
+    if (span.parameters.contains("cause") && span.parameters.at("cause").is_string()) {
+      failover.aimed = failover.planned = true;
+      failover.cause = span.parameters.at("cause");
+    }
+  }
+  const Failover* last = nullptr;  // with a fault
+  for (auto& [begin, failover] : *found) {
+    failover.begin = begin;
+    if (failover.cause.empty()) failover.cause = Join(names[begin]);
+    if (!failover.cause.empty()) last = &failover;
+    const bool near = last != nullptr && last->healed + kLongestAftermath > failover.changed;
+    if (failover.cause.empty()) failover.cause = near ? "after " + last->cause : "no fault";
+    if (failover.healed == 0) failover.healed = failover.changed;
+  }
+}
+
+/// Calls `take` with the key and the value of each add or append, or else of each read.
+template <class Take>
+void EachElementAccess(const History& history, const Operation& op, bool writes, Take take) {
+  const ValueTable& values = history.values();
+  if (op.outcome != Outcome::kOk) return;
+  if (op.function == (writes ? kAdd : kRead)) take(op.key, writes ? op.input : op.output);
+  if (op.function != kTxn || !values.IsList(op.output)) return;
+  for (const ValueId step : values.Elements(op.output)) {
+    if (!values.IsList(step) || values.Elements(step).size() != 3) continue;
+    const auto parts = values.Elements(step);
+    if (values.kind(parts[0]) != ValueKind::kString) continue;
+    if (values.AsText(parts[0]) == (writes ? "append" : "r")) take(parts[1], parts[2]);
+  }
+}
+
+/// The acknowledged operations of which the last final read lacks an element. Not set if no final
+/// read has returned a list.
+std::optional<std::vector<uint32_t>> LostElementWrites(const History& history) {
+  const ValueTable& values = history.values();
+  const auto ops = history.operations();
+  const Position final = FinalPhase(history);
+  std::unordered_map<uint32_t, std::pair<Position, std::unordered_set<ValueId>>> kept;  // by key
+  bool lists = false;
+  for (size_t i = ops.size(); i-- > 0 && ops[i].call > final;) {
+    EachElementAccess(history, ops[i], false, [&](uint32_t key, ValueId value) {
+      if (kept.contains(key) || (value != kNull && !values.IsList(value))) return;
+      const auto elements = value == kNull ? std::span<const ValueId>() : values.Elements(value);
+      kept[key] = {ops[i].call, {elements.begin(), elements.end()}};
+      lists = lists || value != kNull;
+    });
+  }
+  std::vector<uint32_t> lost;
+  bool any = false;
+  for (uint32_t i = 0; lists && i < ops.size(); ++i) {
+    EachElementAccess(history, ops[i], true, [&](uint32_t key, ValueId value) {
+      const auto read = kept.find(key);
+      if (read == kept.end() || ops[i].ret > read->second.first) return;
+      any = true;
+      if (!read->second.second.contains(value) && (lost.empty() || lost.back() != i)) {
+        lost.push_back(i);
+      }
+    });
+  }
+  return any ? std::optional(lost) : std::nullopt;
+}
+
+/// The index of the failover during which this time lies; 0 for an earlier time.
+size_t FailoverAt(const std::vector<Failover>& all, int64_t time) {
+  return std::max<size_t>(1,
+                          std::ranges::upper_bound(all, time, {}, &Failover::begin) - all.begin()) -
+         1;
+}
+
+/// A write is lost in the failover that deposes its server. That is the next one if the store was
+/// well when it acknowledged the write.
+void AddLosses(const History& history, bool nothing_lost, std::vector<Failover>* all) {
+  const auto lost = nothing_lost ? std::vector<uint32_t>() : LostElementWrites(history);
+  if (!lost) return;
+  for (Failover& failover : *all) failover.lost = 0;
+  for (const uint32_t i : *lost) {
+    const int64_t time = history.times()[i].ret;
+    const std::string& server = history.node_names()[history.nodes()[i]];
+    size_t index = FailoverAt(*all, time);
+    const Failover& during = (*all)[index];
+    const bool deposed = !during.to.empty() && server == during.from;
+    const bool well = time > during.healed || (!during.to.empty() && server == during.to);
+    if (well && !deposed && time >= during.begin && index + 1 < all->size()) ++index;
+    Failover& failover = (*all)[index];
+    failover.first_lost = failover.lost == 0U ? time : std::min(failover.first_lost, time);
+    failover.last_lost = std::max(failover.last_lost, time);
+    failover.lost = failover.lost.value_or(0) + 1;
+  }
+}
+
+/// Where followers pass writes on, the node that answers is not the one that took the write. Then
+/// only an old leader that is silent during its fault is known to take none.
+void AddTwoLeaders(const History& history, std::vector<Failover>* all) {
+  constexpr size_t kEnoughWrites = 10;
+  struct Seen {
+    int64_t first_of_new = INT64_MAX;
+    int64_t first_call_of_old = 0, last_of_old = 0;  // of the writes that began after that
+    bool old_during_fault = false;
+  };
+  std::vector<Seen> seen(all->size());
+  std::set<std::string> servers;  // before the first fault
+  size_t early = 0;
+  const WriteFilter writes(history);
+  for (size_t i = 0; i < history.operations().size(); ++i) {
+    if (!writes.Acknowledged(history.operations()[i])) continue;
+    const auto [call, ret] = history.times()[i];
+    const std::string& server = history.node_names()[history.nodes()[i]];
+    if (ret < all->front().begin) {
+      servers.insert(server);
+      ++early;
+      continue;
+    }
+    const size_t index = FailoverAt(*all, ret);
+    const Failover& failover = (*all)[index];
+    Seen& own = seen[index];
+    if (server == failover.to) own.first_of_new = std::min(own.first_of_new, ret);
+    if (server != failover.from) continue;
+    if (call > own.first_of_new && own.last_of_old == 0) own.first_call_of_old = call;
+    if (call > own.first_of_new) own.last_of_old = std::max(own.last_of_old, ret);
+    if (ret > failover.changed && ret < failover.stopped) own.old_during_fault = true;
+  }
+  const bool only_leader_answers = servers.size() == 1 && early >= kEnoughWrites;
+  for (size_t i = 0; i < seen.size(); ++i) {
+    Failover& failover = (*all)[i];
+    if (failover.to.empty()) continue;
+    if (only_leader_answers) {
+      failover.two_leaders = seen[i].last_of_old - seen[i].first_call_of_old;
+    } else if (failover.changed < failover.stopped && !seen[i].old_during_fault) {
+      failover.two_leaders = 0;
+    }
+  }
+}
+
+}  // namespace
+
+Leaders::Leaders(const History& history) {
+  for (const FaultEvent& event : history.faults()) {
+    const std::string& name = history.FunctionName(event.function);
+    if ((name != "leader" && name != "rejoined") || event.time == kNoTime) continue;
+    recorded_ = true;
+    const Json value = history.values().ToJson(event.value);
+    if (!value.contains("node") || !value.at("node").is_string()) continue;
+    const std::string node = value.at("node");
+    if (name == "rejoined") {
+      rejoined_.push_back({event.time, node});
+    } else if (named_.empty() || named_.back().node != node) {
+      named_.push_back({event.time, node});
+    }
+  }
+}
+
+std::string Leaders::At(int64_t time) const {
+  const auto next = std::ranges::upper_bound(named_, time, {}, &Change::time);
+  return next == named_.begin() ? "" : (next - 1)->node;
+}
+
+std::optional<int64_t> Leaders::Rejoined(const std::string& node, int64_t from,
+                                         int64_t until) const {
+  auto each = std::ranges::lower_bound(rejoined_, from, {}, &Change::time);
+  for (; each != rejoined_.end() && each->time < until; ++each) {
+    if (each->node == node) return each->time;
+  }
+  return std::nullopt;
+}
+
+std::vector<Failover> FindFailovers(const History& history, const Leaders& leaders,
+                                    bool nothing_lost) {
+  std::vector<FaultSpan> spans = FaultSpans(history);
+  std::erase_if(spans, [](const FaultSpan& span) {
+    return span.asked.time == kNoTime || (span.refused && !span.parameters.contains("cause"));
+  });
+  for (FaultSpan& span : spans) {
+    if (span.refused) span.healed = span.begun;
+  }
+  std::ranges::stable_sort(spans, {}, [](const FaultSpan& span) { return span.asked.time; });
+  if (spans.empty() && leaders.named().size() < 2) return {};
+  std::vector<Failover> all;
+  for (const bool only_writes : {true, false}) {  // one after the other, to save memory
+    const OkTimes times(history, only_writes);
+    if (only_writes) {
+      if (times.empty()) return {};
+      FailoversByTime found = BeginningsOfFailovers(spans, leaders, times);
+      AddCauses(spans, &found);
+      for (auto& [begin, failover] : found) all.push_back(std::move(failover));
+    }
+    for (size_t i = 0; i < all.size(); ++i) {
+      const int64_t until = i + 1 < all.size() ? all[i + 1].begin : INT64_MAX;
+      (only_writes ? all[i].writes : all[i].reads) = times.Longest(all[i].begin, until);
+    }
+  }
+  for (size_t i = 0; i < all.size(); ++i) {
+    Failover& failover = all[i];
+    const int64_t until = i + 1 < all.size() ? all[i + 1].begin : INT64_MAX;
+    const auto back = leaders.Rejoined(failover.from, failover.changed, until);
+    if (failover.to.empty() || !back) continue;
+    failover.back = *back - (*back > failover.healed ? failover.healed : failover.changed);
+  }
+  AddLosses(history, nothing_lost, &all);
+  AddTwoLeaders(history, &all);
+  return all;
+}
+
+}  // namespace cleave

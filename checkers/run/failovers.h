@@ -1,0 +1,59 @@
+// What each failover cost: how long the store was down (RTO), and which acknowledged writes it lost
+// (RPO). Everything comes from the history. Times are nanoseconds.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "checkers/run/write_times.h"
+#include "harness/history/faults/fault_spans.h"
+
+namespace cleave {
+
+/// The time from one fault to the next one that does not overlap it, or to the next change of the
+/// leader. A figure that is not set is unknown.
+struct Failover {
+  int64_t begin = 0;
+  std::string cause = {};
+  std::string from = {}, to = {};   // the old leader, "": unknown; the new one, "": none
+  bool aimed = false;               // the fault was meant for the leader
+  bool planned = false;             // by --failovers
+  int64_t changed = 0;              // when `to` was first seen to lead
+  int64_t stopped = 0, healed = 0;  // when its first fault was stopped, and its last one healed
+  Outage writes = {}, reads = {};   // an acknowledged write also ends an outage of reads
+  std::optional<uint64_t> lost = {};
+  int64_t first_lost = 0, last_lost = 0;    // when these were acknowledged
+  std::optional<int64_t> two_leaders = {};  // for how long both acknowledged writes
+  std::optional<int64_t> back = {};         // from the healing until the old leader followed
+};
+
+/// The "leader" events of a history.
+class Leaders {
+ public:
+  explicit Leaders(const History& history);
+
+  struct Change {
+    int64_t time;
+    std::string node;
+  };
+  /// The first leader, and then each one that differs from the one before it.
+  const std::vector<Change>& named() const { return named_; }
+  /// False for the runs of versions that did not ask.
+  bool recorded() const { return recorded_; }
+  /// "" if none was named yet.
+  std::string At(int64_t time) const;
+  std::optional<int64_t> Rejoined(const std::string& node, int64_t from, int64_t until) const;
+
+ private:
+  std::vector<Change> named_, rejoined_;
+  bool recorded_ = false;
+};
+
+/// Divides the main phase among its faults and changes of leader. So most entries of an ordinary
+/// run have no new leader. Lost writes are counted for sets and lists, from their last final read.
+/// With `nothing_lost`, a checker has shown that there are none. O(operations · log(faults)).
+std::vector<Failover> FindFailovers(const History& history, const Leaders& leaders,
+                                    bool nothing_lost);
+
+}  // namespace cleave

@@ -1,0 +1,132 @@
+// Makes runs whose failovers are known by construction, and compares what is found in them.
+#include "checkers/run/failovers.h"
+
+#include <gtest/gtest.h>
+
+#include "checkers/run/availability.h"
+#include "harness/base/random.h"
+#include "harness/history/notation.h"
+
+namespace cleave {
+namespace {
+
+/// Writes a history in the notation, in which each event takes a millisecond.
+struct FailoverScript {
+  void Fault(const char* type, const std::string& f, const Json& value) {
+    text += "nemesis: " + (type + (" " + f)) + " " + DumpJson(value) + "\n";
+    ++now;
+  }
+  void Wait(int64_t ms) {
+    text += "+" + std::to_string(ms) + "ms\n";
+    now += ms;
+  }
+  /// Returns when the last one was acknowledged.
+  int64_t Add(int64_t count, const std::string& node, bool lost = false) {
+    for (int64_t i = 0; i < count; ++i, now += 2) {
+      text += "p0@" + node + ": a" + std::to_string(++element) + " ok\n";
+      if (!lost) kept.push_back(element);
+    }
+    return now - 1;
+  }
+  History End(const std::string& node) {
+    Fault("info", "phase", {{"phase", "heal"}});
+    Fault("info", "phase", {{"phase", "final"}});
+    return ParseNotation(text + "p0@" + node + ": r=" + DumpJson(kept));
+  }
+
+  std::string text;
+  int64_t now = 0, element = 0;
+  Json kept = Json::array();
+};
+
+/// Appends a failover, and returns what it must cost, in milliseconds.
+Failover PlayFailover(const std::string& from, const std::string& to, Random& random,
+                      FailoverScript* script) {
+  Failover truth = {.cause = "kill", .from = from, .to = to};
+  const int64_t early = random.Between(0, 3), late = random.Between(0, 3);
+  const int64_t beside = random.Between(0, 2);
+  const Json nodes = {{"nodes", Json::array({from})}};
+  script->Add(early, from, true);
+  int64_t last = script->now;
+  script->Fault("invoke", "start-kill", nodes);
+  script->Fault("info", "start-kill", nodes);
+  if (late > 0) last = script->Add(late, from, true);
+  script->Wait(random.Between(600, 40'000));
+  const bool seen_first = random.Chance(0.5);
+  if (seen_first) script->Fault("info", "leader", {{"node", to}});
+  const int64_t first = script->Add(1, to);
+  truth.writes.length = first - last;
+  script->Add(beside, from, true);
+  truth.two_leaders = beside == 0 ? 0 : 2 * beside - 1;
+  truth.lost = early + late + beside;
+  if (!seen_first) script->Fault("info", "leader", {{"node", to}});
+  script->Fault("invoke", "stop-kill", nodes);
+  const int64_t healed = script->now;
+  script->Fault("info", "stop-kill", nodes);
+  script->Add(random.Between(1, 30), to);
+  truth.back = script->now - healed;
+  script->Fault("info", "rejoined", {{"node", from}});
+  script->Add(5, to);
+  return truth;
+}
+
+std::string CostOfFailover(const Failover& failover, int64_t unit) {
+  return DumpJson(
+      Json::array({failover.cause, failover.from, failover.to, failover.writes.length / unit,
+                   failover.lost.value_or(-1), failover.two_leaders.value_or(-unit) / unit,
+                   failover.back.value_or(-unit) / unit}));
+}
+
+TEST(Failovers, RandomRunsHaveTheCostsThatTheyWereMadeWith) {
+  for (uint64_t seed = 1; seed <= 300; ++seed) {
+    Random random(seed);
+    FailoverScript script;
+    std::vector<std::string> nodes = {"n1", "n2", "n3"}, wanted, found;
+    script.Fault("info", "leader", {{"node", nodes[0]}});
+    script.Add(20, nodes[0]);
+    for (int64_t left = random.Between(1, 5); left > 0; --left) {
+      const std::string from = nodes[0];
+      std::swap(nodes[0], nodes[random.Between(1, 2)]);
+      wanted.push_back(CostOfFailover(PlayFailover(from, nodes[0], random, &script), 1));
+    }
+    const History history = script.End(nodes[0]);
+    for (const Failover& failover : FindFailovers(history, Leaders(history), false)) {
+      found.push_back(CostOfFailover(failover, 1'000'000));
+    }
+    ASSERT_EQ(found, wanted) << script.text;
+  }
+}
+
+TEST(Failovers, ReadsDoNotHideAnOutageOfWrites) {
+  FailoverScript script;
+  script.Add(20, "n1");
+  script.Fault("invoke", "start-partition", Json::object());
+  script.Fault("info", "start-partition", Json::object());
+  for (int i = 0; i < 53; ++i) {
+    script.Wait(998);
+    script.text += "p0@n1: r=[]\n";
+  }
+  const History history = script.End("n1");
+  const Failover only = FindFailovers(history, Leaders(history), true).at(0);
+  EXPECT_EQ(only.writes.length, 53'001'000'000);
+  EXPECT_TRUE(only.writes.unfinished);
+  EXPECT_EQ(only.reads.length, 1'001'000'000);
+  const CheckResult availability = CheckAvailability(history, {});
+  EXPECT_EQ(availability.data["faults"][0]["write-gap-ms"], 53'001);
+  EXPECT_NE(availability.reason.find("no write was acknowledged for 53"), std::string::npos);
+}
+
+TEST(Failovers, AnOutageCountsFromTheStartOfASlowInjection) {
+  FailoverScript script;
+  script.Add(20, "n1");
+  script.Fault("invoke", "start-command", Json::object());
+  script.Wait(6000);
+  script.Fault("info", "start-command", Json::object());
+  script.Add(20, "n2");
+  const Json fault = CheckAvailability(script.End("n2"), {}).data["faults"][0];
+  EXPECT_EQ(fault["longest-gap-ms"], 6003);
+  EXPECT_EQ(fault["write-gap-ms"], 6003);
+}
+
+}  // namespace
+}  // namespace cleave

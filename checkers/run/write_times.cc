@@ -1,0 +1,73 @@
+// See write_times.h.
+#include "checkers/run/write_times.h"
+
+#include <algorithm>
+
+#include "workloads/types/data_types.h"
+
+namespace cleave {
+
+WriteFilter::WriteFilter(const History& history) : history_(history) {
+  for (const std::string& name : history.functions()) {
+    kinds_.push_back(OnlySomeCallsWrite(name)     ? Kind::kDepends
+                     : ChangesData(name, nullptr) ? Kind::kWrites
+                                                  : Kind::kReads);
+  }
+}
+
+bool WriteFilter::Acknowledged(const Operation& op) const {
+  if (op.outcome != Outcome::kOk) return false;
+  if (kinds_[op.function] != Kind::kDepends) return kinds_[op.function] == Kind::kWrites;
+  const ValueTable& values = history_.values();
+  if (op.input == kNoValue) return false;
+  if (op.function != kTxn) {
+    return ChangesData(history_.FunctionName(op.function), values.ToJson(op.input));
+  }
+  const auto writes = [&values](ValueId step) {
+    if (!values.IsList(step) || values.Elements(step).empty()) return false;
+    const ValueId name = values.Elements(step)[0];
+    return values.kind(name) != ValueKind::kString || values.AsText(name) != "r";
+  };
+  return values.IsList(op.input) && std::ranges::any_of(values.Elements(op.input), writes);
+}
+
+OkTimes::OkTimes(const History& history, bool only_writes) {
+  int64_t heal = INT64_MAX;
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != "phase" || event.time == kNoTime) continue;
+    const Json value = history.values().ToJson(event.value);
+    if (value.contains("phase") && value.at("phase") == "heal") heal = event.time;
+  }
+  const WriteFilter writes(history);
+  for (size_t i = 0; i < history.operations().size(); ++i) {
+    const Operation& op = history.operations()[i];
+    const auto [call, ret] = history.times()[i];
+    if (call == kNoTime || call > heal) continue;
+    begin_ = std::min(begin_, call);
+    end_ = std::max({end_, call, ret});
+    if (ret == kNoTime || op.outcome != Outcome::kOk) continue;
+    if (!only_writes || writes.Acknowledged(op)) times_.push_back(ret);
+  }
+  std::sort(times_.begin(), times_.end());
+}
+
+int64_t OkTimes::LastBefore(int64_t time) const {
+  const auto next = std::ranges::lower_bound(times_, time);
+  return next == times_.begin() ? begin_ : *(next - 1);
+}
+
+Outage OkTimes::Longest(int64_t from, int64_t until) const {
+  constexpr int64_t kNoChance = 500'000'000;
+  Outage longest;
+  from = std::max(from, begin_);
+  until = std::min(until, end_);
+  auto next = std::ranges::lower_bound(times_, from);
+  for (; next != times_.end() && *next < until; from = *next++) {
+    longest.length = std::max(longest.length, *next - from);
+  }
+  if (until <= from || until - from <= longest.length) return longest;
+  if (until - from < kNoChance) return {until - from, false};
+  return {(next == times_.end() ? end_ : *next) - from, next == times_.end()};
+}
+
+}  // namespace cleave

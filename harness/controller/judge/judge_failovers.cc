@@ -1,0 +1,262 @@
+// See judge_failovers.h.
+#include "harness/controller/judge/judge_failovers.h"
+
+#include <algorithm>
+
+#include "checkers/run/failovers.h"
+#include "checkers/words.h"
+#include "harness/base/duration.h"
+#include "harness/base/suggest.h"
+#include "nemesis/registry.h"
+#include "reports/failovers.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kMostFailoverRows = 1000, kMostPrintedRows = 12;
+
+Json FailoverJson(const Failover& failover) {
+  const auto ms = [](std::optional<int64_t> time) {
+    return time ? Json(static_cast<double>(*time) / 1e6) : Json();
+  };
+  const auto node = [](const std::string& name) { return name.empty() ? Json() : Json(name); };
+  return {{"cause", failover.cause},
+          {"at-ms", ms(failover.begin)},
+          {"from", node(failover.from)},
+          {"to", node(failover.to)},
+          {"writes-down-ms", ms(failover.writes.length)},
+          {"reads-down-ms", ms(failover.reads.length)},
+          {"unfinished", failover.writes.unfinished},
+          {"lost", failover.lost ? Json(*failover.lost) : Json()},
+          {"lost-ms", failover.lost ? ms(failover.last_lost - failover.first_lost) : Json()},
+          {"two-leaders-ms", ms(failover.two_leaders)},
+          {"back-ms", ms(failover.back)}};
+}
+
+/// How many faults took the leader away from the others.
+uint64_t FaultsOnLeader(const History& history, const Leaders& leaders) {
+  return std::ranges::count_if(FaultSpans(history), [&](const FaultSpan& span) {
+    const FaultInfo* info = FindFault(span.fault);
+    return info != nullptr && info->Has(kEndsServers | kSilencesNodes) && span.effective == true &&
+           std::ranges::count(span.nodes, leaders.At(span.asked.time)) > 0;
+  });
+}
+
+std::string LeaderWords(const Leaders& leaders) {
+  const auto& named = leaders.named();
+  if (named.empty()) return leaders.recorded() ? "no leader is known" : "no leader was recorded";
+  if (named.size() == 1) return named[0].node + " led throughout";
+  return "the leader changed " + NumberOf("time", named.size() - 1) + ", from " + named[0].node +
+         " at first to " + named.back().node + " at last";
+}
+
+/// The steps of the schedule that waited in vain.
+std::vector<Json> VainWaits(const History& history) {
+  std::vector<Json> waits;
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != "schedule") continue;
+    waits.push_back(history.values().ToJson(event.value));
+  }
+  return waits;
+}
+
+/// Adds an anomaly for each limit that the failover exceeds.
+void HoldToLimits(const Failover& failover, const TestOptions& options, CheckResult* result) {
+  const auto add = [&](const char* name, const std::string& what) {
+    if (++result->anomaly_count > kMostPrintedRows) return;
+    Anomaly& anomaly = result->anomalies.emplace_back();
+    anomaly.name = name;
+    anomaly.explanation =
+        "After the fault at " + Duration(failover.begin) + " (" + failover.cause + "), " + what;
+  };
+  if (options.max_rto > 0 && failover.writes.length > options.max_rto) {
+    add("rto-exceeded", "no write was acknowledged for " + Duration(failover.writes.length) +
+                            ", and --max-rto allows " + Duration(options.max_rto) + ".");
+  }
+  if (options.max_rpo.empty() || failover.lost.value_or(0) == 0) return;
+  const LossLimit limit = ParseLossLimit(options.max_rpo);
+  const int64_t span = failover.last_lost - failover.first_lost;
+  const uint64_t lost = failover.lost.value_or(0);
+  if (limit.writes >= 0 ? std::cmp_greater(lost, limit.writes) : span >= limit.time) {
+    add("rpo-exceeded", "the store lost " + NumberOf("acknowledged write", lost) + " of " +
+                            Duration(span) + ", and --max-rpo allows " + options.max_rpo + ".");
+  }
+}
+
+/// Not set if the run knows no leader, and nothing else is worth a row.
+std::optional<CheckResult> JudgeFailovers(const History& history, const TestRecord& test,
+                                          bool nothing_lost) {
+  const TestOptions& options = test.options;
+  const Leaders leaders(history);
+  const bool limits = options.max_rto > 0 || !options.max_rpo.empty();
+  if (options.nodes == 1 && !limits) return {};
+  // Old runs do not say who led, so every outage of writes may have been a failover.
+  const bool blind = !leaders.recorded();
+  CheckResult result;
+  result.checker = "failovers";
+  Json rows = Json::array();
+  int64_t longest = 0, failovers = 0;
+  uint64_t lost = 0;
+  bool counted = true;
+  for (const Failover& failover : FindFailovers(history, leaders, nothing_lost)) {
+    const uint64_t exceeded = result.anomaly_count;
+    HoldToLimits(failover, options, &result);
+    const bool loses = failover.lost.value_or(0) > 0 && (limits || blind || !failover.from.empty());
+    const bool suspect = blind && (failover.aimed || failover.writes.length >= kSecond);
+    if (failover.to.empty() && !failover.planned && !loses && !suspect &&
+        exceeded == result.anomaly_count) {
+      continue;
+    }
+    failovers += !failover.to.empty() && !failover.writes.unfinished;
+    longest = std::max(longest, failover.writes.length);
+    lost += failover.lost.value_or(0);
+    counted = counted && failover.lost;
+    if (rows.size() < kMostFailoverRows) rows.push_back(FailoverJson(failover));
+  }
+  if (leaders.named().empty() && rows.empty() && !limits && options.failovers == 0) return {};
+  result.reason = LeaderWords(leaders);
+  result.data["changes"] = std::max<size_t>(leaders.named().size(), 1) - 1;
+  if (!rows.empty()) {
+    result.reason += "; writes were down for up to " + Duration(longest);
+    result.data["writes-down-ms"] = static_cast<double>(longest) / 1e6;
+    if (counted) result.data["lost-writes"] = lost;
+    if (lost > 0) result.reason += ", and " + NumberOf("acknowledged write", lost) + " got lost";
+  }
+  const uint64_t hits = leaders.named().size() == 1 ? FaultsOnLeader(history, leaders) : 0;
+  if (hits > 0 && options.failovers == 0) {
+    result.data["warning"] = NumberOf("fault", hits) +
+                             " hit the leader, and it never changed, so no failover was tested. "
+                             "--failovers N keeps each fault until another node leads";
+  }
+  if (result.anomaly_count > 0) {
+    result.verdict = Verdict::kInvalid;
+  } else if (failovers < std::max<int64_t>(options.failovers, limits)) {
+    result.verdict = Verdict::kVacuous;
+    result.reason += "; " + std::to_string(failovers) + " of " +
+                     NumberOf("failover", std::max(options.failovers, 1)) + " came about";
+  } else if (!options.max_rpo.empty() && !counted) {
+    result.verdict = Verdict::kUnknown;
+    result.reason += "; without a final read, lost writes cannot be counted";
+  }
+  result.data["rows"] = std::move(rows);
+  return result;
+}
+
+/// A schedule that waits for a new leader is about the failover, so without one it tests nothing.
+std::optional<CheckResult> JudgeSchedule(const History& history, const TestRecord& test) {
+  const std::vector<Json> waits = VainWaits(history);
+  const bool cut_short = test.interrupted || (!test.violation.empty() && !test.options.keep_going);
+  if (waits.empty() || cut_short) return {};
+  CheckResult result;
+  result.checker = "schedule";
+  result.reason = NumberOf("step", waits.size()) + " waited in vain";
+  std::vector<std::string> texts;
+  for (const Json& wait : waits) {
+    texts.push_back(TextAt(wait, "waited"));
+    if (At(wait, "needed") == true) result.verdict = Verdict::kVacuous;
+  }
+  result.data["warning"] = Join(texts, "; ");
+  return result;
+}
+
+/// Whether the result has nothing against the store but elements that are lost.
+bool OnlyLosesElements(const CheckResult& result) {
+  return result.verdict == Verdict::kInvalid && result.data.contains("lost-elements") &&
+         result.data.contains("stable") && At(result.data, "lost") == result.anomaly_count;
+}
+
+}  // namespace
+
+LossLimit ParseLossLimit(const std::string& text) {
+  constexpr size_t kMostDigits = 15;
+  if (text.size() <= kMostDigits && text.find_first_not_of("0123456789") == std::string::npos) {
+    return {.writes = std::stoll(text)};
+  }
+  const bool time = std::isdigit(static_cast<unsigned char>(text[0])) && std::isalpha(text.back());
+  if (time) return {.time = ParseDuration(text)};
+  throw UsageError("--max-rpo must be a number of writes (100) or a time (5s), not '" + text + "'");
+}
+
+void AddFailovers(const History& history, const TestRecord& test, Judgement* judgement) {
+  std::vector<CheckResult>& results = judgement->results;
+  if (history.operations().empty() || results.empty()) return;
+  const std::optional<CheckResult> failovers = JudgeFailovers(
+      history, test,
+      results[0].verdict == Verdict::kValid && judgement->verdict != Verdict::kInvalid);
+  const bool bounded =
+      !test.options.max_rpo.empty() && failovers && failovers->data.contains("lost-writes") &&
+      std::ranges::count(failovers->anomalies, "rpo-exceeded", &Anomaly::name) == 0;
+  if (bounded && OnlyLosesElements(results[0])) {
+    results[0].verdict = Verdict::kValid;
+    results[0].reason += ", which --max-rpo accepts";
+    results[0].anomalies.clear();
+    results[0].anomaly_count = 0;
+    judgement->proven = "no failover lost more than --max-rpo " + test.options.max_rpo;
+    judgement->verdict = std::ranges::max(results, {}, &CheckResult::verdict).verdict;
+  }
+  for (const auto& result : {failovers, JudgeSchedule(history, test)}) {
+    if (!result) continue;
+    results.push_back(*result);
+    // A run that broke off has had no time for its failovers.
+    if (result->verdict == Verdict::kVacuous && (test.interrupted || !test.error.empty())) {
+      results.back().verdict = Verdict::kUnknown;
+    }
+    judgement->verdict = std::max(judgement->verdict, results.back().verdict);
+  }
+}
+
+void SetFailoverLimits(const std::string& rto, const std::string& rpo, bool as_run,
+                       RecordedRun* run) {
+  if (rto.empty() && rpo.empty()) return;
+  if (!run->test || !as_run) {
+    throw UsageError("--max-rto and --max-rpo need the directory of a run, and no --model");
+  }
+  if (!rto.empty()) run->test->options.max_rto = ParseDuration(rto);
+  if (rpo.empty()) return;
+  ParseLossLimit(rpo);
+  run->test->options.max_rpo = rpo;
+}
+
+Json WithFailoverTable(const RecordedRun& run, Json results) {
+  if (!run.test || ListAt(results, "checkers").empty() || Leaders(run.history).recorded() ||
+      !FailoverData(results).is_null()) {
+    return results;
+  }
+  const auto result = JudgeFailovers(run.history, *run.test, TextAt(results, "verdict") == "valid");
+  if (result) results["checkers"].push_back(ToJson(*result, run.history));
+  return results;
+}
+
+std::string FailoverText(const CheckResult& result) {
+  if (result.checker != "failovers" && result.checker != "schedule") return "";
+  const std::string warning = TextAt(result.data, "warning");
+  std::string text = warning.empty() ? "" : "    warning: " + warning + "\n";
+  const Json& rows = ListAt(result.data, "rows");
+  if (rows.empty()) return text;
+  std::vector<Row> lines = {
+      {"", "", "writes", "reads", "acknowledged", "two leaders", "old leader"},
+      {"cause", "leader", "down", "down", "writes lost", "took writes", "back after"}};
+  for (size_t i = 0; i < std::min(rows.size(), kMostPrintedRows); ++i) {
+    lines.push_back(FailoverCells(rows[i]));
+  }
+  const auto width = [](const std::string& cell) {
+    return static_cast<size_t>(
+        std::ranges::count_if(cell, [](char c) { return (c & 0xC0) != 0x80; }));
+  };
+  std::vector<size_t> widths(lines[0].size());
+  for (const Row& line : lines) {
+    for (size_t i = 0; i < line.size(); ++i) widths[i] = std::max(widths[i], width(line[i]));
+  }
+  for (const Row& line : lines) {
+    text += "  ";
+    for (size_t i = 0; i < line.size(); ++i) {
+      text += "  " + Printable(line[i]);
+      text += i + 1 < line.size() ? std::string(widths[i] - width(line[i]), ' ') : "\n";
+    }
+  }
+  if (rows.size() <= kMostPrintedRows) return text;
+  return text + "    and " + std::to_string(rows.size() - kMostPrintedRows) +
+         " more in the report\n";
+}
+
+}  // namespace cleave

@@ -1,0 +1,126 @@
+// See plan_failovers.h.
+#include "harness/controller/plan/plan_failovers.h"
+
+#include <algorithm>
+
+#include "harness/base/suggest.h"
+#include "harness/controller/judge/judge_failovers.h"
+#include "harness/controller/running/connect_plan.h"
+#include "harness/controller/running/remote_look.h"
+#include "harness/controller/running/remote_plan.h"
+#include "harness/remote/container_node.h"
+#include "harness/run/clients/outage_pacer.h"
+#include "nemesis/failovers/failover_schedule.h"
+
+namespace cleave {
+namespace {
+
+/// Each acknowledged add is in the final read, or it is lost. No other workload counts so exactly.
+constexpr char kCountingWorkload[] = "set";
+/// Failovers take minutes, and every read returns the whole set.
+constexpr double kRateOfFailovers = 50;
+constexpr int kMostFailovers = 1000, kMostWays = 6;
+
+std::vector<std::string> FaultsOfFailovers(const TargetInfo& target, const TestOptions& options) {
+  std::vector<std::string> faults;
+  if (!OnlyConnects(options)) faults = {"kill", "pause", "partition"};
+  const bool running =
+      OnlyConnects(options) || (!options.cluster.empty() && MachinesOfStore(options).running());
+  const auto switchover = std::ranges::find_if(target.actions, [&](const StoreAction& action) {
+    return IsSwitchover(action) && action.nodes <= options.nodes &&
+           (action.on_running_store || !running);
+  });
+  if (switchover != target.actions.end()) faults.push_back(switchover->name);
+  if (!options.fault_inject.empty()) faults.emplace_back("command");
+  return faults;
+}
+
+}  // namespace
+
+void ChooseForFailovers(const TestRequest& request, const TargetInfo& target,
+                        TestOptions* options) {
+  if (!options->max_rpo.empty()) {
+    ParseLossLimit(options->max_rpo);
+    options->online = false;  // It would stop at the first lost write.
+  }
+  const bool counts = std::ranges::count(target.offers, kCountingWorkload, &Offer::interface) > 0;
+  if (counts && !request.Has(&TestOptions::workload) &&
+      (options->failovers != 0 || !options->max_rpo.empty())) {
+    options->workload = kCountingWorkload;
+  }
+  if (options->failovers == 0) return;
+  if (options->failovers < 0 || options->failovers > kMostFailovers) {
+    throw UsageError("--failovers must be 0 to " + std::to_string(kMostFailovers));
+  }
+  if (options->failover_timeout == 0) throw UsageError("--failover-timeout must be more than 0");
+  for (const char* name : {"schedule", "sequences", "rounds", "calm", "during", "keep-asking"}) {
+    if (!request.Has(TestOptionNamed(name).member)) continue;
+    throw UsageError(std::string("--failovers has its own order of faults: leave out --") + name);
+  }
+  if (options->nodes < 2) {
+    throw UsageError(
+        "--failovers needs two nodes or more; behind a load balancer, name them with --cluster");
+  }
+  const std::vector<std::string> possible = FaultsOfFailovers(target, *options);
+  if (possible.empty()) {
+    throw UsageError("--failovers needs the store's machines (--cluster), or --fault-inject");
+  }
+  options->nemesis = request.Has(&TestOptions::nemesis) ? request.options().nemesis : possible;
+  for (const std::string& fault : options->nemesis) {
+    if (std::ranges::count(possible, fault) > 0) continue;
+    throw UsageError(UnknownWord("fault for --failovers", fault, possible));
+  }
+  options->packages.clear();
+  options->sequences.clear();
+  options->keep_asking = false;
+  options->keep_going = true;
+  if (!request.Has(&TestOptions::rate)) options->rate = kRateOfFailovers;
+  if (request.Has(&TestOptions::time_limit)) return;
+  const int64_t each = std::min(options->failover_timeout, 3600 * kSecond);
+  options->time_limit = 2 * each * (options->failovers + kMostWays);
+}
+
+void RequireCountableLoss(const Plan& plan) {
+  if (plan.options.max_rpo.empty() || plan.workload.interface == kCountingWorkload) return;
+  throw UsageError(std::string("--max-rpo needs --workload ") + kCountingWorkload +
+                   ", which counts every lost write");
+}
+
+void ScheduleFailovers(Plan* plan) {
+  const TestOptions& options = plan->options;
+  if (options.failovers == 0) return;
+  FailoverStage stage = {options.failovers, options.failover_timeout, options.seed,
+                         options.nemesis};
+  std::vector<NodeRole> roles = RolesOfRun(*plan->target, options);
+  if (roles.empty()) roles.resize(options.nodes);
+  for (size_t i = 0; i < roles.size(); ++i) {
+    if (roles[i].name == kProxyRole && std::cmp_greater_equal(i, options.nodes)) continue;
+    (roles[i].clients ? stage.replicas : stage.coordinators).push_back("n" + std::to_string(i + 1));
+  }
+  // Clients that wait for the old leader give up first, unless --op-timeout makes them patient.
+  stage.overlap = std::min(options.op_timeout, 4 * kSecond) + kSecond / 2;
+  // An engine starts a container that it has killed only when it is told to.
+  stage.restarts_itself = plan->machines && !StoreIsContainer(plan->machines->machines[0]);
+  plan->schedule = FailoverSchedule(stage);
+}
+
+std::unique_ptr<LeaderWatch> SetUpLeaderWatch(const asio::any_io_executor& executor, Cues* cues,
+                                              TestSetup* setup) {
+  const bool failovers = setup->options.failovers > 0;
+  auto watch = std::make_unique<LeaderWatch>(
+      executor, setup->cluster, setup->target, failovers,
+      [setup](const std::string& what, Json value) { setup->mark(what, std::move(value)); });
+  cues->Watch(watch.get());
+  setup->observe = [watch = watch.get(), before = setup->observe](const Event& event) {
+    watch->Take(event);
+    if (before) before(event);
+  };
+  Workload& workload = setup->workload;
+  if (failovers) {
+    workload.generator =
+        PacedInOutages(setup->options, workload.repeatable_reads, workload.generator);
+  }
+  return watch;
+}
+
+}  // namespace cleave

@@ -1,0 +1,25 @@
+// What --failovers, --max-rto and --max-rpo change in a run, and the watch of its leader.
+#pragma once
+
+#include "harness/controller/plan/plan.h"
+#include "harness/run/request/test_request.h"
+#include "harness/run/test.h"
+#include "nemesis/cues.h"
+
+namespace cleave {
+
+/// Chooses the faults, the workload, its rate and the time limit, unless the request has them.
+/// Throws UsageError for options that do not go with --failovers.
+void ChooseForFailovers(const TestRequest& request, const TargetInfo& target, TestOptions* options);
+
+/// A step of MakePlan. Throws UsageError if the workload cannot show what --max-rpo asks.
+void RequireCountableLoss(const Plan& plan);
+
+/// Makes the schedule of --failovers from the faults that have turned out to be possible.
+void ScheduleFailovers(Plan* plan);
+
+/// Lets the test record its leader. Call it after all that replaces the setup's observer.
+std::unique_ptr<LeaderWatch> SetUpLeaderWatch(const asio::any_io_executor& executor, Cues* cues,
+                                              TestSetup* setup);
+
+}  // namespace cleave

@@ -1,0 +1,32 @@
+// The schedule of --failovers. It takes the leader away in one way after the other. Each fault
+// lasts until another node leads, and the next one waits until all nodes follow that leader.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "harness/run/target.h"
+#include "nemesis/schedule.h"
+
+namespace cleave {
+
+/// The actions with these names hand the lead to another node in good order.
+bool IsSwitchover(const StoreAction& action);
+
+struct FailoverStage {
+  int failovers = 0;
+  int64_t limit = 0;  // nanoseconds for a new leader, and again for the old one's return
+  uint64_t seed = 0;
+  /// Those that may be used: kill, pause, partition, command, and an action that is a switchover.
+  std::vector<std::string> faults = {};
+  std::vector<std::string> replicas = {}, coordinators = {};  // nodes; the leader is a replica
+  int64_t overlap = 0;  // for so long the fault goes on after the new leader has taken a write
+  bool restarts_itself = false;  // a killed server may be back before its lease has ended
+};
+
+/// A way that causes no failover does not count, so the schedule has a spare round for each way.
+/// Every other round has lagging replicas, if its way allows that. `faults` must not be empty.
+Schedule FailoverSchedule(const FailoverStage& stage);
+
+}  // namespace cleave

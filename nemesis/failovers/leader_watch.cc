@@ -1,0 +1,135 @@
+// See leader_watch.h. A question may start a program for each node, or log in to a user's servers.
+// So the watch rests for several times as long as a question takes, and longer while all is well.
+#include "nemesis/failovers/leader_watch.h"
+
+#include <algorithm>
+
+#include "harness/run/clients/answers.h"
+#include "harness/run/nodes/replica_probe.h"
+#include "harness/run/spawn.h"
+#include "nemesis/registry.h"
+
+namespace cleave {
+namespace {
+
+constexpr std::chrono::seconds kAftermath{5}, kRestInCalm{10};
+/// A replica that cannot catch up may look well for a moment.
+constexpr int kGoodLooks = 2;
+/// So many writes show which nodes acknowledge them: see checkers/run/failovers.cc.
+constexpr int kSteadyWrites = 20;
+
+}  // namespace
+
+LeaderWatch::LeaderWatch(asio::any_io_executor executor, Cluster& cluster, Target& target,
+                         bool eager, Mark mark)
+    : executor_(std::move(executor)),
+      cluster_(cluster),
+      target_(target),
+      eager_(eager),
+      mark_(std::move(mark)),
+      service_(Faults()) {}
+
+void LeaderWatch::Take(const Event& event) {
+  if (!std::exchange(begun_, true) && cluster_.nodes().size() > 1) {
+    Spawn(executor_, "the watch of the leader", Watch());
+  }
+  if (event.type == EventType::kInvoke) return;
+  if (event.process == kNemesis) {
+    service_.Take(event);
+    if (event.error.is_null()) faults_ += event.f.starts_with("start-") ? 1 : -1;
+  }
+  if (event.process == kNemesis || !StoreAnswered(event)) {
+    troubled_ = std::chrono::steady_clock::now();
+  } else if (eager_ && event.type == EventType::kOk && !IsRead(event.f, event.value)) {
+    writers_.insert(event.node);
+    ++writes_;
+  }
+}
+
+bool LeaderWatch::Replaced(const std::string& old) const {
+  return !leader_.empty() && leader_ != old && writers_.size() > writers_.count(old);
+}
+
+void LeaderWatch::AwaitSteady() {
+  checking_ = true;
+  good_looks_ = 0;
+  unsteady_ = "the store has not answered";
+}
+
+std::string LeaderWatch::WhyNotSteady() const {
+  if (good_looks_ < kGoodLooks) return unsteady_;
+  return writes_ < kSteadyWrites ? "too few writes succeed" : "";
+}
+
+asio::awaitable<void> LeaderWatch::Watch() {
+  using std::chrono::milliseconds, std::chrono::nanoseconds, std::chrono::steady_clock;
+  asio::steady_timer timer(executor_, nanoseconds(0));
+  co_await timer.async_wait(asio::use_awaitable);  // The runner is still recording an event.
+  for (steady_clock::time_point asked; !ended_;) {
+    const steady_clock::time_point now = steady_clock::now();
+    const bool calm = !eager_ && faults_ <= 0 && now > troubled_ + kAftermath;
+    if (!calm || answer_ == "none yet" || now > asked + kRestInCalm) {
+      asked = now;
+      co_await AskForLeader();
+      quickest_ = std::min<nanoseconds>(quickest_, steady_clock::now() - now);
+      co_await AskFollowers();
+    }
+    timer.expires_after(std::clamp<nanoseconds>(
+        quickest_ * (eager_ ? 3 : 10), milliseconds(eager_ ? 100 : 250), milliseconds(3000)));
+    co_await timer.async_wait(asio::use_awaitable);
+  }
+}
+
+asio::awaitable<void> LeaderWatch::AskForLeader() {
+  std::optional<std::string> named;
+  try {
+    named = co_await target_.Leader();
+  } catch (const std::exception&) {
+    named.reset();  // nobody answers
+  }
+  const auto* probe = dynamic_cast<const ReplicaProbe*>(&target_);
+  if (probe != nullptr && probe->Leaderless()) named.reset();
+  const Json answer = named ? Json(*named) : Json();
+  if (ended_ || std::exchange(answer_, answer) == answer) co_return;
+  Json value;
+  value["node"] = answer;
+  mark_("leader", std::move(value));
+  if (!named || *named == leader_) co_return;
+  if (!leader_.empty()) deposed_.insert(leader_);
+  deposed_.erase(leader_ = *named);
+  writers_.clear();
+}
+
+asio::awaitable<bool> LeaderWatch::Follows(Node& node) {
+  if (!node.Running() || service_.Away(node.name())) co_return false;
+  auto* const probe = dynamic_cast<ReplicaProbe*>(&target_);
+  try {
+    if (probe != nullptr) co_return co_await probe->Follows(node);
+    co_return co_await target_.Ready(node);
+  } catch (const std::exception&) {
+    co_return false;
+  }
+}
+
+asio::awaitable<void> LeaderWatch::AskFollowers() {
+  if (WhyNotSteady().empty()) checking_ = false;
+  const bool all = checking_;
+  std::string why = answer_.is_null() ? "the store names no leader" : "";
+  for (const auto& node : cluster_.nodes()) {
+    const std::string& name = node->name();
+    if (ended_ || answer_.is_null() || name == leader_) continue;
+    if (!(all && why.empty()) && !deposed_.contains(name)) continue;
+    const bool follows = co_await Follows(*node);
+    if (!follows) why = name + " does not follow " + leader_;
+    if (!follows || ended_ || deposed_.erase(name) == 0) continue;
+    Json value;
+    value["node"] = name;
+    mark_("rejoined", std::move(value));
+  }
+  if (!all) co_return;
+  if (good_looks_ == 0) writes_ = 0;
+  good_looks_ = why.empty() ? good_looks_ + 1 : 0;
+  if (!why.empty()) unsteady_ = why;
+}
+
+}  // namespace cleave

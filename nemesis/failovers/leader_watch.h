@@ -1,0 +1,62 @@
+// Asks the store who leads during the main phase, and writes each new answer into the history:
+//
+//   leader    {"node": "n2"}, or null while the store names none
+//   rejoined  {"node": "n1"}: a former leader follows again
+#pragma once
+
+#include <functional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/run/fault.h"
+#include "harness/run/live/service_watch.h"
+
+namespace cleave {
+
+class LeaderWatch {
+ public:
+  using Mark = std::function<void(const std::string& what, Json value)>;
+
+  /// `cluster` has only the store's nodes. With `eager` a schedule waits for the answers. All must
+  /// outlive the run of the executor, and so must this object.
+  LeaderWatch(asio::any_io_executor executor, Cluster& cluster, Target& target, bool eager,
+              Mark mark);
+
+  /// Gets every invocation and completion. The first one begins the watch.
+  void Take(const Event& event);
+  void End() { ended_ = true; }
+  void Record(const std::string& what, Json value) const { mark_(what, std::move(value)); }
+
+  /// Whether another node than `old` leads, and writes succeed without `old` again.
+  bool Replaced(const std::string& old) const;
+  /// From now on, the watch also asks whether all nodes follow.
+  void AwaitSteady();
+  /// "" once there is a leader, all others follow it, and writes succeed.
+  std::string WhyNotSteady() const;
+
+ private:
+  asio::awaitable<void> Watch();
+  asio::awaitable<void> AskForLeader();
+  asio::awaitable<void> AskFollowers();
+  asio::awaitable<bool> Follows(Node& node);
+
+  const asio::any_io_executor executor_;
+  Cluster& cluster_;
+  Target& target_;
+  const bool eager_;
+  const Mark mark_;
+  ServiceWatch service_;
+  std::chrono::steady_clock::time_point troubled_;  // the last fault, or operation without answer
+  std::chrono::nanoseconds quickest_ = std::chrono::hours(1);  // of all questions
+  Json answer_ = "none yet";
+  std::string leader_;  // the last that was named
+  std::set<std::string> deposed_;
+  std::set<std::string> writers_;  // nodes that have acknowledged writes under this leader
+  std::string unsteady_;
+  int good_looks_ = 0, writes_ = 0;  // in a row, and since the first of them
+  int faults_ = 0;                   // in force
+  bool begun_ = false, ended_ = false, checking_ = false;
+};
+
+}  // namespace cleave

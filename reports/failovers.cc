@@ -1,0 +1,60 @@
+// The section "Failovers": how long each one took, and what it lost.
+#include "reports/failovers.h"
+
+#include "reports/run_figures.h"
+#include "reports/sections.h"
+#include "reports/selection.h"
+
+namespace cleave {
+
+const Json& FailoverData(const Json& results) {
+  for (const Json& checker : ListAt(results, "checkers")) {
+    if (TextAt(checker, "checker") == "failovers") return At(checker, "data");
+  }
+  return At(Json(), "");
+}
+
+Row FailoverCells(const Json& row) {
+  const auto time = [&row](std::string_view key) {
+    return At(row, key).is_number() ? ShortTime(At(row, key).get<double>()) : "–";
+  };
+  const std::string from = TextAt(row, "from"), to = TextAt(row, "to");
+  const std::string leader = !to.empty() ? from + " → " + to : from.empty() ? "–" : from;
+  std::string lost = At(row, "lost").is_number() ? Grouped(CountAt(row, "lost")) : "–";
+  if (CountAt(row, "lost") > 1) lost += " in " + time("lost-ms");
+  const Json& both = At(row, "two-leaders-ms");
+  return {TextAt(row, "cause"),
+          leader,
+          (At(row, "unfinished") == true ? "> " : "") + time("writes-down-ms"),
+          time("reads-down-ms"),
+          lost,
+          both == 0 ? "no" : (both.is_number() ? "for " : "") + time("two-leaders-ms"),
+          time("back-ms")};
+}
+
+std::string RenderFailovers(const ReportInput& input) {
+  std::string html;
+  for (const Json& checker : ListAt(input.results, "checkers")) {
+    const std::string name = TextAt(checker, "checker");
+    const std::string warning = TextAt(At(checker, "data"), "warning");
+    if (warning.empty() || (name != "failovers" && name != "schedule")) continue;
+    html += "<p>" + Span("mark bad", "Warning:") + " " + Escape(warning) + ".</p>";
+  }
+  const Json& all = ListAt(FailoverData(input.results), "rows");
+  std::vector<Row> rows;
+  for (size_t i = 0; i < all.size() && i < kMostTableRows; ++i) {
+    Row& row = rows.emplace_back(FailoverCells(all[i]));
+    for (std::string& cell : row) cell = &cell == row.data() ? Escape(cell) : Span("mark", cell);
+  }
+  if (rows.empty()) return html;
+  return html + RowsNote(all.size(), "the first ones. results.json has the others") +
+         Table({"Cause", "Leader", "Writes down", "Reads down", "Acknowledged writes lost",
+                "Two leaders took writes", "Old leader back after"},
+               rows, "What each failover cost") +
+         "<p class=\"quiet\">Writes down: the longest time without an acknowledged write, from the "
+         "start of the injection. Reads down: no operation succeeded at all. Back after: from the "
+         "end of the fault. A single node under Leader: no successor was seen. A dash: "
+         "unknown.</p>";
+}
+
+}  // namespace cleave

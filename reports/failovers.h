@@ -1,0 +1,15 @@
+// The table of a run's failovers, from results.json.
+#pragma once
+
+#include "reports/html.h"
+
+namespace cleave {
+
+/// The data of the result "failovers"; null if there is none.
+const Json& FailoverData(const Json& results);
+
+/// One of its "rows" as plain text: the cause, the leaders, how long writes and reads were down,
+/// the lost writes, whether two leaders took writes, and when the old leader was back.
+Row FailoverCells(const Json& row);
+
+}  // namespace cleave
