@@ -1,7 +1,9 @@
-"""client.py INTERFACE HOSTS: connects as an application does with the connection string of `pg_autoctl show uri`.
-libpq tries the hosts in their order and takes the first that accepts writes."""
+"""client.py INTERFACE HOSTS: connects to the first of the hosts that accepts writes.
+It asks all at once. libpq would ask them in their order, and wait for a frozen one in every attempt."""
 import json
+import queue
 import sys
+import threading
 
 import psycopg2
 
@@ -9,12 +11,30 @@ interface, hosts = sys.argv[1:]
 connection = None
 
 
+def try_host(host, answers):
+    try:
+        answers.put(psycopg2.connect(host=host, user="daemon", dbname="postgres", target_session_attrs="read-write",
+                                     connect_timeout=2))
+    except psycopg2.Error as error:
+        answers.put(error)
+
+
+def first_writable():
+    answers = queue.SimpleQueue()
+    for host in hosts.split(","):
+        threading.Thread(target=try_host, args=(host, answers), daemon=True).start()
+    for _ in hosts.split(","):
+        found = answers.get()
+        if not isinstance(found, psycopg2.Error):
+            return found
+    raise found
+
+
 def connect():
     """Keeps a connection for as long as it works. Creates the tables if they do not exist."""
     global connection
     if connection is None or connection.closed:
-        fresh = psycopg2.connect(host=hosts, user="daemon", dbname="postgres", target_session_attrs="read-write",
-                                 connect_timeout=2)
+        fresh = first_writable()
         fresh.autocommit = True
         with fresh.cursor() as cursor:
             cursor.execute("select pg_advisory_lock(1)")  # "if not exists" is no protection against another client
