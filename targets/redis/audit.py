@@ -16,8 +16,8 @@ from typing import Any, Iterator, NoReturn, Sequence
 NOT_RESTORED, NOT_OFFERED, NOT_READY = 65, 69, 75
 SOON_MS = 600_000  # what expires within this time may vanish between two dumps
 LONGEST_TEXT = 200
-READS = {"string": ["GET"], "list": ["LRANGE", 0, -1], "set": ["SMEMBERS"], "hash": ["HGETALL"],
-         "zset": ["ZRANGE", 0, -1, "WITHSCORES"]}
+READS = {"string": ["GET"], "list": ["LRANGE", "0", "-1"], "set": ["SMEMBERS"], "hash": ["HGETALL"],
+         "zset": ["ZRANGE", "0", "-1", "WITHSCORES"]}
 
 
 class Refusal(Exception):

@@ -57,7 +57,7 @@ def dump() -> None:
         if mode == "half":
             print('{"name": "se', end="")
             return
-        if mode == "diverged":
+        if mode == "diverged" and max(members) < 30:  # Cleave's last write, above 30, hides it
             members = members[1:]
         if mode in ("lags", "stuck"):  # it applies one more entry for each dump, or none
             position -= max(0, 8 - asked) if mode == "lags" else 1
