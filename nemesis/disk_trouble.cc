@@ -1,6 +1,7 @@
 // disk-full, disk-errors, disk-slow, disk-lies: the disks of chosen nodes fail their servers. Many
 // servers end then, as they should, so healing also starts those that have ended. The evidence is
 // how many operations the disk has refused or slowed.
+#include "harness/run/nodes/on_node.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 
@@ -85,11 +86,14 @@ class DiskFault : public Fault {
     Json ended = Json::object();
     uint64_t sum = 0;
     for (const auto& [name, before] : before_) {
-      const Node& node = FindNode(context.cluster, name);
+      Node& node = FindNode(context.cluster, name);
       const uint64_t struck = node.DiskTroubles(kind_) - before;
       evidence[names_.counted][name] = struck;
       sum += struck;
       if (!node.Running()) ended[name] = node.ExitDescription();
+      if (struck == 0 || !injected_) continue;
+      const Json calls = co_await StruckCallsOn(node, kind_);
+      if (!calls.empty()) evidence["calls"][name] = calls;
     }
     if (!ended.empty()) evidence["ended"] = ended;
     if (!injected_) {

@@ -28,6 +28,23 @@ bool IsTrue(const Json& evidence, const char* member) {
   return found != evidence.end() && found->is_boolean() && found->get<bool>();
 }
 
+/// Adds the packets since `before`, of every link that had some. Never keeps a fault from healing.
+void AddTraffic(Cluster& cluster, const std::map<Link, LinkTraffic>& before, Evidence* evidence) {
+  if (before.empty()) return;
+  try {
+    for (const auto& [link, now] : cluster.network().Traffic()) {
+      const LinkTraffic& then = before.at(link);
+      const uint64_t passed = now.passed - std::min(now.passed, then.passed);
+      if (passed == 0 && now.dropped == then.dropped) continue;
+      const auto nodes = cluster.nodes();
+      (*evidence)["traffic"][nodes[link.first]->name() + ">" + nodes[link.second]->name()] = {
+          {"passed", passed}, {"dropped", now.dropped - then.dropped}};
+    }
+  } catch (const std::exception& error) {
+    (*evidence)["uncounted"] = error.what();
+  }
+}
+
 }  // namespace
 
 std::string DescribeFault(const std::string& fault, const Json& parameters) {
@@ -91,6 +108,7 @@ int64_t Nemesis::ExtraTime() const {
 
 asio::awaitable<Completion> Nemesis::Invoke(const Invocation& invocation) {
   invoked_ = std::chrono::steady_clock::now();
+  context_.epoch = invoked_ - std::chrono::nanoseconds(invocation.time);
   const auto operation = FaultOperation::Parse(invocation.f);
   State* state = operation ? FindState(*operation) : nullptr;
   if (state == nullptr) {
@@ -188,6 +206,7 @@ asio::awaitable<Completion> Nemesis::Stop(State& state, const Invocation& invoca
   std::optional<Failure> failure;
   Evidence evidence = co_await TryObserve(state);
   co_await Record(invocation, nullptr);
+  AddTraffic(cluster_, std::exchange(state.traffic, {}), &evidence);
   state.effective = state.effective || IsTrue(evidence, "effective");
   fatal_.Heals(state.info->name, state.which);
   evidence.update(co_await HealAndObserve(state, &failure));
@@ -208,6 +227,9 @@ asio::awaitable<Evidence> Nemesis::InjectAndObserve(State& state, std::optional<
   try {
     co_await state.fault->Inject(context_, state.parameters);
     co_await SettleCluster(cluster_);
+    const Strikes strikes = state.info->strikes;
+    if (strikes == Strikes::kLinks || strikes == Strikes::kPackets)
+      state.traffic = cluster_.network().Traffic();
   } catch (...) {
     *failure = Failure{"inject", ExceptionText(std::current_exception())};
   }

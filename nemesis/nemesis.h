@@ -69,6 +69,7 @@ class Nemesis : public NemesisDriver {
     bool active = false;
     bool effective = false;  // took effect at any time since the last start
     Json lasting = {};       // nodes on which it leaves something that nobody can heal
+    std::map<Link, LinkTraffic> traffic = {};  // when it began, if it strikes the network
   };
   /// An error symbol, with the text of the exception.
   struct Failure {

@@ -45,6 +45,24 @@ class PowerLossFault : public KillFirst {
     co_return parameters;
   }
 
+  asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
+    epoch_ = context.epoch;
+    more_ = Json::object();
+    co_await KillFirst::Inject(context, parameters);
+    if (!context.save_data) co_return;
+    std::vector<Node*> nodes;
+    for (const int index : NodesFromJson(context.cluster, parameters["nodes"], "nodes"))
+      nodes.push_back(context.cluster.nodes()[index].get());
+    const Evidence saved = co_await context.save_data(nodes);
+    more_.update(saved);
+  }
+
+  asio::awaitable<Evidence> Observe(FaultContext& context) override {
+    Evidence evidence = co_await KillFirst::Observe(context);
+    if (injected()) evidence.update(more_);
+    co_return evidence;
+  }
+
  private:
   asio::awaitable<Json> Strike(Node& node, const Json& parameters) override {
     PowerLoss loss;
@@ -52,9 +70,17 @@ class PowerLossFault : public KillFirst {
     loss.strict = parameters.value("strict", false);
     loss.seed = Random::For(parameters["seed"].get<uint64_t>(), node.name()).Next();
     const LostData lost = co_await LosePowerOn(node, loss);
+    if (lost.bytes + lost.names > 0 && lost.destroyed.is_object()) {
+      Json& destroyed = more_["destroyed"][node.name()] = lost.destroyed;
+      destroyed["at-ms"] =
+          (std::chrono::steady_clock::now() - epoch_) / std::chrono::milliseconds(1);
+    }
     Json shown = {{"bytes", lost.bytes}, {"files", lost.files}, {"names", lost.names}};
     co_return shown;
   }
+
+  std::chrono::steady_clock::time_point epoch_;
+  Evidence more_ = Json::object();  // what the last strike has destroyed, and its copy
 };
 
 }  // namespace

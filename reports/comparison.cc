@@ -34,9 +34,9 @@ std::string OptionWords(const std::string& name, const Json& value) {
 
 /// Leaves out what makes no difference to the store, and the seed.
 Parts PartsOf(const TestRecord& test) {
-  static const std::set<std::string> kWithoutEffect = {"target", "target_flags", "packages",
-                                                       "seed",   "store",        "command",
-                                                       "quiet",  "online",       "keep_going"};
+  static const std::set<std::string> kWithoutEffect = {
+      "target", "target_flags", "packages",   "seed",      "store",      "command",
+      "quiet",  "online",       "keep_going", "save_data", "backtraces", "core_files"};
   Parts parts = {
       {"target", test.target + (test.target_version.empty() ? "" : " ") + test.target_version}};
   const Json options = ToJson(test).at("options");

@@ -1,5 +1,7 @@
 // The section "Faults": all injected faults, with the evidence that each took effect and healed,
 // and the time until all nodes answered again.
+#include "harness/base/words.h"
+#include "reports/destroyed.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
@@ -90,6 +92,7 @@ std::string Words(const Json& evidence) {
   for (const auto& [name, value] : evidence.items()) {
     if (name == "effective" || name == "healed" || name == "action") continue;
     if (name == "place" || name == "last-calls" || name == "point") continue;
+    if (name == "destroyed" || name == "calls" || name == "traffic") continue;
     words += (words.empty() ? "" : ", ") + name + PlainWords(value);
   }
   return words;
@@ -111,6 +114,43 @@ std::string Evidence(const FaultSpan& fault) {
             Escape(Shorten(words, 300)) + "</div>";
   }
   return html;
+}
+
+/// The first sentences are in sight, and the others are folded.
+std::string Destroyed(const FaultSpan& fault) {
+  constexpr size_t kInSight = 4, kMost = 120;
+  const std::vector<std::string> sentences = WhatFaultDestroyed(fault);
+  std::string html;
+  for (size_t i = 0; i < std::min(sentences.size(), kMost); ++i) {
+    if (i == kInSight)
+      html += "<details><summary>" + Grouped(sentences.size() - i) + " more</summary>";
+    html += "<div class=\"evidence\">" + Escape(Shorten(sentences[i], 600)) + "</div>";
+  }
+  if (sentences.size() > kMost) html += "The history file has the others.";
+  return html + (sentences.size() > kInSight ? "</details>" : "");
+}
+
+/// Links to the packet captures and to the copies of data.
+std::string KeptFiles(const ReportInput& input) {
+  if (!input.test || input.run_directory.empty()) return "";
+  const auto link = [](const std::string& path, const std::string& text) {
+    return "<a href=\"" + RelativeLink(path) + "\">" + Escape(text) + "</a>";
+  };
+  std::vector<std::string> captures;
+  for (const std::string& node : input.test->nodes) {
+    const std::string file = "nodes/" + node + "/packets.pcap";
+    std::error_code ignored;
+    if (exists(input.run_directory / file, ignored)) captures.push_back(link(file, node));
+  }
+  std::string html = captures.empty() ? "" : "<p>Packet captures: " + Join(captures) + "</p>";
+  std::vector<Row> rows;
+  for (const SavedCopy& copy : SavedCopies(input.run_directory)) {
+    rows.push_back({link("saved/" + copy.name + "/", copy.name), Escape(Join(copy.nodes)),
+                    "<code>cleave restart RUN --from " + copy.name + "</code>"});
+  }
+  if (rows.empty()) return html;
+  return html + Table({"Saved data", "Nodes", "Start the store from it"}, rows,
+                      "Copies of the data directories");
 }
 
 /// The entries of schedule.json. They are collapsed if the history has faults.
@@ -149,20 +189,21 @@ std::string RenderFaults(const ReportInput& input) {
                     Escape(Shorten(Describe(fault), 320)), Escape(clock.Text(began)),
                     lasted ? Escape(Duration(clock.At(fault.stopped) - began)) : "–", Effect(fault),
                     FirstError(input.results, fault), Healed(fault, clock),
-                    RecoveryText(fault, recoveries[i], clock), Evidence(fault)});
+                    RecoveryText(fault, recoveries[i], clock), Destroyed(fault), Evidence(fault)});
   }
   const std::string planned = Planned(input.schedule, faults.size());
+  const std::string kept = KeptFiles(input);
   if (rows.empty() && !input.test) return planned;  // of another tool, which need not inject any
   if (rows.empty())
-    return planned.empty() ? "<p>No fault was injected into this run.</p>" : planned;
+    return (planned.empty() ? "<p>No fault was injected into this run.</p>" : planned) + kept;
   const std::string note = RowsNote(faults.size(),
                                     "first the faults before an anomaly and those that went wrong, "
                                     "then a sample of the others. The history file has all");
   return note +
          TableOfKnown({"Fault", "Description", "Injected", "Duration", "Effect", "First error",
-                       "Healed", "Recovery time", "Evidence"},
+                       "Healed", "Recovery time", "What it destroyed", "Evidence"},
                       rows, "Faults in the order of their injection") +
-         planned;
+         kept + planned;
 }
 
 }  // namespace cleave

@@ -47,6 +47,11 @@ if(CLEAVE_TESTS)
               $<TARGET_FILE:cleave> ${part})
   endforeach()
   set_tests_properties(cleave_cli:RedisAuditEndToEnd PROPERTIES LABELS real-server)
+  add_test(NAME cleave_cli:SceneEndToEnd
+    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/scene/scene_test.py
+            $<TARGET_FILE:cleave> ${CMAKE_CXX_COMPILER})
+  set_tests_properties(cleave_cli:SceneEndToEnd
+    PROPERTIES SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")
   foreach(part Checks Runs Postgres)
     add_test(NAME cleave_cli:OwnWorkload${part}EndToEnd
       COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/own_workload/own_workload_test.py

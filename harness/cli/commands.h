@@ -20,6 +20,7 @@ void AddExplore(CLI::App& app, Action* action);
 void AddIsolation(CLI::App& app, Action* action);
 void AddTrend(CLI::App& app, Action* action);
 void AddReplay(CLI::App& app, Action* action);
+void AddRestart(CLI::App& app, Action* action);
 void AddShrink(CLI::App& app, Action* action);
 void AddGallery(CLI::App& app, Action* action);
 void AddCheck(CLI::App& app, Action* action);

@@ -31,9 +31,9 @@ constexpr int kBadUsage = 254;
 constexpr void (*kCommands[])(CLI::App&, Action*) = {AddDemo};
 #else
 constexpr void (*kCommands[])(CLI::App&, Action*) = {
-    AddDemo,    AddTest,  AddExplore, AddIsolation, AddReplay,           AddShrink,   AddSuite,
-    AddGallery, AddCheck, AddVerify,  AddReport,    AddCompare,          AddTrend,    AddList,
-    AddDoctor,  AddHeal,  AddInit,    AddInstall,   AddLauncherCommands, AddComplete,
+    AddDemo,  AddTest,    AddExplore, AddIsolation, AddReplay,  AddRestart,          AddShrink,
+    AddSuite, AddGallery, AddCheck,   AddVerify,    AddReport,  AddCompare,          AddTrend,
+    AddList,  AddDoctor,  AddHeal,    AddInit,      AddInstall, AddLauncherCommands, AddComplete,
 };
 #endif
 

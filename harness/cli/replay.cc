@@ -2,11 +2,14 @@
 #include <iostream>
 
 #include "harness/base/words.h"
+#include "harness/base/write_file.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/rerun.h"
 #include "harness/cli/result/command_result.h"
 #include "harness/cli/suite_console.h"
+#include "harness/cli/test_arguments.h"
 #include "harness/controller/run_plan.h"
+#include "harness/shrink/test_words.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -37,9 +40,37 @@ std::string ReplayEnding(ReplayEnds ends, size_t done, size_t planned) {
   return text + "\n";
 }
 
+/// The runs come one after the other in this process, because the hold needs the terminal.
+int ReplayUntilHeld(const Original& original, const Rerun& rerun) {
+  std::filesystem::create_directories(rerun.output);
+  WriteFile(rerun.output / "schedule.json", ScheduleText(original.replay));
+  TestRequest request =
+      RequestOfScenario(original.request, original.replay, rerun.output / "schedule.json");
+  request.Set(&TestOptions::keep_going, false);
+  request.Set(&TestOptions::on_failure, "hold");
+  request.Set(&TestOptions::yes, true);  // PrepareRerun has asked.
+  Random seeds = Random::For(0, rerun.output.string());
+  const Stopwatch age;
+  size_t done = 0;
+  int worst = 0;
+  while (done < rerun.limits.fresh_runs && age.seconds() < rerun.limits.budget) {
+    std::cerr << "cleave: replay " << ++done << " of at most " << rerun.limits.fresh_runs << "\n";
+    request.Set(&TestOptions::seed, original.replay.seed.value_or(seeds.Below(1'000'000'000)));
+    Plan plan = MakePlan(ToTestOptions(request));
+    plan.options.store = rerun.output;
+    const PlanOutcome outcome = RunPlan(plan);
+    if (outcome.interrupted || outcome.exit_code == 1 || outcome.exit_code == kEnvironment)
+      return outcome.exit_code;
+    worst = std::max(worst, outcome.exit_code);
+  }
+  std::cout << "failed 0 of " << done << ", so there was nothing to hold\n";
+  return worst;
+}
+
 int ReplayRun(const RerunArguments& arguments) {
   Original original = ReadOriginal(arguments.run, "");
   Rerun rerun = PrepareRerun("replay", arguments, &original);
+  if (arguments.on_failure == "hold") return ReplayUntilHeld(original, rerun);
   const NightDirectory directory(rerun.output);
   NightOptions unused;
   SuiteConsole console(true, &unused);
@@ -94,12 +125,18 @@ void AddReplay(CLI::App& app, Action* action) {
   auto arguments = std::make_shared<RerunArguments>();
   AddRerunOptions(command, arguments.get());
   AddJsonOption(command);
+  command
+      ->add_option("--on-failure", arguments->on_failure,
+                   "hold: make one run at a time until one fails, and keep its faults and servers "
+                   "until Enter is pressed")
+      ->check(CLI::IsMember({"heal", "hold"}));
   command->footer(
       R"(Exit: 0 all valid, 1 one was invalid, 2 undecided or incomplete, 130 interrupted by Ctrl-C,
 254 bad usage, 255 the environment failed.
 
 Examples:
   cleave replay store/latest
+  cleave replay store/latest --on-failure hold
   cleave replay store/latest --runs 30 -- --bin /opt/fixed/bin)");
   command->callback(
       [action, arguments] { *action = [arguments] { return ReplayRun(*arguments); }; });

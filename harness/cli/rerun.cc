@@ -135,6 +135,7 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
   }
   Plan& plan = rerun.plan = PlanOfOriginal(*original, &rerun.redact);
   plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
+  plan.options.on_failure = arguments.on_failure;
   const TestOptions& options = plan.options;
   original->shared = options.running || !options.cluster.empty() || !options.fault_inject.empty();
   if (original->shared) {

@@ -10,7 +10,7 @@
 namespace cleave {
 
 struct RerunArguments {
-  std::string run, output, budget, anomaly;
+  std::string run, output, budget, anomaly, on_failure = "heal";
   std::vector<std::string> changes;  // options of `cleave test`
   size_t jobs = 0, runs = 10;
   bool quiet = false, yes = false;

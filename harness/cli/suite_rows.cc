@@ -110,6 +110,8 @@ void CheckSuiteRows(Suite* suite) {
       }
       const Plan plan = PlanOfRequest(test.request);
       const TestOptions& options = plan.options;
+      if (options.on_failure == "hold")
+        throw UsageError("nobody attends these runs; use `cleave replay RUN --on-failure hold`");
       auto& of_target = bugs[plan.target->name];
       if (of_target == nullptr) {
         of_target = std::make_shared<std::vector<KnownBug>>(

@@ -26,6 +26,21 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")
   target_include_directories(cleave_cluster PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 endif()
 
+# The library that servers load to write a backtrace, embedded in the same way.
+set(preload ${CMAKE_CURRENT_BINARY_DIR}/backtrace)
+add_custom_command(OUTPUT ${preload}_image.inc
+  COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -O2 -Wall -Wextra -shared -fPIC -nostdlib
+          -fno-exceptions -fno-builtin -fno-stack-protector -U_FORTIFY_SOURCE -Wl,-s
+          ${CMAKE_CURRENT_SOURCE_DIR}/preload/backtrace.cc -o ${preload}.so
+  COMMAND ${CMAKE_COMMAND} -DIMAGE=${preload}.so -DOUTPUT=${preload}_image.inc
+          -P ${CMAKE_CURRENT_SOURCE_DIR}/vdso/embed.cmake
+  DEPENDS preload/backtrace.cc vdso/embed.cmake
+  VERBATIM)
+add_custom_target(cleave_preload DEPENDS ${preload}_image.inc)
+add_dependencies(cleave_cluster cleave_preload)
+add_dependencies(cleave_generated cleave_preload)
+target_include_directories(cleave_cluster PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+
 # main of the tests that need a local cluster, here and in other folders.
 if(CLEAVE_TESTS)
   add_library(cleave_cluster_test_main STATIC cluster_test_main.cc)

@@ -19,6 +19,7 @@ struct LocalClusterOptions {
   bool disks = false;                        // each node has a disk that can lose power
   bool capture = false;  // nodes/<name>/packets.pcap gets every packet of the node
   bool calls = false;    // traps can be set at the system calls of servers
+  bool backtraces = false, core_files = false;  // see processes/crash_files.h
 };
 
 /// Makes a cluster. Call it inside EnterPrivateNamespaces, for one cluster at a time, in a program

@@ -11,6 +11,7 @@
 
 #include "harness/base/environment.h"
 #include "harness/cluster/points/node_traps.h"
+#include "harness/cluster/processes/crash_files.h"
 #include "harness/cluster/processes/namespace_processes.h"
 #include "harness/cluster/processes/node_init.h"
 #include "harness/cluster/processes/node_run.h"
@@ -69,7 +70,9 @@ LocalNode::LocalNode(asio::io_context& io, std::string name, std::string address
       address_(std::move(address)),
       log_directory_(nodes_directory / name_),
       data_directory_(log_directory_ / "data"),
-      net_namespace_(net_namespace) {
+      net_namespace_(net_namespace),
+      backtraces_(options.backtraces),
+      core_files_(options.core_files) {
   std::filesystem::create_directories(data_directory_);
   if (options.clocks) clock_ = std::make_unique<NodeClock>(log_directory_ / "clock");
   if (options.disks) disk_ = std::make_unique<Disk>(data_directory_, log_directory_ / "removed");
@@ -111,6 +114,7 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
   }
   if (starts_ > 0) environment.push_back(kEarlierStarts + ("=" + std::to_string(starts_)));
   ++starts_;
+  if (program.server) AskForCrashFiles(log_directory_, backtraces_, core_files_, &environment);
   LauncherSetup setup{{}, report_write.get(), net_namespace.get(), board.get()};
   for (const std::string& line : environment) setup.environment.push_back(line.c_str());
   setup.environment.push_back(nullptr);

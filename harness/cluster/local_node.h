@@ -56,6 +56,12 @@ class LocalNode : public Node {
   void TroubleDisk(const DiskTrouble& trouble) override;
   void HealDisk(DiskTrouble::Kind kind) override;
   uint64_t DiskTroubles(DiskTrouble::Kind kind) const override;
+  Json StruckCalls(DiskTrouble::Kind kind) const override;
+
+  /// The files of the data directory, out of the reach of disk faults.
+  std::filesystem::path DataBelowDisk() const { return disk_ ? disk_->Below() : data_directory_; }
+  /// The node's pid 1, as the controller sees it; 0 while nothing runs.
+  pid_t Init() const;
 
  private:
   std::shared_ptr<NodeRun> Launch(const Program& program);
@@ -69,6 +75,7 @@ class LocalNode : public Node {
   std::filesystem::path log_directory_;
   std::filesystem::path data_directory_;
   int net_namespace_;
+  bool backtraces_, core_files_;
   std::unique_ptr<NodeClock> clock_;  // nullptr: programs see the true time
   std::unique_ptr<Disk> disk_;        // nullptr: the machine's own disk
   std::shared_ptr<NodeTraps> traps_;  // nullptr: nobody watches the calls of its servers

@@ -24,4 +24,8 @@ uint64_t LocalNode::DiskTroubles(DiskTrouble::Kind kind) const {
   return disk_ ? disk_->failures().Struck(kind) : Node::DiskTroubles(kind);
 }
 
+Json LocalNode::StruckCalls(DiskTrouble::Kind kind) const {
+  return disk_ ? disk_->failures().StruckCalls(kind) : Node::StruckCalls(kind);
+}
+
 }  // namespace cleave

@@ -8,6 +8,8 @@
 
 namespace cleave {
 
+pid_t LocalNode::Init() const { return Running() ? run_->init() : 0; }
+
 void LocalNode::KillProcess(int pid) {
   const std::vector<ProcessState> processes = Processes();
   const auto has_pid = [pid](const ProcessState& process) { return process.pid == pid; };

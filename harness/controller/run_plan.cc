@@ -14,6 +14,7 @@
 #include "harness/base/version.h"
 #include "harness/base/write_file.h"
 #include "harness/cluster/local_cluster.h"
+#include "harness/cluster/processes/crash_files.h"
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/cluster/processes/watch_resources.h"
@@ -32,6 +33,7 @@
 #include "harness/controller/running/remote_look.h"
 #include "harness/controller/running/remote_plan.h"
 #include "harness/controller/running/way_back.h"
+#include "harness/controller/scene/scene.h"
 #include "harness/controller/screen/fit_verdict.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/remote/connected_cluster.h"
@@ -137,6 +139,8 @@ std::unique_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
   if (plan.options.running) return MakeConnectedCluster(plan.options.connect, directory.path());
   LocalClusterOptions nodes = ClusterFor(FaultsToEquip(plan), plan.options.nodes, directory.path());
   nodes.capture = plan.options.capture;
+  nodes.backtraces = plan.options.backtraces;
+  nodes.core_files = plan.options.core_files;
   return MakeLocalCluster(io, nodes);
 }
 
@@ -210,6 +214,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
     directory.WriteFile(kRequestedSchedule, ToText(plan.schedule));
   const std::jthread log_times = WatchLogTimes(directory.path());
   const std::shared_ptr<Overtime> overtime = SetUpOvertime(plan, nemesis, &setup);
+  const auto scene = SetUpScene(io, plan, &nemesis.context(), &setup);
   const std::unique_ptr<LeaderWatch> leaders = SetUpLeaderWatch(io.get_executor(), &cues, &setup);
   const std::jthread resources = WatchResources(directory.path());
   TestOutcome outcome = RunToEnd(io, setup);
@@ -255,6 +260,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   NoteOutcome(outcome, &*run.test);  // A full disk may have kept it from test.json.
   const Judgement judgement = Judge(run, JudgesOf(run));
   const auto judged_at = std::chrono::steady_clock::now();
+  SettleSavedData(directory, judgement.verdict == Verdict::kInvalid);
   // If the store never came up, its error has said everything.
   const std::string mistake = MistakeOfWorkload(judgement);
   if (!brief && outcome.error_cause != kSetupFailed && outcome.error_cause != kWorkloadFailed &&
@@ -329,6 +335,10 @@ std::vector<std::string> ActionsWith(const Plan& plan, const std::vector<std::st
   if (actions.empty()) return actions;  // a local run
   for (const std::string& action : ControllerActions(plan.options)) actions.push_back(action);
   for (const std::string& action : AnnounceActions(plan)) actions.push_back(action);
+  if (plan.options.on_failure == "hold") {
+    actions.push_back("keep the faults in force at a violation, for at most " +
+                      std::to_string(kLongestSharedHold.count()) + " minutes");
+  }
   actions.insert(actions.end(), noticed.begin(), noticed.end());
   return actions;
 }
@@ -350,6 +360,10 @@ void RequireMachine(const Plan& plan) {
 
 PlanOutcome RunPlan(const Plan& planned) {
   Plan plan = planned;
+  const Outside outside;
+  plan.outside = &outside;
+  if (plan.options.core_files && !WhyNoCoreFiles().empty())
+    plan.options.warnings.push_back(WhyNoCoreFiles());
   const std::unique_ptr<CommandGuard> guard = GuardFaultCommands(plan.options);
   plan.guard = guard.get();
   // The reader of the output may leave early, as `head` does. Unlike SIG_IGN, a handler is not

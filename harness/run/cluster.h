@@ -78,6 +78,7 @@ struct PowerLoss {
 struct LostData {
   uint64_t bytes = 0, files = 0;  // contents, and the files that they were in
   uint64_t names = 0;             // files and folders that were made, renamed or removed
+  Json destroyed = {};            // lists of the "files" and "names" that changed last
 };
 
 /// How a disk fails the programs that use it.
@@ -181,6 +182,8 @@ class Node {
   virtual void HealDisk(DiskTrouble::Kind) { throw NoDisk(); }
   /// How many operations the disk has failed in this way since the cluster began.
   virtual uint64_t DiskTroubles(DiskTrouble::Kind) const { throw NoDisk(); }
+  /// The calls that the last trouble of this kind has struck. Faults ask by StruckCallsOn.
+  virtual Json StruckCalls(DiskTrouble::Kind) const { return Json::array(); }
 
  private:
   std::logic_error NoDisk() const { return std::logic_error(name() + " has no own disk"); }
@@ -206,6 +209,11 @@ struct Disturbance {
   uint64_t seed = 0;                    // the k-th packet of a link always meets the same fate
 };
 
+/// Packets of one link since the cluster began.
+struct LinkTraffic {
+  uint64_t passed = 0, dropped = 0;
+};
+
 class Network {
  public:
   virtual ~Network() = default;
@@ -229,6 +237,8 @@ class Network {
   virtual uint64_t DisturbedPackets(Disturbance::Kind) const { return 0; }
   /// Packets of these links that kHold holds back now.
   virtual uint64_t HeldPackets(std::span<const Link> /*links*/) const { return 0; }
+  /// Empty if this network does not count the packets of single links.
+  virtual std::map<Link, LinkTraffic> Traffic() const { return {}; }
 };
 
 class Cluster {

@@ -290,6 +290,9 @@ struct TargetInfo {
   using WeightedVariants = std::vector<std::pair<std::string, double>>;
   std::map<std::string, std::function<WeightedVariants(const TestOptions& fixed)>>
       workload_variants = {};
+  /// The command of the store's own client, for --on-failure hold. It may contain {ip}, and the
+  /// names of Target::Access in lower case: {port}, {url}.
+  std::vector<std::string> console = {};
 };
 
 }  // namespace cleave

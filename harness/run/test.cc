@@ -69,10 +69,13 @@ class Test : public std::enable_shared_from_this<Test> {
     std::function<asio::awaitable<void>()> heal = [this] { return Heal(); };
     std::function<asio::awaitable<void>()> after = [this] { return AfterHeal(); };
     std::function<asio::awaitable<void>()> stop = [this] { return StopNodes(); };
+    std::function<asio::awaitable<void>()> hold = [this] { return Hold(); };
     co_await Guarded(body);
+    co_await Guarded(hold);
     co_await Guarded(heal);
     if (setup_.after_faults) co_await Guarded(setup_.after_faults);
     if (outcome_.error.empty() && prepared_ && !hurry_ && WantsMore()) co_await Guarded(after);
+    co_await Guarded(hold);
     stopped_at_ = runner_.Now();
     co_await Guarded(stop);
     for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(nullptr);
@@ -166,7 +169,8 @@ class Test : public std::enable_shared_from_this<Test> {
 
   /// After a violation only final reads are worth the wait. Once everything is healed, they show
   /// whether data that was missing during a fault is lost or was only late.
-  bool WantsMore() const { return !Convicted() || setup_.workload.final_generator != nullptr; }
+  /// After a hold they would also show what the user has done to the store.
+  bool WantsMore() const { return !held_ && (!Convicted() || setup_.workload.final_generator); }
 
   /// Whether the test has found a violation and stops for it: nothing that the store still does can
   /// change the verdict.
@@ -194,9 +198,10 @@ class Test : public std::enable_shared_from_this<Test> {
 
   /// A server that ends before all are ready is a failure of the setup, and no verdict.
   void NoteExit(Json exit) {
-    if (start_time_ == 0) return;
+    if (start_time_ == 0 || held_) return;
     Log("server-exit " + DumpJson(exit));
     if (exit["cause"] == "crash" && EndsForDaemon(exit["node"])) return;
+    if (exit["cause"] == "crash" && setup_.scene && setup_.scene->Crashed(exit)) StopSoon("main");
     Mark("server-exit", std::move(exit));
     // The run is invalid by now. Only the recovery can show whether the server ever starts again.
     const auto at_start = [this](const auto& node) { return crashes_.CrashedAtStart(*node); };
@@ -286,6 +291,14 @@ class Test : public std::enable_shared_from_this<Test> {
                                            setup_.spare.get(), setup_.overtime);
     if (!Convicted() && outcome_.error.empty() && !outcome_.interrupted)
       co_await runner_.Run(generator);
+  }
+
+  asio::awaitable<void> Hold() {
+    if (setup_.scene == nullptr || !prepared_ || held_) co_return;
+    const std::string why = co_await setup_.scene->WhyHold(outcome_);
+    held_ = !why.empty();
+    if (held_) progress_.Clear();
+    if (held_) co_await setup_.scene->Hold(why, outcome_);
   }
 
   asio::awaitable<void> Heal() {
@@ -426,7 +439,7 @@ class Test : public std::enable_shared_from_this<Test> {
       self->NoticeLoss();
       if (!self->nemesis_works_ && (self->phase_ == "main" || self->phase_ == "final"))
         self->crashes_.RestartInterrupted(self->redraw_.get_executor(), self->setup_.cluster);
-      if (self->progress_.shown()) self->Draw();
+      if (self->progress_.shown() && !self->held_) self->Draw();
       self->TickLater();
     });
   }
@@ -457,7 +470,7 @@ class Test : public std::enable_shared_from_this<Test> {
   StartNotice start_notice_;
   TestOutcome outcome_;
   std::string phase_ = "setup";
-  bool prepared_ = false, hurry_ = false, cut_short_ = false, nemesis_works_ = false;
+  bool prepared_ = false, hurry_ = false, cut_short_ = false, nemesis_works_ = false, held_ = false;
   bool struck_ = false;     // the nemesis has acted
   int64_t start_time_ = 0;  // nanoseconds until all nodes were ready
   int64_t ballast_time_ = 0, interrupted_at_ = 0, stopped_at_ = 0;

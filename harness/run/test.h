@@ -9,6 +9,7 @@
 
 #include "harness/run/cluster.h"
 #include "harness/run/faults/nemesis_driver.h"
+#include "harness/run/live/failure_scene.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/run/record/test_record.h"
 #include "harness/run/runner.h"
@@ -66,6 +67,7 @@ struct TestSetup {
   /// Is asked when the main phase would end. If it returns a generator for the nemesis, the clients
   /// go on until that is exhausted. May be empty.
   std::function<GeneratorPtr(int64_t now)> overtime = nullptr;
+  FailureScene* scene = nullptr;  // nullptr: the test never holds
   /// RunTest sets this. It records an event in the history that is no operation and no fault.
   std::function<void(const std::string& what, Json value)> mark = nullptr;
 };

@@ -63,6 +63,9 @@ struct TestOptions {
   bool keep_going = false;         // do not stop at the first violation
   bool capture = false;            // write every packet of the nodes into files
   bool quiet = false;
+  std::string on_failure = "heal";  // or "hold": faults and servers stay until the user has looked
+  int64_t save_data = 256;          // MiB for all copies of data directories; 0: no copies
+  bool backtraces = true, core_files = false;  // of servers that crash
   std::string connect;   // URLs of a running store, with commas between its nodes
   bool running = false;  // the store is neither set up nor stopped: --connect, or adopted nodes
   std::string scope;     // if `running`: the run's own schema or key prefix; MakePlan chooses it

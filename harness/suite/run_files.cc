@@ -47,7 +47,10 @@ void ReadChecker(const Json& checker, RunAttempt* attempt) {
   std::set<std::tuple<std::string, std::string, std::string>> seen;
   bool logged = false;
   for (const Json& anomaly : ListAt(checker, "anomalies")) {
-    const std::string text = TextAt(anomaly, "explanation");
+    std::string text = TextAt(anomaly, "explanation");
+    // Findings are told apart by the server's own words, which every release of Cleave quotes.
+    text.resize(
+        std::min({text.size(), text.rfind("\nBacktrace:\n  #0 "), text.rfind("\nCore file: ")}));
     SeenAnomaly one = {TextAt(anomaly, "name"), KindOf(anomaly), WhatHappened(text)};
     one.features = NeededFeaturesAt(At(anomaly, "detail"), one.kind);
     // The server's log follows two lines of our own.
@@ -133,7 +136,9 @@ void RemoveServerData(const fs::path& run) {
   std::error_code ignored;
   for (const auto& node : fs::directory_iterator(run / "nodes", ignored)) {
     fs::remove_all(node.path() / "data", ignored);
+    fs::remove_all(node.path() / "cores", ignored);
   }
+  fs::remove_all(run / "saved", ignored);
 }
 
 void TrimNodeFiles(const fs::path& run) {
@@ -153,7 +158,8 @@ void TrimNodeFiles(const fs::path& run) {
 
 void KeepOnlyRecords(const fs::path& run) {
   std::error_code ignored;
-  for (const char* name : {"nodes", "history.jsonl", "beside.jsonl", "report.html", "junit.xml"})
+  for (const char* name : {"nodes", "saved", "history.jsonl", "beside.jsonl", "report.html",
+                           "junit.xml"})
     fs::remove_all(run / name, ignored);
 }
 

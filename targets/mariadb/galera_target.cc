@@ -283,6 +283,7 @@ TargetInfo GaleraTarget() {
   info.nodes = 3;
   info.replaces_nodes = true;
   info.actions = GaleraActions();
+  info.console = {"mysql", "-h", "{ip}", "-P", "{port}", "-u", "{user}", "{database}"};
   return info;
 }
 

@@ -134,6 +134,7 @@ TargetInfo InnodbTarget(const std::string& snapshot_setting) {
   // Without a synced binary log, clients can read commits that a crash takes back.
   info.avoid = {"defaults"};
   info.variants = {"--binary-log synced"};
+  info.console = {"mysql", "-h", "{ip}", "-P", "{port}", "-u", "{user}", "{database}"};
   return info;
 }
 

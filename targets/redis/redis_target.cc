@@ -238,6 +238,7 @@ TargetInfo RedisSentinelTarget() {
                 {"partial-resync", "Successful partial resynchronization"},
                 {"backlog-overrun", "Unable to partial resync .* lack of backlog"}};
   info.single_node = true;
+  info.console = {"redis-cli", "-u", "{url}"};
   // By default Redis answers before it has synced or replicated a write, and says so.
   info.avoid = {"defaults"};
   info.variants = {"--nodes 1 --appendfsync always", "--nodes 3 --appendfsync always --wait 2"};

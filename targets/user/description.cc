@@ -307,7 +307,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "api",      "rare_variants",
       "files",    "from_setup", "after_start", "private_tmp", "start_timeout",
       "tuning",   "paths",   "single_node", "actions", "workloads",
-      "audit"};
+      "audit", "console"};
   return kFields;
 }
 

@@ -381,6 +381,17 @@ void RequireInstalled(const std::shared_ptr<const UserDescription>& description)
   RunUntilDone(io, target.RequireInstallation(places));
 }
 
+std::vector<std::string> ReadConsole(const DescriptionReader& in,
+                                     const UserDescription& described) {
+  std::vector<std::string> console = in.CommandOf("console"), known = {"ip", "data", "dir"};
+  for (const auto& [name, port] : described.ports) known.push_back(name);
+  for (const std::string& name : PlaceholdersIn(Join(console))) {
+    if (std::ranges::count(known, name) == 0)
+      in.Fail(UnknownWord("placeholder in \"console\"", name, known));
+  }
+  return console;
+}
+
 }  // namespace
 
 std::unique_ptr<DescribedStore> MakeDescribedStore(UserDescription description,
@@ -402,6 +413,7 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   ReadTuning(in, &info.flags);
   info.paths = ReadRarePaths(in);
   info.single_node = in.Flag("single_node");
+  info.console = ReadConsole(in, *description);
   AddBinFlag(&info, true);
   AddReleaseFlag(&info, ReadReleaseSources(in, info.name));
   info.packages = description->packages;

@@ -19,6 +19,8 @@ class Disk {
   ~Disk();
 
   DiskFailures& failures() { return failures_; }
+  /// Leads to the files below the mount, where no trouble strikes.
+  std::filesystem::path Below() const { return tree_.root()->path(); }
   /// Makes everything durable that was written until now.
   void Sync();
   /// No program may use the disk meanwhile. Afterwards it works again.

@@ -1,6 +1,7 @@
 // See disk_failures.h.
 #include "harness/cluster/disk/disk_failures.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <thread>
 
@@ -9,6 +10,8 @@ namespace cleave {
 void DiskFailures::Begin(const DiskTrouble& trouble) {
   const std::lock_guard lock(mutex_);
   troubles_[trouble.kind] = trouble;
+  calls_[trouble.kind].clear();
+  began_[trouble.kind] = std::chrono::steady_clock::now();
   if (trouble.kind == DiskTrouble::kErrors) random_ = Random(trouble.seed);
 }
 
@@ -22,12 +25,37 @@ uint64_t DiskFailures::Struck(DiskTrouble::Kind kind) const {
   return struck_[kind];
 }
 
+Json DiskFailures::StruckCalls(DiskTrouble::Kind kind) const {
+  const std::lock_guard lock(mutex_);
+  return calls_[kind];
+}
+
+void DiskFailures::Note(DiskTrouble::Kind kind, const Inode& file, const DiskCall& call) {
+  constexpr size_t kMostCalls = 20, kMostOffsets = 8;
+  const Json name = file.NameOnDisk(call.entry);
+  std::vector<Json>& calls = calls_[kind];
+  auto same = std::ranges::find_if(calls, [&](const Json& known) {
+    return known["file"] == name && known["call"].get_ref<const std::string&>() == call.name;
+  });
+  if (same == calls.end()) {
+    if (calls.size() == kMostCalls) return;
+    const auto ms =
+        (std::chrono::steady_clock::now() - began_[kind]) / std::chrono::milliseconds(1);
+    const Json first = {{"call", call.name}, {"file", name}, {"count", 0}, {"first-ms", ms}};
+    same = calls.insert(same, first);
+  }
+  const size_t count = (*same)["count"].get<size_t>() + 1;
+  (*same)["count"] = count;
+  if (call.offset >= 0 && count <= kMostOffsets) (*same)["offsets"].push_back(call.offset);
+}
+
 bool DiskFailures::Full() const {
   const std::lock_guard lock(mutex_);
   return troubles_[DiskTrouble::kFull].has_value();
 }
 
-const DiskTrouble* DiskFailures::Strikes(DiskTrouble::Kind kind, const Inode& file) {
+const DiskTrouble* DiskFailures::Strikes(DiskTrouble::Kind kind, const Inode& file,
+                                         const DiskCall& call) {
   const auto& trouble = troubles_[kind];
   if (!trouble) return nullptr;
   if (!trouble->files.empty()) {
@@ -36,28 +64,29 @@ const DiskTrouble* DiskFailures::Strikes(DiskTrouble::Kind kind, const Inode& fi
   }
   if (trouble->share < 1 && !random_.Chance(trouble->share)) return nullptr;
   ++struck_[kind];
+  Note(kind, file, call);
   return &*trouble;
 }
 
-void DiskFailures::Delay(const Inode& file) {
+void DiskFailures::Delay(const Inode& file, const DiskCall& call) {
   std::chrono::milliseconds slower{0};
   {
     const std::lock_guard lock(mutex_);
-    if (const DiskTrouble* slow = Strikes(DiskTrouble::kSlow, file)) slower = slow->slower;
+    if (const DiskTrouble* slow = Strikes(DiskTrouble::kSlow, file, call)) slower = slow->slower;
   }
   if (slower.count() > 0) std::this_thread::sleep_for(slower);
 }
 
-int DiskFailures::Next(bool takes_space, const Inode& file) {
-  Delay(file);
+int DiskFailures::Next(bool takes_space, const Inode& file, const DiskCall& call) {
+  Delay(file, call);
   const std::lock_guard lock(mutex_);
-  const int error = takes_space && Strikes(DiskTrouble::kFull, file) ? ENOSPC : 0;
-  return Strikes(DiskTrouble::kErrors, file) ? EIO : error;
+  const int error = takes_space && Strikes(DiskTrouble::kFull, file, call) ? ENOSPC : 0;
+  return Strikes(DiskTrouble::kErrors, file, call) ? EIO : error;
 }
 
 bool DiskFailures::Lies(const Inode& file) {
   const std::lock_guard lock(mutex_);
-  return Strikes(DiskTrouble::kLies, file) != nullptr;
+  return Strikes(DiskTrouble::kLies, file, {"sync"}) != nullptr;
 }
 
 }  // namespace cleave

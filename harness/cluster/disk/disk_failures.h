@@ -11,29 +11,41 @@
 
 namespace cleave {
 
+/// An operation of the disk, for the evidence.
+struct DiskCall {
+  const char* name = "";
+  off_t offset = -1;       // if it has one
+  const char* entry = "";  // the name in the folder, if it makes one
+};
+
 /// The thread that serves the disk asks, while others begin and end troubles.
 class DiskFailures {
  public:
   void Begin(const DiskTrouble& trouble);
   void End(DiskTrouble::Kind kind);
   uint64_t Struck(DiskTrouble::Kind kind) const;
+  /// What the last trouble of this kind has struck, by call and file, in the order of their first.
+  Json StruckCalls(DiskTrouble::Kind kind) const;
 
   bool Full() const;
   /// What happens to the next operation, which is on this file: waits, and returns 0 or the error
   /// that it ends with.
-  int Next(bool takes_space, const Inode& file);
+  int Next(bool takes_space, const Inode& file, const DiskCall& call = {});
   /// Only waits, for an operation that cannot fail.
-  void Delay(const Inode& file);
+  void Delay(const Inode& file, const DiskCall& call = {"sync"});
   /// Whether the disk only says that it syncs the file.
   bool Lies(const Inode& file);
 
  private:
   /// The trouble if there is one of this kind and it strikes the next operation.
-  const DiskTrouble* Strikes(DiskTrouble::Kind kind, const Inode& file);
+  const DiskTrouble* Strikes(DiskTrouble::Kind kind, const Inode& file, const DiskCall& call);
+  void Note(DiskTrouble::Kind kind, const Inode& file, const DiskCall& call);
 
   mutable std::mutex mutex_;
   std::array<std::optional<DiskTrouble>, DiskTrouble::kKinds> troubles_;
   std::array<uint64_t, DiskTrouble::kKinds> struck_ = {};
+  std::array<std::vector<Json>, DiskTrouble::kKinds> calls_;
+  std::array<std::chrono::steady_clock::time_point, DiskTrouble::kKinds> began_;
   Random random_{0};
 };
 

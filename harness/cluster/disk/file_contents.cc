@@ -20,7 +20,8 @@ void FileSystem::Opened(Inode& inode, fuse_file_info* file) {
 
 void FileSystem::Create(fuse_req_t request, fuse_ino_t parent, const char* name, mode_t mode,
                         fuse_file_info* file) {
-  if (const int error = failures_.Next(true, *At(parent))) ThrowErrno("", error);
+  if (const int error = failures_.Next(true, *At(parent), {"create", -1, name}))
+    ThrowErrno("", error);
   const bool unnamed = (file->flags & O_TMPFILE) == O_TMPFILE;
   const InodePtr folder = unnamed ? tree_.removed() : At(parent);
   const std::string made = unnamed ? tree_.UnusedName() : name;
@@ -61,7 +62,7 @@ void FileSystem::Release(fuse_req_t request, fuse_ino_t inode, fuse_file_info* h
 
 void FileSystem::Read(fuse_req_t request, fuse_ino_t inode, size_t size, off_t offset,
                       fuse_file_info*) {
-  if (const int error = failures_.Next(false, *At(inode))) ThrowErrno("", error);
+  if (const int error = failures_.Next(false, *At(inode), {"read", offset})) ThrowErrno("", error);
   std::vector<char> data(size);
   const ssize_t read = pread(At(inode)->Contents(), data.data(), size, offset);
   if (read < 0) ThrowErrno("");
@@ -78,7 +79,7 @@ void FileSystem::Write(fuse_req_t request, fuse_ino_t inode, const char* data, s
     // The program has changed its mapping long ago, so only its sync can still fail.
     mapped_writes_ = true;
     if (grows) unmodelled_.Note(kMappedHole);
-  } else if (const int error = failures_.Next(grows, *written)) {
+  } else if (const int error = failures_.Next(grows, *written, {"write", offset})) {
     ThrowErrno("", error);
   }
   unsynced_.Of(written).WillWrite(range);
@@ -99,7 +100,7 @@ void FileSystem::Allocate(fuse_req_t request, fuse_ino_t inode, int mode, off_t 
   const ByteRange range = {offset, offset + size};
   const bool frees = (mode & FALLOC_FL_PUNCH_HOLE) != 0;
   const bool grows = !frees && failures_.Full() && reservations_.NeedsSpace(*file, range);
-  if (const int error = failures_.Next(grows, *file)) ThrowErrno("", error);
+  if (const int error = failures_.Next(grows, *file, {"allocate", offset})) ThrowErrno("", error);
   const off_t before = file->Attributes().st_size;
   UnsyncedFile& unsynced = unsynced_.Of(file);
   if (frees || (mode & FALLOC_FL_ZERO_RANGE)) {

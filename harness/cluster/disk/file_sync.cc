@@ -73,7 +73,7 @@ std::vector<ByteRange> FileSystem::RangesOfSync(pid_t caller, Inode& file) {
 void FileSystem::Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_file_info* handle) {
   const InodePtr& file = At(inode);
   const std::vector<ByteRange> ranges = RangesOfSync(fuse_req_ctx(request)->pid, *file);
-  if (failures_.Next(false, *file) != 0) {
+  if (failures_.Next(false, *file, {"sync"}) != 0) {
     for (const ByteRange& range : ranges) unsynced_.Of(file).FailSync(range);
     ++file->failed_syncs;
   }
@@ -87,7 +87,7 @@ void FileSystem::Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_
 }
 
 void FileSystem::SyncFolder(fuse_req_t request, fuse_ino_t inode, int, fuse_file_info*) {
-  if (const int error = failures_.Next(false, *At(inode))) ThrowErrno("", error);
+  if (const int error = failures_.Next(false, *At(inode), {"sync"})) ThrowErrno("", error);
   if (!failures_.Lies(*At(inode))) unsynced_.names().SyncFolder(At(inode));
   fuse_reply_err(request, 0);
 }

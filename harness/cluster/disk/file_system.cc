@@ -170,7 +170,7 @@ void FileSystem::ReadLink(fuse_req_t request, fuse_ino_t inode) {
 void FileSystem::Make(fuse_req_t request, fuse_ino_t parent, const char* name,
                       const std::function<int(const char*)>& make) {
   const InodePtr folder = At(parent);
-  if (const int error = failures_.Next(true, *folder)) ThrowErrno("", error);
+  if (const int error = failures_.Next(true, *folder, {"create", -1, name})) ThrowErrno("", error);
   Checked(make(folder->PathOf(name).c_str()), "");
   unsynced_.names().Made(folder, name);
   const fuse_entry_param entry = Entry(tree_.Find(folder, name));

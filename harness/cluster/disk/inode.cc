@@ -18,6 +18,13 @@ std::string Inode::ShownPath() const {
   return this == all_.root_.get() ? all_.root_path_.string() : name_;
 }
 
+std::string Inode::NameOnDisk(const std::string& name) const {
+  if (folder_) return folder_->NameOnDisk(name.empty() ? name_ : name_ + "/" + name);
+  return Removed() ? "(a removed file)" : name.empty() ? "." : name;
+}
+
+bool Inode::Removed() const { return folder_ ? folder_->Removed() : this != all_.root_.get(); }
+
 int Inode::Contents() {
   auto& descriptors = all_.descriptors_;
   const auto found = descriptors.find(number_);

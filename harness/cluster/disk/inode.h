@@ -34,6 +34,10 @@ class Inode {
   std::string PathOf(const std::string& name) const { return path() + "/" + name; }
   /// The path by which programs know it.
   std::string ShownPath() const;
+  /// The same from the root of the disk on, of a name in this folder if there is one.
+  std::string NameOnDisk(const std::string& name = "") const;
+  /// Whether it is reached through the folder of removed files.
+  bool Removed() const;
 
   /// A descriptor that reads, and writes if the file allows it. It is valid until another inode is
   /// asked for one.

@@ -1,6 +1,8 @@
 // See unsynced.h.
 #include "harness/cluster/disk/unsynced.h"
 
+#include <algorithm>
+
 namespace cleave {
 
 // The defaults of ext4's option `commit`, and of vm.dirty_expire_centisecs.
@@ -44,13 +46,26 @@ LostData Unsynced::LosePower(const PowerLoss& loss) {
   Random random(loss.seed);
   if (!loss.strict) names_.SettleCommitted();
   LostData lost;
+  std::vector<Json> files, names;
+  std::map<size_t, std::shared_ptr<const Inode>> removed;  // by their place in `files`
   for (auto& [number, file] : files_) {
-    const uint64_t bytes = file.Gone() ? 0 : file.LosePower(loss.torn, random);
+    Json shown;
+    const uint64_t bytes = file.Gone() ? 0 : file.LosePower(loss.torn, random, &shown);
     lost.bytes += bytes;
     lost.files += bytes > 0;
+    if (bytes == 0) continue;
+    shown["file"] = file.file().NameOnDisk();
+    if (file.file().Removed()) removed[files.size()] = file.shared_file();
+    files.push_back(std::move(shown));
   }
   files_.clear();
-  lost.names = names_.LosePower(loss.torn, random);
+  lost.names = names_.LosePower(loss.torn, random, &names);
+  for (const auto& [place, file] : removed) files[place]["file"] = file->NameOnDisk();
+  std::ranges::stable_sort(
+      files, {}, [](const Json& file) { return file.at("written-ms-ago").back().get<int64_t>(); });
+  constexpr size_t kMostShown = 50;  // They go into the history.
+  for (auto* list : {&files, &names}) list->resize(std::min(list->size(), kMostShown));
+  lost.destroyed = {{"files", files}, {"names", names}};
   return lost;
 }
 

@@ -32,6 +32,21 @@ std::vector<ByteRange> FilledParts(int file, ByteRange range) {
   return parts;
 }
 
+/// A few bytes between two lost ranges may have been equal by chance, so such ranges are joined.
+Json JoinedRanges(std::vector<ByteRange> ranges) {
+  constexpr off_t kEqualByChance = 64;
+  std::ranges::sort(ranges, {}, &ByteRange::begin);
+  Json joined = Json::array();
+  for (const ByteRange& range : ranges) {
+    if (joined.empty() || range.begin > joined.back()[1].get<off_t>() + kEqualByChance) {
+      joined.push_back({range.begin, range.end});
+    } else {
+      joined.back()[1] = range.end;
+    }
+  }
+  return joined;
+}
+
 }  // namespace
 
 UnsyncedFile::UnsyncedFile(InodePtr file)
@@ -39,6 +54,8 @@ UnsyncedFile::UnsyncedFile(InodePtr file)
 
 void UnsyncedFile::WillChange(ByteRange range) {
   if (range.begin >= range.end) return;
+  last_change_ = std::chrono::steady_clock::now();
+  if (dirty_.empty() && failed_.empty()) first_change_ = last_change_;
   // All are found before the first is read, because reading ahead fills the holes of the cache.
   const std::vector<ByteRange> parts = FilledParts(file_->Contents(), range.Pages());
   auto filled = parts.begin();
@@ -93,6 +110,7 @@ bool UnsyncedFile::EvictFailed() {
   // A power loss may still undo a truncation, and needs the old pages for that.
   if (size < size_) dirty_.merge(failed_);
   failed_.clear();
+  restored_.clear();
   return true;
 }
 
@@ -107,6 +125,10 @@ uint64_t UnsyncedFile::Restore(const Pages::value_type& page, ByteRange part) {
   Checked(pwrite(file_->Contents(), old.data(), old.size(), part.begin), "restoring a page");
   uint64_t changed = old.size() - now.size();
   for (size_t i = 0; i < now.size(); ++i) changed += old[i] != now[i];
+  const off_t first = std::ranges::mismatch(now, old).in1 - now.begin();
+  off_t end = std::ssize(old);
+  while (now.size() == old.size() && now[end - 1] == old[end - 1]) --end;
+  restored_.push_back({part.begin + first, part.begin + end});
   return changed;
 }
 
@@ -118,7 +140,7 @@ uint64_t UnsyncedFile::RestoreFailed(off_t size) {
   return lost;
 }
 
-uint64_t UnsyncedFile::LosePower(bool torn, Random& random) {
+uint64_t UnsyncedFile::LosePower(bool torn, Random& random, Json* shown) {
   const off_t now = SizeNow(), step = torn ? kSector : kDiskPage;
   off_t size = size_;
   if (remapped_) file_->written_until = 0;
@@ -135,6 +157,19 @@ uint64_t UnsyncedFile::LosePower(bool torn, Random& random) {
     }
   }
   Checked(ftruncate(file_->Contents(), size), "restoring the size of a file");
+  if (shown == nullptr) return lost;
+  if (now > size) restored_.push_back({size, now});
+  const auto ago = [at = std::chrono::steady_clock::now()](auto then) {
+    return (at - then) / std::chrono::milliseconds(1);
+  };
+  constexpr size_t kMostRanges = 8;
+  Json ranges = JoinedRanges(std::exchange(restored_, {}));
+  *shown = {{"bytes", lost}, {"size-before", now}, {"size-after", size}};
+  if (ranges.size() > kMostRanges) (*shown)["more-ranges"] = ranges.size() - kMostRanges;
+  if (ranges.size() > kMostRanges) ranges.erase(ranges.begin() + kMostRanges, ranges.end());
+  (*shown)["ranges"] = ranges;
+  (*shown)["written-ms-ago"] = {ago(first_change_), ago(last_change_)};
+  if (!failed_.empty()) (*shown)["sync-failed"] = true;
   return lost;
 }
 

@@ -3,7 +3,9 @@
 
 #include <chrono>
 #include <map>
+#include <vector>
 
+#include "harness/base/json.h"
 #include "harness/base/random.h"
 #include "harness/cluster/disk/byte_range.h"
 #include "harness/cluster/disk/inode.h"
@@ -32,14 +34,15 @@ class UnsyncedFile {
   /// If the last sync has failed, its pages leave the cache: programs then read what the disk has.
   /// Returns whether they did.
   bool EvictFailed();
-  /// Returns how many bytes were lost.
-  uint64_t LosePower(bool torn, Random& random);
+  /// Returns how many bytes were lost. `shown` gets where they were, and when they were written.
+  uint64_t LosePower(bool torn, Random& random, Json* shown = nullptr);
 
   bool Durable() const {
     return !remapped_ && dirty_.empty() && failed_.empty() && size_ == SizeNow();
   }
   bool Gone() const { return file_->Gone(); }
   const Inode& file() const { return *file_; }
+  const InodePtr& shared_file() const { return file_; }
   std::chrono::steady_clock::time_point since() const { return since_; }
 
  private:
@@ -58,6 +61,8 @@ class UnsyncedFile {
   bool remapped_ = false;
   bool last_sync_failed_ = false;
   std::chrono::steady_clock::time_point since_ = std::chrono::steady_clock::now();
+  std::chrono::steady_clock::time_point first_change_ = since_, last_change_ = since_;
+  std::vector<ByteRange> restored_;  // by the power loss
 };
 
 }  // namespace cleave

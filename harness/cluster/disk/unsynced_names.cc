@@ -74,10 +74,19 @@ void UnsyncedNames::UndoNewest() {
   entries_.pop_back();
 }
 
-uint64_t UnsyncedNames::LosePower(bool torn, Random& random) {
+uint64_t UnsyncedNames::LosePower(bool torn, Random& random, std::vector<Json>* undone) {
   if (torn) SettleOldest(random.Below(entries_.size() + 1));
   const uint64_t lost = entries_.size();
-  while (!entries_.empty()) UndoNewest();
+  for (const auto now = Clock::now(); !entries_.empty(); UndoNewest()) {
+    if (undone == nullptr) continue;
+    const Entry& entry = entries_.back();
+    const std::string name = entry.to->NameOnDisk(entry.new_name);
+    Json& shown = undone->emplace_back();
+    shown["undone"] = entry.removed ? "remove" : entry.from ? "rename" : "create";
+    shown["file"] = entry.from ? entry.from->NameOnDisk(entry.old_name) : name;
+    if (entry.from && !entry.removed) shown["to"] = name;
+    shown["ms-ago"] = (now - entry.since) / std::chrono::milliseconds(1);
+  }
   committed_ = 0;
   return lost;
 }

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <deque>
 
+#include "harness/base/json.h"
 #include "harness/base/random.h"
 #include "harness/cluster/disk/inode.h"
 
@@ -33,7 +34,8 @@ class UnsyncedNames {
   void SyncFolder(const InodePtr& folder);
 
   /// Undoes what is not settled, or in a torn way: the newer part of it. Returns how many changes.
-  uint64_t LosePower(bool torn, Random& random);
+  /// `undone` gets them, the newest first.
+  uint64_t LosePower(bool torn, Random& random, std::vector<Json>* undone = nullptr);
 
  private:
   /// A name that was made, or moved from elsewhere.

@@ -157,6 +157,7 @@ TEST_F(Disturbances, LossLosesItsShareOfDatagrams) {
   const size_t arrived = Numbers(kSendNumbers).size();
   EXPECT_GT(arrived, 250u);
   EXPECT_LT(arrived, 420u);
+  EXPECT_EQ(network().Traffic().at({1, 0}).dropped, network().DisturbedPackets(Disturbance::kLoss));
   printf("%zu of 500 datagrams arrived, %llu were lost\n", arrived,
          static_cast<unsigned long long>(network().DisturbedPackets(Disturbance::kLoss)));
 }
@@ -265,6 +266,8 @@ TEST_F(Disturbances, ACutLinkStaysCutWhileItIsDisturbed) {
   network().Cut(std::vector<Link>{{1, 0}});
   EXPECT_THAT(Numbers(kSendNumbers), IsEmpty());
   EXPECT_EQ(network().DroppedPackets(), 500u);
+  EXPECT_EQ(network().Traffic().at({1, 0}).dropped, 500u);
+  EXPECT_EQ(network().Traffic().at({1, 0}).passed, 0u);
   network().Cut({});
   EXPECT_GT(Numbers(kSendNumbers).size(), 900u);
 }

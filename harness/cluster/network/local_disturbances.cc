@@ -66,6 +66,7 @@ void LocalNetwork::Disturb(const Disturbance& disturbance, std::span<const Link>
   }
   if (relay_) relay_->Disturb(disturbance, links);
   const std::vector<Link> left = relay_ ? relay_->Links() : std::vector<Link>();
+  if (left.empty() && relay_) relay_->AddLost(&lost_in_relays_);
   if (left.empty()) relay_.reset();
   SetLinks("relayed", left);
   if (!relay_) SetOffloading(namespaces_, true);

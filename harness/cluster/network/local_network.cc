@@ -148,6 +148,15 @@ void LocalNetwork::Build(int nodes) {
   AddAddress(netlink_, kBridge, kController);
   for (int node = 0; node < nodes; ++node) AddNode(node, nodes);
   nftables_.Create({"cut", "relayed"}, nodes * nodes);
+  constexpr int kMostCountedNodes = 50;  // Each counter takes memory on every processor.
+  if (nodes < 2 || nodes > kMostCountedNodes) return;
+  std::vector<PortPair> links;
+  for (int i = 0; i < nodes * nodes; ++i) links.push_back({Port(i / nodes), Port(i % nodes)});
+  try {
+    nftables_.CountLinks(links);
+    counts_links_ = true;
+  } catch (const std::system_error&) {  // an old kernel: faults have only their sums as evidence
+  }
 }
 
 void LocalNetwork::AddNode(int node, int nodes) {
@@ -217,5 +226,19 @@ void LocalNetwork::Cut(std::span<const Link> links) {
 std::vector<Link> LocalNetwork::CutLinks() const { return ListLinks("cut"); }
 
 uint64_t LocalNetwork::DroppedPackets() const { return nftables_.DroppedPackets("cut"); }
+
+/// The kernel counts a packet as passed before the relay decides its fate.
+std::map<Link, LinkTraffic> LocalNetwork::Traffic() const {
+  std::map<Link, LinkTraffic> traffic;
+  if (!counts_links_) return traffic;
+  std::map<Link, uint64_t> lost = lost_in_relays_;
+  if (relay_) relay_->AddLost(&lost);
+  auto dropped = nftables_.CountedPackets("dropped");
+  for (const auto& [ports, packets] : nftables_.CountedPackets("passed")) {
+    const Link link = {ports.first - Port(0), ports.second - Port(0)};
+    traffic[link] = {packets - std::min(packets, lost[link]), dropped[ports] + lost[link]};
+  }
+  return traffic;
+}
 
 }  // namespace cleave

@@ -37,6 +37,7 @@ class LocalNetwork : public Network {
   void Cut(std::span<const Link> links) override;
   std::vector<Link> CutLinks() const override;
   uint64_t DroppedPackets() const override;
+  std::map<Link, LinkTraffic> Traffic() const override;
 
   // In local_disturbances.cc.
   void Disturb(const Disturbance& disturbance, std::span<const Link> links) override;
@@ -55,6 +56,8 @@ class LocalNetwork : public Network {
   NetlinkSocket netlink_;
   mutable Nftables nftables_;
   std::vector<ScopedFd> namespaces_;
+  bool counts_links_ = false;
+  std::map<Link, uint64_t> lost_in_relays_;  // in those that have ended
   DisturbedCounts disturbed_ = {};
   std::unique_ptr<PacketRelay> relay_;  // while links are disturbed
 };

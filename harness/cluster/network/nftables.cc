@@ -129,10 +129,46 @@ void Nftables::Create(const std::vector<std::string>& sets, uint32_t most_links)
     LoadMeta(rule, NFT_META_OIF, NFT_REG32_01);
     LookUpLoaded(rule, sets[i]);
     changes.push_back(NewSet(sets[i], i + 1, sizeof(PortPair), most_links));
-    changes.push_back(NewChain(sets[i], kBridgeForwardHook, i));
+    changes.push_back(NewChain(sets[i], kBridgeForwardHook, 2 * i + 1));
     changes.push_back(EndRule(rule, NF_DROP));
   }
   Commit(std::move(changes), "making a table of the bridge family");
+}
+
+/// The chain "dropped" comes just before that of the first set, and "passed" just after it.
+void Nftables::CountLinks(std::span<const PortPair> links) {
+  std::vector<NetlinkRequest> changes;
+  for (const std::string set : {"dropped", "passed"}) {
+    NetlinkRequest counters = NewSet(set, changes.size() + 1, sizeof(PortPair), links.size());
+    counters.Begin(NFTA_SET_EXPR).Add(NFTA_EXPR_NAME, "counter").End();
+    NetlinkRequest rule = BeginRule(set);
+    LoadMeta(rule, NFT_META_IIF);
+    LoadMeta(rule, NFT_META_OIF, NFT_REG32_01);
+    if (set == "dropped") LookUpLoaded(rule, "cut");
+    LookUpLoaded(rule, set);
+    changes.push_back(counters);
+    changes.push_back(NewChain(set, kBridgeForwardHook, set == "dropped" ? 0 : 2));
+    changes.push_back(rule.End());
+  }
+  Commit(std::move(changes), "making the counters of links");
+  for (const char* set : {"dropped", "passed"}) Replace(set, links);
+}
+
+std::map<std::pair<int, int>, uint64_t> Nftables::CountedPackets(const std::string& set) {
+  NetlinkRequest request = ElementMessage(NFT_MSG_GETSETELEM, NLM_F_DUMP, set);
+  std::map<std::pair<int, int>, uint64_t> packets;
+  for (const std::string_view answer : netlink_.Exchange({&request, 1}, "listing " + set)) {
+    for (const std::string_view element : NetlinkAttributes(
+             answer.substr(sizeof(nfgenmsg)), {NFTA_SET_ELEM_LIST_ELEMENTS, NFTA_LIST_ELEM})) {
+      const auto link = AttributeAs<PortPair>(
+          NetlinkAttributes(element, {NFTA_SET_ELEM_KEY, NFTA_DATA_VALUE}).at(0));
+      for (const std::string_view count :
+           NetlinkAttributes(element, {NFTA_SET_ELEM_EXPR, NFTA_EXPR_DATA, NFTA_COUNTER_PACKETS})) {
+        packets[{link.in, link.out}] = be64toh(AttributeAs<uint64_t>(count));
+      }
+    }
+  }
+  return packets;
 }
 
 void Nftables::CreateOnHost(uint32_t address_size) {

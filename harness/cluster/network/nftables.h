@@ -15,6 +15,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -36,6 +37,11 @@ class Nftables {
 
   /// Makes the table with these empty sets. The first set that holds a packet's link counts it.
   void Create(const std::vector<std::string>& sets, uint32_t most_links);
+  /// After Create: from now on, the sets "dropped" and "passed" count the packets of each of these
+  /// links that the set "cut" does and does not hold.
+  void CountLinks(std::span<const PortPair> links);
+  /// The packets of one of these two sets, by the ports. Empty before Linux 5.7.
+  std::map<std::pair<int, int>, uint64_t> CountedPackets(const std::string& set);
   void Delete();
   /// Replaces the links of a set, atomically for up to 9,000 links.
   void Replace(const std::string& set, std::span<const PortPair> links);

@@ -95,6 +95,11 @@ size_t PacketRelay::Held(std::span<const Link> links) const {
   });
 }
 
+void PacketRelay::AddLost(std::map<Link, uint64_t>* lost) const {
+  const std::lock_guard lock(mutex_);
+  for (const auto& [link, packets] : lost_) (*lost)[link] += packets;
+}
+
 void PacketRelay::Run() {
   pollfd events[] = {{wire_->fd(), POLLIN, 0}, {stop_.get(), POLLIN, 0}};
   while (events[1].revents == 0) {
@@ -126,6 +131,7 @@ void PacketRelay::Take(const Wire::Frame& frame) {
 void PacketRelay::Pass(const Link& link, State& state, const Wire::Frame& frame) {
   const int64_t now = Now();
   const std::optional<int64_t> due = Due(state, now, frame.bytes.size());
+  lost_[link] += due ? 0 : 1;
   if (!due) return;
   Packet packet = {*due,        ++packets_, link, false, {frame.bytes.begin(), frame.bytes.end()},
                    frame.ticket};
@@ -194,8 +200,9 @@ const Disturbance* PacketRelay::Strikes(State& state, Disturbance::Kind kind) {
 void PacketRelay::SendDue(int64_t now) {
   for (; !waiting_.empty() && waiting_.top().due <= now; waiting_.pop()) {
     const Packet& packet = waiting_.top();
-    if (cut_.contains(packet.link)) continue;
-    if (links_.at(packet.link).rules[Disturbance::kHold]) {
+    if (cut_.contains(packet.link)) {
+      ++lost_[packet.link];
+    } else if (links_.at(packet.link).rules[Disturbance::kHold]) {
       Hold(packet);
     } else {
       Send(packet);
@@ -205,7 +212,10 @@ void PacketRelay::SendDue(int64_t now) {
 
 /// A sender that gets no answer repeats its packets, so a hold that lasts needs a limit.
 void PacketRelay::Hold(const Packet& packet) {
-  if (held_bytes_ + packet.frame.size() > kMostHeld) return;
+  if (held_bytes_ + packet.frame.size() > kMostHeld) {
+    ++lost_[packet.link];
+    return;
+  }
   ++counts_[Disturbance::kHold];
   held_bytes_ += packet.frame.size();
   held_.push_back(packet);

@@ -39,6 +39,8 @@ class PacketRelay {
   std::vector<Link> Links() const;
   /// Packets of these links that are held back.
   size_t Held(std::span<const Link> links) const;
+  /// Adds the packets that it has taken and will never send.
+  void AddLost(std::map<Link, uint64_t>* lost) const;
 
  private:
   struct Rule {
@@ -85,6 +87,7 @@ class PacketRelay {
   mutable std::mutex mutex_;  // for everything below
   std::map<Link, State> links_;
   std::set<Link> cut_;
+  std::map<Link, uint64_t> lost_;
   std::priority_queue<Packet> waiting_;
   std::deque<Packet> held_;  // in the order in which they were due
   size_t held_bytes_ = 0;

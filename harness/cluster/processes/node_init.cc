@@ -10,7 +10,6 @@
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 
@@ -23,6 +22,7 @@
 #include "harness/base/unprivileged.h"
 #include "harness/cluster/calls/node_calls.h"
 #include "harness/cluster/clock/node_clock.h"
+#include "harness/cluster/processes/crash_files.h"
 #include "harness/cluster/processes/private_tmp.h"
 #include "harness/cluster/processes/relay_signals.h"
 
@@ -161,8 +161,7 @@ bool HasLivingOrphans() {
   Require(sethostname(hostname, strlen(hostname)), report,
           "sethostname (in a container: --security-opt seccomp=unconfined)");
   Require(chdir(directory), report, directory);
-  const rlimit no_core = {0, 0};
-  setrlimit(RLIMIT_CORE, &no_core);
+  PrepareCrashFiles();
   if (const char* starts = getenv(kEarlierStarts)) SkipProcessIds(atoi(starts));
   unsetenv(kEarlierStarts);
   const pid_t program = StartProgram(argv + 9, not_root, report);

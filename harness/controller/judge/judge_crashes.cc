@@ -45,6 +45,13 @@ Anomaly CrashAnomaly(const History& history, const FaultEvent& event, const Json
   text += LastPlaceOn(history, node, event.position);
   text += log.empty() ? "It wrote nothing to " + file + "."
                       : (exit.contains("failure") ? "From " : "The end of ") + file + ":\n" + log;
+  if (exit.contains("backtrace")) text += "\nBacktrace:";
+  int depth = 0;
+  for (const Json& frame : ListAt(exit, "backtrace")) {
+    if (frame.is_string())
+      text += "\n  #" + std::to_string(depth++) + " " + frame.get<std::string>();
+  }
+  if (exit.contains("core")) text += "\nCore file: nodes/" + node + "/" + TextAt(exit, "core");
   anomaly.detail = exit;
   anomaly.detail.erase("log");
   anomaly.detail["event"] = event.position;

@@ -16,6 +16,7 @@
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/remote_plan.h"
+#include "harness/controller/scene/scene.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/large_values.h"
 #include "harness/run/logins/secrets.h"
@@ -285,6 +286,7 @@ Plan MakePlan(const TestOptions& options_given) {
   RequireRelease(*plan.target, options.upgrade_flags, options);
   RequireStep(*plan.target, options.during);
   PlanRunningStore(&plan);
+  RequireSceneOptions(plan.options);
   plan.workload = source.make(plan.options);  // It depends on the promise, and on a running store.
   RequireHarmless(*plan.target, plan.options, plan.workload);
   RequireNodes(*plan.target, plan.options);

@@ -17,6 +17,7 @@
 namespace cleave {
 
 struct ClusterFile;
+class Outside;
 
 /// What a running cluster allows: see running/way_back.h.
 struct WayBack {
@@ -40,6 +41,7 @@ struct Plan {
   /// Those of a running store, as LookAtMachines has seen them.
   std::shared_ptr<const ClusterFile> machines = nullptr;
   WayBack way_back = {};  // RunPlan sets it
+  const Outside* outside = nullptr;  // RunPlan sets it
 };
 
 /// Finds a target by its name in the registry, or reads it from a JSON file (see IsTargetFile).

@@ -11,6 +11,7 @@
 #include "harness/run/asio.h"
 #include "harness/run/faults/call_traps.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/crash_evidence.h"
 #include "harness/run/nodes/disk_room.h"
 #include "harness/run/nodes/last_words.h"
 #include "harness/run/spawn.h"
@@ -124,6 +125,7 @@ void CrashWatch::Starts(const Node& node, const Program& program) {
   Life& life = lives_[&node];
   life.program = program;
   life.log_begins = SizeOfLog(node.log_directory() / program.log);
+  life.backtraces = SizeOfLog(node.log_directory() / kBacktracesFile);
   life.interruptions = SizeOfLog(node.log_directory() / kInterruptedCallsFile);
   for (const fs::path& log : ServerLogs(node, program)) life.read[log] = SizeOfLog(log);
   NoteFaults();
@@ -290,6 +292,7 @@ void CrashWatch::Record(const Node& node, const char* cause, const std::string& 
   event["node"] = node.name();
   event["cause"] = cause;
   if (!fault.empty()) event["fault"] = fault;
+  AddCrashEvidence(node.log_directory(), lives_.at(&node).backtraces, &event);
   if (ending == ExitKind::kMemoryError) event["memory-error"] = true;
   if (nemesis_ != nullptr) event["active"] = nemesis_->Active();
   record_(std::move(event));

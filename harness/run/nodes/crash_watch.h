@@ -50,6 +50,7 @@ class CrashWatch : public NodeWatcher {
     Program program;
     std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
     uint64_t log_begins = 0;                         // in the program's log
+    uint64_t backtraces = 0;                         // the size of kBacktracesFile
     uint64_t interruptions = 0;                      // the size of kInterruptedCallsFile
     std::map<std::filesystem::path, uint64_t> read;  // bytes of each log
     /// The last fault that excused each ending, and until when it does.

@@ -5,6 +5,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 
 #include "harness/base/scoped_fd.h"
@@ -24,6 +25,13 @@ bool RefusesAFile(const std::filesystem::path& directory) {
 }
 
 }  // namespace
+
+uint64_t RoomForEvidence(const std::filesystem::path& directory) {
+  std::error_code unknown;
+  const std::filesystem::space_info disk = std::filesystem::space(directory, unknown);
+  const uint64_t reserve = std::clamp<uint64_t>(disk.capacity / 10, kLittleRoom, 4 * kLittleRoom);
+  return unknown || disk.available < reserve ? 0 : disk.available - reserve;
+}
 
 std::string LackOfRoom(const std::filesystem::path& directory, bool server_complains) {
   struct statvfs disk = {};

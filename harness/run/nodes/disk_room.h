@@ -11,4 +11,8 @@ namespace cleave {
 /// little room counts as none, because a server may have asked for a large file at once.
 std::string LackOfRoom(const std::filesystem::path& directory, bool server_complains = false);
 
+/// The bytes that copies of data and core files may take. They leave a tenth of the disk to the
+/// runs, and 1 to 4 GiB.
+uint64_t RoomForEvidence(const std::filesystem::path& directory);
+
 }  // namespace cleave

@@ -9,32 +9,10 @@
 #include "harness/run/cluster.h"
 #include "harness/run/nodes/command.h"
 #include "harness/run/nodes/file_tasks.h"
+#include "harness/run/nodes/work_aside.h"
 
 namespace cleave {
 namespace {
-
-/// Works in a thread of its own. Files may be large and disks slow, and the event loop must go on.
-/// The thread uses only this frame, and is joined with it.
-asio::awaitable<Json> DoFileTaskAside(OwnFolders own, Json task) {
-  const auto executor = co_await asio::this_coro::executor;
-  const int fd = Checked(eventfd(0, EFD_CLOEXEC), "eventfd");
-  asio::posix::stream_descriptor done(executor, fd);
-  Json result;
-  std::exception_ptr error;
-  std::jthread thread([&] {
-    try {
-      result = DoFileTask(own, task);
-    } catch (...) {
-      error = std::current_exception();
-    }
-    eventfd_write(fd, 1);
-  });
-  eventfd_t count = 0;
-  co_await done.async_read_some(asio::buffer(&count, sizeof count), asio::use_awaitable);
-  thread.join();
-  if (error) std::rethrow_exception(error);
-  co_return result;
-}
 
 asio::awaitable<Json> DoCommandTask(Json task) {
   ChildOptions options = {};
@@ -49,7 +27,10 @@ asio::awaitable<Json> DoCommandTask(Json task) {
 
 Json DoPowerTask(Node& node, const Json& task) {
   const LostData lost = node.LosePower({task.at("torn"), task.at("seed"), task.at("strict")});
-  return {{"bytes", lost.bytes}, {"files", lost.files}, {"names", lost.names}};
+  return {{"bytes", lost.bytes},
+          {"files", lost.files},
+          {"names", lost.names},
+          {"destroyed", lost.destroyed}};
 }
 
 Json DoClockTask(Node& node, const Json& task) {
@@ -76,6 +57,28 @@ Json DoPortTask(const Node& node, const Json& task) {
 
 }  // namespace
 
+/// The thread uses only this frame, and is joined with it.
+asio::awaitable<Json> WorkAside(std::function<Json()> work) {
+  const auto executor = co_await asio::this_coro::executor;
+  const int fd = Checked(eventfd(0, EFD_CLOEXEC), "eventfd");
+  asio::posix::stream_descriptor done(executor, fd);
+  Json result;
+  std::exception_ptr error;
+  std::jthread thread([&] {
+    try {
+      result = work();
+    } catch (...) {
+      error = std::current_exception();
+    }
+    eventfd_write(fd, 1);
+  });
+  eventfd_t count = 0;
+  co_await done.async_read_some(asio::buffer(&count, sizeof count), asio::use_awaitable);
+  thread.join();
+  if (error) std::rethrow_exception(error);
+  co_return result;
+}
+
 asio::awaitable<void> Node::Settle() { co_return; }
 
 asio::awaitable<void> Network::Settle() { co_return; }
@@ -83,12 +86,16 @@ asio::awaitable<void> Network::Settle() { co_return; }
 asio::awaitable<Json> Node::Perform(Json task) {
   const std::string what = task.at("do");
   if (what == "lose-power") co_return DoPowerTask(*this, task);
+  if (what == "struck-calls") co_return StruckCalls(task.at("kind").get<DiskTrouble::Kind>());
   if (what == "shift-clock") co_return DoClockTask(*this, task);
   if (what == "free-port") co_return DoPortTask(*this, task);
   if (what == "variable") co_return DoVariableTask(task);
   if (what == "run") co_return co_await DoCommandTask(std::move(task));
   const OwnFolders own = {data_directory(), site().scratch};
-  Json result = co_await DoFileTaskAside(own, std::move(task));
+  const std::function<Json()> work = [own, task = std::move(task)] {
+    return DoFileTask(own, task);
+  };
+  Json result = co_await WorkAside(work);
   if (result.contains("synced")) {
     if (result["synced"] == false) SyncDisk();
     result.erase("synced");

@@ -66,8 +66,13 @@ asio::awaitable<LostData> LosePowerOn(Node& node, PowerLoss loss) {
   const Json task = {
       {"do", "lose-power"}, {"torn", loss.torn}, {"seed", loss.seed}, {"strict", loss.strict}};
   const Json counts = co_await node.Perform(task);
-  const LostData lost = {counts.at("bytes"), counts.at("files"), counts.at("names")};
+  const LostData lost = {counts.at("bytes"), counts.at("files"), counts.at("names"),
+                         counts.value("destroyed", Json())};
   co_return lost;
+}
+
+asio::awaitable<Json> StruckCallsOn(Node& node, DiskTrouble::Kind kind) {
+  return node.Perform({{"do", "struck-calls"}, {"kind", kind}});
 }
 
 asio::awaitable<ClockShift> ShiftClockOn(Node& node, ClockShift shift) {

@@ -37,6 +37,8 @@ asio::awaitable<CommandResult> RunOn(Node& node, ChildOptions options,
 
 /// Node::LosePower.
 asio::awaitable<LostData> LosePowerOn(Node& node, PowerLoss loss);
+/// Node::StruckCalls.
+asio::awaitable<Json> StruckCallsOn(Node& node, DiskTrouble::Kind kind);
 /// Node::SetClock. Returns the shift with `begin` from the true clock of the node's machine.
 asio::awaitable<ClockShift> ShiftClockOn(Node& node, ClockShift shift);
 /// Empties the data directory durably, and returns how many files it had.

@@ -135,6 +135,20 @@ const std::vector<TestOption>& TestOptionTable() {
       {"Verdict", "keep-going", &O::keep_going, "", kEachRun, 34,
        "do not stop at the first violation"},
 
+      {"Evidence", "on-failure", &O::on_failure, "heal", kEachRun | kUnstored, 0,
+       "hold: at the first violation, keep faults and servers as they are until Enter is pressed, "
+       "and print commands for a shell, a client and a debugger on each node",
+       "heal|hold"},
+      {"Evidence", "save-data", &O::save_data, "256", 0, 80,
+       "room for copies of the data directories at the first violation and after power losses, "
+       "for `cleave restart`; only invalid runs keep them; 0: no copies",
+       "MIB"},
+      {"Evidence", "backtraces", &O::backtraces, "", kHasNo, 81,
+       "load a small library into local servers, which writes the backtrace of a crash (the "
+       "default)"},
+      {"Evidence", "core-files", &O::core_files, "", 0, 82,
+       "keep the first core file of each local node; it holds the server's memory, with secrets"},
+
       {"Target", "bug", &O::bug, "", 0, 12,
        "switch on a seeded bug of the target: see `cleave list targets NAME`"},
       {"Target", "small-thresholds", &O::small_thresholds, "", kEachRun | kUnstored, 0,

@@ -1,0 +1,127 @@
+// The library that local servers load by LD_PRELOAD. It does nothing until a signal is about to end
+// the process, and then appends a backtrace to a file: see harness/run/nodes/crash_evidence.h.
+//
+// Invariant: the program cannot tell. Its own handlers win, sigaction shows it the default action
+// in place of ours, and it dies of the same signal. The library is linked to no C library, so it
+// loads beside any version of one. Functions that musl or an old glibc lack are weak.
+#include <dlfcn.h>
+#include <execinfo.h>
+#include <fcntl.h>
+#include <link.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#pragma weak backtrace
+#pragma weak dladdr1
+#pragma weak dlsym
+extern "C" __attribute__((weak)) decltype(sigaction) __sigaction;
+
+namespace {
+
+constexpr int kCrashSignals[] = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
+constexpr int kMostFrames = 40;
+constexpr int kOwnFrames = 2;      // the handler, and the code to which it returns
+constexpr unsigned kPatience = 3;  // seconds: the crash may have left the lock of malloc taken
+
+// Copies, because servers overwrite their environment to change their title.
+char trace_file[4096], core_folder[4096];
+char spare_stack[1 << 17];  // for an overflow of the main thread's stack
+struct sigaction ours;
+
+int NextSigaction(int signal, const struct sigaction* action, struct sigaction* old) {
+  static decltype(&sigaction) next;
+  if (next == nullptr && dlsym != nullptr)
+    next = reinterpret_cast<decltype(next)>(dlsym(RTLD_NEXT, "sigaction"));
+  return (next != nullptr ? next : __sigaction)(signal, action, old);
+}
+
+void WriteFrames(void* const* frames, int count) {
+  static char text[1 << 15], program[4096];
+  (void)!readlink("/proc/self/exe", program, sizeof program - 1);
+  size_t size = snprintf(text, sizeof text, "crash of %s\n", program);
+  for (int i = kOwnFrames; i < count && size < sizeof text; ++i) {
+    char* const address = static_cast<char*>(frames[i]) - (i == kOwnFrames ? 0 : 1);  // the call
+    Dl_info symbol;
+    link_map* module = nullptr;
+    if (dladdr1(address, &symbol, reinterpret_cast<void**>(&module), RTLD_DL_LINKMAP) == 0)
+      continue;
+    size += snprintf(text + size, sizeof text - size, "%#lx\t%s\t%s\n",
+                     reinterpret_cast<unsigned long>(address) - module->l_addr,
+                     symbol.dli_sname != nullptr ? symbol.dli_sname : "",
+                     module->l_name[0] != 0 ? module->l_name : program);
+  }
+  const long file = syscall(SYS_openat, AT_FDCWD, trace_file, O_WRONLY | O_CREAT | O_APPEND, 0644);
+  syscall(SYS_write, file, text, size < sizeof text ? size : sizeof text);
+}
+
+/// A copy of the process does the work, so that nothing there can change how this one ends.
+void OnCrash(int signal) {
+  static struct sigaction usual;
+  const long helper = trace_file[0] != 0 ? syscall(SYS_clone, 0, 0, 0, 0, 0) : -1;
+  if (helper == 0) {
+    sigset_t none;
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, nullptr);
+    NextSigaction(SIGALRM, &usual, nullptr);
+    static struct sigaction leave;
+    leave.sa_handler = _exit;
+    for (const int crash : kCrashSignals) NextSigaction(crash, &leave, nullptr);
+    alarm(kPatience);
+    void* frames[kMostFrames];
+    WriteFrames(frames, backtrace(frames, kMostFrames));
+    _exit(0);
+  }
+  if (helper > 0) syscall(SYS_wait4, helper, nullptr, __WALL, nullptr);
+  // The kernel writes a core file into the working directory of this thread.
+  if (core_folder[0] != 0 && unshare(CLONE_FS) == 0) (void)!chdir(core_folder);
+  NextSigaction(signal, &usual, nullptr);
+  raise(signal);  // It arrives when this handler returns, so a core file shows the crash itself.
+}
+
+void CopyVariable(const char* name, char (&to)[4096]) {
+  if (const char* value = getenv(name)) snprintf(to, sizeof to, "%s", value);
+}
+
+__attribute__((constructor)) void Install() {
+  if (backtrace == nullptr || dladdr1 == nullptr) return;
+  CopyVariable("CLEAVE_BACKTRACES", trace_file);
+  CopyVariable("CLEAVE_CORES", core_folder);
+  stack_t stack;
+  if (sigaltstack(nullptr, &stack) == 0 && (stack.ss_flags & SS_DISABLE) != 0) {
+    stack = {spare_stack, 0, sizeof spare_stack};
+    sigaltstack(&stack, nullptr);
+  }
+  ours.sa_handler = OnCrash;
+  ours.sa_flags = SA_ONSTACK;
+  sigfillset(&ours.sa_mask);
+  for (const int signal : kCrashSignals) {
+    struct sigaction old;
+    if (NextSigaction(signal, nullptr, &old) == 0 && old.sa_handler == SIG_DFL)
+      NextSigaction(signal, &ours, nullptr);
+  }
+}
+
+}  // namespace
+
+/// Java passes a crash on to a handler that it finds, and Rust then installs none of its own.
+extern "C" int sigaction(int signal, const struct sigaction* action,
+                         struct sigaction* old) noexcept {
+  const bool resets = action != nullptr && action->sa_handler == SIG_DFL;
+  for (const int crash : kCrashSignals) {
+    if (signal == crash && resets && ours.sa_handler != nullptr) action = &ours;
+  }
+  const int result = NextSigaction(signal, action, old);
+  if (result == 0 && old != nullptr && old->sa_handler == OnCrash) {
+    old->sa_handler = SIG_DFL;
+    old->sa_flags = 0;
+  }
+  return result;
+}
+
+/// GCC's AddressSanitizer would refuse to start behind another library.
+extern "C" const char* __asan_default_options() { return "verify_asan_link_order=0"; }

@@ -1,0 +1,181 @@
+// See hold.h. The user enters a node with nsenter, which the owner of a user namespace may do
+// without root. Whatever runs there ends with the node.
+#include "harness/controller/scene/hold.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <termios.h>
+
+#include <fstream>
+#include <iostream>
+#include <set>
+
+#include "harness/base/write_file.h"
+#include "harness/cluster/local_node.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/nodes.h"
+#include "reports/facts.h"
+#include "targets/user/placeholders.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+ino_t UserNamespaceNow() {
+  struct stat status = {};
+  stat("/proc/self/ns/user", &status);
+  return status.st_ino;
+}
+
+/// The last word of the line of a file in /proc that begins with the name.
+std::string LastWordInProc(const fs::path& file, std::string_view name) {
+  std::ifstream in(file);
+  for (std::string line; std::getline(in, line);) {
+    if (line.starts_with(name)) return line.substr(line.find_last_of(" \t") + 1);
+  }
+  return "";
+}
+
+/// The node's first process that is no shell, under its number on the node; "" if there is none.
+std::string ServerPidOn(const Node& node) {
+  for (const ProcessState& process : node.Processes()) {
+    const fs::path proc = "/proc/" + std::to_string(process.pid);
+    std::error_code gone;
+    const std::string program = fs::read_symlink(proc / "exe", gone).filename();
+    if (gone || program == "sh" || program == "dash" || program == "bash") continue;
+    return LastWordInProc(proc / "status", "NSpid:");
+  }
+  return "";
+}
+
+/// Empty if the target names no client, or does not say how to reach this store.
+std::vector<std::string> ConsoleOf(const HeldCluster& held, const Node& node) {
+  Placeholders values;
+  for (const auto& [name, value] : held.target.Access(node)) {
+    std::string lower = name == "HOST" ? "ip" : name;
+    for (char& c : lower) c = static_cast<char>(std::tolower(c));
+    values[lower] = value;
+  }
+  values["dir"] = held.plan.target->file.parent_path();
+  for (const std::string& word : held.plan.target->console) {
+    for (const std::string& name : PlaceholdersIn(word)) {
+      if (!values.contains(name)) return {};
+    }
+  }
+  return Fill(held.plan.target->console, values);
+}
+
+/// A node without a server has no namespaces, so its shell gets those of the clients.
+std::string EnterScript(const HeldCluster& held) {
+  std::string script = "#!/bin/sh\n# enter NODE [COMMAND...]: runs a command or a shell there.\n";
+  script += "case $1 in\n";
+  for (const auto& node : held.cluster.nodes()) {
+    const pid_t init = static_cast<const LocalNode&>(*node).Init(),
+                pid = init > 0 ? init : getpid();
+    std::error_code gone;
+    const fs::path space = fs::read_symlink("/proc/" + std::to_string(pid) + "/ns/pid", gone);
+    script += "  " + node->name() + ") pid=" + held.outside.PidOf(pid) + " space='" +
+              space.string() + "' data=" + CommandLine({node->data_directory()}) + ";;\n";
+  }
+  return script + R"sh(  *) echo "usage: $0 NODE [COMMAND...]" >&2; exit 254;;
+esac
+if [ "$(readlink "/proc/$pid/ns/pid")" != "$space" ]; then
+  echo "$1 has ended" >&2; exit 255
+fi
+shift
+[ $# -gt 0 ] || set -- "${SHELL:-sh}"
+exec nsenter -t "$pid" -m -n -p -u -i )sh" +
+         (held.outside.HasOtherUsers() ? "-U --preserve-credentials " : "") +
+         R"sh(sh -c 'cd "$0" && exec "$@"' "$data" "$@")sh" + "\n";
+}
+
+std::string CommandsOfNode(const HeldCluster& held, const Node& node, const fs::path& enter) {
+  std::string text = "  " + node.name() + " (" + node.address() + ")";
+  if (!enter.empty()) {
+    text += node.Paused() ? " is paused" : node.Running() ? " runs" : " is down";
+  }
+  const auto add = [&](const char* label, std::vector<std::string> words) {
+    if (!enter.empty()) words.insert(words.begin(), {enter, node.name()});
+    text += std::string("\n    ") + label + Redact(CommandLine(words));
+  };
+  if (!enter.empty()) add("shell:    ", {});
+  if (const auto console = ConsoleOf(held, node); !console.empty()) add("client:   ", console);
+  const std::string server = enter.empty() ? "" : ServerPidOn(node);
+  if (!server.empty()) add("debugger: ", {"gdb", "-p", server});
+  return text + "\n";
+}
+
+}  // namespace
+
+Outside::Outside()
+    : proc_(open("/proc", O_PATH | O_CLOEXEC)), users_(UserNamespaceNow()), group_(getpgrp()) {}
+
+std::string Outside::PidOf(pid_t pid) const {
+  const ScopedFd process(static_cast<int>(syscall(SYS_pidfd_open, pid, 0)));
+  return LastWordInProc("/proc/self/fd/" + std::to_string(proc_.get()) + "/self/fdinfo/" +
+                            std::to_string(process.get()),
+                        "Pid:");
+}
+
+bool Outside::HasOtherUsers() const { return UserNamespaceNow() != users_; }
+
+/// The controller is not in the terminal's foreground group, so it may flush input but not read it.
+bool Outside::Entered() const {
+  pollfd input = {STDIN_FILENO, POLLIN, 0};
+  if (poll(&input, 1, 0) <= 0) return false;
+  if (isatty(STDIN_FILENO) == 0) return true;
+  std::ifstream stat("/proc/self/fd/" + std::to_string(proc_.get()) + "/self/stat");
+  std::string skipped;
+  pid_t foreground = -1;
+  std::getline(stat, skipped, ')');
+  stat >> skipped >> skipped >> skipped >> skipped >> skipped >> foreground;
+  if (foreground > 0 && foreground != group_) return false;  // The line is for the shell.
+  tcflush(STDIN_FILENO, TCIFLUSH);
+  return true;
+}
+
+bool HoldIsShared(const TestOptions& options) {
+  return options.running || !options.cluster.empty() || !options.fault_inject.empty();
+}
+
+asio::awaitable<void> HoldCluster(const HeldCluster& held, std::function<bool()> over) {
+  using Time = std::chrono::steady_clock;
+  const TestOptions& options = held.plan.options;
+  fs::path enter;
+  if (!options.running && options.cluster.empty()) {
+    enter = held.directory / "enter";
+    WriteFile(enter, EnterScript(held));
+    fs::permissions(enter, fs::perms::owner_all);
+  }
+  std::string text;
+  std::set<const Node*> running;
+  for (const auto& node : held.cluster.nodes()) {
+    text += CommandsOfNode(held, *node, enter);
+    if (!enter.empty() && node->Running()) running.insert(node.get());
+  }
+  auto end = Time::time_point::max();
+  if (HoldIsShared(options)) {
+    end = Time::now() + kLongestSharedHold;
+    text += "  The hold ends by itself after " + std::to_string(kLongestSharedHold.count()) +
+            " minutes, and heals the faults.\n";
+  }
+  if (isatty(STDIN_FILENO) != 0) held.outside.Entered();  // What was typed before is no answer.
+  std::cerr << text << "Use these commands in another terminal. Press Enter or Ctrl-C here to "
+            << "clean up." << std::endl;
+  asio::steady_timer timer(co_await asio::this_coro::executor);
+  while (!over() && Time::now() < end && !held.outside.Entered()) {
+    std::erase_if(running, [](const Node* node) {
+      if (!node->Running()) std::cerr << "cleave: " << Redact(DescribeNode(*node)) << std::endl;
+      return !node->Running();
+    });
+    timer.expires_after(std::chrono::milliseconds(50));
+    co_await timer.async_wait(asio::use_awaitable);
+  }
+  std::error_code ignored;
+  if (!enter.empty()) fs::remove(enter, ignored);
+}
+
+}  // namespace cleave

@@ -1,0 +1,181 @@
+// See scene.h.
+#include "harness/controller/scene/scene.h"
+
+#include <algorithm>
+#include <iostream>
+
+#include "harness/base/suggest.h"
+#include "harness/base/words.h"
+#include "harness/cluster/local_node.h"
+#include "harness/controller/judge/judge.h"
+#include "harness/controller/scene/saved_data.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/work_aside.h"
+#include "harness/run/record/write_record.h"
+
+namespace cleave {
+namespace {
+
+class KeptScene : public FailureScene {
+ public:
+  KeptScene(asio::io_context& io, const Plan& plan, TestSetup& setup)
+      : io_(io),
+        plan_(plan),
+        setup_(setup),
+        saved_(setup.directory.path(), static_cast<uint64_t>(plan.options.save_data) << 20) {}
+
+  bool Saves() const {
+    return plan_.options.save_data > 0 && !plan_.options.running && plan_.options.cluster.empty();
+  }
+
+  /// The pause for a copy could start an election, so a scene that will be held gets none.
+  void Failed() {
+    if (std::exchange(failed_, true) || !Saves() || Holds()) return;
+    asio::post(io_, [this] { SaveAtViolation(); });  // The runner is recording an event now.
+  }
+
+  bool Crashed(const Json& exit) override {
+    if (crash_.empty()) crash_ = "a crash of the server of " + exit.value("node", "");
+    Failed();
+    return Holds();
+  }
+
+  asio::awaitable<std::string> WhyHold(const TestOutcome& outcome) override {
+    if (!Holds() || outcome.interrupted || !outcome.error.empty()) co_return "";
+    if (!outcome.violation.empty()) co_return "the first violation: " + outcome.violation;
+    if (!crash_.empty()) co_return crash_;
+    // Most checkers need a whole history. Meanwhile, agents must hear from the event loop.
+    const std::function<Json()> judge = [this, outcome] { return JudgeSoFar(outcome); };
+    const Json found = co_await WorkAside(judge);
+    co_return found.get<std::string>();
+  }
+
+  asio::awaitable<void> Hold(std::string why, const TestOutcome& outcome) override {
+    const std::vector<std::string> faults = setup_.nemesis->Active();
+    setup_.directory.log().Write("holds at " + why);
+    std::cerr << "cleave: holding at " << Redact(why) << "\n  "
+              << (faults.empty() ? "No fault is in force." : "Faults in force: " + Join(faults))
+              << "\n";
+    const HeldCluster held = {plan_, *plan_.outside, setup_.cluster, setup_.target,
+                              setup_.directory.path()};
+    const std::function<bool()> over = [&] {
+      return outcome.interrupted || !outcome.error.empty();
+    };
+    co_await HoldCluster(held, over);
+  }
+
+  /// The nodes stay down until their copy is made, so copies may take only a share of the time.
+  asio::awaitable<Evidence> SaveAfterPowerLoss(std::vector<Node*> nodes) {
+    constexpr auto kFirstCopies = std::chrono::milliseconds(250);
+    constexpr int kShareOfTime = 40;  // one part in so many
+    const std::string name = "power-loss-" + std::to_string(++power_losses_);
+    Evidence evidence = Evidence::object();
+    if (failed_) co_return evidence;  // It would displace the copies that show the cause.
+    const auto now = std::chrono::steady_clock::now();
+    Json why = "copies have taken their share of the run's time";
+    if (copying_ <= kFirstCopies + (now - began_) / kShareOfTime) {
+      std::map<std::string, DataSource> sources;
+      for (const Node* node : nodes) sources[node->name()] = {Local(*node).DataBelowDisk()};
+      const std::function<Json()> save = [this, name, sources] {
+        return saved_.Save(name, sources);
+      };
+      why = co_await WorkAside(save);
+      copying_ += std::chrono::steady_clock::now() - now;
+    }
+    const bool saved = why.get<std::string>().empty();
+    evidence[saved ? "saved" : "not-saved"] = saved ? Json(name) : why;
+    co_return evidence;
+  }
+
+ private:
+  static const LocalNode& Local(const Node& node) { return static_cast<const LocalNode&>(node); }
+  bool Holds() const { return plan_.options.on_failure == "hold"; }
+
+  /// All servers stand still, so the copy is what a kill of all would leave. It blocks the event
+  /// loop, because no fault may pause or resume a node in between.
+  void SaveAtViolation() {
+    std::map<std::string, DataSource> sources;
+    std::vector<Node*> paused;
+    std::string why;
+    try {
+      for (const auto& node : setup_.cluster.nodes()) {
+        sources[node->name()] = {Local(*node).DataBelowDisk(), node->data_directory()};
+        if (node->Running() && !node->Paused()) paused.emplace_back(node.get())->Pause();
+      }
+      why = saved_.Save("violation", sources);
+    } catch (const std::runtime_error& error) {
+      why = error.what();
+    }
+    for (Node* node : paused) node->Resume();
+    setup_.directory.log().Write(why.empty() ? "saved the data" : "data not saved: " + why);
+    if (!why.empty()) setup_.options.warnings.push_back("the data was not saved: " + why);
+  }
+
+  std::string JudgeSoFar(const TestOutcome& outcome) const {
+    RecordedRun run = ReadRun(setup_.directory.path());
+    run.workload = plan_.workload.file;
+    NoteOutcome(outcome, &run.test.value());
+    for (const CheckResult& result : Judge(run, JudgesOf(run)).results) {
+      if (result.verdict != Verdict::kInvalid) continue;
+      return "a violation: " + (result.anomalies.empty()
+                                    ? result.reason
+                                    : WhatHappened(result.anomalies.front().explanation));
+    }
+    return "";
+  }
+
+  asio::io_context& io_;
+  const Plan& plan_;
+  TestSetup& setup_;
+  SavedData saved_;
+  const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
+  std::chrono::nanoseconds copying_{0};  // after power losses
+  int power_losses_ = 0;
+  bool failed_ = false;
+  std::string crash_;
+};
+
+}  // namespace
+
+void RequireSceneOptions(const TestOptions& options) {
+  if (options.on_failure != "heal" && options.on_failure != "hold")
+    throw UsageError(UnknownWord("value of --on-failure", options.on_failure, {"heal", "hold"}));
+  if (options.on_failure == "hold" && options.keep_going)
+    throw UsageError("--on-failure hold stops at the first violation: leave out --keep-going");
+  if (options.save_data < 0 || options.save_data > 1 << 30)
+    throw UsageError("--save-data must be a number of MiB, or 0 for no copies");
+  if (options.core_files && (options.running || !options.cluster.empty()))
+    throw UsageError("--core-files needs local nodes, so it excludes --connect and --cluster");
+}
+
+std::shared_ptr<FailureScene> SetUpScene(asio::io_context& io, const Plan& plan,
+                                         FaultContext* faults, TestSetup* setup) {
+  const auto owned = std::make_shared<KeptScene>(io, plan, *setup);
+  KeptScene* const scene = owned.get();
+  setup->scene = scene;
+  if (scene->Saves()) {
+    faults->save_data = [scene](std::vector<Node*> nodes) {
+      return scene->SaveAfterPowerLoss(std::move(nodes));
+    };
+  }
+  if (!setup->online.take) return owned;
+  setup->online.take = [scene, take = setup->online.take](const Event& event) {
+    std::string violation = take(event);
+    if (!violation.empty()) scene->Failed();
+    return violation;
+  };
+  return owned;
+}
+
+void SettleSavedData(const std::filesystem::path& run, bool invalid) {
+  std::error_code ignored;
+  if (!invalid) std::filesystem::remove_all(run / "saved", ignored);
+  for (const auto& copy : std::filesystem::directory_iterator(run / "saved", ignored)) {
+    if (!copy.is_directory(ignored)) continue;
+    for (const std::string& log : RedactLogs(copy))
+      std::cerr << "cleave: cannot remove secrets from " << log << "\n";
+  }
+}
+
+}  // namespace cleave
