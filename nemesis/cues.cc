@@ -136,6 +136,7 @@ void Cues::End() {
       watch_->Record("schedule", {{"waited", waited}, {"needed", Next()->new_leader}});
   }
   ended_ = true;
+  planned_ = 0;  // Healing must not wait for the time of the schedule's next step.
   calls_.Await(nullptr, "");
   calls_.Invoked();
 }
