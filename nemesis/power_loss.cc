@@ -53,8 +53,7 @@ class PowerLossFault : public KillFirst {
     std::vector<Node*> nodes;
     for (const int index : NodesFromJson(context.cluster, parameters["nodes"], "nodes"))
       nodes.push_back(context.cluster.nodes()[index].get());
-    const Evidence saved = co_await context.save_data(nodes);
-    more_.update(saved);
+    more_.update(context.save_data(nodes));
   }
 
   asio::awaitable<Evidence> Observe(FaultContext& context) override {

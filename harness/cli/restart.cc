@@ -39,7 +39,8 @@ int RestartRun(const RerunArguments& arguments, std::string from) {
             << " (the run has " << Join(copies) << ")\n  Logs and data are in "
             << (rerun.output / "nodes").string() << ", and the run stays as it is.\n";
   const fs::path nodes = from == kDataAtEnd ? fs::path("nodes") : fs::path("saved") / from;
-  return RestartStore(plan, original.directory, original.directory / nodes, rerun.output);
+  return RestartStore(plan, original.directory, original.directory / nodes,
+                      fs::absolute(rerun.output));
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -62,6 +63,8 @@ class LocalNode : public Node {
   std::filesystem::path DataBelowDisk() const { return disk_ ? disk_->Below() : data_directory_; }
   /// The node's pid 1, as the controller sees it; 0 while nothing runs.
   pid_t Init() const;
+  /// Is called before each program starts. May be empty.
+  std::function<void()> before_start;
 
  private:
   std::shared_ptr<NodeRun> Launch(const Program& program);

@@ -32,8 +32,8 @@ struct FaultContext {
   ActionBoard* actions = nullptr;
   /// Time 0 of the history.
   std::chrono::steady_clock::time_point epoch = {};
-  /// Copies the data of nodes that have just lost power, and returns evidence. May be empty.
-  std::function<asio::awaitable<Evidence>(std::vector<Node*>)> save_data = nullptr;
+  /// Starts to copy the data of nodes that have lost power, and returns evidence. May be empty.
+  std::function<Evidence(const std::vector<Node*>&)> save_data = nullptr;
   /// The role of each node at the end of the cluster that is not the store's: a coordinator or a
   /// proxy. No shape chooses these.
   std::map<std::string, std::string> members = {};

@@ -296,9 +296,11 @@ class Test : public std::enable_shared_from_this<Test> {
   asio::awaitable<void> Hold() {
     if (setup_.scene == nullptr || !prepared_ || held_) co_return;
     const std::string why = co_await setup_.scene->WhyHold(outcome_);
-    held_ = !why.empty();
-    if (held_) progress_.Clear();
-    if (held_) co_await setup_.scene->Hold(why, outcome_);
+    if (why.empty()) co_return;
+    held_ = true;
+    if (phase_ == "main") Warn("a hold skips the final reads, so missing data may only be late");
+    progress_.Clear();
+    co_await setup_.scene->Hold(why, outcome_);
   }
 
   asio::awaitable<void> Heal() {

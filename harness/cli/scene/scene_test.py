@@ -77,7 +77,7 @@ class Scene(unittest.TestCase):
 
     def evidence(self, f):
         events = map(json.loads, (self.latest / "history.jsonl").read_text().splitlines())
-        return [e["value"]["evidence"] for e in events if e["f"] == f and e["type"] == "info"][0]
+        return [event for event in events if event["f"] == f][1]["value"]["evidence"]
 
     def crash(self, way, *options, **more):
         """Starts a run whose server crashes once it has answered."""
@@ -184,14 +184,14 @@ class Scene(unittest.TestCase):
         self.assertIn("did you mean 'power-loss-1'", self.output())
         self.start("restart", self.latest, "--from", "power-loss-1", "--output", "again")
         self.held()
-        until(lambda: "JSONDecodeError" in (self.folder / "again/nodes/n1/stdout.log").read_text())
+        until(lambda: "JSONDecodeError" in (self.folder / "again/nodes/n1/server.log").read_text())
         self.enter()
         self.ends_with(0)
 
     def test_a_valid_run_keeps_no_copy(self):
         self.cut_power("none")
         self.ends_with(0)
-        self.assertEqual(self.evidence("start-power-loss")["saved"], "power-loss-1")
+        self.assertEqual(self.evidence("start-power-loss")["copy"], "power-loss-1")
         self.assertFalse((self.latest / "saved").exists())
 
     def test_options_that_cannot_work_are_refused(self):

@@ -58,7 +58,7 @@ uint64_t CopyData(const DataSource& from, const fs::path& to) {
       const auto inside = [&](const fs::path& folder) {
         return folder.empty() ? folder : folder / entry.path().filename();
       };
-      bytes += CopyData({entry.path(), inside(from.mount)}, inside(to));
+      bytes += CopyData({entry.path(), inside(from.mount), from.abandoned}, inside(to));
     }
     status.st_mode |= S_IRWXU;  // Otherwise the copy could not be removed.
   } else if (S_ISREG(status.st_mode)) {
@@ -68,6 +68,7 @@ uint64_t CopyData(const DataSource& from, const fs::path& to) {
   } else if (S_ISLNK(status.st_mode) && !to.empty()) {
     fs::copy_symlink(from.files, to);
   }
+  if (from.abandoned != nullptr && *from.abandoned) ThrowErrno("the server started", ECANCELED);
   if (to.empty() || !(S_ISDIR(status.st_mode) || S_ISREG(status.st_mode))) return bytes;
   (void)!chown(to.c_str(), status.st_uid, status.st_gid);
   chmod(to.c_str(), status.st_mode & 0777);
@@ -89,7 +90,7 @@ std::string SavedData::Save(const std::string& name,
     MakeRoom(most);
     Json names = Json::array();
     for (const auto& [node, source] : nodes) {
-      bytes += CopyData({source.files}, folder_ / name / node / "data");
+      bytes += CopyData({source.files, {}, source.abandoned}, folder_ / name / node / "data");
       names.push_back(node);
     }
     copies_.push_back({{"name", name}, {"nodes", names}, {"bytes", bytes}});

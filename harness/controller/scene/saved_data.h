@@ -4,6 +4,7 @@
 // of the disk free. A new copy displaces the oldest ones. A copy is listed only once it is whole.
 #pragma once
 
+#include <atomic>
 #include <filesystem>
 #include <map>
 #include <mutex>
@@ -18,6 +19,8 @@ struct DataSource {
   std::filesystem::path files;
   /// If a server still runs on a disk of its own: the mount, which may have newer mapped pages.
   std::filesystem::path mount = {};
+  /// Set before the files change. The copy then fails.
+  const std::atomic<bool>* abandoned = nullptr;
 };
 
 /// Copies a folder with its modes, owners, times, links and holes into a new or empty one, and

@@ -2,6 +2,7 @@
 #include "harness/controller/scene/scene.h"
 
 #include <algorithm>
+#include <future>
 #include <iostream>
 
 #include "harness/base/suggest.h"
@@ -17,6 +18,8 @@
 namespace cleave {
 namespace {
 
+using namespace std::chrono_literals;
+
 class KeptScene : public FailureScene {
  public:
   KeptScene(asio::io_context& io, const Plan& plan, TestSetup& setup)
@@ -24,6 +27,8 @@ class KeptScene : public FailureScene {
         plan_(plan),
         setup_(setup),
         saved_(setup.directory.path(), static_cast<uint64_t>(plan.options.save_data) << 20) {}
+
+  ~KeptScene() override { CollectCopy(1min); }
 
   bool Saves() const {
     return plan_.options.save_data > 0 && !plan_.options.running && plan_.options.cluster.empty();
@@ -65,32 +70,56 @@ class KeptScene : public FailureScene {
     co_await HoldCluster(held, over);
   }
 
-  /// The nodes stay down until their copy is made, so copies may take only a share of the time.
-  asio::awaitable<Evidence> SaveAfterPowerLoss(std::vector<Node*> nodes) {
-    constexpr auto kFirstCopies = std::chrono::milliseconds(250);
-    constexpr int kShareOfTime = 40;  // one part in so many
+  /// A thread makes the copy while the nodes are down. Its processor time and the waits for it may
+  /// take only a share of the run's time, because a valid run has no use for copies.
+  Evidence SaveAfterPowerLoss(const std::vector<Node*>& nodes) {
     const std::string name = "power-loss-" + std::to_string(++power_losses_);
-    Evidence evidence = Evidence::object();
-    if (failed_) co_return evidence;  // It would displace the copies that show the cause.
-    const auto now = std::chrono::steady_clock::now();
-    Json why = "copies have taken their share of the run's time";
-    if (copying_ <= kFirstCopies + (now - began_) / kShareOfTime) {
-      std::map<std::string, DataSource> sources;
-      for (const Node* node : nodes) sources[node->name()] = {Local(*node).DataBelowDisk()};
-      const std::function<Json()> save = [this, name, sources] {
-        return saved_.Save(name, sources);
-      };
-      why = co_await WorkAside(save);
-      copying_ += std::chrono::steady_clock::now() - now;
+    // After a failure, it would displace the copies that show the cause.
+    if (failed_ || !CollectCopy(0ms) || TimeForCopies() <= 0ms) return Evidence::object();
+    abandoned_ = false;
+    copied_nodes_ = nodes;
+    std::map<std::string, DataSource> sources;
+    for (Node* node : nodes) {
+      sources[node->name()] = {.files = Local(*node).DataBelowDisk(), .abandoned = &abandoned_};
+      Local(*node).before_start = [this, node] { EndCopyOf(node); };
     }
-    const bool saved = why.get<std::string>().empty();
-    evidence[saved ? "saved" : "not-saved"] = saved ? Json(name) : why;
-    co_return evidence;
+    copy_ = std::async(std::launch::async, [this, name, sources] {
+      const std::string why = saved_.Save(name, sources);
+      timespec used = {};
+      clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+      spent_ += used.tv_sec * kSecond + used.tv_nsec;
+      return name + (why.empty() ? " is saved" : " is not saved: " + why);
+    });
+    return {{"copy", name}};
+  }
+
+  /// Returns whether no copy is being made any more.
+  bool CollectCopy(std::chrono::nanoseconds patience) {
+    if (!copy_.valid()) return true;
+    if (copy_.wait_for(patience) != std::future_status::ready) return false;
+    setup_.directory.log().Write(copy_.get());
+    return true;
   }
 
  private:
-  static const LocalNode& Local(const Node& node) { return static_cast<const LocalNode&>(node); }
+  static constexpr auto kLongestWait = 250ms;
+  static constexpr int kShareOfTime = 40;  // one part in so many
+
+  static LocalNode& Local(Node& node) { return static_cast<LocalNode&>(node); }
   bool Holds() const { return plan_.options.on_failure == "hold"; }
+
+  std::chrono::nanoseconds TimeForCopies() const {
+    const auto age = std::chrono::steady_clock::now() - began_;
+    return kLongestWait + age / kShareOfTime - std::chrono::nanoseconds(spent_);
+  }
+
+  /// The node's server is about to start. A long delay would make another fault of the power loss.
+  void EndCopyOf(const Node* node) {
+    if (abandoned_ || std::ranges::count(copied_nodes_, node) == 0) return;
+    const auto before = std::chrono::steady_clock::now();
+    abandoned_ = !CollectCopy(std::min<std::chrono::nanoseconds>(kLongestWait, TimeForCopies()));
+    spent_ += (std::chrono::steady_clock::now() - before) / 1ns;
+  }
 
   /// All servers stand still, so the copy is what a kill of all would leave. It blocks the event
   /// loop, because no fault may pause or resume a node in between.
@@ -98,6 +127,7 @@ class KeptScene : public FailureScene {
     std::map<std::string, DataSource> sources;
     std::vector<Node*> paused;
     std::string why;
+    CollectCopy(1min);
     try {
       for (const auto& node : setup_.cluster.nodes()) {
         sources[node->name()] = {Local(*node).DataBelowDisk(), node->data_directory()};
@@ -130,10 +160,13 @@ class KeptScene : public FailureScene {
   TestSetup& setup_;
   SavedData saved_;
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
-  std::chrono::nanoseconds copying_{0};  // after power losses
+  std::atomic<int64_t> spent_ = 0;  // nanoseconds, on copies after power losses
+  std::atomic<bool> abandoned_ = false;
+  std::vector<Node*> copied_nodes_;
   int power_losses_ = 0;
   bool failed_ = false;
   std::string crash_;
+  std::future<std::string> copy_;  // last, so that its thread ends first
 };
 
 }  // namespace
@@ -155,8 +188,8 @@ std::shared_ptr<FailureScene> SetUpScene(asio::io_context& io, const Plan& plan,
   KeptScene* const scene = owned.get();
   setup->scene = scene;
   if (scene->Saves()) {
-    faults->save_data = [scene](std::vector<Node*> nodes) {
-      return scene->SaveAfterPowerLoss(std::move(nodes));
+    faults->save_data = [scene](const std::vector<Node*>& nodes) {
+      return scene->SaveAfterPowerLoss(nodes);
     };
   }
   if (!setup->online.take) return owned;
