@@ -401,7 +401,8 @@ TEST(Tidy, TheReadmeLinksToEveryPageOfTheManual) {
 }
 
 TEST(Tidy, PagesThatTheSourcesNameExist) {
-  const std::regex page(R"(\b(docs|harness|checkers|targets|nemesis|reports)/[\w/-]+\.md)");
+  const std::regex page(
+      R"(\b(docs|harness|checkers|targets|nemesis|reports|workloads)/[\w/-]+\.md)");
   for (const Source& source : Sources()) {
     for (const std::string& line : source.lines) {
       std::smatch match;

@@ -14,13 +14,16 @@ TEST(Readme, ShowsTheExampleAsItIs) {
 }
 
 TEST(Readme, NamesEveryFaultAndShape) {
+  const std::string guide = TextBeside(__FILE__, "../docs/faults.md");
   std::string text;
-  for (const std::string page :
-       {"", "-network", "-process", "-disk", "-clock", "-clients", "-points"}) {
-    text += TextBeside(__FILE__, "../docs/faults" + page + ".md");
+  for (const char* page :
+       {"network.md", "process.md", "disk.md", "clock.md", "clients/README.md",
+        "points/README.md"}) {
+    text += TextBeside(__FILE__, page);
   }
+  text += guide;
   for (const FaultInfo& fault : Faults()) {
-    EXPECT_NE(text.find("`" + fault.name + "`"), std::string::npos) << fault.name;
+    EXPECT_NE(guide.find("`" + fault.name + "`"), std::string::npos) << fault.name;
     for (const std::string& shape : fault.shapes) {
       if (shape.ends_with("-one-way") || shape.ends_with("-beyond-quorum")) continue;
       EXPECT_NE(text.find("`" + shape + "`"), std::string::npos) << shape;

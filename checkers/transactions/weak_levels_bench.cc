@@ -1,6 +1,5 @@
 // Measures how fast weak isolation levels are judged. The histories have 4.5 operations per
-// transaction, half of them reads, 50 sessions and 1,000 keys. docs/benchmarks.md compares the
-// results with AWDIT.
+// transaction, half of them reads, 50 sessions and 1,000 keys.
 #include <benchmark/benchmark.h>
 
 #include "checkers/testing/random_history.h"

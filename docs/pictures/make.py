@@ -60,8 +60,8 @@ def migration(program: Path) -> None:
 
 
 def night(program: Path) -> None:
-    """The first suite of docs/nightly.md."""
-    page = (HERE.parent / "nightly.md").read_text()
+    """The first suite of docs/ci.md."""
+    page = (HERE.parent / "ci.md").read_text()
     Path("nightly.json").write_text(page.split("```json nightly.json\n")[1].split("```")[0])
     cleave(program, "suite nightly.json --jobs 2 --output tonight")
     photograph("tonight/index.html", "night.png", 800)

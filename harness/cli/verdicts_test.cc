@@ -1,4 +1,5 @@
-// Whole runs against small stores that are broken in one way each: see docs/verdicts.md.
+// Whole runs against small stores that are broken in one way each: see
+// harness/controller/judge/README.md.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

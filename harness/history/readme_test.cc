@@ -7,9 +7,9 @@
 namespace cleave {
 namespace {
 
-/// The content of the first code block of docs/formats.md in this language.
+/// The content of the first code block of harness/history/formats.md in this language.
 std::string Block(const std::string& language) {
-  return Between(TextBeside(__FILE__, "../../docs/formats.md"), "```" + language + "\n", "```");
+  return Between(TextBeside(__FILE__, "formats.md"), "```" + language + "\n", "```");
 }
 
 TEST(Readme, QuotesTheEmbeddingExampleAsItIsCompiled) {

@@ -65,7 +65,7 @@ make_tarball() {
   echo "$output/$name.tar.gz"
 }
 
-# The image that joins the pods of a store: see docs/kubernetes.md.
+# The image that joins the pods of a store: see docs/clusters.md.
 make_agent_image() {
   install -D -t image/usr/local/bin root/usr/libexec/cleave/cleave-agent
   install -d -m 1777 image/tmp

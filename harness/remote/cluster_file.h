@@ -1,5 +1,5 @@
 // The file of --cluster: the machines of a test, and how to run a command on each of them.
-// docs/cluster-files.md describes the format.
+// harness/remote/cluster-files.md describes the format.
 #pragma once
 
 #include <filesystem>

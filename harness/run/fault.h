@@ -78,7 +78,7 @@ enum FaultTrait : unsigned {
   kCutsClients = 1 << 6,         // no client of the nodes that it strikes gets an answer
 };
 
-/// Which exits of a server a fault excuses: see docs/verdicts.md.
+/// Which exits of a server a fault excuses: see harness/controller/judge/README.md.
 enum class Excuses {
   kNothing,
   kGivingUp,   // all but memory errors, on the nodes that it strikes

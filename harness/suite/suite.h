@@ -64,7 +64,7 @@ struct Suite {
   Redactor redact = [](const std::string& text) { return text; };
 };
 
-/// Reads a file in the format of docs/suites.md, and expands matrices and controls. It does not
+/// Reads a file in the format of docs/ci.md, and expands matrices and controls. It does not
 /// know the options of `cleave test`. Throws UsageError, which names the file and the row.
 Suite ReadSuite(const std::filesystem::path& file);
 

@@ -1,5 +1,5 @@
-// The client of the data type "mvcc", whose operations docs/mvcc.md describes. Each is one request,
-// and each watch is one connection that the clients of a run share.
+// The client of the data type "mvcc", whose operations checkers/mvcc/operations.md describes. Each
+// is one request, and each watch is one connection that the clients of a run share.
 #pragma once
 
 #include "targets/etcd/clients.h"

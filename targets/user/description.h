@@ -1,5 +1,5 @@
 // A store that a JSON file describes: how it is started, asked and stopped, and which data types
-// its clients support. docs/descriptions.md documents the file.
+// its clients support. docs/target-files.md documents the file.
 #pragma once
 
 #include <signal.h>

@@ -12,8 +12,8 @@ namespace cleave {
 namespace {
 
 std::string UserGuide() {
-  return TextBeside(__FILE__, "../../docs/descriptions.md") +
-         TextBeside(__FILE__, "../../docs/client-protocol.md");
+  return TextBeside(__FILE__, "../../docs/target-files.md") +
+         TextBeside(__FILE__, "../../docs/your-own-store.md");
 }
 
 TEST(UserReadme, SaysForEveryErrorCodeWhetherItIsDefinite) {

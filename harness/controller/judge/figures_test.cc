@@ -1,5 +1,5 @@
 // Compares the figures of the report with a plain computation from their definitions in
-// docs/reports.md, on random histories. All times here are milliseconds.
+// harness/controller/judge/README.md, on random histories. All times here are milliseconds.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// Which of a target's actions a run may have: see docs/actions.md.
+// Which of a target's actions a run may have: see nemesis/actions/README.md.
 #pragma once
 
 #include <string>

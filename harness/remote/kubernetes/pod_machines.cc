@@ -37,7 +37,7 @@ void CheckPodKeys(const Json& file) {
   if (in.Find("image") == nullptr) {
     in.Fail(
         "\"image\" is missing. Cleave's agent joins each pod as a container, so it needs an image "
-        "that your cluster can pull. `./cleave package` builds one, and docs/kubernetes.md shows "
+        "that your cluster can pull. `./cleave package` builds one, and docs/clusters.md shows "
         "how to push it");
   }
   const Json* running = top.Find("running");

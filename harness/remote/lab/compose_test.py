@@ -123,10 +123,10 @@ class Compose(lab_test.Lab):
 
     def test_guide(self) -> None:
         self.addCleanup(sh, "docker compose down -t 0 --volumes")
-        self.follow_guide("A project", "compose.md")
+        self.follow_guide("A Compose project")
         self.assertTrue(wait_for(lambda: listeners(2379) == 3))
         self.before = self.state()
-        self.follow_guide("Test it", "compose.md")
+        self.follow_guide("Test the containers")
 
     def test_paths(self) -> None:
         networks = {"back": {"enable_ipv6": True, "ipam": {"config": [{"subnet": "fd00:c::/64"}]}},

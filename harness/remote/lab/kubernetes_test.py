@@ -273,7 +273,8 @@ class Pods(unittest.TestCase):
         lab.load_packages(Path("packages"))
         lab.add_volumes(1)
         os.symlink(lab.ROOT / "docs", "docs")
-        page = (lab.ROOT / "docs/kubernetes.md").read_text()
+        page = "".join((lab.ROOT / name).read_text()
+                       for name in ["docs/clusters.md", "harness/remote/kubernetes/pods.md"])
         for block in re.findall("```sh\n(.*?)```", page, re.S):
             if "docker push" in block:
                 continue

@@ -149,9 +149,9 @@ class Lab(unittest.TestCase):
         signal_controller(run, "SIGKILL")
         run.wait()
 
-    def follow_guide(self, section, page="your-own-cluster.md"):
+    def follow_guide(self, section, page="docs/clusters.md"):
         guides = runpy.run_path(ROOT / "harness/cli/guides/guides_test.py")
-        text = (ROOT / "docs" / page).read_text().split(f"\n## {section}\n")[1].split("\n## ")[0]
+        text = (ROOT / page).read_text().split(f"\n## {section}\n")[1].split("\n## ")[0]
         steps = list(guides["steps_of"](text))
         self.assertTrue(steps)
         for step in steps:
@@ -243,10 +243,10 @@ class Hosts(Lab):
                 self.abandon(target, how)
 
     def test_guide(self):
-        self.follow_guide("Let Cleave start the store")
+        self.follow_guide("Machines over ssh")
         self.assert_as_before()
         self.start_etcd()
-        self.follow_guide("Test a store that is running")
+        self.follow_guide("A store that is running on the machines")
 
 
 class Containers(Lab):
@@ -316,7 +316,7 @@ class Containers(Lab):
         self.cleave("test etcd --nemesis kill", 255, "db.service is masked")
 
     def test_guide(self):
-        self.follow_guide("Test containers")
+        self.follow_guide("One service of a project", "harness/remote/containers.md")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-// client IP PORT: the operations of @NAME@. See docs/client-protocol.md.
+// client IP PORT: the operations of @NAME@. See docs/your-own-store.md.
 package main
 
 import (

@@ -1,4 +1,4 @@
-//! client IP PORT: the operations of @NAME@. See docs/client-protocol.md.
+//! client IP PORT: the operations of @NAME@. See docs/your-own-store.md.
 mod cleave_client;
 
 use cleave_client::{serve, Client, Error, Fail, Op};

@@ -1,4 +1,4 @@
-// The field "actions" of a description: see docs/actions.md.
+// The field "actions" of a description: see nemesis/actions/README.md.
 #pragma once
 
 #include <map>
