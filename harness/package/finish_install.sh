@@ -46,5 +46,11 @@ If it is set, the verdict has no colour.
 The manual begins at share/doc/cleave/README.md in the installation's prefix.
 END
 find "$prefix/share/cleave" "$prefix/share/doc/cleave" -type d -empty -delete
+# The sources are not installed, so a link to one of them keeps only its text.
+find "$prefix/share/doc/cleave" -name '*.md' -print0 | while IFS= read -rd '' page; do
+  { grep -oP '\]\(\K[^):#]+' "$page" || true; } | sort -u | while read -r path; do
+    [ -e "${page%/*}/$path" ] || sed -Ei "s,\[([^][]*)\]\(${path//./\\.}(#[^)]*)?\),\1,g" "$page"
+  done
+done
 # An installation for one's own use needs no licence texts. package.sh insists on them.
 "$here/licences.sh" "$prefix" "${@:3}" || [ -z "${CLEAVE_PACKAGING:-}" ]
