@@ -47,14 +47,14 @@ int Demo(const TestRequest& request) {
 
 void AddDemo(CLI::App& app, Action* action) {
   CLI::App* command =
-      app.add_subcommand("demo", "A healthy store and one with a bug, in two minutes");
+      app.add_subcommand("demo", "A healthy store and one with a bug, in a minute");
   auto request = std::make_shared<TestRequest>();
   request->Set(&TestOptions::target, "raft");
-  request->Set(&TestOptions::time_limit, 30 * kSecond);
+  request->Set(&TestOptions::time_limit, 15 * kSecond);
   const auto add = [&](const char* name) {
     return AddTestOption(command, TestOptionNamed(name), request.get());
   };
-  add("time-limit")->description("length of each run")->default_str("30s");
+  add("time-limit")->description("length of each run")->default_str("15s");
   add("seed")->description("decides every random choice");
   add("store");
   add("quiet");
