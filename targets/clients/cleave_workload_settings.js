@@ -15,7 +15,9 @@ function textOf(value) {
 /** The value that Cleave has chosen, with the type of the declared ones. */
 function valueOf(name, declared) {
   const text = process.env[`CLEAVE_SETTING_${name.toUpperCase()}`];
-  if (Array.isArray(declared)) return declared.find((one) => [undefined, textOf(one)].includes(text));
+  if (Array.isArray(declared)) {
+    return declared.find((one) => text === undefined || textOf(one) === text);
+  }
   if (text === undefined) return declared?.path ?? declared;
   if (typeof declared !== 'number') return text;
   if (text.trim() && Number.isFinite(Number(text))) return Number(text);
