@@ -63,12 +63,16 @@ const std::vector<std::string>& SourceLinesOf(const std::vector<CrashFrame>& fra
 
 }  // namespace
 
-void AddCrashEvidence(const std::filesystem::path& logs, uint64_t offset, Json* event) {
+void AddCrashEvidence(const std::filesystem::path& logs, uint64_t offset,
+                      std::chrono::nanoseconds age, Json* event) {
   std::ifstream in(logs / kBacktracesFile);
   in.seekg(static_cast<std::streamoff>(offset));
   std::vector<CrashFrame> frames;
-  std::string line;
-  for (std::getline(in, line); std::getline(in, line) && line.starts_with("0x");) {
+  for (std::string line; std::getline(in, line);) {
+    if (!line.starts_with("0x")) {
+      frames.clear();
+      continue;
+    }
     std::istringstream parts(line);
     CrashFrame& frame = frames.emplace_back();
     for (std::string* part : {&frame.address, &frame.symbol, &frame.file})
@@ -91,8 +95,10 @@ void AddCrashEvidence(const std::filesystem::path& logs, uint64_t offset, Json* 
     (*event)["backtrace"].push_back(source);
   }
   std::error_code none;
-  for (const auto& core : std::filesystem::directory_iterator(logs / kCoresFolder, none))
+  for (const auto& core : std::filesystem::directory_iterator(logs / kCoresFolder, none)) {
+    if (core.last_write_time(none) + age < std::chrono::file_clock::now()) continue;
     (*event)["core"] = core.path().lexically_relative(logs).string();
+  }
 }
 
 }  // namespace cleave

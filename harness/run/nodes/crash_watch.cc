@@ -292,7 +292,9 @@ void CrashWatch::Record(const Node& node, const char* cause, const std::string& 
   event["node"] = node.name();
   event["cause"] = cause;
   if (!fault.empty()) event["fault"] = fault;
-  AddCrashEvidence(node.log_directory(), lives_.at(&node).backtraces, &event);
+  const Life& life = lives_.at(&node);
+  const auto age = std::chrono::steady_clock::now() - life.began;
+  AddCrashEvidence(node.log_directory(), life.backtraces, age, &event);
   if (ending == ExitKind::kMemoryError) event["memory-error"] = true;
   if (nemesis_ != nullptr) event["active"] = nemesis_->Active();
   record_(std::move(event));
