@@ -1,7 +1,9 @@
 """throughput.py CLEAVE [ROUNDS [SECONDS [ARGUMENT…]]]: what evidence costs a valid run.
 
-Runs that keep copies of data and backtraces alternate with runs that keep neither. The arguments
-are those of `cleave test`. By default, one node of three loses power every two seconds.
+A run that keeps copies of data and backtraces goes side by side with a run that keeps neither, so
+that both meet the same load. The arguments are those of `cleave test`. The store has one node,
+because elections would hide a small difference. The node loses power every four seconds. Both runs
+count lost ranges and packets, which cannot be switched off.
 """
 import json
 import pathlib
@@ -9,20 +11,21 @@ import statistics
 import subprocess
 import sys
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 
 WITHOUT = ["--save-data", "0", "--no-backtraces"]
 
 
 def operations(cleave: str, seconds: int, arguments: list[str]) -> int:
     """How many were ok in a run, which must be valid."""
-    faults = [{"at": at + late, "f": f, "value": value} for at in range(1, seconds - 1, 2)
-              for late, f, value in ((0, "start-power-loss", {"nodes": ["n3"]}),
+    faults = [{"at": at + late, "f": f, "value": value} for at in range(1, seconds - 1, 4)
+              for late, f, value in ((0, "start-power-loss", {"nodes": ["n1"]}),
                                      (1, "stop-power-loss", None))]
     with tempfile.TemporaryDirectory() as store:
         schedule = pathlib.Path(store, "faults.json")
         schedule.write_text(json.dumps({"faults": faults}))
         subprocess.run([cleave, "test", "--quiet", "--store", store, "--time-limit", f"{seconds}s",
-                        "--rate", "0", "--nodes", "3", "--schedule", str(schedule), *arguments],
+                        "--rate", "0", "--nodes", "1", "--schedule", str(schedule), *arguments],
                        check=True, stdout=subprocess.DEVNULL)
         results = json.loads(pathlib.Path(store, "latest/results.json").read_text())
     return int(results["counts"]["ok"])
@@ -36,11 +39,13 @@ def main() -> None:
     arguments = sys.argv[4:] or ["raft"]
     shares = []
     for turn in range(rounds):
-        # The order changes, so that a machine that gets busier favours neither.
-        done = {kept: operations(sys.argv[1], seconds, arguments + ([] if kept else WITHOUT))
-                for kept in (turn % 2 == 0, turn % 2 == 1)}
-        shares.append(done[True] / done[False])
-        print(f"{done[False]} operations without evidence, {done[True]} with it", flush=True)
+        order = -1 if turn % 2 else 1  # Neither always starts first.
+        with ThreadPoolExecutor() as pool:
+            runs = [pool.submit(operations, sys.argv[1], seconds, arguments + more)
+                    for more in (WITHOUT, [])[::order]]
+        plain, kept = [run.result() for run in runs[::order]]
+        shares.append(kept / plain)
+        print(f"{plain} operations without evidence, {kept} with it", flush=True)
     print(f"a run with evidence keeps {statistics.median(shares):.1%} of the throughput "
           f"(from {min(shares):.1%} to {max(shares):.1%})")
 
