@@ -90,7 +90,7 @@ TEST_F(VerdictEndToEnd, ACrashIsInvalidAndTheReportShowsTheLog) {
   ServerDoes("kill -SEGV $$");
   EXPECT_THAT(Run(1), HasSubstr("INVALID: crashed"));
   EXPECT_THAT(File("report.html"), HasSubstr("mine crashed."));
-  EXPECT_THAT(File("report.html"), HasSubstr(">last words</pre>"));
+  EXPECT_THAT(File("report.html"), HasSubstr(">last words\nBacktrace:\n  #0 "));
   EXPECT_THAT(File("junit.xml"), HasSubstr("n1 died of SIGSEGV"));
 }
 

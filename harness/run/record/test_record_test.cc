@@ -42,6 +42,13 @@ TestRecord Unusual() {
   o.keep_going = true;
   o.packages = {"disk"};
   o.capture = true;
+  o.save_data = 7;
+  o.backtraces = false;
+  o.core_files = o.audit = o.no_audit = true;
+  o.beside = "api";
+  o.requests = "requests.jsonl";
+  o.skip_requests = {"compact"};
+  record.audit = {{"steps", 1}};
   o.quiet = true;
   o.command = {"cleave", "test", "etcd"};
   o.sequences = {"one"};

@@ -139,14 +139,14 @@ const std::vector<TestOption>& TestOptionTable() {
        "hold: at the first violation, keep faults and servers as they are until Enter is pressed, "
        "and print commands for a shell, a client and a debugger on each node",
        "heal|hold"},
-      {"Evidence", "save-data", &O::save_data, "256", 0, 80,
+      {"Evidence", "save-data", &O::save_data, "256", 0, 100,
        "room for copies of the data directories at the first violation and after power losses, "
        "for `cleave restart`; only invalid runs keep them; 0: no copies",
        "MIB"},
-      {"Evidence", "backtraces", &O::backtraces, "", kHasNo, 81,
+      {"Evidence", "backtraces", &O::backtraces, "", kHasNo, 101,
        "load a small library into local servers, which writes the backtrace of a crash (the "
        "default)"},
-      {"Evidence", "core-files", &O::core_files, "", 0, 82,
+      {"Evidence", "core-files", &O::core_files, "", 0, 102,
        "keep the first core file of each local node; it holds the server's memory, with secrets"},
 
       {"Target", "bug", &O::bug, "", 0, 12,
