@@ -63,7 +63,8 @@ INSTANTIATE_TEST_SUITE_P(NightlyDocker, LabEndToEnd,
                                          "Compose.test_stale_reads", "Compose.test_all_killed",
                                          "Compose.test_abandoned", "Compose.test_own_client",
                                          "Compose.test_data_in_memory", "Compose.test_urls",
-                                         "Compose.test_commands", "Compose.test_shared_network"),
+                                         "Compose.test_commands", "Compose.test_shared_network",
+                                         "Compose.test_failovers"),
                          LabTestName);
 INSTANTIATE_TEST_SUITE_P(
     NightlyTargets, LabEndToEnd,
@@ -71,7 +72,8 @@ INSTANTIATE_TEST_SUITE_P(
                     "HostsWithTargets.test_redis", "HostsWithTargets.test_postgres",
                     "HostsWithTargets.test_mariadb", "HostsWithTargets.test_galera",
                     "HostsWithTargets.test_described", "HostsWithTargets.test_migrations",
-                    "HostsWithTargets.test_actions", "HostsWithTargets.test_points"),
+                    "HostsWithTargets.test_actions", "HostsWithTargets.test_points",
+                    "HostsWithTargets.test_failovers"),
     LabTestName);
 
 class PodsEndToEnd : public testing::TestWithParam<std::string> {};

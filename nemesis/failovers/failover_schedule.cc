@@ -77,7 +77,7 @@ void AddFailover(const FailoverStage& stage, const FailoverWay& way, bool lag, S
   if (replicas || coordinators) start("partition", "", CutFromOld(stage, replicas, coordinators));
   if (lag) starts[1].after = CueOfFailover(Cue::kNothing, 0, kReplicaLag);
   starts[0].after = CueOfFailover(Cue::kSteady, stage.limit, 0);
-  starts[0].value[kCauseOfFailover] = way.cause + (lag ? " with lag" : "");
+  starts[0].value[kCauseOfFailover] = way.cause + (lag ? " + lag" : "");
   schedule->faults.insert(schedule->faults.end(), starts.begin(), starts.end());
   // The network is whole again before a server starts.
   std::ranges::stable_partition(

@@ -433,7 +433,8 @@ std::string Summary(const Judgement& judgement, const History& history, size_t m
       verdict += ": " + WhatHappened(missing.explanation);
   } else if (first != judgement.results.end() && first->checker == "crashes") {
     verdict += ": crashed";
-  } else if (first != judgement.results.end() && first->checker == "audit") {
+  } else if (first != judgement.results.end() &&
+             (first->checker == "audit" || first->checker == "failovers")) {
     verdict += ": " + first->anomalies.at(0).name;
   } else if (!judgement.promise.empty()) {
     verdict += " (promised: " + judgement.promise + ")";

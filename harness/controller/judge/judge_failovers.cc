@@ -233,9 +233,10 @@ std::string FailoverText(const CheckResult& result) {
   std::string text = warning.empty() ? "" : "    warning: " + warning + "\n";
   const Json& rows = ListAt(result.data, "rows");
   if (rows.empty()) return text;
+  // It fits 80 columns. A line that began with more blanks would count as evidence on a terminal.
   std::vector<Row> lines = {
-      {"", "", "writes", "reads", "acknowledged", "two leaders", "old leader"},
-      {"cause", "leader", "down", "down", "writes lost", "took writes", "back after"}};
+      {"cause of", "", "writes", "reads", "acknowledged", "two", "back"},
+      {"failover", "leader", "down", "down", "writes lost", "leaders", "after"}};
   for (size_t i = 0; i < std::min(rows.size(), kMostPrintedRows); ++i) {
     lines.push_back(FailoverCells(rows[i]));
   }

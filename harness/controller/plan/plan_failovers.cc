@@ -35,6 +35,14 @@ std::vector<std::string> FaultsOfFailovers(const TargetInfo& target, const TestO
   return faults;
 }
 
+/// `before` may still replace the workload.
+asio::awaitable<void> PaceClients(TestSetup* setup, std::function<asio::awaitable<void>()> before) {
+  if (before) co_await before();
+  Workload& workload = setup->workload;
+  workload.generator =
+      PacedInOutages(setup->options, workload.repeatable_reads, workload.generator);
+}
+
 }  // namespace
 
 void ChooseForFailovers(const TestRequest& request, const TargetInfo& target,
@@ -115,10 +123,10 @@ std::unique_ptr<LeaderWatch> SetUpLeaderWatch(const asio::any_io_executor& execu
     watch->Take(event);
     if (before) before(event);
   };
-  Workload& workload = setup->workload;
   if (failovers) {
-    workload.generator =
-        PacedInOutages(setup->options, workload.repeatable_reads, workload.generator);
+    setup->before_clients = [setup, before = setup->before_clients] {
+      return PaceClients(setup, before);
+    };
   }
   return watch;
 }

@@ -58,6 +58,20 @@ bool DropLaterEvidence(ScreenLines* lines) {
   return true;
 }
 
+/// Removes the last row of the table of failovers, if it has more than three.
+bool DropLastFailover(ScreenLines* lines) {
+  constexpr std::ptrdiff_t kHeadAndRows = 5;
+  const auto head = std::ranges::find_if(
+      *lines, [](const std::string& line) { return line.starts_with("    cause of  "); });
+  const auto end = std::find_if(head, lines->end(), [](const std::string& line) {
+    return line.find("  ", line.find_first_not_of(' ')) == std::string::npos;
+  });
+  if (end - head <= kHeadAndRows) return false;
+  const bool counted = end != lines->end() && end->starts_with("    and ");
+  lines->erase(end - 1, counted ? end + 1 : end);
+  return true;
+}
+
 /// Replaces more of the middle of the first evidence by "…". Its two ends say the most: a log ends
 /// with the crash, and a list of operations with the impossible one.
 bool ThinFirstEvidence(ScreenLines* lines) {
@@ -76,7 +90,8 @@ std::string FitVerdict(const std::string& summary, const std::string& rest, size
   const ScreenLines whole = ScreenRows(lines, columns, SIZE_MAX);
   ScreenLines shown = whole;
   for (size_t most = SIZE_MAX; shown.size() + kRowsBelowVerdict > rows && most > 1;) {
-    if (!DropLaterEvidence(&lines) && (most > 3 || !ThinFirstEvidence(&lines))) {
+    if (!DropLaterEvidence(&lines) && !DropLastFailover(&lines) &&
+        (most > 3 || !ThinFirstEvidence(&lines))) {
       most = std::min<size_t>(most - 1, 3);
     }
     shown = ScreenRows(lines, columns, most);

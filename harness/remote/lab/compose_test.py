@@ -128,6 +128,20 @@ class Compose(lab_test.Lab):
         self.before = self.state()
         self.follow_guide("Test the containers")
 
+    def test_failovers(self) -> None:
+        """etcd does not need the application, so a cut from it is a way that causes no failover."""
+        self.up({**etcd(), "app": APPLICATION})
+        self.describe(compose="shop", coordinators=["app"])
+        self.cleave("test etcd --failovers 4 --failover-timeout 20s", 0, "coordinator cut of n")
+        results = json.loads(Path("store/latest/results.json").read_text())
+        rows = next(result["data"]["rows"] for result in results["checkers"]
+                    if result["checker"] == "failovers")
+        self.assertLessEqual({"crash", "isolation", "switchover", "freeze"},
+                             {row["cause"].split()[0] for row in rows if row["to"]})
+        self.assertRegex(json.dumps(fault_events()), '"n[123]>n4"')
+        self.cleave("test etcd --nemesis kill:coordinator --time-limit 8s --rate 30", 0)
+        self.assertIn('"nodes": ["n4"]', json.dumps(fault_events()))
+
     def test_paths(self) -> None:
         networks = {"back": {"enable_ipv6": True, "ipam": {"config": [{"subnet": "fd00:c::/64"}]}},
                     "front": {}}

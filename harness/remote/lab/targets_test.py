@@ -19,6 +19,9 @@ class HostsWithTargets(lab_test.Lab):
         super().setUp()
         self.describe(ssh=HOSTS)
 
+    def test_failovers(self):
+        self.cleave("test etcd --failovers 4", 0, "switchover")
+
     def answer_to(self, source, port, request):
         """What the first node says to a client at this address; None if it cannot connect."""
         try:
