@@ -241,6 +241,11 @@ const ClusterFile& MachinesOfStore(const TestOptions& options) {
   if (stores.contains(key)) return stores[key];
   if (!pods) return stores[key] = WithOnlyTheStore(file, *target, options.connect, find);
   ClusterFile& store = stores[key] = file;
+  // A store whose every node serves clients elects its leader by itself.
+  const ConnectInfo& connect = target->connect;
+  if (!connect.schemes.empty() && !connect.make(TargetOptions())->ClientsFollowLeader()) {
+    return store;
+  }
   try {
     store.members.push_back(ApiServerOf(file));
   } catch (const std::runtime_error& error) {
