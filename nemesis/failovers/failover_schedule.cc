@@ -39,7 +39,9 @@ std::vector<FailoverWay> WaysOf(const FailoverStage& stage) {
   const auto last = std::ranges::stable_partition(ways, [](const FailoverWay& way) {
                       return way.fault != "pause";
                     }).begin();
-  const auto first = std::ranges::find_if(ways.begin(), last, &FailoverWay::may_lag);
+  // A crash behind lagging replicas is the surest way to lose writes, so it comes first.
+  auto first = std::ranges::find(ways.begin(), last, "kill", &FailoverWay::fault);
+  if (first == last) first = std::ranges::find_if(ways.begin(), last, &FailoverWay::may_lag);
   if (first != last) std::rotate(ways.begin(), first, last);
   return ways;
 }

@@ -47,8 +47,6 @@ void AttemptMembers(auto& attempt, const auto& visit) {
   visit("p50_ms", attempt.p50);
   visit("p99_ms", attempt.p99);
   visit("recovery_ms", attempt.recovery);
-  visit("rto_ms", attempt.rto);
-  visit("rpo_writes", attempt.rpo);
 }
 
 void RunMembers(auto& run, const auto& visit) {
@@ -112,6 +110,8 @@ void NightMembers(auto& night, const auto& visit) {
 void AddAttempt(const RunAttempt& attempt, Json& json) {
   AttemptMembers(attempt, Into(json));
   json["ok"] = attempt.ok;
+  if (attempt.rto >= 0) json["rto_ms"] = attempt.rto;
+  if (attempt.rpo >= 0) json["rpo_writes"] = attempt.rpo;
   if (!attempt.warnings.empty()) json["warnings"] = attempt.warnings;
   Json& anomalies = json["anomalies"] = Json::array();
   for (const SeenAnomaly& seen : attempt.anomalies) {
@@ -127,6 +127,8 @@ RunAttempt AttemptFromJson(const Json& json) {
   RunAttempt attempt;
   AttemptMembers(attempt, OutOf(json));
   if (json.contains("ok")) json.at("ok").get_to(attempt.ok);
+  attempt.rto = json.value("rto_ms", -1.0);
+  attempt.rpo = json.value("rpo_writes", -1.0);
   if (json.contains("warnings")) json.at("warnings").get_to(attempt.warnings);
   for (const Json& seen : json.at("anomalies")) {
     AnomalyMembers(attempt.anomalies.emplace_back(), OutOf(seen));
