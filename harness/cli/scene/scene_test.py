@@ -82,8 +82,8 @@ class Scene(unittest.TestCase):
     def crash(self, way, *options, **more):
         """Starts a run whose server crashes once it has answered."""
         if not (self.folder / "crasher").exists():
-            subprocess.run([COMPILER, "-gdwarf-4", "-pthread", HERE / "crasher.cc", "-o",
-                            self.folder / "crasher"], check=True)
+            subprocess.run([COMPILER, "-gdwarf-4", "-pthread", HERE / "crasher_main.cc",
+                            "-o", self.folder / "crasher"], check=True)
         store = json.loads((POINTS / "ledger.json").read_text()) | {
             "start": ["sh", "-c", 'python3 -S "$0" {ip} none & exec "$1/crasher" "$1/order"',
                       str(POINTS / "ledger.py"), "{dir}"],
@@ -99,10 +99,10 @@ class Scene(unittest.TestCase):
         (self.folder / "next").rename(self.folder / "order")
 
     def test_a_native_crash_names_its_function_and_line(self):
-        lines = (HERE / "crasher.cc").read_text().splitlines()
+        lines = (HERE / "crasher_main.cc").read_text().splitlines()
         line = 1 + next(i for i, text in enumerate(lines) if "// the crash" in text)
-        for way, frame in [("segv", rf"#0 ApplyEntry.* at crasher.cc:{line}\n +#1 main"),
-                           ("thread", rf"#0 ApplyEntry.* at crasher.cc:{line}\n"),
+        for way, frame in [("segv", rf"#0 ApplyEntry.* at crasher_main.cc:{line}\n +#1 main"),
+                           ("thread", rf"#0 ApplyEntry.* at crasher_main.cc:{line}\n"),
                            ("abort", r"SIGABRT(.|\n)*#\d ApplyEntry"), ("overflow", "#1 Descend")]:
             self.crash(way, "--on-failure", "hold", stdin=subprocess.DEVNULL)
             self.ends_with(1)

@@ -41,8 +41,8 @@ def main() -> None:
     for turn in range(rounds):
         order = -1 if turn % 2 else 1  # Neither always starts first.
         with ThreadPoolExecutor() as pool:
-            runs = [pool.submit(operations, sys.argv[1], seconds, arguments + more)
-                    for more in (WITHOUT, [])[::order]]
+            runs = [pool.submit(operations, sys.argv[1], seconds, words)
+                    for words in [arguments + WITHOUT, arguments][::order]]
         plain, kept = [run.result() for run in runs[::order]]
         shares.append(kept / plain)
         print(f"{plain} operations without evidence, {kept} with it", flush=True)
