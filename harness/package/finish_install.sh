@@ -48,7 +48,7 @@ END
 find "$prefix/share/cleave" "$prefix/share/doc/cleave" -type d -empty -delete
 # The sources are not installed, so a link to one of them keeps only its text.
 find "$prefix/share/doc/cleave" -name '*.md' -print0 | while IFS= read -rd '' page; do
-  { grep -oP '\]\(\K[^):#]+' "$page" || true; } | sort -u | while read -r path; do
+  { grep -oP '\]\(\K[\w./-]+(?=[)#])' "$page" || true; } | sort -u | while read -r path; do
     [ -e "${page%/*}/$path" ] || sed -Ei "s,\[([^][]*)\]\(${path//./\\.}(#[^)]*)?\),\1,g" "$page"
   done
 done

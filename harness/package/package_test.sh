@@ -29,7 +29,7 @@ grep "libgvc.* => $prefix" libraries
 grep -i 'eclipse public' "$prefix"/share/doc/cleave/licences/libgvc*.txt
 test -f "$prefix/share/doc/cleave/targets/clients/examples/orders.py"  # A guide links to it.
 grep -F '](docs/tutorial.md)' "$prefix/share/doc/cleave/README.md"
-(cd "$prefix/share/doc/cleave" && grep -roP --include='*.md' '\]\(\K[^):#]+' . |
+(cd "$prefix/share/doc/cleave" && grep -roP --include='*.md' '\]\(\K[\w./-]+(?=[)#])' . |
   sed 's|[^/]*:||' | sort -u | xargs ls -d >/dev/null)  # Every link of the manual leads somewhere.
 grep cadical deb/usr/share/doc/cleave/licences/SOURCES
 dpkg-deb --field cleave_*.deb Depends | grep libpq
