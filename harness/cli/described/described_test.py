@@ -128,7 +128,8 @@ class Servers(Case):
     def test_etcd_has_its_own_workload(self):
         store = example("etcd.json") | {"nodes": 1}
         store["start"] += ["--heartbeat-interval", "10", "--election-timeout", "100"]
-        self.run_store(0, store, *CALM, "--workload", "mvcc", "--ops", "200")
+        # After a compaction, older releases of etcd leave out events.
+        self.run_store(0, store, *CALM, "--workload", "mvcc-no-compaction", "--ops", "200")
 
     def test_the_dialect_of_cockroachdb_leaves_out_only_what_it_lacks(self):
         store = self.behind_proxy("postgres.json", "postgres", COCKROACHDB)
