@@ -54,6 +54,8 @@ std::string Headline(const ReportInput& input, const std::string& verdict) {
   const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
   if (!anomalies.empty() && anomalies[0].checker == "crashes")
     return store + " crashed. The evidence is below.";
+  if (!anomalies.empty() && anomalies[0].checker == "audit")
+    return store + " failed the audit of its stored data. The evidence is below.";
   // The store has promised nothing about the invariant in a user's file.
   const std::string workload = input.test ? input.test->options.workload : "";
   if (verdict == "invalid" && promise.empty() && workload.find('.') != std::string::npos)

@@ -65,6 +65,7 @@ class Audit(Case):
         self.assertRegex(anomaly["operations"][0]["text"], r"^add \d")
         self.assertIn("members", (self.run_folder / "nodes/n3/audit/dump.jsonl").read_text())
         self.assertIn("differs from the others", (self.run_folder / "junit.xml").read_text())
+        self.assertIn("failed the audit", (self.run_folder / "report.html").read_text())
         self.assertIn("diverged: The data of n3", self.cleave(1, "check", "store/latest"))
         self.assertNotIn("audit:", self.store(0, "diverged", DUMP, *CALM, "--no-audit"))
 
