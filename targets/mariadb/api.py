@@ -66,8 +66,14 @@ def sql(text: str, **options: Any) -> Template:
 class Client(Connection):
     def __init__(self, store: Any) -> None:
         self.address = store.host, int(store.port)
-        self.session = Session(*self.address)
+        self.session = self.connect()
         self.close = self.session.close
+
+    def connect(self) -> Session:
+        """DDL would wait a day for a prepared transaction. In Galera it must not give up alone."""
+        session = Session(*self.address)
+        session.run("SET lock_wait_timeout = IF(@@wsrep_on, @@lock_wait_timeout, 1)")
+        return session
 
     def describe(self) -> Any:
         return {name: self.session.words(query) for name, query in DESCRIPTION.items()}
@@ -75,7 +81,7 @@ class Client(Connection):
     def send(self, text: str) -> None:
         """Several statements get a connection of their own. It goes on after an error."""
         lines = list(filter(None, text.split("\n")))
-        session = Session(*self.address) if lines[1:] else self.session
+        session = self.connect() if lines[1:] else self.session
         errors = []
         try:
             for line in lines:
@@ -97,7 +103,7 @@ class Client(Connection):
 class Requests(Api):
     suffix, comment, head = ".sql", "--", "-- mariadb --force < THIS_FILE"
     threads = 2
-    length = 300
+    length = 160
     scopes = 30
 
     first = sql("""CREATE DATABASE {scope} CHARSET utf8mb4;

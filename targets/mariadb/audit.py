@@ -76,7 +76,10 @@ def table(sql: Session, schema: str, name: str, type_: str, engine: str) -> Iter
     path, target = f"{schema}.{name}", quoted(schema, name)
     what = "SEQUENCE" if type_ == "SEQUENCE" else "TABLE"
     definition = re.sub(r" AUTO_INCREMENT=\d+", "", sql.words(f"SHOW CREATE {what} {target}")[0][1])
-    yield entry(f"table/{path}", {"definition": definition.split("\n")})
+    lines = [line.strip(" ,") for line in definition.split("\n")]
+    # A table that is created again may list its indexes in another order.
+    lines.sort(key=lambda line: "" if line.startswith("`") else line)
+    yield entry(f"table/{path}", {"definition": lines})
     if what == "SEQUENCE" or engine != "InnoDB":
         return
     columns = [row[0] for row in sql.words(f"SHOW COLUMNS FROM {target}")]  # invisible ones too

@@ -64,8 +64,8 @@ def collection(r: Scope) -> str:
     return r.one("a", "a", "b")
 
 
-def date(r: Scope) -> Document:
-    years = (1969, 2040, 2200) if r.extreme() else (2030,)
+def date(r: Scope, *extreme_years: int) -> Document:
+    years = (2040, 2200, *extreme_years) if r.extreme() else (2030,)
     return {"$date": f"{r.one(*years)}-01-0{r.one(1, 1, 2)}T00:0{r.small()}:00Z"}
 
 
@@ -171,7 +171,8 @@ def validation(r: Scope) -> Document:
 
 
 def measurement(r: Scope) -> Document:
-    return {"t": date(r), "m": r.one(r.word(), {"a": 1, "b": 2}, {"b": 2, "a": 1}), **fields(r)}
+    source = r.one(r.word(), {"a": 1, "b": 2}, {"b": 2, "a": 1})
+    return {"t": date(r, 1969), "m": source, **fields(r)}
 
 
 class Requests(Api):
@@ -188,7 +189,7 @@ function run(...commands) {
   }
 }"""
     threads = 2
-    length = 400
+    length = 200
     scopes = 20  # Each collection and each index is a file.
 
     def line(self, text: str) -> str:

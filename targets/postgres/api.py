@@ -117,7 +117,7 @@ class Client(Connection):
 class Requests(Api):
     suffix, comment, head = ".sql", "--", "-- psql -f THIS_FILE"
     threads = 2
-    length = 300
+    length = 160
     scopes = 40
 
     first = sql("""CREATE SCHEMA {scope};
@@ -169,9 +169,9 @@ CREATE TABLE {scope}.p2 PARTITION OF {scope}.p {DEFAULT|FOR VALUES FROM (5) TO (
 CREATE TABLE t AS SELECT generate_series(1, 500) k;
 \\connect postgres|DROP DATABASE {scope} [(FORCE)];}""")
 
-    @kind(weight=0.2)
+    @kind(weight=0.3)
     def create_or_drop_database(self, r: Scope) -> str | None:
-        return self.database(r) if r.index % 10 == 0 else None  # Each has 8 MB.
+        return self.database(r) if r.index % 4 == 0 else None  # Each has 8 MB.
 
     templates = {
         "insert": sql("<insert>", weight=10, always=True),
@@ -225,8 +225,8 @@ CREATE TABLE t AS SELECT generate_series(1, 500) k;
             "[NOT VALID]|EXCLUDE USING gist (r WITH =)|FOREIGN KEY (n) REFERENCES <table> "
             "ON DELETE {CASCADE|SET NULL} [ON UPDATE CASCADE] [INITIALLY DEFERRED] [NOT VALID]};"),
         "alter-constraint": sql("ALTER TABLE <table> {DROP|DROP|VALIDATE} CONSTRAINT {u|w};"),
-        "create-partition": sql("CREATE TABLE {scope}.{p1|p2|c} PARTITION OF {scope}.p <bounds>;",
-                                weight=0.5),
+        "create-partition": sql("DROP TABLE IF EXISTS {scope}.p2;\nCREATE TABLE {scope}.p2 "
+                                "PARTITION OF {scope}.p <bounds>;", weight=0.3),
         "attach-partition": sql("[ALTER TABLE {scope}.p DETACH PARTITION {scope}.p2;]\n"
                                 "ALTER TABLE {scope}.p ATTACH PARTITION {scope}.{p1|p2|p2|c} "
                                 "<bounds>;"),
