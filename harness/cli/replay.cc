@@ -59,11 +59,14 @@ int ReplayUntilHeld(const Original& original, const Rerun& rerun) {
     Plan plan = MakePlan(ToTestOptions(request));
     plan.options.store = rerun.output;
     const PlanOutcome outcome = RunPlan(plan);
-    if (outcome.interrupted || outcome.exit_code == 1 || outcome.exit_code == kEnvironment)
+    if (outcome.interrupted || outcome.exit_code == 1 || outcome.exit_code == kEnvironment) {
+      PrintJsonResult(ResultOfRuns(EndOfRun(outcome), &plan, done, outcome.exit_code == 1 ? 1 : 0));
       return outcome.exit_code;
+    }
     worst = std::max(worst, outcome.exit_code);
   }
   std::cout << "failed 0 of " << done << ", so there was nothing to hold\n";
+  PrintJsonResult(ResultOfRuns({.exit_code = worst, .directory = rerun.output}, nullptr, done, 0));
   return worst;
 }
 

@@ -12,7 +12,6 @@
 #include "harness/controller/run_plan.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/child_run.h"
-#include "harness/suite/run_files.h"
 #include "reports/html.h"
 #include "targets/registry.h"
 
@@ -29,7 +28,8 @@ struct FromSuite {
 void ExplainEarlyName(const CommandEnd& end) {
   const std::string violation = TextAt(ReadJson(end.directory / "test.json"), "violation");
   const std::string early = violation.substr(0, violation.find(' '));
-  if (!early.empty() && std::ranges::count(end.seen.anomalies, early, &SeenAnomaly::name) == 0) {
+  if (early.empty() || end.seen.anomalies.empty()) return;
+  if (std::ranges::count(end.seen.anomalies, early, &SeenAnomaly::name) == 0) {
     std::cout << "  note: " << early << " was the first sign; the whole history shows "
               << end.seen.anomalies[0].name << "\n";
   }
@@ -50,16 +50,10 @@ int RunOneTest(const TestRequest& request, const FromSuite& suite) {
     std::cerr << "cleave: " << error.what() << "\n";
     outcome = {.exit_code = kEnvironment, .error = error.what()};
   }
-  CommandEnd end{.exit_code = outcome.exit_code, .interrupted = outcome.interrupted};
-  const bool advise = end.exit_code == ExitCode(Verdict::kInvalid) && isatty(STDOUT_FILENO) != 0;
-  if (!outcome.directory.empty() && (advise || JsonWasAsked())) {
-    end.seen = ReadAttempt(outcome.directory);
-    end.directory = outcome.directory;
-    end.report = outcome.directory / "report.html";
+  if (outcome.exit_code == ExitCode(Verdict::kInvalid) && isatty(STDOUT_FILENO) != 0) {
+    ExplainEarlyName(EndOfRun(outcome));
   }
-  if (!outcome.error.empty()) end.seen.reason = outcome.error;
-  if (advise && !end.seen.anomalies.empty()) ExplainEarlyName(end);
-  if (JsonWasAsked()) PrintJsonResult(ResultOfCommand(end, &plan));
+  if (JsonWasAsked()) PrintJsonResult(ResultOfCommand(EndOfRun(outcome), &plan));
   return outcome.exit_code;
 }
 

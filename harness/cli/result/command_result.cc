@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "harness/cluster/processes/private_namespaces.h"
-#include "harness/controller/run_plan.h"
+#include "harness/suite/run_files.h"
 #include "targets/described_targets.h"
 
 namespace cleave {
@@ -53,6 +53,17 @@ void CommandEnd::Add(const RunAttempt& run) {
   if (!seen.reason.empty() && run.error.empty()) return;
   seen.reason = run.reason;
   seen.error = run.error;
+}
+
+CommandEnd EndOfRun(const PlanOutcome& outcome) {
+  CommandEnd end{.exit_code = outcome.exit_code, .interrupted = outcome.interrupted};
+  if (!outcome.directory.empty()) {
+    end.seen = ReadAttempt(outcome.directory);
+    end.directory = outcome.directory;
+    end.report = outcome.directory / "report.html";
+  }
+  if (!outcome.error.empty()) end.seen.reason = outcome.error;
+  return end;
 }
 
 Json ResultOfCommand(const CommandEnd& end, const Plan* plan) {

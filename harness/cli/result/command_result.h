@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "harness/cli/result/json_output.h"
-#include "harness/controller/plan/plan.h"
+#include "harness/controller/run_plan.h"
 #include "reports/suite/night.h"
 
 namespace cleave {
@@ -19,6 +19,9 @@ struct CommandEnd {
   /// Takes the anomalies that are new, and the reason if there is none yet or the run has an error.
   void Add(const RunAttempt& run);
 };
+
+/// Reads the run's files.
+CommandEnd EndOfRun(const PlanOutcome& outcome);
 
 /// With a plan, an error becomes "unsupported" if this machine lacks what the plan needs. Finding
 /// that out starts processes, so no other thread may be running.

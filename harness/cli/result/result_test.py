@@ -52,7 +52,8 @@ class Result(unittest.TestCase):
 
     def test_a_failure_names_its_anomaly_and_its_report(self):
         needs_namespaces()
-        self.assertEqual(self.expect("valid", 0, "test", "raft", *BRIEF)["anomalies"], [])
+        valid = self.expect("valid", 0, "test", "raft", *BRIEF)
+        self.assertEqual(valid["anomalies"], [])
         bug = ["raft", "--bug", "lost-update-cas", "--nodes", 3]
         failed = self.expect("invalid", 1, "test", *bug, "--nemesis", "none")
         again = self.expect("invalid", 1, "replay", failed["directory"], "--runs", 2)
@@ -63,6 +64,7 @@ class Result(unittest.TestCase):
             self.assertIn(result["report"], result["message"])
             self.assertTrue(Path(result["report"]).is_file())
         self.assertEqual((again["runs"], found["failed"]), (2, 1))
+        self.expect("valid", 0, "replay", valid["directory"], "--runs", 1, "--on-failure", "hold")
         self.expect("unsupported", 255, "replay", failed["directory"], before=NO_NAMESPACES)
 
     def test_only_what_the_machine_lacks_is_unsupported(self):

@@ -20,6 +20,7 @@
 #include "nemesis/registry.h"
 #include "nemesis/sequences.h"
 #include "targets/registry.h"
+#include "workloads/own/api/api_plan.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
 
@@ -61,7 +62,11 @@ Completions ValuesOfOption(const CLI::Option& option, const TargetInfo& target,
                            const std::string& typed) {
   const std::string name = option.get_lnames().empty() ? "" : option.get_lnames()[0];
   if (name == "target") return NamesAnd(Targets());
-  if (name == "workload") return NamesAnd(Workloads(), ListedWorkloads(target));
+  if (name == "workload") {
+    Completions workloads = NamesAnd(Workloads(), ListedWorkloads(target));
+    workloads.emplace_back(kApiWorkload);
+    return workloads;
+  }
   if (name == "nemesis") return FaultCompletions(target, typed);
   if (name == "sequences") {
     return NamesAnd(FaultSequences(), {ComposedSequence().name, kUsualSequences, "all", "none"});

@@ -65,6 +65,7 @@ std::string AdviceForJepsenOption(const std::string& option) {
       {"--max-writes-per-key", "did you mean '--ops-per-key'?"},
       {"--consistency-models", "did you mean '--consistency'?"},
       {"--expected-consistency-model", "did you mean '--consistency'?"},
+      {"--leave-db-running", "--on-failure hold keeps the servers of a failed run"},
       {"--nodes-file", machines},
       {"--ssh-private-key", machines},
       {"--username", machines},

@@ -114,7 +114,9 @@ std::string FoldPassedChecks(const std::string& summary) {
                        colon != std::string::npos &&
                        (*line + " (").compare(colon, 9, ": valid (") == 0;
     const bool has_notes = line + 1 != lines.end() && line[1].starts_with("    ");
-    if (valid && !std::exchange(keep, false) && !has_notes) {
+    const bool partial = line->find("not checked") != std::string::npos ||
+                         line->find("nothing was") != std::string::npos;
+    if (valid && !std::exchange(keep, false) && !has_notes && !partial) {
       passed.push_back(line->substr(2, colon - 2));
     } else {
       text += *line + "\n";

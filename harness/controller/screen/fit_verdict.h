@@ -11,7 +11,8 @@ std::string FitVerdict(const std::string& summary, const std::string& rest, size
                        size_t rows);
 
 /// Replaces the lines of the checks that passed by one line with their names. A valid verdict keeps
-/// the line of its first check, which says what was shown. A check with notes keeps its line too.
+/// the line of its first check, which says what was shown. So does a check that has notes, or that
+/// says what it has not checked.
 std::string FoldPassedChecks(const std::string& summary);
 
 /// Prints a Summary behind `prefix`. A terminal that knows its size gets it folded and fitted, and

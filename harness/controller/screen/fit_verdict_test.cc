@@ -21,6 +21,13 @@ TEST(FitVerdict, AShortVerdictIsOnlyWrapped) {
             "VALID\n  stats: valid (one two\n    three)\n");
 }
 
+TEST(FoldPassedChecks, KeepsWhatWasShownAndWhatWasNotChecked) {
+  const std::string kept =
+      "VALID\n  set: valid (all)\n  audit: valid (not checked: x)\n  a: valid\n    note: b\n";
+  EXPECT_EQ(FoldPassedChecks(kept + "  stats: valid (3)\n  vacuous: valid\n"),
+            kept + "  passed checks: stats, vacuous\n");
+}
+
 TEST(FitVerdict, LaterAnomaliesLoseTheirEvidenceFirst) {
   const std::string first = "INVALID\n    lost: A.\n" + EvidenceLines("a", 8) + "    stale: B.\n";
   EXPECT_EQ(FitVerdict(first + EvidenceLines("b", 12) + "  stats: valid\n", "X", 80, 24),
