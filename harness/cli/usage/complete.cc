@@ -77,10 +77,11 @@ Completions ValuesOfOption(const CLI::Option& option, const TargetInfo& target,
   if (name == "format") return NamesAnd(HistoryFormats());
   if (name == "bug") return NamesAnd(target.bugs);
   if (name == "during") return target.steps;
+  const bool takes_setting = name == "set";
   Completions words = ChoicesOfOption(option);
   for (const TargetFlag& flag : target.flags) {
     if (flag.name == name) return flag.values;
-    if (name != "set" || !IsSetting(target, flag.name)) continue;
+    if (!takes_setting || !IsSetting(target, flag.name)) continue;
     for (const std::string& value : flag.values) words.push_back(flag.name + "=" + value);
   }
   return words;
