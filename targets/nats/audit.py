@@ -24,9 +24,12 @@ def settings_of(config: dict[str, Any]) -> dict[str, Any]:
 def objects_of(stream: dict[str, Any]) -> list[tuple[int, dict[str, Any]]]:
     """Each with the number of its replicas."""
     name, config, state = stream["name"], stream["config"], stream["state"]
-    counts = {field: state.get(field, 0) for field in ("last_seq", "messages")}
-    if counts["messages"] > 0:  # An empty stream may begin at 0, or after its end.
-        counts.update({field: state.get(field, 0) for field in ("first_seq", "bytes")})
+    fields = ["last_seq"]
+    # Otherwise each replica removes acknowledged messages by itself, which may take minutes.
+    if config["retention"] == "limits":
+        # An empty stream may begin at 0, or after its end.
+        fields += ["messages", "first_seq", "bytes"] if state.get("messages") else ["messages"]
+    counts = {field: state.get(field, 0) for field in fields}
     replicas = config["num_replicas"]
     # A copy follows its origin at its own pace, also after a restart.
     kind = "copy" if config.get("mirror") or config.get("sources") else "stream"

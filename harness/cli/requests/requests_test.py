@@ -10,7 +10,7 @@ from pathlib import Path
 
 CLEAVE = sys.argv.pop(1)
 QUICK = ["--nemesis", "none", "--op-timeout", "30s", "--concurrency", "3", "--rate", "0"]
-# It forgets to log "double" for a key that is locked, and it crashes if that key is then dropped.
+# Its bugs: it forgets to log "double" for a key that is locked, or crashes if that key is dropped.
 SERVER = """
 import http.server, json, os, sys
 data, locked, log = {}, set(), open("log", "a+", buffering=1)
@@ -21,6 +21,7 @@ def apply(command, key, *number):
     if command == "drop": data.pop(key, None)
 log.seek(0)
 for line in log: apply(*line.split())
+forgets = sys.argv[2] == "forget" or (sys.argv[2] == "forget-after-kill" and log.tell() > 0)
 class Handler(http.server.BaseHTTPRequestHandler):
     def log_message(self, *_): pass
     def answer(self, code, text):
@@ -34,7 +35,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if words[0] == "never": return self.answer(400, "")
         if words[0] == "drop" and words[1] in locked and sys.argv[2] == "crash": os.abort()
         apply(*words)
-        if not (words[0] == "double" and words[1] in locked and sys.argv[2] == "forget"):
+        if not (words[0] == "double" and words[1] in locked and forgets):
             print(*words, file=log)
         self.answer(200, "done")
 http.server.HTTPServer((sys.argv[1], 7000), Handler).serve_forever()
@@ -55,7 +56,8 @@ class Requests(Api):
                  "drop": Template("drop {scope}:{word}", alone=True), "never": "never {scope}"}
 """
 STORE = {"name": "toy", "nodes": 1, "offers": {"register": ["read", "write"]}, "client": ["false"],
-         "settings": {"bug": ["none", "forget", "crash"]}, "api": "requests.py",
+         "settings": {"bug": ["none", "forget", "forget-after-kill", "crash"]},
+         "api": "requests.py",
          "start": [sys.executable, "{dir}/server.py", "{ip}", "{bug}"], "ready": "tcp://{ip}:7000",
          "audit": {"dump": "http://{ip}:7000/", "restart": "kill", "patience": "1s"}}
 
@@ -109,6 +111,16 @@ class Requests(Case):
         self.cleave(1, "test", "toy.json", "--workload", "api", *QUICK, *options)
         self.assertIn("to 2 requests and no faults",
                       self.cleave(1, "shrink", "store/latest", "--runs", "1", "--output", "small"))
+
+    @unittest.skipUnless(os.environ.get("CLEAVE_NIGHTLY") == "1", "it needs CLEAVE_NIGHTLY=1")
+    def test_the_fault_that_a_script_needs_stands_between_its_requests(self):
+        self.cleave(1, "test", "toy.json", "--workload", "api", "--set", "bug=forget-after-kill",
+                    "--nemesis", "kill", "--nemesis-interval", "2s", "--time-limit", "10s",
+                    "--concurrency", "3", "--rate", "100")
+        self.assertIn("to 2 requests and 1 fault",
+                      self.cleave(1, "shrink", "store/latest", "--runs", "1", "--output", "small"))
+        self.assertRegex((self.folder / "small/script.txt").read_text(),
+                         r"(?s)# at .*kill.*\ndouble")
 
     def test_what_cannot_work_is_refused_before_anything_starts(self):
         (self.folder / "empty.json").write_text('{"version": 1, "requests": []}')

@@ -78,6 +78,12 @@ void SetUpRequests(const std::function<void(TestSetup*)>& as_usual, TestSetup* s
   workload.go_on = nullptr;
   workload.write_used_keys = nullptr;
   workload.why_no_writes = "the final requests take their place";
+  // A store's description of its API is long, and no request can be sent without it.
+  const auto patient = [](Op op) {
+    if (op.f == "description") op.timeout = 30 * kSecond;
+    return op;
+  };
+  workload.generator = gen::Map(patient, workload.generator);
   if (options.requests.empty()) return;
   const auto replay = std::make_shared<RequestReplay>(
       ReadRequestFile(options.requests), options.concurrency, !options.nemesis.empty());
