@@ -132,7 +132,7 @@ TEST_F(Exploring, AfterTheOpeningEveryKindOfRunHasItsTurn) {
 
 TEST_F(Exploring, AStoreWhoseDefaultsLoseDataRunsOnlyWithItsVariants) {
   for (const std::string& run : Alternatives(Trials("redis-sentinel", 20), '\n')) {
-    EXPECT_THAT(run, testing::ContainsRegex("--appendfsync always --time.*--nodes 1$|"
+    EXPECT_THAT(run, testing::ContainsRegex("--appendfsync always .*--nodes 1$|"
                                             "--nodes 3 .*--appendfsync always --wait 2"));
   }
   EXPECT_THAT(Trials("redis-sentinel --nodes 3 --appendfsync no", 1),

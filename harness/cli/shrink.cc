@@ -64,7 +64,7 @@ int ShrinkRun(const RerunArguments& arguments) {
   const NightDirectory directory(rerun.output);
   NightOptions unused;
   SuiteConsole console(true, &unused);
-  if (const auto script = ShrinkRequests(original, directory, arguments.quiet, &rerun)) {
+  if (const auto script = ShrinkRequests(original, directory, arguments, &rerun)) {
     console.Print(ShrinkText(*script, rerun.output));
     WriteShrinkFiles(*script, directory.path());
     return SuiteConsole::Finish(1);

@@ -220,6 +220,7 @@ class Api(Workload):
     threads = 1
     length = 150  # requests, after which the threads take another scope
     scopes = 100  # then old scopes are used again
+    shares: Sequence[float] = (1, 0.8, 0.6)  # of kinds and features; each run takes one of these
     templates: Mapping[str, str | Template] = {}
     suffix, comment, head = ".txt", "#", ""  # of the script that `cleave shrink` writes
 
@@ -247,7 +248,7 @@ class Api(Workload):
         self._scopes: dict[int, Scope] = {}
         self._skipped = set(os.environ.get("CLEAVE_API_SKIP", "").split(","))
         self._enabled: dict[str, bool] = {}
-        self._share = 1.0
+        self._share, self._seed = 1.0, 0.0
 
     def script(self, steps: Iterable[Mapping[str, str]]) -> str:
         lines = [self.head] if self.head else []
@@ -271,16 +272,17 @@ class Api(Workload):
     def _allows(self, name: str) -> bool:
         """A bug that stops the store would end every run, if each had all kinds and features."""
         if name not in self._enabled:
-            self._enabled[name] = name not in self._skipped and random.random() < self._share
+            chance = random.Random(f"{self._seed} {name}").random()
+            self._enabled[name] = name not in self._skipped and chance < self._share
         return self._enabled[name]
 
     def _learn_kinds(self) -> Ops:
+        self._share, self._seed = random.choice(self.shares), random.random()
         description = None
         if type(self).derive is not Api.derive:
             done = yield from self._until_answered(op("description"))
             description = done.result if done.ok else None
         beside = bool(os.environ.get("CLEAVE_API_BESIDE"))
-        self._share = random.choice([1, 0.8, 0.6])
         self._kinds = [k for k in self.all_kinds(description)
                        if k.name not in self._skipped and not (beside and k.alone)]
         if not self._kinds:

@@ -50,10 +50,10 @@ class Client(Connection):
         server.request("POST", "/" + text.replace(" ", "/"))
         if server.getresponse().status != 200: raise Rejected("no such command")
 class Requests(Api):
-    length = 20
-    templates = {"set": Template("set {scope}:{word} {small}", always=True),
-                 "lock": "lock {scope}:{word}", "double": "double {scope}:{word}",
-                 "drop": Template("drop {scope}:{word}", alone=True), "never": "never {scope}"}
+    length, shares = 20, [1]
+    templates = {name: Template(name + " {scope}:{word}", always=True)
+                 for name in ("lock", "double", "drop", "never")} | {"set": Template(
+                     "set {scope}:{word} {small}", always=True)}
 """
 STORE = {"name": "toy", "nodes": 1, "offers": {"register": ["read", "write"]}, "client": ["false"],
          "settings": {"bug": ["none", "forget", "forget-after-kill", "crash"]},

@@ -335,8 +335,9 @@ std::vector<ApiRequests> SuspectScopes(const Original& original, bool beside) {
 
 }  // namespace
 
-std::optional<Json> ShrinkRequests(Original original, const NightDirectory& directory, bool quiet,
-                                   Rerun* rerun) {
+std::optional<Json> ShrinkRequests(Original original, const NightDirectory& directory,
+                                   const RerunArguments& arguments, Rerun* rerun) {
+  const bool quiet = arguments.quiet;
   const TestOptions options = original.request.options();
   const bool beside = !options.beside.empty() && exists(original.directory / kBesideHistory);
   const auto stored = StoredWorkloadFile(original.directory);
@@ -354,7 +355,10 @@ std::optional<Json> ShrinkRequests(Original original, const NightDirectory& dire
   constexpr int64_t kRecoveryTime = 30 * kSecond;
   original.request.Set(&TestOptions::recovery_time, std::min(options.recovery_time, kRecoveryTime));
   if (!quiet) std::cerr << "Shrinking the requests of " << CountOf(scopes.size(), "scope") << ".\n";
-  RequestShrinker shrinker(original, directory, quiet, *rerun);
+  Rerun own = *rerun;
+  // A search has better use for its time, and a script mostly fails always or never.
+  if (arguments.parent != 0) own.limits.fresh_runs = 2;
+  RequestShrinker shrinker(original, directory, quiet, own);
   if (!shrinker.Begin(scopes)) {
     if (!quiet) std::cerr << "No single scope repeats the anomaly.\n";
     rerun->limits.budget -= shrinker.seconds();

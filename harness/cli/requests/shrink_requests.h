@@ -9,7 +9,7 @@ namespace cleave {
 
 /// Returns the content of shrink.json. nullopt if the run has no requests, or if no single scope
 /// repeats the anomaly. The time that it has used is then taken from the budget of `rerun`.
-std::optional<Json> ShrinkRequests(Original original, const NightDirectory& directory, bool quiet,
-                                   Rerun* rerun);
+std::optional<Json> ShrinkRequests(Original original, const NightDirectory& directory,
+                                   const RerunArguments& arguments, Rerun* rerun);
 
 }  // namespace cleave
