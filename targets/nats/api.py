@@ -65,8 +65,8 @@ class Client(Connection):
     def command(self, words: list[str]) -> Any:
         if words[1:3] == ["consumer", "next"]:
             return self.consume(*words[3:])
-        subject = words[2]
-        status, body, _ = self.ask(subject, words[3], [h.replace(":", ": ", 1) for h in words[5::2]])
+        subject, headers = words[2], [header.replace(":", ": ", 1) for header in words[5::2]]
+        status, body, _ = self.ask(subject, words[3], headers)
         if status.startswith("503") and not subject.startswith("$JS.API.DIRECT."):
             stream = subject.split(".")[0]
             if stream != "$JS":  # This is rejected if an earlier request has deleted the stream.
@@ -97,8 +97,8 @@ def some(r: Scope, **choices: list[Any]) -> dict[str, Any]:
 
 
 def recent(r: Scope) -> int:
-    return max(r.integer(), 0) if r.extreme() else max(
-        1, r.state.get("last", 0) + 1 - r.random.randint(0, 10))
+    last: int = r.state.get("last", 0)
+    return max(r.integer(), 0) if r.extreme() else max(1, last + 1 - r.random.randint(0, 10))
 
 
 def subject_of(r: Scope, *wildcards: str) -> str:
@@ -108,7 +108,7 @@ def subject_of(r: Scope, *wildcards: str) -> str:
 def fixed_settings(r: Scope) -> dict[str, Any]:
     """What an update must not change."""
     retention = r.fixed("retention", "limits", "limits", "interest", "workqueue")
-    settings = {"name": r.name, "subjects": [f"{r.name}.>"], "retention": retention}
+    settings: dict[str, Any] = {"name": r.name, "subjects": [f"{r.name}.>"], "retention": retention}
     for name in ("allow_rollup_hdrs", "allow_msg_ttl", "allow_atomic"):
         if r.fixed(name, True, False):
             settings[name] = True
@@ -122,7 +122,7 @@ def fixed_settings(r: Scope) -> dict[str, Any]:
 
 def stream_settings(r: Scope, replicas: int = 3) -> dict[str, Any]:
     """An age is at most a second, or a day, so that the store comes to rest."""
-    settings = {**fixed_settings(r), "num_replicas": replicas, **some(
+    settings: dict[str, Any] = {**fixed_settings(r), "num_replicas": replicas, **some(
         r, max_msgs=[1, 5, 20], max_msgs_per_subject=[1, 2, 5], max_bytes=[300, 20000, 500000],
         max_age=[SECOND // 2, DAY, DAY], max_msg_size=[100, 5000], compression=["s2"],
         allow_direct=[True], metadata=[{"a": r.word()}], duplicate_window=[SECOND // 4],
@@ -141,10 +141,10 @@ def consumer_settings(r: Scope, name: str) -> dict[str, Any]:
     queue = fixed_settings(r)["retention"] == "workqueue"
     policy = "all" if queue else r.fixed(name + " starts", *["all"] * 4, "new", "last",
                                          "last_per_subject", "by_start_sequence")
-    settings = {"durable_name": name, "deliver_policy": policy, "ack_policy": "explicit" if queue
-                else r.fixed(name + " acks", "explicit", "explicit", "all", "none"),
-                **some(r, ack_wait=[SECOND // 20, SECOND // 2], max_deliver=[1, 2, 4],
-                       headers_only=[True], num_replicas=[1, 3], description=["a", "b"])}
+    acks = "explicit" if queue else r.fixed(name + " acks", "explicit", "explicit", "all", "none")
+    settings = some(r, ack_wait=[SECOND // 20, SECOND // 2], max_deliver=[1, 2, 4],
+                    headers_only=[True], num_replicas=[1, 3], description=["a", "b"])
+    settings.update(durable_name=name, deliver_policy=policy, ack_policy=acks)
     if settings["ack_policy"] != "none":
         settings.update(some(r, max_ack_pending=[1, 3]))
     if policy == "by_start_sequence":
@@ -210,9 +210,9 @@ class Requests(Api):
 
     @kind(weight=0.7)
     def purge(self, r: Scope) -> str:
-        limit = r.one({}, {"seq": recent(r)}, {"seq": recent(r)}, {"keep": 1 + r.small()})
+        limits: list[dict[str, int]] = [{}, *[{"seq": recent(r)}] * 2, {"keep": 1 + r.small()}]
         return request(f"$JS.API.STREAM.PURGE.{r.name}",
-                       {**limit, **some(r, filter=[subject_of(r, "*", ">")])})
+                       {**r.one(*limits), **some(r, filter=[subject_of(r, "*", ">")])})
 
     @kind(weight=0.3)
     def get_message(self, r: Scope) -> str:

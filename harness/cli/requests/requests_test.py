@@ -29,7 +29,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(text.encode())
     def do_GET(self):
-        self.answer(200, "".join(json.dumps({"name": k, "value": v}) + "\\n" for k, v in data.items()))
+        lines = [json.dumps({"name": key, "value": value}) for key, value in data.items()]
+        self.answer(200, "".join(line + "\\n" for line in lines))
     def do_POST(self):
         words = self.path[1:].split("/")
         if words[0] == "never": return self.answer(400, "")
