@@ -1,5 +1,5 @@
 #!/bin/sh
-# node.sh WHAT ROLE IP [CONFIG]: starts and probes a node. For a switchover, ROLE is the node's name.
+# node.sh WHAT ROLE IP [CONFIG]: starts and probes a node. A switchover gets its name as ROLE.
 set -eu
 what=$1 role=${2:-} ip=${3:-}
 for server in /usr/lib/postgresql/*/bin/postgres; do :; done
