@@ -34,6 +34,7 @@ const probe = async () => {
   const details = document.getElementById('details');
   const canvas = document.getElementById('timeline-canvas');
   addEventListener('error', event => { root.dataset.error = event.message; });
+  root.dataset.next = document.getElementById('next-3')?.textContent;
   const nav = document.querySelector('nav');
   root.dataset.navigation = nav.scrollWidth <= nav.clientWidth;
   root.dataset.overflow = Math.max(0, root.scrollWidth - innerWidth);
@@ -154,7 +155,8 @@ class Browser : public ::testing::Test {
                                 std::regex_constants::format_first_only);
       page.insert(page.rfind("</body>"), probe);
     }
-    const std::filesystem::path file = directory_ / "report.html";
+    const std::filesystem::path file = directory_ / "it's-moved/report.html";
+    std::filesystem::create_directory(file.parent_path());
     std::ofstream(file, std::ios::binary) << page;
     const std::string command =
         "timeout -k 5 120 " + Chromium() +
@@ -162,7 +164,7 @@ class Browser : public ::testing::Test {
         " --disable-background-networking --disable-component-update --disable-sync"
         " --virtual-time-budget=30000 --window-size=" +
         std::to_string(width) + ",900 --user-data-dir=" + (directory_ / "profile").string() +
-        " --dump-dom file://" + file.string() + " 2>/dev/null";
+        " --dump-dom \"file://" + file.string() + "\" 2>/dev/null";
     std::string dom;
     FILE* pipe = popen(command.c_str(), "r");
     char buffer[1 << 16];
@@ -192,6 +194,7 @@ TEST_F(Browser, EveryControlWorks) {
   EXPECT_THAT(root, HasSubstr("data-event=\"Event "));
   EXPECT_THAT(root, HasSubstr("data-completes=\"true\""));
   EXPECT_THAT(root, HasSubstr("data-navigation=\"true\"")) << "it is cut";
+  EXPECT_THAT(root, HasSubstr("/it'\\''s-moved' --on-failure hold\""));
   EXPECT_THAT(root, HasSubstr("data-themed=\"true\""));
   EXPECT_THAT(root, HasSubstr("data-requests=\"0\""));
 }

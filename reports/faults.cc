@@ -178,7 +178,7 @@ std::string Planned(const Json& schedule, size_t done) {
 
 std::string RenderFaults(const ReportInput& input) {
   const Clock clock(input.history);
-  const std::vector<FaultSpan> faults = FaultSpans(input.history);
+  const std::vector<FaultSpan> faults = FaultsAsStruck(input.history);
   const std::vector<NodeRecoveries> recoveries = Recoveries(input.history, clock, faults);
   std::vector<Row> rows;
   for (const size_t i : SelectFaults(input.history, input.results, faults, kMostTableRows)) {
@@ -186,7 +186,7 @@ std::string RenderFaults(const ReportInput& input) {
     const int64_t began = clock.At(fault.begun ? fault.begun : fault.asked);
     const bool lasted = fault.stopped && clock.has_times();
     rows.push_back({Span("chip " + Kind(fault.fault), fault.fault),
-                    Escape(Shorten(Describe(fault), 320)), Escape(clock.Text(began)),
+                    WithCode(Shorten(Describe(fault), 320)), Escape(clock.Text(began)),
                     lasted ? Escape(Duration(clock.At(fault.stopped) - began)) : "–", Effect(fault),
                     FirstError(input.results, fault), Healed(fault, clock),
                     RecoveryText(fault, recoveries[i], clock), Destroyed(fault), Evidence(fault)});

@@ -159,7 +159,7 @@ void TrimNodeFiles(const fs::path& run) {
 void KeepOnlyRecords(const fs::path& run) {
   std::error_code ignored;
   for (const char* name : {"nodes", "saved", "history.jsonl", "beside.jsonl", "report.html",
-                           "junit.xml"})
+                           "junit.xml", "timeline.txt"})
     fs::remove_all(run / name, ignored);
 }
 

@@ -268,6 +268,20 @@ const showCrash = () => {
   quote.scrollTop = quote.scrollHeight * (at < 0 ? 1 : at / lines.length);
 };
 
+// Suites move a run after its report was written, and people copy it. The page lies in the run's directory.
+const followMovedRun = () => {
+  const commands = [...document.querySelectorAll('.next code')], name = '/report.html';
+  if (commands.length === 0 || location.protocol !== 'file:' || !location.pathname.endsWith(name)) return;
+  const here = decodeURIComponent(location.pathname).slice(0, -name.length);
+  const written = commands[0].textContent.replace(/^.*? replay /, '');
+  if (('/' + here).endsWith('/' + written)) return;
+  const quoted = /^[\w./-]+$/.test(here) ? here : `'${here.replaceAll("'", "'\\''")}'`;
+  for (const code of commands) {
+    const at = code.textContent.lastIndexOf(' ' + written) + 1;
+    code.textContent = code.textContent.slice(0, at) + quoted + code.textContent.slice(at + written.length);
+  }
+};
+
 const startCopying = () => {
   for (const button of document.querySelectorAll('[data-copy]')) {
     button.addEventListener('click', async () => {
@@ -293,6 +307,7 @@ const start = async () => {
   showCrash();
   addEventListener('toggle', showAccused, true);  // a diagram that was collapsed had no size
   try {
+    followMovedRun();
     await loadColumns();
     startTimeline();
     startCharts();
