@@ -93,14 +93,21 @@ std::vector<FaultSpan> FaultsAsStruck(const History& history) {
   std::vector<FaultSpan> faults = FaultSpans(history);
   const auto times = history.times();
   for (FaultSpan& fault : faults) {
-    const Json& evidence = EvidenceOfPlace(fault);
-    if (!evidence.contains("after-ms") || !fault.stopped || fault.begun.time == kNoTime) continue;
-    const auto waited = static_cast<int64_t>(std::min(CountAt(evidence, "after-ms"), 1ul << 40));
-    const int64_t time = std::min(fault.begun.time + waited * 1'000'000, fault.stopped.time);
+    const auto time_at = [](const Json& json, const char* name) {
+      return static_cast<int64_t>(std::min<uint64_t>(CountAt(json, name), 1ULL << 40)) * 1'000'000;
+    };
+    const Json& place = EvidenceOfPlace(fault);
+    const Json& losses = At(At(fault.injected, "evidence"), "destroyed");
+    const bool trap = place.contains("after-ms") && fault.stopped;
+    if (fault.begun.time == kNoTime || !(trap || (losses.is_object() && !losses.empty()))) continue;
+    const FaultMoment latest = trap ? fault.stopped : fault.begun;
+    int64_t time =
+        trap ? fault.begun.time + time_at(place, "after-ms") : time_at(losses.front(), "at-ms");
+    time = std::min(std::max(time, fault.asked.time), latest.time);
     const auto next = std::ranges::lower_bound(times, time, {}, &Times::call);
     const Position call =
         next == times.end() ? kNever : history.operations()[next - times.begin()].call;
-    fault.asked = fault.begun = {std::min(call, fault.stopped.position), time};
+    fault.asked = fault.begun = {std::min(call, latest.position), time};
   }
   return faults;
 }

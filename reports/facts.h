@@ -22,6 +22,7 @@ std::string Describe(const FaultSpan& fault);
 std::string WithoutBackticks(std::string text);
 
 /// FaultSpans, in which a fault at a system call begins when it struck, not when its trap was set.
+/// A power loss begins when the disk lost its data.
 std::vector<FaultSpan> FaultsAsStruck(const History& history);
 /// Whether the fault was refused, or its trap was never sprung. Pictures leave such a fault out.
 bool NeverStruck(const FaultSpan& fault);

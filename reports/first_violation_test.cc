@@ -41,6 +41,14 @@ TEST(FirstScreen, ShowsTheEarliestAnomalyAlthoughALaterOneIsSmaller) {
               HasSubstr("The first violation: process 1: read = null"));
 }
 
+TEST(FirstScreen, APowerLossStandsWhereTheDataWasLost) {
+  const std::string html = FirstScreenOf(
+      R"(p0: a1 ok | nemesis: invoke start-power-loss {} | +300ms
+      nemesis: info start-power-loss {"evidence":{"destroyed":{"n1":{"at-ms":250}}}} | p1: r=[])",
+      4, "");
+  EXPECT_THAT(html, HasSubstr(">0.250 s</a>"));
+}
+
 TEST(FirstScreen, ACrashPointStandsWhereItStruckAndAnUnsprungTrapNowhere) {
   const std::string arm = "nemesis: info start-crash-point {\"how\":\"kill\"} | +1000ms\n";
   const std::string html = FirstScreenOf(

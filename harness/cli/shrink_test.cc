@@ -85,8 +85,11 @@ TEST_F(ShrinkEndToEnd, CtrlCLeavesTheCulpritWithAReportAndARowThatFails) {
   EXPECT_EQ(Result()["status"], "interrupted");
   EXPECT_EQ(Result()["after"]["faults"], 1);
   const std::string page = ReadFileEnd(folder_.path() / "out/report.html");
-  for (const char* part : {"struck kind-kill", "<b>1</b>", "started as a node of raft"}) {
-    EXPECT_THAT(page, HasSubstr(part));
+  EXPECT_THAT(page, HasSubstr("<article class=\"anomaly\""));
+  EXPECT_THAT(page, HasSubstr("href=\"run/report.html#timeline\""));
+  const std::string timeline = ReadFileEnd(folder_.path() / "out/run/timeline.txt");
+  for (const char* part : {"healing the kill", "ANOMALY", "started as a node of raft"}) {
+    EXPECT_THAT(timeline, HasSubstr(part));
   }
   Run(0, "suite out/suite.json --jobs 3");
 }
