@@ -160,9 +160,10 @@ class RedisSentinel : public Target {
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
     RedisClientOptions options = {interface_, {node.address(), kSentinelPort}, wait_};
     options.master = std::make_shared<std::string>();
-    return std::make_unique<ServedByClient>(MakeRedisClient(options), [this, at = options.master] {
-      return names_.contains(*at) ? names_.at(*at) : "";
-    });
+    const auto master_name = [names = names_, at = options.master] {
+      return names.contains(*at) ? names.at(*at) : "";
+    };
+    return std::make_unique<ServedByClient>(MakeRedisClient(options), master_name);
   }
 
  private:
