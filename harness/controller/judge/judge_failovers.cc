@@ -61,7 +61,8 @@ std::vector<Json> VainWaits(const History& history) {
 }
 
 /// Adds an anomaly for each limit that the failover exceeds.
-void HoldToLimits(const Failover& failover, const TestOptions& options, CheckResult* result) {
+void HoldToLimits(const Failover& failover, bool same_leader, const TestOptions& options,
+                  CheckResult* result) {
   const auto add = [&](const char* name, const std::string& what) {
     if (++result->anomaly_count > kMostPrintedRows) return;
     Anomaly& anomaly = result->anomalies.emplace_back();
@@ -75,10 +76,14 @@ void HoldToLimits(const Failover& failover, const TestOptions& options, CheckRes
   }
   if (options.max_rpo.empty() || failover.lost.value_or(0) == 0) return;
   const LossLimit limit = ParseLossLimit(options.max_rpo);
-  const int64_t span = failover.last_lost - failover.first_lost;
+  // The recovery point lies before the oldest lost write, even if later writes have survived.
+  const int64_t span = std::max(failover.last_lost, failover.begin) - failover.first_lost;
   const uint64_t lost = failover.lost.value_or(0);
-  if (limit.writes >= 0 ? std::cmp_greater(lost, limit.writes) : span >= limit.time) {
-    add("rpo-exceeded", "the store lost " + NumberOf("acknowledged write", lost) + " of " +
+  if (same_leader) {
+    add("rpo-exceeded", "the store lost " + NumberOf("acknowledged write", lost) +
+                            " without a failover, and --max-rpo allows losses only in failovers.");
+  } else if (limit.writes >= 0 ? std::cmp_greater(lost, limit.writes) : span >= limit.time) {
+    add("rpo-exceeded", "the store lost " + NumberOf("acknowledged write", lost) + " within " +
                             Duration(span) + ", and --max-rpo allows " + options.max_rpo + ".");
   }
 }
@@ -100,7 +105,7 @@ std::optional<CheckResult> JudgeFailovers(const History& history, const TestReco
   bool counted = true;
   for (const Failover& failover : FindFailovers(history, leaders, nothing_lost)) {
     const uint64_t exceeded = result.anomaly_count;
-    HoldToLimits(failover, options, &result);
+    HoldToLimits(failover, !blind && failover.to.empty(), options, &result);
     const bool loses = failover.lost.value_or(0) > 0 && (limits || blind || !failover.from.empty());
     const bool suspect = blind && (failover.aimed || failover.writes.length >= kSecond);
     if (failover.to.empty() && !failover.planned && !loses && !suspect &&
