@@ -133,6 +133,9 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
       IsWorkloadPath(beside) && !changes.Has(&TestOptions::beside)) {
     RequireConsent({"execute the code of the run's requests, " + Printable(beside)}, arguments.yes);
   }
+  if (!original->request.options().requests.empty() && !changes.Has(&TestOptions::requests)) {
+    RequireConsent({"send the requests in the run's file, which can execute code"}, arguments.yes);
+  }
   Plan& plan = rerun.plan = PlanOfOriginal(*original, &rerun.redact);
   plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
   plan.options.on_failure = arguments.on_failure;

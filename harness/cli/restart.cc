@@ -1,6 +1,7 @@
 // cleave restart: starts the store of a run again from a copy of its data.
 #include <iostream>
 
+#include "harness/base/consent.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/cli/commands.h"
@@ -29,12 +30,17 @@ int RestartRun(const RerunArguments& arguments, std::string from) {
   }
   if (from.empty()) from = copies.back();
   if (std::ranges::count(copies, from) == 0) throw UsageError(UnknownWord("copy", from, copies));
-  // Without its faults, the run needs no consent but that for a workload's code.
+  // A stored run may come from anybody.
+  RequireConsent({"start servers on the run's data, whose configuration can execute commands"},
+                 arguments.yes);
   original.replay.schedule.faults.clear();
   const Rerun rerun = PrepareRerun("restart", arguments, &original);
   TestRequest request = RequestOfScenario(original.request, original.replay, "");
   request.Add(TestOptionOf(&TestOptions::nemesis), "none");
   const Plan plan = PlanOfRequest(request);
+  if (plan.options.running || !plan.options.cluster.empty()) {
+    throw UsageError("restart starts local nodes: leave out --connect and --cluster");
+  }
   std::cerr << "cleave: starting " << plan.target->name << " from the copy " << from
             << " (the run has " << Join(copies) << ")\n  Logs and data are in "
             << (rerun.output / "nodes").string() << ", and the run stays as it is.\n";
@@ -62,8 +68,7 @@ void AddRestart(CLI::App& app, Action* action) {
       ->add_option("--output", arguments->output,
                    "a new or empty directory (default: store/restart/<UTC time>)")
       ->type_name("DIR");
-  command->add_flag("--yes,-y", arguments->yes,
-                    "do not ask before executing the run's workload file");
+  command->add_flag("--yes,-y", arguments->yes, "do not ask before trusting the run's files");
   command->footer(
       R"(Prints commands for a shell, a client and a debugger on each node, and waits for Enter.
 Exit: 0 after Enter, 130 after Ctrl-C, 254 bad usage, 255 the environment failed.

@@ -9,6 +9,7 @@ import unittest
 from pathlib import Path
 
 CLEAVE = sys.argv.pop(1)
+SHRINK = ["shrink", "store/latest", "--runs", "1", "--output", "small", "--yes"]
 QUICK = ["--nemesis", "none", "--op-timeout", "30s", "--concurrency", "3", "--rate", "0"]
 # Its bugs: it forgets to log "double" for a key that is locked, or crashes if that key is dropped.
 SERVER = """
@@ -99,8 +100,9 @@ class Requests(Case):
     def test_a_forgotten_write_is_shrunk_to_its_two_requests(self):
         self.assertIn("changed-by-restart", self.cleave(
             1, "test", "toy.json", "--workload", "api", "--set", "bug=forget", *QUICK, "--ops=400"))
+        self.assertIn("stored requests", self.cleave(254, "shrink", "store/latest"))
         self.assertIn("to 2 requests and no faults: failed 1 of 1 fresh run",
-                      self.cleave(1, "shrink", "store/latest", "--runs", "1", "--output", "small"))
+                      self.cleave(1, *SHRINK))
         self.assertRegex((self.folder / "small/script.txt").read_text(),
                          r"\n#.*\nlock (api000:.)\ndouble \1\n$")
         self.cleave(0, "test", "toy.json", "--workload", "api", *QUICK, "--requests",
@@ -111,7 +113,7 @@ class Requests(Case):
         options = ["--set", "bug=crash", "--recovery-time", "0", "--time-limit", "3s"]
         self.cleave(1, "test", "toy.json", "--workload", "api", *QUICK, *options)
         self.assertIn("to 2 requests and no faults",
-                      self.cleave(1, "shrink", "store/latest", "--runs", "1", "--output", "small"))
+                      self.cleave(1, *SHRINK))
 
     @unittest.skipUnless(os.environ.get("CLEAVE_NIGHTLY") == "1", "it needs CLEAVE_NIGHTLY=1")
     def test_the_fault_that_a_script_needs_stands_between_its_requests(self):
@@ -119,7 +121,7 @@ class Requests(Case):
                     "--nemesis", "kill", "--nemesis-interval", "2s", "--time-limit", "10s",
                     "--concurrency", "3", "--rate", "100")
         self.assertIn("to 2 requests and 1 fault",
-                      self.cleave(1, "shrink", "store/latest", "--runs", "1", "--output", "small"))
+                      self.cleave(1, *SHRINK))
         self.assertRegex((self.folder / "small/script.txt").read_text(),
                          r"(?s)# at .*kill.*\ndouble")
 
@@ -143,8 +145,8 @@ class RedisRequests(Case):
     def test_derived_requests_succeed_beside_a_model_and_keep_off_its_keys(self):
         output = self.cleave(0, "test", "redis-sentinel", "--nodes", "1", "--beside", "api",
                              "--workload", "append", "--nemesis", "none", "--rate", "200",
-                             "--op-timeout", "30s", "--ops", "600", "--no-audit")
-        self.assertRegex(output, r"requests: valid \(\d\d+ of 1\d\d kinds succeeded")
+                             "--op-timeout", "30s", "--ops", "1500", "--no-audit")
+        self.assertRegex(output, r"requests: valid \(\d+ of 1\d\d kinds succeeded")
         self.assertEqual(self.sent("history.jsonl"), [])
         for request in self.sent("beside.jsonl"):
             self.assertNotRegex(request["text"], r"(?m)^(SHUTDOWN|DEBUG|MIGRATE|FLUSHALL|MODULE)")

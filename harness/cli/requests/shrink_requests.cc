@@ -6,6 +6,7 @@
 
 #include <iostream>
 
+#include "harness/base/consent.h"
 #include "harness/base/write_file.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/controller/plan/plan.h"
@@ -271,6 +272,7 @@ class RequestShrinker {
     Json steps = Json::array();
     const auto note = [&steps](const std::string& text) { steps.push_back({{"note", text}}); };
     if (!head.empty()) {
+      note("Run this only against a throwaway server: it can change settings and delete data.");
       note(original_.request.options().target + " " + original_.result.store_version + ", " +
            CountOf(best_.scenario.schedule.nodes, "node") + ". " + head);
       for (const SeenAnomaly& seen : ReadAttempt(directory_.path() / "run").anomalies) {
@@ -344,6 +346,9 @@ std::optional<Json> ShrinkRequests(Original original, const NightDirectory& dire
   if (!beside && !(stored && stored->HasRequests())) return std::nullopt;
   const std::vector<ApiRequests> scopes = SuspectScopes(original, beside);
   if (scopes.empty()) return std::nullopt;
+  if (arguments.parent == 0) {  // A stored run may come from anybody. A search has made its own.
+    RequireConsent({"send the run's stored requests, which can execute code"}, arguments.yes);
+  }
   const std::string word = beside ? options.beside : options.workload;
   original.request = original.request.Edited([](const GivenOption& given) {
     return given.option->group != "Workload" && !given.option->Sets(&TestOptions::consistency) &&

@@ -18,7 +18,7 @@ HERE = Path(__file__).resolve().parent
 POINTS = HERE.parent / "points"
 QUICK = ["--workload", "set", "--concurrency", "2", "--rate", "50", "--op-timeout", "10s"]
 CUT_POWER = [{"after": {"call": "fsync", "file": "head", "count": 2}, "f": "start-power-loss",
-              "value": {"unsynced": "lost"}}, {"after": {"ms": 100}, "f": "stop-power-loss"}]
+              "value": {"unsynced": "lost"}}, {"after": {"ms": 2000}, "f": "stop-power-loss"}]
 
 
 def until(condition):
@@ -168,7 +168,7 @@ class Scene(unittest.TestCase):
         self.assertEqual(self.left(), [])
 
     def cut_power(self, bug, *options):
-        self.start("test", POINTS / "ledger.json", *QUICK, "--set", "bug=" + bug, "--ops", 40,
+        self.start("test", POINTS / "ledger.json", *QUICK, "--set", "bug=" + bug, "--ops", 200,
                    *self.schedule(CUT_POWER), *options)
 
     def test_the_store_starts_again_from_what_a_power_loss_left(self):
@@ -182,7 +182,10 @@ class Scene(unittest.TestCase):
         self.start("restart", self.latest, "--from", "power-los-1")
         self.ends_with(254)
         self.assertIn("did you mean 'power-loss-1'", self.output())
-        self.start("restart", self.latest, "--from", "power-loss-1", "--output", "again")
+        self.start("restart", self.latest, stdin=subprocess.DEVNULL)
+        self.ends_with(254)
+        self.assertIn("can execute commands", self.output())
+        self.start("restart", self.latest, "--from", "power-loss-1", "--output", "again", "--yes")
         self.held()
         until(lambda: "JSONDecodeError" in (self.folder / "again/nodes/n1/server.log").read_text())
         self.enter()
