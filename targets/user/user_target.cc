@@ -263,6 +263,13 @@ class User : public DescribedStore {
           "\"ports\" must name the ports of the server, such as {\"port\": 7000}, so that other "
           "machines can close them to strangers");
     }
+    // Only these ports are known to be free there. Another one may lead to the machine's own store.
+    const auto has_client = [&](const auto& port) {
+      return UsualProbeOf(*file.borrowed).ends_with(":{" + port.first + "}");
+    };
+    if (file.borrowed && node.site().remote && std::ranges::none_of(file.ports, has_client)) {
+      commands_.Fail("with --cluster, \"client\" must take its port from \"ports\", as in {port}");
+    }
     Deployment what = {.store = file.name, .bin = bin_, .environment = file.environment};
     what.programs = {{"start", file.start}, {"replace", file.replace}};
     what.questions = {{"setup", file.setup},    {"up", file.up},     {"ready", file.ready},
