@@ -296,8 +296,8 @@ class Test : public std::enable_shared_from_this<Test> {
   asio::awaitable<void> Hold() {
     if (setup_.scene == nullptr || !prepared_ || held_) co_return;
     const std::string why = co_await setup_.scene->WhyHold(outcome_);
-    if (why.empty()) co_return;
-    held_ = true;
+    if (held_ = !why.empty(); !held_) co_return;
+    if (setup_.after_faults) co_await Guarded(setup_.after_faults);  // Nothing changes the scene.
     if (phase_ == "main") Warn("a hold skips the final reads, so missing data may only be late");
     progress_.Clear();
     co_await setup_.scene->Hold(why, outcome_);

@@ -81,7 +81,7 @@ void ChooseForFailovers(const TestRequest& request, const TargetInfo& target,
   options->packages.clear();
   options->sequences.clear();
   options->keep_asking = false;
-  options->keep_going = true;
+  if (options->on_failure != "hold") options->keep_going = true;
   if (!request.Has(&TestOptions::rate)) options->rate = kRateOfFailovers;
   if (request.Has(&TestOptions::time_limit)) return;
   const int64_t each = std::min(options->failover_timeout, 3600 * kSecond);

@@ -50,6 +50,11 @@ class KeptScene : public FailureScene {
     if (!Holds() || outcome.interrupted || !outcome.error.empty()) co_return "";
     if (!outcome.violation.empty()) co_return "the first violation: " + outcome.violation;
     if (!crash_.empty()) co_return crash_;
+    // A user's cluster is healed without delay, and --max-rpo needs the final reads.
+    const bool before_healing = !std::exchange(asked_, true);
+    if (before_healing && (HoldIsShared(plan_.options) || !plan_.options.max_rpo.empty())) {
+      co_return "";
+    }
     // Most checkers need a whole history. Meanwhile, agents must hear from the event loop.
     const std::function<Json()> judge = [this, outcome] { return JudgeSoFar(outcome); };
     const Json found = co_await WorkAside(judge);
@@ -164,7 +169,7 @@ class KeptScene : public FailureScene {
   std::atomic<bool> abandoned_ = false;
   std::vector<Node*> copied_nodes_;
   int power_losses_ = 0;
-  bool failed_ = false;
+  bool failed_ = false, asked_ = false;
   std::string crash_;
   std::future<std::string> copy_;  // last, so that its thread ends first
 };
