@@ -18,8 +18,10 @@ namespace {
 /// Descriptions, schedules and programs beside the suite file are found from every directory.
 TestRequest WithPathsFrom(const std::filesystem::path& folder, const TestRequest& request) {
   return request.Edited([&folder](GivenOption& given) {
+    const bool workload =
+        given.option->Sets(&TestOptions::workload) || given.option->Sets(&TestOptions::beside);
     const bool name = (given.option->Sets(&TestOptions::target) && !IsTargetFile(given.text)) ||
-                      (given.option->Sets(&TestOptions::workload) && !IsWorkloadPath(given.text));
+                      (workload && !IsWorkloadPath(given.text));
     std::error_code absent;
     if (given.option->Is(TestOption::kPath) && !name && !given.text.empty() &&
         exists(folder / given.text, absent)) {

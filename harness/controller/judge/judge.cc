@@ -323,7 +323,9 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     judgement.health = HealthOfRun(run.history, samples, test->options.value_size);
   }
   if (const auto beside = run.directory / kBesideHistory; run.test && exists(beside)) {
-    judgement.results.push_back(JudgeRequests(ReadHistory(beside)));
+    // A run may end before its first request, and then the file has no event.
+    const bool empty = std::ifstream(beside).peek() != '{';
+    judgement.results.push_back(JudgeRequests(empty ? History() : ReadHistory(beside)));
     judgement.verdict = std::max(judgement.verdict, judgement.results.back().verdict);
   }
   AddUnmodelled(run.directory, &judgement);
