@@ -208,7 +208,10 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
   // A violation needs no end of its run.
   if (attempt.verdict == "invalid" && attempt.error == kInterruptedRun && !end.timed_out)
     attempt.error.clear();
-  if (attempt.verdict.empty()) RedactLogs(directory / "nodes");  // the run did not get that far
+  if (attempt.verdict.empty()) {  // the run did not get that far
+    RedactLogs(directory / "nodes");
+    fs::remove_all(directory / "saved");
+  }
   ExplainEnd(end, run.test->timeout, &attempt);
   CleanTexts(run, old_path, &attempt, &end.output);
   attempt.directory = run.directory;
