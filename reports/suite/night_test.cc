@@ -92,6 +92,7 @@ TEST(Night, ASearchNamesItsFindingAtTheTopAndSaysThatItWasNotShrunk) {
   Night night = SampleNight({"f"});
   night.tests[0].explore = {.budget = 60, .finished = true};
   night.runs[0].first.anomalies = {{"lost", "lost write", "7 is gone."}};
+  night.runs[0].causes = {"lost"};
   const std::string page = NightPage(DigestNight(night));
   EXPECT_THAT(page.substr(0, page.find("<section")), HasSubstr("<b>lost write</b>: 7 is gone."));
   EXPECT_THAT(page, HasSubstr("cleave shrink runs/t0/0"));
