@@ -85,20 +85,22 @@ std::string PlainWords(const Json& value) {
   return words;
 }
 
-/// The evidence as text: "cut n1>n3 n3>n1, dropped 412". Leaves out what other columns show.
-std::string Words(const Json& evidence) {
+/// The evidence as text: "cut n1>n3 n3>n1, dropped 412". Leaves out what other columns show,
+/// and the sums of a power loss if its damage is `told` in sentences.
+std::string Words(const Json& evidence, bool told) {
   if (!evidence.is_object()) return DumpJson(evidence);
   std::string words;
   for (const auto& [name, value] : evidence.items()) {
     if (name == "effective" || name == "healed" || name == "action") continue;
     if (name == "place" || name == "last-calls" || name == "point") continue;
     if (name == "destroyed" || name == "calls" || name == "traffic") continue;
+    if (name == "lost" && value.is_object() && told) continue;
     words += (words.empty() ? "" : ", ") + name + PlainWords(value);
   }
   return words;
 }
 
-std::string Evidence(const FaultSpan& fault) {
+std::string Evidence(const FaultSpan& fault, bool told) {
   std::string html;
   for (const Json& call : ListAt(EvidenceOfPlace(fault), "last-calls")) {
     html += (html.empty() ? "" : "<br>") + ("<code>" + Escape(PlainWords(call)) + "</code>");
@@ -108,7 +110,7 @@ std::string Evidence(const FaultSpan& fault) {
                                                       {"at heal: ", &fault.removed}};
   for (const auto& [when, value] : ends) {
     const Json& evidence = At(*value, "evidence");
-    const std::string words = evidence.is_null() ? "" : Words(evidence);
+    const std::string words = evidence.is_null() ? "" : Words(evidence, told);
     if (words.empty()) continue;
     html += "<div class=\"evidence\">" + Span("quiet", fault.action ? "" : when) +
             Escape(Shorten(words, 300)) + "</div>";
@@ -124,7 +126,7 @@ std::string Destroyed(const FaultSpan& fault) {
   for (size_t i = 0; i < std::min(sentences.size(), kMost); ++i) {
     if (i == kInSight)
       html += "<details><summary>" + Grouped(sentences.size() - i) + " more</summary>";
-    html += "<div class=\"evidence\">" + Escape(Shorten(sentences[i], 600)) + "</div>";
+    html += "<div>" + Escape(Shorten(sentences[i], 600)) + "</div>";
   }
   if (sentences.size() > kMost) html += "The history file has the others.";
   return html + (sentences.size() > kInSight ? "</details>" : "");
@@ -180,19 +182,25 @@ std::string RenderFaults(const ReportInput& input) {
   const Clock clock(input.history);
   const std::vector<FaultSpan> faults = FaultsAsStruck(input.history);
   const std::vector<NodeRecoveries> recoveries = Recoveries(input.history, clock, faults);
-  std::vector<Row> rows;
+  std::vector<Row> rows, damage;
   for (const size_t i : SelectFaults(input.history, input.results, faults, kMostTableRows)) {
     const FaultSpan& fault = faults[i];
     const int64_t began = clock.At(fault.begun ? fault.begun : fault.asked);
     const bool lasted = fault.stopped && clock.has_times();
-    rows.push_back({Span("chip " + Kind(fault.fault), fault.fault),
-                    WithCode(Shorten(Describe(fault), 320)), Escape(clock.Text(began)),
+    const std::string chip = Span("chip " + Kind(fault.fault), fault.fault);
+    const std::string destroyed = Destroyed(fault);
+    if (!destroyed.empty()) damage.push_back({chip, Escape(clock.Text(began)), destroyed});
+    rows.push_back({chip, WithCode(Shorten(Describe(fault), 320)), Escape(clock.Text(began)),
                     lasted ? Escape(Duration(clock.At(fault.stopped) - began)) : "–", Effect(fault),
                     FirstError(input.results, fault), Healed(fault, clock),
-                    RecoveryText(fault, recoveries[i], clock), Destroyed(fault), Evidence(fault)});
+                    RecoveryText(fault, recoveries[i], clock),
+                    Evidence(fault, !destroyed.empty())});
   }
   const std::string planned = Planned(input.schedule, faults.size());
-  const std::string kept = KeptFiles(input);
+  std::string kept = KeptFiles(input);
+  if (!damage.empty()) {
+    kept.insert(0, Table({"Fault", "Injected", "Damage"}, damage, "What each fault destroyed"));
+  }
   if (rows.empty() && !input.test) return planned;  // of another tool, which need not inject any
   if (rows.empty())
     return (planned.empty() ? "<p>No fault was injected into this run.</p>" : planned) + kept;
@@ -201,7 +209,7 @@ std::string RenderFaults(const ReportInput& input) {
                                     "then a sample of the others. The history file has all");
   return note +
          TableOfKnown({"Fault", "Description", "Injected", "Duration", "Effect", "First error",
-                       "Healed", "Recovery time", "What it destroyed", "Evidence"},
+                       "Healed", "Recovery time", "Evidence"},
                       rows, "Faults in the order of their injection") +
          kept + planned;
 }
