@@ -33,62 +33,43 @@ endif()
 if(CLEAVE_TESTS)
   # The system's Python comes first, because its packages have jsonschema.
   find_program(SYSTEM_PYTHON python3 HINTS /usr/bin)
-  add_test(NAME cleave_cli:SchemasEndToEnd
-    COMMAND ${SYSTEM_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/schemas_test.py $<TARGET_FILE:cleave>)
-  add_test(NAME cleave_cli:SchemaValuesEndToEnd
-    COMMAND ${SYSTEM_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/schemas/values_test.py
-            $<TARGET_FILE:cleave>)
-  add_test(NAME cleave_cli:GuessesEndToEnd
-    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/guesses/guesses_test.py
-            $<TARGET_FILE:cleave>)
+  # cleave_python_test(NAME SCRIPT ARGUMENT…): the script gets the program before these arguments.
+  function(cleave_python_test name script)
+    add_test(NAME cleave_cli:${name}
+      COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} $<TARGET_FILE:cleave>
+              ${ARGN})
+  endfunction()
+  cleave_python_test(SchemasEndToEnd schemas_test.py)
+  cleave_python_test(SchemaValuesEndToEnd schemas/values_test.py)
+  cleave_python_test(GuessesEndToEnd guesses/guesses_test.py)
   foreach(part Audit RedisAudit)
-    add_test(NAME cleave_cli:${part}EndToEnd
-      COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/audit/audit_test.py
-              $<TARGET_FILE:cleave> ${part})
+    cleave_python_test(${part}EndToEnd audit/audit_test.py ${part})
   endforeach()
-  set_tests_properties(cleave_cli:RedisAuditEndToEnd PROPERTIES LABELS real-server)
-  add_test(NAME cleave_cli:SceneEndToEnd
-    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/scene/scene_test.py
-            $<TARGET_FILE:cleave> ${CMAKE_CXX_COMPILER})
+  cleave_python_test(SceneEndToEnd scene/scene_test.py ${CMAKE_CXX_COMPILER})
   set_tests_properties(cleave_cli:SceneEndToEnd
     PROPERTIES SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")
   foreach(part Checks Runs Postgres)
-    add_test(NAME cleave_cli:OwnWorkload${part}EndToEnd
-      COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/own_workload/own_workload_test.py
-              $<TARGET_FILE:cleave> ${part})
+    cleave_python_test(OwnWorkload${part}EndToEnd own_workload/own_workload_test.py ${part})
   endforeach()
-  set_tests_properties(cleave_cli:OwnWorkloadPostgresEndToEnd PROPERTIES LABELS real-server)
-  add_test(NAME cleave_cli:JsonResultEndToEnd
-    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/result/result_test.py
-            $<TARGET_FILE:cleave>)
-  add_test(NAME cleave_cli:CommandLineEndToEnd
-    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/usage/command_line_test.py
-            $<TARGET_FILE:cleave>)
+  cleave_python_test(JsonResultEndToEnd result/result_test.py)
+  cleave_python_test(CommandLineEndToEnd usage/command_line_test.py)
   set(may_skip cleave_cli:JsonResultEndToEnd cleave_cli:CommandLineEndToEnd)
   foreach(language Python JavaScript Go Rust)
-    add_test(NAME cleave_cli:LanguagesEndToEnd.${language}
-      COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/languages/languages_test.py
-              $<TARGET_FILE:cleave> ${language})
+    cleave_python_test(LanguagesEndToEnd.${language} languages/languages_test.py ${language})
     list(APPEND may_skip cleave_cli:LanguagesEndToEnd.${language})
   endforeach()
   set_tests_properties(${may_skip} PROPERTIES TIMEOUT 600
     SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")
   foreach(part Descriptions Servers Settings Restarts)
-    add_test(NAME cleave_cli:Described${part}EndToEnd
-      COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/described/described_test.py
-              $<TARGET_FILE:cleave> ${part})
+    cleave_python_test(Described${part}EndToEnd described/described_test.py ${part})
   endforeach()
-  set_tests_properties(cleave_cli:DescribedServersEndToEnd PROPERTIES LABELS real-server)
   foreach(part Requests RedisRequests)
-    add_test(NAME cleave_cli:${part}EndToEnd
-      COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/requests/requests_test.py
-              $<TARGET_FILE:cleave> ${part})
+    cleave_python_test(${part}EndToEnd requests/requests_test.py ${part})
   endforeach()
-  set_tests_properties(cleave_cli:RedisRequestsEndToEnd PROPERTIES LABELS real-server)
-  add_test(NAME cleave_cli:StoresRequestsEndToEnd
-    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/requests/stores_test.py
-            $<TARGET_FILE:cleave>)
-  set_tests_properties(cleave_cli:StoresRequestsEndToEnd PROPERTIES LABELS real-server)
+  cleave_python_test(StoresRequestsEndToEnd requests/stores_test.py)
+  foreach(name RedisAudit OwnWorkloadPostgres DescribedServers RedisRequests StoresRequests)
+    set_tests_properties(cleave_cli:${name}EndToEnd PROPERTIES LABELS real-server)
+  endforeach()
   add_subdirectory(guides)
   # Each header that was released is still found. They are only preprocessed.
   list(TRANSFORM FUSE_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE fuse_folders)
