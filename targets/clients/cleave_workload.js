@@ -19,6 +19,13 @@ const BARRIER = new Request({barrier: true});
 /** What `step` returns for an operation that cannot happen in its state. */
 const ILLEGAL = Symbol('ILLEGAL');
 
+/** `settings: new Settings({batch: [1, 10]})` declares what --set may change. */
+class Settings {
+  constructor(declared) {
+    Object.assign(this, declared);
+  }
+}
+
 // The host sets and reads these.
 const hosted = {offered: undefined, undelivered: new Map(), settings: {}, declared: {}};
 
@@ -145,6 +152,6 @@ function anomaly(name, ...evidence) {
 }
 
 module.exports = {
-  BARRIER, Fail, ILLEGAL, anomaly, millisecondsLeft, op, sleep,
+  BARRIER, Fail, ILLEGAL, Settings, anomaly, millisecondsLeft, op, sleep,
   internal: {Anomaly, Mistake, Operation, Request, canonical, hosted, plain, shown},
 };

@@ -10,7 +10,7 @@ import numbers
 import os
 import random
 import sys
-from typing import Any, Collection, Generator, Iterator, Sequence
+from typing import Any, Collection, Dict, Generator, Iterator, Sequence
 
 from cleave_client import Fail, seconds_left
 
@@ -32,9 +32,13 @@ class Workload:
     data_type: str | None = None  # of the target's own client, if the file has no Client
     refusals: Collection[str] = ()  # the errors of failed operations that `step` gets
     by_process = False  # whether `step` gets Operation.process
-    # What --set may change: {"batch": [1, 10], "table": "orders"}. A list has the allowed values,
-    # the default first. When the workload runs, this has the chosen value of each.
-    settings: dict[str, Any] = {}
+    settings: dict[str, Any] = {}  # what --set may change, if it is a Settings
+
+
+# It is not in __all__, so that `import *` hides no class of an older workload.
+class Settings(Dict[str, Any]):
+    """Settings(batch=[1, 10], table="orders") declares what --set may change. A list has the
+    allowed values, the default first. When the workload runs, each has its chosen value."""
 
 
 class Request:

@@ -107,7 +107,7 @@ async function load() {
   }
   hosted.settings = workload.settings ?? Made.settings ?? {};
   hosted.declared = chooseSettings(hosted.settings);
-  if (typeof Made === 'function' && Made.settings) workload.settings ??= Made.settings;
+  if (Object.keys(hosted.declared).length > 0) workload.settings ??= hosted.settings;
   return [workload, workload.Client ?? Made.Client ?? exported.Client];
 }
 

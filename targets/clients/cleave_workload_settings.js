@@ -1,7 +1,7 @@
 // For cleave_workload_host.js: gives a workload its settings, and notices misspelt properties.
 'use strict';
 
-const {Mistake} = require('./cleave_workload').internal;
+const {Settings, internal: {Mistake}} = require('./cleave_workload');
 
 const PROPERTIES = ['threads', 'keyed', 'shared', 'reads', 'dataType', 'refusals', 'byProcess',
   'permits', 'settings'];
@@ -26,7 +26,7 @@ function valueOf(name, declared) {
 
 /** Replaces each declaration by its value, in place. Returns the declarations for Cleave. */
 function chooseSettings(settings) {
-  if (settings?.constructor !== Object) return {};
+  if (!(settings instanceof Settings)) return {};  // A plain object is the workload's own.
   return Object.fromEntries(Object.entries(settings).map(([name, one]) => {
     const declared = typeof one === 'boolean' ? [one, !one] : one;
     settings[name] = valueOf(name, declared);

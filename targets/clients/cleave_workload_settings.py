@@ -5,7 +5,7 @@ import json
 import os
 from typing import Any
 
-from cleave_workload import Mistake, Workload
+from cleave_workload import Mistake, Settings, Workload
 
 
 def text_of(value: Any) -> Any:
@@ -33,7 +33,7 @@ def value_of(name: str, declared: Any) -> Any:
 
 def choose_settings(settings: Any) -> dict[str, Any]:
     """Replaces each declaration by its value, in place. Returns the declarations for Cleave."""
-    if not isinstance(settings, dict):
+    if not isinstance(settings, Settings):  # A plain dictionary is the workload's own.
         return {}
     declared = {name: [one, not one] if isinstance(one, bool) else one
                 for name, one in settings.items()}

@@ -165,26 +165,27 @@ class Servers(Case):
 class Settings(Case):
     RAFT = ["raft", "--nodes", "1", "--nemesis", "none", "--op-timeout", "30s", "--ops", "10"]
     PYTHON = """
-        from cleave_workload import *
+        from cleave_workload import Settings, Workload, anomaly, op
         class Client:
             def __init__(self, store): self.batch = store.settings["batch"]
             def get(self, key, value): return self.batch + value
         class W(Workload):
             threads = 1
-            settings = {"relay": ["poll", "cursor"], "batch": 1, "fenced": True}
+            settings = Settings(relay=["poll", "cursor"], batch=1, fenced=True)
             def ops(self, t): yield op("get", self.settings["batch"])
             def check(self, h):
                 if self.settings["relay"] == "cursor":
                     yield anomaly("seen", f"{h[0].result} {self.settings['fenced'] is False}")
         """
     JAVASCRIPT = """
-        const {anomaly, op} = require('cleave_workload');
+        const {Settings, anomaly, op} = require('cleave_workload');
         class Client {
           constructor(store) { this.batch = store.settings.batch; }
           get(key, value) { return this.batch + value; }
         }
         module.exports = {
-          Client, threads: 1, settings: {relay: ['poll', 'cursor'], batch: 1, fenced: true},
+          Client, threads: 1,
+          settings: new Settings({relay: ['poll', 'cursor'], batch: 1, fenced: true}),
           *ops(t) { yield op('get', this.settings.batch); },
           *check(h) {
             if (this.settings.relay !== 'cursor') return;
@@ -209,6 +210,25 @@ class Settings(Case):
                                              ("realy=poll", 254, "did you mean 'relay'?"),
                                              ("batch=many", 255, "number, not 'many'")]:
                     self.assertIn(words, self.cleave(code, *test, "--set", setting))
+
+    def test_a_plain_dictionary_of_that_name_stays_the_workloads_own(self):
+        self.write("own.py", """
+            from cleave_workload import *
+            class W(Workload):
+                settings = {"keys": ["a", "b"], "pool": None}
+                def ops(self, t): yield op("read")
+                def check(self, h): yield anomaly("seen", "keys " + "+".join(self.settings["keys"]))
+            """)
+        self.write("own.js", """
+            const {anomaly, op} = require('cleave_workload');
+            module.exports = {
+              settings: {keys: ['a', 'b'], pool: null},
+              *ops(t) { yield op('read'); },
+              *check(h) { yield anomaly('seen', 'keys ' + this.settings.keys.join('+')); }};
+            """)
+        for name in "own.py", "own.js":
+            with self.subTest(name=name):
+                self.assertIn("keys a+b", self.cleave(1, "test", *self.RAFT, "--workload", name))
 
     def test_a_replay_and_a_later_check_repeat_them(self):
         self.cleave(1, "test", *self.RAFT, "--concurrency", "1", "--workload", "w.js", *self.GIVEN)
