@@ -18,7 +18,7 @@ class AuditScratch {
  public:
   AuditScratch() {
     if (mkdtemp(path_.data()) == nullptr) Checked(-1, "mkdtemp");
-    chmod(path_.c_str(), 0777);
+    chmod(path_.c_str(), 01777);
   }
   ~AuditScratch() {
     std::error_code ignored;
