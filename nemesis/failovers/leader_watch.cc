@@ -18,14 +18,20 @@ constexpr int kGoodLooks = 2;
 /// So many writes show which nodes acknowledge them: see checkers/run/failovers.cc.
 constexpr int kSteadyWrites = 20;
 
+std::chrono::milliseconds ShortestPauseOfWatch(bool eager, bool running) {
+  if (eager) return std::chrono::milliseconds(100);
+  return std::chrono::milliseconds(running ? 1000 : 250);
+}
+
 }  // namespace
 
 LeaderWatch::LeaderWatch(asio::any_io_executor executor, Cluster& cluster, Target& target,
-                         bool eager, Mark mark)
+                         bool eager, bool running, Mark mark)
     : executor_(std::move(executor)),
       cluster_(cluster),
       target_(target),
       eager_(eager),
+      shortest_pause_(ShortestPauseOfWatch(eager, running)),
       mark_(std::move(mark)),
       service_(Faults()) {}
 
@@ -74,8 +80,8 @@ asio::awaitable<void> LeaderWatch::Watch() {
       quickest_ = std::min<nanoseconds>(quickest_, steady_clock::now() - now);
       co_await AskFollowers();
     }
-    timer.expires_after(std::clamp<nanoseconds>(
-        quickest_ * (eager_ ? 3 : 10), milliseconds(eager_ ? 100 : 250), milliseconds(3000)));
+    timer.expires_after(std::clamp<nanoseconds>(quickest_ * (eager_ ? 3 : 10), shortest_pause_,
+                                                milliseconds(3000)));
     co_await timer.async_wait(asio::use_awaitable);
   }
 }

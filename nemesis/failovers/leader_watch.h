@@ -18,10 +18,11 @@ class LeaderWatch {
  public:
   using Mark = std::function<void(const std::string& what, Json value)>;
 
-  /// `cluster` has only the store's nodes. With `eager` a schedule waits for the answers. All must
-  /// outlive the run of the executor, and so must this object.
+  /// `cluster` has only the store's nodes. With `eager` a schedule waits for the answers. Otherwise
+  /// a `running` store, which is a user's, is asked at most once a second, since each question is a
+  /// login. All must outlive the run of the executor, and so must this object.
   LeaderWatch(asio::any_io_executor executor, Cluster& cluster, Target& target, bool eager,
-              Mark mark);
+              bool running, Mark mark);
 
   /// Gets every invocation and completion. The first one begins the watch.
   void Take(const Event& event);
@@ -45,6 +46,7 @@ class LeaderWatch {
   Cluster& cluster_;
   Target& target_;
   const bool eager_;
+  const std::chrono::milliseconds shortest_pause_;
   const Mark mark_;
   ServiceWatch service_;
   std::chrono::steady_clock::time_point troubled_;  // the last fault, or operation without answer

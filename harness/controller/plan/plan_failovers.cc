@@ -116,7 +116,7 @@ std::unique_ptr<LeaderWatch> SetUpLeaderWatch(const asio::any_io_executor& execu
                                               TestSetup* setup) {
   const bool failovers = setup->options.failovers > 0;
   auto watch = std::make_unique<LeaderWatch>(
-      executor, setup->cluster, setup->target, failovers,
+      executor, setup->cluster, setup->target, failovers, setup->options.running,
       [setup](const std::string& what, Json value) { setup->mark(what, std::move(value)); });
   cues->Watch(watch.get());
   setup->observe = [watch = watch.get(), before = setup->observe](const Event& event) {
