@@ -101,6 +101,7 @@ bool HealStore(const StoreHealing& healing, std::ostream& out) {
   const std::shared_ptr<const TargetInfo> target = TargetToHeal(healing.target, urls.front());
   const bool hostless = urls.size() == 1 && urls[0].host.empty() &&
                         !urls[0].parameters.contains("host") &&
+                        !urls[0].parameters.contains("hostaddr") &&
                         !urls[0].parameters.contains("socket");
   if (hostless && !healing.cluster.empty()) urls = OnEachMachine(urls[0], healing, *target);
   asio::io_context io;
