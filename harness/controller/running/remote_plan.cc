@@ -220,7 +220,7 @@ std::vector<std::string> ClusterActions(const Plan& plan) {
     if (member.role.empty()) continue;
     actions.push_back(
         (IsPod(member) ? "add such a container to " + member.Title() : AgentAction(member)) +
-        ": it is a " + member.role + ", and faults may strike " +
+        ": Cleave takes it for a " + member.role + ", and faults may strike " +
         (member.spared ? "its links" : "it"));
   }
   for (const Machine& peer : whole.peers) {
