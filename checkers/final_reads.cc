@@ -29,15 +29,6 @@ std::vector<uint32_t> FinalReads(const History& history, std::span<const uint32_
   return reads;
 }
 
-Position FinalPhase(const History& history) {
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != "phase" || event.value == kNoValue) continue;
-    const Json value = history.values().ToJson(event.value);
-    if (value.contains("phase") && value.at("phase") == "final") return event.position;
-  }
-  return kNever;
-}
-
 int64_t TimeBetween(const History& history, uint32_t first, uint32_t last) {
   const int64_t from = history.times()[first].ret, to = history.times()[last].call;
   return from >= 0 && to >= from ? to - from : 0;

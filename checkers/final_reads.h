@@ -4,6 +4,7 @@
 #include <span>
 #include <vector>
 
+#include "harness/history/faults/fault_spans.h"
 #include "harness/history/history.h"
 
 namespace cleave {
@@ -16,9 +17,6 @@ bool MarksFinalReads(const History& history);
 /// called after the last update. O(operations).
 std::vector<uint32_t> FinalReads(const History& history, std::span<const uint32_t> operations,
                                  bool marks);
-
-/// Where the final reads of one of Cleave's runs begin; kNever if the history has none.
-Position FinalPhase(const History& history);
 
 /// Nanoseconds from the return of one operation to the call of another; 0 if that is not known.
 int64_t TimeBetween(const History& history, uint32_t first, uint32_t last);

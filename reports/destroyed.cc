@@ -11,10 +11,6 @@ namespace {
 
 using Sentences = std::vector<std::string>;
 
-std::string SoMany(uint64_t count, const std::string& noun) {
-  return Grouped(count) + " " + noun + (count == 1 ? "" : "s");
-}
-
 /// A moment of the run, so long before the power loss.
 std::string MomentBefore(const Json& loss, const Json& ms_ago) {
   const double ago = ms_ago.is_number() ? ms_ago.get<double>() : 0;
@@ -31,7 +27,7 @@ std::string LostContents(const Json& loss, const Json& file) {
   }
   if (file.contains("more-ranges"))
     ranges.push_back(Grouped(CountAt(file, "more-ranges")) + " more");
-  std::string text = TextAt(file, "file") + ": " + SoMany(CountAt(file, "bytes"), "byte") +
+  std::string text = TextAt(file, "file") + ": " + CountOf(CountAt(file, "bytes"), "byte") +
                      " lost at offsets " + Join(ranges);
   if (const Json& written = ListAt(file, "written-ms-ago"); written.size() == 2) {
     const std::string first = MomentBefore(loss, written[0]), last = MomentBefore(loss, written[1]);
@@ -61,9 +57,9 @@ void AddPowerLoss(const Json& evidence, Sentences* sentences) {
     for (const Json& file : files) sentences->push_back(node + " " + LostContents(loss, file));
     for (const Json& name : names) sentences->push_back(node + ": " + UndoneName(loss, name));
     if (CountAt(sums, "files") == files.size() && CountAt(sums, "names") == names.size()) continue;
-    sentences->push_back(node + " lost in all " + SoMany(CountAt(sums, "bytes"), "byte") + " in " +
-                         SoMany(CountAt(sums, "files"), "file") + ", and " +
-                         SoMany(CountAt(sums, "names"), "change") + " of names");
+    sentences->push_back(node + " lost in all " + CountOf(CountAt(sums, "bytes"), "byte") + " in " +
+                         CountOf(CountAt(sums, "files"), "file") + ", and " +
+                         CountOf(CountAt(sums, "names"), "change") + " of names");
   }
 }
 
@@ -79,7 +75,7 @@ void AddDiskCalls(const Json& evidence, Sentences* sentences) {
       const uint64_t count = CountAt(call, "count");
       if (!offsets.empty() && offsets.size() < count) offsets.emplace_back("…");
       sentences->push_back(
-          node + " " + TextAt(call, "file") + ": " + SoMany(count, "call") + " of " +
+          node + " " + TextAt(call, "file") + ": " + CountOf(count, "call") + " of " +
           TextAt(call, "call") + fate +
           (offsets.empty() ? "" : (count > 1 ? " at offsets " : " at offset ") + Join(offsets)) +
           (count > 1 ? ", the first " : ", ") + Grouped(CountAt(call, "first-ms")) +
@@ -98,7 +94,7 @@ void AddDamage(const Json& injected, Sentences* sentences) {
         (kind == "flip"       ? "bit " + DumpJson(At(injected, "bit")) + " was flipped at " + at
          : kind == "truncate" ? "the file was cut off at " + at
          : kind == "misplace"
-             ? "up to " + SoMany(CountAt(injected, "bytes"), "byte") +
+             ? "up to " + CountOf(CountAt(injected, "bytes"), "byte") +
                    " were overwritten with another part of the file, from " + at + " on"
              : "an older copy came back, which differs from " + at + " on"));
   }
@@ -108,7 +104,7 @@ void AddLinks(const Json& evidence, Sentences* sentences) {
   for (const bool dropping : {true, false}) {
     for (const auto& [link, packets] : At(evidence, "traffic").items()) {
       if ((CountAt(packets, "dropped") > 0) != dropping) continue;
-      sentences->push_back(link + ": " + SoMany(CountAt(packets, "passed"), "packet") +
+      sentences->push_back(link + ": " + CountOf(CountAt(packets, "passed"), "packet") +
                            " passed, " + Grouped(CountAt(packets, "dropped")) + " dropped");
     }
   }

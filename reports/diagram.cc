@@ -258,7 +258,7 @@ class Diagram {
 
   const History& history_;
   Clock clock_;
-  const Position final_phase_ = FinalPhaseOf(history_);
+  const Position final_phase_ = FinalPhase(history_);
   const DiagramNotes& notes_;
   const int above_bar_, row_height_;
   std::vector<Bar> bars_;

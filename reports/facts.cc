@@ -123,14 +123,6 @@ bool EndsServers(const FaultSpan& fault) {
          At(EvidenceOfPlace(fault), "gone") == true;
 }
 
-Position FinalPhaseOf(const History& history) {
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != "phase") continue;
-    if (TextAt(history.values().ToJson(event.value), "phase") == "final") return event.position;
-  }
-  return kNever;
-}
-
 std::string Kind(const std::string& fault) {
   for (const char* known : {"partition", "kill", "pause"}) {
     if (fault == known) return "kind-" + fault;

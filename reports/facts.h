@@ -29,9 +29,6 @@ bool NeverStruck(const FaultSpan& fault);
 /// Whether the servers of the fault's nodes were down until it healed.
 bool EndsServers(const FaultSpan& fault);
 
-/// The event with which the final reads begin; kNever if there is none.
-Position FinalPhaseOf(const History& history);
-
 /// The style class of a fault, e.g. "kind-partition"; "kind-other" if the fault has no class.
 std::string Kind(const std::string& fault);
 

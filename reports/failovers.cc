@@ -7,12 +7,7 @@
 
 namespace cleave {
 
-const Json& FailoverData(const Json& results) {
-  for (const Json& checker : ListAt(results, "checkers")) {
-    if (TextAt(checker, "checker") == "failovers") return At(checker, "data");
-  }
-  return At(Json(), "");
-}
+const Json& FailoverData(const Json& results) { return DataOf(results, "failovers"); }
 
 Row FailoverCells(const Json& row) {
   const auto time = [&row](std::string_view key) {

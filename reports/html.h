@@ -25,9 +25,6 @@ std::string WithCode(std::string_view text);
 std::string RelativeLink(const std::string& path);
 /// Repairs text like Escape, but without entities: valid UTF-8, no control characters.
 std::string Printable(std::string_view text);
-/// Cuts `text` after at most `bytes` bytes, between two code points, and adds "…" if something is
-/// left out.
-std::string Shorten(std::string_view text, size_t bytes);
 
 /// JSON for a <script type="application/json">. No text in it can end the element.
 std::string EscapeJson(const Json& json);

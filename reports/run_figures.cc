@@ -17,13 +17,6 @@ double NumberAt(const Json& json, std::string_view key) {
   return value.is_number() && value.get<double>() >= 0 ? value.get<double>() : -1;
 }
 
-const Json& DataOf(const Json& results, std::string_view name) {
-  for (const Json& checker : ListAt(results, "checkers")) {
-    if (TextAt(checker, "checker") == name) return At(checker, "data");
-  }
-  return At(Json(), "");
-}
-
 LatencyFigures LatencyOf(const Json& percentiles) {
   const double median = NumberAt(percentiles, "p50"), slowest = NumberAt(percentiles, "p99");
   if (median < 0 || slowest < 0) return {};
@@ -245,6 +238,13 @@ std::string WrongWords(const RunFigures& figures) {
   if (!text.empty()) return text;
   const auto valid = figures.verdicts.find("valid");
   return valid != figures.verdicts.end() && valid->second == figures.runs ? "nothing" : "–";
+}
+
+const Json& DataOf(const Json& results, std::string_view name) {
+  for (const Json& checker : ListAt(results, "checkers")) {
+    if (TextAt(checker, "checker") == name) return At(checker, "data");
+  }
+  return At(Json(), "");
 }
 
 }  // namespace cleave

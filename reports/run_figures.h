@@ -73,4 +73,7 @@ std::string WrongWords(const RunFigures& figures);
 /// "valid"; "invalid in 3 of 10, valid in 7".
 std::string VerdictWords(const RunFigures& figures);
 
+/// The "data" of this checker in results.json; null if there is none.
+const Json& DataOf(const Json& results, std::string_view name);
+
 }  // namespace cleave

@@ -87,6 +87,16 @@ std::string HowLongAfter(const History& history, size_t first, size_t second) {
   return from == kNoTime || to <= from ? "after" : Duration(to - from) + " after";
 }
 
+std::string CountOf(size_t count, const std::string& noun) {
+  return Grouped(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
+std::string Shorten(std::string_view text, size_t bytes) {
+  if (text.size() <= bytes) return std::string(text);
+  while (bytes > 0 && (text[bytes] & 0xC0) == 0x80) --bytes;
+  return std::string(text.substr(0, bytes)) + "…";
+}
+
 std::string Grouped(uint64_t number) {
   const std::string digits = std::to_string(number);
   std::string text;

@@ -38,6 +38,12 @@ std::string HowLongAfter(const History& history, size_t first, size_t second);
 
 /// "1,234,567".
 std::string Grouped(uint64_t number);
+/// "1 run", "1,200 runs".
+std::string CountOf(size_t count, const std::string& noun);
+
+/// Cuts `text` after at most `bytes` bytes, between two code points, and adds "…" if something is
+/// left out.
+std::string Shorten(std::string_view text, size_t bytes);
 /// Nanoseconds as readable text: "412 µs", "1.83 s", "2 min 5 s".
 std::string Duration(int64_t nanoseconds);
 

@@ -321,10 +321,6 @@ const char* StatusHeading(RunStatus status) {
   return kHeadings.at(static_cast<size_t>(status));
 }
 
-std::string CountOf(size_t count, const std::string& noun) {
-  return Grouped(count) + " " + noun + (count == 1 ? "" : "s");
-}
-
 std::string StartOf(const Night& night) {
   std::string minute = night.started.substr(0, 16);
   std::replace(minute.begin(), minute.end(), 'T', ' ');

@@ -86,8 +86,6 @@ std::string NotShrunkWords(const RunGroup& group);
 
 /// The heading of all groups with this status: "Known failures".
 const char* StatusHeading(RunStatus status);
-/// "1 run", "1,200 runs".
-std::string CountOf(size_t count, const std::string& noun);
 /// "2026-11-20 20:56 UTC".
 std::string StartOf(const Night& night);
 /// The file to open for a run, relative to the night: its report, or else what it printed.

@@ -89,6 +89,7 @@ std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anom
   const Clock clock(history);
   const Json& detail = At(anomaly, "detail");
   std::vector<AccusedEvent> events;
+  const Position final_phase = FinalPhase(history);
   for (const uint32_t i : OperationsOf(anomaly, history)) {
     const Operation& op = history.operations()[i];
     const int64_t call = clock.Call(i), end = std::max(call, clock.Return(i));
@@ -96,7 +97,7 @@ std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anom
                        Shorten(DescribeCited(history, i, detail), 300) + " (" +
                        OutcomeName(op.outcome) +
                        (end > call ? " after " + Duration(end - call) : "");
-    text += op.call > FinalPhaseOf(history) ? ", in the final reads)" : ")";
+    text += op.call > final_phase ? ", in the final reads)" : ")";
     events.push_back({call, end, history.node_names()[history.nodes()[i]], std::move(text)});
   }
   if (TextAt(anomaly, "name") != "crashed") return events;

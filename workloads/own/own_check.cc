@@ -5,6 +5,7 @@
 
 #include "checkers/by_key.h"
 #include "harness/base/words.h"
+#include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict_words.h"
 #include "workloads/own/api/requests.h"
 #include "workloads/own/program.h"
@@ -12,18 +13,10 @@
 namespace cleave {
 namespace {
 
-Position FinalPhaseBegins(const History& history) {
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != "phase") continue;
-    if (history.values().ToText(event.value) == R"({"phase":"final"})") return event.position;
-  }
-  return kNever;
-}
-
 class OwnFunctionJudge {
  public:
   OwnFunctionJudge(const WorkloadFile& file, const History& history, const CheckOptions& options)
-      : program_(file), history_(history), options_(options), final_(FinalPhaseBegins(history)) {}
+      : program_(file), history_(history), options_(options), final_(FinalPhase(history)) {}
 
   void Judge(KeyId key, std::span<const uint32_t> operations) {
     std::string list;

@@ -95,4 +95,13 @@ std::vector<FaultSpan> FaultSpans(const History& history) {
   return spans;
 }
 
+Position FinalPhase(const History& history) {
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != "phase" || event.value == kNoValue) continue;
+    const Json value = history.values().ToJson(event.value);
+    if (value.contains("phase") && value.at("phase") == "final") return event.position;
+  }
+  return kNever;
+}
+
 }  // namespace cleave

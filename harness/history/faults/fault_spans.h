@@ -38,4 +38,7 @@ struct FaultSpan {
 /// O(fault events).
 std::vector<FaultSpan> FaultSpans(const History& history);
 
+/// Where the final reads of one of Cleave's runs begin; kNever if the history has none.
+Position FinalPhase(const History& history);
+
 }  // namespace cleave

@@ -25,10 +25,6 @@ constexpr auto kTimeOfCleanStop = std::chrono::seconds(20);
 constexpr int kAttemptsOfCommand = 3;
 constexpr char kOfLastWrites[] = "The data includes Cleave's last writes, which the history lacks.";
 
-std::string Counted(size_t count, const std::string& noun) {
-  return Grouped(count) + " " + noun + (count == 1 ? "" : "s");
-}
-
 std::vector<std::string> NodesIn(const Dumps& dumps) {
   std::vector<std::string> nodes;
   for (const auto& [node, dump] : dumps) nodes.push_back(node);
@@ -178,7 +174,7 @@ class AuditSteps {
       if (now.differences.empty() && (!changed || !twice || dumps_.empty())) {
         if (now.replicated && !twice) {
           record_.Passed("the replicas on " + Join(NodesIn(dumps_)) + " agree on " +
-                         Counted(now.objects, "object"));
+                         CountOf(now.objects, "object"));
         }
         co_return true;
       }
@@ -347,7 +343,7 @@ class AuditSteps {
         found, [this](const CopyDifference& change) { return memory_.MayBeLateWrite(change); });
     if (late > 0) {
       record_.Unchecked(
-          Counted(late, "value") + " that a write of unknown outcome may have changed", false);
+          CountOf(late, "value") + " that a write of unknown outcome may have changed", false);
     }
     if (found.empty()) {
       record_.Passed(passed + " after " + RestartWords(how));
@@ -375,8 +371,8 @@ class AuditSteps {
         const size_t objects = after.begin()->second.AllObjects().size();
         ReportRestart(how, std::move(found), after,
                       after.size() > 1
-                          ? "each of " + Counted(after.size(), "node") + " has the same data"
-                          : after.begin()->first + " has the same " + Counted(objects, "object"));
+                          ? "each of " + CountOf(after.size(), "node") + " has the same data"
+                          : after.begin()->first + " has the same " + CountOf(objects, "object"));
         co_return;
       }
       if (still_since > limit_) {
@@ -432,12 +428,12 @@ class AuditSteps {
       if (!settled && pace.waited() < limit_) continue;
       if (!all) {
         record_.Unchecked(
-            Counted(wanted.size() - answered, "final read") + " that got no answer after a restart",
+            CountOf(wanted.size() - answered, "final read") + " that got no answer after a restart",
             true);
       }
       if (answered > 0) {
         ReportRestart(how, std::move(found), after,
-                      Counted(answered, "final read") + " gave the same answer");
+                      CountOf(answered, "final read") + " gave the same answer");
       }
       co_return;
     }

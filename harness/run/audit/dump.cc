@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
 
 namespace cleave {
 namespace {
@@ -102,12 +103,7 @@ void CollectScalars(const Json& value, std::vector<std::string>* scalars) {
 
 constexpr size_t kLongestValueShown = 120;
 
-std::string BeginningOfValue(std::string text) {
-  if (text.size() <= kLongestValueShown) return text;
-  size_t size = kLongestValueShown;
-  while ((text[size] & 0xC0) == 0x80) --size;  // never inside a character
-  return text.substr(0, size) + "…";
-}
+std::string BeginningOfValue(const std::string& text) { return Shorten(text, kLongestValueShown); }
 
 }  // namespace
 
