@@ -165,6 +165,7 @@ void AddLosses(const History& history, bool nothing_lost, std::vector<Failover>*
 /// Where followers pass writes on, the node that answers is not the one that took the write. Then
 /// only an old leader that is silent during its fault is known to take none.
 void AddTwoLeaders(const History& history, std::vector<Failover>* all) {
+  if (std::ranges::all_of(*all, [](const Failover& one) { return one.to.empty(); })) return;
   constexpr size_t kEnoughWrites = 10;
   struct Seen {
     int64_t first_of_new = INT64_MAX;

@@ -35,9 +35,10 @@ std::vector<std::string> WrittenWordsOf(const SuiteTest& test) {
 int Explore(const ExploreArguments& arguments) {
   Suite suite;
   SuiteTest& test = suite.tests.emplace_back();
-  test.request = WithAbsoluteFolders(WithoutJepsenNames(arguments.test), arguments.test);
+  const auto target = RequireTarget(arguments.test.options().target);
+  test.request = WithAbsoluteFolders(WithoutJepsenNames(arguments.test, *target), arguments.test);
   test.search_options = arguments.search;
-  test.name = RequireTarget(test.request.options().target)->name;
+  test.name = target->name;
   test.written = WrittenWordsOf(test);
   test.explore = static_cast<double>(ParseDuration(arguments.budget)) / 1e9;
   if (test.explore == 0) throw UsageError("--budget must be more than 0");

@@ -119,9 +119,9 @@ void GoBeyondQuorum(std::vector<std::string>* faults) {
 
 TestOptions ToTestOptions(const TestRequest& typed) {
   if (!typed.Has(&TestOptions::target)) throw UsageError("target is required");
-  const TestRequest request = WithoutJepsenNames(typed);
+  const auto target = RequireTarget(typed.options().target);
+  const TestRequest request = WithoutJepsenNames(typed, *target);
   TestOptions options = WithAbsoluteFolders(request, request).options();
-  const auto target = RequireTarget(options.target);
   if (!request.Has(&TestOptions::workload)) options.workload = target->workload;
   if (options.small_thresholds) ChooseSmallThresholds(*target, &options.target_flags);
   if (!request.Has(&TestOptions::nodes)) options.nodes = NodesOf(options, *target);

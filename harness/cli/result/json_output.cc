@@ -21,7 +21,7 @@ namespace {
 constexpr int kResultVersion = 1;
 constexpr char kJsonHelp[] = "print the result as one JSON object, and the rest to standard error";
 
-std::string json_command;  // "": --json was not given
+bool json_asked = false;
 int result_output = -1;    // the original standard output, while the program writes elsewhere
 pid_t reader_watch = -1;
 
@@ -45,14 +45,14 @@ void BeginJsonOutput(const CLI::App& command, const std::vector<std::string>& wo
   // A parse that failed may not have come as far as the option.
   const auto end = std::ranges::find(words, "--");
   if (option->count() == 0 && std::find(words.begin(), end, "--json") == end) return;
-  json_command = command.get_name();
+  json_asked = true;
   if (option->get_description() != kJsonHelp) return;  // The command prints its JSON itself.
   result_output = Checked(fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 3), "standard output");
   dup2(STDERR_FILENO, STDOUT_FILENO);
   if (isatty(result_output) == 0) reader_watch = WatchReader(result_output);
 }
 
-bool JsonWasAsked() { return !json_command.empty(); }
+bool JsonWasAsked() { return json_asked; }
 
 Json ResultWith(const std::string& status, const std::string& message) {
   return {{"version", kResultVersion},

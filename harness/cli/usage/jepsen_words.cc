@@ -45,13 +45,12 @@ std::string OwnFaultNames(const TargetInfo& target, const std::string& list) {
 
 }  // namespace
 
-TestRequest WithoutJepsenNames(const TestRequest& request) {
-  const auto target = RequireTarget(request.options().target);
+TestRequest WithoutJepsenNames(const TestRequest& request, const TargetInfo& target) {
   return request.Edited([&target](GivenOption& given) {
     if (given.option->Sets(&TestOptions::workload)) {
-      given.text = OwnWorkloadName(*target, given.text);
+      given.text = OwnWorkloadName(target, given.text);
     }
-    if (given.option->Sets(&TestOptions::nemesis)) given.text = OwnFaultNames(*target, given.text);
+    if (given.option->Sets(&TestOptions::nemesis)) given.text = OwnFaultNames(target, given.text);
     return true;
   });
 }

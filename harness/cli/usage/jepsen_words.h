@@ -4,12 +4,13 @@
 #include <string>
 
 #include "harness/run/request/test_request.h"
+#include "harness/run/target.h"
 
 namespace cleave {
 
 /// Replaces Jepsen's names of workloads and faults by Cleave's. A workload or an admin operation of
 /// the target keeps its name.
-TestRequest WithoutJepsenNames(const TestRequest& request);
+TestRequest WithoutJepsenNames(const TestRequest& request, const TargetInfo& target);
 
 /// What to use in place of an option of Jepsen's `test`; "" for any other word.
 std::string AdviceForJepsenOption(const std::string& option);
