@@ -210,7 +210,8 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
     attempt.error.clear();
   if (attempt.verdict.empty()) {  // the run did not get that far
     RedactLogs(directory / "nodes");
-    fs::remove_all(directory / "saved");
+    std::error_code ignored;
+    fs::remove_all(directory / "saved", ignored);
   }
   ExplainEnd(end, run.test->timeout, &attempt);
   CleanTexts(run, old_path, &attempt, &end.output);
