@@ -125,7 +125,8 @@ asio::awaitable<Shape> ChooseShape(FaultContext& context, const std::string& fau
   if (name == "groups") co_return ShapeOfGroups(context.cluster, *parameters);
   RequireNodes(fault, name, context.StoreNodes());
   int leader = -1;
-  // The replicas of a user's store may exchange nothing, and its run cannot try again in overtime.
+  // Replicas may talk only to the leader, so a cut between two replicas may drop nothing. A run on
+  // a user's store has no overtime to try again.
   const bool few_links = name == "single-link" || name == "bridge" || name == "majorities-ring";
   if (few_links && context.target.ClientsFollowLeader() &&
       context.cluster.nodes()[0]->site().remote) {

@@ -39,7 +39,7 @@ TEST(RegisterBlame, ACasThatMayHaveBeenRightIsNotAccused) {
             "stale-read: A read returned 2");
 }
 
-// The last one is often a final read, which made the healing look guilty.
+// The last one is often a final read, and accusing it would blame the healing.
 TEST(RegisterBlame, OfSeveralStaleReadsTheFirstIsAccused) {
   for (const char* change : {"w2", "c1>2"}) {
     const History history =

@@ -13,7 +13,7 @@
 namespace cleave {
 namespace {
 
-constexpr int64_t kLatestSight = 3'000'000'000;  // the run asks for the leader at least so often
+constexpr int64_t kLatestSight = 3'000'000'000;  // the longest pause of the leader watch
 constexpr int64_t kLongestAftermath = 30'000'000'000;  // of a fault that is healed
 
 using FailoversByTime = std::map<int64_t, Failover>;

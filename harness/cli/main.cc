@@ -83,7 +83,7 @@ int Main(const std::vector<std::string>& words) {
   app.formatter(std::make_shared<HelpFormat>());
   app.footer(
       "First steps:\n"
-      "  cleave demo                    a healthy store and one with a bug, in two minutes\n"
+      "  cleave demo                    a healthy store and one with a bug, in a minute\n"
       "  cleave doctor                  what works on this machine\n"
       "  cleave help test               the options of a command\n\n"
       "Exit: 0 valid, 1 invalid, 2 unknown or vacuous, 130 interrupted by Ctrl-C, 254 bad usage,\n"

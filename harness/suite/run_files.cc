@@ -48,7 +48,7 @@ void ReadChecker(const Json& checker, RunAttempt* attempt) {
   bool logged = false;
   for (const Json& anomaly : ListAt(checker, "anomalies")) {
     std::string text = TextAt(anomaly, "explanation");
-    // Findings are told apart by the server's own words, which every release of Cleave quotes.
+    // Without the backtrace and the core file, a finding matches those of older releases.
     text.resize(
         std::min({text.size(), text.rfind("\nBacktrace:\n  #0 "), text.rfind("\nCore file: ")}));
     SeenAnomaly one = {TextAt(anomaly, "name"), KindOf(anomaly), WhatHappened(text)};

@@ -1,4 +1,4 @@
-// Says in the user's words why a command line was refused. The parser's own words never show.
+// Says in the user's words why a command line was refused.
 #pragma once
 
 #include <CLI/CLI.hpp>

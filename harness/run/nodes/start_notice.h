@@ -29,7 +29,7 @@ class StartNotice {
 
   std::vector<Node*> waiting_;
   const char* verb_ = "";
-  int64_t began_ = 0, next_ = 0;  // the second counts from the first
+  int64_t began_ = 0, next_ = 0;  // next_ counts from began_
 };
 
 }  // namespace cleave
