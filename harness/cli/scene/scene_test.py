@@ -112,7 +112,12 @@ class Scene(unittest.TestCase):
             self.assertEqual(list(self.latest.rglob("core*")), [])
 
     def test_a_core_file_is_kept_on_request_and_outside_the_data(self):
-        self.crash("segv", "--core-files", "--on-failure", "hold", stdin=subprocess.DEVNULL)
+        # The core file counts even if addr2line takes longer than the server has lived.
+        slow = self.folder / "addr2line"
+        slow.write_text(f'#!/bin/sh\nsleep 1\nexec {shutil.which("addr2line")} "$@"\n')
+        slow.chmod(0o755)
+        self.crash("segv", "--core-files", "--on-failure", "hold", stdin=subprocess.DEVNULL,
+                   env=os.environ | {"PATH": f"{self.folder}:{os.environ['PATH']}"})
         self.ends_with(1)
         if re.search("core_pattern|forbids core files", self.output()):
             return  # The run has said why there is none.

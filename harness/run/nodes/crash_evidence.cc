@@ -65,6 +65,7 @@ const std::vector<std::string>& SourceLinesOf(const std::vector<CrashFrame>& fra
 
 void AddCrashEvidence(const std::filesystem::path& logs, uint64_t offset,
                       std::chrono::nanoseconds age, Json* event) {
+  const auto started = std::chrono::file_clock::now() - age;  // before addr2line takes its time
   std::ifstream in(logs / kBacktracesFile);
   in.seekg(static_cast<std::streamoff>(offset));
   std::vector<CrashFrame> frames;
@@ -96,7 +97,7 @@ void AddCrashEvidence(const std::filesystem::path& logs, uint64_t offset,
   }
   std::error_code none;
   for (const auto& core : std::filesystem::directory_iterator(logs / kCoresFolder, none)) {
-    if (core.last_write_time(none) + age < std::chrono::file_clock::now()) continue;
+    if (core.last_write_time(none) < started) continue;
     (*event)["core"] = core.path().lexically_relative(logs).string();
   }
 }
