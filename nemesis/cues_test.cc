@@ -8,6 +8,7 @@
 
 #include "harness/base/temporary_directory_test.h"
 #include "harness/run/simulate.h"
+#include "nemesis/failovers/failover_schedule.h"
 #include "nemesis/recording_cluster.h"
 
 namespace cleave {
@@ -108,6 +109,49 @@ TEST(Cues, SayWhichFaultWaitedInVain) {
   EXPECT_EQ(waiting.cues.Waiting(), "");
   waiting.cues.Invoked(1);
   EXPECT_THAT(waiting.cues.Waiting(), HasSubstr("faults[1] of the schedule never began"));
+}
+
+TEST(Cues, ANewLeaderRestsAsLongAsTheSlowestFailoverTook) {
+  const Schedule schedule =
+      FailoverSchedule({.failovers = 4, .limit = 100 * kSecond, .faults = {"pause"}});
+  asio::io_context io;
+  RecordingCluster cluster(3);
+  RecordingTarget target;
+  target.leader = "n1";
+  NamedNodes names;
+  LeaderWatch watch(io.get_executor(), cluster, target, true, false, [](const auto&, Json) {});
+  Cues cues(io.get_executor(), schedule, cluster, target, names);
+  cues.Watch(&watch);
+  cues.Begin(0);
+  Event write;
+  write.type = EventType::kOk;
+  write.f = "write";
+  write.node = "n1";
+  int64_t now = 0;
+  // The store is steady at once, so the seconds until the next fault are all rest.
+  const auto rest = [&] {
+    const int64_t since = now;
+    cues.Due(now);
+    while (!watch.WhyNotSteady().empty()) {
+      for (int i = 0; i < 20; ++i) watch.Take(write);
+      io.run_one();
+    }
+    while (!cues.Due(now)) now += kSecond;
+    return (now - since) / kSecond;
+  };
+  const auto rest_after_failover_of = [&](int64_t seconds) {
+    cues.Invoked(now);
+    now += seconds * kSecond;
+    EXPECT_THAT(cues.Due(now), Eq(now));
+    cues.Invoked(now);
+    return rest();
+  };
+  EXPECT_EQ(rest(), 0);
+  EXPECT_EQ(rest_after_failover_of(8), 8);
+  EXPECT_EQ(rest_after_failover_of(2), 8);
+  EXPECT_EQ(rest_after_failover_of(50), 30);
+  EXPECT_EQ(rest_after_failover_of(8), 0);  // no fault follows
+  EXPECT_TRUE(cues.over());
 }
 
 TEST(ReplayGenerator, RepeatsTheScheduleWithNewTimes) {
