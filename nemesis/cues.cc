@@ -182,7 +182,7 @@ void Cues::AwaitFailover(const Cue& cue, int64_t now) {
   constexpr int64_t kLongestRest = 30 * kSecond;
   const bool steady = cue.awaits == Cue::kSteady;
   if (steady && !std::exchange(checking_, true)) watch_->AwaitSteady();
-  const std::string& old = names_.NodeOf("old");
+  const std::string old = names_.NodeOf("old");
   const bool done = steady ? watch_->WhyNotSteady().empty() : watch_->Replaced(old);
   const bool resting = steady && now < rested_ && failovers_ < schedule_.failovers;
   if ((!done || resting) && now < effect_ + cue.limit && (steady || !failed_)) return;

@@ -132,7 +132,7 @@ asio::awaitable<Json> NamedNodes::PutNodes(FaultContext& context, Json parameter
   co_return parameters;
 }
 
-const std::string& NamedNodes::NodeOf(const std::string& word) const {
+std::string NamedNodes::NodeOf(const std::string& word) const {
   if (traded_.contains(word)) return traded_.at(word);
   const auto node = chosen_.find(word);
   return node == chosen_.end() ? word : node->second;

@@ -49,7 +49,7 @@ class NamedNodes {
   /// nobody has the role, even after the time for an election.
   asio::awaitable<Json> PutNodes(FaultContext& context, Json parameters);
   /// The node with this name, or `word` itself if it is no name that was chosen.
-  const std::string& NodeOf(const std::string& word) const;
+  std::string NodeOf(const std::string& word) const;
   /// The next fault chooses all names anew.
   void Forget() { chosen_.clear(); }
   /// Who led according to the last PutNodes; "" if it did not find out.
