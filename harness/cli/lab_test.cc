@@ -45,6 +45,7 @@ INSTANTIATE_TEST_SUITE_P(Quick, LabEndToEnd,
                                          "Hosts.test_refusals", "HostsWithStrangers.test_pid_files",
                                          "HostsWithStrangers.test_shared_master",
                                          "HostsWithStrangers.test_interrupt",
+                                         "Containers.test_released_lines",
                                          "ContainersWithData.test_vanishing"),
                          LabTestName);
 INSTANTIATE_TEST_SUITE_P(

@@ -35,10 +35,9 @@ struct Machine {
   int direct_port = 0;    // of its server, if clients come through a load balancer
   std::string role = {};  // "coordinator", "proxy" or "api-server"; "": it is a node of the store
   bool spared = false;    // such a member, of which faults strike only the links
-  bool numbered = true;   // false: its name may be another one in a test
 
   /// "n1 (ssh db1)".
-  std::string Title() const { return numbered ? name + " (" + label + ")" : label; }
+  std::string Title() const { return name + " (" + label + ")"; }
   /// It gets no agent. The others drop what they exchange with its `forwards`.
   bool IsPeer() const { return exec.empty() && !role.empty(); }
 };

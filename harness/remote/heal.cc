@@ -46,7 +46,6 @@ bool HealMachines(const ClusterFile& file, std::ostream& out) {
   for (size_t i = 0; i < machines.size(); ++i) {
     Machine& machine = machines[i];
     machine.name = "n" + std::to_string(i + 1);
-    machine.numbered = !file.whole_project;
     asio::io_context io;
     Machines visited;
     std::vector<std::string> done, failures;

@@ -70,9 +70,9 @@ int ExamineCluster(const std::filesystem::path& file, bool trials, bool yes) {
   ClusterFile machines = ClusterFileAt(file);
   if (trials && machines.running()) machines = WithProcesses(machines);
   if (machines.whole_project) {
-    for (Machine& machine : machines.machines) machine.numbered = false;
     std::cerr << "cleave: note: doctor knows no store, so it takes all containers of the project; "
-                 "\"services\" in the cluster file names fewer\n";
+                 "\"services\" in the cluster file names fewer\n"
+                 "  A test numbers only the store's containers, so its n1 may be another one.\n";
   }
   std::vector<std::string> faults, announced;
   for (const FaultInfo& fault : Faults()) {

@@ -269,6 +269,10 @@ class Containers(Lab):
         self.describe(containers=["brief"], engine="podman", running=True)
         self.cleave("test etcd --nemesis kill", 255, "--rm")
 
+    def test_released_lines(self):
+        self.cleave("doctor", says="n2 (container c2)")
+        self.cleave("heal", says="n2 (container c2): nothing was left")
+
     def test_restart(self):
         run = self.schedule("etcd", [{"at": 1, "f": "start-partition", "value": CUT},
                                      {"at": 2, "f": "start-kill", "value": {"nodes": ["n1"]}},
