@@ -98,9 +98,10 @@ TrialEnd ListTrials::Play(const std::vector<ApiRequests>& lists, const RequestCa
 }
 
 /// One wrong counter, such as etcd's revision, makes the objects of innocent scopes differ too. So
-/// the first two lists that were chosen by their names are in doubt, until a part of them fails.
-bool ListTrials::Misled(const RequestCase& chosen) {
-  if (!std::exchange(in_doubt_, false)) return false;
+/// a list that was chosen by its name is in doubt, until a part of it fails. The check costs a run,
+/// so only the first two such lists and the result get it.
+bool ListTrials::Misled(const RequestCase& chosen, bool is_result) {
+  if ((chosen_by_name_ > 2 && !is_result) || !std::exchange(in_doubt_, false)) return false;
   // One valid run may be chance, and each later step would then need a bisection.
   const auto passes = [&] { return Play({chosen.requests}, chosen) == TrialEnd::kValid; };
   damage_spreads_ = passes();
@@ -142,7 +143,8 @@ std::optional<FailedLists> ListTrials::Failing(const std::vector<ApiRequests>& l
     }
     FailedLists failed = damage_spreads_ ? FailedLists{} : ListsOf(named, count);
     if (count == 1 && failed.places.empty()) failed = {{0}, 1};
-    in_doubt_ = failed.places.size() > 1 && failed.Mostly() && ++chosen_by_name_ <= 2;
+    in_doubt_ = failed.places.size() > 1 && failed.Mostly();
+    chosen_by_name_ += in_doubt_;
     for (size_t& place : failed.places) place += from;
     if (!failed.places.empty()) return failed;
     suspects = count;

@@ -48,7 +48,7 @@ class ListTrials {
   /// one list.
   std::optional<FailedLists> Failing(const std::vector<ApiRequests>& lists, const RequestCase& way);
   /// Whether the list that was chosen last passes by itself. Names are then no longer trusted.
-  bool Misled(const RequestCase& chosen);
+  bool Misled(const RequestCase& chosen, bool is_result = false);
   /// Writes kRequestFile, and returns the number of its lists. Copies may `fill` the run.
   size_t Write(std::vector<ApiRequests> lists, const RequestCase& way, bool fill) const;
 

@@ -142,8 +142,9 @@ class Requests(Case):
 
     @unittest.skipUnless(os.environ.get("CLEAVE_NIGHTLY") == "1", "it needs CLEAVE_NIGHTLY=1")
     def test_damage_that_spreads_to_innocent_scopes_is_shrunk_to_its_cause(self):
+        # With this seed, the first choices by name are right, and a later one is wrong.
         self.cleave(1, "test", "toy.json", "--workload", "api", "--set", "bug=forget-and-count",
-                    *QUICK, "--ops=400")
+                    *QUICK, "--ops=400", "--seed=2")
         self.assertIn("to 2 requests and no faults: failed 1 of 1", self.cleave(1, *SHRINK))
 
     def test_a_fault_takes_turns_with_the_requests_and_stands_between_them_in_the_script(self):

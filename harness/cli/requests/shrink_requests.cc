@@ -178,9 +178,8 @@ class RequestShrinker {
       return failed->places;
     };
     Random random = Random::For(original_.seed, "shrink requests");
-    const Subset left =
-        SmallestFailingSubset(all, WidthOf(whole) / (needs_two ? 2 : 1), test, random);
-    return !misled && (left.size() > 1 || !trials_.Misled(best_));
+    SmallestFailingSubset(all, WidthOf(whole) / (needs_two ? 2 : 1), test, random);
+    return !misled && !trials_.Misled(best_, /*is_result=*/true);
   }
 
   std::string Words() const {
