@@ -61,8 +61,8 @@ def leave(code: int, why: object) -> None:
 
 try:
     printed = evaluate(sys.argv[1], pathlib.Path(__file__).with_name("dump.erl").read_text())
-    if not printed:
-        leave(NOT_READY, "the node or one of its queues does not answer")
+    if not printed or printed.startswith("!"):
+        leave(NOT_READY, printed[1:] or "the node does not answer")
     print("\n".join(map(json.dumps, objects(json.loads(base64.b64decode(printed))))))
 except FileNotFoundError:
     leave(NOT_OFFERED, "Erlang's erl_call is not on this machine")

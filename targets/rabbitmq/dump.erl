@@ -45,11 +45,14 @@ end,
 Queue = fun(Q) ->
   {resource, Host, _, Name} = amqqueue:get_name(Q),
   State = amqqueue:get_type_state(Q),
-  Content = case amqqueue:get_type(Q) of
+  Content = try case amqqueue:get_type(Q) of
     rabbit_quorum_queue -> [Quorum(Q) || lists:member(node(), maps:get(nodes, State))];
     rabbit_stream_queue -> [Stream(State) || lists:member(node(), maps:get(nodes, State))];
     rabbit_classic_queue -> [Classic(Q) || amqqueue:qnode(Q) =:= node()];
     _ -> []
+  end catch _:Why ->
+    io:format("!its replica of the queue ~ts does not answer: ~0P", [Name, Why, 6]),
+    exit(normal)
   end,
   #{vhost => Host, name => Name, content => Content}
 end,
