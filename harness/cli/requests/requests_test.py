@@ -180,6 +180,11 @@ class Requests(Case):
         output = self.play(2, [{"text": "jam dump"}], [])
         self.assertIn("audit: unknown (nothing was compared; not checked: the data of n1", output)
 
+    def test_one_node_that_gives_no_dump_is_enough_for_doubt(self):
+        (self.folder / "toy.json").write_text(json.dumps(STORE | {"nodes": 3}))
+        output = self.play(2, [{"text": "jam dump"}], [])
+        self.assertRegex(output, "audit: unknown .*n2, n3 agree.*not checked: the data of n1")
+
     def test_what_cannot_work_is_refused_before_anything_starts(self):
         (self.folder / "empty.json").write_text('{"version": 1, "requests": []}')
         for words, why in [

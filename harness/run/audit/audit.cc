@@ -69,7 +69,7 @@ class AuditSteps {
 
   asio::awaitable<void> Look() {
     if (plan_.dump) at_rest_ = co_await CompareReplicas(false);
-    if (dumps_.empty() && record_.json().contains("failed")) record_.NoDump();
+    if (record_.json().contains("failed")) record_.NoDump();
     if (plan_.integrity) co_await CheckIntegrity();
   }
 

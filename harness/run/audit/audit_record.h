@@ -10,7 +10,7 @@ class AuditRecord {
   void Passed(const std::string& what) { Add("passed", what); }
   /// `failure`: the audit should have checked this. Otherwise the store does not offer it.
   void Unchecked(const std::string& what, bool failure);
-  /// Every attempt to dump a node has failed.
+  /// At least one node has given no dump that could be compared.
   void NoDump() { json_["no_dump"] = true; }
   /// The first line of `explanation` is a sentence of its own.
   void Found(const std::string& anomaly, const std::string& explanation,
