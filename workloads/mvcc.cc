@@ -240,6 +240,7 @@ Workload MvccWorkload(const WorkloadOptions& options, bool compacts, bool old_re
   workload.final_generator =
       gen::OnThreads([nodes = options.nodes](int32_t thread) { return thread < nodes; },
                      gen::EachThread(std::make_shared<FinalMvccOps>(traffic)));
+  workload.optional_reads = {"watch", "poll"};
   workload.write_again = [](int64_t n) {
     return std::vector{MakeOp("put", {{"key", KeyName(0)}, {"value", -n}})};
   };

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -80,6 +81,8 @@ struct Workload {
   std::function<GeneratorPtr(int round)> go_on = nullptr;
   /// Why it has neither. The verdict quotes this.
   std::string why_no_writes = {};
+  /// Functions that read, and that need not work again for the store to count as recovered.
+  std::set<std::string> optional_reads = {};
   /// One write to each of at most kMostKeysWrittenAgain keys that the run has used, always in the
   /// same order. They may use the numbers from `n` on, one each. An empty list: those keys cannot
   /// be written again. Not set: there is only one object.

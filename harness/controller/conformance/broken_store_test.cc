@@ -174,6 +174,8 @@ class BrokenRun {
     } else if (how_.defect >= Defect::kAmnesia) {
       const bool claims = headline.starts_with("VALID (promised") && headline.ends_with(")");
       EXPECT_FALSE(claims && (how_.defect == Defect::kAmnesia || reads_ > 0));
+    } else if (verdict == Verdict::kVacuous && !answers_.contains(how_.function)) {
+      EXPECT_THAT(summary, HasSubstr("no " + how_.function + " was ok"));  // only the end calls it
     } else if (verdict != Verdict::kValid || !Excused(run.test->recovery)) {
       ExpectNoRecovery(verdict, run.test->recovery, summary);
     }
@@ -325,7 +327,7 @@ std::vector<Breakage> BreakagesOf(const Workload& workload, int* turn) {
   if (functions[0] == "txn") functions.emplace_back("read");
   for (const std::string& f : functions) {
     const bool final = !f.empty() && (IsReadFunction(f) || kFinalCalls.contains(f));
-    if (final && !nightly) continue;
+    if (final && !nightly && !workload.optional_reads.contains(f)) continue;
     for (const std::string node : {"", "n2"}) {
       if (f == "drain" && !node.empty()) continue;  // Any one node may drain the queue.
       *turn = workload.file ? static_cast<int>(Defect::kRefused) : *turn + 1;  // Files are slow.

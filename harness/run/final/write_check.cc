@@ -33,7 +33,8 @@ std::string CommonestOf(const std::vector<std::string>& errors) {
   return *std::max_element(errors.rbegin(), errors.rend(), rarer);
 }
 
-WriteCheck::WriteCheck(const Workload& workload) : workload_(workload) {
+WriteCheck::WriteCheck(const Workload& workload)
+    : workload_(workload), left_out_(workload.optional_reads) {
   if (!workload.write_again) return;
   for (const Op& op : workload.write_again(0)) calls_.push_back({op.f});
 }

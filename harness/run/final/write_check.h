@@ -30,7 +30,8 @@ class WriteCheck {
   asio::awaitable<void> Run(const LastPhase& phase, int threads, Recovery* recovery);
   /// The nodes through which a write was ok in Run.
   const std::set<const Node*>& writable() const { return writable_; }
-  /// The functions that have written in the main phase, and that Run does not call.
+  /// The functions that have written in the main phase, and that Run does not call. Also the
+  /// workload's optional reads.
   const std::set<std::string>& left_out() const { return left_out_; }
 
  private:
