@@ -70,6 +70,8 @@ COMBINED: list[tuple[str, Any]] = [
     ("schedule", {"names": {"n1": "leader"}, "faults": []}),
     ("cluster", {"nodes": [NODE], "running": {"unit": "x", "pid_file": "/x"}}),
     ("cluster", {"nodes": [NODE], "running": {"pid_file": "x"}}),
+    ("cluster", {"nodes": [NODE], "running": {"pid_file": "/x", "start": [""]}}),
+    ("cluster", {"nodes": [NODE], "running": {"pid_file": "/x", "disposable": [""]}}),
 ]
 STOP = ["--workload", "no-such-workload"]
 COMMANDS = {"description": ["test", "f.json", *STOP], "suite": ["suite", "--list", "f.json"],
