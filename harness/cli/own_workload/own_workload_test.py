@@ -152,13 +152,14 @@ class Checks(Case):
     def test_models_agree_with_the_built_in_checkers(self):
         count = 10_000 if NIGHTLY else 150
         for model, checker, call, apply in [
-                ("register_model.py", "linearizable", register_call(3), register_apply),
+                ("register_model.py", "linearizable --initial null", register_call(3), register_apply),
                 ("queue_model.py", "fifo-queue", queue_call, queue_apply)]:
             for seed in range(count):
                 random = Random(seed)
                 self.write(f"h/{seed}.jsonl", history(random, call, apply, random.randint(4, 16),
                                                       random.randint(2, 4), crash=0.05, stale=0.2))
-            outputs = [self.cleave(1, "check", "--model", name, "h/*") for name in (model, checker)]
+            outputs = [self.cleave(1, "check", "--model", *words.split(), "h/*")
+                       for words in (model, checker)]
             own, built_in = ([x for x in output.split("\n") if "\t" in x] for output in outputs)
             self.assertEqual(len(own), count)
             self.assertEqual([(a, b) for a, b in zip(own, built_in) if a != b], [])
