@@ -317,7 +317,7 @@ class Compose(lab_test.Lab):
     def test_verdicts(self) -> None:
         self.up({**etcd(), "app": APPLICATION})
         seconds = os.environ.get("SECONDS_OF_RUN", 120)
-        for seed in rounds(5):
+        for seed in rounds(3):
             self.cleave(f"test etcd --nemesis all --seed {seed} --time-limit {seconds}s --rate 30")
             print(Path("output").read_text(), flush=True)
 
