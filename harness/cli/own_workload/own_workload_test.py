@@ -152,7 +152,8 @@ class Checks(Case):
     def test_models_agree_with_the_built_in_checkers(self):
         count = 10_000 if NIGHTLY else 150
         for model, checker, call, apply in [
-                ("register_model.py", "linearizable --initial null", register_call(3), register_apply),
+                ("register_model.py", "linearizable --initial null", register_call(3),
+                 register_apply),
                 ("queue_model.py", "fifo-queue", queue_call, queue_apply)]:
             for seed in range(count):
                 random = Random(seed)
