@@ -72,7 +72,7 @@ int ExamineCluster(const std::filesystem::path& file, bool trials, bool yes) {
   if (machines.whole_project) {
     std::cerr << "cleave: note: doctor knows no store, so it takes all containers of the project; "
                  "\"services\" in the cluster file names fewer\n"
-                 "  A test numbers only the store's containers, so its n1 may be another one.\n";
+                 "  A test takes only the store's containers, so its node names may differ.\n";
   }
   std::vector<std::string> faults, announced;
   for (const FaultInfo& fault : Faults()) {
