@@ -241,29 +241,6 @@ std::string JsonToHtml(const Json& json, std::string_view caption) {
   return ToHtml(json, caption, 0);
 }
 
-const Json& At(const Json& json, std::string_view key) {
-  static const Json null;
-  if (!json.is_object()) return null;
-  const auto it = json.find(std::string(key));
-  return it == json.end() ? null : *it;
-}
-
-const Json& ListAt(const Json& json, std::string_view key) {
-  static const Json empty = Json::array();
-  const Json& list = At(json, key);
-  return list.is_array() ? list : empty;
-}
-
-std::string TextAt(const Json& json, std::string_view key, std::string_view fallback) {
-  const Json& value = At(json, key);
-  return value.is_string() ? value.get<std::string>() : std::string(fallback);
-}
-
-uint64_t CountAt(const Json& json, std::string_view key) {
-  const Json& value = At(json, key);
-  return value.is_number_integer() && value.get<double>() >= 0 ? value.get<uint64_t>() : 0;
-}
-
 std::string Span(std::string_view style, std::string_view text) {
   return "<span class=\"" + std::string(style) + "\">" + Escape(text) + "</span>";
 }

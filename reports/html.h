@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/base/json.h"
+#include "harness/base/json_at.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -40,13 +40,6 @@ std::string TableOfKnown(const Row& header, const std::vector<Row>& rows, std::s
 /// Renders any JSON for people. Objects of objects and arrays of objects become tables, other
 /// objects become lists of terms, and scalars become text. Deeper nesting is shown as JSON text.
 std::string JsonToHtml(const Json& json, std::string_view caption);
-
-/// Read a member of JSON with unknown structure. If the member is missing or has another type, they
-/// return null, an empty array, the fallback or 0.
-const Json& At(const Json& json, std::string_view key);
-const Json& ListAt(const Json& json, std::string_view key);
-std::string TextAt(const Json& json, std::string_view key, std::string_view fallback = "");
-uint64_t CountAt(const Json& json, std::string_view key);
 
 /// Text in a <span> of a class of the style sheet.
 std::string Span(std::string_view style, std::string_view text);

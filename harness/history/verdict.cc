@@ -1,10 +1,32 @@
 // Verdict names, exit codes and the results.json form.
 #include "harness/history/verdict.h"
 
+#include <algorithm>
+
+#include "harness/base/json_at.h"
 #include "harness/history/history.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
+namespace {
+
+/// By kind, with a space around each.
+constexpr std::pair<unsigned, std::string_view> kFailureFamilies[] = {
+    {kLosesWrites,
+     " lost-write lost-append diverged incompatible-order wrong-final-read below-bounds "
+     "inconsistent-offsets non-linearizable changed-by-restart stuck-replica "},
+    {kAnswersWrongly,
+     " stale-read non-linearizable incomparable-reads incompatible-order reordered unexpected "
+     "unwritten duplicate duplicates duplicate-elements read-of-unwritten cas-of-unwritten "
+     "read-of-failed-write future-read cas-cycle cycle cyclic-versions lost-update revived "
+     "below-bounds above-bounds inconsistent-offsets causal-reverse order-by-errors "
+     "value-reorders two-holders old-token not-empty trailing-nil G1a internal "},
+    {kBreaksIsolation,
+     " G0 G1a G1b G1c G-single G-single-item G-nonadjacent G-nonadjacent-item G-cursor G2 G2-item "
+     "write-skew read-skew read-only-anomaly lost-update long-fork fractured-read dirty-update "
+     "phantom internal wrong-total negative-value nil-balance "}};
+
+}  // namespace
 
 const char* VerdictName(Verdict verdict) {
   constexpr const char* kNames[] = {"valid", "unknown", "vacuous", "invalid"};
@@ -31,6 +53,47 @@ std::string KindOfName(const std::string& name, const Json& detail) {
   return name;
 }
 
+unsigned FamiliesOf(const std::string& name, const std::string& kind) {
+  // A cycle that needs the order of time or of a client has a read that is too old.
+  if (name.ends_with("-realtime") || name.ends_with("-process")) return kAnswersWrongly;
+  std::string word = kind;
+  std::ranges::replace(word, ' ', '-');
+  unsigned families = 0;
+  for (const auto& [family, kinds] : kFailureFamilies) {
+    if (kinds.find(" " + word + " ") != std::string_view::npos) families |= family;
+  }
+  return families;
+}
+
+const char* EndingName(CheckEnding ending) {
+  constexpr const char* kNames[] = {"proved", "found-anomaly", "does-not-apply", "unfinished"};
+  return kNames[static_cast<size_t>(ending)];
+}
+
+std::string Unchecked::Words() const {
+  return cause.empty() ? subject : subject + " (" + cause + ")";
+}
+
+Json ToJson(const Unchecked& unchecked) {
+  return {{"ending", EndingName(unchecked.ending)},
+          {"subject", unchecked.subject},
+          {"cause", unchecked.cause}};
+}
+
+Unchecked UncheckedFromJson(const Json& json) {
+  const bool applies = TextAt(json, "ending") != EndingName(CheckEnding::kDoesNotApply);
+  return {applies ? CheckEnding::kUnfinished : CheckEnding::kDoesNotApply, TextAt(json, "subject"),
+          TextAt(json, "cause")};
+}
+
+CheckEnding CheckResult::ending() const {
+  if (verdict == Verdict::kInvalid) return CheckEnding::kFoundAnomaly;
+  const bool unfinished =
+      std::ranges::count(unchecked, CheckEnding::kUnfinished, &Unchecked::ending) > 0;
+  if (verdict != Verdict::kValid || unfinished) return CheckEnding::kUnfinished;
+  return applies ? CheckEnding::kProved : CheckEnding::kDoesNotApply;
+}
+
 Json ToJson(const CheckResult& result, const History& history) {
   Json json = {{"checker", result.checker},
                {"verdict", VerdictName(result.verdict)},
@@ -53,10 +116,14 @@ Json ToJson(const CheckResult& result, const History& history) {
       entry["key"] = history.values().ToShortJson(history.keys()[anomaly.key]);
     if (!anomaly.detail.is_null()) entry["detail"] = anomaly.detail;
     entry["kind"] = anomaly.kind.empty() ? KindOfName(anomaly.name, anomaly.detail) : anomaly.kind;
+    if (!anomaly.log_line.empty()) entry["log-line"] = anomaly.log_line;
     anomalies.push_back(std::move(entry));
   }
   json["anomalies"] = std::move(anomalies);
   json["data"] = result.data;
+  json["ending"] = EndingName(result.ending());
+  for (const Unchecked& unchecked : result.unchecked)
+    json["unchecked"].push_back(ToJson(unchecked));
   return json;
 }
 

@@ -36,11 +36,43 @@ struct Anomaly {
   Json detail;  // data for programs, beside the sentences; may be null
   /// The field's term for its shape, where its name does not tell: "write skew". Else empty.
   std::string kind = {};
+  /// The store's own words that tell this crash or corruption from another one. Else empty.
+  std::string log_line = {};
 };
 
 /// The kind of an anomaly that has none of its own: "stale read", "stale row", "lost write",
 /// "duplicate", "lost update", "two holders", or else its name. Suites can expect kinds.
 std::string KindOfName(const std::string& name, const Json& detail);
+
+/// One bug shows as several anomalies of one family, depending on the workload and on chance.
+enum AnomalyFamily : unsigned { kLosesWrites = 1, kAnswersWrongly = 2, kBreaksIsolation = 4 };
+/// The families to which an anomaly may belong, as bits; 0 if it stands for itself.
+unsigned FamiliesOf(const std::string& name, const std::string& kind);
+
+/// The four ways in which a check, or one step of it, can end.
+enum class CheckEnding : uint8_t {
+  kProved,
+  kFoundAnomaly,
+  kDoesNotApply,  // the store or the run offers no way to check this
+  kUnfinished,    // it was due, but it failed, ran out of time, or had too little to judge
+};
+
+/// "proved", "found-anomaly", "does-not-apply" or "unfinished".
+const char* EndingName(CheckEnding ending);
+
+/// Something that a check has left out.
+struct Unchecked {
+  CheckEnding ending = CheckEnding::kUnfinished;  // or kDoesNotApply
+  std::string subject;                            // "the data of n3"
+  std::string cause;                              // "the node has no copy"; may be empty
+
+  /// "the data of n3 (the node has no copy)"
+  std::string Words() const;
+  bool operator==(const Unchecked& other) const = default;
+};
+
+Json ToJson(const Unchecked& unchecked);
+Unchecked UncheckedFromJson(const Json& json);
 
 /// One checker's answer. `anomalies` is cut to a readable number; `anomaly_count` is the full
 /// number.
@@ -51,6 +83,14 @@ struct CheckResult {
   std::vector<Anomaly> anomalies;
   uint64_t anomaly_count = 0;
   Json data;  // figures for the report and results.json, e.g. latencies, counts
+  /// Rules and renderers read this list. The reason only repeats it for people.
+  std::vector<Unchecked> unchecked = {};
+  /// False if all of the check was left out, so that a valid verdict shows nothing.
+  bool applies = true;
+  /// Whether it has judged the store's data, and not only the course of the run.
+  bool judged_data = false;
+
+  CheckEnding ending() const;
 };
 
 /// In the `data` of a checker that ran out of the machine's memory, not out of its allowance.

@@ -8,41 +8,14 @@
 #include <sstream>
 
 #include "harness/base/words.h"
+#include "harness/history/verdict.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 
 namespace cleave {
 namespace {
 
-enum FailureFamily : unsigned { kLosesWrites = 1, kAnswersWrongly = 2, kBreaksIsolation = 4 };
-
-/// By kind, with a space around each.
-constexpr std::pair<unsigned, std::string_view> kFailureFamilies[] = {
-    {kLosesWrites,
-     " lost-write lost-append diverged incompatible-order wrong-final-read below-bounds "
-     "inconsistent-offsets non-linearizable changed-by-restart stuck-replica "},
-    {kAnswersWrongly,
-     " stale-read non-linearizable incomparable-reads incompatible-order reordered unexpected "
-     "unwritten duplicate duplicates duplicate-elements read-of-unwritten cas-of-unwritten "
-     "read-of-failed-write future-read cas-cycle cycle cyclic-versions lost-update revived "
-     "below-bounds above-bounds inconsistent-offsets causal-reverse order-by-errors "
-     "value-reorders two-holders old-token not-empty trailing-nil G1a internal "},
-    {kBreaksIsolation,
-     " G0 G1a G1b G1c G-single G-single-item G-nonadjacent G-nonadjacent-item G-cursor G2 G2-item "
-     "write-skew read-skew read-only-anomaly lost-update long-fork fractured-read dirty-update "
-     "phantom internal wrong-total negative-value nil-balance "}};
-
-unsigned FamiliesOf(const SeenAnomaly& seen) {
-  // A cycle that needs the order of time or of a client has a read that is too old.
-  if (seen.name.ends_with("-realtime") || seen.name.ends_with("-process")) return kAnswersWrongly;
-  std::string kind = seen.kind;
-  std::ranges::replace(kind, ' ', '-');
-  unsigned families = 0;
-  for (const auto& [family, kinds] : kFailureFamilies) {
-    if (kinds.find(" " + kind + " ") != std::string_view::npos) families |= family;
-  }
-  return families;
-}
+unsigned FamiliesOf(const SeenAnomaly& seen) { return cleave::FamiliesOf(seen.name, seen.kind); }
 
 constexpr char kCrashAnomaly[] = "crashed", kNoRecoveryAnomaly[] = "did-not-recover";
 

@@ -106,6 +106,11 @@ void RecordFields(Record& r, const Visit& visit) {
 
 }  // namespace
 
+void Recovery::LeaveOut(const Unchecked& what) {
+  unchecked.push_back(what.subject + ", because " + what.cause);
+  left_out.push_back(what);
+}
+
 TestRecord NewTestRecord(const TestOptions& options) {
   utsname machine{};
   uname(&machine);

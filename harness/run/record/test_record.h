@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/base/json.h"
+#include "harness/history/verdict.h"
 #include "harness/run/test_options.h"
 
 namespace cleave {
@@ -28,6 +29,10 @@ struct Recovery {
   std::string untested = {};
   bool sees_nodes = true;                   // false: a load balancer may hide some of them
   std::vector<std::string> unchecked = {};  // what else it does not show: "writes, because …"
+  std::vector<Unchecked> left_out = {};     // the same as data
+
+  /// Adds to both lists.
+  void LeaveOut(const Unchecked& what);
 };
 
 /// The values of "error_cause" in test.json.
@@ -58,6 +63,9 @@ struct TestRecord {
   std::vector<std::string> functions;
   /// With --cluster: the address, host name, kernel, cores and memory of each node.
   Json machines = Json::object();
+  int64_t violation_event = -1;  // at which `violation` was found; -1: unknown
+  int64_t origin = 0;            // of the history's times, in nanoseconds since 1970; 0: unknown
+  bool store_missing = false;    // `error` is a StoreMissing
 };
 
 /// What is known before anything starts: the options and this machine.
