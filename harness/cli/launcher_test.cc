@@ -231,6 +231,21 @@ TEST_F(Launcher, SanitizersRunTheUnitTestsAloneInBuildsOfTheirOwn) {
   EXPECT_THAT(Calls(), Not(HasSubstr("ctest --test-dir " + Path("build/release"))));
 }
 
+TEST_F(Launcher, TheCoreRunsUnderSanitizersAndTheRestGetsACheckOfItsSyntax) {
+  Tool("ninja", Log("ninja \"$@\"") +
+                    "\n[ \"$3\" != -t ] || echo 'cxx -MD -MF a.d -o a.o -c core.cc'"
+                    "\n[ \"$5\" != cleave ] || echo 'cxx -MD -MF b.d -o b.o -c rest.cc'");
+  Tool("cxx", Log("cxx \"$@\""));
+  EXPECT_EQ(Launch("selftest --sanitizers --core").exit_code, 0);
+  EXPECT_THAT(Calls(), HasSubstr("build/asan cleave_history_test cleave_run_test "
+                                 "cleave_cluster_test cleave_nemesis_test "));
+  EXPECT_THAT(Calls(), HasSubstr("cxx -fsyntax-only rest.cc\n"));
+  EXPECT_THAT(Calls(), Not(HasSubstr("core.cc")));
+  Tool("cxx", "exit 1");
+  EXPECT_EQ(Launch("selftest --sanitizers --core").exit_code, 255);
+  EXPECT_EQ(Launch("selftest --core").exit_code, 254);
+}
+
 TEST_F(Launcher, AChoiceOfTestsBuildsOnlyTheProgramsThatHoldThem) {
   fs::create_directories(root_.path() / "build/release/test_sources");
   const std::string sources = "build/release/test_sources/";
