@@ -1,4 +1,5 @@
 // The verdict and the reason of every checker, and its warnings about the history.
+#include "harness/history/verdict.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
@@ -28,8 +29,10 @@ std::string RenderCheckers(const ReportInput& input) {
   std::string notes;
   for (const Json& checker : checkers) {
     const uint64_t anomalies = CountAt(checker, "anomaly-count");
+    const bool skipped = TextAt(checker, "ending") == EndingName(CheckEnding::kDoesNotApply);
     rows.push_back({"<b>" + Escape(TextAt(checker, "checker")) + "</b>",
-                    VerdictBadge(TextAt(checker, "verdict")), WithCode(TextAt(checker, "reason")),
+                    VerdictBadge(skipped ? "skipped" : TextAt(checker, "verdict")),
+                    WithCode(TextAt(checker, "reason")),
                     anomalies == 0 ? "none" : Grouped(anomalies)});
     notes += Doubts(checker);
   }

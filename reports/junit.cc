@@ -1,6 +1,8 @@
 // Writes junit.xml, with one test suite per history and one test case per checker. Invariant: the
 // output is well-formed XML 1.0, whatever the results contain; Printable removes the control
 // characters that XML forbids.
+#include "harness/base/words.h"
+#include "harness/history/verdict.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/report.h"
@@ -51,17 +53,29 @@ bool EndedByOps(const ReportInput& input) {
 /// The element that says this verdict; "" if the test case has passed.
 std::string ElementOf(const Json& checker, bool ended_by_ops) {
   const std::string verdict = TextAt(checker, "verdict", "unknown");
+  if (TextAt(checker, "ending") == EndingName(CheckEnding::kDoesNotApply)) return "skipped";
   if (verdict == "valid") return "";
   if (verdict == "vacuous") return ended_by_ops ? "skipped" : "failure";
   return verdict == "invalid" ? "failure" : "error";
+}
+
+/// The check's warning, and what it has left out; "" if there is neither.
+std::string OutputOfCase(const Json& checker) {
+  std::vector<std::string> lines;
+  const std::string warning = TextAt(At(checker, "data"), "warning");
+  if (!warning.empty()) lines.push_back("warning: " + warning);
+  for (const Json& one : ListAt(checker, "unchecked")) {
+    lines.push_back("not checked: " + UncheckedFromJson(one).Words());
+  }
+  if (lines.empty()) return "";
+  return "      <system-out>" + EscapeXml(Join(lines, "\n")) + "</system-out>\n";
 }
 
 std::string TestCase(const Json& checker, const std::string& suite, const std::string& element) {
   const std::string verdict = TextAt(checker, "verdict", "unknown");
   std::string xml = "    <testcase classname=\"" + EscapeXml(suite) + "\" name=\"" +
                     EscapeXml(TextAt(checker, "checker")) + "\" time=\"0\"";
-  std::string warning = EscapeXml(TextAt(At(checker, "data"), "warning"));
-  if (!warning.empty()) warning = "      <system-out>warning: " + warning + "</system-out>\n";
+  const std::string warning = OutputOfCase(checker);
   if (element.empty())
     return xml + (warning.empty() ? "/>\n" : ">\n" + warning + "    </testcase>\n");
   return xml + ">\n      <" + element + " type=\"" + EscapeXml(verdict) + "\" message=\"" +

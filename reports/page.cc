@@ -3,7 +3,9 @@
 #include <cstdio>
 #include <numeric>
 
+#include "harness/base/words.h"
 #include "harness/base/write_file.h"
+#include "harness/history/verdict.h"
 #include "reports/facts.h"
 #include "reports/frame.h"
 #include "reports/html.h"
@@ -87,6 +89,17 @@ std::string HealthNotes(const ReportInput& input) {
   return html;
 }
 
+/// The reasons of any other verdict say this already.
+std::string UncheckedNotes(const ReportInput& input) {
+  if (TextAt(input.results, "verdict") != "valid") return "";
+  std::vector<std::string> parts;
+  for (const Json& one : ListAt(input.results, "unchecked")) {
+    parts.push_back(Escape(UncheckedFromJson(one).Words()));
+  }
+  if (parts.empty()) return "";
+  return "<p class=\"why\"><b>Not checked</b>: " + Join(parts, "; ") + "</p>";
+}
+
 std::string Banner(const ReportInput& input) {
   const std::string verdict = TextAt(input.results, "verdict", "not judged");
   uint64_t counts[3] = {};
@@ -114,8 +127,8 @@ std::string Banner(const ReportInput& input) {
          seeded + "</p><h1>" + VerdictBadge(verdict) + " <span class=\"headline\">" +
          WithCode(happened.empty() ? Headline(input, verdict) : happened) + "</span></h1>" +
          (happened.empty() ? "" : "<p>" + Escape(Headline(input, verdict)) + "</p>") +
-         (OnlyRecoveryFailed(input) ? "" : Why(input, verdict)) + HealthNotes(input) +
-         "<div class=\"figures\">" + figures + "</div></div>";
+         (OnlyRecoveryFailed(input) ? "" : Why(input, verdict)) + UncheckedNotes(input) +
+         HealthNotes(input) + "<div class=\"figures\">" + figures + "</div></div>";
 }
 
 Json FaultsForPage(const ReportInput& input, const Clock& clock, size_t most) {

@@ -31,8 +31,8 @@ bool NamesBin(const std::vector<TargetFlag>& flags) {
 }  // namespace
 
 NotInstalled::NotInstalled(const std::string& what, const std::string& target)
-    : std::runtime_error(what + " is not installed: run `" + CleaveAsCalled() + " install " +
-                         target + "`") {}
+    : StoreMissing(what + " is not installed: run `" + CleaveAsCalled() + " install " + target +
+                   "`") {}
 
 void AddBinFlag(TargetInfo* target, bool may_differ) {
   if (NamesBin(target->flags)) return;

@@ -8,12 +8,13 @@
 #include <vector>
 
 #include "harness/run/cluster.h"
+#include "harness/run/store_missing.h"
 #include "harness/run/target.h"
 
 namespace cleave {
 
 /// The machine lacks `what`. The message has the command that installs `target`.
-class NotInstalled : public std::runtime_error {
+class NotInstalled : public StoreMissing {
  public:
   NotInstalled(const std::string& what, const std::string& target);
 };

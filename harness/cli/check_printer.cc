@@ -76,7 +76,7 @@ void CheckPrinter::Add(const std::string& path, const Judgement& judgement,
     json["file"] = path;
     waiting_ = std::move(json);
   } else if (terminal_) {
-    PrintVerdict(Summary(judgement, history), "--report FILE", path + ": ");
+    PrintVerdict(judgement, history, "--report FILE", path + ": ");
   } else {
     PrintLine(path, Word(judgement.verdict));
     for (const Json& warning : ListAt(judgement.health, "warnings")) {
@@ -90,9 +90,11 @@ void CheckPrinter::Add(const std::string& path, const Judgement& judgement,
 void CheckPrinter::Written(const std::filesystem::path& report) {
   if (waiting_.is_null()) return;
   Json json = std::exchange(waiting_, nullptr);
-  CommandEnd end{.seen = AttemptOfResults(json), .report = report};
+  CommandEnd end{.seen = AttemptOfResults(json), .report = report, .results = json};
   end.exit_code = end.seen.verdict == "valid" ? 0 : end.seen.verdict == "invalid" ? 1 : 2;
-  json.update(ResultOfCommand(end));
+  Json result = ResultOfCommand(end);
+  result.erase("warnings");  // Here the key has the meaning that it has in results.json.
+  json.update(result);
   std::cout << DumpJson(json) << std::endl;
 }
 

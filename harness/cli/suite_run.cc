@@ -180,8 +180,11 @@ Json ResultOfSearch(const SuiteTest& test, const NightDigest& digest, const fs::
                  .directory = directory,
                  .report = directory / "index.html"};
   for (const NightRun& run : digest.night->runs) {
-    if (run.status != RunStatus::kFailed && run.status != RunStatus::kError) continue;
     RunAttempt attempt = run.alone.value_or(run.first);
+    if (run.status != RunStatus::kFailed && run.status != RunStatus::kError) {
+      if (run.status == RunStatus::kPassed) end.AddGaps(attempt);
+      continue;
+    }
     std::erase_if(attempt.anomalies, [](const SeenAnomaly& seen) { return !seen.ticket.empty(); });
     end.Add(attempt);
   }

@@ -26,8 +26,7 @@ struct FromSuite {
 
 /// The check during the run cannot know what later reads will show, so it may use another name.
 void ExplainEarlyName(const CommandEnd& end) {
-  const std::string violation = TextAt(ReadJson(end.directory / "test.json"), "violation");
-  const std::string early = violation.substr(0, violation.find(' '));
+  const std::string early = TextAt(ReadJson(end.directory / "test.json"), "violation_name");
   if (early.empty() || end.seen.anomalies.empty()) return;
   if (std::ranges::count(end.seen.anomalies, early, &SeenAnomaly::name) == 0) {
     std::cout << "  note: " << early << " was the first sign; the whole history shows "

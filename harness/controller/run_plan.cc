@@ -98,6 +98,23 @@ std::string OnlineWords(const OnlineChecker& online) {
   return "valid so far (" + std::to_string(online.left_out()) + " operations left to the end)";
 }
 
+/// `large`: values can be torn.
+TestSetup::Online JudgeOnline(OnlineChecker& checker, bool large) {
+  const auto found = std::make_shared<EarlyViolation>();
+  const auto take = [&checker, large, found](const Event& event) -> std::string {
+    if (large && (HasTornValue(event.value) || HasTornValue(event.observed))) {
+      *found = {"torn-value", event.index};
+      return "torn-value at event " + std::to_string(event.index);
+    }
+    checker.Take(event);
+    const auto& violation = checker.violation();
+    if (!violation) return "";
+    *found = {violation->anomaly, static_cast<int64_t>(violation->event)};
+    return ViolationWords(*violation);
+  };
+  return {take, [&checker] { return OnlineWords(checker); }, [found] { return *found; }};
+}
+
 /// Runs the coroutine to its end, then stops `io`, which drops pending work of abandoned clients.
 TestOutcome RunToEnd(asio::io_context& io, TestSetup& setup) {
   TestOutcome outcome;
@@ -183,16 +200,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
       plan.options.online && workload.usual_values
           ? MakeOnlineChecker(judges.checkers.front(), judges.options)
           : nullptr;
-  if (online) {
-    setup.online.take = [&online, large = plan.options.value_size > 0](const Event& event) {
-      if (large && (HasTornValue(event.value) || HasTornValue(event.observed))) {
-        return "torn-value at event " + std::to_string(event.index);
-      }
-      online->Take(event);
-      return online->violation() ? ViolationWords(*online->violation()) : "";
-    };
-    setup.online.words = [&online] { return OnlineWords(*online); };
-  }
+  if (online) setup.online = JudgeOnline(*online, plan.options.value_size > 0);
   ServiceGate gate(FaultsByName(plan.options), plan.options.recovery_time);
   if (!plan.schedule.faults.empty()) {
     setup.observe = [&cues](const Event& event) { cues.Take(event); };
@@ -271,7 +279,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
         next += "  " + purpose + ": " + command + "\n";
       }
     }
-    PrintVerdict(Summary(judgement, run.history), "the report", "", next);
+    PrintVerdict(judgement, run.history, "the report", "", next);
   }
   if (!mistake.empty()) {
     std::cerr << "cleave: " << Redact(mistake)

@@ -19,7 +19,6 @@ struct PlanOutcome {
   bool interrupted = false;
   std::filesystem::path directory = {};  // "" if the run never had one
   std::string error = {};                // that was printed, and that the run's files lack
-  bool store_missing = false;            // that error is a StoreMissing
 };
 
 /// Throws if this machine lacks a mechanism of a fault, or a release of the store.

@@ -26,6 +26,25 @@ constexpr std::pair<unsigned, std::string_view> kFailureFamilies[] = {
      "write-skew read-skew read-only-anomaly lost-update long-fork fractured-read dirty-update "
      "phantom internal wrong-total negative-value nil-balance "}};
 
+/// A check that could not finish and names no step has left out all of its subject.
+std::vector<Unchecked> GapsOf(const CheckResult& result) {
+  std::vector<Unchecked> gaps = result.unchecked;
+  const bool named = std::ranges::count(gaps, CheckEnding::kUnfinished, &Unchecked::ending) > 0;
+  if (result.ending() == CheckEnding::kUnfinished && !named) {
+    gaps.push_back({CheckEnding::kUnfinished, result.checker, WhatHappened(result.reason)});
+  }
+  return gaps;
+}
+
+/// The ids by which a suite accepts a whole family.
+Json NamesOfFamilies(unsigned families) {
+  Json names = Json::array();
+  if ((families & kLosesWrites) != 0) names.push_back("lost-writes");
+  if ((families & kAnswersWrongly) != 0) names.push_back("wrong-answers");
+  if ((families & kBreaksIsolation) != 0) names.push_back("isolation");
+  return names;
+}
+
 }  // namespace
 
 const char* VerdictName(Verdict verdict) {
@@ -116,14 +135,14 @@ Json ToJson(const CheckResult& result, const History& history) {
       entry["key"] = history.values().ToShortJson(history.keys()[anomaly.key]);
     if (!anomaly.detail.is_null()) entry["detail"] = anomaly.detail;
     entry["kind"] = anomaly.kind.empty() ? KindOfName(anomaly.name, anomaly.detail) : anomaly.kind;
+    entry["families"] = NamesOfFamilies(FamiliesOf(anomaly.name, entry["kind"]));
     if (!anomaly.log_line.empty()) entry["log-line"] = anomaly.log_line;
     anomalies.push_back(std::move(entry));
   }
   json["anomalies"] = std::move(anomalies);
   json["data"] = result.data;
   json["ending"] = EndingName(result.ending());
-  for (const Unchecked& unchecked : result.unchecked)
-    json["unchecked"].push_back(ToJson(unchecked));
+  for (const Unchecked& one : GapsOf(result)) json["unchecked"].push_back(ToJson(one));
   return json;
 }
 

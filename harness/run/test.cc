@@ -25,6 +25,7 @@
 #include "harness/run/record/write_record.h"
 #include "harness/run/request/runner_limits.h"
 #include "harness/run/spawn.h"
+#include "harness/run/store_missing.h"
 #include "harness/run/workload_error.h"
 
 namespace cleave {
@@ -125,6 +126,7 @@ class Test : public std::enable_shared_from_this<Test> {
     if (!setup_.online.take || !outcome_.violation.empty()) return;
     outcome_.violation = setup_.online.take(event);
     if (outcome_.violation.empty()) return;
+    if (setup_.online.found) outcome_.early = setup_.online.found();
     Log("violation: " + outcome_.violation);
     if (Convicted()) StopSoon("main");  // Final reads go on: they show what became of everything.
   }
@@ -251,6 +253,9 @@ class Test : public std::enable_shared_from_this<Test> {
       co_await step();
     } catch (const WorkloadError& mistake) {
       Failed(mistake.what(), kWorkloadFailed);
+    } catch (const StoreMissing& lack) {
+      if (outcome_.error.empty()) outcome_.missing = lack.part();
+      Failed(lack.what());
     } catch (...) {
       error = std::current_exception();
     }
@@ -258,6 +263,7 @@ class Test : public std::enable_shared_from_this<Test> {
   }
 
   asio::awaitable<void> Body() {
+    outcome_.origin = std::chrono::system_clock::now().time_since_epoch().count() - runner_.Now();
     Phase("setup");
     WriteTestJson();
     co_await setup_.target.Prepare(setup_.cluster);
@@ -449,14 +455,9 @@ class Test : public std::enable_shared_from_this<Test> {
   void Draw() {
     ProgressState state{.phase = phase_, .elapsed = runner_.Now(), .counts = runner_.counts()};
     if (phase_ == "main") state.left = limit_at_ - state.elapsed;
-    int64_t completed = state.counts.ok + state.counts.fail + state.counts.info;
-    double seconds = static_cast<double>(state.elapsed - drawn_at_) / kSecond;
-    state.rate = static_cast<double>(completed - drawn_completed_) / seconds;
     if (setup_.online.words) state.verdict = setup_.online.words();
     if (setup_.nemesis != nullptr) state.faults = setup_.nemesis->Active();
-    drawn_at_ = state.elapsed;
-    drawn_completed_ = completed;
-    progress_.Draw(state);
+    progress_.DrawWithRate(std::move(state));
   }
 
   TestSetup& setup_;
@@ -475,8 +476,7 @@ class Test : public std::enable_shared_from_this<Test> {
   bool prepared_ = false, hurry_ = false, cut_short_ = false, nemesis_works_ = false, held_ = false;
   bool struck_ = false;     // the nemesis has acted
   int64_t start_time_ = 0;  // nanoseconds until all nodes were ready
-  int64_t ballast_time_ = 0, interrupted_at_ = 0, stopped_at_ = 0;
-  int64_t drawn_at_ = 0, drawn_completed_ = 0, limit_at_ = 0;
+  int64_t ballast_time_ = 0, interrupted_at_ = 0, stopped_at_ = 0, limit_at_ = 0;
 };
 
 }  // namespace

@@ -41,8 +41,7 @@ struct TestSetup {
   struct Online {
     std::function<std::string(const Event& event)> take;
     std::function<std::string()> words;
-    /// The event of the violation, if that may be earlier than the last one taken. May be empty.
-    std::function<int64_t()> event = nullptr;
+    std::function<EarlyViolation()> found = nullptr;  // what `take` has returned; may be empty
   };
   Online online = {};
   /// Gets every invocation and completion once it is recorded. May be empty.
@@ -85,8 +84,9 @@ struct TestOutcome {
   std::vector<std::string> warnings;  // e.g. nodes that did not recover, faults that did not heal
   RunnerCounts counts;
   Json audit = nullptr;  // see audit/audit_record.h
-  int64_t violation_event = -1, origin = 0;  // see TestRecord
-  bool store_missing = false;
+  EarlyViolation early = {};  // see TestRecord, also for the next two
+  int64_t origin = 0;
+  std::string missing = {};
 };
 
 /// Runs the test. Never throws because of the environment.

@@ -10,6 +10,7 @@
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
 #include "harness/history/verdict.h"
+#include "harness/run/record/older_runs.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
@@ -45,24 +46,13 @@ void ReadChecker(const Json& checker, RunAttempt* attempt) {
   }
   if (verdict != "invalid") return;
   std::set<std::tuple<std::string, std::string, std::string>> seen;
-  bool logged = false;
-  for (const Json& anomaly : ListAt(checker, "anomalies")) {
-    std::string text = TextAt(anomaly, "explanation");
-    // Without the backtrace and the core file, a finding matches those of older releases.
-    text.resize(
-        std::min({text.size(), text.rfind("\nBacktrace:\n  #0 "), text.rfind("\nCore file: ")}));
-    SeenAnomaly one = {TextAt(anomaly, "name"), KindOf(anomaly), WhatHappened(text)};
+  const Json complete = CompleteOlderResult(checker);
+  for (const Json& anomaly : ListAt(complete, "anomalies")) {
+    const std::string text = TextAt(anomaly, "explanation");
+    SeenAnomaly one = {TextAt(anomaly, "name"), TextAt(anomaly, "kind"), WhatHappened(text),
+                       TextAt(anomaly, "log-line")};
     one.explanation = Shorten(text, 20'000);
     one.features = NeededFeaturesAt(At(anomaly, "detail"), one.kind);
-    // The server's log follows two lines of our own.
-    const size_t log = text.find('\n', text.find('\n') + 1);
-    if (name == "crashes" && log != std::string::npos)
-      one.log_line = MessageOfExit(logged ? Json() : At(anomaly, "detail"), text.substr(log));
-    // The store's own words tell one corruption from another.
-    if (const size_t first = text.find('\n'); one.name == "corrupt" && first != std::string::npos)
-      one.log_line = text.substr(first + 1, log == std::string::npos ? log : log - first - 1);
-    // The exit that follows a failure in the log has only the last word of a shutdown.
-    logged = logged || At(anomaly, "detail").contains("failure");
     if (seen.emplace(one.name, one.kind, LogTemplate(one.log_line)).second)
       attempt->anomalies.push_back(std::move(one));
   }
@@ -106,18 +96,13 @@ void LinkCompressedHistory(const fs::path& report) {
 }  // namespace
 
 std::string KindOf(const Json& anomaly) {
-  if (anomaly.contains("kind")) return TextAt(anomaly, "kind");
-  // The results of version 0.1 have these two kinds only in their explanations.
-  for (const char* kind : {"write skew", "read-only anomaly"}) {
-    const std::string said = std::string("This is a ") + kind;
-    if (TextAt(anomaly, "explanation").find(said) != std::string::npos) return kind;
-  }
-  return KindOfName(TextAt(anomaly, "name"), At(anomaly, "detail"));
+  return anomaly.contains("kind") ? TextAt(anomaly, "kind") : KindOfOlderAnomaly(anomaly);
 }
 
 RunAttempt AttemptOfResults(const Json& results) {
   RunAttempt attempt;
   attempt.verdict = TextAt(results, "verdict");
+  attempt.unchecked = ListAt(results, "unchecked");
   attempt.ok = CountAt(At(results, "counts"), "ok");
   for (const Json& warning : ListAt(At(results, "health"), "warnings")) {
     attempt.warnings.push_back(TextAt(warning, "text"));
@@ -132,6 +117,7 @@ RunAttempt ReadAttempt(const fs::path& run) {
   RunAttempt attempt = AttemptOfResults(results);
   attempt.has_report = fs::exists(run / "report.html");
   attempt.store_version = TextAt(At(test, "target"), "version");
+  attempt.missing = TextAt(test, "missing");
   attempt.recovery = LongestRecovery(results, test);
   return attempt;
 }

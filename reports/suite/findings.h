@@ -5,19 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/nodes/crash_words.h"
 #include "reports/suite/night.h"
 
 namespace cleave {
-
-/// The first words of a line, without those that vary: "12:01 n2 leads term 7" is "leads term".
-std::string LogTemplate(const std::string& line);
-
-/// The line of a server's log that says best why it ended; "" if none does.
-std::string LineOfCrash(const std::string& log);
-
-/// The same for the value of an event "server-exit". A server that exits with an error and without
-/// such a line is taken at its last word.
-std::string MessageOfExit(const Json& exit, const std::string& log);
 
 /// In --known and in a suite's "known", an id has this before it.
 inline constexpr char kIdMark[] = "id:";

@@ -113,6 +113,8 @@ void AddAttempt(const RunAttempt& attempt, Json& json) {
   if (attempt.rto >= 0) json["rto_ms"] = attempt.rto;
   if (attempt.rpo >= 0) json["rpo_writes"] = attempt.rpo;
   if (!attempt.warnings.empty()) json["warnings"] = attempt.warnings;
+  if (!attempt.unchecked.empty()) json["unchecked"] = attempt.unchecked;
+  if (!attempt.missing.empty()) json["missing"] = attempt.missing;
   Json& anomalies = json["anomalies"] = Json::array();
   for (const SeenAnomaly& seen : attempt.anomalies) {
     AnomalyMembers(seen, Into(anomalies.emplace_back()));
@@ -130,6 +132,8 @@ RunAttempt AttemptFromJson(const Json& json) {
   attempt.rto = json.value("rto_ms", -1.0);
   attempt.rpo = json.value("rpo_writes", -1.0);
   if (json.contains("warnings")) json.at("warnings").get_to(attempt.warnings);
+  attempt.unchecked = json.value("unchecked", Json::array());
+  attempt.missing = json.value("missing", "");
   for (const Json& seen : json.at("anomalies")) {
     AnomalyMembers(attempt.anomalies.emplace_back(), OutOf(seen));
     attempt.anomalies.back().log_line = seen.value("log_line", "");

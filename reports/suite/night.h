@@ -51,6 +51,8 @@ struct RunAttempt {
   uint64_t ok = 0;                           // operations; nights of version 0.1 did not count them
   std::vector<std::string> warnings = {};    // that the store stays slow, or leaks
   double rto = -1, rpo = -1;  // of the worst failover: milliseconds without writes; lost writes
+  Json unchecked = Json::array();  // as in results.json
+  std::string missing = {};        // as in test.json
 };
 
 /// What a run means for the night, from best to worst.

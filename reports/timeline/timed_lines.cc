@@ -8,6 +8,7 @@
 #include <map>
 
 #include "harness/run/record/log_times.h"
+#include "harness/run/record/older_runs.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/timeline/events.h"
@@ -61,11 +62,10 @@ std::vector<GrownLog> FindGrownLogs(const fs::path& run) {
 
 /// The time of day at which the history's clock began.
 std::optional<int64_t> OriginOfRun(const ReportInput& input) {
-  std::ifstream in(input.run_directory / "harness.log");
-  for (std::string line; std::getline(in, line);) {
-    if (line.ends_with(" phase setup")) return ParseLogLine(line).stamp;
-  }
-  return ParseLogLine(input.test->started).stamp;
+  constexpr int64_t kNanosecondsOfDay = 86'400'000'000'000;
+  if (input.test->origin > 0) return input.test->origin % kNanosecondsOfDay;
+  const std::string line = FirstLineOfOlderRun(input.run_directory);
+  return ParseLogLine(line.empty() ? input.test->started : line).stamp;
 }
 
 /// Gives the lines of one log their times, in their order.

@@ -2,7 +2,6 @@
 #include "reports/timeline/violation.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -11,7 +10,7 @@ namespace cleave {
 namespace {
 
 std::optional<uint32_t> StopperOf(const ReportInput& input) {
-  const Position event = input.test ? EventOfViolation(input.test->violation) : kNever;
+  const Position event = input.test ? EventOfViolation(*input.test) : kNever;
   const auto operations = input.history.operations();
   const auto found = std::ranges::find(operations, event, &Operation::ret);
   if (event == kNever || found == operations.end()) return std::nullopt;
@@ -145,14 +144,8 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   return first;
 }
 
-Position EventOfViolation(const std::string& violation) {
-  constexpr std::string_view kBefore = " at event ";
-  const size_t at = violation.rfind(kBefore);
-  Position event = kNever;
-  if (at == violation.npos) return event;
-  std::from_chars(violation.data() + at + kBefore.size(), violation.data() + violation.size(),
-                  event);
-  return event;
+Position EventOfViolation(const TestRecord& test) {
+  return test.early.event < 0 ? kNever : static_cast<Position>(test.early.event);
 }
 
 std::vector<std::pair<std::string, std::string>> NextCommands(const std::string& cleave,

@@ -31,8 +31,8 @@ struct FirstViolation {
 };
 std::optional<FirstViolation> FirstViolationOf(const ReportInput& input);
 
-/// The event in TestRecord::violation; kNever if it names none.
-Position EventOfViolation(const std::string& violation);
+/// Where the check during the run found a violation; kNever if it found none.
+Position EventOfViolation(const TestRecord& test);
 
 /// What to do with a failed run: each command, after what it is for. `cleave` is the program.
 std::vector<std::pair<std::string, std::string>> NextCommands(const std::string& cleave,

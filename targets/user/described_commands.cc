@@ -8,6 +8,7 @@
 
 #include "harness/base/environment.h"
 #include "harness/run/nodes/command.h"
+#include "harness/run/store_missing.h"
 
 namespace cleave {
 
@@ -40,10 +41,11 @@ std::vector<std::string> DescribedCommands::Argv(const std::string& field,
   if (tried.size() == 1 && access(tried[0].c_str(), F_OK) == 0) {
     Fail("\"" + field + "\": " + tried[0].string() + " is not executable: use chmod +x");
   }
-  Fail("\"" + field + "\": there is no program " +
-       (tried.size() == 1 ? tried[0].string()
-                          : argv[0] + " in " + EnvironmentOf(values).at("PATH")) +
-       Hint());
+  const std::string program =
+      tried.size() == 1 ? tried[0].string() : argv[0] + " in " + EnvironmentOf(values).at("PATH");
+  throw StoreMissing(
+      file_.string() + ": \"" + field + "\": there is no program " + program + Hint(),
+      StoreMissing::kProgram);
 }
 
 std::map<std::string, std::string> DescribedCommands::EnvironmentOf(
@@ -66,7 +68,11 @@ asio::awaitable<void> DescribedCommands::RequireCheck(const std::vector<std::str
       co_await RunCommand(OnController("check", check, values), kCheckTime);
   if (result.succeeded) co_return;
   const std::string said = result.output.substr(0, result.output.find_last_not_of("\r\n") + 1);
-  Fail("\"check\" " + result.ending + (said.empty() ? "" : ": " + said) + Hint());
+  const std::string words =
+      "\"check\" " + result.ending + (said.empty() ? "" : ": " + said) + Hint();
+  // A check that hangs or crashes has not said that the store is missing.
+  if (result.exit_code > 0) throw StoreMissing(file_.string() + ": " + words);
+  Fail(words);
 }
 
 }  // namespace cleave

@@ -75,8 +75,9 @@ class ReleasedFiles : public testing::Test {
 
 TEST_F(ReleasedFiles, EveryOptionOfARunIsReadAndWrittenAgain) {
   for (const auto& release : std::filesystem::directory_iterator(top_.path())) {
-    for (const char* run : {"valid", "invalid"}) {
-      const Json stored = ReadUserJson(release.path() / run / "test.json");
+    for (const auto& run : std::filesystem::directory_iterator(release)) {
+      if (!exists(run.path() / "test.json")) continue;
+      const Json stored = ReadUserJson(run.path() / "test.json");
       const Json again = ToJson(TestRecordFromJson(stored).value());
       for (const auto& option : stored.at("options").items()) {
         EXPECT_EQ(again.at("options").value(option.key(), Json()), option.value()) << option.key();
@@ -152,6 +153,36 @@ TEST_F(ReleasedFiles, TheFilesOfTheThirdReleaseStillOpen) {
   EXPECT_THAT(Cleave("trend night explore", 0, "168f41e"), HasSubstr("2 nights"));
   const std::string script = top_ / "168f41e/script.json";
   EXPECT_NO_THROW(PlanOfRow({"postgres", "--workload", "sql", "--script", script}));
+}
+
+TEST_F(ReleasedFiles, TheResultsOfTheFourthReleaseOnlyGainKeys) {
+  for (const std::string run : {"failover-valid", "invalid", "audit-invalid"}) {
+    const std::filesystem::path results = top_ / "c9e10da" / run / "results.json";
+    Json stored = ReadUserJson(results);
+    stored.erase("pace");    // It has the time that judging took.
+    stored.erase("health");  // The samples lack resources.tsv.
+    Cleave("check " + run, stored["verdict"] == "valid" ? 0 : 1, "c9e10da");
+    for (const Json& change : Json::diff(stored, ReadUserJson(results))) {
+      EXPECT_EQ(change["op"], "add") << run << ": " << change;
+    }
+  }
+  EXPECT_THAT(Cleave("trend night explore", 0, "c9e10da"), HasSubstr("2 nights"));
+}
+
+TEST_F(ReleasedFiles, TheResultOfJsonKeepsItsKeys) {
+  std::ifstream in(top_ / "c9e10da/json-results.jsonl");
+  for (const std::string run : {"failover-valid", "invalid"}) {
+    std::string line;
+    std::getline(in, line);
+    const Json released = ParseJson(line);
+    const int code = released["status"] == "valid" ? 0 : 1;
+    const Json now = ParseJson(Cleave("check --json " + run + " 2>/dev/null", code, "c9e10da"));
+    for (const char* key : {"version", "status", "message", "anomalies", "report"}) {
+      EXPECT_EQ(now.value(key, Json()).type(), released[key].type()) << key;
+    }
+    EXPECT_TRUE(now["unchecked"].is_array());
+    EXPECT_TRUE(code != 0 || now["failovers"][0].contains("writes-down-ms"));
+  }
 }
 
 TEST_F(ReleasedFiles, ClusterFilesArePlanned) {

@@ -3,25 +3,26 @@
 
 #include <algorithm>
 
+#include "harness/base/json_at.h"
 #include "harness/cluster/processes/private_namespaces.h"
+#include "harness/run/store_missing.h"
 #include "harness/suite/run_files.h"
+#include "reports/failovers.h"
 #include "targets/described_targets.h"
 
 namespace cleave {
 namespace {
 
-/// The error has come as text from another process. Its later lines may quote a server's log.
-bool SaysThatStoreIsMissing(const Plan& plan, const std::string& error) {
-  const std::string first = error.substr(0, error.find('\n'));
-  const auto says = [&first](const char* words) { return first.find(words) != std::string::npos; };
+/// `part`: see StoreMissing.
+bool MaySkipFor(const Plan& plan, const std::string& part) {
   // The program that the caller has built must be there, and so must those of the caller's file.
   if (plan.options.target_flags.contains("bin")) return false;
-  return says(" is not installed: run `") || says(": \"check\" exited with ") ||
-         (says("\": there is no program ") && !IsTargetFile(plan.options.target));
+  return part == StoreMissing::kStore ||
+         (part == StoreMissing::kProgram && !IsTargetFile(plan.options.target));
 }
 
 /// What this machine lacks; "": nothing.
-std::string WhyUnsupported(const Plan& plan, const std::string& error) {
+std::string WhyUnsupported(const Plan& plan, const RunAttempt& run) {
   if (plan.options.running || !plan.options.cluster.empty()) return "";
   try {
     EnterPrivateNamespaces([] { return 0; });
@@ -29,7 +30,25 @@ std::string WhyUnsupported(const Plan& plan, const std::string& error) {
   } catch (const std::runtime_error& lack) {
     return lack.what();
   }
-  return SaysThatStoreIsMissing(plan, error) ? error : "";
+  return MaySkipFor(plan, run.missing) ? run.reason : "";
+}
+
+/// Adds what qualifies the verdict.
+void AddQualifications(const CommandEnd& end, Json* result) {
+  for (const char* key : {"promise", "checked"}) {
+    if (end.results.contains(key)) (*result)[key] = end.results[key];
+  }
+  (*result)["unchecked"] = end.seen.unchecked;
+  Json warnings = ListAt(end.test, "warnings");
+  for (const std::string& warning : end.seen.warnings) warnings.push_back(warning);
+  for (const Json& warning : ListAt(end.results, "warnings")) warnings.push_back(warning);
+  for (const Json& checker : ListAt(end.results, "checkers")) {
+    const std::string warning = TextAt(At(checker, "data"), "warning");
+    if (!warning.empty()) warnings.push_back(warning);
+  }
+  (*result)["warnings"] = std::move(warnings);
+  const Json failovers = FailoverData(end.results);
+  if (failovers.contains("rows")) (*result)["failovers"] = failovers["rows"];
 }
 
 std::string StatusOfEnd(const CommandEnd& end) {
@@ -42,6 +61,15 @@ std::string StatusOfEnd(const CommandEnd& end) {
 
 }  // namespace
 
+void CommandEnd::AddGaps(const RunAttempt& run) {
+  for (const Json& gap : run.unchecked) {
+    if (std::ranges::count(seen.unchecked, gap) == 0) seen.unchecked.push_back(gap);
+  }
+  for (const std::string& warning : run.warnings) {
+    if (std::ranges::count(seen.warnings, warning) == 0) seen.warnings.push_back(warning);
+  }
+}
+
 void CommandEnd::Add(const RunAttempt& run) {
   for (const SeenAnomaly& anomaly : run.anomalies) {
     const auto same = [&anomaly](const SeenAnomaly& old) {
@@ -49,16 +77,20 @@ void CommandEnd::Add(const RunAttempt& run) {
     };
     if (std::ranges::none_of(seen.anomalies, same)) seen.anomalies.push_back(anomaly);
   }
+  AddGaps(run);
   if (run.verdict == "valid" || !seen.error.empty()) return;
   if (!seen.reason.empty() && run.error.empty()) return;
   seen.reason = run.reason;
   seen.error = run.error;
+  seen.missing = run.missing;
 }
 
 CommandEnd EndOfRun(const PlanOutcome& outcome) {
   CommandEnd end{.exit_code = outcome.exit_code, .interrupted = outcome.interrupted};
   if (!outcome.directory.empty()) {
     end.seen = ReadAttempt(outcome.directory);
+    end.results = TryParseJson(ReadFileEnd(outcome.directory / "results.json"));
+    end.test = TryParseJson(ReadFileEnd(outcome.directory / "test.json"));
     end.directory = outcome.directory;
     end.report = outcome.directory / "report.html";
   }
@@ -69,7 +101,7 @@ CommandEnd EndOfRun(const PlanOutcome& outcome) {
 Json ResultOfCommand(const CommandEnd& end, const Plan* plan) {
   const std::string status = StatusOfEnd(end);
   if (status == "error" && plan != nullptr) {
-    const std::string lack = WhyUnsupported(*plan, end.seen.reason);
+    const std::string lack = WhyUnsupported(*plan, end.seen);
     if (!lack.empty()) return ResultWith("unsupported", lack);
   }
   Json result = ResultWith(status, "");
@@ -89,6 +121,7 @@ Json ResultOfCommand(const CommandEnd& end, const Plan* plan) {
     message += "\n  report: " + absolute(end.report).string();
   }
   result["message"] = message;
+  AddQualifications(end, &result);
   return result;
 }
 

@@ -15,9 +15,13 @@ struct CommandEnd {
   /// The anomalies of all runs. Its reason says why there is no verdict, or why it is undecided.
   RunAttempt seen = {};
   std::filesystem::path directory = {}, report = {};  // left out if they do not exist
+  Json results = nullptr, test = nullptr;             // the files of a single run
 
-  /// Takes the anomalies that are new, and the reason if there is none yet or the run has an error.
+  /// Takes the anomalies and gaps that are new, and the reason if there is none yet or the run has
+  /// an error.
   void Add(const RunAttempt& run);
+  /// Takes only what the run has not checked, and its warnings.
+  void AddGaps(const RunAttempt& run);
 };
 
 /// Reads the run's files.

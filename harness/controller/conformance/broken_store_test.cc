@@ -197,8 +197,8 @@ class BrokenRun {
 
   /// Whether the verdict admits the gap, or the broken call was too rare to be expected again.
   bool Excused(const Recovery& recovery) const {
-    for (const std::string& gap : recovery.unchecked) {
-      if (gap == "writes, because " + setup_.workload.why_no_writes) return true;
+    for (const auto& [ending, gap, cause] : recovery.left_out) {
+      if (gap == "writes" && cause == setup_.workload.why_no_writes) return true;
       if (how_.defect == Defect::kOldKeysReadOnly) {
         if (gap == "writes to the keys that were in use") return true;
       } else if (gap.starts_with("calls of") && !how_.function.empty()) {

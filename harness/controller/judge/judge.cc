@@ -5,24 +5,19 @@
 #include <fstream>
 #include <functional>
 #include <iostream>
-#include <set>
-#include <sstream>
 #include <system_error>
 
 #include "checkers/health/health.h"
 #include "checkers/nothing_checked.h"
 #include "checkers/promise.h"
 #include "checkers/run/vacuous.h"
+#include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/controller/guess/doubt_guess.h"
 #include "harness/controller/guess/guess_model.h"
 #include "harness/controller/guess/read_independent.h"
-#include "harness/controller/judge/judge_audit.h"
-#include "harness/controller/judge/judge_failovers.h"
-#include "harness/controller/judge/judge_recovery.h"
-#include "harness/controller/judge/judge_run.h"
-#include "harness/controller/judge/judge_unmodelled.h"
+#include "harness/controller/judge/run_checks.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/history/columns/spill.h"
 #include "harness/history/verdict_words.h"
@@ -31,11 +26,9 @@
 #include "harness/run/workload_error.h"
 #include "nemesis/package.h"
 #include "nemesis/sequence_player.h"
-#include "reports/html.h"
 #include "reports/report.h"
 #include "reports/run_pace.h"
 #include "reports/timeline/violation.h"
-#include "workloads/own/api/requests.h"
 #include "workloads/own/own_check.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
@@ -49,14 +42,6 @@ Json CountsOf(const History& history) {
   return {{"ok", counts[0]}, {"fail", counts[1]}, {"info", counts[2]}};
 }
 
-/// Shortens the text of an operation to this many bytes: a read of a large set would fill the
-/// terminal.
-std::string Cut(std::string text, size_t bytes = 160) {
-  if (text.size() <= bytes) return text;
-  while (bytes > 0 && (text[bytes] & 0xC0) == 0x80) --bytes;  // never inside a character
-  return text.substr(0, bytes) + "…";
-}
-
 /// Runs `write` and adds its error to `problems`, so that the next file is written all the same.
 void Attempt(const std::function<void()>& write, std::vector<std::string>* problems) {
   try {
@@ -64,20 +49,6 @@ void Attempt(const std::function<void()>& write, std::vector<std::string>* probl
   } catch (const std::exception& error) {
     problems->push_back(error.what());
   }
-}
-
-/// Adds a result if the online checker found a violation but the whole history was not judged
-/// invalid.
-void CompareWithOnline(const std::string& violation, Judgement* judgement) {
-  if (violation.empty() || judgement->verdict == Verdict::kInvalid) return;
-  CheckResult& online = judgement->results.emplace_back();
-  online.checker = "online";
-  online.reason = "during the run: " + violation;
-  // A violation contradicts a valid verdict: unknown. An undecided history is invalid, because a
-  // part of it is.
-  online.verdict =
-      judgement->results.front().verdict == Verdict::kValid ? Verdict::kUnknown : Verdict::kInvalid;
-  judgement->verdict = std::max(judgement->verdict, online.verdict);
 }
 
 /// A later anomaly may be smaller, but only a consequence of the one that stopped the run.
@@ -100,6 +71,18 @@ Json SequenceEventsOf(const History& history) {
     events.push_back(history.values().ToJson(event.value));
   }
   return events;
+}
+
+/// One list, in which each entry names its check.
+Json UncheckedOfAll(const Json& checkers) {
+  Json all = Json::array();
+  for (const Json& checker : checkers) {
+    for (const Json& one : ListAt(checker, "unchecked")) {
+      all.push_back({{"check", checker["checker"]}});
+      all.back().update(one);
+    }
+  }
+  return all;
 }
 
 /// `first`: it judges the data.
@@ -172,33 +155,10 @@ Judgement Judge(const History& history, const Judges& judges) {
   for (const std::string& name : judges.checkers) {
     const bool first = judgement.results.empty();
     judgement.results.push_back(ResultOfJudge(name, first, history, judges));
-    judgement.verdict = std::max(judgement.verdict, judgement.results.back().verdict);
     if (!MistakeOfWorkload(judgement).empty()) break;
   }
+  judgement.verdict = WorstOf(judgement.results);
   return judgement;
-}
-
-void AddEnd(const RunEnd& end, Judgement* judgement) {
-  const auto add = [judgement](const CheckResult& result) {
-    judgement->results.push_back(result);
-    judgement->verdict = std::max(judgement->verdict, result.verdict);
-  };
-  const auto doubt = [&](const char* name, const std::string& reason) {
-    CheckResult result;
-    result.checker = name;
-    result.verdict = Verdict::kUnknown;
-    result.reason = reason;
-    add(result);
-  };
-  if (end.recovery.waited >= 0 || !end.recovery.untested.empty()) {
-    add(JudgeRecovery(end.recovery, !end.error.empty()));
-  }
-  if (!end.error.empty()) doubt("environment", end.error);
-  // The loss is the reason why faults or operations are missing.
-  if (end.cause == kMachineLost && judgement->verdict == Verdict::kVacuous) {
-    judgement->verdict = Verdict::kUnknown;
-  }
-  if (end.interrupted) doubt("interrupted", "the run did not go to its end");
 }
 
 Json ResultsJson(const Judgement& judgement, const History& history) {
@@ -212,6 +172,8 @@ Json ResultsJson(const Judgement& judgement, const History& history) {
                {"checkers", std::move(checkers)}};
   if (!judgement.promise.empty()) json["promise"] = judgement.promise;
   if (!judgement.proven.empty()) json["checked"] = judgement.proven;
+  Json unchecked = UncheckedOfAll(json["checkers"]);
+  json["unchecked"] = std::move(unchecked);
   if (!judgement.health.is_null()) json["health"] = judgement.health;
   if (Json events = SequenceEventsOf(history); !events.empty()) json["sequences"] = events;
   if (Json pace = PaceOfRun(history); !pace.is_null()) json["pace"] = std::move(pace);
@@ -307,28 +269,15 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
       !run.workload && (!run.test || FindWorkload(run.test->options.workload) == nullptr);
   if (guessed && judgement.results.size() == 1) {
     DoubtIfWronglyGuessed(run.history, judges.options, &judgement.results[0]);
-    judgement.verdict = judgement.results[0].verdict;
   }
-  if (!judges.violation.empty() && !judgement.results.empty()) {
-    PutTheStoppingAnomalyFirst(run.history, EventOfViolation(judges.violation),
-                               &judgement.results[0]);
+  if (!judges.violation.empty() && !judgement.results.empty() && run.test) {
+    PutTheStoppingAnomalyFirst(run.history, EventOfViolation(*run.test), &judgement.results[0]);
   }
-  CompareWithOnline(judges.violation, &judgement);
-  if (const std::optional<TestRecord>& test = run.test) {
-    AddEnd({test->error, test->interrupted, test->recovery, test->error_cause}, &judgement);
-    AddRunChecks(run.history, &judgement, run.workload != nullptr);
-    AddAudit(*test, run.history, &judgement);
-    AddFailovers(run.history, *test, &judgement);
+  AddChecksOfRun(run, judges, &judgement);
+  if (run.test) {
     std::ifstream samples(run.directory / kResourcesFile);
-    judgement.health = HealthOfRun(run.history, samples, test->options.value_size);
+    judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);
   }
-  if (const auto beside = run.directory / kBesideHistory; run.test && exists(beside)) {
-    // A run may end before its first request, and then the file has no event.
-    const bool empty = std::ifstream(beside).peek() != '{';
-    judgement.results.push_back(JudgeRequests(empty ? History() : ReadHistory(beside)));
-    judgement.verdict = std::max(judgement.verdict, judgement.results.back().verdict);
-  }
-  AddUnmodelled(run.directory, &judgement);
   return judgement;
 }
 
@@ -347,116 +296,6 @@ std::vector<std::string> WriteResults(const RecordedRun& run, const Judgement& j
           &problems);
   for (std::string& problem : WriteReports(run, results)) problems.push_back(std::move(problem));
   return problems;
-}
-
-namespace {
-
-/// Warnings about outcomes in the history that look wrong (see
-/// checkers/transactions/outcome_lint.h).
-std::vector<std::string> Lint(const Json& data) {
-  std::vector<std::string> texts;
-  if (!data.is_object() || !data.contains("lint")) return texts;
-  for (const Json& found : data.at("lint")) texts.push_back(found.at("text").get<std::string>());
-  return texts;
-}
-
-/// "longest order: write 1, write 2; then read = 1 cannot follow: …", or "" if the checker did not
-/// search for an order. Of a long order only the end is shown, because the problem is there. Two
-/// operations need no order to be understood.
-std::string LongestOrder(const Anomaly& anomaly, const History& history) {
-  constexpr size_t kMostSteps = 6;
-  const auto partial = anomaly.detail.find("partial");
-  if (!anomaly.detail.is_object() || partial == anomaly.detail.end()) return "";
-  if (anomaly.operations.size() <= 2) return "";
-  const Json& order = partial->at(0).at("order");
-  const size_t skipped = order.size() > kMostSteps ? order.size() - kMostSteps : 0;
-  std::string text = skipped > 0 ? "…" : order.empty() ? "none" : "";
-  const auto ops = history.operations();
-  for (size_t i = skipped; i < order.size(); ++i) {
-    const auto op = std::lower_bound(
-        ops.begin(), ops.end(), order[i].at("event").get<Position>(),
-        [](const Operation& operation, Position event) { return operation.call < event; });
-    const auto index = static_cast<size_t>(op - ops.begin());
-    text += (text.empty() ? "" : ", ") + Cut(history.Describe(index), 40);
-  }
-  const auto why = partial->at(0).at("stuck").at(0).at("why").get<std::string>();
-  return "longest order: " + text + "; " + (order.empty() ? "" : "then ") + Cut(why);
-}
-
-/// What happened, in which operations, and why that is wrong.
-std::string AnomalyText(const Anomaly& anomaly, const History& history) {
-  std::string text = "    " + anomaly.name + ": " + WhatHappened(anomaly.explanation) + "\n";
-  for (const uint32_t index : anomaly.operations) {
-    const Operation& op = history.operations()[index];
-    text += "      event " + std::to_string(op.call) +
-            (op.ret == kNever ? "…" : "–" + std::to_string(op.ret)) + ": process " +
-            history.ProcessName(op.process) + OnNode(history, index) + ": " +
-            Cut(DescribeCited(history, index, anomaly.detail)) + "\n";
-  }
-  // The reason may quote several lines of a log.
-  const std::string sql = anomaly.detail.contains("sql") ? anomaly.detail.value("sql", "") : "";
-  std::istringstream reason(WhyItIsWrong(anomaly.explanation) + "\n" + sql +
-                            LongestOrder(anomaly, history));
-  for (std::string line; std::getline(reason, line);) {
-    if (!line.empty()) text += "      " + line + "\n";
-  }
-  return text;
-}
-
-/// One anomaly of each name, up to `most`, and how many more there are.
-std::string AnomaliesText(const CheckResult& result, const History& history, size_t most) {
-  std::set<std::string> names;
-  uint64_t told = 0;
-  std::string text;
-  for (const Anomaly& anomaly : result.anomalies) {
-    if (names.size() == most || !names.insert(anomaly.name).second) continue;
-    text += AnomalyText(anomaly, history);
-    told += StandsFor(anomaly.detail);
-  }
-  if (result.anomaly_count > told) {
-    text += "    and " + std::to_string(result.anomaly_count - told) + " more\n";
-  }
-  return text;
-}
-
-}  // namespace
-
-std::string Summary(const Judgement& judgement, const History& history, size_t max_anomalies) {
-  std::string verdict = VerdictName(judgement.verdict);
-  for (char& c : verdict) c = static_cast<char>(std::toupper(c));
-  const auto invalid = [](const CheckResult& result) {
-    return result.verdict == Verdict::kInvalid;
-  };
-  const auto first = std::find_if(judgement.results.begin(), judgement.results.end(), invalid);
-  if (first != judgement.results.end() && first->checker == "recovery") {
-    verdict += ": did not recover";
-    const Anomaly& missing = first->anomalies.at(0);
-    if (missing.detail.contains("failed-starts") || missing.detail.contains("point"))
-      verdict += ": " + WhatHappened(missing.explanation);
-  } else if (first != judgement.results.end() && first->checker == "crashes") {
-    verdict += ": crashed";
-  } else if (first != judgement.results.end() &&
-             (first->checker == "audit" || first->checker == "failovers")) {
-    verdict += ": " + first->anomalies.at(0).name;
-  } else if (!judgement.promise.empty()) {
-    verdict += " (promised: " + judgement.promise + ")";
-    const bool less = judgement.verdict == Verdict::kValid && !judgement.proven.empty();
-    if (less) verdict += ", checked only that " + judgement.proven;
-  }
-  std::string text = verdict + "\n";
-  for (const Json& warning : ListAt(judgement.health, "warnings")) {
-    text += "  warning: " + TextAt(warning, "text") + "\n";
-  }
-  for (const std::string& warning : history.warnings()) text += "  note: " + warning + "\n";
-  for (const CheckResult& result : judgement.results) {
-    // An environment's error quotes logs below its first line. results.json has them.
-    const std::string reason = result.reason.substr(0, result.reason.find('\n'));
-    text += "  " + result.checker + ": " + VerdictName(result.verdict) +
-            (reason.empty() ? "" : " (" + reason + ")") + "\n";
-    for (const std::string& note : Lint(result.data)) text += "    note: " + note + "\n";
-    text += FailoverText(result) + AnomaliesText(result, history, max_anomalies);
-  }
-  return text;
 }
 
 }  // namespace cleave

@@ -58,18 +58,6 @@ Judgement Judge(const History& history, const Judges& judges);
 /// What went wrong in a user's check; "" if nothing did. The verdict is then unknown.
 std::string MistakeOfWorkload(const Judgement& judgement);
 
-/// What a run shows beside its history.
-struct RunEnd {
-  std::string error;         // why its environment failed; "": it did not
-  bool interrupted = false;  // by somebody
-  Recovery recovery;
-  std::string cause = {};  // of the error: see TestRecord
-};
-
-/// Adds whether the nodes served again after the last fault, and why a run is not valid, whatever
-/// its history shows.
-void AddEnd(const RunEnd& end, Judgement* judgement);
-
 /// The content of results.json.
 Json ResultsJson(const Judgement& judgement, const History& history);
 

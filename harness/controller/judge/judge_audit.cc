@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/run/audit/run_memory.h"
 #include "harness/run/clients/answers.h"
-#include "reports/html.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {
@@ -45,6 +45,7 @@ Anomaly AnomalyOfFinding(const Json& finding, const History& history, bool alone
   Anomaly anomaly;
   anomaly.name = TextAt(finding, "name");
   anomaly.explanation = TextAt(finding, "explanation");
+  anomaly.log_line = TextAt(finding, "log_line");
   const std::string field = TextAt(finding, "field");
   if (alone && !field.empty()) anomaly.kind = anomaly.name + " in " + field;
   for (const char* key : {"nodes", "objects", "paths"}) {
@@ -56,42 +57,53 @@ Anomaly AnomalyOfFinding(const Json& finding, const History& history, bool alone
   return anomaly;
 }
 
+std::string ReasonOfAudit(const CheckResult& result, const std::vector<std::string>& passed) {
+  std::vector<std::string> names, parts, unchecked;
+  for (const Anomaly& anomaly : result.anomalies) {
+    if (std::ranges::count(names, anomaly.name) == 0) names.push_back(anomaly.name);
+  }
+  if (!names.empty()) parts.push_back(Join(names));
+  parts.insert(parts.end(), passed.begin(), passed.end());
+  if (parts.empty()) parts.emplace_back("nothing was compared");
+  for (const CheckEnding ending : {CheckEnding::kUnfinished, CheckEnding::kDoesNotApply}) {
+    for (const Unchecked& one : result.unchecked) {
+      if (one.ending == ending) unchecked.push_back(one.Words());
+    }
+  }
+  if (!unchecked.empty()) parts.push_back("not checked: " + Join(unchecked, ", and "));
+  return Join(parts, "; ");
+}
+
 }  // namespace
 
-void AddAudit(const TestRecord& test, const History& history, Judgement* judgement) {
-  if (test.audit.is_null()) return;
+std::optional<CheckResult> JudgeAudit(const RunFacts& facts) {
+  const Json& audit = facts.test.audit;
+  if (!audit.is_object()) return {};
   CheckResult result;
-  result.checker = "audit";
-  result.data = test.audit;
-  if (result.data.is_object()) result.data.erase("findings");
+  result.data = audit;
+  result.data.erase("findings");
+  result.data.erase("unchecked");
   // Beside another anomaly, the differences are most likely traces of the same bug.
-  const bool alone =
-      judgement->results.empty() || judgement->results[0].verdict != Verdict::kInvalid;
-  std::vector<std::string> parts;
-  for (const Json& finding : ListAt(test.audit, "findings")) {
-    const std::string name =
-        result.anomalies.emplace_back(AnomalyOfFinding(finding, history, alone)).name;
-    if (std::ranges::count(parts, name) == 0) parts.push_back(name);
+  const std::vector<CheckResult>& earlier = facts.earlier.results;
+  const bool alone = earlier.empty() || earlier[0].verdict != Verdict::kInvalid;
+  for (const Json& finding : ListAt(audit, "findings")) {
+    result.anomalies.push_back(AnomalyOfFinding(finding, facts.run.history, alone));
   }
   result.anomaly_count = result.anomalies.size();
-  if (!parts.empty()) parts = {Join(parts)};
-  const std::vector<std::string> passed = TextsOfAudit(test.audit, "passed");
-  std::vector<std::string> unchecked = TextsOfAudit(test.audit, "failed");
-  if (test.options.audit && (passed.empty() || !unchecked.empty())) {
+  for (const Json& one : ListAt(audit, "unchecked")) {
+    result.unchecked.push_back(UncheckedFromJson(one));
+  }
+  const std::vector<std::string> passed = TextsOfAudit(audit, "passed");
+  result.applies = !passed.empty();
+  if (facts.test.options.audit && result.ending() != CheckEnding::kProved) {
     result.verdict = Verdict::kUnknown;
   }
   // No model checks the answers of the workload api, so a store that hangs would pass unseen.
-  const bool no_model =
-      !judgement->results.empty() && judgement->results[0].checker == WorkloadFile::kRequests;
-  if (no_model && At(test.audit, "no_dump") == true) result.verdict = Verdict::kUnknown;
+  const bool no_model = facts.run.workload && facts.run.workload->HasRequests();
+  if (no_model && At(audit, "no_dump") == true) result.verdict = Verdict::kUnknown;
   if (result.anomaly_count > 0) result.verdict = Verdict::kInvalid;
-  std::ranges::copy(TextsOfAudit(test.audit, "not_offered"), std::back_inserter(unchecked));
-  parts.insert(parts.end(), passed.begin(), passed.end());
-  if (parts.empty()) parts.emplace_back("nothing was compared");
-  if (!unchecked.empty()) parts.push_back("not checked: " + Join(unchecked, ", and "));
-  result.reason = Join(parts, "; ");
-  judgement->verdict = std::max(judgement->verdict, result.verdict);
-  judgement->results.push_back(std::move(result));
+  result.reason = ReasonOfAudit(result, passed);
+  return result;
 }
 
 }  // namespace cleave

@@ -5,12 +5,12 @@
 #include <map>
 #include <set>
 
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/controller/judge/judge_points.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/nodes/crash_words.h"
 #include "harness/run/nodes/server_exit.h"
-#include "reports/html.h"
-#include "reports/suite/findings.h"
 
 namespace cleave {
 namespace {
@@ -127,6 +127,7 @@ std::optional<CheckResult> JudgeCrashes(const History& history) {
   result.checker = "crashes";
   std::map<std::string, uint64_t> crashed, killed, starved, explained;
   std::set<std::pair<std::string, std::string>> shown;
+  bool logged = false;
   for (const FaultEvent& event : history.faults()) {
     if (history.FunctionName(event.function) != "server-exit") continue;
     const Json exit = history.values().ToJson(event.value);
@@ -143,8 +144,12 @@ std::optional<CheckResult> JudgeCrashes(const History& history) {
     // Another message may be another bug, which a ticket for the first must not hide.
     const bool first =
         shown.emplace(ending, LogTemplate(MessageOfExit(exit, TextAt(exit, "log")))).second;
-    if (first && shown.size() <= kMostCrashesShown)
-      result.anomalies.push_back(CrashAnomaly(history, event, exit));
+    if (!first || shown.size() > kMostCrashesShown) continue;
+    Anomaly& anomaly = result.anomalies.emplace_back(CrashAnomaly(history, event, exit));
+    // The exit that follows a failure in the log has only the last word of a shutdown.
+    const std::string log = TextAt(exit, "log");
+    if (!log.empty()) anomaly.log_line = MessageOfExit(logged ? Json() : exit, log);
+    logged = logged || exit.contains("failure");
   }
   if (!crashed.empty()) {
     result.verdict = Verdict::kInvalid;

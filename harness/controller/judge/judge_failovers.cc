@@ -13,7 +13,7 @@
 namespace cleave {
 namespace {
 
-constexpr size_t kMostFailoverRows = 1000, kMostPrintedRows = 12;
+constexpr size_t kMostFailoverRows = 1000, kMostExceededLimits = 12;
 
 Json FailoverJson(const Failover& failover) {
   const auto ms = [](std::optional<int64_t> time) {
@@ -65,7 +65,7 @@ std::vector<Json> VainWaits(const History& history) {
 void HoldToLimits(const Failover& failover, bool same_leader, const TestOptions& options,
                   CheckResult* result) {
   const auto add = [&](const char* name, const std::string& what) {
-    if (++result->anomaly_count > kMostPrintedRows) return;
+    if (++result->anomaly_count > kMostExceededLimits) return;
     Anomaly& anomaly = result->anomalies.emplace_back();
     anomaly.name = name;
     anomaly.explanation =
@@ -91,8 +91,8 @@ void HoldToLimits(const Failover& failover, bool same_leader, const TestOptions&
 }
 
 /// Not set if the run knows no leader, and nothing else is worth a row.
-std::optional<CheckResult> JudgeFailovers(const History& history, const TestRecord& test,
-                                          bool nothing_lost) {
+std::optional<CheckResult> ResultOfFailovers(const History& history, const TestRecord& test,
+                                             bool nothing_lost) {
   const TestOptions& options = test.options;
   const Leaders leaders(history);
   const bool limits = options.max_rto > 0 || !options.max_rpo.empty();
@@ -149,21 +149,10 @@ std::optional<CheckResult> JudgeFailovers(const History& history, const TestReco
   return result;
 }
 
-/// A schedule that waits for a new leader is about the failover, so without one it tests nothing.
-std::optional<CheckResult> JudgeSchedule(const History& history, const TestRecord& test) {
-  const std::vector<Json> waits = VainWaits(history);
-  const bool cut_short = test.interrupted || (!test.violation.empty() && !test.options.keep_going);
-  if (waits.empty() || cut_short) return {};
-  CheckResult result;
-  result.checker = "schedule";
-  result.reason = NumberOf("step", waits.size()) + " waited in vain";
-  std::vector<std::string> texts;
-  for (const Json& wait : waits) {
-    texts.push_back(TextAt(wait, "waited"));
-    if (At(wait, "needed") == true) result.verdict = Verdict::kVacuous;
-  }
-  result.data["warning"] = Join(texts, "; ");
-  return result;
+/// A run that broke off has had no time for its failovers.
+void DoubtIfBrokenOff(const TestRecord& test, CheckResult* result) {
+  const bool broke_off = test.interrupted || !test.error.empty();
+  if (broke_off && result->verdict == Verdict::kVacuous) result->verdict = Verdict::kUnknown;
 }
 
 /// Whether the result has nothing against the store but elements that are lost.
@@ -184,32 +173,45 @@ LossLimit ParseLossLimit(const std::string& text) {
   throw UsageError("--max-rpo must be a number of writes (100) or a time (5s), not '" + text + "'");
 }
 
-void AddFailovers(const History& history, const TestRecord& test, Judgement* judgement) {
-  std::vector<CheckResult>& results = judgement->results;
-  if (history.operations().empty() || results.empty()) return;
-  const std::optional<CheckResult> failovers = JudgeFailovers(
-      history, test,
-      results[0].verdict == Verdict::kValid && judgement->verdict != Verdict::kInvalid);
-  const bool bounded =
-      !test.options.max_rpo.empty() && failovers && failovers->data.contains("lost-writes") &&
-      std::ranges::count(failovers->anomalies, "rpo-exceeded", &Anomaly::name) == 0;
-  if (bounded && OnlyLosesElements(results[0])) {
-    results[0].verdict = Verdict::kValid;
-    results[0].reason += ", which --max-rpo accepts";
-    results[0].anomalies.clear();
-    results[0].anomaly_count = 0;
-    judgement->proven = "no failover lost more than --max-rpo " + test.options.max_rpo;
-    judgement->verdict = std::ranges::max(results, {}, &CheckResult::verdict).verdict;
+std::optional<CheckResult> JudgeFailovers(const RunFacts& facts) {
+  const std::vector<CheckResult>& earlier = facts.earlier.results;
+  if (facts.run.history.operations().empty() || earlier.empty()) return {};
+  const bool nothing_lost =
+      earlier[0].verdict == Verdict::kValid && WorstOf(earlier) != Verdict::kInvalid;
+  std::optional<CheckResult> result =
+      ResultOfFailovers(facts.run.history, facts.test, nothing_lost);
+  if (result) DoubtIfBrokenOff(facts.test, &*result);
+  return result;
+}
+
+void AcceptBoundedLosses(const RunFacts& facts, const CheckResult& failovers, Judgement* earlier) {
+  const std::string& limit = facts.test.options.max_rpo;
+  const bool bounded = !limit.empty() && failovers.data.contains("lost-writes") &&
+                       std::ranges::count(failovers.anomalies, "rpo-exceeded", &Anomaly::name) == 0;
+  CheckResult& first = earlier->results.front();
+  if (!bounded || !OnlyLosesElements(first)) return;
+  first.verdict = Verdict::kValid;
+  first.reason += ", which --max-rpo accepts";
+  first.anomalies.clear();
+  first.anomaly_count = 0;
+  earlier->proven = "no failover lost more than --max-rpo " + limit;
+}
+
+std::optional<CheckResult> JudgeSchedule(const RunFacts& facts) {
+  const TestRecord& test = facts.test;
+  const std::vector<Json> waits = VainWaits(facts.run.history);
+  const bool cut_short = test.interrupted || (!test.violation.empty() && !test.options.keep_going);
+  if (waits.empty() || cut_short || facts.run.history.operations().empty()) return {};
+  CheckResult result;
+  result.reason = NumberOf("step", waits.size()) + " waited in vain";
+  std::vector<std::string> texts;
+  for (const Json& wait : waits) {
+    texts.push_back(TextAt(wait, "waited"));
+    if (At(wait, "needed") == true) result.verdict = Verdict::kVacuous;
   }
-  for (const auto& result : {failovers, JudgeSchedule(history, test)}) {
-    if (!result) continue;
-    results.push_back(*result);
-    // A run that broke off has had no time for its failovers.
-    if (result->verdict == Verdict::kVacuous && (test.interrupted || !test.error.empty())) {
-      results.back().verdict = Verdict::kUnknown;
-    }
-    judgement->verdict = std::max(judgement->verdict, results.back().verdict);
-  }
+  result.data["warning"] = Join(texts, "; ");
+  DoubtIfBrokenOff(test, &result);
+  return result;
 }
 
 void SetFailoverLimits(const std::string& rto, const std::string& rpo, bool as_run,
@@ -229,42 +231,10 @@ Json WithFailoverTable(const RecordedRun& run, Json results) {
       !FailoverData(results).is_null()) {
     return results;
   }
-  const auto result = JudgeFailovers(run.history, *run.test, TextAt(results, "verdict") == "valid");
+  const auto result =
+      ResultOfFailovers(run.history, *run.test, TextAt(results, "verdict") == "valid");
   if (result) results["checkers"].push_back(ToJson(*result, run.history));
   return results;
-}
-
-std::string FailoverText(const CheckResult& result) {
-  if (result.checker != "failovers" && result.checker != "schedule") return "";
-  const std::string warning = TextAt(result.data, "warning");
-  std::string text = warning.empty() ? "" : "    warning: " + warning + "\n";
-  const Json& rows = ListAt(result.data, "rows");
-  if (rows.empty()) return text;
-  // It fits 80 columns. A line that began with more blanks would count as evidence on a terminal.
-  std::vector<Row> lines = {
-      {"cause of", "", "writes", "reads", "acknowledged", "two", "back"},
-      {"failover", "leader", "down", "down", "writes lost", "leaders", "after"}};
-  for (size_t i = 0; i < std::min(rows.size(), kMostPrintedRows); ++i) {
-    lines.push_back(FailoverCells(rows[i]));
-  }
-  const auto width = [](const std::string& cell) {
-    return static_cast<size_t>(
-        std::ranges::count_if(cell, [](char c) { return (c & 0xC0) != 0x80; }));
-  };
-  std::vector<size_t> widths(lines[0].size());
-  for (const Row& line : lines) {
-    for (size_t i = 0; i < line.size(); ++i) widths[i] = std::max(widths[i], width(line[i]));
-  }
-  for (const Row& line : lines) {
-    text += "  ";
-    for (size_t i = 0; i < line.size(); ++i) {
-      text += "  " + Printable(line[i]);
-      text += i + 1 < line.size() ? std::string(widths[i] - width(line[i]), ' ') : "\n";
-    }
-  }
-  if (rows.size() <= kMostPrintedRows) return text;
-  return text + "    and " + std::to_string(rows.size() - kMostPrintedRows) +
-         " more in the report\n";
 }
 
 }  // namespace cleave

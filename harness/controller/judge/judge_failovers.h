@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "harness/controller/judge/judge.h"
+#include "harness/controller/judge/run_checks.h"
 
 namespace cleave {
 
@@ -15,9 +15,12 @@ struct LossLimit {
 /// "100" is a number of writes, and "5s" a time. Throws UsageError.
 LossLimit ParseLossLimit(const std::string& text);
 
-/// Adds each result that has something to say. With --max-rpo, lost writes within that limit no
-/// longer make the first result invalid.
-void AddFailovers(const History& history, const TestRecord& test, Judgement* judgement);
+std::optional<CheckResult> JudgeFailovers(const RunFacts& facts);
+/// With --max-rpo, lost writes within that limit no longer make the first result invalid.
+void AcceptBoundedLosses(const RunFacts& facts, const CheckResult& failovers, Judgement* earlier);
+
+/// A schedule that waits for a new leader is about the failover, so without one it tests nothing.
+std::optional<CheckResult> JudgeSchedule(const RunFacts& facts);
 
 /// Replaces the limits that the run was given, where a text is not empty. Throws UsageError, also
 /// if the run is not judged `as_run`.
@@ -26,8 +29,5 @@ void SetFailoverLimits(const std::string& rto, const std::string& rpo, bool as_r
 
 /// The results of a version that knew no failovers, with their table. No verdict changes.
 Json WithFailoverTable(const RecordedRun& run, Json results);
-
-/// The warning and the table of such a result, for a terminal; "" for other results.
-std::string FailoverText(const CheckResult& result);
 
 }  // namespace cleave

@@ -34,8 +34,8 @@ Verdict VerdictOnLoss(const std::string& limit, const std::string& pause,
   test.options.max_rpo = limit;
   Judgement judgement;
   judgement.verdict = judgement.results.emplace_back().verdict = Verdict::kInvalid;
-  AddFailovers(ParseNotation(text), test, &judgement);
-  return judgement.results.at(1).verdict;
+  const RecordedRun run = {"", ParseNotation(text), test, Json()};
+  return JudgeFailovers({run, test, Judges(), judgement}).value_or(CheckResult()).verdict;
 }
 
 TEST(LossLimit, ATimeCountsFromTheOldestLostWriteToTheFailover) {

@@ -4,10 +4,13 @@
 #include <algorithm>
 
 #include "harness/base/words.h"
+#include "harness/controller/judge/judge_crashes.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
 namespace {
+
+constexpr char kHiddenNodes[] = "any nodes behind the addresses of --connect";
 
 std::string RecoveredWords(const Recovery& recovery) {
   std::string text = recovery.silent.empty() && recovery.sees_nodes ? "every node" : "the store";
@@ -20,20 +23,23 @@ std::string RecoveredWords(const Recovery& recovery) {
     text += "; final reads covered " + share + Grouped(recovery.keys) + " keys";
   }
   std::vector<std::string> unchecked = recovery.unchecked;
-  if (!recovery.sees_nodes) unchecked.emplace_back("any nodes behind the addresses of --connect");
+  if (!recovery.sees_nodes) unchecked.emplace_back(kHiddenNodes);
   return text + (unchecked.empty() ? "" : "; not checked: " + Join(unchecked, ", and "));
 }
 
-}  // namespace
-
-CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
+/// `failed`: the run itself has.
+CheckResult ResultOfRecovery(const Recovery& recovery, bool failed) {
   CheckResult result;
-  result.checker = "recovery";
   const std::string time = Duration(recovery.waited);
   const std::string& keys = recovery.unreadable.empty() ? recovery.unwritable : recovery.unreadable;
   if (recovery.missing.empty() && keys.empty()) {
     if (!recovery.untested.empty()) result.verdict = Verdict::kVacuous;
     result.reason = recovery.untested.empty() ? RecoveredWords(recovery) : recovery.untested;
+    result.unchecked = recovery.left_out;
+    if (!recovery.sees_nodes) {
+      result.unchecked.push_back(
+          {CheckEnding::kDoesNotApply, kHiddenNodes, "a load balancer can hide a dead node"});
+    }
     return result;
   }
   std::vector<std::string> nodes, excuses;
@@ -65,6 +71,23 @@ CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
                                 .detail = {{"node", node}}});
   }
   return result;
+}
+
+}  // namespace
+
+std::optional<CheckResult> JudgeRecovery(const RunFacts& facts) {
+  const Recovery& recovery = facts.test.recovery;
+  if (recovery.waited < 0 && recovery.untested.empty()) return {};
+  CheckResult result = ResultOfRecovery(recovery, !facts.test.error.empty());
+  ExplainMissingNodes(facts.run.history, &result);
+  return result;
+}
+
+std::string HeadlineOfRecovery(const CheckResult& result) {
+  if (result.anomalies.empty()) return "";
+  const Anomaly& first = result.anomalies.front();
+  const bool explained = first.detail.contains("failed-starts") || first.detail.contains("point");
+  return "did not recover" + (explained ? ": " + WhatHappened(first.explanation) : "");
 }
 
 }  // namespace cleave

@@ -1,13 +1,13 @@
 // Judges whether every node served again once all faults had been healed.
 #pragma once
 
-#include "harness/history/verdict.h"
-#include "harness/run/record/test_record.h"
+#include "harness/controller/judge/run_checks.h"
 
 namespace cleave {
 
 /// Invalid if a node did not serve again in time. Unknown if something else than the store may have
-/// kept it from that: a fault that could not be healed, or the run itself `failed`.
-CheckResult JudgeRecovery(const Recovery& recovery, bool failed);
+/// kept it from that: a fault that could not be healed, or a failure of the run itself.
+std::optional<CheckResult> JudgeRecovery(const RunFacts& facts);
+std::string HeadlineOfRecovery(const CheckResult& result);
 
 }  // namespace cleave

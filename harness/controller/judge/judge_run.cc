@@ -2,32 +2,89 @@
 #include "harness/controller/judge/judge_run.h"
 
 #include <algorithm>
+#include <fstream>
 
 #include "checkers/run/lost_keys.h"
 #include "checkers/run/torn_values.h"
-#include "harness/controller/judge/judge_crashes.h"
-#include "harness/controller/judge/judge_points.h"
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "targets/user/borrowed/borrowed_clients.h"
+#include "workloads/own/api/requests.h"
 
 namespace cleave {
+namespace {
 
-void AddRunChecks(const History& history, Judgement* judgement, bool own_workload) {
-  for (CheckResult& result : judgement->results) {
-    if (result.checker == "recovery") ExplainMissingNodes(history, &result);
-  }
-  // It comes first, because it explains why the other checkers find a value that nobody wrote.
-  if (const auto torn = FindTornValues(history)) {
-    judgement->results.insert(judgement->results.begin(), *torn);
-    judgement->verdict = Verdict::kInvalid;
-  }
-  std::optional<CheckResult> lost = own_workload ? std::nullopt : FindLostKeys(history);
+CheckResult PlainResult(Verdict verdict, const std::string& reason) {
+  CheckResult result;
+  result.verdict = verdict;
+  result.reason = reason;
+  return result;
+}
+
+}  // namespace
+
+std::optional<CheckResult> CompareWithOnline(const RunFacts& facts) {
+  const std::vector<CheckResult>& results = facts.earlier.results;
+  if (facts.judges.violation.empty() || WorstOf(results) == Verdict::kInvalid) return {};
+  // A violation contradicts a valid verdict: unknown. An undecided history is invalid, because a
+  // part of it is.
+  const bool valid = results.empty() || results.front().verdict == Verdict::kValid;
+  return PlainResult(valid ? Verdict::kUnknown : Verdict::kInvalid,
+                     "during the run: " + facts.judges.violation);
+}
+
+std::optional<CheckResult> JudgeEnvironment(const RunFacts& facts) {
+  if (facts.test.error.empty()) return {};
+  return PlainResult(Verdict::kUnknown, facts.test.error);
+}
+
+std::optional<CheckResult> JudgeInterruption(const RunFacts& facts) {
+  if (!facts.test.interrupted) return {};
+  return PlainResult(Verdict::kUnknown, "the run did not go to its end");
+}
+
+std::optional<CheckResult> JudgeTornValues(const RunFacts& facts) {
+  return FindTornValues(facts.run.history);
+}
+
+std::optional<CheckResult> JudgeLostKeys(const RunFacts& facts) {
+  if (facts.run.workload) return {};  // A user's workload may remove keys on purpose.
+  std::optional<CheckResult> lost = FindLostKeys(facts.run.history);
   // Other anomalies, such as lost updates, would show up again under this name.
-  const bool clean = !own_workload && judgement->verdict != Verdict::kInvalid;
-  if (clean && !lost) lost = FindLostLastWrites(history);
-  for (const auto& result : {lost, JudgeCrashes(history), SummarizePoints(history)}) {
-    if (!result) continue;
-    judgement->results.push_back(*result);
-    judgement->verdict = std::max(judgement->verdict, result->verdict);
+  if (lost || WorstOf(facts.earlier.results) == Verdict::kInvalid) return lost;
+  return FindLostLastWrites(facts.run.history);
+}
+
+std::optional<CheckResult> JudgeRequestsBeside(const RunFacts& facts) {
+  const std::filesystem::path file = facts.run.directory / kBesideHistory;
+  if (!exists(file)) return {};
+  // A run may end before its first request, and then the file has no event.
+  const bool empty = std::ifstream(file).peek() != '{';
+  return JudgeRequests(empty ? History() : ReadHistory(file));
+}
+
+std::optional<CheckResult> JudgeRefusedFunctions(const RunFacts& facts) {
+  CheckResult result;
+  std::vector<std::string> names;
+  for (const Json& name :
+       ListAt(At(facts.test.target_description, kRefusedByServer), "functions")) {
+    if (!name.is_string()) continue;
+    // A user's workload may call it all the same.
+    if (std::ranges::count(facts.test.functions, name.get<std::string>()) > 0) continue;
+    names.push_back(name);
+    result.unchecked.push_back({CheckEnding::kDoesNotApply, name, "the server refuses it"});
   }
+  if (names.empty()) return {};
+  result.applies = false;
+  result.reason = "the server refuses " + Join(names);
+  return result;
+}
+
+std::string HeadlineOfRefusals(const CheckResult& result) {
+  std::vector<std::string> names;
+  names.reserve(result.unchecked.size());
+  for (const Unchecked& function : result.unchecked) names.push_back(function.subject);
+  return "not checked: " + Join(names);
 }
 
 }  // namespace cleave

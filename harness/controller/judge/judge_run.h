@@ -1,12 +1,25 @@
-// The checks that every run of Cleave gets, whatever its workload and its promise.
+// The small checks of a run: see run_checks.h.
 #pragma once
 
-#include "harness/controller/judge/judge.h"
+#include "harness/controller/judge/run_checks.h"
 
 namespace cleave {
 
-/// Adds the results about lost keys and about crashes, if they have something to say. A user's
-/// workload may remove keys on purpose.
-void AddRunChecks(const History& history, Judgement* judgement, bool own_workload = false);
+/// Has a result if the online checker found a violation, but the whole history is not invalid.
+std::optional<CheckResult> CompareWithOnline(const RunFacts& facts);
+
+/// A run that failed or was interrupted is never valid, whatever its history shows.
+std::optional<CheckResult> JudgeEnvironment(const RunFacts& facts);
+std::optional<CheckResult> JudgeInterruption(const RunFacts& facts);
+
+std::optional<CheckResult> JudgeTornValues(const RunFacts& facts);
+std::optional<CheckResult> JudgeLostKeys(const RunFacts& facts);
+
+/// The requests of --beside.
+std::optional<CheckResult> JudgeRequestsBeside(const RunFacts& facts);
+
+/// Names the functions that the run left out, because the server refuses them.
+std::optional<CheckResult> JudgeRefusedFunctions(const RunFacts& facts);
+std::string HeadlineOfRefusals(const CheckResult& result);
 
 }  // namespace cleave

@@ -11,11 +11,21 @@
 namespace cleave {
 namespace {
 
-Verdict OfFinalReads(const std::string& before, const std::string& reads) {
+/// The verdict of a run whose checker has given this one.
+Verdict OfRun(History history, const TestRecord& test = {}, Verdict checked = Verdict::kValid) {
   Judgement judgement;
-  AddRunChecks(ParseNotation(before + R"( | nemesis: info phase {"phase":"final"} | )" + reads),
-               &judgement);
+  judgement.results.push_back({.checker = "first",
+                               .verdict = checked,
+                               .reason = "",
+                               .anomalies = {},
+                               .data = {},
+                               .judged_data = true});
+  AddChecksOfRun({"", std::move(history), test, Json()}, {}, &judgement);
   return judgement.verdict;
+}
+
+Verdict OfFinalReads(const std::string& before, const std::string& reads) {
+  return OfRun(ParseNotation(before + R"( | nemesis: info phase {"phase":"final"} | )" + reads));
 }
 
 TEST(LostKeys, AKeyIsLostIfEveryFinalReadMissesAnOldAcknowledgedWrite) {
@@ -51,9 +61,7 @@ TEST(LostKeys, AKeyThatMayHaveBeenDeletedIsNotLost) {
 {"process":1,"type":"invoke","f":"read","key":"k","value":null,"time":9000000000}
 {"process":1,"type":"ok","f":"read","key":"k","value":null,"time":9000000001}
 )";
-    Judgement judgement;
-    AddRunChecks(ReadHistoryText(history, "history.jsonl"), &judgement);
-    return judgement.verdict;
+    return OfRun(ReadHistoryText(history, "history.jsonl"));
   };
   EXPECT_EQ(verdict("ok"), Verdict::kValid);
   EXPECT_EQ(verdict("info"), Verdict::kValid);
@@ -62,10 +70,11 @@ TEST(LostKeys, AKeyThatMayHaveBeenDeletedIsNotLost) {
 
 TEST(LostAgent, MakesEveryVerdictUnknownButAViolation) {
   for (const Verdict before : {Verdict::kValid, Verdict::kVacuous, Verdict::kInvalid}) {
-    Judgement judgement;
-    judgement.verdict = before;
-    AddEnd({"the connection ended", false, {}, kMachineLost}, &judgement);
-    EXPECT_EQ(judgement.verdict, before == Verdict::kInvalid ? before : Verdict::kUnknown);
+    TestRecord test;
+    test.error = "the connection ended";
+    test.error_cause = kMachineLost;
+    EXPECT_EQ(OfRun(History(), test, before),
+              before == Verdict::kInvalid ? before : Verdict::kUnknown);
   }
 }
 

@@ -39,27 +39,32 @@ UnmodelledUses ReadUnmodelled(const std::filesystem::path& run_directory) {
 
 }  // namespace
 
-void AddUnmodelled(const std::filesystem::path& run_directory, Judgement* judgement) {
-  const UnmodelledUses uses = ReadUnmodelled(run_directory);
-  if (uses.nodes.empty()) return;
+std::optional<CheckResult> JudgeUnmodelled(const RunFacts& facts) {
+  const UnmodelledUses uses = ReadUnmodelled(facts.run.directory);
+  if (uses.nodes.empty()) return {};
   CheckResult model;
-  model.checker = "fault-model";
   for (const auto& [text, nodes] : uses.nodes) {
     model.reason += model.reason.empty() ? "not modelled on " : "; on ";
-    model.reason += Join(std::vector<std::string>(nodes.begin(), nodes.end())) + ": " + text;
+    const std::string names = Join(std::vector<std::string>(nodes.begin(), nodes.end()));
+    model.reason += names + ": " + text;
+    model.unchecked.push_back({CheckEnding::kDoesNotApply, "a call on " + names, text});
   }
-  if (uses.excuse && judgement->verdict == Verdict::kInvalid) {
-    model.verdict = judgement->verdict = Verdict::kUnknown;
-    for (CheckResult& result : judgement->results) {
-      if (result.verdict != Verdict::kInvalid) continue;
-      result.verdict = Verdict::kUnknown;
-      result.reason = "the store may not be to blame, see fault-model: " + result.reason;
-      for (Anomaly& anomaly : result.anomalies) {
-        anomaly.explanation.insert(0, "The store may not be to blame (" + model.reason + "). ");
-      }
+  if (uses.excuse && WorstOf(facts.earlier.results) == Verdict::kInvalid) {
+    model.verdict = Verdict::kUnknown;
+  }
+  return model;
+}
+
+void ExcuseUnmodelled(const RunFacts&, const CheckResult& model, Judgement* earlier) {
+  if (model.verdict == Verdict::kValid) return;
+  for (CheckResult& result : earlier->results) {
+    if (result.verdict != Verdict::kInvalid) continue;
+    result.verdict = Verdict::kUnknown;
+    result.reason = "the store may not be to blame, see fault-model: " + result.reason;
+    for (Anomaly& anomaly : result.anomalies) {
+      anomaly.explanation.insert(0, "The store may not be to blame (" + model.reason + "). ");
     }
   }
-  judgement->results.push_back(std::move(model));
 }
 
 }  // namespace cleave

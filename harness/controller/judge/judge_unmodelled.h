@@ -2,14 +2,16 @@
 // model: see harness/cluster/calls/unmodelled.h.
 #pragma once
 
-#include <filesystem>
-
-#include "harness/controller/judge/judge.h"
+#include "harness/controller/judge/run_checks.h"
 
 namespace cleave {
 
-/// Adds the result "fault-model" if a node of the run has used such calls. If one of them may break
-/// a correct store, invalid results become unknown, and keep their anomalies. To be called last.
-void AddUnmodelled(const std::filesystem::path& run_directory, Judgement* judgement);
+inline constexpr char kFaultModel[] = "fault-model";
+
+/// Has a result if a node of the run has used such calls. It is unknown if the run is invalid, and
+/// one of them may break a correct store.
+std::optional<CheckResult> JudgeUnmodelled(const RunFacts& facts);
+/// Then invalid results become unknown, and keep their anomalies.
+void ExcuseUnmodelled(const RunFacts& facts, const CheckResult& model, Judgement* earlier);
 
 }  // namespace cleave

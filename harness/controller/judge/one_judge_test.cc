@@ -45,6 +45,39 @@ TEST(ErrorCause, IsReadFromTheTextOnlyWhereItWasNotRecorded) {
   EXPECT_EQ(TestRecordFromJson(test)->error_cause, kSetupFailed);
 }
 
+TEST(OlderRecord, GetsAsDataWhatItHasOnlyInSentences) {
+  const Json stored = ParseJson(R"json({"options": {"target": "raft"},
+      "violation": "stale-read of key k at event 3",
+      "recovery": {"unchecked": ["writes, because it makes none"]},
+      "audit": {"failed": ["the data of n3 (it exited (twice))"],
+                "findings": [{"name": "corrupt", "explanation": "Bad.\npage 7\nmore"}]}})json");
+  const TestRecord test = TestRecordFromJson(stored).value_or(TestRecord());
+  EXPECT_EQ(test.early.name, "stale-read");
+  EXPECT_EQ(test.early.event, 3);
+  EXPECT_THAT(test.recovery.left_out, testing::ElementsAre(Unchecked{CheckEnding::kDoesNotApply,
+                                                                     "writes", "it makes none"}));
+  EXPECT_EQ(UncheckedFromJson(test.audit["unchecked"][0]),
+            (Unchecked{CheckEnding::kUnfinished, "the data of n3", "it exited (twice)"}));
+  EXPECT_EQ(test.audit["findings"][0]["log_line"], "page 7");
+}
+
+TEST_F(OneJudge, ARefusedFunctionIsNamedInTheHeadlineAndInTheResults) {
+  const Judgement judgement = Judged(
+      ParseJson(R"({"target": {"description": {"refused_by_server": {"functions": ["cas"]}}}})"));
+  EXPECT_THAT(Summary(judgement, History()),
+              testing::StartsWith("VALID (promised: linearizable), not checked: cas\n"));
+  EXPECT_EQ(DumpJson(ResultsJson(judgement, History())["unchecked"]),
+            R"([{"check":"functions","ending":"does-not-apply","subject":"cas",)"
+            R"("cause":"the server refuses it"}])");
+}
+
+TEST_F(OneJudge, ACheckThatCouldNotFinishSaysWhy) {
+  const Json results = ResultsJson(Judged({{"interrupted", true}}), History());
+  EXPECT_EQ(results["checkers"][0]["ending"], "proved");
+  EXPECT_EQ(results["checkers"][1]["ending"], "unfinished");
+  EXPECT_EQ(results["unchecked"][0]["cause"], "the run did not go to its end");
+}
+
 TEST(AnomalyKind, IsAKeyOfTheResults) {
   const auto kind = [](const char* checker, const char* notation) {
     const History history = ParseNotation(notation);

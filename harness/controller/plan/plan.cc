@@ -278,6 +278,7 @@ Plan MakePlan(const TestOptions& options_given) {
   plan.options = options;
   source.require(options);
   plan.workload = source.make(options);
+  plan.promise_named = !options.consistency.empty();
   plan.options.consistency = RequireFit(*plan.target, options, plan.workload);
   RequireBug(*plan.target, options.bug);
   RequireFlags(*plan.target, options.target_flags, source.settings);

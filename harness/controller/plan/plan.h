@@ -42,6 +42,7 @@ struct Plan {
   std::shared_ptr<const ClusterFile> machines = nullptr;
   WayBack way_back = {};  // RunPlan sets it
   const Outside* outside = nullptr;  // RunPlan sets it
+  bool promise_named = false;        // by --consistency, and not by the target
 };
 
 /// Finds a target by its name in the registry, or reads it from a JSON file (see IsTargetFile).

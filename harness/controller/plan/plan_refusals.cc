@@ -9,11 +9,9 @@
 namespace cleave {
 namespace {
 
-/// The command was written before the plan filled in the target's promise.
 bool UserNamedPromise(const Plan& plan, const Json& description) {
   const Json promises = description.value("promises", Json());
-  return std::ranges::count(plan.options.command, "--consistency") > 0 || promises.is_string() ||
-         promises.contains(plan.workload.interface);
+  return plan.promise_named || promises.is_string() || promises.contains(plan.workload.interface);
 }
 
 /// Returns what is to be said about the promise; "" if the refusals do not touch it.

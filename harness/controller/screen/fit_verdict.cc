@@ -1,4 +1,4 @@
-// See fit_verdict.h. The indentation of a line says what it is.
+// See fit_verdict.h.
 #include "harness/controller/screen/fit_verdict.h"
 
 #include <sys/ioctl.h>
@@ -23,20 +23,13 @@ using ScreenLines = std::vector<std::string>;
 
 constexpr size_t kRowsBelowVerdict = 4;  // the note, the report's path on two rows, and the prompt
 
-ScreenLines LinesOfSummary(const std::string& summary) {
-  ScreenLines lines;
-  std::istringstream text(summary);
-  for (std::string line; std::getline(text, line);) lines.push_back(line);
-  return lines;
-}
-
-bool IsEvidenceLine(const std::string& line) { return line.starts_with("      "); }
+bool IsEvidenceLine(const SummaryLine& line) { return line.role == SummaryLine::kEvidence; }
 
 /// The rows of the screen. A line that needs more than `most` of them loses its end.
-ScreenLines ScreenRows(const ScreenLines& lines, size_t columns, size_t most) {
+ScreenLines ScreenRows(const SummaryLines& lines, size_t columns, size_t most) {
   ScreenLines rows;
-  for (const std::string& line : lines) {
-    std::istringstream wrapped(Wrapped(line, 2, columns - 2));  // room for " …"
+  for (const SummaryLine& line : lines) {
+    std::istringstream wrapped(Wrapped(line.text, 2, columns - 2));  // room for " …"
     size_t count = 0;
     for (std::string row; std::getline(wrapped, row);) {
       if (count++ == most) {
@@ -50,7 +43,7 @@ ScreenLines ScreenRows(const ScreenLines& lines, size_t columns, size_t most) {
 }
 
 /// Removes the evidence of the last anomaly that has any, unless that is the first one.
-bool DropLaterEvidence(ScreenLines* lines) {
+bool DropLaterEvidence(SummaryLines* lines) {
   const auto last = std::find_if(lines->rbegin(), lines->rend(), IsEvidenceLine);
   const auto anomaly = std::find_if_not(last, lines->rend(), IsEvidenceLine);
   if (std::none_of(anomaly, lines->rend(), IsEvidenceLine)) return false;
@@ -59,34 +52,28 @@ bool DropLaterEvidence(ScreenLines* lines) {
 }
 
 /// Removes the last row of the table of failovers, if it has more than three.
-bool DropLastFailover(ScreenLines* lines) {
-  constexpr std::ptrdiff_t kHeadAndRows = 5;
-  const auto head = std::ranges::find_if(
-      *lines, [](const std::string& line) { return line.starts_with("    cause of  "); });
-  const auto end = std::find_if(head, lines->end(), [](const std::string& line) {
-    return line.find("  ", line.find_first_not_of(' ')) == std::string::npos;
-  });
-  if (end - head <= kHeadAndRows) return false;
-  const bool counted = end != lines->end() && end->starts_with("    and ");
-  lines->erase(end - 1, counted ? end + 1 : end);
+bool DropLastFailover(SummaryLines* lines) {
+  constexpr std::ptrdiff_t kFewestRows = 3;
+  const auto rows = std::ranges::count(*lines, SummaryLine::kFailover, &SummaryLine::role);
+  if (rows <= kFewestRows) return false;
+  lines->erase(std::ranges::find(*lines, SummaryLine::kFailover, &SummaryLine::role) + rows - 1);
+  std::erase_if(*lines, [](const auto& line) { return line.role == SummaryLine::kMoreFailovers; });
   return true;
 }
 
 /// Replaces more of the middle of the first evidence by "…". Its two ends say the most: a log ends
 /// with the crash, and a list of operations with the impossible one.
-bool ThinFirstEvidence(ScreenLines* lines) {
+bool ThinFirstEvidence(SummaryLines* lines) {
   const auto begin = std::find_if(lines->begin(), lines->end(), IsEvidenceLine);
   const auto count = std::find_if_not(begin, lines->end(), IsEvidenceLine) - begin;
   if (count < 2) return false;
-  *lines->erase(begin + (count - 2) / 2) = "      …";
+  lines->erase(begin + (count - 2) / 2)->text = "      …";
   return true;
 }
 
 }  // namespace
 
-std::string FitVerdict(const std::string& summary, const std::string& rest, size_t columns,
-                       size_t rows) {
-  ScreenLines lines = LinesOfSummary(summary);
+std::string FitVerdict(SummaryLines lines, const std::string& rest, size_t columns, size_t rows) {
   const ScreenLines whole = ScreenRows(lines, columns, SIZE_MAX);
   ScreenLines shown = whole;
   for (size_t most = SIZE_MAX; shown.size() + kRowsBelowVerdict > rows && most > 1;) {
@@ -103,43 +90,34 @@ std::string FitVerdict(const std::string& summary, const std::string& rest, size
   return fitted;
 }
 
-std::string FoldPassedChecks(const std::string& summary) {
-  const ScreenLines lines = LinesOfSummary(summary);
-  bool keep = summary.starts_with("VALID");
-  std::string text;
+SummaryLines FoldPassedChecks(SummaryLines lines) {
   std::vector<std::string> passed;
-  for (auto line = lines.begin(); line != lines.end(); ++line) {
-    const size_t colon = line->find(": ");
-    const bool valid = line->starts_with("  ") && !line->starts_with("   ") &&
-                       colon != std::string::npos &&
-                       (*line + " (").compare(colon, 9, ": valid (") == 0;
-    const bool has_notes = line + 1 != lines.end() && line[1].starts_with("    ");
-    const bool partial = line->find("not checked") != std::string::npos ||
-                         line->find("nothing was") != std::string::npos;
-    if (valid && !std::exchange(keep, false) && !has_notes && !partial) {
-      passed.push_back(line->substr(2, colon - 2));
-    } else {
-      text += *line + "\n";
-    }
+  for (const SummaryLine& line : lines) {
+    if (line.role == SummaryLine::kPassedCheck) passed.push_back(line.check);
   }
-  return passed.size() < 2 ? summary : text + "  passed checks: " + Join(passed) + "\n";
+  if (passed.size() < 2) return lines;
+  std::erase_if(lines, [](const auto& line) { return line.role == SummaryLine::kPassedCheck; });
+  lines.push_back({SummaryLine::kPlain, "  passed checks: " + Join(passed)});
+  return lines;
 }
 
-void PrintVerdict(const std::string& summary, const std::string& rest, const std::string& prefix,
-                  const std::string& commands) {
+void PrintVerdict(const Judgement& judgement, const History& history, const std::string& rest,
+                  const std::string& prefix, const std::string& commands) {
   winsize size{};
   if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col < 40) {
-    std::cout << prefix << summary << commands << std::flush;
+    std::cout << prefix << Summary(judgement, history) << commands << std::flush;
     return;
   }
   // In a low window, scrolling is better than a verdict without evidence.
   size_t rows = std::max<size_t>(size.ws_row, 24);
-  for (const std::string& line : LinesOfSummary(commands)) {
+  std::istringstream command_lines(commands);
+  for (std::string line; std::getline(command_lines, line);) {
     rows -= std::min<size_t>(line.size() / size.ws_col + 1, 2);
   }
-  const std::string text =
-      FitVerdict(prefix + FoldPassedChecks(summary), rest, size.ws_col, rows) + commands;
-  const std::string word = summary.substr(0, summary.find_first_of(" :\n"));
+  SummaryLines lines = FoldPassedChecks(LinesOfSummary(judgement, history));
+  lines.front().text.insert(0, prefix);
+  const std::string text = FitVerdict(std::move(lines), rest, size.ws_col, rows) + commands;
+  const std::string word = WordOfVerdict(judgement.verdict);
   // Wrapping only adds to the prefix, or takes single blanks from it.
   const size_t at = text.find(word, prefix.empty() ? 0 : prefix.size() - 2);
   if (at == std::string::npos || !EnvironmentVariable("NO_COLOR").empty() ||
@@ -148,7 +126,9 @@ void PrintVerdict(const std::string& summary, const std::string& rest, const std
     return;
   }
   // std::cout escapes control characters, so the colour goes past it.
-  const char* colour = word == "VALID" ? "32" : word == "INVALID" ? "31" : "33";
+  const char* colour = judgement.verdict == Verdict::kValid     ? "32"
+                       : judgement.verdict == Verdict::kInvalid ? "31"
+                                                                : "33";
   std::cout << text.substr(0, at) << std::flush;
   std::printf("\033[1;%sm%s\033[0m", colour, word.c_str());
   std::cout << text.substr(at + word.size()) << std::flush;

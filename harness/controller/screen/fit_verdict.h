@@ -3,22 +3,21 @@
 
 #include <string>
 
+#include "harness/controller/screen/summary.h"
+
 namespace cleave {
 
 /// Wraps a Summary, and leaves out evidence until a report's path and a prompt fit below it. The
 /// lines of checkers and anomalies stay. If anything is left out, a last line points to `rest`.
-std::string FitVerdict(const std::string& summary, const std::string& rest, size_t columns,
-                       size_t rows);
+std::string FitVerdict(SummaryLines lines, const std::string& rest, size_t columns, size_t rows);
 
-/// Replaces the lines of the checks that passed by one line with their names. A valid verdict keeps
-/// the line of its first check, which says what was shown. So does a check that has notes, or that
-/// says what it has not checked.
-std::string FoldPassedChecks(const std::string& summary);
+/// Replaces the lines of the checks that passed by one line with their names.
+SummaryLines FoldPassedChecks(SummaryLines lines);
 
 /// Prints a Summary behind `prefix`. A terminal that knows its size gets it folded and fitted, and
 /// the verdict in colour unless NO_COLOR is set. A file or a pipe gets all of it, plain. The lines
 /// of `commands` follow whole and unwrapped, so that they can be copied.
-void PrintVerdict(const std::string& summary, const std::string& rest,
+void PrintVerdict(const Judgement& judgement, const History& history, const std::string& rest,
                   const std::string& prefix = "", const std::string& commands = "");
 
 }  // namespace cleave

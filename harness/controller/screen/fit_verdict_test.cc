@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include <algorithm>
+#include <sstream>
 
 namespace cleave {
 namespace {
@@ -14,28 +15,46 @@ std::string EvidenceLines(const std::string& word, int count) {
   return text;
 }
 
+/// Here six blanks mark the evidence.
+std::string Fitted(const std::string& summary, const std::string& rest, size_t columns,
+                   size_t rows) {
+  SummaryLines lines;
+  std::istringstream in(summary);
+  for (std::string line; std::getline(in, line);) {
+    lines.push_back(
+        {line.starts_with("      ") ? SummaryLine::kEvidence : SummaryLine::kPlain, line});
+  }
+  return FitVerdict(lines, rest, columns, rows);
+}
+
 constexpr char kShortenedNote[] = "  This is shortened to fit the screen; X has the rest.\n";
 
 TEST(FitVerdict, AShortVerdictIsOnlyWrapped) {
-  EXPECT_EQ(FitVerdict("VALID\n  stats: valid (one two three)\n", "X", 26, 24),
+  EXPECT_EQ(Fitted("VALID\n  stats: valid (one two three)\n", "X", 26, 24),
             "VALID\n  stats: valid (one two\n    three)\n");
 }
 
 TEST(FoldPassedChecks, KeepsWhatWasShownAndWhatWasNotChecked) {
-  const std::string kept =
-      "VALID\n  set: valid (all)\n  audit: valid (not checked: x)\n  a: valid\n    note: b\n";
-  EXPECT_EQ(FoldPassedChecks(kept + "  stats: valid (3)\n  vacuous: valid\n"),
-            kept + "  passed checks: stats, vacuous\n");
+  Judgement judgement;
+  for (const char* name : {"set", "audit", "a", "stats", "vacuous"}) {
+    judgement.results.emplace_back().checker = name;
+  }
+  judgement.results[1].unchecked.push_back({CheckEnding::kDoesNotApply, "x", "y"});
+  judgement.results[2].data["warning"] = "b";
+  judgement.results[3].reason = "no word here counts: not checked";
+  EXPECT_EQ(FitVerdict(FoldPassedChecks(LinesOfSummary(judgement, History())), "X", 80, 24),
+            "VALID\n  set: valid\n  audit: valid\n  a: valid\n    warning: b\n"
+            "  passed checks: stats, vacuous\n");
 }
 
 TEST(FitVerdict, LaterAnomaliesLoseTheirEvidenceFirst) {
   const std::string first = "INVALID\n    lost: A.\n" + EvidenceLines("a", 8) + "    stale: B.\n";
-  EXPECT_EQ(FitVerdict(first + EvidenceLines("b", 12) + "  stats: valid\n", "X", 80, 24),
+  EXPECT_EQ(Fitted(first + EvidenceLines("b", 12) + "  stats: valid\n", "X", 80, 24),
             first + "  stats: valid\n" + kShortenedNote);
 }
 
 TEST(FitVerdict, ALongLogKeepsItsTwoEnds) {
-  EXPECT_EQ(FitVerdict("INVALID\n    crashed: A.\n" + EvidenceLines("log", 30), "X", 80, 11),
+  EXPECT_EQ(Fitted("INVALID\n    crashed: A.\n" + EvidenceLines("log", 30), "X", 80, 11),
             "INVALID\n    crashed: A.\n      log 1\n      log 2\n      …\n      log 29\n"
             "      log 30\n" +
                 std::string(kShortenedNote));
@@ -45,7 +64,7 @@ TEST(FitVerdict, EveryAnomalyIsNamedHoweverLongItsSentence) {
   std::string words, summary = "INVALID\n";
   for (int i = 0; i < 200; ++i) words += " word";
   for (int i = 0; i < 9; ++i) summary += "    name" + std::to_string(i) + ":" + words + "\n";
-  const std::string fitted = FitVerdict(summary, "X", 80, 24);
+  const std::string fitted = Fitted(summary, "X", 80, 24);
   EXPECT_LE(std::ranges::count(fitted, '\n'), 21);
   EXPECT_THAT(fitted, testing::AllOf(testing::HasSubstr("name0:"), testing::HasSubstr("name8:")));
 }

@@ -78,7 +78,7 @@ class AuditSteps {
     const AuditPlan::Restart restart = HowToRestart();
     const bool backups = !plan_.backups.empty() && (asked || setup_.cluster.nodes().size() == 1);
     if (asked && restart == AuditPlan::kNever)
-      record_.Unchecked("a restart, which the store does not survive", false);
+      record_.NotOffered("a restart", "the store does not survive one");
     if (!at_rest_ || (!backups && restart == AuditPlan::kNever)) co_return;
     if (!dumps_.empty()) at_rest_ = co_await CompareReplicas(true);
     if (!at_rest_) co_return;
@@ -136,7 +136,8 @@ class AuditSteps {
       nodes[{answer.words, answer.kind != AuditAnswer::kNotOffered}].push_back(node);
     }
     for (const auto& [reason, names] : nodes) {
-      record_.Unchecked(what + " of " + Join(names) + " (" + reason.first + ")", reason.second);
+      const auto note = reason.second ? &AuditRecord::Unfinished : &AuditRecord::NotOffered;
+      (record_.*note)(what + " of " + Join(names), reason.first);
     }
   }
 
@@ -183,8 +184,7 @@ class AuditSteps {
         still_since = pace.waited();
         if (still_since > limit_) {
           const std::string what = changes.empty() ? "a replica" : changes.front().path;
-          record_.Unchecked("the data (" + what + " still changed after " + Duration(limit_) + ")",
-                            true);
+          record_.Unfinished("the data", what + " still changed after " + Duration(limit_));
           co_return false;
         }
       }
@@ -250,7 +250,7 @@ class AuditSteps {
       } else if (answer.kind == AuditAnswer::kDamaged) {
         record_.Found("corrupt",
                       "The store's own integrity check fails on " + node + ".\n" + answer.words,
-                      {node});
+                      {node}, answer.words.substr(0, answer.words.find('\n')));
       } else {
         answers[node] = answer;
       }
@@ -319,8 +319,7 @@ class AuditSteps {
       const Recovery back = co_await AwaitRecovery(recovery);
       if (back.waited >= 0 && back.missing.empty()) continue;
       if (back.missing.empty() || !back.excuses.empty()) {
-        record_.Unchecked("a restart (not every node served again, which may need an operator)",
-                          true);
+        record_.Unfinished("a restart", "not every node served again, which may need an operator");
         co_return false;
       }
       for (const auto& [node, seen] : back.missing) {
@@ -343,8 +342,8 @@ class AuditSteps {
     const size_t late = std::erase_if(
         found, [this](const CopyDifference& change) { return memory_.MayBeLateWrite(change); });
     if (late > 0) {
-      record_.Unchecked(
-          CountOf(late, "value") + " that a write of unknown outcome may have changed", false);
+      record_.NotOffered(CountOf(late, "value"),
+                         "a write of unknown outcome may have changed them");
     }
     if (found.empty()) {
       record_.Passed(passed + " after " + RestartWords(how));
@@ -381,7 +380,7 @@ class AuditSteps {
         co_return;
       }
       if (still_since > limit_) {
-        record_.Unchecked("the restart (" + found.front().path + " still changed)", true);
+        record_.Unfinished("the restart", found.front().path + " still changed");
         co_return;
       }
       co_await pace.Pause();
@@ -398,7 +397,7 @@ class AuditSteps {
 
   asio::awaitable<void> CompareReadsAcross(AuditPlan::Restart how) {
     if (!memory_.has_reads()) {
-      record_.Unchecked("a restart (there is no dump, and no final read to repeat)", false);
+      record_.NotOffered("a restart", "there is no dump, and no final read to repeat");
       co_return;
     }
     AuditPace pace;
@@ -412,7 +411,7 @@ class AuditSteps {
     DumpedObjects& wanted = dumps_.begin()->second.shards[""].objects;
     KeepSettledAnswers(first.begin()->second.shards.at("").objects, &wanted);
     if (wanted.empty()) {
-      record_.Unchecked("a restart (no final read gave the same answer twice)", true);
+      record_.Unfinished("a restart", "no final read gave the same answer twice");
       co_return;
     }
     const bool back = co_await Restart(how);
@@ -432,9 +431,8 @@ class AuditSteps {
       const bool settled = all && (found.empty() || pace.waited() - unanswered_until >= patience);
       if (!settled && pace.waited() < limit_) continue;
       if (!all) {
-        record_.Unchecked(
-            CountOf(wanted.size() - answered, "final read") + " that got no answer after a restart",
-            true);
+        record_.Unfinished(CountOf(wanted.size() - answered, "final read"),
+                           "no answer came after a restart");
       }
       if (answered > 0) {
         ReportRestart(how, std::move(found), after,
@@ -470,7 +468,7 @@ asio::awaitable<void> Audit::BeforeLastWrites(const LastPhase& phase, TestOutcom
     outcome->audit = steps_->Record();
   } else if (plan_.dump || setup_.options.audit) {
     AuditRecord record;
-    record.Unchecked("the stored data (" + why_not + ")", false);
+    record.NotOffered("the stored data", why_not);
     outcome->audit = record.json();
   }
 }

@@ -31,13 +31,24 @@ void AuditRecord::Add(const char* list, Json item) {
   json_[list].push_back(std::move(item));
 }
 
-void AuditRecord::Unchecked(const std::string& what, bool failure) {
-  Add(failure ? "failed" : "not_offered", what);
+void AuditRecord::LeaveOut(const char* list, const Unchecked& what) {
+  Add(list, what.Words());
+  Add("unchecked", ToJson(what));
+}
+
+void AuditRecord::Unfinished(const std::string& subject, const std::string& cause) {
+  LeaveOut("failed", {CheckEnding::kUnfinished, subject, cause});
+}
+
+void AuditRecord::NotOffered(const std::string& subject, const std::string& cause) {
+  LeaveOut("not_offered", {CheckEnding::kDoesNotApply, subject, cause});
 }
 
 void AuditRecord::Found(const std::string& anomaly, const std::string& explanation,
-                        const std::vector<std::string>& nodes) {
-  Add("findings", {{"name", anomaly}, {"explanation", explanation}, {"nodes", nodes}});
+                        const std::vector<std::string>& nodes, const std::string& log_line) {
+  Json finding = {{"name", anomaly}, {"explanation", explanation}, {"nodes", nodes}};
+  if (!log_line.empty()) finding["log_line"] = log_line;
+  Add("findings", std::move(finding));
 }
 
 void AuditRecord::Found(const std::string& anomaly, const std::string& what, const std::string& why,

@@ -26,6 +26,14 @@ constexpr int64_t kTimeForUsedKeys = 5 * kSecond;
 constexpr int kFewestAttemptsOfKey = 3;
 constexpr int64_t kTimeForLastProbe = 10 * kSecond;
 
+/// Whether the client gave up waiting, or the store says that it has. Only stores write the text
+/// behind an error's word.
+bool WaitedInVain(const Event& event) {
+  return std::ranges::any_of(event.error, [](const Json& part) {
+    return part.is_string() && part.get<std::string>().find("timeout") != std::string::npos;
+  });
+}
+
 /// A shard that is read-only may have none of the new keys. So each key is written once, through
 /// any node that takes writes. Those that fail are repeated one by one, through all nodes.
 class UsedKeys {
@@ -69,7 +77,10 @@ class UsedKeys {
     // Nobody watches the room of a running store now, and large values could use up what is left.
     const bool may_fill = options_.running && options_.value_size > 0;
     const std::vector<Op> ops = may_fill ? std::vector<Op>() : NewWrites();
-    if (ops.empty()) recovery->unchecked.emplace_back("writes to the keys that were in use");
+    if (ops.empty()) {
+      recovery->LeaveOut({CheckEnding::kDoesNotApply, "writes to the keys that were in use",
+                          may_fill ? "they could fill the store" : "the workload has none"});
+    }
     std::vector<GeneratorPtr> each;
     each.reserve(ops.size());
     for (const Op& op : ops) each.push_back(gen::Once(op));
@@ -96,7 +107,9 @@ class UsedKeys {
     const std::function<void(const Event&)> take = [&](const Event& event) {
       if (event.type == EventType::kInvoke) return;
       written = AnsweredWrite(event);
-      if (!written) errors_[place].push_back(ErrorInOneLine(event.error));
+      if (written) return;
+      errors_[place].push_back(ErrorInOneLine(event.error));
+      if (WaitedInVain(event)) waited_in_vain_.insert(errors_[place].back());
     };
     // One node after the other, because writes at the same time may abort each other.
     for (int32_t thread = 0; thread < Asked() && !written && !*phase_.recovery.give_up; ++thread) {
@@ -129,7 +142,7 @@ class UsedKeys {
     };
     if (!std::ranges::all_of(phase_.nodes, must)) excuses.emplace_back("it may need an operator");
     if (Asked() < std::ssize(phase_.nodes)) excuses.emplace_back("not every node was asked");
-    if (options_.running && error.find("timeout") != std::string::npos) {
+    if (options_.running && waited_in_vain_.contains(error)) {
       excuses.emplace_back("a session that was cut off may still hold a lock");
     }
   }
@@ -140,6 +153,7 @@ class UsedKeys {
   // By the place of a write. An attempt asks each node.
   std::map<size_t, int> attempts_;
   std::map<size_t, std::vector<std::string>> errors_;
+  std::set<std::string> waited_in_vain_;  // those of the errors
 };
 
 asio::awaitable<void> JudgeLastWrites(const LastPhase& phase, const TestOptions& options,
@@ -160,9 +174,13 @@ asio::awaitable<void> JudgeLastWrites(const LastPhase& phase, const TestOptions&
     phase.recovery.warn(mistake.what());
     why_not = "the workload could not go on";
   }
-  if (!why_not.empty()) recovery->unchecked.push_back("writes, because " + why_not);
   const std::vector<std::string> others(writes.left_out().begin(), writes.left_out().end());
-  if (why_not.empty() && !others.empty()) recovery->unchecked.push_back("calls of " + Join(others));
+  if (!why_not.empty()) {
+    recovery->LeaveOut({CheckEnding::kDoesNotApply, "writes", why_not});
+  } else if (!others.empty()) {
+    recovery->LeaveOut(
+        {CheckEnding::kDoesNotApply, "calls of " + Join(others), "the last writes lack them"});
+  }
 }
 
 /// A client may have asked another node than its own, so a probe that still fails leaves a doubt.

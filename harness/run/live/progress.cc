@@ -46,6 +46,15 @@ void Progress::Draw(const ProgressState& state) {
   drawn_ = true;
 }
 
+void Progress::DrawWithRate(ProgressState state) {
+  const int64_t completed = state.counts.ok + state.counts.fail + state.counts.info;
+  const double seconds = static_cast<double>(state.elapsed - drawn_at_) / kSecond;
+  state.rate = static_cast<double>(completed - drawn_completed_) / seconds;
+  drawn_at_ = state.elapsed;
+  drawn_completed_ = completed;
+  Draw(state);
+}
+
 void Progress::Clear() {
   if (drawn_) Put(fd_, "\r\x1b[K");
   drawn_ = false;

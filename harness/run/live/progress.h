@@ -30,11 +30,14 @@ class Progress {
   ~Progress() { Clear(); }
   bool shown() const { return shown_; }
   void Draw(const ProgressState& state);
+  /// Sets the rate, from the operations since the last call.
+  void DrawWithRate(ProgressState state);
   void Clear();
 
  private:
   int fd_;
   bool shown_, drawn_ = false;
+  int64_t drawn_at_ = 0, drawn_completed_ = 0;
 };
 
 }  // namespace cleave

@@ -51,6 +51,7 @@ asio::awaitable<CommandResult> RunCommand(ChildOptions options, std::chrono::mil
   result.ending = process.End();
   if (!in_time) result.ending = "did not end within " + std::to_string(limit.count()) + " ms";
   result.late = !in_time;
+  if (in_time) result.exit_code = process.exit_code();
   result.succeeded = in_time && process.succeeded();
   result.output = Beginning(output.get());
   co_return result;

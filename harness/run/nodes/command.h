@@ -14,6 +14,7 @@ struct CommandResult {
   std::string ending;      // such as "exited with 1" or "did not end within 1000 ms"
   std::string output;      // the first 64 KiB of its standard output and error
   bool late = false;       // it was killed at the limit
+  int exit_code = -1;      // -1: it did not exit by itself
 };
 
 /// Runs the command with an empty standard input, and kills it when it takes longer than `limit`.

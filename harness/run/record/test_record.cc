@@ -6,6 +6,8 @@
 
 #include <thread>
 
+#include "harness/base/json_at.h"
+#include "harness/run/record/older_runs.h"
 #include "harness/run/request/test_request.h"
 
 namespace cleave {
@@ -69,6 +71,7 @@ void RecordFields(Record& r, const Visit& visit) {
   visit("cleave", r.cleave);
   visit.Part("options", [&](const Visit& option) { OptionFields(r.options, option); });
   visit("started", r.started);
+  visit("origin", r.origin);
   visit.Part("machine", [&](const Visit& machine) {
     machine("kernel", r.kernel);
     machine("cores", r.cores);
@@ -84,8 +87,11 @@ void RecordFields(Record& r, const Visit& visit) {
   visit("roles", r.roles);
   visit("functions", r.functions);
   visit("violation", r.violation);
+  visit("violation_name", r.early.name);
+  visit("violation_event", r.early.event);
   visit("error", r.error);
   visit("error_cause", r.error_cause);
+  visit("missing", r.missing);
   visit("interrupted", r.interrupted);
   visit.Part("recovery", [&](const Visit& recovery) {
     recovery("waited", r.recovery.waited);
@@ -128,6 +134,8 @@ TestRecord NewTestRecord(const TestOptions& options) {
 Json ToJson(const TestRecord& record) {
   Json json;
   RecordFields(record, Writer{json});
+  Json& left_out = json["recovery"]["left_out"] = Json::array();
+  for (const Unchecked& one : record.recovery.left_out) left_out.push_back(ToJson(one));
   return json;
 }
 
@@ -138,11 +146,10 @@ std::optional<TestRecord> TestRecordFromJson(const Json& json) {
   RecordFields(record, Reader{json});
   if (record.options.target.empty()) return std::nullopt;
   if (record.target.empty()) record.target = record.options.target;
-  if (record.error_cause.empty() && !record.error.empty()) {
-    // Version 0.1 recorded only the error's text.
-    const bool lost = record.error.starts_with("lost the agent of ");
-    record.error_cause = lost ? kMachineLost : kEnvironmentFailed;
+  for (const Json& one : ListAt(At(json, "recovery"), "left_out")) {
+    record.recovery.left_out.push_back(UncheckedFromJson(one));
   }
+  CompleteOlderRecord(&record);
   return record;
 }
 

@@ -40,6 +40,12 @@ inline constexpr char kSetupFailed[] = "setup";              // no client has be
 inline constexpr char kMachineLost[] = "lost-machine";       // of --cluster
 inline constexpr char kEnvironmentFailed[] = "environment";  // anything else
 
+/// What the check during the run has found, as data.
+struct EarlyViolation {
+  std::string name;    // of the anomaly
+  int64_t event = -1;  // -1: unknown
+};
+
 struct TestRecord {
   TestOptions options;
   std::string target;          // its name; options.target may be the file that describes it
@@ -63,9 +69,9 @@ struct TestRecord {
   std::vector<std::string> functions;
   /// With --cluster: the address, host name, kernel, cores and memory of each node.
   Json machines = Json::object();
-  int64_t violation_event = -1;  // at which `violation` was found; -1: unknown
-  int64_t origin = 0;            // of the history's times, in nanoseconds since 1970; 0: unknown
-  bool store_missing = false;    // `error` is a StoreMissing
+  EarlyViolation early = {};  // see `violation`
+  int64_t origin = 0;         // of the history's times, in nanoseconds since 1970; 0: unknown
+  std::string missing = {};   // if `error` is a StoreMissing, its part
 };
 
 /// What is known before anything starts: the options and this machine.

@@ -7,6 +7,9 @@ namespace cleave {
 
 void NoteOutcome(const TestOutcome& outcome, TestRecord* record) {
   record->violation = outcome.violation;
+  record->early = outcome.early;
+  record->origin = outcome.origin;
+  record->missing = outcome.missing;
   record->error = outcome.error;
   record->error_cause = outcome.error_cause;
   record->interrupted = outcome.interrupted;

@@ -1,0 +1,96 @@
+// See run_checks.h.
+#include "harness/controller/judge/run_checks.h"
+
+#include <algorithm>
+
+#include "harness/controller/judge/judge_audit.h"
+#include "harness/controller/judge/judge_crashes.h"
+#include "harness/controller/judge/judge_failovers.h"
+#include "harness/controller/judge/judge_points.h"
+#include "harness/controller/judge/judge_recovery.h"
+#include "harness/controller/judge/judge_run.h"
+#include "harness/controller/judge/judge_unmodelled.h"
+
+namespace cleave {
+namespace {
+
+struct RunCheck {
+  const char* name;  // of its result
+  /// Gives no result if it has nothing to say about this run.
+  std::optional<CheckResult> (*judge)(const RunFacts& facts);
+  /// See HeadlineOf. May be null.
+  std::string (*headline)(const CheckResult& result) = nullptr;
+  /// Lets its result excuse earlier ones. May be null.
+  void (*excuse)(const RunFacts& facts, const CheckResult& own, Judgement* earlier) = nullptr;
+  bool leads = false;        // it explains the results of the checkers, so it stands before them
+  bool needs_record = true;  // it reads test.json
+};
+
+std::string NameOfFirstAnomaly(const CheckResult& result) {
+  return result.anomalies.empty() ? "" : result.anomalies.front().name;
+}
+
+constexpr RunCheck kRunChecks[] = {
+    {"online", CompareWithOnline},
+    {"recovery", JudgeRecovery, HeadlineOfRecovery},
+    {"environment", JudgeEnvironment},
+    {"interrupted", JudgeInterruption},
+    {.name = "whole-values", .judge = JudgeTornValues, .leads = true},
+    {"lost-keys", JudgeLostKeys},
+    {"crashes", [](const RunFacts& facts) { return JudgeCrashes(facts.run.history); },
+     NameOfFirstAnomaly},
+    {"points", [](const RunFacts& facts) { return SummarizePoints(facts.run.history); }},
+    {"audit", JudgeAudit, NameOfFirstAnomaly},
+    {"failovers", JudgeFailovers, NameOfFirstAnomaly, AcceptBoundedLosses},
+    {"schedule", JudgeSchedule},
+    {"requests", JudgeRequestsBeside},
+    {"functions", JudgeRefusedFunctions, HeadlineOfRefusals},
+    // It comes last, because it may excuse all others.
+    {.name = kFaultModel,
+     .judge = JudgeUnmodelled,
+     .excuse = ExcuseUnmodelled,
+     .needs_record = false},
+};
+
+/// The one place where results become the verdict of a run.
+Verdict VerdictOfRun(const TestRecord& test, const std::vector<CheckResult>& results) {
+  const Verdict worst = WorstOf(results);
+  // Then the run is no fair test, whether or not faults and operations are missing.
+  const bool unfair =
+      test.error_cause == kMachineLost || std::ranges::any_of(results, [](const CheckResult& one) {
+        return one.checker == kFaultModel && one.verdict == Verdict::kUnknown;
+      });
+  return unfair && worst == Verdict::kVacuous ? Verdict::kUnknown : worst;
+}
+
+}  // namespace
+
+void AddChecksOfRun(const RecordedRun& run, const Judges& judges, Judgement* judgement) {
+  const TestRecord no_record = {};
+  const RunFacts facts = {run, run.test ? *run.test : no_record, judges, *judgement};
+  std::vector<CheckResult>& results = judgement->results;
+  for (const RunCheck& check : kRunChecks) {
+    if (check.needs_record && !run.test) continue;
+    std::optional<CheckResult> result = check.judge(facts);
+    if (!result) continue;
+    if (result->checker.empty()) result->checker = check.name;
+    if (check.excuse != nullptr) check.excuse(facts, *result, judgement);
+    results.insert(check.leads ? results.begin() : results.end(), std::move(*result));
+  }
+  judgement->verdict = VerdictOfRun(facts.test, results);
+}
+
+Verdict WorstOf(const std::vector<CheckResult>& results) {
+  Verdict worst = Verdict::kValid;
+  for (const CheckResult& result : results) worst = std::max(worst, result.verdict);
+  return worst;
+}
+
+std::string HeadlineOf(const CheckResult& result) {
+  for (const RunCheck& check : kRunChecks) {
+    if (result.checker == check.name && check.headline != nullptr) return check.headline(result);
+  }
+  return "";
+}
+
+}  // namespace cleave

@@ -1,0 +1,194 @@
+// See summary.h.
+#include "harness/controller/screen/summary.h"
+
+#include <algorithm>
+#include <set>
+#include <sstream>
+
+#include "harness/base/json_at.h"
+#include "harness/controller/judge/run_checks.h"
+#include "harness/history/verdict_words.h"
+#include "reports/failovers.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kMostPrintedFailovers = 12;
+
+/// Shortens the text of an operation to this many bytes: a read of a large set would fill the
+/// terminal.
+std::string Cut(std::string text, size_t bytes = 160) {
+  if (text.size() <= bytes) return text;
+  while (bytes > 0 && (text[bytes] & 0xC0) == 0x80) --bytes;  // never inside a character
+  return text.substr(0, bytes) + "…";
+}
+
+/// "longest order: write 1, write 2; then read = 1 cannot follow: …", or "" if the checker did not
+/// search for an order. Of a long order only the end is shown, because the problem is there. Two
+/// operations need no order to be understood.
+std::string LongestOrder(const Anomaly& anomaly, const History& history) {
+  constexpr size_t kMostSteps = 6;
+  const auto partial = anomaly.detail.find("partial");
+  if (!anomaly.detail.is_object() || partial == anomaly.detail.end()) return "";
+  if (anomaly.operations.size() <= 2) return "";
+  const Json& order = partial->at(0).at("order");
+  const size_t skipped = order.size() > kMostSteps ? order.size() - kMostSteps : 0;
+  std::string text = skipped > 0 ? "…" : order.empty() ? "none" : "";
+  const auto ops = history.operations();
+  for (size_t i = skipped; i < order.size(); ++i) {
+    const auto op = std::lower_bound(
+        ops.begin(), ops.end(), order[i].at("event").get<Position>(),
+        [](const Operation& operation, Position event) { return operation.call < event; });
+    const auto index = static_cast<size_t>(op - ops.begin());
+    text += (text.empty() ? "" : ", ") + Cut(history.Describe(index), 40);
+  }
+  const auto why = partial->at(0).at("stuck").at(0).at("why").get<std::string>();
+  return "longest order: " + text + "; " + (order.empty() ? "" : "then ") + Cut(why);
+}
+
+/// The text may quote several lines of a log.
+void AddLines(SummaryLine::Role role, size_t indent, const std::string& text, SummaryLines* lines) {
+  std::istringstream in(text);
+  for (std::string line; std::getline(in, line);) {
+    if (!line.empty()) lines->push_back({role, std::string(indent, ' ') + line});
+  }
+}
+
+/// What happened, in which operations, and why that is wrong.
+void AddAnomalyLines(const Anomaly& anomaly, const History& history, SummaryLines* lines) {
+  AddLines(SummaryLine::kPlain, 4, anomaly.name + ": " + WhatHappened(anomaly.explanation), lines);
+  std::string evidence;
+  for (const uint32_t index : anomaly.operations) {
+    const Operation& op = history.operations()[index];
+    evidence += "event " + std::to_string(op.call) +
+                (op.ret == kNever ? "…" : "–" + std::to_string(op.ret)) + ": process " +
+                history.ProcessName(op.process) + OnNode(history, index) + ": " +
+                Cut(DescribeCited(history, index, anomaly.detail)) + "\n";
+  }
+  evidence += WhyItIsWrong(anomaly.explanation) + "\n";
+  evidence += TextAt(anomaly.detail, "sql") + LongestOrder(anomaly, history);
+  AddLines(SummaryLine::kEvidence, 6, evidence, lines);
+}
+
+/// One anomaly of each name, up to `most`, and how many more there are.
+void AddLinesOfAnomalies(const CheckResult& result, const History& history, size_t most,
+                         SummaryLines* lines) {
+  std::set<std::string> names;
+  uint64_t told = 0;
+  for (const Anomaly& anomaly : result.anomalies) {
+    if (names.size() == most || !names.insert(anomaly.name).second) continue;
+    AddAnomalyLines(anomaly, history, lines);
+    told += StandsFor(anomaly.detail);
+  }
+  if (result.anomaly_count <= told) return;
+  const std::string more = std::to_string(result.anomaly_count - told);
+  AddLines(SummaryLine::kPlain, 4, "and " + more + " more", lines);
+}
+
+size_t WidthOfCell(const std::string& cell) {
+  return std::ranges::count_if(cell, [](char c) { return (c & 0xC0) != 0x80; });
+}
+
+/// The table fits 80 columns.
+void AddFailoverLines(const Json& rows, SummaryLines* lines) {
+  if (rows.empty()) return;
+  std::vector<Row> table = {
+      {"cause of", "", "writes", "reads", "acknowledged", "two", "back"},
+      {"failover", "leader", "down", "down", "writes lost", "leaders", "after"}};
+  const size_t head = table.size();
+  for (size_t i = 0; i < std::min(rows.size(), kMostPrintedFailovers); ++i) {
+    table.push_back(FailoverCells(rows[i]));
+  }
+  std::vector<size_t> widths(table[0].size());
+  for (const Row& row : table) {
+    for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], WidthOfCell(row[i]));
+  }
+  for (size_t number = 0; number < table.size(); ++number) {
+    const Row& row = table[number];
+    std::string text = "  ";
+    for (size_t i = 0; i < row.size(); ++i) {
+      text += "  " + Printable(row[i]);
+      if (i + 1 < row.size()) text += std::string(widths[i] - WidthOfCell(row[i]), ' ');
+    }
+    lines->push_back({number < head ? SummaryLine::kPlain : SummaryLine::kFailover, text});
+  }
+  if (rows.size() <= kMostPrintedFailovers) return;
+  const std::string more = std::to_string(rows.size() - kMostPrintedFailovers);
+  AddLines(SummaryLine::kMoreFailovers, 4, "and " + more + " more in the report", lines);
+}
+
+std::string FirstLineOfSummary(const Judgement& judgement) {
+  std::string text = WordOfVerdict(judgement.verdict);
+  const auto failed =
+      std::ranges::find(judgement.results, Verdict::kInvalid, &CheckResult::verdict);
+  if (failed != judgement.results.end() && !HeadlineOf(*failed).empty()) {
+    return text + ": " + HeadlineOf(*failed);
+  }
+  if (!judgement.promise.empty()) text += " (promised: " + judgement.promise + ")";
+  if (judgement.verdict != Verdict::kValid) return text;
+  if (!judgement.promise.empty() && !judgement.proven.empty()) {
+    text += ", checked only that " + judgement.proven;
+  }
+  for (const CheckResult& result : judgement.results) {
+    if (!HeadlineOf(result).empty()) text += ", " + HeadlineOf(result);
+  }
+  return text;
+}
+
+/// The line of a check, and those below it.
+SummaryLines LinesOfCheck(const CheckResult& result, const History& history, size_t max_anomalies) {
+  const bool skipped = result.ending() == CheckEnding::kDoesNotApply;
+  std::string text =
+      "  " + result.checker + ": " + (skipped ? "skipped" : VerdictName(result.verdict));
+  // An environment's error quotes logs below its first line. results.json has them.
+  if (!result.reason.empty()) text += " (" + WhatHappened(result.reason) + ")";
+  SummaryLines lines = {{SummaryLine::kPlain, text}};
+  // See checkers/transactions/outcome_lint.h.
+  for (const Json& found : ListAt(result.data, "lint")) {
+    AddLines(SummaryLine::kPlain, 4, "note: " + TextAt(found, "text"), &lines);
+  }
+  const std::string warning = TextAt(result.data, "warning");
+  if (!warning.empty()) AddLines(SummaryLine::kPlain, 4, "warning: " + warning, &lines);
+  if (result.checker == "failovers") AddFailoverLines(ListAt(result.data, "rows"), &lines);
+  AddLinesOfAnomalies(result, history, max_anomalies, &lines);
+  if (result.ending() == CheckEnding::kProved && result.unchecked.empty() && lines.size() == 1) {
+    lines[0] = {SummaryLine::kPassedCheck, text, result.checker};
+  }
+  return lines;
+}
+
+}  // namespace
+
+SummaryLines LinesOfSummary(const Judgement& judgement, const History& history,
+                            size_t max_anomalies) {
+  SummaryLines lines = {{SummaryLine::kPlain, FirstLineOfSummary(judgement)}};
+  for (const Json& warning : ListAt(judgement.health, "warnings")) {
+    AddLines(SummaryLine::kPlain, 2, "warning: " + TextAt(warning, "text"), &lines);
+  }
+  for (const std::string& warning : history.warnings()) {
+    AddLines(SummaryLine::kPlain, 2, "note: " + warning, &lines);
+  }
+  for (const CheckResult& result : judgement.results) {
+    SummaryLines own = LinesOfCheck(result, history, max_anomalies);
+    const bool first = &result == &judgement.results.front();
+    if (first && judgement.verdict == Verdict::kValid) own[0].role = SummaryLine::kPlain;
+    lines.insert(lines.end(), own.begin(), own.end());
+  }
+  return lines;
+}
+
+std::string WordOfVerdict(Verdict verdict) {
+  std::string word = VerdictName(verdict);
+  for (char& c : word) c = static_cast<char>(std::toupper(c));
+  return word;
+}
+
+std::string Summary(const Judgement& judgement, const History& history, size_t max_anomalies) {
+  std::string text;
+  for (const SummaryLine& line : LinesOfSummary(judgement, history, max_anomalies)) {
+    text += line.text + "\n";
+  }
+  return text;
+}
+
+}  // namespace cleave

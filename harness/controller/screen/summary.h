@@ -1,0 +1,35 @@
+// Puts a judgement into lines for people. Each line knows what it is, so that a terminal can leave
+// out the least important ones.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/controller/judge/judge.h"
+
+namespace cleave {
+
+struct SummaryLine {
+  enum Role : uint8_t {
+    kPlain,
+    kPassedCheck,  // it has proved all of its claim, and has nothing more to say
+    kEvidence,
+    kFailover,      // a row of the table
+    kMoreFailovers  // how many rows the table lacks
+  };
+
+  Role role = kPlain;
+  std::string text;        // with its indentation
+  std::string check = {};  // the name of a passed check
+  bool operator==(const SummaryLine& other) const = default;
+};
+using SummaryLines = std::vector<SummaryLine>;
+
+/// The lines of Summary. A valid verdict's first check says what was shown, so it is kPlain.
+SummaryLines LinesOfSummary(const Judgement& judgement, const History& history,
+                            size_t max_anomalies = 3);
+
+/// "VALID"
+std::string WordOfVerdict(Verdict verdict);
+
+}  // namespace cleave
