@@ -73,11 +73,37 @@ class Audit(Case):
         self.store(1, "stuck", DUMP, *CALM, "--recovery-time", "1s")
         self.assertEqual([anomaly["name"] for anomaly in self.anomalies()], ["stuck-replica"])
 
-    def test_a_dump_that_fails_is_no_difference(self):
-        said = self.store(0, "broken", DUMP)
+    def test_a_step_that_fails_is_no_difference_and_no_pass(self):
+        said = self.store(2, "broken", DUMP)
         self.assertIn("n1, n2 agree on", said)
         self.assertIn("not checked: the data of n3 (it exited with 1: no such table)", said)
-        self.assertIn("line 1 is wrong", self.store(2, "half", DUMP, *CALM, "--audit"))
+        self.assertIn("line 1 is wrong", self.store(2, "half", DUMP))
+        self.assertIn("every dump is empty", self.store(2, "empty", DUMP))
+        self.assertIn("not checked: the restart of n1",
+                      self.store(2, "gone-after-restart", DUMP | {"restart": "kill"}, nodes=1))
+        crashes = DUMP | {"integrity": ["sh", "-c", "kill -SEGV $$"]}
+        said = self.store(2, "plain", crashes, *CALM, "--json", nodes=1)
+        gap = json.loads(said.splitlines()[0])["unchecked"][0]
+        self.assertEqual((gap["check"], gap["ending"], gap["subject"]),
+                         ("audit", "unfinished", "the integrity of n1"))
+        self.assertIn("the integrity of n1", (self.run_folder / "junit.xml").read_text())
+
+    def test_a_step_that_is_not_offered_is_listed_and_never_called_valid(self):
+        said = self.store(0, "plain", {"dump": ["sh", "-c", "echo no view >&2; exit 69"]}, nodes=1)
+        self.assertIn("audit: skipped (not checked: the data of n1 (no view))", said)
+        self.assertIn("Not checked</b>: the data of n1",
+                      (self.run_folder / "report.html").read_text())
+
+    def test_a_dump_that_reports_damage_is_an_anomaly(self):
+        self.assertIn("INVALID: corrupt", self.store(1, "damaged", DUMP))
+        self.assertEqual(self.anomalies()[0]["log-line"], "page 7 has a wrong checksum")
+
+    def test_an_exception_is_as_narrow_as_its_reason(self):
+        said = self.store(0, "heartbeat", DUMP)
+        self.assertIn("agree on 1 object; not checked: 1 transient object", said)
+        self.assertIn("heartbeat (the store keeps changing this)", said)
+        self.assertIn("INVALID: diverged", self.store(1, "heartbeat-diverged", DUMP))
+        self.assertIn("On n3, this object is transient", self.store(1, "expires", DUMP))
 
     def test_a_store_in_memory_is_restarted_only_on_request(self):
         self.assertNotIn("audit:", self.store(0, "memory", None, nodes=1))

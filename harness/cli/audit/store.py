@@ -49,22 +49,36 @@ def client() -> None:
 def dump() -> None:
     asked, members = count("dumps"), elements(data)
     position = len(members)
+    restarted = len((data / "starts").read_text()) > 1
+    if mode == "empty":
+        return
+    if mode == "gone-after-restart" and restarted:
+        sys.exit(69)
+    if "heartbeat" in mode:
+        print(json.dumps({"name": "heartbeat", "value": time.time()}))
     if node == "n3":
         if mode == "broken":
             sys.exit("no such table")
+        if mode == "damaged":
+            print("page 7 has a wrong checksum", file=sys.stderr)
+            sys.exit(65)
+        if mode == "expires":
+            print(json.dumps({"name": "set", "transient": True}))
+            return
         if mode == "late" and asked < 3:
             sys.exit(75)
         if mode == "half":
             print('{"name": "se', end="")
             return
-        if mode == "diverged" and max(members) < 30:  # Cleave's last write, above 30, hides it
+        if "diverged" in mode and max(members) < 30:  # Cleave's last write, above 30, hides it
             members = members[1:]
         if mode in ("lags", "stuck"):  # it applies one more entry for each dump, or none
             position -= max(0, 8 - asked) if mode == "lags" else 1
             members = members[:position]
     print(json.dumps({"position": position}))
     print(json.dumps({"name": "set", "value": {"members": members, "seen": time.time()}}))
-    print(json.dumps({"name": "lease", "transient": node == "n1", "value": node}))
+    if node != "n2":
+        print(json.dumps({"name": "lease", "transient": True, "value": node}))
 
 
 {"serve": serve, "client": client, "dump": dump}[role]()

@@ -98,6 +98,8 @@ CheckResult ResultOfJudge(const std::string& name, bool first, const History& hi
                                     : RunChecker(*checker, history, judges.options);
   // A user's function may be one that must always be refused. `vacuous` knows the difference.
   if (own && !first && name == "stats") result.verdict = Verdict::kValid;
+  const bool only_counts = name == "stats" || name == "availability" || name == "vacuous";
+  result.judged_data = first && !only_counts && !(own && judges.own->HasRequests());
   if (first && !result.data.contains(kWorkloadMistake)) DoubtIfNothingWasChecked(history, &result);
   return result;
 }

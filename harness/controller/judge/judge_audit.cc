@@ -64,7 +64,9 @@ std::string ReasonOfAudit(const CheckResult& result, const std::vector<std::stri
   }
   if (!names.empty()) parts.push_back(Join(names));
   parts.insert(parts.end(), passed.begin(), passed.end());
-  if (parts.empty()) parts.emplace_back("nothing was compared");
+  // results.json has the verdict "valid" for a check that does not apply.
+  if (parts.empty() && result.verdict != Verdict::kValid)
+    parts.emplace_back("nothing was compared");
   for (const CheckEnding ending : {CheckEnding::kUnfinished, CheckEnding::kDoesNotApply}) {
     for (const Unchecked& one : result.unchecked) {
       if (one.ending == ending) unchecked.push_back(one.Words());
@@ -95,12 +97,14 @@ std::optional<CheckResult> JudgeAudit(const RunFacts& facts) {
   }
   const std::vector<std::string> passed = TextsOfAudit(audit, "passed");
   result.applies = !passed.empty();
-  if (facts.test.options.audit && result.ending() != CheckEnding::kProved) {
+  result.judged_data = At(audit, "judged_data") == true;
+  // The user has asked for the audit, or has taken the time from the only check of the data.
+  const TestOptions& options = facts.test.options;
+  const bool no_model = facts.run.workload && facts.run.workload->HasRequests();
+  const bool demanded = options.audit || (no_model && options.recovery_time == 0);
+  if (result.ending() == CheckEnding::kUnfinished || (demanded && !result.applies)) {
     result.verdict = Verdict::kUnknown;
   }
-  // No model checks the answers of the workload api, so a store that hangs would pass unseen.
-  const bool no_model = facts.run.workload && facts.run.workload->HasRequests();
-  if (no_model && At(audit, "no_dump") == true) result.verdict = Verdict::kUnknown;
   if (result.anomaly_count > 0) result.verdict = Verdict::kInvalid;
   result.reason = ReasonOfAudit(result, passed);
   return result;

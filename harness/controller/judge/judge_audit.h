@@ -5,8 +5,7 @@
 
 namespace cleave {
 
-/// Has a result if the run had an audit. What the audit could not check makes the verdict
-/// unknown only with --audit, so that a missing tool fails no test that did not ask for it.
+/// Has a result if the run had an audit. It is unknown if a step could not finish.
 std::optional<CheckResult> JudgeAudit(const RunFacts& facts);
 
 }  // namespace cleave

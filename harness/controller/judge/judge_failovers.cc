@@ -176,8 +176,8 @@ LossLimit ParseLossLimit(const std::string& text) {
 std::optional<CheckResult> JudgeFailovers(const RunFacts& facts) {
   const std::vector<CheckResult>& earlier = facts.earlier.results;
   if (facts.run.history.operations().empty() || earlier.empty()) return {};
-  const bool nothing_lost =
-      earlier[0].verdict == Verdict::kValid && WorstOf(earlier) != Verdict::kInvalid;
+  const bool nothing_lost = earlier[0].judged_data && earlier[0].verdict == Verdict::kValid &&
+                            WorstOf(earlier) != Verdict::kInvalid;
   std::optional<CheckResult> result =
       ResultOfFailovers(facts.run.history, facts.test, nothing_lost);
   if (result) DoubtIfBrokenOff(facts.test, &*result);

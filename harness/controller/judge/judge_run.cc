@@ -87,4 +87,18 @@ std::string HeadlineOfRefusals(const CheckResult& result) {
   return "not checked: " + Join(names);
 }
 
+std::optional<CheckResult> RequireJudgedData(const RunFacts& facts) {
+  const std::vector<CheckResult>& results = facts.earlier.results;
+  if (WorstOf(results) != Verdict::kValid) return {};
+  if (std::ranges::any_of(results, &CheckResult::judged_data)) return {};
+  std::string why = "the audit has compared nothing that the run has written";
+  if (facts.test.audit.is_null()) {
+    why = facts.test.options.no_audit ? "--no-audit turns the audit off"
+                                      : "the target has no dump for the audit";
+  }
+  return PlainResult(
+      Verdict::kVacuous,
+      "nothing has judged the store's data: no model checks the answers, and " + why);
+}
+
 }  // namespace cleave

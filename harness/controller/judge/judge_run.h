@@ -22,4 +22,7 @@ std::optional<CheckResult> JudgeRequestsBeside(const RunFacts& facts);
 std::optional<CheckResult> JudgeRefusedFunctions(const RunFacts& facts);
 std::string HeadlineOfRefusals(const CheckResult& result);
 
+/// A run is valid only if some check has judged the store's data. This has a result if none has.
+std::optional<CheckResult> RequireJudgedData(const RunFacts& facts);
+
 }  // namespace cleave

@@ -45,6 +45,7 @@ constexpr RunCheck kRunChecks[] = {
     {"schedule", JudgeSchedule},
     {"requests", JudgeRequestsBeside},
     {"functions", JudgeRefusedFunctions, HeadlineOfRefusals},
+    {"data", RequireJudgedData},
     // It comes last, because it may excuse all others.
     {.name = kFaultModel,
      .judge = JudgeUnmodelled,

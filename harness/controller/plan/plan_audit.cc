@@ -6,6 +6,7 @@
 #include "harness/run/audit/audit.h"
 #include "targets/audit/audit_file.h"
 #include "targets/releases/releases.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {
@@ -37,10 +38,13 @@ void SetUpAudit(const Plan& plan, TestSetup* setup) {
   options.flags = WithReleaseFolder(*plan.target, plan.options.target_flags);
   options.interface = plan.workload.interface;
   options.time_limit = plan.options.ops > 0 ? 0 : plan.options.time_limit;
-  if (plan.options.audit) options.time_limit = INT64_MAX;
+  const bool only_check = plan.workload.file && plan.workload.file->HasRequests();
+  // A single node can only be compared with itself, so even a short run of api needs those steps.
+  if (plan.options.audit || (only_check && plan.options.nodes == 1)) options.time_limit = INT64_MAX;
   AuditPlan audit = AuditPlanOf(*plan.target, options, setup->target, setup->cluster);
   const std::string& level = plan.options.consistency;
   audit.reads_may_lag = FindConsistencyModel(level) == nullptr || !ForbidsStaleReads({level});
+  audit.only_check = only_check;
   setup->audit = std::make_shared<Audit>(std::move(audit), *setup);
 }
 

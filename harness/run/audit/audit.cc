@@ -1,5 +1,5 @@
 // See audit.h. A difference counts only if it has stood still: lag is not divergence. What could
-// not be read is "not checked", and never a difference.
+// not be read is unfinished, and never a difference.
 #include "harness/run/audit/audit.h"
 
 #include <algorithm>
@@ -10,7 +10,9 @@
 #include "harness/history/verdict_words.h"
 #include "harness/run/audit/audit_pace.h"
 #include "harness/run/audit/audit_record.h"
+#include "harness/run/audit/left_out.h"
 #include "harness/run/audit/replicas.h"
+#include "harness/run/audit/restart_at_rest.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
 
@@ -21,7 +23,6 @@ using Differences = std::vector<CopyDifference>;
 
 /// For copies that have applied the same log.
 constexpr int64_t kPatienceWithoutLag = 3 * kSecond;
-constexpr auto kTimeOfCleanStop = std::chrono::seconds(20);
 constexpr int kAttemptsOfCommand = 3;
 constexpr char kOfLastWrites[] = "The data includes Cleave's last writes, which the history lacks.";
 
@@ -65,11 +66,12 @@ class AuditSteps {
         stop_([&phase, &interrupted] { return interrupted || *phase.recovery.give_up; }),
         limit_(std::max(phase.recovery.limit, 2 * plan.patience)),
         for_lag_(std::min(limit_, 6 * plan.patience)),
-        ignored_{.patterns = plan.local} {}
+        left_out_(plan.local, plan.patience) {}
 
   asio::awaitable<void> Look() {
     if (plan_.dump) at_rest_ = co_await CompareReplicas(false);
     if (record_.json().contains("failed")) record_.NoDump();
+    if (at_rest_ && !dumps_.empty() && !record_.json().contains("findings")) RequireData();
     if (plan_.integrity) co_await CheckIntegrity();
   }
 
@@ -82,7 +84,7 @@ class AuditSteps {
     if (!at_rest_ || (!backups && restart == AuditPlan::kNever)) co_return;
     if (!dumps_.empty()) at_rest_ = co_await CompareReplicas(true);
     if (!at_rest_) co_return;
-    ignored_.patterns.insert(ignored_.patterns.end(), plan_.not_kept.begin(), plan_.not_kept.end());
+    left_out_.AddPatterns(plan_.not_kept);
     if (backups && !dumps_.empty()) co_await CompareBackups();
     if (restart == AuditPlan::kNever) co_return;
     if (dumps_.empty()) {
@@ -94,10 +96,35 @@ class AuditSteps {
 
   /// An audit that was cut short shows nothing but what it has found.
   Json Record() const {
-    return stop_() && !record_.json().contains("findings") ? Json() : record_.json();
+    if (stop_() && !record_.json().contains("findings")) return nullptr;
+    AuditRecord record = record_;
+    left_out_.Note(dumps_, &record);
+    record.Judged(shows_data_ && record.json().contains("passed"));
+    return record.json();
   }
 
  private:
+  /// Dumps that agree on nothing prove nothing.
+  void RequireData() {
+    const DumpedObjects compared = left_out_.Compared(dumps_);
+    shows_data_ = plan_.only_check ? memory_.ShowsRequests(compared) : !compared.empty();
+    if (shows_data_) return;
+    const bool empty = std::ranges::all_of(dumps_, [](const auto& node) {
+      return node.second.transient.empty() && node.second.AllObjects().empty();
+    });
+    if (compared.empty() && left_out_.has_restless()) {
+      record_.Unfinished("the data", "all of it kept changing");
+      at_rest_ = false;
+    } else if (plan_.only_check) {
+      record_.NotOffered("what the requests have written", "no dump shows any of it");
+    } else if (empty && memory_.MustHoldData()) {
+      record_.Unfinished("the data", "every dump is empty, although writes were acknowledged");
+      at_rest_ = false;
+    } else if (empty) {
+      record_.NotOffered("the data", "every dump is empty");
+    }
+  }
+
   /// A run whose faults have ended all servers demands durability already, unless only the user's
   /// own check knows what it demands.
   AuditPlan::Restart HowToRestart() const {
@@ -119,11 +146,10 @@ class AuditSteps {
       } catch (const std::runtime_error& error) {
         answer = {AuditAnswer::kFailed, "", error.what()};
       }
-      if (dump != nullptr) ignored_.paths.merge(dump->transient);
       const bool again =
           answer.kind == AuditAnswer::kFailed
               ? ++failures < kAttemptsOfCommand
-              : answer.kind == AuditAnswer::kNotReady && pace.waited() < plan_.patience;
+              : answer.kind == AuditAnswer::kNotReady && pace.elapsed() < plan_.patience;
       if (!again || stop_()) co_return answer;
       co_await pace.Pause();
     }
@@ -141,23 +167,34 @@ class AuditSteps {
     }
   }
 
+  void ReportDamage(const std::string& what, const std::string& node, const AuditAnswer& answer) {
+    record_.Found("corrupt", what + ".\n" + answer.words, {node}, WhatHappened(answer.words));
+  }
+
   /// A node without a dump is not asked again.
   asio::awaitable<Dumps> DumpNodes(bool restarted) {
     Dumps dumps;
     std::map<std::string, AuditAnswer> failures;
     const std::function<asio::awaitable<void>(Node&)> ask =
         [&](Node& node) -> asio::awaitable<void> {
-      if (left_out_.contains(node.name())) co_return;
+      if (without_dump_.contains(node.name())) co_return;
       Dump dump;
-      const AuditAnswer answer = co_await Ask(plan_.dump, node, &dump);
+      AuditAnswer answer = co_await Ask(plan_.dump, node, &dump);
       if (answer.kind == AuditAnswer::kDone) {
         dumps[node.name()] = std::move(dump);
-      } else {
-        failures[node.name()] = answer;
-        left_out_.insert(node.name());
+        co_return;
       }
+      without_dump_.insert(node.name());
+      if (answer.kind == AuditAnswer::kDamaged) {
+        ReportDamage("The dump of " + node.name() + " reports damaged data", node.name(), answer);
+        co_return;
+      }
+      // A node that has given a dump offers one.
+      if (dumps_.contains(node.name())) answer.kind = AuditAnswer::kFailed;
+      failures[node.name()] = answer;
     };
     co_await ForEachNode(setup_.cluster, ask);
+    left_out_.TakeTransient(dumps);
     NoteUnchecked(restarted ? "the restart" : "the data", failures);
     co_return dumps;
   }
@@ -169,22 +206,24 @@ class AuditSteps {
     int64_t still_since = 0;
     for (bool first = true; !stop_(); first = false) {
       Dumps dumps = co_await DumpNodes(false);
-      const Differences changes = ChangesOfNodes(dumps_, dumps, ignored_);
+      const Differences changes = left_out_.ChangesBetween(dumps_, dumps, clock_.elapsed());
       dumps_ = std::move(dumps);
       const bool changed = first || !changes.empty();
-      const ReplicaView now = LookAtReplicas(dumps_, ignored_, changed, &goals);
+      const ReplicaView now = LookAtReplicas(dumps_, left_out_.ignored(), changed, &goals);
       if (now.differences.empty() && (!changed || !twice || dumps_.empty())) {
-        if (now.replicated && !twice) {
+        if (now.objects > 0 && !twice) {
           record_.Passed("the replicas on " + Join(NodesIn(dumps_)) + " agree on " +
                          CountOf(now.objects, "object"));
         }
         co_return true;
       }
-      if (changed || std::exchange(lagged, now.lagging) != now.lagging) {
+      const bool progress = changed || lagged != now.lagging;
+      lagged = now.lagging;
+      if (progress) {
         still_since = pace.waited();
-        if (still_since > limit_) {
+        if (!first && pace.elapsed() > limit_) {
           const std::string what = changes.empty() ? "a replica" : changes.front().path;
-          record_.Unfinished("the data", what + " still changed after " + Duration(limit_));
+          record_.Unfinished("the data", what + " still changed after " + Duration(pace.elapsed()));
           co_return false;
         }
       }
@@ -208,18 +247,21 @@ class AuditSteps {
       if (!stuck) odd.insert(difference.others.begin(), difference.others.end());
     }
     const std::vector<std::string> nodes(odd.begin(), odd.end());
-    const std::string why = "Every fault was healed, and no replica changed for " +
-                            Duration(waited) + ". The dumps are in nodes/*/audit.";
+    std::string why = "Every fault was healed, and the difference stood still for " +
+                      Duration(waited) + ". The dumps are in nodes/*/audit.";
+    const std::string& object = replicas.differences.front().object;
+    for (const auto& [node, dump] : dumps_) {
+      if (dump.transient.contains(object)) why += " On " + node + ", this object is transient.";
+    }
     const std::string what = stuck ? "The data of " + Join(nodes) + " stays behind the others'"
                                    : "The data of " + Join(nodes) + " differs from the others'";
     Report(stuck ? "stuck-replica" : "diverged", what, why, nodes, replicas.differences);
   }
 
-  /// A place that was reported would show up again in each later step.
   void Report(const std::string& anomaly, const std::string& what, const std::string& why,
               const std::vector<std::string>& nodes, const Differences& differences) {
     record_.Found(anomaly, what, why, nodes, differences);
-    for (const CopyDifference& difference : differences) ignored_.paths.insert(difference.path);
+    for (const CopyDifference& difference : differences) left_out_.AddReported(difference.path);
     Keep(dumps_, "dump");
   }
 
@@ -248,9 +290,7 @@ class AuditSteps {
       if (answer.kind == AuditAnswer::kDone) {
         sound.push_back(node);
       } else if (answer.kind == AuditAnswer::kDamaged) {
-        record_.Found("corrupt",
-                      "The store's own integrity check fails on " + node + ".\n" + answer.words,
-                      {node}, answer.words.substr(0, answer.words.find('\n')));
+        ReportDamage("The store's own integrity check fails on " + node, node, answer);
       } else {
         answers[node] = answer;
       }
@@ -279,9 +319,10 @@ class AuditSteps {
         NoteUnchecked("the " + backup, {{name, answer}});
         continue;
       }
+      left_out_.TakeTransient(restored);  // Time has passed since the node's dump.
       const DumpedObjects objects = restored[name].AllObjects();
       const Differences found =
-          CompareCopies({{name, &original}, {"its backup", &objects}}, ignored_);
+          CompareCopies({{name, &original}, {"its backup", &objects}}, left_out_.ignored());
       if (found.empty()) {
         record_.Passed("the " + backup + " of " + name + " restores its data");
         continue;
@@ -294,55 +335,14 @@ class AuditSteps {
 
   /// Returns whether every node serves again.
   asio::awaitable<bool> Restart(AuditPlan::Restart how) {
-    RecoveryPhase recovery = phase_.recovery;
-    // Its warnings would blame a fault, and the record says the rest.
-    recovery.warn = [this](const std::string& what) { setup_.directory.log().Write(what); };
-    // A server may wait for its clients before it ends.
-    if (how == AuditPlan::kStop) phase_.runner.CloseClients();
-    const auto nodes = setup_.cluster.nodes();
-    for (size_t turn = 0; turn < (plan_.rolling ? nodes.size() : 1) && !stop_(); ++turn) {
-      const auto due = [&](const Node& node) { return !plan_.rolling || &node == &*nodes[turn]; };
-      const std::function<asio::awaitable<void>(Node&)> end =
-          [&](Node& node) -> asio::awaitable<void> {
-        if (due(node) && how == AuditPlan::kKill) co_await node.Kill();
-        if (due(node) && how != AuditPlan::kKill)
-          co_await setup_.target.Stop(node, kTimeOfCleanStop);
-      };
-      setup_.directory.log().Write("audit: " + RestartWords(how) + " of " +
-                                   (plan_.rolling ? nodes[turn]->name() : "all nodes"));
-      co_await ForEachNode(setup_.cluster, end);
-      const std::function<asio::awaitable<void>(Node&)> start =
-          [&](Node& node) -> asio::awaitable<void> {
-        if (due(node)) co_await setup_.target.Start(node);
-      };
-      co_await ForEachNode(setup_.cluster, start);
-      const Recovery back = co_await AwaitRecovery(recovery);
-      if (back.waited >= 0 && back.missing.empty()) continue;
-      if (back.missing.empty() || !back.excuses.empty()) {
-        record_.Unfinished("a restart", "not every node served again, which may need an operator");
-        co_return false;
-      }
-      for (const auto& [node, seen] : back.missing) {
-        record_.Found("did-not-recover",
-                      node + " did not serve again within " + Duration(back.waited) + " after " +
-                          RestartWords(how) + " at rest.\n" + seen,
-                      {node});
-      }
-      co_return false;
-    }
-    co_return !stop_();
-  }
-
-  static std::string RestartWords(AuditPlan::Restart how) {
-    return how == AuditPlan::kKill ? "a kill and restart" : "a clean restart";
+    return RestartAtRest({setup_, phase_, how, plan_.rolling}, stop_, &record_);
   }
 
   void ReportRestart(AuditPlan::Restart how, Differences found, const Dumps& after,
                      const std::string& passed) {
-    const size_t late = std::erase_if(
-        found, [this](const CopyDifference& change) { return memory_.MayBeLateWrite(change); });
+    const size_t late = memory_.late_writes().Excuse(&found);
     if (late > 0) {
-      record_.NotOffered(CountOf(late, "value"),
+      record_.NotOffered(CountOf(late, "object"),
                          "a write of unknown outcome may have changed them");
     }
     if (found.empty()) {
@@ -361,25 +361,30 @@ class AuditSteps {
     Dumps after;
     for (int64_t still_since = 0; !stop_();) {
       Dumps dumps = co_await DumpNodes(true);
-      if (after.empty() || !ChangesOfNodes(after, dumps, ignored_).empty())
-        still_since = pace.waited();
+      const bool changed = !left_out_.ChangesBetween(after, dumps, clock_.elapsed()).empty();
+      if (after.empty() || changed) still_since = pace.waited();
       after = std::move(dumps);
       if (after.empty()) co_return;
-      Differences found = ChangesOfNodes(dumps_, after, ignored_);
+      Differences found = ChangesOfNodes(dumps_, after, left_out_.ignored());
       std::map<std::string, double> goals;
-      const bool behind = plan_.position_restarts
-                              ? !LookAtReplicas(after, ignored_, true, &goals).lagging.empty()
-                              : SomeNodeIsBehind(dumps_, after);
+      const bool behind =
+          plan_.position_restarts
+              ? !LookAtReplicas(after, left_out_.ignored(), true, &goals).lagging.empty()
+              : SomeNodeIsBehind(dumps_, after);
       const int64_t needed = behind ? for_lag_ : plan_.patience;
       if (found.empty() || pace.waited() - still_since >= needed) {
-        const size_t objects = after.begin()->second.AllObjects().size();
+        if (found.empty() && shows_data_ && left_out_.Compared(dumps_).empty()) {
+          record_.Unfinished("the restart", "no object was left to compare");
+          co_return;
+        }
+        const size_t objects = left_out_.Compared(after).size();
         ReportRestart(how, std::move(found), after,
                       after.size() > 1
                           ? "each of " + CountOf(after.size(), "node") + " has the same data"
                           : after.begin()->first + " has the same " + CountOf(objects, "object"));
         co_return;
       }
-      if (still_since > limit_) {
+      if (changed && pace.elapsed() > limit_) {
         record_.Unfinished("the restart", found.front().path + " still changed");
         co_return;
       }
@@ -409,9 +414,13 @@ class AuditSteps {
     }
     dumps_ = co_await ReadAsDumps();
     DumpedObjects& wanted = dumps_.begin()->second.shards[""].objects;
+    if (wanted.empty()) {
+      record_.Unfinished("a restart", "no final read was answered again");
+      co_return;
+    }
     KeepSettledAnswers(first.begin()->second.shards.at("").objects, &wanted);
     if (wanted.empty()) {
-      record_.Unfinished("a restart", "no final read gave the same answer twice");
+      record_.NotOffered("a restart", "no final read gave the same answer twice");
       co_return;
     }
     const bool back = co_await Restart(how);
@@ -449,11 +458,12 @@ class AuditSteps {
   const std::function<bool()> stop_;
   const int64_t limit_;    // nanoseconds for a store that makes progress
   const int64_t for_lag_;  // and for a node that makes none, but knows that it is behind
-  Ignored ignored_;
+  const AuditPace clock_;
+  LeftOut left_out_;
   AuditRecord record_;
   Dumps dumps_;  // the last ones before the restart
-  std::set<std::string> left_out_;
-  bool at_rest_ = true;
+  std::set<std::string> without_dump_;
+  bool at_rest_ = true, shows_data_ = false;
 };
 
 asio::awaitable<void> Audit::BeforeLastWrites(const LastPhase& phase, TestOutcome* outcome) {
@@ -469,6 +479,7 @@ asio::awaitable<void> Audit::BeforeLastWrites(const LastPhase& phase, TestOutcom
   } else if (plan_.dump || setup_.options.audit) {
     AuditRecord record;
     record.NotOffered("the stored data", why_not);
+    record.Judged(false);
     outcome->audit = record.json();
   }
 }

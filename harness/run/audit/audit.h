@@ -12,7 +12,9 @@ class AuditSteps;
 class Audit {
  public:
   Audit(AuditPlan plan, const TestSetup& setup)
-      : plan_(std::move(plan)), setup_(setup), memory_(setup.cluster, !plan_.reads_may_lag) {}
+      : plan_(std::move(plan)),
+        setup_(setup),
+        memory_(setup.cluster, !plan_.reads_may_lag, !setup.workload.client_file.empty()) {}
 
   /// Takes every event of the history. `final`: it belongs to the final reads.
   void Take(const Event& event, bool final) { memory_.Take(event, final); }

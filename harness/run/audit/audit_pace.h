@@ -21,10 +21,13 @@ class AuditPace {
     const auto now = std::chrono::steady_clock::now();
     waited_ += std::min<int64_t>((now - std::exchange(last_, now)).count(), 3 * kSecond);
   }
+  /// For how long the store has had its chance. A difference is reported by this time.
   int64_t waited() const { return waited_; }
+  /// The real time, by which the audit gives up.
+  int64_t elapsed() const { return (std::chrono::steady_clock::now() - begin_).count(); }
 
  private:
-  std::chrono::steady_clock::time_point last_ = std::chrono::steady_clock::now();
+  std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now(), last_ = begin_;
   std::chrono::milliseconds pause_{20};
   int64_t waited_ = 0;
 };

@@ -32,6 +32,7 @@ struct AuditPlan {
   bool rolling = false, position_restarts = false;
   int64_t patience = 20'000'000'000;  // nanoseconds for which copies may differ without progress
   bool reads_may_lag = false;         // the store's promise allows stale reads
+  bool only_check = false;            // no model judges the answers, as in the workload api
 };
 
 }  // namespace cleave

@@ -15,6 +15,10 @@ class AuditRecord {
   void NotOffered(const std::string& subject, const std::string& cause);
   /// At least one node has given no dump that could be compared.
   void NoDump() { json_["no_dump"] = true; }
+  /// Whether a step has passed on dumps that show what the run has written.
+  void Judged(bool data) {
+    if (!json_.is_null()) json_["judged_data"] = data;
+  }
   /// The first line of `explanation` is a sentence of its own. For `log_line`, see Anomaly.
   void Found(const std::string& anomaly, const std::string& explanation,
              const std::vector<std::string>& nodes, const std::string& log_line = "");

@@ -48,8 +48,8 @@ ReplicaView LookAtReplicas(const Dumps& dumps, const Ignored& ignored, bool chan
   ReplicaView view;
   for (const auto& [name, copies] : shards) {
     if (copies.size() < 2) continue;
-    view.objects += copies.front().objects->size();
-    view.replicated = view.objects > 0 || shards.size() == 1;
+    view.objects += std::ranges::count_if(
+        *copies.front().objects, [&](const auto& object) { return !ignored.Has(object.first); });
     const std::vector<CopyDifference> found = CompareCopies(copies, ignored);
     if (found.empty()) continue;
     view.differences.insert(view.differences.end(), found.begin(), found.end());

@@ -16,8 +16,7 @@ bool SomeNodeIsBehind(const Dumps& before, const Dumps& after);
 
 struct ReplicaView {
   std::vector<CopyDifference> differences;
-  size_t objects = 0;                     // that have several copies
-  bool replicated = false;                // there was something to compare
+  size_t objects = 0;                     // that were compared
   bool placed = true;                     // all copies that differ have a position
   std::map<std::string, double> lagging;  // how far these nodes are behind
 };

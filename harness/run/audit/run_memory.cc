@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/json_at.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/answers.h"
 
@@ -14,13 +15,17 @@ constexpr size_t kMostReadsRepeated = 500;
 constexpr int64_t kTimeOfRepeatedReads = 20 * kSecond;
 constexpr char kDisagreeingNodes[] = "answers of the nodes";
 
-std::string WordOfKey(const Json& key) {
-  return key.is_null() ? "" : key.is_string() ? key.get<std::string>() : DumpJson(key);
-}
-
 std::string NameOfRead(const std::string& f, const Json& key, const Json& value) {
   return f + (key.is_null() ? "" : " " + WordOfKey(key)) +
          (value.is_null() ? "" : " " + DumpJson(value));
+}
+
+bool HasPart(const std::string& text, const std::string& part) {
+  return text.find(part) != std::string::npos;
+}
+
+bool IsSomething(const Json& value) {
+  return !value.empty() && value != 0 && value != false && value != Json("");
 }
 
 /// A set comes in any order.
@@ -35,23 +40,13 @@ Json InOneOrder(const Json& value) {
 
 }  // namespace
 
-bool HasWholeWord(const std::string& text, const std::string& word) {
-  const auto letter = [&text](size_t at) {
-    return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
-  };
-  if (word.empty()) return false;
-  for (size_t at = text.find(word); at != std::string::npos; at = text.find(word, at + 1)) {
-    if (!letter(at - 1) && !letter(at + word.size())) return true;
-  }
-  return false;
-}
-
 void RunMemory::Take(const Event& event, bool final) {
   if (event.process == kNemesis) {
     TakeFault(event);
   } else if (event.type == EventType::kInfo) {
-    unknown_.emplace(WordOfKey(event.key), std::optional<Json>(std::in_place, event.value));
+    late_.Take(event);
   } else if (!final) {
+    if (event.type == EventType::kInvoke) TakeCall(event);
     written_ = written_ || (event.type == EventType::kOk && !IsRead(event.f, event.value));
   } else if (event.type == EventType::kInvoke) {
     open_reads_[event.process] = MakeOp(event.f, event.value, event.key);
@@ -60,8 +55,16 @@ void RunMemory::Take(const Event& event, bool final) {
     const bool reads = IsRead(op.f, op.value);
     const bool drains = !reads && once_ && op.value.is_null() && event.value.is_array();
     drains_ = drains_ || drains;
+    read_data_ = read_data_ || (reads && IsSomething(event.value));
     if (reads || drains) reads_.emplace(NameOfRead(op.f, op.key, op.value), op);
   }
+}
+
+void RunMemory::TakeCall(const Event& event) {
+  if (event.value.is_null() && !IsRead(event.f, event.value)) may_have_removed_ = true;
+  // See workloads/own/api/README.md.
+  const std::string scope = TextAt(event.value, "scope");
+  if (!scope.empty() && HasPart(TextAt(event.value, "text"), scope)) scopes_.insert(scope);
 }
 
 void RunMemory::TakeFault(const Event& event) {
@@ -70,7 +73,7 @@ void RunMemory::TakeFault(const Event& event) {
   const bool down =
       std::ranges::none_of(cluster_.nodes(), [](const auto& node) { return node->Running(); });
   // A single server has decided on all earlier writes once it has read its files again.
-  if (all_down_ && !down && cluster_.nodes().size() == 1) unknown_.clear();
+  if (all_down_ && !down && cluster_.nodes().size() == 1) late_.Clear();
   all_down_ = down;
   if (!down || !written_ || !operation->starts) return;
   if (operation->fault == "kill" || operation->fault == "power-loss") restart_ = AuditPlan::kKill;
@@ -136,23 +139,18 @@ std::vector<CopyDifference> ChangedAnswers(const DumpedObjects& before,
   return changes;
 }
 
-bool RunMemory::MayBeLateWrite(const CopyDifference& change) const {
-  const std::vector<std::string> lost = ScalarsOnlyIn(change.usual_value, change.other_value);
-  std::vector<std::string> gained = ScalarsOnlyIn(change.other_value, change.usual_value);
-  std::erase(gained, "null");
-  return std::ranges::any_of(unknown_, [&](const auto& write) {
-    const auto& [key, value] = write;
-    const std::string text = DumpJson(*value);
-    // The store may spell a key with a prefix. A transaction has its keys in its value, and a
-    // plain value without a key goes to the workload's only object.
-    const bool keyless =
-        change.key.empty() || !value->is_structured() || HasWholeWord(text, change.key);
-    const bool touches = key.empty() ? keyless : HasWholeWord(change.key, key);
-    // A write that only takes something away names it, or has no value.
-    const auto names = [&text](const std::string& scalar) { return HasWholeWord(text, scalar); };
-    const bool removes = value->is_null() || (!lost.empty() && std::ranges::all_of(lost, names));
-    return touches && (!gained.empty() || removes);
-  });
+bool RunMemory::MustHoldData() const {
+  return written_ && (reads_.empty() ? !may_have_removed_ : read_data_);
+}
+
+bool RunMemory::ShowsRequests(const DumpedObjects& objects) const {
+  if (scopes_.empty()) return !objects.empty();
+  for (const auto& [name, object] : objects) {
+    for (const std::string& scope : scopes_) {
+      if (HasPart(name, scope) || HasPart(object.value, scope)) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace cleave

@@ -5,6 +5,7 @@
 #include "harness/history/event.h"
 #include "harness/run/audit/audit_plan.h"
 #include "harness/run/audit/dump.h"
+#include "harness/run/audit/late_writes.h"
 #include "harness/run/final/last_phase.h"
 
 namespace cleave {
@@ -12,7 +13,8 @@ namespace cleave {
 class RunMemory {
  public:
   /// `once`: the store promises that an element which was taken from it never comes back.
-  RunMemory(Cluster& cluster, bool once) : cluster_(cluster), once_(once) {}
+  RunMemory(Cluster& cluster, bool once, bool own_functions)
+      : cluster_(cluster), once_(once), late_(own_functions) {}
 
   /// Takes every event of the history. `final`: it belongs to the final reads.
   void Take(const Event& event, bool final);
@@ -27,27 +29,33 @@ class RunMemory {
   /// is an object of the result. If the nodes disagree, its value has all their answers.
   asio::awaitable<Dump> ReadAgain(const LastPhase& phase, int threads) const;
 
-  /// Whether a write whose outcome is unknown may have made this change, by taking effect late.
-  bool MayBeLateWrite(const CopyDifference& change) const;
+  const LateWrites& late_writes() const { return late_; }
+
+  /// Whether an empty dump would contradict the history. A queue or a lock may well end empty.
+  bool MustHoldData() const;
+  /// Whether an object has the name of a scope that the requests of the workload api have named.
+  /// If they have named none, any object will do.
+  bool ShowsRequests(const DumpedObjects& objects) const;
 
  private:
+  void TakeCall(const Event& event);
   void TakeFault(const Event& event);
 
   Cluster& cluster_;
   const bool once_;
   std::map<int32_t, Op> open_reads_;                         // by process
   std::map<std::string, Op> reads_;                          // by their names in a dump
-  std::multimap<std::string, std::optional<Json>> unknown_;  // the values of writes, by key
+  LateWrites late_;
+  std::set<std::string> scopes_;
   AuditPlan::Restart restart_ = AuditPlan::kUnknown;
   bool written_ = false, all_down_ = false, drains_ = false;
+  bool read_data_ = false;         // a final read has returned something
+  bool may_have_removed_ = false;  // a write had no value, as a dequeue or a release
 };
 
 /// Keeps the answers of ReadAgain on which the nodes agree, and that an `earlier` call got too.
 void KeepSettledAnswers(const DumpedObjects& earlier, DumpedObjects* answers);
 /// A read that has failed shows no change. Nor does a list in another order.
 std::vector<CopyDifference> ChangedAnswers(const DumpedObjects& before, const DumpedObjects& after);
-
-/// Whether the word is in the text, and is no part of a longer one.
-bool HasWholeWord(const std::string& text, const std::string& word);
 
 }  // namespace cleave

@@ -1,0 +1,64 @@
+// See restart_at_rest.h.
+#include "harness/run/audit/restart_at_rest.h"
+
+#include "harness/history/verdict_words.h"
+#include "harness/run/nodes/nodes.h"
+
+namespace cleave {
+namespace {
+
+constexpr auto kTimeOfCleanStop = std::chrono::seconds(20);
+
+void NoteMissingNodes(const Recovery& back, AuditPlan::Restart how, AuditRecord* record) {
+  if (back.missing.empty() || !back.excuses.empty()) {
+    record->Unfinished("a restart", "not every node served again, which may need an operator");
+    return;
+  }
+  const std::string when = Duration(back.waited) + " after " + RestartWords(how) + " at rest.\n";
+  for (const auto& [node, seen] : back.missing) {
+    std::string text = node + " did not serve again within ";
+    text += when + seen;
+    record->Found("did-not-recover", text, {node});
+  }
+}
+
+}  // namespace
+
+asio::awaitable<bool> RestartAtRest(AuditRestart restart, const std::function<bool()>& stop,
+                                    AuditRecord* record) {
+  const TestSetup& setup = restart.setup;
+  const AuditPlan::Restart how = restart.how;
+  RecoveryPhase recovery = restart.phase.recovery;
+  // Its warnings would blame a fault, and the record says the rest.
+  recovery.warn = [&setup](const std::string& what) { setup.directory.log().Write(what); };
+  // A server may wait for its clients before it ends.
+  if (how == AuditPlan::kStop) restart.phase.runner.CloseClients();
+  const auto nodes = setup.cluster.nodes();
+  for (size_t turn = 0; turn < (restart.rolling ? nodes.size() : 1) && !stop(); ++turn) {
+    const auto due = [&](const Node& node) { return !restart.rolling || &node == &*nodes[turn]; };
+    const std::function<asio::awaitable<void>(Node&)> end =
+        [&](Node& node) -> asio::awaitable<void> {
+      if (due(node) && how == AuditPlan::kKill) co_await node.Kill();
+      if (due(node) && how != AuditPlan::kKill) co_await setup.target.Stop(node, kTimeOfCleanStop);
+    };
+    setup.directory.log().Write("audit: " + RestartWords(how) + " of " +
+                                (restart.rolling ? nodes[turn]->name() : "all nodes"));
+    co_await ForEachNode(setup.cluster, end);
+    const std::function<asio::awaitable<void>(Node&)> start =
+        [&](Node& node) -> asio::awaitable<void> {
+      if (due(node)) co_await setup.target.Start(node);
+    };
+    co_await ForEachNode(setup.cluster, start);
+    const Recovery back = co_await AwaitRecovery(recovery);
+    if (back.waited >= 0 && back.missing.empty()) continue;
+    NoteMissingNodes(back, how, record);
+    co_return false;
+  }
+  co_return !stop();
+}
+
+std::string RestartWords(AuditPlan::Restart how) {
+  return how == AuditPlan::kKill ? "a kill and restart" : "a clean restart";
+}
+
+}  // namespace cleave
