@@ -10,6 +10,7 @@
 #include "checkers/run/commonest_error.h"
 #include "checkers/run/downtime.h"
 #include "checkers/run/service_times.h"
+#include "checkers/run/write_times.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/faults/requested_fault.h"
@@ -64,13 +65,26 @@ std::string WhyNotInjected(const std::string& fault, const std::vector<FaultSpan
   return "";
 }
 
+/// Where the store first acknowledged a write; 0 if it never did, which other rules judge.
+Position FirstAcknowledgedWrite(const History& history) {
+  const WriteFilter writes(history);
+  Position first = kNever;
+  for (const Operation& op : history.operations()) {
+    if (op.call > first) break;
+    if (writes.Acknowledged(op)) first = std::min(first, op.ret);
+  }
+  return first == kNever ? 0 : first;
+}
+
 /// Returns "" if a fault of this kind is proven, and otherwise what is wrong with it. `last_ok` is
 /// the call of the last ok operation.
 std::string Problem(const History& history, const std::string& fault,
                     const std::vector<FaultSpan>& spans, const std::vector<Position>& calls,
                     Position last_ok) {
   std::string why;
-  bool begun = false, effective = false, met = false, injected = false, action = false;
+  const Position first_write = FirstAcknowledgedWrite(history);
+  bool begun = false, effective = false, met = false, met_data = false, injected = false,
+       action = false;
   for (const FaultSpan& span : spans) {
     if (span.fault != fault) continue;
     begun = true;
@@ -82,13 +96,16 @@ std::string Problem(const History& history, const std::string& fault,
     // An action may be over between two operations, and what it did to the data stays.
     if (!span.action && !MetOperation(history, span, calls)) continue;
     met = true;
+    if (std::min(span.stopped.position, span.last()) < first_write) continue;
+    met_data = true;
     // A store may be right to stop during a fault, but later answers must show what became of it.
     if (last_ok > span.begun.position) return "";
   }
   if (!begun) return "never started";
   if (!injected) return "could not be injected" + WhyNotInjected(fault, spans);
   if (!effective) return (action ? "never succeeded" : "never showed an effect") + why;
-  return met ? "was followed by no ok operation" : "met no operation";
+  if (!met) return "met no operation";
+  return met_data ? "was followed by no ok operation" : "was over before the first write was ok";
 }
 
 /// The faults that are not proven, by what is wrong with them.

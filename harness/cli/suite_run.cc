@@ -188,6 +188,7 @@ Json ResultOfSearch(const SuiteTest& test, const NightDigest& digest, const fs::
     std::erase_if(attempt.anomalies, [](const SeenAnomaly& seen) { return !seen.ticket.empty(); });
     end.Add(attempt);
   }
+  if (digest.faultless) end.seen.verdict = "vacuous";
   if (end.seen.reason.empty()) end.seen.reason = digest.headline;
   const Plan plan = PlanOfRequest(test.request);
   return ResultOfRuns(end, &plan, digest.night->runs.size(), digest.Count(RunStatus::kFailed));

@@ -48,6 +48,7 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/calm.h"
 #include "nemesis/cues.h"
+#include "nemesis/first_write.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
@@ -77,6 +78,17 @@ GeneratorPtr NemesisGeneratorOf(const Plan& plan, const Target& target, Cues* cu
   }
   if (nemesis == nullptr || options.during.empty()) return nemesis;
   return OnlyWhile([&target, step = options.during] { return target.Step() == step; }, nemesis);
+}
+
+void AwaitFirstWrite(TestSetup* setup) {
+  if (setup->nemesis_generator == nullptr) return;
+  const auto first = std::make_shared<FirstWrite>(setup->options.recovery_time);
+  setup->nemesis_generator =
+      OnlyWhile([first] { return first->FaultsMayBegin(); }, setup->nemesis_generator);
+  setup->observe = [first, before = setup->observe](const Event& event) {
+    first->Take(event);
+    if (before) before(event);
+  };
 }
 
 /// Whether a server has ended by itself. Only the healing of another fault starts it again.
@@ -211,6 +223,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   }
   SetUpSequences(io.get_executor(), *plan.target, &setup, &points,
                  nemesis.context().Coordinators());
+  if (plan.options.schedule.empty() && plan.options.failovers == 0) AwaitFirstWrite(&setup);
   SetUpSpareClients(&setup);
   SetUpAudit(plan, &setup);
   if (workload.set_up) workload.set_up(&setup);

@@ -26,6 +26,17 @@ bool IsTooRare(const TestDigest& test, const Night& night) {
   return shown == 0 || shown / (shown + missed) < test.test->at_least;
 }
 
+bool MissedAllFaults(const TestDigest& test) {
+  const auto is_fault = [](const std::string& item) { return item.starts_with("fault="); };
+  const bool wanted = std::ranges::any_of(test.test->explore.space, [&](const auto& item) {
+    return is_fault(item.first) && item.second.empty();
+  });
+  const bool struck = std::ranges::any_of(test.runs, [&](const NightRun* run) {
+    return std::ranges::any_of(run->explored.covered, is_fault);
+  });
+  return wanted && !struck && test.decided() > 0 && test.failures() == 0;
+}
+
 std::vector<TestDigest> DigestTests(const Night& night) {
   std::map<std::pair<std::string_view, uint64_t>, const NightRun*> runs;
   for (const NightRun& run : night.runs) runs[{run.test, run.seed}] = &run;
@@ -115,7 +126,8 @@ std::string NightHeadline(const NightDigest& digest) {
   add(digest.not_run,
       whole && digest.night->out_of_budget ? " did not fit into the budget" : " did not finish");
   if (parts.empty()) return "This shard has no runs.";
-  return (whole && !digest.incomplete ? "" : "Incomplete: ") + Join(parts) + ".";
+  return (whole && !digest.incomplete ? "" : "Incomplete: ") + Join(parts) + "." +
+         (digest.faultless ? " No fault took effect, so the search is vacuous." : "");
 }
 
 /// With `all`, also the anomalies beside the first of each run.
@@ -202,7 +214,7 @@ std::vector<TestChange> ChangesSince(const Night& earlier, const std::vector<Tes
 int NightExitCode(const NightDigest& digest) {
   if (digest.Count(RunStatus::kFailed) > 0) return 1;
   if (digest.Count(RunStatus::kError) > 0 || !digest.night->problems.empty()) return 255;
-  return digest.Count(RunStatus::kUndecided) > 0 || digest.incomplete ? 2 : 0;
+  return digest.Count(RunStatus::kUndecided) > 0 || digest.incomplete || digest.faultless ? 2 : 0;
 }
 
 }  // namespace
@@ -288,6 +300,7 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
   digest.groups = GroupRuns(digest.tests);
   for (const TestDigest& test : digest.tests) {
     for (const NightRun* run : test.runs) ++digest.counts[test.StatusOf(*run)];
+    digest.faultless |= MissedAllFaults(test);
     digest.not_run += test.not_run.size();
     digest.incomplete |= night.out_of_budget ? test.runs.empty() : !test.not_run.empty();
   }

@@ -64,6 +64,7 @@ struct NightDigest {
   std::map<RunStatus, size_t> counts;
   size_t not_run = 0;
   bool incomplete = false;  // runs are missing, and the budget is no excuse
+  bool faultless = false;   // a search was to inject faults, and none took effect
   int exit_code = 0;        // as of one run: 1 outranks 255, which outranks 2
   std::string title, headline;
   std::string against;  // when the earlier night started; "" without one

@@ -48,7 +48,7 @@ std::string NightJUnit(const NightDigest& digest) {
   std::vector<JUnitCase> cases;
   cases.reserve(digest.tests.size() + 1);
   for (const TestDigest& test : digest.tests) cases.push_back(CaseOf(test));
-  if (digest.incomplete || !digest.night->problems.empty()) {
+  if (digest.incomplete || digest.faultless || !digest.night->problems.empty()) {
     cases.push_back(
         {"the night is complete", "error", digest.headline, Join(digest.night->problems, "\n"), 0});
   }

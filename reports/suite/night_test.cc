@@ -98,6 +98,17 @@ TEST(Night, ASearchNamesItsFindingAtTheTopAndSaysThatItWasNotShrunk) {
   EXPECT_THAT(page, HasSubstr("cleave shrink runs/t0/0"));
 }
 
+TEST(Night, ASearchInWhichNoFaultTookEffectIsVacuous) {
+  Night night = SampleNight({"pp"});
+  night.tests[0].explore = {.budget = 60, .finished = true, .space = {{"fault=kill", "avoided"}}};
+  EXPECT_EQ(DigestNight(night).exit_code, 0);
+  night.tests[0].explore.space["fault=pause"] = "";
+  EXPECT_EQ(DigestNight(night).exit_code, 2);
+  EXPECT_THAT(DigestNight(night).headline, HasSubstr("No fault took effect"));
+  night.runs[1].explored.covered = {"fault=pause"};
+  EXPECT_EQ(DigestNight(night).exit_code, 0);
+}
+
 TEST(Night, EveryOutputHasTheSentenceTheReportAndTheCommand) {
   const Night night = SampleNight({"pf", "fg", "ke"});
   const NightDigest digest = DigestNight(night);

@@ -103,7 +103,11 @@ TrialEnd ListTrials::Play(const std::vector<ApiRequests>& lists, const RequestCa
 bool ListTrials::Misled(const RequestCase& chosen, bool is_result) {
   if ((chosen_by_name_ > 2 && !is_result) || !std::exchange(in_doubt_, false)) return false;
   // One valid run may be chance, and each later step would then need a bisection.
-  const auto passes = [&] { return Play({chosen.requests}, chosen) == TrialEnd::kValid; };
+  // A list that leaves no data behind is vacuous.
+  const auto passes = [&] {
+    const TrialEnd end = Play({chosen.requests}, chosen);
+    return end == TrialEnd::kValid || end == TrialEnd::kUndecided;
+  };
   damage_spreads_ = passes();
   if (damage_spreads_) damage_spreads_ = passes();
   return damage_spreads_;

@@ -44,6 +44,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         words = self.path[1:].split("/")
         if words[0] == "never": return self.answer(400, "")
+        if sys.argv[2] == "read-only" and "start" in applied and words[0] != "lock":
+            return self.answer(400, "")
+        if sys.argv[2] == "keeps-nothing": return self.answer(200, "done")
         if words[0] == "jam": jammed.append(words[1])
         if words[0] == "drop" and words[1] in locked and sys.argv[2] == "crash": os.abort()
         apply(*words)
@@ -69,7 +72,7 @@ class Requests(Api):
 """
 STORE = {"name": "toy", "nodes": 1, "offers": {"register": ["read", "write"]}, "client": ["false"],
          "settings": {"bug": ["none", "forget", "forget-after-kill", "forget-after-two-kills",
-                              "forget-and-count", "crash"]},
+                              "forget-and-count", "crash", "read-only", "keeps-nothing"]},
          "api": "requests.py", "ready": "http://{ip}:7000/ready",
          "start": [sys.executable, "{dir}/server.py", "{ip}", "{bug}"],
          "audit": {"dump": "http://{ip}:7000/", "restart": "kill", "patience": "1s"}}
@@ -184,6 +187,25 @@ class Requests(Case):
         (self.folder / "toy.json").write_text(json.dumps(STORE | {"nodes": 3}))
         output = self.play(2, [{"text": "jam dump"}], [])
         self.assertRegex(output, "audit: unknown .*n2, n3 agree.*not checked: the data of n1")
+
+    def test_a_run_whose_data_nothing_has_judged_is_vacuous(self):
+        test = ["test", "toy.json", "--workload", "api", *QUICK, "--ops", "40"]
+        self.assertIn("data: vacuous", self.cleave(2, *test, "--no-audit"))
+        self.assertIn("no dump shows any of it", self.cleave(2, *test, "--set=bug=keeps-nothing"))
+        self.assertIn("audit: unknown", self.cleave(2, *test, "--recovery-time", "0"))
+
+    def test_writes_must_succeed_again_after_the_last_fault(self):
+        faults = [{"after": {"ok": 30}, "f": "start-kill", "value": {"nodes": ["n1"]}},
+                  {"after": {"ms": 100}, "f": "stop-kill"}]
+        (self.folder / "faults.json").write_text(json.dumps({"faults": faults}))
+        test = ["test", "toy.json", "--workload", "api", "--schedule", "faults.json", "--ops",
+                "200", "--rate", "100", "--op-timeout", "30s", "--recovery-time", "2s"]
+        self.assertIn("no node accepted the requests double, drop, set",
+                      self.cleave(1, *test, "--set", "bug=read-only"))
+
+    def test_requests_that_were_not_sent_are_counted(self):
+        output = self.play(2, [{"text": f"set api000:a {n}"} for n in range(5)], [], "--ops", "2")
+        self.assertIn("3 of the file's 5 requests were not sent", output)
 
     def test_what_cannot_work_is_refused_before_anything_starts(self):
         (self.folder / "empty.json").write_text('{"version": 1, "requests": []}')

@@ -6,6 +6,8 @@
 #include "harness/base/words.h"
 #include "harness/controller/judge/judge_crashes.h"
 #include "harness/history/verdict_words.h"
+#include "workloads/own/api/requests_again.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {
@@ -76,8 +78,12 @@ CheckResult ResultOfRecovery(const Recovery& recovery, bool failed) {
 }  // namespace
 
 std::optional<CheckResult> JudgeRecovery(const RunFacts& facts) {
-  const Recovery& recovery = facts.test.recovery;
+  Recovery recovery = facts.test.recovery;
   if (recovery.waited < 0 && recovery.untested.empty()) return {};
+  if (facts.run.workload && facts.run.workload->HasRequests()) {
+    recovery.unwritable = RefusedAfterFaults(facts.run.history);
+    if (!recovery.unwritable.empty()) recovery.waited = facts.test.options.recovery_time;
+  }
   CheckResult result = ResultOfRecovery(recovery, !facts.test.error.empty());
   ExplainMissingNodes(facts.run.history, &result);
   return result;

@@ -78,6 +78,22 @@ TEST(LostAgent, MakesEveryVerdictUnknownButAViolation) {
   }
 }
 
+TEST(EarlyFault, AFaultThatWasOverBeforeTheFirstWriteProvesNothing) {
+  const auto kill = [](const std::string& meanwhile) {
+    const std::string value = R"(-kill {"nodes":["n1"],"evidence":{"effective":true}} | )";
+    return "nemesis: invoke start" + value + "nemesis: info start" + value + meanwhile +
+           "nemesis: invoke stop" + value + "nemesis: info stop" + value;
+  };
+  std::string later = "p0: w1 ok";
+  for (int i = 0; i < 10; ++i) later += " | p0: r=1";
+  CheckOptions options;
+  options.requested_faults = {"kill"};
+  EXPECT_EQ(CheckVacuous(ParseNotation(kill("p1: r=nil | ") + later), options).reason,
+            "kill: was over before the first write was ok");
+  EXPECT_EQ(CheckVacuous(ParseNotation(kill("p1: w2 ok | ") + later), options).verdict,
+            Verdict::kValid);
+}
+
 /// The store answers for `up` seconds. Then each of `down` seconds has the operation `then`.
 History UpThenDown(int up, int down, const std::string& then = "p0: r fail | ") {
   std::string text;

@@ -2,11 +2,27 @@
 #include "workloads/own/api/api_plan.h"
 
 #include "harness/base/suggest.h"
+#include "harness/run/audit/audit.h"
 #include "workloads/own/api/request_replay.h"
+#include "workloads/own/api/requests_again.h"
 #include "workloads/own/own_plan.h"
 
 namespace cleave {
 namespace {
+
+void DemandRequestsAgain(const TestOptions& options, Workload* workload) {
+  if (options.recovery_time == 0 || !workload->final_generator) return;
+  const auto again = std::make_shared<RequestsAgain>(options.concurrency, options.recovery_time);
+  workload->final_generator = gen::Then(workload->final_generator, again);
+  workload->final_time += options.recovery_time;
+  workload->on_event = [again, file = workload->on_event](const Event& event) {
+    if (!again->Take(event)) file(event);
+  };
+  workload->after_fault = [again, before = workload->after_fault] {
+    again->AfterFault();
+    if (before) before();
+  };
+}
 
 /// Lets the file's workload follow the options, once it is set up.
 void SetUpRequests(const std::function<void(TestSetup*)>& as_usual, TestSetup* setup) {
@@ -27,7 +43,10 @@ void SetUpRequests(const std::function<void(TestSetup*)>& as_usual, TestSetup* s
     return op;
   };
   workload.generator = gen::Map(patient, workload.generator);
-  if (options.requests.empty()) return;
+  if (options.requests.empty()) {
+    DemandRequestsAgain(options, &workload);
+    return;
+  }
   const auto replay =
       std::make_shared<RequestReplay>(ReadRequestFile(options.requests), options.concurrency);
   setup->nemesis_generator =
@@ -94,7 +113,10 @@ class BesideRequests : public std::enable_shared_from_this<BesideRequests> {
     };
     config.node_of = [node_of](int32_t thread) { return node_of(thread)->name(); };
     config.journal = &journal_.emplace(setup_.directory.path() / kBesideHistory);
-    config.observe = setup_.workload.on_event;
+    config.observe = [this](const Event& event) {
+      setup_.workload.on_event(event);
+      if (setup_.audit && event.type == EventType::kInfo) setup_.audit->Take(event, false);
+    };
     return config;
   }
 

@@ -43,12 +43,13 @@ class RequestReplay::FaultsInTurn : public Generator {
   GeneratorPtr faults_;
 };
 
-RequestReplay::RequestReplay(const ApiRequests& requests, int threads) : threads_(threads) {
+RequestReplay::RequestReplay(const ApiRequests& requests, int threads)
+    : threads_(threads), listed_(requests.size()) {
   std::map<std::pair<std::string, int>, size_t> places;
   for (const ApiRequest& one : requests) {
     const size_t place = places.try_emplace({one.scope, one.client}, places.size()).first->second;
     if (place == lanes_.size()) lanes_.push_back({{}, one.client % threads});
-    lanes_[place].left.push_back(one);
+    lanes_[place].left.emplace_back(one).number = &one - requests.data() + 1;
     in_steps_ = in_steps_ || one.step > 0;
   }
 }
@@ -81,7 +82,11 @@ Step RequestReplay::Next(const Context& context, const GeneratorPtr& self) const
     return done ? gen::Done() : gen::Pending(self, due);
   }
   const ApiRequest& next = best->left[0];
-  const Json value = {{"kind", next.kind}, {"text", next.text}, {"scope", next.scope}};
+  const Json value = {{"kind", next.kind},
+                      {"text", next.text},
+                      {"scope", next.scope},
+                      {"number", next.number},
+                      {"of", listed_}};
   Step step = gen::Emit(context, MakeOp("request", value, next.scope), self);
   step.thread = best->thread;
   offered_[step.thread] = static_cast<size_t>(best - lanes_.data());

@@ -41,6 +41,7 @@ class RequestReplay : public Generator, public std::enable_shared_from_this<Requ
 
   std::vector<Lane> lanes_;
   const int threads_;
+  const size_t listed_;
   bool in_steps_ = false, has_faults_ = false, faults_over_ = false;
   int step_ = 1;
   std::optional<int64_t> last_progress_;

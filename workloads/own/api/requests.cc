@@ -6,6 +6,7 @@
 #include <map>
 #include <sstream>
 
+#include "harness/base/json_at.h"
 #include "harness/base/json_reader.h"
 #include "harness/base/words.h"
 #include "workloads/own/own_check.h"
@@ -28,6 +29,10 @@ bool WasRejected(const History& history, size_t i) {
   return ErrorWordOf(history, static_cast<uint32_t>(i)) == "rejected";
 }
 
+bool WasNeverSent(const History& history, size_t i) {
+  return history.operations()[i].outcome == Outcome::kFail && !WasRejected(history, i);
+}
+
 void ReplaceEach(const std::string& from, const std::string& to, std::string* text) {
   for (size_t at = 0; (at = text->find(from, at)) != std::string::npos; at += to.size()) {
     text->replace(at, from.size(), to);
@@ -40,9 +45,7 @@ ApiRequests RequestsOfHistory(const History& history) {
   ApiRequests requests;
   for (size_t i = 0; i < history.operations().size(); ++i) {
     const Json value = RequestAt(history, i);
-    const bool unsent =
-        history.operations()[i].outcome == Outcome::kFail && !WasRejected(history, i);
-    if (value.is_null() || unsent) continue;
+    if (value.is_null() || WasNeverSent(history, i)) continue;
     const std::string& node = history.node_names()[history.nodes()[i]];  // "n1"
     const int number = node.empty() ? 0 : static_cast<int>(std::strtol(&node[1], nullptr, 10));
     requests.push_back({value["scope"], value["kind"], value["text"],
@@ -122,10 +125,14 @@ CheckResult JudgeRequests(const History& history) {
     uint64_t ok = 0, rejected = 0, unanswered = 0;
   };
   std::map<std::string, Tally> sent;
-  uint64_t kinds = 0;
+  uint64_t kinds = 0, listed = 0;
+  std::set<uint64_t> numbers;  // of the listed requests that may have reached the store
   for (size_t i = 0; i < history.operations().size(); ++i) {
     const Json value = RequestAt(history, i);
-    if (value.is_null() || value["kind"] == kBeginKind) continue;
+    if (value.is_null()) continue;
+    listed = std::max(listed, CountAt(value, "of"));
+    if (listed > 0 && !WasNeverSent(history, i)) numbers.insert(CountAt(value, "number"));
+    if (value["kind"] == kBeginKind) continue;
     kinds = std::max(kinds, WholeNumber(value.value("kinds", Json())).value_or(0));
     Tally& tally = sent[value["kind"]];
     const bool ok = history.operations()[i].outcome == Outcome::kOk;
@@ -155,6 +162,13 @@ CheckResult JudgeRequests(const History& history) {
   }
   if (!never.empty()) result.reason += "; never ok: " + Join(never);
   result.reason += "; no model checks the answers";
+  if (numbers.size() < listed) {
+    result.verdict = Verdict::kVacuous;
+    result.data["unsent"] = listed - numbers.size();
+    result.reason = std::to_string(listed - numbers.size()) + " of the file's " +
+                    std::to_string(listed) + " requests were not sent, because the run ended or " +
+                    "the store did not answer; " + result.reason;
+  }
   return result;
 }
 

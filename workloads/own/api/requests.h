@@ -22,6 +22,7 @@ struct ApiRequest {
   int client = 0;  // one client sends its requests of a scope in their order
   int step = 0;    // step n comes before the n-th operation of the nemesis; 0: at any time
   std::vector<std::string> optional = {};  // its kind and features, for --skip-requests
+  size_t number = 0;                       // in the list that is sent, from 1
 };
 using ApiRequests = std::vector<ApiRequest>;
 
@@ -36,7 +37,8 @@ ApiRequest MovedToScope(ApiRequest request, size_t scope);
 std::string RequestFileText(const ApiRequests& requests);
 ApiRequests ReadRequestFile(const std::filesystem::path& file);
 
-/// Says which share of the kinds has succeeded. It is vacuous if none has, and otherwise valid.
+/// Says which share of the kinds has succeeded. It is vacuous if none has, or if some
+/// requests of a list were not sent. Otherwise it is valid.
 CheckResult JudgeRequests(const History& history);
 
 }  // namespace cleave

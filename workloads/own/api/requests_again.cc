@@ -1,0 +1,118 @@
+// See requests_again.h. A round sends the sample through one client, in its order. When the time is
+// up, one last request carries the refused kinds into the history, for the judge.
+#include "workloads/own/api/requests_again.h"
+
+#include <algorithm>
+
+#include "checkers/run/commonest_error.h"
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "harness/history/faults/fault_spans.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/clients/answers.h"
+#include "harness/run/generators/generator_parts.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kMostSampled = 100, kMostSampledScopes = 10;
+/// The rounds take their scopes from the last of the 500, which few workloads reach.
+constexpr size_t kLastScope = 499, kRoundsWithFreshScopes = 20;
+/// A few kinds may fail for good, such as the compaction up to a revision.
+constexpr size_t kOneRefusedIn = 5;
+constexpr int64_t kBetweenSamples = 250 * kMillisecond;
+
+}  // namespace
+
+bool RequestsAgain::Take(const Event& event) {
+  if (event.f != "request") return false;
+  if (event.type == EventType::kInvoke) {
+    open_[event.process].emplace(event.value);
+    return event.value.contains("again");
+  }
+  const auto call = open_.extract(event.process);
+  if (!call) return false;
+  const Json request = call.mapped().value_or(Json());
+  const bool own = request.contains("again");
+  if (event.type == EventType::kOk) served_.insert(TextAt(request, "kind"));
+  if (event.type == EventType::kOk && !own) Remember(request);
+  if (own) TakeOwn(event);
+  return own;
+}
+
+void RequestsAgain::Remember(const Json& request) {
+  if (sample_.size() == kMostSampled || begin_) return;
+  const std::string scope = TextAt(request, "scope");
+  if (std::ranges::count(scopes_, scope) == 0) {
+    if (scopes_.size() == kMostSampledScopes) return;
+    scopes_.push_back(scope);
+  }
+  sample_.push_back({scope, TextAt(request, "kind"), TextAt(request, "text")});
+}
+
+void RequestsAgain::TakeOwn(const Event& event) {
+  const bool answered = StoreAnswered(event);
+  done_ = last_;
+  if (done_ || (answered && ++place_ < sample_.size())) return;
+  // The recovery judges a store that answers nothing.
+  silent_rounds_ = answered ? 0 : silent_rounds_ + 1;
+  done_ = silent_rounds_ > threads_;
+  // Each node gets its turn, because only one of them may take writes.
+  const bool late = event.time - begin_.value_or(0) >= patience_;
+  last_ = answered && late && std::cmp_greater_equal(round_ + 1, threads_);
+  place_ = 0;
+  if (last_) return;
+  ++round_;
+  paused_until_ = event.time + kBetweenSamples;
+}
+
+std::set<std::string> RequestsAgain::Refused() const {
+  std::set<std::string> kinds;
+  size_t all = 0, refused = 0;
+  for (const ApiRequest& request : sample_) {
+    if (request.kind == kBeginKind) continue;
+    ++all;
+    if (served_.contains(request.kind)) continue;
+    ++refused;
+    kinds.insert(request.kind);
+  }
+  return refused * kOneRefusedIn >= all ? kinds : std::set<std::string>();
+}
+
+Step RequestsAgain::Next(const Context& context, const GeneratorPtr& self) const {
+  if (!begin_) begin_ = context.time;
+  const std::set<std::string> refused = Refused();
+  if (done_ || refused.empty()) return gen::Done();
+  const auto thread = static_cast<int32_t>(round_ % threads_);
+  if (!std::ranges::binary_search(context.free, thread)) return gen::Pending(self);
+  const auto is_refused = [&refused](const ApiRequest& one) { return refused.contains(one.kind); };
+  const ApiRequest& earlier = last_ ? *std::ranges::find_if(sample_, is_refused) : sample_[place_];
+  const size_t number = std::ranges::find(scopes_, earlier.scope) - scopes_.begin();
+  const ApiRequest next = MovedToScope(
+      earlier, kLastScope - (round_ % kRoundsWithFreshScopes * kMostSampledScopes) - number);
+  Json value = {{"kind", next.kind}, {"text", next.text}, {"scope", next.scope}, {"again", true}};
+  if (last_) value["refused"] = refused;
+  Step step = gen::Emit(context, MakeOp("request", value, next.scope), self, paused_until_);
+  step.thread = thread;
+  return step;
+}
+
+std::string RefusedAfterFaults(const History& history) {
+  const auto ops = history.operations();
+  const Position final = FinalPhase(history);
+  for (size_t i = ops.size(); i-- > 0 && ops[i].call > final;) {
+    if (ops[i].input == kNoValue || ops[i].outcome == Outcome::kOk) continue;
+    const Json request = history.values().ToJson(ops[i].input);
+    std::vector<std::string> kinds;
+    for (const Json& kind : ListAt(request, "refused")) {
+      if (kind.is_string()) kinds.push_back(kind);
+    }
+    if (kinds.empty()) continue;
+    const auto at_end = [final](const Operation& op) { return op.call > final; };
+    return "no node accepted the requests " + Shorten(Join(kinds), 200) +
+           ", which had succeeded before" + QuoteCommonestError(history, at_end);
+  }
+  return "";
+}
+
+}  // namespace cleave

@@ -1,0 +1,43 @@
+// Asks whether the store accepts again what it accepted before the faults. Cleave cannot tell which
+// requests write, so it repeats the run's first successful requests in fresh scopes. That is needed
+// only while many of their kinds have not succeeded since the last fault.
+#pragma once
+
+#include "harness/run/generator.h"
+#include "workloads/own/api/requests.h"
+
+namespace cleave {
+
+class RequestsAgain : public Generator {
+ public:
+  /// The store gets `patience` nanoseconds.
+  RequestsAgain(int threads, int64_t patience) : threads_(threads), patience_(patience) {}
+
+  /// Hears each event of a client. Returns whether the request is one of this generator's.
+  bool Take(const Event& event);
+  void AfterFault() { served_.clear(); }
+  Step Next(const Context& context, const GeneratorPtr& self) const override;
+
+ private:
+  void Remember(const Json& request);
+  void TakeOwn(const Event& event);
+  /// The kinds of the sample that have not succeeded since the last fault, if they are many.
+  std::set<std::string> Refused() const;
+
+  const int threads_;
+  const int64_t patience_;
+  std::map<int32_t, std::optional<Json>> open_;  // by process
+  ApiRequests sample_;
+  std::vector<std::string> scopes_;  // of the sample
+  std::set<std::string> served_;
+  size_t round_ = 0, place_ = 0;
+  int silent_rounds_ = 0;
+  int64_t paused_until_ = 0;
+  bool last_ = false, done_ = false;
+  mutable std::optional<int64_t> begin_;
+};
+
+/// If the store refused those requests until the time was up: what it refused, as a clause. Else "".
+std::string RefusedAfterFaults(const History& history);
+
+}  // namespace cleave
