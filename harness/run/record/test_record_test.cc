@@ -87,7 +87,10 @@ TestRecord Unusual() {
   record.recovery.unwritable = "another key";
   record.recovery.untested = "no read has worked";
   record.recovery.sees_nodes = false;
-  record.recovery.unchecked = {"writes"};
+  record.recovery.LeaveOut({CheckEnding::kDoesNotApply, "writes", "it makes none"});
+  record.early = {"stale-read", 7};
+  record.origin = 1'800'000'000'000'000'000;
+  record.missing = "store";
   record.warnings = {"clock is left out"};
   return record;
 }

@@ -37,7 +37,7 @@ class RequestsAgain : public Generator {
   mutable std::optional<int64_t> begin_;
 };
 
-/// If the store refused those requests until the time was up: what it refused, as a clause. Else "".
+/// What the store refused of those requests until the time was up, as a clause; "" if nothing.
 std::string RefusedAfterFaults(const History& history);
 
 }  // namespace cleave
