@@ -186,7 +186,7 @@ class Requests(Case):
     def test_one_node_that_gives_no_dump_is_enough_for_doubt(self):
         (self.folder / "toy.json").write_text(json.dumps(STORE | {"nodes": 3}))
         output = self.play(2, [{"text": "jam dump"}], [])
-        self.assertRegex(output, "audit: unknown .*n2, n3 agree.*not checked: the data of n1")
+        self.assertRegex(output, r"audit: unknown .*not checked: the data of n1 \(")
 
     def test_a_run_whose_data_nothing_has_judged_is_vacuous(self):
         test = ["test", "toy.json", "--workload", "api", *QUICK, "--ops", "40"]

@@ -55,12 +55,11 @@ void CompleteOlderAudit(Json* audit) {
     }
   }
   if (!unchecked.empty() && !audit->contains("unchecked")) (*audit)["unchecked"] = unchecked;
-  if (audit->is_object() && !audit->contains("judged_data")) {
+  if (!ListAt(*audit, "passed").empty() && !audit->contains("judged_data")) {
     const auto is_empty = [](const Json& words) {
       return words.is_string() && words.get<std::string>().find(" 0 objects") != std::string::npos;
     };
-    const Json& passed = ListAt(*audit, "passed");
-    const bool judged = !passed.empty() && std::ranges::none_of(passed, is_empty);
+    const bool judged = std::ranges::none_of(ListAt(*audit, "passed"), is_empty);
     (*audit)["judged_data"] = judged;
   }
   if (ListAt(*audit, "findings").empty()) return;
