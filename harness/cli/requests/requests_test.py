@@ -209,6 +209,7 @@ class Requests(Case):
 
     def test_what_cannot_work_is_refused_before_anything_starts(self):
         (self.folder / "empty.json").write_text('{"version": 1, "requests": []}')
+        (self.folder / "comma.json").write_text('{"version": 1,\n"requests": [{"text": "a"},]}')
         for words, why in [
                 ("redis-sentinel --workload api --connect redis://127.0.0.1:1", "not safe"),
                 ("redis-sentinel --beside api --connect redis://127.0.0.1:1", "not safe"),
@@ -216,7 +217,8 @@ class Requests(Case):
                 ("toy.json --beside set", "--beside takes api"),
                 ("toy.json --workload api --beside api", "with a model"),
                 ("toy.json --skip-requests drop", "needs --workload api"),
-                ("toy.json --workload api --requests none.json", "no file of requests"),
+                ("toy.json --workload api --requests none.json", "none.json"),
+                ("toy.json --workload api --requests comma.json", "comma.json: line 2"),
                 ("toy.json --workload api --requests empty.json", "not empty")]:
             self.assertIn(why, self.cleave(254, "test", *words.split()))
         self.assertFalse((self.folder / "store").exists())

@@ -6,39 +6,63 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/history/numbers/decimal.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/audit/exact_json.h"
 
 namespace cleave {
 namespace {
 
-void TakeDumpLine(const Json& line, Dump* dump, Dump::Shard** shard) {
-  const auto require = [](bool right, const char* what) {
-    if (!right) throw std::runtime_error(what);
-  };
-  require(line.is_object(), "it is no JSON object");
-  if (line.contains("name")) {
-    require(line["name"].is_string(), "\"name\" is no string");
-    const auto& name = line["name"].get_ref<const std::string&>();
-    if (line.contains("transient") && line["transient"] == true) {
-      dump->transient.insert(name);
-      return;
-    }
-    require(line.contains("value"), "\"value\" is missing");
-    const Json key = line.value("key", Json(name.substr(name.rfind('/') + 1)));
-    const DumpedObject object = {DumpJson(line["value"]),
-                                 key.is_string() ? key.get<std::string>() : DumpJson(key)};
-    require((*shard)->objects.emplace(name, object).second, "an earlier line has this name");
+void RequireOfLine(bool right, const std::string& what) {
+  if (!right) throw std::runtime_error(what);
+}
+
+void TakeObjectLine(Json line, Dump* dump, Dump::Shard* shard) {
+  RequireOfLine(line["name"].is_string(), "\"name\" is no string");
+  const std::string name = line["name"];
+  const Json transient = line.value("transient", Json(false));
+  RequireOfLine(transient.is_boolean(), "\"transient\" is neither true nor false");
+  if (transient == true) {
+    dump->transient.insert(name);
     return;
   }
-  require(line.contains("shard") || line.contains("position"), "\"name\" is missing");
+  RequireOfLine(line.contains("value"), "\"value\" is missing");
+  const Json key = line.value("key", Json(name.substr(name.rfind('/') + 1)));
+  DumpedObject object = {DumpJson(line["value"]),
+                         key.is_string() ? key.get<std::string>() : DumpJson(key)};
+  Json::object_t beside;
+  for (const auto& [field, value] : line.get_ref<const Json::object_t&>()) {
+    const bool known =
+        field == "name" || field == "value" || field == "key" || field == "transient";
+    if (!known) beside.emplace_back(field, value);
+  }
+  if (!beside.empty()) object.beside = DumpJson(beside);
+  RequireOfLine(shard->objects.emplace(name, std::move(object)).second,
+                "an earlier line has this name");
+}
+
+void TakeDumpLine(Json line, Dump* dump, Dump::Shard** shard) {
+  RequireOfLine(line.is_object(), "it is no JSON object");
+  if (line.contains("name")) {
+    TakeObjectLine(std::move(line), dump, *shard);
+    return;
+  }
+  RequireOfLine(line.contains("shard") || line.contains("position"), "\"name\" is missing");
+  for (const auto& item : line.items()) {
+    RequireOfLine(item.key() == "shard" || item.key() == "position",
+                  DumpJson(item.key()) + " belongs to no object, so it cannot be compared");
+  }
   if (line.contains("shard")) {
-    require(line["shard"].is_string(), "\"shard\" is no string");
+    RequireOfLine(line["shard"].is_string(), "\"shard\" is no string");
     *shard = &dump->shards[line["shard"].get<std::string>()];
   }
   if (!line.contains("position")) return;
-  require(line["position"].is_number(), "\"position\" is no number");
-  (*shard)->position = line["position"].get<double>();
+  // Many stores write long numbers in quotes.
+  const std::string digits = TextAt(line, "position", DumpJson(line["position"]));
+  RequireOfLine(ParseDecimal(digits).has_value(), "\"position\" is no number");
+  (*shard)->position = std::strtod(digits.c_str(), nullptr);
 }
 
 std::optional<Json> CopyOfValue(const Json* value) {
@@ -79,13 +103,18 @@ void FindDifferences(const std::string& path, const std::string& field, const Js
 std::vector<CopyDifference> DifferencesOfObject(const std::string& name, const DumpedObject* a,
                                                 const DumpedObject* b, const Ignored& ignored) {
   std::vector<CopyDifference> found;
-  if (a != nullptr && b != nullptr ? a->value == b->value : a == b) return found;
-  const Json first = ParseJson(a != nullptr ? a->value : "0");
-  const Json second = ParseJson(b != nullptr ? b->value : "0");
+  if (a != nullptr && b != nullptr ? a->value == b->value && a->beside == b->beside : a == b)
+    return found;
+  const Json first = ParseExactJson(a != nullptr ? a->value : "0");
+  const Json second = ParseExactJson(b != nullptr ? b->value : "0");
   const size_t slash = name.find('/');
   FindDifferences(name, slash == std::string::npos ? "" : name.substr(0, slash),
                   a != nullptr ? &first : nullptr, b != nullptr ? &second : nullptr, ignored,
                   &found);
+  if (a != nullptr && b != nullptr && a->beside != b->beside) {
+    const Json ours = ParseExactJson(a->beside), theirs = ParseExactJson(b->beside);
+    FindDifferences(name, "", &ours, &theirs, ignored, &found);
+  }
   for (CopyDifference& difference : found) {
     difference.object = name;
     difference.key = (a != nullptr ? a : b)->key;
@@ -121,10 +150,12 @@ Dump ParseDump(std::string text) {
   for (std::string line; std::getline(in, line); ++number) {
     if (line.find_first_not_of(" \t\r") == std::string::npos) continue;
     try {
-      TakeDumpLine(TryParseJson(line), &dump, &shard);
+      TakeDumpLine(ParseExactJson(line), &dump, &shard);
     } catch (const std::runtime_error& error) {
+      // Writing it as JSON replaces the bytes that are no UTF-8.
+      const std::string shown = ParseJson(DumpJson(BeginningOfValue(line)));
       throw std::runtime_error("line " + std::to_string(number) + " is wrong, because " +
-                               error.what() + ": " + BeginningOfValue(line));
+                               error.what() + ": " + shown);
     }
   }
   dump.text = std::move(text);

@@ -14,6 +14,7 @@ namespace cleave {
 struct DumpedObject {
   std::string value;  // JSON text, which is parsed again only if it differs
   std::string key;    // by which operations name it
+  std::string beside = "{}";  // the further fields of its line, which are compared too
 };
 using DumpedObjects = std::map<std::string, DumpedObject>;
 

@@ -63,10 +63,37 @@ TEST(AuditDump, HeartbeatsDoNotKeepAReplicaLagging) {
   EXPECT_THAT(LookAtReplicas(later, {}, false, &goals).lagging, IsEmpty());
 }
 
+TEST(AuditDump, NumbersKeepAllTheirDigits) {
+  const auto differ = [](const std::string& a, const std::string& b) {
+    const std::string head = R"({"name": "a", "value": )";
+    return !DifferencesOfTexts({head + a + "}", head + b + "}"}).empty();
+  };
+  EXPECT_TRUE(differ("100000000000000000000", "100000000000000001000"));
+  EXPECT_TRUE(differ("123456789012345678.01", "123456789012345678.99"));
+  EXPECT_TRUE(differ("0.10000000000000000001", "0.1"));
+  EXPECT_TRUE(differ("-1", "18446744073709551615"));
+  EXPECT_TRUE(differ("9007199254740993", "9007199254740992.0"));
+  EXPECT_TRUE(differ("1e400", "2e400"));
+  EXPECT_FALSE(differ("[1, 0.50, 1e400]", "[1.0, 5e-1, 1e400]"));
+}
+
+TEST(AuditDump, AFieldBesideTheValueIsComparedUnlessItIsLocal) {
+  const std::vector<std::string> texts = {R"({"name": "a", "value": 1, "expires": 9})",
+                                          R"({"name": "a", "value": 1})"};
+  EXPECT_THAT(DifferencesOfTexts(texts), ElementsAre("a.expires: n1 has 9; n2 has none"));
+  EXPECT_THAT(DifferencesOfTexts(texts, {.patterns = {"*.expires"}}), IsEmpty());
+}
+
+TEST(AuditDump, AByteOrderMarkAndAQuotedPositionAreRead) {
+  EXPECT_EQ(ParseDump("\xEF\xBB\xBF{\"position\": \"7\"}\r\n").shards.at("").position, 7);
+}
+
 TEST(AuditDump, AWrongLineIsRefused) {
-  for (const char* text : {"[1]", "{}", R"({"name": "a"})", R"({"name": 1, "value": 1})",
-                           R"({"position": "7"})", R"({"name": "a", "val)",
-                           "{\"name\": \"a\", \"value\": 1}\n{\"name\": \"a\", \"value\": 2}"}) {
+  for (const char* text :
+       {"[1]", "{}", R"({"name": "a"})", R"({"name": 1, "value": 1})", R"({"position": "x"})",
+        R"({"position": 1, "rows": 7})", R"({"name": "a", "value": {"x": 1, "x": 2}})",
+        R"({"name": "a", "value": NaN})", R"({"name": "a", "val)",
+        "{\"name\": \"a\", \"value\": 1}\n{\"name\": \"a\", \"value\": 2}"}) {
     EXPECT_THROW(ParseDump(text), std::runtime_error) << text;
   }
 }

@@ -2,12 +2,12 @@
 #include "workloads/own/api/requests.h"
 
 #include <algorithm>
-#include <fstream>
 #include <map>
-#include <sstream>
 
 #include "harness/base/json_at.h"
 #include "harness/base/json_reader.h"
+#include "harness/base/suggest.h"
+#include "harness/base/user_json.h"
 #include "harness/base/words.h"
 #include "workloads/own/own_check.h"
 #include "workloads/own/workload_file.h"
@@ -97,9 +97,12 @@ std::string RequestFileText(const ApiRequests& requests) {
 }
 
 ApiRequests ReadRequestFile(const std::filesystem::path& file) {
-  std::ostringstream text;
-  text << std::ifstream(file).rdbuf();
-  const Json json = TryParseJson(text.str());
+  Json json;
+  try {
+    json = ReadUserJson(file);
+  } catch (const std::runtime_error& error) {
+    throw UsageError(error.what());
+  }
   const JsonReader in(json, file);
   if (!json.is_object()) in.Fail("it is no file of requests, as `cleave shrink` writes them");
   in.RequireKeys({"version", "requests"}, {"version", "requests"});
