@@ -65,7 +65,10 @@ jobs:
             --shard "$SHARD/${{ strategy.job-total }}" --output "shards/$SHARD" || [ $? -le 2 ]
       - name: Pack it, because servers leave files that an artifact cannot hold
         if: always()
-        run: tar -cf "shard-$SHARD.tar" shards
+        # The servers' data, its copies and core files can hold secrets.
+        run: |
+          tar -cf "shard-$SHARD.tar" --exclude '*/nodes/*/data' --exclude '*/nodes/*/cores' \
+            --exclude '*/saved' shards
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -113,7 +116,9 @@ jobs:
         with:
           name: night
           overwrite: true
-          # The servers' data of failed runs is in the artifacts of the shards.
+          # These can hold secrets, if the shards were packed with them.
           path: |
             night
             !night/runs/*/*/nodes/*/data
+            !night/runs/*/*/nodes/*/cores
+            !night/runs/*/*/saved

@@ -54,6 +54,7 @@
 #include "nemesis/registry.h"
 #include "nemesis/service_gate.h"
 #include "reports/timeline/violation.h"
+#include "targets/audit/audit_scratch.h"
 #include "targets/releases/releases.h"
 #include "targets/tuning/tuning.h"
 #include "workloads/own/workload_file.h"
@@ -391,6 +392,7 @@ PlanOutcome RunPlan(const Plan& planned) {
   // passed on to the programs that the run starts.
   std::signal(SIGPIPE, [](int) {});
   const bool local = plan.options.cluster.empty() && !plan.options.running;
+  RemoveDeadAuditScratch();
   RequireMachine(plan);
   LookAtMachines(&plan);
   KeepWayBack(&plan);

@@ -6,32 +6,13 @@
 #include <sys/stat.h>
 #include <sysexits.h>
 
+#include "targets/audit/audit_scratch.h"
 #include "targets/http_client.h"
 
 namespace cleave {
 namespace {
 
 constexpr size_t kMostWordsOfDamage = 2000, kMostWordsOfFailure = 200;
-
-/// Its path is short enough for a unix socket, and a server that refuses root may write there.
-class AuditScratch {
- public:
-  AuditScratch() {
-    if (mkdtemp(path_.data()) == nullptr) Checked(-1, "mkdtemp");
-    chmod(path_.c_str(), 01777);
-  }
-  ~AuditScratch() {
-    std::error_code ignored;
-    std::filesystem::remove_all(path_, ignored);
-  }
-  AuditScratch(const AuditScratch&) = delete;
-  AuditScratch& operator=(const AuditScratch&) = delete;
-
-  const std::string& path() const { return path_; }
-
- private:
-  std::string path_ = "/tmp/cleave-audit-XXXXXX";
-};
 
 size_t SizeOfOutput(const ScopedFd& file) {
   struct stat facts {};

@@ -9,7 +9,7 @@
 namespace cleave {
 
 /// `command` throws if its program is missing, which is a failure unless it is `optional`. The
-/// program gets an empty folder in $CLEAVE_SCRATCH. It is killed at the limit, or once `stop`
+/// program gets an AuditScratch in $CLEAVE_SCRATCH. It is killed at the limit, or once `stop`
 /// returns true.
 asio::awaitable<AuditAnswer> RunAuditCommand(std::function<ChildOptions()> command, bool optional,
                                              std::chrono::milliseconds limit,

@@ -3,20 +3,21 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import http.client
 import json
 import os
 import shutil
-import socket
 import subprocess
 import sys
 import time
 from typing import Any, Iterator
 
-from gateway import EtcdError, Gateway
+from gateway import EtcdError, Gateway, connection
 
 DAMAGED, NOT_OFFERED, NOT_READY = 65, 69, 75
 PEER_PORT = 2380
+# The restored copy asks for no password, so it listens only on Unix sockets in the scratch folder.
+# etcd wants their names in the form HOST:PORT.
+COPY_CLIENTS, COPY_PEERS = "localhost:2379", "localhost:2380"
 UNIMPLEMENTED = 12  # gRPC's code
 # In seconds. The dump waits for the end of a very short lease, and marks the other short ones.
 VERY_SHORT_LEASE, SHORT_LEASE = 3, 3600
@@ -47,9 +48,9 @@ def keys(etcd: Gateway) -> Iterator[Any]:
         start = base64.b64decode(page["kvs"][-1]["key"]) + b"\0"
 
 
-def history_hash(host: str, peer_port: int) -> Any:
+def history_hash(host: str, peer_port: int | None) -> Any:
     """HashKV covers all revisions. The gateway of older releases lacks it, but peers may ask."""
-    peer = http.client.HTTPConnection(host, peer_port, timeout=20)
+    peer = connection(host, peer_port)
     peer.request("GET", "/members/hashkv", b"{}")
     response = peer.getresponse()
     if response.status != 200:
@@ -69,7 +70,7 @@ def auth_status(etcd: Gateway) -> Any:
     return {"enabled": reply.get("enabled", False), "revision": reply.get("authRevision")}
 
 
-def objects(etcd: Gateway, peer_port: int) -> Iterator[dict[str, Any]]:
+def objects(etcd: Gateway, restored: bool) -> Iterator[dict[str, Any]]:
     yield {"position": int(etcd.post("maintenance/status").get("raftAppliedIndex", 0))}
     # These requests pass through the log, but each member answers them from its own database.
     for user in etcd.post("auth/user/list").get("users", []):
@@ -82,7 +83,7 @@ def objects(etcd: Gateway, peer_port: int) -> Iterator[dict[str, Any]]:
         yield {"name": f"role/{role}", "value": {"permissions": sorted(granted)}}
     yield {"name": "auth", "value": auth_status(etcd)}
     # A restored snapshot forms a new cluster, with other members.
-    yield {"name": "members", "transient": peer_port != PEER_PORT,
+    yield {"name": "members", "transient": restored,
            "value": {member["ID"]: [member["peerURLs"], member.get("isLearner", False)]
                      for member in etcd.post("cluster/member/list")["members"]}}
     for alarm in etcd.post("maintenance/alarm").get("alarms", []):
@@ -105,19 +106,15 @@ def objects(etcd: Gateway, peer_port: int) -> Iterator[dict[str, Any]]:
                "value": {**pair, "value": readable(pair.get("value", ""))}}
     yield {"name": "revision", "transient": bool(expiring),
            "value": etcd.post("maintenance/status")["header"]["revision"]}
+    peer = (COPY_PEERS, None) if restored else (etcd.http.host, PEER_PORT)
     yield {"name": "history", "transient": bool(expiring) or "STORE_COMPACT_EVERY" in os.environ,
-           "value": history_hash(etcd.http.host, peer_port)}
+           "value": history_hash(*peer)}
     if lease_ids(etcd) != leases:
         leave(NOT_READY, "a lease has just expired")
 
 
-def dump(etcd: Gateway, peer_port: int = PEER_PORT) -> None:
-    print("\n".join(map(json.dumps, objects(etcd, peer_port))))
-
-
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return int(listener.getsockname()[1])
+def dump(etcd: Gateway, restored: bool = False) -> None:
+    print("\n".join(map(json.dumps, objects(etcd, restored))))
 
 
 def restore(etcd: Gateway) -> None:
@@ -131,8 +128,7 @@ def restore(etcd: Gateway) -> None:
     with open("snapshot", "wb") as file:
         for piece in etcd.stream("maintenance/snapshot", {}):
             file.write(base64.b64decode(piece.get("blob", "")))
-    ports = free_port(), free_port()
-    client, peer = (f"http://127.0.0.1:{port}" for port in ports)
+    client, peer = f"unix://{COPY_CLIENTS}", f"unix://{COPY_PEERS}"
     identity = ["--data-dir=data", "--name=copy", f"--initial-cluster=copy={peer}",
                 f"--initial-advertise-peer-urls={peer}"]
     # Variables such as ETCD_NAME must not reach the copy.
@@ -148,15 +144,14 @@ def restore(etcd: Gateway) -> None:
         try:
             while copy.poll() is None:
                 try:
-                    return dump(Gateway("127.0.0.1", ports[0]), ports[1])
+                    return dump(Gateway(COPY_CLIENTS, None), restored=True)
                 except (OSError, EtcdError):
                     time.sleep(0.05)
         finally:
             copy.kill()
             copy.wait()
         log.seek(0)
-        said = log.read()[-1000:]
-        leave(NOT_READY if "address already in use" in said else DAMAGED, said)
+        leave(DAMAGED, log.read()[-1000:])
 
 
 if __name__ == "__main__":

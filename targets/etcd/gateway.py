@@ -4,9 +4,11 @@ from __future__ import annotations
 import base64
 import http.client
 import json
+import socket
 from typing import Any, Iterator
 
 BYTES = {"key", "range_end", "value"}  # the fields that travel in base64
+TIMEOUT = 20  # seconds
 
 
 class EtcdError(Exception):
@@ -29,9 +31,27 @@ def encoded(path: str, message: Any) -> Any:
             for name, item in message.items()}
 
 
+class UnixConnection(http.client.HTTPConnection):
+    def __init__(self, path: str) -> None:
+        super().__init__("localhost")
+        self.path = path
+
+    def connect(self) -> None:
+        self.sock = socket.socket(socket.AF_UNIX)
+        self.sock.settimeout(TIMEOUT)
+        self.sock.connect(self.path)
+
+
+def connection(host: str, port: int | None) -> http.client.HTTPConnection:
+    """Without a port, `host` is the path of a Unix socket."""
+    if port is None:
+        return UnixConnection(host)
+    return http.client.HTTPConnection(host, port, timeout=TIMEOUT)
+
+
 class Gateway:
-    def __init__(self, host: str, port: int) -> None:
-        self.http = http.client.HTTPConnection(host, port, timeout=20)
+    def __init__(self, host: str, port: int | None) -> None:
+        self.http = connection(host, port)
         self.http.connect()
 
     def stream(self, path: str, request: Any) -> Iterator[Any]:

@@ -193,7 +193,6 @@ def restore(host: str) -> None:
     script = (backup(host, "mysql", *(f"--ignore-table=mysql.{name}" for name in NEEDLESS))
               + b"SET GLOBAL event_scheduler = OFF; FLUSH PRIVILEGES;\n"  # These load the tables.
               + backup(host, "--events", *history, *databases))
-    os.chmod(scratch, 0o700)  # The copy asks for no password.
     os.mkdir(f"{scratch}/data")
     socket = f"{scratch}/socket"
     copy = subprocess.Popen(

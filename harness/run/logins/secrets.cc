@@ -131,8 +131,10 @@ std::vector<std::string> RedactLogs(const fs::path& nodes) {
   if (KnownSecrets().empty() || !fs::exists(nodes, ignored)) return failed;
   fs::recursive_directory_iterator it(nodes, fs::directory_options::skip_permission_denied, error);
   for (; !error && it != fs::recursive_directory_iterator(); it.increment(error)) {
-    const bool from_template = it.depth() == 2 && it->path().parent_path().filename() == "files";
-    if (it.depth() > 1 && it->path().extension() != ".log" && !from_template) continue;
+    // Cleave has written these itself: from templates, and from the audit's dumps.
+    const fs::path folder = it->path().parent_path().filename();
+    const bool written = it.depth() == 2 && (folder == "files" || folder == "audit");
+    if (it.depth() > 1 && it->path().extension() != ".log" && !written) continue;
     if (!it->is_regular_file(ignored)) continue;
     // A link may lead to a file that does not belong to the run.
     const bool own = !it->is_symlink(ignored) && it->hard_link_count(ignored) == 1;
