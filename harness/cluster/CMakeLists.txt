@@ -30,7 +30,7 @@ endif()
 set(preload ${CMAKE_CURRENT_BINARY_DIR}/backtrace)
 add_custom_command(OUTPUT ${preload}_image.inc
   COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -O2 -Wall -Wextra -shared -fPIC -nostdlib
-          -fno-exceptions -fno-builtin -fno-stack-protector -U_FORTIFY_SOURCE -Wl,-s
+          -fno-exceptions -fno-builtin -fno-stack-protector -U_FORTIFY_SOURCE -Wl,-s -Wl,-z,defs
           ${CMAKE_CURRENT_SOURCE_DIR}/preload/backtrace.cc -o ${preload}.so
   COMMAND ${CMAKE_COMMAND} -DIMAGE=${preload}.so -DOUTPUT=${preload}_image.inc
           -P ${CMAKE_CURRENT_SOURCE_DIR}/vdso/embed.cmake

@@ -103,13 +103,28 @@ class Scene(unittest.TestCase):
         line = 1 + next(i for i, text in enumerate(lines) if "// the crash" in text)
         for way, frame in [("segv", rf"#0 ApplyEntry.* at crasher_main.cc:{line}\n +#1 main"),
                            ("thread", rf"#0 ApplyEntry.* at crasher_main.cc:{line}\n"),
-                           ("abort", r"SIGABRT(.|\n)*#\d ApplyEntry"), ("overflow", "#1 Descend")]:
+                           ("abort", r"SIGABRT(.|\n)*#\d ApplyEntry"), ("overflow", "#1 Descend"),
+                           ("free-twice", r"SIGABRT(.|\n)*#\d+ FreeTwice")]:
             self.crash(way, "--on-failure", "hold", stdin=subprocess.DEVNULL)
             self.ends_with(1)
             results = json.loads((self.latest / "results.json").read_text())
             crashes = next(each for each in results["checkers"] if each["checker"] == "crashes")
             self.assertRegex(crashes["anomalies"][0]["explanation"], frame)
             self.assertEqual(list(self.latest.rglob("core*")), [])
+            self.assertEqual(list(self.latest.rglob("outlived")), [])
+
+    def test_a_server_without_libc_starts(self):
+        """It names the dynamic loader and needs no library, like Go's -buildmode=pie."""
+        subprocess.run([COMPILER, "-nostdlib", "-fPIE", "-pie", "-fno-stack-protector", "-xc++",
+                        "-", "-o", self.folder / "idle"], check=True,
+                       input=b'volatile int runs = 1; extern "C" void _start() { while (runs); }')
+        store = json.loads((POINTS / "ledger.json").read_text()) | {
+            "start": ["sh", "-c", 'python3 -S "$0" {ip} none & exec nice -19 "$1/idle"',
+                      str(POINTS / "ledger.py"), "{dir}"],
+            "client": ["python3", "-S", str(POINTS / "client.py"), "{ip}"]}
+        (self.folder / "idle.json").write_text(json.dumps(store))
+        self.start("test", "idle.json", *QUICK, "--nemesis", "none", "--ops", 10)
+        self.ends_with(0)
 
     def test_a_core_file_is_kept_on_request_and_outside_the_data(self):
         # The core file counts even if addr2line takes longer than the server has lived.

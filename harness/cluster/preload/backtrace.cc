@@ -1,9 +1,14 @@
 // The library that local servers load by LD_PRELOAD. It does nothing until a signal is about to end
 // the process, and then appends a backtrace to a file: see harness/run/nodes/crash_evidence.h.
 //
-// Invariant: the program cannot tell. Its own handlers win, sigaction shows it the default action
-// in place of ours, and it dies of the same signal. The library is linked to no C library, so it
-// loads beside any version of one. Functions that musl or an old glibc lack are weak.
+// It changes as little as it can. The program's own handlers win, sigaction and signal show it the
+// default action in place of ours, and it dies of the same signal. Its other threads stop when one
+// crashes, unless they block that signal. But the program has libgcc_s loaded, and its main thread
+// has an alternate stack.
+//
+// The library is linked to no C library, so it loads beside any version of one, and into a program
+// that has none. For that, every function that it calls must be weak. The linker checks this.
+#include <dirent.h>
 #include <dlfcn.h>
 #include <execinfo.h>
 #include <fcntl.h>
@@ -16,17 +21,31 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#pragma weak _exit
+#pragma weak alarm
 #pragma weak backtrace
+#pragma weak chdir
 #pragma weak dladdr1
 #pragma weak dlsym
+#pragma weak getenv
+#pragma weak raise
+#pragma weak readlink
+#pragma weak sigaltstack
+#pragma weak sigemptyset
+#pragma weak sigfillset
+#pragma weak sigprocmask
+#pragma weak snprintf
+#pragma weak syscall
+#pragma weak unshare
 extern "C" __attribute__((weak)) decltype(sigaction) __sigaction;
+extern "C" __attribute__((weak)) decltype(signal) bsd_signal;
 
 namespace {
 
 constexpr int kCrashSignals[] = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
 constexpr int kMostFrames = 40;
 constexpr int kOwnFrames = 2;      // the handler, and the code to which it returns
-constexpr unsigned kPatience = 3;  // seconds: the crash may have left the lock of malloc taken
+constexpr unsigned kPatience = 3;  // seconds: the crash may have left a lock of the loader taken
 
 // Copies, because servers overwrite their environment to change their title.
 char trace_file[4096], core_folder[4096];
@@ -38,6 +57,41 @@ int NextSigaction(int signal, const struct sigaction* action, struct sigaction* 
   if (next == nullptr && dlsym != nullptr)
     next = reinterpret_cast<decltype(next)>(dlsym(RTLD_NEXT, "sigaction"));
   return (next != nullptr ? next : __sigaction)(signal, action, old);
+}
+
+decltype(&signal) NextSignal() {
+  static decltype(&signal) next;
+  if (next == nullptr && dlsym != nullptr)
+    next = reinterpret_cast<decltype(next)>(dlsym(RTLD_NEXT, "signal"));
+  return next != nullptr ? next : bsd_signal;
+}
+
+void WaitForDeath(int) {
+  for (;;) syscall(SYS_ppoll, nullptr, 0, nullptr, nullptr, 0);
+}
+
+/// The default action ends all threads at once. A server with a broken heap must not go on
+/// answering while its backtrace is written.
+void StopOtherThreads(int signal) {
+  static struct sigaction wait;
+  wait.sa_handler = WaitForDeath;
+  wait.sa_flags = SA_ONSTACK;
+  sigfillset(&wait.sa_mask);
+  NextSigaction(signal, &wait, nullptr);
+  const long process = syscall(SYS_getpid), self = syscall(SYS_gettid);
+  const long threads = syscall(SYS_openat, AT_FDCWD, "/proc/self/task", O_RDONLY);
+  alignas(dirent64) char entries[512];
+  for (long size = 0; (size = syscall(SYS_getdents64, threads, entries, sizeof entries)) > 0;) {
+    for (long at = 0; at < size;) {
+      const auto* const entry = reinterpret_cast<const dirent64*>(entries + at);
+      at += entry->d_reclen;
+      long thread = 0;
+      for (const char* digit = entry->d_name; *digit >= '0'; ++digit) {
+        thread = 10 * thread + (*digit - '0');
+      }
+      if (thread != 0 && thread != self) syscall(SYS_tgkill, process, thread, signal);
+    }
+  }
 }
 
 void WriteFrames(void* const* frames, int count) {
@@ -62,6 +116,7 @@ void WriteFrames(void* const* frames, int count) {
 /// A copy of the process does the work, so that nothing there can change how this one ends.
 void OnCrash(int signal) {
   static struct sigaction usual;
+  StopOtherThreads(signal);
   const long helper = trace_file[0] != 0 ? syscall(SYS_clone, 0, 0, 0, 0, 0) : -1;
   if (helper == 0) {
     sigset_t none;
@@ -89,6 +144,10 @@ void CopyVariable(const char* name, char (&to)[4096]) {
 
 __attribute__((constructor)) void Install() {
   if (backtrace == nullptr || dladdr1 == nullptr) return;
+  // The first calls take locks that a crash may leave taken, such as that of malloc.
+  void* frame = nullptr;
+  backtrace(&frame, 1);
+  NextSignal();
   CopyVariable("CLEAVE_BACKTRACES", trace_file);
   CopyVariable("CLEAVE_CORES", core_folder);
   stack_t stack;
@@ -121,6 +180,11 @@ extern "C" int sigaction(int signal, const struct sigaction* action,
     old->sa_flags = 0;
   }
   return result;
+}
+
+extern "C" sighandler_t signal(int number, sighandler_t handler) noexcept {
+  const sighandler_t old = NextSignal()(number, handler);
+  return old == OnCrash ? SIG_DFL : old;
 }
 
 /// GCC's AddressSanitizer would refuse to start behind another library.
