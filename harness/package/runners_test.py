@@ -13,6 +13,8 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
 from scripted_test import main, needs_namespaces, run  # noqa: E402
 
 BUILD = Path(sys.argv.pop(1)).absolute()
+HISTORY = "op,start,end,value\nwrite,10,20,1\nwrite,30,40,2\nread,50,60,%d\n"
+FRESH, STALE = HISTORY % 2, HISTORY % 1
 
 
 def setUpModule():
@@ -55,6 +57,12 @@ class Example:
         results = json.loads(Path(report).with_name("results.json").read_text())
         self.assertIn(results["checkers"][0]["anomalies"][0]["name"] + ": ", done.stdout)
 
+    def project(self, files):
+        """Writes these files into a copy of the example, in which the commands then run."""
+        self.options["cwd"] = Path(shutil.copytree(self.options["cwd"], f"examples/{self.id()}"))
+        for name, text in files.items():
+            (self.options["cwd"] / name).write_text(text)
+
     def test_a_skip_can_be_made_a_failure(self):
         self.options["env"]["CLEAVE_NO_SKIP"] = "1"
         done = run("sh", "-c", f"{self.command} {self.only % 'tcd'}", **self.options)
@@ -86,6 +94,17 @@ class Pytest(Example, unittest.TestCase):
     killable = f"exec {command} -k linearizable"
     outcomes = ["1 failed, 1 passed, 1 skipped"]
 
+    def test_only_a_test_that_fails_after_its_run_keeps_the_report(self):
+        self.project({"stale.csv": STALE, "late_test.py": (
+            'def test_fails(cleave):\n'
+            '    assert not cleave("check", "stale.csv", expect="invalid")\n'
+            'def test_passes(cleave):\n'
+            '    cleave("check", "stale.csv", expect="invalid")\n')})
+        done = run("sh", "-c", f"{self.command} late_test.py", **self.options)
+        self.assertIn("1 failed, 1 passed", done.stdout)
+        (kept,) = Path(self.store).iterdir()
+        self.assertTrue(list(kept.rglob("*.html")))
+
 
 class CTest(Example, unittest.TestCase):
     folder, needs, only = "cmake", "ctest --version", "-R %s"
@@ -94,12 +113,35 @@ class CTest(Example, unittest.TestCase):
     killable = f"{build} && exec ctest -R linearizable"
     outcomes = [r"linearizable \.+ +Passed", r"kills \.+\*+Failed", r"comparison \.+\*+Skipped"]
 
+    def test_semicolons_stay_and_the_environment_of_ctest_forbids_skips(self):
+        self.project({"a;b.csv": FRESH, "CMakeLists.txt": """
+            cmake_minimum_required(VERSION 3.16)
+            project(example NONE)
+            enable_testing()
+            include(Cleave.cmake)
+            cleave_add_test(NAME semicolon COMMAND check "a;b.csv")
+            cleave_add_test(NAME old COMMAND test etcd --release 3.4.16)
+            set(CLEAVE_PROGRAM "")
+            cleave_add_test(NAME absent COMMAND test raft)"""})
+        said = run("sh", "-c", f"{self.build} && ctest", **self.options).stdout
+        self.assertEqual(re.findall(r"Passed|(?<=\*)\w+", said), ["Passed", "Skipped", "Skipped"])
+        said = run("sh", "-c", "cd build && CLEAVE_NO_SKIP=1 ctest", **self.options).stdout
+        self.assertEqual(re.findall(r"Passed|(?<=\*)\w+", said), ["Passed", "Failed", "Failed"])
+
 
 class Go(Example, unittest.TestCase):
     folder, needs, only = "go", "go version", "-run %s"
     command = "go vet ./... && go test -v"
     killable = "go test -c -o kv.test && exec ./kv.test -test.run Linearizable"
     outcomes = ["PASS: TestIsLinearizable", "FAIL: TestSurvivesKills", "SKIP: TestAnOldEtcd"]
+
+    def test_a_pass_is_never_taken_from_the_cache(self):
+        self.project({"history.csv": FRESH, "kv_test.go": """package main
+            import ("testing"; "kv/cleavetest")
+            func TestHistory(t *testing.T) { cleavetest.Valid(t, "check", "history.csv") }"""})
+        self.assertEqual(run("go", "test", ".", **self.options).returncode, 0)
+        (self.options["cwd"] / "history.csv").write_text(STALE)
+        self.assertIn("stale-read", run("go", "test", ".", **self.options).stdout)
 
 
 main()

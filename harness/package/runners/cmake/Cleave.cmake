@@ -6,7 +6,7 @@
 #
 # These variables, of CMake or of the environment, are read when the build is configured:
 # CLEAVE_PROGRAM names the program, CLEAVE_STORE the folder for the runs, and with CLEAVE_NO_SKIP=1
-# a test fails instead of being skipped.
+# a test fails instead of being skipped. CLEAVE_NO_SKIP=1 also counts in the environment of ctest.
 foreach(_cleave_variable CLEAVE_PROGRAM CLEAVE_STORE CLEAVE_NO_SKIP)
   if(NOT ${_cleave_variable} AND NOT "$ENV{${_cleave_variable}}" STREQUAL "")
     set(${_cleave_variable} "$ENV{${_cleave_variable}}" CACHE STRING "See Cleave.cmake" FORCE)
@@ -16,7 +16,10 @@ find_program(CLEAVE_PROGRAM cleave)
 
 function(cleave_add_test)
   cmake_parse_arguments(PARSE_ARGV 0 ARG "" "NAME;BINARY" COMMAND)
-  list(POP_FRONT ARG_COMMAND command)
+  # Not list(POP_FRONT), which would split the arguments that have a semicolon.
+  string(REGEX MATCH "^[^;]*" command "${ARG_COMMAND}")
+  string(LENGTH "${command}" length)
+  string(SUBSTRING "${ARG_COMMAND}" ${length} -1 arguments)
   if(NOT ARG_NAME OR ARG_UNPARSED_ARGUMENTS OR NOT command MATCHES "^(test|explore|check)$")
     message(FATAL_ERROR "cleave_add_test needs NAME, and COMMAND with test, explore or check")
   endif()
@@ -33,13 +36,17 @@ function(cleave_add_test)
   if(ARG_BINARY)
     list(APPEND options --bin "$<TARGET_FILE:${ARG_BINARY}>")
   endif()
+  # A test is skipped only if its output begins with this line, so the environment of ctest decides.
+  set(may_skip "Without CLEAVE_NO_SKIP=1, this test may be skipped")
+  set(begin "test \"$CLEAVE_NO_SKIP\" = 1 || echo '${may_skip}'")
   if(CLEAVE_PROGRAM)
     add_test(NAME "${ARG_NAME}" WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}"
-      COMMAND "${CLEAVE_PROGRAM}" ${command} --json ${options} ${ARG_COMMAND})
-    set(skip "{\"version\":[0-9]+,\"status\":\"unsupported\"")
+      COMMAND sh -c "${begin} && exec \"$@\"" sh
+              "${CLEAVE_PROGRAM}" ${command} --json ${options} ${arguments})
+    set(skip "^${may_skip}.*{\"version\":[0-9]+,\"status\":\"unsupported\"")
   else()
-    add_test(NAME "${ARG_NAME}" COMMAND sh -c "echo cleave is not in PATH && false")
-    set(skip "cleave is not in PATH")
+    add_test(NAME "${ARG_NAME}" COMMAND sh -c "${begin} && echo cleave is not in PATH && false")
+    set(skip "^${may_skip}")
   endif()
   if(NOT CLEAVE_NO_SKIP)
     set_tests_properties("${ARG_NAME}" PROPERTIES SKIP_REGULAR_EXPRESSION "${skip}")

@@ -1,6 +1,6 @@
 """The fixture `cleave`, which runs Cleave as a part of a test.
 
-Put this file beside conftest.py, and write there: pytest_plugins = ["pytest_cleave"]
+Put this file beside your top conftest.py, and write there: pytest_plugins = ["pytest_cleave"]
 
     def test_survives_kills(cleave, server):
         cleave("test", "kv.json", "--bin", server, "--nemesis", "kill")
@@ -54,7 +54,8 @@ class Cleave:
     def __call__(self, command: str, *arguments: object, expect: str = "valid") -> dict[str, Any]:
         """Runs test, explore, replay or check, and returns the result of --json.
 
-        The test fails unless the status is `expect`, and the files of the run are then kept.
+        The test fails unless the status is `expect`. A test that fails for any reason keeps the
+        files of its runs.
         """
         __tracebackhide__ = True
         program = os.environ.get("CLEAVE_PROGRAM") or shutil.which("cleave")
@@ -79,9 +80,11 @@ class Cleave:
         return result
 
 
-def _fixture() -> Iterator[Cleave]:
-    runner = Cleave()
+def _fixture(request: pytest.FixtureRequest) -> Iterator[Cleave]:
+    runner, failed_before = Cleave(), request.session.testsfailed
     yield runner
+    if request.session.testsfailed > failed_before:
+        return
     for folder in runner.disposable:
         shutil.rmtree(folder, ignore_errors=True)
 

@@ -11,6 +11,7 @@ package cleavetest
 import (
 	"bytes"
 	"encoding/json"
+	"flag"
 	"os"
 	"os/exec"
 	"testing"
@@ -34,6 +35,20 @@ func skip(t testing.TB, reason string) {
 	t.Skip(reason)
 }
 
+// preventCaching keeps `go test` from reusing this result. Go knows only the files that the test's
+// own process opens, so it would miss a change of the server, and each run tries other faults
+// anyway. Go caches no result whose log of opened files is missing.
+func preventCaching(t testing.TB) {
+	t.Helper()
+	log := flag.Lookup("test.testlogfile")
+	if log == nil || log.Value.String() == "" {
+		return
+	}
+	if err := os.Remove(log.Value.String()); err != nil && !os.IsNotExist(err) {
+		t.Fatalf("go test would cache this result, so run it with -count=1: %v", err)
+	}
+}
+
 // Valid is Run, and fails the test unless the verdict is valid.
 func Valid(t testing.TB, command string, arguments ...string) Result {
 	t.Helper()
@@ -45,9 +60,10 @@ func Valid(t testing.TB, command string, arguments ...string) Result {
 }
 
 // Run runs test, explore, replay or check. It skips the test if this machine cannot run it. The
-// files of the run are kept if the test fails.
+// files of the run are kept if the test fails. `go test` never caches a package that calls it.
 func Run(t testing.TB, command string, arguments ...string) Result {
 	t.Helper()
+	preventCaching(t)
 	program, store := os.Getenv("CLEAVE_PROGRAM"), os.Getenv("CLEAVE_STORE")
 	if program == "" {
 		program = "cleave"
