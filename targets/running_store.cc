@@ -137,15 +137,18 @@ asio::awaitable<void> RunningStore::Prepare(Cluster& cluster) {
   prepared_ = true;
 }
 
+/// The drivers of databases would wait for a name server without a limit.
+asio::awaitable<void> RunningStore::LookUp(size_t server) {
+  const std::string& host = urls_[server].host;
+  if (host.empty() || host.starts_with("/")) co_return;  // A path is a socket.
+  std::vector<asio::ip::address> addresses;
+  co_await FinishWithin(kRetryTime, KeepResult(LookUpHost(host), &addresses));
+}
+
 asio::awaitable<void> RunningStore::Reach(size_t server) {
   const auto begin = steady_clock::now();
-  const std::string& host = urls_[server].host;
   try {
-    // The drivers of databases would wait for a name server without a limit. A path is a socket.
-    std::vector<asio::ip::address> addresses;
-    if (!host.empty() && !host.starts_with("/")) {
-      co_await FinishWithin(kRetryTime, KeepResult(LookUpHost(host), &addresses));
-    }
+    co_await LookUp(server);
     co_await FinishWithin(patience_, Greet(server));
   } catch (const StoreRefused& refusal) {
     throw StoreRefused("cannot test " + urls_[server].PublicText() + ": " + refusal.what());

@@ -17,6 +17,7 @@
 #include "harness/run/target.h"
 #include "targets/running/findings.h"
 #include "targets/running/leftover.h"
+#include "targets/running/store_harm.h"
 
 namespace cleave {
 
@@ -54,6 +55,14 @@ class RunningStore : public Target, public ReplicaProbe {
   /// TargetOptions::scope must be that of the leftover. Throws like CleanUp.
   asio::awaitable<void> RemoveLeftover(Leftover leftover);
 
+  /// What this kind of store may suffer, for the confirmation; "" if it is sure to come back whole.
+  virtual std::string RiskOf(Upset upset) const;
+  /// Whether its servers can be asked for their harm.
+  virtual bool TellsHarm() const { return false; }
+  /// Takes the place of a run, but may be called many times. `nodes` give the URLs that have no
+  /// host their addresses, and may be nullptr. Writes nothing. Throws if the server does not answer.
+  asio::awaitable<StoreHarm> AskForHarm(Cluster* nodes, size_t server, Upset upset);
+
   /// What the checks so far could not tell, as actions of Cleave.
   std::vector<std::string> OpenQuestions() const;
   virtual bool ListsLeftovers() const { return true; }
@@ -80,6 +89,8 @@ class RunningStore : public Target, public ReplicaProbe {
   virtual asio::awaitable<void> Greet(size_t server) = 0;
   /// Adds to findings_ what a run would disturb through the clients of this server. Writes nothing.
   virtual asio::awaitable<void> Inspect(size_t server);
+  /// Of this very server, whatever its role. Needs no Greet.
+  virtual asio::awaitable<StoreHarm> HarmTo(size_t /*server*/, Upset) { co_return StoreHarm(); }
   /// Of the server that these clients write to.
   virtual asio::awaitable<DataRoom> RoomOf(size_t /*server*/) { co_return DataRoom(); }
   /// A client's connection that has been served once; nullptr if the store has no limit on them.
@@ -146,6 +157,7 @@ class RunningStore : public Target, public ReplicaProbe {
   std::string Explained(const StoreError& error) const;
   std::string HealAdvice() const;
   asio::awaitable<void> FindServer(size_t* last, Fits fits, StoreError none);
+  asio::awaitable<void> LookUp(size_t server);
   asio::awaitable<void> Reach(size_t server);
   asio::awaitable<void> MakeScope();
   asio::awaitable<void> AwaitScope(size_t server);

@@ -4,12 +4,14 @@
 #include "harness/base/consent.h"
 #include "harness/base/duration.h"
 #include "harness/base/piped.h"
+#include "harness/base/scoped_fd.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/suite_rows.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/doctor/mechanisms.h"
 #include "harness/controller/plan/plan_points.h"
 #include "harness/controller/run_plan.h"
+#include "harness/controller/running/harm_to_store.h"
 #include "harness/controller/running/remote_look.h"
 #include "harness/controller/running/remote_plan.h"
 #include "harness/controller/running/way_back.h"
@@ -43,14 +45,20 @@ std::map<std::string, std::string> AskMachines(const Plan& plan) {
   const TestOptions& options = plan.options;
   asio::io_context io(1);
   std::unique_ptr<RemoteCluster> cluster;
-  if (!options.cluster.empty()) cluster = ConnectFor(io, FirstMachines(options), options.nemesis);
+  if (!options.cluster.empty()) cluster = ConnectFor(io, MachinesOfPlan(plan), options.nemesis);
   std::map<std::string, std::string> impossible;
   for (const std::string& name : options.nemesis) {
     const FaultInfo& fault = *FindFault(name);
     const std::string why = cluster ? WhyImpossibleOn(*cluster, fault) : WhyImpossible(fault);
     if (!why.empty()) impossible[name] = why;
   }
-  if (cluster) cluster->Close();
+  if (!cluster) return impossible;
+  std::string logs = std::filesystem::temp_directory_path() / "cleave-explore.XXXXXX";
+  if (mkdtemp(logs.data()) == nullptr) ThrowErrno(logs);
+  if (options.running) cluster->MakeNodes(logs);
+  impossible.merge(FindHarm(io, *cluster, plan).refused);
+  cluster->Close();
+  std::filesystem::remove_all(logs);
   return impossible;
 }
 

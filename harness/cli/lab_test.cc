@@ -40,14 +40,14 @@ std::string LabTestName(const testing::TestParamInfo<std::string>& test) {
   return name;
 }
 
-INSTANTIATE_TEST_SUITE_P(Quick, LabEndToEnd,
-                         testing::Values("Hosts.test_started", "Hosts.test_heal",
-                                         "Hosts.test_refusals", "HostsWithStrangers.test_pid_files",
-                                         "HostsWithStrangers.test_shared_master",
-                                         "HostsWithStrangers.test_interrupt",
-                                         "Containers.test_released_lines",
-                                         "ContainersWithData.test_vanishing"),
-                         LabTestName);
+INSTANTIATE_TEST_SUITE_P(
+    Quick, LabEndToEnd,
+    testing::Values("Hosts.test_started", "Hosts.test_heal", "Hosts.test_refusals",
+                    "HostsWithStrangers.test_pid_files", "HostsWithStrangers.test_shared_master",
+                    "HostsWithStrangers.test_interrupt", "HostsWithStrangers.test_way_back",
+                    "HostsWithStrangers.test_forwarded_port", "Containers.test_released_lines",
+                    "ContainersWithData.test_vanishing"),
+    LabTestName);
 INSTANTIATE_TEST_SUITE_P(
     Nightly, LabEndToEnd,
     testing::Values("Hosts.test_running", "Hosts.test_verdicts", "Hosts.test_stale_reads",

@@ -30,6 +30,7 @@
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/controller/running/connect_plan.h"
+#include "harness/controller/running/harm_to_store.h"
 #include "harness/controller/running/remote_look.h"
 #include "harness/controller/running/remote_plan.h"
 #include "harness/controller/running/way_back.h"
@@ -162,10 +163,7 @@ void RequireMechanisms(const Plan& plan) {
 std::unique_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
                                       const RunDirectory& directory,
                                       std::unique_ptr<RemoteCluster> remote) {
-  if (remote) {
-    remote->MakeNodes(directory.path());
-    return remote;
-  }
+  if (remote) return remote;
   if (plan.options.running) return MakeConnectedCluster(plan.options.connect, directory.path());
   LocalClusterOptions nodes = ClusterFor(FaultsToEquip(plan), plan.options.nodes, directory.path());
   nodes.capture = plan.options.capture;
@@ -318,9 +316,13 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
 int RunInside(Plan plan, SharedText* path) {
   std::optional<asio::io_context> io(std::in_place, 1);
   std::unique_ptr<RemoteCluster> remote = ConnectCluster(*io, &plan);
-  ScheduleFailovers(&plan);
   RunDirectory directory(plan.options.store, plan.target->name, plan.options.workload);
   path->Set(directory.path());
+  if (remote) {
+    remote->MakeNodes(directory.path());
+    KeepDataOfStore(*io, *remote, &plan);
+  }
+  ScheduleFailovers(&plan);
   std::optional<OutliveCaller> to_clean_up;
   if (OnlyConnects(plan.options)) to_clean_up.emplace();
   const TestOutcome outcome = Execute(*io, plan, directory, std::move(remote));

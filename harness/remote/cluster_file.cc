@@ -106,9 +106,17 @@ Machine WayIn(const Json& node, const std::filesystem::path& folder) {
   return machine;
 }
 
+/// "disposable": true stands for all paths.
+Json WithDisposablePaths(Json running) {
+  if (!running.is_object() || !running.value("disposable", Json()).is_boolean()) return running;
+  if (running["disposable"] == true) running["disposable"] = Json::array({"/"});
+  if (running["disposable"] == false) running.erase("disposable");
+  return running;
+}
+
 /// Adds "pid_1" for a container that names no other process.
 Json RunningOf(Json running, const Machine& machine) {
-  if (running == true) running = Json::object();
+  running = running == true ? Json::object() : WithDisposablePaths(std::move(running));
   const JsonReader in(running);
   in.RequireKeys({"pid_file", "unit", "start", "log", "port", "disposable", "needs_bootstrap"});
   in.Flag("needs_bootstrap");
@@ -212,7 +220,11 @@ void AddMembers(Json file, const std::filesystem::path& folder, const char* key,
 ClusterFile ClusterOfJson(const Json& file, const std::filesystem::path& folder) {
   const Json version = file.is_object() ? file.value("version", Json(1)) : Json(1);
   Demand(version == 1, "it has version " + DumpJson(version) + ", and this Cleave reads version 1");
-  if (file.contains("kubernetes")) return ClusterOfPods(file);
+  if (file.contains("kubernetes")) {
+    Json pods = file;
+    if (pods.contains("running")) pods["running"] = WithDisposablePaths(pods["running"]);
+    return ClusterOfPods(pods);
+  }
   const Json nodes = NodesOfFile(file);
   Demand(nodes.is_array() && !nodes.empty() && nodes.size() <= 50, "give a list of 1 to 50 nodes");
   ClusterFile cluster = {.controller = AddressAt(file, "controller")};

@@ -100,6 +100,10 @@ asio::awaitable<void> FindStoreLimits(AgentLink& link) {
     link.Lacks("fault pause", "a container without a cgroup cannot be paused");
   }
   link.Lacks("restart", WhyNoRestart(machine, container, survey.value("fleeting", Json::array())));
+  // A shutdown is among these, because it ends in a kill if the store is slow.
+  for (const char* faults : {"fault pause", "restart"}) {
+    link.Lacks(faults, survey.value("watchdog", ""));
+  }
   std::string stranger = survey.value("stranger", "");
   if (stranger.empty() && survey.value("sockets_hidden", false) && BorrowsNetwork(container)) {
     stranger = "it borrows its network, and Cleave cannot see whether the store's port is its own";

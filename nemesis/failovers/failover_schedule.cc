@@ -89,6 +89,10 @@ void AddFailover(const FailoverStage& stage, const FailoverWay& way, bool lag, S
   }
 }
 
+size_t RoundsOf(const FailoverStage& stage, const std::vector<FailoverWay>& ways) {
+  return stage.failovers + ways.size() - 1;
+}
+
 }  // namespace
 
 bool IsSwitchover(const StoreAction& action) {
@@ -102,13 +106,24 @@ Schedule FailoverSchedule(const FailoverStage& stage) {
   Schedule schedule;
   schedule.names["old"] = "leader";
   schedule.failovers = stage.failovers;
-  for (size_t round = 0; round < stage.failovers + ways.size() - 1; ++round) {
+  for (size_t round = 0; round < RoundsOf(stage, ways); ++round) {
     const size_t place = round % ways.size(), pass = round / ways.size();
     AddFailover(stage, ways[place], ways[place].may_lag && (place + pass) % 2 == 0, &schedule);
   }
   // It never begins: see Cues::over.
   schedule.faults.push_back({0, "", nullptr, CueOfFailover(Cue::kSteady, stage.limit, 0)});
   return schedule;
+}
+
+FailoverBound BoundOfFailovers(const FailoverStage& stage) {
+  const std::vector<FailoverWay> ways = WaysOf(stage);
+  size_t most = 0;
+  for (const FailoverWay& way : ways) {
+    Schedule round;
+    AddFailover(stage, way, way.may_lag, &round);
+    most = std::max(most, round.faults.size() / 2);  // Each fault starts and stops.
+  }
+  return {RoundsOf(stage, ways), RoundsOf(stage, ways) * most};
 }
 
 }  // namespace cleave

@@ -30,4 +30,11 @@ struct FailoverStage {
 /// Every other round has lagging replicas, if its way allows that. `faults` must not be empty.
 Schedule FailoverSchedule(const FailoverStage& stage);
 
+struct FailoverBound {
+  size_t attempts = 0, faults = 0;
+};
+
+/// The most that the schedule can do, with any seed, and also with only some of `faults`.
+FailoverBound BoundOfFailovers(const FailoverStage& stage);
+
 }  // namespace cleave

@@ -47,6 +47,9 @@ class RunningEtcd : public RunningStore {
  public:
   using RunningStore::RunningStore;
 
+  /// A member syncs its log before it answers, and Raft brings an old leader back.
+  std::string RiskOf(Upset) const override { return ""; }
+
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
     const size_t server = IndexOf(node);
     auto client = MakeEtcdClient({.interface = options_.interface,

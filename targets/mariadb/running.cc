@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "targets/mariadb/clients.h"
+#include "targets/mariadb/harm.h"
 #include "targets/mariadb/login.h"
 #include "targets/mariadb/login_pace.h"
 #include "targets/mariadb/neighbours.h"
@@ -54,7 +55,28 @@ class RunningMariadb : public RunningSql {
     return RunningSql::AfterClients();
   }
 
+  bool TellsHarm() const override { return true; }
+  std::string RiskOf(Upset upset) const override {
+    if (upset != Upset::kFailover) {
+      return "a restart empties MEMORY tables, and a crash can damage MyISAM tables";
+    }
+    if (galera_) return "";
+    return "an old primary with transactions that the new one lacks STAYS BROKEN until you rebuild "
+           "it";
+  }
+
  private:
+  asio::awaitable<StoreHarm> HarmTo(size_t server, Upset upset) override {
+    StoreHarm harm;
+    if (upset == Upset::kFailover) {
+      if (urls_.size() == 1) co_return harm;
+      harm.answer = SafetyAnswer::CannotTell("the server does not show what its manager does");
+      co_return harm;
+    }
+    const Connection connection = co_await LogInToCheck(server);
+    co_return co_await HarmOfEndToMariadb(*connection, upset);
+  }
+
   void Configure(StoreUrl& url) override {
     MariadbServer& server = servers_.emplace_back();
     server.login = std::make_shared<MariadbLogin>(ReadMariadbLogin(url));

@@ -5,6 +5,7 @@
 #include "harness/run/logins/secrets.h"
 #include "targets/postgres/access.h"
 #include "targets/postgres/clients.h"
+#include "targets/postgres/harm.h"
 #include "targets/postgres/neighbours.h"
 #include "targets/sql/running.h"
 
@@ -27,7 +28,31 @@ class RunningPostgres : public RunningSql {
     return access;
   }
 
+  bool TellsHarm() const override { return true; }
+  std::string RiskOf(Upset upset) const override {
+    if (upset != Upset::kFailover) return "a crash loses unlogged tables and asynchronous commits";
+    return "without pg_rewind, which Patroni does not use by default, the old primary STAYS BROKEN "
+           "until you rebuild it. The new primary has no rows of unlogged tables";
+  }
+
  private:
+  asio::awaitable<StoreHarm> HarmTo(size_t server, Upset upset) override {
+    const PostgresLogIn log_in = [this, server](std::string database) {
+      StoreUrl url = urls_[server];
+      url.parameters.erase("dbname");
+      url.path = std::move(database);
+      return LogInAt(url.Text());
+    };
+    const Connection connection = co_await LogInToCheck(server);
+    co_return co_await HarmToPostgres(*connection, log_in, upset);
+  }
+
+  static asio::awaitable<Connection> LogInAt(std::string url) {
+    PostgresServer server;
+    server.url = std::move(url);
+    co_return co_await PostgresConnection::Open(server);
+  }
+
   static void AddAccessOfUrl(StoreUrl url, std::map<std::string, std::string>* access) {
     url.parameters["options"] = url.Parameter("options", "PGOPTIONS");
     AddPostgresAccess(std::move(url), access);

@@ -64,11 +64,39 @@ asio::awaitable<RedisFacts> AskForIdentity(RedisConnection& connection, const ch
   co_return co_await AskForFacts(connection, "INFO", section);
 }
 
+/// For a server without a working append-only file. `persistence` is that section of INFO.
+asio::awaitable<SafetyAnswer> LosesKeysAtShutdown(RedisConnection& connection,
+                                                  RedisFacts persistence) {
+  constexpr int64_t kSecondsUntilKill = 5;
+  const RedisFacts points = co_await AskForFacts(connection, "CONFIG", "GET", "save");
+  if (!points.Text("save")) co_return points.CannotTell();
+  const RedisFacts signal =
+      co_await AskForFacts(connection, "CONFIG", "GET", "shutdown-on-sigterm");
+  const std::string flags = " " + signal.Text("shutdown-on-sigterm").value_or("");
+  const bool saves = flags.find(" save") != std::string::npos ||
+                     (points.Text("save") != "" && flags.find(" nosave") == std::string::npos);
+  if (!saves)
+    co_return SafetyAnswer::Yes("Redis saves nothing when it stops, so it loses its keys");
+  if (persistence.Text("rdb_last_bgsave_status") == "err" ||
+      persistence.Number("rdb_last_bgsave_time_sec") >= kSecondsUntilKill) {
+    co_return SafetyAnswer::Yes(
+        "the last snapshot of Redis failed or was slow, so a shutdown loses the keys since then");
+  }
+  co_return SafetyAnswer::CannotTell(
+      "Redis has only snapshots, and is killed if the last one takes more than a few seconds");
+}
+
 class RunningRedis : public RunningStore {
  public:
   using RunningStore::RunningStore;
 
   bool ClientsFollowLeader() const override { return true; }
+  bool TellsHarm() const override { return true; }
+  std::string RiskOf(Upset upset) const override {
+    if (upset == Upset::kFailover) return "";
+    return "without an append-only file, a master restarts with old keys or none, and its replicas "
+           "then DROP YOUR KEYS too";
+  }
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
     const size_t own = IndexOf(node);
@@ -229,6 +257,28 @@ class RunningRedis : public RunningStore {
             {"keyspace notifications are on", "subscribers would hear of the run's keys"})) {
       findings_.Notice("cause keyspace notifications (" + events.value_or("") + ")");
     }
+  }
+
+  /// Replicas count too, because any of them may be the master when the fault strikes.
+  asio::awaitable<StoreHarm> HarmTo(size_t server, Upset upset) override {
+    const Connection connection = co_await LogIn(server);
+    const RedisFacts persistence = co_await AskForFacts(*connection, "INFO", "persistence");
+    const std::optional<int64_t> logs = persistence.Number("aof_enabled");
+    StoreHarm harm;
+    if (logs == 1 && persistence.Text("aof_last_write_status") != "err") co_return harm;
+    const RedisFacts config = co_await AskForFacts(*connection, "CONFIG", "GET", "dir");
+    harm.folder = config.Text("dir").value_or("");
+    harm.remedy = logs ? "set appendonly yes in its configuration" : AllowInfo();
+    if (!logs) {
+      harm.answer = persistence.CannotTell();
+    } else if (upset == Upset::kShutdown && logs == 0) {
+      harm.answer = co_await LosesKeysAtShutdown(*connection, persistence);
+    } else {
+      harm.answer = SafetyAnswer::Yes(
+          "Redis writes no append-only file, so it loses every key since its last snapshot, and "
+          "its replicas then drop those keys too");
+    }
+    co_return harm;
   }
 
   asio::awaitable<DataRoom> RoomOf(size_t server) override {

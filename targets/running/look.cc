@@ -37,6 +37,21 @@ asio::awaitable<std::vector<std::string>> RunningStore::Look() {
   co_return actions;
 }
 
+std::string RunningStore::RiskOf(Upset upset) const {
+  if (upset == Upset::kFailover) return "";
+  return "a server that ends loses what it has only in memory, and its replicas may follow it";
+}
+
+asio::awaitable<StoreHarm> RunningStore::AskForHarm(Cluster* nodes, size_t server, Upset upset) {
+  cluster_ = nodes;
+  if (urls_.empty()) ReadUrls();
+  if (server >= primaries_.size()) throw std::runtime_error("its URL cannot be used");
+  co_await LookUp(server);
+  StoreHarm harm;
+  co_await FinishWithin(patience_, KeepResult(HarmTo(server, upset), &harm));
+  co_return harm;
+}
+
 std::vector<std::string> RunningStore::OpenQuestions() const {
   std::vector<std::string> actions;
   for (const OpenQuestion& question : findings_.open()) actions.push_back(question.Words());

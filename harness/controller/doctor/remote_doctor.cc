@@ -9,8 +9,10 @@
 #include "harness/base/words.h"
 #include "harness/controller/doctor/fault_trials.h"
 #include "harness/controller/run_plan.h"
+#include "harness/controller/running/harm_to_store.h"
 #include "harness/controller/running/remote_look.h"
 #include "harness/controller/running/remote_plan.h"
+#include "harness/controller/running/way_back.h"
 #include "harness/remote/kubernetes/pod_machines.h"
 #include "harness/remote/look/fault_risk.h"
 #include "harness/run/faults/deletable_pod.h"
@@ -39,6 +41,15 @@ std::vector<std::string> PossibleOn(RemoteCluster& cluster, std::vector<std::str
     return !why.empty();
   });
   return faults;
+}
+
+void AddDoubtAboutData(const ClusterFile& file, std::vector<std::string> faults,
+                       std::vector<std::string>* actions) {
+  std::erase_if(faults, [&](const auto& name) { return !MayEndServers(*FindFault(name), file); });
+  const auto given_up = [](const Machine& machine) { return IsDisposable(machine); };
+  if (faults.empty() || std::ranges::all_of(file.machines, given_up)) return;
+  actions->push_back(DoubtAboutData(faults, "doctor knows no store, unlike `cleave test`",
+                                    "a store such as Redis with its defaults LOSES YOUR DATA"));
 }
 
 int TryOnMachines(asio::io_context& io, const ClusterFile& file,
@@ -89,6 +100,7 @@ int ExamineCluster(const std::filesystem::path& file, bool trials, bool yes) {
     const std::string words = trials && !risk.of_majority ? risk.Words() : "";
     if (!words.empty() && std::ranges::count(actions, words) == 0) actions.push_back(words);
   }
+  if (machines.running()) AddDoubtAboutData(machines, announced, &actions);
   RequireConsent(actions, yes);
   asio::io_context io;
   std::unique_ptr<RemoteCluster> cluster = ConnectFor(io, machines, faults);

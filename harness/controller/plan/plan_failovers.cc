@@ -8,6 +8,7 @@
 #include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/remote_look.h"
 #include "harness/controller/running/remote_plan.h"
+#include "harness/history/verdict_words.h"
 #include "harness/remote/container_node.h"
 #include "harness/run/clients/outage_pacer.h"
 #include "nemesis/failovers/failover_schedule.h"
@@ -41,6 +42,26 @@ asio::awaitable<void> PaceClients(TestSetup* setup, std::function<asio::awaitabl
   Workload& workload = setup->workload;
   workload.generator =
       PacedInOutages(setup->options, workload.repeatable_reads, workload.generator);
+}
+
+FailoverStage StageOfPlan(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  FailoverStage stage = {options.failovers, options.failover_timeout, options.seed,
+                         options.nemesis};
+  std::vector<NodeRole> roles = RolesOfRun(*plan.target, options);
+  if (roles.empty()) roles.resize(options.nodes);
+  for (size_t i = 0; i < roles.size(); ++i) {
+    if (roles[i].name == kProxyRole && std::cmp_greater_equal(i, options.nodes)) continue;
+    (roles[i].clients ? stage.replicas : stage.coordinators).push_back("n" + std::to_string(i + 1));
+  }
+  // Clients that wait for the old leader give up first, unless --op-timeout makes them patient.
+  stage.overlap = std::min(options.op_timeout, 4 * kSecond) + kSecond / 2;
+  // An engine starts a container that it has killed only when it is told to.
+  stage.restarts_itself = plan.machines && !StoreIsContainer(plan.machines->machines[0]);
+  // The lag must end before the election timeout, so that the fault which follows causes the
+  // failover. The stores that Cleave starts have shorter timeouts than a user's.
+  stage.lag = (options.running ? 700 : 300) * kMillisecond;
+  return stage;
 }
 
 }  // namespace
@@ -95,24 +116,16 @@ void RequireCountableLoss(const Plan& plan) {
 }
 
 void ScheduleFailovers(Plan* plan) {
-  const TestOptions& options = plan->options;
-  if (options.failovers == 0) return;
-  FailoverStage stage = {options.failovers, options.failover_timeout, options.seed,
-                         options.nemesis};
-  std::vector<NodeRole> roles = RolesOfRun(*plan->target, options);
-  if (roles.empty()) roles.resize(options.nodes);
-  for (size_t i = 0; i < roles.size(); ++i) {
-    if (roles[i].name == kProxyRole && std::cmp_greater_equal(i, options.nodes)) continue;
-    (roles[i].clients ? stage.replicas : stage.coordinators).push_back("n" + std::to_string(i + 1));
-  }
-  // Clients that wait for the old leader give up first, unless --op-timeout makes them patient.
-  stage.overlap = std::min(options.op_timeout, 4 * kSecond) + kSecond / 2;
-  // An engine starts a container that it has killed only when it is told to.
-  stage.restarts_itself = plan->machines && !StoreIsContainer(plan->machines->machines[0]);
-  // The lag must end before the election timeout, so that the fault which follows causes the
-  // failover. The stores that Cleave starts have shorter timeouts than a user's.
-  stage.lag = (options.running ? 700 : 300) * kMillisecond;
-  plan->schedule = FailoverSchedule(stage);
+  if (plan->options.failovers > 0) plan->schedule = FailoverSchedule(StageOfPlan(*plan));
+}
+
+std::string FailoverAction(const Plan& plan) {
+  const FailoverStage stage = StageOfPlan(plan);
+  const FailoverBound most = BoundOfFailovers(stage);
+  return "cause " + std::to_string(stage.failovers) + " FAILOVERS, with at most " +
+         std::to_string(most.faults) + " faults in at most " + std::to_string(most.attempts) +
+         " attempts. An attempt lasts up to " + Duration(stage.limit) +
+         ". Other clients may lose commits too, and another node may lead afterwards";
 }
 
 std::unique_ptr<LeaderWatch> SetUpLeaderWatch(const asio::any_io_executor& executor, Cues* cues,

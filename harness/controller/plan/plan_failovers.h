@@ -17,6 +17,8 @@ void RequireCountableLoss(const Plan& plan);
 
 /// Makes the schedule of --failovers from the faults that have turned out to be possible.
 void ScheduleFailovers(Plan* plan);
+/// For the confirmation. It stays true if some of the faults are left out later.
+std::string FailoverAction(const Plan& plan);
 
 /// Lets the test record its leader. Call it after all that replaces the setup's observer.
 std::unique_ptr<LeaderWatch> SetUpLeaderWatch(const asio::any_io_executor& executor, Cues* cues,

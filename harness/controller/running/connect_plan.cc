@@ -11,6 +11,7 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/suggest.h"
+#include "harness/controller/plan/plan_failovers.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
 #include "harness/remote/cluster_file.h"
@@ -110,12 +111,9 @@ std::string ServersOf(const TestOptions& options) {
   return Join(servers);
 }
 
-/// Without a host, a URL stands for the address of a machine, which only its agent may know.
-bool CanLookBeforeRun(const TestOptions& options) {
-  if (!options.running || options.connect.empty()) return false;
-  return OnlyConnects(options) ||
-         std::ranges::none_of(ParseStoreUrls(options.connect),
-                              [](const StoreUrl& url) { return url.host.empty(); });
+/// 0 unless the clients come through a load balancer.
+int DirectPortOf(const Plan& plan) {
+  return plan.machines ? plan.machines->machines[0].direct_port : 0;
 }
 
 /// The scopes of runs whose look before the question has failed. They must look again in full.
@@ -139,6 +137,13 @@ Placeholders PlaceOfData(const TargetOptions& options) {
 }
 
 }  // namespace
+
+bool CanLookBeforeRun(const TestOptions& options) {
+  if (!options.running || options.connect.empty()) return false;
+  return OnlyConnects(options) ||
+         std::ranges::none_of(ParseStoreUrls(options.connect),
+                              [](const StoreUrl& url) { return url.host.empty(); });
+}
 
 void PlanRunningStore(Plan* plan) {
   const TargetInfo& target = *plan->target;
@@ -188,21 +193,26 @@ TargetOptions RunningTargetOptions(const Plan& plan) {
   return options;
 }
 
-std::unique_ptr<Target> MakeRunningTarget(const Plan& plan) {
+std::shared_ptr<RunningStore> MakeStoreOfEachNode(const Plan& plan) {
   TargetOptions options = RunningTargetOptions(plan);
-  std::unique_ptr<Target> target = plan.target->connect.make(options);
-  const int port = plan.machines ? plan.machines->machines[0].direct_port : 0;
-  auto* const store = dynamic_cast<RunningStore*>(target.get());
-  if (port == 0 || store == nullptr) return target;
-  for (std::string& text : options.urls) {
-    StoreUrl url = ParseStoreUrls(text).front();
-    url.host.clear();
-    url.port = static_cast<uint16_t>(port);
-    for (const char* place : {"host", "hostaddr", "port"}) url.parameters.erase(place);
-    text = url.Text();
+  if (const int port = DirectPortOf(plan); port != 0) {
+    for (std::string& text : options.urls) {
+      StoreUrl url = ParseStoreUrls(text).front();
+      url.host.clear();
+      url.port = static_cast<uint16_t>(port);
+      for (const char* place : {"host", "hostaddr", "port"}) url.parameters.erase(place);
+      text = url.Text();
+    }
   }
-  const std::shared_ptr<Target> direct = plan.target->connect.make(options);
-  store->AskNodesThrough(std::dynamic_pointer_cast<RunningStore>(direct));
+  const std::shared_ptr<Target> target = plan.target->connect.make(options);
+  return std::dynamic_pointer_cast<RunningStore>(target);
+}
+
+std::unique_ptr<Target> MakeRunningTarget(const Plan& plan) {
+  std::unique_ptr<Target> target = plan.target->connect.make(RunningTargetOptions(plan));
+  auto* const store = dynamic_cast<RunningStore*>(target.get());
+  if (store != nullptr && DirectPortOf(plan) != 0)
+    store->AskNodesThrough(MakeStoreOfEachNode(plan));
   return target;
 }
 
@@ -223,12 +233,7 @@ std::vector<std::string> ConnectActions(const Plan& plan) {
                       " with your login. Cleave tells it that place, and removes all that is "
                       "there at the end, but CANNOT keep it from touching other data");
   }
-  if (options.failovers > 0) {
-    actions.push_back("cause " + std::to_string(options.failovers) +
-                      " FAILOVERS, each with a fault of up to " +
-                      Duration(options.failover_timeout) +
-                      ". Other clients may lose commits too, and another node may lead afterwards");
-  }
+  if (options.failovers > 0) actions.push_back(FailoverAction(plan));
   if (!CanLookBeforeRun(options)) {
     actions.emplace_back("check the store only after this question, and print what stays unknown");
   }

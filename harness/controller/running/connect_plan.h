@@ -8,6 +8,8 @@
 
 namespace cleave {
 
+class RunningStore;
+
 /// Whether the run reaches the store only as a client: --connect without --cluster.
 inline bool OnlyConnects(const TestOptions& options) {
   return !options.connect.empty() && options.cluster.empty();
@@ -34,5 +36,12 @@ std::vector<std::string> ConnectActions(const Plan& plan);
 std::vector<std::string> LookAtStore(const Plan& plan);
 /// The same for a question about many runs, each of which looks again. A refusal is an action.
 std::vector<std::string> ForeseenInStore(const Plan& plan);
+
+/// Without a host, a URL stands for the address of a machine, which only its agent may know.
+bool CanLookBeforeRun(const TestOptions& options);
+
+/// The store with a URL for each node's own server, even behind a load balancer. nullptr if the
+/// target is no RunningStore.
+std::shared_ptr<RunningStore> MakeStoreOfEachNode(const Plan& plan);
 
 }  // namespace cleave

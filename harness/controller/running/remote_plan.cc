@@ -40,10 +40,6 @@ PodNeeds NeedsOfFaults(const std::vector<std::string>& faults) {
   return needs;
 }
 
-ClusterFile MachinesOfPlan(const Plan& plan) {
-  return plan.machines ? *plan.machines : FirstMachines(plan.options);
-}
-
 /// "" if the cluster file names no process.
 std::string SignalAction(const Machine& machine) {
   const Json& running = machine.running;
@@ -115,6 +111,10 @@ ClusterFile FirstMachines(const TestOptions& options) {
   }
   file.machines.resize(nodes);
   return file;
+}
+
+ClusterFile MachinesOfPlan(const Plan& plan) {
+  return plan.machines ? *plan.machines : FirstMachines(plan.options);
 }
 
 std::vector<NodeRole> RolesOfRun(const TargetInfo& target, const TestOptions& options) {
@@ -255,20 +255,26 @@ std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
   return why;
 }
 
-std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan) {
+void KeepFaultsOn(RemoteCluster& cluster,
+                  const std::function<std::string(const FaultInfo&)>& why_not, Plan* plan) {
   TestOptions& options = plan->options;
-  if (options.cluster.empty()) return nullptr;
-  auto cluster = ConnectFor(io, WithMembers(MachinesOfPlan(*plan), options), FaultsToEquip(*plan));
   const size_t known = options.warnings.size();
-  const std::string why = KeepPossibleFaults(
-      [&](const FaultInfo& fault) { return WhyImpossibleOn(*cluster, fault); }, &options);
+  const std::string why = KeepPossibleFaults(why_not, &options);
   if (!why.empty()) {
-    cluster->Close();
+    cluster.Close();
     throw std::runtime_error(why);
   }
   for (size_t i = known; i < options.warnings.size() && !plan->brief; ++i) {
     std::cerr << "cleave: note: " << options.warnings[i] << "\n";
   }
+}
+
+std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan) {
+  const TestOptions& options = plan->options;
+  if (options.cluster.empty()) return nullptr;
+  auto cluster = ConnectFor(io, WithMembers(MachinesOfPlan(*plan), options), FaultsToEquip(*plan));
+  KeepFaultsOn(
+      *cluster, [&](const FaultInfo& fault) { return WhyImpossibleOn(*cluster, fault); }, plan);
   return cluster;
 }
 

@@ -31,6 +31,8 @@ void TakeClusterFile(TestOptions* options);
 
 /// The first `options.nodes` machines of MachinesOfStore.
 ClusterFile FirstMachines(const TestOptions& options);
+/// The same, with what LookAtMachines has seen of them.
+ClusterFile MachinesOfPlan(const Plan& plan);
 
 /// The role of each node, followed by those of the cluster file's coordinators and proxies. Empty
 /// if there are no roles and no such members.
@@ -50,6 +52,11 @@ std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFil
 
 /// "" if all machines can inject the fault.
 std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault);
+
+/// KeepPossibleFaults, which prints its notes. If the run is impossible, it closes the cluster and
+/// throws.
+void KeepFaultsOn(RemoteCluster& cluster,
+                  const std::function<std::string(const FaultInfo&)>& why_not, Plan* plan);
 
 /// Connects, and leaves out the faults of packages that are impossible there, with a note. Throws
 /// if a fault that was asked for by name is impossible. nullptr without --cluster.

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/words.h"
+#include "harness/controller/running/harm_to_store.h"
 #include "harness/controller/running/remote_plan.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/remote/kubernetes/pod_object.h"
@@ -20,16 +21,6 @@ constexpr const char* kSayItReturns =
 
 void AddIfNew(const std::string& text, std::vector<std::string>* texts) {
   if (!text.empty() && std::ranges::count(*texts, text) == 0) texts->push_back(text);
-}
-
-/// The kubelet ends a container that is paused for longer than its liveness probe allows.
-bool MayEndServers(const FaultInfo& fault, const ClusterFile& file) {
-  if (fault.Has(kEndsServers)) return true;
-  const Machine& first = file.machines[0];
-  const Json& container =
-      NamedPart(PodPart(first.pod, "spec/containers"), PodText(first.running, "pod/container"));
-  return fault.strikes == Strikes::kNodes && fault.Has(kSilencesNodes) &&
-         container.contains("livenessProbe");
 }
 
 bool Concerns(const FaultRisk& risk, const FaultInfo& fault) {
@@ -99,6 +90,15 @@ std::string TakeRisks(const std::vector<FaultRisk>& risks, const ClusterFile& fi
 
 }  // namespace
 
+bool MayEndServers(const FaultInfo& fault, const ClusterFile& file) {
+  if (fault.Has(kEndsServers)) return true;
+  const Machine& first = file.machines[0];
+  const Json& container =
+      NamedPart(PodPart(first.pod, "spec/containers"), PodText(first.running, "pod/container"));
+  return fault.strikes == Strikes::kNodes && fault.Has(kSilencesNodes) &&
+         container.contains("livenessProbe");
+}
+
 std::vector<std::string> MajorityWords(const std::vector<std::string>& faults) {
   std::vector<std::string> words;
   for (const std::string& fault : faults) words.push_back(fault + ":majority");
@@ -107,7 +107,7 @@ std::vector<std::string> MajorityWords(const std::vector<std::string>& faults) {
 
 WayBack FindWayBack(const Plan& plan) {
   const TestOptions& options = plan.options;
-  WayBack way;
+  WayBack way = ForeseeHarm(plan);
   if (options.cluster.empty() || !options.running) return way;
   const ClusterFile file =
       WithNeedsOfFaults(WithMembers(FirstMachines(options), options), options.nemesis);

@@ -236,21 +236,36 @@ TEST_F(WayBackOfPlan, GaleraLosesAMajorityOnlyByNameAndWithAWarning) {
 }
 
 TEST_F(WayBackOfPlan, OnlyAStoreThatIsKnownToReturnLosesAMajorityUnasked) {
+  const auto takes_any_nodes =
+      Not(AnyOf(HasSubstr("refused: "), HasSubstr("minority"), HasSubstr("majority")));
   for (const char* target : {"etcd", "redis", "postgres"}) {
     UseHosts(target);
-    EXPECT_EQ(Says({"kill", "shutdown:all"}), "") << target;
+    EXPECT_THAT(Says({"kill", "shutdown:all"}), takes_any_nodes) << target;
   }
   file_["running"]["needs_bootstrap"] = true;
   EXPECT_THAT(Says({"kill"}), HasSubstr("keep kill to a minority"));
   for (const char* target : {"mariadb", "example-redis"}) {
     UseHosts(target, 1);
-    EXPECT_EQ(Says({"kill"}), "") << target;
+    EXPECT_THAT(Says({"kill"}), takes_any_nodes) << target;
   }
   UseHosts("mariadb");
   EXPECT_THAT(Says({"kill"}), HasSubstr("keep kill to a minority"));
   EXPECT_THAT(Says({"kill:majority"}), Asks("needs_bootstrap"));
   file_["running"]["needs_bootstrap"] = false;
+  EXPECT_THAT(Says({"kill"}), takes_any_nodes);
+}
+
+TEST_F(WayBackOfPlan, AStoreThatCannotBeAskedIsNeverSafeUnlessItsDataIsDisposable) {
+  UseHosts("example-redis", 1);
+  EXPECT_THAT(Says({"kill", "pause", "shutdown"}), Asks("its data through kill, shutdown\n"));
+  EXPECT_EQ(Says({"pause"}), "");
+  file_["running"]["disposable"] = true;
   EXPECT_EQ(Says({"kill"}), "");
+  UsePods("held");
+  options_.target = "redis";
+  EXPECT_THAT(Says({"delete-pod"}), Asks("its data through delete-pod"));
+  file_["running"]["disposable"] = true;
+  EXPECT_EQ(Says({"delete-pod"}), "");
 }
 
 }  // namespace

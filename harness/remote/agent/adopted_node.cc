@@ -197,6 +197,27 @@ std::string WhyRestartWouldUpgrade(pid_t pid) {
          "Restart the store yourself first";
 }
 
+/// The kernel resets the machine unless the process that has armed a watchdog keeps writing to it.
+std::string WhyFreezeWouldReboot(const std::vector<pid_t>& pids) {
+  namespace fs = std::filesystem;
+  constexpr std::string_view kDevice = "/dev/watchdog";
+  for (const pid_t pid : pids) {
+    const std::string process = "the store's process " + std::to_string(pid);
+    std::error_code error, gone;
+    fs::directory_iterator each("/proc/" + std::to_string(pid) + "/fd", error);
+    for (; !error && each != fs::directory_iterator(); each.increment(error)) {
+      const std::string file = fs::read_symlink(each->path(), gone);
+      if (!file.starts_with(kDevice)) continue;
+      return process + " has " + file + " open, so the machine would reboot if it froze or died. " +
+             "Turn off the store's watchdog for the test (in Patroni: watchdog.mode off)";
+    }
+    if (error == std::errc::permission_denied && fs::exists(kDevice, gone)) {
+      return "Cleave cannot see whether " + process + " has armed the watchdog: allow sudo";
+    }
+  }
+  return "";
+}
+
 /// For FindStoreLimits. `contained`: the controller has the container's engine.
 Json SurveyStore(const Json& running, bool contained, const std::filesystem::path& folder) {
   AdoptedStore store(running);
@@ -206,6 +227,7 @@ Json SurveyStore(const Json& running, bool contained, const std::filesystem::pat
   if (pids.empty()) return survey;
   if (whole) survey["stranger"] = WhyNotTheStore(running, pids);
   if (whole) survey["sockets_hidden"] = SocketsOfContainerAreHidden();
+  survey["watchdog"] = WhyFreezeWouldReboot(pids);
   const bool ends = whole || (contained && ContainerEndsWith(pids[0]));
   survey["ends_container"] = ends;
   survey["fleeting"] = FleetingMounts(pids, ends, folder);

@@ -90,7 +90,8 @@ class HostsWithStrangers(lab_test.Lab):
                 exec {REDIS} --pidfile /var/tmp/pid" """)
         sh("ssh h1 'touch /var/tmp/go; setsid -f start-late >/dev/null 2>&1'")
         self.assertTrue(wait_for(lambda: "pid" in sh("on h1 ls /var/tmp")))
-        self.describe(ssh=["h1"], running={"pid_file": "/var/tmp/pid", "start": ["start-late"]})
+        self.describe(ssh=["h1"], running={"pid_file": "/var/tmp/pid", "start": ["start-late"],
+                                           "disposable": True})
         self.before = self.state()
         sh("on h1 rm /var/tmp/go")
         run = self.schedule("redis", [{"after": {"ok": 5}, "f": "start-kill"}], 250)
@@ -100,6 +101,46 @@ class HostsWithStrangers(lab_test.Lab):
         self.assertIn("interrupted while waiting for the store to start again",
                       json.dumps(fault_events()))
         sh("ssh h1 touch /var/tmp/go")
+
+    def test_way_back(self) -> None:
+        """The hosts have a /dev of their own, in which the watchdog is a plain file."""
+        for host in HOSTS[:2]:
+            sh(f"on {host} install /dev/stdin /usr/local/bin/start-redis", f"""#!/bin/sh
+                [ ! -f /dev/watchdog ] || exec 7</dev/watchdog
+                [ $(hostname) = h1 ] || set -- --replicaof h1 6379
+                exec {REDIS} --pidfile /var/tmp/pid --daemonize yes "$@" """)
+            sh(f"ssh {host} start-redis")
+        self.assertTrue(wait_for(lambda: "link_status:up" in sh("redis-cli -h h2 info")))
+        sh("redis-cli -h h1 set customer Ada; redis-cli -h h1 config set appendonly yes")
+        running = {"pid_file": "/var/tmp/pid", "start": ["start-redis"]}
+        self.describe(ssh=HOSTS[:2], running=running)
+        self.cleave("test redis --nemesis kill", 255, "n2 (ssh h2): Redis writes no append-only")
+        self.assertIn("DROP YOUR KEYS", Path("output").read_text())
+        self.cleave("test redis --failovers 1 --failover-timeout 1s --nemesis kill,pause", 2,
+                    "kill is left out")
+        self.assertIn("at most 2 faults in at most 2 attempts", Path("output").read_text())
+        self.assertEqual({e["f"] for e in fault_events() if e["f"].startswith("start-")},
+                         {"start-pause"})
+        self.assertEqual(sh("redis-cli -h h1 get customer"), "Ada\n")
+        self.assertIn("LOSES YOUR DATA", question("doctor --faults"))
+
+        sh("on h1 touch /dev/watchdog; redis-cli -h h1 shutdown; ssh h1 start-redis")
+        self.assertTrue(wait_for(lambda: "PONG" in sh("redis-cli -h h1 ping")))
+        self.describe(ssh=["h1"], running=running | {"disposable": True})
+        for fault in "pause", "kill":
+            self.cleave(f"test redis --nemesis {fault}", 255, "has /dev/watchdog open")
+        self.before = self.state()
+
+    def test_forwarded_port(self) -> None:
+        sh(f"on h1 {REDIS} --port 6390 --daemonize yes")
+        sh("on h1 nft -f -", """table ip pods { chain in {
+            type nat hook prerouting priority -100; tcp dport 6379 dnat to 10.77.0.1:6390; }; }""")
+        self.assertTrue(wait_for(lambda: "PONG" in sh("redis-cli -h h1 ping")))
+        self.before = self.state()
+        self.describe(ssh=["h1"])
+        self.cleave(f"test {lab_test.ROOT}/targets/compatible/valkey.json --nemesis none --ops 20 "
+                    "--set server=redis-server", 255, "another server answers at port 6379")
+        self.assertEqual(sh("redis-cli -h h1 dbsize"), "0\n")
 
     def test_shared_master(self) -> None:
         Path("config").write_text("Include /etc/ssh/ssh_config\nControlMaster auto\n"
