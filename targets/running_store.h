@@ -60,7 +60,7 @@ class RunningStore : public Target, public ReplicaProbe {
   /// Whether its servers can be asked for their harm.
   virtual bool TellsHarm() const { return false; }
   /// Takes the place of a run, but may be called many times. `nodes` give the URLs that have no
-  /// host their addresses, and may be nullptr. Writes nothing. Throws if the server does not answer.
+  /// host their addresses, and may be nullptr. Writes nothing. Throws if the server is silent.
   asio::awaitable<StoreHarm> AskForHarm(Cluster* nodes, size_t server, Upset upset);
 
   /// What the checks so far could not tell, as actions of Cleave.

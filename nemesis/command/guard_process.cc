@@ -24,6 +24,7 @@ constexpr std::chrono::milliseconds kGuardPoll{10};
 /// An injection that is cut short could take effect after its healing. So it may go on for this
 /// long once the controller is gone.
 constexpr std::chrono::seconds kOrphanTime{5};
+constexpr std::chrono::minutes kSurvivorTime{1};
 constexpr int kLastHealAttempts = 3;
 constexpr off_t kGuardOutputBytes = 4000;
 constexpr const char* kOwnNetwork = "/proc/thread-self/ns/net";
@@ -54,19 +55,14 @@ class GuardProcess {
       : socket_(socket), owner_(owner), commands_(commands) {}
 
   void Serve() {
-    while (!Orphaned()) {
-      pollfd wait = {socket_, POLLIN, 0};
-      if (poll(&wait, 1, 200) <= 0) continue;
-      const Json request = Receive();
-      if (!request.is_object() || Orphaned()) return;
-      for (const auto& [name, value] : request.at("environment").items()) {
-        setenv(name.c_str(), value.get<std::string>().c_str(), 1);
-      }
-      Json answer = Do(request.at("step").get<std::string>());
-      answer["id"] = request.at("id");
-      const std::string text = DumpJson(answer);
-      send(socket_, text.data(), text.size(), MSG_NOSIGNAL);
-    }
+    while (!Orphaned()) AnswerNext();
+  }
+
+  /// The controller of a running store outlives a killed owner, to remove the run's data. It heals
+  /// its faults first, and without an answer it would report them as not healed.
+  void ServeSurvivor() {
+    const auto end = std::chrono::steady_clock::now() + kSurvivorTime;
+    while (!HungUp() && std::chrono::steady_clock::now() < end) AnswerNext();
   }
 
   void HealWhatIsLeft() {
@@ -82,9 +78,28 @@ class GuardProcess {
   }
 
  private:
-  bool Orphaned() const {
+  bool HungUp() const {
     pollfd wait = {socket_, POLLRDHUP, 0};
-    return getppid() != owner_ || poll(&wait, 1, 0) > 0;
+    return poll(&wait, 1, 0) > 0;
+  }
+  bool Orphaned() const { return getppid() != owner_ || HungUp(); }
+
+  void AnswerNext() {
+    pollfd wait = {socket_, POLLIN, 0};
+    if (poll(&wait, 1, 200) <= 0) return;
+    const Json request = Receive();
+    if (!request.is_object() || HungUp()) return;
+    const std::string step = request.at("step");
+    Json answer = {{"code", -1}, {"ending", "was not run, because Cleave was killed"}};
+    if (step != "inject" || !Orphaned()) {
+      for (const auto& [name, value] : request.at("environment").items()) {
+        setenv(name.c_str(), value.get<std::string>().c_str(), 1);
+      }
+      answer = Do(step);
+    }
+    answer["id"] = request.at("id");
+    const std::string text = DumpJson(answer);
+    send(socket_, text.data(), text.size(), MSG_NOSIGNAL);
   }
 
   Json Receive() {
@@ -201,6 +216,7 @@ void RunGuard(int socket, pid_t owner, const FaultCommands& commands) {
   GuardProcess guard(kept, owner, commands);
   guard.Serve();
   guard.HealWhatIsLeft();
+  guard.ServeSurvivor();
   _exit(0);
 }
 

@@ -31,9 +31,9 @@ bool IsOneOfWords(std::string_view word, std::string_view words) {
 
 std::optional<LineKind> LevelOfWord(std::string_view word) {
   constexpr std::pair<LineKind, std::string_view> kLevels[] = {
-      {LineKind::kInfo, " i inf info note notice log "},
+      {LineKind::kInfo, " i inf info information note notice log "},
       {LineKind::kWarning, " w wrn warn warning "},
-      {LineKind::kError, " e f err error ftl fatal panic crit critical emer severe "},
+      {LineKind::kError, " e f err error ftl fatal panic dpanic crit critical emer severe "},
       {LineKind::kDebug, " d d1 d2 dbg debug trace "}};
   for (const auto& [level, words] : kLevels) {
     if (IsOneOfWords(word, words)) return level;
@@ -41,25 +41,70 @@ std::optional<LineKind> LevelOfWord(std::string_view word) {
   return std::nullopt;
 }
 
+/// Bunyan and pino count in tens.
+std::optional<LineKind> LevelOfNumber(double number) {
+  if (number < 10 || number > 60) return std::nullopt;
+  if (number >= 50) return LineKind::kError;
+  if (number >= 40) return LineKind::kWarning;
+  return number >= 30 ? LineKind::kInfo : LineKind::kDebug;
+}
+
+/// Whether the word from `at` to `end` stands as a level does. In a sentence, such as "no error",
+/// the word is no level.
+bool StandsAsLevel(std::string_view text, size_t at, size_t end) {
+  const std::string_view word = text.substr(at, end - at);
+  const char before = at > 0 ? text[at - 1] : '\t', after = end < text.size() ? text[end] : ' ';
+  const bool capitals = std::ranges::all_of(word, [](char c) { return c < 'a'; });
+  if (word.size() < 3) return capitals && before == '[' && after == ']';
+  return capitals || before == '[' || (before == '<' && after == '>') ||
+         (before == '\t' && after == '\t') || text.substr(0, at).ends_with("level=");
+}
+
 std::optional<LineKind> LevelOfLogText(std::string_view text) {
   for (const char* crash : {"panic:", "fatal error:", "Traceback (", "terminate called"}) {
     if (text.starts_with(crash)) return LineKind::kError;
   }
-  // "E0131 …" is an error, and "2:M # …" a warning.
-  if (HasLogForm(text, 1, "9999 ") && text[0] > '9') return LevelOfWord(text.substr(0, 1));
+  // glog's "E0131 …" is an error, also with a year of two or four digits. "2:M # …" is a warning.
+  for (const char* date : {"9999 ", "999999 ", "99999999 "}) {
+    if (HasLogForm(text, 1, date) && text[0] > '9') return LevelOfWord(text.substr(0, 1));
+  }
   const size_t blank = text.find(' ');
   if (HasLogForm(text, 0, "9") && HasLogForm(text, blank, " # ")) return LineKind::kWarning;
   const auto letter = [](char c) { return std::isalpha(static_cast<unsigned char>(c)) != 0; };
   for (size_t at = 0, end = 0; at < std::min(text.size(), kLogHeadBytes); at = end + 1) {
     end = std::find_if_not(text.begin() + at, text.end(), letter) - text.begin();
-    const std::string_view word = text.substr(at, end - at);
-    // In a sentence, such as "no error", the word is no level.
-    const bool marked = std::ranges::all_of(word, [](char c) { return c < 'a'; }) ||
-                        (at > 0 && text[at - 1] == '[') || text.substr(0, at).ends_with("level=");
-    if (!marked || word.size() < 3) continue;
-    if (const auto level = LevelOfWord(word)) return level;
+    if (!StandsAsLevel(text, at, end)) continue;
+    if (const auto level = LevelOfWord(text.substr(at, end - at))) return level;
   }
   return std::nullopt;
+}
+
+/// Removes the escape sequences that set colours.
+std::string WithoutLogColours(std::string_view text) {
+  std::string plain;
+  for (size_t escape = 0; (escape = text.find("\33[")) != text.npos;) {
+    const size_t end = text.find_first_not_of("0123456789;", escape + 2);
+    const bool colour = HasLogForm(text, end, "m");
+    plain += text.substr(0, colour ? escape : escape + 1);
+    text.remove_prefix(colour ? end + 1 : escape + 1);
+  }
+  return plain.append(text);
+}
+
+/// What stays of the text before a time of day: not the date, and not a name such as "time=".
+std::string_view BeforeLogDate(std::string_view head) {
+  std::string_view before = head;
+  for (;; before.remove_suffix(3)) {
+    before = before.substr(0, before.find_last_not_of("0123456789-/.T [") + 1);
+    const std::string_view last = before.substr(before.size() - std::min<size_t>(before.size(), 3));
+    if (!IsOneOfWords(last, " jan feb mar apr may jun jul aug sep oct nov dec ")) break;
+  }
+  if (before.ends_with('=') || before.ends_with("=\"")) {
+    return before.substr(0, before.rfind(' ') + 1);
+  }
+  // The digits that end a word, as in "E0131", belong to that word.
+  const size_t blank = head.find(' ', before.size());
+  return before.empty() || blank == head.npos ? before : head.substr(0, blank + 1);
 }
 
 /// Reads the first "9:30:00" or "09:30:00.123", and returns the text without it and its date.
@@ -77,17 +122,11 @@ std::string TakeLogStamp(std::string_view text, ParsedLogLine* line) {
   if (HasLogForm(text, end, ".9") || HasLogForm(text, end, ",9")) {
     while (HasLogForm(text, ++end, "9")) *line->stamp += digit(end) * (line->resolution /= 10);
   }
-  for (const std::string_view zone : {"Z", " UTC", " GMT", "+99:99", "-99:99", "]", "|", " "}) {
+  for (const std::string_view zone :
+       {"Z", " UTC", " GMT", "+99:99", "-99:99", "+9999", "-9999", "\"", "]", "|", " ", "\t"}) {
     if (HasLogForm(text, end, zone)) end += zone.size();
   }
-  std::string_view before = text.substr(0, at);
-  for (;; before.remove_suffix(3)) {
-    before = before.substr(0, before.find_last_not_of("0123456789-/T [") + 1);
-    const std::string_view last = before.substr(before.size() - std::min<size_t>(before.size(), 3));
-    if (!IsOneOfWords(last, " jan feb mar apr may jun jul aug sep oct nov dec ")) break;
-  }
-  if (!before.empty()) before = text.substr(0, std::min(at, text.find(' ', before.size()) + 1));
-  return std::string(before) + std::string(text.substr(end));
+  return std::string(BeforeLogDate(text.substr(0, at))) + std::string(text.substr(end));
 }
 
 void ReadLogObject(const Json& object, ParsedLogLine* line) {
@@ -101,9 +140,13 @@ void ReadLogObject(const Json& object, ParsedLogLine* line) {
         line->stamp = std::llround(std::fmod(value.get<double>(), 86'400) * 1e6) * 1000;
         line->resolution = value.is_number_float() ? 1000 : 1'000'000'000;
       }
+      if (value.is_number_integer() && value.get<double>() > 1e12 && value.get<double>() < 1e13) {
+        line->resolution = 1'000'000;
+        line->stamp = value.get<int64_t>() % 86'400'000 * line->resolution;
+      }
       if (line->stamp) continue;
     } else if (!line->level && IsOneOfWords(name, " s lvl level @level severity log.level ")) {
-      line->level = LevelOfWord(text);
+      line->level = value.is_number() ? LevelOfNumber(value.get<double>()) : LevelOfWord(text);
       if (line->level) continue;
     } else if (line->text.empty() && IsOneOfWords(name, " msg message @message ")) {
       line->text = text;
@@ -122,7 +165,7 @@ ParsedLogLine ParseLogLine(std::string_view text) {
   if (object.is_object()) {
     ReadLogObject(object, &line);
   } else {
-    line.text = TakeLogStamp(text, &line);
+    line.text = TakeLogStamp(WithoutLogColours(text), &line);
     line.level = LevelOfLogText(line.text);
   }
   return line;

@@ -106,8 +106,13 @@ func outcomeOf(ctx context.Context, err error, sent bool) (response, bool) {
 // error. The context of connect ends with the operation, so the connection must not keep it.
 func Serve(connect func(ctx context.Context) (Client, error)) {
 	output, err := syscall.Dup(1)
-	if err != nil || syscall.Dup3(2, 1, 0) != nil {
+	if err != nil {
 		log.Fatal("cannot reserve standard output")
+	}
+	// macOS has no Dup3, and Linux on ARM has no Dup2. Dup takes the lowest number that is free.
+	syscall.Close(1)
+	if number, err := syscall.Dup(2); err != nil || number != 1 {
+		log.Fatal("cannot redirect standard output")
 	}
 	requests, responses := json.NewDecoder(os.Stdin), json.NewEncoder(os.NewFile(uintptr(output), ""))
 	var client Client

@@ -105,6 +105,14 @@ asio::awaitable<void> RefuseWritableReplica(SqlConnection& connection, StoreFind
     const std::optional<SafetyAnswer> by_gtids = co_await WeighGtids(connection);
     if (by_gtids && by_gtids->kind() != Kind::kCannotTell) {
       replica = *by_gtids;
+      if (replica.kind() == Kind::kYes) {
+        const std::string grant = co_await GrantToSeeReplication(connection);
+        co_return findings->Refuse(
+            Hazard::kReplica,
+            "it looks like a replica without read_only (" + replica.why() +
+                "), and writes could stop its replication",
+            "a primary that was restored from a dump looks the same; to settle it: " + grant);
+      }
     } else {
       if (by_gtids && !by_gtids->why().empty()) {
         replica = SafetyAnswer::CannotTell(by_gtids->why() + ". " + replica.why());

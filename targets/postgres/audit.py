@@ -161,7 +161,10 @@ def checks(sql: Session) -> Iterator[tuple[str, str]]:
 
 def violations(sql: Session) -> Iterator[tuple[str, str]]:
     """Queries for rows that break a validated constraint, or lie in the wrong partition. A crash
-    empties an unlogged partition by design, so foreign keys that point to one are left out."""
+    empties an unlogged partition by design, so foreign keys that point to one are left out.
+
+    Only the tables of the workload `api` count. PostgreSQL checks a row when it is written, so a
+    user's constraint, such as `ends > now()`, may stop holding although nothing is damaged."""
     for table, name, rule in sql.run(f"""
             SELECT conrelid::regclass, conname::text, pg_get_expr(conbin, conrelid)
             FROM pg_constraint WHERE contype = 'c' AND convalidated AND conrelid IN ({TABLES})
@@ -178,7 +181,8 @@ def violations(sql: Session) -> Iterator[tuple[str, str]]:
                 AND whole.confrelid <> pg_constraint.confrelid)
             AND NOT EXISTS (SELECT FROM pg_partition_tree(confrelid) JOIN pg_class part
                             ON part.oid = relid WHERE part.relpersistence = 'u')"""):
-        if rule:  # A default partition without siblings has no bounds.
+        # A default partition without siblings has no bounds.
+        if rule and re.match(r"api\d{3}", table):
             yield f"{table} breaks {name}", f"""SELECT left(child::text, 200)
                 FROM ONLY {table} child WHERE NOT ({rule}) LIMIT 1"""
 

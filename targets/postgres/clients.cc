@@ -77,8 +77,7 @@ constexpr SqlStatements kPostgresStatements = {
     .rows = kPostgresRows,
     .remove = "WITH gone AS (DELETE FROM kv WHERE key = $1) SELECT NULL",
     .stamps = {"CREATE TABLE IF NOT EXISTS stamps (stamp bigserial PRIMARY KEY, k text NOT NULL, "
-               "val bigint NOT NULL, UNIQUE (k, stamp))",
-               "SELECT lastval()"},
+               "val bigint NOT NULL, UNIQUE (k, stamp))"},
     .postgres = true,
 };
 

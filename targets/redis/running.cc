@@ -23,6 +23,7 @@ asio::awaitable<RedisReply> TellRedis(RedisConnection& connection, const Words&.
 struct RedisFacts {
   std::string lines;  // "name:value"
   std::string why;    // for a fact that is missing
+  bool refused = false;
 
   std::optional<std::string> Text(const std::string& name) const {
     const size_t line = lines.find("\n" + name + ":"), value = line + name.size() + 2;
@@ -52,6 +53,7 @@ asio::awaitable<RedisFacts> AskForFacts(RedisConnection& connection, const char*
     facts.why = std::string("the answer to ") + command + " does not say it";
   } catch (const StoreError& error) {
     if (error.symbol != "not-allowed" && error.symbol != "redis-error") throw;
+    facts.refused = true;
     facts.why = std::string(command) + " is refused (" + error.what() + ")";
   }
   co_return facts;
@@ -151,7 +153,9 @@ class RunningRedis : public RunningStore {
     co_return connection;
   }
 
-  std::string AllowInfo() const {
+  /// "" if INFO was answered: other servers of this protocol, such as Kvrocks, say less in it.
+  std::string AllowInfo(const RedisFacts& info) const {
+    if (!info.refused) return "";
     return "ACL SETUSER " + (urls_[0].user.empty() ? "default" : urls_[0].user) + " +info";
   }
 
@@ -161,9 +165,9 @@ class RunningRedis : public RunningStore {
     *connection = co_await LogIn(server);
     const RedisFacts facts = co_await AskForIdentity(**connection, "replication");
     const std::optional<std::string> role = facts.Text("role");
-    co_return !findings_.Holds(
-        role ? SafetyAnswer::Of(*role != "master") : facts.CannotTell(),
-        {"the server is a replica", "a replica that takes writes would lose them", AllowInfo()});
+    co_return !findings_.Holds(role ? SafetyAnswer::Of(*role != "master") : facts.CannotTell(),
+                               {"the server is a replica",
+                                "a replica that takes writes would lose them", AllowInfo(facts)});
   }
 
   asio::awaitable<Connection> ToMaster(size_t own, size_t* found = nullptr) {
@@ -189,9 +193,10 @@ class RunningRedis : public RunningStore {
   }
 
   asio::awaitable<void> Greet(size_t server) override {
+    std::string hang_up;
     try {
       const Connection connection = co_await LogIn(server);
-      co_await RequireTestable(*connection);
+      co_return co_await RequireTestable(*connection);
     } catch (const StoreError& error) {
       const std::string text = error.what();
       if (text.starts_with("NOAUTH")) throw std::runtime_error(text + " Give a password.");
@@ -202,9 +207,23 @@ class RunningRedis : public RunningStore {
                                  "without one is redis://USER:@host");
       }
       if (error.symbol != "connection-closed" && error.symbol != "connection-reset") throw;
-      throw std::runtime_error(text + "; does the server need " +
-                               (tls_[server] ? "another client certificate?" : "TLS (rediss://)?"));
+      hang_up = text;
     }
+    const std::string advice = co_await AdviceForHangUp(server);
+    throw std::runtime_error(hang_up + advice);
+  }
+
+  /// A server that wants TLS hangs up at any command, and a proxy only at those that it lacks.
+  asio::awaitable<std::string> AdviceForHangUp(size_t server) {
+    try {
+      const Connection connection = co_await LogIn(server);
+      co_await TellRedis(*connection, "PING");
+    } catch (const StoreError&) {
+      co_return tls_[server] ? "; does the server need another client certificate?"
+                             : "; does the server need TLS (rediss://)?";
+    }
+    co_return " at HELLO, INFO or SCAN, as a proxy such as twemproxy does. Cleave needs SCAN to "
+              "remove its keys, so connect to Redis itself";
   }
 
   asio::awaitable<void> RequireTestable(RedisConnection& connection) {
@@ -212,8 +231,9 @@ class RunningRedis : public RunningStore {
     version_ = facts.Text("version").value_or(facts.Text("redis_version").value_or(""));
     const std::string mode = facts.Text("mode").value_or(facts.Text("redis_mode").value_or(""));
     if (mode.empty()) {
-      findings_.LeaveOpen(facts.CannotTell(), {"the server belongs to a Redis Cluster",
-                                               "keys on its other nodes would stay", AllowInfo()});
+      findings_.LeaveOpen(facts.CannotTell(),
+                          {"the server belongs to a Redis Cluster",
+                           "keys on its other nodes would stay", AllowInfo(facts)});
     }
     if (mode == "cluster") throw std::runtime_error("Redis Cluster is not supported");
     if (mode == "sentinel") {
@@ -268,7 +288,7 @@ class RunningRedis : public RunningStore {
     if (logs == 1 && persistence.Text("aof_last_write_status") != "err") co_return harm;
     const RedisFacts config = co_await AskForFacts(*connection, "CONFIG", "GET", "dir");
     harm.folder = config.Text("dir").value_or("");
-    harm.remedy = logs ? "set appendonly yes in its configuration" : AllowInfo();
+    harm.remedy = logs ? "set appendonly yes in its configuration" : AllowInfo(persistence);
     if (!logs) {
       harm.answer = persistence.CannotTell();
     } else if (upset == Upset::kShutdown && logs == 0) {
@@ -292,7 +312,7 @@ class RunningRedis : public RunningStore {
     room.name = "maxmemory";
     const bool evicts = memory.Text("maxmemory_policy") != "noeviction";
     room.harm = evicts ? "evict your keys" : "make Redis refuse your writes";
-    room.remedy = limit && used ? "raise maxmemory, or test another server" : AllowInfo();
+    room.remedy = limit && used ? "raise maxmemory, or test another server" : AllowInfo(memory);
     co_return room;
   }
 

@@ -1,12 +1,14 @@
 // Tests the parts of the safety checks that need no server. harness/cli/connect has real ones.
 #include <gtest/gtest.h>
 
+#include "harness/run/run_until_done.h"
 #include "targets/etcd/etcd_target.h"
 #include "targets/mariadb/login_pace.h"
 #include "targets/mariadb/replica.h"
 #include "targets/postgres/access.h"
 #include "targets/postgres/standbys.h"
 #include "targets/sql/abandoned_sessions.h"
+#include "targets/sql/questions.h"
 
 namespace cleave {
 namespace {
@@ -22,6 +24,41 @@ TEST(ReplicaByGtids, OnlyTheServersOwnGtidsClearIt) {
   EXPECT_EQ(of("other:1-5"), SafetyKind::kYes);
   EXPECT_EQ(of("other:1-5,\nme:1"), SafetyKind::kCannotTell);
   EXPECT_EQ(of(""), SafetyKind::kCannotTell);
+}
+
+/// Answers as MySQL answers a plain account, after it was restored from a dump.
+class RestoredMysql : public SqlConnection {
+ public:
+  asio::awaitable<SqlResult> Run(std::string sql, std::vector<std::string>) override {
+    SqlResult result;
+    if (sql.starts_with("SELECT @@gtid_mode")) result.rows.push_back({"ON", "me", "other:1-5"});
+    if (sql.starts_with("SELECT CURRENT_USER")) result.rows.push_back({"app@%", "9.6.0"});
+    if (result.rows.empty()) throw StoreError("error-1227", "Access denied", true);
+    co_return result;
+  }
+  bool Idle() const override { return true; }
+  bool InTransaction() const override { return false; }
+  bool Alive() const override { return true; }
+};
+
+TEST(ReplicaByGtids, TheRefusalSaysThatItIsAGuessAndWhatSettlesIt) {
+  asio::io_context io;
+  RestoredMysql server;
+  StoreFindings findings;
+  try {
+    RunUntilDone(io, RefuseWritableReplica(server, &findings));
+    ADD_FAILURE() << "it was not refused";
+  } catch (const StoreRefused& refusal) {
+    const std::string said = refusal.what();
+    EXPECT_TRUE(said.starts_with("it looks like a replica")) << said;
+    EXPECT_NE(said.find("GRANT REPLICATION CLIENT ON *.* TO 'app'@'%'"), std::string::npos) << said;
+  }
+}
+
+TEST(ReadOnlyVariable, TheStricterValuesOfMariadb12AreOn) {
+  for (const char* value : {"ON", "NO_LOCK", "NO_LOCK_NO_ADMIN"}) {
+    EXPECT_EQ(SqlReply(SqlReply::Rows(1, {value})).IsOn().kind(), SafetyKind::kYes) << value;
+  }
 }
 
 TEST(SynchronousStandbys, OnlyTheNamedOnesCount) {

@@ -66,6 +66,7 @@ SafetyAnswer SqlReply::HasNames() const {
 SafetyAnswer SqlReply::IsOn() const {
   const std::string value = Value().value_or("");
   if (value == "1" || value == "ON" || value == "on" || value == "t") return SafetyAnswer::Yes();
+  if (value.starts_with("NO_LOCK")) return SafetyAnswer::Yes();  // MariaDB 12's stricter read_only
   if (value == "0" || value == "OFF" || value == "off" || value == "f") return SafetyAnswer::No();
   return CannotTell();
 }

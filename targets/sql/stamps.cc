@@ -35,8 +35,10 @@ asio::awaitable<Json> RunOnSqlStamps(SqlConnection& connection, const SqlStampSt
     value = StampNumber(greatest.rows.at(0).at(0)) + 1;
   }
   parameters.push_back(std::to_string(value));
-  co_await connection.Run("INSERT INTO stamps (k, val) VALUES ($1, $2)", parameters);
-  const SqlResult last = co_await connection.Run(sql.last_stamp);
+  std::string insert = "INSERT INTO stamps (k, val) VALUES ($1, $2)";
+  if (sql.last_stamp == nullptr) insert += " RETURNING stamp";
+  SqlResult last = co_await connection.Run(insert, parameters);
+  if (sql.last_stamp != nullptr) last = co_await connection.Run(sql.last_stamp);
   const int64_t stamp = StampNumber(last.rows.at(0).at(0));
   if (invocation.f == "add") co_return StampedSqlRow(value, stamp);
   co_return Json(stamp);

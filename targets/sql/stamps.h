@@ -9,7 +9,8 @@ namespace cleave {
 
 struct SqlStampStatements {
   const char* create = nullptr;
-  const char* last_stamp = nullptr;  // selects the key of the session's last insert
+  /// Selects the key of the session's last insert. nullptr: the insert has RETURNING.
+  const char* last_stamp = nullptr;
 };
 
 bool UsesSqlStamps(const std::string& interface);

@@ -3,6 +3,7 @@
 The servers are those of neighbours.sh, in a network and with process ids of their own. Without
 --yes, Cleave only says what it would do. Whole runs over ssh are in harness/remote/lab.
 """
+import contextlib
 import fcntl
 import json
 import os
@@ -11,11 +12,12 @@ import struct
 import subprocess
 import sys
 import tempfile
+import threading
 import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from scripted_test import main, needs_namespaces, run  # noqa: E402
+from scripted_test import ROOT, main, needs_namespaces, run  # noqa: E402
 
 if os.getpid() != 1 and run("unshare", "-rn", "true").returncode == 0:
     os.execvp("unshare", ["unshare", "-rnp", "--kill-child", "--mount-proc", sys.executable, "-B",
@@ -89,6 +91,51 @@ class Redis(Servers):
         self.shell("rd CONFIG SET appendonly yes")
         self.assertNotIn(DOUBT, self.strike(ASKS, "kill,shutdown"))
 
+    def behind_proxy(self, closes_at: bytes, hides: bytes) -> str:
+        """The URL of a proxy that hangs up at one word, and spoils another one in the answers."""
+        listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+
+        def relay(source: socket.socket, sink: socket.socket) -> None:
+            with contextlib.suppress(OSError):
+                while (data := source.recv(1 << 16)) and closes_at not in data:
+                    sink.sendall(data.replace(hides, hides.upper()))
+                source.shutdown(socket.SHUT_RDWR)
+                sink.shutdown(socket.SHUT_RDWR)
+
+        def accept() -> None:
+            with contextlib.suppress(OSError):
+                while True:
+                    ends = listener.accept()[0], socket.create_connection(("127.0.0.1", 7001))
+                    for pair in ends, ends[::-1]:
+                        threading.Thread(target=relay, args=pair, daemon=True).start()
+
+        self.addCleanup(listener.shutdown, socket.SHUT_RDWR)
+        threading.Thread(target=accept, daemon=True).start()
+        return f"redis://127.0.0.1:{listener.getsockname()[1]}"
+
+    def test_the_advice_fits_a_server_that_is_not_quite_redis(self) -> None:
+        said = self.cleave(ASKS, "--connect", self.behind_proxy(b"HELLO", b"nothing"))
+        self.assertIn("twemproxy", said)
+        self.assertNotIn("TLS", said)
+        said = self.cleave(ASKS, "--connect", self.behind_proxy(b"nothing", b"maxmemory:"))
+        self.assertIn("whether the store is near its maxmemory", said)
+        self.assertNotIn("ACL SETUSER", said)
+
+    def test_a_fault_that_heals_after_kill_9_is_not_called_unhealed(self) -> None:
+        fault = {"after": {"ok": 1}, "f": "start-command"}
+        Path("faults.json").write_text(json.dumps({"faults": [fault]}))
+        with subprocess.Popen(
+                [CLEAVE, "test", "redis", "--connect", self.url, "--yes", "--rate", "20",
+                 "--time-limit", "5m", "--schedule", "faults.json", "--fault-inject", "touch on",
+                 "--fault-prove", "test -e on", "--fault-heal", "rm -f on"],
+                stderr=subprocess.PIPE, text=True) as cleave:
+            self.addCleanup(cleave.kill)
+            self.shell("eventually grep -q effective store/latest/history.jsonl")
+            cleave.kill()
+            self.assertNotIn("not healed", cleave.communicate()[1])
+        self.assertFalse(Path("on").exists())
+        self.assertIn('"healed":true', Path("store/latest/history.jsonl").read_text())
+
 
 class Postgres(Servers):
     serve = """initdb --no-sync --no-locale -A trust -U admin primary
@@ -119,6 +166,16 @@ class Postgres(Servers):
                            "--fault-prove", "true")
         self.assertRegex(said, "old leader rejoins.*\n.*pg_rewind.*\n.*until you rebuild it")
         self.assertIn("2 FAILOVERS, with at most 2 faults in at most 2 attempts", said)
+
+    def test_the_audit_checks_only_the_constraints_that_cleave_has_written(self) -> None:
+        audit = [sys.executable, "-B", ROOT / "targets/postgres/audit.py", "integrity",
+                 "127.0.0.1", 7001, "admin"]
+        for schema, code in ("app", 0), ("api001", 65):
+            self.shell(f"""pg $PRIMARY "CREATE SCHEMA {schema};
+                CREATE TABLE {schema}.holds (ends timestamptz CHECK (ends >= now()));
+                INSERT INTO {schema}.holds VALUES (now())" """)
+            done = run(*audit)
+            self.assertEqual(done.returncode, code, done.stderr)
 
 
 class Mariadb(Servers):

@@ -140,6 +140,12 @@ class Servers(Case):
         self.assertIn("uses plainer statements",
                       self.run_store(0, store, *CALM, "--workload", "append", "--ops", "60"))
 
+    def test_automatic_keys_need_neither_a_sequence_nor_an_order(self):
+        store = self.behind_proxy("postgres.json", "postgres", {"lastval": "55000"})
+        self.run_store(0, store, *CALM, "--workload", "unique-ids", "--ops", "20")
+        self.assertIn("monotonic", self.run_store(254, store, "--workload", "monotonic"))
+        self.run_store(0, store | {"offers": ["monotonic"]}, *CALM, "--ops", "60")
+
     def test_a_server_that_refuses_serializable_is_not_checked_as_serializable(self):
         store = self.behind_proxy("mariadb.json", "mysql", TIDB)
         said = self.run_store(0, store, *CALM, "--workload", "append", "--ops", "100")

@@ -140,6 +140,10 @@ class Go(Compiled, unittest.TestCase):
     source, program = "client.go", "client"
     script = "go vet ./... && go build -o client ."
 
+    def test_the_module_compiles_for_macos(self):
+        macos = {"GOOS": "darwin", "CGO_ENABLED": "0", "GOCACHE": os.path.abspath("macos-cache")}
+        require(run("/usr/bin/go", "build", f"{MODULES}/cleave_client.go", env=os.environ | macos))
+
 
 class Rust(Compiled, unittest.TestCase):
     needs = ["/usr/bin/cargo", "/usr/share/doc/librust-serde-json-dev"]
