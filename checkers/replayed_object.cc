@@ -114,10 +114,14 @@ class ReplayedRegisters : public ReplayedObject {
 /// A string: get, put, append. Any other value counts as the empty string.
 class ReplayedString : public ReplayedObject {
  public:
+  explicit ReplayedString(ValueId initial) : initial_(initial) {}
+
   bool Do(const ReplayedOperation& op) override {
     const auto text = [&](ValueId value) {
       return op.values.kind(value) == ValueKind::kString ? op.values.AsText(value) : "";
     };
+    if (initial_ != kNoValue) text_ = text(initial_);
+    initial_ = kNoValue;
     if (op.f == "get" || op.f == "read") return !op.answer || text(*op.answer) == text_;
     if (op.f != "append") text_.clear();
     if (op.f != "delete") text_ += text(op.input);
@@ -125,6 +129,7 @@ class ReplayedString : public ReplayedObject {
   }
 
  private:
+  ValueId initial_;  // until the first operation
   std::string text_;
 };
 
@@ -164,16 +169,20 @@ class ReplayedList : public ReplayedObject {
 /// A number of 64 bits: add, inc, dec, read. Without a number, add and inc add 1.
 class ReplayedCounter : public ReplayedObject {
  public:
+  explicit ReplayedCounter(ValueId initial) : initial_(initial) {}
+
   bool Do(const ReplayedOperation& op) override {
     const ValueId number = op.f == "read" ? op.answer.value_or(kNull) : op.input;
     const bool told = op.values.IsInt(number);
     const uint64_t by = told ? static_cast<uint64_t>(op.values.AsInt(number)) : 1;
-    if (op.f == "read") return !op.answer || (told && by == sum_);
+    const int64_t first = op.values.IsInt(initial_) ? op.values.AsInt(initial_) : 0;
+    if (op.f == "read") return !op.answer || (told && by == static_cast<uint64_t>(first) + sum_);
     sum_ += op.f.starts_with("dec") ? -by : by;
     return true;
   }
 
  private:
+  const ValueId initial_;
   uint64_t sum_ = 0;  // unsigned, because it may wrap around
 };
 
@@ -329,10 +338,10 @@ std::unique_ptr<ReplayedObject> MakeReplayedObject(std::string_view model,
   if (model == "cas-register") return std::make_unique<ReplayedRegister>(options.initial);
   if (model == "versioned-register") return std::make_unique<ReplayedVersions>(options.initial);
   if (model == "multi-register") return std::make_unique<ReplayedRegisters>(options.initial);
-  if (model == "kv-append") return std::make_unique<ReplayedString>();
+  if (model == "kv-append") return std::make_unique<ReplayedString>(options.initial);
   if (model == "linearizable-set") return std::make_unique<ReplayedSet>();
   if (model == "list") return std::make_unique<ReplayedList>();
-  if (model == "linearizable-counter") return std::make_unique<ReplayedCounter>();
+  if (model == "linearizable-counter") return std::make_unique<ReplayedCounter>(options.initial);
   if (model == "linearizable-ids") return std::make_unique<ReplayedIds>();
   if (model == "fifo-queue") return std::make_unique<ReplayedQueue>();
   if (model == "stack") return std::make_unique<ReplayedStack>();

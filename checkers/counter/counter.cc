@@ -6,6 +6,7 @@
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
+#include "checkers/initial_value.h"
 #include "checkers/moments.h"
 #include "harness/history/verdict_words.h"
 
@@ -25,7 +26,8 @@ struct CounterFigures {
 
 class CounterSweep {
  public:
-  explicit CounterSweep(Findings* findings) : findings_(*findings) {
+  explicit CounterSweep(Findings* findings)
+      : findings_(*findings), initial_(InitialCount(findings->options())) {
     const size_t operations = findings_.history().operations().size();
     findings_.Hold(operations * sizeof(UpAndDown), "the sums at the calls of reads");
     at_call_.resize(operations);
@@ -49,7 +51,8 @@ class CounterSweep {
       } else if (op.outcome == Outcome::kOk && op.output != kNoValue && op.output != kNull) {
         ++figures->reads;
         const UpAndDown sure = at_call_[i];
-        const int64_t low = Sum(sure.up, called.down), high = Sum(sure.down, called.up);
+        const int64_t low = Sum(initial_, Sum(sure.up, called.down));
+        const int64_t high = Sum(initial_, Sum(sure.down, called.up));
         figures->widest = std::max(figures->widest, Width(low, high));
         const int64_t value = Amount(i, op.output);
         if (value < low || value > high) Outside(i, value, low, high, sure, called);
@@ -87,12 +90,13 @@ class CounterSweep {
               number(Sum(sure.up, sure.down)) +
               "; adds that were open or of unknown outcome before it returned may have added " +
               number(called.up - sure.up) + " and subtracted " + number(sure.down - called.down) +
-              ".";
+              "." + (initial_ == 0 ? "" : " The counter began at " + number(initial_) + ".");
           return Explained{text, {{"value", value}, {"lower", low}, {"upper", high}}};
         });
   }
 
   Findings& findings_;
+  const int64_t initial_;
   std::vector<UpAndDown> at_call_;  // by read: the adds that had returned when it was called
 };
 

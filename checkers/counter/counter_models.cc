@@ -12,7 +12,9 @@ class CounterModel : public Model {
  public:
   /// Throws std::invalid_argument if the counter could leave 64 bits, where it would wrap around.
   explicit CounterModel(const ModelContext& context) : history_(*context.history) {
-    int64_t up = 0, down = 0;
+    const ValueTable& values = history_.values();
+    if (values.IsInt(context.initial)) initial_ = values.AsInt(context.initial);
+    int64_t up = initial_, down = initial_;
     for (const Operation& op : history_.operations()) {
       if (op.function == kRead || op.outcome == Outcome::kFail) continue;
       const int64_t delta = Delta({op.function, false, op.input});
@@ -20,14 +22,13 @@ class CounterModel : public Model {
       bound = Sum(bound, delta);
     }
   }
-  ModelState Initial() const override { return {0, 0}; }
+  ModelState Initial() const override { return Halves(static_cast<uint64_t>(initial_)); }
 
   void Step(const ModelState& state, const ModelOp& op,
             std::vector<ModelState>* next) const override {
     const int64_t now = Number(state);
     if (op.function != kRead) {
-      const auto after = static_cast<uint64_t>(now) + static_cast<uint64_t>(Delta(op));
-      next->push_back({static_cast<uint32_t>(after >> 32), static_cast<uint32_t>(after)});
+      next->push_back(Halves(static_cast<uint64_t>(now) + static_cast<uint64_t>(Delta(op))));
     } else if (op.output == kNoValue ||
                (history_.values().IsInt(op.output) && history_.values().AsInt(op.output) == now)) {
       next->push_back(state);
@@ -39,6 +40,9 @@ class CounterModel : public Model {
   }
 
  private:
+  static ModelState Halves(uint64_t number) {
+    return {static_cast<uint32_t>(number >> 32), static_cast<uint32_t>(number)};
+  }
   static int64_t Number(const ModelState& state) {
     return static_cast<int64_t>(uint64_t{state[0]} << 32 | state[1]);
   }
@@ -49,6 +53,7 @@ class CounterModel : public Model {
   }
 
   const History& history_;
+  int64_t initial_ = 0;
 };
 
 /// The state is the ids that were given, in order.

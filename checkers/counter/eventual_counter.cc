@@ -6,6 +6,7 @@
 #include "checkers/by_key.h"
 #include "checkers/final_reads.h"
 #include "checkers/findings.h"
+#include "checkers/initial_value.h"
 #include "checkers/moments.h"
 #include "checkers/words.h"
 
@@ -41,11 +42,12 @@ class SubsetSums {
 
 class EventualCounter {
  public:
-  explicit EventualCounter(Findings* findings) : f_(*findings) {}
+  explicit EventualCounter(Findings* findings)
+      : f_(*findings), initial_(InitialCount(findings->options())) {}
 
   /// Any read may count only adds that were called before it returned.
   void Bounds(std::span<const Moment> moments) {
-    int64_t low = 0, high = 0;
+    int64_t low = initial_, high = initial_;
     for (const Moment m : moments) {
       const uint32_t i = m.operation;
       const Operation& op = f_.op(i);
@@ -66,7 +68,7 @@ class EventualCounter {
   }
 
   void Converged(std::span<const uint32_t> operations, const std::vector<uint32_t>& reads) {
-    int64_t sure = 0;
+    int64_t sure = initial_;
     uint64_t open = 0;
     SubsetSums maybe;
     for (const uint32_t i : operations) {
@@ -86,6 +88,7 @@ class EventualCounter {
       if (!maybe.Leads(sure, Number(read))) {
         Report("wrong-final-read", read, kNone,
                "it is a final read, and the acknowledged adds sum to " + std::to_string(sure) +
+                   (initial_ == 0 ? "" : " with the initial value") +
                    (open == 0 ? ""
                               : ". The " + NumberOf("add", open) +
                                     " of unknown outcome cannot make up the difference"));
@@ -123,6 +126,7 @@ class EventualCounter {
   }
 
   Findings& f_;
+  const int64_t initial_;
   size_t held_ = 0;
 };
 

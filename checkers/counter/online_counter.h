@@ -11,6 +11,11 @@ namespace cleave {
 /// remembered while an add is open that it may have seen and that may still fail.
 class OnlineCounter {
  public:
+  explicit OnlineCounter(int64_t initial = 0) {
+    called_.Add(initial);
+    returned_.Add(initial);
+  }
+
   /// Functions add (a whole number below 2^53) and read.
   Found Call(OnlineCall* call, const Event& event);
   Found Return(const OnlineCall& call, const Event& event);

@@ -5,11 +5,13 @@
 #include <stdexcept>
 
 #include "checkers/fewest_that.h"
+#include "checkers/initial_value.h"
 #include "checkers/object/fast_paths.h"
 #include "checkers/object/outside_model.h"
 #include "checkers/object/partial_orders.h"
 #include "checkers/register/register_ops.h"
 #include "checkers/words.h"
+#include "harness/history/reading/history_editor.h"
 
 namespace cleave {
 namespace {
@@ -120,8 +122,10 @@ class ObjectJudge {
     operations_ += object.ops.size();
     ++keys_;
     std::vector<uint32_t> order;
-    FastResult fast = CheckFastPath(info_.name, object, options_.permits,
-                                    options_.witnesses == nullptr ? nullptr : &order);
+    FastResult fast = begins_empty_
+                          ? CheckFastPath(info_.name, object, options_.permits,
+                                          options_.witnesses == nullptr ? nullptr : &order)
+                          : NotApplicable();
     if (fast.applicable) {
       ++by_fast_path_;
       return fast.linearizable() ? Attest(object, order) : Convict(object, std::move(fast));
@@ -207,6 +211,9 @@ class ObjectJudge {
   const CheckOptions& options_;
   const Model* const model_;
   const SearchBounds bounds_;
+  /// The fast paths assume this.
+  const bool begins_empty_ =
+      !TakesInitial(info_.name, options_.initial) || InitialCount(options_) == 0;
   size_t operations_ = 0, keys_ = 0, by_fast_path_ = 0;
   CheckResult result_;
 };
@@ -244,8 +251,14 @@ CheckResult CheckObject(std::string_view name, const History& history,
                         const CheckOptions& options) {
   const ModelInfo* info = FindModel(name);
   if (info == nullptr) throw std::invalid_argument("there is no model " + std::string(name));
-  const std::unique_ptr<Model> model =
-      info->make({&history, FindJsonText(history.values(), options.initial), options.permits});
+  const ValueId initial = FindJsonText(history.values(), options.initial);
+  if (initial == kNoValue && !name.ends_with("register") && TakesInitial(name, options.initial)) {
+    // A counter or a string builds on its initial value, even if no operation shows that value.
+    History with_initial = history;
+    HistoryEditor(&with_initial).AddValue(ParseJson(options.initial));
+    return CheckObject(name, with_initial, options);
+  }
+  const std::unique_ptr<Model> model = info->make({&history, initial, options.permits});
   return ObjectJudge(*info, *model, options).JudgeKeys(history);
 }
 

@@ -2,6 +2,7 @@
 #include "checkers/online/online.h"
 
 #include "checkers/counter/online_counter.h"
+#include "checkers/initial_value.h"
 #include "checkers/lock/online_lock.h"
 #include "checkers/promise.h"
 #include "checkers/queue/online_queue.h"
@@ -39,7 +40,7 @@ const OnlineRow kOnline[] = {
        return ForbidsStaleReads(o.consistency_models) ? ForEachKey(OnlineSet()) : nullptr;
      }},
     {"append", [](const CheckOptions& o) { return MakeOnlineAppend(o); }},
-    {"counter", [](const CheckOptions&) { return ForEachKey(OnlineCounter()); }},
+    {"counter", [](const CheckOptions& o) { return ForEachKey(OnlineCounter(InitialCount(o))); }},
     {"queue", OnlineQueueInAnyOrder},
     {"total-queue", OnlineQueueInAnyOrder},
     {"fifo-queue", [](const CheckOptions&) { return ForEachKey(OnlineQueue(true)); }},

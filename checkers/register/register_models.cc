@@ -177,9 +177,12 @@ class MultiRegisterModel : public Model {
 /// The state is the pieces that the string consists of.
 class StringModel : public Model {
  public:
-  explicit StringModel(const ModelContext& context) : values_(context.history->values()) {}
+  explicit StringModel(const ModelContext& context)
+      : values_(context.history->values()), initial_(context.initial) {}
 
-  ModelState Initial() const override { return {}; }
+  ModelState Initial() const override {
+    return initial_ != kNoValue && Piece(initial_) ? ModelState{initial_} : ModelState{};
+  }
 
   void Step(const ModelState& state, const ModelOp& op,
             std::vector<ModelState>* next) const override {
@@ -217,6 +220,7 @@ class StringModel : public Model {
   }
 
   const ValueTable& values_;
+  const ValueId initial_;
 };
 
 }  // namespace

@@ -5,14 +5,15 @@
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
+#include "checkers/register/register_ops.h"
 
 namespace cleave {
 namespace {
 
 class CausalSession {
  public:
-  CausalSession(Findings* findings, KeyId key, FunctionId read_init)
-      : findings_(*findings), key_(key), read_init_(read_init) {}
+  CausalSession(Findings* findings, KeyId key, FunctionId read_init, ValueId initial)
+      : findings_(*findings), key_(key), read_init_(read_init), initial_(initial) {}
 
   /// Returns how many reads returned a value.
   uint64_t Run(std::span<const uint32_t> operations) {
@@ -65,11 +66,7 @@ class CausalSession {
     source_ = i;
     value_ = seen;
   }
-  /// Whether the register holds `seen`. Before the first write or read it holds 0.
-  bool Holds(ValueId seen) const {
-    if (source_ != kNone) return seen == value_;
-    return findings_.values().IsInt(seen) && findings_.values().AsInt(seen) == 0;
-  }
+  bool Holds(ValueId seen) const { return seen == (source_ == kNone ? initial_ : value_); }
 
   void Wrong(uint32_t read) {
     const ValueId seen = findings_.op(read).output;
@@ -84,8 +81,7 @@ class CausalSession {
         (i < read ? past : later) = i;
       }
     }
-    const bool initial = findings_.values().IsInt(seen) && findings_.values().AsInt(seen) == 0;
-    if (past != kNone || (initial && source_ != kNone)) return Stale(read, past);
+    if (past != kNone || (seen == initial_ && source_ != kNone)) return Stale(read, past);
     const auto because = [&] {
       if (failed != kNone) return findings_.Name(failed) + " of it had certainly failed.";
       if (later != kNone) return findings_.Name(later) + " of it was only called afterwards.";
@@ -122,6 +118,7 @@ class CausalSession {
   Findings& findings_;
   const KeyId key_;
   const FunctionId read_init_;
+  const ValueId initial_;
   std::span<const uint32_t> operations_;
   std::vector<uint32_t> crashed_;  // writes of unknown outcome that nobody has seen
   uint32_t last_ = kNone;          // the operation that returned last
@@ -134,10 +131,13 @@ class CausalSession {
 CheckResult CheckCausal(const History& history, const CheckOptions& options) {
   return Judged("causal", history, options, [&](Findings* findings) {
     const FunctionId read_init = FunctionNamed(history, "read-init");
+    // A read of null says nothing here, and Jepsen's test begins with 0.
+    const ValueId initial =
+        FindJsonText(history.values(), options.initial == "null" ? "0" : options.initial);
     const ByKey keys(history);
     uint64_t reads = 0;
     for (size_t i = 0; i < keys.size(); ++i) {
-      reads += CausalSession(findings, keys.key(i), read_init).Run(keys.Operations(i));
+      reads += CausalSession(findings, keys.key(i), read_init, initial).Run(keys.Operations(i));
     }
     Shown shown;
     shown.data = {{"reads", reads}, {"sessions", keys.size()}};

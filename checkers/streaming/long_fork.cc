@@ -8,6 +8,7 @@
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
+#include "checkers/register/register_ops.h"
 #include "checkers/streaming/sightings.h"
 #include "checkers/with_promise.h"
 
@@ -33,7 +34,8 @@ struct ForkGroup {
 
 class Forks {
  public:
-  explicit Forks(Findings* findings) : findings_(*findings) {}
+  explicit Forks(Findings* findings)
+      : findings_(*findings), initial_(FindJsonText(values(), findings->options().initial)) {}
 
   Shown Run() {
     const auto ops = findings_.history().operations();
@@ -125,7 +127,7 @@ class Forks {
     bits_.resize(bits_.size() + Words64(group));
     GroupRead read{i, 0, begin};
     for (uint32_t k = 0; k < scratch_.size(); ++k) {
-      if (scratch_[k].value == kNull) continue;
+      if (scratch_[k].value == kNull || scratch_[k].value == initial_) continue;
       ++read.seen;
       bits_[begin + k / 64] |= uint64_t{1} << (k % 64);
       const auto [it, fresh] =
@@ -201,6 +203,7 @@ class Forks {
   }
 
   Findings& findings_;
+  const ValueId initial_;
   std::vector<ForkMop> scratch_;
   std::vector<uint32_t> name_;  // identifies a group: its independent key, then its keys
   std::map<std::vector<uint32_t>, uint32_t> group_of_;
@@ -241,6 +244,7 @@ Shown FollowForkWrites(Findings* findings) {
       write.twice |= write.operation != i && ops[i].outcome != Outcome::kFail;
     });
   }
+  const ValueId initial = FindJsonText(findings->values(), findings->options().initial);
   Sightings sightings(
       findings, [&](uint32_t, ValueId key) { return "the write of key " + findings->Text(key); });
   for (uint32_t i = 0; i < ops.size(); ++i) {
@@ -248,8 +252,8 @@ Shown FollowForkWrites(Findings* findings) {
     EachForkMop(findings->values(), ops[i].output, "r", [&](ValueId key, ValueId value) {
       const auto found = writes.find({ops[i].key, key});
       const ForkWrite write = found == writes.end() ? ForkWrite{kNone, kNoValue} : found->second;
-      if (write.twice || write.value == kNull) return;
-      if (value == kNull) {
+      if (write.twice || write.value == kNull || write.value == initial) return;
+      if (value == kNull || value == initial) {
         if (write.operation != kNone) sightings.Lacks(i, write.operation, key);
       } else if (value == write.value && sightings.CanPrecede(write.operation, i)) {
         sightings.Shows(i, write.operation, key);

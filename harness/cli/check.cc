@@ -16,6 +16,7 @@
 #include "harness/cli/history_reports.h"
 #include "harness/cli/proofs.h"
 #include "harness/cli/reading_options.h"
+#include "harness/cli/unused_input.h"
 #include "harness/controller/guess/guess_model.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/controller/judge/judge_failovers.h"
@@ -85,6 +86,7 @@ struct Judged {
   RecordedRun run;  // its directory is "" if no files are to be written
   Judges judges;
   Judgement judgement;
+  std::vector<std::string> notes;
 };
 
 /// A workload gets the run's settings, and may import a driver that was fetched for its target.
@@ -95,7 +97,7 @@ std::shared_ptr<const WorkloadFile> LoadFor(const RecordedRun& run, const std::s
 }
 
 Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadOptions read,
-                 const CheckOptions& options) {
+                 CheckOptions options) {
   const std::string& model = arguments.model;
   const bool recorded = path != "-" && IsRun(path) && !MayBeFolder(read.format);
   RecordedRun run = recorded ? ReadRun(path) : RecordedRun{};
@@ -108,12 +110,15 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadO
   ReaderGuesses guesses;
   read.guesses = &guesses;
   if (!recorded) run.history = ReadAnyHistory(path, read);
-  if (recorded && !read.spelling.usual())
+  const bool names_keys = !run.test && (read.independent || !read.records.columns.empty());
+  if (recorded && (names_keys || !read.spelling.usual()))
     run.history = ReadHistory(HistoryFile(run.directory), read);
+  if (!guesses.initial.empty()) options.initial = guesses.initial;
   OpenQuestions open = ApplyReading(arguments.reading, &run, own);
   open.guesses = std::move(guesses);
   // The formats without times define their initial state.
-  open.initial = !run.test && !own && !read.records.has_initial && run.history.real_time();
+  open.initial = !run.test && !own && run.history.real_time() && !read.records.has_initial &&
+                 open.guesses.initial.empty();
   if (model.empty() && own && !run.workload->HasRequests()) {
     if (arguments.execute_workload) run.workload = LoadFor(run, run.workload->path);
     if (!arguments.execute_workload) run.directory.clear();  // Its verdict must not be overwritten.
@@ -135,8 +140,16 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadO
     const bool starved = result.data.contains(kMachineOutOfMemory);
     if (starved && judgement.verdict != Verdict::kInvalid) throw std::bad_alloc();
   }
-  AddDoubts(run.history, open, judges, &judgement);
-  return {std::move(run), std::move(judges), std::move(judgement)};
+  UnusedInput unused;
+  if (!judgement.results.empty()) {
+    unused = FindUnusedInput({options, read, open.guesses, !model.empty()}, run, judges,
+                             judgement.results.front());
+  }
+  AddDoubt(unused.doubt, &judgement);
+  if (unused.doubt.empty()) AddDoubts(run.history, open, judges, &judgement);
+  std::vector<std::string> notes = CheckNotes(model, run, judges, judgement);
+  notes.insert(notes.end(), unused.notes.begin(), unused.notes.end());
+  return {std::move(run), std::move(judges), std::move(judgement), std::move(notes)};
 }
 
 /// In `-c A B FILE`, the parser takes B for a path. Gives each word that follows such a list back
@@ -194,8 +207,7 @@ int Check(const CheckArguments& arguments) {
     try {
       const Judged judged = JudgePath(path, arguments, read, options);
       printer.Add(path, judged.judgement, judged.run.history);
-      for (const std::string& note :
-           CheckNotes(model, judged.run, judged.judges, judged.judgement)) {
+      for (const std::string& note : judged.notes) {
         std::cerr << "  " << path << ": note: " << note << "\n";
       }
       printer.Write([&] {
@@ -272,7 +284,9 @@ void AddCheck(CLI::App& app, Action* action) {
                     "every value is [key value], as jepsen.independent writes it; values tagged "
                     "#jepsen.independent/tuple need no flag");
   AddReadingOptions(command, &arguments->reading);
-  command->add_option("--initial", options.initial, "the initial value of registers, as JSON")
+  command
+      ->add_option("--initial", options.initial,
+                   "the initial value of registers and counters, as JSON")
       ->capture_default_str();
   command->add_flag("--nil-is-value", arguments->spelling.nil_is_value,
                     "EDN: a read of nil saw an empty register or set; by default it says nothing");

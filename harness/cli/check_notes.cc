@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "checkers/final_reads.h"
-#include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/shapes/unread.h"
 #include "harness/controller/guess/guess_model.h"
@@ -12,34 +11,6 @@
 
 namespace cleave {
 namespace {
-
-std::vector<std::string> IdleOptions(std::string_view checker, const CheckOptions& options) {
-  const bool transactions = checker == "append" || checker == "rw-register";
-  const bool sessions = std::ranges::any_of(
-      ConsistencyLevels(),
-      [&](const ConsistencyLevelInfo& level) { return level.checker == checker; });
-  const bool registers = sessions || checker == "linearizable" || checker.ends_with("-register");
-  const CheckOptions usual;
-  const struct {
-    const char* name;
-    bool given, used;
-  } all[] = {
-      {"--anomalies", !options.anomalies.empty(), transactions},
-      {"--wfr-keys", options.wfr_keys, transactions},
-      {"--sequential-keys", options.sequential_keys, transactions},
-      {"--linearizable-keys", options.linearizable_keys, transactions},
-      {"--initial", options.initial != usual.initial, registers},
-      {"--permits", options.permits != usual.permits, checker == "semaphore"},
-      {"--bank-total", options.bank_total.has_value(), checker == "bank"},
-      {"--negative-balances", options.negative_balances, checker == "bank"},
-      {"--group-size", options.group_size != usual.group_size, checker == "long-fork"},
-  };
-  std::vector<std::string> idle;
-  for (const auto& option : all) {
-    if (option.given && !option.used) idle.emplace_back(option.name);
-  }
-  return idle;
-}
 
 /// Anomalies that are violations here by default, and that another tool lets pass.
 struct LenientTool {
@@ -106,9 +77,6 @@ std::vector<std::string> CheckNotes(const std::string& model, const RecordedRun&
   }
   if (checker.ends_with("mutex") && checker != "fenced-mutex" && ReturnsTokens(run.history)) {
     notes.emplace_back("if its acquires return fencing tokens, --model fenced-mutex checks them");
-  }
-  for (std::string& option : IdleOptions(checker, judges.options)) {
-    notes.push_back(option.append(" has no effect on the model ").append(checker));
   }
   return notes;
 }

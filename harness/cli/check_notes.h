@@ -8,8 +8,8 @@
 
 namespace cleave {
 
-/// Names the model if it was guessed, another model if that fits better, and each option that had
-/// no effect. `model` is the value of --model, or "".
+/// Names the model if it was guessed, and another model if that fits better. `model` is the value
+/// of --model, or "".
 std::vector<std::string> CheckNotes(const std::string& model, const RecordedRun& run,
                                     const Judges& judges, const Judgement& judgement);
 

@@ -3,6 +3,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/controller/guess/doubt_guess.h"
+#include "harness/controller/judge/run_checks.h"
 #include "harness/history/records/record_roles.h"
 
 namespace cleave {
@@ -112,6 +113,16 @@ OpenQuestions ApplyReading(const Reading& reading, RecordedRun* run, bool own_mo
   return ApplyReading(reading, &run->history, own_model);
 }
 
+void AddDoubt(const std::string& doubt, Judgement* judgement) {
+  if (doubt.empty()) return;
+  CheckResult unknown;
+  unknown.checker = judgement->results.front().checker;
+  unknown.verdict = Verdict::kUnknown;
+  unknown.reason = doubt;
+  judgement->results.front() = std::move(unknown);
+  judgement->verdict = WorstOf(judgement->results);
+}
+
 void AddDoubts(const History& history, const OpenQuestions& open, Judges judges,
                Judgement* judgement) {
   if (judgement->results.empty()) return;
@@ -119,22 +130,15 @@ void AddDoubts(const History& history, const OpenQuestions& open, Judges judges,
   judges.options.witnesses = nullptr;
   judges.options.max_anomalies = 1;
   CheckResult& first = judgement->results.front();
-  CheckResult doubt;
   const auto of_initial = [&](const History& of, const CheckResult& result) {
     return open.initial ? DoubtOfInitialValue(of, judges.options, result) : "";
   };
-  doubt.reason = DoubtAbout(first.verdict, history, open, [&](const History& other) {
+  std::string doubt = DoubtAbout(first.verdict, history, open, [&](const History& other) {
     const CheckResult result = Judge(other, judges).results.front();
     return of_initial(other, result).empty() ? result.verdict : Verdict::kUnknown;
   });
-  if (doubt.reason.empty()) doubt.reason = of_initial(history, first);
-  if (doubt.reason.empty()) return;
-  doubt.checker = first.checker;
-  doubt.verdict = judgement->verdict = Verdict::kUnknown;
-  first = std::move(doubt);
-  for (const CheckResult& result : judgement->results) {
-    judgement->verdict = std::max(judgement->verdict, result.verdict);
-  }
+  if (doubt.empty()) doubt = of_initial(history, first);
+  AddDoubt(doubt, judgement);
 }
 
 }  // namespace cleave

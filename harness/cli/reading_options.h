@@ -20,6 +20,9 @@ void AddRecordOptions(CLI::App* command, RecordNames* names);
 /// it was recorded, it forgets its directory, so that its results stay as they are.
 OpenQuestions ApplyReading(const Reading& reading, RecordedRun* run, bool own_model);
 
+/// Makes the first result unknown, unless `doubt` is "".
+void AddDoubt(const std::string& doubt, Judgement* judgement);
+
 /// Makes the judgement unknown if it depends on an open question.
 void AddDoubts(const History& history, const OpenQuestions& open, Judges judges,
                Judgement* judgement);

@@ -9,6 +9,7 @@
 #include "harness/cli/commands.h"
 #include "harness/cli/reading_options.h"
 #include "harness/controller/judge/judge.h"
+#include "harness/history/reading/history_editor.h"
 
 namespace cleave {
 namespace {
@@ -46,14 +47,20 @@ void PrintVerified(const std::vector<Witness>& witnesses) {
 
 int VerifyWitness(const VerifyArguments& arguments) {
   const HistoryFormat format = RequireFormat(arguments.format);
-  History history =
-      ReadAnyHistory(arguments.history, {format, arguments.independent, {}, arguments.records});
+  ReaderGuesses guesses;
+  History history = ReadAnyHistory(
+      arguments.history, {format, arguments.independent, {}, arguments.records, &guesses});
   ApplyReading(arguments.reading, &history);
+  const std::string& initial = guesses.initial.empty() ? arguments.initial : guesses.initial;
+  // A counter or a string builds on its initial value, even if no operation shows that value.
+  if (FindJsonText(history.values(), initial) == kNoValue) {
+    HistoryEditor(&history).AddValue(ParseJson(initial));
+  }
   std::ifstream file(arguments.witness);
   if (!file) throw UsageError("cannot read " + arguments.witness);
   const std::vector<Witness> witnesses = ReadWitnesses(file, history);
-  const auto refused = Verify(
-      history, witnesses, {FindJsonText(history.values(), arguments.initial), arguments.permits});
+  const auto refused =
+      Verify(history, witnesses, {FindJsonText(history.values(), initial), arguments.permits});
   if (refused) {
     std::cout << "refused: " << *refused << "\n";
     return 1;
@@ -71,7 +78,9 @@ void AddVerify(CLI::App& app, Action* action) {
   command->add_option("history", arguments->history, "a run directory or a history file")
       ->required();
   command->add_option("witness", arguments->witness, "the file from check --witness")->required();
-  command->add_option("--initial", arguments->initial, "the initial value of registers, as JSON")
+  command
+      ->add_option("--initial", arguments->initial,
+                   "the initial value of registers and counters, as JSON")
       ->capture_default_str();
   command->add_option("--permits", arguments->permits, "semaphore: how many permits it has")
       ->capture_default_str();

@@ -19,8 +19,17 @@ struct ReaderGuess {
   uint32_t other_reading = 0;
 };
 
+/// A field that is about the whole history, and that the reader has left out.
+struct FieldBeside {
+  std::string name;
+  ValueId value;
+};
+
 struct ReaderGuesses {
   std::vector<ReaderGuess> all = {};
+  std::vector<FieldBeside> beside = {};
+  /// The initial value as JSON, if the file has one and the user gave none; otherwise "".
+  std::string initial = {};
   /// Returns the history with the other readings whose bits are set. May throw HistoryError.
   std::function<History(const History& first, uint32_t other_readings)> read_again = {};
 };

@@ -186,6 +186,16 @@ void LeftOutFields::Keep(Position position) {
 
 void LeftOutFields::Finish(std::string_view file, const RecordNames& given, History* history,
                            ReaderGuesses* guesses) const {
+  for (const auto& [role, name] : given.columns) {
+    const auto same = [&name](const auto& field) {
+      return PlainName(field.first) == PlainName(name);
+    };
+    if (role != "key" || name == "key" || history->has_origins() || guesses == nullptr) continue;
+    if (std::ranges::any_of(cells_, same)) continue;
+    guesses->all.push_back({"--columns key=" + Excerpt(name) +
+                            " has no effect, because no event has a further field of that name: "
+                            "correct the name, or leave the option out"});
+  }
   if (cells_.empty()) return;
   const std::vector<uint32_t> order = ByProcess(*history);
   std::string names;
@@ -203,6 +213,7 @@ void LeftOutFields::Finish(std::string_view file, const RecordNames& given, Hist
     } else if (guesses != nullptr) {
       names += (names.empty() ? "\"" : ", \"") + Excerpt(name) + "\"";
       DoubtField(Excerpt(name), role, {*history, order, column}, guesses);
+      if (NamesInitialValue(name)) guesses->beside.push_back({name, cells.front().second});
     }
   }
   if (!surplus_.empty() && guesses != nullptr) {

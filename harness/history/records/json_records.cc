@@ -12,6 +12,7 @@
 #include "harness/history/json/json_event.h"
 #include "harness/history/numbers/decimal.h"
 #include "harness/history/numbers/json_numbers.h"
+#include "harness/history/reading/event_fields.h"
 #include "harness/history/records/record_table.h"
 
 namespace cleave {
@@ -90,6 +91,7 @@ class JsonRecordReader {
       const simdjson::dom::array list(field.value);
       if (list.size() == 0 || !(*list.begin()).is_object()) continue;
       numbered_ = true;
+      TakeBeside(root, field.key, line);
       for (const Element record : list) Add(record, line);
       return;
     }
@@ -110,6 +112,44 @@ class JsonRecordReader {
     WithoutLongNumbers rest = TakeOutLongNumbers(text);
     literals_ = std::move(rest.literals);
     return parser_.parse(rest.text).get(*root);
+  }
+
+  std::vector<RecordColumn> RolesOf(Element object) const {
+    std::vector<std::string> names;
+    for (const auto field : simdjson::dom::object(object)) names.emplace_back(field.key);
+    return RecordColumns(names, given_);
+  }
+
+  bool HoldsOperations(Element value) const {
+    simdjson::dom::element first;
+    if (!value.is_array() || value.at(0).get(first) || !first.is_object()) return false;
+    const std::vector<RecordColumn> roles = RolesOf(first);
+    return HasRole(roles, RecordRole::kValue) || HasRole(roles, RecordRole::kKey);
+  }
+
+  /// Takes the fields of an object that describes the history, except for its list of operations.
+  void TakeBeside(Element object, std::string_view operations, size_t line) {
+    std::set<std::string> left_out;
+    for (const auto field : simdjson::dom::object(object)) {
+      const std::string name(field.key);
+      if (name == operations && field.value.is_array()) continue;
+      const RecordColumn column = RecordColumns({&name, 1}, given_)[0];
+      if (column.named && column.role == RecordRole::kIgnored) continue;
+      if (field.value.is_object() && PlainName(name).find("init") == name.npos) {
+        TakeBeside(field.value, "", line);  // such as "config"
+        continue;
+      }
+      if (HoldsOperations(field.value)) {
+        collector_->guesses().all.push_back(
+            {"the field \"" + Excerpt(name) + "\" was left out, and may have more operations: " +
+             "put all operations into one list, or give --columns ignore=" + Excerpt(name)});
+      }
+      if (!table_.TakeBeside(name, Intern(field.value, RecordRole::kValue), line)) {
+        left_out.insert(name);
+      }
+    }
+    if (left_out.empty()) return;
+    collector_->Warn(line, "left out " + QuotedNames(left_out) + " beside the operations");
   }
 
   /// The digits of an element that is_double().

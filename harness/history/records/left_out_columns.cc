@@ -53,6 +53,10 @@ class LeftOutDoubts {
       TryAsKey(column, false);
       return true;
     }
+    if (census.distinct == 1 && column[0] != kNoValue && NamesInitialValue(column.name)) {
+      in_.collector->guesses().beside.push_back({column.name, column[0]});
+      return true;
+    }
     if (census.distinct == 1 && !in_.lacks_answers) return census.filled > 0;
     const bool sums = census.integers && in_.used.contains(kAdd);
     if (in_.lacks_answers || census.outcomes || sums || census.filled < records_ ||

@@ -151,6 +151,12 @@ std::string PlainName(std::string_view name) {
   return plain;
 }
 
+bool NamesInitialValue(std::string_view name) {
+  constexpr std::string_view kNames =
+      " initial init initialvalue initvalue initialval initval initialstate initstate startvalue ";
+  return !name.ends_with('?') && kNames.find(" " + PlainName(name) + " ") != kNames.npos;
+}
+
 std::vector<std::string> RecordRoleNames() {
   std::vector<std::string> names;
   for (const RoleRow& row : kRoleRows) names.emplace_back(row.option);

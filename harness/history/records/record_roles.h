@@ -47,6 +47,9 @@ struct RecordColumn {
 /// The lowercase letters and digits of a name, so that "Client ID" is the same as "client_id".
 std::string PlainName(std::string_view name);
 
+/// Whether a field has a name like "initial" or "init_value".
+bool NamesInitialValue(std::string_view name);
+
 /// The names of the roles that RecordNames::columns may give.
 std::vector<std::string> RecordRoleNames();
 

@@ -57,6 +57,20 @@ std::vector<RecordColumn> RecordTable::Columns(std::span<const std::string> name
   return columns;
 }
 
+bool RecordTable::TakeBeside(const std::string& name, ValueId value, size_t line) {
+  const ValueTable& values = collector_->values();
+  RecordNames& names = file_.names;
+  // A list or a map may have a value for each key.
+  if (NamesInitialValue(name) && !names.has_initial && values.kind(value) < ValueKind::kList) {
+    names.has_initial = true;
+    names.initial = collector_->guesses().initial = values.ToText(value);
+    collector_->Warn(line, "the field \"" + Excerpt(name) + "\" is taken for the initial value");
+    return true;
+  }
+  collector_->guesses().beside.push_back({Excerpt(name), value});
+  return false;
+}
+
 void RecordTable::Begin(Origin origin) {
   next_ = {};
   next_.origin = origin;

@@ -71,6 +71,8 @@ class RecordTable {
   std::vector<RecordColumn> Columns(std::span<const std::string> names, size_t line);
   const RecordNames& names() const { return file_.names; }
   RecordClock& clock() { return clock_; }
+  /// Takes a field that is about the whole history. Returns whether it is the initial value.
+  bool TakeBeside(const std::string& name, ValueId value, size_t line);
 
   void Begin(Origin origin);
   /// For a column whose role is a time.
