@@ -146,7 +146,7 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadO
                              judgement.results.front());
   }
   AddDoubt(unused.doubt, &judgement);
-  if (unused.doubt.empty()) AddDoubts(run.history, open, judges, &judgement);
+  if (unused.doubt.empty()) AddDoubts(run.history, open, &judges, &judgement);
   std::vector<std::string> notes = CheckNotes(model, run, judges, judgement);
   notes.insert(notes.end(), unused.notes.begin(), unused.notes.end());
   return {std::move(run), std::move(judges), std::move(judgement), std::move(notes)};

@@ -1,8 +1,9 @@
 // See reading_options.h.
 #include "harness/cli/reading_options.h"
 
+#include "checkers/certain_anomalies.h"
+#include "checkers/initial_value.h"
 #include "harness/base/suggest.h"
-#include "harness/controller/guess/doubt_guess.h"
 #include "harness/controller/judge/run_checks.h"
 #include "harness/history/records/record_roles.h"
 
@@ -17,6 +18,41 @@ std::pair<std::string, std::string> SidesOf(const std::string& option, const std
   }
   return {word.substr(0, at), word.substr(at + 1)};
 }
+
+/// Collects the results of other readings, and the operations that they read otherwise.
+class OtherReadings {
+ public:
+  explicit OtherReadings(const History& history) : ops_(history.operations()) {}
+
+  void Add(const History& other, CheckResult result) {
+    const auto facts = [](const Operation& op) {
+      return std::tuple(op.process, op.function, op.outcome, op.mismatch, op.key, op.input,
+                        op.output, op.call, op.ret);
+    };
+    if (other.operations().size() != ops_.size()) return;
+    differs_.resize(ops_.size());
+    for (size_t i = 0; i < ops_.size(); ++i) {
+      if (facts(ops_[i]) != facts(other.operations()[i])) differs_[i] = true;
+    }
+    results_.push_back(std::move(result));
+  }
+
+  /// Gives `first` anomalies whose operations mean the same in all readings, if there are any.
+  void ChooseEvidence(CheckResult* first) {
+    const auto differs = [this](uint32_t operation) -> bool { return differs_[operation]; };
+    if (results_.empty() || KeepCertainAnomalies(first, differs)) return;
+    for (CheckResult& other : results_) {
+      if (!KeepCertainAnomalies(&other, differs)) continue;
+      *first = std::move(other);
+      return;
+    }
+  }
+
+ private:
+  const std::span<const Operation> ops_;
+  std::vector<bool> differs_;  // by operation
+  std::vector<CheckResult> results_;
+};
 
 }  // namespace
 
@@ -123,21 +159,26 @@ void AddDoubt(const std::string& doubt, Judgement* judgement) {
   judgement->verdict = WorstOf(judgement->results);
 }
 
-void AddDoubts(const History& history, const OpenQuestions& open, Judges judges,
+void AddDoubts(const History& history, const OpenQuestions& open, Judges* judges,
                Judgement* judgement) {
   if (judgement->results.empty()) return;
-  judges.checkers.resize(1);
-  judges.options.witnesses = nullptr;
-  judges.options.max_anomalies = 1;
+  Judges again = *judges;
+  again.checkers.resize(1);
+  again.options.witnesses = nullptr;
   CheckResult& first = judgement->results.front();
-  const auto of_initial = [&](const History& of, const CheckResult& result) {
-    return open.initial ? DoubtOfInitialValue(of, judges.options, result) : "";
-  };
+  OtherReadings others(history);
   std::string doubt = DoubtAbout(first.verdict, history, open, [&](const History& other) {
-    const CheckResult result = Judge(other, judges).results.front();
-    return of_initial(other, result).empty() ? result.verdict : Verdict::kUnknown;
+    CheckResult result = Judge(other, again).results.front();
+    CheckOptions options = again.options;
+    if (open.initial && !DoubtOfInitialValue(other, &options, &result).empty()) {
+      return Verdict::kUnknown;
+    }
+    const Verdict verdict = result.verdict;
+    if (verdict == Verdict::kInvalid) others.Add(other, std::move(result));
+    return verdict;
   });
-  if (doubt.empty()) doubt = of_initial(history, first);
+  if (doubt.empty() && open.initial) doubt = DoubtOfInitialValue(history, &judges->options, &first);
+  if (doubt.empty() && first.verdict == Verdict::kInvalid) others.ChooseEvidence(&first);
   AddDoubt(doubt, judgement);
 }
 

@@ -23,8 +23,9 @@ OpenQuestions ApplyReading(const Reading& reading, RecordedRun* run, bool own_mo
 /// Makes the first result unknown, unless `doubt` is "".
 void AddDoubt(const std::string& doubt, Judgement* judgement);
 
-/// Makes the judgement unknown if it depends on an open question.
-void AddDoubts(const History& history, const OpenQuestions& open, Judges judges,
+/// Makes the judgement unknown if it depends on an open question. If it is invalid under every
+/// reading, it gets evidence that they share, and `judges` the options that show this evidence.
+void AddDoubts(const History& history, const OpenQuestions& open, Judges* judges,
                Judgement* judgement);
 
 }  // namespace cleave

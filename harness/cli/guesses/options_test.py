@@ -121,6 +121,40 @@ class Options(Case):
                       self.expect(text, "unknown", "-m register_model.py --initial 5"))
 
 
+class UnknownInitialValue(Case):
+    def test_the_doubt_covers_every_model_of_registers(self) -> None:
+        for model, text in register_histories(0).items():
+            self.doubt(text, {"--initial 0": "true", "--initial null": "false"}, f"-m {model}")
+
+    def test_the_doubt_covers_every_spelling(self) -> None:
+        for first in (0, 0.0, "", "0", False, [], {}, -1, "none"):
+            option = f"--initial '{json.dumps(first)}'"
+            self.doubt(events(("read", None, first), ("write", 3, 3)), {option: "true"},
+                       "-m linearizable")
+        for text in (events(reads("read", a=0, b=0), writes("write", a=3), reads("read", a=3)),
+                     events(("read", None, {"a": 0}), ("write", {"a": 3}, {"a": 3}))):
+            self.doubt(text, {"--initial 0": "true"}, "-m multi-register")
+
+    def cited(self, text: str, *options: str) -> set[str]:
+        done = self.check("--json", *options, "-", text=text)
+        self.assertEqual(done.returncode, 1, done.stdout)
+        anomalies = json.loads(done.stdout)["checkers"][0]["anomalies"]
+        return {op["text"] for anomaly in anomalies for op in anomaly["operations"]}
+
+    def test_the_evidence_holds_under_every_reading(self) -> None:
+        for first in (0, -1):
+            rows = [f"read,{first}", "write,1", "write,2"]
+            self.assertEqual(self.cited(table("op,value", *rows, "read,1")),
+                             {"write 1 [line 3]", "write 2 [line 4]", "read = 1 [line 5]"})
+        for late in (0, None):
+            cited = self.cited(events(("read", None, 0), ("write", 1, 1), ("read", None, late)))
+            self.assertIn(f"read = {json.dumps(late)}", cited)
+            self.assertEqual(len([op for op in cited if op.startswith("read")]), 1)
+        stale = events(reads(b=0), writes(a=1), writes(a=2), reads(a=1))
+        for model in ("rw-register", "multi-register"):
+            self.assertIn('txn [["r","a",1]]', self.cited(stale, "-m", model))
+
+
 class FieldsBeside(Case):
     FIFTY = [{"op": "read", "output": 50}, {"op": "write", "value": 40}]
 

@@ -9,7 +9,6 @@
 #include "checkers/shapes/forms.h"
 #include "checkers/shapes/unread.h"
 #include "checkers/words.h"
-#include "harness/history/records/record_table.h"
 
 namespace cleave {
 namespace {
@@ -20,49 +19,6 @@ bool JudgesRegisters(std::string_view checker) {
          std::ranges::any_of(ConsistencyLevels(), [&](const ConsistencyLevelInfo& level) {
            return checker == level.checker;
          });
-}
-
-/// Calls `take` with each value that the operation found in a register.
-template <class Take>
-void ForEachValueSeen(const ValueTable& values, const Operation& op, bool maps, Take take) {
-  if (op.has_observed) take(op.output);
-  if (op.outcome != Outcome::kOk) return;
-  if (op.function == kCas && values.IsList(op.input)) take(values.Elements(op.input)[0]);
-  if (op.output == kNoValue) return;
-  if (HasMicroOperations(values, op.output)) {
-    for (const ValueId micro : values.Elements(op.output)) {
-      if (WordOf(values, values.Elements(micro)[0]) == "r") take(values.Elements(micro)[2]);
-    }
-  } else if (op.function == kRead && maps && values.kind(op.output) == ValueKind::kMap) {
-    const auto parts = values.Elements(op.output);
-    for (size_t i = 1; i < parts.size(); i += 2) take(parts[i]);
-  } else if (op.function == kRead || op.function == kGet) {
-    take(op.output);
-  }
-}
-
-/// The 0, "" or false that may be the initial value; kNoValue if there is none. In a linearizable
-/// register it must be seen before a write has completed, so the search ends there.
-ValueId EarlyZero(const History& history, const CheckResult& result) {
-  const ValueTable& values = history.values();
-  const bool one_key = result.checker == "linearizable" && !result.anomalies.empty();
-  const bool maps = result.checker == "multi-register";
-  ValueId zero = kNoValue;
-  Position written = kNever;
-  bool sees_null = false, deletes = false;
-  for (const Operation& op : history.operations()) {
-    if (one_key && op.key != result.anomalies[0].key) continue;
-    if (op.call > written) break;
-    const bool writes = op.function == kWrite || op.function == kPut || op.function == kDelete;
-    if (one_key && writes && op.outcome == Outcome::kOk) written = std::min(written, op.ret);
-    deletes = deletes || op.function == kDelete;
-    ForEachValueSeen(values, op, maps, [&](ValueId seen) {
-      sees_null = sees_null || seen == kNull;
-      if (zero == kNoValue && seen != kNull && IsZeroValue(values, seen)) zero = seen;
-    });
-    if (sees_null && !deletes && !one_key) return kNoValue;  // So the registers begin as null.
-  }
-  return zero;
 }
 
 /// A history that a guessed checker found invalid. Each doubt is a clause, or "" if there is none.
@@ -211,21 +167,6 @@ void DoubtIfWronglyGuessed(const History& history, const CheckOptions& options,
   unknown.reason = "the model was only guessed, and " + doubt + "; give --model " +
                    result->checker + " if it is the right one";
   *result = std::move(unknown);
-}
-
-std::string DoubtOfInitialValue(const History& history, CheckOptions options,
-                                const CheckResult& result) {
-  if (result.verdict != Verdict::kInvalid || options.initial != "null") return "";
-  if (!JudgesRegisters(result.checker) && result.checker != "multi-register") return "";
-  const ValueId zero = EarlyZero(history, result);
-  if (zero == kNoValue) return "";
-  options.initial = history.values().ToText(zero);
-  options.witnesses = nullptr;
-  options.max_anomalies = 1;
-  const Verdict verdict = RunChecker(*FindChecker(result.checker), history, options).verdict;
-  if (verdict == Verdict::kInvalid) return "";
-  return "the verdict depends on the initial value: give --initial '" + options.initial +
-         "' if registers begin with it, otherwise --initial null";
 }
 
 }  // namespace cleave

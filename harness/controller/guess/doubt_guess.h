@@ -11,10 +11,4 @@ namespace cleave {
 void DoubtIfWronglyGuessed(const History& history, const CheckOptions& options,
                            CheckResult* result);
 
-/// Registers begin as null unless somebody says otherwise, but many stores begin them with 0, "" or
-/// false. Returns why an invalid result may rest on that, with the option that settles it; or "".
-/// O(values read); it runs the checker again only if a key is seen with such a value early on.
-std::string DoubtOfInitialValue(const History& history, CheckOptions options,
-                                const CheckResult& result);
-
 }  // namespace cleave
