@@ -88,7 +88,7 @@ std::map<std::string, std::string> ModelSamples() {
        R"(p0: a.send(<5>)=<[0,5]> | p1: a.poll(<0>)=<[[0,5]]> | p1: a.poll(0)=[<[0,5]>])"
        R"(| p2: assign(<["b"]>) ok | p0: send([["send","b",6]])=[["send","b",<[0,6]>]])"
        R"(| p0: send([["send","b",7]])=<[["send","b",[1,7]]]>)"
-       R"(| p2: poll([["poll"]])=[["poll",<{"b":[[0,6]]}>]])"
+       R"(| p2: poll([["poll"]])=[["poll",<{"b":[[0,6],[1,7]]}>]])"
        R"(| p2: poll([["poll"]])=<[["poll",{}]]>)"},
       {"migration",
        R"(p0: 17.write(<5>)=`5` | p8: scan(source)=<{"orders":[17,5],"payments":[17,5]}>)"

@@ -33,6 +33,7 @@ class Logs {
     } else {
       shown.unknown = JudgeSeeks(log_, &findings_);
     }
+    if (shown.unknown.empty()) shown.unknown = WhyUnseen(log_, findings_);
     for (const LogOperation& o : log_.operations) Follow(o);
     JudgeRealTime(log_, &findings_);
     uint64_t unseen = 0;

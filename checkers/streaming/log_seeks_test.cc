@@ -46,7 +46,8 @@ TEST(LogSeeks, APollIsValidIfAndOnlyIfItIsAPrefixOfTheRestOfTheLog) {
     }
     const std::string poll = "p1: k.poll(" + std::to_string(from) + ")=" + DumpJson(polled);
     EXPECT_EQ(AfterSends(poll) == "valid", polled == expected) << poll;
-    EXPECT_EQ(AtTheEnd(poll) == "valid", polled == expected) << poll;
+    const std::string whole = "| p2: k.poll(0)=" + DumpJson(log);
+    EXPECT_EQ(AtTheEnd(poll + whole) == "valid", polled == expected) << poll;
   }
 }
 

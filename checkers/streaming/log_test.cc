@@ -67,7 +67,7 @@ TEST(Log, AnAcknowledgedMessageBelowAPolledOneThatNobodyPolledIsALostWrite) {
 
 TEST(Log, AMessageAboveAllPolledOnesIsNotLost) {
   const CheckResult result = ResultOf("log", LogNotation("s7@3 | s8@4 | 1 p7@3"));
-  EXPECT_EQ(result.verdict, Verdict::kValid);
+  EXPECT_EQ(result.verdict, Verdict::kUnknown);
   EXPECT_EQ(result.data["unseen"], 1);
 }
 

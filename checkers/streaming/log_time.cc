@@ -208,4 +208,20 @@ std::string JudgeFinalPolls(const LogHistory& log, Findings* findings) {
   return FinalConsumers(log, findings).Run();
 }
 
+std::string WhyUnseen(const LogHistory& log, const Findings& findings) {
+  const Position final_phase = FinalPhase(findings.history());
+  const auto is_final = [&](const LogSeek& poll) {
+    return findings.op(poll.operation).call > final_phase || findings.op(poll.operation).final;
+  };
+  if (!log.seeks.empty() && std::ranges::none_of(log.seeks, is_final)) return "";
+  for (const LogMessage& m : log.messages) {
+    if (m.polled != kNone || m.send == kNone) continue;
+    const Operation& send = findings.op(m.send);
+    if (send.outcome != Outcome::kOk || send.call > final_phase) continue;
+    return "no poll returned " + log.Text(m) + ", which was acknowledged" + AtEvent(send.ret) +
+           ", so it may be lost; end the test with polls that read every log to its end";
+  }
+  return "";
+}
+
 }  // namespace cleave

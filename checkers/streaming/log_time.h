@@ -16,4 +16,10 @@ void JudgeRealTime(const LogHistory& log, Findings* findings);
 /// a history without anomalies is undecided, or "". O(operations + messages + assigned logs).
 std::string JudgeFinalPolls(const LogHistory& log, Findings* findings);
 
+/// Returns why the history is undecided if no poll has returned an acknowledged message, or "". A
+/// run's last writes come after its final polls, and do not count. Polls that name their offset may
+/// read only a part of a log, so they are asked for every message only if some are marked as final.
+/// O(operations + messages).
+std::string WhyUnseen(const LogHistory& log, const Findings& findings);
+
 }  // namespace cleave

@@ -53,15 +53,29 @@ TEST_F(LogTail, IsUnknownAfterAShortWait) {
 TEST_F(LogTail, IsNotLostIfConsumersHadNotCaughtUp) {
   EXPECT_EQ(After(crash + assign + empty + empty + first), "unknown");
   EXPECT_EQ(After(crash + assign + first + empty + empty + second), "valid");
-  EXPECT_EQ(After(first + empty + empty), "valid");
-  EXPECT_EQ(VerdictOf("log", assign + "|" + sends + first + empty + empty), "valid");
+  EXPECT_EQ(After(first + empty + empty), "unknown");
+  EXPECT_EQ(VerdictOf("log", assign + "|" + sends + first + empty + empty), "unknown");
 }
 
-TEST_F(LogTail, IsNotLostIfNobodyLookedThere) {
+TEST_F(LogTail, IsUnknownIfNobodyLookedThere) {
   const std::string wait = empty + "| +20000ms" + empty;
-  EXPECT_EQ(After(first + crash + "| p5: assign([2]) ok" + wait), "valid");
-  EXPECT_EQ(After(crash + "| p5: subscribe([1]) ok" + first + wait), "valid");
-  EXPECT_EQ(After(first + assign + wait), "valid");  // it may have begun at the end
+  EXPECT_EQ(After(first + crash + "| p5: assign([2]) ok" + wait), "unknown");
+  EXPECT_EQ(After(crash + "| p5: subscribe([1]) ok" + first + wait), "unknown");
+  EXPECT_EQ(After(first + assign + wait), "unknown");  // it may have begun at the end
+}
+
+TEST_F(LogTail, IsUnknownIfTheFinalPollsReturnOnlyAnotherLog) {
+  const std::string other = R"(| p0: send([["send",2,9]])=[["send",2,[0,9]]])";
+  const std::string polls = "| p5: assign([1,2]) ok" + first + second + empty;
+  EXPECT_EQ(After(polls), "valid");
+  EXPECT_TRUE(ResultOf("log", sends + other + polls).reason.starts_with("no poll returned 9 of"));
+}
+
+TEST(LogTime, TheLastWritesOfARunNeedNoPoll) {
+  const std::string run =
+      R"(p0: k.send(5)=[0,5] | nemesis: info phase {"phase":"final"} | p1: k.poll(0)=[[0,5]])";
+  EXPECT_EQ(VerdictOf("log", run + "| p0: k.send(6)=[1,6]"), "valid");
+  EXPECT_EQ(VerdictOf("log", "p0: j.send(4)=[0,4] |" + run), "unknown");
 }
 
 }  // namespace
