@@ -29,6 +29,7 @@
 #include "checkers/streaming/long_fork.h"
 #include "checkers/streaming/monotonic.h"
 #include "checkers/streaming/sequential.h"
+#include "checkers/stronger_proof.h"
 #include "checkers/transactions/append.h"
 #include "checkers/transactions/rw_register.h"
 #include "harness/history/verdict_words.h"
@@ -158,7 +159,12 @@ CheckResult RunChecker(const CheckerInfo& checker, const History& history,
                        const CheckOptions& options) {
   CheckResult result;
   try {
+    const auto deadline = std::chrono::steady_clock::now() + options.timeout;
     result = CheckIfReadable(checker, history, options);
+    // A search for a weaker level may run out of time where linearizability is quickly proven.
+    const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(
+        deadline - std::chrono::steady_clock::now());
+    TryStrongerProof(checker.name, history, options, std::max(left, options.timeout / 4), &result);
     PutTheClearestFirst(history, &result.anomalies);
   } catch (const std::bad_alloc&) {
     result = {};

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
 
 namespace cleave {
@@ -13,6 +14,26 @@ const char* LinearizabilityChecker(const History& history) {
   };
   return std::ranges::any_of(history.operations(), is_transaction) ? "multi-register"
                                                                    : "linearizable";
+}
+
+void TryStrongerProof(std::string_view checker, const History& history, CheckOptions options,
+                      std::chrono::milliseconds timeout, CheckResult* result) {
+  if (result->verdict != Verdict::kUnknown || !history.real_time()) return;
+  const auto is_level = [&](const ConsistencyLevelInfo& level) { return checker == level.checker; };
+  if (checker != "rw-register" && std::ranges::none_of(ConsistencyLevels(), is_level)) return;
+  // Writes alone are always linearizable, which proves nothing about the store.
+  if (result->data.contains("reads") && result->data["reads"] == 0) return;
+
+  options.timeout = timeout;
+  options.max_anomalies = 1;
+  const CheckResult proof =
+      RunChecker(*FindChecker(LinearizabilityChecker(history)), history, options);
+  if (proof.verdict != Verdict::kValid) return;
+  const std::string level = checker == "rw-register" ? "strict-serializable" : "linearizable";
+  result->verdict = Verdict::kValid;
+  result->reason = "it is " + level + ", which implies every weaker level: " + proof.reason;
+  result->data["holds"] = Json::array({level});
+  result->data.erase("lint");  // It advises on values that repeat.
 }
 
 }  // namespace cleave

@@ -10,4 +10,9 @@ namespace cleave {
 /// O(operations).
 const char* LinearizabilityChecker(const History& history);
 
+/// If `checker` has left a level of registers undecided, tries for `timeout` to prove that the
+/// history is linearizable. If that succeeds, `result` becomes valid.
+void TryStrongerProof(std::string_view checker, const History& history, CheckOptions options,
+                      std::chrono::milliseconds timeout, CheckResult* result);
+
 }  // namespace cleave
