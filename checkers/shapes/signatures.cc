@@ -63,7 +63,8 @@ constexpr ValueShape kText{"a string", [](Values values, Op, ValueId v) {
 constexpr ValueShape kList{
     "a list", [](Values values, Op, ValueId v) { return v == kNull || values.IsList(v); }};
 constexpr ValueShape kOldAndNew{
-    "[old, new]", [](Values values, Op, ValueId v) { return Parts(values, v).size() == 2; }};
+    "[old, new], or [key [old new]] if every value begins with its key",
+    [](Values values, Op, ValueId v) { return Parts(values, v).size() == 2; }};
 constexpr ValueShape kNoTransaction{
     "no transaction, which --model rw-register or multi-register reads",
     [](Values values, Op, ValueId v) { return v == kNull || !HasMicroOperations(values, v); }};

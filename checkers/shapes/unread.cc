@@ -1,6 +1,8 @@
 // See unread.h.
 #include "checkers/shapes/unread.h"
 
+#include <algorithm>
+
 #include "checkers/by_key.h"
 #include "checkers/function_named.h"
 #include "checkers/object/model.h"
@@ -19,13 +21,25 @@ std::string UnreadValueWords(const History& history, const Operation& op, bool a
          AtEvent(answer ? op.ret : op.call) + "; it expects " + shape.words;
 }
 
+bool AnyModelKnows(std::string_view function) {
+  for (const CheckerInfo& checker : Checkers()) {
+    for (const Signature& signature : SignaturesOf(checker.name)) {
+      if (std::ranges::count(signature.functions, function) > 0) return true;
+    }
+  }
+  return false;
+}
+
 std::string UnreadFunctionWords(const History& history, uint32_t operation,
                                 std::span<const Signature> signatures) {
   std::vector<std::string> known;
   for (const Signature& signature : signatures) {
     known.insert(known.end(), signature.functions.begin(), signature.functions.end());
   }
-  return UnknownFunctionWords(history, operation, Listed(known, ", "));
+  const std::string words = UnknownFunctionWords(history, operation, Listed(known, ", "));
+  if (AnyModelKnows(history.FunctionName(history.operations()[operation].function))) return words;
+  return words + "; if it is a fault, " +
+         (history.has_origins() ? "remove it" : "give its events the process \"nemesis\"");
 }
 
 }  // namespace

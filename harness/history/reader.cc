@@ -22,6 +22,7 @@
 #include "harness/history/records/csv_records.h"
 #include "harness/history/records/etcd_report.h"
 #include "harness/history/records/json_records.h"
+#include "harness/history/records/other_events.h"
 
 namespace cleave {
 namespace {
@@ -300,6 +301,9 @@ History Read(TextSource bytes, std::string_view name, const ReadOptions& options
     format = HistoryFormat::kJsonLines;  // people say json for both
   }
   if (format == HistoryFormat::kJsonLines && IsJsonStream(text)) format = HistoryFormat::kJsonArray;
+  if (format == HistoryFormat::kJsonLines || format == HistoryFormat::kJsonArray) {
+    if (SpellsEventsOtherwise(text, blank, options, &collector)) format = HistoryFormat::kRecords;
+  }
   switch (format) {
     case HistoryFormat::kEdn: ReadEdn(source, blank, &collector); break;
     case HistoryFormat::kJsonArray: ReadArray(source, blank, &collector); break;

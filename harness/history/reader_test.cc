@@ -223,8 +223,8 @@ TEST(BadInput, ALogWithoutOperationsNamesTheLinesThatAreNone) {
 }
 
 TEST(BadInput, AWholeLastEventThatIsWrongIsAnErrorEvenWithoutItsNewline) {
-  EXPECT_THAT(ErrorOf(kInvoke + "\n{\"process\":0,\"type\":\"done\"}"),
-              HasSubstr("h:2: unknown type \"done\""));
+  EXPECT_THAT(ErrorOf(kInvoke + "\n{\"process\":0,\"type\":\"over\"}"),
+              HasSubstr("h:2: unknown type \"over\""));
 }
 
 TEST(BadInput, TruncatedArrayIsAnErrorWhereverItEnds) {
@@ -319,9 +319,11 @@ TEST(BadInput, UnknownType) {
 
 TEST(BadInput, MissingTypeOrProcess) {
   EXPECT_THAT(ErrorOf(Lines({R"({"process":0,"f":"read"})"})), HasSubstr("no type"));
-  EXPECT_THAT(ErrorOf(Lines({R"({"type":"invoke","f":"read"})"})), HasSubstr("no process"));
-  EXPECT_THAT(ErrorOf(Lines({R"({"process":null,"type":"invoke","f":"read"})"})),
-              HasSubstr("no process"));
+  for (const std::string call : {R"({"type":"invoke","f":"read"})",
+                                 R"({"process":null,"type":"invoke","f":"read"})"}) {
+    EXPECT_THAT(ErrorOf(Lines({call, call})),
+                testing::AllOf(HasSubstr("no process"), HasSubstr("--columns process=NAME")));
+  }
 }
 
 TEST(BadInput, AFieldThatAppearsTwice) {

@@ -1,4 +1,5 @@
 """options_test.py CLEAVE: `cleave check` uses what the user gave, or says that it did not."""
+import gzip
 import json
 import re
 import subprocess
@@ -181,8 +182,9 @@ class FieldsBeside(Case):
         self.doubt(json.dumps({"more": [{"op": "delete", "key": "x"}], "operations": stale}),
                    {"--columns ignore=more": "false"})
         balances = {"op": "read", "output": {"a": 4, "b": 6}}
-        self.doubt(wrapped({"total": 11}, balances), {"--bank-total 11": "false"}, "-m bank")
-        self.expect(wrapped({"total": 10}, balances), "true", "-m bank")
+        bank = "-m bank --columns output=output"
+        self.doubt(wrapped({"total": 11}, balances), {"--bank-total 11": "false"}, bank)
+        self.expect(wrapped({"total": 10}, balances), "true", bank)
 
     def test_other_fields_are_named_and_cost_no_verdict(self) -> None:
         beside = {"name": "run 7", "clients": 1, "model": "register"}
@@ -190,6 +192,60 @@ class FieldsBeside(Case):
             text = wrapped(beside, {"op": "write", "value": 1}, {"op": "write", "value": 2},
                            {"op": "read", "output": seen})
             self.assertIn('left out "clients", "model", "name"', self.expect(text, verdict))
+
+
+class Spellings(Case):
+    def test_events_are_read_in_any_spelling(self) -> None:
+        spellings = [{'"invoke"': '"INVOKE"', '"ok"': '"OK"', '"write"': '"WRITE"'},
+                     {'"process"': '"proc"'}, {'"f"': '"op"'}, {'"write"': '"SET"'},
+                     {'"invoke"': '"call"', '"ok"': '"return"'}, {'"ok"': '"success"'}]
+        fault = '{"process": "nemesis", "type": "info", "f": "kill"}\n'
+        for spelling in spellings:
+            for seen, verdict in ((2, "true"), (1, "false")):
+                text = fault + events(("write", 1, 1), ("write", 2, 2), ("read", None, seen))
+                for usual, other in spelling.items():
+                    text = text.replace(usual, other)
+                self.expect(text, verdict)
+                self.expect(f"[{','.join(text.splitlines())}]", verdict)
+
+    def test_the_first_line_may_describe_the_history(self) -> None:
+        for body in (flat({"op": "read", "output": 5}), events(("read", None, 5))):
+            self.expect('{"format": 1, "initial": 5}\n' + body, "true")
+            self.expect('{"format": 1, "operations": 1}\n' + body, "false")
+            done = self.check("-", text=body + '{"elapsed": 3}\n')
+            self.assertIn("is no operation", done.stderr)
+        listed = [json.loads(line) for line in events(("read", None, 5)).splitlines()]
+        self.expect(json.dumps({"initial": 5, "history": listed}), "true")
+
+    def test_a_refusal_names_an_option_that_works(self) -> None:
+        overlapping = json.dumps([{"who": i, "type": kind, "f": "read", "value": None}
+                                  for kind in ("invoke", "ok") for i in (1, 2)])
+        late = events(*[("write", 1, 1)] * 500)
+        late += events(("read", None, 1)).replace('"ok"', '"done"')
+        for text, option in ((overlapping, "--columns process=NAME"), (late, "--format records")):
+            done = self.check("-", text=text)
+            self.assertEqual(done.returncode, 255)
+            self.assertIn(option, done.stderr)
+            self.expect(text, "true", option.replace("NAME", "who"))
+
+    def test_a_return_must_belong_to_its_call(self) -> None:
+        text = ('{"proc": 1, "type": "invoke", "f": "write", "value": 1}\n'
+                '{"proc": 1, "type": "ok", "f": "read", "value": 1}\n')
+        self.assertIn('the return has "read" where', self.check("-", text=text).stderr)
+
+    def test_an_unread_operation_gets_the_form_that_works(self) -> None:
+        start = [("write", "[7 1]", "[7 1]"), ("read", "[7 nil]", "[7 1]")]
+        self.assertIn("[key [old new]]",
+                      self.expect(edn(*start, ("cas", "[7 1 2]", "[7 1 2]")), "unknown"))
+        self.expect(edn(*start, ("cas", "[7 [1 2]]", "[7 [1 2]]")), "true", "--independent")
+        clients, fault = events(("write", 1, 1), ("read", None, 1)), events(("kill", "n2", "n2"))
+        self.assertIn('the process "nemesis"', self.expect(clients + fault, "unknown"))
+        self.expect(clients + fault.replace('"process": 0', '"process": "nemesis"'), "true")
+
+    def test_the_history_of_a_run_of_jepsen_may_be_packed(self) -> None:
+        text = edn(("write", 1, 1), ("read", "nil", 2))
+        (self.folder / "history.edn.gz").write_bytes(gzip.compress(text.encode()))
+        self.assertEqual(self.check(".").stdout, ".\tfalse\n")
 
 
 if __name__ == "__main__":

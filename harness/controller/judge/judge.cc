@@ -85,6 +85,15 @@ Json UncheckedOfAll(const Json& checkers) {
   return all;
 }
 
+/// The history in a run directory of Jepsen's, which may be packed; "" if there is none.
+std::string JepsenHistory(const std::filesystem::path& directory) {
+  std::error_code error;
+  for (const char* name : {"history.edn", "history.edn.gz", "history.edn.zst"}) {
+    if (std::filesystem::exists(directory / name, error)) return directory / name;
+  }
+  return "";
+}
+
 /// `first`: it judges the data.
 CheckResult ResultOfJudge(const std::string& name, bool first, const History& history,
                           const Judges& judges) {
@@ -188,8 +197,7 @@ bool IsRun(const std::filesystem::path& directory) {
 }
 
 bool IsJepsenRun(const std::filesystem::path& directory) {
-  std::error_code error;
-  return !IsRun(directory) && std::filesystem::exists(directory / "history.edn", error);
+  return !IsRun(directory) && !JepsenHistory(directory).empty();
 }
 
 RecordedRun ReadRun(const std::filesystem::path& directory) {
@@ -206,7 +214,7 @@ RecordedRun ReadRun(const std::filesystem::path& directory) {
 
 History ReadAnyHistory(const std::string& path, ReadOptions options) {
   if (path != "-" && !MayBeFolder(options.format) && IsRun(path)) return ReadRun(path).history;
-  const std::string file = path != "-" && IsJepsenRun(path) ? path + "/history.edn" : path;
+  const std::string file = path != "-" && IsJepsenRun(path) ? JepsenHistory(path) : path;
   std::optional<History> split = ReadIfIndependent(file, options);
   if (!split) {
     History history = ReadHistory(file, options);

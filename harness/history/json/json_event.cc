@@ -8,6 +8,7 @@
 #include "harness/history/numbers/json_numbers.h"
 #include "harness/history/reading/event_fields.h"
 #include "harness/history/reading/text_source.h"
+#include "harness/history/records/record_words.h"
 
 namespace cleave {
 namespace {
@@ -67,7 +68,7 @@ class JsonEventParser::Impl {
   std::optional<std::string> Parse(std::string_view text, RawEvent* event,
                                    std::optional<int64_t>* index) {
     literals_.clear();
-    rounded_ = false;
+    rounded_ = spelled_otherwise_ = false;
     auto problem = Read(text, text, event, index);
     if (well_formed_ && !rounded_) return problem;
     WithoutLongNumbers rest = TakeOutLongNumbers(text);
@@ -79,8 +80,14 @@ class JsonEventParser::Impl {
   }
 
   bool well_formed() const { return well_formed_; }
+  bool spelled_otherwise() const { return spelled_otherwise_; }
 
  private:
+  std::optional<std::string> OfSpelling(std::optional<std::string> problem) {
+    spelled_otherwise_ = problem.has_value();
+    return problem;
+  }
+
   /// Errors point into `original`.
   std::optional<std::string> Read(std::string_view text, std::string_view original, RawEvent* event,
                                   std::optional<int64_t>* index) {
@@ -128,9 +135,9 @@ class JsonEventParser::Impl {
       case EventField::kIndex:
         if (int64_t number; !value.get(number)) *index = number;
         return std::nullopt;
-      case EventField::kTime: return null ? std::nullopt : Time(value, event);
+      case EventField::kTime: return null ? std::nullopt : OfSpelling(Time(value, event));
       case EventField::kProcess: return null ? std::nullopt : Process(value, event);
-      case EventField::kType: return Type(value, event);
+      case EventField::kType: return OfSpelling(Type(value, event));
       case EventField::kF: return null ? std::nullopt : Function(value, event);
       case EventField::kKey: event->key = Intern(value); break;
       case EventField::kOtherValue:
@@ -175,7 +182,10 @@ class JsonEventParser::Impl {
   static std::optional<std::string> Type(element value, RawEvent* event) {
     std::string_view name;
     if (value.get(name)) return "type must be invoke, ok, fail or info";
-    return SetType(name, event);
+    std::optional<std::string> problem = SetType(name, event);
+    // Only the first events choose the reader (records/other_events.h).
+    if (problem && StatusOfWord(name)) *problem += ", unless you give --format records";
+    return problem;
   }
 
   std::optional<std::string> Function(element value, RawEvent* event) {
@@ -188,13 +198,13 @@ class JsonEventParser::Impl {
   // Checks and completes the event when all its fields are known.
   std::optional<std::string> Complete(RawEvent* event) {
     if (!(seen_ & static_cast<unsigned>(EventField::kType)))
-      return "the event has no type; for records with call and return times, give --columns";
-    if (!has_process_) return "the event has no process";
+      return OfSpelling("the event has no type");
+    if (!has_process_) return OfSpelling("the event has no process");
     if (auto problem = SetCompoundFunction(compound_f_, collector_, event)) return problem;
     if (collector_->independent()) {
       if (auto problem = SplitTuple(collector_->values(), event)) return problem;
     }
-    return InferFunction(collector_->values(), event);
+    return OfSpelling(InferFunction(collector_->values(), event));
   }
 
   ValueId Intern(element value) {
@@ -239,7 +249,7 @@ class JsonEventParser::Impl {
   unsigned seen_ = 0;
   ValueId compound_f_ = kNull;
   bool has_process_ = false;
-  bool well_formed_ = false;
+  bool well_formed_ = false, spelled_otherwise_ = false;
 };
 
 JsonEventParser::JsonEventParser(EventCollector* collector)
@@ -252,5 +262,6 @@ std::optional<std::string> JsonEventParser::Parse(std::string_view text, RawEven
 }
 
 bool JsonEventParser::well_formed() const { return impl_->well_formed(); }
+bool JsonEventParser::spelled_otherwise() const { return impl_->spelled_otherwise(); }
 
 }  // namespace cleave

@@ -24,6 +24,8 @@ class JsonEventParser {
                                    std::optional<int64_t>* index);
   /// Whether the text of the last Parse was valid JSON, even if it was not an event.
   bool well_formed() const;
+  /// Whether it was refused for a field that is missing, or for a type or a time in another form.
+  bool spelled_otherwise() const;
 
  private:
   class Impl;

@@ -90,7 +90,7 @@ int32_t EventCollector::ProcessByName(std::string_view name) {
 
 History EventCollector::Finish() {
   if (error_count_ != 0) {
-    std::string text;
+    std::string text = other_refusal_;
     for (const std::string& error : errors_) text += (text.empty() ? "" : "\n") + error;
     if (error_count_ > errors_.size()) {
       text += "\nand " + std::to_string(error_count_ - errors_.size()) + " more";

@@ -54,6 +54,10 @@ class EventCollector {
   void Fail(size_t line, std::string reason);
   /// Ends reading: throws a HistoryError with this error and the earlier ones.
   [[noreturn]] void Abort(size_t line, std::string reason);
+  /// Why another reader could not read the file. It is reported only if this reading fails too.
+  void NoteOtherRefusal(size_t line, const std::string& reason) {
+    other_refusal_ = name_ + ":" + std::to_string(line) + ": " + reason;
+  }
   void Warn(size_t line, const std::string& text);
   /// Warns that the last line is torn, as after a crash. It can be left out, because its event was
   /// never acknowledged to anyone.
@@ -82,7 +86,7 @@ class EventCollector {
   LeftOutFields left_out_;
   Position events_ = 0;
   std::vector<std::string> errors_;
-  std::string last_error_;
+  std::string last_error_, other_refusal_;
   std::unordered_map<std::string, int32_t> process_names_;
   size_t error_count_ = 0;
   bool lost_event_ = false;

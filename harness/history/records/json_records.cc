@@ -95,6 +95,10 @@ class JsonRecordReader {
       for (const Element record : list) Add(record, line);
       return;
     }
+    if (count_ == 0 && !has_header_ && !IsOperation(RolesOf(root))) {
+      has_header_ = true;
+      return TakeBeside(root, "", line);
+    }
     Add(root, line);
   }
 
@@ -118,6 +122,15 @@ class JsonRecordReader {
     std::vector<std::string> names;
     for (const auto field : simdjson::dom::object(object)) names.emplace_back(field.key);
     return RecordColumns(names, given_);
+  }
+
+  /// Whether the fields are those of an operation or an event, and not those of a header.
+  static bool IsOperation(std::span<const RecordColumn> roles) {
+    using enum RecordRole;
+    const auto has = [&](RecordRole role) { return HasRole(roles, role); };
+    const bool happens = has(kCall) || has(kReturn) || has(kType);
+    const bool acts = has(kValue) || has(kOutput) || has(kKey) || has(kProcess) || has(kId);
+    return has(kFunction) || (happens && acts) || (has(kType) && has(kCall));
   }
 
   bool HoldsOperations(Element value) const {
@@ -233,6 +246,11 @@ class JsonRecordReader {
     if (!record.is_object()) return FailRecord(origin, "it is not a JSON object", collector_);
     Flatten(simdjson::dom::object(record));
     const std::vector<RecordColumn>& columns = Layout(line);
+    const bool operation = IsOperation(columns) || HasRole(columns, RecordRole::kReturn);
+    if (!operation && has_operations_) {
+      return FailRecord(origin, "this object is no operation: remove it", collector_);
+    }
+    has_operations_ = has_operations_ || operation;
     table_.Begin(origin);
     for (size_t i = 0; i < columns.size(); ++i) {
       const RecordRole role = columns[i].role;
@@ -302,7 +320,7 @@ class JsonRecordReader {
   std::vector<Element> elements_;
   std::unordered_map<std::string, std::vector<RecordColumn>> layouts_;  // by names_
   uint32_t count_ = 0;
-  bool numbered_ = false;
+  bool numbered_ = false, has_header_ = false, has_operations_ = false;
 };
 
 }  // namespace
@@ -312,7 +330,8 @@ HistoryFormat DetectJsonRecords(std::string_view text) {
   if (fields.contains("type")) return FormatOfFields(fields);
   for (const auto& [name, value] : fields) {
     if (!NamesOperations(name) || !value.starts_with('[')) continue;
-    if (FormatOfFields(FirstFields(value)) == HistoryFormat::kRecords) {
+    const auto first = FirstFields(value);
+    if (first.contains("type") || FormatOfFields(first) == HistoryFormat::kRecords) {
       return HistoryFormat::kRecords;
     }
   }

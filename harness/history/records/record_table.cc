@@ -160,6 +160,13 @@ void RecordTable::End() {
 /// For files with one record for the call and one for the return, like Porcupine's events.
 void RecordTable::PairEvent() {
   const ValueTable& values = collector_->values();
+  const ValueId process = next_[RecordRole::kProcess];
+  if (process != kNoValue && values.kind(process) == ValueKind::kString &&
+      PlainName(values.AsText(process)) == "nemesis") {
+    if (!has_nemesis_) collector_->Warn(next_.origin.line, "left out the events of the nemesis");
+    has_nemesis_ = true;
+    return;
+  }
   const std::string kind = PlainName(values.ToText(next_[RecordRole::kType]));
   const bool call = kind == "false" || kind == "0" || kind == "call" || kind == "invoke";
   ++events_;
@@ -169,6 +176,11 @@ void RecordTable::PairEvent() {
   }
   const ValueId id = next_[next_.Has(RecordRole::kId) ? RecordRole::kId : RecordRole::kProcess];
   const auto open = open_.find(id);
+  if ((id == kNoValue || id == kNull) && call && open != open_.end()) {
+    collector_->Abort(next_.origin.line,
+                      "calls overlap, and no field says which return belongs to which: give "
+                      "--columns process=NAME or --columns id=NAME");
+  }
   if (call == (open != open_.end())) {
     return FailRecord(next_.origin,
                       call ? "a second call of " + values.ToShortText(id) + " before its return"
@@ -185,6 +197,16 @@ void RecordTable::PairEvent() {
     return file_.records.push_back(next_);
   }
   Record& record = file_.records[open->second];
+  for (const RecordRole role : {RecordRole::kFunction, RecordRole::kKey}) {
+    // Go writes zeros into the fields that a return does not use.
+    if (IsZeroValue(values, next_[role]) || !record.Has(role) || next_[role] == record[role]) {
+      continue;
+    }
+    FailRecord(next_.origin,
+               "the return has " + values.ToShortText(next_[role]) + " where its call has " +
+                   values.ToShortText(record[role]),
+               collector_);
+  }
   KeepLeftOut(open->second);
   open_.erase(open);
   record.ret = time_;

@@ -103,7 +103,7 @@ class RecordTable {
   std::map<ValueId, size_t> open_;  // the record of each call without a return, by id or process
   std::set<std::string> seen_, refused_;
   std::map<std::string, size_t> left_out_;  // places in RecordFile::left_out
-  bool compound_key_ = false;
+  bool compound_key_ = false, has_nemesis_ = false;
 };
 
 }  // namespace cleave
