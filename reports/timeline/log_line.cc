@@ -122,8 +122,8 @@ std::string TakeLogStamp(std::string_view text, ParsedLogLine* line) {
   if (HasLogForm(text, end, ".9") || HasLogForm(text, end, ",9")) {
     while (HasLogForm(text, ++end, "9")) *line->stamp += digit(end) * (line->resolution /= 10);
   }
-  for (const std::string_view zone :
-       {"Z", " UTC", " GMT", "+99:99", "-99:99", "+9999", "-9999", "\"", "]", "|", " ", "\t"}) {
+  for (const std::string_view zone : {"Z", " UTC", " GMT", " +99:99", " -99:99", "+99:99", "-99:99",
+                                      "+9999", "-9999", "\"", "]", "|", " ", "\t"}) {
     if (HasLogForm(text, end, zone)) end += zone.size();
   }
   return std::string(BeforeLogDate(text.substr(0, at))) + std::string(text.substr(end));

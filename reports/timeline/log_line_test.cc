@@ -14,6 +14,7 @@ TEST(LogFormats, AnErrorIsAnErrorAndLosesOnlyItsTime) {
       {"2026.01.31 09:30:01.250000 [ 7 ] {} <Error> Raft: no", "[ 7 ] {} <Error> Raft: no"},
       {"\33[2m2026-01-31T09:30:01.250Z\33[0m \33[31mERROR\33[0m tracing", "ERROR tracing"},
       {R"({"level":50,"time":1769851801250,"msg":"pino"})", "pino"},
+      {"[2026/01/31 09:30:01.250 +00:00] [ERROR] [TiDB]", "[ERROR] [TiDB]"},
       {"time=2026-01-31T09:30:01.250Z level=ERROR msg=slog", "level=ERROR msg=slog"},
       {R"(time="2026-01-31T09:30:01.25Z" level=error msg=logrus)", "level=error msg=logrus"},
       {"level=error ts=2026-01-31T09:30:01.25Z msg=kit", "level=error msg=kit"},
