@@ -68,6 +68,7 @@ foreach(name etcd etcd_facts etcd_ops etcd_store etcd_watches)
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/checkers/etcd/${name}.h
     CONTENT "#include \"checkers/mvcc/mvcc.h\"\n")
 endforeach()
+cleave_moved_headers(reports/suite harness/suite/results digest findings night sample_night_test)
 # What these headers declared is gone. Released code that only includes them still compiles.
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/reports/story.h CONTENT "")
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/harness/run/interim_verdict.h CONTENT "")

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/suite/night.h"
+#include "harness/suite/results/night.h"
 
 namespace cleave {
 

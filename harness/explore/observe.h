@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string>
 
-#include "reports/suite/findings.h"
+#include "harness/suite/results/findings.h"
 
 namespace cleave {
 

@@ -9,8 +9,8 @@
 #include "harness/run/record/run_directory.h"
 #include "harness/shrink/original.h"
 #include "harness/shrink/test_words.h"
+#include "harness/suite/results/findings.h"
 #include "harness/suite/run_files.h"
-#include "reports/suite/findings.h"
 
 namespace cleave {
 

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "harness/shrink/scenario.h"
-#include "reports/suite/night.h"
+#include "harness/suite/results/night.h"
 
 namespace cleave {
 

@@ -5,9 +5,9 @@
 
 #include "harness/base/environment.h"
 #include "harness/shrink/test_words.h"
+#include "harness/suite/results/digest.h"
 #include "reports/facts.h"
 #include "reports/html.h"
-#include "reports/suite/digest.h"
 
 namespace cleave {
 namespace {

@@ -5,9 +5,9 @@
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/shrink/by_role.h"
+#include "harness/suite/results/digest.h"
 #include "nemesis/nemesis.h"
 #include "reports/html.h"
-#include "reports/suite/digest.h"
 
 namespace cleave {
 namespace {

@@ -1,2 +1,3 @@
+add_subdirectory(results)
 cleave_library(cleave_suite cleave_pch_core
   LINK cleave_suite_reports cleave_version ZLIB::ZLIB Threads::Threads)

@@ -5,7 +5,7 @@
 #include <cstdio>
 
 #include "harness/base/words.h"
-#include "reports/suite/findings.h"
+#include "harness/suite/results/findings.h"
 
 namespace cleave {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include "harness/suite/results/sample_night_test.h"
 #include "harness/suite/run_queue.h"
-#include "reports/suite/sample_night_test.h"
 
 namespace cleave {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "harness/base/duration.h"
 #include "harness/suite/classify.h"
+#include "harness/suite/results/findings.h"
 #include "reports/html.h"
-#include "reports/suite/findings.h"
 
 namespace cleave {
 namespace {

@@ -9,10 +9,10 @@
 #include "harness/base/json_reader.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
+#include "harness/suite/results/findings.h"
 #include "harness/suite/run_files.h"
 #include "harness/suite/suite.h"
 #include "reports/html.h"
-#include "reports/suite/findings.h"
 
 namespace cleave {
 namespace {

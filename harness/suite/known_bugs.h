@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/suite/results/night.h"
 #include "harness/suite/versions.h"
-#include "reports/suite/night.h"
 
 namespace cleave {
 

@@ -6,8 +6,8 @@
 #include "harness/base/random.h"
 #include "harness/base/temporary_directory_test.h"
 #include "harness/suite/classify.h"
+#include "harness/suite/results/sample_night_test.h"
 #include "reports/suite/night_pages.h"
-#include "reports/suite/sample_night_test.h"
 
 namespace cleave {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "harness/base/scoped_fd.h"
-#include "reports/suite/digest.h"
+#include "harness/suite/results/digest.h"
 
 namespace cleave {
 

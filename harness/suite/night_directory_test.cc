@@ -6,8 +6,8 @@
 #include "harness/base/suggest.h"
 #include "harness/base/temporary_directory_test.h"
 #include "harness/suite/merge.h"
+#include "harness/suite/results/sample_night_test.h"
 #include "harness/suite/run_files.h"
-#include "reports/suite/sample_night_test.h"
 
 namespace cleave {
 namespace {

@@ -11,10 +11,10 @@
 #include "harness/base/write_file.h"
 #include "harness/history/verdict.h"
 #include "harness/run/record/older_runs.h"
+#include "harness/suite/results/findings.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
-#include "reports/suite/findings.h"
 
 namespace cleave {
 namespace {

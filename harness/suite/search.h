@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "reports/suite/night.h"
+#include "harness/suite/results/night.h"
 
 namespace cleave {
 

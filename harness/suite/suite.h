@@ -10,9 +10,9 @@
 
 #include "harness/run/request/test_request.h"
 #include "harness/suite/known_bugs.h"
+#include "harness/suite/results/night.h"
 #include "harness/suite/search.h"
 #include "harness/suite/versions.h"
-#include "reports/suite/night.h"
 
 namespace cleave {
 

@@ -1,1 +1,1 @@
-cleave_library(cleave_suite_reports cleave_pch_core LINK cleave_reports)
+cleave_library(cleave_suite_reports cleave_pch_core LINK cleave_suite_results)

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "reports/suite/digest.h"
+#include "harness/suite/results/digest.h"
 
 namespace cleave {
 

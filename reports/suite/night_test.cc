@@ -1,8 +1,8 @@
 // Tests what the runs of a night add up to, and that all outputs say so.
 #include <gmock/gmock.h>
 
+#include "harness/suite/results/sample_night_test.h"
 #include "reports/suite/night_pages.h"
-#include "reports/suite/sample_night_test.h"
 #include "reports/suite/trend.h"
 
 namespace cleave {

@@ -5,9 +5,9 @@
 #include <cmath>
 #include <span>
 
+#include "harness/suite/results/digest.h"
 #include "reports/frame.h"
 #include "reports/html.h"
-#include "reports/suite/digest.h"
 #include "reports/suite/folding.h"
 
 namespace cleave {

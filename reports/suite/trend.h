@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/suite/night.h"
+#include "harness/suite/results/night.h"
 #include "reports/suite/trend_chart.h"
 
 namespace cleave {

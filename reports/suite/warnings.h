@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/suite/digest.h"
+#include "harness/suite/results/digest.h"
 
 namespace cleave {
 

@@ -7,7 +7,7 @@
 
 #include "harness/base/json.h"
 #include "harness/cli/gallery/finding.h"
-#include "reports/suite/night.h"
+#include "harness/suite/results/night.h"
 
 namespace cleave {
 

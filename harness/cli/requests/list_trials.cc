@@ -8,10 +8,10 @@
 
 #include "harness/base/write_file.h"
 #include "harness/controller/judge/judge.h"
+#include "harness/suite/results/findings.h"
 #include "harness/suite/run_files.h"
 #include "reports/facts.h"
 #include "reports/html.h"
-#include "reports/suite/findings.h"
 
 namespace cleave {
 

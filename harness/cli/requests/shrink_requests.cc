@@ -11,9 +11,9 @@
 #include "harness/shrink/edits.h"
 #include "harness/shrink/outcome.h"
 #include "harness/shrink/subsets.h"
+#include "harness/suite/results/findings.h"
 #include "harness/suite/run_files.h"
 #include "reports/html.h"
-#include "reports/suite/findings.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/own/program.h"
 

@@ -5,7 +5,7 @@
 
 #include "harness/cli/result/json_output.h"
 #include "harness/controller/run_plan.h"
-#include "reports/suite/night.h"
+#include "harness/suite/results/night.h"
 
 namespace cleave {
 

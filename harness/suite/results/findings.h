@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/run/nodes/crash_words.h"
-#include "reports/suite/night.h"
+#include "harness/suite/results/night.h"
 
 namespace cleave {
 

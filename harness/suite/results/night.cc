@@ -1,5 +1,5 @@
 // See night.h. One list of members serves both directions of JSON.
-#include "reports/suite/night.h"
+#include "harness/suite/results/night.h"
 
 #include <algorithm>
 #include <array>

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/suite/night.h"
+#include "harness/suite/results/night.h"
 
 namespace cleave {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "reports/suite/findings.h"
-#include "reports/suite/night.h"
+#include "harness/suite/results/findings.h"
+#include "harness/suite/results/night.h"
 
 namespace cleave {
 

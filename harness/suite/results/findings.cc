@@ -1,6 +1,6 @@
 // See findings.h. An anomaly that the tables do not list is a finding of its own, so a new checker
 // never has its findings hidden.
-#include "reports/suite/findings.h"
+#include "harness/suite/results/findings.h"
 
 #include <algorithm>
 #include <set>

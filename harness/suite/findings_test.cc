@@ -1,10 +1,10 @@
 // Tests which anomalies of a search count as one bug.
-#include "reports/suite/findings.h"
+#include "harness/suite/results/findings.h"
 
 #include <gmock/gmock.h>
 
 #include "reports/suite/night_pages.h"
-#include "reports/suite/sample_night_test.h"
+#include "harness/suite/results/sample_night_test.h"
 
 namespace cleave {
 namespace {

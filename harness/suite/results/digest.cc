@@ -1,5 +1,5 @@
 // See digest.h.
-#include "reports/suite/digest.h"
+#include "harness/suite/results/digest.h"
 
 #include <algorithm>
 #include <array>

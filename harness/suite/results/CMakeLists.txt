@@ -1,0 +1,1 @@
+cleave_library(cleave_suite_results cleave_pch_core LINK cleave_reports)
