@@ -8,6 +8,7 @@
 #include "harness/cluster/machine_test.h"
 #include "harness/explore/explorer.h"
 #include "harness/explore/observe.h"
+#include "harness/run/nodes/crash_words.h"
 #include "harness/suite/night_directory.h"
 #include "harness/suite/run_files.h"
 

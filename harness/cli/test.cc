@@ -2,8 +2,10 @@
 #include <unistd.h>
 
 #include <iostream>
+#include <set>
 
 #include "harness/base/suggest.h"
+#include "harness/base/words.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/result/command_result.h"
 #include "harness/cli/test_arguments.h"
@@ -12,6 +14,7 @@
 #include "harness/controller/run_plan.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/child_run.h"
+#include "harness/suite/known_bugs.h"
 #include "reports/html.h"
 #include "targets/registry.h"
 
@@ -34,6 +37,20 @@ void ExplainEarlyName(const CommandEnd& end) {
   }
 }
 
+/// The run stays invalid.
+void NameKnownBugs(const Plan& plan, const CommandEnd& end) {
+  NightRun run;
+  run.first = end.seen;
+  RecogniseBugs(ReadKnownBugs(TargetsFolder(), plan.target->name), Join(plan.options.command, " "),
+                &run);
+  std::set<std::string> named;
+  for (const SeenAnomaly& seen : run.first.anomalies) {
+    if (seen.bug.id.empty() || !named.insert(seen.bug.id).second) continue;
+    std::cout << "  known bug: the anomaly \"" << seen.kind
+              << "\" looks like this one: " << seen.bug.title << ". " << seen.bug.link << "\n";
+  }
+}
+
 int RunOneTest(const TestRequest& request, const FromSuite& suite) {
   if (suite.pid != 0) DieWithSuite(suite.pid);
   if (suite.pid != 0) SetExitCodeOfCrash(kCrashedChild);
@@ -49,8 +66,10 @@ int RunOneTest(const TestRequest& request, const FromSuite& suite) {
     std::cerr << "cleave: " << error.what() << "\n";
     outcome = {.exit_code = kEnvironment, .error = error.what()};
   }
-  if (outcome.exit_code == ExitCode(Verdict::kInvalid) && isatty(STDOUT_FILENO) != 0) {
-    ExplainEarlyName(EndOfRun(outcome));
+  if (outcome.exit_code == ExitCode(Verdict::kInvalid)) {
+    const CommandEnd end = EndOfRun(outcome);
+    if (isatty(STDOUT_FILENO) != 0) ExplainEarlyName(end);
+    NameKnownBugs(plan, end);
   }
   if (JsonWasAsked()) PrintJsonResult(ResultOfCommand(EndOfRun(outcome), &plan));
   return outcome.exit_code;

@@ -6,6 +6,7 @@
 
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/run/nodes/crash_words.h"
 #include "harness/suite/run_files.h"
 #include "nemesis/sequences.h"
 #include "reports/html.h"

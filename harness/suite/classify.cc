@@ -23,9 +23,10 @@ std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation, co
   if (expectation.known.empty()) return "";
   const Patterns ids = AcceptingIds(run, seen);
   std::string facts = Join(run.explored.words, " ") + "\n" + seen.log_line;
-  // A node that does not recover has no message of its own, and neither has every crash.
+  // A node that does not recover has no message of its own. A crash never borrows another's.
   for (const SeenAnomaly& other : run.first.anomalies) {
-    if (other.name != seen.name || seen.log_line.empty()) facts += "\n" + other.log_line;
+    if (seen.name != kCrashAnomaly && (other.name != seen.name || seen.log_line.empty()))
+      facts += "\n" + other.log_line;
   }
   for (const KnownFailure& known : expectation.known) {
     for (const std::string& pattern : known.anomalies) {
@@ -34,7 +35,9 @@ std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation, co
         continue;
       const std::string anomaly = pattern.substr(0, at);
       const auto is_id = [&](const std::string& id) { return NamesAnomaly(anomaly, kIdMark + id); };
-      if (IsAmong(seen, Patterns(1, anomaly)) || std::ranges::any_of(ids, is_id))
+      const bool narrow = anomaly.starts_with(kIdMark) &&
+                          NarrowIdAccepts(anomaly.substr(std::size(kIdMark) - 1), run, seen);
+      if (narrow || IsAmong(seen, Patterns(1, anomaly)) || std::ranges::any_of(ids, is_id))
         return known.ticket;
     }
   }

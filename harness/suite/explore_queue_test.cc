@@ -73,7 +73,7 @@ TEST_F(ShrinkingInASearch, ItCanBeSwitchedOff) {
 TEST_F(ShrinkingInASearch, ItTakesEachFindingOnceAndNoKnownOne) {
   test_.expectation.known = {{{"old"}, "T-1"}};
   EXPECT_EQ(Shrunk({{"old"}, {"old", "stale read"}, {"lost write"}, {"lost write", "crashed"}}),
-            "stale read;crashed;");
+            "stale read;lost write;crashed;");
 }
 
 }  // namespace

@@ -3,8 +3,9 @@
 
 #include <gmock/gmock.h>
 
-#include "reports/suite/night_pages.h"
+#include "harness/run/nodes/crash_words.h"
 #include "harness/suite/results/sample_night_test.h"
+#include "reports/suite/night_pages.h"
 
 namespace cleave {
 namespace {
@@ -38,36 +39,49 @@ std::vector<std::string> FindingsIn(const std::vector<std::vector<SeenAnomaly>>&
   return FindingsOf(SearchThatSaw(runs));
 }
 
-TEST(SearchFindings, OneBugIsOneFindingInEveryWorkload) {
-  const Night night = SearchThatSaw(
-      {{OfKind("stale read")}, {OfKind("G-single-item-realtime")}, {OfKind("lost write")}});
+SeenAnomaly After(const std::string& kind, const std::vector<std::string>& faults) {
+  SeenAnomaly seen = OfKind(kind);
+  seen.needs = {{"faults", faults}, {"near", faults}};
+  return seen;
+}
+
+TEST(SearchFindings, AnomaliesOfOneFamilyAreTwoFindingsUnlessOneExplainsTheOther) {
+  EXPECT_THAT(FindingsIn({{After("stale read", {})}, {After("duplicate", {})}}),
+              ElementsAre("stale read 1", "duplicate 1"));
+  Night night = SearchThatSaw({{After("lost write", {"kill"}), After("stale read", {"kill"})},
+                               {After("lost write", {"kill", "pause"})},
+                               {After("lost write", {"partition:halves"})}});
+  night.suite = "explore-t0";
   const NightDigest digest = DigestNight(night);
-  EXPECT_EQ(digest.groups.size(), 1U);
-  EXPECT_THAT(NightPage(digest), testing::HasSubstr("It was lost write."));
+  ASSERT_EQ(digest.groups.size(), 1U);
+  EXPECT_THAT(NightPage(digest), testing::HasSubstr("It was stale read."));
+  EXPECT_THAT(NightText(digest), testing::HasSubstr("Seen as: lost write, stale read"));
   EXPECT_THAT(NightText(digest),
-              testing::HasSubstr("Seen as: stale read, G-single-item-realtime, lost write"));
+              testing::HasSubstr("--known id:lost-write-after-kill,id:lost-write-after-partition-"
+                                 "halves\n  It covers every \"lost write\" that follows kill."));
 }
 
-TEST(SearchFindings, ABugOfIsolationIsAnotherOneUnlessARunShowsBoth) {
-  EXPECT_THAT(FindingsIn({{OfKind("write skew")}, {OfKind("G2-item")}, {OfKind("lost write")}}),
-              ElementsAre("write skew 2", "lost write 1"));
-  EXPECT_THAT(FindingsIn({{OfKind("G1c")}, {OfKind("G1c"), OfKind("lost write")}}),
-              ElementsAre("G1c 2"));
+TEST(SearchFindings, AnIdAcceptsOnlyWhatHasAllThatItNames) {
+  SeenAnomaly seen = After("diverged in text", {"kill:all", "pause"});
+  seen.needs["requests"] = {"get", "getset", "set"};
+  const NightRun run = SearchThatSaw({{seen}}).runs[0];
+  EXPECT_EQ(FindingId(run, seen),
+            "diverged-in-text-by-get-and-getset-and-set-after-kill-all-and-pause");
+  for (const char* rest : {"", "-by-getset", "-after-kill", "-by-set-after-pause-and-kill-all"}) {
+    EXPECT_TRUE(NarrowIdAccepts(std::string("diverged-in-text") + rest, run, seen)) << rest;
+  }
+  for (const char* rest : {"s", "-by-bitfield", "-after-kill-one", "-after-pause-and-clock"}) {
+    EXPECT_FALSE(NarrowIdAccepts(std::string("diverged-in-text") + rest, run, seen)) << rest;
+  }
 }
 
-TEST(SearchFindings, ABugThatNeedsNoFaultIsNotTheOneThatNeedsThem) {
-  Night night = SearchThatSaw({{OfKind("internal")}, {OfKind("lost write")}, {}});
-  const auto was = [&](size_t i, const char* workload, int faults) {
-    night.runs[i].explored = {.words = {"--workload", workload}, .pace = {{"faults", faults}}};
-  };
-  night.runs[2].status = RunStatus::kPassed;
-  was(0, "sql", 0);
-  was(1, "set", 5);
-  was(2, "set", 0);
-  EXPECT_THAT(FindingsOf(night), ElementsAre("internal 1", "lost write 1"));
-  // Now nothing shows that the lost write needs a fault.
-  was(2, "set", 5);
-  EXPECT_THAT(FindingsOf(night), ElementsAre("internal 2"));
+TEST(SearchFindings, ShrinkingNarrowsAnIdThatWasBroad) {
+  SeenAnomaly seen = After("diverged in text", {});
+  seen.needs["requests"] = {"append", "get", "getset", "set"};
+  NightRun run = SearchThatSaw({{seen}}).runs[0];
+  EXPECT_THAT(CoverWords(run, seen), testing::StartsWith("No narrower id exists"));
+  run.explored.shrunk = {{"anomaly", seen.kind}, {"to-skip", {"append"}}};
+  EXPECT_EQ(FindingId(run, seen), "diverged-in-text-by-append");
 }
 
 SeenAnomaly OfOldSql(const char* name, const char* kind) {
@@ -122,6 +136,42 @@ TEST(SearchFindings, ACrashOfRedisIsNamedByItsAssertionOnAnyDate) {
     EXPECT_EQ(LogTemplate(LineOfCrash(log)), "db c size is not true");
   }
   EXPECT_EQ(LogTemplate("Marked 5 pages as lost"), "Marked pages as lost");
+}
+
+TEST(SearchFindings, AServersOwnBacktraceGivesItsInnermostFunctions) {
+  EXPECT_THAT(
+      FramesOfReport({"# Guru Meditation: no type #t.c:7", "------ STACK TRACE ------",
+                      "redis-server *:6379(_serverPanic+0x10)[0x55d1]",
+                      "redis-server *:6379(setType+0x3c)[0x55d2]",
+                      "redis-server *:6379(+0x3c)[0x55d3]", "*** Testing 5 memory regions"}),
+      ElementsAre("setType"));
+  EXPECT_THAT(
+      FramesOfReport({"panic: no", "goroutine 1 [running]:", "panic({0x4, 0x5})",
+                      "\t/go/panic.go:8 +0x1", "main.(*Log).Cut(0xc0)", "\t/log.go:7 +0x2"}),
+      ElementsAre("main.(*Log).Cut"));
+  EXPECT_THAT(
+      FramesOfReport({"Traceback (most recent call last):", R"(  File "s.py", line 9, in <module>)",
+                      R"(  File "s.py", line 5, in serve)", R"(  File "s.py", line 2, in cut)",
+                      "KeyError: 1"}),
+      ElementsAre("cut", "serve"));
+  EXPECT_THAT(
+      FramesOfReport({"    #0 0x4f in __asan_memcpy a.cc", "    #1 0x5f in Cut(int) l.cc:7"}),
+      ElementsAre("Cut"));
+  EXPECT_THAT(FramesOfReport({"Exception in thread", "\tat org.Log.cut(Log.java:7)"}),
+              ElementsAre("org.Log.cut"));
+  EXPECT_THAT(FramesOfReport({"   0: rust_begin_unwind", "   1: store::log::cut"}),
+              ElementsAre("store::log::cut"));
+}
+
+TEST(SearchFindings, CrashesWithOneMessageDifferByTheirFrames) {
+  const auto in = [](const char* function) {
+    SeenAnomaly seen = OfKind("crashed", "panic: impossible");
+    seen.needs = {{"frames", {function}}};
+    return seen;
+  };
+  const Night night = SearchThatSaw({{in("cut"), in("join")}, {in("cut")}});
+  EXPECT_THAT(FindingsOf(night), ElementsAre("crashed 2", "crashed 1"));
+  EXPECT_EQ(FindingId(night.runs[0], in("join")), "crashed-panic-impossible-at-join");
 }
 
 TEST(SearchFindings, ASilentCrashThatIsAKnownBugDoesNotTakeTheIdOfAnotherCrash) {

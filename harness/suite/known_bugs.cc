@@ -20,7 +20,7 @@ namespace {
 /// A row of the gallery with the same name has the title, the link and the versions.
 KnownBug ReadKnownBug(const JsonReader& in, const std::vector<SuiteTest>& gallery) {
   in.RequireKeys({"id", "targets", "title", "link", "anomaly", "options", "unless", "message",
-                  "affected", "skip"},
+                  "affected", "skip", "faults", "requests", "spreads"},
                  {"id", "anomaly"});
   const auto row = std::ranges::find(gallery, in.Text("id"), &SuiteTest::name);
   const Json about = row != gallery.end() ? row->about : Json();
@@ -31,7 +31,10 @@ KnownBug ReadKnownBug(const JsonReader& in, const std::vector<SuiteTest>& galler
                   in.Texts("unless"),
                   in.Text("message"),
                   row != gallery.end() ? row->expectation.versions : AffectedVersions(),
-                  in.Texts("skip")};
+                  in.Texts("skip"),
+                  in.Texts("faults"),
+                  in.Texts("requests"),
+                  in.Flag("spreads")};
   if (in.Find("affected") != nullptr) bug.versions.ranges = in.Texts("affected");
   for (const std::string& range : bug.versions.ranges) InVersionRange("1", range);
   if (bug.about.title.empty() || bug.about.link.empty())
@@ -47,12 +50,39 @@ bool HasAlternative(const std::string& text, const std::string& alternatives) {
   return alternatives.empty();
 }
 
+/// Each name is followed by a space, so that a signature can name a whole one.
+std::string NamesNeeded(const SeenAnomaly& seen, const char* list) {
+  std::string text;
+  for (const Json& name : ListAt(seen.needs, list)) {
+    if (name.is_string()) text += name.get<std::string>() + " ";
+  }
+  return text;
+}
+
+/// The runs of older releases do not say what an anomaly needed, but only what was asked for.
+bool HasNeedsOf(const KnownBug& bug, const std::string& options, const NightRun& run,
+                const SeenAnomaly& seen) {
+  const bool older = seen.needs.is_null();
+  const std::string faults = older ? options : NamesNeeded(seen, "faults");
+  std::string requests = NamesNeeded(seen, "requests");
+  for (const SeenAnomaly& other : run.first.anomalies) {
+    if (bug.spreads) requests += NamesNeeded(other, "requests");
+  }
+  const auto preceded = [&faults](const std::string& text) {
+    return text == "*" ? !faults.empty() : HasAlternative(faults, text);
+  };
+  const auto sent = [&](const std::string& text) {
+    return older || HasAlternative(requests, text);
+  };
+  return std::ranges::all_of(bug.faults, preceded) && std::ranges::all_of(bug.requests, sent);
+}
+
 bool ShowsBug(const KnownBug& bug, const std::string& options, const NightRun& run,
               const SeenAnomaly& seen) {
   const auto given = [&options](const std::string& text) { return HasAlternative(options, text); };
   const auto names_it = [&](const std::string& pattern) {
     return NamesAnomaly(pattern, seen.name) || NamesAnomaly(pattern, seen.kind) ||
-           NamesAnomaly(pattern, kIdMark + PlainFindingId(run, seen));
+           NamesAnomaly(pattern, kIdMark + BroadId(run, seen));
   };
   const std::string message =
       seen.log_line.empty() ? seen.sentence + "\n" + seen.explanation : seen.log_line;
@@ -61,7 +91,7 @@ bool ShowsBug(const KnownBug& bug, const std::string& options, const NightRun& r
                        (seen.explanation.empty() && seen.bug.id == bug.about.id);
   return std::ranges::any_of(bug.anomalies, names_it) && std::ranges::all_of(bug.options, given) &&
          std::ranges::none_of(bug.unless, given) && says_it &&
-         IsAffected(bug.versions, run.first.store_version);
+         HasNeedsOf(bug, options, run, seen) && IsAffected(bug.versions, run.first.store_version);
 }
 
 }  // namespace

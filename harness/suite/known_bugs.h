@@ -20,6 +20,9 @@ struct KnownBug {
   std::string message;                 // is in that of a crashed server, or else of the anomaly
   AffectedVersions versions;
   std::vector<std::string> skip;  // no sign: what --skip-requests needs to get past the bug
+  std::vector<std::string> faults = {};    // each has preceded the anomaly; "*": any fault
+  std::vector<std::string> requests = {};  // each was sent to every affected scope
+  bool spreads = false;  // to innocent scopes, so any anomaly of the run may show the requests
 };
 
 /// Those of one target, from all folders in `targets`. Throws UsageError if a file is wrong.

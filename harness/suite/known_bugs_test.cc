@@ -3,6 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include <iostream>
+
 #include "harness/base/random.h"
 #include "harness/base/temporary_directory_test.h"
 #include "harness/suite/classify.h"
@@ -55,11 +57,82 @@ TEST_F(FindingIds, OneIdAcceptsABugUnderItsNextName) {
 }
 
 TEST_F(FindingIds, ACrashHasTheIdOfItsMessageAndSoHasItsAftermath) {
-  Search({{Seen("did-not-recover"), Seen("crashed"), Seen("crashed", "panic: 7 is too large")}});
+  Search({{Seen("did-not-recover"), Seen("crashed", "panic: 7 is too large")}});
   EXPECT_THAT(Left(), testing::ElementsAre(testing::ElementsAre("id:crashed-panic-is-too-large")));
   EXPECT_THAT(NightText(DigestNight(night_)),
               testing::HasSubstr("To accept it: --known id:crashed-panic-is-too-large\n"));
   EXPECT_THAT(Left({"crashed@too large", "did-not-recover"}), testing::IsEmpty());
+}
+
+TEST_F(FindingIds, ASilentCrashNeverTakesTheIdOfAnotherCrash) {
+  SeenAnomaly silent = Seen("crashed");
+  silent.needs = {{"ending", "SIGSEGV"}};
+  Search({{silent, Seen("crashed", "panic: 7 is too large")}});
+  for (const char* known : {"id:crashed-panic-is-too-large", "crashed@too large"}) {
+    EXPECT_THAT(Left({known}), testing::ElementsAre(testing::ElementsAre("id:crashed-sigsegv")));
+  }
+}
+
+TEST_F(FindingIds, ABroadIdStillAcceptsItsFamilyAndTheSummaryCountsWhatItHides) {
+  SeenAnomaly stale = Seen("stale read"), twice = Seen("duplicate");
+  stale.needs = twice.needs = {{"faults", {"pause"}}, {"near", {"pause"}}};
+  Search({{stale}, {twice}});
+  EXPECT_THAT(Left({"id:stale-read-after-pause"}),
+              testing::ElementsAre(testing::ElementsAre("id:duplicate-after-pause")));
+  EXPECT_THAT(Left({"id:wrong-answers"}), testing::IsEmpty());
+  EXPECT_THAT(NightText(DigestNight(night_)),
+              testing::HasSubstr("accepted 2 different anomalies: duplicate, stale-read."));
+}
+
+/// The file has the anomalies of two failed runs of each seeded bug, with different seeds.
+TEST_F(FindingIds, TheIdOfASeededBugAcceptsItsNextRunAndHardlyAnyOtherBug) {
+  std::ifstream file(std::filesystem::path(__FILE__).parent_path() / "seeded_findings.jsonl");
+  std::map<std::string, std::vector<std::vector<SeenAnomaly>>> bugs;
+  for (std::string line; std::getline(file, line);) {
+    const Json run = ParseJson(line);
+    std::vector<SeenAnomaly>& seen = bugs[run["bug"]].emplace_back();
+    for (const Json& one : run["anomalies"]) {
+      seen.push_back({.name = one["name"], .kind = one["kind"], .sentence = ""});
+      seen.back().needs = one["needs"];
+    }
+  }
+  ASSERT_EQ(bugs.size(), 28U);
+  size_t accepted = 0;
+  std::string hidden;
+  for (const auto& [first, runs] : bugs) {
+    Search({runs[0]});
+    std::vector<std::string> ids;
+    for (const auto& finding : Left()) ids.insert(ids.end(), finding.begin(), finding.end());
+    const auto accepts = [&](const std::vector<SeenAnomaly>& run) {
+      Search({run});
+      return Left(ids).empty();
+    };
+    accepted += accepts(runs[1]);
+    for (const auto& [second, others] : bugs) {
+      if (second == first || std::ranges::none_of(others, accepts)) continue;
+      hidden.append(first).append(" hides ").append(second).append("\n");
+    }
+  }
+  std::cout << accepted << " ids accept their own second run\n" << hidden;
+  EXPECT_GE(accepted, 20U);
+  EXPECT_LT(std::ranges::count(hidden, '\n'), 28 * 27 / 20);
+}
+
+TEST(KnownBugs, ASignatureMatchesWhatHappenedAndNotWhatWasAskedFor) {
+  const auto bug_of = [](const char* target, const char* kind, const char* needs) {
+    NightRun run;
+    run.first.anomalies = {{kind, kind, R"(n2 differs in "key/api001:a".)"}};
+    run.first.anomalies[0].needs = ParseJson(needs);
+    RecogniseBugs(ReadKnownBugs(ShippedTargets(), target), "--nemesis pause", &run);
+    return run.first.anomalies[0].bug.id;
+  };
+  EXPECT_EQ(bug_of("etcd", "stale read", R"({"faults": ["partition"]})"), "");
+  EXPECT_EQ(bug_of("etcd", "stale read", R"({"faults": ["pause:leader"]})"),
+            "etcd-stale-linearizable-read");
+  EXPECT_EQ(bug_of("redis-sentinel", "diverged in key", R"({"requests": ["set"]})"), "");
+  EXPECT_EQ(
+      bug_of("redis-sentinel", "diverged in key", R"({"requests": ["bitfield.overflow-block"]})"),
+      "redis-bitfield-overflow");
 }
 
 SeenAnomaly OfSql(const char* name, const char* kind) {

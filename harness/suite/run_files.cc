@@ -5,11 +5,12 @@
 #include <zlib.h>
 
 #include <fstream>
-#include <set>
+#include <map>
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
 #include "harness/history/verdict.h"
+#include "harness/run/nodes/crash_words.h"
 #include "harness/run/record/older_runs.h"
 #include "harness/suite/results/findings.h"
 #include "reports/facts.h"
@@ -45,7 +46,7 @@ void ReadChecker(const Json& checker, RunAttempt* attempt) {
     }
   }
   if (verdict != "invalid") return;
-  std::set<std::tuple<std::string, std::string, std::string>> seen;
+  std::map<std::vector<std::string>, size_t> seen;  // the place of each
   const Json complete = CompleteOlderResult(checker);
   for (const Json& anomaly : ListAt(complete, "anomalies")) {
     const std::string text = TextAt(anomaly, "explanation");
@@ -53,8 +54,15 @@ void ReadChecker(const Json& checker, RunAttempt* attempt) {
                        TextAt(anomaly, "log-line")};
     one.explanation = Shorten(text, 20'000);
     one.features = NeededFeaturesAt(At(anomaly, "detail"), one.kind);
-    if (seen.emplace(one.name, one.kind, LogTemplate(one.log_line)).second)
-      attempt->anomalies.push_back(std::move(one));
+    one.needs = At(At(anomaly, "detail"), "needs");
+    const std::vector<std::string> key = {one.name, one.kind, LogTemplate(one.log_line),
+                                          DumpJson(At(one.needs, "frames")),
+                                          TextAt(one.needs, "ending")};
+    const auto [place, fresh] = seen.try_emplace(key, attempt->anomalies.size());
+    if (fresh) attempt->anomalies.push_back(one);
+    // The earliest one shows best how little the bug needs.
+    Json& needs = attempt->anomalies[place->second].needs;
+    if (ListAt(one.needs, "faults").size() < ListAt(needs, "faults").size()) needs = one.needs;
   }
   if (seen.empty()) attempt->anomalies.push_back({name, name, reason});
 }

@@ -96,6 +96,10 @@ std::string NightJson(const NightDigest& digest) {
       if (const PublishedBug* bug = group.Bug(test)) findings.back()["link"] = bug->link;
     }
   }
+  for (const RunGroup& group : digest.groups) {
+    if (group.status != RunStatus::kKnown) continue;
+    json["accepted"][group.ticket] = AcceptedBy(group.ticket, digest.night->runs);
+  }
   Json& runs = json["runs"] = Json::array();
   for (const TestDigest& test : digest.tests) {
     for (const NightRun* run : test.runs) {

@@ -120,14 +120,16 @@ std::string LinkIfAddress(const std::string& text) {
 
 std::string AdviceHtml(const Night& night, const RunGroup& group, const TestDigest& test) {
   const std::vector<std::string> ids = group.KnownIds(test);
-  if (ids.empty()) return "";
+  std::string covers = group.Covers(night, test);
+  if (!covers.empty()) covers = "<p class=\"quiet\">" + WithCode(covers) + "</p>";
+  if (ids.empty()) return covers;
   std::string html;
   if (const PublishedBug* bug = group.Bug(test)) {
     html = "<p>It looks like a known bug: " + Escape(bug->title) + ". " + LinkIfAddress(bug->link) +
            "</p>";
   }
   return html + "<p class=\"quiet\">To accept it: <code>" +
-         Escape(KnownText(night, *test.test, ids)) + "</code></p>";
+         Escape(KnownText(night, *test.test, ids)) + "</code></p>" + covers;
 }
 
 std::string FailingTests(const Night& night, const RunGroup& group,

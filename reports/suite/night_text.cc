@@ -53,12 +53,14 @@ std::string OtherKindsLine(const RunGroup& group) {
 std::string AdviceLines(const NightDigest& digest, const RunGroup& group, const TestDigest& test,
                         const std::string& before, std::string (*escape)(const std::string&)) {
   const std::vector<std::string> ids = group.KnownIds(test);
-  if (ids.empty()) return "";
+  std::string covers = group.Covers(*digest.night, test);
+  if (!covers.empty()) covers = before + escape(covers) + "\n";
+  if (ids.empty()) return covers;
   std::string text;
   if (const PublishedBug* bug = group.Bug(test))
     text = before + escape("It looks like a known bug: " + bug->title + ". " + bug->link) + "\n";
   return text + before + escape("To accept it: " + KnownText(*digest.night, *test.test, ids)) +
-         "\n";
+         "\n" + covers;
 }
 
 /// One text for all findings of a search, also for those that the output leaves out.

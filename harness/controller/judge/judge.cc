@@ -17,6 +17,7 @@
 #include "harness/controller/guess/doubt_guess.h"
 #include "harness/controller/guess/guess_model.h"
 #include "harness/controller/guess/read_independent.h"
+#include "harness/controller/judge/needs.h"
 #include "harness/controller/judge/run_checks.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/history/columns/spill.h"
@@ -285,6 +286,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
   }
   AddChecksOfRun(run, judges, &judgement);
   if (run.test) {
+    AddNeeds(run, &judgement.results);
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);
   }

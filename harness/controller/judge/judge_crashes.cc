@@ -15,7 +15,8 @@
 namespace cleave {
 namespace {
 
-constexpr size_t kMostCrashesShown = 10;
+/// The same crash on further nodes, and different crashes.
+constexpr size_t kMostCrashesShown = 10, kMostDistinctCrashes = 50;
 constexpr char kAfterOurEintr[] = " by an EINTR from a system call that Cleave held";
 
 std::string HowItEnded(const Json& exit) {
@@ -57,6 +58,43 @@ Anomaly CrashAnomaly(const History& history, const FaultEvent& event, const Json
   anomaly.detail["event"] = event.position;
   return anomaly;
 }
+
+/// Lists each distinct crash, so that a ticket for one hides no other.
+class ShownCrashes {
+ public:
+  void Add(const History& history, const FaultEvent& event, const Json& exit,
+           std::vector<Anomaly>* anomalies) {
+    const std::string node = TextAt(exit, "node"), log = TextAt(exit, "log");
+    Identity own = {log.empty() ? "" : MessageOfExit(exit, log), FramesOfExit(exit)};
+    // The exit that follows a failure in the log is the same crash.
+    if (const auto failure = failures_.extract(node); failure && !exit.contains("failure")) {
+      own = failure.mapped();
+    }
+    if (exit.contains("failure")) failures_[node] = own;
+    const Json& signal = At(exit, "signal");
+    Json needs = {{"frames", own.frames}};
+    if (own.line.empty() && own.frames.empty()) {
+      needs["ending"] = signal.is_number_integer() ? NameOfSignal(signal.get<int>())
+                                                   : "exit " + DumpJson(At(exit, "code"));
+    }
+    const std::string key = LogTemplate(own.line) + DumpJson(needs);
+    const bool distinct = distinct_.insert(key).second && distinct_.size() <= kMostDistinctCrashes;
+    const bool new_here = on_nodes_.insert(node + HowItEnded(exit) + key).second;
+    if (!distinct && !(new_here && anomalies->size() < kMostCrashesShown)) return;
+    Anomaly& anomaly = anomalies->emplace_back(CrashAnomaly(history, event, exit));
+    anomaly.log_line = own.line;
+    anomaly.detail["needs"] = std::move(needs);
+  }
+
+ private:
+  struct Identity {
+    std::string line;
+    std::vector<std::string> frames;
+  };
+
+  std::map<std::string, Identity> failures_;  // by node
+  std::set<std::string> distinct_, on_nodes_;
+};
 
 std::string WithTimes(const std::map<std::string, uint64_t>& counts) {
   std::vector<std::string> texts;
@@ -126,8 +164,7 @@ std::optional<CheckResult> JudgeCrashes(const History& history) {
   CheckResult result;
   result.checker = "crashes";
   std::map<std::string, uint64_t> crashed, killed, starved, explained;
-  std::set<std::pair<std::string, std::string>> shown;
-  bool logged = false;
+  ShownCrashes shown;
   for (const FaultEvent& event : history.faults()) {
     if (history.FunctionName(event.function) != "server-exit") continue;
     const Json exit = history.values().ToJson(event.value);
@@ -139,17 +176,8 @@ std::optional<CheckResult> JudgeCrashes(const History& history) {
     if (cause == "outside") ++killed[node];
     if (cause != "crash") continue;
     ++result.anomaly_count;
-    const std::string ending = node + " " + HowItEnded(exit);
-    ++crashed[ending];
-    // Another message may be another bug, which a ticket for the first must not hide.
-    const bool first =
-        shown.emplace(ending, LogTemplate(MessageOfExit(exit, TextAt(exit, "log")))).second;
-    if (!first || shown.size() > kMostCrashesShown) continue;
-    Anomaly& anomaly = result.anomalies.emplace_back(CrashAnomaly(history, event, exit));
-    // The exit that follows a failure in the log has only the last word of a shutdown.
-    const std::string log = TextAt(exit, "log");
-    if (!log.empty()) anomaly.log_line = MessageOfExit(logged ? Json() : exit, log);
-    logged = logged || exit.contains("failure");
+    ++crashed[node + " " + HowItEnded(exit)];
+    shown.Add(history, event, exit, &result.anomalies);
   }
   if (!crashed.empty()) {
     result.verdict = Verdict::kInvalid;

@@ -29,9 +29,11 @@ std::string RecoveredWords(const Recovery& recovery) {
   return text + (unchecked.empty() ? "" : "; not checked: " + Join(unchecked, ", and "));
 }
 
-/// `failed`: the run itself has.
-CheckResult ResultOfRecovery(const Recovery& recovery, bool failed) {
+}  // namespace
+
+CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
   CheckResult result;
+  result.checker = "recovery";
   const std::string time = Duration(recovery.waited);
   const std::string& keys = recovery.unreadable.empty() ? recovery.unwritable : recovery.unreadable;
   if (recovery.missing.empty() && keys.empty()) {
@@ -75,16 +77,14 @@ CheckResult ResultOfRecovery(const Recovery& recovery, bool failed) {
   return result;
 }
 
-}  // namespace
-
-std::optional<CheckResult> JudgeRecovery(const RunFacts& facts) {
+std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts) {
   Recovery recovery = facts.test.recovery;
   if (recovery.waited < 0 && recovery.untested.empty()) return {};
   if (facts.run.workload && facts.run.workload->HasRequests()) {
     recovery.unwritable = RefusedAfterFaults(facts.run.history);
     if (!recovery.unwritable.empty()) recovery.waited = facts.test.options.recovery_time;
   }
-  CheckResult result = ResultOfRecovery(recovery, !facts.test.error.empty());
+  CheckResult result = JudgeRecovery(recovery, !facts.test.error.empty());
   ExplainMissingNodes(facts.run.history, &result);
   return result;
 }

@@ -6,8 +6,11 @@
 namespace cleave {
 
 /// Invalid if a node did not serve again in time. Unknown if something else than the store may have
-/// kept it from that: a fault that could not be healed, or a failure of the run itself.
-std::optional<CheckResult> JudgeRecovery(const RunFacts& facts);
+/// kept it from that: a fault that could not be healed, or the run itself `failed`.
+CheckResult JudgeRecovery(const Recovery& recovery, bool failed);
+
+/// The same as a row of the table, with the reason why each node is missing.
+std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts);
 std::string HeadlineOfRecovery(const CheckResult& result);
 
 }  // namespace cleave

@@ -32,7 +32,7 @@ std::string NameOfFirstAnomaly(const CheckResult& result) {
 
 constexpr RunCheck kRunChecks[] = {
     {"online", CompareWithOnline},
-    {"recovery", JudgeRecovery, HeadlineOfRecovery},
+    {"recovery", JudgeRecoveryOfRun, HeadlineOfRecovery},
     {"environment", JudgeEnvironment},
     {"interrupted", JudgeInterruption},
     {.name = "whole-values", .judge = JudgeTornValues, .leads = true},

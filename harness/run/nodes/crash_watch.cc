@@ -12,6 +12,7 @@
 #include "harness/run/faults/call_traps.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/crash_evidence.h"
+#include "harness/run/nodes/crash_words.h"
 #include "harness/run/nodes/disk_room.h"
 #include "harness/run/nodes/last_words.h"
 #include "harness/run/spawn.h"
@@ -295,6 +296,12 @@ void CrashWatch::Record(const Node& node, const char* cause, const std::string& 
   const Life& life = lives_.at(&node);
   const auto age = std::chrono::steady_clock::now() - life.began;
   AddCrashEvidence(node.log_directory(), life.backtraces, age, &event);
+  const fs::path log = node.log_directory() / event["file"].get<std::string>();
+  const bool logged = event.contains("failure") && life.read.contains(log);
+  const uint64_t begin = logged ? life.read.at(log) : life.log_begins;
+  for (const std::string& frame : FramesOfReport(ReportOfCrash(log, begin))) {
+    event["frames"].push_back(Redact(frame));
+  }
   if (ending == ExitKind::kMemoryError) event["memory-error"] = true;
   if (nemesis_ != nullptr) event["active"] = nemesis_->Active();
   record_(std::move(event));

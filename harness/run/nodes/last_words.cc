@@ -15,9 +15,10 @@ constexpr uint64_t kLongestDump = 2 << 20;
 
 /// Only a program that is ending prints these.
 constexpr std::string_view kSignsOfCause[] = {
-    "panic: ",          "panicked at",     "fatal error: ",    "Sanitizer: ",
-    "Assertion ",       "ASSERTION",       "_assert(",         "Exception in thread",
-    "terminate called", "Fatal assertion", "Invariant failure"};
+    "panic: ",           "panicked at",     "fatal error: ",     "Sanitizer: ",
+    "Assertion ",        "ASSERTION",       "_assert(",          "Exception in thread",
+    "terminate called",  "Fatal assertion", "Invariant failure", "Guru Meditation",
+    "crashed by signal", " got signal "};
 
 std::vector<std::string> LogLinesFrom(const std::filesystem::path& log, uint64_t from,
                                       size_t most) {
@@ -33,12 +34,18 @@ std::string QuoteLogLines(std::vector<std::string> lines) {
   return Join(lines, "\n");
 }
 
-/// The last line with a sign of a crash, or else the last one that is no frame of a stack.
-size_t PlaceOfCause(const std::vector<std::string>& lines) {
+/// The last line with a sign of a crash; behind the lines if there is none.
+size_t PlaceOfSign(const std::vector<std::string>& lines) {
   for (size_t i = lines.size(); i-- > 0;) {
     const auto in_line = [&](auto sign) { return lines[i].find(sign) != std::string::npos; };
     if (std::ranges::any_of(kSignsOfCause, in_line)) return i;
   }
+  return lines.size();
+}
+
+/// That line, or else the last one that is no frame of a stack.
+size_t PlaceOfCause(const std::vector<std::string>& lines) {
+  if (const size_t sign = PlaceOfSign(lines); sign < lines.size()) return sign;
   for (size_t i = lines.size(); i-- > 0;) {
     if (lines[i].find_first_not_of(" \t") == 0) return i;
   }
@@ -82,6 +89,18 @@ std::string QuoteLastWords(const std::filesystem::path& log, uint64_t begin) {
   const size_t last = std::min(lines.size(), kQuotedLines - quote.size());
   quote.insert(quote.end(), lines.end() - static_cast<ptrdiff_t>(last), lines.end());
   return QuoteLogLines(std::move(quote));
+}
+
+std::vector<std::string> ReportOfCrash(const std::filesystem::path& log, uint64_t begin) {
+  std::vector<std::string> lines = LastWords(log, begin, kLongestDump);
+  size_t first = PlaceOfSign(lines);
+  // A traceback is indented, and one line with the exception follows it.
+  for (size_t i = lines.empty() ? 0 : lines.size() - 1; i-- > 0;) {
+    if (lines[i].starts_with("Traceback (")) first = i;
+    if (!lines[i].starts_with(' ')) break;
+  }
+  lines.erase(lines.begin(), lines.begin() + static_cast<ptrdiff_t>(first));
+  return lines;
 }
 
 }  // namespace cleave

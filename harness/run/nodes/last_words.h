@@ -25,4 +25,8 @@ std::string QuoteLogFrom(const std::filesystem::path& log, uint64_t from);
 /// begins with that cause.
 std::string QuoteLastWords(const std::filesystem::path& log, uint64_t begin);
 
+/// The lines from the cause of a crash on, or from the traceback with which the log ends. None if
+/// the log has neither behind the offset `begin`.
+std::vector<std::string> ReportOfCrash(const std::filesystem::path& log, uint64_t begin);
+
 }  // namespace cleave

@@ -87,8 +87,9 @@ std::vector<RunGroup> GroupRuns(const std::vector<TestDigest>& tests) {
       if (status == RunStatus::kPassed || status == RunStatus::kMissed) continue;
       if (status == RunStatus::kVacuous || grouped.contains(run)) continue;
       // Crashes differ by their message, and one accepted id has many names.
-      const std::vector<std::string> ids = IdsOfFailures({run});
-      std::string cause = run->causes.at(0) + (ids.empty() ? "" : " " + ids[0]);
+      const std::vector<SearchFinding> found = FindingsOfSearch({run});
+      std::string cause = run->causes.at(0);
+      if (!found.empty()) cause += " " + StemOfFinding(*run, *found[0].sightings[0].anomaly);
       if (run->ticket.starts_with(std::string("--known ") + kIdMark)) cause.clear();
       const auto [place, fresh] = places.try_emplace({status, cause, run->ticket}, groups.size());
       if (fresh) groups.push_back({status, run->causes[0], run->ticket, {}, 0});
@@ -268,6 +269,25 @@ std::vector<std::string> RunGroup::KnownIds(const TestDigest& test) const {
   std::vector<std::string> ids = finding.runs.empty() ? IdsOfFailures(test.runs) : finding.ids;
   for (std::string& id : ids) id.insert(0, kIdMark);
   return ids;
+}
+
+std::string RunGroup::Covers(const Night& night, const TestDigest& test) const {
+  if (status == RunStatus::kKnown) {
+    const std::vector<std::string> stems = AcceptedBy(ticket, night.runs);
+    if (stems.size() < 2)
+      return stems.empty() ? "" : "This has accepted one anomaly: " + stems[0] + ".";
+    return "This has accepted " + Grouped(stems.size()) + " different anomalies: " + Join(stems) +
+           ".";
+  }
+  const std::vector<std::string> ids = KnownIds(test);
+  if (ids.empty()) return "";
+  const std::string others = ids.size() > 1 ? " The other ids cover the rest in the same way." : "";
+  for (const NightRun* run : test.runs) {
+    for (const SeenAnomaly& seen : run->first.anomalies) {
+      if (kIdMark + FindingId(*run, seen) == ids[0]) return CoverWords(*run, seen) + others;
+    }
+  }
+  return "";
 }
 
 const PublishedBug* RunGroup::Bug(const TestDigest& test) const {

@@ -40,6 +40,8 @@ struct RunGroup {
   /// The ids that accept the failures of one of its tests, with kIdMark; none unless it has failed
   /// with anomalies.
   std::vector<std::string> KnownIds(const TestDigest& test) const;
+  /// What the first of those ids covers, or what the group's ticket has accepted; "" if neither.
+  std::string Covers(const Night& night, const TestDigest& test) const;
   /// The bug that these failures look like; nullptr if there is none.
   const PublishedBug* Bug(const TestDigest& test) const;
   /// Whether the run was shrunk for this group's sake.

@@ -5,23 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/nodes/crash_words.h"
+#include "harness/suite/results/finding_ids.h"
 #include "harness/suite/results/night.h"
 
 namespace cleave {
 
-/// In --known and in a suite's "known", an id has this before it.
-inline constexpr char kIdMark[] = "id:";
-
-/// The id of the finding to which an anomaly of this run belongs: "lost-writes". It depends on that
-/// run alone, so it is the same every night.
-std::string FindingId(const NightRun& run, const SeenAnomaly& seen);
-/// The same, as if no bug had been published.
-std::string PlainFindingId(const NightRun& run, const SeenAnomaly& seen);
-/// All ids that accept the anomaly: its own, that within its workload, and those of each of its
-/// features of SQL.
-std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& seen);
-/// The ids of all that these runs have failed for.
+/// The ids of all that these runs have failed for, without those that an earlier one covers.
 std::vector<std::string> IdsOfFailures(const std::vector<const NightRun*>& runs);
 
 /// Whether a run that shows `seen` has repeated the failure `wanted`. A lost write is not repeated
@@ -47,6 +36,9 @@ struct SearchFinding {
 /// The findings of those runs that have failed with an anomaly, in the order of their appearance.
 /// Anomalies that have a ticket belong to none.
 std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& runs);
+
+/// The stems of the anomalies that this ticket has accepted in these runs.
+std::vector<std::string> AcceptedBy(const std::string& ticket, const std::vector<NightRun>& runs);
 
 /// Its sentence, and what the server said.
 std::string SentenceOf(const SeenAnomaly& anomaly);

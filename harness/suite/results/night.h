@@ -29,6 +29,7 @@ struct SeenAnomaly {
 
   std::vector<std::string> features = {};  // of SQL, that the anomaly needs
   std::string explanation = {};  // only for the signatures of known bugs; a night does not store it
+  Json needs = nullptr;          // see judge/needs.h; null for the runs of older releases
 };
 
 /// The "needed-features" of an anomaly in a night, or of its detail in results.json. Files of

@@ -1,0 +1,114 @@
+// See needs.h.
+#include "harness/controller/judge/needs.h"
+
+#include <algorithm>
+#include <fstream>
+#include <set>
+
+#include "harness/base/json_at.h"
+#include "harness/history/faults/fault_spans.h"
+#include "workloads/own/api/requests.h"
+#include "workloads/own/workload_file.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kMostNearFaults = 3;
+
+using NeedNames = std::set<std::string>;
+using RequestsByScope = std::map<std::string, NeedNames>;
+
+std::string NameWithShape(const FaultSpan& span) {
+  const std::string shape = TextAt(span.parameters, "shape");
+  return shape.empty() ? span.fault : span.fault + ":" + shape;
+}
+
+/// From the first event of the evidence to its last one. The audit sees only the end of the run,
+/// and the operations that it cites are mere hints.
+std::pair<Position, Position> TimeOfAnomaly(const History& history, const Anomaly& anomaly) {
+  if (anomaly.detail.contains("event") && anomaly.operations.empty()) {
+    const auto event = static_cast<Position>(CountAt(anomaly.detail, "event"));
+    return {event, event};
+  }
+  if (anomaly.operations.empty() || anomaly.detail.contains("paths")) return {0, kNever};
+  Position first = kNever, last = 0;
+  for (const uint32_t index : anomaly.operations) {
+    const Operation& op = history.operations()[index];
+    first = std::min(first, op.call);
+    last = std::max(last, op.ret == kNever ? op.call : op.ret);
+  }
+  return {first, last};
+}
+
+void AddFaultsNeeded(const History& history, const std::vector<FaultSpan>& spans,
+                     Anomaly* anomaly) {
+  const auto [first, last] = TimeOfAnomaly(history, *anomaly);
+  NeedNames before, near;
+  std::string latest;
+  size_t during = 0;
+  for (const FaultSpan& span : spans) {
+    if (span.asked.position >= last || span.refused || span.effective == false) continue;
+    latest = NameWithShape(span);
+    before.insert(latest);
+    if (span.last() > first && during++ < kMostNearFaults) near.insert(latest);
+  }
+  Json& needs = anomaly->detail["needs"];
+  needs["faults"] = before;
+  if (last == kNever && anomaly->name != "did-not-recover") {
+    if (before.size() <= kMostNearFaults) needs["near"] = before;
+    return;
+  }
+  if (!latest.empty() && (near.empty() || last == kNever)) near = {latest};
+  needs["near"] = near;
+}
+
+RequestsByScope RequestsOfRun(const RecordedRun& run) {
+  const std::filesystem::path beside = run.directory / kBesideHistory;
+  ApiRequests requests;
+  if (run.workload && run.workload->HasRequests()) {
+    requests = RequestsOfHistory(run.history);
+  } else if (std::ifstream(beside).peek() == '{') {
+    requests = RequestsOfHistory(ReadHistory(beside));
+  }
+  RequestsByScope scopes;
+  for (const ApiRequest& request : requests) {
+    NeedNames& names = scopes[request.scope];
+    if (request.kind != kBeginKind) names.insert(request.kind);
+    names.insert(request.optional.begin(), request.optional.end());
+  }
+  return scopes;
+}
+
+NeedNames RequestsNeeded(const RequestsByScope& scopes, const Anomaly& anomaly) {
+  const std::string paths = DumpJson(ListAt(anomaly.detail, "paths"));
+  NeedNames all;
+  std::optional<NeedNames> common;
+  for (const auto& [scope, names] : scopes) {
+    all.insert(names.begin(), names.end());
+    if (paths.find(scope) == std::string::npos) continue;
+    if (!common) common = names;
+    std::erase_if(*common, [&got = names](const std::string& name) { return !got.contains(name); });
+  }
+  return common.value_or(all);
+}
+
+}  // namespace
+
+void AddNeeds(const RecordedRun& run, std::vector<CheckResult>* results) {
+  const auto has_none = [](const CheckResult& result) { return result.anomalies.empty(); };
+  if (std::ranges::all_of(*results, has_none)) return;
+  const std::vector<FaultSpan> spans = FaultSpans(run.history);
+  const RequestsByScope scopes = RequestsOfRun(run);
+  for (CheckResult& result : *results) {
+    for (Anomaly& anomaly : result.anomalies) {
+      if (!anomaly.detail.is_null() && !anomaly.detail.is_object()) continue;
+      AddFaultsNeeded(run.history, spans, &anomaly);
+      // The requests beside a workload keep off the data that its model judges.
+      const bool of_model = !anomaly.operations.empty() && !anomaly.detail.contains("paths");
+      if (scopes.empty() || of_model) continue;
+      anomaly.detail["needs"]["requests"] = RequestsNeeded(scopes, anomaly);
+    }
+  }
+}
+
+}  // namespace cleave

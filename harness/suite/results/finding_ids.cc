@@ -1,0 +1,267 @@
+// See finding_ids.h. Two ids for one bug are a nuisance, but one id for two bugs hides a bug.
+#include "harness/suite/results/finding_ids.h"
+
+#include <algorithm>
+
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "harness/history/verdict.h"
+#include "harness/run/nodes/crash_words.h"
+
+namespace cleave {
+namespace {
+
+using IdWords = std::vector<std::string>;
+
+constexpr size_t kMostRequestsInId = 3;
+constexpr char kByRequests[] = "-by-", kAfterFaults[] = "-after-", kAndInId[] = "-and-";
+
+std::string WorkloadOfRun(const NightRun& run) {
+  const std::vector<std::string>& words = run.explored.words;
+  const auto option = std::ranges::find(words, "--workload");
+  return words.end() - option < 2 ? "" : option[1];
+}
+
+/// An anomaly of SQL names the features that it needs.
+struct SuspectFeatures {
+  explicit SuspectFeatures(const SeenAnomaly& seen) : names(seen.features) {
+    const std::string& name = seen.name;
+    const bool cycle =
+        name.starts_with('G') || name == "OTV" || name == "PMP" || name == "lost-update";
+    shape = cycle ? "cycle" : name;
+    std::ranges::sort(names);
+  }
+
+  std::string shape;  // all cycles have the same
+  std::vector<std::string> names;
+};
+
+/// Small letters, digits and hyphens, so that a shell needs no quotes.
+std::string AsId(const std::string& words) {
+  std::string id;
+  for (const unsigned char c : words) {
+    if (std::isalnum(c) != 0) id += static_cast<char>(std::tolower(c));
+    if (std::isalnum(c) == 0 && !id.empty() && id.back() != '-') id += '-';
+  }
+  if (id.ends_with('-')) id.pop_back();
+  return id;
+}
+
+/// The gravest first.
+constexpr const char* kFamilyIds[] = {"lost-writes", "wrong-answers", "isolation"};
+
+/// A place in kFamilyIds, or beyond it. A kind that does not prove a loss is only a wrong answer.
+size_t RankOfFamily(const SeenAnomaly& seen) {
+  const unsigned families =
+      SuspectFeatures(seen).names.empty() ? FamiliesOf(seen.name, seen.kind) : 0;
+  if (families == 0) return std::size(kFamilyIds);
+  return families == kLosesWrites ? 0 : families == kBreaksIsolation ? 2 : 1;
+}
+
+IdWords TextsAt(const Json& json, const char* key) {
+  IdWords texts;
+  for (const Json& text : ListAt(json, key)) {
+    if (text.is_string()) texts.push_back(text);
+  }
+  return texts;
+}
+
+/// The shapes of cycles, from the one that the weakest level forbids.
+constexpr std::string_view kCycleNames[] = {
+    "G0", "G1c", "lost-update", "G-cursor", "fractured-read", "G-single", "G-nonadjacent", "G2"};
+
+/// A place in kCycleNames, or beyond it.
+size_t RankOfCycle(const SeenAnomaly& seen) {
+  const auto begins = [&seen](std::string_view name) { return seen.name.starts_with(name); };
+  if (!seen.features.empty()) return std::size(kCycleNames);
+  return std::ranges::find_if(kCycleNames, begins) - std::begin(kCycleNames);
+}
+bool IsCycleOfRun(const SeenAnomaly& seen) { return RankOfCycle(seen) < std::size(kCycleNames); }
+
+/// Whether `seen` is what one must expect of a store that shows `cause`.
+bool FollowsFrom(const SeenAnomaly& seen, const SeenAnomaly& cause) {
+  if (seen.name == kNoRecoveryAnomaly) return cause.name == kCrashAnomaly;
+  if (RankOfFamily(cause) == std::size(kFamilyIds)) return false;
+  if (IsCycleOfRun(seen)) return !IsCycleOfRun(cause) || RankOfCycle(cause) < RankOfCycle(seen);
+  const bool lost = cause.kind == "lost write" || cause.kind == "lost-append";
+  if (seen.kind == "stale read" || seen.kind == "non-linearizable") return lost;
+  // Beside a checker's anomaly, the audit gives its differences no kind of their own.
+  const bool differs =
+      seen.kind == "diverged" || seen.kind == "changed-by-restart" || seen.kind == "stuck-replica";
+  return differs && &cause < &seen && cause.kind != seen.kind && !IsCycleOfRun(cause);
+}
+
+/// The anomaly of the run that gives this one its id. A crash speaks only for itself.
+const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen) {
+  const std::vector<SeenAnomaly>& all = run.first.anomalies;
+  const auto same = [&seen](const SeenAnomaly& other) {
+    return other.kind == seen.kind && other.name == seen.name && other.log_line == seen.log_line &&
+           other.needs == seen.needs;
+  };
+  auto speaker = std::ranges::find_if(all, same);
+  if (speaker == all.end() || !seen.bug.id.empty()) return seen;
+  for (size_t step = 0; step < all.size() && speaker->bug.id.empty(); ++step) {
+    const auto causes = [&speaker](const SeenAnomaly& other) {
+      return FollowsFrom(*speaker, other);
+    };
+    auto cause = std::ranges::find_if(all, causes);
+    if (cause == all.end()) break;
+    // A message says best why a node stays down.
+    const auto explains = [&](const SeenAnomaly& other) {
+      return causes(other) && !other.log_line.empty();
+    };
+    if (const auto better = std::ranges::find_if(all, explains); better != all.end())
+      cause = better;
+    speaker = cause;
+  }
+  return *speaker;
+}
+
+/// What the last request of the shrunk list has used.
+IdWords ShrunkRequests(const NightRun& run, const SeenAnomaly& speaker) {
+  const Json& shrunk = run.explored.shrunk;
+  const IdWords names = TextsAt(shrunk, "to-skip"), got = TextsAt(speaker.needs, "requests");
+  const auto was_sent = [&got](const std::string& name) {
+    return std::ranges::count(got, name) > 0;
+  };
+  const bool fits =
+      TextAt(shrunk, "anomaly") == speaker.kind && std::ranges::all_of(names, was_sent);
+  return fits ? names : IdWords();
+}
+
+/// The parts of a narrow id.
+struct FindingName {
+  FindingName(const NightRun& run, const SeenAnomaly& seen) : speaker(SpeakerOf(run, seen)) {
+    const Json& needs = speaker.needs;
+    if (!speaker.bug.id.empty()) {
+      stem = speaker.bug.id;
+    } else if (needs.is_null() || !speaker.features.empty()) {
+      stem = BroadId(run, speaker);
+      narrow = !speaker.features.empty() || !speaker.log_line.empty();
+    } else if (speaker.name == kCrashAnomaly) {
+      const std::string frames = Join(TextsAt(needs, "frames"), " ");
+      stem = AsId(Join({kCrashAnomaly, LogTemplate(speaker.log_line), TextAt(needs, "ending"),
+                        frames.empty() ? "" : "at " + frames},
+                       " "));
+      narrow = !needs.contains("ending");
+    } else {
+      const bool cycle = IsCycleOfRun(speaker);
+      stem = AsId(cycle ? std::string(kCycleNames[RankOfCycle(speaker)])
+                        : speaker.kind + " " + LogTemplate(speaker.log_line));
+      faults = TextsAt(needs, "near");
+      requests = ShrunkRequests(run, speaker);
+      const IdWords got = TextsAt(needs, "requests");
+      if (requests.empty() && got.size() <= kMostRequestsInId) requests = got;
+      narrow = !faults.empty() || !requests.empty() || !speaker.log_line.empty();
+    }
+  }
+
+  const SeenAnomaly& speaker;
+  std::string stem;
+  IdWords requests, faults;
+  bool narrow = true;
+};
+
+std::string PartOfId(const char* mark, const IdWords& names) {
+  return names.empty() ? "" : mark + AsId(Join(names, " and "));
+}
+
+/// Takes "MARKa-and-b" from the beginning of `rest`, as far as these are among the names.
+void SkipNames(std::string_view mark, IdWords names, std::string_view* rest) {
+  for (std::string& name : names) name = AsId(name);
+  // The longest first, because one name may begin with another.
+  std::ranges::sort(names, std::greater(), &std::string::size);
+  for (; rest->starts_with(mark); mark = kAndInId) {
+    const std::string_view next = rest->substr(mark.size());
+    const auto name = std::ranges::find_if(names, [next](const std::string& one) {
+      const std::string_view behind = next.substr(std::min(one.size(), next.size()));
+      return next.starts_with(one) &&
+             (behind.empty() || behind.starts_with(kAndInId) || behind.starts_with(kAfterFaults));
+    });
+    if (name == names.end()) return;
+    *rest = next.substr(name->size());
+  }
+}
+
+/// What a user can do in place of accepting a broad id.
+std::string WayAround(const NightRun& run, const SeenAnomaly& speaker) {
+  if (speaker.needs.contains("requests")) {
+    return "`cleave shrink` finds the requests for --skip-requests, which hides nothing.";
+  }
+  const bool calm = ListAt(speaker.needs, "faults").empty();
+  const std::string workload = WorkloadOfRun(run);
+  const std::string what = !calm ? "FAULT" : workload.empty() ? "WORKLOAD" : workload;
+  return "In a search, --avoid " + what + " hides nothing.";
+}
+
+}  // namespace
+
+std::string BroadId(const NightRun& run, const SeenAnomaly& seen) {
+  if (const SuspectFeatures features(seen); !features.names.empty())
+    return AsId(features.shape + " with " + Join(features.names, " and "));
+  size_t rank = RankOfFamily(seen);
+  if (rank == std::size(kFamilyIds)) {
+    const SeenAnomaly& speaker = SpeakerOf(run, seen);
+    return AsId(speaker.kind + " " + LogTemplate(speaker.log_line));
+  }
+  // A lost write also makes reads stale, and transactions inconsistent.
+  for (const SeenAnomaly& other : run.first.anomalies) rank = std::min(rank, RankOfFamily(other));
+  return kFamilyIds[rank];
+}
+
+std::string FindingId(const NightRun& run, const SeenAnomaly& seen) {
+  const FindingName name(run, seen);
+  return name.stem + PartOfId(kByRequests, name.requests) + PartOfId(kAfterFaults, name.faults);
+}
+
+std::string StemOfFinding(const NightRun& run, const SeenAnomaly& seen) {
+  return FindingName(run, seen).stem;
+}
+
+std::string CoverWords(const NightRun& run, const SeenAnomaly& seen) {
+  const FindingName name(run, seen);
+  const SeenAnomaly& speaker = name.speaker;
+  if (!speaker.bug.id.empty())
+    return "It covers the failures that match the signature of this bug.";
+  std::string text = "every \"" + (IsCycleOfRun(speaker) ? name.stem : speaker.kind) + "\"";
+  if (!speaker.features.empty()) text = "every such anomaly that uses " + Join(speaker.features);
+  if (speaker.name == kCrashAnomaly) {
+    const IdWords frames = TextsAt(speaker.needs, "frames");
+    text = frames.empty() ? "every crash" : "every crash in " + frames.front();
+    if (!name.narrow) text += " that leaves neither a message nor a backtrace";
+  } else if (speaker.needs.is_null() && RankOfFamily(speaker) < std::size(kFamilyIds)) {
+    text = "a whole family of anomalies";
+  }
+  if (!speaker.log_line.empty()) text += " with this message";
+  if (!name.requests.empty()) text += " in a scope that got " + Join(name.requests, " and ");
+  if (!name.faults.empty()) text += " that follows " + Join(name.faults, " and ");
+  if (name.narrow) return "It covers " + text + ".";
+  return "No narrower id exists: it covers " + text + ". " + WayAround(run, speaker);
+}
+
+bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnomaly& seen) {
+  const FindingName name(run, seen);
+  if (!id.starts_with(name.stem)) return false;
+  std::string_view rest = std::string_view(id).substr(name.stem.size());
+  IdWords faults = TextsAt(name.speaker.needs, "faults");
+  // A fault without its shape stands for every shape.
+  for (const std::string& fault : IdWords(faults))
+    faults.push_back(fault.substr(0, fault.find(':')));
+  SkipNames(kByRequests, TextsAt(name.speaker.needs, "requests"), &rest);
+  SkipNames(kAfterFaults, faults, &rest);
+  return rest.empty();
+}
+
+std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& seen) {
+  const std::string& published = SpeakerOf(run, seen).bug.id;
+  const std::string broad = published.empty() ? BroadId(run, seen) : published;
+  std::vector<std::string> ids = {broad, broad + "-in-" + AsId(WorkloadOfRun(run)),
+                                  FindingId(run, seen)};
+  if (!seen.bug.id.empty()) return ids;
+  const SuspectFeatures features(seen);
+  for (const std::string& name : features.names)
+    ids.push_back(AsId(features.shape + " with " + name));
+  return ids;
+}
+
+}  // namespace cleave

@@ -1,0 +1,32 @@
+// The ids by which a user accepts a finding. A narrow id names the anomaly and what it needed, such
+// as "stale-read-after-partition-leader". The broad ids of older releases name a whole family.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/suite/results/night.h"
+
+namespace cleave {
+
+/// In --known and in a suite's "known", an id has this before it.
+inline constexpr char kIdMark[] = "id:";
+
+inline constexpr char kCrashAnomaly[] = "crashed", kNoRecoveryAnomaly[] = "did-not-recover";
+
+/// The narrowest id that accepts this anomaly. It depends on that run alone.
+std::string FindingId(const NightRun& run, const SeenAnomaly& seen);
+/// The same without the requests and faults.
+std::string StemOfFinding(const NightRun& run, const SeenAnomaly& seen);
+/// One or two sentences on what FindingId accepts.
+std::string CoverWords(const NightRun& run, const SeenAnomaly& seen);
+
+/// Whether a narrow id accepts the anomaly: it has its stem, and all that the id says it needs.
+bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnomaly& seen);
+/// The ids that accept the anomaly and may be given with wildcards: its own, that of its family,
+/// the same within its workload, and those of each of its features of SQL.
+std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& seen);
+/// The id of its family, as if no bug had been published: "lost-writes".
+std::string BroadId(const NightRun& run, const SeenAnomaly& seen);
+
+}  // namespace cleave
