@@ -87,10 +87,7 @@ void AwaitFirstWrite(TestSetup* setup) {
   const auto first = std::make_shared<FirstWrite>(setup->options.recovery_time);
   setup->nemesis_generator =
       OnlyWhile([first] { return first->FaultsMayBegin(); }, setup->nemesis_generator);
-  setup->observe = [first, before = setup->observe](const Event& event) {
-    first->Take(event);
-    if (before) before(event);
-  };
+  setup->parts.push_back(ListeningPart(first));
 }
 
 /// Whether a server has ended by itself. Only the healing of another fault starts it again.
@@ -214,9 +211,9 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   if (online) setup.online = JudgeOnline(*online, plan.options.value_size > 0);
   ServiceGate gate(FaultsByName(plan.options), plan.options.recovery_time);
   if (!plan.schedule.faults.empty()) {
-    setup.observe = [&cues](const Event& event) { cues.Take(event); };
+    setup.parts.push_back(ListeningPart(&cues));
   } else if (setup.nemesis_generator != nullptr) {
-    setup.observe = [&gate](const Event& event) { gate.Take(event); };
+    setup.parts.push_back(ListeningPart(&gate));
     setup.nemesis_generator = OnlyWhile([&] { return gate.Open() || WaitsInVain(store, nemesis); },
                                         setup.nemesis_generator);
   }
@@ -234,16 +231,15 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
     directory.WriteFile(kRequestedSchedule, ToText(plan.schedule));
   const std::jthread log_times = WatchLogTimes(directory.path());
   const std::shared_ptr<Overtime> overtime = SetUpOvertime(plan, nemesis, &setup);
-  const auto scene = SetUpScene(io, plan, &nemesis.context(), &setup);
+  SetUpScene(io, plan, &nemesis.context(), &setup);
   const std::unique_ptr<LeaderWatch> leaders = SetUpLeaderWatch(io.get_executor(), &cues, &setup);
   const std::jthread resources = WatchResources(directory.path());
   TestOutcome outcome = RunToEnd(io, setup);
   if (overtime && !overtime->Words().empty() && !plan.brief)
     std::cerr << "cleave: note: " << overtime->Words() << "\n";
-  if (setup.client_warnings && outcome.error_cause != kWorkloadFailed) {
-    for (const std::string& warning : setup.client_warnings()) {
-      outcome.warnings.push_back(Redact(warning));
-    }
+  for (const auto& part : PartsOf(setup)) {
+    if (outcome.error_cause == kWorkloadFailed) break;
+    for (const std::string& warning : part->Warnings()) outcome.warnings.push_back(Redact(warning));
   }
   const bool stopped = !outcome.violation.empty() && !plan.options.keep_going;
   if (!cues.Waiting().empty() && !stopped) outcome.warnings.push_back(cues.Waiting());

@@ -12,6 +12,7 @@
 #include "harness/run/live/failure_scene.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/run/record/test_record.h"
+#include "harness/run/run_part.h"
 #include "harness/run/runner.h"
 #include "harness/run/target.h"
 #include "harness/run/test_options.h"
@@ -19,7 +20,6 @@
 
 namespace cleave {
 
-class Audit;
 class SpareClients;
 
 /// What a test is made of. Everything that it refers to must outlive the test.
@@ -63,15 +63,19 @@ struct TestSetup {
   std::string excuse = {};  // why the store is not to blame if it does not recover
   /// Gives the machines back once the nodes are stopped, and adds warnings. May be empty.
   std::function<asio::awaitable<void>(std::vector<std::string>*)> release = nullptr;
-  std::shared_ptr<Audit> audit = nullptr;         // nullptr: there is none
-  std::shared_ptr<SpareClients> spare = nullptr;  // `observe` must give it the events
+  std::shared_ptr<SpareClients> spare = nullptr;  // a part must give it the events
   /// Is asked when the main phase would end. If it returns a generator for the nemesis, the clients
   /// go on until that is exhausted. May be empty.
   std::function<GeneratorPtr(int64_t now)> overtime = nullptr;
-  FailureScene* scene = nullptr;  // nullptr: the test never holds
+  FailureScene* scene = nullptr;  // one of `parts`; nullptr: the test never holds
   /// RunTest sets this. It records an event in the history that is no operation and no fault.
   std::function<void(const std::string& what, Json value)> mark = nullptr;
+  /// A feature adds a part here, and leaves the callbacks above to the caller.
+  RunParts parts = {};
 };
+
+/// `observe`, `before_clients`, `after_faults` and `client_warnings` as one part, and then `parts`.
+RunParts PartsOf(const TestSetup& setup);
 
 struct TestOutcome {
   /// Why the environment failed; "" when the test ran to its end. The events recorded until then

@@ -105,6 +105,16 @@ class Audit(Case):
         self.assertIn("INVALID: diverged", self.store(1, "heartbeat-diverged", DUMP))
         self.assertIn("On n3, this object is transient", self.store(1, "expires", DUMP))
 
+    def test_a_difference_is_held_and_saved_before_the_restart(self):
+        audit = DUMP | {"restart": "kill"}
+        said = self.store(1, "diverged", audit, *CALM, "--on-failure", "hold")
+        self.assertIn("holding at a violation: The data of n3 differs", said)
+        self.assertEqual(self.starts(), 1)
+        self.store(1, "diverged", audit)
+        self.assertEqual(self.starts(), 2)
+        self.assertEqual((self.run_folder / "saved/violation/n1/data/starts").read_text(), "x")
+        self.assertIn("phase audit", (self.run_folder / "harness.log").read_text())
+
     def test_a_store_in_memory_is_restarted_only_on_request(self):
         self.assertNotIn("audit:", self.store(0, "memory", None, nodes=1))
         self.assertEqual(self.starts(), 1)

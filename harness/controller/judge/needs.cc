@@ -73,7 +73,8 @@ RequestsByScope RequestsOfRun(const RecordedRun& run) {
   RequestsByScope scopes;
   for (const ApiRequest& request : requests) {
     NeedNames& names = scopes[request.scope];
-    if (request.kind != kBeginKind) names.insert(request.kind);
+    // A file of requests need not name their kinds.
+    if (request.kind != kBeginKind && request.kind != "request") names.insert(request.kind);
     names.insert(request.optional.begin(), request.optional.end());
   }
   return scopes;

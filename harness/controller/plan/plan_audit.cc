@@ -45,7 +45,7 @@ void SetUpAudit(const Plan& plan, TestSetup* setup) {
   const std::string& level = plan.options.consistency;
   audit.reads_may_lag = FindConsistencyModel(level) == nullptr || !ForbidsStaleReads({level});
   audit.only_check = only_check;
-  setup->audit = std::make_shared<Audit>(std::move(audit), *setup);
+  setup->parts.push_back(std::make_shared<Audit>(std::move(audit), *setup));
 }
 
 }  // namespace cleave

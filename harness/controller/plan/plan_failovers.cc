@@ -36,12 +36,11 @@ std::vector<std::string> FaultsOfFailovers(const TargetInfo& target, const TestO
   return faults;
 }
 
-/// `before` may still replace the workload.
-asio::awaitable<void> PaceClients(TestSetup* setup, std::function<asio::awaitable<void>()> before) {
-  if (before) co_await before();
+asio::awaitable<void> PaceClients(TestSetup* setup) {
   Workload& workload = setup->workload;
   workload.generator =
       PacedInOutages(setup->options, workload.repeatable_reads, workload.generator);
+  co_return;
 }
 
 FailoverStage StageOfPlan(const Plan& plan) {
@@ -135,15 +134,8 @@ std::unique_ptr<LeaderWatch> SetUpLeaderWatch(const asio::any_io_executor& execu
       executor, setup->cluster, setup->target, failovers, setup->options.running,
       [setup](const std::string& what, Json value) { setup->mark(what, std::move(value)); });
   cues->Watch(watch.get());
-  setup->observe = [watch = watch.get(), before = setup->observe](const Event& event) {
-    watch->Take(event);
-    if (before) before(event);
-  };
-  if (failovers) {
-    setup->before_clients = [setup, before = setup->before_clients] {
-      return PaceClients(setup, before);
-    };
-  }
+  setup->parts.push_back(ListeningPart(watch.get()));
+  if (failovers) setup->parts.push_back(PartOf({[setup] { return PaceClients(setup); }}));
   return watch;
 }
 

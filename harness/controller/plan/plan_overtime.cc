@@ -66,10 +66,7 @@ std::shared_ptr<Overtime> SetUpOvertime(const Plan& plan, Nemesis& nemesis, Test
   };
   const auto overtime = std::make_shared<Overtime>(std::move(stage));
   setup->overtime = [overtime](int64_t now) { return overtime->Begin(now); };
-  setup->observe = [overtime, before = setup->observe](const Event& event) {
-    overtime->Take(event);
-    if (before) before(event);
-  };
+  setup->parts.push_back(ListeningPart(overtime));
   return overtime;
 }
 

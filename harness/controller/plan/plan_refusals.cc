@@ -49,26 +49,29 @@ std::string FitWorkload(const Plan& plan, TestSetup* setup) {
          advice;
 }
 
-asio::awaitable<void> FitBeforeClients(const Plan& plan, TestSetup* setup,
-                                       std::function<asio::awaitable<void>()> then) {
-  const std::string note = FitWorkload(plan, setup);
-  if (!note.empty()) {
-    setup->options.warnings.push_back(note);
-    setup->client_warnings = [note, others = setup->client_warnings] {
-      std::vector<std::string> warnings = others ? others() : std::vector<std::string>();
-      warnings.insert(warnings.begin(), note);
-      return warnings;
-    };
+class RefusalsPart : public RunPart {
+ public:
+  RefusalsPart(const Plan& plan, TestSetup* setup) : plan_(plan), setup_(setup) {}
+
+  asio::awaitable<void> BeforeClients() override {
+    const std::string note = FitWorkload(plan_, setup_);
+    if (note.empty()) co_return;
+    setup_->options.warnings.push_back(note);
+    notes_.push_back(note);
   }
-  if (then) co_await then();
-}
+  std::vector<std::string> Warnings() const override { return notes_; }
+
+ private:
+  const Plan& plan_;
+  TestSetup* const setup_;
+  std::vector<std::string> notes_;
+};
 
 }  // namespace
 
 void FitToRefusals(const Plan& plan, TestSetup* setup) {
-  setup->before_clients = [&plan, setup, then = setup->before_clients] {
-    return FitBeforeClients(plan, setup, then);
-  };
+  // The other parts must see the workload that will run.
+  setup->parts.insert(setup->parts.begin(), std::make_shared<RefusalsPart>(plan, setup));
 }
 
 }  // namespace cleave

@@ -144,7 +144,7 @@ void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& inf
   if (points != nullptr) stage.hunting = [points] { return !points->busy.empty(); };
   PlayedSequences played = PlaySequences(setup->options, std::move(stage));
   setup->nemesis_generator = std::move(played.generator);
-  setup->observe = std::move(played.observe);
+  setup->parts.push_back(PartOf({.take = std::move(played.observe)}));
 }
 
 void SetUpSpareClients(TestSetup* setup) {
@@ -153,10 +153,7 @@ void SetUpSpareClients(TestSetup* setup) {
   std::vector<std::string> of_threads(setup->options.concurrency);
   for (size_t i = 0; i < of_threads.size(); ++i) of_threads[i] = nodes[i % nodes.size()]->name();
   setup->spare = std::make_shared<SpareClients>(setup->options, of_threads, Faults());
-  setup->observe = [spare = setup->spare, before = setup->observe](const Event& event) {
-    spare->Take(event);
-    if (before) before(event);
-  };
+  setup->parts.push_back(ListeningPart(setup->spare));
 }
 
 }  // namespace cleave

@@ -14,6 +14,7 @@
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/work_aside.h"
 #include "harness/run/record/write_record.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {
@@ -34,30 +35,28 @@ class KeptScene : public FailureScene {
     return plan_.options.save_data > 0 && !plan_.options.running && plan_.options.cluster.empty();
   }
 
+  bool Holds() const override { return plan_.options.on_failure == "hold"; }
+
+  void Take(const Event& event, RunPhase) override { events_ = event.index; }
+
   /// The pause for a copy could start an election, so a scene that will be held gets none.
-  void Failed() {
-    if (std::exchange(failed_, true) || !Saves() || Holds()) return;
-    asio::post(io_, [this] { SaveAtViolation(); });  // The runner is recording an event now.
-  }
-
-  bool Crashed(const Json& exit) override {
-    if (crash_.empty()) crash_ = "a crash of the server of " + exit.value("node", "");
-    Failed();
-    return Holds();
-  }
-
-  asio::awaitable<std::string> WhyHold(const TestOutcome& outcome) override {
-    if (!Holds() || outcome.interrupted || !outcome.error.empty()) co_return "";
-    if (!outcome.violation.empty()) co_return "the first violation: " + outcome.violation;
-    if (!crash_.empty()) co_return crash_;
-    // A user's cluster is healed without delay, and --max-rpo needs the final reads.
-    const bool before_healing = !std::exchange(asked_, true);
-    if (before_healing && (HoldIsShared(plan_.options) || !plan_.options.max_rpo.empty())) {
-      co_return "";
+  bool AtViolation(const std::string&) override {
+    failed_ = true;
+    if (Holds() || !Saves()) return Holds();
+    if (idle_) {
+      SaveAtViolation();
+    } else {
+      asio::post(io_, [this] { SaveAtViolation(); });  // The runner is recording an event now.
     }
-    // Most checkers need a whole history. Meanwhile, agents must hear from the event loop.
+    return false;
+  }
+
+  asio::awaitable<std::string> FindViolation(const TestOutcome& outcome, RunPhase phase) override {
+    if (!IsWorthJudging(outcome, phase)) co_return "";
+    // Meanwhile, agents must hear from the event loop.
     const std::function<Json()> judge = [this, outcome] { return JudgeSoFar(outcome); };
     const Json found = co_await WorkAside(judge);
+    idle_ = found != Json("");
     co_return found.get<std::string>();
   }
 
@@ -108,10 +107,25 @@ class KeptScene : public FailureScene {
 
  private:
   static constexpr auto kLongestWait = 250ms;
+  static constexpr int64_t kMostEventsJudgedEarly = 50'000;
   static constexpr int kShareOfTime = 40;  // one part in so many
 
   static LocalNode& Local(Node& node) { return static_cast<LocalNode&>(node); }
-  bool Holds() const { return plan_.options.on_failure == "hold"; }
+
+  bool IsWorthJudging(const TestOutcome& outcome, RunPhase phase) const {
+    const bool before_healing = phase == RunPhase::kMain;
+    // A user's cluster is healed without delay, and --max-rpo needs the final reads.
+    if (before_healing && (HoldIsShared(plan_.options) || !plan_.options.max_rpo.empty())) {
+      return false;
+    }
+    if (Holds()) return true;
+    // The run's directory keeps the data of the end anyway.
+    if (!Saves() || phase == RunPhase::kDone) return false;
+    if (outcome.audit.contains("findings")) return true;
+    // A valid run has no use for a copy, so it must not pay much for the question.
+    const bool own_check = plan_.workload.file && plan_.workload.file->HasOwnCheck();
+    return !own_check && !setup_.online.take && events_ <= kMostEventsJudgedEarly;
+  }
 
   std::chrono::nanoseconds TimeForCopies() const {
     const auto age = std::chrono::steady_clock::now() - began_;
@@ -151,7 +165,9 @@ class KeptScene : public FailureScene {
     RecordedRun run = ReadRun(setup_.directory.path());
     run.workload = plan_.workload.file;
     NoteOutcome(outcome, &run.test.value());
-    for (const CheckResult& result : Judge(run, JudgesOf(run)).results) {
+    CheckOptions options;
+    if (!Holds()) options.timeout = 1s;
+    for (const CheckResult& result : Judge(run, JudgesOf(run, options)).results) {
       if (result.verdict != Verdict::kInvalid) continue;
       return "a violation: " + (result.anomalies.empty()
                                     ? result.reason
@@ -169,8 +185,9 @@ class KeptScene : public FailureScene {
   std::atomic<bool> abandoned_ = false;
   std::vector<Node*> copied_nodes_;
   int power_losses_ = 0;
-  bool failed_ = false, asked_ = false;
-  std::string crash_;
+  int64_t events_ = 0;
+  bool failed_ = false;
+  bool idle_ = false;              // FindViolation has found the violation, so no client works
   std::future<std::string> copy_;  // last, so that its thread ends first
 };
 
@@ -187,23 +204,15 @@ void RequireSceneOptions(const TestOptions& options) {
     throw UsageError("--core-files needs local nodes, so it excludes --connect and --cluster");
 }
 
-std::shared_ptr<FailureScene> SetUpScene(asio::io_context& io, const Plan& plan,
-                                         FaultContext* faults, TestSetup* setup) {
+void SetUpScene(asio::io_context& io, const Plan& plan, FaultContext* faults, TestSetup* setup) {
   const auto owned = std::make_shared<KeptScene>(io, plan, *setup);
   KeptScene* const scene = owned.get();
+  setup->parts.push_back(owned);
   setup->scene = scene;
-  if (scene->Saves()) {
-    faults->save_data = [scene](const std::vector<Node*>& nodes) {
-      return scene->SaveAfterPowerLoss(nodes);
-    };
-  }
-  if (!setup->online.take) return owned;
-  setup->online.take = [scene, take = setup->online.take](const Event& event) {
-    std::string violation = take(event);
-    if (!violation.empty()) scene->Failed();
-    return violation;
+  if (!scene->Saves()) return;
+  faults->save_data = [scene](const std::vector<Node*>& nodes) {
+    return scene->SaveAfterPowerLoss(nodes);
   };
-  return owned;
 }
 
 void SettleSavedData(const std::filesystem::path& run, bool invalid) {

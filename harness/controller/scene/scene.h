@@ -12,9 +12,8 @@ namespace cleave {
 /// Throws UsageError for options of the group "Evidence" that are wrong or cannot work together.
 void RequireSceneOptions(const TestOptions& options);
 
-/// Call it once `setup->online` is set. The result must outlive the test.
-std::shared_ptr<FailureScene> SetUpScene(asio::io_context& io, const Plan& plan,
-                                         FaultContext* faults, TestSetup* setup);
+/// Adds the part that saves the data of a violation, and holds the run.
+void SetUpScene(asio::io_context& io, const Plan& plan, FaultContext* faults, TestSetup* setup);
 
 /// Once the run is judged: removes the copies of a run that is not invalid, and the secrets from
 /// the logs in the other ones.

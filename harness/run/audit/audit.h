@@ -9,27 +9,35 @@ namespace cleave {
 
 class AuditSteps;
 
-class Audit {
+class Audit : public RunPart {
  public:
   Audit(AuditPlan plan, const TestSetup& setup)
       : plan_(std::move(plan)),
         setup_(setup),
         memory_(setup.cluster, !plan_.reads_may_lag, !setup.workload.client_file.empty()) {}
 
-  /// Takes every event of the history. `final`: it belongs to the final reads.
-  void Take(const Event& event, bool final) { memory_.Take(event, final); }
+  void Take(const Event& event, RunPhase phase) override {
+    memory_.Take(event, phase == RunPhase::kFinal);
+  }
+  void TakeUnrecorded(const Event& event) override { memory_.Take(event, false); }
+  /// Sets `outcome->audit`, unless there is nothing to audit or the run has failed already.
+  asio::awaitable<void> AtRest(const LastPhase& phase, Rest rest, TestOutcome* outcome) override {
+    return rest == kBeforeLastWrites ? BeforeLastWrites(phase, outcome)
+                                     : AfterLastWrites(phase, outcome);
+  }
+  std::string WaitsFor() const override;
 
-  /// Compares the replicas, before the last writes can overwrite a difference. This and the next
-  /// set `outcome->audit`, unless there is nothing to audit or the run has failed already.
+ private:
+  /// Compares the replicas, before the last writes can overwrite a difference.
   asio::awaitable<void> BeforeLastWrites(const LastPhase& phase, TestOutcome* outcome);
   /// The restart comes after all else, so that it cannot cure what the other checks look for.
   asio::awaitable<void> AfterLastWrites(const LastPhase& phase, TestOutcome* outcome);
 
- private:
   const AuditPlan plan_;
   const TestSetup& setup_;
   RunMemory memory_;
   std::shared_ptr<AuditSteps> steps_;
+  bool working_ = false;
 };
 
 }  // namespace cleave

@@ -4,21 +4,18 @@
 
 #include <string>
 
-#include "harness/base/json.h"
-#include "harness/run/asio.h"
+#include "harness/run/run_part.h"
 
 namespace cleave {
 
-struct TestOutcome;
-
-class FailureScene {
+class FailureScene : public RunPart {
  public:
-  virtual ~FailureScene() = default;
-  /// Takes the event of a crash that makes the run invalid. Returns whether the main phase ends.
-  virtual bool Crashed(const Json& exit) = 0;
-  /// The failure at which the test holds now; "" if it goes on. The test asks while no client
-  /// works: before healing, and again before it stops the servers.
-  virtual asio::awaitable<std::string> WhyHold(const TestOutcome& outcome) = 0;
+  /// The violation that the run has shown so far; "" if it has shown none, or if nobody would use
+  /// the answer now. The test asks at the end of this phase, while no client works.
+  virtual asio::awaitable<std::string> FindViolation(const TestOutcome& outcome,
+                                                     RunPhase phase) = 0;
+  /// Whether the run holds at a violation.
+  virtual bool Holds() const = 0;
   /// Waits until the user has looked, or until the outcome shows an interruption or an error.
   virtual asio::awaitable<void> Hold(std::string why, const TestOutcome& outcome) = 0;
 };

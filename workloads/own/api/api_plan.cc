@@ -2,7 +2,6 @@
 #include "workloads/own/api/api_plan.h"
 
 #include "harness/base/suggest.h"
-#include "harness/run/audit/audit.h"
 #include "workloads/own/api/request_replay.h"
 #include "workloads/own/api/requests_again.h"
 #include "workloads/own/own_plan.h"
@@ -59,16 +58,15 @@ void SetUpRequests(const std::function<void(TestSetup*)>& as_usual, TestSetup* s
 }
 
 /// Requests with clients and a history of their own, so that no checker of a model sees them.
-class BesideRequests : public std::enable_shared_from_this<BesideRequests> {
+class BesideRequests : public RunPart, public std::enable_shared_from_this<BesideRequests> {
  public:
   explicit BesideRequests(TestSetup setup) : setup_(std::move(setup)) {
     const auto set_up = setup_.workload.set_up;
     set_up(&setup_);
   }
 
-  asio::awaitable<void> Start(std::function<asio::awaitable<void>()> first) {
+  asio::awaitable<void> BeforeClients() override {
     constexpr double kHighestRate = 300;
-    if (first) co_await first();
     if (setup_.before_clients) co_await setup_.before_clients();
     const auto executor = co_await asio::this_coro::executor;
     const TestOptions& options = setup_.options;
@@ -85,7 +83,7 @@ class BesideRequests : public std::enable_shared_from_this<BesideRequests> {
                    });
   }
 
-  asio::awaitable<void> Stop() {
+  asio::awaitable<void> AfterFaults() override {
     if (!runner_) co_return;
     // The runner may not have begun yet, and then it does not hear the first call.
     while (!over_) {
@@ -115,7 +113,8 @@ class BesideRequests : public std::enable_shared_from_this<BesideRequests> {
     config.journal = &journal_.emplace(setup_.directory.path() / kBesideHistory);
     config.observe = [this](const Event& event) {
       setup_.workload.on_event(event);
-      if (setup_.audit && event.type == EventType::kInfo) setup_.audit->Take(event, false);
+      if (event.type != EventType::kInfo) return;
+      for (const auto& part : setup_.parts) part->TakeUnrecorded(event);
     };
     return config;
   }
@@ -137,9 +136,7 @@ void SetUpBeside(const std::shared_ptr<const TargetInfo>& target,
   own.workload = WorkloadOfFile(file, target,
                                 {.seed = own.options.seed, .concurrency = own.options.concurrency});
   own.workload.set_up = std::bind_front(SetUpRequests, own.workload.set_up);
-  const auto beside = std::make_shared<BesideRequests>(std::move(own));
-  setup->before_clients = [beside, first = setup->before_clients] { return beside->Start(first); };
-  setup->after_faults = [beside] { return beside->Stop(); };
+  setup->parts.push_back(std::make_shared<BesideRequests>(std::move(own)));
 }
 
 }  // namespace

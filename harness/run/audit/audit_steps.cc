@@ -1,0 +1,466 @@
+// See audit_steps.h. A difference counts only if it has stood still: lag is not divergence. What
+// could not be read is unfinished, and never a difference.
+#include "harness/run/audit/audit_steps.h"
+
+#include <algorithm>
+
+#include "harness/base/words.h"
+#include "harness/base/write_file.h"
+#include "harness/history/convergence.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/audit/audit_pace.h"
+#include "harness/run/audit/audit_record.h"
+#include "harness/run/audit/left_out.h"
+#include "harness/run/audit/replicas.h"
+#include "harness/run/audit/restart_at_rest.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/nodes.h"
+
+namespace cleave {
+namespace {
+
+using Differences = std::vector<CopyDifference>;
+
+/// For copies that have applied the same log.
+constexpr int64_t kPatienceWithoutLag = 3 * kSecond;
+constexpr int kAttemptsOfCommand = 3;
+constexpr char kOfLastWrites[] = "The data includes Cleave's last writes, which the history lacks.";
+
+std::vector<std::string> NodesIn(const Dumps& dumps) {
+  std::vector<std::string> nodes;
+  for (const auto& [node, dump] : dumps) nodes.push_back(node);
+  return nodes;
+}
+
+class StepsOnStore : public AuditSteps {
+ public:
+  StepsOnStore(const AuditPlan& plan, const TestSetup& setup, const RunMemory& memory,
+               const LastPhase& phase, const bool& interrupted)
+      : plan_(plan),
+        setup_(setup),
+        memory_(memory),
+        phase_(phase),
+        stop_([&phase, &interrupted] { return interrupted || *phase.recovery.give_up; }),
+        limit_(std::max(phase.recovery.limit, 2 * plan.patience)),
+        for_lag_(std::min(limit_, 6 * plan.patience)),
+        left_out_(plan.local, plan.patience) {}
+
+  asio::awaitable<void> Look() override {
+    if (plan_.dump) at_rest_ = co_await CompareReplicas(false);
+    if (record_.json().contains("failed")) record_.NoDump();
+    if (at_rest_ && !dumps_.empty() && !record_.json().contains("findings")) RequireData();
+    if (plan_.integrity) co_await CheckIntegrity();
+  }
+
+  asio::awaitable<void> RestoreAndRestart() override {
+    const bool asked = setup_.options.audit;
+    const AuditPlan::Restart restart = HowToRestart();
+    const bool backups = !plan_.backups.empty() && (asked || setup_.cluster.nodes().size() == 1);
+    if (asked && restart == AuditPlan::kNever)
+      record_.NotOffered("a restart", "the store does not survive one");
+    if (!at_rest_ || (!backups && restart == AuditPlan::kNever)) co_return;
+    if (!dumps_.empty()) at_rest_ = co_await CompareReplicas(true);
+    if (!at_rest_) co_return;
+    left_out_.AddPatterns(plan_.not_kept);
+    if (backups && !dumps_.empty()) co_await CompareBackups();
+    if (restart == AuditPlan::kNever) co_return;
+    if (dumps_.empty()) {
+      co_await CompareReadsAcross(restart);
+    } else {
+      co_await CompareDumpsAcross(restart);
+    }
+  }
+
+  std::string WaitsFor() const override {
+    return asked_.empty() ? waits_for_
+                          : waits_for_ + ", from " + Join({asked_.begin(), asked_.end()});
+  }
+
+  Json Record() const override {
+    if (stop_() && !record_.json().contains("findings")) return nullptr;
+    AuditRecord record = record_;
+    left_out_.Note(dumps_, &record);
+    record.Judged(shows_data_ && record.json().contains("passed"));
+    return record.json();
+  }
+
+ private:
+  /// Dumps that agree on nothing prove nothing.
+  void RequireData() {
+    const DumpedObjects compared = left_out_.Compared(dumps_);
+    shows_data_ = plan_.only_check ? memory_.ShowsRequests(compared) : !compared.empty();
+    if (shows_data_) return;
+    const bool empty = std::ranges::all_of(dumps_, [](const auto& node) {
+      return node.second.transient.empty() && node.second.AllObjects().empty();
+    });
+    if (compared.empty() && left_out_.has_restless()) {
+      record_.Unfinished("the data", "all of it kept changing");
+      at_rest_ = false;
+    } else if (plan_.only_check) {
+      record_.NotOffered("what the requests have written", "no dump shows any of it");
+    } else if (empty && memory_.MustHoldData()) {
+      record_.Unfinished("the data", "every dump is empty, although writes were acknowledged");
+      at_rest_ = false;
+    } else if (empty) {
+      record_.NotOffered("the data", "every dump is empty");
+    }
+  }
+
+  /// A run whose faults have ended all servers demands durability already, unless only the user's
+  /// own check knows what it demands.
+  AuditPlan::Restart HowToRestart() const {
+    if (plan_.restart != AuditPlan::kUnknown) return plan_.restart;
+    const Workload& workload = setup_.workload;
+    const bool demands = workload.follows_promise || setup_.options.audit;
+    if (demands && memory_.restart() != AuditPlan::kUnknown) return memory_.restart();
+    return setup_.options.audit ? AuditPlan::kStop : AuditPlan::kNever;
+  }
+
+  /// Repeats the command while the node is not ready, and a few times if it fails. With `dump`, its
+  /// output must be one.
+  asio::awaitable<AuditAnswer> Ask(const AuditCommand& command, Node& node, Dump* dump) {
+    AuditPace pace;
+    for (int failures = 0;;) {
+      asked_.insert(node.name());
+      AuditAnswer answer = co_await command(node, stop_);
+      asked_.erase(node.name());
+      try {
+        if (answer.kind == AuditAnswer::kDone && dump != nullptr) *dump = ParseDump(answer.output);
+      } catch (const std::runtime_error& error) {
+        answer = {AuditAnswer::kFailed, "", error.what()};
+      }
+      const bool again =
+          answer.kind == AuditAnswer::kFailed
+              ? ++failures < kAttemptsOfCommand
+              : answer.kind == AuditAnswer::kNotReady && pace.elapsed() < plan_.patience;
+      if (!again || stop_()) co_return answer;
+      co_await pace.Pause();
+    }
+  }
+
+  /// Nodes that give the same reason are named together.
+  void NoteUnchecked(const std::string& what, const std::map<std::string, AuditAnswer>& answers) {
+    std::map<std::pair<std::string, bool>, std::vector<std::string>> nodes;
+    for (const auto& [node, answer] : answers) {
+      nodes[{answer.words, answer.kind != AuditAnswer::kNotOffered}].push_back(node);
+    }
+    for (const auto& [reason, names] : nodes) {
+      const auto note = reason.second ? &AuditRecord::Unfinished : &AuditRecord::NotOffered;
+      (record_.*note)(what + " of " + Join(names), reason.first);
+    }
+  }
+
+  void ReportDamage(const std::string& what, const std::string& node, const AuditAnswer& answer) {
+    record_.Found("corrupt", what + ".\n" + answer.words, {node}, WhatHappened(answer.words));
+  }
+
+  /// A node without a dump is not asked again.
+  asio::awaitable<Dumps> DumpNodes(bool restarted) {
+    Dumps dumps;
+    std::map<std::string, AuditAnswer> failures;
+    const std::function<asio::awaitable<void>(Node&)> ask =
+        [&](Node& node) -> asio::awaitable<void> {
+      if (without_dump_.contains(node.name())) co_return;
+      Dump dump;
+      AuditAnswer answer = co_await Ask(plan_.dump, node, &dump);
+      if (answer.kind == AuditAnswer::kDone) {
+        dumps[node.name()] = std::move(dump);
+        co_return;
+      }
+      without_dump_.insert(node.name());
+      if (answer.kind == AuditAnswer::kDamaged) {
+        ReportDamage("The dump of " + node.name() + " reports damaged data", node.name(), answer);
+        co_return;
+      }
+      // A node that has given a dump offers one.
+      if (dumps_.contains(node.name())) answer.kind = AuditAnswer::kFailed;
+      failures[node.name()] = answer;
+    };
+    co_await ForEachNode(setup_.cluster, ask);
+    left_out_.TakeTransient(dumps);
+    NoteUnchecked(restarted ? "the restart" : "the data", failures);
+    co_return dumps;
+  }
+
+  /// Returns whether the dumps are at rest. `twice`: they must repeat, even if they agree.
+  asio::awaitable<bool> CompareReplicas(bool twice) {
+    waits_for_ = "dumps that agree";
+    std::map<std::string, double> goals, lagged;
+    AuditPace pace;
+    int64_t still_since = 0;
+    for (bool first = true; !stop_(); first = false) {
+      Dumps dumps = co_await DumpNodes(false);
+      const Differences changes = left_out_.ChangesBetween(dumps_, dumps, clock_.elapsed());
+      dumps_ = std::move(dumps);
+      const bool changed = first || !changes.empty();
+      const ReplicaView now = LookAtReplicas(dumps_, left_out_.ignored(), changed, &goals);
+      if (now.differences.empty() && (!changed || !twice || dumps_.empty())) {
+        if (now.objects > 0 && !twice) {
+          record_.Passed("the replicas on " + Join(NodesIn(dumps_)) + " agree on " +
+                         CountOf(now.objects, "object"));
+        }
+        co_return true;
+      }
+      const bool progress = changed || lagged != now.lagging;
+      lagged = now.lagging;
+      if (progress) {
+        still_since = pace.waited();
+        if (!first && pace.elapsed() > limit_) {
+          const std::string what = changes.empty() ? "a replica" : changes.front().path;
+          record_.Unfinished("the data", what + " still changed after " + Duration(pace.elapsed()));
+          co_return false;
+        }
+      }
+      const int64_t needed = !now.lagging.empty() ? for_lag_
+                             : now.placed         ? std::min(plan_.patience, kPatienceWithoutLag)
+                                                  : plan_.patience;
+      if (pace.waited() - still_since >= needed) {
+        ReportReplicas(now, needed);
+        co_return true;
+      }
+      co_await pace.Pause();
+    }
+    co_return false;
+  }
+
+  void ReportReplicas(const ReplicaView& replicas, int64_t waited) {
+    std::set<std::string> odd;
+    for (const auto& [node, distance] : replicas.lagging) odd.insert(node);
+    const bool stuck = !odd.empty();
+    for (const CopyDifference& difference : replicas.differences) {
+      if (!stuck) odd.insert(difference.others.begin(), difference.others.end());
+    }
+    const std::vector<std::string> nodes(odd.begin(), odd.end());
+    std::string why = "Every fault was healed, and the difference stood still for " +
+                      Duration(waited) + ". The dumps are in nodes/*/audit.";
+    const std::string& object = replicas.differences.front().object;
+    for (const auto& [node, dump] : dumps_) {
+      if (dump.transient.contains(object)) why += " On " + node + ", this object is transient.";
+    }
+    const std::string what = stuck ? "The data of " + Join(nodes) + " stays behind the others'"
+                                   : "The data of " + Join(nodes) + " differs from the others'";
+    Report(stuck ? "stuck-replica" : "diverged", what, why, nodes, replicas.differences);
+  }
+
+  void Report(const std::string& anomaly, const std::string& what, const std::string& why,
+              const std::vector<std::string>& nodes, const Differences& differences) {
+    record_.Found(anomaly, what, why, nodes, differences);
+    for (const CopyDifference& difference : differences) left_out_.AddReported(difference.path);
+    Keep(dumps_, "dump");
+  }
+
+  void Keep(const Dumps& dumps, const std::string& name) const {
+    for (const auto& [node, dump] : dumps) {
+      const std::filesystem::path folder = setup_.directory.path() / "nodes" / node / "audit";
+      try {
+        std::filesystem::create_directories(folder);
+        WriteFile(folder / (name + ".jsonl"), Redact(dump.text));
+      } catch (const std::exception& error) {
+        phase_.recovery.warn(error.what());  // The finding stands without the file.
+      }
+    }
+  }
+
+  asio::awaitable<void> CheckIntegrity() {
+    waits_for_ = "the integrity check";
+    std::map<std::string, AuditAnswer> answers;
+    const std::function<asio::awaitable<void>(Node&)> ask =
+        [&](Node& node) -> asio::awaitable<void> {
+      const AuditAnswer answer = co_await Ask(plan_.integrity, node, nullptr);
+      answers[node.name()] = answer;
+    };
+    co_await ForEachNode(setup_.cluster, ask);
+    std::vector<std::string> sound;
+    for (const auto& [node, answer] : std::exchange(answers, {})) {
+      if (answer.kind == AuditAnswer::kDone) {
+        sound.push_back(node);
+      } else if (answer.kind == AuditAnswer::kDamaged) {
+        ReportDamage("The store's own integrity check fails on " + node, node, answer);
+      } else {
+        answers[node] = answer;
+      }
+    }
+    if (!sound.empty()) record_.Passed("the store's integrity check passes on " + Join(sound));
+    NoteUnchecked("the integrity", answers);
+  }
+
+  asio::awaitable<void> CompareBackups() {
+    waits_for_ = "a restored backup";
+    const std::optional<std::string> leader = co_await setup_.target.Leader();
+    const std::string name = leader && dumps_.contains(*leader) ? *leader : dumps_.begin()->first;
+    Node& node = **std::ranges::find_if(setup_.cluster.nodes(),
+                                        [&name](const auto& one) { return one->name() == name; });
+    const DumpedObjects original = dumps_.at(name).AllObjects();
+    for (const auto& [kind, command] : plan_.backups) {
+      const std::string backup = "backup \"" + kind + "\"";
+      Dumps restored;
+      const AuditAnswer answer = co_await Ask(command, node, &restored[name]);
+      if (answer.kind == AuditAnswer::kDamaged) {
+        record_.Found("backup-differs",
+                      "The " + backup + " of " + name + " cannot be restored.\n" + answer.words,
+                      {name});
+        continue;
+      }
+      if (answer.kind != AuditAnswer::kDone) {
+        NoteUnchecked("the " + backup, {{name, answer}});
+        continue;
+      }
+      left_out_.TakeTransient(restored);  // Time has passed since the node's dump.
+      const DumpedObjects objects = restored[name].AllObjects();
+      const Differences found =
+          CompareCopies({{name, &original}, {"its backup", &objects}}, left_out_.ignored());
+      if (found.empty()) {
+        record_.Passed("the " + backup + " of " + name + " restores its data");
+        continue;
+      }
+      Report("backup-differs", "The restored " + backup + " differs from " + name,
+             "Both dumps are in nodes/" + name + "/audit.", {name}, found);
+      Keep(restored, "backup-" + kind);
+    }
+  }
+
+  /// Returns whether every node serves again.
+  asio::awaitable<bool> Restart(AuditPlan::Restart how) {
+    waits_for_ = "the same data after a restart";
+    return RestartAtRest({setup_, phase_, how, plan_.rolling}, stop_, &record_);
+  }
+
+  void ReportRestart(AuditPlan::Restart how, Differences found, const Dumps& after,
+                     const std::string& passed) {
+    const size_t late = memory_.late_writes().Excuse(&found);
+    if (late > 0) {
+      record_.NotOffered(CountOf(late, "object"),
+                         "a write of unknown outcome may have changed them");
+    }
+    if (found.empty()) {
+      record_.Passed(passed + " after " + RestartWords(how));
+      return;
+    }
+    Report("changed-by-restart", "The store was at rest, but " + RestartWords(how) + " changed it",
+           kOfLastWrites, NodesIn(after), found);
+    Keep(after, "after-restart");
+  }
+
+  asio::awaitable<void> CompareDumpsAcross(AuditPlan::Restart how) {
+    const bool back = co_await Restart(how);
+    if (!back) co_return;
+    AuditPace pace;
+    Dumps after;
+    for (int64_t still_since = 0; !stop_();) {
+      Dumps dumps = co_await DumpNodes(true);
+      const bool changed = !left_out_.ChangesBetween(after, dumps, clock_.elapsed()).empty();
+      if (after.empty() || changed) still_since = pace.waited();
+      after = std::move(dumps);
+      if (after.empty()) co_return;
+      Differences found = ChangesOfNodes(dumps_, after, left_out_.ignored());
+      std::map<std::string, double> goals;
+      const bool behind =
+          plan_.position_restarts
+              ? !LookAtReplicas(after, left_out_.ignored(), true, &goals).lagging.empty()
+              : SomeNodeIsBehind(dumps_, after);
+      const int64_t needed = behind ? for_lag_ : plan_.patience;
+      if (found.empty() || pace.waited() - still_since >= needed) {
+        if (found.empty() && shows_data_ && left_out_.Compared(dumps_).empty()) {
+          record_.Unfinished("the restart", "no object was left to compare");
+          co_return;
+        }
+        const size_t objects = left_out_.Compared(after).size();
+        ReportRestart(how, std::move(found), after,
+                      after.size() > 1
+                          ? "each of " + CountOf(after.size(), "node") + " has the same data"
+                          : after.begin()->first + " has the same " + CountOf(objects, "object"));
+        co_return;
+      }
+      if (changed && pace.elapsed() > limit_) {
+        record_.Unfinished("the restart", found.front().path + " still changed");
+        co_return;
+      }
+      co_await pace.Pause();
+    }
+  }
+
+  /// The answers to the final reads stand in for a dump. They are filed under the first node.
+  asio::awaitable<Dumps> ReadAsDumps() {
+    Dumps dumps;
+    Dump dump = co_await memory_.ReadAgain(phase_, setup_.options.concurrency);
+    dumps[phase_.nodes.front()->name()] = std::move(dump);
+    co_return dumps;
+  }
+
+  asio::awaitable<void> CompareReadsAcross(AuditPlan::Restart how) {
+    if (!memory_.has_reads()) {
+      record_.NotOffered("a restart", "there is no dump, and no final read to repeat");
+      co_return;
+    }
+    AuditPace pace;
+    Dumps first = co_await ReadAsDumps();
+    if (memory_.drains()) first = co_await ReadAsDumps();  // The last writes have left something.
+    while (plan_.reads_may_lag && pace.waited() < kLongestLag && !stop_()) {
+      co_await pace.Pause();
+      first = co_await ReadAsDumps();
+    }
+    dumps_ = co_await ReadAsDumps();
+    DumpedObjects& wanted = dumps_.begin()->second.shards[""].objects;
+    if (wanted.empty()) {
+      record_.Unfinished("a restart", "no final read was answered again");
+      co_return;
+    }
+    KeepSettledAnswers(first.begin()->second.shards.at("").objects, &wanted);
+    if (wanted.empty()) {
+      record_.NotOffered("a restart", "no final read gave the same answer twice");
+      co_return;
+    }
+    const bool back = co_await Restart(how);
+    if (!back) co_return;
+    const int64_t for_reads = memory_.drains() ? 0 : kPatienceWithoutLag;
+    const int64_t patience = plan_.reads_may_lag ? plan_.patience : for_reads;
+    pace = AuditPace();
+    for (int64_t unanswered_until = 0; !stop_();) {
+      co_await pace.Pause();
+      const Dumps after = co_await ReadAsDumps();
+      const DumpedObjects& now = after.begin()->second.shards.at("").objects;
+      const auto answered = static_cast<size_t>(std::ranges::count_if(
+          wanted, [&now](const auto& read) { return now.contains(read.first); }));
+      const bool all = answered == wanted.size();
+      if (!all) unanswered_until = pace.waited();
+      Differences found = ChangedAnswers(wanted, now);
+      const bool settled = all && (found.empty() || pace.waited() - unanswered_until >= patience);
+      if (!settled && pace.waited() < limit_) continue;
+      if (!all) {
+        record_.Unfinished(CountOf(wanted.size() - answered, "final read"),
+                           "no answer came after a restart");
+      }
+      if (answered > 0) {
+        ReportRestart(how, std::move(found), after,
+                      CountOf(answered, "final read") + " gave the same answer");
+      }
+      co_return;
+    }
+  }
+
+  const AuditPlan& plan_;
+  const TestSetup& setup_;
+  const RunMemory& memory_;
+  const LastPhase& phase_;
+  const std::function<bool()> stop_;
+  const int64_t limit_;    // nanoseconds for a store that makes progress
+  const int64_t for_lag_;  // and for a node that makes none, but knows that it is behind
+  const AuditPace clock_;
+  LeftOut left_out_;
+  AuditRecord record_;
+  Dumps dumps_;  // the last ones before the restart
+  std::set<std::string> without_dump_;
+  bool at_rest_ = true, shows_data_ = false;
+  std::string waits_for_;
+  std::set<std::string> asked_;  // the nodes whose commands run now
+};
+
+}  // namespace
+
+std::shared_ptr<AuditSteps> StepsOfAudit(const AuditPlan& plan, const TestSetup& setup,
+                                         const RunMemory& memory, const LastPhase& phase,
+                                         const bool& interrupted) {
+  return std::make_shared<StepsOnStore>(plan, setup, memory, phase, interrupted);
+}
+
+}  // namespace cleave

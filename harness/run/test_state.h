@@ -1,0 +1,112 @@
+// The state of RunTest. test.cc has its phases, and test_watch.cc what goes on beside them.
+#pragma once
+
+#include "harness/history/journal.h"
+#include "harness/run/final/last_phase.h"
+#include "harness/run/final/write_check.h"
+#include "harness/run/live/phase_clock.h"
+#include "harness/run/live/progress.h"
+#include "harness/run/nodes/crash_watch.h"
+#include "harness/run/nodes/start_notice.h"
+#include "harness/run/record/write_record.h"
+#include "harness/run/test.h"
+
+namespace cleave {
+
+// Shared, because a handler of signals_ or redraw_ may be queued already when the test ends.
+class RunningTest : public std::enable_shared_from_this<RunningTest> {
+  using enum RunPhase;
+
+ public:
+  RunningTest(TestSetup& setup, asio::any_io_executor executor);
+  asio::awaitable<TestOutcome> Run();
+
+ private:
+  RunnerConfig Config();
+  /// Distributes the threads over the nodes that have clients.
+  Node& NodeOf(int32_t thread);
+  void Observe(const Event& event);
+  /// Every violation comes here, whichever check has found it.
+  void Violated(const std::string& what);
+  void ObserveClient(const Event& event);
+  /// Not at once, because the runner is recording an event now.
+  void StopSoon(RunPhase phase);
+  /// The target may keep them for longer than the test lives.
+  RunNotes Notes();
+  /// After a violation only final reads are worth the wait. Once everything is healed, they show
+  /// whether data that was missing during a fault is lost or was only late.
+  /// After a hold they would also show what the user has done to the store.
+  bool WantsMore() const { return !held_ && (!Convicted() || setup_.workload.final_generator); }
+
+  /// Whether the test has found a violation and stops for it: nothing that the store still does can
+  /// change the verdict.
+  bool Convicted() const { return !outcome_.violation.empty() && !setup_.options.keep_going; }
+
+  /// Stops the clients' operations, but never healing.
+  void StopClients();
+  void Log(const std::string& line) { setup_.directory.log().Write(line); }
+
+  RunPhase Phase() const { return clock_.phase(); }
+  /// The clients and the audit ask a store that should be well.
+  bool AtEnd() const { return Phase() == kFinal || Phase() == kAudit; }
+
+  void Enter(RunPhase phase);
+  /// A server that ends before all are ready is a failure of the setup, and no verdict.
+  void NoteExit(Json exit);
+  /// So is a server that goes into the background, although it may be ready a moment before.
+  bool EndsForDaemon(const Json& name);
+  /// The journal may fail, e.g. because the disk is full.
+  void Mark(const std::string& what, Json value);
+  // The first failure is the one to report: others may follow from it.
+  void Failed(const std::string& why, const char* cause = nullptr);
+  void Warn(const std::string& what);
+  // Runs a step. If it fails, the later steps can still clean up.
+  asio::awaitable<void> Guarded(asio::awaitable<void> (RunningTest::*step)());
+  asio::awaitable<void> Body();
+  /// Most checkers need a whole history, so they are asked before each step that changes the store.
+  asio::awaitable<void> LookAtScene();
+  asio::awaitable<void> AfterFaults();
+  asio::awaitable<void> AtRest(const LastPhase& last, RunPart::Rest rest);
+  int64_t RecoveryLimit() const;
+  asio::awaitable<void> Heal();
+  asio::awaitable<void> AfterHeal();
+  asio::awaitable<void> ReadAndWrite(const RecoveryPhase& phase);
+  asio::awaitable<void> StopNodes();
+  /// Whoever judges the run again must know what its history does not show.
+  asio::awaitable<void> NoteEnd();
+  void WriteTestJson() { RecordTest(setup_, outcome_, Phase() == kDone); }
+
+  void Close();
+  void AwaitSignal();
+  void OnSignal(int signal);
+  void HurryAfterSignal();
+  void ExplainWait();
+  void KeepDeadline();
+  /// A lost machine or a full disk is the cause of all other failures, so the run ends at once.
+  void NoticeLoss();
+  void TickLater();
+  void Draw();
+
+  TestSetup& setup_;
+  const RunParts parts_;
+  PhaseClock clock_;
+  const std::vector<Node*> client_nodes_;
+  CrashWatch crashes_;
+  FinalAnswers answers_;
+  std::optional<WriteCheck> writes_;
+  Journal journal_;
+  Runner runner_;
+  asio::signal_set signals_;
+  asio::steady_timer redraw_;
+  Progress progress_;
+  StartNotice start_notice_;
+  TestOutcome outcome_;
+  std::string violation_;  // the first one, whichever check has found it
+  bool prepared_ = false, hurry_ = false, cut_short_ = false, nemesis_works_ = false, held_ = false;
+  bool struck_ = false;  // the nemesis has acted
+  bool stopping_ = false;
+  int64_t start_time_ = 0;  // nanoseconds until all nodes were ready
+  int64_t ballast_time_ = 0, interrupted_at_ = 0, stopped_at_ = 0, limit_at_ = 0;
+};
+
+}  // namespace cleave

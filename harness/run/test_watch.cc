@@ -1,0 +1,130 @@
+// What a test watches in every phase: exits of servers, signals, deadlines and lost machines.
+#include <signal.h>
+
+#include <algorithm>
+#include <cstdio>
+
+#include "harness/run/faults/first_fault.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/nodes.h"
+#include "harness/run/test_state.h"
+
+namespace cleave {
+namespace {
+
+constexpr auto kRedraw = std::chrono::milliseconds(250);
+/// An interrupted run cannot pass, and a CI job that sent SIGTERM soon sends SIGKILL.
+constexpr int64_t kWaitAfterSignal = 7 * kSecond;
+constexpr char kCutShort[] =
+    "stopped at a server that crashed at its start (--keep-going goes on all the same)";
+
+}  // namespace
+
+void RunningTest::NoteExit(Json exit) {
+  if (start_time_ == 0 || held_) return;
+  Log("server-exit " + DumpJson(exit));
+  if (exit["cause"] == "crash" && EndsForDaemon(exit["node"])) return;
+  if (exit["cause"] == "crash") Violated("a crash of the server of " + exit.value("node", ""));
+  Mark("server-exit", std::move(exit));
+  // The run is invalid by now. Only the recovery can show whether the server ever starts again.
+  const auto at_start = [this](const auto& node) { return crashes_.CrashedAtStart(*node); };
+  const bool may_stop = Phase() == kMain && !setup_.options.keep_going;
+  if (!may_stop || std::ranges::none_of(setup_.cluster.nodes(), at_start)) return;
+  if (!std::exchange(cut_short_, true)) Warn(kCutShort);
+  runner_.Stop();
+}
+
+bool RunningTest::EndsForDaemon(const Json& name) {
+  const auto& nodes = setup_.cluster.nodes();
+  const auto node = std::ranges::find_if(nodes, [&](const auto& n) { return name == n->name(); });
+  if (node == nodes.end() || !(*node)->Exit().daemonized || FirstFault::HasBegun()) return false;
+  Failed("node " + DescribeNode(**node));
+  outcome_.error_cause = kSetupFailed;
+  StopClients();
+  return true;
+}
+
+void RunningTest::AwaitSignal() {
+  signals_.async_wait([weak = weak_from_this()](boost::system::error_code error, int signal) {
+    auto self = weak.lock();
+    if (!error && self) self->OnSignal(signal);
+  });
+}
+
+void RunningTest::OnSignal(int signal) {
+  // A closing terminal sends SIGHUP more than once: its shell does, and the kernel.
+  if (signal == SIGQUIT || (outcome_.interrupted && signal != SIGHUP)) hurry_ = true;
+  outcome_.interrupted = true;
+  interrupted_at_ = runner_.Now();
+  Log("interrupted by signal " + std::to_string(signal) + (hurry_ ? " again" : ""));
+  // Only a second signal stops final reads.
+  if (!AtEnd() || hurry_) StopClients();
+  AwaitSignal();
+}
+
+void RunningTest::HurryAfterSignal() {
+  if (hurry_ || !outcome_.interrupted) return;
+  if (runner_.Now() - interrupted_at_ < kWaitAfterSignal) return;
+  Log("interrupted: waits no longer for the store");
+  hurry_ = true;
+  StopClients();
+}
+
+void RunningTest::ExplainWait() {
+  const bool starts = Phase() == kSetup || Phase() == kRecovery;
+  const std::string notice = starts ? start_notice_.Take(setup_.target, runner_.Now())
+                                    : clock_.Notice(runner_.Now(), parts_);
+  if (notice.empty()) return;
+  Log(notice);
+  progress_.Clear();
+  std::fprintf(stderr, "cleave: %s\n", notice.c_str());
+}
+
+void RunningTest::KeepDeadline() {
+  const std::string overdue = clock_.Overdue(runner_.Now(), parts_);
+  if (overdue.empty()) return;
+  Failed(overdue);
+  hurry_ = true;
+  StopClients();
+  if (setup_.hurry) setup_.hurry();
+}
+
+void RunningTest::NoticeLoss() {
+  const std::string lost = setup_.lost ? setup_.lost() : "";
+  if (lost.empty() && crashes_.FullDisk().empty()) return;
+  outcome_.error = Redact(lost.empty() ? crashes_.FullDisk() : lost);
+  if (outcome_.error_cause.empty()) outcome_.error_cause = kEnvironmentFailed;
+  if (!lost.empty()) outcome_.error_cause = kMachineLost;
+  outcome_.recovery = Recovery{};
+  hurry_ = true;
+  StopClients();
+}
+
+void RunningTest::TickLater() {
+  redraw_.expires_after(kRedraw);
+  redraw_.async_wait([weak = weak_from_this()](boost::system::error_code error) {
+    auto self = weak.lock();
+    if (error || !self || self->Phase() == kDone) return;
+    if (self->start_time_ > 0) self->crashes_.ReadLogs();
+    if (!self->held_ && !self->stopping_) self->ExplainWait();
+    if (!self->held_) self->KeepDeadline();
+    self->HurryAfterSignal();
+    if (self->hurry_ && self->outcome_.interrupted && self->setup_.hurry) self->setup_.hurry();
+    self->NoticeLoss();
+    if (!self->nemesis_works_ && (self->Phase() == kMain || self->AtEnd()))
+      self->crashes_.RestartInterrupted(self->redraw_.get_executor(), self->setup_.cluster);
+    if (self->progress_.shown() && !self->held_) self->Draw();
+    self->TickLater();
+  });
+}
+
+void RunningTest::Draw() {
+  ProgressState state{
+      .phase = PhaseName(Phase()), .elapsed = runner_.Now(), .counts = runner_.counts()};
+  if (Phase() == kMain) state.left = limit_at_ - state.elapsed;
+  if (setup_.online.words) state.verdict = setup_.online.words();
+  if (setup_.nemesis != nullptr) state.faults = setup_.nemesis->Active();
+  progress_.DrawWithRate(std::move(state));
+}
+
+}  // namespace cleave
