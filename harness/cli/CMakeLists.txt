@@ -47,6 +47,7 @@ if(CLEAVE_TESTS)
     cleave_python_test(${part}EndToEnd audit/audit_test.py ${part})
   endforeach()
   cleave_python_test(ZookeeperAuditEndToEnd audit/zookeeper_test.py)
+  cleave_python_test(SabotageEndToEnd sabotage/sabotage_test.py)
   cleave_python_test(SceneEndToEnd scene/scene_test.py ${CMAKE_CXX_COMPILER})
   set_tests_properties(cleave_cli:SceneEndToEnd
     PROPERTIES SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")

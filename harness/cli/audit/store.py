@@ -32,6 +32,8 @@ def serve() -> None:
         (data / "set").write_text("".join(f"{n}\n" for n in elements(data)[:starts // 2]))
     if mode == "no-restart" and starts > 0:
         sys.exit("the journal is unreadable")
+    if mode == "never-ready" and starts > 0:
+        os.execvp("sleep", ["sleep", "999"])
     os.execvp("flock", ["flock", "-F", str(data / "up"), "sleep", "999"])
 
 

@@ -1,0 +1,131 @@
+"""sabotage_test.py CLEAVE: no broken tool of Cleave's own lets a broken store pass in silence.
+
+Each row is a command that a target supplies, with a defect of the store that only this command can
+show. Each column is a way in which a command fails.
+"""
+import json
+import subprocess
+import sys
+import tempfile
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+CLEAVE = sys.argv.pop(1)
+HERE = Path(__file__).resolve().parent
+SCHEMA = json.loads((HERE / "../../../targets/schemas/description.schema.json").read_text())
+
+# Shell lines in which "$@" is the real command.
+WAYS = {"error code": "exit 3",
+        "signal": "kill -SEGV $$",
+        "hang": "exec sleep 999",
+        "no output": 'exec "$@" >/dev/null',
+        "cut-off output": '"$@" | head -c 9',
+        "nonsense": "echo '<html>it works</html>'",
+        "no effect": "true"}
+
+
+def role(name):
+    return [sys.executable, "-S", str(HERE / "../audit/store.py"), name, "{mode}", "{data}"]
+
+
+def shell(line):
+    return ["sh", "-c", line]
+
+
+CALM = ["--nemesis", "none", "--ops", "30"]
+BUSY = ["--rate", "40", "--time-limit", "1s", "--nemesis-interval", "300ms"]
+FORGET = shell("sed -i 1,5d {data}/set")
+DUMP = {"dump": role("dump"), "local": "*.seen", "patience": "300ms", "timeout": "3s"}
+# For each key: the mode of the store, its nodes, the further keys of its file, and the options.
+ROWS = {
+    "client": ("memory", 1, {}, [*CALM, "--audit"]),
+    "ready": ("never-ready", 1, {"audit": {"restart": "kill"}}, CALM),
+    "leader": ("memory", 1, {"leader": ["true"]}, ["--nemesis", "kill:leader", *BUSY]),
+    "actions.do": ("plain", 1, {"actions": {"tidy": {"do": FORGET, "timeout": "300ms"}}},
+                   ["--nemesis", "tidy", *BUSY]),
+    "audit.dump": ("diverged", 3, {"audit": DUMP}, CALM),
+    "audit.integrity": ("plain", 1, {"audit": {"integrity": shell("exit 65"), "timeout": "1s"}},
+                        CALM),
+    "audit.backups": ("plain", 1, {"audit": DUMP | {"backups": {"old": shell(
+        "echo '{\"name\": \"set\", \"value\": 0}'")}}}, CALM),
+}
+# These say only by their exit code what they have found or done, so a 0 has to be believed.
+BELIEVED = {"ready", "actions.do", "audit.integrity"}
+EXITS_WITH_0 = {"cut-off output", "nonsense", "no effect"}
+WITHOUT_A_ROW = {
+    # If one of these fails, the store does not start, and the run has no verdict.
+    "settings", "check", "install", "start", "setup", "up", "after_start",
+    # No verdict depends on these.
+    "version", "console", "cleanup",
+    # These are parts of faults, which have to prove their effect and their healing.
+    "actions", "actions.undo", "stop", "replace"}
+
+
+def commands_in(node, path="", seen=()):
+    """The paths of the keys that take a command."""
+    if isinstance(node, list):
+        return set().union(*(commands_in(one, path, seen) for one in node))
+    if not isinstance(node, dict):
+        return set()
+    name = node.get("$ref", "").split("/")[-1]
+    if name == "command":
+        return {path[1:]}
+    found = set()
+    if name and name not in seen:
+        found |= commands_in(SCHEMA["definitions"][name], path, (*seen, name))
+    for key, value in node.get("properties", {}).items():
+        found |= commands_in(value, f"{path}.{key}", seen)
+    others = [value for key, value in node.items() if key != "properties"]
+    return found | commands_in(others, path, seen)
+
+
+def sabotage(store, key, line):
+    place, name = store, key
+    if key == "actions.do":
+        place, name = store["actions"]["tidy"], "do"
+    elif key == "audit.backups":
+        place, name = store["audit"]["backups"], "old"
+    elif key.startswith("audit."):
+        place, name = store["audit"], key.removeprefix("audit.")
+    place[name] = [*shell(line), "-", *place[name]]
+
+
+def result_of(key, way):
+    mode, nodes, more, options = ROWS[key]
+    store = json.loads(json.dumps({
+        "name": "s", "offers": {"set": ["add", "read"]}, "settings": {"mode": mode},
+        "start": role("serve"), "client": role("client"), "start_timeout": "10s",
+        "ready": shell("flock -n {data}/up true; test $? = 1")} | more))
+    if way:
+        sabotage(store, key, WAYS[way])
+        if key in ("client", "ready"):
+            store["start_timeout"] = "2s"
+    patient = "30s" if key != "client" or not way else "200ms"
+    with tempfile.TemporaryDirectory() as folder:
+        (Path(folder) / "s.json").write_text(json.dumps(store))
+        done = subprocess.run(
+            [CLEAVE, "test", "s.json", "--json", "--nodes", str(nodes), "--concurrency", "1",
+             "--op-timeout", patient, "--recovery-time", "1s", *options],
+            cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, timeout=150)
+    return json.loads(done.stdout)
+
+
+class Sabotage(unittest.TestCase):
+    def test_every_command_of_a_target_file_has_a_row_or_a_reason(self):
+        self.assertEqual(commands_in(SCHEMA["definitions"]["store"]), set(ROWS) | WITHOUT_A_ROW)
+
+    def test_the_defect_is_found_and_no_sabotage_makes_the_run_valid(self):
+        cells = [(key, way) for key in ROWS for way in ("", *WAYS)
+                 if key not in BELIEVED or way not in EXITS_WITH_0]
+        with ThreadPoolExecutor(4) as pool:
+            results = list(pool.map(lambda cell: result_of(*cell), cells))
+        for (key, way), result in zip(cells, results):
+            with self.subTest(key=key, way=way):
+                self.assertNotIn(result["status"], ("bad-usage", "unsupported"), result)
+                if not way:
+                    self.assertEqual(result["status"], "invalid", result)
+                self.assertNotEqual(result["status"], "valid", result)
+
+
+unittest.main()
