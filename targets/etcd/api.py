@@ -146,6 +146,7 @@ revision() {
         for line in text.splitlines():
             path, body = line.split(" ", 1)
             body = json.dumps(encoded(path, json.loads(body)))
+            body = body.replace("'", "\\u0027")  # It would end the shell's quotes.
             body = RELATIVE.sub(r"""\1'"$(revision \2)"'""", body)
             lines.append(f"post {path} '{body}'  # {line[:300]}")
         return "\n".join(lines)

@@ -42,10 +42,12 @@ def keys(etcd: Gateway) -> Iterator[Any]:
     while True:
         page = etcd.post("kv/range", key=base64.b64encode(start).decode(), range_end="AA==",
                          limit=10000, serializable=True)
-        yield from page.get("kvs", [])
+        pairs = page.get("kvs", [])
+        if pairs:  # The caller may change them.
+            start = base64.b64decode(pairs[-1]["key"]) + b"\0"
+        yield from pairs
         if not page.get("more"):
             return
-        start = base64.b64decode(page["kvs"][-1]["key"]) + b"\0"
 
 
 def history_hash(host: str, peer_port: int | None) -> Any:

@@ -82,8 +82,15 @@ def table(sql: Session, schema: str, name: str, type_: str, engine: str) -> Iter
     yield entry(f"table/{path}", {"definition": lines})
     if what == "SEQUENCE" or engine != "InnoDB":
         return
-    columns = [row[0] for row in sql.words(f"SHOW COLUMNS FROM {target}")]  # invisible ones too
+    described = sql.words(f"SHOW COLUMNS FROM {target}")  # invisible ones too
+    columns = [row[0] for row in described]
     history = " FOR SYSTEM_TIME ALL" if type_ == "SYSTEM VERSIONED" else ""
+    # The text of a FLOAT has six digits. mariadb-dump keeps no more, so these are `volatile`.
+    floats = [f"{quoted(row[0])} + 0e0" for row in described if row[1].startswith("float")]
+    if floats:
+        query = f"SELECT {quoted(columns[0])}, {', '.join(floats)} FROM {target}{history}"
+        exact = sorted(sql.run(query), key=repr)
+        yield entry(f"floats/{path}", {"floats": exact if len(exact) <= 10 else digest(exact)})
     found = sorted(sql.run(f"SELECT {', '.join(map(quoted, columns))} FROM {target}{history}"),
                    key=repr)
     if len(found) > MOST_ROWS:

@@ -1,7 +1,7 @@
 """audit.py IP HTTP_PORT: prints the streams and consumers of one server, for the audit.
 
-The monitoring page shows the server's own replicas. It has their counts and sequence numbers, but
-not the messages, and no request for a message is sure to be answered by a given replica.
+The monitoring page shows the server's own replicas. It has their counts and sequence numbers. No
+request for a message is sure to be answered by a given replica, so those come from its files.
 """
 from __future__ import annotations
 
@@ -9,9 +9,13 @@ import http.client
 import json
 import os
 import sys
+from pathlib import Path
 from typing import Any
 
+from blocks import messages
+
 NOT_READY = 75
+MESSAGES_OF_PAGE = 1000
 SERVERS = len(os.environ["STORE_HOSTS"].split(","))
 
 
@@ -19,6 +23,29 @@ def settings_of(config: dict[str, Any]) -> dict[str, Any]:
     """Each server adds its own version to the metadata."""
     own = {k: v for k, v in (config.get("metadata") or {}).items() if not k.startswith("_nats.")}
     return {**config, "metadata": own}
+
+
+def message_lines(account: str, stream: dict[str, Any]) -> list[dict[str, Any]]:
+    name, config, state = stream["name"], stream["config"], stream["state"]
+    folder = Path(os.environ["STORE_DATA"], "jetstream", account, "streams", name)
+    if config["storage"] != "file" or config.get("compression", "none") != "none":
+        return []
+    if not state.get("messages") or not folder.is_dir():
+        return []
+    found = messages(folder, state["first_seq"], state["last_seq"])
+    whole = config["retention"] == "limits" and not state.get("num_deleted")
+    if whole and not (config.get("mirror") or config.get("sources")):
+        pages: dict[int, dict[str, str]] = {}
+        for number in sorted(found):
+            pages.setdefault(number // MESSAGES_OF_PAGE, {})[str(number)] = found[number]
+        return [line for page, digests in pages.items() for line in (
+            {"shard": f"messages/{name}/{page}"},
+            {"name": f"messages/{name}/{page}", "key": name, "value": digests})]
+    # Each replica drops deleted messages at its own time. So each of the newest messages is
+    # compared among the replicas that still have it.
+    return [line for number in sorted(found)[-MESSAGES_OF_PAGE:] for line in (
+        {"shard": f"kept/{name}/{number}"},
+        {"name": f"kept/{name}/{number}", "key": name, "value": found[number]})]
 
 
 def objects_of(stream: dict[str, Any]) -> list[tuple[int, dict[str, Any]]]:
@@ -55,13 +82,21 @@ def main() -> None:
     except (OSError, http.client.HTTPException) as error:
         print(error, file=sys.stderr)
         sys.exit(NOT_READY)
-    objects = [one for account in page.get("account_details") or []
-               for stream in account.get("stream_detail") or [] for one in objects_of(stream)]
+    streams = [(account["name"], stream) for account in page.get("account_details") or []
+               for stream in account.get("stream_detail") or []]
+    objects = [one for _, stream in streams for one in objects_of(stream)]
     # What has fewer replicas than there are servers is compared among those that have it.
     for replicas, one in sorted(objects, key=lambda pair: pair[0] < SERVERS):
         if replicas < SERVERS:
             print(json.dumps({"shard": one["name"]}))
         print(json.dumps(one))
+    try:
+        for account, stream in streams:
+            for line in message_lines(account, stream):
+                print(json.dumps(line))
+    except FileNotFoundError as error:  # The server has just removed a block.
+        print(error, file=sys.stderr)
+        sys.exit(NOT_READY)
 
 
 if __name__ == "__main__":

@@ -47,10 +47,14 @@ def objects(state: Any) -> Iterator[dict[str, Any]]:
     for queue in state["queues"]:
         name = f"{queue['vhost']}/{queue['name']}"
         if queue["content"] and ("queue", queue["vhost"], queue["name"]) in lasting:
-            yield {"shard": name}
             content = queue["content"][0]
             if listed := content.pop("listed", None):
+                # Each replica applies the retention limits at its own time, so the messages are
+                # compared among those that still have all of them.
+                if not listed["transient"]:
+                    yield {"shard": f"messages of {name}"}
                 yield entry(f"messages/{name}", None) | listed
+            yield {"shard": name}
             yield entry(f"content/{name}", content)
 
 

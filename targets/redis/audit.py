@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import math
 import os
 import socket
 import sys
@@ -14,7 +15,11 @@ import time
 from typing import Any, Iterator, NoReturn, Sequence
 
 NOT_RESTORED, NOT_OFFERED, NOT_READY = 65, 69, 75
-SOON_MS = 600_000  # what expires within this time may vanish between two dumps
+SOON_MS = 600_000  # what expires within this time may vanish before the audit has ended
+AT_ONCE_MS = 10_000  # and this between the dumps of two replicas
+# A key that may expire soon is also printed as expiring/NAME, which only the replicas compare. That
+# name must not appear during the audit, so it begins at an unusual time to live.
+EXPIRING_MS = 26_000_000
 LONGEST_TEXT = 200
 READS = {"string": ["GET"], "list": ["LRANGE", "0", "-1"], "set": ["SMEMBERS"], "hash": ["HGETALL"],
          "zset": ["ZRANGE", "0", "-1", "WITHSCORES"], "array": ["ARSCAN", "0", str(2**64 - 2)]}
@@ -114,7 +119,8 @@ def content(kind: str, answer: Any) -> dict[str, Any]:
 
 
 def key_lines(server: Server, prefix: str, keys: list[str]) -> Iterator[dict[str, Any]]:
-    soon = int(server.call("TIME")[0]) * 1000 + SOON_MS
+    now = int(server.call("TIME")[0]) * 1000
+    soon = now + SOON_MS
     kinds = server.send([("TYPE", key) for key in keys])
     expiries = server.send([("PEXPIRETIME", key) for key in keys])
     reads = [READS.get(kind, ["EXISTS"]) for kind in kinds]
@@ -138,17 +144,21 @@ def key_lines(server: Server, prefix: str, keys: list[str]) -> Iterator[dict[str
             if isinstance(found, list) and any(at != -1 for at in found):
                 value["field-expiry"] = found
                 times += found
-        transient = unreadable or any(at != -1 and at < soon for at in times)
+        first = min((at for at in times if at != -1), default=math.inf)
+        transient, at_once = unreadable or first < soon, unreadable or first < now + AT_ONCE_MS
         objects = [(f"key/{name}", value)]
-        if kind in READS and not transient:
+        if kind in READS and not at_once:
             value.update(content(kind, answer))
-        if kind == "array" and not transient:
+        if kind == "array" and not at_once:
             value["next-index"] = server.call("ARNEXT", key)
         if kind == "stream" and not unreadable:
             objects += stream_objects(server, name, key)
         for path, item in objects:
             yield {"name": path, "transient": True} if transient else \
                 {"name": path, "value": short(item), "key": key}
+        if first < now + EXPIRING_MS:
+            yield {"name": f"expiring/{name}", "transient": at_once, "value": short(value),
+                   "key": key}
 
 
 def shard_of(server: Server) -> str:

@@ -69,7 +69,8 @@ std::vector<TargetFlag> DescriptionReader::Settings() const {
                            R"("config": {"path": "my.conf"}})";
   std::vector<TargetFlag> settings;
   for (const auto& [name, values] : Object("settings", what).items()) {
-    if (!IsName(name)) Expect("settings", what, name);
+    if (!IsName(name))
+      Expect("settings", "names of letters, digits and _, such as max_memory", name);
     TargetFlag& setting = settings.emplace_back();
     setting.name = name;
     if (values.is_string()) {
