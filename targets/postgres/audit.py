@@ -110,12 +110,12 @@ def objects(host: str) -> Iterator[dict[str, Any]]:
             AND backend_type = 'client backend' AND (query !~* '^ *(SELECT|SET)'
             OR backend_xid IS NOT NULL) AND pid <> pg_backend_pid()"""):
         leave(NOT_READY, f"a statement still runs: {query[:200]}")
-    if sql.run("SELECT WHERE pg_is_in_recovery()"):  # A standby shows neither.
-        yield from ({"name": name, "transient": True} for name in ("prepared", "slots"))
-    else:
+    if not sql.run("SELECT WHERE pg_is_in_recovery()"):  # A standby shows neither.
+        yield {"shard": "primary"}
         yield entry("prepared", sql.run(PREPARED))
         # A base backup omits slots by design, so they are always read from the original.
         yield entry("slots", connect(sys.argv[2]).run(SLOTS))
+        yield {"shard": ""}
     for name, value in catalogs(sql, shared=True):
         yield entry(name, value)
     for database, sql in databases(host):

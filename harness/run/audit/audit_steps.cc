@@ -330,7 +330,7 @@ class StepsOnStore : public AuditSteps {
     const size_t late = memory_.late_writes().Excuse(&found);
     if (late > 0) {
       record_.NotOffered(CountOf(late, "object"),
-                         "a write of unknown outcome may have changed them");
+                         "a write of unknown outcome may explain the change");
     }
     if (found.empty()) {
       record_.Passed(passed + " after " + RestartWords(how));

@@ -61,7 +61,7 @@ DumpedObjects LeftOut::Compared(const Dumps& dumps) const {
 void LeftOut::Note(const Dumps& dumps, AuditRecord* record) const {
   if (!transient_.empty()) {
     record->NotOffered(CountOf(transient_.size(), "transient object"),
-                       "they may expire at any time");
+                       "such an object may expire at any time");
   }
   if (!restless_.empty()) {
     const std::string more =
@@ -76,7 +76,7 @@ void LeftOut::Note(const Dumps& dumps, AuditRecord* record) const {
     }
   }
   if (!local.empty()) {
-    record->NotOffered(CountOf(local.size(), "local object"), "the target leaves them out");
+    record->NotOffered(CountOf(local.size(), "object"), "local or volatile, as the target says");
   }
 }
 
