@@ -22,6 +22,13 @@ constexpr size_t kLastScope = 499, kRoundsWithFreshScopes = 20;
 constexpr size_t kOneRefusedIn = 5;
 constexpr int64_t kBetweenSamples = 250 * kMillisecond;
 
+/// Without its numbers, which differ from scope to scope.
+std::string RejectionOf(const Event& event) {
+  std::string text = DumpJson(event.error);
+  std::erase_if(text, [](unsigned char c) { return std::isdigit(c) != 0; });
+  return text;
+}
+
 }  // namespace
 
 bool RequestsAgain::Take(const Event& event) {
@@ -34,13 +41,22 @@ bool RequestsAgain::Take(const Event& event) {
   if (!call) return false;
   const Json request = call.mapped().value_or(Json());
   const bool own = request.contains("again");
-  if (event.type == EventType::kOk) served_.insert(TextAt(request, "kind"));
-  if (event.type == EventType::kOk && !own) Remember(request);
+  const std::string kind = TextAt(request, "kind");
+  if (event.type == EventType::kOk) {
+    served_.insert(kind);
+    usual_.merge(pending_[kind]);
+  } else if (StoreAnswered(event) && !own) {
+    pending_[kind].insert(RejectionOf(event));
+  } else if (StoreAnswered(event) && usual_.contains(RejectionOf(event))) {
+    served_.insert(kind);
+  }
+  // A request without an answer may have made what the next ones need.
+  if (event.type != EventType::kFail && !own) Remember(request, event.type == EventType::kOk);
   if (own) TakeOwn(event);
   return own;
 }
 
-void RequestsAgain::Remember(const Json& request) {
+void RequestsAgain::Remember(const Json& request, bool ok) {
   if (sample_.size() == kMostSampled || begin_) return;
   const std::string scope = TextAt(request, "scope");
   if (std::ranges::count(scopes_, scope) == 0) {
@@ -48,6 +64,7 @@ void RequestsAgain::Remember(const Json& request) {
     scopes_.push_back(scope);
   }
   sample_.push_back({scope, TextAt(request, "kind"), TextAt(request, "text")});
+  if (ok && sample_.back().kind != kBeginKind) ++succeeded_[sample_.back().kind];
 }
 
 void RequestsAgain::TakeOwn(const Event& event) {
@@ -69,12 +86,11 @@ void RequestsAgain::TakeOwn(const Event& event) {
 std::set<std::string> RequestsAgain::Refused() const {
   std::set<std::string> kinds;
   size_t all = 0, refused = 0;
-  for (const ApiRequest& request : sample_) {
-    if (request.kind == kBeginKind) continue;
-    ++all;
-    if (served_.contains(request.kind)) continue;
-    ++refused;
-    kinds.insert(request.kind);
+  for (const auto& [kind, count] : succeeded_) {
+    all += count;
+    if (served_.contains(kind)) continue;
+    refused += count;
+    kinds.insert(kind);
   }
   return refused * kOneRefusedIn >= all ? kinds : std::set<std::string>();
 }

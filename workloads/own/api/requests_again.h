@@ -19,7 +19,7 @@ class RequestsAgain : public Generator {
   Step Next(const Context& context, const GeneratorPtr& self) const override;
 
  private:
-  void Remember(const Json& request);
+  void Remember(const Json& request, bool ok);
   void TakeOwn(const Event& event);
   /// The kinds of the sample that have not succeeded since the last fault, if they are many.
   std::set<std::string> Refused() const;
@@ -29,7 +29,12 @@ class RequestsAgain : public Generator {
   std::map<int32_t, std::optional<Json>> open_;  // by process
   ApiRequests sample_;
   std::vector<std::string> scopes_;  // of the sample
+  std::map<std::string, size_t> succeeded_;  // how often each kind has, in the sample
   std::set<std::string> served_;
+  /// A rejection is usual once its kind has succeeded afterwards. Then it shows only that the
+  /// repeated request has met other data. The others are pending, by kind.
+  std::set<std::string> usual_;
+  std::map<std::string, std::set<std::string>> pending_;
   size_t round_ = 0, place_ = 0;
   int silent_rounds_ = 0;
   int64_t paused_until_ = 0;
