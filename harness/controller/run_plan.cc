@@ -84,7 +84,9 @@ GeneratorPtr NemesisGeneratorOf(const Plan& plan, const Target& target, Cues* cu
 
 void AwaitFirstWrite(TestSetup* setup) {
   if (setup->nemesis_generator == nullptr) return;
-  const auto first = std::make_shared<FirstWrite>(setup->options.recovery_time);
+  // A built-in client that follows the leader says nothing about its own node.
+  const size_t nodes = setup->target.ClientsFollowLeader() ? 1 : NodesWithClients(*setup).size();
+  const auto first = std::make_shared<FirstWrite>(setup->options.recovery_time, nodes);
   setup->nemesis_generator =
       OnlyWhile([first] { return first->FaultsMayBegin(); }, setup->nemesis_generator);
   setup->parts.push_back(ListeningPart(first));

@@ -245,6 +245,11 @@ void Runner::Invoke(Step step) {
   generator_ = std::move(step.next);
   int64_t now = Now();
   bool is_invocation = worker.op.kind == Op::Kind::kInvoke;
+  if (is_invocation && worker.thread >= 0 && config_.node_of) {
+    std::string node = config_.node_of(worker.thread);
+    if (node != worker.node) worker.session = nullptr;  // The thread has moved to another node.
+    worker.node = std::move(node);
+  }
   if (is_invocation) Record(worker, EventType::kInvoke, nullptr, now);
   if (generator_) {
     GeneratorEvent event{EventType::kInvoke, &worker.op, worker.thread, worker.process, now};

@@ -36,7 +36,6 @@ RunningTest::RunningTest(TestSetup& setup, asio::any_io_executor executor)
     : setup_(setup),
       parts_(PartsOf(setup)),
       clock_(setup),
-      client_nodes_(NodesWithClients(setup)),
       crashes_(
           setup.target, setup.nemesis, [this](Json exit) { NoteExit(std::move(exit)); },
           setup.options.cluster.empty() && !setup.options.running ? setup.directory.path() : ""),
@@ -82,11 +81,11 @@ asio::awaitable<TestOutcome> RunningTest::Run() {
 RunnerConfig RunningTest::Config() {
   RunnerConfig config = RunnerLimitsOf(setup_);
   config.open = [this](int32_t process, int32_t thread) {
-    Node& node = NodeOf(thread);
+    Node& node = places_.NodeOf(thread);
     auto client = setup_.open ? setup_.open(node, process) : setup_.target.Open(node, process);
     return ClientOfWorkload(setup_.workload, setup_.options.value_size, std::move(client));
   };
-  config.node_of = [this](int32_t thread) { return NodeOf(thread).name(); };
+  config.node_of = [this](int32_t thread) { return places_.NodeOf(thread).name(); };
   config.nemesis = setup_.nemesis;
   config.journal = &journal_;
   config.log = [this](const std::string& line) { Log(line); };
@@ -94,13 +93,9 @@ RunnerConfig RunningTest::Config() {
   return config;
 }
 
-Node& RunningTest::NodeOf(int32_t thread) {
-  return *client_nodes_[static_cast<size_t>(thread) % client_nodes_.size()];
-}
-
 void RunningTest::Observe(const Event& event) {
   if (event.process == kNemesis) {
-    struck_ = true;
+    survey_.Close();
     nemesis_works_ = event.type == EventType::kInvoke;
     crashes_.NoteFaults();
     if (setup_.workload.after_fault) setup_.workload.after_fault();
@@ -129,11 +124,16 @@ void RunningTest::Violated(const std::string& what) {
 void RunningTest::ObserveClient(const Event& event) {
   const Workload& workload = setup_.workload;
   const int32_t thread = event.process % setup_.options.concurrency;
-  crashes_.TakeOperation(NodeOf(thread), event);
-  if (Phase() == kMain) writes_->Take(event, NodeOf(thread), struck_);
+  const Node& node = places_.NodeOf(thread);
+  crashes_.TakeOperation(node, event);
+  if (Phase() == kMain) {
+    survey_.Take(event, node);
+    writes_->Take(event, node);
+  }
   if (workload.on_event) workload.on_event(event);
   if (event.type == EventType::kInvoke) return;
-  answers_.Take(event, NodeOf(thread), Phase() == kFinal, struck_);
+  if (Phase() == kMain) places_.Take(event, thread);
+  answers_.Take(event, node, Phase() == kFinal);
   if (Phase() == kFinal && !answers_.NeverWorked(true).empty()) StopSoon(kFinal);
   if (workload.on_result && event.type == EventType::kOk)
     workload.on_result(thread, event.f, event.key, event.value);
@@ -235,7 +235,7 @@ asio::awaitable<void> RunningTest::Body() {
   for (const auto& node : setup_.cluster.nodes()) crashes_.Served(*node);
   co_await setup_.target.BeforeClients(Notes());
   for (const auto& part : parts_) co_await part->BeforeClients();
-  writes_.emplace(setup_.workload);  // It may have changed just now.
+  writes_.emplace(setup_.workload, survey_);  // It may have changed just now.
   prepared_ = true;
   Enter(kMain);
   GeneratorPtr clients = setup_.workload.generator;
@@ -287,6 +287,7 @@ int64_t RunningTest::RecoveryLimit() const {
 
 asio::awaitable<void> RunningTest::Heal() {
   Enter(kHeal);
+  places_.SendHome();
   if (setup_.nemesis == nullptr) co_return;
   setup_.nemesis->MainPhaseEnded();
   const std::function<void(const std::string&)> log = [this](const auto& line) { Log(line); };
@@ -319,7 +320,7 @@ asio::awaitable<void> RunningTest::AfterHeal() {
 asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
   const Workload& workload = setup_.workload;
   Recovery& recovery = outcome_.recovery;
-  const LastPhase last{phase, workload, runner_, client_nodes_};
+  const LastPhase last{phase, workload, runner_, places_.nodes()};
   const std::map<std::string, std::string> unready = recovery.missing;
   if (workload.final_generator || workload.write_again || workload.go_on) Enter(kFinal);
   if (workload.final_generator) co_await JudgeFinalReads(last, answers_, &recovery);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "harness/history/journal.h"
+#include "harness/run/clients/client_places.h"
 #include "harness/run/final/last_phase.h"
 #include "harness/run/final/write_check.h"
 #include "harness/run/live/phase_clock.h"
@@ -23,8 +24,6 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
 
  private:
   RunnerConfig Config();
-  /// Distributes the threads over the nodes that have clients.
-  Node& NodeOf(int32_t thread);
   void Observe(const Event& event);
   /// Every violation comes here, whichever check has found it.
   void Violated(const std::string& what);
@@ -90,9 +89,10 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   TestSetup& setup_;
   const RunParts parts_;
   PhaseClock clock_;
-  const std::vector<Node*> client_nodes_;
+  ServiceSurvey survey_{setup_.target.Description()};
+  ClientPlaces places_{setup_, survey_};
   CrashWatch crashes_;
-  FinalAnswers answers_;
+  FinalAnswers answers_{survey_};
   std::optional<WriteCheck> writes_;
   Journal journal_;
   Runner runner_;
@@ -103,7 +103,6 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   TestOutcome outcome_;
   std::string violation_;  // the first one, whichever check has found it
   bool prepared_ = false, hurry_ = false, cut_short_ = false, nemesis_works_ = false, held_ = false;
-  bool struck_ = false;  // the nemesis has acted
   bool stopping_ = false;
   int64_t start_time_ = 0;  // nanoseconds until all nodes were ready
   int64_t ballast_time_ = 0, interrupted_at_ = 0, stopped_at_ = 0, limit_at_ = 0;

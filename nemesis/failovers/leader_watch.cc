@@ -6,6 +6,7 @@
 
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/replica_probe.h"
+#include "harness/run/nodes/two_configurations.h"
 #include "harness/run/spawn.h"
 #include "nemesis/registry.h"
 
@@ -108,7 +109,8 @@ asio::awaitable<void> LeaderWatch::AskForLeader() {
 
 asio::awaitable<bool> LeaderWatch::Follows(Node& node) {
   if (!node.Running() || service_.Away(node.name())) co_return false;
-  auto* const probe = dynamic_cast<ReplicaProbe*>(&target_);
+  auto& store = const_cast<Target&>(FirstConfiguration(target_));
+  auto* const probe = dynamic_cast<ReplicaProbe*>(&store);
   try {
     if (probe != nullptr) co_return co_await probe->Follows(node);
     co_return co_await target_.Ready(node);

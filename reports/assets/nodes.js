@@ -42,7 +42,7 @@ const backAfter = ({node, time, file}) => {
 const statesOf = node => {
   const states = [], add = (name, start, end) => { if (name) states.push({name, start, end}); };
   page.leaders.forEach(({node: leader, time}, i) =>
-    add(leader === node ? 'leader' : leader && 'follower', time, page.leaders[i + 1]?.time ?? time));
+    add(leader === node && 'leader', time, page.leaders[i + 1]?.time ?? time));
   for (let i = states.length - 1; i > 0; --i) {
     const [earlier, later] = [states[i - 1], states[i]];
     if (earlier.name === later.name && earlier.end === later.start) earlier.end = states.splice(i, 1)[0].end;
@@ -84,7 +84,7 @@ const drawTicks = (context, node, y, width) => {
 const drawNode = (context, node, y, bottom, width) => {
   if (!nodeStates.has(node)) nodeStates.set(node, statesOf(node));
   const {states, faults} = nodeStates.get(node), inView = ({start, end}) => end >= view.from && start <= view.to;
-  const looks = {leader: [palette.good, palette.surface], follower: [palette.raised, palette.quiet],
+  const looks = {leader: [palette.good, palette.surface],
                  down: [palette.ink, palette.surface], paused: [palette.pause, palette.surface]};
   const visible = states.filter(inView);
   for (const state of visible) {

@@ -178,6 +178,15 @@ void ReadProbeTimeout(const DescriptionReader& in, UserDescription* out) {
   out->probe_timeout = std::chrono::milliseconds(milliseconds);
 }
 
+void ReadLeader(const DescriptionReader& in, UserDescription* out) {
+  out->leader = in.CommandOf("leader");
+  in.Flag("leader_only");  // The run reads it in Target::Description.
+  out->consensus_terms = in.Flag("consensus_terms");
+  if (out->consensus_terms && out->leader.empty()) {
+    in.Fail(R"("consensus_terms" needs a command "leader" that prints the term)");
+  }
+}
+
 void ReadPromises(const DescriptionReader& in, UserDescription* out) {
   const std::string what =
       R"(a consistency level, or one for each data type, e.g. {"append": "snapshot-isolation"})";
@@ -315,7 +324,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "api",      "rare_variants",
       "files",    "from_setup", "after_start", "private_tmp", "start_timeout",
       "tuning",   "paths",   "single_node", "actions", "workloads",
-      "audit", "console"};
+      "audit", "console", "leader_only", "consensus_terms", "stop_timeout"};
   return kFields;
 }
 
@@ -373,7 +382,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   ReadProbeTimeout(in, &out);
   ReadExits(in, &out);
   ReadFailures(in, &out);
-  out.leader = in.CommandOf("leader");
+  ReadLeader(in, &out);
   if (workloads.empty()) in.Require("client", kCommandExpected);
   if (!out.borrowed) out.client = in.CommandOf("client");
   out.log = in.Text("log", out.log);

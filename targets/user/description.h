@@ -67,6 +67,8 @@ struct UserDescription {
   bool private_tmp = false;
   int64_t start_timeout = 0;  // see TargetInfo
   std::chrono::milliseconds probe_timeout = kUsualProbeTimeout;
+  std::chrono::milliseconds stop_timeout{0};  // 0: whoever stops the server decides
+  bool consensus_terms = false;
   std::vector<std::string> survives, avoid, variants;  // see TargetInfo
   std::vector<StoreAction> actions;
   std::map<std::string, Command> action_commands;  // by FieldOfAction

@@ -90,6 +90,15 @@ class RunningDescribed : public RunningStore {
   asio::awaitable<bool> Ready(Node& node) override { return store_->Ready(node); }
   std::string WhyNotReady(const Node& node) const override { return store_->WhyNotReady(node); }
   asio::awaitable<std::optional<std::string>> Leader() override { return store_->Leader(); }
+  asio::awaitable<bool> Follows(Node& node) override {
+    const bool member = co_await RunningStore::Follows(node);
+    if (!member) co_return false;
+    co_return co_await store_->Follows(node);
+  }
+  asio::awaitable<void> BeforeClients(RunNotes notes) override {
+    co_await store_->BeforeClients(notes);
+    co_await RunningStore::BeforeClients(std::move(notes));
+  }
   asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool undo) override {
     return store_->Act(action, node, undo);
   }

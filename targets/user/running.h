@@ -2,12 +2,13 @@
 #pragma once
 
 #include "harness/base/child_process.h"
+#include "harness/run/nodes/replica_probe.h"
 #include "targets/user/description.h"
 
 namespace cleave {
 
 /// The target of user_target.cc, which runs the clients and the probes.
-class DescribedStore : public Target {
+class DescribedStore : public Target, public ReplicaProbe {
  public:
   /// A command with the placeholders of this node, for the controller. Call Prepare first.
   virtual ChildOptions CommandAbout(const Node& node, const std::string& field,

@@ -76,9 +76,10 @@ void ReadFromSetup(const DescriptionReader& in, UserDescription* out) {
   }
 }
 
-int64_t ReadStartTimeout(const DescriptionReader& in) {
+/// In nanoseconds; 0 if the file does not have the field.
+int64_t ReadTimeLimit(const DescriptionReader& in, const std::string& field) {
   constexpr int64_t kOneSecond = 1'000'000'000;
-  const Json* json = in.Find("start_timeout");
+  const Json* json = in.Find(field);
   if (json == nullptr) return 0;
   int64_t time = 0;
   try {
@@ -86,7 +87,7 @@ int64_t ReadStartTimeout(const DescriptionReader& in) {
   } catch (const std::exception&) {  // it is reported below
   }
   if (time < kOneSecond || time > 3600 * kOneSecond) {
-    in.Expect("start_timeout", R"(a time from "1s" to "1h", e.g. "5m")", *json);
+    in.Expect(field, R"(a time from "1s" to "1h", e.g. "5m")", *json);
   }
   return time;
 }
@@ -98,7 +99,8 @@ void ReadStartFields(const DescriptionReader& in, UserDescription* out) {
   ReadFromSetup(in, out);
   out->after_start = in.CommandOf("after_start");
   out->private_tmp = in.Flag("private_tmp");
-  out->start_timeout = ReadStartTimeout(in);
+  out->start_timeout = ReadTimeLimit(in, "start_timeout");
+  out->stop_timeout = std::chrono::milliseconds(ReadTimeLimit(in, "stop_timeout") / 1'000'000);
   if (out->start.empty() && !out->after_start.empty()) {
     in.Fail(R"("after_start" follows each "start", and there is no "start")");
   }

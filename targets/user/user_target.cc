@@ -4,7 +4,6 @@
 #include "targets/user/user_target.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "harness/base/words.h"
 #include "harness/run/nodes/command.h"
@@ -22,6 +21,7 @@
 #include "targets/user/description.h"
 #include "targets/user/description_reader.h"
 #include "targets/user/description_secrets.h"
+#include "targets/user/leader_probe.h"
 #include "targets/user/node_files.h"
 #include "targets/user/placeholders.h"
 #include "targets/user/readiness.h"
@@ -36,6 +36,8 @@ using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
 constexpr auto kStopPoll = 10ms;
+/// Only the stop at the end of a run gives less, and nothing depends on how that one ends.
+constexpr auto kUsualStopTime = 5s;
 /// How long the others may take to serve before a node is replaced.
 constexpr auto kOthersTime = 20s;
 
@@ -75,9 +77,7 @@ class User : public DescribedStore {
   }
   std::vector<std::string> Warnings() const override {
     auto warnings = borrowed_ ? borrowed_->notes() : clients_.tally().Warnings();
-    if (!led_ && !leader_failure_.empty()) {
-      warnings.push_back("no leader was ever found: \"leader\" " + leader_failure_);
-    }
+    if (const std::string text = leaders_.Warning(); !text.empty()) warnings.push_back(text);
     return warnings;
   }
 
@@ -146,21 +146,26 @@ class User : public DescribedStore {
         co_await timer.async_wait(asio::use_awaitable);
       }
     }
+    leaders_.NoteNewDisk(node);
     co_await servers_.Run(node, "replace", description_->replace);
   }
 
+  asio::awaitable<void> BeforeClients(RunNotes notes) override {
+    if (description_->consensus_terms) leaders_.RecordTerms(notes);
+    notes_ = std::move(notes);
+    co_return;
+  }
+
   asio::awaitable<void> Stop(Node& node, std::chrono::milliseconds grace) override {
-    servers_.Stops(node);
-    if (description_->stop.empty() || !node.Running()) co_return co_await node.Stop(grace);
-    const auto end = steady_clock::now() + grace;
-    node.ExpectExit();
-    co_await Ask("stop", description_->stop, node, grace);
-    asio::steady_timer pause(co_await asio::this_coro::executor);
-    while (node.Running() && steady_clock::now() < end) {
-      pause.expires_after(kStopPoll);
-      co_await pause.async_wait(asio::use_awaitable);
-    }
-    co_await node.Kill();
+    const bool matters = grace >= kUsualStopTime && node.Running() && notes_.record;
+    if (matters && description_->stop_timeout > 0ms) grace = description_->stop_timeout;
+    co_await StopWithin(node, grace);
+    const bool killed = node.Exit().signal == SIGKILL && description_->stop_signal != SIGKILL;
+    if (!matters || !killed) co_return;
+    Json value;
+    value["node"] = node.name();
+    value["limit-ms"] = grace.count();
+    notes_.record("unclean-stop", std::move(value));
   }
 
   asio::awaitable<bool> Ready(Node& node) override {
@@ -180,29 +185,17 @@ class User : public DescribedStore {
     servers_.ShareSetupValues();
   }
 
-  /// Asks all nodes. Among the nodes whose command exits with 0, the one that prints the highest
-  /// number leads.
   asio::awaitable<std::optional<std::string>> Leader() override {
-    std::map<std::string, int64_t> terms;  // by node
     if (description_->leader.empty()) co_return std::nullopt;
-    std::function<asio::awaitable<void>(Node&)> ask = [&](Node& node) -> asio::awaitable<void> {
-      const auto said =
-          co_await Ask("leader", description_->leader, node, description_->probe_timeout);
-      if (!said.succeeded) {
-        leader_failure_ = ProbeFailure(said);
-        co_return;
-      }
-      led_ = true;
-      int64_t& term = terms[node.name()];
-      std::from_chars(said.output.data(), said.output.data() + said.output.size(), term);
-    };
-    co_await ForEachNode(*cluster_, ask);
-    std::optional<std::string> leader;
-    for (const auto& [name, term] : terms) {
-      if (!leader || term > terms[*leader]) leader = name;
-    }
-    co_return leader;
+    co_return co_await leaders_.Leader(*cluster_);
   }
+  /// A deposed leader is ready too, so the node itself must say that it no longer leads.
+  asio::awaitable<bool> Follows(Node& node) override {
+    const bool ready = co_await Ready(node);
+    if (!ready || description_->leader.empty()) co_return ready;
+    co_return co_await leaders_.DeniesLeading(node);
+  }
+  bool Leaderless() const override { return false; }
 
   asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool undo) override {
     const std::string field = FieldOfAction(action, undo);
@@ -252,6 +245,20 @@ class User : public DescribedStore {
   }
 
  private:
+  asio::awaitable<void> StopWithin(Node& node, std::chrono::milliseconds grace) {
+    servers_.Stops(node);
+    if (description_->stop.empty() || !node.Running()) co_return co_await node.Stop(grace);
+    const auto end = steady_clock::now() + grace;
+    node.ExpectExit();
+    co_await Ask("stop", description_->stop, node, grace);
+    asio::steady_timer pause(co_await asio::this_coro::executor);
+    while (node.Running() && steady_clock::now() < end) {
+      pause.expires_after(kStopPoll);
+      co_await pause.async_wait(asio::use_awaitable);
+    }
+    co_await node.Kill();
+  }
+
   /// RequireInstallation for a node on another machine.
   asio::awaitable<void> Deploy(Node& node) {
     const UserDescription& file = *description_;
@@ -369,8 +376,11 @@ class User : public DescribedStore {
   Cluster* cluster_ = nullptr;
   Readiness readiness_{*description_, commands_, values_};
   ServerStart servers_{*description_, commands_, values_, readiness_};
-  std::string version_, leader_failure_;
-  bool led_ = false;  // "leader" has succeeded at least once
+  LeaderProbe leaders_{[this](const Node& node) {
+    return Ask("leader", description_->leader, node, description_->probe_timeout);
+  }};
+  RunNotes notes_;
+  std::string version_;
 };
 
 /// Checks on this machine what every run checks first. Starts no server.

@@ -297,4 +297,5 @@ class Restarts(Case):
         self.assertNotIn("was down after the last fault", said)
 
 
-unittest.main()
+if __name__ == "__main__":
+    unittest.main()

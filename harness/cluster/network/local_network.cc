@@ -90,8 +90,23 @@ void AddAddress(NetlinkSocket& netlink, int index, uint8_t host) {
   header.ifa_prefixlen = 24;
   header.ifa_index = index;
   NetlinkRequest request(RTM_NEWADDR, kCreate, header);
-  request.Add(IFA_LOCAL, Ip(host)).Add(IFA_ADDRESS, Ip(host));
+  request.Add(IFA_LOCAL, Ip(host)).Add(IFA_ADDRESS, Ip(host)).Add(IFA_BROADCAST, Ip(255));
   netlink.Send(request, "adding an address");
+}
+
+/// Lets a server that names no interface send to these addresses. A default route would do that
+/// too, but a connection to any other address would then hang instead of failing.
+void AddRouteOnLink(NetlinkSocket& netlink, uint32_t addresses, uint8_t prefix_length) {
+  rtmsg header = {};
+  header.rtm_family = AF_INET;
+  header.rtm_dst_len = prefix_length;
+  header.rtm_table = RT_TABLE_MAIN;
+  header.rtm_protocol = RTPROT_BOOT;
+  header.rtm_scope = RT_SCOPE_LINK;
+  header.rtm_type = RTN_UNICAST;
+  NetlinkRequest request(RTM_NEWROUTE, kCreate, header);
+  request.Add(RTA_DST, htonl(addresses)).Add(RTA_OIF, uint32_t{kEthernet});
+  netlink.Send(request, "adding a route");
 }
 
 void AddNeighbour(NetlinkSocket& netlink, int index, uint8_t host) {
@@ -173,6 +188,8 @@ void LocalNetwork::AddNode(int node, int nodes) {
   SetUp(netlink, kLoopback);
   SetUp(netlink, kEthernet);
   AddAddress(netlink, kEthernet, Host(node));
+  AddRouteOnLink(netlink, INADDR_UNSPEC_GROUP, 4);  // multicast
+  AddRouteOnLink(netlink, INADDR_BROADCAST, 32);
   AddNeighbour(netlink, kEthernet, kController);
   for (int other = 0; other < nodes; ++other) {
     if (other != node) AddNeighbour(netlink, kEthernet, Host(other));

@@ -48,7 +48,7 @@ constexpr int kOwnFrames = 2;      // the handler, and the code to which it retu
 constexpr unsigned kPatience = 3;  // seconds: the crash may have left a lock of the loader taken
 
 // Copies, because servers overwrite their environment to change their title.
-char trace_file[4096], core_folder[4096];
+char trace_file[4096], core_folder[4096], first_process[4096];
 char spare_stack[1 << 17];  // for an overflow of the main thread's stack
 struct sigaction ours;
 
@@ -94,10 +94,17 @@ void StopOtherThreads(int signal) {
   }
 }
 
-void WriteFrames(void* const* frames, int count) {
+bool IsFirstProcess(long process) {
+  long first = 0;
+  for (const char* digit = first_process; *digit != 0; ++digit) first = 10 * first + (*digit - '0');
+  return process == first;
+}
+
+void WriteFrames(int signal, long process, void* const* frames, int count) {
   static char text[1 << 15], program[4096];
   (void)!readlink("/proc/self/exe", program, sizeof program - 1);
-  size_t size = snprintf(text, sizeof text, "crash of %s\n", program);
+  size_t size = snprintf(text, sizeof text, "crash of %s\t%d\t%s\n", program, signal,
+                         IsFirstProcess(process) ? "first" : "worker");
   for (int i = kOwnFrames; i < count && size < sizeof text; ++i) {
     char* const address = static_cast<char*>(frames[i]) - (i == kOwnFrames ? 0 : 1);  // the call
     Dl_info symbol;
@@ -117,6 +124,7 @@ void WriteFrames(void* const* frames, int count) {
 void OnCrash(int signal) {
   static struct sigaction usual;
   StopOtherThreads(signal);
+  const long process = syscall(SYS_getpid);
   const long helper = trace_file[0] != 0 ? syscall(SYS_clone, 0, 0, 0, 0, 0) : -1;
   if (helper == 0) {
     sigset_t none;
@@ -128,7 +136,7 @@ void OnCrash(int signal) {
     for (const int crash : kCrashSignals) NextSigaction(crash, &leave, nullptr);
     alarm(kPatience);
     void* frames[kMostFrames];
-    WriteFrames(frames, backtrace(frames, kMostFrames));
+    WriteFrames(signal, process, frames, backtrace(frames, kMostFrames));
     _exit(0);
   }
   if (helper > 0) syscall(SYS_wait4, helper, nullptr, __WALL, nullptr);
@@ -150,6 +158,7 @@ __attribute__((constructor)) void Install() {
   NextSignal();
   CopyVariable("CLEAVE_BACKTRACES", trace_file);
   CopyVariable("CLEAVE_CORES", core_folder);
+  CopyVariable("CLEAVE_FIRST_PROCESS", first_process);
   stack_t stack;
   if (sigaltstack(nullptr, &stack) == 0 && (stack.ss_flags & SS_DISABLE) != 0) {
     stack = {spare_stack, 0, sizeof spare_stack};

@@ -2,6 +2,7 @@
 #include "harness/cluster/processes/crash_files.h"
 
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -55,6 +56,11 @@ void PrepareCrashFiles() {
   if (!library) return;  // The machine has no /dev/shm.
   JoinVariable("LD_PRELOAD", kBacktraceLibraryFile);
   JoinVariable("ASAN_OPTIONS", "verify_asan_link_order=0");
+}
+
+void NameFirstProcess() {
+  if (getenv("CLEAVE_BACKTRACES") == nullptr) return;
+  setenv("CLEAVE_FIRST_PROCESS", std::to_string(getpid()).c_str(), 1);
 }
 
 std::string WhyNoCoreFiles() {

@@ -16,6 +16,9 @@ void AskForCrashFiles(const std::filesystem::path& logs, bool backtraces, bool c
 /// In the node's pid 1, after it has mounted its own /dev/shm, and before it starts the program.
 void PrepareCrashFiles();
 
+/// In the process that executes the program. The crashes of all others are those of workers.
+void NameFirstProcess();
+
 /// Why core files will not arrive in the run's directory on this machine; "" if they will.
 std::string WhyNoCoreFiles();
 

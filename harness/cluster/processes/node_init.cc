@@ -25,6 +25,7 @@
 #include "harness/cluster/processes/crash_files.h"
 #include "harness/cluster/processes/private_tmp.h"
 #include "harness/cluster/processes/relay_signals.h"
+#include "harness/cluster/processes/server_tree.h"
 
 namespace cleave {
 namespace {
@@ -77,6 +78,7 @@ pid_t StartProgram(char** argv, bool not_root, int report) {
   if (pid == 0) {
     ResetSignals();
     OfferToOomKiller();
+    NameFirstProcess();
     close_range(3, ~0u, CLOSE_RANGE_CLOEXEC);  // what the controller's own parent left open
     StartFailure failure;
     if (not_root) failure.error = BecomeUnprivileged();
@@ -174,9 +176,9 @@ bool HasLivingOrphans() {
   unsetenv(kEarlierStarts);
   const pid_t program = StartProgram(argv + 9, not_root, report);
   Report(report, "started");
-  const int status = RelaySignals(program);
-  if (status == 0 && HasLivingOrphans()) Report(report, "daemonized");
-  Report(report, "status " + std::to_string(status));
+  const ServerEnd end = AwaitServer(program);
+  if (end.status == 0 && !end.stopped && HasLivingOrphans()) Report(report, "daemonized");
+  Report(report, "status " + std::to_string(end.status));
   _exit(0);
 }
 

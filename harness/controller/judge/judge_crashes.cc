@@ -20,6 +20,9 @@ constexpr size_t kMostCrashesShown = 10, kMostDistinctCrashes = 50;
 constexpr char kAfterOurEintr[] = " by an EINTR from a system call that Cleave held";
 
 std::string HowItEnded(const Json& exit) {
+  if (exit.contains("worker")) {
+    return "lost a process (" + TextAt(exit, "worker") + ") to " + TextAt(exit, "failure");
+  }
   if (exit.contains("failure")) return "logged \"" + TextAt(exit, "failure") + "\"";
   if (exit.contains("code")) return "exited with " + DumpJson(exit["code"]);
   const Json& signal = At(exit, "signal");

@@ -9,6 +9,7 @@
 #include "harness/controller/judge/judge_points.h"
 #include "harness/controller/judge/judge_recovery.h"
 #include "harness/controller/judge/judge_run.h"
+#include "harness/controller/judge/judge_servers.h"
 #include "harness/controller/judge/judge_unmodelled.h"
 
 namespace cleave {
@@ -39,6 +40,8 @@ constexpr RunCheck kRunChecks[] = {
     {"lost-keys", JudgeLostKeys},
     {"crashes", [](const RunFacts& facts) { return JudgeCrashes(facts.run.history); },
      NameOfFirstAnomaly},
+    {"stops", SummarizeStops},
+    {"terms", JudgeTerms, NameOfFirstAnomaly},
     {"points", [](const RunFacts& facts) { return SummarizePoints(facts.run.history); }},
     {"audit", JudgeAudit, NameOfFirstAnomaly},
     {"failovers", JudgeFailovers, NameOfFirstAnomaly, AcceptBoundedLosses},

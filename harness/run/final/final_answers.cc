@@ -17,20 +17,20 @@ std::string ErrorInOneLine(const Json& error) {
   return text.substr(0, std::min<size_t>(text.find('\n'), 300));
 }
 
-void FinalAnswers::Take(const Event& event, const Node& asked, bool final, bool struck) {
+void FinalAnswers::Take(const Event& event, const Node& asked, bool final) {
   const bool answered = StoreAnswered(event);
   Kind& kind = kinds_[{event.f, IsRead(event.f, event.value)}];
   kind.answered |= answered;
   kind.failed_since = answered ? 0 : kind.failed_since + 1;
   kind.final |= final;
-  if (!kind.answered && !struck) {
+  if (!kind.answered && !survey_.closed()) {
     ++kind.failed_calmly;
     kind.failed_calmly_at_first += !final;
     kind.error = ErrorInOneLine(event.error);
   }
   if (!final) {
-    if (answered) all_.Add(asked, struck);
-    if (answered && IsRead(event.f, event.value)) reads_.Add(asked, struck);
+    if (answered) all_.insert(&asked);
+    if (answered && IsRead(event.f, event.value)) reads_.insert(&asked);
     return;
   }
   Reads& reads = final_[&asked];
@@ -62,13 +62,13 @@ std::string FinalAnswers::NeverWorked(bool at_first) const {
 }
 
 bool FinalAnswers::ServedBesideOthers(const Node* node) const {
-  const Turns& turns = reads_.nodes().empty() ? all_ : reads_;
-  return turns.nodes().contains(node) && turns.SideBySide();
+  if (reads_.empty()) return all_.contains(node) && survey_.WritesSideBySide();
+  return reads_.contains(node) && survey_.ReadsSideBySide();
 }
 
 std::set<const Node*> FinalAnswers::Owing(const Target& target) const {
   std::set<const Node*> owing;
-  if (all_.nodes().empty()) return owing;  // the client may be wrong
+  if (all_.empty()) return owing;  // the client may be wrong
   for (const auto& [node, reads] : final_) {
     if (reads.answered > 0 || !target.MustRecover(*node)) continue;
     if (answerers_.empty() || ServedBesideOthers(node)) owing.insert(node);
@@ -108,7 +108,7 @@ void FinalAnswers::Judge(const RecoveryPhase& phase, const std::string& leader,
   std::vector<std::string>& excuses = recovery->excuses;
   if (!must_recover && (none || keys.unreadable > 0))
     excuses.emplace_back("it may need an operator");
-  if (none && all_.nodes().empty()) excuses.emplace_back("its clients never got an answer");
+  if (none && all_.empty()) excuses.emplace_back("its clients never got an answer");
   if (none && !all_asked && !ServedBesideOthers(final_.begin()->first)) {
     excuses.emplace_back("not every node was asked");
   }

@@ -7,7 +7,7 @@
 
 #include "harness/history/event.h"
 #include "harness/run/final/recovery.h"
-#include "harness/run/final/turns.h"
+#include "harness/run/final/service_survey.h"
 #include "harness/run/workload.h"
 
 namespace cleave {
@@ -17,8 +17,10 @@ std::string ErrorInOneLine(const Json& error);
 
 class FinalAnswers {
  public:
+  explicit FinalAnswers(const ServiceSurvey& survey) : survey_(survey) {}
+
   /// Takes every completion of a client. `asked` is the node of its thread.
-  void Take(const Event& event, const Node& asked, bool final, bool struck);
+  void Take(const Event& event, const Node& asked, bool final);
   /// The nodes that owe an answer: all that were asked, if none has answered. Otherwise those that
   /// used to answer beside the others. The followers of a store that answers only on its leader owe
   /// nothing.
@@ -47,8 +49,9 @@ class FinalAnswers {
 
   bool ServedBesideOthers(const Node* node) const;
 
+  const ServiceSurvey& survey_;
   std::map<std::pair<std::string, bool>, Kind> kinds_;
-  Turns reads_, all_;
+  std::set<const Node*> reads_, all_;  // they have answered such calls in the main phase
   std::map<const Node*, Reads> final_;
   std::set<std::string> answerers_;
   std::string error_;  // the last one of a node that has answered

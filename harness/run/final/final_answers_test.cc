@@ -45,6 +45,7 @@ TEST_F(FinalAnswersTest, AStoreThatAnswersNoFinalReadDidNotRecover) {
 }
 
 TEST_F(FinalAnswersTest, ANodeThatServedBesideTheOthersMustAnswer) {
+  setup_.nemesis_generator = nullptr;
   const Recovery recovery =
       RunWith([](const std::string& node, bool final) { return !final || node != "n2"; });
   EXPECT_THAT(recovery.missing, testing::ElementsAre(testing::Key("n2")));

@@ -16,13 +16,6 @@ constexpr int kFewestIdleRounds = 2;
 
 }  // namespace
 
-bool AnsweredWrite(const Event& event) {
-  if (event.type != EventType::kFail || StoreAnswered(event)) return StoreAnswered(event);
-  const Json& error = event.error.is_array() && !event.error.empty() ? event.error[0] : event.error;
-  return error == "key-does-not-exist" || error == "key-already-exists" || error == "lock-lost" ||
-         error == "insufficient";
-}
-
 std::string CommonestOf(const std::vector<std::string>& errors) {
   std::map<std::string, size_t> counts;
   for (const std::string& error : errors) ++counts[error];
@@ -33,8 +26,8 @@ std::string CommonestOf(const std::vector<std::string>& errors) {
   return *std::max_element(errors.rbegin(), errors.rend(), rarer);
 }
 
-WriteCheck::WriteCheck(const Workload& workload)
-    : workload_(workload), left_out_(workload.optional_reads) {
+WriteCheck::WriteCheck(const Workload& workload, const ServiceSurvey& survey)
+    : workload_(workload), survey_(survey), left_out_(workload.optional_reads) {
   if (!workload.write_again) return;
   for (const Op& op : workload.write_again(0)) calls_.push_back({op.f});
 }
@@ -56,7 +49,7 @@ bool WriteCheck::Writes(const Event& event) {
   return false;
 }
 
-void WriteCheck::Take(const Event& event, const Node& asked, bool struck) {
+void WriteCheck::Take(const Event& event, const Node& asked) {
   if (!Writes(event)) return;
   auto call = std::ranges::find(calls_, event.f, &Call::f);
   if (call == calls_.end() && event.type == EventType::kOk) {
@@ -64,7 +57,7 @@ void WriteCheck::Take(const Event& event, const Node& asked, bool struck) {
     if (!workload_.go_on) left_out_.insert(event.f);
   }
   if (call == calls_.end() || !Passes(*call, event)) return;
-  call->before.Add(asked, struck);
+  call->before.insert(&asked);
   ++call->count;
 }
 
@@ -81,7 +74,7 @@ bool WriteCheck::Note(Call& call, const Event& event, const Node* node) {
 /// those do that used to answer it beside the others.
 WriteCheck::Nodes WriteCheck::Owing(size_t index, const Target& target) const {
   const Call& call = calls_[index];
-  if (call.before.nodes().empty()) return {};  // it never worked, which makes the run vacuous
+  if (call.before.empty()) return {};  // it never worked, which makes the run vacuous
   Nodes owing;
   if (!workload_.go_on) owing = index == 0 ? asked_ : calls_[index - 1].passed;
   // The workload chooses who calls what, so a node owes only what has failed there repeatedly.
@@ -89,9 +82,9 @@ WriteCheck::Nodes WriteCheck::Owing(size_t index, const Target& target) const {
     if (workload_.go_on && errors.size() > 1) owing.insert(node);
   }
   if (call.passed.empty()) return owing;
-  if (!call.before.SideBySide() || target.ClientsFollowLeader()) return {};
+  if (!survey_.WritesSideBySide(call.f) || target.ClientsFollowLeader()) return {};
   std::erase_if(owing, [&](const Node* node) {
-    return call.passed.contains(node) || !call.before.nodes().contains(node) ||
+    return call.passed.contains(node) || !call.before.contains(node) ||
            !target.MustRecover(*node);
   });
   return owing;
@@ -104,8 +97,8 @@ bool WriteCheck::Unsettled(const Target& target) const {
   return std::ranges::any_of(calls_, [&](const Call& call) {
     if (call.errors.empty() && 10 * call.count < all) return false;
     if (call.passed.empty() || writable_.empty()) return true;
-    return call.before.SideBySide() && !target.ClientsFollowLeader() &&
-           !std::ranges::includes(call.passed, call.before.nodes());
+    return survey_.WritesSideBySide(call.f) && !target.ClientsFollowLeader() &&
+           !std::ranges::includes(call.passed, call.before);
   });
 }
 
@@ -134,7 +127,7 @@ asio::awaitable<void> WriteCheck::Round(const LastPhase& phase, Nodes nodes, int
   }
   for (size_t i = 0; i < calls_.size() && !ops.empty() && !*phase.recovery.give_up; ++i) {
     Call& call = calls_[i];
-    if (call.before.nodes().empty()) break;
+    if (call.before.empty()) break;
     std::vector<GeneratorPtr> each;
     for (auto& [thread, own] : ops) {
       own[i].timeout = timeout;
@@ -196,7 +189,7 @@ void WriteCheck::Blame(const LastPhase& phase, Recovery* recovery) const {
     const Call& call = calls_[i];
     Nodes owing = Owing(i, target);
     // A replica that never took writes is not to blame, if there is a node that did.
-    const auto never = [&](const Node* node) { return !call.before.nodes().contains(node); };
+    const auto never = [&](const Node* node) { return !call.before.contains(node); };
     if (!std::ranges::all_of(owing, never)) std::erase_if(owing, never);
     for (const Node* node : owing) {
       const std::vector<std::string>& errors = call.errors.at(node);
@@ -205,7 +198,7 @@ void WriteCheck::Blame(const LastPhase& phase, Recovery* recovery) const {
           " attempts (" + CommonestOf(errors) + "). " +
           (node->Running() ? EndOfNewestLog(*node) : DescribeNode(*node));
       if (!target.MustRecover(*node)) excuses.insert("it may need an operator");
-      const bool any_would_do = call.before.SideBySide() || target.ClientsFollowLeader();
+      const bool any_would_do = survey_.WritesSideBySide(call.f) || target.ClientsFollowLeader();
       const size_t asked = workload_.go_on ? call.errors.size() : asked_.size();
       if (asked < phase.nodes.size() && !any_would_do) {
         excuses.insert("not every node was asked");

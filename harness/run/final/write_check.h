@@ -8,23 +8,21 @@
 #include <vector>
 
 #include "harness/run/final/last_phase.h"
-#include "harness/run/final/turns.h"
+#include "harness/run/final/service_survey.h"
 
 namespace cleave {
 
 /// From the second attempt on, a write may take this long: a slow store is not a broken one.
 inline constexpr int64_t kPatienceWithWrites = 10 * kSecond;
 
-/// Whether a write is ok, or has failed because of the data.
-bool AnsweredWrite(const Event& event);
 std::string CommonestOf(const std::vector<std::string>& errors);
 
 class WriteCheck {
  public:
-  explicit WriteCheck(const Workload& workload);
+  WriteCheck(const Workload& workload, const ServiceSurvey& survey);
 
   /// Takes every event of a client in the main phase. `asked` is the node of its thread.
-  void Take(const Event& event, const Node& asked, bool struck);
+  void Take(const Event& event, const Node& asked);
   /// Repeats Workload::write_again or go_on, for the recovery time at most. Adds the nodes that
   /// still owe an answer to Recovery::missing. `threads` is the number of clients.
   asio::awaitable<void> Run(const LastPhase& phase, int threads, Recovery* recovery);
@@ -40,8 +38,8 @@ class WriteCheck {
   /// before. With Workload::go_on, it is any function that has written in the main phase.
   struct Call {
     std::string f;
-    Turns before = {};
-    int64_t count = 0;  // of the answers in `before`
+    Nodes before = {};  // they have answered it in the main phase
+    int64_t count = 0;  // of these answers
     Nodes passed = {};
     std::map<const Node*, std::vector<std::string>> errors = {};
   };
@@ -57,6 +55,7 @@ class WriteCheck {
   void Blame(const LastPhase& phase, Recovery* recovery) const;
 
   const Workload& workload_;
+  const ServiceSurvey& survey_;
   std::vector<Call> calls_;
   std::set<int64_t> writing_;  // processes
   std::set<std::string> left_out_;

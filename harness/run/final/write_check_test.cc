@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/run/final/turns.h"
+#include "harness/run/final/service_survey.h"
 #include "harness/run/memory_test.h"
 
 namespace cleave {
@@ -136,15 +136,34 @@ TEST_F(WriteCheckTest, AKeyInUseMayBeWritableLateAndOnlyThroughOneNode) {
   EXPECT_THAT(recovery.unchecked, IsEmpty());
 }
 
-TEST_F(WriteCheckTest, TheAnswersBeforeTheFirstFaultTellEqualsFromALeader) {
-  Turns broke_early, split_brain;
+TEST_F(WriteCheckTest, OnlyTheAnswersBeforeTheFirstFaultTellEqualsFromALeader) {
+  const auto ask = [this](ServiceSurvey& survey, int node, bool serves) {
+    Event event;
+    event.f = "write";
+    survey.Take(event, cluster_.node(node));
+    event.type = serves ? EventType::kOk : EventType::kFail;
+    survey.Take(event, cluster_.node(node));
+  };
+  const Json silent_file;
+  ServiceSurvey equals(silent_file), leader(silent_file);
   for (int i = 0; i < 1'000; ++i) {
-    const bool struck = i >= 20;
-    broke_early.Add(cluster_.node(struck ? 0 : i % 2), struck);
-    split_brain.Add(cluster_.node(struck ? i % 2 : 0), struck);
+    ask(equals, i % 3, i < 9 || i % 3 == 0);
+    ask(leader, i % 3, i >= 9 || i % 3 == 0);
+    if (i != 8) continue;
+    equals.Close();
+    leader.Close();
   }
-  EXPECT_TRUE(broke_early.SideBySide());
-  EXPECT_FALSE(split_brain.SideBySide());
+  EXPECT_TRUE(equals.WritesSideBySide("write"));
+  EXPECT_FALSE(equals.OnlyLeaderServes());
+  EXPECT_FALSE(leader.WritesSideBySide("write"));
+  EXPECT_TRUE(leader.OnlyLeaderServes());
+}
+
+TEST_F(WriteCheckTest, TheTargetFileMaySayWhoServes) {
+  setup_.nemesis_generator = nullptr;
+  target_.description["leader_only"] = true;
+  const auto takes = [](const std::string& node, bool again) { return !again || node == "n3"; };
+  EXPECT_THAT(RunWith(takes).missing, IsEmpty());
 }
 
 }  // namespace

@@ -63,6 +63,20 @@ const std::vector<std::string>& SourceLinesOf(const std::vector<CrashFrame>& fra
 
 }  // namespace
 
+std::vector<WorkerCrash> ReadWorkerCrashes(const std::filesystem::path& logs, uint64_t* offset) {
+  constexpr std::string_view kHead = "crash of ";
+  std::vector<WorkerCrash> crashes;
+  std::ifstream in(logs / kBacktracesFile);
+  in.seekg(static_cast<std::streamoff>(*offset));
+  for (std::string line; std::getline(in, line) && !in.eof(); *offset += line.size() + 1) {
+    if (!line.starts_with(kHead) || !line.ends_with("\tworker")) continue;
+    std::istringstream parts(line.substr(kHead.size()));
+    WorkerCrash& crash = crashes.emplace_back();
+    std::getline(parts, crash.program, '\t') >> crash.signal;
+  }
+  return crashes;
+}
+
 void AddCrashEvidence(const std::filesystem::path& logs, uint64_t offset,
                       std::chrono::nanoseconds age, Json* event) {
   const auto started = std::chrono::file_clock::now() - age;  // before addr2line takes its time

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstring>
-#include <fstream>
 #include <utility>
 
 #include "harness/base/words.h"
@@ -20,24 +19,13 @@
 namespace cleave {
 namespace {
 
-namespace fs = std::filesystem;
-
 /// A server may notice late what a fault did to it.
 constexpr std::chrono::seconds kAftermath{30};
 /// A server that crashes so often in a row, each time so soon, will not recover.
 constexpr int kHopelessStarts = 6;
 constexpr std::chrono::seconds kEarlyCrash{20};
-
-std::vector<fs::path> ServerLogs(const Node& node, const Program& program) {
-  std::vector<fs::path> logs = {node.log_directory() / program.log};
-  std::error_code ignored;
-  for (const auto& entry : fs::directory_iterator(node.log_directory(), ignored)) {
-    const fs::path name = entry.path().filename();
-    if (name.extension() != ".log" || name == program.log) continue;
-    if (name != "client.log" && name != "operator.log") logs.push_back(entry.path());
-  }
-  return logs;
-}
+/// A start script ends right after its server, and that is one crash.
+constexpr std::chrono::seconds kTimeToFollowWorker{1};
 
 bool MentionsAny(const std::string& words, std::initializer_list<const char*> texts) {
   return std::ranges::any_of(
@@ -68,6 +56,8 @@ constexpr MemoryErrorText kMemoryErrorTexts[] = {
     {"SUMMARY: UndefinedBehaviorSanitizer", true},
     {"*** stack smashing detected ***", true},  // glibc
     {"*** buffer overflow detected ***", true},
+    {"terminated by signal 11", true},  // a supervisor, whose worker may load no library of ours
+    {"exited on signal 11", true},
     {"double free or corruption", false},
     {"free(): invalid ", false},
     {"free(): double free", false},
@@ -79,6 +69,11 @@ constexpr MemoryErrorText kMemoryErrorTexts[] = {
     {"got signal 11", false},          // MySQL and MariaDB
     {"crashed by signal: 11", false},  // Redis
 };
+
+/// The handlers of Redis, MySQL and Python print these when they begin to report an abort.
+constexpr std::string_view kTextsOfAbort[] = {"=== ASSERTION FAILED", "Guru Meditation",
+                                              "crashed by signal: 6", "got signal 6 ",
+                                              "Fatal Python error: Aborted"};
 
 /// The signal, also if a shell reports it as the code 128 + signal; otherwise 0.
 int SignalBehind(ServerExit exit) {
@@ -126,9 +121,9 @@ void CrashWatch::Starts(const Node& node, const Program& program) {
   Life& life = lives_[&node];
   life.program = program;
   life.log_begins = SizeOfLog(node.log_directory() / program.log);
-  life.backtraces = SizeOfLog(node.log_directory() / kBacktracesFile);
+  life.backtraces = life.workers_read = SizeOfLog(node.log_directory() / kBacktracesFile);
   life.interruptions = SizeOfLog(node.log_directory() / kInterruptedCallsFile);
-  for (const fs::path& log : ServerLogs(node, program)) life.read[log] = SizeOfLog(log);
+  life.logs = ServerLogs(node.log_directory(), program.log);
   NoteFaults();
 }
 
@@ -161,7 +156,11 @@ void CrashWatch::Ended(const Node& node, ServerExit exit, bool asked) {
   ReadLogs(node, life, true);
   const Streak before = std::exchange(streaks_[&node], {});
   const bool executed = exit.code >= 0 || exit.signal != 0;
-  if (executed && (!asked || IsCrashSignal(exit.signal) || SignalBehind(exit) == SIGSEGV)) {
+  const bool recorded =
+      executed && (!asked || IsCrashSignal(exit.signal) || SignalBehind(exit) == SIGSEGV);
+  const bool same_crash = recorded && life.worker && life.worker->signal == SignalBehind(exit);
+  if (life.worker && !same_crash && !(asked && life.aborted_first)) RecordWorkerCrash(node, life);
+  if (recorded) {
     Json event = Json::object();
     if (exit.signal != 0) event["signal"] = exit.signal;
     if (exit.signal == 0) event["code"] = exit.code;
@@ -171,6 +170,8 @@ void CrashWatch::Ended(const Node& node, ServerExit exit, bool asked) {
     event["log"] = words;
     ExitKind ending = KindOfExit(exit);
     if (life.memory_error && ending != ExitKind::kStopped) ending = ExitKind::kMemoryError;
+    // Cleave's signal has reached a handler of a crash, which may have scrambled the memory.
+    if (asked && life.aborted_first) ending = std::min(ending, ExitKind::kAborted);
     const std::string fault = FaultBehind(node, life, ending);
     const char* cause = fault.empty() ? CauseOf(node, life, exit, ending) : "fault";
     if (cause == std::string_view("crash")) cause = WhoElse(node, life, ending, words);
@@ -245,28 +246,53 @@ void CrashWatch::RestartInterrupted(const asio::any_io_executor& executor, Clust
 
 void CrashWatch::ReadLogs() {
   NoteFaults();
-  for (auto& [node, life] : lives_) ReadLogs(*node, life, false);
-}
-
-void CrashWatch::ReadLogs(const Node& node, Life& life, bool ended) {
-  for (const fs::path& log : ServerLogs(node, life.program)) {
-    uint64_t& read = life.read[log];
-    if (SizeOfLog(log) < read) read = 0;  // the log was rotated
-    std::ifstream in(log, std::ios::binary);
-    in.seekg(static_cast<std::streamoff>(read));
-    // A line without its end may still grow.
-    for (std::string line; std::getline(in, line) && (ended || !in.eof());
-         read += line.size() + 1) {
-      TakeLine(node, life, log, line);
-    }
+  for (auto& [node, life] : lives_) {
+    ReadLogs(*node, life, false);
+    const auto since = std::chrono::steady_clock::now() - life.worker_noticed;
+    if (life.worker && since >= kTimeToFollowWorker) RecordWorkerCrash(*node, life);
   }
 }
 
-void CrashWatch::TakeLine(const Node& node, Life& life, const fs::path& log,
-                          const std::string& line) {
-  const auto in_line = [&](std::string_view text) { return line.find(text) != std::string::npos; };
+void CrashWatch::ReadLogs(const Node& node, Life& life, bool ended) {
+  life.logs.Read(ended, [&](const ServerLogLine& line) { TakeLine(node, life, line); });
+  LookForWorkerCrash(node, life);
+}
+
+void CrashWatch::LookForWorkerCrash(const Node& node, Life& life) {
+  for (const WorkerCrash& crash : ReadWorkerCrashes(node.log_directory(), &life.workers_read)) {
+    // The C library aborts when it finds a corrupted heap.
+    const bool of_memory = KindOfExit({.signal = crash.signal}) == ExitKind::kMemoryError ||
+                           (crash.signal == SIGABRT && life.memory_error);
+    if (!of_memory || life.worker) continue;
+    life.worker = crash;
+    life.worker_noticed = std::chrono::steady_clock::now();
+  }
+}
+
+void CrashWatch::RecordWorkerCrash(const Node& node, Life& life) {
+  const std::optional<WorkerCrash> crash = std::exchange(life.worker, std::nullopt);
+  const std::string fault = FaultBehind(node, life, ExitKind::kMemoryError);
+  if (!crash || !life.logged.insert(fault).second) return;
+  const char* cause =
+      fault.empty() ? CauseOf(node, life, {.signal = crash->signal}, ExitKind::kMemoryError)
+                    : "fault";
+  if (cause == std::string_view("design")) life.logged.erase(fault);  // It must hide no failure.
+  // The member "failure" says that the server has lived on.
+  const std::string program = std::filesystem::path(crash->program).filename();
+  Record(node, cause, fault, ExitKind::kMemoryError,
+         {{"failure", NameOfSignal(crash->signal)},
+          {"worker", program},
+          {"file", life.program.log},
+          {"log", QuoteLastWords(node.log_directory() / life.program.log, life.log_begins)}});
+}
+
+void CrashWatch::TakeLine(const Node& node, Life& life, const ServerLogLine& line) {
+  const auto in_line = [&line](std::string_view text) {
+    return line.text.find(text) != std::string::npos;
+  };
+  if (!life.memory_error && std::ranges::any_of(kTextsOfAbort, in_line)) life.aborted_first = true;
   const auto declared = std::ranges::find_if(life.program.failures, in_line);
-  const MemoryErrorText* known = MemoryErrorIn(line);
+  const MemoryErrorText* known = MemoryErrorIn(line.text);
   bool of_memory = known != nullptr;
   std::string failure = declared != life.program.failures.end() ? *declared : "";
   if (failure.empty() && !of_memory) return;
@@ -275,7 +301,7 @@ void CrashWatch::TakeLine(const Node& node, Life& life, const fs::path& log,
   if ((!of_memory || life.memory_error) && life.logged.contains(FaultBehind(node, life, seems))) {
     return;
   }
-  const std::string report = QuoteLogFrom(log, life.read[log]);
+  const std::string report = QuoteLogFrom(line.content, line.offset);
   // A bad disk makes a SIGBUS of the access to a mapped file, and runtimes report that alike.
   of_memory =
       of_memory && report.find("SIGBUS") == std::string::npos && !IsDeclared(life.program, report);
@@ -285,20 +311,19 @@ void CrashWatch::TakeLine(const Node& node, Life& life, const fs::path& log,
   const std::string fault = FaultBehind(node, life, ending);
   if (failure.empty() || !life.logged.insert(fault).second) return;
   Record(node, fault.empty() ? WhoElse(node, life, ending, report) : "fault", fault, ending,
-         {{"failure", Redact(failure)}, {"file", log.filename().string()}, {"log", report}});
+         {{"failure", Redact(failure)}, {"file", line.file}, {"log", report}}, &line);
 }
 
 void CrashWatch::Record(const Node& node, const char* cause, const std::string& fault,
-                        ExitKind ending, Json event) const {
+                        ExitKind ending, Json event, const ServerLogLine* line) const {
   event["node"] = node.name();
   event["cause"] = cause;
   if (!fault.empty()) event["fault"] = fault;
   const Life& life = lives_.at(&node);
   const auto age = std::chrono::steady_clock::now() - life.began;
   AddCrashEvidence(node.log_directory(), life.backtraces, age, &event);
-  const fs::path log = node.log_directory() / event["file"].get<std::string>();
-  const bool logged = event.contains("failure") && life.read.contains(log);
-  const uint64_t begin = logged ? life.read.at(log) : life.log_begins;
+  const std::filesystem::path log = line ? line->content : node.log_directory() / life.program.log;
+  const uint64_t begin = line ? line->offset : life.log_begins;
   for (const std::string& frame : FramesOfReport(ReportOfCrash(log, begin))) {
     event["frames"].push_back(Redact(frame));
   }

@@ -5,10 +5,13 @@
 #include <chrono>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "harness/history/event.h"
 #include "harness/run/faults/nemesis_driver.h"
+#include "harness/run/nodes/crash_evidence.h"
+#include "harness/run/nodes/server_logs.h"
 #include "harness/run/target.h"
 
 namespace cleave {
@@ -49,14 +52,19 @@ class CrashWatch : public NodeWatcher {
   struct Life {
     Program program;
     std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
-    uint64_t log_begins = 0;                         // in the program's log
-    uint64_t backtraces = 0;                         // the size of kBacktracesFile
-    uint64_t interruptions = 0;                      // the size of kInterruptedCallsFile
-    std::map<std::filesystem::path, uint64_t> read;  // bytes of each log
+    uint64_t log_begins = 0;     // in the program's log
+    uint64_t backtraces = 0;     // the size of kBacktracesFile
+    uint64_t workers_read = 0;   // bytes of that file
+    uint64_t interruptions = 0;  // the size of kInterruptedCallsFile
+    ServerLogs logs;
+    /// A memory error of another process than the first, and when it was noticed.
+    std::optional<WorkerCrash> worker;
+    std::chrono::steady_clock::time_point worker_noticed;
     /// The last fault that excused each ending, and until when it does.
     std::map<ExitKind, std::pair<std::string, std::chrono::steady_clock::time_point>> excuses;
     std::set<std::string> logged;  // the faults of the failures in its logs; "": none
     bool memory_error = false;     // its logs have reported one
+    bool aborted_first = false;    // before any memory error, they have reported an abort
     bool asked = false, served = false;
   };
   /// Crashes at consecutive starts.
@@ -66,8 +74,10 @@ class CrashWatch : public NodeWatcher {
   };
 
   void ReadLogs(const Node& node, Life& life, bool ended);
-  void TakeLine(const Node& node, Life& life, const std::filesystem::path& log,
-                const std::string& line);
+  void TakeLine(const Node& node, Life& life, const ServerLogLine& line);
+  /// Sets Life::worker.
+  static void LookForWorkerCrash(const Node& node, Life& life);
+  void RecordWorkerCrash(const Node& node, Life& life);
   /// The fault that excuses this ending now; "" if there is none.
   std::string FaultBehind(const Node& node, const Life& life, ExitKind ending) const;
   const char* CauseOf(const Node& node, const Life& life, ServerExit exit, ExitKind ending) const;
@@ -75,8 +85,9 @@ class CrashWatch : public NodeWatcher {
   /// "crash".
   const char* WhoElse(const Node& node, const Life& life, ExitKind ending,
                       const std::string& words);
+  /// `line` is where a log reports the failure; nullptr if none does.
   void Record(const Node& node, const char* cause, const std::string& fault, ExitKind ending,
-              Json event) const;
+              Json event, const ServerLogLine* line = nullptr) const;
 
   Target& target_;
   const NemesisDriver* nemesis_;

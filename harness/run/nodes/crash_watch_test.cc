@@ -172,6 +172,58 @@ TEST_F(CrashWatchTest, AnExcuseThatDoesNotLingerEndsAtOnce) {
   EXPECT_EQ(events_.back().value("cause", ""), "crash");
 }
 
+TEST_F(CrashWatchTest, ASignalToAServerInItsCrashHandlerMakesNoSecondCrash) {
+  excuses_ = {{"disk-errors", ExitKind::kAborted}};
+  const std::string abort = "crashed by signal: 6\n", segv = "crashed by signal: 11\n";
+  EXPECT_EQ(Cause({.signal = SIGSEGV}, true, abort + segv), "fault");
+  EXPECT_EQ(Cause({.signal = SIGSEGV}, false, abort + segv), "crash");
+  EXPECT_EQ(Cause({.signal = SIGSEGV}, true, segv + abort), "crash");
+}
+
+TEST_F(CrashWatchTest, AMemoryErrorOfAWorkerIsOneCrash) {
+  const auto causes = [this](const std::string& backtrace, ServerExit exit, bool asked) {
+    events_.clear();
+    watch_.Starts(node_, program_);
+    Print("crash of /bin/store\t" + backtrace + "\n", kBacktracesFile);
+    watch_.Ended(node_, exit, asked);
+    std::string all;
+    for (const Json& event : events_) all += event.value("cause", "");
+    return all;
+  };
+  EXPECT_EQ(causes("11\tworker", {.code = 0}, true), "crash");
+  EXPECT_EQ(causes("6\tworker", {.code = 0}, true), "");
+  EXPECT_EQ(causes("11\tworker", {.code = 128 + SIGSEGV}, false), "crash");  // behind a script
+  program_.exits = {{.signal = SIGSEGV}};
+  EXPECT_EQ(causes("11\tworker", {.code = 0}, true), "design");
+  excuses_ = {{"damage", ExitKind::kMemoryError}};
+  EXPECT_EQ(causes("11\tworker", {.code = 0}, true), "fault");
+}
+
+TEST_F(CrashWatchTest, ALogIsFollowedAcrossEveryKindOfRotation) {
+  namespace fs = std::filesystem;
+  program_.failures = {"panic:"};
+  const fs::path log = folder_ / "own.log";
+  const std::vector<std::function<void()>> rotations = {
+      [&] { fs::rename(log, folder_ / "own.log.1"); },
+      [&] { fs::remove(log); },
+      [&] {
+        fs::copy_file(log, folder_ / "own.log.2");
+        fs::resize_file(log, 0);
+      },
+      [&] { std::ofstream(log) << std::string(2'000, '.') << "\npanic: new\n"; }};
+  for (size_t i = 0; i < rotations.size(); ++i) {
+    events_.clear();
+    std::ofstream(log) << "panic: of start " << i << "\n";
+    watch_.Starts(node_, program_);
+    Print("panic: new\n", "own.log");
+    rotations[i]();
+    Print(std::string(1'000, '-') + "\n", "own.log");
+    watch_.Ended(node_, {.code = 0}, true);
+    ASSERT_EQ(events_.size(), 1u) << i;
+    EXPECT_THAT(events_[0].value("log", ""), testing::StartsWith("panic: new")) << i;
+  }
+}
+
 TEST_F(CrashWatchTest, AFailureIsFoundOnceEvenIfItsLineComesInParts) {
   program_.failures = {"panic:"};
   Print("panic: of an earlier start\n", "own.log");

@@ -1,6 +1,8 @@
 // Turns the options of a test into the numbers of its runner.
 #pragma once
 
+#include "harness/base/duration.h"
+#include "harness/base/json_at.h"
 #include "harness/run/faults/deletable_pod.h"
 #include "harness/run/test.h"
 
@@ -16,6 +18,9 @@ inline RunnerConfig RunnerLimitsOf(const TestSetup& setup) {
   if (!options.fault_inject.empty()) config.nemesis_timeout += 4 * options.fault_timeout;
   if (setup.nemesis != nullptr) config.nemesis_timeout += setup.nemesis->ExtraTime();
   config.nemesis_timeout += ExtraTimeForPods(setup.cluster).count();
+  // A fault may stop one server after the other.
+  const std::string stop_timeout = TextAt(setup.target.Description(), "stop_timeout");
+  if (!stop_timeout.empty()) config.nemesis_timeout += options.nodes * ParseDuration(stop_timeout);
   // Somebody else's store must not be flooded with logins while it is in trouble.
   if (options.running) config.longest_pause = kSecond;
   config.seed = options.seed;

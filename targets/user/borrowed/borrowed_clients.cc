@@ -90,7 +90,7 @@ asio::awaitable<bool> BorrowedClients::Ready(Placeholders values, std::chrono::m
   LastProbe& last = last_[values.at("node")];
   bool tries = false;
   try {
-    co_await FinishWithin(limit, protocol_->Greet(url));
+    co_await FinishWithin(limit, Greet(url));
     if (!tried_ && (trying_ || std::chrono::steady_clock::now() < last.next_trial)) co_return false;
     last.failure.clear();
     if (tried_) co_return true;
@@ -107,6 +107,15 @@ asio::awaitable<bool> BorrowedClients::Ready(Placeholders values, std::chrono::m
   }
   if (tries) trying_ = false;
   co_return last.failure.empty();
+}
+
+asio::awaitable<void> BorrowedClients::Greet(StoreUrl url) {
+  try {
+    co_await protocol_->Greet(url);
+  } catch (const StoreError& error) {
+    const auto listed = [&](const std::string& code) { return protocol_->HasCode(error, code); };
+    if (std::ranges::none_of(client_.definite, listed)) throw;
+  }
 }
 
 asio::awaitable<void> BorrowedClients::Try(StoreUrl url) {

@@ -35,6 +35,8 @@ class BorrowedClients {
     std::chrono::steady_clock::time_point next_trial;
   };
 
+  /// An error that the file lists as definite is an answer.
+  asio::awaitable<void> Greet(StoreUrl url);
   asio::awaitable<void> Try(StoreUrl url);
   asio::awaitable<void> TryFunctions(StoreUrl url, Refusals* refusals) const;
 

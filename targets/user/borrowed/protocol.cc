@@ -36,7 +36,11 @@ class BorrowedRedis : public BorrowedProtocol {
   asio::awaitable<void> Greet(StoreUrl url) override {
     const auto connection = co_await LogInToBorrowedRedis(url);
     const RedisCommand read = {"GET", kKeyOfGreeting};
-    co_await AskBorrowedRedis(*connection, read);
+    try {
+      co_await AskBorrowedRedis(*connection, read);
+    } catch (const StoreError& error) {
+      if (!HasCode(error, "MOVED")) throw;  // That is the answer of a working follower.
+    }
   }
   std::unique_ptr<Client> Open(const StoreUrl& url) override {
     RedisClientOptions client;
@@ -47,7 +51,7 @@ class BorrowedRedis : public BorrowedProtocol {
   }
   /// An error inside a transaction has another symbol, because the other commands were executed.
   bool HasCode(const StoreError& error, const std::string& code) const override {
-    return error.symbol == "redis-error" &&
+    return (error.symbol == "redis-error" || error.definite) &&
            (error.what() + std::string(" ")).starts_with(code + " ");
   }
 

@@ -1,0 +1,156 @@
+"""young_store_test.py CLEAVE [CLASS]: leaders, trees of processes, and a real Raft library."""
+import os
+import subprocess
+import sys
+import unittest
+from collections import Counter
+from typing import Any
+
+from described_test import HERE, Case
+
+LOAD = ["--concurrency", "3", "--op-timeout", "30s", "--rate", "200", "--seed", "1", "--no-audit"]
+N1, N2, N3 = "10.42.0.1", "10.42.0.2", "10.42.0.3"
+LEADER = 'read ip term <"$1/leader"; echo "$term"; [ "$ip" = "$0" ]'
+
+
+def once(fault: str, value: dict[str, Any], ms: int = 100) -> list[dict[str, Any]]:
+    return [{"after": {"ok": 20}, "f": f"start-{fault}", "value": value},
+            {"after": {"ms": ms}, "f": f"stop-{fault}"}]
+
+
+class ToyCase(Case):
+    def toy(self, *habits: str, nodes: int = 3, **fields: Any) -> dict[str, Any]:
+        self.write("leader", f"{N1} 1\n")
+        for key in self.folder.glob("key-*"):
+            key.unlink()
+        return {"name": "toy", "nodes": nodes, "ports": {"port": 7000},
+                "offers": {"register": ["read", "write"]}, "client": "redis://{ip}:{port}",
+                "start": [sys.executable, str(HERE / "toy_cluster.py"), "{ip}", "{dir}", *habits],
+                **fields}
+
+    def play(self, code: int, store: dict[str, Any], faults: list[dict[str, Any]],
+             *arguments: str, seconds: int = 3) -> str:
+        schedule = self.write("schedule.json", {"faults": faults})
+        return self.run_store(code, store, *LOAD, "--schedule", schedule, *arguments,
+                              "--time-limit", f"{seconds}s")
+
+
+class Leaders(ToyCase):
+    def elect(self, *leaders: str) -> dict[str, Any]:
+        """The probe "leader" makes each of them the leader in turn, once it has seen the last."""
+        self.write("next", "".join(f"{leader}\n" for leader in leaders))
+        script = (LEADER + ' || exit; cd "$1"; [ -s next ] || exit 0; '
+                  "head -n 1 next >draft; sed -i 1d next; mv draft leader")
+        return {"leader": ["sh", "-c", script, "{ip}", "{dir}"], "consensus_terms": True}
+
+    def test_followers_need_not_serve_although_every_node_has_led(self) -> None:
+        move = 'echo "$0 1" >draft; mv draft leader'
+        store = self.toy(actions={"lead": ["sh", "-c", move, "{ip}"]})
+        self.run_store(0, store, *LOAD, "--nemesis", "lead", "--nemesis-interval", "20ms",
+                       "--time-limit", "4s", "--recovery-time", "2s")
+
+    def test_a_follower_must_pass_its_probe_again(self) -> None:
+        store = self.toy("starts-once", leader_only=True)
+        output = self.play(1, store, once("kill", {"nodes": ["n3"]}), "--recovery-time", "1s")
+        self.assertIn("did-not-recover: n3", output)
+
+    def test_most_clients_find_the_leader_and_some_stay(self) -> None:
+        client = {"url": "redis://{ip}:{port}", "definite": ["NOTLEADER"]}
+        self.run_store(0, self.toy("own-error", client=client), "--nemesis", "none", "--ops", "600",
+                       "--concurrency", "9", "--rate", "300", "--op-timeout", "30s")
+        last = {event["process"] % 9: event["node"] for event in self.events()[:1000]
+                if event["type"] == "invoke" and event["process"] != "nemesis"}
+        self.assertEqual(Counter(last.values()), {"n1": 7, "n2": 1, "n3": 1})
+
+    def test_terms_are_judged_only_if_they_are_those_of_a_consensus(self) -> None:
+        for code, words, leaders, consensus in [
+                (0, "one leader in each of 2 observed terms", [f"{N2} 2"], True),
+                (1, "two-leaders: n1 and n2 both led in term 1", [f"{N2} 1"], True),
+                (1, "went back from 1 to 0", [f"{N1} 0"], True),
+                (0, "VALID", [f"{N2} 1"], False)]:
+            with self.subTest(words=words):
+                store = self.toy(**self.elect(*leaders) | {"consensus_terms": consensus})
+                output = self.run_store(code, store, *LOAD, "--nemesis", "none", "--ops", "800")
+                self.assertIn(words, output)
+
+    def test_a_deposed_leader_is_back_only_if_it_says_so(self) -> None:
+        for stale in (False, True):
+            # n2 wins with a higher term, once n1 has been seen to lead.
+            script = (f'case $0 in {N1}) [ -e seen ] && ! {str(stale).lower()} && exit 1; '
+                      f"touch seen; echo 1;; {N2}) grep -qs '\"f\":\"leader\"' "
+                      f"store/latest/history.jsonl && echo 2;; *) exit 1;; esac")
+            (self.folder / "seen").unlink(missing_ok=True)
+            self.run_store(0, self.toy(leader=["sh", "-c", script, "{ip}"]), *LOAD,
+                           "--nemesis", "none", "--ops", "1000")
+            marks = [(event["f"], event["value"]["node"]) for event in self.events()
+                     if event["f"] in ("leader", "rejoined")]
+            self.assertIn(("leader", "n2"), marks)
+            self.assertEqual(("rejoined", "n1") in marks, not stale, marks)
+
+    def test_mistakes_in_the_file_are_named(self) -> None:
+        for fields, words in [({"consensus_terms": True}, 'needs a command "leader"'),
+                              ({"leader_only": "yes"}, "leader_only"),
+                              ({"stop_timeout": "soon"}, 'a time from "1s" to "1h"')]:
+            self.assertIn(words, self.run_store(254, self.toy() | fields))
+
+
+class Processes(ToyCase):
+    SHUTDOWN = once("shutdown", {"nodes": ["n1"]})
+
+    def test_a_worker_that_dies_of_a_memory_error_is_a_crash(self) -> None:
+        output = self.run_store(1, self.toy("worker-dies", nodes=1), *LOAD, "--nemesis", "none",
+                                "--ops", "400")
+        self.assertRegex(output, r"crashed: n1 lost a process \(python.*\) to SIGSEGV")
+
+    def test_a_clean_stop_reaches_the_server_behind_a_script(self) -> None:
+        for shell, script, stop in [("sh", '"$@"; exit', "SIGTERM"),
+                                    ("bash", '"$@" | cat; exit', "SIGTERM"),
+                                    ("bash", '"$@"; exit', "SIGINT"),
+                                    ("sh", 'while :; do "$@"; done', "SIGUSR1")]:
+            with self.subTest(script=script, stop=stop):
+                store = self.toy(nodes=1, stop=stop)
+                store["start"] = [shell, "-c", script, "-", *store["start"]]
+                self.assertNotIn("unclean", self.play(0, store, self.SHUTDOWN))
+                self.assertTrue(self.stored("nodes/n1/server.log").startswith("up\nsaved\nup"))
+
+    def test_the_verdict_names_a_server_that_had_to_be_killed(self) -> None:
+        output = self.play(0, self.toy("never-stops", nodes=1, stop_timeout="1s"), self.SHUTDOWN)
+        self.assertRegex(output, "the server of n1 did not stop within 1.* and was killed")
+
+    def test_the_file_can_raise_the_limit_of_a_stop(self) -> None:
+        store = self.toy("stops-slowly", nodes=1, stop_timeout="1m")
+        output = self.play(0, store, self.SHUTDOWN, seconds=9)
+        self.assertNotIn("unclean", output)
+        self.assertTrue(self.stored("nodes/n1/server.log").startswith("up\nsaved\nup"))
+
+    def test_multicast_and_broadcast_arrive_until_a_partition_cuts_them(self) -> None:
+        note = {name: ["sh", "-c", f"date +%s.%N >{name}"] for name in ("cut", "healed")}
+        start, stop = once("partition", {"groups": [["n1", "n2"], ["n3"]]})
+        faults = [start | {"after": {"ok": 100}}, {"after": {"ms": 0}, "f": "start-cut"},
+                  {"after": {"ms": 500}, "f": "start-healed"}, stop]
+        self.play(0, self.toy("gossips", actions=note), faults)
+        cut, healed = (float((self.folder / name).read_text()) for name in note)
+        lines = [line.split() for line in (self.folder / "heard").read_text().splitlines()]
+        for way in ("multicast", "broadcast"):
+            heard = [(to, float(sent)) for how, sender, to, sent in lines
+                     if (how, sender) == (way, N1)]
+            self.assertEqual({to for to, _ in heard}, {N1, N2, N3})
+            self.assertEqual({to for to, sent in heard if cut < sent < healed}, {N1, N2})
+
+
+class HashicorpRaft(Case):
+    def test_a_healthy_store_whose_leader_keeps_moving_is_valid(self) -> None:
+        example = HERE.parents[2] / "targets/hashicorp-raft"
+        if not os.path.isdir("/usr/share/gocode/src/github.com/hashicorp/raft-boltdb"):
+            print("[  SKIPPED ] golang-github-hashicorp-raft-boltdb-dev is not installed")
+            return
+        subprocess.run(["sh", "build.sh"], cwd=example, check=True,
+                       env={**os.environ, "CLEAVE_PROGRAMS": str(self.folder)})
+        output = self.cleave(0, "test", example / "hashicorp-raft.json", "--bin", "bin",
+                             "--nodes", "3", "--workload", "set", "--nemesis", "move-leader",
+                             "--nemesis-interval", "300ms", "--rate", "50", "--time-limit", "5s")
+        self.assertIn("one leader in each of", output)
+
+
+if __name__ == "__main__":
+    unittest.main()

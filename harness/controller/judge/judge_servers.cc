@@ -1,0 +1,114 @@
+// See judge_servers.h.
+#include "harness/controller/judge/judge_servers.h"
+
+#include <map>
+#include <set>
+
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
+
+namespace cleave {
+namespace {
+
+struct SeenTerm {
+  std::string node;
+  uint64_t term = 0;
+  int64_t time = 0;
+};
+
+bool MayDestroyVotes(const std::string& event, const Json& value) {
+  if (event == "term") return value.contains("new-disk");
+  if (event == "start-corrupt") return DumpJson(value).find("undetected") != std::string::npos;
+  return event == "start-replace" || event == "start-damage" || event == "start-disk-lies" ||
+         event == "start-delete-pod" || event == "start-command";
+}
+
+Anomaly TwoLeadersInTerm(const SeenTerm& first, const SeenTerm& second) {
+  Anomaly anomaly;
+  anomaly.name = "two-leaders";
+  anomaly.explanation = first.node + " and " + second.node + " both led in term " +
+                        std::to_string(first.term) + ".\nThe probe \"leader\" showed that " +
+                        Duration(first.time) + " and " + Duration(second.time) + " into the run.";
+  anomaly.detail["nodes"] = Json::array({first.node, second.node});
+  return anomaly;
+}
+
+Anomaly TermWentBack(const SeenTerm& before, const SeenTerm& after) {
+  Anomaly anomaly;
+  anomaly.name = "term-went-back";
+  anomaly.explanation = "The term of " + after.node + " went back from " +
+                        std::to_string(before.term) + " to " + std::to_string(after.term) +
+                        ", although it has kept its disk.\nThe probe \"leader\" showed that " +
+                        Duration(before.time) + " and " + Duration(after.time) + " into the run.";
+  anomaly.detail["node"] = after.node;
+  return anomaly;
+}
+
+}  // namespace
+
+std::optional<CheckResult> JudgeTerms(const RunFacts& facts) {
+  constexpr size_t kMostShown = 10;
+  if (At(facts.test.target_description, "consensus_terms") != true) return std::nullopt;
+  const History& history = facts.run.history;
+  CheckResult result;
+  std::map<uint64_t, SeenTerm> leaders;  // by term
+  std::map<std::string, SeenTerm> last;  // by node
+  std::string until;
+  for (const FaultEvent& event : history.faults()) {
+    const std::string& name = history.FunctionName(event.function);
+    const Json value = history.values().ToJson(event.value);
+    if (MayDestroyVotes(name, value)) {
+      until = " in the first " + Duration(event.time) + ", before a fault could destroy votes";
+      break;
+    }
+    if (name != "term") continue;
+
+    const SeenTerm seen = {TextAt(value, "node"), CountAt(value, "term"), event.time};
+    const auto add = [&](Anomaly anomaly) {
+      anomaly.detail["term"] = seen.term;
+      anomaly.detail["event"] = event.position;
+      if (++result.anomaly_count <= kMostShown) result.anomalies.push_back(std::move(anomaly));
+    };
+    if (seen.term < last[seen.node].term) add(TermWentBack(last[seen.node], seen));
+    last[seen.node] = seen;
+    if (At(value, "leads") != true) continue;
+    const SeenTerm& first = leaders.try_emplace(seen.term, seen).first->second;
+    if (first.node != seen.node) add(TwoLeadersInTerm(first, seen));
+  }
+
+  if (!result.anomalies.empty()) {
+    result.verdict = Verdict::kInvalid;
+    const std::string& text = result.anomalies.front().explanation;
+    result.reason = text.substr(0, text.find(".\n"));
+  } else if (leaders.empty() && until.empty() && facts.test.options.nodes > 1) {
+    result.verdict = Verdict::kUnknown;
+    result.reason = R"(the file has "consensus_terms", but "leader" printed no term of a leader)";
+  } else {
+    result.reason = "one leader in each of " + CountOf(leaders.size(), "observed term") + until;
+  }
+  return result;
+}
+
+std::optional<CheckResult> SummarizeStops(const RunFacts& facts) {
+  const History& history = facts.run.history;
+  std::set<std::string> nodes;
+  uint64_t stops = 0, limit = 0;
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != "unclean-stop") continue;
+    const Json value = history.values().ToJson(event.value);
+    nodes.insert(TextAt(value, "node"));
+    limit = CountAt(value, "limit-ms");
+    ++stops;
+  }
+  if (stops == 0) return std::nullopt;
+
+  CheckResult result;
+  result.reason = "the server of " + Join(std::vector(nodes.begin(), nodes.end())) +
+                  " did not stop within " + Duration(static_cast<int64_t>(limit) * 1'000'000) +
+                  " and was killed (" + CountOf(stops, "unclean stop") +
+                  "); \"stop_timeout\" raises this limit";
+  return result;
+}
+
+}  // namespace cleave

@@ -1,0 +1,20 @@
+// Judges what the target of a described store has recorded about its servers: see
+// targets/user/leader_probe.h for the event "term", and user_target.cc for "unclean-stop".
+#pragma once
+
+#include <optional>
+
+#include "harness/controller/judge/run_checks.h"
+
+namespace cleave {
+
+/// Invalid if two nodes led in one term, or if the term of a node went back. It judges only until
+/// a fault may have taken a node's term and vote from its disk. No result unless the target file
+/// has "consensus_terms".
+std::optional<CheckResult> JudgeTerms(const RunFacts& facts);
+
+/// Names the servers that Cleave killed because they did not stop in time. That is no anomaly, but
+/// it may explain one. No result if every stop was clean.
+std::optional<CheckResult> SummarizeStops(const RunFacts& facts);
+
+}  // namespace cleave

@@ -1,0 +1,39 @@
+// See client_places.h.
+#include "harness/run/clients/client_places.h"
+
+#include <algorithm>
+
+namespace cleave {
+
+ClientPlaces::ClientPlaces(const TestSetup& setup, const ServiceSurvey& survey)
+    : setup_(setup),
+      survey_(survey),
+      nodes_(NodesWithClients(setup)),
+      described_(setup.target.Description().contains("client")) {}
+
+Node& ClientPlaces::NodeOf(int32_t thread) const {
+  const auto away = away_.find(thread);
+  return away != away_.end() ? *away->second : *nodes_[static_cast<size_t>(thread) % nodes_.size()];
+}
+
+void ClientPlaces::Take(const Event& event, int32_t thread) {
+  if (!described_) return;
+  const bool answered = AnsweredWrite(event);
+  if (answered) answered_ = &NodeOf(thread);
+  if (!survey_.OnlyLeaderServes()) {
+    away_.erase(thread);  // The other nodes may only have been slow to begin.
+  } else if (!answered && answered_ != nullptr && MayMove(thread)) {
+    away_[thread] = answered_;
+  }
+}
+
+bool ClientPlaces::MayMove(int32_t thread) const {
+  constexpr size_t kOneStaysOf = 3;
+  // A move ends the client's connection. A lock or a user's workload may keep state in it.
+  const Workload& workload = setup_.workload;
+  const bool has_state = workload.file != nullptr || !workload.client_file.empty() ||
+                         std::ranges::count(workload.functions, "release") > 0;
+  return !has_state && static_cast<size_t>(thread) / nodes_.size() % kOneStaysOf != 0;
+}
+
+}  // namespace cleave

@@ -1,0 +1,58 @@
+// Finds out before the first fault which nodes serve: several side by side, or only a leader. The
+// recovery expects the same. Later answers say nothing, because a node that broke makes the others
+// look like a leader, and frequent failovers make leaders look like equals.
+//
+// The clients' own operations are the questions, and random faults wait until each node has had
+// some: see nemesis/first_write.h. A target file can answer in advance, with "leader_only".
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "harness/history/event.h"
+#include "harness/run/target.h"
+
+namespace cleave {
+
+/// Whether a write is ok, or has failed because of the data.
+bool AnsweredWrite(const Event& event);
+
+class ServiceSurvey {
+ public:
+  /// `description` is that of Target::Description.
+  explicit ServiceSurvey(const Json& description);
+
+  /// Takes every event of a client. `asked` is the node of its thread.
+  void Take(const Event& event, const Node& asked);
+  /// Call it when a fault begins.
+  void Close() { closed_ = true; }
+  bool closed() const { return closed_; }
+
+  /// Whether one node answers, and the others refuse everything.
+  bool OnlyLeaderServes() const;
+  bool ReadsSideBySide() const { return SideBySide(reads_); }
+  bool WritesSideBySide() const { return SideBySide(writes_); }
+  /// The same for one function that writes.
+  bool WritesSideBySide(const std::string& f) const;
+
+ private:
+  struct Kind {
+    std::set<const Node*> serving;  // they have answered the last such call that they got
+    bool refused = false;           // by any node, since the store first answered
+  };
+
+  bool SideBySide(const Kind& kind) const;
+  bool AnswersAreMixed() const;
+
+  std::optional<bool> declared_;  // "leader_only"
+  Kind reads_, writes_;
+  std::map<std::string, Kind> functions_;  // that write
+  std::set<int64_t> writing_;              // processes
+  const Node* last_ = nullptr;             // that has answered
+  int64_t answers_ = 0, switches_ = 0;     // a switch: the answer before came from another node
+  bool closed_ = false;
+};
+
+}  // namespace cleave

@@ -1,0 +1,172 @@
+// A key-value store on HashiCorp Raft, with an HTTP interface. Reads go through the log too.
+package main
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb"
+)
+
+// request is an entry of the log. A register is a list of at most one number.
+type request struct {
+	F        string
+	Key      string
+	Value    int64
+	Expected int64
+}
+
+type machine struct {
+	lock    sync.Mutex
+	Applied uint64
+	Lists   map[string][]int64
+}
+
+// Apply returns what the key held before, unless the request is an add.
+func (m *machine) Apply(entry *raft.Log) interface{} {
+	var r request
+	check(json.Unmarshal(entry.Data, &r))
+	m.lock.Lock()
+	defer m.lock.Unlock()
+	m.Applied = entry.Index
+	before := m.Lists[r.Key]
+	matches := len(before) == 1 && before[0] == r.Expected
+	if r.F == "write" || (r.F == "cas" && matches) {
+		m.Lists[r.Key] = []int64{r.Value}
+	} else if r.F == "add" {
+		m.Lists[r.Key] = append(before, r.Value)
+		return nil
+	}
+	return before
+}
+
+type snapshot []byte
+
+func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
+	m.lock.Lock()
+	defer m.lock.Unlock()
+	data, err := json.Marshal(m)
+	return snapshot(data), err
+}
+
+func (m *machine) Restore(from io.ReadCloser) error {
+	defer from.Close()
+	m.lock.Lock()
+	defer m.lock.Unlock()
+	m.Lists = map[string][]int64{}
+	return json.NewDecoder(from).Decode(m)
+}
+
+func (s snapshot) Persist(sink raft.SnapshotSink) error {
+	if _, err := sink.Write(s); err != nil {
+		sink.Cancel()
+		return err
+	}
+	return sink.Close()
+}
+
+func (snapshot) Release() {}
+
+func (m *machine) dump(w http.ResponseWriter, _ *http.Request) {
+	m.lock.Lock()
+	defer m.lock.Unlock()
+	lines := json.NewEncoder(w)
+	lines.Encode(map[string]interface{}{"position": m.Applied})
+	for key, list := range m.Lists {
+		lines.Encode(map[string]interface{}{"name": "key/" + key, "value": list})
+	}
+}
+
+// succeeded answers 503 if the library has refused the request, and 500 if its outcome is unknown.
+func succeeded(w http.ResponseWriter, err error) bool {
+	if err == raft.ErrNotLeader || err == raft.ErrLeadershipTransferInProgress {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+	} else if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+	}
+	return err == nil
+}
+
+func serve(address string, node *raft.Raft, data *machine) error {
+	http.HandleFunc("/do", func(w http.ResponseWriter, r *http.Request) {
+		entry, err := io.ReadAll(r.Body)
+		if err != nil || json.Unmarshal(entry, &request{}) != nil {
+			http.Error(w, "malformed request", http.StatusBadRequest)
+		} else if future := node.Apply(entry, time.Second); succeeded(w, future.Error()) {
+			json.NewEncoder(w).Encode(future.Response())
+		}
+	})
+	http.HandleFunc("/ready", func(w http.ResponseWriter, _ *http.Request) {
+		if node.Leader() == "" {
+			http.Error(w, "no leader is known", http.StatusServiceUnavailable)
+		}
+	})
+	http.HandleFunc("/leader", func(w http.ResponseWriter, _ *http.Request) {
+		// An election may lie between the reads of the term and of the role.
+		term := node.Stats()["term"]
+		if node.State() != raft.Leader || node.Stats()["term"] != term {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+		fmt.Fprintln(w, term)
+	})
+	http.HandleFunc("/snapshot", func(w http.ResponseWriter, _ *http.Request) {
+		succeeded(w, node.Snapshot().Error())
+	})
+	http.HandleFunc("/move-leader", func(w http.ResponseWriter, _ *http.Request) {
+		succeeded(w, node.LeadershipTransfer().Error())
+	})
+	http.HandleFunc("/dump", data.dump)
+	return http.ListenAndServe(address, nil)
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+func main() {
+	clients := flag.String("http", "", "the address for clients")
+	self := flag.String("raft", "", "the address for the other servers")
+	peers := flag.String("peers", "", "the -raft addresses of all servers, with commas")
+	snapshotEvery := flag.Uint64("snapshot-every", 8192, "entries between two snapshots")
+	flag.Parse()
+
+	config := raft.DefaultConfig()
+	config.LocalID = raft.ServerID(*self)
+	config.LogLevel = "INFO"
+	config.SnapshotInterval = time.Second
+	config.SnapshotThreshold = *snapshotEvery
+	config.TrailingLogs = *snapshotEvery
+
+	disk, err := raftboltdb.NewBoltStore("log.db")
+	check(err)
+	snapshots, err := raft.NewFileSnapshotStore(".", 2, os.Stderr)
+	check(err)
+	network, err := raft.NewTCPTransport(*self, nil, 3, 2*time.Second, os.Stderr)
+	check(err)
+
+	var cluster raft.Configuration
+	for _, peer := range strings.Split(*peers, ",") {
+		member := raft.Server{ID: raft.ServerID(peer), Address: raft.ServerAddress(peer)}
+		cluster.Servers = append(cluster.Servers, member)
+	}
+	err = raft.BootstrapCluster(config, disk, disk, snapshots, network, cluster)
+	if err != raft.ErrCantBootstrap {
+		check(err)
+	}
+
+	data := &machine{Lists: map[string][]int64{}}
+	node, err := raft.NewRaft(config, data, disk, disk, snapshots, network)
+	check(err)
+	check(serve(*clients, node, data))
+}
