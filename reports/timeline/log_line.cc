@@ -107,7 +107,24 @@ std::string_view BeforeLogDate(std::string_view head) {
   return before.empty() || blank == head.npos ? before : head.substr(0, blank + 1);
 }
 
-/// Reads the first "9:30:00" or "09:30:00.123", and returns the text without it and its date.
+/// Whether the text before a time of day has only what a logger writes: a date, a level, numbers,
+/// and the names of their fields.
+bool IsLogHead(std::string_view head) {
+  constexpr std::string_view kWords =
+      " jan feb mar apr may jun jul aug sep oct nov dec mon tue wed thu fri sat sun"
+      " t ts time timestamp lvl level ";
+  const auto letter = [](char c) { return std::isalpha(static_cast<unsigned char>(c)) != 0; };
+  for (size_t at = 0, end = 0; at < head.size(); at = end + 1) {
+    end = std::find_if_not(head.begin() + at, head.end(), letter) - head.begin();
+    const std::string_view word = head.substr(at, end - at);
+    if (word.empty() || (word.size() == 1 && word[0] < 'a')) continue;
+    if (!IsOneOfWords(word, kWords) && !LevelOfWord(word)) return false;
+  }
+  return true;
+}
+
+/// Reads the first "9:30:00" or "09:30:00.123", and returns the text without it and its date. A
+/// time that follows other words may belong to the message, so it stays in the text.
 std::string TakeLogStamp(std::string_view text, ParsedLogLine* line) {
   size_t at = 0;
   while (at < kLogHeadBytes - 20 && !HasLogForm(text, at, "9:99:99")) ++at;
@@ -121,6 +138,12 @@ std::string TakeLogStamp(std::string_view text, ParsedLogLine* line) {
   size_t end = at + 7;
   if (HasLogForm(text, end, ".9") || HasLogForm(text, end, ",9")) {
     while (HasLogForm(text, ++end, "9")) *line->stamp += digit(end) * (line->resolution /= 10);
+  }
+  if (!IsLogHead(text.substr(0, at))) {
+    // A logger may put a name first, but then a date and a fraction of a second show its stamp.
+    const bool dated = at >= 3 && HasLogForm(text, at - 3, "9") && tens;
+    if (!dated || end == at + 7) line->stamp.reset();
+    return std::string(text);
   }
   for (const std::string_view zone : {"Z", " UTC", " GMT", " +99:99", " -99:99", "+99:99", "-99:99",
                                       "+9999", "-9999", "\"", "]", "|", " ", "\t"}) {

@@ -27,6 +27,17 @@ TEST(LogFormats, AnErrorIsAnErrorAndLosesOnlyItsTime) {
   }
 }
 
+TEST(LogFormats, ATimeInAMessageStaysThereAndIsNoStamp) {
+  for (const char* text : {"lease of n2 expires at 12:30:00 unless renewed", "deadline=12:30:00",
+                           "INFO valid until 2026-01-31 12:30:00", "NEXT RUN 12:30:00.500"}) {
+    EXPECT_EQ(ParseLogLine(text).text, text);
+    EXPECT_EQ(ParseLogLine(text).stamp, std::nullopt) << text;
+  }
+  const char* named = "store 2026-01-31 00:00:01.5 ready";
+  EXPECT_EQ(ParseLogLine(named).text, named);
+  EXPECT_EQ(ParseLogLine(named).stamp, 1'500'000'000);
+}
+
 TEST(LogFormats, OtherLevelsAndPlainWordsAreNoErrors) {
   EXPECT_EQ(ParseLogLine(R"({"level":30,"msg":"error"})").level, LineKind::kInfo);
   EXPECT_EQ(ParseLogLine(R"({"level":40,"msg":"slow"})").level, LineKind::kWarning);
