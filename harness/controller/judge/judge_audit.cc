@@ -13,6 +13,7 @@ namespace cleave {
 namespace {
 
 constexpr size_t kLastOperationsShown = 3, kMostOperationsSearched = 1'000'000;
+constexpr size_t kCluesThatAreNames = 2;  // see CluesOf in harness/run/audit/audit_record.cc
 
 std::vector<std::string> TextsOfAudit(const Json& json, const char* list) {
   std::vector<std::string> texts;
@@ -22,21 +23,44 @@ std::vector<std::string> TextsOfAudit(const Json& json, const char* list) {
   return texts;
 }
 
-/// The last writes that may have happened, and whose key or argument has this word.
-std::vector<uint32_t> LastWritesNaming(const History& history, const std::string& word) {
-  const auto ops = history.operations();
+/// The keys that the operation writes; none if only its argument says what it does.
+std::vector<std::string> KeysOfWrite(const History& history, const Operation& op) {
   const ValueTable& values = history.values();
+  if (op.key != kNoKey && history.keys()[op.key] != kNull) {
+    return {values.ToText(history.keys()[op.key])};
+  }
+  std::vector<std::string> keys;
+  if (op.function != kTxn || op.input == kNoValue) return keys;
+  const Json steps = values.ToJson(op.input);
+  for (const Json& step : steps) {
+    if (!step.is_array() || step.size() != 3) continue;
+    keys.push_back(step[0] == "r" ? "" : DumpJson(step[1]));
+  }
+  return keys;
+}
+
+/// The last writes that may have happened, and that have touched the object. `word` is its name or
+/// the end of its name, or else a value in which its copies differ.
+std::vector<uint32_t> LastWritesNaming(const History& history, const std::string& word,
+                                       bool is_name) {
+  const auto ops = history.operations();
   const size_t oldest = ops.size() - std::min(ops.size(), kMostOperationsSearched);
+  // A number in an argument is more likely a value than the name of an object.
+  const bool number = word.find_first_not_of("0123456789") == std::string::npos;
+  const auto names = [&](const std::string& key) { return is_name && HasWholeWord(key, word); };
   std::vector<uint32_t> found;
   for (size_t i = ops.size(); i-- > oldest && found.size() < kLastOperationsShown;) {
     const Operation& op = ops[i];
     if (op.outcome == Outcome::kFail || op.function == kRead) continue;
-    const std::string key = op.key == kNoKey ? "" : values.ToText(history.keys()[op.key]);
-    const std::string input = op.input == kNoValue ? "null" : values.ToText(op.input);
-    if (!HasWholeWord(key, word) && !HasWholeWord(input, word)) continue;
-    if (IsRead(history.FunctionName(op.function), TryParseJson(input))) continue;
+    const std::vector<std::string> keys = KeysOfWrite(history, op);
+    const std::string input = op.input == kNoValue ? "null" : history.values().ToText(op.input);
+    const bool touches = keys.empty() ? !(is_name && number) && HasWholeWord(input, word)
+                                      : std::ranges::any_of(keys, names);
+    if (!touches || IsRead(history.FunctionName(op.function), TryParseJson(input))) continue;
     found.insert(found.begin(), static_cast<uint32_t>(i));
   }
+  // A value leads to the object only if a single operation has written it.
+  if (!is_name && found.size() > 1) found.clear();
   return found;
 }
 
@@ -51,8 +75,11 @@ Anomaly AnomalyOfFinding(const Json& finding, const History& history, bool alone
   for (const char* key : {"nodes", "objects", "paths"}) {
     if (finding.contains(key)) anomaly.detail[key] = finding[key];
   }
-  for (const std::string& clue : TextsOfAudit(finding, "clues")) {
-    if (anomaly.operations.empty()) anomaly.operations = LastWritesNaming(history, clue);
+  const std::vector<std::string> clues = TextsOfAudit(finding, "clues");
+  for (size_t i = 0; i < clues.size() && anomaly.operations.empty(); ++i) {
+    if (clues[i].empty()) continue;
+    const bool is_name = i < kCluesThatAreNames && clues[0].ends_with(clues[i]);
+    anomaly.operations = LastWritesNaming(history, clues[i], is_name);
   }
   return anomaly;
 }
