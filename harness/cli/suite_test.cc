@@ -70,6 +70,8 @@ TEST_F(SuiteCommand, TheSuiteOfTheRecipesIsAccepted) {
 TEST_F(SuiteEndToEnd, ASecondNightOfShardsNamesWhatIsNewAndFixed) {
   Write({Light("a", 1, kCaught), Light("b", 1)});
   Shell(R"("$c" $night --jobs 2)", 1);
+  Shell(R"sh(set -e; page=$(echo out/runs/a/*/report.html)
+    test "$(grep -Eo ' (replay|shrink) [^ <]*out/runs/a/' "$page" | wc -l)" = 3)sh");
   Write({Light("a", 1), Light("b", 1, kCaught)});
   EXPECT_THAT(Shell(R"("$c" $night)", 254), HasSubstr("holds another night"));
   const std::string output = Shell(R"(

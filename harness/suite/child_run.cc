@@ -18,6 +18,7 @@
 #include "harness/suite/run_files.h"
 #include "harness/suite/stopwatch.h"
 #include "reports/html.h"
+#include "reports/timeline/violation.h"
 
 namespace cleave {
 namespace {
@@ -88,6 +89,29 @@ ChildEnd RunProgram(std::vector<std::string> words, double timeout, const NightD
   return end;
 }
 
+/// The report was written before its run was moved, and its commands name the run's directory.
+void RedirectCommands(const fs::path& from, const fs::path& to) {
+  std::string page = ReadFileEnd(to / "report.html");
+  const auto before = NextCommands("cleave", from), after = NextCommands("cleave", to);
+  // The page may call the program by another name.
+  const auto arguments = [](const std::string& command) {
+    return Escape(command.substr(command.find(' '))) + "</code>";
+  };
+  bool changed = false;
+  for (size_t i = 0; i < before.size(); ++i) {
+    const std::string old = arguments(before[i].second);
+    const size_t at = page.find(old);
+    if (at == std::string::npos) continue;
+    page.replace(at, old.size(), arguments(after[i].second));
+    changed = true;
+  }
+  try {
+    if (changed) ReplaceFile(to / "report.html", page);
+  } catch (const std::runtime_error&) {
+    return;  // A full disk must not cost the verdict, and the page's script mends the commands too.
+  }
+}
+
 /// Returns where the run was, or "" if the store has none.
 std::string MoveRun(const fs::path& store, const fs::path& to) {
   std::error_code ignored;
@@ -102,6 +126,7 @@ std::string MoveRun(const fs::path& store, const fs::path& to) {
   if (!from.empty()) {
     fs::create_directories(to.parent_path());
     fs::rename(from, to);
+    RedirectCommands(from, to);
   }
   fs::remove_all(store, ignored);
   return from;

@@ -268,7 +268,7 @@ const showCrash = () => {
   quote.scrollTop = quote.scrollHeight * (at < 0 ? 1 : at / lines.length);
 };
 
-// Suites move a run after its report was written, and people copy it. The page lies in the run's directory.
+// People move and copy a run after its report was written. The page lies in the run's directory.
 const followMovedRun = () => {
   const commands = [...document.querySelectorAll('.next code')], name = '/report.html';
   if (commands.length === 0 || location.protocol !== 'file:' || !location.pathname.endsWith(name)) return;
