@@ -18,7 +18,8 @@ Row FailoverCells(const Json& row) {
   std::string lost = At(row, "lost").is_number() ? Grouped(CountAt(row, "lost")) : "–";
   if (CountAt(row, "lost") > 1) lost += " in " + time("lost-ms");
   const Json& both = At(row, "two-leaders-ms");
-  std::string down = (At(row, "unfinished") == true ? "> " : "") + time("writes-down-ms");
+  const bool unfinished = At(row, "unfinished") == true && At(row, "writes-down-ms").is_number();
+  std::string down = (unfinished ? "> " : "") + time("writes-down-ms");
   if (At(row, "before-healing-ms").is_number())
     down = time("before-healing-ms") + "; healed: " + down;
   return {TextAt(row, "cause"),
@@ -28,6 +29,15 @@ Row FailoverCells(const Json& row) {
           lost,
           both == 0 ? "no" : (both.is_number() ? "for " : "") + time("two-leaders-ms"),
           time("back-ms")};
+}
+
+std::string ChangedTimersNote(const Json& data) {
+  std::string note;
+  for (const Json& timer : ListAt(data, "changed-timers")) {
+    if (!timer.is_string()) continue;
+    note += (note.empty() ? "measured with " : ", ") + timer.get<std::string>();
+  }
+  return note;
 }
 
 std::string RenderFailovers(const ReportInput& input) {
@@ -45,6 +55,8 @@ std::string RenderFailovers(const ReportInput& input) {
     for (std::string& cell : row) cell = &cell == row.data() ? Escape(cell) : Span("mark", cell);
   }
   if (rows.empty()) return html;
+  const std::string timers = ChangedTimersNote(FailoverData(input.results));
+  if (!timers.empty()) html += "<p>These figures were " + Escape(timers) + ".</p>";
   return html + RowsNote(all.size(), "the first ones. results.json has the others") +
          Table({"Cause", "Leader", "Writes down", "Reads down", "Acknowledged writes lost",
                 "Two leaders took writes", "Old leader back after"},
@@ -52,7 +64,8 @@ std::string RenderFailovers(const ReportInput& input) {
          "<p class=\"quiet\">Writes down: the longest time without an acknowledged write, from the "
          "start of the injection. Healed: a longer outage came after the end of the fault. Reads "
          "down: no operation succeeded at all. Back after: from the end of the fault. A single "
-         "node under Leader: no successor was seen. A dash: unknown.</p>";
+         "node under Leader: no successor was seen. A dash: unknown, or the faults were too close "
+         "together to tell their effects apart.</p>";
 }
 
 }  // namespace cleave

@@ -12,4 +12,7 @@ const Json& FailoverData(const Json& results);
 /// the lost writes, whether two leaders took writes, and when the old leader was back.
 Row FailoverCells(const Json& row);
 
+/// "measured with ttl 20 (default 30)"; "" if the store had its own timers.
+std::string ChangedTimersNote(const Json& data);
+
 }  // namespace cleave

@@ -181,7 +181,8 @@ RunFigures FiguresOf(const Json& results) {
   }
   ReadAvailability(DataOf(results, "availability"), &figures);
   for (const Json& row : ListAt(DataOf(results, "failovers"), "rows")) {
-    figures.failover_times.push_back(std::max(0.0, NumberAt(row, "writes-down-ms")));
+    const double down = NumberAt(row, "writes-down-ms");
+    if (down >= 0) figures.failover_times.push_back(down);
     if (NumberAt(row, "lost") >= 0) figures.failover_losses.push_back(NumberAt(row, "lost"));
   }
   return figures;

@@ -4,10 +4,9 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <unordered_map>
-#include <unordered_set>
 
-#include "checkers/final_reads.h"
+#include "checkers/run/failover_losses.h"
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
 
 namespace cleave {
@@ -74,6 +73,10 @@ void AddCauses(const std::vector<FaultSpan>& spans, FailoversByTime* found) {
       failover.aimed = true;
       if (failover.from.empty() && span.nodes.size() == 1) failover.from = span.nodes[0];
     }
+    if (At(At(span.injected, "evidence"), "gone") == true &&
+        std::ranges::count(span.nodes, failover.from) > 0) {
+      failover.old_gone = true;
+    }
     // The lag is a partition. A store with a short timeout elects before the second fault comes.
     const bool late = !failover.to.empty() && failover.changed < span.asked.time;
     if (++counts[begin] == 2 && late && failover.cause.ends_with(kLag)) {
@@ -96,77 +99,30 @@ void AddCauses(const std::vector<FaultSpan>& spans, FailoversByTime* found) {
   }
 }
 
-/// Calls `take` with the key and the value of each add or append, or else of each read.
-template <class Take>
-void EachElementAccess(const History& history, const Operation& op, bool writes, Take take) {
-  const ValueTable& values = history.values();
-  if (op.outcome != Outcome::kOk) return;
-  if (op.function == (writes ? kAdd : kRead)) take(op.key, writes ? op.input : op.output);
-  if (op.function != kTxn || !values.IsList(op.output)) return;
-  for (const ValueId step : values.Elements(op.output)) {
-    if (!values.IsList(step) || values.Elements(step).size() != 3) continue;
-    const auto parts = values.Elements(step);
-    if (values.kind(parts[0]) != ValueKind::kString) continue;
-    if (values.AsText(parts[0]) == (writes ? "append" : "r")) take(parts[1], parts[2]);
-  }
+/// A new leader is seen late, so a fault that had ended by then may have caused the change. Such a
+/// fault is ruled out only if it has disturbed the writes much less.
+bool MayHaveCaused(const Failover& earlier, const Failover& failover) {
+  return earlier.to.empty() && 2 * earlier.writes.length > failover.writes.length;
 }
 
-/// The acknowledged operations of which the last final read lacks an element. Not set if no final
-/// read has returned a list.
-std::optional<std::vector<uint32_t>> LostElementWrites(const History& history) {
-  const ValueTable& values = history.values();
-  const auto ops = history.operations();
-  const Position final = FinalPhase(history);
-  std::unordered_map<uint32_t, std::pair<Position, std::unordered_set<ValueId>>> kept;  // by key
-  bool lists = false;
-  for (size_t i = ops.size(); i-- > 0 && ops[i].call > final;) {
-    EachElementAccess(history, ops[i], false, [&](uint32_t key, ValueId value) {
-      if (kept.contains(key) || (value != kNull && !values.IsList(value))) return;
-      const auto elements = value == kNull ? std::span<const ValueId>() : values.Elements(value);
-      kept[key] = {ops[i].call, {elements.begin(), elements.end()}};
-      lists = lists || value != kNull;
-    });
-  }
-  std::vector<uint32_t> lost;
-  bool any = false;
-  for (uint32_t i = 0; lists && i < ops.size(); ++i) {
-    EachElementAccess(history, ops[i], true, [&](uint32_t key, ValueId value) {
-      const auto read = kept.find(key);
-      if (read == kept.end() || ops[i].ret > read->second.first) return;
-      any = true;
-      if (!read->second.second.contains(value) && (lost.empty() || lost.back() != i)) {
-        lost.push_back(i);
-      }
-    });
-  }
-  return any ? std::optional(lost) : std::nullopt;
-}
-
-/// The index of the failover during which this time lies; 0 for an earlier time.
-size_t FailoverAt(const std::vector<Failover>& all, int64_t time) {
-  return std::max<size_t>(1,
-                          std::ranges::upper_bound(all, time, {}, &Failover::begin) - all.begin()) -
-         1;
-}
-
-/// A write is lost in the failover that deposes its server. That is the next one if the store was
-/// well when it acknowledged the write.
-void AddLosses(const History& history, bool nothing_lost, std::vector<Failover>* all) {
-  const auto lost = nothing_lost ? std::vector<uint32_t>() : LostElementWrites(history);
-  if (!lost) return;
-  for (Failover& failover : *all) failover.lost = 0;
-  for (const uint32_t i : *lost) {
-    const int64_t time = history.times()[i].ret;
-    const std::string& server = history.node_names()[history.nodes()[i]];
-    size_t index = FailoverAt(*all, time);
-    const Failover& during = (*all)[index];
-    const bool deposed = !during.to.empty() && server == during.from;
-    const bool well = time > during.healed || (!during.to.empty() && server == during.to);
-    if (well && !deposed && time >= during.begin && index + 1 < all->size()) ++index;
-    Failover& failover = (*all)[index];
-    failover.first_lost = failover.lost == 0U ? time : std::min(failover.first_lost, time);
-    failover.last_lost = std::max(failover.last_lost, time);
-    failover.lost = failover.lost.value_or(0) + 1;
+void MarkEntangled(std::vector<Failover>* all) {
+  for (size_t i = 0; i < all->size(); ++i) {
+    Failover& failover = (*all)[i];
+    if (i + 1 < all->size()) {
+      Failover& next = (*all)[i + 1];
+      const int64_t end = failover.writes.begin + failover.writes.length;
+      const bool one_outage = end > next.begin || (end == next.begin && !failover.to.empty());
+      if (one_outage) failover.isolated = next.isolated = false;
+      if (!failover.to.empty() && next.begin < failover.changed) failover.isolated = false;
+    }
+    if (failover.to.empty() || failover.planned) continue;
+    for (size_t j = i; j-- > 0 && (*all)[j].healed + kLatestSight > failover.changed;) {
+      const Failover& earlier = (*all)[j];
+      if (!MayHaveCaused(earlier, failover)) continue;
+      failover.isolated = false;
+      if (failover.cause.find(earlier.cause) != std::string::npos) continue;
+      failover.cause = earlier.cause + " or " + failover.cause;
+    }
   }
 }
 
@@ -246,6 +202,11 @@ std::optional<int64_t> Leaders::Rejoined(const std::string& node, int64_t from,
   return std::nullopt;
 }
 
+size_t FailoverAt(const std::vector<Failover>& all, int64_t time) {
+  const auto next = std::ranges::upper_bound(all, time, {}, &Failover::begin);
+  return std::max<size_t>(1, next - all.begin()) - 1;
+}
+
 std::vector<Failover> FindFailovers(const History& history, const Leaders& leaders,
                                     bool nothing_lost) {
   std::vector<FaultSpan> spans = FaultSpans(history);
@@ -281,8 +242,13 @@ std::vector<Failover> FindFailovers(const History& history, const Leaders& leade
     if (failover.to.empty() || !back) continue;
     failover.back = *back - (*back > failover.healed ? failover.healed : failover.changed);
   }
-  AddLosses(history, nothing_lost, &all);
+  MarkEntangled(&all);
   AddTwoLeaders(history, &all);
+  if (nothing_lost) {
+    for (Failover& failover : all) failover.lost = 0;
+  } else {
+    AddLosses(history, leaders, &all);
+  }
   return all;
 }
 

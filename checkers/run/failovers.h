@@ -21,7 +21,12 @@ struct Failover {
   bool planned = false;             // by --failovers
   int64_t changed = 0;              // when `to` was first seen to lead
   int64_t stopped = 0, healed = 0;  // when its first fault was stopped, and its last one healed
+  bool old_gone = false;            // a fault ended the old leader's server
   Outage writes = {}, reads = {};   // an acknowledged write also ends an outage of reads
+  /// False if the history does not show which of several faults the figures belong to.
+  bool isolated = true;
+  /// The entry only holds the lost writes that no fault and no change of leader explains.
+  bool unexplained = false;
   /// Set if the longest outage of writes began only after the healing: the longest one before it.
   std::optional<int64_t> before_healing = {};
   std::optional<uint64_t> lost = {};
@@ -52,9 +57,12 @@ class Leaders {
   bool recorded_ = false;
 };
 
+/// The index of the failover during which this time lies; 0 for an earlier time.
+size_t FailoverAt(const std::vector<Failover>& all, int64_t time);
+
 /// Divides the main phase among its faults and changes of leader. So most entries of an ordinary
-/// run have no new leader. Lost writes are counted for sets and lists, from their last final read.
-/// With `nothing_lost`, a checker has shown that there are none. O(operations · log(faults)).
+/// run have no new leader. Lost writes are counted for sets and lists: see failover_losses.h. With
+/// `nothing_lost`, a checker has shown that there are none. O(operations · log(faults)).
 std::vector<Failover> FindFailovers(const History& history, const Leaders& leaders,
                                     bool nothing_lost);
 

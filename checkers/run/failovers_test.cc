@@ -97,6 +97,125 @@ TEST(Failovers, RandomRunsHaveTheCostsThatTheyWereMadeWith) {
   }
 }
 
+/// A store whose followers pass writes on. A failover loses the newest writes of the old leader.
+/// Returns how many each one has lost.
+std::vector<uint64_t> PlayForwardingStore(Random& random, FailoverScript* script) {
+  std::vector<std::string> nodes = {"n1", "n2", "n3"};
+  const auto add = [&](int64_t count, int64_t first_node, bool lost) {
+    for (; count > 0; --count) script->Add(1, nodes[random.Between(first_node, 2)], lost);
+  };
+  std::vector<uint64_t> losses;
+  script->Fault("info", "leader", {{"node", nodes[0]}});
+  add(20, 0, false);
+  for (int64_t left = random.Between(1, 4); left > 0; --left) {
+    losses.push_back(random.Between(0, 12));
+    add(static_cast<int64_t>(losses.back()), 0, true);
+    const Json old = {{"nodes", Json::array({nodes[0]})}, {"evidence", {{"gone", true}}}};
+    for (const char* type : {"invoke", "info"}) script->Fault(type, "start-kill", old);
+    script->Wait(random.Between(600, 5000));
+    script->Fault("info", "leader", {{"node", nodes[1]}});
+    add(5, 1, false);
+    for (const char* type : {"invoke", "info"}) script->Fault(type, "stop-kill", old);
+    script->Fault("info", "rejoined", {{"node", nodes[0]}});
+    std::swap(nodes[0], nodes[1]);
+    add(random.Between(1, 20), 0, false);
+  }
+  return losses;
+}
+
+TEST(Failovers, ForwardedWritesAreLostByTheFailoverThatFollowsThem) {
+  for (uint64_t seed = 1; seed <= 200; ++seed) {
+    Random random(seed);
+    FailoverScript script;
+    std::vector<uint64_t> wanted = PlayForwardingStore(random, &script), found;
+    const bool drops_later = random.Chance(0.5);
+    if (drops_later) {
+      script.Add(1, "n" + std::to_string(random.Between(1, 3)), true);
+      wanted.push_back(1);
+    }
+    const History history = script.End("n1");
+    const std::vector<Failover> all = FindFailovers(history, Leaders(history), false);
+    for (const Failover& failover : all) found.push_back(failover.lost.value_or(-1));
+    ASSERT_EQ(found, wanted) << script.text;
+    ASSERT_EQ(all.back().unexplained, drops_later) << script.text;
+  }
+}
+
+/// n1 leads, and acknowledges the element 21, which gets lost.
+FailoverScript ScriptWithOneLoss() {
+  FailoverScript script;
+  script.Fault("info", "leader", {{"node", "n1"}});
+  script.Add(20, "n1");
+  script.Add(1, "n1", true);
+  return script;
+}
+
+void Replace(const std::string& from, const std::string& to, FailoverScript* script) {
+  const Json nodes = {{"nodes", Json::array({from})}};
+  for (const char* type : {"invoke", "info"}) script->Fault(type, "start-kill", nodes);
+  script->Wait(600);
+  script->Fault("info", "leader", {{"node", to}});
+  script->Add(5, to);
+  for (const char* type : {"invoke", "info"}) script->Fault(type, "stop-kill", nodes);
+  script->Add(5, to);
+}
+
+TEST(Failovers, AWriteThatWasGoneBeforeTheFaultIsNotLostByTheFailover) {
+  for (const bool stale : {false, true}) {
+    FailoverScript script = ScriptWithOneLoss();
+    if (!stale) script.Add(1, "n1");
+    script.text += "p0@n1: r=" + DumpJson(script.kept) + "\n";
+    Replace("n1", "n2", &script);
+    const History history = script.End("n2");
+    const std::vector<Failover> all = FindFailovers(history, Leaders(history), false);
+    EXPECT_EQ(all.at(0).lost, stale ? 1U : 0U);
+    EXPECT_EQ(all.back().unexplained, !stale);
+  }
+}
+
+TEST(Failovers, AWriteThatTheNewLeaderHadIsLostByALaterFailover) {
+  FailoverScript script = ScriptWithOneLoss();
+  Replace("n1", "n2", &script);
+  script.text += "p0@n2: r=[21]\n";
+  Replace("n2", "n3", &script);
+  const History history = script.End("n3");
+  const std::vector<Failover> all = FindFailovers(history, Leaders(history), false);
+  EXPECT_EQ(all.at(0).lost, 0U);
+  EXPECT_EQ(all.at(1).lost, 1U);
+}
+
+TEST(Failovers, LossesAreUnknownIfTheFinalReadsDisagree) {
+  FailoverScript script = ScriptWithOneLoss();
+  Replace("n1", "n2", &script);
+  script.Fault("info", "phase", {{"phase", "heal"}});
+  script.Fault("info", "phase", {{"phase", "final"}});
+  const History history =
+      ParseNotation(script.text + "p0@n1: r=[21]\np0@n2: r=" + DumpJson(script.kept));
+  EXPECT_EQ(FindFailovers(history, Leaders(history), false).at(0).lost, std::nullopt);
+}
+
+TEST(Failovers, ALeaderThatIsSeenDuringTheNextFaultHasNoFigures) {
+  for (const bool first_disturbs : {false, true}) {
+    FailoverScript script;
+    const Json nodes = {{"nodes", Json::array({"n1"})}};
+    script.Fault("info", "leader", {{"node", "n1"}});
+    script.Add(20, "n1");
+    for (const char* type : {"invoke", "info"}) script.Fault(type, "start-partition", nodes);
+    if (first_disturbs) script.Wait(316);
+    script.Add(5, "n2");
+    for (const char* type : {"invoke", "info"}) script.Fault(type, "stop-partition", nodes);
+    script.Add(5, "n2");
+    for (const char* type : {"invoke", "info"}) script.Fault(type, "start-partition", nodes);
+    script.Wait(38);
+    script.Fault("info", "leader", {{"node", "n2"}});
+    script.Add(20, "n2");
+    const History history = script.End("n2");
+    const Failover last = FindFailovers(history, Leaders(history), true).back();
+    EXPECT_EQ(last.to, "n2");
+    EXPECT_EQ(last.isolated, !first_disturbs);
+  }
+}
+
 TEST(Failovers, ReadsDoNotHideAnOutageOfWrites) {
   FailoverScript script;
   script.Add(20, "n1");

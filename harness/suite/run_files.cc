@@ -40,6 +40,8 @@ void ReadChecker(const Json& checker, RunAttempt* attempt) {
     attempt->p99 = FigureAt(At(At(total, "latency-ms"), "ok"), "p99");
   }
   if (name == "failovers") {
+    // A row lacks its downtime if its failover cannot be isolated.
+    attempt->rto = std::max(attempt->rto, FigureAt(At(checker, "data"), "writes-down-ms"));
     for (const Json& row : ListAt(At(checker, "data"), "rows")) {
       attempt->rto = std::max(attempt->rto, FigureAt(row, "writes-down-ms"));
       attempt->rpo = std::max(attempt->rpo, FigureAt(row, "lost"));

@@ -12,7 +12,7 @@ def set_up(members: list[str], election_ms: int) -> None:
     admin.command("replSetInitiate", {
         "_id": "cleave", "members": [{"_id": i, "host": host} for i, host in enumerate(members)],
         "settings": {"electionTimeoutMillis": election_ms,
-                     "heartbeatIntervalMillis": election_ms // 4}})
+                     "heartbeatIntervalMillis": min(election_ms // 4, 2000)}})
     database = pymongo.MongoClient(members, w=len(members), serverSelectionTimeoutMS=100_000).cleave
     database.setup.insert_one({})  # The driver retries this across an election.
     database.create_collection("data")

@@ -1,4 +1,4 @@
-# The lease and the loop are shorter than Patroni's defaults, so that a run sees more failovers.
+# Without --failovers, the timers are shorter than Patroni's, so that a run sees more failovers.
 scope: cleave
 name: {node}
 restapi:
@@ -9,8 +9,8 @@ etcd3:
 bootstrap:
   dcs:
     ttl: {ttl}
-    loop_wait: 2
-    retry_timeout: 3
+    loop_wait: {loop_wait}
+    retry_timeout: {retry_timeout}
     synchronous_mode: {synchronous}
     synchronous_mode_strict: {synchronous}
     postgresql:

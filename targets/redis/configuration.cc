@@ -57,8 +57,8 @@ std::string SentinelText(const Node& node, const RedisNodeOptions& options) {
        << "sentinel monitor " << master << " " << options.master << " " << kRedisPort << " "
        << options.quorum
        << "\n"
-       // Shorter than the defaults of 30 s and 180 s, because the faults of a test are short.
-       << "sentinel down-after-milliseconds " << master << " 2000\n"
+       // These are shorter than their defaults: see targets/tuning/timers.cc.
+       << "sentinel down-after-milliseconds " << master << " " << options.down_after << "\n"
        << "sentinel failover-timeout " << master << " 5000\n";
   // A sentinel asks the master for its replicas only every 10 s. A replica that it does not know
   // yet when the master fails never learns who the next master is.

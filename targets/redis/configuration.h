@@ -14,6 +14,7 @@ struct RedisNodeOptions {
   std::string master;                // its address when the node starts for the first time
   std::vector<std::string> servers;  // the addresses of all nodes
   int quorum = 1;                    // how many sentinels must agree that a master is down
+  int down_after = 0;                // after how many milliseconds of silence it is down
 };
 
 /// The absolute paths of the two files.

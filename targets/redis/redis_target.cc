@@ -48,6 +48,7 @@ class RedisSentinel : public Target {
         interface_(options.interface),
         folder_(BinFolder(options)),
         wait_(std::stoi(options.Flag("wait", "0"))) {
+    node_options_.down_after = std::stoi(options.Flag("down-after", "2000"));
     // Not in the file, because a server may start again with other values.
     for (const auto& [name, otherwise] :
          {std::pair("appendfsync", "everysec"), std::pair("min-replicas-to-write", "0")}) {
@@ -231,6 +232,8 @@ TargetInfo RedisSentinelTarget() {
            "when a server syncs what it has written: each second, before each answer, or never",
        .values = {"everysec", "always", "no"},
        .may_differ = true}};
+  info.flags.push_back(
+      {"down-after", "a master that is silent for N ms is replaced (2000)", {}, "N"});
   AddBinFlag(&info, true);
   AddReleaseFlag(&info, {"redis", {"redis-server", "redis-sentinel"}, {"redis-server"}});
   AddTuning(&info, kRedisTuning);

@@ -5,9 +5,9 @@ set -e
 [ "$4" = kept ] || rm -rf version-2
 echo "$1" >myid
 cat >zoo.cfg <<END
-tickTime=500
+tickTime=${TICK_MS:-500}
 initLimit=10
-syncLimit=4
+syncLimit=${SYNC_LIMIT:-4}
 dataDir=$PWD
 clientPort=$3
 clientPortAddress=$2

@@ -9,29 +9,35 @@
 #include "harness/base/suggest.h"
 #include "nemesis/registry.h"
 #include "reports/failovers.h"
+#include "targets/tuning/timers.h"
 
 namespace cleave {
 namespace {
 
 constexpr size_t kMostFailoverRows = 1000, kMostExceededLimits = 12;
 
-Json FailoverJson(const Failover& failover) {
+/// With `any_lost`, a failover that cannot be isolated may have lost more or less than its share.
+Json FailoverJson(const Failover& failover, bool any_lost) {
   const auto ms = [](std::optional<int64_t> time) {
     return time ? Json(static_cast<double>(*time) / 1e6) : Json();
   };
+  const auto own = [&](std::optional<int64_t> time) {
+    return failover.isolated ? ms(time) : Json();
+  };
   const auto node = [](const std::string& name) { return name.empty() ? Json() : Json(name); };
+  const bool counted = failover.lost && (failover.isolated || failover.unexplained || !any_lost);
   return {{"cause", failover.cause},
           {"at-ms", ms(failover.begin)},
           {"from", node(failover.from)},
           {"to", node(failover.to)},
-          {"writes-down-ms", ms(failover.writes.length)},
-          {"before-healing-ms", ms(failover.before_healing)},
-          {"reads-down-ms", ms(failover.reads.length)},
+          {"writes-down-ms", own(failover.writes.length)},
+          {"before-healing-ms", own(failover.before_healing)},
+          {"reads-down-ms", own(failover.reads.length)},
           {"unfinished", failover.writes.unfinished},
-          {"lost", failover.lost ? Json(*failover.lost) : Json()},
-          {"lost-ms", failover.lost ? ms(failover.last_lost - failover.first_lost) : Json()},
-          {"two-leaders-ms", ms(failover.two_leaders)},
-          {"back-ms", ms(failover.back)}};
+          {"lost", counted ? Json(failover.lost.value_or(0)) : Json()},
+          {"lost-ms", counted ? ms(failover.last_lost - failover.first_lost) : Json()},
+          {"two-leaders-ms", own(failover.two_leaders)},
+          {"back-ms", own(failover.back)}};
 }
 
 /// How many faults took the leader away from the others.
@@ -68,8 +74,10 @@ void HoldToLimits(const Failover& failover, bool same_leader, const TestOptions&
     if (++result->anomaly_count > kMostExceededLimits) return;
     Anomaly& anomaly = result->anomalies.emplace_back();
     anomaly.name = name;
-    anomaly.explanation =
-        "After the fault at " + Duration(failover.begin) + " (" + failover.cause + "), " + what;
+    const std::string at = Duration(failover.begin);
+    anomaly.explanation = failover.unexplained
+                              ? "From " + at + " on, " + what
+                              : "After the fault at " + at + " (" + failover.cause + "), " + what;
   };
   if (options.max_rto > 0 && failover.writes.length > options.max_rto) {
     add("rto-exceeded", "no write was acknowledged for " + Duration(failover.writes.length) +
@@ -105,27 +113,40 @@ std::optional<CheckResult> ResultOfFailovers(const History& history, const TestR
   int64_t longest = 0, failovers = 0;
   uint64_t lost = 0;
   bool counted = true;
-  for (const Failover& failover : FindFailovers(history, leaders, nothing_lost)) {
+  const std::vector<Failover> all = FindFailovers(history, leaders, nothing_lost);
+  const bool any_lost = std::ranges::any_of(all, [](const Failover& one) { return one.lost > 0U; });
+  int64_t longest_of_run = 0;
+  bool recovered = false;
+  for (const Failover& failover : all) {
+    longest_of_run = std::max(longest_of_run, failover.writes.length);
+    recovered = recovered || (!failover.writes.unfinished && !failover.unexplained);
+  }
+  for (const Failover& failover : all) {
     const uint64_t exceeded = result.anomaly_count;
     HoldToLimits(failover, !blind && failover.to.empty(), options, &result);
-    const bool loses = failover.lost.value_or(0) > 0 && (limits || blind || !failover.from.empty());
+    const bool loses = failover.lost > 0U && (limits || blind || !leaders.named().empty());
     const bool suspect = blind && (failover.aimed || failover.writes.length >= kSecond);
     if (failover.to.empty() && !failover.planned && !loses && !suspect &&
         exceeded == result.anomaly_count) {
       continue;
     }
     failovers += !failover.to.empty() && !failover.writes.unfinished;
-    longest = std::max(longest, failover.writes.length);
+    longest = std::max(longest, failover.isolated ? failover.writes.length : longest_of_run);
     lost += failover.lost.value_or(0);
     counted = counted && failover.lost;
-    if (rows.size() < kMostFailoverRows) rows.push_back(FailoverJson(failover));
+    if (rows.size() < kMostFailoverRows) rows.push_back(FailoverJson(failover, any_lost));
   }
   if (leaders.named().empty() && rows.empty() && !limits && options.failovers == 0) return {};
   result.reason = LeaderWords(leaders);
   result.data["changes"] = std::max<size_t>(leaders.named().size(), 1) - 1;
-  if (!rows.empty()) {
+  if (options.max_rto > 0) longest = longest_of_run;
+  if (!rows.empty() || longest > 0) {
     result.reason += "; writes were down for up to " + Duration(longest);
     result.data["writes-down-ms"] = static_cast<double>(longest) / 1e6;
+  }
+  if (!rows.empty()) {
+    const std::vector<std::string> timers = ChangedTimers(options);
+    if (!timers.empty()) result.data["changed-timers"] = timers;
     if (counted) result.data["lost-writes"] = lost;
     if (lost > 0) result.reason += ", and " + NumberOf("acknowledged write", lost) + " got lost";
   }
@@ -137,13 +158,16 @@ std::optional<CheckResult> ResultOfFailovers(const History& history, const TestR
   }
   if (result.anomaly_count > 0) {
     result.verdict = Verdict::kInvalid;
-  } else if (failovers < std::max<int64_t>(options.failovers, limits)) {
+  } else if (failovers < std::max<int64_t>(options.failovers, !options.max_rpo.empty())) {
     result.verdict = Verdict::kVacuous;
     result.reason += "; " + std::to_string(failovers) + " of " +
                      NumberOf("failover", std::max(options.failovers, 1)) + " came about";
+  } else if (options.max_rto > 0 && !recovered) {
+    result.verdict = Verdict::kVacuous;
+    result.reason += "; --max-rto needs a fault after which writes succeed again";
   } else if (!options.max_rpo.empty() && !counted) {
     result.verdict = Verdict::kUnknown;
-    result.reason += "; without a final read, lost writes cannot be counted";
+    result.reason += "; without final reads that agree, lost writes cannot be counted";
   }
   result.data["rows"] = std::move(rows);
   return result;

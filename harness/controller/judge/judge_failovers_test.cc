@@ -1,12 +1,24 @@
-// Which losses --max-rpo accepts.
+// What --max-rpo and --max-rto accept, and with which timers a failover is measured.
 #include "harness/controller/judge/judge_failovers.h"
 
 #include <gtest/gtest.h>
 
 #include "harness/history/notation.h"
+#include "targets/tuning/timers.h"
 
 namespace cleave {
 namespace {
+
+CheckResult ResultOfLines(const std::vector<std::string>& lines, const TestOptions& options) {
+  std::string text;
+  for (const std::string& line : lines) text.append(line).append("\n");
+  TestRecord test;
+  test.options = options;
+  Judgement judgement;
+  judgement.verdict = judgement.results.emplace_back().verdict = Verdict::kInvalid;
+  const RecordedRun run = {"", ParseNotation(text), test, Json()};
+  return JudgeFailovers({run, test, Judges(), judgement}).value_or(CheckResult());
+}
 
 /// The verdict on the failovers of a run in which n1 acknowledges the element 2, which gets lost.
 /// After `pause`, n1 is killed, and `successor` leads.
@@ -28,14 +40,9 @@ Verdict VerdictOnLoss(const std::string& limit, const std::string& pause,
                                           R"(nemesis: info phase {"phase":"heal"})",
                                           R"(nemesis: info phase {"phase":"final"})",
                                           "p0@" + successor + ": r=[1,3,4]"};
-  std::string text;
-  for (const std::string& line : lines) text.append(line).append("\n");
-  TestRecord test;
-  test.options.max_rpo = limit;
-  Judgement judgement;
-  judgement.verdict = judgement.results.emplace_back().verdict = Verdict::kInvalid;
-  const RecordedRun run = {"", ParseNotation(text), test, Json()};
-  return JudgeFailovers({run, test, Judges(), judgement}).value_or(CheckResult()).verdict;
+  TestOptions options;
+  options.max_rpo = limit;
+  return ResultOfLines(lines, options).verdict;
 }
 
 TEST(LossLimit, ATimeCountsFromTheOldestLostWriteToTheFailover) {
@@ -50,6 +57,40 @@ TEST(LossLimit, ANumberCountsTheLostWrites) {
 
 TEST(LossLimit, ALossWithoutAFailoverIsNotAccepted) {
   EXPECT_EQ(VerdictOnLoss("100", "1000ms", "n1"), Verdict::kInvalid);
+}
+
+TEST(DowntimeLimit, NeedsAFaultButNoChangeOfLeader) {
+  const std::vector<std::string> restart = {"p0@n1: a1 ok",
+                                            "nemesis: invoke start-kill {}",
+                                            "nemesis: info start-kill {}",
+                                            "+2000ms",
+                                            "nemesis: invoke stop-kill {}",
+                                            "nemesis: info stop-kill {}",
+                                            "p0@n1: a2 ok",
+                                            "p0@n1: a3 ok"};
+  TestOptions options;
+  options.nodes = 1;
+  options.max_rto = 3'000'000'000;
+  EXPECT_EQ(ResultOfLines(restart, options).verdict, Verdict::kValid);
+  EXPECT_EQ(ResultOfLines({"p0@n1: a1 ok"}, options).verdict, Verdict::kVacuous);
+  options.max_rto = 1'000'000'000;
+  EXPECT_EQ(ResultOfLines(restart, options).verdict, Verdict::kInvalid);
+}
+
+TEST(StoreTimers, AreTheStoresOwnUnlessTheUserSetsThem) {
+  using Texts = std::vector<std::string>;
+  TestOptions options;
+  options.target = "etcd";
+  EXPECT_EQ(ChangedTimers(options), Texts{"election-timeout 500 (default 1000)"});
+  KeepOwnTimers(&options);
+  EXPECT_EQ(options.target_flags.at("election-timeout"), "1000");
+  EXPECT_EQ(ChangedTimers(options), Texts());
+  options.target = "patroni";
+  options.target_flags = {{"ttl", "25"}};
+  KeepOwnTimers(&options);
+  EXPECT_EQ(ChangedTimers(options), Texts{"ttl 25 (default 30)"});
+  options.running = true;
+  EXPECT_EQ(ChangedTimers(options), Texts());
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "harness/remote/container_node.h"
 #include "harness/run/clients/outage_pacer.h"
 #include "nemesis/failovers/failover_schedule.h"
+#include "targets/tuning/timers.h"
 
 namespace cleave {
 namespace {
@@ -22,11 +23,14 @@ constexpr char kCountingWorkload[] = "set";
 constexpr double kRateOfFailovers = 50;
 constexpr int kMostFailovers = 1000, kMostWays = 6;
 
+bool StoreRunsAlready(const TestOptions& options) {
+  return OnlyConnects(options) || (!options.cluster.empty() && MachinesOfStore(options).running());
+}
+
 std::vector<std::string> FaultsOfFailovers(const TargetInfo& target, const TestOptions& options) {
   std::vector<std::string> faults;
   if (!OnlyConnects(options)) faults = {"kill", "pause", "partition"};
-  const bool running =
-      OnlyConnects(options) || (!options.cluster.empty() && MachinesOfStore(options).running());
+  const bool running = StoreRunsAlready(options);
   const auto switchover = std::ranges::find_if(target.actions, [&](const StoreAction& action) {
     return IsSwitchover(action) && action.nodes <= options.nodes &&
            (action.on_running_store || !running);
@@ -58,7 +62,7 @@ FailoverStage StageOfPlan(const Plan& plan) {
   // An engine starts a container that it has killed only when it is told to.
   stage.restarts_itself = plan.machines && !StoreIsContainer(plan.machines->machines[0]);
   // The lag must end before the election timeout, so that the fault which follows causes the
-  // failover. The stores that Cleave starts have shorter timeouts than a user's.
+  // failover. Cleave's own stores have shorter timeouts than a user's.
   stage.lag = (options.running ? 700 : 300) * kMillisecond;
   return stage;
 }
@@ -98,6 +102,7 @@ void ChooseForFailovers(const TestRequest& request, const TargetInfo& target,
     if (std::ranges::count(possible, fault) > 0) continue;
     throw UsageError(UnknownWord("fault for --failovers", fault, possible));
   }
+  if (!StoreRunsAlready(*options)) KeepOwnTimers(options);
   options->packages.clear();
   options->sequences.clear();
   options->keep_asking = false;

@@ -8,8 +8,8 @@
 
 namespace cleave {
 
-/// Chooses the faults, the workload, its rate and the time limit, unless the request has them.
-/// Throws UsageError for options that do not go with --failovers.
+/// Chooses the faults, the workload, its rate, the time limit and the store's timers, unless the
+/// request has them. Throws UsageError for options that do not go with --failovers.
 void ChooseForFailovers(const TestRequest& request, const TargetInfo& target, TestOptions* options);
 
 /// A step of MakePlan. Throws UsageError if the workload cannot show what --max-rpo asks.

@@ -150,6 +150,8 @@ SummaryLines LinesOfCheck(const CheckResult& result, const History& history, siz
   const std::string warning = TextAt(result.data, "warning");
   if (!warning.empty()) AddLines(SummaryLine::kPlain, 4, "warning: " + warning, &lines);
   if (result.checker == "failovers") AddFailoverLines(ListAt(result.data, "rows"), &lines);
+  const std::string timers = ChangedTimersNote(result.data);
+  if (!timers.empty()) AddLines(SummaryLine::kPlain, 4, timers, &lines);
   AddLinesOfAnomalies(result, history, max_anomalies, &lines);
   if (result.ending() == CheckEnding::kProved && result.unchecked.empty() && lines.size() == 1) {
     lines[0] = {SummaryLine::kPassedCheck, text, result.checker};
