@@ -161,7 +161,7 @@ TEST_F(WriteCheckTest, OnlyTheAnswersBeforeTheFirstFaultTellEqualsFromALeader) {
 
 TEST_F(WriteCheckTest, TheTargetFileMaySayWhoServes) {
   setup_.nemesis_generator = nullptr;
-  target_.description["leader_only"] = true;
+  target_.description = {{"name", "memory"}, {"leader_only", true}};
   const auto takes = [](const std::string& node, bool again) { return !again || node == "n3"; };
   EXPECT_THAT(RunWith(takes).missing, IsEmpty());
 }
