@@ -90,16 +90,22 @@ TEST(UserInput, RunsOfEveryReleaseStillOpenWhole) {
   for (const auto& archive : std::filesystem::directory_iterator(released)) {
     const std::string to = directory.path();
     ASSERT_EQ(RunShell("tar xzf '" + archive.path().string() + "' -C " + to).exit_code, 0);
-    for (const std::string verdict : {"valid", "invalid"}) {
-      const std::string run = directory / archive.path().stem() / verdict;
+    std::set<int> exit_codes;
+    for (const auto& entry :
+         std::filesystem::directory_iterator(directory / archive.path().stem())) {
+      const std::string run = entry.path();
+      if (!run.ends_with("valid")) continue;
+      const int exit_code = run.ends_with("invalid") ? 1 : 0;
+      exit_codes.insert(exit_code);
       const Json stored = ReadUserJson(run + "/results.json");
       RunCleave("report " + run);
       EXPECT_TRUE(std::filesystem::exists(run + "/report.html")) << run;
-      EXPECT_EQ(RunCleave("check " + run).exit_code, verdict == "valid" ? 0 : 1) << run;
+      EXPECT_EQ(RunCleave("check " + run).exit_code, exit_code) << run;
       EXPECT_EQ(ReadUserJson(run + "/results.json").at("counts"), stored.at("counts")) << run;
       EXPECT_EQ(ReadSchedule(run + "/schedule.json").faults.size(),
                 ReadUserJson(run + "/schedule.json").at("faults").size());
     }
+    EXPECT_EQ(exit_codes, (std::set{0, 1})) << archive.path();
   }
 }
 
