@@ -59,7 +59,6 @@ TEST_F(FinalAnswersTest, AFormerLeaderNeedNotAnswerIfOnlyLeadersDo) {
 }
 
 TEST_F(FinalAnswersTest, AStoreThatServesLateHasTheWholeRecoveryTime) {
-  setup_.nemesis_generator = nullptr;
   setup_.options.recovery_time = 3'600 * kSecond;
   int refusals = 5;
   EXPECT_TRUE(RunWith([&](const std::string&, bool final) {

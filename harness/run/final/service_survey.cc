@@ -7,6 +7,9 @@
 namespace cleave {
 namespace {
 
+/// After a fault, failovers make switches too.
+constexpr int64_t kFewestEarlySwitches = 2, kFewestLateSwitches = 10;
+
 const Json& SymbolOfFailure(const Event& event) {
   return event.error.is_array() && !event.error.empty() ? event.error[0] : event.error;
 }
@@ -26,7 +29,7 @@ ServiceSurvey::ServiceSurvey(const Json& description) {
 }
 
 void ServiceSurvey::Take(const Event& event, const Node& asked) {
-  if (closed_ || declared_) return;
+  if (declared_) return;
   if (event.type == EventType::kInvoke) {
     if (!IsRead(event.f, event.value)) writing_.insert(event.process);
     return;
@@ -34,27 +37,37 @@ void ServiceSurvey::Take(const Event& event, const Node& asked) {
   const bool writes = writing_.erase(event.process) > 0;
   const bool answered = AnsweredWrite(event);
   // A conflict is no refusal, and nor is an error before the first election has ended.
-  if (!answered && (last_ == nullptr || SymbolOfFailure(event) == "conflict")) return;
+  if (!answered && (early_.last == nullptr || SymbolOfFailure(event) == "conflict")) return;
 
   const auto note = [&](Kind& kind) {
+    if (closed_) {
+      if (answered) kind.late.Add(asked);
+      return;
+    }
     if (answered) kind.serving.insert(&asked);
     if (!answered) kind.serving.erase(&asked);
     kind.refused = kind.refused || !answered;
   };
   note(writes ? writes_ : reads_);
   if (writes) note(functions_[event.f]);
-  if (!answered) return;
+  if (answered && !closed_) early_.Add(asked);
+}
 
-  ++answers_;
-  if (last_ != nullptr && last_ != &asked) ++switches_;
-  last_ = &asked;
+void ServiceSurvey::Turns::Add(const Node& node) {
+  ++answers;
+  if (last != nullptr && last != &node) ++switches;
+  last = &node;
 }
 
 /// With two equal nodes, every second answer is a switch. With a leader, only an election is.
-bool ServiceSurvey::AnswersAreMixed() const { return switches_ >= 2 && 5 * switches_ >= answers_; }
+bool ServiceSurvey::Turns::Mixed(int64_t fewest_switches) const {
+  return switches >= fewest_switches && 5 * switches >= answers;
+}
 
 bool ServiceSurvey::SideBySide(const Kind& kind) const {
-  return declared_ ? !*declared_ : AnswersAreMixed() && kind.serving.size() > 1;
+  if (declared_) return !*declared_;
+  return (early_.Mixed(kFewestEarlySwitches) && kind.serving.size() > 1) ||
+         (!kind.refused && kind.late.Mixed(kFewestLateSwitches));
 }
 
 bool ServiceSurvey::WritesSideBySide(const std::string& f) const {
@@ -66,7 +79,7 @@ bool ServiceSurvey::WritesSideBySide(const std::string& f) const {
 bool ServiceSurvey::OnlyLeaderServes() const {
   if (declared_) return *declared_;
   const bool one_serves = writes_.serving.size() == 1 && reads_.serving.size() <= 1;
-  return one_serves && writes_.refused && !AnswersAreMixed();
+  return one_serves && writes_.refused && !early_.Mixed(kFewestEarlySwitches);
 }
 
 }  // namespace cleave

@@ -1,6 +1,7 @@
 // Finds out before the first fault which nodes serve: several side by side, or only a leader. The
-// recovery expects the same. Later answers say nothing, because a node that broke makes the others
-// look like a leader, and frequent failovers make leaders look like equals.
+// recovery expects the same. Later answers say less, because a node that broke makes the others
+// look like a leader, and frequent failovers make leaders look like equals. They count only where
+// no node had refused by then, since a schedule may strike before there is any answer.
 //
 // The clients' own operations are the questions, and random faults wait until each node has had
 // some: see nemesis/first_write.h. A target file can answer in advance, with "leader_only".
@@ -38,20 +39,26 @@ class ServiceSurvey {
   bool WritesSideBySide(const std::string& f) const;
 
  private:
+  struct Turns {
+    const Node* last = nullptr;         // that has answered
+    int64_t answers = 0, switches = 0;  // a switch: the answer before came from another node
+
+    void Add(const Node& node);
+    bool Mixed(int64_t fewest_switches) const;
+  };
   struct Kind {
     std::set<const Node*> serving;  // they have answered the last such call that they got
     bool refused = false;           // by any node, since the store first answered
+    Turns late;                     // the answers since the first fault
   };
 
   bool SideBySide(const Kind& kind) const;
-  bool AnswersAreMixed() const;
 
   std::optional<bool> declared_;  // "leader_only"
   Kind reads_, writes_;
   std::map<std::string, Kind> functions_;  // that write
   std::set<int64_t> writing_;              // processes
-  const Node* last_ = nullptr;             // that has answered
-  int64_t answers_ = 0, switches_ = 0;     // a switch: the answer before came from another node
+  Turns early_;                            // the answers before the first fault
   bool closed_ = false;
 };
 

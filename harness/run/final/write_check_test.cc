@@ -136,7 +136,7 @@ TEST_F(WriteCheckTest, AKeyInUseMayBeWritableLateAndOnlyThroughOneNode) {
   EXPECT_THAT(recovery.unchecked, IsEmpty());
 }
 
-TEST_F(WriteCheckTest, OnlyTheAnswersBeforeTheFirstFaultTellEqualsFromALeader) {
+TEST_F(WriteCheckTest, TheAnswersBeforeTheFirstFaultTellEqualsFromALeaderIfThereAreAny) {
   const auto ask = [this](ServiceSurvey& survey, int node, bool serves) {
     Event event;
     event.f = "write";
@@ -146,9 +146,14 @@ TEST_F(WriteCheckTest, OnlyTheAnswersBeforeTheFirstFaultTellEqualsFromALeader) {
   };
   const Json silent_file;
   ServiceSurvey equals(silent_file), leader(silent_file);
+  ServiceSurvey struck_equals(silent_file), struck_leader(silent_file);
+  struck_equals.Close();
+  struck_leader.Close();
   for (int i = 0; i < 1'000; ++i) {
     ask(equals, i % 3, i < 9 || i % 3 == 0);
     ask(leader, i % 3, i >= 9 || i % 3 == 0);
+    ask(struck_equals, i % 3, true);
+    ask(struck_leader, i % 3, i % 3 == i / 60 % 3);
     if (i != 8) continue;
     equals.Close();
     leader.Close();
@@ -157,6 +162,8 @@ TEST_F(WriteCheckTest, OnlyTheAnswersBeforeTheFirstFaultTellEqualsFromALeader) {
   EXPECT_FALSE(equals.OnlyLeaderServes());
   EXPECT_FALSE(leader.WritesSideBySide("write"));
   EXPECT_TRUE(leader.OnlyLeaderServes());
+  EXPECT_TRUE(struck_equals.WritesSideBySide("write"));
+  EXPECT_FALSE(struck_leader.WritesSideBySide("write"));
 }
 
 TEST_F(WriteCheckTest, TheTargetFileMaySayWhoServes) {
