@@ -11,12 +11,12 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-std::string FirstScreenOf(const std::string& notation, int read, const std::string& violation) {
+std::string FirstScreenOf(const std::string& notation, int read, int stopped_at = -1) {
   Json results = ParseJson(R"({"checkers": [{"anomalies": [{"name": "lost",
       "operations": [{"index": 0}, {}], "detail": {"element": 1}}]}]})");
   results["checkers"][0]["anomalies"][0]["operations"][1]["index"] = read;
   TestRecord test;
-  test.violation = violation;
+  test.early.event = stopped_at;
   return RenderFirstViolation({"/a run", ParseNotation(notation), test, nullptr, results});
 }
 
@@ -24,7 +24,7 @@ TEST(FirstScreen, ShowsTheReadThatStoppedTheRunAndLabelsTheFinalRead) {
   const std::string html = FirstScreenOf(R"(p0: a1 ok | nemesis: info leader {"node":"n1"}
       nemesis: info start-kill {"nodes":["n1"]} | p1@n2: r=[] | nemesis: info stop-kill {}
       nemesis: info start-pause {} | nemesis: info phase {"phase":"final"} | p2@n3: r=[])",
-                                         9, "missing-element at event 5");
+                                         9, 5);
   EXPECT_THAT(html, HasSubstr(">n2 · process 1<"));
   EXPECT_THAT(html, HasSubstr("n3 · process 2 · final read"));
   EXPECT_THAT(html, HasSubstr("still active at the violation; n1 was the leader"));
@@ -45,7 +45,7 @@ TEST(FirstScreen, APowerLossStandsWhereTheDataWasLost) {
   const std::string html = FirstScreenOf(
       R"(p0: a1 ok | nemesis: invoke start-power-loss {} | +300ms
       nemesis: info start-power-loss {"evidence":{"destroyed":{"n1":{"at-ms":250}}}} | p1: r=[])",
-      4, "");
+      4);
   EXPECT_THAT(html, HasSubstr(">0.250 s</a>"));
 }
 
@@ -55,7 +55,7 @@ TEST(FirstScreen, ACrashPointStandsWhereItStruckAndAnUnsprungTrapNowhere) {
       "p0: a1 ok\n" + arm + "nemesis: info stop-crash-point {}\n" + arm +
           R"(nemesis: info stop-crash-point {"evidence":{"place":"at`sync`","after-ms":765}}
              p1: r=[])",
-      6, "");
+      6);
   EXPECT_THAT(html, HasSubstr(">1.769 s</a><div><span class=\"chip kind-other\">at<code>sync<"));
   EXPECT_THAT(html, Not(HasSubstr("crash-point")));
 }
