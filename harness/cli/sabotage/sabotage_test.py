@@ -1,7 +1,7 @@
 """sabotage_test.py CLEAVE: no broken tool of Cleave's own lets a broken store pass in silence.
 
-Each row is a command that a target supplies, with a defect of the store that only this command can
-show. Each column is a way in which a command fails.
+Each row is a program that a target or a workload supplies, with a defect of the store that only
+this program can show. Each column is a way in which a command fails.
 """
 import json
 import subprocess
@@ -49,7 +49,37 @@ ROWS = {
                         CALM),
     "audit.backups": ("plain", 1, {"audit": DUMP | {"backups": {"old": shell(
         "echo '{\"name\": \"set\", \"value\": 0}'")}}}, CALM),
+    "api": ("memory", 1, {"api": "requests.py", "audit": DUMP | {"restart": "kill"}},
+            ["--workload", "api", *CALM]),
+    "workload.next": ("plain", 1, {}, ["--workload", "./own.sh", *CALM]),
+    "workload.check": ("plain", 1, {}, ["--workload", "./own.sh", *CALM]),
 }
+# A sabotage takes the place of these programs, at their first request of that kind.
+REQUESTS = """
+import os
+from cleave_api import Api, Connection, Template
+class Client(Connection):
+    def __init__(self, store): pass
+    def send(self, text):
+        real = ["sh", "-c", "echo %s >>$(cat %s)/set" % (text.split()[1], os.path.abspath("data"))]
+        if {line!r}: os.execvp("sh", ["sh", "-c", {line!r}, "-", *real])
+        os.spawnvp(os.P_WAIT, "sh", real)
+class Requests(Api):
+    templates = {{"add": Template("add {{small}} {{scope}}", always=True)}}
+"""
+WORKLOAD = """
+while read -r request; do
+  id=${{request#*:}}
+  case $request in
+    *'"describe"'*) answer='"version":1,"ops":true,"check":"function","data_type":"set"' ;;
+    *'"next"'*) answer='"f":"add","value":'${{id%%,*}} ;;
+    *) answer='"anomalies":[{{"name":"wrong","text":"Only this check sees it.","ops":[]}}]' ;;
+  esac
+  set -- echo "{{\\"id\\":${{id%%,*}},$answer}}"
+  case $request in *'"do":"{kind}"'*) {line}; exit ;; *) "$@" ;; esac
+done
+"""
+OF_WORKLOADS = {"api", "workload.next", "workload.check"}
 # These say only by their exit code what they have found or done, so a 0 has to be believed.
 BELIEVED = {"ready", "actions.do", "audit.integrity"}
 EXITS_WITH_0 = {"cut-off output", "nonsense", "no effect"}
@@ -98,12 +128,19 @@ def result_of(key, way):
         "start": role("serve"), "client": role("client"), "start_timeout": "10s",
         "ready": shell("flock -n {data}/up true; test $? = 1")} | more))
     if way:
-        sabotage(store, key, WAYS[way])
+        if key not in OF_WORKLOADS:
+            sabotage(store, key, WAYS[way])
         if key in ("client", "ready"):
             store["start_timeout"] = "2s"
-    patient = "30s" if key != "client" or not way else "200ms"
+    if key == "api":  # Its client must find the server's files.
+        store["start"] = [*shell('echo {data} >{dir}/data; exec "$@"'), "-", *store["start"]]
+    patient = "200ms" if way and key in ("client", "api") else "30s"
+    line = WAYS.get(way, "")
     with tempfile.TemporaryDirectory() as folder:
         (Path(folder) / "s.json").write_text(json.dumps(store))
+        (Path(folder) / "requests.py").write_text(REQUESTS.format(line=line))
+        kind = key.removeprefix("workload.") if way else "none"
+        (Path(folder) / "own.sh").write_text(WORKLOAD.format(kind=kind, line=line or "true"))
         done = subprocess.run(
             [CLEAVE, "test", "s.json", "--json", "--nodes", str(nodes), "--concurrency", "1",
              "--op-timeout", patient, "--recovery-time", "1s", *options],
@@ -113,11 +150,13 @@ def result_of(key, way):
 
 class Sabotage(unittest.TestCase):
     def test_every_command_of_a_target_file_has_a_row_or_a_reason(self):
-        self.assertEqual(commands_in(SCHEMA["definitions"]["store"]), set(ROWS) | WITHOUT_A_ROW)
+        self.assertEqual(commands_in(SCHEMA["definitions"]["store"]),
+                         set(ROWS) - OF_WORKLOADS | WITHOUT_A_ROW)
 
     def test_the_defect_is_found_and_no_sabotage_makes_the_run_valid(self):
         cells = [(key, way) for key in ROWS for way in ("", *WAYS)
                  if key not in BELIEVED or way not in EXITS_WITH_0]
+        cells.sort(key=lambda cell: cell != ("workload.check", "hang"))  # It takes a minute.
         with ThreadPoolExecutor(4) as pool:
             results = list(pool.map(lambda cell: result_of(*cell), cells))
         for (key, way), result in zip(cells, results):
