@@ -294,7 +294,7 @@ TEST(Tidy, EveryRegistryRowHasItsFileAndEveryFileItsRow) {
 bool ComparesWithName(const std::string& line, const std::set<std::string>& names,
                       const std::set<std::string>& unambiguous) {
   // A default, as in `workload = "register"`, is no comparison. Nor is a list in JSON.
-  static const std::regex literal(R"re((?:[^ \[]|[^=] |[=!]= )"([\w-]+)")re");
+  static const std::regex literal(R"re((?:[^ \[]|[^=] |[=!]= |\] = )"([\w-]+)")re");
   static const std::regex text(R"("[^"]*"|//.*)");
   static const std::regex subject(R"(workload|target|interface|offer|info\.name)",
                                   std::regex::icase);
@@ -325,11 +325,12 @@ TEST(Tidy, TheHarnessComparesWithNoNameOfAWorkloadOrATarget) {
   for (const auto& entry : fs::directory_iterator(kRoot / "targets")) {
     if (entry.is_directory()) names.insert(entry.path().filename());
   }
-  for (const char* line : {R"(if (options.workload == "sql") return true;)",
-                           R"(if ("postgres" != options.target) return;)",
-                           R"(constexpr std::string_view kSqlTargets[] = {"galera"};)",
-                           R"(if (count(target->offers, "ids", &Offer::interface) > 0) {)",
-                           R"({"wr", {.weight = 4}},)"}) {
+  for (const char* line :
+       {R"(if (options.workload == "sql") return true;)",
+        R"(if ("postgres" != options.target) return;)",
+        R"(constexpr std::string_view kSqlTargets[] = {"galera"};)",
+        R"(if (count(target->offers, "ids", &Offer::interface) > 0) {)",
+        R"(constexpr char kCountingWorkload[] = "set";)", R"({"wr", {.weight = 4}},)"}) {
     EXPECT_TRUE(ComparesWithName(line, names, unambiguous)) << line;
   }
   std::set<std::string> found;
@@ -343,6 +344,17 @@ TEST(Tidy, TheHarnessComparesWithNoNameOfAWorkloadOrATarget) {
     }
   }
   EXPECT_TRUE(std::ranges::includes(found, exceptions)) << "an exception is no longer needed";
+}
+
+TEST(Tidy, OneHeaderDecidesWhereARunTakesPlace) {
+  const std::regex decision(R"(options(\(\))?(\.|->)cluster\.empty)");
+  for (const Source& source : Sources()) {
+    if (IsTest(source.path) || source.path.ends_with("/run_place.h")) continue;
+    for (const std::string& line : source.lines) {
+      const bool decides = line.find("cluster.") != line.npos && std::regex_search(line, decision);
+      EXPECT_FALSE(decides) << source.path << ": " << line;
+    }
+  }
 }
 
 TEST(Tidy, TheTopLevelHoldsWhatTheDesignNames) {

@@ -77,7 +77,7 @@ std::vector<int> ShuffledNodes(FaultContext& context, int first) {
 }
 
 asio::awaitable<int> LeaderIndex(FaultContext& context) {
-  const std::optional<std::string> leader = co_await context.target.Leader();
+  const std::optional<std::string> leader = co_await context.Leader();
   if (!leader) co_return -1;
   co_return NodeIndex(context.cluster, *leader);
 }

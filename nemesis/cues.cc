@@ -1,5 +1,5 @@
 // See cues.h. Operations are counted as they are recorded. Logs are read whenever the schedule is
-// asked, and a coroutine keeps asking the store about itself.
+// asked, and a coroutine keeps asking the store which nodes need a snapshot.
 #include "nemesis/cues.h"
 
 #include <algorithm>
@@ -17,34 +17,18 @@ constexpr int64_t kLongestPostponement = 10 * kSecond;
 
 }  // namespace
 
-/// What the store says about itself.
-struct Cues::Store {
+struct Cues::Snapshots {
   bool wanted = true;
-  std::string leader;  // the last that the store named
-  int changes = 0;
   int effects = 0;                  // how often the events began to count
   std::vector<std::string> behind;  // nodes that have needed a snapshot since then
 
-  asio::awaitable<void> AskForLeader(Target& target) {
-    const std::optional<std::string> now = co_await target.Leader();
-    if (!now || *now == leader) co_return;
-    if (!leader.empty()) ++changes;
-    leader = *now;
-  }
-
-  asio::awaitable<void> AskForSnapshots(Target& target) {
-    const int before = effects;
-    std::vector<std::string> nodes = co_await target.NeedSnapshot();
-    if (effects == before) behind = std::move(nodes);
-  }
-
-  static asio::awaitable<void> Watch(std::shared_ptr<Store> self, Target& target, bool leader,
-                                     bool snapshots) {
+  static asio::awaitable<void> Watch(std::shared_ptr<Snapshots> self, Target& target) {
     asio::steady_timer timer(co_await asio::this_coro::executor);
     while (self->wanted) {
       try {
-        if (leader) co_await self->AskForLeader(target);
-        if (snapshots) co_await self->AskForSnapshots(target);
+        const int before = self->effects;
+        std::vector<std::string> nodes = co_await target.NeedSnapshot();
+        if (self->effects == before) self->behind = std::move(nodes);
       } catch (const std::exception&) {  // nobody answers
       }
       timer.expires_after(kStorePoll);
@@ -62,7 +46,7 @@ Cues::Cues(asio::any_io_executor executor, const Schedule& schedule, Cluster& cl
       names_(names) {}
 
 Cues::~Cues() {
-  if (store_) store_->wanted = false;
+  if (snapshots_) snapshots_->wanted = false;
 }
 
 const Cue* Cues::Next() const {
@@ -72,14 +56,13 @@ const Cue* Cues::Next() const {
 }
 
 void Cues::Begin(int64_t now) {
-  bool leader = false, snapshots = false;
   for (const ScheduledFault& fault : schedule_.faults) {
-    leader = leader || (fault.after && fault.after->new_leader);
-    snapshots = snapshots || (fault.after && fault.after->needs_snapshot);
-  }
-  if (!store_ && (leader || snapshots)) {
-    store_ = std::make_shared<Store>();
-    Spawn(executor_, "the schedule's watch", Store::Watch(store_, target_, leader, snapshots));
+    if (!fault.after) continue;
+    if (fault.after->new_leader) watch_->Hurry();
+    if (fault.after->needs_snapshot && !snapshots_) {
+      snapshots_ = std::make_shared<Snapshots>();
+      Spawn(executor_, "the schedule's watch", Snapshots::Watch(snapshots_, target_));
+    }
   }
   CountFromHere(now);
 }
@@ -88,10 +71,10 @@ void Cues::CountFromHere(int64_t now) {
   effect_ = now;
   ok_ = 0;
   happened_.reset();
-  if (store_) {
-    leaders_ = store_->changes;
-    ++store_->effects;
-    store_->behind.clear();
+  if (watch_ != nullptr) leaders_ = watch_->changes();
+  if (snapshots_) {
+    ++snapshots_->effects;
+    snapshots_->behind.clear();
   }
   const Cue* cue = Next();
   if (!ended_) calls_.Await(cue, cue != nullptr ? names_.NodeOf(cue->node) : "");
@@ -162,7 +145,7 @@ std::optional<int64_t> Cues::Due(int64_t now) {
   const Cue* cue = Next();
   if (cue == nullptr) return now;
   if (!cue->HasEvent()) return effect_ + cue->delay;
-  if (!happened_ && cue->new_leader && store_->changes > leaders_) happened_ = now;
+  if (!happened_ && cue->new_leader && watch_->changes() > leaders_) happened_ = now;
   if (!happened_ && !cue->log.empty() && SeenInLogs(*cue)) happened_ = now;
   if (!happened_ && cue->needs_snapshot && NeedsSnapshot(*cue)) happened_ = now;
   if (!happened_ && !cue->action.empty() && actions_->Of(cue->action).runs > action_runs_) {
@@ -216,7 +199,7 @@ bool Cues::SeenInLogs(const Cue& cue) {
 }
 
 bool Cues::NeedsSnapshot(const Cue& cue) const {
-  const std::vector<std::string>& nodes = store_->behind;
+  const std::vector<std::string>& nodes = snapshots_->behind;
   if (cue.node.empty()) return !nodes.empty();
   return std::count(nodes.begin(), nodes.end(), names_.NodeOf(cue.node)) > 0;
 }

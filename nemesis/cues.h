@@ -34,7 +34,7 @@ class Cues {
   void Watch(const ActionBoard* actions) { actions_ = actions; }
   /// Needed if a fault strikes at a point.
   void Watch(const PointBook* points) { points_ = points; }
-  /// Needed for --failovers, and to record which steps have waited in vain.
+  /// Needed if a fault waits for a leader, and to record which steps have waited in vain.
   void Watch(LeaderWatch* watch) { watch_ = watch; }
   /// Whether the schedule of --failovers has done its work, or the store is not fit for more.
   bool over() const { return over_; }
@@ -67,7 +67,7 @@ class Cues {
   std::string Waiting() const;
 
  private:
-  struct Store;
+  struct Snapshots;
   const Cue* Next() const;
   void CountFromHere(int64_t now);
   void AwaitFailover(const Cue& cue, int64_t now);
@@ -79,12 +79,12 @@ class Cues {
   Cluster& cluster_;
   Target& target_;
   NamedNodes& names_;
-  std::shared_ptr<Store> store_;  // null unless a fault waits for what the store says
+  std::shared_ptr<Snapshots> snapshots_;  // null unless a fault waits for one
   size_t next_ = 0;               // the fault that comes next
   int rounds_ = 0;                // how often all faults began
   int64_t planned_ = 0, effect_ = 0;
   int64_t ok_ = 0;   // operations that succeeded, of those that count
-  int leaders_ = 0;  // Store::changes when the events began to count
+  int leaders_ = 0;  // LeaderWatch::changes when the events began to count
   std::optional<int64_t> happened_;
   const ActionBoard* actions_ = nullptr;
   int action_runs_ = 0;  // of the awaited action, when the events began to count

@@ -25,6 +25,7 @@ struct Waiting {
                                    R"(,"f":"stop-pause"}]})",
                                "s.json")),
         cues(io.get_executor(), schedule, cluster, target, names) {
+    cues.Watch(&watch);
     cues.Begin(0);
   }
 
@@ -42,6 +43,7 @@ struct Waiting {
   RecordingCluster cluster{3};
   RecordingTarget target;
   NamedNodes names;
+  LeaderWatch watch{io.get_executor(), cluster, target, false, false, [](const auto&, Json) {}};
   Cues cues;
 };
 
@@ -76,6 +78,7 @@ TEST(Cues, ATimeAloneCountsFromTheEffectOfTheOperationBefore) {
 
 TEST(Cues, ANewLeaderIsAnotherNodeThanBefore) {
   Waiting waiting(R"({"leader":"new"})");
+  waiting.watch.Take(Event{});
   const auto due_after = [&](std::optional<std::string> leader) {
     waiting.target.leader = std::move(leader);
     const int asked = waiting.target.asked;

@@ -3,13 +3,13 @@
 
 namespace cleave {
 
-asio::awaitable<void> LeaderNotes::Ask(Target& target, size_t entry,
+asio::awaitable<void> LeaderNotes::Ask(const FaultContext& context, size_t entry,
                                        std::chrono::nanoseconds patience) {
   constexpr std::chrono::milliseconds kBeforeAnElection{200};
   const auto executor = co_await asio::this_coro::executor;
   const auto timer = std::make_shared<asio::steady_timer>(executor, patience);
   const auto stale = timer->expiry() + kBeforeAnElection;
-  asio::co_spawn(executor, target.Leader(),
+  asio::co_spawn(executor, context.Leader(),
                  [answers = answers_, entry, timer, stale](
                      const std::exception_ptr&, const std::optional<std::string>& leader) {
                    if (leader && std::chrono::steady_clock::now() < stale)

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "harness/run/target.h"
+#include "harness/run/fault.h"
 #include "nemesis/schedule.h"
 
 namespace cleave {
@@ -15,8 +15,9 @@ namespace cleave {
 class LeaderNotes {
  public:
   /// Asks for the sake of faults[entry] of the schedule. An answer counts until shortly after
-  /// `patience`: a later one may name the successor. `target` must outlive the run of the executor.
-  asio::awaitable<void> Ask(Target& target, size_t entry, std::chrono::nanoseconds patience);
+  /// `patience`: a later one may name the successor. `context` must outlive the executor's run.
+  asio::awaitable<void> Ask(const FaultContext& context, size_t entry,
+                            std::chrono::nanoseconds patience);
   /// Moves the answers so far into the schedule, which must have their entries by now.
   void MoveInto(Schedule* schedule);
 

@@ -143,7 +143,7 @@ asio::awaitable<void> NamedNodes::AskForLeader(FaultContext& context, bool neede
   const auto deadline = std::chrono::steady_clock::now() + kElection;
   asio::steady_timer timer(co_await asio::this_coro::executor);
   for (;;) {
-    const std::optional<std::string> leader = co_await context.target.Leader();
+    const std::optional<std::string> leader = co_await context.Leader();
     leader_ = leader.value_or("");
     if (leader || !needed || std::chrono::steady_clock::now() >= deadline) co_return;
     timer.expires_after(kAgain);

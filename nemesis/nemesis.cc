@@ -168,7 +168,7 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
   const std::chrono::nanoseconds patience = TimeToAsk(invocation);
   const bool aimed = parameters.contains("shape") && parameters["shape"] == "leader";
   if (!aimed && names_.leader().empty() && patience.count() > 0) {
-    co_await leaders_.Ask(target_, schedule_.faults.size(), patience);
+    co_await leaders_.Ask(context_, schedule_.faults.size(), patience);
   }
   co_await Record(invocation, parameters);
   state.parameters = parameters;

@@ -61,6 +61,7 @@ std::span<const FaultInfo> Faults() {
   using enum Disturbance::Kind;
   using enum DiskTrouble::Kind;
   constexpr unsigned kSafe = kSparesRunningStore;
+  constexpr unsigned kKills = kEndsServers | kKillsServers;
   static const std::vector<std::string> one = {"one", "leader"};
   static const FaultInfo kFaults[] = {
       Having(kSafe | kSilencesNodes, {"partition", "network", "drops packets between nodes",
@@ -83,10 +84,10 @@ std::span<const FaultInfo> Faults() {
       Having(kSafe,
              {"cpu", "process", "lets the processes of nodes run only for a share of the time",
               NodeShapes(), MakeProcessor}),
-      Having(kSafe | kEndsServers | kMayCrashAll,
+      Having(kSafe | kKills | kMayCrashAll,
              {"kill", "process", "kills all processes of nodes (SIGKILL), later starts them again",
               NodeShapes(), MakeKill, Strikes::kNodes, "", "crash"}),
-      Having(kSafe | kEndsServers,
+      Having(kSafe | kKills,
              {"oom-kill", "process",
               "kills the largest process of nodes, as the kernel does without memory", NodeShapes(),
               MakeOomKill, Strikes::kNodes, "", "crash"},
@@ -100,7 +101,7 @@ std::span<const FaultInfo> Faults() {
           {"replace", "process",
            "nodes are lost with their disks, later empty machines replace them", one, MakeReplace}),
       Having(
-          kEndsServers | kMayCrashAll,
+          kKills | kMayCrashAll,
           {"power-loss", "disk",
            "nodes lose power, and what was not synced; later they start again", PowerLossShapes(),
            MakePowerLoss, Strikes::kNodes, kFuse, "crash", StrictPowerLossShapes()}),

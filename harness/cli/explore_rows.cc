@@ -16,6 +16,7 @@
 #include "harness/controller/running/remote_plan.h"
 #include "harness/controller/running/way_back.h"
 #include "harness/explore/explorer.h"
+#include "harness/run/request/run_place.h"
 #include "harness/suite/night_directory.h"
 #include "nemesis/registry.h"
 #include "targets/registry.h"
@@ -45,7 +46,7 @@ std::map<std::string, std::string> AskMachines(const Plan& plan) {
   const TestOptions& options = plan.options;
   asio::io_context io(1);
   std::unique_ptr<RemoteCluster> cluster;
-  if (!options.cluster.empty()) cluster = ConnectFor(io, MachinesOfPlan(plan), options.nemesis);
+  if (OnMachines(options)) cluster = ConnectFor(io, MachinesOfPlan(plan), options.nemesis);
   std::map<std::string, std::string> impossible;
   for (const std::string& name : options.nemesis) {
     const FaultInfo& fault = *FindFault(name);

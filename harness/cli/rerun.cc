@@ -15,6 +15,7 @@
 #include "harness/cli/suite_rows.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/run_plan.h"
+#include "harness/run/request/run_place.h"
 #include "harness/shrink/test_words.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -48,7 +49,7 @@ Plan PlanOfOriginal(const Original& original, Redactor* redact) {
   try {
     CheckSuiteRows(&suite);
   } catch (const UsageError& error) {
-    const bool found = !original.request.options().cluster.empty() &&
+    const bool found = OnMachines(original.request.options()) &&
                        std::ranges::count(original.words, "--failovers") > 0;
     throw UsageError(std::string("cannot repeat the run: ") + error.what() +
                      (found ? "\n  if --failovers found the coordinators, name them in the cluster "
@@ -146,7 +147,7 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
   plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
   plan.options.on_failure = arguments.on_failure;
   const TestOptions& options = plan.options;
-  original->shared = options.running || !options.cluster.empty() || !options.fault_inject.empty();
+  original->shared = MayDisturbOthers(options);
   if (original->shared) {
     std::vector<std::string> actions = ActionsOf(plan);
     const std::string line = CommandLine(original->request.Words());

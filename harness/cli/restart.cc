@@ -9,6 +9,7 @@
 #include "harness/cli/suite_rows.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/scene/restart_store.h"
+#include "harness/run/request/run_place.h"
 #include "harness/shrink/test_words.h"
 #include "reports/destroyed.h"
 
@@ -24,7 +25,7 @@ int RestartRun(const RerunArguments& arguments, std::string from) {
   if (fs::is_directory(original.directory / "nodes/n1/data")) copies.emplace_back(kDataAtEnd);
   for (const SavedCopy& copy : SavedCopies(original.directory)) copies.push_back(copy.name);
   const TestOptions recorded = ParseTestWords(original.words).options();
-  if (copies.empty() || !recorded.cluster.empty() || !recorded.connect.empty()) {
+  if (copies.empty() || !IsLocal(recorded)) {
     throw UsageError(arguments.run + " has no data of its servers. Only runs on local nodes keep " +
                      "it, and suites remove it from runs that passed");
   }
@@ -38,7 +39,7 @@ int RestartRun(const RerunArguments& arguments, std::string from) {
   TestRequest request = RequestOfScenario(original.request, original.replay, "");
   request.Add(TestOptionOf(&TestOptions::nemesis), "none");
   const Plan plan = PlanOfRequest(request);
-  if (plan.options.running || !plan.options.cluster.empty()) {
+  if (!IsLocal(plan.options)) {
     throw UsageError("restart starts local nodes: leave out --connect and --cluster");
   }
   std::cerr << "cleave: starting " << plan.target->name << " from the copy " << from

@@ -8,6 +8,7 @@
 #include "harness/controller/running/remote_look.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/test_record.h"
+#include "harness/run/request/run_place.h"
 #include "targets/described_targets.h"
 #include "targets/registry.h"
 #include "workloads/own/workload_file.h"
@@ -124,8 +125,7 @@ void CheckSuiteRows(Suite* suite) {
       AddHiddenSettings(options, &settings);
       SetTimes(options, &test);
       // The look at a running store counts the connections and the room of one run only.
-      test.alone = options.running || !options.cluster.empty() ||
-                   (test.explore > 0 && !options.fault_inject.empty());
+      test.alone = !IsLocal(options) || (test.explore > 0 && !options.fault_inject.empty());
     } catch (const UsageError& error) {
       // The error may quote any word, and a password may stand in the wrong place.
       for (const std::string& word : test.written) AddSecretsOfValue(word);

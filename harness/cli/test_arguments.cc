@@ -16,6 +16,7 @@
 #include "harness/controller/running/remote_look.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/logins/store_url.h"
+#include "harness/run/request/run_place.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences.h"
@@ -33,9 +34,9 @@ bool GivesList(const TestRequest& request, std::vector<std::string> TestOptions:
 int NodesOf(const TestOptions& options, const TargetInfo& target) {
   const size_t servers = options.connect.empty() ? 0 : ParseStoreUrls(options.connect).size();
   // With --cluster, one URL serves all machines.
-  if (servers > (options.cluster.empty() ? 0U : 1U)) return static_cast<int>(servers);
+  if (servers > (OnMachines(options) ? 1U : 0U)) return static_cast<int>(servers);
   const int only = OnlyNodes(target, options.target_flags);
-  if (!options.cluster.empty()) {
+  if (OnMachines(options)) {
     const ClusterFile& file = MachinesOfStore(options);
     if (only == 0 || file.running()) return static_cast<int>(file.machines.size());
   }
@@ -58,7 +59,7 @@ std::vector<std::string> FaultsOf(std::vector<std::string> words, TestOptions* o
   std::copy_if(words.begin(), words.end(), std::back_inserter(options->packages), IsPackage);
   std::vector<std::string> faults =
       ExpandPackages(words, options->nodes, [options](const FaultInfo& fault) {
-        if (!options->cluster.empty()) return true;  // ConnectCluster asks the machines.
+        if (OnMachines(*options)) return true;  // ConnectCluster asks the machines.
         if (OnlyConnects(*options)) return WorksOnController(fault);
         const std::string why = WhyImpossible(fault);
         if (!why.empty()) {

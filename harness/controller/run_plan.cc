@@ -44,6 +44,7 @@
 #include "harness/run/nodes/first_nodes.h"
 #include "harness/run/record/log_times.h"
 #include "harness/run/record/write_record.h"
+#include "harness/run/request/run_place.h"
 #include "harness/run/test.h"
 #include "harness/run/workload_error.h"
 #include "nemesis/actions/action.h"
@@ -219,8 +220,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
     setup.nemesis_generator = OnlyWhile([&] { return gate.Open() || WaitsInVain(store, nemesis); },
                                         setup.nemesis_generator);
   }
-  SetUpSequences(io.get_executor(), *plan.target, &setup, &points,
-                 nemesis.context().Coordinators());
+  SetUpSequences(io.get_executor(), *plan.target, &setup, points, nemesis.context());
   if (plan.options.schedule.empty() && plan.options.failovers == 0) AwaitFirstWrite(&setup);
   SetUpSpareClients(&setup);
   SetUpAudit(plan, &setup);
@@ -235,6 +235,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   const std::shared_ptr<Overtime> overtime = SetUpOvertime(plan, nemesis, &setup);
   SetUpScene(io, plan, &nemesis.context(), &setup);
   const std::unique_ptr<LeaderWatch> leaders = SetUpLeaderWatch(io.get_executor(), &cues, &setup);
+  nemesis.context().ask_for_leader = [&leaders] { return leaders->Ask(); };
   const std::jthread resources = WatchResources(directory.path());
   TestOutcome outcome = RunToEnd(io, setup);
   if (overtime && !overtime->Words().empty() && !plan.brief)
@@ -374,7 +375,7 @@ std::vector<std::string> ActionsOf(const Plan& plan) {
 }
 
 void RequireMachine(const Plan& plan) {
-  if (plan.options.cluster.empty() && !plan.options.running) RequireMechanisms(plan);
+  if (IsLocal(plan.options)) RequireMechanisms(plan);
   // A release that is missing is named before the run has a directory.
   for (const auto& flags : {plan.options.target_flags, plan.options.upgrade_flags})
     WithReleaseFolder(*plan.target, flags);
@@ -391,7 +392,7 @@ PlanOutcome RunPlan(const Plan& planned) {
   // The reader of the output may leave early, as `head` does. Unlike SIG_IGN, a handler is not
   // passed on to the programs that the run starts.
   std::signal(SIGPIPE, [](int) {});
-  const bool local = plan.options.cluster.empty() && !plan.options.running;
+  const bool local = IsLocal(plan.options);
   RemoveDeadAuditScratch();
   RequireMachine(plan);
   LookAtMachines(&plan);

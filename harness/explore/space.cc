@@ -8,6 +8,7 @@
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/explore/kinds.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/run/request/run_place.h"
 #include "harness/run/workload_error.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
@@ -132,7 +133,7 @@ bool SearchSpace::VariantFits(const std::string& value, int nodes) const {
 }
 
 void SearchSpace::AddNodes() {
-  if (!base_.options.cluster.empty() || base_.options.running || Fixed("schedule")) return;
+  if (!IsLocal(base_.options) || Fixed("schedule")) return;
   Weighted counts = {{"3", 8}, {"4", 1}, {"5", 3}};
   std::erase_if(counts, [this](const auto& count) {
     return needs_variant_ && std::ranges::none_of(base_.target->variants, [&](const auto& one) {
@@ -201,7 +202,7 @@ const SearchSpace& SearchSpace::WithRareVariant(const std::string& value) const 
 void SearchSpace::AddRareVariants() {
   constexpr double kUsualPerRare = 8;
   const TargetInfo& target = *base_.target;
-  if (setup_.nested || base_.options.running || !base_.options.cluster.empty()) return;
+  if (setup_.nested || !IsLocal(base_.options)) return;
   std::vector<std::string> variants = target.rare_variants;
   const auto needs = [this](const char* fault) {
     return !Fixed("nemesis") && !Fixed("schedule") && !IsAvoided(limits_.avoid, fault) &&

@@ -37,7 +37,12 @@ struct FaultContext {
   /// The role of each node at the end of the cluster that is not the store's: a coordinator or a
   /// proxy. No shape chooses these.
   std::map<std::string, std::string> members = {};
+  /// Asks the run's LeaderWatch, so that the history has the answer too. May be empty.
+  std::function<asio::awaitable<std::optional<std::string>>()> ask_for_leader = nullptr;
 
+  asio::awaitable<std::optional<std::string>> Leader() const {
+    return ask_for_leader ? ask_for_leader() : target.Leader();
+  }
   int StoreNodes() const { return static_cast<int>(cluster.nodes().size() - members.size()); }
   std::vector<std::string> Coordinators() const {
     std::vector<std::string> names;
@@ -76,6 +81,7 @@ enum FaultTrait : unsigned {
   kHealsByRestart = 1 << 4,      // its healing may restart a server
   kMayCrashAll = 1 << 5,         // its shape "all" is chosen even beside other faults
   kCutsClients = 1 << 6,         // no client of the nodes that it strikes gets an answer
+  kKillsServers = 1 << 7,        // they get no time to save anything
 };
 
 /// Which exits of a server a fault excuses: see harness/controller/judge/README.md.

@@ -17,6 +17,7 @@
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/record/write_record.h"
+#include "harness/run/request/run_place.h"
 #include "harness/run/request/runner_limits.h"
 #include "harness/run/spawn.h"
 #include "harness/run/store_missing.h"
@@ -38,7 +39,7 @@ RunningTest::RunningTest(TestSetup& setup, asio::any_io_executor executor)
       clock_(setup),
       crashes_(
           setup.target, setup.nemesis, [this](Json exit) { NoteExit(std::move(exit)); },
-          setup.options.cluster.empty() && !setup.options.running ? setup.directory.path() : ""),
+          IsLocal(setup.options) ? setup.directory.path() : ""),
       journal_(setup.directory.history()),
       runner_(executor, Config()),
       signals_(executor, SIGINT, SIGTERM),

@@ -7,6 +7,7 @@
 #include "harness/controller/judge/judge.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/record/run_directory.h"
+#include "harness/run/request/run_place.h"
 #include "harness/shrink/by_role.h"
 #include "harness/shrink/edits.h"
 #include "harness/suite/run_files.h"
@@ -49,7 +50,7 @@ MainPhase MainPhaseOf(const History& history, const std::string& during) {
 /// how many there were, and the plan checks later that they still exist.
 int NodesAndMembers(const fs::path& schedule, const TestOptions& options) {
   static const RE2 kNode(R"re("n(\d{1,3})")re");
-  const std::string text = options.cluster.empty() ? "" : ReadFileEnd(schedule);
+  const std::string text = !OnMachines(options) ? "" : ReadFileEnd(schedule);
   re2::StringPiece rest(text);
   int nodes = options.nodes;
   for (int named = 0; RE2::FindAndConsume(&rest, kNode, &named);) nodes = std::max(nodes, named);

@@ -13,7 +13,8 @@
 namespace cleave {
 namespace {
 
-constexpr std::chrono::seconds kAftermath{5}, kRestInCalm{10};
+constexpr std::chrono::seconds kAftermath{5}, kRestInCalm{10}, kLongestPause{3};
+constexpr std::chrono::milliseconds kHurriedPause{20};
 /// A replica that cannot catch up may look well for a moment.
 constexpr int kGoodLooks = 2;
 /// So many writes show which nodes acknowledge them: see checkers/run/failovers.cc.
@@ -54,7 +55,7 @@ void LeaderWatch::Take(const Event& event) {
 }
 
 bool LeaderWatch::Replaced(const std::string& old) const {
-  return !leader_.empty() && leader_ != old && writers_.size() > writers_.count(old);
+  return answer_.is_string() && leader_ != old && writers_.size() > writers_.count(old);
 }
 
 void LeaderWatch::AwaitSteady() {
@@ -69,41 +70,62 @@ std::string LeaderWatch::WhyNotSteady() const {
 }
 
 asio::awaitable<void> LeaderWatch::Watch() {
-  using std::chrono::milliseconds, std::chrono::nanoseconds, std::chrono::steady_clock;
+  using std::chrono::nanoseconds, std::chrono::steady_clock;
   asio::steady_timer timer(executor_, nanoseconds(0));
   co_await timer.async_wait(asio::use_awaitable);  // The runner is still recording an event.
   for (steady_clock::time_point asked; !ended_;) {
     const steady_clock::time_point now = steady_clock::now();
-    const bool calm = !eager_ && faults_ <= 0 && now > troubled_ + kAftermath;
+    const bool calm = !eager_ && !hurried_ && faults_ <= 0 && now > troubled_ + kAftermath;
     if (!calm || answer_ == "none yet" || now > asked + kRestInCalm) {
       asked = now;
-      co_await AskForLeader();
+      try {
+        co_await Ask();
+      } catch (const std::exception&) {
+        Note(std::nullopt);  // Nobody answers.
+      }
       quickest_ = std::min<nanoseconds>(quickest_, steady_clock::now() - now);
       co_await AskFollowers();
     }
-    timer.expires_after(std::clamp<nanoseconds>(quickest_ * (eager_ ? 3 : 10), shortest_pause_,
-                                                milliseconds(3000)));
+    timer.expires_after(Pause());
     co_await timer.async_wait(asio::use_awaitable);
   }
 }
 
-asio::awaitable<void> LeaderWatch::AskForLeader() {
-  std::optional<std::string> named;
-  try {
-    named = co_await target_.Leader();
-  } catch (const std::exception&) {
-    named.reset();  // nobody answers
+std::chrono::nanoseconds LeaderWatch::Pause() const {
+  if (hurried_) return kHurriedPause;
+  const std::chrono::nanoseconds rest = quickest_ * (eager_ ? 3 : 10);
+  return std::clamp<std::chrono::nanoseconds>(rest, shortest_pause_, kLongestPause);
+}
+
+asio::awaitable<std::optional<std::string>> LeaderWatch::Ask() {
+  const int64_t question = ++asked_;
+  const std::optional<std::string> named = co_await target_.Leader();
+  // A slow answer must not undo that of a later question.
+  if (question > answered_) {
+    answered_ = question;
+    Note(named);
   }
+  co_return named;
+}
+
+void LeaderWatch::Note(const std::optional<std::string>& named) {
+  if (!begun_ || ended_ || cluster_.nodes().size() == 1) return;
   const auto* probe = dynamic_cast<const ReplicaProbe*>(&target_);
-  if (probe != nullptr && probe->Leaderless()) named.reset();
-  const Json answer = named ? Json(*named) : Json();
-  if (ended_ || std::exchange(answer_, answer) == answer) co_return;
-  Json value;
-  value["node"] = answer;
-  mark_("leader", std::move(value));
-  if (!named || *named == leader_) co_return;
-  if (!leader_.empty()) deposed_.insert(leader_);
-  deposed_.erase(leader_ = *named);
+  const bool leaderless = probe != nullptr && probe->Leaderless();
+  const Json answer = named && !leaderless ? Json(*named) : Json();
+  if (answer != answer_) {  // The history gets only changes.
+    answer_ = answer;
+    Json value;
+    value["node"] = answer;
+    mark_("leader", std::move(value));
+  }
+  if (!named || *named == leader_) return;
+  if (!leader_.empty()) {
+    ++changes_;
+    deposed_.insert(leader_);
+  }
+  leader_ = *named;
+  deposed_.erase(leader_);
   writers_.clear();
 }
 

@@ -1,10 +1,12 @@
-// Asks the store who leads during the main phase, and writes each new answer into the history:
+// Asks the store who leads during the main phase, also for the faults, the sequences and the
+// schedule, and writes each new answer into the history:
 //
 //   leader    {"node": "n2"}, or null while the store names none
 //   rejoined  {"node": "n1"}: a former leader follows again
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -29,6 +31,13 @@ class LeaderWatch {
   void End() { ended_ = true; }
   void Record(const std::string& what, Json value) const { mark_(what, std::move(value)); }
 
+  /// Asks at once. Throws if nobody answers.
+  asio::awaitable<std::optional<std::string>> Ask();
+  /// A fault must follow a change of the leader at once, so the watch hardly rests any more.
+  void Hurry() { hurried_ = true; }
+  /// How often the store has named another leader.
+  int changes() const { return changes_; }
+
   /// Whether another node than `old` leads, and writes succeed without `old` again.
   bool Replaced(const std::string& old) const;
   /// From now on, the watch also asks whether all nodes follow.
@@ -38,7 +47,8 @@ class LeaderWatch {
 
  private:
   asio::awaitable<void> Watch();
-  asio::awaitable<void> AskForLeader();
+  std::chrono::nanoseconds Pause() const;
+  void Note(const std::optional<std::string>& named);
   asio::awaitable<void> AskFollowers();
   asio::awaitable<bool> Follows(Node& node);
 
@@ -58,7 +68,9 @@ class LeaderWatch {
   std::string unsteady_;
   int good_looks_ = 0, writes_ = 0;  // in a row, and since the first of them
   int faults_ = 0;                   // in force
-  bool begun_ = false, ended_ = false, checking_ = false;
+  int changes_ = 0;
+  int64_t asked_ = 0, answered_ = 0;  // numbers of the latest questions
+  bool begun_ = false, ended_ = false, checking_ = false, hurried_ = false;
 };
 
 }  // namespace cleave

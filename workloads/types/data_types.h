@@ -42,6 +42,11 @@ struct DataFunction {
   std::string harm = {};
 };
 
+/// A call on a spare key, which shows whether a server has a function. The value is JSON.
+struct TrialCall {
+  const char *f, *value;
+};
+
 struct DataType {
   std::string name;
   std::vector<DataFunction> functions;
@@ -54,6 +59,12 @@ struct DataType {
   bool clients_keep_state = false;
   /// A description may offer it. The others have only clients that are compiled in.
   bool described = true;
+  /// Each operation is one statement of SQL, so it is atomic at every isolation level.
+  bool one_statement = false;
+  /// Each acknowledged write is in the final read, or it is lost. A workload has the same name.
+  bool counts_losses = false;
+  /// Empty if the type can do without none of its functions, or has no key to spare.
+  std::vector<TrialCall> trials = {};
 
   /// Returns nullptr if it has no such function.
   const DataFunction* Find(std::string_view function) const;

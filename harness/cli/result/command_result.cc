@@ -5,6 +5,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/cluster/processes/private_namespaces.h"
+#include "harness/run/request/run_place.h"
 #include "harness/run/store_missing.h"
 #include "harness/suite/run_files.h"
 #include "reports/failovers.h"
@@ -23,7 +24,7 @@ bool MaySkipFor(const Plan& plan, const std::string& part) {
 
 /// What this machine lacks; "": nothing.
 std::string WhyUnsupported(const Plan& plan, const RunAttempt& run) {
-  if (plan.options.running || !plan.options.cluster.empty()) return "";
+  if (!IsLocal(plan.options)) return "";
   try {
     EnterPrivateNamespaces([] { return 0; });
     RequireMachine(plan);

@@ -258,10 +258,9 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
     const TestOptions& given = run.test->options;
     if (!given.requests.empty() && given.nemesis.empty()) std::erase(checkers, "vacuous");
   }
-  if (run.workload) {
-    return JudgesOf(run.workload, {checkers.begin() + 1, checkers.end()}, levels, options);
-  }
-  Judges judges = JudgesOf(std::move(checkers), levels, std::move(options));
+  Judges judges =
+      run.workload ? JudgesOf(run.workload, {checkers.begin() + 1, checkers.end()}, levels, options)
+                   : JudgesOf(checkers, levels, options);
   judges.violation = violation;
   return judges;
 }

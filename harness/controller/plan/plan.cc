@@ -21,6 +21,7 @@
 #include "harness/run/clients/large_values.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/two_configurations.h"
+#include "harness/run/request/run_place.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
 #include "targets/described_targets.h"
@@ -92,7 +93,7 @@ void RequireRelease(const TargetInfo& target, const std::map<std::string, std::s
   if (version.empty()) return;
   ReleaseFolder(target, version);
   if (flags.contains("bin")) throw UsageError("--release and --bin both name programs: give one");
-  if (options.cluster.empty()) return;
+  if (!OnMachines(options)) return;
   throw UsageError(
       "--release is for nodes on this machine: with --cluster, run `cleave install` "
       "on the nodes, and give the folder that it prints as --bin");

@@ -8,6 +8,7 @@
 #include "harness/controller/running/remote_plan.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/request/run_place.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/sequences.h"
 #include "workloads/own/own_plan.h"
@@ -82,7 +83,7 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
   if (target.actions.empty()) {
     throw UsageError("target " + target.name + " has no actions: see nemesis/actions/README.md");
   }
-  const bool adopted = !options.cluster.empty() && ClusterFileAt(options.cluster).running();
+  const bool adopted = OnMachines(options) && ClusterFileAt(options.cluster).running();
   if (adopted || !options.connect.empty()) {
     std::vector<std::string> possible;
     for (const StoreAction& action : target.actions) {

@@ -4,6 +4,7 @@
 #include "checkers/promise.h"
 #include "checkers/transactions/consistency_models.h"
 #include "harness/run/audit/audit.h"
+#include "nemesis/registry.h"
 #include "targets/audit/audit_file.h"
 #include "targets/releases/releases.h"
 #include "workloads/own/workload_file.h"
@@ -45,7 +46,7 @@ void SetUpAudit(const Plan& plan, TestSetup* setup) {
   const std::string& level = plan.options.consistency;
   audit.reads_may_lag = FindConsistencyModel(level) == nullptr || !ForbidsStaleReads({level});
   audit.only_check = only_check;
-  setup->parts.push_back(std::make_shared<Audit>(std::move(audit), *setup));
+  setup->parts.push_back(std::make_shared<Audit>(std::move(audit), *setup, Faults()));
 }
 
 }  // namespace cleave

@@ -11,20 +11,24 @@
 #include "harness/history/verdict_words.h"
 #include "harness/remote/container_node.h"
 #include "harness/run/clients/outage_pacer.h"
+#include "harness/run/request/run_place.h"
 #include "nemesis/failovers/failover_schedule.h"
 #include "targets/tuning/timers.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {
 
-/// Each acknowledged add is in the final read, or it is lost. No other workload counts so exactly.
-constexpr char kCountingWorkload[] = "set";
 /// Failovers take minutes, and every read returns the whole set.
 constexpr double kRateOfFailovers = 50;
 constexpr int kMostFailovers = 1000, kMostWays = 6;
 
+const std::string& CountingWorkload() {
+  return std::ranges::find_if(DataTypes(), &DataType::counts_losses)->name;
+}
+
 bool StoreRunsAlready(const TestOptions& options) {
-  return OnlyConnects(options) || (!options.cluster.empty() && MachinesOfStore(options).running());
+  return OnlyConnects(options) || (OnMachines(options) && MachinesOfStore(options).running());
 }
 
 std::vector<std::string> FaultsOfFailovers(const TargetInfo& target, const TestOptions& options) {
@@ -75,10 +79,10 @@ void ChooseForFailovers(const TestRequest& request, const TargetInfo& target,
     ParseLossLimit(options->max_rpo);
     options->online = false;  // It would stop at the first lost write.
   }
-  const bool counts = std::ranges::count(target.offers, kCountingWorkload, &Offer::interface) > 0;
+  const bool counts = std::ranges::count(target.offers, CountingWorkload(), &Offer::interface) > 0;
   if (counts && !request.Has(&TestOptions::workload) &&
       (options->failovers != 0 || !options->max_rpo.empty())) {
-    options->workload = kCountingWorkload;
+    options->workload = CountingWorkload();
   }
   if (options->failovers == 0) return;
   if (options->failovers < 0 || options->failovers > kMostFailovers) {
@@ -114,8 +118,8 @@ void ChooseForFailovers(const TestRequest& request, const TargetInfo& target,
 }
 
 void RequireCountableLoss(const Plan& plan) {
-  if (plan.options.max_rpo.empty() || plan.workload.interface == kCountingWorkload) return;
-  throw UsageError(std::string("--max-rpo needs --workload ") + kCountingWorkload +
+  if (plan.options.max_rpo.empty() || plan.workload.interface == CountingWorkload()) return;
+  throw UsageError("--max-rpo needs --workload " + CountingWorkload() +
                    ", which counts every lost write");
 }
 

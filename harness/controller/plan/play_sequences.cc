@@ -21,15 +21,18 @@
 namespace cleave {
 namespace {
 
-asio::awaitable<void> AskStore(Target& target, bool for_leader,
-                               std::function<void(const std::string&)> answer) {
+using NodeAnswer = std::function<void(const std::string&)>;
+
+asio::awaitable<void> AskStore(const FaultContext& context, bool for_leader, NodeAnswer answer) {
+  // The runner may be recording another event now, and a new leader is one too.
+  co_await asio::post(co_await asio::this_coro::executor, asio::use_awaitable);
   std::string node;
   try {
     if (for_leader) {
-      const std::optional<std::string> leader = co_await target.Leader();
+      const std::optional<std::string> leader = co_await context.Leader();
       node = leader.value_or("");
     } else {
-      const std::vector<std::string> behind = co_await target.NeedSnapshot();
+      const std::vector<std::string> behind = co_await context.target.NeedSnapshot();
       if (!behind.empty()) node = behind[0];
     }
   } catch (const std::exception&) {
@@ -119,12 +122,11 @@ void PlanSequences(const TargetInfo& target, TestOptions* options) {
 }
 
 void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& info, TestSetup* setup,
-                    const PointBook* points, std::vector<std::string> coordinators) {
+                    const PointBook& points, const FaultContext& context) {
   if (!HasSequences(info, setup->options)) return;
-  const auto question = [executor, setup](bool for_leader) -> SequenceStage::Question {
-    return [=](std::function<void(const std::string&)> answer) {
-      Spawn(executor, "a question to the store",
-            AskStore(setup->target, for_leader, std::move(answer)));
+  const auto question = [executor, &context](bool for_leader) -> SequenceStage::Question {
+    return [executor, &context, for_leader](NodeAnswer answer) {
+      Spawn(executor, "a question to the store", AskStore(context, for_leader, std::move(answer)));
     };
   };
   SequenceStage stage;
@@ -139,9 +141,9 @@ void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& inf
     asio::post(executor, [mark = setup->mark, value] { mark(kSequenceEvent, value); });
   };
   stage.avoid = info.avoid;
-  stage.coordinators = std::move(coordinators);
+  stage.coordinators = context.Coordinators();
   stage.actions = info.actions;
-  if (points != nullptr) stage.hunting = [points] { return !points->busy.empty(); };
+  stage.hunting = [&points] { return !points.busy.empty(); };
   PlayedSequences played = PlaySequences(setup->options, std::move(stage));
   setup->nemesis_generator = std::move(played.generator);
   setup->parts.push_back(PartOf({.take = std::move(played.observe)}));

@@ -1,6 +1,7 @@
 // Connects the sequences of faults to the options and the store of a run.
 #pragma once
 
+#include "harness/run/fault.h"
 #include "harness/run/test.h"
 
 namespace cleave {
@@ -25,7 +26,7 @@ void PlanSequences(const TargetInfo& target, TestOptions* options);
 
 /// Replaces the setup's faults and its observer, if its options have sequences that can be played.
 void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& info, TestSetup* setup,
-                    const PointBook* points = nullptr, std::vector<std::string> coordinators = {});
+                    const PointBook& points, const FaultContext& context);
 
 /// Gives the setup its spare clients, if options and workload allow them.
 void SetUpSpareClients(TestSetup* setup);

@@ -18,6 +18,7 @@
 #include "harness/run/logins/secrets.h"
 #include "harness/run/logins/store_url.h"
 #include "harness/run/record/run_directory.h"
+#include "harness/run/request/run_place.h"
 #include "harness/run/run_until_done.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/registry.h"
@@ -54,7 +55,7 @@ void RequireUrls(const TargetInfo& target, const TestOptions& options) {
     throw UsageError("--connect: a URL of " + target.name + " begins with " +
                      Join(schemes, ":// or ") + "://, not with " + url.scheme + "://");
   }
-  if (std::ssize(urls) == options.nodes || (urls.size() == 1 && !options.cluster.empty())) return;
+  if (std::ssize(urls) == options.nodes || (urls.size() == 1 && OnMachines(options))) return;
   throw UsageError("--connect must name one server for each node, and names " +
                    std::to_string(urls.size()) + " for " + std::to_string(options.nodes));
 }
@@ -68,7 +69,7 @@ void RequireTcpForClientFaults(const TargetInfo& target, const TestOptions& opti
     for (StoreUrl url : ParseStoreUrls(options.connect)) {
       const std::string shown = url.PublicText();
       url = InOwnDialect(url);
-      if (url.host.empty() && !options.cluster.empty()) url.host = "its machine";
+      if (url.host.empty() && OnMachines(options)) url.host = "its machine";
       if (!LeadsToUnixSocket(url)) continue;
       throw UsageError("the fault " + fault->name + " works only over TCP, and " + shown +
                        " leads to a Unix socket: name a host, such as 127.0.0.1");

@@ -5,15 +5,11 @@
 #include <vector>
 
 #include "harness/controller/plan/plan.h"
+#include "harness/run/request/run_place.h"
 
 namespace cleave {
 
 class RunningStore;
-
-/// Whether the run reaches the store only as a client: --connect without --cluster.
-inline bool OnlyConnects(const TestOptions& options) {
-  return !options.connect.empty() && options.cluster.empty();
-}
 
 /// Completes the options of a plan whose store is running, and chooses its scope. Throws UsageError
 /// for what needs a server of Cleave's own, and for a target that cannot do without --connect.

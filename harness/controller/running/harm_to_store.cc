@@ -12,6 +12,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/first_nodes.h"
+#include "harness/run/request/run_place.h"
 #include "harness/run/run_until_done.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/registry.h"
@@ -32,7 +33,7 @@ class HarmSurvey {
   explicit HarmSurvey(const Plan& plan)
       : plan_(plan),
         store_(MakeStoreOfEachNode(plan)),
-        machines_(plan.options.cluster.empty() ? ClusterFile() : MachinesOfPlan(plan)) {}
+        machines_(OnMachines(plan.options) ? MachinesOfPlan(plan) : ClusterFile()) {}
 
   /// Without `io`, no server is asked. Without `nodes`, the URLs must have hosts.
   WayBack Ask(asio::io_context* io, Cluster* nodes) {

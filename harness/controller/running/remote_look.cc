@@ -10,6 +10,7 @@
 #include "harness/controller/running/remote_plan.h"
 #include "harness/remote/kubernetes/pod_machines.h"
 #include "harness/remote/look/url_route.h"
+#include "harness/run/request/run_place.h"
 #include "targets/dialects.h"
 
 namespace cleave {
@@ -259,7 +260,7 @@ const ClusterFile& MachinesOfStore(const TestOptions& options) {
 
 void LookAtMachines(Plan* plan) {
   TestOptions& options = plan->options;
-  if (options.cluster.empty() || !options.running) return;
+  if (!OnMachines(options) || !options.running) return;
   // The rows of a suite mostly have the same machines, and a look takes a login on each.
   static std::map<std::string, std::pair<std::string, std::shared_ptr<const ClusterFile>>> seen;
   const std::string key =

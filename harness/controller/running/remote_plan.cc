@@ -11,7 +11,9 @@
 #include "harness/controller/running/remote_look.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/remote/kubernetes/pod_machines.h"
+#include "harness/remote/look/fault_risk.h"
 #include "harness/run/faults/deletable_pod.h"
+#include "harness/run/request/run_place.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 
@@ -34,7 +36,7 @@ PodNeeds NeedsOfFaults(const std::vector<std::string>& faults) {
     const FaultInfo& fault = *FindFault(RequestedFault(word).fault);
     needs.network = needs.network || fault.package == "network";
     needs.pause = needs.pause || fault.name == "pause";
-    needs.kill = needs.kill || fault.name == "kill" || fault.name == "oom-kill";
+    needs.kill = needs.kill || fault.Has(kKillsServers);
     needs.deletion = needs.deletion || fault.needs == kNeedsPods;
   }
   return needs;
@@ -119,7 +121,7 @@ ClusterFile MachinesOfPlan(const Plan& plan) {
 
 std::vector<NodeRole> RolesOfRun(const TargetInfo& target, const TestOptions& options) {
   std::vector<NodeRole> roles = RolesOfNodes(target.roles, options.nodes);
-  if (options.cluster.empty()) return roles;
+  if (!OnMachines(options)) return roles;
   for (const Machine& member : MachinesOfStore(options).members) {
     if (roles.empty()) roles.assign(options.nodes, {"store"});
     roles.push_back({member.role, 1, false});
@@ -150,7 +152,7 @@ std::string WhyNotWhileRunning(const FaultInfo& fault) {
 }
 
 void TakeClusterFile(TestOptions* options) {
-  if (options->cluster.empty()) return;
+  if (!OnMachines(*options)) return;
   const ClusterFile file = FirstMachines(*options);
   options->running = file.running();
   const std::string note =
@@ -208,7 +210,7 @@ std::vector<std::string> ClusterActions(const ClusterFile& file, const std::stri
 
 std::vector<std::string> ClusterActions(const Plan& plan) {
   const TestOptions& options = plan.options;
-  if (options.cluster.empty()) return {};
+  if (!OnMachines(options)) return {};
   std::vector<std::string> faults = options.nemesis;
   std::erase_if(faults, [](const std::string& word) {
     return WorksOnController(*FindFault(RequestedFault(word).fault));
@@ -241,15 +243,20 @@ std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFil
   return std::make_unique<RemoteCluster>(io, WithNeedsOfFaults(file, faults), needs);
 }
 
+std::vector<std::string> MechanismsOnMachines(const FaultInfo& fault) {
+  std::vector<std::string> names = {fault.package, fault.needs, "fault " + fault.name};
+  if (fault.Has(kKillsServers)) names.emplace_back(kOfKills);
+  if (fault.Has(kEndsServers)) names.emplace_back("restart");
+  return names;
+}
+
 std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
   if (WorksOnController(fault)) return "";
   const Machine& first = cluster.machines().links.front()->machine();
   if (fault.needs == kNeedsPods && !IsPod(first)) return kWhyNoPods;
   const bool running = !first.running.is_null();
   std::string why = running ? WhyNotWhileRunning(fault) : "";
-  const std::string restart = fault.Has(kEndsServers) ? "restart" : "";
-  for (const std::string& mechanism :
-       {fault.package, fault.needs, "fault " + fault.name, restart}) {
+  for (const std::string& mechanism : MechanismsOnMachines(fault)) {
     if (why.empty()) why = cluster.WhyNot(mechanism);
   }
   return why;
@@ -271,7 +278,7 @@ void KeepFaultsOn(RemoteCluster& cluster,
 
 std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan) {
   const TestOptions& options = plan->options;
-  if (options.cluster.empty()) return nullptr;
+  if (!OnMachines(options)) return nullptr;
   auto cluster = ConnectFor(io, WithMembers(MachinesOfPlan(*plan), options), FaultsToEquip(*plan));
   KeepFaultsOn(
       *cluster, [&](const FaultInfo& fault) { return WhyImpossibleOn(*cluster, fault); }, plan);

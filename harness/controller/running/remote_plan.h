@@ -50,6 +50,9 @@ std::vector<std::string> ClusterActions(const ClusterFile& file, const std::stri
 std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFile& file,
                                           const std::vector<std::string>& faults);
 
+/// The names under which a machine may lack the fault, or a FaultRisk may concern it.
+std::vector<std::string> MechanismsOnMachines(const FaultInfo& fault);
+
 /// "" if all machines can inject the fault.
 std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault);
 

@@ -9,6 +9,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/remote/kubernetes/pod_object.h"
 #include "harness/remote/look/fault_risk.h"
+#include "harness/run/request/run_place.h"
 #include "nemesis/majority.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences.h"
@@ -24,8 +25,7 @@ void AddIfNew(const std::string& text, std::vector<std::string>* texts) {
 }
 
 bool Concerns(const FaultRisk& risk, const FaultInfo& fault) {
-  return risk.faults == "fault " + fault.name ||
-         (risk.faults == "restart" && fault.Has(kEndsServers));
+  return std::ranges::count(MechanismsOnMachines(fault), risk.faults) > 0;
 }
 
 /// Whether the user has asked for this fault on a majority, by a shape, a schedule or a sequence.
@@ -108,7 +108,7 @@ std::vector<std::string> MajorityWords(const std::vector<std::string>& faults) {
 WayBack FindWayBack(const Plan& plan) {
   const TestOptions& options = plan.options;
   WayBack way = ForeseeHarm(plan);
-  if (options.cluster.empty() || !options.running) return way;
+  if (!OnMachines(options) || !options.running) return way;
   const ClusterFile file =
       WithNeedsOfFaults(WithMembers(FirstMachines(options), options), options.nemesis);
   std::vector<std::string> ending;

@@ -16,6 +16,7 @@
 #include "harness/cluster/local_node.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/request/run_place.h"
 #include "reports/facts.h"
 #include "targets/user/placeholders.h"
 
@@ -137,15 +138,11 @@ bool Outside::Entered() const {
   return true;
 }
 
-bool HoldIsShared(const TestOptions& options) {
-  return options.running || !options.cluster.empty() || !options.fault_inject.empty();
-}
-
 asio::awaitable<void> HoldCluster(const HeldCluster& held, std::function<bool()> over) {
   using Time = std::chrono::steady_clock;
   const TestOptions& options = held.plan.options;
   fs::path enter;
-  if (!options.running && options.cluster.empty()) {
+  if (IsLocal(options)) {
     enter = held.directory / "enter";
     WriteFile(enter, EnterScript(held));
     fs::permissions(enter, fs::perms::owner_all);
@@ -157,7 +154,7 @@ asio::awaitable<void> HoldCluster(const HeldCluster& held, std::function<bool()>
     if (!enter.empty() && node->Running()) running.insert(node.get());
   }
   auto end = Time::time_point::max();
-  if (HoldIsShared(options)) {
+  if (MayDisturbOthers(options)) {
     end = Time::now() + kLongestSharedHold;
     text += "  The hold ends by itself after " + std::to_string(kLongestSharedHold.count()) +
             " minutes, and heals the faults.\n";

@@ -37,9 +37,7 @@ struct HeldCluster {
 /// Prints the commands for each node, and waits for Enter or `over`. Starts no process.
 asio::awaitable<void> HoldCluster(const HeldCluster& held, std::function<bool()> over);
 
-/// Whether a hold keeps faults on machines or stores that are not the run's own. It then ends after
-/// kLongestSharedHold, because somebody may have forgotten it.
-bool HoldIsShared(const TestOptions& options);
+/// A hold that MayDisturbOthers ends after this time, because somebody may have forgotten it.
 inline constexpr std::chrono::minutes kLongestSharedHold{15};
 
 }  // namespace cleave

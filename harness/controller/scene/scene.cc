@@ -14,6 +14,7 @@
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/work_aside.h"
 #include "harness/run/record/write_record.h"
+#include "harness/run/request/run_place.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {
@@ -31,9 +32,7 @@ class KeptScene : public FailureScene {
 
   ~KeptScene() override { CollectCopy(1min); }
 
-  bool Saves() const {
-    return plan_.options.save_data > 0 && !plan_.options.running && plan_.options.cluster.empty();
-  }
+  bool Saves() const { return plan_.options.save_data > 0 && IsLocal(plan_.options); }
 
   bool Holds() const override { return plan_.options.on_failure == "hold"; }
 
@@ -115,7 +114,7 @@ class KeptScene : public FailureScene {
   bool IsWorthJudging(const TestOutcome& outcome, RunPhase phase) const {
     const bool before_healing = phase == RunPhase::kMain;
     // A user's cluster is healed without delay, and --max-rpo needs the final reads.
-    if (before_healing && (HoldIsShared(plan_.options) || !plan_.options.max_rpo.empty())) {
+    if (before_healing && (MayDisturbOthers(plan_.options) || !plan_.options.max_rpo.empty())) {
       return false;
     }
     if (Holds()) return true;
@@ -200,7 +199,7 @@ void RequireSceneOptions(const TestOptions& options) {
     throw UsageError("--on-failure hold stops at the first violation: leave out --keep-going");
   if (options.save_data < 0 || options.save_data > 1 << 30)
     throw UsageError("--save-data must be a number of MiB, or 0 for no copies");
-  if (options.core_files && (options.running || !options.cluster.empty()))
+  if (options.core_files && !IsLocal(options))
     throw UsageError("--core-files needs local nodes, so it excludes --connect and --cluster");
 }
 

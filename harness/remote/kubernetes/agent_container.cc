@@ -180,9 +180,7 @@ void SetPodLimits(AgentLink& link, const Json& pod, const Json& listening, const
     no_cgroup = "its container's cgroup is out of reach; this needs cgroup v2 and Linux 5.14";
   }
   link.Lacks("fault pause", no_cgroup);
-  for (const char* fault : {"fault kill", "fault oom-kill"}) {
-    link.Lacks(fault, no_cgroup.empty() ? WhyNoKill(pod, container, disposable) : no_cgroup);
-  }
+  link.Lacks(kOfKills, no_cgroup.empty() ? WhyNoKill(pod, container, disposable) : no_cgroup);
   link.Lacks("fault cpu", "Cleave does not change the limits of a pod");
   link.Lacks("fault shutdown", "only the kubelet sends SIGTERM to a container: use delete-pod");
   if (!machine.address.empty() && machine.url.find(machine.address) != std::string::npos) {
@@ -227,7 +225,7 @@ asio::awaitable<void> SetLimitsOfFiles(AgentLink& link, Json pod) {
   const Machine& machine = link.machine();
   const auto disposable = machine.running.value("disposable", std::vector<std::string>());
   std::vector<std::string> faults;
-  if (PodPart(machine.running, "pod/needs/kill") == true) faults = {"fault kill", "fault oom-kill"};
+  if (PodPart(machine.running, "pod/needs/kill") == true) faults.emplace_back(kOfKills);
   if (PodPart(machine.running, "pod/needs/deletion") == true) faults.emplace_back(kOfDeletions);
   std::erase_if(faults,
                 [&](const auto& fault) { return link.opened().at("lacks").contains(fault); });

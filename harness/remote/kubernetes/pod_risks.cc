@@ -99,9 +99,8 @@ void AddRisksOfPod(const Machine& machine, std::vector<FaultRisk>* risks) {
   if (PodPart(machine.running, "pod/needs/deletion") == true && !no_deletion.empty()) {
     risks->push_back({kOfDeletions, SafetyAnswer::Yes(no_deletion), {}});
   }
-  for (const char* fault : {"fault kill", "fault oom-kill"}) {
-    if (PodPart(machine.running, "pod/needs/kill") != true || no_kill.empty()) continue;
-    risks->push_back({fault, SafetyAnswer::Yes(no_kill), {}});
+  if (PodPart(machine.running, "pod/needs/kill") == true && !no_kill.empty()) {
+    risks->push_back({kOfKills, SafetyAnswer::Yes(no_kill), {}});
   }
   if (container.contains("livenessProbe") && !no_kill.empty()) {
     risks->push_back({"fault pause",

@@ -10,8 +10,11 @@
 
 namespace cleave {
 
+/// FaultRisk::faults for all faults that kill servers.
+inline constexpr const char* kOfKills = "kills";
+
 struct FaultRisk {
-  /// As in "lacks" of an agent: "fault NAME", or "restart" for all faults that end servers.
+  /// As in "lacks" of an agent: "fault NAME", kOfKills, or "restart" for all that end servers.
   std::string faults;
   SafetyAnswer harm;
   OpenQuestion question = {};  // `harm` has its `why`

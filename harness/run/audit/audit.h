@@ -11,10 +11,10 @@ class AuditSteps;
 
 class Audit : public RunPart {
  public:
-  Audit(AuditPlan plan, const TestSetup& setup)
+  Audit(AuditPlan plan, const TestSetup& setup, std::span<const FaultInfo> faults)
       : plan_(std::move(plan)),
         setup_(setup),
-        memory_(setup.cluster, !plan_.reads_may_lag, !setup.workload.client_file.empty()) {}
+        memory_(setup.cluster, faults, !plan_.reads_may_lag, !setup.workload.client_file.empty()) {}
 
   void Take(const Event& event, RunPhase phase) override {
     memory_.Take(event, phase == RunPhase::kFinal);

@@ -76,8 +76,9 @@ void RunMemory::TakeFault(const Event& event) {
   if (all_down_ && !down && cluster_.nodes().size() == 1) late_.Clear();
   all_down_ = down;
   if (!down || !written_ || !operation->starts) return;
-  if (operation->fault == "kill" || operation->fault == "power-loss") restart_ = AuditPlan::kKill;
-  if (operation->fault == "shutdown" && restart_ != AuditPlan::kKill) restart_ = AuditPlan::kStop;
+  const auto fault = std::ranges::find(faults_, operation->fault, &FaultInfo::name);
+  if (fault == faults_.end() || !fault->Has(kEndsServers) || restart_ == AuditPlan::kKill) return;
+  restart_ = fault->Has(kKillsServers) ? AuditPlan::kKill : AuditPlan::kStop;
 }
 
 asio::awaitable<Dump> RunMemory::ReadAgain(const LastPhase& phase, int threads) const {

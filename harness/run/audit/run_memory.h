@@ -2,10 +2,13 @@
 // unknown, and whether the faults have already demanded that the store survive a restart.
 #pragma once
 
+#include <span>
+
 #include "harness/history/event.h"
 #include "harness/run/audit/audit_plan.h"
 #include "harness/run/audit/dump.h"
 #include "harness/run/audit/late_writes.h"
+#include "harness/run/fault.h"
 #include "harness/run/final/last_phase.h"
 
 namespace cleave {
@@ -13,8 +16,8 @@ namespace cleave {
 class RunMemory {
  public:
   /// `once`: the store promises that an element which was taken from it never comes back.
-  RunMemory(Cluster& cluster, bool once, bool own_functions)
-      : cluster_(cluster), once_(once), late_(own_functions) {}
+  RunMemory(Cluster& cluster, std::span<const FaultInfo> faults, bool once, bool own_functions)
+      : cluster_(cluster), faults_(faults), once_(once), late_(own_functions) {}
 
   /// Takes every event of the history. `final`: it belongs to the final reads.
   void Take(const Event& event, bool final);
@@ -42,6 +45,7 @@ class RunMemory {
   void TakeFault(const Event& event);
 
   Cluster& cluster_;
+  const std::span<const FaultInfo> faults_;
   const bool once_;
   std::map<int32_t, Op> open_reads_;                         // by process
   std::map<std::string, Op> reads_;                          // by their names in a dump

@@ -7,6 +7,7 @@
 #include "harness/run/logins/secrets.h"
 #include "harness/run/logins/store_url.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/request/run_place.h"
 #include "harness/run/workload_error.h"
 
 namespace cleave {
@@ -220,9 +221,8 @@ asio::awaitable<void> EndRecovery(const LastPhase& phase, const TestOptions& opt
       reachable = co_await phase.recovery.target.Ready(*node);
     }
   }
-  const bool only_connects = options.running && options.cluster.empty();
-  recovery->sees_nodes = !only_connects && !HasOneAddressForAll(options);
-  if (only_connects && !reachable) {
+  recovery->sees_nodes = !OnlyConnects(options) && !HasOneAddressForAll(options);
+  if (OnlyConnects(options) && !reachable) {
     recovery->excuses.emplace_back("the network between Cleave and the store may be down");
   }
 }

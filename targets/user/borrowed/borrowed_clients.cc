@@ -8,6 +8,7 @@
 #include "harness/run/faults/finish_within.h"
 #include "harness/run/logins/secrets.h"
 #include "targets/sql/predicates/tables.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {
@@ -16,31 +17,6 @@ namespace {
 constexpr std::chrono::seconds kTimeForTrial{30};
 /// A replica fails the trial, and must leave the next turn to another node.
 constexpr std::chrono::milliseconds kPauseAfterTrial{500};
-
-struct TrialCall {
-  const char *interface, *f, *value;
-};
-
-/// Other data types can do without none of their functions, and have no key to spare.
-constexpr TrialCall kTrialCalls[] = {
-    {"register", "write", "1"},
-    {"register", "read", "null"},
-    {"register", "cas", "[1, 2]"},
-    {"register", "delete", "null"},
-    {"set", "add", "1"},
-    {"set", "read", "null"},
-    {"counter", "add", "1"},
-    {"counter", "read", "null"},
-    {"append", "txn", R"([["append", "trial", 1], ["append", "trial", 2]])"},
-    {"append", "txn", R"([["r", "trial", null]])"},
-    {"wr", "txn", R"([["w", "trial", 1], ["w", "trial", 2]])"},
-    {"wr", "txn", R"([["r", "trial", null]])"},
-    {"ids", "generate", "null"},
-    {"monotonic", "add", "null"},
-    {"monotonic", "read", "null"},
-    {"queue", "enqueue", "1"},
-    {"queue", "dequeue", "null"},
-    {"queue", "drain", "null"}};
 
 /// Whether the server will never do what was asked. Other errors may pass with time.
 bool RefusesForGood(const StoreError& error) {
@@ -143,8 +119,8 @@ asio::awaitable<void> BorrowedClients::Try(StoreUrl url) {
 }
 
 asio::awaitable<void> BorrowedClients::TryFunctions(StoreUrl url, Refusals* refusals) const {
-  for (const TrialCall& call : kTrialCalls) {
-    if (offer_.interface != call.interface || std::ranges::count(offer_.functions, call.f) == 0 ||
+  for (const TrialCall& call : DataTypeNamed(offer_.interface).trials) {
+    if (std::ranges::count(offer_.functions, call.f) == 0 ||
         std::ranges::count(refusals->functions, call.f) > 0) {
       continue;
     }

@@ -13,6 +13,7 @@
 #include "targets/sql/client.h"
 #include "targets/sql/predicates/tables.h"
 #include "targets/user/borrowed/protocol.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {
@@ -153,9 +154,7 @@ class BorrowedSql : public BorrowedProtocol {
 
   /// "" for the data types whose operations are atomic at every level.
   std::string PromiseOfLevel() const {
-    for (const char* atomic : {"register", "set", "counter", "ids"}) {
-      if (options_.interface == atomic && !options_.empty) return "";
-    }
+    if (DataTypeNamed(options_.interface).one_statement && !options_.empty) return "";
     std::string flag = level_;
     std::ranges::replace(flag, ' ', '-');
     if (options_.interface == "sql")
