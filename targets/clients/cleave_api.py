@@ -4,7 +4,9 @@
 """
 from __future__ import annotations
 
+import collections
 import dataclasses
+import functools
 import json
 import os
 import random
@@ -63,6 +65,12 @@ class Connection:
         return self.describe()
 
 
+@functools.lru_cache(maxsize=None)
+def _feature_name(name: str) -> str:
+    """As --skip-requests takes it."""
+    return re.sub(r"[^\w:.-]+", "-", name)[:40].strip("-")
+
+
 class Scope:
     """A part of the store in which some requests meet, and the pools of their arguments."""
 
@@ -76,11 +84,16 @@ class Scope:
         self.used: set[str] = set()  # the features of the request that is being made
         self._allows = allows
         self.state: dict[str, Any] = {}  # for what the file learns from answers
+        self.answers: collections.deque[Any] = collections.deque(maxlen=8)  # the latest ones
+        self._reused: dict[str, str] = {}  # by pattern
         self._fixed: dict[str, Any] = {}
         self._extremes = chance.choice([0, 0.02, 0.02, 0.1])
         # It takes a random part of the kinds, because a bug often needs that some are absent.
-        self.group = self.one(*[k.group for k in kinds if k.group
-                                for _ in range((favoured or {}).get(k.group, 1))] or [""])
+        tickets: list[str] = []  # A favoured group gets several.
+        for one in kinds:
+            if one.group:
+                tickets += [one.group] * (favoured or {}).get(one.group, 1)
+        self.group = self.one(*tickets or [""])
         fitting = [k for k in kinds if k.group in ("", self.group)]
         share = self.one(0.15, 0.3, 0.5, 0.8)
         self.kinds = [k for k in fitting
@@ -109,7 +122,7 @@ class Scope:
 
     def feature(self, name: str) -> bool:
         """Whether to use an option now. Some scopes never use it, and some nearly always."""
-        name = re.sub(r"[^\w:.-]+", "-", name)[:40].strip("-")  # as --skip-requests takes it
+        name = _feature_name(name)
         share = self.fixed("feature " + name, 0, 0, 0.2, 0.5, 0.9)
         if self.random.random() >= share or not self._allows(name):
             return False
@@ -119,6 +132,16 @@ class Scope:
     def maybe(self, text: str) -> str:
         """The text or "". Texts that begin with the same word are one feature."""
         return text if self.feature(re.split(r"[ =(]", text.strip())[0]) else ""
+
+    def earlier(self, pattern: str = r"\w[\w:.-]*") -> str | None:
+        """An id or a name from the scope's latest answers that matches, if there is one.
+
+        It is often the same as the last time, because a bug may need one id in several requests.
+        """
+        if pattern not in self._reused or self.random.random() < 0.3:
+            if found := re.findall(pattern, " ".join(map(str, self.answers))):
+                self._reused[pattern] = self.random.choice(found)
+        return self._reused.get(pattern)
 
     def extreme(self) -> bool:
         return self.random.random() < self._extremes
@@ -163,6 +186,7 @@ class Template:
     """A kind as text: {x|y} is one of these, [x] is optional, and doubled brackets are literal.
 
     {scope} is the scope's name. {word}, {small}, {integer} and {text} come from its pools.
+    {earlier} is a word from one of its latest answers.
     """
 
     _POOLS = ("word", "small", "integer", "text")
@@ -204,6 +228,8 @@ class Template:
             bracket, alternatives, source = part
             if bracket == "{" and source == "scope":
                 text += r.name
+            elif bracket == "{" and source == "earlier":
+                text += r.earlier() or r.word()
             elif bracket == "{" and source in self._POOLS:
                 text += str(getattr(r, source)())
             elif bracket == "{" or r.feature(source):
@@ -300,6 +326,8 @@ class Api(Workload):
         request = op("request", {"kind": name, "text": text, "scope": r.name, **more})
         done = (yield from self._until_answered(request)) if name == "begin" else (yield request)
         if done.ok:
+            if done.result != request.fields["value"]:  # That stands for an empty answer.
+                r.answers.append(done.result)
             self.answered(r, name, text, done.result)
 
     def _send_one_of(self, r: Scope, choices: list[Kind], **more: Any) -> Ops:

@@ -36,16 +36,19 @@ NOT_SERVING = ("CLUSTERDOWN", "TRYAGAIN", "LOADING", "MISCONF", "READONLY", "MAS
 MOST_REDIRECTIONS = 4
 MOST_COPIES = 20  # in a scope, so that a dump stays quick
 END = "end-of-request"
+PLAIN = re.compile(r"""[^\s"'\\]+""")
 WORD = re.compile(r'"(?:[^"\\]|\\.)*"|\S+')
 
 
 def words_of(line: str) -> list[str]:
+    if '"' not in line:
+        return line.split()
     return [json.loads(word) if word[0] == '"' else word for word in WORD.findall(line)]
 
 
 def line_of(*words: object) -> str:
-    return " ".join(word if re.fullmatch(r"""[^\s"'\\]+""", word)
-                    else json.dumps(word, ensure_ascii=False) for word in map(str, words))
+    return " ".join([word if PLAIN.fullmatch(word) else json.dumps(word, ensure_ascii=False)
+                     for word in map(str, words)])
 
 
 class Error(str):
@@ -158,6 +161,9 @@ class Client(Connection):
 def stream_id(r: Scope) -> str:
     if r.extreme():
         return r.one("0-0", "1-18446744073709551615", "18446744073709551615-18446744073709551615")
+    earlier = r.earlier(r"\d+-\d+")
+    if earlier and r.random.random() < r.fixed("earlier ids", 0, 0.5, 0.9):
+        return earlier
     last = r.state.get("added", 0)
     near = r.one(r.random.randint(1, 2 + last), max(1, last + r.one(-1, 0, 0, 1)))
     return f"{near}-{r.one(0, 0, 0, 0, 0, 1)}"
@@ -243,6 +249,8 @@ class Requests(Api):
         # The limit ends at once, so that the store comes to rest.
         "evict": Template("CONFIG SET maxmemory-policy volatile-{lru|lfu|random|ttl} maxmemory 1\n"
                           "CONFIG SET maxmemory 0", weight=0.0005, alone=True),
+        "wait": Template("SET {scope}:waited {text}\n{WAIT 1|WAITAOF 1 0|WAITAOF 0 1} 10",
+                         weight=0.02),
         "lazy-freeing": Template(
             "CONFIG SET lazyfree-lazy-{expire|server-del|user-del} {yes|no}", weight=0.01)}
 
@@ -297,7 +305,9 @@ class Requests(Api):
         return line_of(*name.upper().split("|"), *words)
 
     def any_command(self, r: Scope) -> str:
-        own = [k for k in r.kinds if k.name.replace(":", "|") in self.commands]
+        if "commands" not in r.state:
+            r.state["commands"] = [k for k in r.kinds if k.name.replace(":", "|") in self.commands]
+        own = r.state["commands"]
         if not own:
             return "PING"
         if not (chosen := r.draw(own)).always:

@@ -25,6 +25,39 @@ asio::awaitable<std::string> FailOverRedis(std::string address, std::chrono::mil
   }
 }
 
+/// Returns the address of the server that has taken over.
+asio::awaitable<std::string> HandOverRedis(std::string master, RedisCommand failover,
+                                           std::chrono::milliseconds limit) {
+  for (;;) {
+    RedisConnection server(master, kRedisPort);
+    co_await server.Open(limit);
+    const RedisRole role = co_await AskForRole(server, limit);
+    if (role.connected) co_return role.follows.address;
+    try {
+      if (role.master) co_await AskRedis(server, failover, limit);
+    } catch (const StoreError&) {  // It is under way, or the replica is not online yet.
+    }
+    co_await SpareTheStore(kRedisChorePoll);
+  }
+}
+
+/// The sentinels know nothing of FAILOVER, so the master takes over again before they react.
+asio::awaitable<std::string> SwapRedisRoles(std::string address, std::chrono::milliseconds limit) {
+  RedisConnection sentinel(address, kSentinelPort);
+  co_await sentinel.Open(limit);
+  const RedisEndpoint master = co_await AskForMaster(sentinel, limit);
+  RedisConnection server(master.address, kRedisPort);
+  co_await server.Open(limit);
+  const RedisRole role = co_await AskForRole(server, limit);
+  if (role.replicas == 0) throw std::runtime_error(master.address + " has no replica");
+  const RedisCommand there = {"FAILOVER", "TIMEOUT", "1000"};
+  const RedisCommand back = {"FAILOVER", "TO",  master.address, std::to_string(kRedisPort),
+                             "TIMEOUT",  "1000"};
+  const std::string other = co_await HandOverRedis(master.address, there, limit);
+  co_await HandOverRedis(other, back, limit);
+  co_return "from " + master.address + " to " + other + " and back";
+}
+
 asio::awaitable<std::string> SaveRedis(std::string address, bool log,
                                        std::chrono::milliseconds limit) {
   RedisConnection server(address, kRedisPort);
@@ -52,11 +85,17 @@ std::vector<StoreAction> RedisActions() {
           {.name = "failover",
            .summary = "tells a sentinel to promote a replica",
            .nodes = 2,
-           .disrupts = true}};
+           .disrupts = true},
+          {.name = "swap-roles",
+           .summary = "lets the master hand over to a replica with FAILOVER, and take over again",
+           .nodes = 2,
+           .disrupts = true,
+           .timeout = std::chrono::seconds(10)}};
 }
 
 asio::awaitable<std::string> MaintainRedis(std::string address, StoreAction action) {
   if (action.name == "failover") return FailOverRedis(std::move(address), action.timeout);
+  if (action.name == "swap-roles") return SwapRedisRoles(std::move(address), action.timeout);
   return SaveRedis(std::move(address), action.name == "rewrite-aof", action.timeout);
 }
 

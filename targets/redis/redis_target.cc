@@ -39,7 +39,9 @@ constexpr const char* kStartBoth =
 
 const std::vector<Tuning> kRedisTuning = {
     {"auto-aof-rewrite-min-size", "a smaller log is not rewritten", {"16kb", "256kb"}},
-    {"repl-backlog-size", "what a replica may miss without a full copy", {"16kb"}}};
+    {"repl-backlog-size", "what a replica may miss without a full copy", {"16kb"}},
+    {"repl-diskless-sync", "with no, a full copy goes through a file of the master", {"no"}},
+    {"repl-diskless-load", "with swapdb, a replica loads a full copy beside its data", {"swapdb"}}};
 
 class RedisSentinel : public Target {
  public:
@@ -240,7 +242,8 @@ TargetInfo RedisSentinelTarget() {
   info.paths = {{"log-rewrite", "Starting automatic rewriting of AOF"},
                 {"torn-log", "short read while loading the AOF|Revert incomplete MULTI"},
                 {"partial-resync", "Successful partial resynchronization"},
-                {"backlog-overrun", "Unable to partial resync .* lack of backlog"}};
+                {"backlog-overrun", "Unable to partial resync .* lack of backlog"},
+                {"copy-through-file", "Starting BGSAVE for SYNC with target: disk"}};
   info.single_node = true;
   info.console = {"redis-cli", "-u", "{url}"};
   // By default Redis answers before it has synced or replicated a write, and says so.
