@@ -25,6 +25,7 @@ class SequencePlayer {
       : stage_(std::move(stage)),
         order_(options, stage_.avoid, stage_.actions),
         pace_(options),
+        op_timeout_(options.op_timeout),
         random_(Random::For(options.seed, "cast")),
         cast_(stage_.nodes) {}
 
@@ -78,6 +79,7 @@ class SequencePlayer {
     steps_.pop_front();
     since_ = now;
     limit_ = -1;
+    named_at_ = -1;
     answer_ = nullptr;
     next_question_ = 0;
   }
@@ -178,11 +180,26 @@ class SequencePlayer {
       others = true;
       wrote = wrote || service.wrote >= since_;
     }
-    if (!wrote) return !others;
-    if (!thorough || !leads_ || !watch_.Away(leader_)) return true;
-    // The clients of other nodes may have found their way to the old leader.
-    const std::string leader = Ask(stage_.leader, kSecond / 5, now).value_or("");
-    return !leader.empty() && leader != leader_;
+    if (!others) return true;
+    if (!thorough || !leads_ || !watch_.Away(leader_)) return wrote;
+    // A write is not enough: the clients of other nodes may have found their way to the old leader.
+    if (named_at_ < 0) {
+      const std::string leader = Ask(stage_.leader, kSecond / 5, now).value_or("");
+      if (leader.empty() || leader == leader_) return false;
+      named_at_ = now;
+    }
+    if (!wrote) return WaitedForWrite(now);
+    for_write_ = op_timeout_;
+    return true;
+  }
+
+  /// After an election, the clients may still wait for the old leader. But some stores cannot write
+  /// while a node is away, so each wait in vain halves the next one.
+  bool WaitedForWrite(int64_t now) {
+    if (now - named_at_ < for_write_) return false;
+    for_write_ /= 2;
+    since_ += now - named_at_;  // The pace of the store is that of its election.
+    return true;
   }
 
   /// Whether all nodes have answered during this step, or any. A node counts only if it has ever
@@ -201,6 +218,9 @@ class SequencePlayer {
   const SequenceStage stage_;
   SequenceOrder order_;
   StorePace pace_;
+  const int64_t op_timeout_;
+  int64_t for_write_ = op_timeout_;  // see WaitedForWrite
+  int64_t named_at_ = -1;            // when the store named another leader, during this step
   Random random_;
   ServiceWatch watch_{Faults()};
   std::set<std::string> met_, unmet_;  // faults during which an operation began; other active ones

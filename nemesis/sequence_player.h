@@ -1,6 +1,7 @@
 // Plays sequences at the pace of the store. A step may wait for one of these events:
 //
-//   failover  a node that no fault has taken away acknowledges a write
+//   failover  a node that no fault has taken away acknowledges a write, or a new leader
+//             cannot write
 //   leader    the store names another leader; a failover if it never names one
 //   service   the clients of every running node get answers again
 //   snapshot  a node needs a snapshot; half of "within" if the store cannot tell

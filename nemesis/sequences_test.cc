@@ -82,7 +82,7 @@ class Sequences : public testing::Test {
       Event event;
       event.process = 0;
       event.time = now;
-      event.f = "write";
+      event.f = writes_ ? "write" : "read";
       event.node = node;
       for (const EventType type : {EventType::kInvoke, EventType::kOk}) {
         event.type = type;
@@ -95,7 +95,7 @@ class Sequences : public testing::Test {
   SequenceStage stage_;
   ServiceWatch away_{Faults()};
   std::string leader_;
-  bool names_leader_ = true;
+  bool names_leader_ = true, writes_ = true;
   int64_t election_ = kSecond / 3, restart_ = 0, led_ = 0, serves_from_ = 0;
   std::vector<Strike> strikes_;
   std::vector<std::string> played_;
@@ -119,6 +119,18 @@ TEST_F(Sequences, TheTellingCasesComeFirstAndNoneIsRepeatedEarly) {
   ASSERT_GE(played_.size(), usual);
   played_.resize(usual);
   EXPECT_EQ(std::set<std::string>(played_.begin(), played_.end()).size(), usual);
+}
+
+TEST_F(Sequences, ANewLeaderThatCannotWriteEndsTheWaitEverSooner) {
+  writes_ = false;
+  options_.sequences = {"isolate-leader"};
+  options_.nemesis = {"partition"};
+  options_.op_timeout = 2 * kSecond;
+  options_.rounds = 6;
+  ASSERT_TRUE(Play());
+  // The election takes a third of a second, and three beats of half a second follow.
+  EXPECT_NEAR(strikes_.at(1).at - strikes_.at(0).at, 3.9, 0.6);
+  EXPECT_NEAR(strikes_.at(11).at - strikes_.at(10).at, 1.9, 0.6);
 }
 
 TEST_F(Sequences, FaultsOutlastASlowElection) {
