@@ -60,6 +60,50 @@ TEST_F(Exploring, FiftyRunsTryEverySequenceAndTheBroadWorkloads) {
   }
 }
 
+TEST_F(Exploring, TheCheapestSequencesComeFirstAndNoneRunsTwiceBeforeAllHaveRun) {
+  const auto search = Search("etcd");
+  std::vector<std::string> sequences;
+  for (uint64_t seed = 0; search->Surveys(); ++seed) {
+    ASSERT_LT(seed, 25U);
+    const ExploredRun run = search->Next(seed, 1000).value();
+    for (const std::string& choice : run.chosen) {
+      if (!choice.starts_with("sequence=")) continue;
+      EXPECT_THAT(sequences, Not(testing::Contains(choice)));
+      EXPECT_THAT(Join(run.words, " "), Not(HasSubstr("api")));
+      sequences.push_back(choice);
+    }
+  }
+  ASSERT_GE(sequences.size(), 30U);
+  sequences.resize(3);
+  EXPECT_EQ(Join(sequences, " "), "sequence=blackout sequence=crash-all sequence=isolate-leader");
+}
+
+TEST_F(Exploring, WhatLeadsToAFindingIsDrawnLessOften) {
+  const auto search = Search("raft --nemesis none");
+  int appends = 0;
+  for (uint64_t seed = 0; seed < 60; ++seed) {
+    NightRun run;
+    run.explored = search->Next(seed, 1000).value();
+    const bool fails = std::ranges::count(run.explored.chosen, "workload=append") > 0;
+    run.first.verdict = fails ? "invalid" : "valid";
+    appends += fails;
+    search->Learn(&run);
+  }
+  EXPECT_THAT(appends, testing::AllOf(testing::Ge(1), testing::Le(4)));  // 18 by its weight
+}
+
+TEST_F(Exploring, AFailureThatDidNotRepeatIsFollowedBySimilarRuns) {
+  const auto search = Search("raft");
+  NightRun run;
+  run.explored = search->Next(1, 1000).value();
+  run.explored.shrunk = {{"status", "not-reproduced"}};
+  search->LearnFromShrinking(run);
+  for (uint64_t seed = 2; seed < 5; ++seed) {
+    EXPECT_EQ(search->Next(seed, 1000).value().words, run.explored.words);
+  }
+  EXPECT_NE(search->Next(5, 1000).value().words, run.explored.words);
+}
+
 TEST_F(Exploring, MostRunsSkipTheRequestsOfAKnownBugUntilTheReleaseProvesFixed) {
   KnownBug& bug = setup_.bugs.emplace_back();
   bug.versions.ranges = {"<7.2"};
@@ -343,6 +387,29 @@ TEST_F(ExploringEndToEnd, ShardsFindABugResumeAndMerge) {
   EXPECT_TRUE(exists(top_ / "whole" / whole.runs.back().first.directory / "report.html"));
   EXPECT_THAT(ReadFileEnd(top_ / "whole/index.html"), HasSubstr("it needs more nodes"));
   EXPECT_THAT(ReadFileEnd(top_ / "whole/index.html"), HasSubstr("Where the time went"));
+}
+
+TEST_F(ExploringEndToEnd, ARunThatOutlastsTheBudgetEndsEarlyAndGetsItsVerdict) {
+  Cleave(
+      "explore raft --nodes 1 --workload set --nemesis none --rate 50 --op-timeout 20s "
+      "--time-limit 1h --budget 2s --jobs 1 --output out",
+      0);
+  const Night night = ReadNight(top_ / "out");
+  ASSERT_EQ(night.runs.size(), 1U);
+  EXPECT_EQ(night.runs[0].first.verdict, "valid");
+}
+
+TEST_F(ExploringEndToEnd, ARunWhoseServerHasCrashedEndsWithoutWaitingForItsRecovery) {
+  top_.Write("store.json",
+             R"({"name": "s", "offers": {"set": ["add", "read"]}, "nodes": 1,
+    "start": ["sh", "-c", "test -e {data}/once && exec sleep 999; touch {data}/once {data}/up; )"
+             R"(until test -e {data}/asked; do sleep 0.1; done; rm {data}/up; kill -ABRT $$"],
+    "ready": ["test", "-e", "{data}/up"],
+    "client": ["sh", "-c", "touch {data}/asked; exec sleep 999"]})");
+  EXPECT_THAT(Cleave("explore store.json --nodes 1 --workload set --nemesis none --op-timeout 1s "
+                     "--time-limit 1h --recovery-time 1h --budget 1h --jobs 1 --first --output out",
+                     1),
+              testing::AllOf(HasSubstr("crashed"), Not(HasSubstr("did-not-recover"))));
 }
 
 TEST_F(ExploringEndToEnd, AVacuousRunKeepsItsLogs) {

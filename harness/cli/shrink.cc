@@ -70,6 +70,7 @@ int ShrinkRun(const RerunArguments& arguments) {
     return SuiteConsole::Finish(1);
   }
   if (!arguments.quiet) ShowShrinking(original, arguments.budget, &rerun);
+  rerun.limits.only_if_frequent = arguments.parent != 0;  // A search has better uses for the time.
   ChildTrials trials(rerun.trials, directory);
   ShrinkOutcome outcome{original, directory.path(), rerun.redact,
                         Shrink(original, trials, rerun.limits)};

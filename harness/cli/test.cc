@@ -1,6 +1,7 @@
 // cleave test: runs one test against one target.
 #include <unistd.h>
 
+#include <cmath>
 #include <iostream>
 #include <set>
 
@@ -25,6 +26,7 @@ namespace {
 struct FromSuite {
   int pid = 0;
   std::string store;
+  double search_seconds = -1;  // that are left of the budget; negative: this is no search
 };
 
 /// The check during the run cannot know what later reads will show, so it may use another name.
@@ -54,9 +56,13 @@ void NameKnownBugs(const Plan& plan, const CommandEnd& end) {
 int RunOneTest(const TestRequest& request, const FromSuite& suite) {
   if (suite.pid != 0) DieWithSuite(suite.pid);
   if (suite.pid != 0) SetExitCodeOfCrash(kCrashedChild);
+  const auto began = std::chrono::steady_clock::now();
   Plan plan = MakePlan(ToTestOptions(request));
   // Only now, so that the recorded command does not repeat the run into the suite's directory.
   if (!suite.store.empty()) plan.options.store = suite.store;
+  if (suite.search_seconds >= 0) {
+    plan.search_ends = began + std::chrono::milliseconds(std::llround(1000 * suite.search_seconds));
+  }
   PlanOutcome outcome;
   try {
     outcome = RunPlan(plan);
@@ -86,6 +92,7 @@ void AddTest(CLI::App& app, Action* action) {
   auto suite = std::make_shared<FromSuite>();
   command->add_option("--suite-pid", suite->pid)->group("");
   command->add_option("--suite-store", suite->store)->group("");
+  command->add_option("--suite-search", suite->search_seconds)->group("");
   command->footer(
       "Starts a cluster of private Linux namespaces, without root. Ctrl-C ends the run early and "
       "checks\n"

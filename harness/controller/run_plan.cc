@@ -204,6 +204,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   if (plan.target->start_timeout > 0) setup.setup_time = plan.target->start_timeout;
   if (remote != nullptr) WatchMachines(*remote, &setup);
   setup.excuse = plan.way_back.excuse;
+  setup.search_ends = plan.search_ends;
   const Workload& workload = plan.workload;
   const Judges judges =
       workload.follows_promise ? JudgesOf(workload.checkers, {plan.options.consistency}) : Judges{};

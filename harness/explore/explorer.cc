@@ -31,7 +31,7 @@ class Explorer : public RunSearch {
     for (const NightRun& run : resumed) {
       CountTrial(run.explored, &tonight_);
       CountTrialTime(run, &tonight_);
-      LearnFromShrinking(run);
+      NoteCulprits(run);
       go_on_ = go_on_ || run.first.verdict == "invalid";
     }
     for (const auto& [anomaly, finding] : memory_.findings) {
@@ -46,7 +46,7 @@ class Explorer : public RunSearch {
     // Until the store has run once, its start may take half of the time.
     const double most =
         memory_.runs > 0 ? seconds_left - 1.2 * memory_.overhead - 1 : seconds_left / 2;
-    if (most < kShortestRun && !tonight_.empty()) return std::nullopt;
+    if (seconds_left < 1 || (most < kShortestRun && !tonight_.empty())) return std::nullopt;
     if (!again_.empty()) {
       ExploredRun run = std::move(again_.back());
       again_.pop_back();
@@ -69,6 +69,8 @@ class Explorer : public RunSearch {
     }
   }
 
+  bool Surveys() const override { return HasUntriedSequence(space_, tonight_); }
+
   void Observe(const std::filesystem::path& directory, ExploredRun* run) const override {
     ObserveRun(directory, run);
     for (const std::string& path : EnteredPaths(space_.base().target->paths, directory))
@@ -84,6 +86,14 @@ class Explorer : public RunSearch {
   }
 
   void LearnFromShrinking(const NightRun& run) override {
+    constexpr size_t kSimilarRuns = 3;
+    NoteCulprits(run);
+    if (TextAt(run.explored.shrunk, "status") != "not-reproduced") return;
+    again_.insert(again_.end(), kSimilarRuns, {run.explored.words, run.explored.chosen});
+  }
+
+ private:
+  void NoteCulprits(const NightRun& run) {
     std::vector<std::string> names;
     for (const Json& name : ListAt(run.explored.shrunk, "to-skip")) {
       if (name.is_string()) names.push_back(name);
@@ -91,7 +101,6 @@ class Explorer : public RunSearch {
     if (!names.empty()) culprits_.insert(Join(names, ","));
   }
 
- private:
   /// A bug that comes within seconds hides others. But the request that shows it may also be a step
   /// towards another bug, so it is skipped only in most runs.
   void SkipKnownRequests(Random& random, TestRequest* options) const {

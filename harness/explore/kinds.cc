@@ -60,6 +60,7 @@ const RunKind& RunKindNamed(const std::string& name) {
                    {"nodes=4", 0.3},
                    {"nodes=5", 1},
                    {"concurrency=5", 8},
+                   {"concurrency=10", 1},
                    {"concurrency=20", 0},
                    {"op-timeout=500ms", 0},
                    {"load=idle", 0}}},
@@ -80,10 +81,35 @@ const RunKind& RunKindNamed(const std::string& name) {
 
 const std::map<std::string, double>& OpeningWeights() {
   static const std::map<std::string, double> weights = {
-      {"order=sequences", 5},   {"order=random", 1}, {"order=composed", 0}, {"order=points", 0},
-      {"order=maintenance", 0}, {"order=calm", 0},   {"nodes=1", 0},        {"rate=100", 0},
-      {"load=ballast", 0},      {"load=bursts", 0},  {"load=idle", 0},      {"op-timeout=2s", 20},
-      {"rate=1000", 16},        {"nodes=5", 8}};
+      {"order=random", 1}, {"order=composed", 0},  {"order=points", 0},  {"order=maintenance", 0},
+      {"order=calm", 0},   {"order=sequences", 5}, {"nodes=1", 0},       {"load=ballast", 0},
+      {"load=bursts", 0},  {"load=idle", 0},       {"op-timeout=2s", 20}};
+  return weights;
+}
+
+const std::map<std::string, double>& SurveyWeights() {
+  static const std::map<std::string, double> weights = {{"order=sequences", 40},
+                                                        {"order=maintenance", 0},
+                                                        {"sequence=blackout", 4000},
+                                                        {"sequence=crash-all", 400},
+                                                        {"sequence=isolate-leader", 40},
+                                                        {"workload=api", 0},
+                                                        {"beside=api", 0},
+                                                        {"rhythm=slow", 0},
+                                                        {"nodes=1", 0},
+                                                        {"nodes=3", 8},
+                                                        {"nodes=4", 0},
+                                                        {"nodes=5", 1},
+                                                        {"rate=30", 0},
+                                                        {"rate=100", 4},
+                                                        {"rate=300", 8},
+                                                        {"rate=1000", 1},
+                                                        {"rate=3000", 0},
+                                                        {"concurrency=20", 0},
+                                                        {"op-timeout=10s", 0},
+                                                        {"load=ballast", 0},
+                                                        {"load=bursts", 0},
+                                                        {"load=idle", 0}};
   return weights;
 }
 

@@ -30,6 +30,10 @@ const RunKind& RunKindNamed(const std::string& name);
 /// The weights of a search's first minute, which goes to the faults that most stores meet.
 const std::map<std::string, double>& OpeningWeights();
 
+/// The weights until every sequence has run once. The cheapest sequences come first, and a light
+/// load leaves the processor to further runs.
+const std::map<std::string, double>& SurveyWeights();
+
 /// Factors for the weights while the store answers slowly, perhaps because the machine is busy.
 /// Operations that time out show nothing.
 const std::map<std::string, double>& StrainFactors();

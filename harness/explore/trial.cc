@@ -82,8 +82,10 @@ class Trial {
       if (kind.name == kRequestsKind) return one == kApiWorkload;
       return one != kApiWorkload || kind.name != kCalmKind || space_.Fixed("nemesis");
     };
-    const std::string name = Pick("workload", fits, [&kind](const auto& one, double weight) {
+    const std::string name = Pick("workload", fits, [&](const auto& one, double weight) {
       const WorkloadTraits traits = TraitsOfWorkload(one);
+      // A sequence that runs only once needs a workload in which every lost write shows.
+      if (turns_.surveys() && !(traits.keeps_writes && traits.quick)) return weight / 20;
       const bool declared = weight > traits.weight;
       if (kind.name == kCalmKind && traits.needs_no_faults) return 16 * weight;
       return kind.crashes && !traits.keeps_writes && !declared ? weight / 4 : weight;
@@ -166,8 +168,9 @@ ChosenTrial ChooseInSpace(const SearchSpace& space, const SearchMemory& memory, 
 
 ChosenTrial ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
                         const ChoiceCounts& tonight, double most, Random& random) {
-  ChoiceTurns turns(memory, tonight, random);
-  const std::string rare = turns.opening() ? "" : turns.Pick(space, "rare-variant");
+  ChoiceTurns turns(space, memory, tonight, random);
+  const bool plain = turns.opening() || HasUntriedSequence(space, tonight);
+  const std::string rare = plain ? "" : turns.Pick(space, "rare-variant");
   if (rare.empty() || rare == "none") return ChooseInSpace(space, memory, turns, most, random);
   ChosenTrial trial = ChooseInSpace(space.WithRareVariant(rare), memory, turns, most, random);
   trial.options = space.RareVariant(rare).With(trial.options);

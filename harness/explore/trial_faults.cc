@@ -16,6 +16,7 @@ namespace {
 
 constexpr double kFirstBeat = 0.4, kShortestBeat = 0.2;  // seconds: see nemesis/sequences.h
 constexpr double kBeatsPerFault = 2.5, kBeatsPerSequence = 6, kBeatsPerComposed = 20;
+constexpr size_t kSequencesOfSurvey = 3;  // in one run
 constexpr double kLongRun = 75;  // seconds
 constexpr double kLongestWaitAtPoints = 8;  // seconds; a slow election says nothing about points
 constexpr double kSecondsAtPoints = 24;  // a store has dozens, and each strike takes a restart
@@ -166,18 +167,22 @@ class FaultChooser {
                         std::ranges::any_of(space_.Values("workload"), [](const auto& other) {
                           return TraitsOfWorkload(other.first).keeps_writes;
                         });
-    const size_t count =
-        CountFor(run_.seconds / (better ? 2 : 1), kBeatsPerSequence, better ? 2 : 5);
+    const bool surveys = trial_.turns.surveys();
+    size_t count = CountFor(run_.seconds / (better ? 2 : 1), kBeatsPerSequence, better ? 2 : 5);
+    if (surveys) count = kSequencesOfSurvey;
+    const auto fits = [&](const std::string& one) {
+      return Agrees(SequenceNamed(one)) && !(surveys && trial_.turns.Tried(one));
+    };
     std::vector<std::string> names;
     while (names.size() < count) {
-      const std::string name =
-          Pick("sequence", [this](const auto& one) { return Agrees(SequenceNamed(one)); });
+      const std::string name = Pick("sequence", fits);
       if (name.empty()) break;
       names.push_back(name);
       const FaultSequence& sequence = SequenceNamed(name);
       run_.prefers.insert(sequence.prefers.begin(), sequence.prefers.end());
       AddFaultsOf(sequence);
     }
+    if (surveys) return Play(names, 1, kBeatsPerSequence);
     if (Chooses() && random_.Chance(0.5)) {
       AddFaultWithShape([this](const std::string& fault) {
         const Strikes strikes = FaultOfWord(fault).strikes;

@@ -9,6 +9,9 @@ namespace {
 
 constexpr std::string_view kKindChoice = "order=", kWorkloadChoice = "workload=";
 constexpr char kRunsCounted[] = "runs", kSecondsCounted[] = "seconds", kStrainCounted[] = "strain";
+/// Before a choice: its sequence is tried; runs that have ended with it; those that have failed.
+constexpr char kTriedCounted[] = "tried ", kEndedCounted[] = "ended ", kFailedCounted[] = "failed ";
+constexpr std::string_view kSequenceChoice = "sequence=";
 constexpr std::string_view kSingleNode = "nodes=1";
 constexpr double kSlowMedianMs = 50;
 constexpr double kUsualRunSeconds = 30, kOpeningSeconds = 60, kOpeningRuns = 6;
@@ -32,7 +35,28 @@ std::string InScope(const std::string& scope, const std::vector<std::string>& ch
   return scope + (alone ? " alone/" : "/") + choice;
 }
 
+void CountOutcome(const NightRun& run, ChoiceCounts* counts) {
+  const bool failed = run.first.verdict == "invalid";
+  for (const std::string& choice : run.explored.chosen) {
+    const bool missed = choice.starts_with(kSequenceChoice) &&
+                        std::ranges::count(run.explored.covered, choice) == 0;
+    if (missed) {
+      // The run has ended before this sequence, which gets one more chance.
+      if (CountIn(*counts, choice) < 2) counts->erase(kTriedCounted + choice);
+      continue;
+    }
+    ++(*counts)[kEndedCounted + choice];
+    if (failed) ++(*counts)[kFailedCounted + choice];
+  }
+}
+
 }  // namespace
+
+bool HasUntriedSequence(const SearchSpace& space, const ChoiceCounts& tonight) {
+  return std::ranges::any_of(space.Values("sequence"), [&tonight](const auto& sequence) {
+    return !tonight.contains(kTriedCounted + std::string(kSequenceChoice) + sequence.first);
+  });
+}
 
 void CountTrial(const ExploredRun& run, ChoiceCounts* counts) {
   const bool thorough = TraitsOfWorkload(ValueChosen(run, kWorkloadChoice)).keeps_writes;
@@ -40,12 +64,14 @@ void CountTrial(const ExploredRun& run, ChoiceCounts* counts) {
   ++(*counts)[kRunsCounted];
   for (const std::string& choice : run.chosen) {
     ++(*counts)[choice];
+    if (choice.starts_with(kSequenceChoice)) (*counts)[kTriedCounted + choice] = 1;
     (*counts)[InScope(scope, run.chosen, choice)] +=
-        thorough || !choice.starts_with("sequence=") ? 1 : 0.5;
+        thorough || !choice.starts_with(kSequenceChoice) ? 1 : 0.5;
   }
 }
 
 void CountTrialTime(const NightRun& run, ChoiceCounts* counts) {
+  CountOutcome(run, counts);
   (*counts)[kSecondsCounted] += run.first.seconds;
   const std::string kind = std::string(kKindChoice) + ValueChosen(run.explored, kKindChoice);
   // The first runs keep their ratio, however short they are.
@@ -56,12 +82,37 @@ void CountTrialTime(const NightRun& run, ChoiceCounts* counts) {
   if (run.first.p50 >= 0) strain = 0.6 * strain + (run.first.p50 > kSlowMedianMs ? 0.4 : 0);
 }
 
-ChoiceTurns::ChoiceTurns(const SearchMemory& memory, const ChoiceCounts& tonight, Random& random)
+ChoiceTurns::ChoiceTurns(const SearchSpace& space, const SearchMemory& memory,
+                         const ChoiceCounts& tonight, Random& random)
     : memory_(memory),
       tonight_(tonight),
       random_(random),
       opening_(CountIn(tonight, kSecondsCounted) < kOpeningSeconds &&
-               CountIn(tonight, kRunsCounted) < kOpeningRuns) {}
+               CountIn(tonight, kRunsCounted) < kOpeningRuns),
+      untried_(HasUntriedSequence(space, tonight)) {}
+
+bool ChoiceTurns::Tried(const std::string& sequence) const {
+  return tonight_.contains(kTriedCounted + std::string(kSequenceChoice) + sequence);
+}
+
+double ChoiceTurns::WeightOf(const std::string& choice, double usual) const {
+  const bool is_kind = choice.starts_with(kKindChoice);
+  double weight = kind_->weights.contains(choice) ? kind_->weights.at(choice) : usual;
+  // A kind of run that the space has raised for this store does not wait for the opening's end.
+  const bool raised = is_kind && weight > RunKindNamed(choice.substr(kKindChoice.size())).weight;
+  if (opening_ && !raised && OpeningWeights().contains(choice))
+    weight = OpeningWeights().at(choice);
+  if ((is_kind ? untried_ : surveys()) && SurveyWeights().contains(choice)) {
+    weight = SurveyWeights().at(choice);
+  }
+  if (CountIn(tonight_, kStrainCounted) > 0.5 && StrainFactors().contains(choice)) {
+    weight *= StrainFactors().at(choice);
+  }
+  // What has mostly failed leads to a finding that the search has, which may mask deeper bugs.
+  const double ended = CountIn(tonight_, kEndedCounted + choice);
+  const double passing = (ended - CountIn(tonight_, kFailedCounted + choice) + 1) / (ended + 1);
+  return weight * passing * passing;
+}
 
 void ChoiceTurns::TakeSingleNode() { chosen_.emplace_back(kSingleNode); }
 
@@ -83,13 +134,7 @@ std::string ChoiceTurns::Pick(const SearchSpace& space, const std::string& dimen
   for (auto [value, weight] : space.Values(dimension)) {
     const std::string choice = prefix + value;
     if (std::ranges::count(chosen_, choice) > 0 || (fits && !fits(value))) continue;
-    if (kind_->weights.contains(choice)) weight = kind_->weights.at(choice);
-    // A kind of run that the space has raised for this store does not wait for the opening's end.
-    const bool raised = prefix == kKindChoice && weight > RunKindNamed(value).weight;
-    if (opening_ && !raised && OpeningWeights().contains(choice))
-      weight = OpeningWeights().at(choice);
-    if (CountIn(tonight_, kStrainCounted) > 0.5 && StrainFactors().contains(choice))
-      weight *= StrainFactors().at(choice);
+    weight = WeightOf(choice, weight);
     if (weigh) weight = weigh(value, weight);
     // A value without weight is taken only if there is no other.
     best = std::min(best, {Turn(choice, std::max(weight, 1e-9), space.setup().favour_new), value});

@@ -16,13 +16,17 @@ void CountTrial(const ExploredRun& run, ChoiceCounts* counts);
 /// Follows CountTrial when the run has ended. The kinds of run share the time, not the runs.
 void CountTrialTime(const NightRun& run, ChoiceCounts* counts);
 
+/// Whether the space has a sequence that no run of tonight has played, or is playing.
+bool HasUntriedSequence(const SearchSpace& space, const ChoiceCounts& tonight);
+
 class ChoiceTurns {
  public:
   using Filter = std::function<bool(const std::string&)>;
   /// Changes the weight of a value; 0 leaves it out.
   using Weigh = std::function<double(const std::string& value, double weight)>;
 
-  ChoiceTurns(const SearchMemory& memory, const ChoiceCounts& tonight, Random& random);
+  ChoiceTurns(const SearchSpace& space, const SearchMemory& memory, const ChoiceCounts& tonight,
+              Random& random);
 
   /// "" if the dimension has no further value that fits. The value of "order" decides the kind.
   std::string Pick(const SearchSpace& space, const std::string& dimension,
@@ -35,15 +39,19 @@ class ChoiceTurns {
   const RunKind& kind() const { return *kind_; }
   /// See OpeningWeights.
   bool opening() const { return opening_; }
+  /// Whether this run plays only sequences that are untried, as cheaply as it can.
+  bool surveys() const { return untried_ && kind_->name == kWrittenKind; }
+  bool Tried(const std::string& sequence) const;
 
  private:
+  double WeightOf(const std::string& choice, double usual) const;
   double Turn(const std::string& choice, double weight, bool favour_new);
 
   const SearchMemory& memory_;
   const ChoiceCounts& tonight_;
   Random& random_;
   const RunKind* kind_ = &RunKindNamed("");
-  const bool opening_;
+  const bool opening_, untried_;
   std::vector<std::string> chosen_;
 };
 

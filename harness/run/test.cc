@@ -117,6 +117,8 @@ void RunningTest::Observe(const Event& event) {
 void RunningTest::Violated(const std::string& what) {
   if (!violation_.empty()) return;
   violation_ = what;
+  violated_at_ = runner_.Now();
+  if (setup_.search_ends && !setup_.options.keep_going) StopSoon(kMain);
   for (const auto& part : parts_) {
     if (part->AtViolation(what)) StopSoon(kMain);
   }
@@ -239,6 +241,7 @@ asio::awaitable<void> RunningTest::Body() {
   writes_.emplace(setup_.workload, survey_);  // It may have changed just now.
   prepared_ = true;
   Enter(kMain);
+  main_at_ = runner_.Now();
   GeneratorPtr clients = setup_.workload.generator;
   if (GeneratorPtr ballast = BallastOf(setup_.options, &clients)) {
     const int64_t before = runner_.Now();
@@ -299,6 +302,7 @@ asio::awaitable<void> RunningTest::Heal() {
 
 asio::awaitable<void> RunningTest::AfterHeal() {
   Enter(kRecovery);
+  healed_at_ = runner_.Now();
   if (setup_.target.AfterClients()) runner_.CloseClients();
   RecoveryPhase phase{.cluster = setup_.cluster,
                       .target = setup_.target,

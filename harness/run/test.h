@@ -3,7 +3,9 @@
 // stopped and the journal is closed, so that the run can be checked.
 #pragma once
 
+#include <chrono>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -72,6 +74,9 @@ struct TestSetup {
   std::function<void(const std::string& what, Json value)> mark = nullptr;
   /// A feature adds a part here, and leaves the callbacks above to the caller.
   RunParts parts = {};
+  /// Set in a run of a search. The main phase ends at this time at the latest, and a run that has
+  /// failed waits only briefly for the store.
+  std::optional<std::chrono::steady_clock::time_point> search_ends = std::nullopt;
 };
 
 /// `observe`, `before_clients`, `after_faults` and `client_warnings` as one part, and then `parts`.

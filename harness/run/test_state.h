@@ -79,6 +79,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   void AwaitSignal();
   void OnSignal(int signal);
   void HurryAfterSignal();
+  void SpareTimeOfSearch();
   void ExplainWait();
   void KeepDeadline();
   /// A lost machine or a full disk is the cause of all other failures, so the run ends at once.
@@ -106,6 +107,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   bool stopping_ = false;
   int64_t start_time_ = 0;  // nanoseconds until all nodes were ready
   int64_t ballast_time_ = 0, interrupted_at_ = 0, stopped_at_ = 0, limit_at_ = 0;
+  int64_t main_at_ = 0, healed_at_ = 0, violated_at_ = 0;
 };
 
 }  // namespace cleave

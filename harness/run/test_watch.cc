@@ -15,6 +15,9 @@ namespace {
 constexpr auto kRedraw = std::chrono::milliseconds(250);
 /// An interrupted run cannot pass, and a CI job that sent SIGTERM soon sends SIGKILL.
 constexpr int64_t kWaitAfterSignal = 7 * kSecond;
+/// In a search. A store that has failed gets a few times as long as its start has taken.
+constexpr int64_t kShortestMainPhase = 3 * kSecond, kWaitAfterFailure = 8 * kSecond;
+constexpr int64_t kWaitsPerStart = 4;
 constexpr char kCutShort[] =
     "stopped at a server that crashed at its start (--keep-going goes on all the same)";
 
@@ -70,6 +73,23 @@ void RunningTest::HurryAfterSignal() {
   StopClients();
 }
 
+/// The store is not judged for what it fails to do in a shortened wait.
+void RunningTest::SpareTimeOfSearch() {
+  if (!setup_.search_ends || held_ || hurry_ || stopping_) return;
+  const int64_t now = runner_.Now();
+  if (Phase() == kMain) {
+    const bool over = std::chrono::steady_clock::now() >= *setup_.search_ends;
+    if (over && now - main_at_ >= kShortestMainPhase) runner_.Stop();
+    return;
+  }
+  if (violation_.empty() || healed_at_ == 0) return;
+  const int64_t patience = std::max(kWaitAfterFailure, kWaitsPerStart * start_time_);
+  if (now - std::max(healed_at_, violated_at_) < patience) return;
+  Log("has failed already: waits no longer for the store");
+  hurry_ = true;
+  StopClients();
+}
+
 void RunningTest::ExplainWait() {
   const bool starts = Phase() == kSetup || Phase() == kRecovery;
   const std::string notice = starts ? start_notice_.Take(setup_.target, runner_.Now())
@@ -109,6 +129,7 @@ void RunningTest::TickLater() {
     if (!self->held_ && !self->stopping_) self->ExplainWait();
     if (!self->held_) self->KeepDeadline();
     self->HurryAfterSignal();
+    self->SpareTimeOfSearch();
     if (self->hurry_ && self->outcome_.interrupted && self->setup_.hurry) self->setup_.hurry();
     self->NoticeLoss();
     if (!self->nemesis_works_ && (self->Phase() == kMain || self->AtEnd()))

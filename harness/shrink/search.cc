@@ -104,6 +104,16 @@ class ShrinkSearch {
     }
   }
 
+  bool FailsSoon(const Scenarios& pressed) {
+    constexpr int kRounds = 3;
+    Scenarios likeliest = {WholeRuns(original_)[0]};
+    if (!pressed.empty()) likeliest.push_back(pressed[0]);
+    for (int round = 0; round < kRounds && contest_.Failing().empty(); ++round) {
+      contest_.Sample(likeliest, options_.budget);
+    }
+    return !contest_.Failing().empty();
+  }
+
   /// Cheap scenarios come first, because the whole run may have taken hours.
   bool MakeFrequent() {
     constexpr size_t kFewFaults = 3;
@@ -113,6 +123,7 @@ class ShrinkSearch {
       (faults <= kFewFaults ? small : large).push_back(excerpt);
       if (faults <= kFewFaults) pressed.push_back(Pressed(original_, excerpt));
     }
+    if (options_.only_if_frequent && !FailsSoon(pressed)) return false;
     if (TryFrequent(small) || Amplify(2) || TryFrequent(pressed) || TryFrequent(large)) return true;
     Insist(Joined(small, large));
     return Amplify(12);

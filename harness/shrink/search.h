@@ -19,6 +19,7 @@ struct ShrinkOptions {
   double budget = 600;     // seconds
   size_t fresh_runs = 10;  // for which the search leaves time
   std::function<void(const ShrinkStep&)> on_step = {};
+  bool only_if_frequent = false;  // it gives up if none of a few runs fails
 };
 
 struct ShrinkTrail {

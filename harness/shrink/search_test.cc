@@ -103,6 +103,15 @@ TEST(ShrinkSearch, ARunThatIsLongerThanTheBudgetShrinksWithOneJob) {
             (std::vector<std::string>{"at 1 s: kill leader", "at 2 s: end kill"}));
 }
 
+TEST(ShrinkSearch, ForASearchItGivesUpAfterAFewRuns) {
+  int runs = 0;
+  ModelTrials never(1, [&runs](const Scenario&) { return 0 * ++runs; });
+  EXPECT_TRUE(Shrink(RunWith({"kill"}), never, {.only_if_frequent = true}).steps.empty());
+  EXPECT_EQ(runs, 6);
+  ModelTrials always(1, [](const Scenario&) { return 1; });
+  EXPECT_FALSE(Shrink(RunWith({"kill"}), always, {.only_if_frequent = true}).steps.empty());
+}
+
 TEST(ShrinkSearch, GivesUpOnAFailureThatNeverComesBack) {
   ModelTrials trials(1, [](const Scenario&) { return 0; });
   const ShrinkTrail trail = Shrink(RunWith({"kill"}), trials, {4});

@@ -184,6 +184,9 @@ std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store)
   std::vector<std::string> words = {
       "test",          "--quiet", "--seed",      std::to_string(run.seed),
       "--suite-store", store,     "--suite-pid", std::to_string(getpid())};
+  if (run.search_seconds) {
+    words.insert(words.end(), {"--suite-search", std::to_string(*run.search_seconds)});
+  }
   if (run.test->agreed) words.emplace_back("--yes");
   // A run that upgrades to the release of its search begins with another one.
   const TestRequest fixed = run.test->request.Edited([&run](const GivenOption& given) {
@@ -274,6 +277,11 @@ Json ShrinkChild(const ChildRun& run, double budget, int jobs, const NightDirect
   for (const char* key :
        {"status", "summary", "fresh", "steps", "command", "to-skip", "statements"}) {
     if (result.contains(key)) brief[key] = result.at(key);
+  }
+  if (TextAt(brief, "status") == "not-reproduced") {
+    brief["summary"] =
+        "The failure did not repeat in a few runs, so the search tries similar runs "
+        "instead of shrinking it.";
   }
   // A schedule that never failed again is no recipe.
   if (result.contains("confirmed") && result.at("confirmed") == false) brief.erase("command");

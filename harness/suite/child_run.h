@@ -21,6 +21,7 @@ struct ChildRun {
   Redactor redact;
   std::vector<std::string> explored = {};  // see ExploredRun::words
   std::string anomaly = {};                // the one to shrink; "": the run's first
+  std::optional<double> search_seconds = {};  // that are left, if the run belongs to a search
 };
 
 /// Blocks until the run is over; several threads may call it. If an earlier call was killed after

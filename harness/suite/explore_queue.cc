@@ -70,9 +70,9 @@ ExploreQueue::ExploreQueue(const Suite& suite, size_t test, double most, const N
       given.empty() ? (spent_ + seconds_) / 3 : static_cast<double>(ParseDuration(given)) / 1e9;
 }
 
-double ExploreQueue::SecondsLeft() const {
-  return found_ || errors_ >= kMostErrorsInARow ? 0 : seconds_ - age_.seconds();
-}
+bool ExploreQueue::Useless() const { return found_ || errors_ >= kMostErrorsInARow; }
+
+double ExploreQueue::SecondsLeft() const { return Useless() ? 0 : seconds_ - age_.seconds(); }
 
 std::optional<QueuedRun> ExploreQueue::Shrinking(size_t place) const {
   const NightRun& run = night_.runs[place];
@@ -102,19 +102,24 @@ std::optional<QueuedRun> ExploreQueue::Shrinking(size_t place) const {
 }
 
 std::optional<QueuedRun> ExploreQueue::Next(bool idle) {
-  while (!failures_.empty()) {
-    const size_t place = failures_.front();
-    const NightRun& run = night_.runs[place];
-    std::optional<QueuedRun> next = Shrinking(place);
-    if (NeedsRepeatAlone(run)) next = QueuedRun{index_, run.seed, place};
+  const bool shrinks = !test_.search->Surveys() || SecondsLeft() < seconds_ / 2;
+  for (auto place = failures_.begin(); place != failures_.end();) {
+    const NightRun& run = night_.runs[*place];
+    if (!shrinks && !NeedsRepeatAlone(run)) {
+      ++place;
+      continue;
+    }
+    std::optional<QueuedRun> next = Shrinking(*place);
+    if (NeedsRepeatAlone(run)) next = QueuedRun{index_, run.seed, *place};
     if (next && !idle) return std::nullopt;
-    failures_.pop_front();
+    place = failures_.erase(place);
     if (next) return next;
   }
   std::optional<ExploredRun> chosen = test_.search->Next(seed_, SecondsLeft());
   if (!chosen) return std::nullopt;
   QueuedRun next{index_, seed_, std::nullopt, std::move(*chosen)};
   next.seen_enough = invalid_ >= kMostWithData;
+  next.search_seconds = std::max(0.0, SecondsLeft());
   seed_ += night_.shards;
   return next;
 }

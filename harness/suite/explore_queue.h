@@ -13,10 +13,13 @@ class ExploreQueue {
   /// Goes on where the night's runs of this test have stopped, for `most` seconds at the most.
   ExploreQueue(const Suite& suite, size_t test, double most, const Night* earlier, Night* night);
 
-  /// Repetitions and shrinking come first, and wait until the machine is `idle`.
+  /// Repetitions and shrinking come first, and wait until the machine is `idle`. Shrinking also
+  /// waits until the search has tried every sequence, for half of the budget at the most.
   std::optional<QueuedRun> Next(bool idle);
   /// Completes the run at this place of the night, before it is recorded.
   void Finished(size_t place, bool repeated);
+  /// It has found what it was asked for, or the environment keeps failing.
+  bool Useless() const;
   /// 0 once it is useless to go on.
   double SecondsLeft() const;
 

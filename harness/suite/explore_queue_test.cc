@@ -15,6 +15,9 @@ class EndlessSearch : public RunSearch {
   std::optional<ExploredRun> Next(uint64_t, double) override { return ExploredRun(); }
   void Observe(const std::filesystem::path&, ExploredRun*) const override {}
   void Learn(NightRun*) override {}
+  bool Surveys() const override { return surveys; }
+
+  bool surveys = false;
 };
 
 class ShrinkingInASearch : public testing::Test {
@@ -22,7 +25,7 @@ class ShrinkingInASearch : public testing::Test {
   ShrinkingInASearch() {
     test_.name = "t";
     test_.explore = 1800;
-    test_.search = std::make_shared<EndlessSearch>();
+    test_.search = search_;
   }
 
   /// Lets runs fail with these anomalies, and returns those that are shrunk. Shrinking takes all
@@ -49,6 +52,7 @@ class ShrinkingInASearch : public testing::Test {
     return shrunk;
   }
 
+  const std::shared_ptr<EndlessSearch> search_ = std::make_shared<EndlessSearch>();
   Suite suite_;
   SuiteTest& test_ = suite_.tests.emplace_back();
   double seconds_ = 0, seconds_of_run_ = 0;
@@ -63,6 +67,21 @@ TEST_F(ShrinkingInASearch, AFindingOfASlowStoreGetsTimeForSixRuns) {
   seconds_of_run_ = 80;
   EXPECT_EQ(Shrunk({{"a"}}), "a;");
   EXPECT_EQ(seconds_, 480);
+}
+
+TEST_F(ShrinkingInASearch, ItWaitsUntilEverySequenceHasRun) {
+  search_->surveys = true;
+  Night night = PlanNight(suite_, "1");
+  ExploreQueue queue(suite_, 0, test_.explore, nullptr, &night);
+  NightRun& run = night.runs.emplace_back();
+  run.test = "t";
+  run.first.verdict = "invalid";
+  run.first.anomalies.push_back({"a", "a", ""});
+  ClassifyRun(test_.expectation, &run);
+  queue.Finished(0, false);
+  EXPECT_EQ(queue.Next(true).value().shrink, 0);
+  search_->surveys = false;
+  EXPECT_EQ(queue.Next(true).value().anomaly, "a");
 }
 
 TEST_F(ShrinkingInASearch, ItCanBeSwitchedOff) {

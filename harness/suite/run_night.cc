@@ -78,12 +78,19 @@ class NightRunner {
     for (;; std::this_thread::sleep_for(std::chrono::milliseconds(20))) {
       jobs_.remove_if([this](Job& job) { return Collect(job); });
       interrupted_ |= options_.should_stop && options_.should_stop();
-      if (interrupted_ || SecondsLeft() <= 0) stop_ = true;
+      if (interrupted_ || (SecondsLeft() <= 0 && !LetsRunsFinish())) stop_ = true;
       Guarded([this] { StartJobs(); });
       if (jobs_.empty()) break;
       if (options_.on_progress) options_.on_progress(Progress());
       if (unpublished_ && published_.seconds() > kSecondsBetweenPages) Publish(false);
     }
+  }
+
+  /// The runs of a search end their main phase with its budget, and then get their verdicts. Only
+  /// the budget of the whole night is exact.
+  bool LetsRunsFinish() const {
+    const bool repeats = !jobs_.empty() && jobs_.front().queued.repeats;
+    return search_ && !search_->Useless() && !repeats && SecondsOfNight() > 0;
   }
 
   bool Halted() const { return interrupted_ || !night_.problems.empty(); }
@@ -109,8 +116,8 @@ class NightRunner {
     search_.reset();
   }
 
-  double SecondsLeft() const {
-    if (search_) return search_->SecondsLeft();
+  double SecondsLeft() const { return search_ ? search_->SecondsLeft() : SecondsOfNight(); }
+  double SecondsOfNight() const {
     return options_.budget > 0 ? options_.budget - age_.seconds() : HUGE_VAL;
   }
 
@@ -135,15 +142,16 @@ class NightRunner {
   }
 
   bool HasRoom() {
-    return std::ssize(jobs_) < options_.jobs ||
-           (options_.add_jobs && search_ && spare_.AllowAnother(jobs_.size()));
+    const bool adapts = options_.add_jobs && search_;
+    return std::ssize(jobs_) < options_.jobs || (adapts && spare_.AllowAnother(jobs_.size()));
   }
 
   /// How many runs may share the machine, as far as one of them can know.
   int UsualJobs() const { return options_.add_jobs ? std::max(options_.jobs, 2) : options_.jobs; }
 
   void StartJobs() {
-    while (!stop_ && (jobs_.empty() || !jobs_.front().queued.repeats) && HasRoom()) {
+    while (!stop_ && SecondsLeft() > 0 && (jobs_.empty() || !jobs_.front().queued.repeats) &&
+           HasRoom()) {
       const std::optional<QueuedRun> next =
           search_ ? search_->Next(jobs_.empty()) : queue_.Next(SecondsLeft(), jobs_.empty());
       if (!next) return;
@@ -169,8 +177,9 @@ class NightRunner {
         folders_[queued.test] + "/" + std::to_string(run.seed) + (queued.repeats ? "-alone" : "");
     const std::filesystem::path files = directory_.path() / folder;
     if (test.search) SetUnrecordedRunAside(files);
-    const auto attempt =
-        RunChild({&test, run.seed, folder, suite_.redact, run.explored.words}, directory_, stop_);
+    ChildRun child = {&test, run.seed, folder, suite_.redact, run.explored.words};
+    child.search_seconds = queued.search_seconds;
+    const auto attempt = RunChild(child, directory_, stop_);
     if (!attempt) return std::nullopt;
     if (queued.repeats) {
       run.alone = attempt;
@@ -206,6 +215,7 @@ class NightRunner {
       if (!job.queued.repeats) night_.runs.emplace_back();
       night_.runs[place] = *run;
       unpublished_ = true;
+      if (search_ && !job.queued.repeats) spare_.Take(run->first);
       if (search_) search_->Finished(place, job.queued.repeats.has_value());
       directory_.Append(night_.runs[place]);
       if (!search_) queue_.Finished(job.queued.test, *run, place);

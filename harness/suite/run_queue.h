@@ -17,6 +17,7 @@ struct QueuedRun {
   double shrink = 0;         // seconds in which it shrinks that run, in place of repeating it
   bool seen_enough = false;  // the search has kept the servers' data of many failures
   std::string anomaly = {};  // the kind that it shrinks
+  std::optional<double> search_seconds = {};  // see ChildRun
 };
 
 /// Every test gets its first seed before any gets its second, so a budget cuts seeds, not tests.

@@ -27,6 +27,8 @@ class RunSearch {
                        const std::vector<NightRun>& resumed) = 0;
   /// The options of the next run; nothing if none fits into the time.
   virtual std::optional<ExploredRun> Next(uint64_t seed, double seconds_left) = 0;
+  /// Whether it still tries everything once, before anything gets more time.
+  virtual bool Surveys() const { return false; }
   /// Adds what the files of the run show. Only this function is called by other threads.
   virtual void Observe(const std::filesystem::path& directory, ExploredRun* run) const = 0;
   /// Takes a finished run, and leaves of its `news` only what no run has shown before.

@@ -9,7 +9,6 @@
 #include <fstream>
 #include <sstream>
 #include <string>
-#include <utility>
 
 namespace cleave {
 namespace {
@@ -44,27 +43,67 @@ double IdleSecondsOfCores() {
 
 double SecondsOfGroup() { return FigureInFile("/sys/fs/cgroup/cpu.stat", "usage_usec") / 1e6; }
 
+double FreeBytes() {
+  const double available = 1024 * FigureInFile("/proc/meminfo", "MemAvailable:");
+  const double limit = FigureInFile("/sys/fs/cgroup/memory.max");
+  if (!std::isfinite(limit)) return available;
+  return std::min(available, limit - FigureInFile("/sys/fs/cgroup/memory.stat", "anon"));
+}
+
+/// A run that waits for a timeout looks idle, and all of them may wake up together.
+size_t MostRuns() {
+  constexpr size_t kRunsPerCore = 5, kMostRuns = 32;
+  const cpu_set_t cores = AllowedCores();
+  return std::min(kMostRuns, kRunsPerCore * static_cast<size_t>(CPU_COUNT(&cores)));
+}
+
 }  // namespace
 
-SpareCores::SpareCores() : idle_(IdleSecondsOfCores()), used_(SecondsOfGroup()) {}
+void JobLevel::TakeIdleCores(double cores, size_t running) {
+  constexpr double kRoomForRun = 0.4, kNoRoom = 0.05;
+  constexpr int kLongestBusy = 4;
+  resting_ = std::max(0, resting_ - 1);
+  busy_seconds_ = cores < kNoRoom ? busy_seconds_ + 1 : 0;
+  // While the runs differ from the level, the idle time says nothing about that level.
+  if (cores >= kRoomForRun && running >= jobs_ && resting_ == 0) {
+    jobs_ = std::min(most_, jobs_ + 1);
+  } else if (busy_seconds_ >= kLongestBusy && running <= jobs_) {
+    jobs_ = std::max<size_t>(1, jobs_ - 1);
+    busy_seconds_ = 0;
+  }
+}
+
+void JobLevel::Take(const RunAttempt& run) {
+  constexpr double kSlowMedianMs = 50;
+  constexpr int kRestSeconds = 10;
+  const bool suffered = run.p50 > kSlowMedianMs || run.verdict == "vacuous";
+  if (!suffered || resting_ > 0) return;
+  jobs_ = std::max<size_t>(1, jobs_ * 3 / 4);
+  resting_ = kRestSeconds;
+}
+
+SpareCores::SpareCores()
+    : level_(MostRuns()), idle_(IdleSecondsOfCores()), used_(SecondsOfGroup()) {}
+
+double SpareCores::IdleCores() {
+  const double seconds = since_.seconds(), idle = IdleSecondsOfCores(), used = SecondsOfGroup();
+  double cores = (idle - idle_) / seconds;
+  double quota = 0, period = 0;
+  if (std::ifstream("/sys/fs/cgroup/cpu.max") >> quota >> period && std::isfinite(used))
+    cores = std::min(cores, quota / period - (used - used_) / seconds);
+  idle_ = idle;
+  used_ = used;
+  since_ = Stopwatch();
+  return cores;
+}
 
 bool SpareCores::AllowAnother(size_t running) {
-  constexpr double kWindow = 3, kCoresOfRun = 0.75, kMemoryOfRun = 2e9;
-  // A run that waits for a timeout looks idle, and all of them may wake up together.
-  constexpr size_t kRunsPerCore = 2, kMostRuns = 16;
-  const double seconds = since_.seconds();
-  if (seconds < kWindow) return false;
-  const SpareCores before = std::exchange(*this, SpareCores());
-  double spare = (idle_ - before.idle_) / seconds;
-  double quota = 0, period = 0;
-  if (std::ifstream("/sys/fs/cgroup/cpu.max") >> quota >> period && std::isfinite(used_))
-    spare = std::min(spare, quota / period - (used_ - before.used_) / seconds);
-  double memory = 1024 * FigureInFile("/proc/meminfo", "MemAvailable:");
-  if (const double limit = FigureInFile("/sys/fs/cgroup/memory.max"); std::isfinite(limit))
-    memory = std::min(memory, limit - FigureInFile("/sys/fs/cgroup/memory.stat", "anon"));
-  const cpu_set_t cores = AllowedCores();
-  return spare >= kCoresOfRun && memory >= kMemoryOfRun &&
-         running < std::min(kMostRuns, kRunsPerCore * static_cast<size_t>(CPU_COUNT(&cores)));
+  constexpr double kMemoryOfRun = 2e9;
+  if (since_.seconds() >= 1) {
+    level_.TakeIdleCores(IdleCores(), running);
+    has_memory_ = FreeBytes() >= kMemoryOfRun;
+  }
+  return has_memory_ && running < level_.jobs();
 }
 
 }  // namespace cleave

@@ -1,21 +1,45 @@
-// Tells a search whether this machine has room for another run.
+// Tells a search how many runs this machine has room for. The number rises while cores are idle,
+// and falls when runs suffer.
 #pragma once
 
 #include <cstddef>
 
+#include "harness/suite/results/night.h"
 #include "harness/suite/stopwatch.h"
 
 namespace cleave {
 
+/// The rule, without the machine.
+class JobLevel {
+ public:
+  explicit JobLevel(size_t most) : most_(most) {}
+
+  size_t jobs() const { return jobs_; }
+  /// Takes the cores that were idle during the last second, in which so many runs were running.
+  void TakeIdleCores(double cores, size_t running);
+  /// A store that answers slowly, or not at all, may lack the processor.
+  void Take(const RunAttempt& run);
+
+ private:
+  size_t most_, jobs_ = 1;
+  int busy_seconds_ = 0;  // in a row
+  int resting_ = 0;       // seconds until it may rise again
+};
+
 class SpareCores {
  public:
   SpareCores();
-  /// Whether a core has been idle for some seconds, and memory is left. It looks anew after each
-  /// yes, so that the run which has just begun counts. It keeps to the limits of a container.
+  /// Must be asked often. It keeps to the memory that is left, and to the limits of a container.
   bool AllowAnother(size_t running);
+  void Take(const RunAttempt& run) { level_.Take(run); }
 
  private:
+  /// Since the last call.
+  double IdleCores();
+
+  JobLevel level_;
   double idle_ = 0, used_ = 0;  // seconds of the allowed cores, and of the control group
+  bool has_memory_ = true;
   Stopwatch since_;
 };
 

@@ -2,8 +2,10 @@
 // workload needs, and the faults and the schedule are possible.
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -43,6 +45,7 @@ struct Plan {
   WayBack way_back = {};  // RunPlan sets it
   const Outside* outside = nullptr;  // RunPlan sets it
   bool promise_named = false;        // by --consistency, and not by the target
+  std::optional<std::chrono::steady_clock::time_point> search_ends = {};  // see TestSetup
 };
 
 /// Finds a target by its name in the registry, or reads it from a JSON file (see IsTargetFile).
