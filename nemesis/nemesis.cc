@@ -4,7 +4,7 @@
 #include "harness/base/write_file.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/logins/secrets.h"
-#include "nemesis/actions/action.h"
+#include "nemesis/actions/action_work.h"
 #include "nemesis/choice.h"
 #include "nemesis/cues.h"
 #include "nemesis/majority.h"
@@ -114,8 +114,29 @@ asio::awaitable<Completion> Nemesis::Invoke(const Invocation& invocation) {
   if (state == nullptr) {
     co_return Complete(Json::object(), Failure{"unknown-fault", "there is no " + invocation.f});
   }
-  if (operation->starts) co_return co_await Start(*state, invocation);
-  co_return co_await Stop(*state, invocation);
+  ActionBoard* const board = IsAction(*state->info) ? nullptr : context_.actions;
+  if (board != nullptr) {
+    while (board->servers_claimed) co_await SleepInAction(kActionPoll);
+    board->fault_at_work = true;
+  }
+  auto work = operation->starts ? Start(*state, invocation) : Stop(*state, invocation);
+  Completion completion = co_await std::move(work);
+  if (board != nullptr) board->fault_at_work = false;
+  TellActions();
+  co_return completion;
+}
+
+void Nemesis::TellActions() const {
+  ActionBoard* const board = context_.actions;
+  if (board == nullptr) return;
+  board->under_faults = false;
+  board->struck.clear();
+  for (const State& state : states_) {
+    if (!state.active || IsAction(*state.info)) continue;
+    board->under_faults = true;
+    if (state.info->strikes != Strikes::kNodes || !state.parameters.contains("nodes")) continue;
+    for (const Json& node : state.parameters["nodes"]) board->struck.insert(node.get<std::string>());
+  }
 }
 
 Nemesis::State* Nemesis::FindState(const FaultOperation& operation) {
@@ -193,6 +214,7 @@ void Nemesis::AttachPointFault(State& state) {
                                                                          bool may_end) {
     schedule_.faults[entry].value = state.parameters = parameters;
     TryWriteSchedule();
+    TellActions();
     if (may_end) fatal_.Starts(*state.info, state.which, parameters);
   };
   const std::string name = state.info->name + (state.which.empty() ? "" : "#" + state.which);

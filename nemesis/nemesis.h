@@ -81,6 +81,8 @@ class Nemesis : public NemesisDriver {
   /// Chooses what is open. Throws FaultError, also if another fault of this kind strikes a node.
   asio::awaitable<Json> Choose(State& state, Json parameters);
   asio::awaitable<Completion> Start(State& state, const Invocation& invocation);
+  /// Writes on the ActionBoard which faults are active.
+  void TellActions() const;
   /// Lets a fault at a point complete the entry of the schedule that was recorded last.
   void AttachPointFault(State& state);
   asio::awaitable<Completion> Stop(State& state, const Invocation& invocation);

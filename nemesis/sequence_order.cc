@@ -29,6 +29,8 @@ SequenceOrder::SequenceOrder(const TestOptions& options, const std::vector<std::
       if (!unused_.contains(requested.fault)) backgrounds_.push_back(word);
       continue;
     }
+    // Changes of members are slow, so they stay out of other sequences if some are made for them.
+    if (action->changes_members && unused_.contains(action->name)) continue;
     unused_.insert(action->name);
     Json& start = actions_.emplace_back(Json{{"start", action->name}});
     if (requested.shape) start["shape"] = *requested.shape;

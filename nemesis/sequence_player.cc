@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "harness/history/faults/requested_fault.h"
+#include "harness/run/faults/membership_action.h"
 #include "harness/run/generators/generator_parts.h"
 #include "harness/run/live/service_watch.h"
 #include "nemesis/actions/action.h"
@@ -55,7 +56,8 @@ class SequencePlayer {
     const std::string started = steps_.front().value("start", "");
     pace_.Started(started);
     const bool action = FindDeclaredAction(FaultOperation::Parse(event.f).value().fault) != nullptr;
-    if (action) FollowAction(event.value);
+    if (started == kMembership) names_leavers_ = !NamesOfStep(steps_.front()).empty();
+    if (action && !(names_leavers_ && event.f.ends_with(kMembership))) FollowAction(event.value);
     if (!action && !started.empty() && !met_.contains(started)) unmet_.insert(started);
     op_.reset();
     EndStep(event.time);
@@ -233,6 +235,7 @@ class SequencePlayer {
   std::vector<std::string> stand_ins_;  // take turns, so that an unknown leader is struck soon
   std::string leader_;
   bool just_asked_ = false;
+  bool names_leavers_ = false;  // the last change of members has not chosen its own node
   bool leads_ = false;    // the store has named `leader_`
   bool elected_ = false;  // it has done so just now
   bool has_cast_ = false, done_ = false;

@@ -12,6 +12,7 @@
 #include "harness/cli/commands.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/controller/screen/wrapped.h"
+#include "harness/run/faults/membership_action.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences.h"
@@ -122,6 +123,9 @@ void ListFaults() {
     if (!fault.only_named.empty()) Line("", "only if named: " + Join(fault.only_named));
     if (fault.only_by_name) Line("", "not part of a package: name it");
   }
+  Line(kMembership, MembershipAction().summary);
+  Line("", "shapes: one, leader, follower");
+  Line("", "not part of a package: name it");
 }
 
 void ListCheckers() {

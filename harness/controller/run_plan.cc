@@ -229,6 +229,11 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   FitToRefusals(plan, &setup);
   nemesis.context().commands = plan.guard;
   actions.record = [&setup](Json value) { setup.mark(kActionEvent, std::move(value)); };
+  const auto hold_actions = [&actions]() -> asio::awaitable<void> {
+    actions.scene_held = true;
+    co_return;
+  };
+  setup.parts.push_back(PartOf({.after_faults = hold_actions}));
   RelayClients(io, &setup, &nemesis.context());
   if (!plan.options.schedule.empty())
     directory.WriteFile(kRequestedSchedule, ToText(plan.schedule));

@@ -334,8 +334,10 @@ void SearchSpace::AddAction(const StoreAction& action) {
   std::string why_not = WhyNoAction(action, base_.options);
   if (base_.options.running) why_not = "a running store gets only the actions that --nemesis names";
   if (IsAvoided(limits_.avoid, action.name)) why_not = kNeedNotSurvive;
+  // In a cluster that has shrunk, the kill of one node may be that of all members.
+  if (action.changes_members && IsAvoided(limits_.avoid, "kill", "all")) why_not = kNeedNotSurvive;
   if (why_not.empty()) why_not = Refusal("nemesis", action.name);
-  Add("action", action.name, action.disrupts ? 0.5 : 1, why_not);
+  Add("action", action.name, action.disrupts || action.changes_members ? 0.5 : 1, why_not);
   if (why_not.empty()) limits_.faults.push_back(action.name);
 }
 

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "harness/base/words.h"
+#include "harness/controller/plan/plan_actions.h"
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
@@ -48,6 +49,9 @@ class FaultChooser {
     if (kind == kPointsKind) AddPoints();
     if (kind == kMaintenanceKind) AddMaintenance();
     if (calm && random_.Chance(0.4)) AddCalmActions();
+    std::erase_if(faults_, [this, all = faults_](const std::string& word) {
+      return ClashesWithMembership(*space_.base().target, all, RequestedFault(word).fault);
+    });
     Set("nemesis", faults_.empty() ? "none" : Join(faults_, ","));
     return run_;
   }

@@ -99,6 +99,16 @@ struct StoreAction {
   std::vector<std::string> not_with = {};
   bool on_running_store = false;  // the target of ConnectInfo can do it, too
   std::chrono::milliseconds timeout{30'000};
+  bool changes_members = false;  // it is MembershipAction(), which never calls Target::Act
+};
+
+/// Asks a cluster to add a node to its members, or to remove it.
+struct MemberChange {
+  enum Step { kLeave, kJoin };
+
+  Step step;
+  Node& node;
+  Node& leader;  // gets the request; it may only believe that it leads, and may be `node`
 };
 
 class Target {
@@ -162,6 +172,19 @@ class Target {
   virtual asio::awaitable<std::string> Act(const StoreAction& action, Node&, bool /*undo*/) {
     throw std::logic_error("this target cannot do " + action.name);
   }
+  /// Whether the node claims to lead, as a deposed leader may still do.
+  virtual asio::awaitable<bool> Leads(Node& node) {
+    const std::optional<std::string> leader = co_await Leader();
+    co_return leader == node.name();
+  }
+  /// Returns what the store said once the change is committed, also if an earlier request has made
+  /// it. If it throws, the outcome is unknown. Only called if an action `changes_members`.
+  virtual asio::awaitable<std::string> ChangeMembers(MemberChange) {
+    throw std::logic_error("this target cannot change its members");
+  }
+  /// The node has left, and is about to lose its disk. From now on its server must not found a
+  /// cluster when it starts. `members` are the nodes of the cluster once it has joined again.
+  virtual void PrepareToJoin(const Node&, const std::vector<std::string>& /*members*/) {}
   /// A new connection for a process. Connecting may be left to the first Invoke.
   virtual std::unique_ptr<Client> Open(Node& node, int32_t process) = 0;
   /// How other programs reach the store on this node. HOST is an address, and DATA the data

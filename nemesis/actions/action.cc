@@ -5,126 +5,16 @@
 #include <algorithm>
 
 #include "harness/base/suggest.h"
-#include "harness/run/clients/answers.h"
-#include "harness/run/faults/finish_within.h"
-#include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/on_node.h"
+#include "nemesis/actions/action_work.h"
+#include "nemesis/actions/membership.h"
 #include "nemesis/choice.h"
 
 namespace cleave {
 namespace {
 
-using ActionClock = std::chrono::steady_clock;
-
-constexpr std::chrono::milliseconds kActionPoll{5}, kFirstUndoRest{200}, kLongestUndoRest{2000};
 /// A server may end only a moment after the command that has told it to.
 constexpr std::chrono::seconds kTimeToExitAfterAction{5};
-constexpr int64_t kLongestActionRest = 24 * 3600 * 1000;  // milliseconds
-
-/// The end of what a command has printed, without secrets.
-std::string QuoteActionOutput(const std::string& output) {
-  constexpr size_t kMostBytes = 500;
-  const std::string text = Redact(output.substr(0, output.find_last_not_of(" \r\n") + 1));
-  if (text.size() <= kMostBytes) return text;
-  // The beginning says how the command ended.
-  return text.substr(0, kMostBytes / 5) + "…" + text.substr(text.size() - kMostBytes * 4 / 5);
-}
-
-/// All that happens between one start and its stop. The coroutine shares it with the fault.
-struct ActionWork {
-  struct Result {
-    bool succeeded = false;
-    int64_t milliseconds = 0;
-    std::string output = {};
-  };
-
-  asio::awaitable<Result> RunOnce(bool undo) {
-    const ActionClock::time_point began = ActionClock::now();
-    if (!undo) {
-      ++progress.runs;
-      progress.began = began;
-    }
-    Result result;
-    try {
-      co_await FinishWithin(action.timeout,
-                            KeepResult(context.target.Act(action, *node, undo), &result.output));
-      result.succeeded = true;
-    } catch (...) {
-      result.output = ExceptionText(std::current_exception());
-    }
-    result.milliseconds = (ActionClock::now() - began) / std::chrono::milliseconds(1);
-    result.output = QuoteActionOutput(result.output);
-    if (context.actions->record) {
-      context.actions->record({{"action", action.name},
-                               {"step", undo ? "undo" : "do"},
-                               {"node", node->name()},
-                               {"succeeded", result.succeeded},
-                               {"took-ms", result.milliseconds},
-                               {"output", result.output}});
-    }
-    co_return result;
-  }
-
-  /// A stop ends the rest.
-  asio::awaitable<void> Rest(std::chrono::milliseconds time) const {
-    const ActionClock::time_point end = ActionClock::now() + time;
-    asio::steady_timer timer(co_await asio::this_coro::executor);
-    while (!stopped && ActionClock::now() < end) {
-      timer.expires_after(kActionPoll);
-      co_await timer.async_wait(asio::use_awaitable);
-    }
-  }
-
-  asio::awaitable<void> Do() {
-    for (;;) {
-      const Result result = co_await RunOnce(false);
-      ++runs;
-      succeeded += result.succeeded;
-      if (result.succeeded || succeeded == 0) done = result;
-      if (every == 0) co_return;
-      co_await Rest(std::chrono::milliseconds(random.Between(every / 2, every * 3 / 2)));
-      if (stopped) co_return;
-      if (action.on != "leader") continue;
-      try {
-        const int leader = co_await LeaderIndex(context);
-        if (leader >= 0) node = context.cluster.nodes()[leader].get();
-      } catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): the next run shows it
-      }
-    }
-  }
-
-  /// A "do" that failed may have done a part of its work, so it is undone as well. Faults may keep
-  /// that from succeeding for long. Only after the stop does somebody wait for it.
-  asio::awaitable<void> Undo() {
-    asio::steady_timer timer(co_await asio::this_coro::executor);
-    for (auto rest = kFirstUndoRest;; rest = std::min(2 * rest, kLongestUndoRest)) {
-      undone = co_await RunOnce(true);
-      if (undone.succeeded || (stopped && ActionClock::now() > *stopped + action.timeout)) break;
-      co_await Rest(rest);
-      timer.expires_after(kFirstUndoRest);
-      co_await timer.async_wait(asio::use_awaitable);
-    }
-  }
-
-  static asio::awaitable<void> Run(std::shared_ptr<ActionWork> self) {
-    if (self->runs == 0) co_await self->Do();
-    if (self->action.undo) {
-      co_await self->Rest(self->undo_after);
-      co_await self->Undo();
-    }
-  }
-
-  FaultContext& context;
-  const StoreAction& action;
-  ActionBoard::Progress& progress;
-  Node* node;
-  Random random;
-  int64_t every = 0;  // milliseconds
-  std::chrono::milliseconds undo_after = {};
-  std::optional<ActionClock::time_point> stopped = {};
-  int runs = 0, succeeded = 0;
-  Result done = {}, undone = {};  // the last success, or else the last failure
-};
 
 class ActionFault : public Fault {
  public:
@@ -132,21 +22,26 @@ class ActionFault : public Fault {
 
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
     if (parameters.is_null()) parameters = Json::object();
-    RequireMembers(parameters, {"shape", "nodes", "instead-of", kEveryMs, kUndoAfterMs});
+    std::vector<std::string_view> known = {"shape", "nodes", "instead-of", kEveryMs, kUndoAfterMs};
+    if (ChangesMembers(context)) known.emplace_back(kAcrossElections);
+    RequireMembers(parameters, known);
     for (const char* time : {kEveryMs, kUndoAfterMs}) {
       if (!parameters.contains(time)) continue;
       CompleteNumber({time, 1, 1, kLongestActionRest}, context.random, &parameters);
     }
+    const size_t count = ChangesMembers(context) ? PlanRemovals(context, &parameters) : 1;
     const std::string on = PlaceOf(context, parameters);
     std::vector<int> nodes = Candidates(context, parameters, on);
+    // All nodes of the list leave, in its order.
+    if (ChangesMembers(context) && parameters.contains("nodes")) co_return parameters;
     if (!parameters.contains("nodes") && (on == "leader" || on == "follower")) {
       const int leader = co_await LeaderIndex(context);
       parameters[leader < 0 ? "instead-of" : "shape"] = on;
       if (leader < 0) parameters["shape"] = "one";
-      if (leader >= 0 && on == "leader") nodes.assign(1, leader);
-      if (on == "follower" && nodes.size() > 1) std::erase(nodes, leader);
+      if (on == "leader" || nodes.size() > 1) std::erase(nodes, leader);
+      if (on == "leader" && leader >= 0) nodes.insert(nodes.begin(), leader);
     }
-    nodes.resize(1);
+    nodes.resize(count);
     parameters["nodes"] = NodeNames(context.cluster, nodes);
     co_return parameters;
   }
@@ -155,12 +50,8 @@ class ActionFault : public Fault {
     work_ = nullptr;
     const StoreAction* action = ActionOf(context);
     if (action == nullptr) throw FaultError("the target has no action " + name_);
-    Node& node = FindNode(context.cluster, parameters["nodes"][0].get<std::string>());
-    work_ = std::make_shared<ActionWork>(ActionWork{
-        context, *action, context.actions->progress[name_], &node, Random(context.random.Next())});
-    work_->every = parameters.value(kEveryMs, int64_t{0});
-    work_->undo_after =
-        std::chrono::milliseconds(parameters.value(kUndoAfterMs, kLongestActionRest));
+    work_ = action->changes_members ? MakeMembershipWork(context, *action, parameters)
+                                    : std::make_shared<ActionWork>(context, *action, parameters);
     ended_ = false;
     Spawn(co_await asio::this_coro::executor);
   }
@@ -173,10 +64,17 @@ class ActionFault : public Fault {
     const auto left = [&] { return action.undo && !work_->undone.succeeded; };
     if (!work_->progress.busy && left()) Spawn(timer.get_executor());  // an earlier stop gave up
     while (work_->progress.busy) {
+      if (const std::string why = work_->WhyNotAwaited(); !why.empty()) {
+        work_->stopped.reset();
+        throw FaultError(why);
+      }
       timer.expires_after(kActionPoll);
       co_await timer.async_wait(asio::use_awaitable);
     }
-    if (left()) throw FaultError("\"undo\" failed: " + work_->undone.output);
+    if (left()) {
+      const char* what = action.changes_members ? "the members are not back" : "\"undo\" failed";
+      throw FaultError(what + (": " + work_->undone.output));
+    }
     // Servers start here and not in the background, where that would race with other faults.
     Node& node = *work_->node;
     const auto exit_by = work_->progress.began + kTimeToExitAfterAction +
@@ -210,6 +108,7 @@ class ActionFault : public Fault {
     const std::string& output = work_->done.output;
     if (!output.empty()) evidence[work_->succeeded > 0 ? "output" : "why"] = output;
     if (work_->undone.succeeded) evidence["undo-ms"] = work_->undone.milliseconds;
+    work_->AddEvidence(&evidence);
     co_return evidence;
   }
 
@@ -217,6 +116,11 @@ class ActionFault : public Fault {
   /// Returns nullptr in a rehearsal.
   const StoreAction* ActionOf(const FaultContext& context) const {
     return context.actions == nullptr ? nullptr : FindAction(context.actions->actions, name_);
+  }
+
+  /// An older target file may have an ordinary action of that name.
+  bool ChangesMembers(const FaultContext& context) const {
+    return ActionOf(context) != nullptr ? ActionOf(context)->changes_members : name_ == kMembership;
   }
 
   /// The shape, or else what the action asks for: see StoreAction::on.
@@ -265,6 +169,16 @@ class ActionFault : public Fault {
 };
 
 }  // namespace
+
+ActionBoard::ServerClaim::ServerClaim(ActionBoard& board, const std::vector<std::string>& nodes)
+    : board_(board) {
+  for (const std::string& node : nodes) {
+    if (board.fault_at_work || board.struck.contains(node)) {
+      throw FaultError("another fault has " + node);
+    }
+  }
+  board.servers_claimed = true;
+}
 
 std::unique_ptr<Fault> MakeAction(const std::string& name) {
   return std::make_unique<ActionFault>(name);

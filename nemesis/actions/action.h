@@ -5,6 +5,7 @@
 #include <chrono>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,7 @@ inline constexpr char kActionEvent[] = "action";
 /// runs. It is undone this long after it was done, without waiting for its stop.
 inline constexpr char kEveryMs[] = "every-ms";
 inline constexpr char kUndoAfterMs[] = "undo-after-ms";
+inline constexpr int64_t kLongestActionRest = 24 * 3600 * 1000;  // milliseconds
 
 inline bool IsAction(const FaultInfo& fault) { return fault.package == kAllActions; }
 
@@ -46,6 +48,19 @@ class ActionBoard {
     std::chrono::steady_clock::time_point began = {};  // the last of them
   };
 
+  /// Lets an action kill and start servers in the background. Other faults wait while it exists.
+  class ServerClaim {
+   public:
+    /// Throws FaultError if a fault is in the way.
+    ServerClaim(ActionBoard& board, const std::vector<std::string>& nodes);
+    ServerClaim(const ServerClaim&) = delete;
+    ServerClaim& operator=(const ServerClaim&) = delete;
+    ~ServerClaim() { board_.servers_claimed = false; }
+
+   private:
+    ActionBoard& board_;
+  };
+
   Progress Of(const std::string& name) const {
     const auto found = progress.find(name);
     return found == progress.end() ? Progress() : found->second;
@@ -55,6 +70,13 @@ class ActionBoard {
   std::vector<NodeRole> roles = {};       // of each node
   std::function<void(Json)> record = {};  // gets each kActionEvent; may be empty
   std::map<std::string, Progress> progress = {};
+  bool servers_claimed = false;
+  bool scene_held = false;  // the user looks at a failure, so only a stop may change the members
+
+  // The nemesis tells what the faults do that are no actions.
+  bool fault_at_work = false;         // one is being injected or healed
+  bool under_faults = false;          // one is active
+  std::set<std::string> struck = {};  // the nodes whose processes or disks they have
 };
 
 /// FaultContext::actions must have the action, and must outlive the executor's run.

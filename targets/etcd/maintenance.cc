@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "harness/run/faults/membership_action.h"
+
 namespace cleave {
 namespace {
 
@@ -49,7 +51,8 @@ std::vector<StoreAction> EtcdActions() {
            .nodes = 3,
            .undo = true,
            .disrupts = true,
-           .then = StoreAction::kReplace}};
+           .then = StoreAction::kReplace},
+          MembershipAction()};
 }
 
 asio::awaitable<std::string> MaintainEtcd(EtcdGateway etcd, std::string action) {

@@ -124,6 +124,15 @@ func serve(address string, node *raft.Raft, data *machine) error {
 	http.HandleFunc("/move-leader", func(w http.ResponseWriter, _ *http.Request) {
 		succeeded(w, node.LeadershipTransfer().Error())
 	})
+	// Both changes go through the log even if they change nothing, so a success is certain.
+	http.HandleFunc("/join", func(w http.ResponseWriter, r *http.Request) {
+		peer := r.FormValue("peer")
+		change := node.AddVoter(raft.ServerID(peer), raft.ServerAddress(peer), 0, time.Second)
+		succeeded(w, change.Error())
+	})
+	http.HandleFunc("/leave", func(w http.ResponseWriter, r *http.Request) {
+		succeeded(w, node.RemoveServer(raft.ServerID(r.FormValue("peer")), 0, time.Second).Error())
+	})
 	http.HandleFunc("/dump", data.dump)
 	return http.ListenAndServe(address, nil)
 }
@@ -139,6 +148,7 @@ func main() {
 	self := flag.String("raft", "", "the address for the other servers")
 	peers := flag.String("peers", "", "the -raft addresses of all servers, with commas")
 	snapshotEvery := flag.Uint64("snapshot-every", 8192, "entries between two snapshots")
+	joining := flag.Bool("joining", false, "found no cluster, but wait to be added to one")
 	flag.Parse()
 
 	config := raft.DefaultConfig()
@@ -160,7 +170,9 @@ func main() {
 		member := raft.Server{ID: raft.ServerID(peer), Address: raft.ServerAddress(peer)}
 		cluster.Servers = append(cluster.Servers, member)
 	}
-	err = raft.BootstrapCluster(config, disk, disk, snapshots, network, cluster)
+	if !*joining {
+		err = raft.BootstrapCluster(config, disk, disk, snapshots, network, cluster)
+	}
 	if err != raft.ErrCantBootstrap {
 		check(err)
 	}

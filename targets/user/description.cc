@@ -273,6 +273,13 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   for (const TargetFlag& setting : out.settings) add("settings", setting.name);
   for (const std::string& name : ConnectPlaceholders(out)) all.push_back(name);
   peer.insert(peer.end(), all.begin() + UserPlaceholders().size(), all.end());
+  for (const char* name : {"joining", "members"}) {
+    if (!HasMembership(out)) break;
+    if (std::ranges::count(all, name) > 0) {
+      in.Fail(Join({"with \"join\", {", name, "} is a placeholder of Cleave: rename yours"}, ""));
+    }
+    all.emplace_back(name);
+  }
   for (const NodeRole& role : out.roles) add("roles", role.name);
   for (const FileTemplate& file : out.files) add("files", file.placeholder);
   for (const auto& [name, secret] : out.from_setup) add("from_setup", name);
@@ -305,7 +312,11 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
     require(field, texts, all);
   }
   require("after_start", out.after_start, all);
-  for (const auto& [field, command] : out.action_commands) require(field, command, all);
+  std::vector<std::string> of_change = all;
+  for (const auto& [name, none] : ValuesOfChange(out, {}, {})) of_change.push_back(name);
+  for (const auto& [field, command] : out.action_commands) {
+    require(field, command, field == "join" || field == "leave" ? of_change : all);
+  }
   require("audit", WordsOfAudit(in), all);
   require("peers", {out.peer}, peer);
   require("install", out.install, {});
@@ -324,7 +335,8 @@ const std::vector<std::string>& UserDescriptionFields() {
       "api",      "rare_variants",
       "files",    "from_setup", "after_start", "private_tmp", "start_timeout",
       "tuning",   "paths",   "single_node", "actions", "workloads",
-      "audit", "console", "leader_only", "consensus_terms", "stop_timeout"};
+      "audit", "console", "leader_only", "consensus_terms", "stop_timeout",
+      "join", "leave", "membership_timeout"};
   return kFields;
 }
 

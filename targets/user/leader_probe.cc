@@ -62,6 +62,11 @@ asio::awaitable<std::optional<std::string>> LeaderProbe::Leader(Cluster& cluster
   co_return leader;
 }
 
+asio::awaitable<bool> LeaderProbe::ClaimsToLead(const Node& node) {
+  const CommandResult said = co_await Probe(node);
+  co_return said.succeeded;
+}
+
 asio::awaitable<bool> LeaderProbe::DeniesLeading(const Node& node) {
   const CommandResult said = co_await Probe(node);
   co_return !said.succeeded && said.exit_code > 0;

@@ -26,6 +26,7 @@ class LeaderProbe {
 
   /// Asks all nodes. Among those whose command succeeds, the one with the highest term leads.
   asio::awaitable<std::optional<std::string>> Leader(Cluster& cluster);
+  asio::awaitable<bool> ClaimsToLead(const Node& node);
   /// Whether the command has answered that this node does not lead.
   asio::awaitable<bool> DeniesLeading(const Node& node);
   /// Why no leader was ever found; "" if one was, or if nobody has asked.

@@ -45,6 +45,11 @@ std::string FirstLine(const std::string& text) {
   return text.substr(0, text.find_first_of("\r\n"));
 }
 
+std::string OutputOfSuccess(const CommandResult& result) {
+  if (result.succeeded) return result.output;
+  throw std::runtime_error(result.ending + (result.output.empty() ? "" : ": ") + result.output);
+}
+
 /// What placeholders tell of a node.
 struct Place {
   std::string name, address;
@@ -201,8 +206,30 @@ class User : public DescribedStore {
     const std::string field = FieldOfAction(action, undo);
     const CommandResult result =
         co_await Ask(field.c_str(), description_->action_commands.at(field), node, action.timeout);
-    if (result.succeeded) co_return result.output;
-    throw std::runtime_error(result.ending + (result.output.empty() ? "" : ": ") + result.output);
+    co_return OutputOfSuccess(result);
+  }
+
+  asio::awaitable<bool> Leads(Node& node) override {
+    if (description_->leader.empty()) co_return false;
+    co_return co_await leaders_.ClaimsToLead(node);
+  }
+
+  /// On other machines the command runs beside the leader, so that no partition is in its way.
+  asio::awaitable<std::string> ChangeMembers(MemberChange change) override {
+    const std::string field = change.step == MemberChange::kJoin ? "join" : "leave";
+    const Placeholders values = ValuesOfChange(*description_, values_.at(change.node.name()),
+                                               values_.at(change.leader.name()));
+    const ChildOptions child =
+        commands_.OnNode(change.leader, field, description_->action_commands.at(field), values);
+    const auto limit =
+        std::ranges::find_if(description_->actions, &StoreAction::changes_members)->timeout;
+    const CommandResult result = co_await commands_.Run(change.leader, field, child, limit);
+    co_return OutputOfSuccess(result);
+  }
+
+  void PrepareToJoin(const Node& node, const std::vector<std::string>& members) override {
+    SetJoining(*description_, node.name(), members, &values_);
+    leaders_.NoteNewDisk(node);
   }
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
@@ -331,6 +358,10 @@ class User : public DescribedStore {
     }
     values["peers"] = Join(peers, description_->separator);
     values["others"] = Join(others, description_->separator);
+    if (HasMembership(*description_)) {
+      values["members"] = values["peers"];
+      values["joining"] = "false";
+    }
     for (const NodeRole& role : description_->roles) {
       values[role.name] = Join(by_role[role.name], description_->separator);
     }

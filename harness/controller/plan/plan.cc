@@ -19,6 +19,7 @@
 #include "harness/controller/scene/scene.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/large_values.h"
+#include "harness/run/faults/membership_action.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/two_configurations.h"
 #include "harness/run/request/run_place.h"
@@ -183,6 +184,7 @@ void RequireRanges(const TestOptions& options) {
 }
 
 std::shared_ptr<const TargetInfo> WithActionsDeclared(std::shared_ptr<const TargetInfo> target) {
+  DeclareAction(kMembership);  // If the target lacks it, RequireActions says what to add.
   for (const StoreAction& action : target->actions) DeclareAction(action.name);
   return target;
 }

@@ -7,9 +7,11 @@
 #include "harness/base/words.h"
 #include "harness/controller/running/remote_plan.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/run/faults/membership_action.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/request/run_place.h"
 #include "nemesis/actions/action.h"
+#include "nemesis/registry.h"
 #include "nemesis/sequences.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
@@ -62,7 +64,24 @@ bool BreaksOwnWorkload(const StoreAction& action, const TargetInfo& target,
   return std::ranges::count(action.not_with, type) > 0;
 }
 
+bool NamesFault(const std::vector<std::string>& words, const std::string& fault) {
+  return std::ranges::any_of(
+      words, [&](const std::string& word) { return RequestedFault(word).fault == fault; });
+}
+
 }  // namespace
+
+bool ClashesWithMembership(const TargetInfo& target, const std::vector<std::string>& words,
+                           const std::string& fault) {
+  const StoreAction* membership = FindAction(target.actions, kMembership);
+  if (membership == nullptr || !membership->changes_members) return false;
+  if (!NamesFault(words, kMembership)) return false;
+  if (const StoreAction* action = FindAction(target.actions, fault)) {
+    return action->then == StoreAction::kReplace;
+  }
+  const FaultInfo* info = FindFault(fault);
+  return info != nullptr && info->only_by_name && !WorksOnController(*info);
+}
 
 std::string WhyNoAction(const StoreAction& action, const TestOptions& options) {
   if (options.running && !action.on_running_store) {
@@ -96,11 +115,9 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
   for (const StoreAction& action : target.actions) {
     if (!WhyNoAction(action, options).empty() || IsAvoided(target.avoid, action.name)) continue;
     if (BreaksOwnWorkload(action, target, options.workload)) continue;
+    if (action.changes_members || ClashesWithMembership(target, words, action.name)) continue;
     any = true;
-    const auto names_it = [&](const std::string& word) {
-      return RequestedFault(word).fault == action.name;
-    };
-    if (std::ranges::none_of(words, names_it)) words.push_back(action.name);
+    if (!NamesFault(words, action.name)) words.push_back(action.name);
   }
   if (any) return words;
   throw UsageError("all actions of " + target.name +
@@ -110,8 +127,16 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
 void RequireActions(const Plan& plan) {
   for (const std::string& word : plan.options.nemesis) {
     const std::string name = RequestedFault(word).fault;
+    if (ClashesWithMembership(*plan.target, plan.options.nemesis, name)) {
+      throw UsageError("membership cannot be combined with " + name +
+                       ", because the store may need all of its members for that: make two runs");
+    }
     if (FindDeclaredAction(name) == nullptr) continue;
     const StoreAction* action = FindAction(plan.target->actions, name);
+    if (action == nullptr && name == kMembership) {
+      throw UsageError("target " + plan.target->name + " cannot change its members. A target " +
+                       "file needs \"join\" and \"leave\" for that: see docs/membership.md");
+    }
     if (action == nullptr) {
       throw UsageError("target " + plan.target->name + " has no action " + name);
     }

@@ -11,8 +11,12 @@ namespace cleave {
 /// Why the run cannot have the action; "" if it can.
 std::string WhyNoAction(const StoreAction& action, const TestOptions& options);
 
-/// Replaces the word "actions" of --nemesis by the possible actions that the target does not avoid.
-/// Throws UsageError if there are none, and for a running store.
+/// Whether `words` change the members, and the store may need all of its members for `fault`.
+bool ClashesWithMembership(const TargetInfo& target, const std::vector<std::string>& words,
+                           const std::string& fault);
+
+/// Replaces the word "actions" of --nemesis by the possible actions that the target does not avoid,
+/// without "membership". Throws UsageError if there are none, and for a running store.
 std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptions& options);
 
 /// Throws UsageError for an action of --nemesis or of the schedule that the run cannot have.

@@ -6,6 +6,7 @@
 #include "harness/base/suggest.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/spare_clients.h"
+#include "harness/run/faults/membership_action.h"
 #include "harness/run/spawn.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
@@ -74,7 +75,16 @@ void LeaveOutAvoided(const TargetInfo& target, TestOptions* options) {
 }
 
 std::vector<std::string> FaultsOfSequences(const TargetInfo& target, const TestOptions& options) {
-  const SequenceLimits limits{options.nodes, ExpandPackages({"all"}, options.nodes), target.avoid};
+  SequenceLimits limits{options.nodes, ExpandPackages({"all"}, options.nodes), target.avoid};
+  for (const FaultSequence& sequence : FaultSequences()) {
+    const bool named = std::ranges::count(options.sequences, sequence.name) > 0;
+    const auto changes_members = [](const Json& step) {
+      return step.value("start", "") == kMembership;
+    };
+    if (named && std::ranges::any_of(sequence.steps, changes_members)) {
+      limits.faults.emplace_back(kMembership);
+    }
+  }
   std::vector<std::string> faults;
   for (const FaultSequence* sequence : ChooseSequences(options.sequences, limits)) {
     for (const auto& choice : FaultsFor(*sequence, limits)) {

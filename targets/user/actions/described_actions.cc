@@ -7,6 +7,7 @@
 
 #include "harness/base/duration.h"
 #include "harness/base/words.h"
+#include "harness/run/faults/membership_action.h"
 
 namespace cleave {
 namespace {
@@ -41,18 +42,18 @@ void ReadEndOfAction(const JsonReader& in, const UserDescription& store, StoreAc
   if (then == "replace") action->nodes = std::max(action->nodes, 2);
 }
 
-void ReadTimeoutOfAction(const JsonReader& in, StoreAction* action) {
+void ReadTimeoutOfAction(const JsonReader& in, const std::string& field, StoreAction* action) {
   const std::string what = R"(a time from "1ms" to "1h", e.g. "2m")";
-  const Json* json = in.Find("timeout");
+  const Json* json = in.Find(field);
   if (json == nullptr) return;
   try {
     action->timeout =
         std::chrono::milliseconds(ParseDuration(json->get<std::string>()) / 1'000'000);
   } catch (const std::exception&) {
-    in.Expect("timeout", what, *json);
+    in.Expect(field, what, *json);
   }
   if (action->timeout.count() < 1 || action->timeout > std::chrono::hours(1)) {
-    in.Expect("timeout", what, *json);
+    in.Expect(field, what, *json);
   }
 }
 
@@ -62,6 +63,21 @@ bool NeedsFoldersOfNode(const Command& command) {
     const std::vector<std::string> names = PlaceholdersIn(word);
     return std::ranges::count(names, "data") + std::ranges::count(names, "logs") > 0;
   });
+}
+
+void ReadMembership(const DescriptionReader& in, UserDescription* out) {
+  const Command join = in.CommandOf("join"), leave = in.CommandOf("leave");
+  if (join.empty() && leave.empty() && in.Find("membership_timeout") == nullptr) return;
+  if (join.empty() || leave.empty() || out->start.empty()) {
+    in.Fail(R"(changes of members need all of "join", "leave" and "start")");
+  }
+  if (std::ranges::count(out->actions, kMembership, &StoreAction::name) > 0) {
+    in.Fail(R"("join" and "leave" make the fault membership: rename the action "membership")");
+  }
+  StoreAction& action = out->actions.emplace_back(MembershipAction());
+  ReadTimeoutOfAction(in, "membership_timeout", &action);
+  out->action_commands["join"] = join;
+  out->action_commands["leave"] = leave;
 }
 
 }  // namespace
@@ -92,7 +108,7 @@ void ReadActions(const DescriptionReader& in, UserDescription* out) {
     }
     ReadPlaceOfAction(part, *out, &action);
     ReadEndOfAction(part, *out, &action);
-    ReadTimeoutOfAction(part, &action);
+    ReadTimeoutOfAction(part, "timeout", &action);
     action.on_running_store = action.then == StoreAction::kNothing;
     for (const std::string step : {"do", "undo"}) {
       if (!whole.contains(step)) continue;
@@ -103,6 +119,25 @@ void ReadActions(const DescriptionReader& in, UserDescription* out) {
     const Command& command = out->action_commands[FieldOfAction(action, false)];
     action.summary = part.Text("summary", "runs " + Join(command, " "));
   }
+  ReadMembership(in, out);
+}
+
+Placeholders ValuesOfChange(const UserDescription& description, Placeholders node,
+                            Placeholders leader) {
+  std::vector<std::string> names = {"node", "id", "ip"};
+  for (const auto& [name, port] : description.ports) names.push_back(name);
+  for (const std::string& name : names) node["leader_" + name] = leader[name];
+  return node;
+}
+
+void SetJoining(const UserDescription& description, const std::string& node,
+                const std::vector<std::string>& members,
+                std::map<std::string, Placeholders>* values) {
+  std::vector<std::string> peers;
+  peers.reserve(members.size());
+  for (const std::string& name : members) peers.push_back(Fill(description.peer, values->at(name)));
+  values->at(node)["members"] = Join(peers, description.separator);
+  values->at(node)["joining"] = "true";
 }
 
 std::string FieldOfAction(const StoreAction& action, bool undo) {

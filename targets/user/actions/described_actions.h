@@ -1,4 +1,4 @@
-// The field "actions" of a description: see nemesis/actions/README.md.
+// The fields "actions", "join" and "leave" of a description: see nemesis/actions/README.md.
 #pragma once
 
 #include <map>
@@ -10,8 +10,22 @@
 
 namespace cleave {
 
-/// Fills `actions` and `action_commands`. The roles and "replace" must have been read.
+/// Fills `actions` and `action_commands`. The roles, "start" and "replace" must have been read.
 void ReadActions(const DescriptionReader& in, UserDescription* out);
+
+inline bool HasMembership(const UserDescription& description) {
+  return description.action_commands.contains("join");
+}
+
+/// The placeholders of "join" and "leave": those of the node that changes, and some of the node that
+/// is asked, such as {leader_ip}.
+Placeholders ValuesOfChange(const UserDescription& description, Placeholders node,
+                            Placeholders leader);
+
+/// Sets {joining} and {members} of the node: see Target::PrepareToJoin. `values` has all nodes.
+void SetJoining(const UserDescription& description, const std::string& node,
+                const std::vector<std::string>& members,
+                std::map<std::string, Placeholders>* values);
 
 /// The key of a command in UserDescription::action_commands: "actions.compact.do".
 std::string FieldOfAction(const StoreAction& action, bool undo);

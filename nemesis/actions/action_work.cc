@@ -1,0 +1,133 @@
+// See action_work.h.
+#include "nemesis/actions/action_work.h"
+
+#include <algorithm>
+
+#include "harness/run/clients/answers.h"
+#include "harness/run/faults/finish_within.h"
+#include "harness/run/logins/secrets.h"
+#include "nemesis/choice.h"
+
+namespace cleave {
+namespace {
+
+/// The end of what a command has printed, without secrets.
+std::string QuoteActionOutput(const std::string& output) {
+  constexpr size_t kMostBytes = 500;
+  const std::string text = Redact(output.substr(0, output.find_last_not_of(" \r\n") + 1));
+  if (text.size() <= kMostBytes) return text;
+  // The beginning says how the command ended.
+  return text.substr(0, kMostBytes / 5) + "…" + text.substr(text.size() - kMostBytes * 4 / 5);
+}
+
+}  // namespace
+
+asio::awaitable<void> SleepInAction(std::chrono::milliseconds time) {
+  asio::steady_timer timer(co_await asio::this_coro::executor, time);
+  co_await timer.async_wait(asio::use_awaitable);
+}
+
+ActionWork::ActionWork(FaultContext& context, const StoreAction& action, const Json& parameters)
+    : context(context),
+      action(action),
+      progress(context.actions->progress[action.name]),
+      node(&FindNode(context.cluster, parameters["nodes"][0].get<std::string>())),
+      every(parameters.value(kEveryMs, int64_t{0})),
+      random_(context.random.Next()),
+      undo_after_(parameters.value(kUndoAfterMs, kLongestActionRest)) {}
+
+asio::awaitable<void> ActionWork::Run(std::shared_ptr<ActionWork> self) {
+  if (self->runs == 0) co_await self->Do();
+  if (self->action.undo) {
+    co_await self->Rest(self->undo_after_);
+    co_await self->Undo();
+  }
+}
+
+asio::awaitable<void> ActionWork::Do() {
+  for (;;) {
+    BeginRun();
+    const Result result = co_await RunOnce(false);
+    ++runs;
+    succeeded += result.succeeded;
+    if (result.succeeded || succeeded == 0) done = result;
+    if (every == 0) co_return;
+    co_await Rest(std::chrono::milliseconds(random_.Between(every / 2, every * 3 / 2)));
+    if (stopped) co_return;
+    if (action.on != "leader") continue;
+    try {
+      const int leader = co_await LeaderIndex(context);
+      if (leader >= 0) node = context.cluster.nodes()[leader].get();
+    } catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): the next run shows it
+    }
+  }
+}
+
+/// A "do" that failed may have done a part of its work, so it is undone as well. Faults may keep
+/// that from succeeding for long. Only after the stop does somebody wait for it.
+asio::awaitable<void> ActionWork::Undo() {
+  const ActionClock::time_point began = ActionClock::now();
+  for (auto rest = kFirstRest;; rest = std::min(2 * rest, kLongestRest)) {
+    undone = co_await RunOnce(true);
+    if (undone.succeeded || GivesUp(began)) co_return;
+    co_await Rest(rest);
+    co_await SleepInAction(kFirstRest);
+  }
+}
+
+bool ActionWork::GivesUp(ActionClock::time_point failing_since) {
+  if (!stopped) return false;
+  if (hopeless_) return true;  // Each further stop tries only once.
+  if (ActionClock::now() <= std::max(*stopped, failing_since) + action.timeout) return false;
+  hopeless_ = !context.actions->under_faults;
+  return true;
+}
+
+void ActionWork::BeginRun() {
+  ++progress.runs;
+  progress.began = ActionClock::now();
+}
+
+asio::awaitable<ActionWork::Result> ActionWork::RunOnce(bool undo) {
+  const auto act = [this, undo]() -> asio::awaitable<std::string> {
+    co_return co_await context.target.Act(action, *node, undo);
+  };
+  const Result result = co_await Attempt(act());
+  Record(undo ? "undo" : "do", *node, result);
+  co_return result;
+}
+
+asio::awaitable<ActionWork::Result> ActionWork::Attempt(
+    asio::awaitable<std::string> command) const {
+  const ActionClock::time_point began = ActionClock::now();
+  Result result;
+  try {
+    co_await FinishWithin(action.timeout, KeepResult(std::move(command), &result.output));
+    result.succeeded = true;
+  } catch (...) {
+    result.output = ExceptionText(std::current_exception());
+  }
+  result.milliseconds = (ActionClock::now() - began) / std::chrono::milliseconds(1);
+  result.output = QuoteActionOutput(result.output);
+  co_return result;
+}
+
+void ActionWork::Record(const std::string& step, const Node& on, const Result& result,
+                        const Json& more) const {
+  if (!context.actions->record) return;
+  Json event = {{"action", action.name},
+                {"step", step},
+                {"node", on.name()},
+                {"succeeded", result.succeeded},
+                {"took-ms", result.milliseconds},
+                {"output", result.output}};
+  event.update(more);
+  context.actions->record(std::move(event));
+}
+
+asio::awaitable<void> ActionWork::Rest(std::chrono::milliseconds time) const {
+  const ActionClock::time_point end = ActionClock::now() + time;
+  while (!stopped && ActionClock::now() < end) co_await SleepInAction(kActionPoll);
+}
+
+}  // namespace cleave
