@@ -88,7 +88,7 @@ void Cues::CountFromHere(int64_t now) {
 
 void Cues::Invoked(int64_t now) {
   calls_.Invoked();
-  postponed_ += std::exchange(late_, 0);
+  postponed_ += std::exchange(late_, 0) + service_.Invoked();
   if (++next_ == schedule_.faults.size()) {
     postponed_ = 0;
     ++rounds_;
@@ -130,6 +130,7 @@ void Cues::Done() {
 }
 
 void Cues::Take(const Event& event) {
+  service_.Take(event);
   if (event.process == kNemesis && event.f.starts_with("start-")) {
     if (event.value.contains(kCauseOfFailover)) cause_ = event.value.value(kCauseOfFailover, "");
     failed_ = failed_ || !event.error.is_null();

@@ -15,6 +15,7 @@
 #include "nemesis/new_lines.h"
 #include "nemesis/points/call_cue.h"
 #include "nemesis/schedule.h"
+#include "nemesis/service_cue.h"
 
 namespace cleave {
 
@@ -61,6 +62,12 @@ class Cues {
   /// For how long operations were postponed in this round. Later times move by as much.
   int64_t postponed() const { return postponed_; }
   CallCue& calls() { return calls_; }
+  ServiceCue& service() { return service_; }
+  /// The times of the present round count from here.
+  void BeginRound(int64_t time) { round_began_ = time; }
+  int64_t round_began() const { return round_began_; }
+  /// The step that comes next; the number of steps between two rounds, and after the last.
+  size_t step() const { return next_ == 0 && rounds_ > 0 ? schedule_.faults.size() : next_; }
   /// The main phase has ended, so no call may be held any more.
   void End();
   /// Says which fault still waits for its event; "" if none does.
@@ -89,6 +96,8 @@ class Cues {
   const ActionBoard* actions_ = nullptr;
   int action_runs_ = 0;  // of the awaited action, when the events began to count
   CallCue calls_{executor_, cluster_};
+  ServiceCue service_;
+  int64_t round_began_ = 0;
   const PointBook* points_ = nullptr;
   int64_t postponed_ = 0, late_ = 0;  // the latter of the next operation
   bool ended_ = false;

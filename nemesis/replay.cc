@@ -32,6 +32,12 @@ class Replay : public Generator {
     }
     Json value = fault.value;
     if (cues_ != nullptr) {
+      cues_->BeginRound(start_);
+      if (fault.served) {
+        const std::optional<int64_t> known = cues_->service().Due(due, *fault.served, context.time);
+        if (!known) return gen::Pending(self, context.time + kEventPoll);
+        due = *known;
+      }
       if (cues_->Postpones(fault.f, due, context.time)) {
         return gen::Pending(self, context.time + kEventPoll);
       }
@@ -61,6 +67,35 @@ class Replay : public Generator {
   Cues* cues_;
 };
 
+/// Ends once the run has made up for the schedule's waits, even if no step is left.
+class MakingUp : public Generator {
+ public:
+  MakingUp(GeneratorPtr steps, int64_t limit, Cues* cues)
+      : steps_(std::move(steps)), limit_(limit), cues_(cues) {}
+
+  Step Next(const Context& context, const GeneratorPtr& self) const override {
+    Step step = gen::Ask(steps_, context);  // This also brings the present wait up to date.
+    const int64_t end = limit_ + cues_->service().waited();
+    if (context.time >= end) return gen::Done();
+    if (step.kind != Step::Kind::kOp || step.time >= end) {
+      return gen::Pending(self, context.time + kEventPoll);
+    }
+    step.next = std::make_shared<MakingUp>(std::move(step.next), limit_, cues_);
+    return step;
+  }
+
+  GeneratorPtr Update(const Context& context, const GeneratorEvent& event,
+                      const GeneratorPtr& self) const override {
+    gen::Tell(steps_, context, event);  // A Replay only tells the cues.
+    return self;
+  }
+
+ private:
+  GeneratorPtr steps_;
+  int64_t limit_;
+  Cues* cues_;
+};
+
 }  // namespace
 
 GeneratorPtr ReplayGenerator(const Schedule& schedule, Cues* cues) {
@@ -69,6 +104,13 @@ GeneratorPtr ReplayGenerator(const Schedule& schedule, Cues* cues) {
     if (cues != nullptr) cues->Begin(now);
     return std::make_shared<Replay>(faults, 0, now, cues);
   }));
+}
+
+GeneratorPtr ReplayOvertime(const Schedule& schedule, Cues* cues, int64_t now) {
+  if (cues->service().waited() == 0) return nullptr;
+  auto faults = std::make_shared<const std::vector<ScheduledFault>>(schedule.faults);
+  auto rest = std::make_shared<Replay>(faults, cues->step(), cues->round_began(), cues);
+  return std::make_shared<MakingUp>(std::move(rest), now, cues);
 }
 
 }  // namespace cleave

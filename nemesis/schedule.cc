@@ -25,6 +25,7 @@ Json FaultToJson(const ScheduledFault& fault) {
   } else {
     json["at"] = static_cast<double>(fault.at / kMicrosecond) / 1e6;
   }
+  if (fault.served) json["served-ms"] = *fault.served / kMillisecond;
   json["f"] = fault.f;
   if (!fault.value.is_null()) json["value"] = fault.value;
   if (!fault.leader.empty()) json["leader"] = fault.leader;
@@ -77,13 +78,17 @@ std::string ReadFaultFunction(const JsonReader& in) {
 }
 
 ScheduledFault ReadFault(const JsonReader& in) {
-  in.RequireKeys({"at", "after", "f", "value", "leader", "early"}, {"f"});
+  in.RequireKeys({"at", "after", "f", "value", "leader", "early", "served-ms"}, {"f"});
   ScheduledFault fault;
   if (const Json* after = in.Find("after")) {
     if (in.Find("at")) in.Fail("has \"at\" and \"after\": choose one");
     fault.after = ReadCue(in.Part("after", *after));
   } else {
     fault.at = ReadFaultTime(in);
+  }
+  if (const Json* served = in.Find("served-ms")) {
+    if (fault.after) in.Fail("\"served-ms\" needs \"at\", not \"after\"");
+    fault.served = in.Number("served-ms", *served, 3'600'000, 0) * kMillisecond;
   }
   fault.f = ReadFaultFunction(in);
   if (in.Find("value") && *in.Find("value") != nullptr)

@@ -27,6 +27,8 @@ struct ScheduledFault {
   // Notes of a recorded schedule, for `cleave replay`. --schedule ignores them.
   std::string leader = "";  // who led at this start; "": unknown
   bool early = false;       // this stop came only because the main phase ended
+  /// Beyond `at`, the step waits until the store has served for so many nanoseconds: see ServiceCue.
+  std::optional<int64_t> served = std::nullopt;
 };
 
 struct Schedule {
@@ -61,5 +63,8 @@ class Cues;
 /// Repeats the faults at the same times, counted from the generator's start, and those that wait
 /// for an event when `cues` says so. Only the nemesis gets the operations.
 GeneratorPtr ReplayGenerator(const Schedule& schedule, Cues* cues = nullptr);
+/// Goes on with that schedule when the time limit is reached `now`, for as long as its steps have
+/// waited for service. Returns nullptr if they have not.
+GeneratorPtr ReplayOvertime(const Schedule& schedule, Cues* cues, int64_t now);
 
 }  // namespace cleave

@@ -238,7 +238,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   if (!plan.options.schedule.empty())
     directory.WriteFile(kRequestedSchedule, ToText(plan.schedule));
   const std::jthread log_times = WatchLogTimes(directory.path());
-  const std::shared_ptr<Overtime> overtime = SetUpOvertime(plan, nemesis, &setup);
+  const std::shared_ptr<Overtime> overtime = SetUpOvertime(plan, nemesis, &cues, &setup);
   SetUpScene(io, plan, &nemesis.context(), &setup);
   const std::unique_ptr<LeaderWatch> leaders = SetUpLeaderWatch(io.get_executor(), &cues, &setup);
   nemesis.context().ask_for_leader = [&leaders] { return leaders->Ask(); };

@@ -6,6 +6,7 @@
 #include "harness/base/suggest.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/run/clients/answers.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/run/request/run_place.h"
 #include "harness/shrink/by_role.h"
@@ -162,9 +163,39 @@ std::optional<Scenario> AsWritten(const Original& original, const TestOptions& o
   return Outlasting(Paired(std::move(scenario)), 0);
 }
 
+/// When the first write succeeded that began within the two times; nothing if none did by `end`.
+std::optional<int64_t> FirstWriteBetween(const History& history, int64_t begin, int64_t end) {
+  const std::span<const Times> times = history.times();
+  const auto first = std::ranges::lower_bound(times, begin, {}, &Times::call);
+  for (size_t i = first - times.begin(); i < times.size() && times[i].call < end; ++i) {
+    const Operation& op = history.operations()[i];
+    if (op.outcome != Outcome::kOk || times[i].ret > end) continue;
+    if (IsRead(history.FunctionName(op.function), history.values().ToJson(op.input))) continue;
+    return times[i].ret;
+  }
+  return std::nullopt;
+}
+
+/// If the store served between the end of a fault and the next step, that step waits for it again.
+/// It asks for less service than it got, so that an equally fast machine keeps the recorded times.
+void KeepWaitsForService(const History& history, const MainPhase& phase, Schedule* schedule) {
+  constexpr int64_t kRace = 100 * kMillisecond;  // steps that are closer keep their distance
+  std::optional<int64_t> healed = 0;
+  for (ScheduledFault& fault : schedule->faults) {
+    if (healed && fault.at - *healed >= kRace && !fault.after && fault.at <= phase.length) {
+      const int64_t at = phase.begin + fault.at;
+      const std::optional<int64_t> wrote = FirstWriteBetween(history, phase.begin + *healed, at);
+      if (wrote) fault.served = std::min((at - *wrote) / 2, kSecond);
+    }
+    healed.reset();
+    if (fault.f.starts_with("stop-")) healed = fault.at;
+  }
+}
+
 /// A run that stopped at its violation gets up to three times as long, within its time limit.
-void PlanRepetitions(const TestRecord& test, Original* original) {
+void PlanRepetitions(const RecordedRun& run, const MainPhase& phase, Original* original) {
   constexpr int64_t kRounds = 3;
+  const TestRecord& test = *run.test;
   const TestOptions& options = test.options;
   const bool stopped = !test.violation.empty() && !options.keep_going;
   const int64_t extra = std::clamp(2 * options.op_timeout, 3 * kSecond, 10 * kSecond);
@@ -177,6 +208,9 @@ void PlanRepetitions(const TestRecord& test, Original* original) {
   original->written = AsWritten(*original, options, time);
   Scenario& replay = original->replay;
   replay = original->written.value_or(original->recorded);
+  if (!original->written && !phase.has_steps) {
+    KeepWaitsForService(run.history, phase, &replay.schedule);
+  }
   if (!original->written && time > once && !replay.ends_itself && !HasLastingFault(replay)) {
     replay = Repeated(replay, 1);
     replay.time = time;
@@ -238,7 +272,7 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
   original.accused = AccusedTimes(stored, name, phase);
   original.has_roles = !stored.test->roles.empty();
   original.about_time = name == "did-not-recover";
-  PlanRepetitions(*stored.test, &original);
+  PlanRepetitions(stored, phase, &original);
   return original;
 }
 

@@ -57,6 +57,7 @@ std::string CallInWords(const CallAim& aim) {
 }
 
 std::string WhenInWords(const ScheduledFault& fault) {
+  if (fault.served) return "at " + PlainSeconds(fault.at) + ", or once the store serves";
   if (!fault.after) return "at " + PlainSeconds(fault.at);
   const Cue& cue = *fault.after;
   if (!cue.HasEvent()) return PlainSeconds(cue.delay) + " later";

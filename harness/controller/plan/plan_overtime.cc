@@ -13,11 +13,11 @@
 namespace cleave {
 namespace {
 
-/// The user of a running store has agreed to a time and a load. A schedule, a number of operations
-/// and the steps of a migration are exact.
+/// The user of a running store has agreed to a time and a load. A number of operations and the
+/// steps of a migration are exact.
 bool MustEndOnTime(const Plan& plan) {
   const TestOptions& options = plan.options;
-  return options.running || !options.schedule.empty() || options.ops > 0 || options.failovers > 0 ||
+  return options.running || options.ops > 0 || options.failovers > 0 ||
          !plan.target->steps.empty();
 }
 
@@ -42,7 +42,12 @@ std::vector<Json> ShapesInOvertime(const Plan& plan, const std::string& fault) {
 
 }  // namespace
 
-std::shared_ptr<Overtime> SetUpOvertime(const Plan& plan, Nemesis& nemesis, TestSetup* setup) {
+std::shared_ptr<Overtime> SetUpOvertime(const Plan& plan, Nemesis& nemesis, Cues* cues,
+                                        TestSetup* setup) {
+  if (!plan.options.schedule.empty() && !MustEndOnTime(plan)) {
+    setup->overtime = [&plan, cues](int64_t now) { return ReplayOvertime(plan.schedule, cues, now); };
+    return nullptr;
+  }
   if (setup->nemesis_generator == nullptr || MustEndOnTime(plan)) return nullptr;
   const TestOptions& options = plan.options;
   OvertimeStage stage;
