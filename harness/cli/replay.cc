@@ -9,13 +9,12 @@
 #include "harness/cli/suite_console.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/run_plan.h"
+#include "harness/shrink/fix_verdict.h"
 #include "harness/shrink/test_words.h"
 #include "reports/html.h"
 
 namespace cleave {
 namespace {
-
-using ReplayEnds = std::map<TrialEnd, size_t>;
 
 std::string ReplayResult(const RunAttempt& attempt) {
   std::set<std::string> names;
@@ -70,54 +69,152 @@ int ReplayUntilHeld(const Original& original, const Rerun& rerun) {
   return worst;
 }
 
-int ReplayRun(const RerunArguments& arguments) {
-  Original original = ReadOriginal(arguments.run, "");
-  Rerun rerun = PrepareRerun("replay", arguments, &original);
-  if (arguments.on_failure == "hold") return ReplayUntilHeld(original, rerun);
-  const NightDirectory directory(rerun.output);
-  NightOptions unused;
-  SuiteConsole console(true, &unused);
-  const auto say = [&](const std::string& line) {
-    if (!arguments.quiet) console.Print(Printable(line) + "\n");
-  };
-  ReplayEnds ends;
-  std::string example;
-  CommandEnd all{.directory = rerun.output};
-  rerun.trials.keep_all = true;
-  rerun.trials.on_result = [&](TrialEnd end, const RunAttempt& attempt) {
-    ++ends[end];
-    all.Add(attempt);
-    if (!attempt.anomalies.empty()) all.report = rerun.output / attempt.directory / "report.html";
-    if (end == TrialEnd::kFailed) example = rerun.output / attempt.directory / "report.html";
-    say("  " + attempt.directory + ": " + ReplayResult(attempt));
-  };
-  ChildTrials trials(rerun.trials, directory);
-  trials.Publish(original.replay);
-  say("The run was " + ReplayResult(original.result) + ". Replaying it " +
-      CountOf(arguments.runs, "time") + ": " + SizeInWords(original.replay) + ".");
-  try {
-    MeasureFresh(original.replay, trials, rerun.limits);
-  } catch (const std::runtime_error& error) {
-    if (!JsonWasAsked() || !all.seen.anomalies.empty() || all.seen.error.empty()) throw;
-    std::cerr << "cleave: " << error.what() << "\n";
-    all.exit_code = kEnvironment;
-    PrintJsonResult(ResultOfCommand(all, &rerun.plan));
-    return kEnvironment;
+/// The replays of one build, and what they have shown.
+class Replays {
+ public:
+  using Say = std::function<void(const std::string& line)>;
+
+  /// The runs lie in `folder` of the output, which is "" or ends with a slash.
+  Replays(const Rerun& rerun, const TestRequest& request, const Scenario& scenario,
+          const std::string& folder, const Say& say)
+      : directory_(folder.empty() ? rerun.output : (rerun.output / folder).parent_path()),
+        trials_(OptionsOf(rerun.trials, request, folder, say), directory_) {
+    all.directory = rerun.output;
+    trials_.Publish(scenario);
   }
-  console.Print(ReplayEnding(ends, trials.runs(), arguments.runs) +
-                "  runs: " + rerun.output.string() + "\n");
-  if (!example.empty()) console.Print("  report: " + example + "\n");
-  if (example.empty() && trials.runs() > 0 && !original.result.anomalies.empty()) {
+
+  ChildTrials& trials() { return trials_; }
+  size_t failed() { return ends[TrialEnd::kFailed] + ends[TrialEnd::kOther]; }
+
+  ReplayEnds ends;
+  CommandEnd all;
+  std::string example;  // the report of a run with the recorded failure
+
+ private:
+  ChildTrialOptions OptionsOf(ChildTrialOptions options, const TestRequest& request,
+                              const std::string& folder, const Say& say) {
+    options.request = request;
+    options.keep_all = true;
+    options.on_result = [this, folder, say](TrialEnd end, const RunAttempt& attempt) {
+      ++ends[end];
+      all.Add(attempt);
+      const std::filesystem::path report = directory_.path() / attempt.directory / "report.html";
+      if (end == TrialEnd::kFailed) example = report;
+      if (!attempt.anomalies.empty()) all.report = example.empty() ? report.string() : example;
+      say("  " + folder + attempt.directory + ": " + ReplayResult(attempt));
+    };
+    return options;
+  }
+
+  const NightDirectory directory_;
+  ChildTrials trials_;
+};
+
+/// No run came to its end. Call it while that exception is being handled.
+int EndByEnvironment(const std::runtime_error& error, CommandEnd all, const Plan& plan) {
+  if (!JsonWasAsked() || !all.seen.anomalies.empty() || all.seen.error.empty()) throw;
+  std::cerr << "cleave: " << error.what() << "\n";
+  all.exit_code = kEnvironment;
+  PrintJsonResult(ResultOfCommand(all, &plan));
+  return kEnvironment;
+}
+
+int CountFailures(const Original& original, const Rerun& rerun, SuiteConsole& console,
+                  const Replays::Say& say) {
+  const size_t planned = rerun.limits.fresh_runs;
+  Replays replays(rerun, original.request, original.replay, "", say);
+  say("The run was " + ReplayResult(original.result) + ". Replaying it " +
+      CountOf(planned, "time") + ": " + SizeInWords(original.replay) + ".");
+  try {
+    MeasureFresh(original.replay, replays.trials(), rerun.limits);
+  } catch (const std::runtime_error& error) {
+    return EndByEnvironment(error, replays.all, rerun.plan);
+  }
+
+  const size_t runs = replays.trials().runs();
+  console.Print(ReplayEnding(replays.ends, runs, planned) + "  runs: " + rerun.output.string() +
+                "\n");
+  if (!replays.example.empty()) console.Print("  report: " + replays.example + "\n");
+  if (replays.example.empty() && runs > 0 && !original.result.anomalies.empty()) {
     say("  A rare failure may still be there: `cleave shrink` tries harder to bring it back.");
   }
-  const size_t failed = ends[TrialEnd::kFailed] + ends[TrialEnd::kOther];
-  all.exit_code = ends[TrialEnd::kValid] == arguments.runs ? 0 : 2;
-  if (ends[TrialEnd::kError] > 0) all.exit_code = kEnvironment;
-  if (failed > 0) all.exit_code = 1;
+  CommandEnd& all = replays.all;
+  all.exit_code = replays.ends[TrialEnd::kValid] == planned ? 0 : 2;
+  if (replays.ends[TrialEnd::kError] > 0) all.exit_code = kEnvironment;
+  if (replays.failed() > 0) all.exit_code = 1;
   all.interrupted = SuiteConsole::Interrupted();
-  if (!example.empty()) all.report = example;
-  if (JsonWasAsked()) PrintJsonResult(ResultOfRuns(all, &rerun.plan, trials.runs(), failed));
+  if (JsonWasAsked()) PrintJsonResult(ResultOfRuns(all, &rerun.plan, runs, replays.failed()));
   return SuiteConsole::Finish(all.exit_code);
+}
+
+Json ComparisonJson(const FixVerdict& verdict, Replays& old_build, Replays& new_build) {
+  const auto rate = [](Replays& build) -> Json {
+    return {{"runs", build.trials().runs()}, {"failed", build.ends[TrialEnd::kFailed]}};
+  };
+  Json json = {{"answer", verdict.Word()},
+               {"reason", verdict.reason},
+               {"old", rate(old_build)},
+               {"new", rate(new_build)}};
+  if (verdict.runs_needed > 0) json["runs_needed"] = verdict.runs_needed;
+  return json;
+}
+
+/// The builds take turns, so that a change in the machine's load meets both.
+int CompareBuilds(const Original& original, const Rerun& rerun, SuiteConsole& console,
+                  const Replays::Say& say) {
+  const size_t planned = rerun.limits.fresh_runs;
+  Replays old_build(rerun, rerun.old_build, original.replay, "old/", say);
+  Replays new_build(rerun, original.request, original.replay, "new/", say);
+  say("The run was " + ReplayResult(original.result) + ". Replaying it " +
+      CountOf(planned, "time") + " on each build: " + SizeInWords(original.replay) + ".");
+  ShrinkOptions turn = rerun.limits;
+  for (size_t done = 0; done < planned; done += turn.fresh_runs) {
+    turn.fresh_runs = std::min(planned - done, turn.jobs);
+    for (Replays* build : {&old_build, &new_build}) {
+      try {
+        MeasureFresh(original.replay, build->trials(), turn);
+      } catch (const std::runtime_error& error) {
+        return EndByEnvironment(error, build->all, rerun.plan);
+      }
+    }
+  }
+
+  const FixVerdict verdict = JudgeFix(old_build.ends, new_build.ends);
+  const std::string advice =
+      verdict.runs_needed == 0 ? "" : ": --runs " + std::to_string(verdict.runs_needed);
+  console.Print("old build: " + ReplayEnding(old_build.ends, old_build.trials().runs(), planned) +
+                "new build: " + ReplayEnding(new_build.ends, new_build.trials().runs(), planned) +
+                verdict.Word() + ": " + verdict.reason + advice + "\n  runs: " +
+                rerun.output.string() + "\n");
+  CommandEnd& all = new_build.all;
+  if (!all.report.empty()) console.Print("  report: " + all.report.string() + "\n");
+  all.exit_code = verdict.answer == FixVerdict::kFixed ? 0 : 2;
+  if (verdict.answer == FixVerdict::kCannotTell) all.seen.reason = verdict.reason;
+  if (new_build.ends[TrialEnd::kError] > 0) all.exit_code = kEnvironment;
+  if (verdict.answer == FixVerdict::kStillFails) all.exit_code = 1;
+  all.interrupted = SuiteConsole::Interrupted();
+  if (JsonWasAsked()) {
+    Json result = ResultOfRuns(all, &rerun.plan, new_build.trials().runs(), new_build.failed());
+    result["comparison"] = ComparisonJson(verdict, old_build, new_build);
+    PrintJsonResult(result);
+  }
+  return SuiteConsole::Finish(all.exit_code);
+}
+
+int ReplayRun(const RerunArguments& arguments) {
+  Original original = ReadOriginal(arguments.run, "");
+  if (arguments.compare && arguments.on_failure == "hold") {
+    throw UsageError("--compare counts failures, and cannot hold one: leave out --on-failure");
+  }
+  const Rerun rerun = PrepareRerun("replay", arguments, &original);
+  if (arguments.on_failure == "hold") return ReplayUntilHeld(original, rerun);
+  NightOptions unused;
+  SuiteConsole console(true, &unused);
+  const Replays::Say say = [&](const std::string& line) {
+    if (!arguments.quiet) console.Print(Printable(line) + "\n");
+  };
+  if (arguments.compare) return CompareBuilds(original, rerun, console, say);
+  return CountFailures(original, rerun, console, say);
 }
 
 }  // namespace
@@ -133,6 +230,9 @@ void AddReplay(CLI::App& app, Action* action) {
                    "hold: make one run at a time until one fails, and keep its faults and servers "
                    "until Enter is pressed")
       ->check(CLI::IsMember({"heal", "hold"}));
+  command->add_flag("--compare", arguments->compare,
+                    "run the recorded build and the one after -- in turns, --runs times each, and "
+                    "say \"fixed\" (exit 0), \"still fails\" (1) or \"cannot tell\" (2)");
   command->footer(
       R"(Exit: 0 all valid, 1 one was invalid, 2 undecided or incomplete, 130 interrupted by Ctrl-C,
 254 bad usage, 255 the environment failed.
@@ -140,7 +240,7 @@ void AddReplay(CLI::App& app, Action* action) {
 Examples:
   cleave replay store/latest
   cleave replay store/latest --on-failure hold
-  cleave replay store/latest --runs 30 -- --bin /opt/fixed/bin)");
+  cleave replay store/latest --compare --runs 30 -- --bin /opt/fixed/bin)");
   command->callback(
       [action, arguments] { *action = [arguments] { return ReplayRun(*arguments); }; });
 }

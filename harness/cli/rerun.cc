@@ -16,9 +16,11 @@
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/run_plan.h"
 #include "harness/run/request/run_place.h"
+#include "harness/run/logins/secrets.h"
 #include "harness/shrink/test_words.h"
 #include "reports/facts.h"
 #include "reports/html.h"
+#include "targets/described_targets.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {
@@ -69,6 +71,43 @@ void ChooseWorkloadOfRun(bool yes, Original* original) {
   if (stored && !IsUnchanged(*stored, file)) file = stored->path;
   RequireConsent({"execute the code of the run's workload, " + Printable(file.string())}, yes);
   original->request.Set(&TestOptions::workload, file);
+}
+
+/// The recorded options. It takes from the changes only what the run could not store: secrets, and
+/// the new place of a file that is gone.
+TestRequest RequestOfOldBuild(const Original& original, const TestRequest& recorded,
+                              const TestRequest& changes) {
+  if (original.result.anomalies.empty()) {
+    throw UsageError("--compare needs a run that has failed, and this one has no anomaly");
+  }
+  const TestRequest lost = recorded.Edited([](const GivenOption& given) {
+    const bool file = given.option->Sets(&TestOptions::target) && IsTargetFile(given.text);
+    return given.text.find(kRedacted) != std::string::npos || (file && !fs::exists(given.text));
+  });
+  const TestRequest restored =
+      changes.Edited([&lost](const GivenOption& given) { return lost.Mentions(given); });
+  TestRequest request =
+      FixedRequest(recorded, restored, original.as_run.ends_itself).With(FailoverRequest(recorded));
+  const bool differs = std::ranges::any_of(changes.given(), [&](const GivenOption& change) {
+    return std::ranges::none_of(request.given(), [&](const GivenOption& old) {
+      return old.option == change.option && old.text == change.text;
+    });
+  });
+  if (!differs) {
+    throw UsageError(
+        "--compare needs a new build beside the recorded one. Name it at the end: -- --bin DIR");
+  }
+  // The user consents to the code and the machines of the new build only.
+  const TestOptions &before = request.options(), &after = original.request.options();
+  if (changes.Has(&TestOptions::workload) || before.beside != after.beside ||
+      before.requests != after.requests || before.cluster != after.cluster ||
+      before.connect != after.connect || before.fault_inject != after.fault_inject) {
+    throw UsageError(
+        "--compare needs the same workload, faults and machines for both builds: change only the "
+        "store, as with --bin, --release, --set or --target");
+  }
+  request.Set(&TestOptions::workload, after.workload);
+  return request;
 }
 
 std::string HelpOfChanges() {
@@ -142,6 +181,12 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
   }
   if (!original->request.options().requests.empty() && !changes.Has(&TestOptions::requests)) {
     RequireConsent({"send the requests in the run's file, which can execute code"}, arguments.yes);
+  }
+  if (arguments.compare) {
+    Original old = *original;
+    old.request = RequestOfOldBuild(*original, recorded, changes);
+    PlanOfOriginal(old, &rerun.redact);
+    rerun.old_build = old.request;
   }
   Plan& plan = rerun.plan = PlanOfOriginal(*original, &rerun.redact);
   plan.options.scope = "cleave_DATE_ID";  // Each run has another one.

@@ -13,7 +13,7 @@ struct RerunArguments {
   std::string run, output, budget, anomaly, on_failure = "heal";
   std::vector<std::string> changes;  // options of `cleave test`
   size_t jobs = 0, runs = 10;
-  bool quiet = false, yes = false;
+  bool quiet = false, yes = false, compare = false;
   int parent = 0;  // the process with which this one dies
 };
 
@@ -24,7 +24,8 @@ struct Rerun {
   ChildTrialOptions trials;
   ShrinkOptions limits;
   Redactor redact;
-  Plan plan;  // of the original
+  Plan plan;              // of the original
+  TestRequest old_build;  // with --compare: the original's request without the changes
 };
 
 /// Gives the original its request, checks that it can run again, and asks for consent.

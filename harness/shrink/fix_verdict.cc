@@ -1,0 +1,85 @@
+// See fix_verdict.h.
+#include "harness/shrink/fix_verdict.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "harness/base/words.h"
+
+namespace cleave {
+namespace {
+
+constexpr double kMostLuck = 0.05;
+/// Five failures of the old build always settle it. If eight are expected, five come in at least
+/// nine of ten comparisons.
+constexpr double kExpectedFailures = 8;
+
+size_t RunsIn(const ReplayEnds& ends) {
+  size_t runs = 0;
+  for (const auto& [end, count] : ends) runs += count;
+  return runs;
+}
+
+/// The chance that all failures fall on the old build, if both builds are the same.
+double ChanceOfLuck(size_t failures, size_t old_runs, size_t new_runs) {
+  double chance = 1;
+  for (size_t i = 0; i < failures; ++i) {
+    chance *= static_cast<double>(old_runs - i) / static_cast<double>(old_runs + new_runs - i);
+  }
+  return chance;
+}
+
+std::string ChanceInWords(double chance) {
+  constexpr double kTiny = 1e-6;
+  if (chance < kTiny) return "less than 1 in a million";
+  return "1 in " + Grouped(static_cast<uint64_t>(1 / chance + kTiny));
+}
+
+FixVerdict TooRare(size_t failures, size_t runs) {
+  // If no replay has failed, the recorded run is the only failure that is known.
+  const double rate = failures > 0 ? static_cast<double>(failures) / static_cast<double>(runs)
+                                   : 1 / static_cast<double>(runs + 1);
+  const auto needed = static_cast<size_t>(std::lround(kExpectedFailures / rate));
+  if (failures > 0) {
+    return {FixVerdict::kCannotTell,
+            "the old build failed too rarely for the difference to mean anything. About " +
+                Grouped(needed) + " runs of each build would settle it",
+            needed};
+  }
+  return {FixVerdict::kCannotTell,
+          "the old build did not show the failure. If it still is the recorded build, at least " +
+              Grouped(needed) + " runs of each build would be needed to settle it",
+          needed};
+}
+
+}  // namespace
+
+std::string FixVerdict::Word() const {
+  if (answer == kFixed) return "fixed";
+  return answer == kStillFails ? "still fails" : "cannot tell";
+}
+
+FixVerdict JudgeFix(ReplayEnds old_build, ReplayEnds new_build) {
+  using enum TrialEnd;
+  if (new_build[kFailed] > 0) {
+    return {FixVerdict::kStillFails,
+            "the new build showed the failure in " + CountOf(new_build[kFailed], "run")};
+  }
+  if (new_build[kOther] > 0) {
+    return {FixVerdict::kStillFails, "the new build showed another anomaly in " +
+                                         CountOf(new_build[kOther], "run") +
+                                         ", although not the recorded one"};
+  }
+  const size_t old_runs = RunsIn(old_build), new_runs = RunsIn(new_build);
+  if (new_runs == 0) return {FixVerdict::kCannotTell, "no run of the new build has ended"};
+  if (const size_t open = new_runs - new_build[kValid]; open > 0) {
+    return {FixVerdict::kCannotTell,
+            CountOf(open, "run") + " of the new build had no verdict, which may hide the failure"};
+  }
+  const double luck = ChanceOfLuck(old_build[kFailed], old_runs, new_runs);
+  if (luck > kMostLuck * (1 + 1e-9)) return TooRare(old_build[kFailed], old_runs);
+  return {FixVerdict::kFixed,
+          "without a fix, the chance of such a difference would be " + ChanceInWords(luck)};
+}
+
+}  // namespace cleave

@@ -1,0 +1,46 @@
+// The chances in these tests are ratios of binomial coefficients.
+#include "harness/shrink/fix_verdict.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace cleave {
+namespace {
+
+using enum TrialEnd;
+using ::testing::EndsWith;
+
+ReplayEnds Failing(size_t failed, size_t runs) {
+  return {{kFailed, failed}, {kValid, runs - failed}};
+}
+
+TEST(JudgeFix, AFixNeedsADifferenceThatLuckHardlyExplains) {
+  EXPECT_EQ(JudgeFix(Failing(4, 10), Failing(0, 10)).Word(), "fixed");
+  EXPECT_THAT(JudgeFix(Failing(4, 4), Failing(0, 4)).reason, EndsWith("1 in 70"));
+  EXPECT_THAT(JudgeFix(Failing(10, 10), Failing(0, 10)).reason, EndsWith("1 in 184,756"));
+  EXPECT_EQ(JudgeFix(Failing(3, 3), Failing(0, 3)).Word(), "fixed");
+  EXPECT_EQ(JudgeFix(Failing(2, 2), Failing(0, 2)).Word(), "cannot tell");
+  EXPECT_EQ(JudgeFix(Failing(3, 10), Failing(0, 10)).Word(), "cannot tell");
+}
+
+TEST(JudgeFix, ARareFailureNeedsMoreRuns) {
+  EXPECT_EQ(JudgeFix(Failing(2, 10), Failing(0, 10)).runs_needed, 40U);
+  EXPECT_EQ(JudgeFix(Failing(8, 40), Failing(0, 40)).Word(), "fixed");
+  EXPECT_EQ(JudgeFix(Failing(0, 10), Failing(0, 10)).runs_needed, 88U);
+}
+
+TEST(JudgeFix, OneFailureOfTheNewBuildIsEnough) {
+  EXPECT_EQ(JudgeFix(Failing(100, 100), Failing(1, 100)).Word(), "still fails");
+  EXPECT_EQ(JudgeFix(Failing(0, 10), {{kOther, 1}, {kValid, 9}}).Word(), "still fails");
+}
+
+TEST(JudgeFix, RunsWithoutAVerdictProveNoFix) {
+  for (const TrialEnd end : {kUndecided, kError}) {
+    EXPECT_EQ(JudgeFix(Failing(10, 10), {{end, 1}, {kValid, 9}}).Word(), "cannot tell");
+  }
+  EXPECT_EQ(JudgeFix(Failing(10, 10), {}).Word(), "cannot tell");
+  EXPECT_EQ(JudgeFix({{kOther, 10}}, Failing(0, 10)).Word(), "cannot tell");
+}
+
+}  // namespace
+}  // namespace cleave
