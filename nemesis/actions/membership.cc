@@ -78,6 +78,19 @@ class MembershipWork : public ActionWork {
     };
     co_await ForNamedNodes(context.cluster, leavers_, remove);
     ++runs;
+    if (leavers_.size() == 1) co_await Insist(NodeNamed(leavers_[0]));
+  }
+
+  /// A store may refuse a change for a while, as during an election. Several removals are not
+  /// repeated here, because they would take the quorum from the side that other faults spare.
+  asio::awaitable<void> Insist(Node& leaver) {
+    const ActionClock::time_point end = ActionClock::now() + action.timeout;
+    while (succeeded == 0 && ActionClock::now() < end) {
+      co_await Rest(2 * kFirstRest);
+      if (stopped || board_.scene_held) co_return;
+      Node* const receiver = co_await ChooseReceiver();
+      if (receiver != nullptr) co_await Change({MemberChange::kLeave, leaver, *receiver});
+    }
   }
 
   asio::awaitable<void> RemoveInTurn(Node& leaver) {
