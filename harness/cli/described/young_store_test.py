@@ -151,6 +151,13 @@ class HashicorpRaft(Case):
                              "--nemesis-interval", "300ms", "--rate", "50", "--time-limit", "5s")
         self.assertIn("one leader in each of", output)
 
+        self.cleave(0, "test", example / "hashicorp-raft.json", "--bin", "bin", "--nodes", "3",
+                    "--sequences", "lone-leader-removes", "--rounds", "1", "--rate", "50",
+                    "--nemesis-interval", "1s", "--no-audit")
+        joined = {event["value"]["node"] for event in self.events() if event["f"] == "action"
+                  and event["value"]["step"] == "join" and event["value"]["succeeded"]}
+        self.assertEqual(len(joined), 2)
+
 
 if __name__ == "__main__":
     unittest.main()

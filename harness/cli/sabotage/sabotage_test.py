@@ -37,6 +37,11 @@ CALM = ["--nemesis", "none", "--ops", "30"]
 BUSY = ["--rate", "40", "--time-limit", "1s", "--nemesis-interval", "300ms"]
 FORGET = shell("sed -i 1,5d {data}/set")
 DUMP = {"dump": role("dump"), "local": "*.seen", "patience": "300ms", "timeout": "3s"}
+# The clients read from n1, so only a change that harms this node shows.
+MEMBERS = {"leader": ["test", "{node}", "=", "n1"], "join": ["true"], "leave": ["true"],
+           "membership_timeout": "300ms"}
+HARM_N1 = shell("sed -i 1,5d {data}/../../n1/data/set")
+CHANGES = ["--nemesis", "membership:follower", *BUSY]
 # For each key: the mode of the store, its nodes, the further keys of its file, and the options.
 ROWS = {
     "client": ("memory", 1, {}, [*CALM, "--audit"]),
@@ -44,6 +49,8 @@ ROWS = {
     "leader": ("memory", 1, {"leader": ["true"]}, ["--nemesis", "kill:leader", *BUSY]),
     "actions.do": ("plain", 1, {"actions": {"tidy": {"do": FORGET, "timeout": "300ms"}}},
                    ["--nemesis", "tidy", *BUSY]),
+    "join": ("plain", 3, MEMBERS | {"join": HARM_N1}, CHANGES),
+    "leave": ("plain", 3, MEMBERS | {"leave": HARM_N1}, CHANGES),
     "audit.dump": ("diverged", 3, {"audit": DUMP}, CALM),
     "audit.integrity": ("plain", 1, {"audit": {"integrity": shell("exit 65"), "timeout": "1s"}},
                         CALM),
@@ -81,7 +88,7 @@ done
 """
 OF_WORKLOADS = {"api", "workload.next", "workload.check"}
 # These say only by their exit code what they have found or done, so a 0 has to be believed.
-BELIEVED = {"ready", "actions.do", "audit.integrity"}
+BELIEVED = {"ready", "actions.do", "join", "leave", "audit.integrity"}
 EXITS_WITH_0 = {"cut-off output", "nonsense", "no effect"}
 WITHOUT_A_ROW = {
     # If one of these fails, the store does not start, and the run has no verdict.

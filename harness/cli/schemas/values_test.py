@@ -33,6 +33,7 @@ CORRECT: list[tuple[str, Any]] = [
     ("description", STORE | {
         "start": ["true"], "ready": ["true"], "setup": ["true"], "after_start": ["true"],
         "from_setup": {"a": "secret"}, "start_timeout": "5m", "private_tmp": True,
+        "join": ["true"], "leave": ["true"], "membership_timeout": "1s",
         "ports": {"port": {"first": 1, "step": 2}},
         "files": {"b": ["x"], "c": {"template": ["x"], "in_data": "c"}}}),
     ("description", {"name": "s", "start": ["true"], "offers": ["sql"],
@@ -41,7 +42,7 @@ CORRECT: list[tuple[str, Any]] = [
     ("description", MOVE | {"run": ["true"], "promises": "prefix", "recovery": False}),
     ("description", MOVE | {"application": ["true"], "client": ["true"], "ready": ["true"]}),
     ("schedule", {"nodes": 3, "names": {"old": "leader"}, "repeat": False, "faults": [
-        {"at": 1, "f": "start-kill", "leader": "n1"},
+        {"at": 1, "f": "start-kill", "leader": "n1", "served-ms": 1},
         {"after": {"ok": 1, "f": "read", "node": "n1", "ms": 1}, "f": "stop-kill", "early": True},
         {"after": {"log": "x"}, "f": "start-kill"}, {"after": {"ms": 1}, "f": "stop-kill"}]}),
     ("suite", {"version": 1, "name": "s", "seeds": 1, "timeout": "1m", "at_least": 0.5,
