@@ -135,7 +135,8 @@ void Nemesis::TellActions() const {
     if (!state.active || IsAction(*state.info)) continue;
     board->under_faults = true;
     if (state.info->strikes != Strikes::kNodes || !state.parameters.contains("nodes")) continue;
-    for (const Json& node : state.parameters["nodes"]) board->struck.insert(node.get<std::string>());
+    for (const Json& node : state.parameters["nodes"])
+      board->struck.insert(node.get<std::string>());
   }
 }
 

@@ -184,8 +184,8 @@ int CompareBuilds(const Original& original, const Rerun& rerun, SuiteConsole& co
       verdict.runs_needed == 0 ? "" : ": --runs " + std::to_string(verdict.runs_needed);
   console.Print("old build: " + ReplayEnding(old_build.ends, old_build.trials().runs(), planned) +
                 "new build: " + ReplayEnding(new_build.ends, new_build.trials().runs(), planned) +
-                verdict.Word() + ": " + verdict.reason + advice + "\n  runs: " +
-                rerun.output.string() + "\n");
+                verdict.Word() + ": " + verdict.reason + advice +
+                "\n  runs: " + rerun.output.string() + "\n");
   CommandEnd& all = new_build.all;
   if (!all.report.empty()) console.Print("  report: " + all.report.string() + "\n");
   all.exit_code = verdict.answer == FixVerdict::kFixed ? 0 : 2;

@@ -28,6 +28,13 @@ bool IsConfirmed(const ShrinkOutcome& outcome) {
                                 : outcome.trail.steps.back().tally.failed > 1;
 }
 
+/// A run may end a little earlier or later by chance.
+bool IsSmaller(const Scenario& result, const Scenario& original) {
+  return FaultCount(result) < FaultCount(original) ||
+         result.schedule.nodes < original.schedule.nodes || result.clients < original.clients ||
+         result.ops < original.ops || result.time < original.time * 9 / 10;
+}
+
 std::string ShrinkSummary(const ShrinkOutcome& outcome) {
   const std::string anomaly = "\"" + outcome.original.result.anomalies[0].name + "\"";
   const std::string cut = outcome.interrupted           ? " Shrinking was interrupted."
@@ -46,8 +53,11 @@ std::string ShrinkSummary(const ShrinkOutcome& outcome) {
            (fresh ? "then in none of " + CountOf(tally.runs, "fresh run") : "only once") +
            ". The original verdict stands." + cut;
   }
-  return "Shrunk " + anomaly + " to " + SizeInWords(last.scenario) + ": failed " +
-         std::to_string(tally.failed) + " of " + CountOf(tally.runs, fresh ? "fresh run" : "run") +
+  const std::string result = IsSmaller(last.scenario, outcome.original.as_run)
+                                 ? "Shrunk " + anomaly + " to "
+                                 : "Nothing could be removed. " + anomaly + " came back with ";
+  return result + SizeInWords(last.scenario) + ": failed " + std::to_string(tally.failed) + " of " +
+         CountOf(tally.runs, fresh ? "fresh run" : "run") +
          (fresh ? "." : " of the search, without fresh runs.") + cut;
 }
 

@@ -7,8 +7,9 @@ namespace cleave {
 namespace {
 
 /// For a result that has failed in one of three runs of the search.
-Json ResultWithFreshRuns(int failed, int runs) {
+Json ResultWithFreshRuns(int failed, int runs, int nodes_before = 5) {
   Original original;
+  original.as_run.schedule.nodes = nodes_before;
   original.result.anomalies = {{"stale", "stale read", ""}};
   ShrinkOutcome outcome{original, "out", [](const std::string& text) { return text; }, {}};
   ShrinkStep& step = outcome.trail.steps.emplace_back();
@@ -29,6 +30,13 @@ TEST(ShrinkOutcome, AResultThatNeverFailedAgainIsNotCalledShrunk) {
     EXPECT_THAT(result["summary"].get<std::string>(), testing::StartsWith("Not shrunk"));
   }
   EXPECT_EQ(ResultWithFreshRuns(1, 2)["status"], "shrunk");
+}
+
+TEST(ShrinkOutcome, OnlyASmallerResultIsCalledShrunk) {
+  EXPECT_THAT(ResultWithFreshRuns(2, 2)["summary"].get<std::string>(),
+              testing::StartsWith("Shrunk \"stale\" to no faults, 3 nodes"));
+  EXPECT_THAT(ResultWithFreshRuns(2, 2, 3)["summary"].get<std::string>(),
+              testing::StartsWith("Nothing could be removed. \"stale\" came back with"));
 }
 
 TEST(ShrinkOutcome, ItsRowExpectsEveryNameThatTheFailureHad) {

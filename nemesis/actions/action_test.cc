@@ -173,6 +173,9 @@ TEST_F(Actions, OneThatCannotBeUndoneStaysActiveForTheNextStop) {
   EXPECT_EQ(Do("stop-drain")["error"], "\"undo\" failed: no quorum");
   EXPECT_THAT(nemesis_->Active(), testing::ElementsAre("drain n1"));
   EXPECT_FALSE(cluster_.node(0).Running());
+  const size_t calls = target_.calls.size();
+  Do("stop-drain");
+  EXPECT_EQ(target_.calls.size(), calls + 1) << "a hopeless undo gets one attempt for each stop";
   target_.failures = 0;
   EXPECT_EQ(Do("stop-drain")["evidence"]["healed"], true);
   EXPECT_EQ(std::ranges::count(target_.calls, "drain n1"), 1);

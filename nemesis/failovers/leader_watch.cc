@@ -42,6 +42,7 @@ void LeaderWatch::Take(const Event& event) {
     Spawn(executor_, "the watch of the leader", Watch());
   }
   if (event.type == EventType::kInvoke) return;
+  written_ = written_ || (event.type == EventType::kOk && !IsRead(event.f, event.value));
   if (event.process == kNemesis) {
     service_.Take(event);
     if (event.error.is_null()) faults_ += event.f.starts_with("start-") ? 1 : -1;
@@ -73,11 +74,15 @@ asio::awaitable<void> LeaderWatch::Watch() {
   using std::chrono::nanoseconds, std::chrono::steady_clock;
   asio::steady_timer timer(executor_, nanoseconds(0));
   co_await timer.async_wait(asio::use_awaitable);  // The runner is still recording an event.
+  bool asked_since_write = false;
   for (steady_clock::time_point asked; !ended_;) {
     const steady_clock::time_point now = steady_clock::now();
     const bool calm = !eager_ && !hurried_ && faults_ <= 0 && now > troubled_ + kAftermath;
-    if (!calm || answer_ == "none yet" || now > asked + kRestInCalm) {
+    // The first question may have come before the first election.
+    const bool too_early = leader_.empty() && written_ && !asked_since_write;
+    if (!calm || answer_ == "none yet" || too_early || now > asked + kRestInCalm) {
       asked = now;
+      asked_since_write = written_;
       try {
         co_await Ask();
       } catch (const std::exception&) {

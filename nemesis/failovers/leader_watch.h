@@ -70,6 +70,7 @@ class LeaderWatch {
   int faults_ = 0;                   // in force
   int changes_ = 0;
   int64_t asked_ = 0, answered_ = 0;  // numbers of the latest questions
+  bool written_ = false;              // a write has succeeded
   bool begun_ = false, ended_ = false, checking_ = false, hurried_ = false;
 };
 

@@ -132,7 +132,7 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   }
   if (moments.empty()) {
     first.moment = clock.end();
-    first.what = "the run ended";
+    first.what = "`" + TextAt(first.anomaly, "name") + "`, which was found at the end of the run";
   }
   if (first.stopper && clock.Return(*first.stopper) <= first.moment) {
     first.moment = clock.Return(*first.stopper);

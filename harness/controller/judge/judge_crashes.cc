@@ -29,6 +29,14 @@ std::string HowItEnded(const Json& exit) {
   return signal.is_number_integer() ? "died of " + NameOfSignal(signal.get<int>()) : "ended";
 }
 
+/// A fault that is over may still be the cause, if the server had to start again after it.
+std::string WithoutActiveFaults(const History& history, const std::string& node, Position exit) {
+  std::string point;
+  const std::string blow = LastBlowTo(history, node, exit, &point);
+  if (blow.empty() || !point.empty()) return "No fault was active. ";
+  return "It had started again " + blow + ". ";
+}
+
 Anomaly CrashAnomaly(const History& history, const FaultEvent& event, const Json& exit) {
   const std::string node = TextAt(exit, "node"), log = TextAt(exit, "log");
   const std::string file = "nodes/" + node + "/" + TextAt(exit, "file");
@@ -41,7 +49,7 @@ Anomaly CrashAnomaly(const History& history, const FaultEvent& event, const Json
   std::string& text = anomaly.explanation;
   text = "The server of " + node + " " + HowItEnded(exit) + ", " + Duration(event.time) +
          " into the run.\n";
-  text += active.empty() ? "No fault was active. "
+  text += active.empty() ? WithoutActiveFaults(history, node, event.position)
                          : "The active faults do not explain that: " + Join(active) + ". ";
   if (!active.empty() && exit.contains("memory-error")) {
     text += "They could excuse an orderly exit at most, and this is a memory error. ";

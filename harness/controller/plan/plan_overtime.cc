@@ -17,8 +17,7 @@ namespace {
 /// steps of a migration are exact.
 bool MustEndOnTime(const Plan& plan) {
   const TestOptions& options = plan.options;
-  return options.running || options.ops > 0 || options.failovers > 0 ||
-         !plan.target->steps.empty();
+  return options.running || options.ops > 0 || options.failovers > 0 || !plan.target->steps.empty();
 }
 
 std::vector<Json> ShapesInOvertime(const Plan& plan, const std::string& fault) {
@@ -45,7 +44,9 @@ std::vector<Json> ShapesInOvertime(const Plan& plan, const std::string& fault) {
 std::shared_ptr<Overtime> SetUpOvertime(const Plan& plan, Nemesis& nemesis, Cues* cues,
                                         TestSetup* setup) {
   if (!plan.options.schedule.empty() && !MustEndOnTime(plan)) {
-    setup->overtime = [&plan, cues](int64_t now) { return ReplayOvertime(plan.schedule, cues, now); };
+    setup->overtime = [&plan, cues](int64_t now) {
+      return ReplayOvertime(plan.schedule, cues, now);
+    };
     return nullptr;
   }
   if (setup->nemesis_generator == nullptr || MustEndOnTime(plan)) return nullptr;

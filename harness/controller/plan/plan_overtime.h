@@ -12,6 +12,7 @@
 namespace cleave {
 
 /// Call it when `setup` is otherwise complete. Returns nullptr if the run must end on time.
-std::shared_ptr<Overtime> SetUpOvertime(const Plan& plan, Nemesis& nemesis, Cues* cues, TestSetup* setup);
+std::shared_ptr<Overtime> SetUpOvertime(const Plan& plan, Nemesis& nemesis, Cues* cues,
+                                        TestSetup* setup);
 
 }  // namespace cleave
