@@ -308,6 +308,7 @@ size_t PlanRemovals(FaultContext& context, Json* parameters) {
     // Two members stay, because a crash can leave a cluster stuck that goes from two to one.
     if (members.size() >= 4 && context.random.Chance(0.5)) count = 2;
   }
+  if (members.size() < 2) throw FaultError("membership needs three nodes or more");
   if (count >= members.size()) throw FaultError("at least one node must stay a member");
   return count;
 }

@@ -13,10 +13,10 @@ def shell(line: str) -> list[str]:
 class Members(ToyCase):
     def changing(self, leave: str = "true", leader: str = "[ {node} = n1 ]") -> dict[str, Any]:
         """Its commands note in `calls` what they were told, and whether the node had its data."""
-        note = "echo {node} {leader_node} $(ls {data}/old 2>/dev/null | wc -l) >>calls"
-        store = self.toy(leader_only=True, leader=shell(leader), membership_timeout="20s",
-                         leave=shell(f"echo -n 'leave ' >>calls; {note}; {leave}"),
-                         join=shell(f"echo -n 'join ' >>calls; {note}"))
+        note = "{node} {leader_node} $(ls {data}/old 2>/dev/null | wc -l) >>calls"
+        store = self.toy("all-serve", "gossips", leader=shell(leader),
+                         leave=shell(f"echo leave {note}; {leave}"),
+                         join=shell(f"echo join {note}"))
         script = ('{joining} && echo start {node} {members} >>{dir}/starts; '
                   '{joining} || touch old; exec "$@"')
         return store | {"start": [*shell(script), "-", *store["start"]]}
@@ -42,7 +42,7 @@ class Members(ToyCase):
                  "[ {node} = n3 ] || ! mkdir failed")
         cut, heal = once("partition", {"groups": [["n1"], ["n2", "n3"]]})
         start, stop = once("membership", {"nodes": ["n2", "n3"]})
-        self.play(0, self.changing(leave), [cut, start, heal, stop], "--nemesis-interval", "1s")
+        self.play(0, self.changing(leave), [cut, start, heal, stop], seconds=2)
         steps = [(step["step"], step["node"], step.get("through")) for step in self.steps()]
         self.assertCountEqual(steps[:2], [("leave", "n2", "n1"), ("leave", "n3", "n1")])
         self.assertEqual(steps[2:], [("leave", "n2", "n1"), ("wipe", "n2", None),
@@ -51,7 +51,7 @@ class Members(ToyCase):
         self.assertEqual(self.lines("starts"), [f"start n2 {N1},{N2}", f"start n3 {N1},{N2},{N3}"])
 
     def test_each_removal_can_wait_for_a_new_leader(self) -> None:
-        store = self.changing(leader="if [ -e calls ]; then [ {node} = n2 ]; else [ {node} = n1 ]; fi")
+        store = self.changing(leader="[ {node} = $([ -e calls ] && echo n2 || echo n1) ]")
         start, stop = once("membership", {"nodes": ["n3", "n2"], "across-elections": True})
         self.play(0, store, [start, stop | {"after": {"ok": 200}}])
         self.assertEqual(self.lines("calls")[:2], ["leave n3 n1 1", "leave n2 n2 1"])
@@ -81,22 +81,27 @@ class Members(ToyCase):
                 (store | {"actions": {"membership": ["true"]}}, [], "rename the action"),
                 (store, ["--nemesis", "membership,damage"], "cannot be combined with damage"),
                 (store, ["--schedule", everybody], "at least one node must stay a member"),
-                (store, ["--nemesis", "membership", "--connect", "redis://127.0.0.1:1"],
+                (store | {"client": ["true"], "ready": ["true"]},
+                 ["--nemesis", "membership", "--connect", "127.0.0.1:1,127.0.0.1:2,127.0.0.1:3"],
                  "only for servers that Cleave starts")]:
             with self.subTest(words=words):
                 self.assertIn(words, self.run_store(254, file, *arguments))
 
     def test_an_older_action_of_that_name_is_an_ordinary_one(self) -> None:
-        store = self.toy(actions={"membership": ["true"]})
+        store = self.toy("all-serve", actions={"membership": ["true"]})
         self.play(0, store, once("membership", {}), seconds=1)
         self.assertEqual([step["step"] for step in self.steps()], ["do"])
 
 
 class Replays(ToyCase):
+    def single(self, script: str, *habits: str, **fields: Any) -> dict[str, Any]:
+        """A toy that runs behind the script, and shares no data with other runs."""
+        store = self.toy("all-serve", *habits, nodes=1, **fields)
+        words = [word.replace("{dir}", "{data}") for word in store["start"]]
+        return store | {"start": [*shell(f'{script}; exec "$@"'), "-", *words]}
+
     def test_a_replay_waits_for_a_store_that_starts_more_slowly(self) -> None:
-        store = self.toy(nodes=1, settings={"delay": "0"})
-        store["start"] = [*shell('[ ! -e started ] || sleep {delay}; exec "$@"'), "-",
-                          *store["start"]]
+        store = self.single("[ ! -e started ] || sleep {delay}", settings={"delay": "0"})
         self.run_store(0, store, *LOAD, "--sequences", "crash-all", "--rounds", "2",
                        "--nemesis-interval", "2s")
         self.cleave(0, "replay", "store/latest", "--runs", "1", "--output", "out",
@@ -109,7 +114,7 @@ class Replays(ToyCase):
         self.assertRegex(story, "^w+Kw+K")
 
     def test_a_comparison_has_three_answers(self) -> None:
-        store = self.toy("{habit}", nodes=1, settings={"habit": "worker-dies", "other": "a"})
+        store = self.single("true", "{habit}", settings={"habit": "worker-dies", "other": "a"})
         self.run_store(1, store, *LOAD, "--nemesis", "none", "--ops", "200")
         compare = ["replay", (self.folder / "store/latest").resolve(), "--compare", "--runs"]
         self.assertIn("old build: failed 3 of 3\nnew build: failed 0 of 3\nfixed: ",
@@ -122,23 +127,25 @@ class Replays(ToyCase):
 
 
 class Crashes(ToyCase):
-    def test_a_crash_at_the_start_names_the_fault_and_is_quoted_once(self) -> None:
+    def test_a_crash_at_the_start_names_the_fault_and_warnings_do_not_quote_it(self) -> None:
         store = self.toy(nodes=1)
         script = '[ ! -e started ] || { sleep 0.3; echo the log is torn; exit 1; }; exec "$@"'
         store["start"] = [*shell(script), "-", *store["start"]]
         output = self.play(1, store, once("kill", {"nodes": ["n1"]}), "--recovery-time", "1s",
                            seconds=1)
         self.assertIn("It had started again after the fault kill.", output)
-        self.assertEqual(output.count("the log is torn"), 1, output)
+        warnings = output[output.index("cleave: "):]
+        self.assertIn("n1 was down after the last fault", warnings)
+        self.assertNotIn("the log is torn", warnings)
 
     def test_a_violation_without_a_moment_is_named(self) -> None:
-        store = self.toy("starts-once", leader_only=True)
+        store = self.toy("starts-once", "all-serve")
         self.play(1, store, once("kill", {"nodes": ["n3"]}), "--recovery-time", "1s", seconds=1)
         self.assertIn("The first violation: <code>did-not-recover</code>, which was found at",
                       self.stored("report.html"))
 
     def test_a_leader_is_found_that_was_elected_after_the_first_probe(self) -> None:
-        store = self.toy(leader=shell("[ {node} = n1 ] && ! mkdir probed"))
+        store = self.toy("all-serve", leader=shell("[ {node} = n1 ] && ! mkdir probed"))
         output = self.run_store(0, store, *LOAD, "--nemesis", "none", "--ops", "600")
         self.assertNotIn("no leader was ever found", output)
 

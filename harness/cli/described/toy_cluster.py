@@ -19,7 +19,7 @@ GROUPS = {"multicast": "239.255.0.1", "broadcast": "255.255.255.255"}
 
 
 def answer(command: str, key: str = "", value: str = "", *_: str) -> str:
-    leader = (SHARED / "leader").read_text().split()[0]
+    leader = IP if "all-serve" in HABITS else (SHARED / "leader").read_text().split()[0]
     if stopping.is_set():
         return "-LOADING the server is shutting down"
     if leader != IP:

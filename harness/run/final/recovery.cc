@@ -20,8 +20,10 @@ constexpr int64_t kLongestRound = 3 * kSecond;
 
 int64_t Now() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
 
-/// The verdict quotes the log of a server that has ended, so warnings do not repeat it.
-std::string HowServerEnded(const Node& node) { return node.name() + " " + node.ExitDescription(); }
+/// The verdict quotes the server's log, so warnings do not repeat it.
+std::string StateOfServer(const Node& node) {
+  return node.name() + " " + (node.Running() ? "does not become ready" : node.ExitDescription());
+}
 
 /// Starts the server of a node that does not run. It may have ended by itself long ago, so that
 /// much of the run happened without it. It may also end again, only because the others are not back
@@ -31,7 +33,7 @@ asio::awaitable<void> Restart(const RecoveryPhase& phase, std::set<const Node*>&
   if (node.Running()) co_return;
   if (started.insert(&node).second) {
     phase.warn(node.name() +
-               " was down after the last fault, and is started again: " + HowServerEnded(node));
+               " was down after the last fault, and is started again: " + StateOfServer(node));
   } else if (!phase.target.MustRecover(node)) {
     co_return;
   }
@@ -86,8 +88,7 @@ asio::awaitable<Recovery> AwaitRecovery(RecoveryPhase phase) {
   for (const Node* node : waiting) {
     const std::string seen = DescribeNode(*node, phase.target);
     const bool blamed = none_serves || must(node);
-    const bool in_verdict = blamed && phase.limit > 0 && !node->Running();
-    phase.warn("did not recover: " + (in_verdict ? HowServerEnded(*node) : seen));
+    phase.warn("did not recover: " + (blamed && phase.limit > 0 ? StateOfServer(*node) : seen));
     if (!blamed) continue;
     recovery.missing[node->name()] = seen;
     if (node->Exit().signal == SIGKILL) {
