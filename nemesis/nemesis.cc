@@ -129,12 +129,14 @@ asio::awaitable<Completion> Nemesis::Invoke(const Invocation& invocation) {
 void Nemesis::TellActions() const {
   ActionBoard* const board = context_.actions;
   if (board == nullptr) return;
-  board->under_faults = false;
+  board->under_faults = board->nodes_away = false;
   board->struck.clear();
   for (const State& state : states_) {
     if (!state.active || IsAction(*state.info)) continue;
     board->under_faults = true;
-    if (state.info->strikes != Strikes::kNodes || !state.parameters.contains("nodes")) continue;
+    const Strikes strikes = state.info->strikes;
+    if (strikes == Strikes::kNodes || strikes == Strikes::kLinks) board->nodes_away = true;
+    if (strikes != Strikes::kNodes || !state.parameters.contains("nodes")) continue;
     for (const Json& node : state.parameters["nodes"])
       board->struck.insert(node.get<std::string>());
   }

@@ -27,7 +27,7 @@ struct ScheduledFault {
   // Notes of a recorded schedule, for `cleave replay`. --schedule ignores them.
   std::string leader = "";  // who led at this start; "": unknown
   bool early = false;       // this stop came only because the main phase ended
-  /// Beyond `at`, the step waits until the store has served for so many nanoseconds: see ServiceCue.
+  /// The step also waits until the store has served for so many nanoseconds: see ServiceCue.
   std::optional<int64_t> served = std::nullopt;
 };
 

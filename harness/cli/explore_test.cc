@@ -51,7 +51,10 @@ class Exploring : public testing::Test {
 TEST_F(Exploring, FiftyRunsTryEverySequenceAndTheBroadWorkloads) {
   const std::string words = Trials("raft", 50);
   for (const FaultSequence& sequence : FaultSequences()) {
-    if (sequence.steps[0].value("start", "") == "action") continue;  // raft has none
+    const auto is_action = [](const Json& step) {
+      return step.value("start", "") == "action" || step.value("start", "") == "membership";
+    };
+    if (std::ranges::any_of(sequence.steps, is_action)) continue;  // raft has none
     EXPECT_THAT(words, HasSubstr(sequence.name));
   }
   for (const char* text : {"d append", "d set", "d register", "--nodes 3", "--nodes 5",
@@ -152,8 +155,16 @@ TEST_F(Exploring, ItStaysWithinWhatTheStoreMustSurviveAndTheMachineCanDo) {
   }
 }
 
+TEST_F(Exploring, ItChangesMembersButNotBesideAnotherRemoval) {
+  const std::string words = Trials("etcd", 20);
+  EXPECT_THAT(words, HasSubstr("lone-leader-removes"));
+  EXPECT_THAT(words,
+              Not(testing::ContainsRegex("membership[^ ]*remove-m|remove-m[^ ]*membership")));
+}
+
 TEST_F(Exploring, ThresholdsCombineAndTheLoadAndASingleNodeHaveTheirTurn) {
   setup_.survives = {"replace"};
+  setup_.avoid = {"membership"};  // Its sequences would need further runs.
   const std::string words = Trials("etcd --set compaction-batch=7", 60);
   EXPECT_THAT(words.substr(0, words.find('\n')), HasSubstr("--set "));
   for (const char* text :

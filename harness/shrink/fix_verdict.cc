@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
 
 namespace cleave {
 namespace {

@@ -58,7 +58,9 @@ class MembershipWork : public ActionWork {
 
   std::string WhyNotAwaited() const override {
     const auto since = std::max(*stopped, progressed_);
-    if (!board_.under_faults || ActionClock::now() < since + kPatienceUnderFaults) return "";
+    const std::chrono::milliseconds patience =
+        board_.nodes_away ? kPatienceUnderFaults : action.timeout;
+    if (!board_.under_faults || ActionClock::now() < since + patience) return "";
     return "the members are not back, and another fault is still active: " + undone.output;
   }
 
@@ -242,7 +244,8 @@ class MembershipWork : public ActionWork {
       try {
         const bool leads = co_await context.target.Leads(asked);
         if (leads) claimants.push_back(asked.name());
-      } catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): no answer is no claim
+      } catch (const std::exception& error) {
+        undone.output = error.what();
       }
     };
     const NodeList candidates = Awake(With({kMember, kLeaving, kRemoved, kJoined}));

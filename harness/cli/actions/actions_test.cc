@@ -130,8 +130,9 @@ TEST_F(PlannedActions, MistakesInADescriptionsActionsAreNamed) {
 }
 
 TEST_F(PlannedActions, ASearchChoosesThemButNotForARunningStore) {
-  EXPECT_THAT(Explored("etcd --workload set"),
-              testing::ElementsAre("compact", "defragment", "move-leader", "remove-member"));
+  EXPECT_THAT(
+      Explored("etcd --workload set"),
+      testing::ElementsAre("compact", "defragment", "membership", "move-leader", "remove-member"));
   EXPECT_THAT(Explored("etcd --connect 127.0.0.1:1"), testing::IsEmpty());
 }
 

@@ -70,6 +70,12 @@ class Members(ToyCase):
                  for event in self.events() if event["f"] in ("action", "stop-kill")]
         self.assertEqual(order[-3:], ["stop-kill", "wipe", "join"])
 
+    def test_a_node_that_cannot_join_leaves_the_verdict_open(self) -> None:
+        store = self.changing() | {"join": shell("echo no room; exit 3"),
+                                   "membership_timeout": "1s"}
+        output = self.play(2, store, once("membership", {"nodes": ["n3"]}), seconds=1)
+        self.assertRegex(output, 'members: unknown .*"join" of n3: exited with 3: no room')
+
     def test_mistakes_are_named(self) -> None:
         store = self.changing()
         everybody = self.write("all.json", {"faults": once("membership", {"nodes": ["others"]})})

@@ -4,8 +4,10 @@
 #include <map>
 #include <set>
 
+#include "checkers/run/commonest_error.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -88,6 +90,17 @@ std::optional<CheckResult> JudgeTerms(const RunFacts& facts) {
     result.reason = "one leader in each of " + CountOf(leaders.size(), "observed term") + until;
   }
   return result;
+}
+
+std::optional<CheckResult> JudgeMembers(const RunFacts& facts) {
+  for (const FaultSpan& span : FaultSpans(facts.run.history)) {
+    if (span.healed || !At(span.removed, "evidence").contains("members")) continue;
+    CheckResult result;
+    result.verdict = Verdict::kUnknown;
+    result.reason = QuotedInVerdict(TextAt(span.removed, "error"));
+    return result;
+  }
+  return std::nullopt;
 }
 
 std::optional<CheckResult> SummarizeStops(const RunFacts& facts) {

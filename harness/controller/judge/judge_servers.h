@@ -17,4 +17,8 @@ std::optional<CheckResult> JudgeTerms(const RunFacts& facts);
 /// it may explain one. No result if every stop was clean.
 std::optional<CheckResult> SummarizeStops(const RunFacts& facts);
 
+/// Unknown if nodes that `membership` has removed were not back at the end, because they may pass
+/// their probes all the same. Otherwise nothing.
+std::optional<CheckResult> JudgeMembers(const RunFacts& facts);
+
 }  // namespace cleave

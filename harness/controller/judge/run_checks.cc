@@ -41,6 +41,7 @@ constexpr RunCheck kRunChecks[] = {
     {"crashes", [](const RunFacts& facts) { return JudgeCrashes(facts.run.history); },
      NameOfFirstAnomaly},
     {"stops", SummarizeStops},
+    {"members", JudgeMembers},
     {"terms", JudgeTerms, NameOfFirstAnomaly},
     {"points", [](const RunFacts& facts) { return SummarizePoints(facts.run.history); }},
     {"audit", JudgeAudit, NameOfFirstAnomaly},

@@ -17,8 +17,8 @@ inline bool HasMembership(const UserDescription& description) {
   return description.action_commands.contains("join");
 }
 
-/// The placeholders of "join" and "leave": those of the node that changes, and some of the node that
-/// is asked, such as {leader_ip}.
+/// The placeholders of "join" and "leave": those of the node that changes, and some of the node
+/// that is asked, such as {leader_ip}.
 Placeholders ValuesOfChange(const UserDescription& description, Placeholders node,
                             Placeholders leader);
 
