@@ -151,7 +151,7 @@ class ObjectJudge {
                                    : std::to_string(result_.anomaly_count) + " of " +
                                          std::to_string(keys_) + " keys are not linearizable");
     } else if (result_.verdict == Verdict::kValid) {
-      result_.reason = "all " + std::to_string(operations_) + " operations that constrain " +
+      result_.reason = "all " + std::to_string(operations_) + " operations on " +
                        (keys_ == 1 ? "the object" : std::to_string(keys_) + " keys") +
                        " can be put in one order";
     }

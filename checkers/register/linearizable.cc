@@ -314,7 +314,7 @@ CheckResult JudgeByEngines(const History& history, const CheckOptions& options) 
     default:
       result.data["holds"] = Json::array({"linearizable"});
       result.reason = "all " + std::to_string(result.data["operations"].get<uint64_t>()) +
-                      " operations that constrain " + total + " can be put in one order";
+                      " operations on " + total + " can be put in one order";
   }
   return result;
 }

@@ -24,20 +24,21 @@ class FirstWrong {
     }
   }
 
-  ZoneViolation In(ZoneViolation violation) const {
-    if (!unique_) return violation;
+  ZoneBlame In(ZoneViolation violation) const {
+    if (!unique_) return {violation};
     const uint32_t cited = violation.ops[3];
     Side guilty = SideOf(cited), other = SideOf(violation.ops[1]);
     FindLate(other.first, &guilty);
     FindLate(guilty.first, &other);
-    if (guilty.late == kNone || other.late == kNone) return violation;
+    if (guilty.late == kNone || other.late == kNone) return {violation};
     const bool swap = op(guilty.late).kind == Kind::kWrite ||
                       (op(other.late).kind != Kind::kWrite && other.known > guilty.known);
     if (swap) std::swap(guilty, other);
-    if (!swap && guilty.late == cited && !op(cited).changes()) return violation;
+    const bool either = op(guilty.late).demands() && op(other.late).demands();
+    if (!either && !swap && guilty.late == cited && !op(cited).changes()) return {violation};
     violation.ops = {Before(guilty, other.late), other.late, Before(other, guilty.late),
                      guilty.late};
-    return violation;
+    return {violation, either};
   }
 
  private:
@@ -110,9 +111,10 @@ ZoneViolation WithFirstStaleRead(const RegisterKey& key, ZoneViolation violation
 
 }  // namespace
 
-ZoneViolation AccuseFirstWrong(const RegisterKey& key, const ZoneViolation& violation) {
-  if (violation.kind == ZoneViolation::Kind::kBackwards) return WithFirstStaleRead(key, violation);
-  if (violation.kind != ZoneViolation::Kind::kOverwritten) return violation;
+ZoneBlame AccuseFirstWrong(const RegisterKey& key, const ZoneViolation& violation) {
+  if (violation.kind == ZoneViolation::Kind::kBackwards)
+    return {WithFirstStaleRead(key, violation)};
+  if (violation.kind != ZoneViolation::Kind::kOverwritten) return {violation};
   return FirstWrong(key).In(violation);
 }
 

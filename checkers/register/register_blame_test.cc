@@ -4,6 +4,7 @@
 
 #include "checkers/register/linearizable.h"
 #include "harness/history/notation.h"
+#include "harness/history/verdict_words.h"
 
 namespace cleave {
 namespace {
@@ -35,8 +36,57 @@ TEST(RegisterBlame, AReadMayShowTheNewerValueBeforeItsWriteReturns) {
 TEST(RegisterBlame, ACasThatMayHaveBeenRightIsNotAccused) {
   EXPECT_EQ(Accusation("p0: w1 ok | p0: w2 | p1: c1>3 ok | p0: ok | p2: r=2 | p2: r=3"),
             "stale-read: A read returned 3");
-  EXPECT_EQ(Accusation("p0: w1 | p1: w2 | p0: ok | p1: ok | p1: c1>3 ok | p2: r=2 | p2: r=3"),
-            "stale-read: A read returned 2");
+}
+
+TEST(RegisterBlame, BothAreNamedIfTheWritesMayHaveComeInEitherOrder) {
+  const auto first = [](const std::string& rest) {
+    const History history = ParseNotation("p0: w1 | p1: w2 | p0: ok | p1: ok | " + rest);
+    return CheckLinearizable(history, {}).anomalies.at(0);
+  };
+  const Anomaly reads = first("p2@n1: r=2 | p3@n2: r=1");
+  EXPECT_EQ(WhatHappened(reads.explanation),
+            "One of two operations saw a stale value: a read on n1 that returned 2, or a read on "
+            "n2 that returned 1.");
+  EXPECT_EQ(reads.detail["accused"], Json({4, 6}));
+  EXPECT_THAT(first("p1: c1>3 ok | p2: r=2 | p2: r=3").explanation,
+              testing::HasSubstr("a cas 1→3 that succeeded, or a read that returned 2."));
+}
+
+// Two writes and a read of each, in every order of their eight events.
+TEST(RegisterBlame, EveryReadThatMayBeTheStaleOneIsBlamed) {
+  const auto history_of = [](const std::vector<int>& order) {
+    const std::string calls[] = {"w1", "w2", "r?1", "r?2"};
+    std::string text;
+    bool open[4] = {};
+    for (const int op : order) {
+      text += calls[op] + (open[op] ? "! " : " ");
+      open[op] = true;
+    }
+    return ParseNotation(text);
+  };
+  size_t both = 0, one = 0;
+  std::vector<int> order = {0, 0, 1, 1, 2, 2, 3, 3};
+  do {
+    const History history = history_of(order);
+    const CheckResult result = CheckLinearizable(history, {});
+    if (result.anomalies.empty() || result.anomalies[0].name != "stale-read") continue;
+    const Json& accused = result.anomalies[0].detail.at("accused");
+    ++(accused.size() == 2 ? both : one);
+    const auto call = [&](int op) { return std::ranges::find(order, op) - order.begin(); };
+    const auto ret = [&](int op) {
+      return order.rend() - std::find(order.rbegin(), order.rend(), op) - 1;
+    };
+    for (const int read : {2, 3}) {
+      // The other value was there before the read began, and may have been written after its own.
+      const int other_write = 3 - read, other_read = 5 - read, own_write = read - 2;
+      const bool late = std::min(ret(other_write), ret(other_read)) < call(read);
+      const bool may_be_older = std::min(ret(other_write), ret(other_read)) > call(own_write);
+      EXPECT_EQ(std::count(accused.begin(), accused.end(), call(read)) > 0, late && may_be_older)
+          << Json(order) << " " << read;
+    }
+  } while (std::ranges::next_permutation(order).found);
+  EXPECT_GT(both, 0U);
+  EXPECT_GT(one, 0U);
 }
 
 // The last one is often a final read, and accusing it would blame the healing.

@@ -71,6 +71,13 @@ class Words {
     return Capital(ChangeBy(op)) + where + (op.crashed() ? " took effect" : " succeeded");
   }
 
+  /// "a read on n3 that returned 5", "a cas 5→7 that succeeded on n3".
+  std::string Suspect(const RegisterOp& op) const {
+    const std::string where = OnNode(history_, op.operation);
+    if (!op.changes()) return ReadBy(op) + where + " that returned " + Value(op.a);
+    return ChangeBy(op) + (op.crashed() ? " that took effect" : " that succeeded") + where;
+  }
+
   /// The register's value right after a change, or at the moment of an observation.
   uint32_t After(const RegisterOp& op) const { return op.changes() ? op.b : op.a; }
 
@@ -103,8 +110,12 @@ class Words {
 
 class ZoneExplainer {
  public:
-  ZoneExplainer(const History& history, const RegisterKey& key, const ZoneViolation& violation)
-      : history_(history), key_(key), violation_(violation), words_(history, key) {}
+  ZoneExplainer(const History& history, const RegisterKey& key, const ZoneBlame& blame)
+      : history_(history),
+        key_(key),
+        violation_(blame.violation),
+        either_(blame.either),
+        words_(history, key) {}
 
   Anomaly Explain() {
     anomaly_.key = key_.key;
@@ -122,6 +133,7 @@ class ZoneExplainer {
     Close();
     for (const uint32_t i : evidence_) anomaly_.operations.push_back(key_.ops[i].operation);
     anomaly_.detail = RegisterPartialOrders(history_, key_, anomaly_.operations);
+    for (const Position call : accused_) anomaly_.detail["accused"].push_back(call);
     for (const uint32_t i : failed_) anomaly_.operations.push_back(i);
     auto& cited = anomaly_.operations;  // a failed cas may be there twice, also as an observation
     std::sort(cited.begin(), cited.end());
@@ -198,10 +210,11 @@ class ZoneExplainer {
 
   void DoubleCas(const RegisterOp& a, const RegisterOp& b) {
     anomaly_.name = "double-cas";
-    anomaly_.explanation = Capital(words_.Who(a)) + HowSucceeded(a) + " and " + words_.Who(b) +
-                           HowSucceeded(b) + ", both from " + words_.Value(a.a) + words_.OfKey() +
-                           ", which the register held only once: after the first of them the "
-                           "value was no longer " +
+    anomaly_.explanation = "Two cas" + words_.OfKey() + " both replaced " + words_.Value(a.a) +
+                           ", which the register held only once.\n" + Capital(words_.Who(a)) +
+                           HowSucceeded(a) + " and " + words_.Who(b) + HowSucceeded(b) +
+                           ", both from " + words_.Value(a.a) + words_.OfKey() +
+                           ". After the first of them the value was no longer " +
                            words_.Value(a.a) + ", and nobody wrote it again.";
   }
 
@@ -237,6 +250,7 @@ class ZoneExplainer {
       return;
     }
     anomaly_.name = "stale-read";
+    accused_ = {late.call};
     anomaly_.explanation = words_.AnsweredAfter(late, early) + Capital(words_.Who(late)) +
                            words_.OfKey() + " was " + words_.Called(late) + ", after " +
                            words_.HadReturned(early) + ", and yet returned " + value + " (event " +
@@ -256,6 +270,8 @@ class ZoneExplainer {
     const bool cas = r->changes();
     const std::string old = words_.Value(r->demands() ? r->a : r->b);
     anomaly_.name = cas ? "lost-update" : "stale-read";
+    if (either_ && x != nullptr && z != nullptr) return EitherIsStale(*x, *y, *z, *r);
+    accused_ = {r->call};
     std::string& text = anomaly_.explanation;
     text = z != nullptr ? words_.AnsweredAfter(*r, *z)
                         : words_.Answered(*r) + ", although " + old + " had been replaced.\n";
@@ -281,12 +297,32 @@ class ZoneExplainer {
     text += ", so " + newer + " came after " + old + ", and nobody wrote " + old + " again.";
   }
 
+  /// Nothing but `y` and `r` orders the two writes, and they disagree. The store may have applied
+  /// the writes in either order, so the history cannot tell which of the two is wrong.
+  void EitherIsStale(const RegisterOp& x, const RegisterOp& y, const RegisterOp& z,
+                     const RegisterOp& r) {
+    const auto stale_if = [this](const RegisterOp& late, const RegisterOp& early) {
+      return "If " + words_.Value(words_.After(early)) + " came after " + words_.Value(late.a) +
+             ", then " + words_.Who(late) + " is stale: it was " + words_.Called(late) +
+             ", after " + words_.HadReturned(early) + ".";
+    };
+    accused_ = {y.call, r.call};
+    anomaly_.explanation = "One of two operations" + words_.OfKey() +
+                           " saw a stale value: " + words_.Suspect(y) + ", or " +
+                           words_.Suspect(r) +
+                           ".\nThe history does not show in which order the two values were "
+                           "written. " +
+                           stale_if(y, x) + " " + stale_if(r, z);
+  }
+
   const History& history_;
   const RegisterKey& key_;
   const ZoneViolation& violation_;
+  const bool either_;
   const Words words_;
   std::set<uint32_t> evidence_;
   std::vector<uint32_t> failed_;  // operations of the history that are not among key.ops
+  std::vector<Position> accused_;  // the calls of the operations that the first line blames
   Anomaly anomaly_;
 };
 
@@ -294,7 +330,7 @@ class ZoneExplainer {
 
 Anomaly ExplainZones(const History& history, const RegisterKey& key,
                      const ZoneViolation& violation) {
-  const ZoneViolation first = AccuseFirstWrong(key, violation);
+  const ZoneBlame first = AccuseFirstWrong(key, violation);
   return ZoneExplainer(history, key, first).Explain();
 }
 
