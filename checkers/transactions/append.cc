@@ -9,6 +9,7 @@
 #include "checkers/transactions/append_levels.h"
 #include "checkers/transactions/append_words.h"
 #include "checkers/transactions/cycle_search.h"
+#include "checkers/transactions/half_applied.h"
 #include "checkers/transactions/order_witness.h"
 #include "checkers/transactions/outcome_lint.h"
 #include "checkers/words.h"
@@ -121,6 +122,16 @@ void LookForCycles(const AppendHistory& appends, const AppendOrder& order,
   }
 }
 
+/// Adds a short proof if all others are long. It is not counted, because a class that was found
+/// implies it.
+void AddShortProof(const AppendHistory& appends, ModelVerdict* verdict) {
+  constexpr size_t kShortEnough = 4;  // operations
+  const std::string name = CycleName({CycleKind::kSingle, CycleOrder::kRealtime}, false);
+  if (!verdict->WantsShorterProof(name, kShortEnough)) return;
+  const std::vector<Edge> cycle = FindHalfApplied(appends);
+  if (!cycle.empty()) verdict->Explain(ExplainCycle(appends, name, cycle));
+}
+
 AppendLook Look(AppendHistory* appends, const CheckOptions& options, ModelVerdict* verdict) {
   AppendLook look;
   try {
@@ -144,6 +155,7 @@ AppendLook Look(AppendHistory* appends, const CheckOptions& options, ModelVerdic
     CheckFutureReads(appends, on_cycles, verdict);
     if (!stuck.empty() || !ordered) CheckUpdates(*appends, on_cycles, verdict);
     if (!stuck.empty()) LookForCycles(*appends, order, on_cycles, verdict, &look);
+    AddShortProof(*appends, verdict);
   } catch (const OutOfTime& late) {
     look.undecided = std::string("undecided: ") + late.what();
   }

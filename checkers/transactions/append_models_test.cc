@@ -105,7 +105,7 @@ TEST(AppendModels, AReadOnlyAnomalyIsNamedWhereTheReaderWritesNothing) {
   const auto explained = [](const char* history) {
     return AppendUnder(history, {"serializable"}).anomalies.at(0).explanation;
   };
-  const char* named = "This is a read-only anomaly: without T";
+  const char* named = "form a read-only anomaly: without T";
   EXPECT_THAT(explained("p2: rxay1 | p3: ax1 ok | p1: rx1ry ok | p2: ok"), HasSubstr(named));
   // The same where another appended to x before the reader came.
   EXPECT_THAT(explained("p2: rxay1 | p3: ax1 ok | p3: ax2 ok | p1: rx12ry ok | p2: ok"),

@@ -2,10 +2,13 @@
 // the keys that append_versions.h has marked as suspect are checked.
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
+#include <boost/unordered/unordered_flat_set.hpp>
 
 #include "checkers/no_index.h"
 #include "checkers/transactions/append_versions.h"
+#include "checkers/transactions/brief_words.h"
 #include "checkers/words.h"
+#include "harness/history/verdict_words.h"
 
 namespace cleave {
 namespace {
@@ -41,11 +44,11 @@ class Observations {
       if (m.write) later = std::min(later, a_.Find(m.key, m.value)->position);
       if (m.write || later >= a_.Elements(m.value).size()) continue;
       const auto explain = [&] {
-        return "Inside " + Name(t) + " the read of " + KeyText(m.key) + " returned " +
-               ListText(m.value) + ": it read its own append of " +
-               Text(a_.Elements(m.value)[later]) + " before it was made.";
+        return "A transaction read its own append of " + Text(a_.Elements(m.value)[later]) +
+               " to " + KeyText(m.key) + " before it was made.\n" + Capital(Name(t)) + " read " +
+               ListText(m.value, later) + ".";
       };
-      Report("future-read", explain, {t}, m.key);
+      Report("future-read", explain, {t}, m.key, later);
     }
     for (const MicroOp& m : mops) later_[m.key] = kNone;
   }
@@ -53,21 +56,25 @@ class Observations {
  private:
   using Evidence = std::vector<uint32_t>;
 
-  std::string Name(uint32_t t) const { return a_.NameOf(t); }
+  std::string Name(uint32_t t) const { return BriefNameOf(a_, t); }
   std::string Text(ValueId v) const { return values_.ToShortText(v); }
   std::string KeyText(uint32_t key) const { return a_.KeyText(key); }
-  std::string ListText(ValueId list) const { return list == kNull ? "[]" : Text(list); }
+  std::string ListText(ValueId list, size_t place = kEndOfList) const {
+    return FoldedList(values_, list, place);
+  }
 
   /// `explain` returns the explanation. It is not called for anomalies that are only counted.
+  /// `place` is where the key's lists are wrong.
   template <class Explain>
   void Report(const char* name, Explain explain, const Evidence& transactions, uint32_t key,
-              const char* known_as = "") {
+              size_t place = kEndOfList, const char* known_as = "") {
     if (!verdict_.Count(name, known_as)) return;
     Anomaly anomaly{name,
                     explain(),
                     {},
                     a_.names[key].independent,
-                    {{"key", values_.ToShortJson(a_.names[key].name)}}};
+                    {{"key", values_.ToShortJson(a_.names[key].name)},
+                     {"brief", BriefOnKey(a_, transactions, key, place)}}};
     for (const uint32_t t : transactions)
       anomaly.operations.push_back(a_.transactions[t].operation);
     auto& ops = anomaly.operations;
@@ -109,17 +116,20 @@ class Observations {
       const bool holds = size && std::equal(known.begin(), known.end(), seen.begin()) &&
                          std::equal(own.rbegin(), own.rend(), seen.rbegin());
       if (holds) continue;
+      const size_t place =
+          before == nullptr ? kEndOfList : std::ranges::mismatch(seen, known).in1 - seen.begin();
       const auto explain = [&] {
-        return "Inside " + Name(t) + " the read of " + KeyText(key) + " returned " +
-               ListText(a_.mops[i].value) +
-               (before != nullptr ? ", although it had read " + ListText(before->value) : "") +
+        return "A read of " + KeyText(key) + " contradicts its own transaction.\nInside " +
+               Name(t) + " it returned " + ListText(a_.mops[i].value, place) +
+               (before != nullptr ? ", although it had read " + ListText(before->value, place)
+                                  : "") +
                (own.empty()
                     ? " before, and appended nothing in between."
                     : (before != nullptr ? " and then appended " : ", although it had appended ") +
                           JoinText(own) + " itself.");
       };
       const bool missed = state.latest != kNoValue && (seen.empty() || seen.back() != state.latest);
-      Report("internal", explain, {t}, key, missed ? "missed-own-write" : "");
+      Report("internal", explain, {t}, key, place, missed ? "missed-own-write" : "");
     }
   }
   std::string JoinText(const std::vector<ValueId>& elements) const {
@@ -155,14 +165,50 @@ class Observations {
     const auto [at, other] = std::mismatch(seen.begin(), seen.end(), longest.begin());
     if (at == seen.end()) return;
     a_.keys[m.key].disordered = true;
+    const size_t place = at - seen.begin();
     const auto explain = [&, at = at, other = other] {
-      return "Two reads disagree about the order of the elements of " + KeyText(m.key) + ".\n" +
-             Capital(Name(t)) + " read it as " + ListText(m.value) + ", and " +
-             Name(key.longest_reader) + " as " + ListText(key.longest) + ": at place " +
-             std::to_string(at - seen.begin() + 1) + " one has " + Text(*at) + " and the other " +
+      return HowReadsDiffer(m.key, {t, seen.subspan(place)},
+                            {key.longest_reader, longest.subspan(place)}) +
+             "\n" + Capital(Name(t)) + " read it as " + ListText(m.value, place) + ", and " +
+             Name(key.longest_reader) + " as " + ListText(key.longest, place) + ": at place " +
+             std::to_string(place + 1) + " one has " + Text(*at) + " and the other " +
              Text(*other) + ". Lists only grow at their end, so both cannot be right.";
     };
-    Report("incompatible-order", explain, {t, key.longest_reader}, m.key);
+    Report("incompatible-order", explain, {t, key.longest_reader}, m.key, place);
+  }
+
+  /// A list from the first place at which it differs from another one.
+  struct Tail {
+    uint32_t reader;
+    std::span<const ValueId> elements;
+    bool Has(ValueId element) const { return std::ranges::count(elements, element) > 0; }
+  };
+
+  /// Says whether elements were reordered or lost.
+  std::string HowReadsDiffer(uint32_t key, Tail early, Tail late) const {
+    if (a_.OperationOf(late.reader).call < a_.OperationOf(early.reader).call)
+      std::swap(early, late);
+    const ValueId ours = early.elements[0], theirs = late.elements[0];
+    if (early.Has(theirs) && late.Has(ours)) {
+      return "Two reads of " + KeyText(key) + " have " + Text(ours) + " and " + Text(theirs) +
+             " in opposite orders.";
+    }
+    const bool later = a_.OperationOf(early.reader).ret < a_.OperationOf(late.reader).call;
+    if (!later || late.Has(ours)) {
+      return "Two reads of " + KeyText(key) + " disagree: one has " + Text(ours) +
+             " where the other has " + Text(theirs) + ".";
+    }
+    const boost::unordered_flat_set<ValueId> kept(late.elements.begin(), late.elements.end());
+    std::vector<ValueId> gone;
+    for (const ValueId element : early.elements) {
+      if (!kept.contains(element)) gone.push_back(element);
+    }
+    const std::string last =
+        gone.size() == 1 ? "" : (gone.size() == 2 ? ", " : " … ") + Text(gone.back());
+    return "A read of " + KeyText(key) +
+           OnNode(a_.history, a_.transactions[late.reader].operation) + " lacks " +
+           NumberOf("element", gone.size()) + " that an earlier read had returned: " + Text(ours) +
+           last + ".";
   }
 
   void Twice(uint32_t t, const MicroOp& m, ValueId element) {
@@ -170,12 +216,15 @@ class Observations {
     const Append* append = a_.Find(m.key, element);
     Evidence evidence{t};
     if (append != nullptr) evidence.push_back(append->transaction);
+    const auto seen = a_.Elements(m.value);
+    const size_t second =
+        std::find(std::ranges::find(seen, element) + 1, seen.end(), element) - seen.begin();
     const auto explain = [&] {
       return "A read of " + KeyText(m.key) + " returned " + Text(element) +
              " twice, but it was appended " + (append == nullptr ? "never" : "once") + ".\n" +
-             Capital(Name(t)) + " read " + ListText(m.value) + ".";
+             Capital(Name(t)) + " read " + ListText(m.value, second) + ".";
     };
-    Report("duplicate-elements", explain, evidence, m.key);
+    Report("duplicate-elements", explain, evidence, m.key, second);
   }
 
   void VersionOrder(uint32_t k) {
@@ -183,17 +232,17 @@ class Observations {
     const auto longest = a_.Elements(key.longest);
     uint32_t aborted = kNone;  // the transaction of the last element whose append had failed
     if (!longest.empty()) a_.Step(longest.size(), key.longest_reader);
-    const auto read = [&] {
-      return Capital(Name(key.longest_reader)) + " read " + ListText(key.longest);
+    const auto read = [&](size_t place) {
+      return Capital(Name(key.longest_reader)) + " read " + ListText(key.longest, place);
     };
     for (uint32_t p = 0; p < longest.size(); ++p) {
       Append* append = a_.Find(k, longest[p]);
       if (append == nullptr) {
         const auto explain = [&] {
           return "A read of " + KeyText(k) + " returned " + Text(longest[p]) +
-                 ", but nobody ever appended that.\n" + read() + ".";
+                 ", but nobody ever appended that.\n" + read(p) + ".";
         };
-        Report("unwritten", explain, {key.longest_reader}, k);
+        Report("unwritten", explain, {key.longest_reader}, k, p);
         continue;
       }
       if (key.ambiguous) continue;
@@ -202,10 +251,10 @@ class Observations {
       if (a_.transactions[writer].outcome == Outcome::kFail) {
         const auto explain = [&] {
           return "A read of " + KeyText(k) + " returned " + Text(longest[p]) +
-                 ", but the append of that had certainly failed (an aborted read).\n" + read() +
+                 ", but the append of that had certainly failed (an aborted read).\n" + read(p) +
                  ", and " + Name(writer) + " had appended " + Text(longest[p]) + ".";
         };
-        Report("G1a", explain, {key.longest_reader, writer}, k);
+        Report("G1a", explain, {key.longest_reader, writer}, k, p);
         aborted = writer;
         continue;
       }
@@ -216,9 +265,9 @@ class Observations {
                  " kept an element whose own append had certainly failed.\n" +
                  Capital(Name(writer)) + " appended " + Text(longest[p]) + " to " + KeyText(k) +
                  " behind an element of " + Name(aborted) + ", which had certainly failed; " +
-                 Name(key.longest_reader) + " read both: " + ListText(key.longest) + ".";
+                 Name(key.longest_reader) + " read both: " + ListText(key.longest, p) + ".";
         };
-        Report("dirty-update", explain, {writer, aborted, key.longest_reader}, k);
+        Report("dirty-update", explain, {writer, aborted, key.longest_reader}, k, p);
         aborted = kNone;
       }
     }
@@ -276,9 +325,9 @@ class Observations {
       return "A list does not have the appends of a transaction in their order.\n" +
              Capital(Name(t)) + " appended " + Text(a_.mops[first].value) + " and then " +
              Text(a_.mops[second].value) + " to " + KeyText(k) + ", but " + Name(reader) +
-             " read " + ListText(a_.keys[k].longest) + ".";
+             " read " + ListText(a_.keys[k].longest, b->position) + ".";
     };
-    Report("incompatible-order", explain, {t, reader}, k);
+    Report("incompatible-order", explain, {t, reader}, k, b->position);
   }
 
   /// Reports acknowledged appends that no read shows, although a read of the key began later.

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/history/notation.h"
+#include "harness/history/verdict_words.h"
 
 namespace cleave {
 namespace {
@@ -186,7 +187,7 @@ TEST(Append, TwoUnseenAppendsByReadersOfTheSameListContradictEachOther) {
   ASSERT_EQ(result.anomalies.size(), 2u);
   EXPECT_EQ(result.anomalies[0].name, "lost-update");
   EXPECT_EQ(result.anomalies[1].name, "G-single");
-  EXPECT_THAT(result.anomalies[1].explanation, HasSubstr("Whichever of two appends"));
+  EXPECT_THAT(result.anomalies[1].explanation, HasSubstr("whichever of two appends"));
 }
 
 TEST(Append, StaleReadIsGSingleRealtime) {
@@ -244,6 +245,38 @@ TEST(Append, ManyCyclesAreCountedAndAFewExplained) {
   EXPECT_EQ(result.anomaly_count, 100u);
   EXPECT_EQ(result.anomalies.size(), 4u);
   EXPECT_EQ(result.anomalies.back().name, "G1c");
+}
+
+TEST(Append, AHalfAppliedTransactionNeedsOnlyTwoReads) {
+  const History history = ParseNotation(
+      "p0: ax1ay1 info | p1: ry1az1 ok | p2: rz1au1 ok | p3: ru1av1 ok | p4: rv1rx[] ok");
+  const CheckResult result = RunChecker(*FindChecker("append"), history, {});
+  EXPECT_THAT(result.anomalies.at(0).operations, ElementsAre(0, 1, 4));
+  EXPECT_EQ(WhatHappened(result.anomalies[0].explanation),
+            "3 transactions show that T2 is half applied: one read has its append to key y, and a "
+            "later read lacks its append to key x.");
+  EXPECT_EQ(result.anomaly_count, 1U);
+  // Without real time, the last read may be stale, and only the long cycle is a proof.
+  const CheckResult weaker = CheckAppend(history, {.consistency_models = {"serializable"}});
+  ASSERT_EQ(weaker.anomalies.size(), 1U);
+  EXPECT_EQ(weaker.anomalies[0].operations.size(), 5U);
+}
+
+TEST(Append, ListsThatDisagreeAreFoldedToTheirDifference) {
+  const auto first = [](const std::string& reads) {
+    return AppendResult(
+               "p0: ax1ax2ax3ax4 ok | p0: ax5 ok | p0: ax6 ok | p0: ax7 ok | p0: ax8 ok | "
+               "p0: ax9 ok | " +
+               reads)
+        .anomalies.at(0);
+  };
+  const Anomaly lost = first("p1: ryrx12345678 ok | p2@n3: rx123459 ok");
+  EXPECT_EQ(WhatHappened(lost.explanation),
+            "A read of key \"x\" on n3 lacks 3 elements that an earlier read had returned: 6 … 8.");
+  EXPECT_EQ(lost.detail["brief"],
+            ParseJson(R"({"12": "read x = [… 5, 6, 7, 8]", "14": "read x = [… 5, 9]"})"));
+  EXPECT_EQ(WhatHappened(first("p1: rx123456 ok | p2: rx123465 ok").explanation),
+            "Two reads of key \"x\" have 5 and 6 in opposite orders.");
 }
 
 TEST(Append, OperationsThatAreNotTransactionsAreRefused) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "checkers/no_index.h"
+#include "checkers/transactions/brief_words.h"
 #include "checkers/transactions/cycle_shapes.h"
 #include "checkers/transactions/dependency_picture.h"
 
@@ -54,7 +55,12 @@ class CycleWords {
   CycleRemark Remark() const {
     const std::string types = Types();
     if (types.find("update") != std::string::npos)
-      return {" Whichever of two appends to one list came first, the other one did not see it."};
+      return {" conflict: whichever of two appends to one list came first, the other missed it."};
+    if (types == "rw wr … " && cycle_[0].key != cycle_[1].key) {
+      return {" show that T2 is half applied: one read has its append to key " +
+              KeyLabel(a_, cycle_[1].key) + ", and a later read lacks its append to key " +
+              KeyLabel(a_, cycle_[0].key) + "."};
+    }
     return ShapeRemark(types, cycle_[0].key == cycle_[1].key, [this](size_t i) {
       const auto writes = [](const MicroOp& m) { return m.write; };
       return std::ranges::none_of(a_.MopsOf(cycle_[i].from), writes);
@@ -68,7 +74,8 @@ class CycleWords {
     for (const Edge& e : cycle_) {
       transactions.push_back(e.from);
       if (e.type == EdgeType::kWw) transactions.push_back(ReaderOf(e.from, e));
-      if (a_.transactions[e.from].outcome != Outcome::kOk) transactions.push_back(Witness(e.from));
+      const bool known = a_.transactions[e.from].outcome == Outcome::kOk || e.type == EdgeType::kWr;
+      if (!known) transactions.push_back(Witness(e.from));
     }
     std::vector<uint32_t> operations;
     for (const uint32_t t : transactions) operations.push_back(a_.transactions[t].operation);
@@ -144,13 +151,14 @@ class CycleWords {
     switch (e.type) {
       case EdgeType::kWw:
         return from + " appended " + text(e.a) + " to key " + text(e.key) + " before " + to +
-               " appended " + text(e.b) + ", as " + a_.NameOf(ReaderOf(e.from, e)) + " shows.";
+               " appended " + text(e.b) + ", as " + BriefNameOf(a_, ReaderOf(e.from, e)) +
+               " shows.";
       case EdgeType::kWr:
         return to + " read " + text(e.a) + ", which " + from + " had appended to key " +
                text(e.key) + ".";
       case EdgeType::kRw:
       case EdgeType::kUpdate:
-        return from + " read key " + text(e.key) + " as " + (e.a == kNull ? "[]" : text(e.a)) +
+        return from + " read key " + text(e.key) + " as " + FoldedList(values, e.a) +
                ", without the " + text(e.b) + " that " + to + " appended.";
       case EdgeType::kProcess: return "In one process, " + from + " came before " + to + ".";
       case EdgeType::kThrough:

@@ -1,6 +1,8 @@
 // See dependency_picture.h.
 #include "checkers/transactions/dependency_picture.h"
 
+#include "checkers/transactions/brief_words.h"
+
 namespace cleave {
 namespace {
 
@@ -9,19 +11,12 @@ std::string PictureName(const std::vector<uint32_t>& transactions, uint32_t plac
   return "T" + std::to_string(place + 1);
 }
 
-std::string KeyLabel(const TransactionColumns& columns, ValueId name) {
-  if (name == kNoValue) return "";
-  const ValueTable& values = columns.history.values();
-  return values.kind(name) == ValueKind::kString ? std::string(values.AsText(name))
-                                                 : values.ToShortText(name);
-}
-
 Json PicturedTransaction(const TransactionColumns& columns, uint32_t t) {
   const Operation& op = columns.OperationOf(t);
   Json operations = Json::array();
   for (const MicroOp& m : columns.MopsOf(t)) {
-    const std::string value = !m.write && columns.lists() && m.value == kNull
-                                  ? "[]"
+    const std::string value = !m.write && columns.lists()
+                                  ? FoldedList(columns.history.values(), m.value)
                                   : columns.history.values().ToShortText(m.value);
     const std::string key = KeyLabel(columns, columns.names[m.key].name);
     operations.push_back((m.write ? columns.lists() ? "append " : "w " : "r ") +

@@ -4,6 +4,8 @@
 
 #include "checkers/no_index.h"
 #include "checkers/transactions/append_history.h"
+#include "checkers/transactions/brief_words.h"
+#include "checkers/words.h"
 
 namespace cleave {
 namespace {
@@ -118,19 +120,20 @@ class LostUpdates {
 
   std::string Words(const Update& u) const {
     const ValueTable& values = a_.history.values();
-    return a_.NameOf(u.transaction) + " read " + a_.KeyText(u.key) + " as " +
-           (u.version == 0 ? "[]" : values.ToShortText(u.read->value)) + " and appended " +
+    return BriefNameOf(a_, u.transaction) + " read " + a_.KeyText(u.key) + " as " +
+           (u.version == 0 ? "[]" : FoldedList(values, u.read->value)) + " and appended " +
            values.ToShortText(u.element);
   }
 
   void Report(const char* name, const std::string& text, const std::vector<uint32_t>& evidence,
-              uint32_t key) {
+              uint32_t key, size_t place = kEndOfList) {
     const ValueId value = a_.names[key].name;
     Anomaly anomaly{name,
                     text,
                     {},
                     a_.names[key].independent,
-                    {{"key", a_.history.values().ToShortJson(value)}}};
+                    {{"key", a_.history.values().ToShortJson(value)},
+                     {"brief", BriefOnKey(a_, evidence, key, place)}}};
     for (const uint32_t t : evidence) anomaly.operations.push_back(a_.transactions[t].operation);
     auto& ops = anomaly.operations;
     std::sort(ops.begin(), ops.end());
@@ -141,7 +144,8 @@ class LostUpdates {
   void Lost(const Update& a, const Update& b) {
     if (!verdict_.Count("lost-update")) return;
     Report("lost-update",
-           Words(a) + "; " + Words(b) +
+           "Two transactions appended to the same version of " + a_.KeyText(a.key) + ".\n" +
+               Capital(Words(a)) + "; " + Words(b) +
                ", from the same list. Whichever came first, the other one "
                "did not see it.",
            {a.transaction, b.transaction}, a.key);
@@ -159,10 +163,13 @@ class LostUpdates {
       if (!verdict_.Count("G-cursor")) return;
       const uint32_t reader = a_.keys[u.key].longest_reader;
       Report("G-cursor",
-             Words(u) + ", behind the " + a_.history.values().ToShortText(order[p]) + " of " +
-                 a_.NameOf(append->transaction) + ", which it had not read; " + a_.NameOf(reader) +
-                 " read " + a_.history.values().ToShortText(a_.keys[u.key].longest) + ".",
-             {u.transaction, append->transaction, reader}, u.key);
+             "A transaction read " + a_.KeyText(u.key) +
+                 " and appended to it, and another append came in between.\n" + Capital(Words(u)) +
+                 ", behind the " + a_.history.values().ToShortText(order[p]) + " of " +
+                 BriefNameOf(a_, append->transaction) + ", which it had not read; " +
+                 BriefNameOf(a_, reader) + " read " +
+                 FoldedList(a_.history.values(), a_.keys[u.key].longest, p) + ".",
+             {u.transaction, append->transaction, reader}, u.key, p);
       return;
     }
   }

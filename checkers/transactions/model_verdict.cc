@@ -41,6 +41,14 @@ bool ModelVerdict::Count(const std::string& name, const std::string& known_as) {
 
 void ModelVerdict::Explain(Anomaly anomaly) { result_.anomalies.push_back(std::move(anomaly)); }
 
+bool ModelVerdict::WantsShorterProof(const std::string& name, size_t operations) const {
+  const auto longer = [operations](const Anomaly& one) {
+    return one.operations.size() > operations;
+  };
+  return proscribed_.contains(name) && !result_.anomalies.empty() &&
+         std::ranges::all_of(result_.anomalies, longer);
+}
+
 void ModelVerdict::Refute(const NameSet& models, CheckResult evidence) {
   refuted_.insert(models.begin(), models.end());
   result_.anomaly_count += evidence.anomaly_count;

@@ -21,6 +21,8 @@ class ModelVerdict {
   bool Count(const std::string& name, const std::string& known_as = "");
   /// Adds an anomaly for which Count returned true.
   void Explain(Anomaly anomaly);
+  /// Whether `name` is forbidden, and there are anomalies, each with more than so many operations.
+  bool WantsShorterProof(const std::string& name, size_t operations) const;
 
   /// Adds models that another search found violated, with its anomalies.
   void Refute(const NameSet& models, CheckResult evidence);

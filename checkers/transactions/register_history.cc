@@ -178,10 +178,9 @@ class RegisterObservations {
     Report(
         "internal",
         [&] {
-          return "Inside " + r_.NameOf(t) + " the read of " + r_.KeyText(r_.mops[read].key) +
-                 " returned " + Text(r_.mops[read].value) + ", although it had " +
-                 (written ? "written " : "read ") + Text(r_.mops[earlier].value) +
-                 (written ? " itself." : " before.");
+          return ReadWords(r_.mops[read]) + ", although its transaction had " +
+                 (written ? "written " : "read ") + Text(r_.mops[earlier].value) + " before" +
+                 ReadBy(t) + ".";
         },
         {t}, r_.mops[read].key, written ? "missed-own-write" : nullptr);
   }

@@ -67,8 +67,7 @@ TEST(RwRegister, AWriteSkewIsShownAlthoughOnlyRealTimeOrdersTheVersions) {
   ASSERT_EQ(result.anomalies.size(), 1u);
   EXPECT_EQ(result.anomalies[0].name, "non-strict-serializable");
   EXPECT_THAT(result.anomalies[0].explanation,
-              testing::HasSubstr("Two transactions took effect, but neither of them can have come "
-                                 "first. This is a write skew: "));
+              testing::HasSubstr("Two transactions form a write skew: "));
   const Json& edges = result.anomalies[0].detail["edges"];
   ASSERT_EQ(edges.size(), 2u);
   EXPECT_EQ(edges[0]["to"], edges[1]["from"]);

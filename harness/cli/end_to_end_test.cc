@@ -112,7 +112,7 @@ TEST_F(EndToEnd, EveryTransactionBugIsReportedAsTheRightAnomaly) {
        std::vector<std::tuple<std::string, std::string, std::string>>{
            {"lost-update", "append", "lost-update"},
            {"write-skew", "append", "G2-item"},
-           {"write-skew", "read-only-anomaly", "This is a read-only anomaly"},
+           {"write-skew", "read-only-anomaly", "form a read-only anomaly"},
            {"fractured-read", "wr", "read-committed holds"},
            {"dirty-read", "wr", "G1a"}}) {
     const ProgramResult result =
