@@ -11,6 +11,7 @@ const WITHOUT_VALUE = ['write', 'cas', 'delete', 'add', 'enqueue', 'transfer', '
 const OWN_FUNCTIONS = 'CLEAVE_OWN_FUNCTIONS' in process.env;
 const DEADLINE = new Error('no answer in time');
 
+const NETWORK_ERRORS = ['ECONNREFUSED', 'ECONNRESET', 'EHOSTUNREACH', 'EPIPE', 'ETIMEDOUT'];
 const logged = new Set();
 let end = 0;
 
@@ -45,9 +46,12 @@ function outcomeOf(error, sent, definite) {
   if (error instanceof Fail) return error.answer;
   // Mistakes in the client end it. Cleave then shows their stack instead of blaming the store.
   if (error instanceof ReferenceError) throw error;
-  if (!logged.has(error?.name)) console.error(error);
-  logged.add(error?.name);
   const text = String(error).slice(0, 300);
+  // Faults cause timeouts and broken connections all the time, so those need no stack.
+  const ordinary = error === DEADLINE || NETWORK_ERRORS.includes(error?.code);
+  const kind = ordinary ? error.code ?? 'deadline' : error?.name;
+  if (!logged.has(kind)) console.error(ordinary ? text : error);
+  logged.add(kind);
   if (!sent) return {type: 'fail', error: 'unreachable', text};
   if (error === DEADLINE) return {type: 'info', error: 'timeout', text};
   const code = definite(error);

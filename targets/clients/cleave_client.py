@@ -104,13 +104,19 @@ def _invoke(client: Any, request: dict[str, Any]) -> dict[str, Any]:
 def outcome_of(error: BaseException, sent: bool, definite: Mapping[type, str]) -> dict[str, Any]:
     """The answer after an exception that is no mistake of the client."""
     text = f"{type(error).__name__}: {error}"[:300]
+    # A driver may turn the interruption into any error of its own.
+    late = isinstance(error, Deadline) or seconds_left() == 0
+    # Faults cause timeouts and broken connections all the time, so those need no traceback.
+    ordinary = late or isinstance(error, (ConnectionError, EOFError, TimeoutError, *definite))
     if type(error) not in _logged:
         _logged.add(type(error))
-        traceback.print_exc()
+        if ordinary:
+            print(" ".join(text.split()), file=sys.stderr, flush=True)
+        else:
+            traceback.print_exc()
     if not sent:
         return {"type": "fail", "error": "unreachable", "text": text}
-    # A driver may turn the interruption into any error of its own.
-    if isinstance(error, Deadline) or seconds_left() == 0:
+    if late:
         return {"type": "info", "error": "timeout", "text": text}
     for kind, code in definite.items():
         if isinstance(error, kind):

@@ -31,7 +31,7 @@ class Conformance:
             Path(name).unlink(missing_ok=True)
         self.client = self.enterContext(subprocess.Popen(
             self.command, text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL,
+            stderr=self.enterContext(open("client.log", "w")),
             env=os.environ | {"PYTHONPATH": MODULES, "NODE_PATH": MODULES}))
         self.addCleanup(self.client.kill)
         self.id = 0
@@ -68,6 +68,12 @@ class Conformance:
             self.expect(f"ok {number}", "read")
             self.expect(words, "write", key, timeout_ms=200 if key == "hang" else 60_000)
         self.expect("ok 5", "read")
+
+    def test_a_timeout_takes_at_most_one_line_of_the_log(self):
+        self.expect("ok 1", "read")
+        before = Path("client.log").read_text().count("\n")
+        self.expect("info timeout", "write", "hang", timeout_ms=200)
+        self.assertLessEqual(Path("client.log").read_text().count("\n"), before + 1)
 
     def test_an_operation_without_a_connection_fails_and_is_never_sent(self):
         for name, timeout_ms in ("refuse", 60_000), ("stall", 1000):
