@@ -39,6 +39,22 @@ std::vector<std::string> KeysOfWrite(const History& history, const Operation& op
   return keys;
 }
 
+/// Whether a request of the workload `api` has this whole name. Its key is only its scope.
+bool RequestNames(const std::string& request, const std::string& name) {
+  const auto letter = [&request](size_t at) {
+    return at < request.size() && std::isalnum(static_cast<unsigned char>(request[at])) != 0;
+  };
+  const auto joins = [&request](size_t at) {
+    return at < request.size() && std::string_view("./:_-").find(request[at]) != std::string::npos;
+  };
+  for (size_t at = request.find(name); at != std::string::npos; at = request.find(name, at + 1)) {
+    const size_t end = at + name.size();
+    const bool begins = !letter(at - 1) && !(joins(at - 1) && letter(at - 2));
+    if (begins && !letter(end) && !(joins(end) && letter(end + 1))) return true;
+  }
+  return false;
+}
+
 /// The last writes that may have happened, and that have touched the object. `word` is its name or
 /// the end of its name, or else a value in which its copies differ.
 std::vector<uint32_t> LastWritesNaming(const History& history, const std::string& word,
@@ -54,8 +70,10 @@ std::vector<uint32_t> LastWritesNaming(const History& history, const std::string
     if (op.outcome == Outcome::kFail || op.function == kRead) continue;
     const std::vector<std::string> keys = KeysOfWrite(history, op);
     const std::string input = op.input == kNoValue ? "null" : history.values().ToText(op.input);
-    const bool touches = keys.empty() ? !(is_name && number) && HasWholeWord(input, word)
-                                      : std::ranges::any_of(keys, names);
+    const bool is_request = history.FunctionName(op.function) == "request";
+    const bool touches = is_request     ? is_name && !number && RequestNames(input, word)
+                         : keys.empty() ? !(is_name && number) && HasWholeWord(input, word)
+                                        : std::ranges::any_of(keys, names);
     if (!touches || IsRead(history.FunctionName(op.function), TryParseJson(input))) continue;
     found.insert(found.begin(), static_cast<uint32_t>(i));
   }
@@ -72,7 +90,7 @@ Anomaly AnomalyOfFinding(const Json& finding, const History& history, bool alone
   anomaly.log_line = TextAt(finding, "log_line");
   const std::string field = TextAt(finding, "field");
   if (alone && !field.empty()) anomaly.kind = anomaly.name + " in " + field;
-  for (const char* key : {"nodes", "objects", "paths"}) {
+  for (const char* key : {"nodes", "objects", "paths", "places", "circumstances"}) {
     if (finding.contains(key)) anomaly.detail[key] = finding[key];
   }
   const std::vector<std::string> clues = TextsOfAudit(finding, "clues");

@@ -25,6 +25,15 @@ TEST(AuditEvidence, HasOnlyWritesToTheObject) {
   EXPECT_EQ(CitedForClues(writes, R"(["key/k9", "k9", "2"])"), Cited());
 }
 
+TEST(AuditEvidence, ARequestMustHaveTheWholeName) {
+  const std::string requests = R"(p0: k1.request({"text":"DEL,s1:a"}) ok
+                                  p0: k1.request({"text":"DEL,s1:a.5"}) ok
+                                  p0: k2.request({"text":"DEL,s2:a.7"}) ok)";
+  EXPECT_EQ(CitedForClues(requests, R"(["s1:a", "a"])"), Cited{0});
+  EXPECT_EQ(CitedForClues(requests, R"(["s1:a.5", "a.5"])"), Cited{1});
+  EXPECT_EQ(CitedForClues(requests, R"(["s1:a.7", "a.7"])"), Cited());
+}
+
 TEST(AuditEvidence, AValueLeadsOnlyToItsSingleWrite) {
   const std::string adds = "p0: a2 ok\np0: a7 ok\np0: a2 ok\n";
   EXPECT_EQ(CitedForClues(adds, R"(["set", "set", "7"])"), Cited{1});

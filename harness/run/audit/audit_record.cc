@@ -3,12 +3,14 @@
 
 #include <algorithm>
 
+#include "harness/history/verdict_words.h"
 #include "harness/run/logins/secrets.h"
 
 namespace cleave {
 namespace {
 
 constexpr size_t kMostFieldsReported = 8, kMostPlacesShown = 3, kMostPathsKept = 50;
+constexpr size_t kMostPlacesInTable = 5;
 
 /// The words by which the judge looks for the last operations, the best first.
 Json CluesOf(const CopyDifference& difference) {
@@ -21,6 +23,20 @@ Json CluesOf(const CopyDifference& difference) {
   for (std::string& word : words) std::erase(word, '"');
   std::erase_if(words, [](const std::string& word) { return word == "null" || word.size() > 200; });
   return words;
+}
+
+/// The first differences, for a table with a column for each copy.
+Json PlacesOf(const std::vector<const CopyDifference*>& differences) {
+  Json places = Json::array();
+  for (const CopyDifference* one : differences) {
+    if (places.size() == kMostPlacesInTable) break;
+    const Json usual = {{"copies", one->usual},
+                        {"value", DescribeValue(one->usual_value, one->other_value)}};
+    const Json other = {{"copies", one->others},
+                        {"value", DescribeValue(one->other_value, one->usual_value)}};
+    places.push_back({{"path", one->path.substr(0, 200)}, {"sides", Json::array({usual, other})}});
+  }
+  return places;
 }
 
 }  // namespace
@@ -70,7 +86,7 @@ void AuditRecord::Found(const std::string& anomaly, const std::string& what, con
         first.push_back(difference->path.substr(0, 200));
     }
     std::string text = what + " in " + DumpJson(group.front()->object.substr(0, 100));
-    if (objects.size() > 1) text += " and " + std::to_string(objects.size() - 1) + " more";
+    if (objects.size() > 1) text += " and " + CountOf(objects.size() - 1, "more object");
     text += ".\n";
     for (size_t i = 0; i < std::min(group.size(), kMostPlacesShown); ++i) {
       text += DescribeDifference(*group[i]) + "\n";
@@ -81,6 +97,8 @@ void AuditRecord::Found(const std::string& anomaly, const std::string& what, con
                      {"field", field},
                      {"objects", objects.size()},
                      {"paths", first},
+                     {"places", PlacesOf(group)},
+                     {"circumstances", why},
                      {"clues", CluesOf(*group.front())}});
   }
 }

@@ -367,7 +367,7 @@ class StepsOnStore : public AuditSteps {
         const size_t objects = left_out_.Compared(after).size();
         ReportRestart(how, std::move(found), after,
                       after.size() > 1
-                          ? "each of " + CountOf(after.size(), "node") + " has the same data"
+                          ? "each of " + CountOf(after.size(), "node") + " still has its own data"
                           : after.begin()->first + " has the same " + CountOf(objects, "object"));
         co_return;
       }

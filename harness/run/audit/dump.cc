@@ -220,17 +220,20 @@ std::vector<std::string> ScalarsOnlyIn(const std::optional<Json>& value,
   return only;
 }
 
+std::string DescribeValue(const std::optional<Json>& value, const std::optional<Json>& other) {
+  if (!value) return "none";
+  const std::string text = DumpJson(*value);
+  if (text.size() <= kLongestValueShown || !value->is_array() || !other)
+    return BeginningOfValue(text);
+  const std::vector<std::string> only = ScalarsOnlyIn(value, other);
+  return std::to_string(value->size()) + " elements" +
+         (only.empty() ? "" : ", which alone include " + BeginningOfValue(Join(only)));
+}
+
 std::string DescribeDifference(const CopyDifference& difference) {
   const auto side = [](const std::vector<std::string>& copies, const std::optional<Json>& value,
                        const std::optional<Json>& other) {
-    const std::string who = Join(copies) + (copies.size() > 1 ? " have " : " has ");
-    if (!value) return who + "none";
-    const std::string text = DumpJson(*value);
-    if (text.size() <= kLongestValueShown || !value->is_array() || !other)
-      return who + BeginningOfValue(text);
-    const std::vector<std::string> only = ScalarsOnlyIn(value, other);
-    return who + std::to_string(value->size()) + " elements" +
-           (only.empty() ? "" : ", which alone include " + BeginningOfValue(Join(only)));
+    return Join(copies) + (copies.size() > 1 ? " have " : " has ") + DescribeValue(value, other);
   };
   return BeginningOfValue(difference.path) + ": " +
          side(difference.usual, difference.usual_value, difference.other_value) + "; " +

@@ -61,6 +61,8 @@ struct CopyDifference {
 std::vector<CopyDifference> CompareCopies(const std::vector<DumpCopy>& copies,
                                           const Ignored& ignored);
 
+/// One side of a difference: "none", the value, or what only this one of two long lists has.
+std::string DescribeValue(const std::optional<Json>& value, const std::optional<Json>& other);
 /// "key/x.members: n3 has [1]; n1, n2 have [1,2]". Of long lists it says what only one side has.
 std::string DescribeDifference(const CopyDifference& difference);
 
