@@ -1,6 +1,8 @@
 // Finds the nearest word by optimal string alignment distance.
 #include "harness/base/words.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 
 namespace cleave {
@@ -46,6 +48,9 @@ std::string UnknownWord(std::string_view what, std::string_view word,
   const std::string nearest = Nearest(word, candidates);
   if (!nearest.empty()) text += ": did you mean '" + nearest + "'?";
   if (candidates.empty()) return text + " (there are none)";
+  // On a screen, a long list would only hide the suggestion.
+  constexpr size_t kShortList = 10;
+  if (!nearest.empty() && candidates.size() > kShortList && isatty(STDERR_FILENO) != 0) return text;
   return text + "\n  known: " + Join(candidates);
 }
 

@@ -1,5 +1,7 @@
 // The program's entry point: parses the command line, runs one command, and turns errors into exit
 // codes.
+#include <unistd.h>
+
 #include <CLI/CLI.hpp>
 #include <csignal>
 #include <cstdio>
@@ -14,6 +16,7 @@
 #include "harness/cli/help_markdown.h"
 #include "harness/cli/result/json_output.h"
 #include "harness/cli/usage/help_format.h"
+#include "harness/cli/usage/jepsen_words.h"
 #include "harness/cli/usage/parse_errors.h"
 #include "harness/cluster/processes/node_init.h"
 #include "harness/cluster/processes/relay_signals.h"
@@ -73,19 +76,24 @@ int DieBy(int signal) {
   return 128 + signal;  // the signal is blocked
 }
 
-int Main(const std::vector<std::string>& words) {
+int Main(std::vector<std::string> words) {
+  // Only a screen gets the brief help.
+  const std::string all = "--help-all";
+  const bool brief = isatty(STDOUT_FILENO) != 0 && std::ranges::count(words, all) == 0;
+  std::ranges::replace(words, all, std::string("--help"));
   CLI::App app(
       "Cleave tests the consistency of replicated stores: it runs a workload against a cluster\n"
       "while injecting faults, checks the recorded history, and reports what broke and why.",
       "cleave");
   app.set_version_flag("--version", std::string("cleave ") + CleaveVersion());
   app.require_subcommand(1);
-  app.formatter(std::make_shared<HelpFormat>());
+  app.formatter(std::make_shared<HelpFormat>(brief));
   app.footer(
       "First steps:\n"
       "  cleave demo                    a healthy store and one with a bug, in a minute\n"
       "  cleave doctor                  what works on this machine\n"
-      "  cleave help test               the options of a command\n\n"
+      "  cleave help test               the options of a command\n"
+      "  cleave --help-all              also the commands for Cleave's developers\n\n"
       "Exit: 0 valid, 1 invalid, 2 unknown or vacuous, 130 interrupted by Ctrl-C, 254 bad usage,\n"
       "255 the environment failed.");
   Action action;
@@ -97,6 +105,8 @@ int Main(const std::vector<std::string>& words) {
   }
   const auto named = [&words](const CLI::App* command) { return command->get_name() == words[0]; };
   if (!words[0].starts_with('-') && app.get_subcommands(named).empty()) {
+    const std::string advice = AdviceForJepsenCommand(words[0]);
+    if (!advice.empty()) throw UsageError("unknown command '" + words[0] + "': " + advice);
     throw UsageError(UnknownWord("command", words[0], SubcommandNames(app)) +
                      "\n  see: cleave --help");
   }

@@ -57,7 +57,8 @@ void AddRestart(CLI::App& app, Action* action) {
       app.add_subcommand("restart", "Start the store of a run again from a copy of its data");
   auto arguments = std::make_shared<RerunArguments>();
   auto from = std::make_shared<std::string>();
-  command->add_option("run", arguments->run, "a run directory; it stays as it is")->required();
+  command->add_option("run", arguments->run, "the directory of a run, such as store/latest")
+      ->required();
   command->add_option("changes", arguments->changes,
                       "after --: options of `cleave test` that replace the run's, such as --bin");
   command

@@ -8,6 +8,8 @@
 namespace cleave {
 namespace {
 
+constexpr char kCommonGroup[] = "Common options";
+
 /// Null if no target is named or it cannot be read: somebody who asks for help should get it.
 std::shared_ptr<const TargetInfo> TargetAskedAbout(const CLI::App& command) {
   const CLI::Option* option = command.get_option_no_throw("--target");
@@ -73,9 +75,27 @@ void PutCommonOptionsFirst(CLI::App* command) {
     } else if (option->get_group().empty() || option->get_group().starts_with("Options of ")) {
       continue;
     }
-    option->group("Common options");
+    option->group(kCommonGroup);
   }
   command->get_option("--target")->group(kUnlistedGroup);
+}
+
+/// Leaves the common options and those of the named target, and the first examples.
+void ShowOnlyCommonOptions(CLI::App* command) {
+  constexpr int kMostExamples = 3;
+  for (CLI::Option* option : command->get_options()) {
+    const std::string& group = option->get_group();
+    const bool own = group.starts_with("Options of ") && group != kTargetFlagsGroup;
+    if (!option->get_positional() && !own && group != kCommonGroup) option->group("");
+  }
+  std::string footer = "`cleave test --help-all` has all options.\n";
+  std::istringstream lines(command->get_footer());
+  int examples = 0;
+  for (std::string line; std::getline(lines, line) && examples < kMostExamples;) {
+    examples += line.starts_with("  cleave test ");
+    footer += "\n" + line;
+  }
+  command->footer(footer);
 }
 
 /// Keeps the examples that test this target, because the others use options that it lacks.
@@ -93,13 +113,19 @@ std::string FooterFor(const std::string& footer, const std::string& target) {
 }  // namespace
 
 void NarrowHelpToTarget(CLI::App* command) {
-  command->formatter_fn([command](const CLI::App*, std::string name, CLI::AppFormatMode mode) {
+  const auto format = std::dynamic_pointer_cast<HelpFormat>(command->get_formatter());
+  const bool brief = format != nullptr && format->brief();
+  command->formatter_fn([command, brief](const CLI::App*, std::string name,
+                                         CLI::AppFormatMode mode) {
     if (const auto target = TargetAskedAbout(*command)) {
       ShowOnlyOptionsOf(*target, command);
       command->footer(
           FooterFor(command->get_footer(), command->get_option("--target")->results().front()));
     }
-    if (command->get_name() == "test") PutCommonOptionsFirst(command);
+    if (command->get_name() == "test") {
+      PutCommonOptionsFirst(command);
+      if (brief) ShowOnlyCommonOptions(command);
+    }
     return HelpFormat().make_help(command, std::move(name), mode);
   });
 }

@@ -87,6 +87,7 @@ CLI::Option* AddTestOption(CLI::App* command, const TestOption& row, TestRequest
     }
     try {
       if (row.Sets(&TestOptions::concurrency)) RefuseClientsPerNode(text, *request);
+      if (row.Sets(&TestOptions::nodes)) RefuseNamesOfNodes(text);
       request->Add(row, text);
     } catch (const UsageError& error) {
       throw CLI::ValidationError(error.what());

@@ -47,6 +47,12 @@ std::string HelpFormat::make_option_desc(const CLI::Option* option) const {
   return option->get_description() + (shown ? " (default: " + usual + ")" : "");
 }
 
+std::string HelpFormat::make_subcommand(const CLI::App* command) const {
+  constexpr std::string_view kOnlyInCheckout[] = {"selftest", "package", "lint", "bench", "fuzz"};
+  if (brief_ && std::ranges::count(kOnlyInCheckout, command->get_name()) > 0) return "";
+  return Formatter::make_subcommand(command);
+}
+
 std::string TidyHelp(std::string help) {
   for (size_t at = 0; (at = help.find("\n\n\n", at)) != std::string::npos;) help.erase(at, 1);
   return Wrapped(help);

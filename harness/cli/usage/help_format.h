@@ -18,11 +18,19 @@ std::vector<std::string> ChoicesOfOption(const CLI::Option& option);
 
 class HelpFormat : public CLI::Formatter {
  public:
+  /// A brief help leaves out what few people need, and says that --help-all has it.
+  explicit HelpFormat(bool brief = false) : brief_(brief) {}
+  bool brief() const { return brief_; }
+
   std::string make_group(std::string group, bool positional,
                          std::vector<const CLI::Option*> options) const override;
   std::string make_option_name(const CLI::Option* option, bool positional) const override;
   std::string make_option_opts(const CLI::Option* option) const override;
   std::string make_option_desc(const CLI::Option* option) const override;
+  std::string make_subcommand(const CLI::App* command) const override;
+
+ private:
+  bool brief_;
 };
 
 /// The help as it is printed: wrapped, and with one empty line between its parts.

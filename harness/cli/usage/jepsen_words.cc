@@ -61,6 +61,7 @@ std::string AdviceForJepsenOption(const std::string& option) {
       {"--test-count",
        "a row of `cleave suite` has \"seeds\": N, and `cleave replay RUN --runs N` "
        "repeats a run"},
+      {"--faults", "did you mean '--nemesis'?"},
       {"--max-writes-per-key", "did you mean '--ops-per-key'?"},
       {"--consistency-models", "did you mean '--consistency'?"},
       {"--expected-consistency-model", "did you mean '--consistency'?"},
@@ -70,6 +71,19 @@ std::string AdviceForJepsenOption(const std::string& option) {
       {"--username", machines},
       {"--version", "--release VERSION or --bin DIR chooses the store's version"}};
   return advice.contains(option) ? advice.at(option) : "";
+}
+
+std::string AdviceForJepsenCommand(const std::string& command) {
+  if (command == "serve") return "a report needs no server, so open store/latest/report.html";
+  if (command == "analyze") return "`cleave check RUN` judges a recorded run again";
+  return command == "test-all" ? "`cleave suite FILE` runs many tests" : "";
+}
+
+void RefuseNamesOfNodes(const std::string& nodes) {
+  if (nodes.find(',') == std::string::npos) return;
+  throw UsageError("give the number of nodes, here " +
+                   std::to_string(std::ranges::count(nodes, ',') + 1) +
+                   "; to use your own machines, name them in a file for --cluster");
 }
 
 void RefuseClientsPerNode(const std::string& concurrency, const TestRequest& request) {

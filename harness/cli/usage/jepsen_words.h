@@ -15,6 +15,12 @@ TestRequest WithoutJepsenNames(const TestRequest& request, const TargetInfo& tar
 /// What to use in place of an option of Jepsen's `test`; "" for any other word.
 std::string AdviceForJepsenOption(const std::string& option);
 
+/// What to do in place of a command of Jepsen; "" for any other word.
+std::string AdviceForJepsenCommand(const std::string& command);
+
+/// Throws UsageError with the number for a list of nodes such as n1,n2,n3.
+void RefuseNamesOfNodes(const std::string& nodes);
+
 /// Throws UsageError with the number for a concurrency such as 2n.
 void RefuseClientsPerNode(const std::string& concurrency, const TestRequest& request);
 
