@@ -156,6 +156,7 @@ RunNotes RunningTest::Notes() {
     if (!self || self->Phase() == kDone) return;
     if (value.contains("ended")) RedactStrings(&value["ended"]);
     self->Log(what + " " + DumpJson(value));
+    if (what == "leader") self->progress_.NoteLeader(value["node"]);
     self->Mark(what, std::move(value));
   };
   const auto end_main_phase = [weak] {

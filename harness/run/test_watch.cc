@@ -19,7 +19,7 @@ constexpr int64_t kWaitAfterSignal = 7 * kSecond;
 constexpr int64_t kShortestMainPhase = 3 * kSecond, kWaitAfterFailure = 8 * kSecond;
 constexpr int64_t kWaitsPerStart = 4;
 constexpr char kCutShort[] =
-    "stopped at a server that crashed at its start (--keep-going goes on all the same)";
+    "stopped at a server that crashed at its start (use --keep-going to go on)";
 
 }  // namespace
 
@@ -142,7 +142,10 @@ void RunningTest::TickLater() {
 void RunningTest::Draw() {
   ProgressState state{
       .phase = PhaseName(Phase()), .elapsed = runner_.Now(), .counts = runner_.counts()};
-  if (Phase() == kMain) state.left = limit_at_ - state.elapsed;
+  if (Phase() == kMain) {
+    state.left = limit_at_ - state.elapsed;
+    state.failovers = setup_.options.failovers;
+  }
   if (setup_.online.words) state.verdict = setup_.online.words();
   if (setup_.nemesis != nullptr) state.faults = setup_.nemesis->Active();
   progress_.DrawWithRate(std::move(state));

@@ -4,6 +4,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 
 namespace cleave {
@@ -19,11 +20,18 @@ void Put(int fd, const std::string& text) {
   [[maybe_unused]] ssize_t written = write(fd, text.data(), text.size());
 }
 
+std::string WhatIsLeft(const ProgressState& state) {
+  if (state.failovers > 0) {
+    return ", failover " + std::to_string(std::clamp(state.leaders, 1, state.failovers)) + " of " +
+           std::to_string(state.failovers);
+  }
+  return state.left > 0 ? ", " + std::to_string((state.left - 1) / kSecond + 1) + "s left" : "";
+}
+
 }  // namespace
 
 std::string FormatProgress(const ProgressState& state, size_t width) {
-  const std::string left =
-      state.left > 0 ? ", " + std::to_string((state.left - 1) / kSecond + 1) + "s left" : "";
+  const std::string left = WhatIsLeft(state);
   char numbers[200];
   std::snprintf(numbers, sizeof numbers, " %.1fs%s  %.0f op/s  ok %lld fail %lld info %lld",
                 static_cast<double>(state.elapsed) / kSecond, left.c_str(), state.rate,
@@ -52,7 +60,14 @@ void Progress::DrawWithRate(ProgressState state) {
   state.rate = static_cast<double>(completed - drawn_completed_) / seconds;
   drawn_at_ = state.elapsed;
   drawn_completed_ = completed;
+  state.leaders = leaders_;
   Draw(state);
+}
+
+void Progress::NoteLeader(const Json& node) {
+  if (node.is_null() || node == leader_) return;
+  leader_ = node;
+  ++leaders_;
 }
 
 void Progress::Clear() {

@@ -16,6 +16,8 @@ struct ProgressState {
   double rate = 0;                       // completed operations a second, lately
   std::vector<std::string> faults = {};  // active now
   std::string verdict = "no verdict yet";
+  /// A run with --failovers ends long before its time limit, so these take the place of `left`.
+  int failovers = 0, leaders = 0;  // asked for, and seen so far
 };
 
 /// "main 12.3s  1034 op/s  ok 12034 fail 12 info 3  partition n1|n2 n3  no verdict yet", cut to
@@ -33,11 +35,15 @@ class Progress {
   /// Sets the rate, from the operations since the last call.
   void DrawWithRate(ProgressState state);
   void Clear();
+  /// The store names this node as its leader; null: none.
+  void NoteLeader(const Json& node);
 
  private:
   int fd_;
   bool shown_, drawn_ = false;
   int64_t drawn_at_ = 0, drawn_completed_ = 0;
+  Json leader_;
+  int leaders_ = 0;
 };
 
 }  // namespace cleave

@@ -23,6 +23,14 @@ TEST(Progress, SaysElapsedRateOutcomesFaultsAndVerdict) {
             "main 12.3s  1034 op/s  ok 100 fail 12 info 3  partition n1|n2 n3  no verdict yet");
 }
 
+TEST(Progress, CountsFailoversInPlaceOfTheTimeLeft) {
+  ProgressState state = State();
+  state.left = 2159 * kSecond;
+  state.failovers = 3;
+  state.leaders = 2;
+  EXPECT_EQ(FormatProgress(state, 29), "main 12.3s, failover 2 of 3  ");
+}
+
 TEST(Progress, FitsTheTerminal) { EXPECT_EQ(FormatProgress(State(), 10), "main 12.3s"); }
 
 TEST(Progress, IsSilentWithoutATerminal) {
