@@ -342,8 +342,9 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
 std::string NotShrunkWords(const RunGroup& group) {
   const auto shrunk = [&group](const NightRun* run) { return group.ShrunkIn(*run); };
   if (group.finding.runs.empty() || std::ranges::any_of(group.finding.runs, shrunk)) return "";
-  return "The search had no time to shrink this finding, or was told not to. In the search's "
-         "folder, run: cleave shrink " +
+  const std::string why = group.tests[0].test->explore.shrinks ? "had no time" : "was told not";
+  return "The search " + why +
+         " to shrink this finding. In the search's folder, run: cleave shrink " +
          CommandLine({group.tests[0].runs[0]->first.directory});
 }
 

@@ -81,6 +81,7 @@ void ExplorationMembers(auto& explore, const auto& visit) {
   visit("budget", explore.budget);
   visit("finished", explore.finished);
   visit("earlier_runs", explore.earlier_runs);
+  visit("shrinks", explore.shrinks);
   visit("space", explore.space);
 }
 

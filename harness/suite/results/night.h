@@ -89,6 +89,7 @@ struct Exploration {
   size_t earlier_runs = 0;
   /// Each "DIMENSION=VALUE", such as "workload=set", with the reason if it is left out.
   std::map<std::string, std::string> space = {};
+  bool shrinks = true;  // false with --shrink-budget 0
 };
 
 struct NightRun {
