@@ -34,7 +34,7 @@ const probe = async () => {
   const details = document.getElementById('details');
   const canvas = document.getElementById('timeline-canvas');
   addEventListener('error', event => { root.dataset.error = event.message; });
-  root.dataset.next = document.getElementById('next-3')?.textContent;
+  root.dataset.next = document.querySelector('.next li:last-child code')?.textContent;
   const nav = document.querySelector('nav');
   root.dataset.navigation = nav.scrollWidth <= nav.clientWidth;
   root.dataset.overflow = Math.max(0, root.scrollWidth - innerWidth);
@@ -74,11 +74,10 @@ const probe = async () => {
   // Records what is drawn of the whole run. Printing paints everything.
   document.getElementById('key-filter').click();
   canvas.dispatchEvent(new KeyboardEvent('keydown', {key: 'Home'}));
-  const labels = [], line = [], pen = id => document.getElementById(id).getContext('2d');
-  pen('timeline-canvas').fillText = text => labels.push(text);
+  const line = [], pen = id => document.getElementById(id).getContext('2d');
   pen('throughput-canvas').lineTo = (x, y) => line.push(Math.round(y));
   dispatchEvent(new Event('beforeprint'));
-  root.dataset.lanes = labels.filter(text => text.startsWith('p ')).length;
+  root.dataset.height = canvas.height;
   root.dataset.throughput = line.join();
   root.dataset.probed = 'true';
 };
@@ -133,6 +132,12 @@ const probe = async () => {
   set('#log-search', 'onerror', 'input');
   root.dataset.hostile = all('[data-place]').filter(row => row.innerText.includes('<img ')).length;
   root.dataset.elements = all('img').length;
+  root.dataset.address = /^#time=[\d.]+&search=onerror$/.test(location.hash);
+  location.hash = 'time=1.5&search=term';
+  await frame();
+  root.dataset.shared = seconds(one('.cursor')) + ' ' + one('#log-search').value;
+  root.dataset.fits = box.height > 100 && list.getBoundingClientRect().bottom <= innerHeight &&
+      canvas.getBoundingClientRect().top > 0;
 };
 probe();
 </script>)";
@@ -206,8 +211,8 @@ TEST_F(Browser, APageThatLeavesOperationsOutHasTheSameThroughputAndLinks) {
   const std::string part = Load(options, kProbe);
   EXPECT_THAT(part, Not(HasSubstr("data-error")));
   EXPECT_THAT(part, HasSubstr("data-linked=\"true\""));
-  EXPECT_THAT(part, HasSubstr("data-lanes=\"10\""));
-  for (const std::string name : {"data-jump=\"", "data-neighbour=\"", "data-throughput=\""}) {
+  for (const std::string name :
+       {"data-jump=\"", "data-neighbour=\"", "data-throughput=\"", "data-height=\""}) {
     const size_t begin = whole.find(name);
     ASSERT_NE(begin, std::string::npos) << name;
     const size_t end = whole.find('"', begin + name.size());
@@ -224,7 +229,8 @@ TEST_F(Browser, AHundredThousandLogLinesCanBeSelectedSearchedAndFiltered) {
   EXPECT_THAT(root, HasSubstr(R"(data-folds="true" data-unfolds="info" data-time="true" )"
                               R"(data-operation="true" data-scrolls="true" data-all="100,005" )"
                               R"(data-warnings="1,000" data-others="800 false" data-found="156" )"
-                              R"(data-hostile="4" data-elements="0")"));
+                              R"(data-hostile="4" data-elements="0" data-address="true" )"
+                              R"(data-shared="1.5 term" data-fits="true")"));
 }
 
 TEST_F(Browser, FitsAPhone) {

@@ -50,8 +50,10 @@ std::string UndoneName(const Json& loss, const Json& name) {
 }
 
 void AddPowerLoss(const Json& evidence, Sentences* sentences) {
+  Sentences unharmed;  // That rules out a missing fsync, so it is worth saying.
   for (const auto& [node, sums] : At(evidence, "lost").items()) {
     if (!sums.is_object()) continue;  // Other faults count lost packets.
+    if (CountAt(sums, "files") + CountAt(sums, "names") == 0) unharmed.push_back(node);
     const Json& loss = At(At(evidence, "destroyed"), node);
     const Json &files = ListAt(loss, "files"), &names = ListAt(loss, "names");
     for (const Json& file : files) sentences->push_back(node + " " + LostContents(loss, file));
@@ -61,6 +63,7 @@ void AddPowerLoss(const Json& evidence, Sentences* sentences) {
                          CountOf(CountAt(sums, "files"), "file") + ", and " +
                          CountOf(CountAt(sums, "names"), "change") + " of names");
   }
+  if (!unharmed.empty()) sentences->push_back("it destroyed nothing on " + Join(unharmed));
 }
 
 void AddDiskCalls(const Json& evidence, Sentences* sentences) {
@@ -101,6 +104,10 @@ void AddDamage(const Json& injected, Sentences* sentences) {
 }
 
 void AddLinks(const Json& evidence, Sentences* sentences) {
+  uint64_t dropped = 0;
+  for (const Json& packets : At(evidence, "traffic")) dropped += CountAt(packets, "dropped");
+  if (!At(evidence, "traffic").empty())
+    sentences->push_back("it dropped " + CountOf(dropped, "packet"));
   for (const bool dropping : {true, false}) {
     for (const auto& [link, packets] : At(evidence, "traffic").items()) {
       if ((CountAt(packets, "dropped") > 0) != dropping) continue;

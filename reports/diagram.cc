@@ -12,8 +12,11 @@ constexpr int kLeft = 8, kNameHeight = 17, kBarHeight = 26, kRowGap = 9, kGap = 
 constexpr int kFaultHeight = 22;
 constexpr int kTickRise = 9, kTickDepth = 5;  // above a bar, and inside it
 constexpr int kTickRoom = 17;                 // above a bar, where there are ticks
-constexpr size_t kMaxFaultRows = 6, kMostLabel = 44, kMostFault = 60;
-constexpr double kCharWidth = 6.8;
+constexpr size_t kMaxFaultRows = 6, kMostLabel = 56, kMostFault = 60;
+constexpr double kCharWidth = 7.3;
+// Jenkins blocks the style sheet, which otherwise overrides these attributes.
+constexpr char kWithoutStyle[] = R"( fill="currentColor" font-family="monospace" font-size="12")";
+constexpr char kOutline[] = R"( fill="none" stroke="currentColor")";
 
 int WidthOf(const std::string& text) {
   const auto code_points =
@@ -87,9 +90,9 @@ class Diagram {
     }
     const int height = bottom + (left_out > 0 ? 40 : 22);
     const std::string size = std::to_string(width_ + 8) + "\" height=\"" + std::to_string(height);
-    return "<svg class=\"spacetime\" role=\"img\" aria-label=\"" + Summary() + "\" width=\"" +
-           size + "\" viewBox=\"0 0 " + std::to_string(width_ + 8) + " " + std::to_string(height) +
-           "\">" + body + "</svg>";
+    return "<svg class=\"spacetime\"" + std::string(kWithoutStyle) + " role=\"img\" aria-label=\"" +
+           Summary() + "\" width=\"" + size + "\" viewBox=\"0 0 " + std::to_string(width_ + 8) +
+           " " + std::to_string(height) + "\">" + body + "</svg>";
   }
 
  private:
@@ -191,7 +194,8 @@ class Diagram {
     return "<g class=\"fault " + Kind(fault.fault) + "\"><title>" + Escape(Describe(fault)) +
            "</title><rect x=\"" + std::to_string(left) + "\" y=\"" + std::to_string(y) +
            "\" width=\"" + std::to_string(std::max(right - left, 6)) +
-           "\" height=\"18\" rx=\"3\"/>" + Text("what", left + 6, y + 13, text) + "</g>";
+           "\" height=\"18\" rx=\"3\" opacity=\"0.18\"/>" + Text("what", left + 6, y + 13, text) +
+           "</g>";
   }
 
   std::string DrawBar(const Bar& bar, int y) const {
@@ -203,15 +207,16 @@ class Diagram {
     std::string svg = "<g class=\"op " + outcome + (accused ? " accused" : "") + "\"><title>" +
                       Escape(Shorten(history_.Describe(bar.operation), 300)) + ", " + outcome +
                       "</title>";
+    const std::string outline = kOutline + std::string(accused ? " stroke-width=\"3\"" : "");
     const int middle = y + kBarHeight / 2;
     if (op.outcome == Outcome::kInfo) {  // open to the right: it may take effect at any later time
       svg += "<path d=\"M" + std::to_string(right) + " " + std::to_string(y) + "H" +
              std::to_string(left) + "V" + std::to_string(y + kBarHeight) + "H" +
-             std::to_string(right) + "\"/>";
+             std::to_string(right) + "\"" + outline + "/>";
     } else {
       svg += "<rect x=\"" + std::to_string(left) + "\" y=\"" + std::to_string(y) + "\" width=\"" +
              std::to_string(right - left) + "\" height=\"" + std::to_string(kBarHeight) +
-             "\" rx=\"4\"/>";
+             "\" rx=\"4\"" + outline + "/>";
     }
     svg += DrawTick(bar.operation, y);
     const char* shape = op.outcome == Outcome::kOk ? "●" : op.outcome == Outcome::kFail ? "✕" : "?";
@@ -231,8 +236,9 @@ class Diagram {
     const std::string x = std::to_string(ticks_[place]), y = std::to_string(top - kTickRise);
     return "<g class=\"tick\"><path d=\"M" + x + " " + y + "V" + std::to_string(top + kTickDepth) +
            "M" + x + " " + std::to_string(bottom - kTickDepth) + "V" + std::to_string(bottom) +
-           "\"/><circle cx=\"" + x + "\" cy=\"" + y + "\" r=\"8\"/><text x=\"" + x + "\" y=\"" + y +
-           "\" dy=\"0.35em\">" + std::to_string(place + 1) + "</text></g>";
+           "\"/><circle cx=\"" + x + "\" cy=\"" + y + "\" r=\"8\"" + kOutline +
+           "/><text text-anchor=\"middle\" x=\"" + x + "\" y=\"" + y + "\" dy=\"0.35em\">" +
+           std::to_string(place + 1) + "</text></g>";
   }
 
   /// The times of the calls. Times that would overlap are left out.

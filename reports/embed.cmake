@@ -25,5 +25,8 @@ endfunction()
 
 literal(Css "${css}")
 set(all "// Made from reports/assets by embed.cmake.\n#pragma once\nnamespace cleave {\n${result}")
+file(READ ${ASSETS}/frame.js frame)
+literal(FrameScript "'use strict';(() => {\n${frame}})();\n")
+string(APPEND all "${result}")
 literal(Script "${script}")
 file(WRITE ${OUTPUT} "${all}${result}}  // namespace cleave\n")

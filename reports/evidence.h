@@ -11,7 +11,12 @@ namespace cleave {
 /// address of the run's report, for links to its timeline. Returns "" if there is no such anomaly.
 std::string RenderAnomaly(const ReportInput& input, size_t number, const std::string& report);
 
-/// The shortest proof of an anomaly: its cycle, or else its diagram and its explanation.
-std::string PictureOfAnomaly(const History& history, const Json& anomaly);
+/// The shortest proof of an anomaly: its cycle, the audit's table, or else its diagram and its
+/// explanation.
+std::string PictureOfAnomaly(const History& history, const std::string& checker,
+                             const Json& anomaly, const std::string& report = "");
+/// What the picture leaves out: the whole operations, the statements, and the longest orders.
+std::string ParticularsOfAnomaly(const History& history, const std::string& checker,
+                                 const Json& anomaly, const std::string& report);
 
 }  // namespace cleave

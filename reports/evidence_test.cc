@@ -1,4 +1,4 @@
-// Tests of the section "Evidence": it says first what went wrong, and shows what matters.
+// Tests of the pictures of anomalies: the page says first what went wrong, and shows what matters.
 #include "reports/evidence.h"
 
 #include <gmock/gmock.h>
@@ -32,7 +32,7 @@ Json ResultsWith(const std::vector<Json>& anomalies) {
 }
 
 std::string EvidenceOf(const History& history, const std::vector<Json>& anomalies) {
-  return RenderEvidence({"", history, {}, nullptr, ResultsWith(anomalies)});
+  return RenderFirstViolation({"", history, {}, nullptr, ResultsWith(anomalies)});
 }
 
 TEST(Evidence, TheHeadOfThePageSaysWhatHappenedInOneSentence) {
@@ -41,35 +41,19 @@ TEST(Evidence, TheHeadOfThePageSaysWhatHappenedInOneSentence) {
       ResultsWith({AnomalyOf("stale-read", "A read was stale.\nEvent 2.", {0, 2})});
   const std::string page = RenderReport({"", history, {}, nullptr, results});
   EXPECT_THAT(page, HasSubstr("<span class=\"headline\">A read was stale.</span></h1>"));
-  EXPECT_THAT(page, HasSubstr("<p class=\"happened\">A read was stale.</p>"));
+  EXPECT_EQ(page.find("A read was stale."), page.rfind("A read was stale."));
   EXPECT_THAT(page, HasSubstr("<p class=\"explanation\">Event 2.</p>"));
 }
 
-// A read after the healing was listed with the partition as if it had still been there.
-TEST(Evidence, AFaultThatWasOverIsNamedOnlyWithTheOperationsBeforeItsEnd) {
-  const History history = ParseNotation(
-      "nemesis: info start-partition null\np0: w1 ok\nnemesis: info stop-partition null\n"
-      "p1: r=nil\np1: r=1");
-  EXPECT_THAT(EvidenceOf(history, {AnomalyOf("stale-read", "", {1, 4})}),
-              HasSubstr(">partition</span> only during <code>write 1</code></p>"));
-  EXPECT_THAT(EvidenceOf(history, {AnomalyOf("stale-read", "", {4, 6})}),
-              HasSubstr("No fault was active during these operations."));
-  EXPECT_THAT(
-      EvidenceOf(history, {AnomalyOf("stale-read", "", {1})}),
-      HasSubstr("Faults active then: <span class=\"chip kind-partition\">partition</span></p>"));
-}
-
-TEST(Evidence, OneAnomalyOfEachNameIsOpen) {
-  const History history = ParseNotation("p0: w1 ok | p1: r=nil | p1: r=nil");
-  const std::string html = EvidenceOf(history, {AnomalyOf("stale-read", "First.", {0, 2}),
-                                                AnomalyOf("stale-read", "Second.", {0, 4}),
-                                                AnomalyOf("lost-update", "Third.", {0})});
-  const size_t collapsed = html.find("<details class=\"log\">");
-  ASSERT_NE(collapsed, std::string::npos);
-  EXPECT_THAT(html.substr(0, collapsed), HasSubstr("First."));
-  EXPECT_THAT(html.substr(0, collapsed), HasSubstr("Third."));
-  EXPECT_THAT(html.substr(0, collapsed), Not(HasSubstr("Second.")));
-  EXPECT_THAT(html.substr(collapsed), HasSubstr("Second."));
+TEST(Evidence, TheDiagramMarksThoseThatTheSentenceBlames) {
+  const History history = ParseNotation("p0: w1 ok | p1: r=nil | p2: r=1");
+  Json anomaly = AnomalyOf("stale-read", "", {0, 2, 4});
+  anomaly["detail"] = ParseJson(R"({"accused": [2], "partial": [
+      {"order": [{"event": 0, "state": "1"}], "stuck": [{"event": 4}]}]})");
+  const std::string html = EvidenceOf(history, {anomaly});
+  EXPECT_THAT(html, HasSubstr("accused\"><title>read = null"));
+  EXPECT_THAT(html, Not(HasSubstr("accused\"><title>read = 1")));
+  EXPECT_THAT(html, HasSubstr("fill=\"none\"")) << "Jenkins blocks the style sheet";
 }
 
 TEST(Evidence, AnAnomalyThatStandsForManyIsNotCalledTheOnlyOneExplained) {
@@ -78,7 +62,7 @@ TEST(Evidence, AnAnomalyThatStandsForManyIsNotCalledTheOnlyOneExplained) {
   Json& checker = results["checkers"][0];
   checker["anomaly-count"] = 5;
   checker["anomalies"][0]["detail"] = ParseJson(R"({"element": 1, "count": 3})");
-  const std::string html = RenderEvidence({"", history, {}, nullptr, results});
+  const std::string html = RenderReport({"", history, {}, nullptr, results});
   EXPECT_THAT(html, HasSubstr("2 more anomalies were found"));
   EXPECT_THAT(html, HasSubstr("class=\"op ok accused\"")) << "the read without the element";
 }

@@ -164,6 +164,11 @@ std::string Clock::Text(int64_t time) const {
   return text;
 }
 
+std::string LinkToMoment(const Clock& clock, int64_t time) {
+  return "<a href=\"#timeline\" data-time=\"" + std::to_string(time) + "\">" +
+         Escape(clock.Text(time)) + "</a>";
+}
+
 // One pass from the end of the history keeps, for each node, the earliest ok return among the later
 // calls.
 std::vector<NodeRecoveries> Recoveries(const History& history, const Clock& clock,

@@ -52,6 +52,9 @@ class Clock {
   int64_t end_ = 0;
 };
 
+/// The time as a link that selects it in the timeline.
+std::string LinkToMoment(const Clock& clock, int64_t time);
+
 /// For each node, when it first answered ok to an operation that was called after the heal; kNoTime
 /// if it never did. Empty if the fault was never healed.
 using NodeRecoveries = std::vector<std::pair<std::string, int64_t>>;

@@ -41,22 +41,18 @@ std::string ChangedTimersNote(const Json& data) {
 }
 
 std::string RenderFailovers(const ReportInput& input) {
-  std::string html;
-  for (const Json& checker : ListAt(input.results, "checkers")) {
-    const std::string name = TextAt(checker, "checker");
-    const std::string warning = TextAt(At(checker, "data"), "warning");
-    if (warning.empty() || (name != "failovers" && name != "schedule")) continue;
-    html += "<p>" + Span("mark bad", "Warning:") + " " + Escape(warning) + ".</p>";
-  }
+  // Only --failovers keeps the faults apart. Otherwise the table of faults has the outages.
+  if (!input.test || input.test->options.failovers == 0) return "";
   const Json& all = ListAt(FailoverData(input.results), "rows");
   std::vector<Row> rows;
   for (size_t i = 0; i < all.size() && i < kMostTableRows; ++i) {
     Row& row = rows.emplace_back(FailoverCells(all[i]));
     for (std::string& cell : row) cell = &cell == row.data() ? Escape(cell) : Span("mark", cell);
   }
-  if (rows.empty()) return html;
+  if (rows.empty()) return "";
   const std::string timers = ChangedTimersNote(FailoverData(input.results));
-  if (!timers.empty()) html += "<p>These figures were " + Escape(timers) + ".</p>";
+  const std::string html =
+      timers.empty() ? "" : "<p>These figures were " + Escape(timers) + ".</p>";
   return html + RowsNote(all.size(), "the first ones. results.json has the others") +
          Table({"Cause", "Leader", "Writes down", "Reads down", "Acknowledged writes lost",
                 "Two leaders took writes", "Old leader back after"},

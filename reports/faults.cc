@@ -1,9 +1,10 @@
-// The section "Faults": all injected faults, with the evidence that each took effect and healed,
-// and the time until all nodes answered again.
+// The section "Faults" is one table of all injected faults and what they did. The section "Schedule
+// and saved data" has what repeats them.
 #include "harness/base/words.h"
 #include "reports/destroyed.h"
 #include "reports/facts.h"
 #include "reports/html.h"
+#include "reports/run_figures.h"
 #include "reports/sections.h"
 #include "reports/selection.h"
 
@@ -28,16 +29,9 @@ std::string Effect(const FaultSpan& fault) {
   return *fault.effective ? Span("mark good", "✓ took effect") : Span("mark bad", "✕ no effect");
 }
 
-std::string Healed(const FaultSpan& fault, const Clock& clock) {
-  if (fault.refused) return "–";
-  if (!fault.healed) return Span("mark bad", "✕ never");
-  const bool proven = At(At(fault.removed, "evidence"), "healed") == true;
-  return (proven ? Span("mark good", "✓") + " " : "") +
-         Span("mark", clock.Text(clock.At(fault.healed)));
-}
-
 /// The slowest node to recover, and the nodes that never answered again.
 std::string RecoveryText(const FaultSpan& fault, const NodeRecoveries& nodes, const Clock& clock) {
+  if (!fault.healed) return fault.refused ? "" : Span("mark bad", "✕ never healed");
   int64_t slowest = kNoTime;
   std::string who, never;
   for (const auto& [node, time] : nodes) {
@@ -50,86 +44,53 @@ std::string RecoveryText(const FaultSpan& fault, const NodeRecoveries& nodes, co
   }
   std::string text;
   if (slowest != kNoTime) {
-    text = clock.has_times() ? "after " + Duration(slowest - clock.At(fault.healed))
-                             : clock.Text(slowest);
+    text = clock.has_times() ? Duration(slowest - clock.At(fault.healed)) : clock.Text(slowest);
     text += " (" + who + " last)";
   }
   if (!never.empty()) text += (text.empty() ? "" : "; ") + ("no answer: " + never);
   return Escape(text);
 }
 
-/// The time to the first error, from the availability checker. It refers to a fault by the event of
-/// its start.
-std::string FirstError(const Json& results, const FaultSpan& span) {
-  for (const Json& checker : ListAt(results, "checkers")) {
-    if (TextAt(checker, "checker") != "availability") continue;
-    for (const Json& fault : ListAt(At(checker, "data"), "faults")) {
-      const uint64_t event = CountAt(fault, "event");
-      if (event < span.asked.position || event > span.last()) continue;
-      const Json& first = At(fault, "first-error-ms");
-      if (TextAt(fault, "fault") != span.fault || !first.is_number()) continue;
-      return Escape("after " + Duration(static_cast<int64_t>(first.get<double>() * 1e6)));
-    }
+/// The figures of the availability checker, by the event at which each fault began.
+std::map<uint64_t, const Json*> OutagesOf(const Json& results) {
+  std::map<uint64_t, const Json*> outages;
+  for (const Json& fault : ListAt(DataOf(results, "availability"), "faults")) {
+    outages[CountAt(fault, "event")] = &fault;
   }
-  return "–";
+  return outages;
 }
 
-/// A value as words, each after a space: {"n3": [16, 17]} becomes " n3 16 17".
-std::string PlainWords(const Json& value) {
-  if (value.is_string()) return " " + value.get<std::string>();
-  if (!value.is_structured() || value.empty()) return " " + DumpJson(value);
-  std::string words;
-  for (const auto& [name, part] : value.items()) {
-    words += (value.is_object() ? " " + name : "") + PlainWords(part);
-  }
-  return words;
+std::string OutageCell(const Json& outage, const char* figure) {
+  if (!At(outage, figure).is_number() || !At(outage, "longest-gap-ms").is_number()) return "–";
+  const char* shared = At(outage, "alone") == false ? " *" : "";
+  // Among overlapping faults the two figures have different ends, but no answer means no write.
+  const Json& longest = std::max(At(outage, figure), At(outage, "longest-gap-ms"));
+  return Span("mark", ShortTime(longest.get<double>()) + shared);
 }
 
-/// The evidence as text: "cut n1>n3 n3>n1, dropped 412". Leaves out what other columns show,
-/// and the sums of a power loss if its damage is `told` in sentences.
-std::string Words(const Json& evidence, bool told) {
-  if (!evidence.is_object()) return DumpJson(evidence);
-  std::string words;
-  for (const auto& [name, value] : evidence.items()) {
-    if (name == "effective" || name == "healed" || name == "action") continue;
-    if (name == "place" || name == "last-calls" || name == "point") continue;
-    if (name == "destroyed" || name == "calls" || name == "traffic") continue;
-    if (name == "lost" && value.is_object() && told) continue;
-    words += (words.empty() ? "" : ", ") + name + PlainWords(value);
+/// The effect, which unfolds to what the injector has recorded.
+std::string EffectWithEvidence(const FaultSpan& fault) {
+  Json evidence;
+  for (const auto& [when, value] :
+       {std::pair("injected", &fault.injected), {"healed", &fault.removed}}) {
+    Json recorded = At(*value, "evidence");
+    if (!recorded.is_object()) continue;
+    for (const char* told : {"destroyed", "calls", "traffic"}) recorded.erase(told);
+    evidence[when] = std::move(recorded);
   }
-  return words;
+  return evidence.is_null() ? Effect(fault) : FoldedJson(Effect(fault), evidence, 3000);
 }
 
-std::string Evidence(const FaultSpan& fault, bool told) {
-  std::string html;
-  for (const Json& call : ListAt(EvidenceOfPlace(fault), "last-calls")) {
-    html += (html.empty() ? "" : "<br>") + ("<code>" + Escape(PlainWords(call)) + "</code>");
-  }
-  if (!html.empty()) html = "<details><summary>last calls</summary>" + html + "</details>";
-  const std::pair<const char*, const Json*> ends[] = {{"while active: ", &fault.injected},
-                                                      {"at heal: ", &fault.removed}};
-  for (const auto& [when, value] : ends) {
-    const Json& evidence = At(*value, "evidence");
-    const std::string words = evidence.is_null() ? "" : Words(evidence, told);
-    if (words.empty()) continue;
-    html += "<div class=\"evidence\">" + Span("quiet", fault.action ? "" : when) +
-            Escape(Shorten(words, 300)) + "</div>";
-  }
-  return html;
-}
-
-/// The first sentences are in sight, and the others are folded.
+/// The first sentence is in sight, and the others are folded.
 std::string Destroyed(const FaultSpan& fault) {
-  constexpr size_t kInSight = 4, kMost = 120;
+  constexpr size_t kMost = 120;
   const std::vector<std::string> sentences = WhatFaultDestroyed(fault);
-  std::string html;
-  for (size_t i = 0; i < std::min(sentences.size(), kMost); ++i) {
-    if (i == kInSight)
-      html += "<details><summary>" + Grouped(sentences.size() - i) + " more</summary>";
+  if (sentences.size() <= 1) return Escape(Join(sentences));
+  std::string html = "<details><summary>" + Escape(Shorten(sentences[0], 600)) + "</summary>";
+  for (size_t i = 1; i < std::min(sentences.size(), kMost); ++i) {
     html += "<div>" + Escape(Shorten(sentences[i], 600)) + "</div>";
   }
-  if (sentences.size() > kMost) html += "The history file has the others.";
-  return html + (sentences.size() > kInSight ? "</details>" : "");
+  return html + (sentences.size() > kMost ? "The history file has the others." : "") + "</details>";
 }
 
 /// Links to the packet captures and to the copies of data.
@@ -155,8 +116,8 @@ std::string KeptFiles(const ReportInput& input) {
                       "Copies of the data directories");
 }
 
-/// The entries of schedule.json. They are collapsed if the history has faults.
-std::string Planned(const Json& schedule, size_t done) {
+/// The entries of schedule.json.
+std::string Planned(const Json& schedule) {
   std::vector<Row> rows;
   const Json& entries = ListAt(schedule, "faults");
   for (const Json& entry : entries) {
@@ -168,8 +129,7 @@ std::string Planned(const Json& schedule, size_t done) {
                     "<code>" + Escape(Shorten(DumpJson(At(entry, "value")), 300)) + "</code>"});
   }
   if (rows.empty()) return "";
-  return "<details" + std::string(done == 0 ? " open" : "") +
-         "><summary>schedule.json: " + Grouped(entries.size()) +
+  return "<details><summary>schedule.json: " + Grouped(entries.size()) +
          " entries, which --schedule replays</summary>" +
          RowsNote(entries.size(), "the first ones. schedule.json has all") +
          Table({"At", "Operation", "Parameters"}, rows, "The schedule that replays these faults") +
@@ -182,36 +142,42 @@ std::string RenderFaults(const ReportInput& input) {
   const Clock clock(input.history);
   const std::vector<FaultSpan> faults = FaultsAsStruck(input.history);
   const std::vector<NodeRecoveries> recoveries = Recoveries(input.history, clock, faults);
-  std::vector<Row> rows, damage;
+  const std::map<uint64_t, const Json*> outages = OutagesOf(input.results);
+  const Json no_outage;
+  std::vector<Row> rows;
   for (const size_t i : SelectFaults(input.history, input.results, faults, kMostTableRows)) {
     const FaultSpan& fault = faults[i];
-    const int64_t began = clock.At(fault.begun ? fault.begun : fault.asked);
+    const int64_t began = clock.At(fault.asked);
     const bool lasted = fault.stopped && clock.has_times();
-    const std::string chip = Span("chip " + Kind(fault.fault), fault.fault);
-    const std::string destroyed = Destroyed(fault);
-    if (!destroyed.empty()) damage.push_back({chip, Escape(clock.Text(began)), destroyed});
-    rows.push_back({chip, WithCode(Shorten(Describe(fault), 320)), Escape(clock.Text(began)),
-                    lasted ? Escape(Duration(clock.At(fault.stopped) - began)) : "–", Effect(fault),
-                    FirstError(input.results, fault), Healed(fault, clock),
-                    RecoveryText(fault, recoveries[i], clock),
-                    Evidence(fault, !destroyed.empty())});
+    // A power loss is dated to before the event that the checker knows it by.
+    const auto next = outages.lower_bound(fault.asked.position);
+    const auto own = std::find_if(next, outages.end(), [&fault](const auto& one) {
+      return one.first > fault.last() || TextAt(*one.second, "fault") == fault.fault;
+    });
+    const bool measured = own != outages.end() && own->first <= fault.last();
+    const Json& outage = measured ? *own->second : no_outage;
+    rows.push_back({LinkToMoment(clock, began),
+                    "<span class=\"chip " + Kind(fault.fault) + "\">" +
+                        WithCode(Shorten(Describe(fault), 320)) + "</span>",
+                    lasted ? Escape(Duration(clock.At(fault.stopped) - began)) : "–",
+                    EffectWithEvidence(fault), OutageCell(outage, "longest-gap-ms"),
+                    OutageCell(outage, "write-gap-ms"), RecoveryText(fault, recoveries[i], clock),
+                    Destroyed(fault)});
   }
-  const std::string planned = Planned(input.schedule, faults.size());
-  std::string kept = KeptFiles(input);
-  if (!damage.empty()) {
-    kept.insert(0, Table({"Fault", "Injected", "Damage"}, damage, "What each fault destroyed"));
-  }
-  if (rows.empty() && !input.test) return planned;  // of another tool, which need not inject any
-  if (rows.empty())
-    return (planned.empty() ? "<p>No fault was injected into this run.</p>" : planned) + kept;
+  if (rows.empty()) return "";  // The banner says that there was none.
   const std::string note = RowsNote(faults.size(),
                                     "first the faults before an anomaly and those that went wrong, "
                                     "then a sample of the others. The history file has all");
   return note +
-         TableOfKnown({"Fault", "Description", "Injected", "Duration", "Effect", "First error",
-                       "Healed", "Recovery time", "Evidence"},
-                      rows, "Faults in the order of their injection") +
-         kept + planned;
+         TableOfKnown({"Injected", "Fault", "Lasted", "Effect", "Downtime", "Writes down",
+                       "Recovery time", "Damage"},
+                      rows,
+                      "Downtime: the longest time without any answer. Recovery time: from "
+                      "healing until every node had answered. *: another fault was active too.");
+}
+
+std::string RenderKeptFiles(const ReportInput& input) {
+  return KeptFiles(input) + Planned(input.schedule);
 }
 
 }  // namespace cleave

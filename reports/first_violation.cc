@@ -1,5 +1,5 @@
-// The section "First violation", which fills the first screen of a failed run: the picture of the
-// first anomaly, the faults before it, and the commands that come next.
+// The section "The violation", which fills the first screen of a failed run: the picture of one
+// anomaly, the faults before it, and the commands that come next.
 #include "reports/destroyed.h"
 #include "reports/evidence.h"
 #include "reports/facts.h"
@@ -10,15 +10,10 @@
 namespace cleave {
 namespace {
 
-std::string LinkToMoment(const Clock& clock, int64_t time) {
-  return "<a href=\"#timeline\" data-time=\"" + std::to_string(time) + "\">" +
-         Escape(clock.Text(time)) + "</a>";
-}
-
 std::string WhoLedThen(const std::vector<LeaderNamed>& leaders, int64_t time) {
   const auto next = std::ranges::upper_bound(leaders, time, {}, &LeaderNamed::time);
   if (next == leaders.begin() || (next - 1)->node.empty()) return "";
-  return "; " + (next - 1)->node + " was the leader when it began";
+  return "; the last known leader before it was " + (next - 1)->node;
 }
 
 std::string FaultBeforeRow(const FaultSpan& fault, const Clock& clock, int64_t moment,
@@ -31,12 +26,13 @@ std::string FaultBeforeRow(const FaultSpan& fault, const Clock& clock, int64_t m
                      WithCode(Shorten(Describe(fault), 200)) + "</span> " +
                      Span("quiet", end + WhoLedThen(leaders, clock.At(fault.asked)));
   const std::vector<std::string> losses = WhatFaultDestroyed(fault);
-  // The sides of a partition say more than its links' counts of packets.
-  if (most_losses == 0 || At(fault.injected, "links").is_array()) return html + "</div></li>";
+  // The sides of a partition say more than its counts of packets.
+  if (At(fault.removed, "evidence").contains("traffic")) return html + "</div></li>";
   for (size_t i = 0; i < losses.size() && i < most_losses; ++i) {
     html += "<p>" + WithCode(Shorten(losses[i], 300));
     if (i + 1 == most_losses && losses.size() > most_losses) {
-      html += " <a href=\"#faults\">and " + Grouped(losses.size() - most_losses) + " more</a>";
+      html +=
+          " <a href=\"#faults\">and " + CountOf(losses.size() - most_losses, "more line") + "</a>";
     }
     html += "</p>";
   }
@@ -52,8 +48,7 @@ std::string FaultsBefore(const ReportInput& input, const FirstViolation& first) 
     html += FaultBeforeRow(first.faults[i], clock, first.moment, leaders,
                            later == 0 ? 3 : static_cast<size_t>(later < 3));
   }
-  html += "<li>" + LinkToMoment(clock, first.moment) +
-          "<b>The first violation: " + WithCode(first.what) + ".</b></li>";
+  html += "<li>" + LinkToMoment(clock, first.moment) + "<b>" + WithCode(first.what) + ".</b></li>";
   const std::string title = first.faults.empty() ? "No fault came before it"
                             : first.other_faults == 0
                                 ? "The faults before it"
@@ -66,13 +61,9 @@ std::string FaultsBefore(const ReportInput& input, const FirstViolation& first) 
 std::string NextCommandRows(const ReportInput& input) {
   const std::vector<std::string>& words = input.test->options.command;
   std::string html;
-  size_t number = 0;
-  for (const auto& [purpose, command] :
-       NextCommands(words.empty() ? "cleave" : words[0], input.run_directory)) {
-    const std::string id = "next-" + std::to_string(++number);
-    html += "<li>" + Span("quiet", purpose) + "<code id=\"" + id + "\">" + Escape(command) +
-            "</code><button type=\"button\" class=\"button\" data-copy=\"" + id +
-            "\">Copy</button></li>";
+  const std::filesystem::path run = ShortPath(input.run_directory);
+  for (const auto& [purpose, command] : NextCommands(words.empty() ? "cleave" : words[0], run)) {
+    html += "<li>" + Span("quiet", purpose) + "<code>" + Escape(command) + "</code></li>";
   }
   return "<h4>Next</h4><ul class=\"next\">" + html + "</ul>";
 }
@@ -80,11 +71,15 @@ std::string NextCommandRows(const ReportInput& input) {
 }  // namespace
 
 std::string RenderFirstViolation(const ReportInput& input) {
-  if (!input.test) return "";
   const std::optional<FirstViolation> first = FirstViolationOf(input);
   if (!first) return "";
-  return PictureOfAnomaly(input.history, first->anomaly) + FaultsBefore(input, *first) +
-         (input.run_directory.empty() ? "" : NextCommandRows(input));
+  std::string html = PictureOfAnomaly(input.history, first->checker, first->anomaly);
+  if (input.test || !first->faults.empty()) html += FaultsBefore(input, *first);
+  if (input.test && !input.run_directory.empty()) html += NextCommandRows(input);
+  const std::string particulars =
+      ParticularsOfAnomaly(input.history, first->checker, first->anomaly, "");
+  if (particulars.empty()) return html;
+  return html + "<details><summary>The whole evidence</summary>" + particulars + "</details>";
 }
 
 }  // namespace cleave

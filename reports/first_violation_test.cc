@@ -27,26 +27,31 @@ TEST(FirstScreen, ShowsTheReadThatStoppedTheRunAndLabelsTheFinalRead) {
                                          9, 5);
   EXPECT_THAT(html, HasSubstr(">n2 · process 1<"));
   EXPECT_THAT(html, HasSubstr("n3 · process 2 · final read"));
-  EXPECT_THAT(html, HasSubstr("still active at the violation; n1 was the leader"));
-  EXPECT_THAT(html, HasSubstr("0.005 s</a><b>The first violation: n2 answered <code>read"));
+  EXPECT_THAT(html,
+              HasSubstr("still active at the violation; the last known leader before it was n1"));
+  EXPECT_THAT(html, HasSubstr("0.005 s</a><b>n2 answered <code>read"));
   EXPECT_THAT(html, Not(HasSubstr("chip kind-pause"))) << "it came later";
   EXPECT_THAT(html, HasSubstr("cleave replay &#39;/a run&#39; --on-failure hold"));
 }
 
-TEST(FirstScreen, ShowsTheEarliestAnomalyAlthoughALaterOneIsSmaller) {
+TEST(FirstScreen, TheRedLineIsOfTheFirstAnomalyEvenIfTheRunStoppedAtAnother) {
   const Json results = ParseJson(R"({"checkers": [{"anomalies": [
       {"operations": [{"index": 4}]}, {"operations": [{"index": 0}, {"index": 2}]}]}]})");
-  const History history = ParseNotation("p0: w1 ok | p1: r=nil | p2: r=7");
-  EXPECT_THAT(RenderFirstViolation({"", history, TestRecord(), nullptr, results}),
-              HasSubstr("The first violation: process 1: read = null"));
+  const History history = ParseNotation("p0: w1 ok | p1: r=nil | p2@n3: r=7");
+  TestRecord test;
+  test.early.event = 3;
+  EXPECT_THAT(RenderFirstViolation({"", history, test, nullptr, results}),
+              HasSubstr("<b>n3 answered <code>read = 7"));
 }
 
 TEST(FirstScreen, APowerLossStandsWhereTheDataWasLost) {
   const std::string html = FirstScreenOf(
       R"(p0: a1 ok | nemesis: invoke start-power-loss {} | +300ms
-      nemesis: info start-power-loss {"evidence":{"destroyed":{"n1":{"at-ms":250}}}} | p1: r=[])",
+      nemesis: info start-power-loss {"evidence":{"destroyed":{"n1":{"at-ms":250}},"lost":{"n1":{}}}}
+      p1: r=[])",
       4);
   EXPECT_THAT(html, HasSubstr(">0.250 s</a>"));
+  EXPECT_THAT(html, HasSubstr("it destroyed nothing on n1"));
 }
 
 TEST(FirstScreen, ACrashPointStandsWhereItStruckAndAnUnsprungTrapNowhere) {

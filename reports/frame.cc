@@ -3,7 +3,7 @@
 
 #include "harness/base/base64.h"
 #include "reports/html.h"
-#include "reports_assets.inc"  // kCss, kScript and their digests: assets/, embedded at build
+#include "reports_assets.inc"  // the style, the scripts, their digests: assets/, embedded at build
 
 namespace cleave {
 namespace {
@@ -20,14 +20,28 @@ std::string PolicyHash(std::string_view hex) {
 /// The content security policy. The page loads nothing, and only its own script and style run,
 /// whatever text the page contains.
 std::string Policy() {
-  return "default-src 'none'; script-src " + PolicyHash(kScriptSha256) + "; style-src " +
-         PolicyHash(kCssSha256) + "; img-src data:; base-uri 'none'; form-action 'none'";
+  return "default-src 'none'; script-src " + PolicyHash(kFrameScriptSha256) + " " +
+         PolicyHash(kScriptSha256) + "; style-src " + PolicyHash(kCssSha256) +
+         "; img-src data:; base-uri 'none'; form-action 'none'";
 }
 
 }  // namespace
 
+std::string LinkToSuite(const std::filesystem::path& run) {
+  constexpr int kDeepest = 4;  // where a suite's run lies until it has ended
+  std::error_code error;
+  std::filesystem::path folder = run.empty() ? run : std::filesystem::weakly_canonical(run, error);
+  std::string up;
+  for (int level = 0; level < kDeepest && folder.has_relative_path(); ++level) {
+    folder = folder.parent_path();
+    up += "../";
+    if (exists(folder / "night.json", error))
+      return "<a href=\"" + up + "index.html\">‹ All runs</a>";
+  }
+  return "";
+}
+
 std::string RenderFrame(const Frame& frame) {
-  const bool script = !frame.data.empty();
   std::string page =
       "<!DOCTYPE html><html lang=\"en\"><head><meta charset=\"utf-8\">"
       "<meta http-equiv=\"Content-Security-Policy\" content=\"" +
@@ -38,15 +52,13 @@ std::string RenderFrame(const Frame& frame) {
       Escape(frame.title) + " – Cleave</title><style>" + kCss +
       "</style></head><body><a class=\"skip\" href=\"#main\">Skip to the evidence</a>"
       "<header class=\"top\"><span class=\"brand\">Cleave</span><nav aria-label=\"Sections\">" +
-      frame.navigation + "</nav>";
-  if (script) {
-    page +=
-        "<button type=\"button\" class=\"button\" id=\"theme\" aria-label=\"Switch between light "
-        "and dark\">◐</button>";
-  }
-  page +=
-      "</header><main id=\"main\">" + frame.body + "</main><footer>" + frame.footer + "</footer>";
-  if (script) page += frame.data + "<script>" + kScript + "</script>";
+      frame.navigation +
+      "</nav><button type=\"button\" class=\"button\" id=\"theme\" hidden aria-label=\"Switch "
+      "between "
+      "light and dark\">◐</button></header><main id=\"main\">" +
+      frame.body + "</main><footer>" + frame.footer + "</footer><script>" + kFrameScript +
+      "</script>";
+  if (!frame.data.empty()) page += frame.data + "<script>" + kScript + "</script>";
   return page + "</body></html>\n";
 }
 

@@ -36,12 +36,14 @@ RunHistogram HistogramOf(const History& history) {
   for (size_t i = 0; i < operations.size(); ++i) {
     const int64_t called = clock.Call(i), returned = clock.Return(i);
     if (returned == kNoTime) continue;
-    const auto row = [&](int64_t time) {
+    const auto row = [&](int64_t time, Outcome outcome) {
       const size_t bin = std::max<int64_t>(time, 0) / histogram.width;
-      return bin * RunHistogram::kOutcomes + static_cast<size_t>(operations[i].outcome);
+      return bin * RunHistogram::kOutcomes + static_cast<size_t>(outcome);
     };
-    ++histogram.completions[row(returned)];
-    ++histogram.latencies[row(called) * RunHistogram::kBuckets + LatencyBucket(returned - called)];
+    ++histogram.completions[row(returned, operations[i].outcome)];
+    const Outcome drawn = operations[i].mismatch ? Outcome::kOk : operations[i].outcome;
+    ++histogram.latencies[row(called, drawn) * RunHistogram::kBuckets +
+                          LatencyBucket(returned - called)];
   }
   return histogram;
 }

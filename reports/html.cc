@@ -53,84 +53,6 @@ std::string Repair(std::string_view text, AppendAscii append_ascii) {
   return out;
 }
 
-bool IsScalar(const Json& json) { return !json.is_structured() || json.empty(); }
-
-std::string ScalarText(const Json& json) {
-  if (json.is_string()) return json.get<std::string>();
-  if (json.is_number_integer() && json.get<double>() >= 0) return Grouped(json.get<uint64_t>());
-  if (json.is_boolean()) return json.get<bool>() ? "yes" : "no";
-  if (json.is_null()) return "–";
-  return DumpJson(json);
-}
-
-/// A member named "…-ms" is a time. It is shown without the suffix and with a suitable unit.
-bool IsMilliseconds(std::string_view name) { return name.ends_with("-ms"); }
-
-std::string Name(std::string_view name) {
-  return std::string(IsMilliseconds(name) ? name.substr(0, name.size() - 3) : name);
-}
-
-std::string Cell(const Json& json, std::string_view name = "") {
-  if (json.is_number() && IsMilliseconds(name)) {
-    return Escape(Duration(static_cast<int64_t>(json.get<double>() * 1e6)));
-  }
-  std::string text = IsScalar(json) ? ScalarText(json) : DumpJson(json);
-  return Escape(Shorten(text, 400));
-}
-
-/// An array of objects, or an object of objects, as a table: columns in order of first appearance.
-std::string ObjectsToTable(const Json& json, std::string_view caption) {
-  Row header;
-  if (json.is_object()) header.push_back("");
-  std::vector<std::string> columns;
-  for (const Json& item : json) {
-    for (const auto& [key, value] : item.items()) {
-      if (std::find(columns.begin(), columns.end(), key) == columns.end()) columns.push_back(key);
-    }
-  }
-  for (const std::string& column : columns) header.push_back(Name(column));
-  std::vector<Row> rows;
-  for (const auto& [name, item] : json.items()) {
-    Row row;
-    if (json.is_object()) row.push_back("<b>" + Escape(name) + "</b>");
-    for (const std::string& column : columns) {
-      row.push_back(item.contains(column) ? Cell(item[column], column) : "");
-    }
-    rows.push_back(std::move(row));
-  }
-  return Table(header, rows, caption);
-}
-
-/// Whether `json` reads as a table: all its members are objects, and these hold no objects
-/// themselves.
-bool HoldsObjects(const Json& json) {
-  if (!json.is_structured() || json.empty()) return false;
-  return std::all_of(json.begin(), json.end(), [&](const Json& item) {
-    if (!item.is_object()) return false;
-    return json.is_array() || std::none_of(item.begin(), item.end(),
-                                           [](const Json& inner) { return inner.is_object(); });
-  });
-}
-
-std::string ToHtml(const Json& json, std::string_view caption, int depth) {
-  if (IsScalar(json)) return "<p>" + Cell(json) + "</p>";
-  if (HoldsObjects(json)) return ObjectsToTable(json, caption);
-  if (json.is_array() || depth > 2) {
-    return "<pre class=\"value\">" + Escape(Shorten(DumpJson(json), 4000)) + "</pre>";
-  }
-  std::string terms, blocks;
-  for (const auto& [key, value] : json.items()) {
-    if (IsScalar(value) || (value.is_array() && !HoldsObjects(value))) {
-      terms += "<div><dt>" + Escape(Name(key)) + "</dt><dd>" + Cell(value, key) + "</dd></div>";
-    } else {
-      const bool table = HoldsObjects(value);
-      if (!table) blocks += "<h4>" + Escape(key) + "</h4>";
-      blocks += ToHtml(value, key, depth + 1);
-    }
-  }
-  return (terms.empty() ? "" : "<dl class=\"terms\">" + terms + "</dl>") + blocks;
-}
-
 }  // namespace
 
 std::string EscapeXml(std::string_view text) {
@@ -237,8 +159,9 @@ std::string TableOfKnown(const Row& header, const std::vector<Row>& rows,
   return Table(known, cells, caption);
 }
 
-std::string JsonToHtml(const Json& json, std::string_view caption) {
-  return ToHtml(json, caption, 0);
+std::string FoldedJson(const std::string& summary, const Json& json, size_t most_bytes) {
+  return "<details><summary>" + summary + "</summary><pre tabindex=\"0\">" +
+         Escape(Shorten(DumpJson(json, 1), most_bytes)) + "</pre></details>";
 }
 
 std::string Span(std::string_view style, std::string_view text) {

@@ -37,9 +37,8 @@ std::string Table(const Row& header, const std::vector<Row>& rows, std::string_v
 /// A table without the columns that are empty in every row. "–" counts as empty.
 std::string TableOfKnown(const Row& header, const std::vector<Row>& rows, std::string_view caption);
 
-/// Renders any JSON for people. Objects of objects and arrays of objects become tables, other
-/// objects become lists of terms, and scalars become text. Deeper nesting is shown as JSON text.
-std::string JsonToHtml(const Json& json, std::string_view caption);
+/// JSON as it is, folded under a summary, which is HTML.
+std::string FoldedJson(const std::string& summary, const Json& json, size_t most_bytes = 20'000);
 
 /// Text in a <span> of a class of the style sheet.
 std::string Span(std::string_view style, std::string_view text);

@@ -40,25 +40,6 @@ TEST(Shorten, CutsBetweenCodePoints) {
   EXPECT_EQ(Shorten("aé", 3), "aé");
 }
 
-TEST(JsonToHtml, MakesATableOfNestedObjects) {
-  const std::string html =
-      JsonToHtml({{"n1", {{"ok", 1200}}}, {"n2", {{"ok", 3}, {"gap", "<i>"}}}}, "nodes");
-  EXPECT_THAT(html, HasSubstr("<th scope=\"col\">gap</th>"));
-  EXPECT_THAT(html, HasSubstr(">1,200</td>"));
-  EXPECT_THAT(html, HasSubstr("&lt;i&gt;"));
-}
-
-TEST(JsonToHtml, FindsTheTableInsideAnObject) {
-  const std::string html =
-      JsonToHtml({{"by-node", {{"n1", {{"ok", 1}}}, {"n2", {{"ok", 2}}}}}}, "x");
-  EXPECT_THAT(html, HasSubstr("<b>n2</b>"));
-}
-
-TEST(JsonToHtml, ShowsMillisecondsAsTimes) {
-  const std::string html = JsonToHtml({{"longest-gap-ms", 1500.0}}, "x");
-  EXPECT_THAT(html, HasSubstr("<dt>longest-gap</dt><dd>1.5 s</dd>"));
-}
-
 TEST(At, IsNullIfTheJsonIsNotAnObject) {
   EXPECT_TRUE(At(Json(3), "x").is_null());
   EXPECT_TRUE(At(Json::array({1}), "x").is_null());

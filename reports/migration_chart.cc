@@ -36,7 +36,7 @@ class Chart {
     body_ += "<g class=\"band " + style + "\"><title>" + Escape(details) + "</title><rect x=\"" +
              Number(left) + "\" y=\"" + std::to_string(row_) + "\" width=\"" +
              std::to_string(width).substr(0, 6) + "\" height=\"" + std::to_string(kBandHeight) +
-             "\" rx=\"3\"/>";
+             "\" rx=\"3\" opacity=\"0.22\"/>";
     if (static_cast<double>(label.size()) * kLetterWidth + 8 < width) {
       body_ += "<text x=\"" + Number(left + 5) + "\" y=\"" + std::to_string(row_ + 15) + "\">" +
                Escape(label) + "</text>";
@@ -61,15 +61,17 @@ class Chart {
     const std::string base = std::to_string(bottom_ + kCurveHeight - 8);
     body_ += "<line class=\"life\" x1=\"" + std::to_string(kAxisX) + "\" x2=\"" +
              std::to_string(kWidth - kRight) + "\" y1=\"" + base + "\" y2=\"" + base +
-             "\"/><polyline class=\"curve\" points=\"" + points + "\"/>";
+             "\"/><polyline class=\"curve\" fill=\"none\" stroke=\"currentColor\" points=\"" +
+             points + "\"/>";
     bottom_ += kCurveHeight;
   }
   std::string Draw(const std::string& summary) {
     AddAxis();
     const std::string size = std::to_string(kWidth) + "\" height=\"" + std::to_string(bottom_);
-    return "<svg class=\"spacetime migration\" role=\"img\" aria-label=\"" + Escape(summary) +
-           "\" width=\"" + size + "\" viewBox=\"0 0 " + std::to_string(kWidth) + " " +
-           std::to_string(bottom_) + "\">" + body_ + "</svg>";
+    return "<svg class=\"spacetime migration\" fill=\"currentColor\" font-size=\"12\" role=\"img\" "
+           "aria-label=\"" +
+           Escape(summary) + "\" width=\"" + size + "\" viewBox=\"0 0 " + std::to_string(kWidth) +
+           " " + std::to_string(bottom_) + "\">" + body_ + "</svg>";
   }
 
  private:

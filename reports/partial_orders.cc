@@ -49,13 +49,10 @@ std::string PartialOrders(const Json& detail, const History& history) {
   const Json& partial = ListAt(detail, "partial");
   const DiagramNotes first = FirstPartialOrder(detail, history);
   if (first.accused.empty()) return "";
-  std::string html =
-      std::string("<h4>The longest valid order</h4><p class=\"quiet\">") +
-      (first.order.empty()
-           ? "None of these operations can come first."
-           : "No longer order of these operations is valid. The diagram numbers the steps of "
-             "the first order. Operations that cannot follow it have a thick border.") +
-      "</p><div class=\"orders\">";
+  std::string html = std::string("<h4>The longest valid order</h4><p class=\"quiet\">") +
+                     (first.order.empty() ? "None of these operations can come first."
+                                          : "No longer order of these operations is valid.") +
+                     "</p><div class=\"orders\">";
   for (size_t i = 0; i < partial.size() && i < kMostShown; ++i) {
     html += RenderOrder(partial[i], i == 0 ? "The longest order" : "Another order", history);
   }

@@ -7,22 +7,20 @@ namespace cleave {
 namespace {
 
 constexpr Section kSections[] = {
-    {"first", "First violation", RenderFirstViolation},
+    {"first", "The violation", RenderFirstViolation},
     {"failovers", "Failovers", RenderFailovers},
-    {"held", "What held", RenderHeld},
     {"migration", "Migration", RenderMigration},
-    {"evidence", "Evidence", RenderEvidence},
-    {"run", "What was tested", RenderRun},
-    {"checkers", "Checkers", RenderCheckers},
     {"timeline", "Timeline", RenderTimeline},
-    {"latency", "Latency", RenderLatency},
-    {"throughput", "Throughput", RenderThroughput},
     {"faults", "Faults", RenderFaults},
-    {"availability", "Availability", RenderAvailability},
-    {"resources", "Resources", RenderResources},
+    {"charts", "Charts", RenderCharts},
+    // The page folds those from here on under "Details".
+    {"run", "What was tested", RenderRun},
+    {"checkers", "Checks", RenderCheckers},
+    {"evidence", "More anomalies", RenderEvidence},
     {"statistics", "Statistics", RenderStatistics},
+    {"resources", "Resources", RenderResources},
+    {"kept", "Schedule and saved data", RenderKeptFiles},
     {"logs", "Node logs", RenderLogs},
-    {"options", "All options", RenderOptions},
 };
 
 }  // namespace

@@ -38,7 +38,7 @@ TEST_P(Hostile, TextStaysTextEverywhere) {
                          std::sregex_iterator());
   };
   EXPECT_EQ(count("<script"), count("</script>"));
-  EXPECT_EQ(count("<script"), 1 + 18 + 1);  // data, columns, code
+  EXPECT_EQ(count("<script"), 1 + 18 + 2);  // data, columns, code
   EXPECT_FALSE(Json(page).dump().empty());  // valid UTF-8, or this throws
 }
 INSTANTIATE_TEST_SUITE_P(
@@ -70,6 +70,16 @@ TEST(Report, HasEverySection) {
   }
 }
 
+TEST(Report, TheFirstLineHasTheVersionAndTheChangedOptions) {
+  SampleRun run = MakeSampleRun({.operations = 50, .verdict = "invalid"});
+  run.test.target_version = "3.4";
+  run.test.options.bug = "";
+  run.test.options.command = {"cleave", "test", "--serializable", "--set", "quorum=1"};
+  run.test.options.target_flags = {{"serializable", "true"}, {"quorum", "1"}};
+  EXPECT_THAT(Render(run), testing::ContainsRegex(
+                               " 3.4 · register · <code>(--set quorum=1 --serializable)</code>"));
+}
+
 TEST(Report, EqualInputGivesAnEqualPage) {
   EXPECT_EQ(Render(MakeSampleRun({.operations = 300})), Render(MakeSampleRun({.operations = 300})));
 }
@@ -98,7 +108,7 @@ TEST(Report, ShowsWarningsAboutTheHistory) {
   SampleRun run = MakeSampleRun({.operations = 300});
   run.results["checkers"][0]["data"] = {
       {"lint", {{{"name", "retry"}, {"text", "sent <again>"}, {"operations", {0}}}, 7}}};
-  EXPECT_THAT(Render(run), HasSubstr("<b>linearizable, retry</b>: sent &lt;again&gt;</p>"));
+  EXPECT_THAT(Render(run), HasSubstr("<p class=\"note\">sent &lt;again&gt;</p>"));
 }
 
 TEST(Report, ShowsTheRolesOfNodes) {
@@ -137,7 +147,7 @@ TEST(Report, HistoryWithoutTimesIsDrawnByPosition) {
   const History history = builder.Finish();
   const std::string page = RenderReport({"", history, {}, nullptr, nullptr});
   EXPECT_THAT(page, HasSubstr("\"clock\":\"position\""));
-  EXPECT_THAT(page, Not(HasSubstr("id=\"latency\"")));
+  EXPECT_THAT(page, Not(HasSubstr("id=\"charts\"")));
 }
 
 TEST(Report, AHistoryOfAnotherToolHasNoSectionsOfARun) {
@@ -152,8 +162,7 @@ TEST(Report, AHistoryOfAnotherToolHasNoSectionsOfARun) {
   const std::string page = RenderReport({"", history, {}, nullptr, nullptr, "<skew>.edn"});
   std::filesystem::current_path(before);
   EXPECT_THAT(page, HasSubstr("<p class=\"what\">&lt;skew&gt;.edn</p>"));
-  EXPECT_THAT(page, HasSubstr("<dt>History</dt><dd>&lt;skew&gt;.edn</dd>"));
-  for (const char* absent : {"id=\"logs\"", "id=\"faults\"", "id=\"options\"", "test.json",
+  for (const char* absent : {"id=\"logs\"", "id=\"faults\"", "id=\"run\"", "test.json",
                              "<dt>Files</dt>", "Median", "cleave report RUN"}) {
     EXPECT_THAT(page, Not(HasSubstr(absent)));
   }

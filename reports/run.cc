@@ -1,7 +1,5 @@
 // The section "What was tested": target, workload, faults, size of the run, and the command that
 // repeats it.
-#include <algorithm>
-
 #include "harness/base/words.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -53,8 +51,7 @@ std::string Terms(const TestRecord& test, const std::string& promise) {
 std::string Command(const std::string& line) {
   if (line.empty()) return "";
   return "<div class=\"command\"><pre tabindex=\"0\"><code id=\"command\">" + Escape(line) +
-         "</code></pre><button type=\"button\" class=\"button\" "
-         "data-copy=\"command\">Copy</button></div>"
+         "</code></pre></div>"
          "<p class=\"quiet\">This command repeats the run. The seed decides all random choices of "
          "the harness.</p>";
 }
@@ -75,25 +72,16 @@ std::string Files(const std::filesystem::path& directory) {
 }  // namespace
 
 std::string RenderRun(const ReportInput& input) {
-  const Clock clock(input.history);
-  std::string terms = input.test ? Terms(*input.test, TextAt(input.results, "promise"))
-                                 : Term("History", Escape(input.name));
-  terms += Term("Operations", Grouped(input.history.operations().size()));
-  if (!input.history.keys().empty()) terms += Term("Keys", Grouped(input.history.keys().size()));
-  if (clock.has_times()) terms += Term("Duration", Duration(clock.end()));
-  terms += Term("Files", Files(input.run_directory));
-  std::string notes;
-  const auto note = [&](const std::string& text) {
-    notes += "<p class=\"note\">" + Escape(text) + "</p>";
-  };
-  if (input.test && !input.test->violation.empty() && !input.test->options.keep_going) {
-    notes = "<p class=\"note\">Stopped at the first violation found during the run: " +
-            Escape(input.test->violation) + ". With --keep-going, runs do not stop.</p>";
+  if (!input.test) return "";
+  const TestRecord& test = *input.test;
+  std::string html = "<dl class=\"terms\">" + Terms(test, TextAt(input.results, "promise")) +
+                     Term("Files", Files(input.run_directory)) + "</dl>" +
+                     Command(CommandLine(test.options.command));
+  if (!test.violation.empty() && !test.options.keep_going) {
+    html += "<p>Stopped at the first violation found during the run: " + Escape(test.violation) +
+            ". With --keep-going, runs do not stop.</p>";
   }
-  if (input.test) std::ranges::for_each(input.test->warnings, note);
-  std::ranges::for_each(input.history.warnings(), note);
-  return "<dl class=\"terms\">" + terms + "</dl>" +
-         (input.test ? Command(CommandLine(input.test->options.command)) : "") + notes;
+  return html + FoldedJson("All options", ToJson(test), SIZE_MAX);
 }
 
 }  // namespace cleave

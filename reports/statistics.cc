@@ -81,9 +81,7 @@ std::string RenderStatistics(const ReportInput& input) {
   for (const Json& checker : ListAt(input.results, "checkers")) {
     const Json& data = At(checker, "data");
     const std::string name = TextAt(checker, "checker");
-    if (name == "availability" || data.is_null() || data.empty()) continue;
-    html += "<details><summary>Figures of " + Escape(name) + "</summary>" + JsonToHtml(data, name) +
-            "</details>";
+    if (!data.empty()) html += FoldedJson("Figures of " + Escape(name), data);
   }
   return html;
 }

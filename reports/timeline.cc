@@ -55,14 +55,16 @@ std::string RenderTimeline(const ReportInput& input) {
          "<p id=\"search-result\" class=\"quiet\" role=\"status\"></p>"
          "<canvas id=\"timeline-canvas\" class=\"chart\" tabindex=\"0\" role=\"application\" "
          "aria-roledescription=\"timeline\" aria-describedby=\"timeline-help\" "
-         "aria-label=\"Operations by node and process over time\"></canvas>"
+         "aria-label=\"Operations by node over time\"></canvas>"
          "<canvas id=\"overview-canvas\" class=\"chart\" aria-hidden=\"true\"></canvas>"
          "<div id=\"details\" class=\"details\" aria-live=\"polite\"></div>" +
          LogPanel(anomalies && !input.run_directory.empty()) +
          "<details class=\"help\"><summary>Mouse and keyboard</summary><p id=\"timeline-help\">"
          "Click on a time or an operation to see the logs around it, and on a line to see all of "
          "it. A line has the time of its own stamp, without injected clock skew, or else the time "
-         "at which Cleave saw it. "
+         "at which Cleave saw it. Cleave asks for the leader at intervals, so a leader's bar may "
+         "be "
+         "late. The page's address has the selected time and the search. "
          "Drag to move. Pinch or use Ctrl + wheel to zoom; while the timeline has the focus, the "
          "wheel alone zooms. Double-click to zoom in. Keys: ← → select the previous or next "
          "operation of a process, ↑ ↓ select another process, + − zoom, Shift + ← → move, Page Up "

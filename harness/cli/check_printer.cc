@@ -11,6 +11,7 @@
 #include "harness/controller/screen/fit_verdict.h"
 #include "harness/suite/run_files.h"
 #include "reports/html.h"
+#include "reports/timeline/violation.h"
 
 namespace cleave {
 namespace {
@@ -77,6 +78,7 @@ void CheckPrinter::Add(const std::string& path, const Judgement& judgement,
     waiting_ = std::move(json);
   } else if (terminal_) {
     PrintVerdict(judgement, history, "--report FILE", path + ": ");
+    proof_left_out_ = judgement.verdict == Verdict::kInvalid && PrintsToScreen();
   } else {
     PrintLine(path, Word(judgement.verdict));
     for (const Json& warning : ListAt(judgement.health, "warnings")) {
@@ -88,6 +90,12 @@ void CheckPrinter::Add(const std::string& path, const Judgement& judgement,
 }
 
 void CheckPrinter::Written(const std::filesystem::path& report) {
+  if (proof_left_out_) {
+    std::cout << (report.empty() ? "  --report FILE writes a page with the proof."
+                                 : "  report: " + ShortPath(report).string())
+              << std::endl;
+    proof_left_out_ = false;
+  }
   if (waiting_.is_null()) return;
   Json json = std::exchange(waiting_, nullptr);
   CommandEnd end{.seen = AttemptOfResults(json), .report = report, .results = json};

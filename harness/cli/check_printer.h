@@ -32,6 +32,7 @@ class CheckPrinter {
   Verdict worst_ = Verdict::kValid;
   int failure_ = 0;
   bool json_, terminal_;
+  bool proof_left_out_ = false;  // of the last verdict
   Json waiting_;
 };
 

@@ -29,16 +29,6 @@ struct FromSuite {
   double search_seconds = -1;  // that are left of the budget; negative: this is no search
 };
 
-/// The check during the run cannot know what later reads will show, so it may use another name.
-void ExplainEarlyName(const CommandEnd& end) {
-  const std::string early = TextAt(ReadJson(end.directory / "test.json"), "violation_name");
-  if (early.empty() || end.seen.anomalies.empty()) return;
-  if (std::ranges::count(end.seen.anomalies, early, &SeenAnomaly::name) == 0) {
-    std::cout << "  note: " << early << " was the first sign; the whole history shows "
-              << end.seen.anomalies[0].name << "\n";
-  }
-}
-
 /// The run stays invalid.
 void NameKnownBugs(const Plan& plan, const CommandEnd& end) {
   NightRun run;
@@ -73,9 +63,7 @@ int RunOneTest(const TestRequest& request, const FromSuite& suite) {
     outcome = {.exit_code = kEnvironment, .error = error.what()};
   }
   if (outcome.exit_code == ExitCode(Verdict::kInvalid)) {
-    const CommandEnd end = EndOfRun(outcome);
-    if (isatty(STDOUT_FILENO) != 0) ExplainEarlyName(end);
-    NameKnownBugs(plan, end);
+    NameKnownBugs(plan, EndOfRun(outcome));
   }
   if (JsonWasAsked()) PrintJsonResult(ResultOfCommand(EndOfRun(outcome), &plan));
   return outcome.exit_code;

@@ -38,7 +38,7 @@ TEST(Wrapped, AVerdictFitsTheScreenOfItsTerminal) {
   const std::string file = directory.Write("h.csv", history + "1,5,6,read,1\n");
   const ProgramResult result = RunShell("script -qec 'stty cols 44; " + std::string(kProgram) +
                                         " check " + file + "' /dev/null </dev/null");
-  EXPECT_NE(result.output.find("stale-read: A read returned 1, after a\r\n      write of 2"),
+  EXPECT_NE(result.output.find("stale-read: A read returned 1, after a\r\n    write of 2"),
             std::string::npos)
       << result.output;
 }

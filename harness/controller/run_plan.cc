@@ -290,13 +290,12 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   const std::string mistake = MistakeOfWorkload(judgement);
   if (!brief && outcome.error_cause != kSetupFailed && outcome.error_cause != kWorkloadFailed &&
       mistake.empty()) {
-    std::string next;
-    if (judgement.verdict == Verdict::kInvalid) {
+    PrintVerdict(judgement, run.history, "the report");
+    if (judgement.verdict == Verdict::kInvalid && !PrintsToScreen()) {
       for (const auto& [purpose, command] : NextCommands(CleaveAsCalled(), directory)) {
-        next += "  " + purpose + ": " + command + "\n";
+        std::cout << "  " << purpose << ": " << command << std::endl;
       }
     }
-    PrintVerdict(judgement, run.history, "the report", "", next);
   }
   if (!mistake.empty()) {
     std::cerr << "cleave: " << Redact(mistake)
@@ -311,7 +310,8 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   const std::filesystem::path report = directory / "report.html";
   std::error_code ignored;
   if (!brief && std::filesystem::exists(report, ignored)) {
-    std::cout << "  report: " << report.string() << std::endl;
+    std::cout << "  report: " << (PrintsToScreen() ? ShortPath(report) : report).string()
+              << std::endl;
   }
   const bool judged = outcome.error.empty() || outcome.error_cause == kMachineLost ||
                       judgement.verdict == Verdict::kInvalid;
@@ -344,10 +344,11 @@ int RunInside(Plan plan, SharedText* path) {
   if (outcome.interrupted && !plan.brief) {
     std::cerr << "cleave: interrupted; judging what was recorded\n";
   }
-  if (!outcome.violation.empty() && !plan.brief) {
+  // On a screen, the verdict follows at once and tells of the violation.
+  if (!outcome.violation.empty() && !plan.brief && !PrintsToScreen()) {
     std::cerr << "cleave: " << (plan.options.keep_going ? "" : "stopped at ")
               << "a violation: " << outcome.violation
-              << (plan.options.keep_going ? "\n" : " (--keep-going goes on all the same)\n");
+              << (plan.options.keep_going ? "\n" : " (use --keep-going to go on)\n");
   }
   if (!plan.brief && outcome.error_cause != kSetupFailed) {
     const std::string paths =

@@ -70,9 +70,14 @@ std::string ShrinkPage(const Json& result, const std::filesystem::path& director
       "<p>This is one run of the schedule, in which other nodes may have the roles. Its <a "
       "href=\"run/report.html#timeline\">timeline</a> has the faults and the logs.</p>" +
           RenderAnomaly(input, shown, "run/report.html"));
+  std::vector<Row> trail;
+  for (const Json& step : ListAt(result, "trail")) {
+    trail.push_back({Escape(TextAt(step, "change")), Escape(TextAt(step, "result")),
+                     Grouped(CountAt(step, "failed")), Grouped(CountAt(step, "runs"))});
+  }
   add("trail", "How it shrank",
-      JsonToHtml(result["trail"], "The changes that were kept, out of " +
-                                      Grouped(CountAt(result, "runs")) + " runs"));
+      Table({"Change", "Result", "Failed", "Runs"}, trail,
+            "The changes that were kept, out of " + Grouped(CountAt(result, "runs")) + " runs"));
   frame.footer =
       "Written by <code>cleave shrink " + Escape(TextAt(result, "original")) + "</code>.";
   return RenderFrame(frame);

@@ -17,6 +17,7 @@
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/run_files.h"
 #include "harness/suite/stopwatch.h"
+#include "reports/frame.h"
 #include "reports/html.h"
 #include "reports/timeline/violation.h"
 
@@ -89,22 +90,27 @@ ChildEnd RunProgram(std::vector<std::string> words, double timeout, const NightD
   return end;
 }
 
-/// The report was written before its run was moved, and its commands name the run's directory.
-void RedirectCommands(const fs::path& from, const fs::path& to) {
+/// The report was written before its run was moved. Its commands name the run's directory, and a
+/// link leads from there to the suite's page.
+void RedirectReport(const fs::path& from, const fs::path& to) {
   std::string page = ReadFileEnd(to / "report.html");
-  const auto before = NextCommands("cleave", from), after = NextCommands("cleave", to);
+  bool changed = false;
+  const auto replace = [&](const std::string& old, const std::string& now) {
+    const size_t at = old.empty() ? std::string::npos : page.find(old);
+    if (at == std::string::npos) return;
+    page.replace(at, old.size(), now);
+    changed = true;
+  };
   // The page may call the program by another name.
   const auto arguments = [](const std::string& command) {
     return Escape(command.substr(command.find(' '))) + "</code>";
   };
-  bool changed = false;
+  const auto before = NextCommands("cleave", ShortPath(from));
+  const auto after = NextCommands("cleave", to);
   for (size_t i = 0; i < before.size(); ++i) {
-    const std::string old = arguments(before[i].second);
-    const size_t at = page.find(old);
-    if (at == std::string::npos) continue;
-    page.replace(at, old.size(), arguments(after[i].second));
-    changed = true;
+    replace(arguments(before[i].second), arguments(after[i].second));
   }
+  replace(LinkToSuite(from), LinkToSuite(to));
   try {
     if (changed) ReplaceFile(to / "report.html", page);
   } catch (const std::runtime_error&) {
@@ -126,7 +132,7 @@ std::string MoveRun(const fs::path& store, const fs::path& to) {
   if (!from.empty()) {
     fs::create_directories(to.parent_path());
     fs::rename(from, to);
-    RedirectCommands(from, to);
+    RedirectReport(from, to);
   }
   fs::remove_all(store, ignored);
   return from;

@@ -39,7 +39,7 @@ const drawMarker = (context, outcome, x, y) => {
 };
 
 const drawLatency = canvas => {
-  const {context, width, height} = prepare(canvas, 320);
+  const {context, width, height} = prepare(canvas, 300);
   const top = faultSpace, bottom = height - 22, plotWidth = Math.max(width - chartLeft, 1);
   const source = usesHistogram() ? run.histogram : run, [first, last] = visibleRange(source);
   let low = Infinity, high = 0;
@@ -48,7 +48,10 @@ const drawLatency = canvas => {
     if (d > high) high = d;
     if (d > 0 && d < low) low = d;
   }
-  if (!(high > 0)) { low = 1e3; high = 1e9; }
+  if (!(high > 0)) {
+    low = 1e3;
+    high = 1e9;
+  }
   const lowest = Math.floor(Math.log10(Math.max(low, 1))), highest = Math.max(Math.ceil(Math.log10(high)), lowest + 1);
   const y = d => bottom - (Math.log10(Math.max(d, 1)) - lowest) / (highest - lowest) * (bottom - top);
   drawFaultBands(context, chartLeft, width, top, bottom - top);
@@ -60,19 +63,19 @@ const drawLatency = canvas => {
   const columns = Math.ceil(plotWidth / cell) + 1, seen = new Uint32Array(columns * rows);
   const perDecade = (bottom - top) / (highest - lowest);
   const yOf = i => bottom - (source.logDuration[i] - lowest) * perDecade;
-  for (const outcome of [0, 1, 2]) {
+  for (const outcome of [1, 0, 2]) {
     seen.fill(0);
     context.fillStyle = context.strokeStyle = outcomeColour(outcome);
     const step = outcome === 0 ? 1 : 3;  // room for the larger markers
     for (let i = first; i < last; ++i) {
-      if (source.outcome[i] !== outcome || source.duration[i] < 0) continue;
+      if (source.drawnAs[i] !== outcome || source.duration[i] < 0) continue;
       const px = (source.call[i] - view.from) * scale, py = yOf(i) - top;
       const place = Math.floor(px / cell / step) * rows + Math.max(0, Math.floor(py / cell / step));
       seen[place] += weightOf(source, i);
     }
     for (let place = 0; place < seen.length; ++place) {
       if (!seen[place]) continue;
-      context.globalAlpha = outcome ? 0.85 : Math.min(0.25 + 0.12 * Math.log2(seen[place]), 0.9);
+      context.globalAlpha = outcome ? 0.85 : Math.min(0.45 + 0.12 * Math.log2(seen[place]), 0.9);
       drawMarker(context, outcome, chartLeft + (Math.floor(place / rows) + 0.5) * cell * step,
                  top + (place % rows + 0.5) * cell * step);
     }
@@ -101,7 +104,7 @@ const drawQuantiles = (context, source, scale, yOf, height) => {
   };
   for (let i = first; i < last; ++i) {
     // The operations that the page has of a gap are the slow ones, and would bias the lines.
-    if (source.outcome[i] !== 0 || (source === run && meetsGap(run.call[i], run.call[i]))) continue;
+    if (source.drawnAs[i] !== 0 || (source === run && meetsGap(run.call[i], run.call[i]))) continue;
     const place = Math.floor((source.call[i] - view.from) * scale / wide);
     if (place !== column) {
       if (column >= 0) close();
@@ -157,14 +160,15 @@ const countCompletions = (coarse, start, step, bins) => {
 };
 
 const drawThroughput = canvas => {
-  const {context, width, height} = prepare(canvas, 240);
+  const {context, width, height} = prepare(canvas, 200);
   const top = faultSpace, bottom = height - 22, plotWidth = Math.max(width - chartLeft, 1);
   const coarse = usesHistogram(), unit = coarse ? run.histogram.width : 1;
   const step = Math.ceil(tickStep(view.to - view.from, plotWidth / 6) / unit) * unit;
   const start = Math.floor(view.from / step) * step, bins = Math.ceil((view.to - start) / step) + 1;
   const counts = countCompletions(coarse, start, step, bins);
   let most = 0;
-  for (const bin of counts) for (const count of bin) most = Math.max(most, count);
+  for (const bin of counts)
+    for (const count of bin) most = Math.max(most, count);
   const perSecond = 1e9 / step, tick = tickStep(Math.max(most * perSecond, 1), 4);
   const highest = Math.max(Math.ceil(most * perSecond / tick) * tick, tick);
   const y = rate => bottom - rate / highest * (bottom - top);

@@ -58,6 +58,11 @@ const loadColumns = async () => {
   for (const name of ['function', 'node']) run[name] = Uint16Array.from(column(name));
   run.outcome = Uint8Array.from(column('outcome'));
   loadTexts(raw['text-size'], raw.text);
+  // A cas that met another value has got a normal response, so the chart of latency draws it as ok.
+  const mismatches =
+      new Set([...new Set(run.error)].filter(id => /^\[?"?mismatch\b/.test(run.text(id))));
+  run.drawnAs =
+      run.outcome.map((outcome, i) => outcome === 1 && mismatches.has(run.error[i]) ? 0 : outcome);
   if (raw.index) loadSelection(column);
   if (raw['log-text']) loadLogs(column, raw['log-text']);
 };

@@ -13,11 +13,13 @@ const loadSelection = column => {
   const [width, buckets, perDecade] = column('histogram'), cells = column('latency-cell');
   const logDuration = cells.map(cell => cell % buckets / perDecade);
   run.histogram = {
-    width, logDuration, count: cells.length,
+    width,
+    logDuration,
+    count: cells.length,
     completions: column('completions'),
     weight: column('latency-count'),
     call: cells.map(cell => (Math.floor(cell / buckets / 3) + 0.5) * width),
-    outcome: cells.map(cell => Math.floor(cell / buckets) % 3),
+    drawnAs: cells.map(cell => Math.floor(cell / buckets) % 3),
     duration: logDuration.map(power => 10 ** power),
   };
 };

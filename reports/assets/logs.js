@@ -1,6 +1,6 @@
 // Lists the merged logs around the selected time. Only a window of the rows is in the document, and it moves as
 // the reader scrolls. Rows consist of text nodes, so a log's text is never parsed as HTML.
-/* global page, view, timeline, firstPlace, grouped, moment, redraw, show */
+/* global page, view, timeline, firstPlace, grouped, moment, redraw, show, writeAddress */
 /* exported loadLogs, startLogs, selectTime */
 const lineKinds = ['debug', 'info', 'warning', 'error', 'phase', 'fault', 'heal', 'leader', 'accused'];
 const logs = {count: 0, ofNode: new Map(), warningsOfNode: new Map(), hidden: new Set(), opened: new Set(),
@@ -116,12 +116,13 @@ const listRows = (place, offset) => {
   list.replaceChildren(...rows);
   list.scrollTop = anchor.offsetTop - offset;
 };
-const listAroundCursor = () => listRows(placeOfCursor(), logs.list.clientHeight * 0.7);
+const listAroundCursor = () => listRows(placeOfCursor(), logs.list.clientHeight / 2);
 
 // Moves the cursor. The lines around it are unfolded.
 const selectTime = (time, label = '') => {
   timeline.cursor = time;
   logs.label = label;
+  writeAddress();
   redraw();
   if (!logs.list) return;
   const before = logs.rows[placeOfCursor() - 1];
@@ -154,6 +155,7 @@ const onLogClick = event => {
   } else {
     timeline.cursor = time;
     logs.label = '';
+    writeAddress();
     if (time < view.from || time > view.to) show(time - span / 2, time + span / 2);
     redraw();
   }
@@ -181,6 +183,7 @@ const startLogs = () => {
   search.addEventListener('input', () => {
     logs.words = [...search.value.toLowerCase().matchAll(/(-?)(?:"([^"]+)"?|(\S+))/g)]
       .map(([, minus, phrase, word]) => ({text: phrase ?? word, wanted: !minus}));
+    writeAddress();
     refresh();
   });
   logs.list.addEventListener('scroll', onLogScroll, {passive: true});

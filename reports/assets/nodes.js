@@ -91,7 +91,10 @@ const drawNode = (context, node, y, bottom, width) => {
     const [fill, ink] = looks[state.name] ?? [palette.partition, palette.surface];
     const led = !looks[state.name] && visible.length < 100 &&
       states.some(({name, start, end}) => name === 'leader' && start <= state.start && end > state.start);
-    drawBar(context, state, y + 2, 13, width, fill, ink, [(led ? 'was leader, ' : '') + state.name, state.name]);
+    drawBar(context, state, y + 2, 13, width, fill, ink, [
+      state.name === 'leader' ? 'leader (sampled)' : (led ? 'was leader, ' : '') + state.name,
+      state.name
+    ]);
   }
   const shown = faults.filter(inView);
   for (const fault of shown) {

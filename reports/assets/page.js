@@ -1,14 +1,19 @@
-// Handles the reader's input (keys, pointers, search, theme, copying), and starts the page.
+// Handles the reader's input (keys, pointers, search), and starts the page.
 const hit = event => {
   const box = timeline.canvas.getBoundingClientRect(), shape = geometry();
   const x = event.clientX - box.left, row = shape.tops.findIndex(top => top > event.clientY - box.top) - 1;
-  const lane = timeline.lanes[row + timeline.top];
-  if (!lane || row < 0 || row >= shape.rows || x < laneLeft) return -1;
-  const slack = (view.to - view.from) / box.width * 4, time = timeAt(x, box.width);
-  const place = placeAt(lane, time + slack) - 1;
-  if (place < 0) return -1;
-  const i = lane.operations[place];
-  return endOf(i) + slack >= time ? i : -1;
+  if (row < 0 || row >= shape.rows || x < laneLeft) return -1;
+  const slack = (view.to - view.from) / box.width * 4, time = timeAt(x, box.width),
+        pointed = row + timeline.top;
+  const inLane = lane => {
+    const i = lane.operations[placeAt(lane, time + slack) - 1];
+    return i !== undefined && endOf(i) + slack >= time ? i : -1;
+  };
+  if (timeline.nodeOf[pointed] !== undefined) return -1;
+  // The lanes of a node may be too thin to aim at, so the others count too.
+  const node = timeline.groupOf[pointed],
+        others = timeline.lanes.filter((_, n) => node >= 0 && timeline.groupOf[n] === node);
+  return [timeline.lanes[pointed], ...others].map(inLane).find(i => i >= 0) ?? -1;
 };
 
 const neighbour = (i, by) => {
@@ -192,9 +197,12 @@ const startControls = () => {
     document.getElementById('search-result').textContent = text ? search(text) : '';
   });
   document.getElementById('key-filter').addEventListener('click', () => setKeyFilter(0));
-  for (const link of document.querySelectorAll('[data-anomaly], [data-operation]')) {
-    link.addEventListener('click', () => {
-      const {anomaly, operation} = link.dataset;
+  for (const link of document.querySelectorAll('[data-anomaly], [data-operation], [data-time]')) {
+    link.addEventListener('click', event => {
+      event.preventDefault();  // the link's own address would replace the selected time
+      document.getElementById('timeline').scrollIntoView();
+      const {anomaly, operation, time} = link.dataset;
+      if (time !== undefined) return showTime(+time);
       if (anomaly !== undefined) return showAnomaly(+anomaly);
       const i = placeInPage(+operation);
       if (i < 0) return;
@@ -202,18 +210,44 @@ const startControls = () => {
       select(i, true);
     });
   }
-  for (const link of document.querySelectorAll('[data-time]')) {
-    link.addEventListener('click', () => {
-      showFirstViolation();
-      selectTime(+link.dataset.time);
-    });
+};
+
+const showTime = time => {
+  const span = view.to - view.from;
+  if (time < view.from || time > view.to) show(time - span / 2, time + span / 2);
+  selectTime(time);
+};
+
+// The address keeps the selected time and the search, so that a reader can share a moment.
+const writeAddress = () => {
+  if (!document.documentElement.dataset.ready) return;
+  const search = document.getElementById('log-search').value;
+  const fields = new URLSearchParams({
+    time: timeline.cursor / (page.clock === 'time' ? 1e9 : 1),
+    ...search &&
+        {
+          search
+        }
+  });
+  try {
+    history.replaceState(null, '', '#' + fields);
+  } catch {  // A sandbox forbids it, and some browsers limit its rate.
   }
+};
+
+const readAddress = () => {
+  const fields = new URLSearchParams(location.hash.slice(1)), time = parseFloat(fields.get('time'));
+  if (!timeline.canvas || !Number.isFinite(time)) return;
+  const search = document.getElementById('log-search');
+  search.value = fields.get('search') ?? '';
+  search.dispatchEvent(new Event('input'));
+  showTime(Math.min(Math.max(Math.round(time * (page.clock === 'time' ? 1e9 : 1)), 0), run.end));
+  document.getElementById('timeline').scrollIntoView({behavior: 'instant'});
 };
 
 // Shows the time from the faults before the first violation to that violation.
 const showFirstViolation = () => {
   const {from, moment: end} = page.first, margin = Math.max((end - from) * 0.15, 1e9);
-  timeline.anomaly = page.first.anomaly;
   show(from - margin, end + margin);
   selectTime(end);
 };
@@ -241,11 +275,8 @@ const paintEverything = () => {
 const startTheme = () => {
   const root = document.documentElement, system = matchMedia('(prefers-color-scheme: dark)');
   const refresh = () => { readPalette(); redraw(); };
-  document.getElementById('theme').addEventListener('click', () => {
-    const dark = root.dataset.theme ? root.dataset.theme === 'dark' : system.matches;
-    root.dataset.theme = dark ? 'light' : 'dark';
-    refresh();
-  });
+  document.getElementById('theme').addEventListener(
+      'click', refresh);  // after frame.js has switched it
   system.addEventListener('change', refresh);
   addEventListener('beforeprint', () => { root.classList.add('printing'); paintEverything(); });
   addEventListener('afterprint', () => { root.classList.remove('printing'); paintEverything(); });
@@ -257,6 +288,15 @@ const showAccused = () => {
     const accused = box.querySelector('.accused')?.getBoundingClientRect(), frame = box.getBoundingClientRect();
     if (!accused || accused.right <= frame.right) continue;
     box.scrollLeft += Math.min(accused.right - frame.right + 8, accused.left - frame.left - 8);
+  }
+};
+
+// Keeps the name of each row of a diagram in sight while it scrolls.
+const keepNames = ({target: box}) => {
+  for (const name of box.querySelectorAll?.(':scope > .spacetime > .who') ?? []) {
+    const hidden = box.scrollLeft - name.getAttribute('x');
+    const alone = box.querySelectorAll(`.who[y="${name.getAttribute('y')}"]`).length === 1;
+    name.setAttribute('dx', alone ? Math.max(hidden, 0) : 0);
   }
 };
 
@@ -282,27 +322,11 @@ const followMovedRun = () => {
   }
 };
 
-const startCopying = () => {
-  for (const button of document.querySelectorAll('[data-copy]')) {
-    button.addEventListener('click', async () => {
-      const source = document.getElementById(button.dataset.copy);
-      try {
-        await navigator.clipboard.writeText(source.textContent);
-        button.textContent = 'Copied';
-      } catch {  // no access to the clipboard: select the text, so that the reader can press Ctrl+C
-        getSelection().selectAllChildren(source);
-        button.textContent = 'Selected';
-      }
-      setTimeout(() => { button.textContent = 'Copy'; }, 1500);
-    });
-  }
-};
-
 const start = async () => {
   const began = performance.now(), root = document.documentElement;
   readPalette();
   startTheme();
-  startCopying();
+  addEventListener('scroll', keepNames, true);
   showAccused();
   showCrash();
   addEventListener('toggle', showAccused, true);  // a diagram that was collapsed had no size
@@ -312,8 +336,12 @@ const start = async () => {
     startTimeline();
     startCharts();
     showAll();
+    timeline.anomaly = page.first?.anomaly ?? -1;
     if (page.first && logs.count > 0) showFirstViolation();
     paintEverything();
+    if (logs.list) listAroundCursor();  // only now has the list its height
+    readAddress();
+    addEventListener('hashchange', readAddress);
     addEventListener('resize', redraw);
     addEventListener('scroll', schedulePaint, {passive: true});
     root.dataset.milliseconds = Math.round(performance.now() - began);

@@ -1,11 +1,11 @@
-// Draws the timeline. Each node has a strip (nodes.js), and below it a lane for each client thread that it served.
-// A process keeps its lane. When an unknown outcome
+// Draws the timeline. Each node has a strip (nodes.js), and below it one row for its clients, in which each
+// client thread has a thin lane. A process keeps its lane. When an unknown outcome
 // ends the process, the next process of the thread takes over the lane. Lanes store their operations in order,
 // with running counts of fails and infos. So two binary searches find the content of any pixel, exactly and at
 // any zoom level, without precomputed levels of detail.
 const timeline = {lanes: [], lane: null, top: 0, selected: -1, anomaly: -1, hovered: -1, cursor: 0,
                   shown: [true, true, true], key: 0, ink: null, pointers: new Map()};
-const laneLeft = 58, mostDetail = 6000;
+const laneLeft = 58, clientsHeight = 24, mostDetail = 6000;
 
 const assignLanes = () => {
   const lane = new Uint32Array(run.count), laneOf = new Map(), lanes = [], retired = [];
@@ -50,7 +50,13 @@ const groupByNode = (lane, firstProcess) => {
   }
   rows.sort((a, b) => a.node - b.node || a.first - b.first).forEach((row, place) => { row.place = place; });
   for (let i = 0; i < run.count; ++i) lane[i] = rowOf.get(keyOf(i)).place;
-  Object.assign(timeline, {lane, laneCount: rows.length, nodeCount: names.length, nodeOf: rows.map(row => row.name)});
+  Object.assign(timeline, {
+    lane,
+    laneCount: rows.length,
+    nodeCount: names.length,
+    nodeOf: rows.map(row => row.name),
+    groupOf: rows.map(row => row.node)
+  });
 };
 
 // Fills the lanes with the operations that pass the filters.
@@ -75,26 +81,36 @@ const placeAt = (lane, time, low = 0) =>
 
 // The visible rows begin with timeline.top. `tops` has the y of each, and of the end of the last one.
 const geometry = () => {
-  const {canvas, laneCount, nodeCount, nodeOf} = timeline, width = canvas.clientWidth || 600;
+  const {canvas, laneCount, nodeCount, nodeOf, groupOf} = timeline,
+                                               width = canvas.clientWidth || 600;
   // The logs must fit on the screen too.
-  const room = Math.min(Math.max(innerHeight * (logs.count > 0 ? 0.38 : 0.6), 240, nodeCount * (nodeHeight + 24)), 560);
-  const share = Math.floor((room - nodeCount * nodeHeight) / (laneCount - nodeCount));
-  const rowHeight = nodeCount > 0 ? Math.min(Math.max(share, 5), 18) : Math.min(Math.max(share, 12), 28);
-  const heightOf = row => nodeOf[row] === undefined ? rowHeight : nodeHeight;
+  const room = Math.min(
+      Math.max(
+          innerHeight * (logs.count > 0 ? 0.38 : 0.6), 240,
+          nodeCount * (nodeHeight + clientsHeight)),
+      560);
+  const sharers = new Array(nodeCount).fill(-1),
+        ownRow = Math.min(Math.max(Math.floor(room / laneCount), 14), 28);
+  for (const node of groupOf)
+    if (node >= 0) ++sharers[node];  // all rows of a node but its strip
+  const heightOf = row => nodeOf[row] !== undefined ? nodeHeight :
+      groupOf[row] < 0                              ? ownRow :
+                         Math.max(Math.floor(clientsHeight / sharers[groupOf[row]]), 1);
   let lastTop = laneCount - 1;
-  for (let used = heightOf(lastTop); lastTop > 0 && (used += heightOf(lastTop - 1)) <= room;) --lastTop;
+  for (let used = heightOf(lastTop); lastTop > 0 && (used += heightOf(lastTop - 1)) <= room;)
+    --lastTop;
   timeline.top = Math.min(Math.max(timeline.top, 0), lastTop);
   const head = nodeCount > 0 ? 16 : faultSpace, tops = [head];
   for (let row = timeline.top; row < laneCount && tops.at(-1) + heightOf(row) <= head + room; ++row) {
     tops.push(tops.at(-1) + heightOf(row));
   }
-  return {width, rowHeight, rows: tops.length - 1, head, tops, height: tops.at(-1) + 22};
+  return {width, rows: tops.length - 1, head, tops, height: tops.at(-1) + 22};
 };
 const xOf = (time, width) => laneLeft + (time - view.from) / (view.to - view.from) * (width - laneLeft);
 const timeAt = (x, width) => view.from + (x - laneLeft) / (width - laneLeft) * (view.to - view.from);
 
 const drawOperation = (context, i, y, height, width) => {
-  if (height < 8) [y, height] = [y - 1, height + 3];  // a thin lane has no room for margins
+  if (height < 8) [y, height] = [y - 2, height + 4];  // a thin lane has no room for margins
   const outcome = run.outcome[i], from = xOf(run.call[i], width);
   const to = Math.max(xOf(endOf(i), width), from + 1.5), left = Math.max(from, laneLeft - 2);
   const wide = Math.min(to, width + 2) - left;
@@ -116,9 +132,9 @@ const drawOperation = (context, i, y, height, width) => {
       context.stroke();
     }
   }
-  if (wide < 26 || height < 12) return;
+  if (wide < 26 || height < 14) return;
   context.fillStyle = outcome === 0 ? palette.surface : palette.ink;
-  const mark = ['', '\u2715 ', '? '][outcome], fits = Math.floor((wide - 8) / 6);
+  const mark = ['', '\u2715 ', '? '][outcome], fits = Math.floor((wide - 8) / 6.6);
   let text = mark + describe(i);
   if (text.length > fits) text = text.slice(0, Math.max(fits - 1, 0)) + '\u2026';
   context.fillText(text, left + 4, y + height / 2 + 0.5);
@@ -127,7 +143,7 @@ const drawOperation = (context, i, y, height, width) => {
 // Draws many operations per pixel: stacked colours show the share of each outcome. Fails and infos are always
 // visible.
 const drawDense = (context, lane, y, height, width) => {
-  const cell = 2, inner = height - 3;
+  const cell = 2, margin = height < 8 ? 0 : 1.5, inner = height - 2 * margin;
   let place = placeAt(lane, view.from);
   if (place > 0 && endOf(lane.operations[place - 1]) > view.from) --place;
   const perPixel = (view.to - view.from) / (width - laneLeft);
@@ -136,17 +152,19 @@ const drawDense = (context, lane, y, height, width) => {
     if (next === place) continue;
     const fails = lane.fails[next] - lane.fails[place], infos = lane.infos[next] - lane.infos[place];
     const count = next - place, ok = count - fails - infos;
-    let bottom = y + height - 1.5;
+    let bottom = y + height - margin;
     for (const [n, colour] of [[ok, palette.ok], [fails, palette.fail], [infos, palette.info]]) {
       if (n === 0) continue;
       const share = Math.max(inner * n / count, Math.min(3, inner / 3));
       context.fillStyle = colour;
-      context.fillRect(x, Math.max(bottom - share, y + 1.5), cell, Math.min(share, bottom - y - 1.5));
+      context.fillRect(
+          x, Math.max(bottom - share, y + margin), cell, Math.min(share, bottom - y - margin));
       bottom -= share;
     }
     // An operation that is longer than its pixels is drawn in full length.
     const last = lane.operations[next - 1];
-    if (endOf(last) - run.call[last] > 2 * cell * perPixel) drawOperation(context, last, y, height, width);
+    if (endOf(last) - run.call[last] > 2 * cell * perPixel)
+      drawOperation(context, last, y, height, width);
     place = next;
   }
 };
@@ -159,13 +177,18 @@ const outline = (context, i, width, shape, colour) => {
   const y = shape.tops[row];
   context.strokeStyle = colour;
   context.lineWidth = 2;
-  context.strokeRect(from - 2, y, to - from + 4, shape.rowHeight);
+  context.strokeRect(from - 2, y - 1, to - from + 4, shape.tops[row + 1] - y + 2);
   context.lineWidth = 1;
 };
 
+// Names the process whose operations a lane shows. One lane may have several, one after the other.
 const processAt = lane => {
-  const place = Math.min(placeAt(lane, (view.from + view.to) / 2), lane.used - 1);
-  return place < 0 ? '' : 'p ' + processOf(lane.operations[place]);
+  if (lane.used === 0) return '';
+  const last = Math.max(placeAt(lane, view.to) - 1, 0), begun = placeAt(lane, view.from);
+  const first = begun > 0 && endOf(lane.operations[begun - 1]) >= view.from ? begun - 1 :
+                                                                              Math.min(begun, last);
+  const [one, other] = [first, last].map(place => processOf(lane.operations[place]));
+  return one === other ? 'p ' + one : 'several';
 };
 
 const drawNodeName = (context, name, y, width) => {
@@ -180,14 +203,16 @@ const drawNodeName = (context, name, y, width) => {
 
 // Draws a line at the first violation, and one at the selected time.
 const drawMoments = (context, width, shape) => {
-  const marks = [[page.first?.moment, palette.warn, 'first violation']];
-  if (logs.count > 0 && timeline.cursor !== page.first?.moment) marks.push([timeline.cursor, palette.accent, '']);
+  const marks = [[page.first?.moment, palette.warn, 'violation']];
+  if (logs.count > 0 && timeline.cursor !== page.first?.moment)
+    marks.push([timeline.cursor, palette.accent, '']);
   for (const [time, colour, label] of marks) {
     if (!(time >= view.from && time <= view.to)) continue;
     const x = xOf(time, width), room = context.measureText(label).width;
     context.fillStyle = colour;
     context.fillRect(x - 0.75, shape.head - 12, 1.5, shape.tops.at(-1) - shape.head + 12);
-    if (timeline.nodeCount > 0) context.fillText(label, x - room > laneLeft ? x - room - 4 : x + 4, 8);
+    if (timeline.nodeCount > 0)
+      context.fillText(label, x - room > laneLeft ? x - room - 4 : x + 4, 8);
   }
 };
 
@@ -204,14 +229,14 @@ const drawTimeline = () => {
   context.rect(laneLeft, shape.head, width - laneLeft, bottom - shape.head);
   context.clip();
   rows.forEach((lane, row) => {
-    const y = shape.tops[row];
+    const y = shape.tops[row], height = shape.tops[row + 1] - y;
     if (nodes[row] !== undefined) {
       const next = nodes.findIndex((name, later) => later > row && name !== undefined);
       return drawNode(context, nodes[row], y, shape.tops.at(next), width);
     }
-    if (!detailed) return drawDense(context, lane, y, shape.rowHeight, width);
+    if (!detailed) return drawDense(context, lane, y, height, width);
     for (let place = ranges[row][0]; place < ranges[row][1]; ++place) {
-      drawOperation(context, lane.operations[place], y, shape.rowHeight, width);
+      drawOperation(context, lane.operations[place], y, height, width);
     }
   });
   drawGaps(context, laneLeft, width, shape.head, bottom - shape.head);
@@ -225,7 +250,9 @@ const drawTimeline = () => {
   rows.forEach((lane, row) => {
     if (nodes[row] !== undefined) return drawNodeName(context, nodes[row], shape.tops[row], width);
     context.fillStyle = palette.quiet;
-    if (shape.rowHeight >= 10) context.fillText(processAt(lane), 4, shape.tops[row] + shape.rowHeight / 2);
+    const middle = (shape.tops[row] + shape.tops[row + 1]) / 2;
+    if (timeline.groupOf[timeline.top + row] < 0)
+      context.fillText(processAt(lane), 4, middle, laneLeft - 8);
   });
   context.fillStyle = palette.quiet;
   for (const [row, name] of ['partition', 'kill', 'pause'].entries()) {
@@ -247,12 +274,13 @@ const drawTimeline = () => {
 
 // Draws the overview of the whole run: its load, faults and anomalies, and the visible time range.
 const drawOverview = () => {
-  const {context, width, height} = prepare(timeline.overview, 44), x = t => t / run.end * width;
+  const {context, width, height} = prepare(timeline.overview, 30), x = t => t / run.end * width;
   if (!timeline.busy || timeline.busy.length !== Math.ceil(width / 2)) {
     timeline.busy = new Float64Array(Math.ceil(width / 2));
     const source = run.histogram ?? run, last = timeline.busy.length - 1;
     const barOf = time => Math.min(Math.floor(time / run.end * timeline.busy.length), last);
-    for (let i = 0; i < source.count; ++i) timeline.busy[barOf(source.call[i])] += weightOf(source, i);
+    for (let i = 0; i < source.count; ++i)
+      timeline.busy[barOf(source.call[i])] += weightOf(source, i);
     if (run.histogram) {  // some bars hold one bin more than others
       const bins = new Uint32Array(last + 1);
       for (let time = source.width / 2; time < run.end; time += source.width) ++bins[barOf(time)];

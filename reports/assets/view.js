@@ -63,7 +63,7 @@ const prepare = (canvas, height) => {
   const context = canvas.getContext('2d');
   context.setTransform(ratio, 0, 0, ratio, 0, 0);
   context.clearRect(0, 0, width, height);
-  context.font = '11px ' + palette.font;
+  context.font = '12px ' + palette.font;
   context.textBaseline = 'middle';
   return {context, width, height};
 };

@@ -174,10 +174,10 @@ std::string CoverageHtml(const TestDigest& test) {
   return "<h3>" + Escape(test.test->name) + "</h3><p>Every run began with <code>" +
          Escape(test.test->command) + "</code>." +
          (earlier > 0 ? " The search remembered " + CountOf(earlier, "earlier run") + "." : "") +
-         "</p>" +
-         TableOfKnown({"What varied", "Covered (runs)", "Not covered"}, rows,
-                      "A fault counts only if it took effect") +
-         RarePathsHtml(dimensions) +
+         "</p><div class=\"covered\">" +
+         Table({"What varied", "Covered (runs)", "Not covered"}, rows,
+               "A fault counts only if it took effect") +
+         "</div>" + RarePathsHtml(dimensions) +
          (left_out.empty() ? ""
                            : Table({"What", "Left out", "Why"}, left_out,
                                    "A longer search would not try these either")) +

@@ -11,7 +11,8 @@ namespace cleave {
 namespace {
 
 void AddFaultLines(const FaultSpan& fault, const Clock& clock, std::vector<TimedLine>* lines) {
-  constexpr size_t kMostLosses = 8;
+  // Of a fault on links, the first sentence sums up the others.
+  const size_t most_losses = At(fault.removed, "evidence").contains("traffic") ? 1 : 8;
   const std::string node = fault.nodes.size() == 1 ? fault.nodes[0] : "";
   const int64_t begin = clock.At(fault.asked);
   lines->push_back(
@@ -26,7 +27,7 @@ void AddFaultLines(const FaultSpan& fault, const Clock& clock, std::vector<Timed
                       (fault.action ? "end of " : "healing the ") + what});
   }
   const std::vector<std::string> losses = WhatFaultDestroyed(fault);
-  for (size_t i = 0; i < losses.size() && i < kMostLosses; ++i) {
+  for (size_t i = 0; i < losses.size() && i < most_losses; ++i) {
     lines->push_back({at_once ? begin : end, at_once ? LineKind::kFault : LineKind::kHeal, node,
                       Shorten(losses[i], 300)});
   }
@@ -73,10 +74,11 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
   }
   if (!first) return lines;
   for (const AccusedEvent& event : AccusedEvents(history, first->anomaly)) {
-    lines.push_back({event.time, LineKind::kAccused, event.node, event.text});
+    const char* note = first->checker == "audit" ? "touched the object: " : "";
+    lines.push_back({event.time, LineKind::kAccused, event.node, note + event.text});
   }
-  lines.push_back({first->moment, LineKind::kAccused, "",
-                   "the first violation: " + WithoutBackticks(first->what)});
+  lines.push_back(
+      {first->moment, LineKind::kAccused, "", "the violation: " + WithoutBackticks(first->what)});
   return lines;
 }
 

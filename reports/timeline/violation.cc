@@ -3,58 +3,61 @@
 
 #include <algorithm>
 
+#include "harness/base/visible_text.h"
+#include "harness/base/words.h"
 #include "reports/facts.h"
+#include "reports/graph.h"
 #include "reports/html.h"
 
 namespace cleave {
 namespace {
 
-std::optional<uint32_t> StopperOf(const ReportInput& input) {
+/// The checker of sets cites only the last read. If the operation at which the run has stopped
+/// already lacks the element, this cites it too, and returns it.
+std::optional<uint32_t> CiteStopper(const ReportInput& input, Json* anomaly) {
+  const History& history = input.history;
   const Position event = input.test ? EventOfViolation(*input.test) : kNever;
-  const auto operations = input.history.operations();
-  const auto found = std::ranges::find(operations, event, &Operation::ret);
-  if (event == kNever || found == operations.end()) return std::nullopt;
-  return static_cast<uint32_t>(found - operations.begin());
-}
-
-/// results.json begins with the smallest anomaly. If that has no time, it stays the first.
-size_t EarliestAnomaly(const History& history, const std::vector<CitedAnomaly>& anomalies) {
-  const Clock clock(history);
-  std::pair<int64_t, size_t> earliest = {INT64_MAX, 0};
-  for (size_t i = 0; i < anomalies.size(); ++i) {
-    int64_t certain = kNoTime;
-    for (const uint32_t op : OperationsOf(*anomalies[i].anomaly, history)) {
-      certain = std::max({certain, clock.Call(op), clock.Return(op)});
-    }
-    if (certain == kNoTime && i == 0) break;
-    if (certain != kNoTime) earliest = std::min(earliest, std::pair(certain, i));
-  }
-  return earliest.second;
-}
-
-void CiteStopper(const History& history, FirstViolation* first) {
-  const std::vector<uint32_t> cited = OperationsOf(first->anomaly, history);
-  if (!first->stopper || cited.empty() || std::ranges::count(cited, *first->stopper) > 0) return;
-  const Position call = history.operations()[*first->stopper].call;
-  if (HasElement(history, *first->stopper, At(first->anomaly, "detail")) != false ||
+  const auto found = std::ranges::find(history.operations(), event, &Operation::ret);
+  const std::vector<uint32_t> cited = OperationsOf(*anomaly, history);
+  if (event == kNever || found == history.operations().end() || cited.empty()) return std::nullopt;
+  const auto stopper = static_cast<uint32_t>(found - history.operations().begin());
+  const Position call = found->call;
+  if (HasElement(history, stopper, At(*anomaly, "detail")) != false ||
       history.operations()[cited[0]].ret > call) {
-    return;
+    return std::nullopt;
   }
-  Json& operations = first->anomaly["operations"];
+  if (std::ranges::count(cited, stopper) > 0) return stopper;
+  Json& operations = (*anomaly)["operations"];
   const auto later = [call](const Json& op) { return CountAt(op, "index") > call; };
   operations.insert(std::find_if(operations.begin(), operations.end(), later),
                     Json{{"index", call}});
+  return stopper;
 }
 
-std::string StopperWords(const ReportInput& input, const FirstViolation& first) {
-  const History& history = input.history;
-  const uint32_t stopper = *first.stopper;
-  const std::string& node = history.node_names()[history.nodes()[stopper]];
-  const std::string words = (node.empty() ? "the store" : node) + " answered `";
-  if (std::ranges::count(OperationsOf(first.anomaly, history), stopper) > 0) {
-    return words + Shorten(DescribeCited(history, stopper, At(first.anomaly, "detail")), 120) + "`";
-  }
-  return words + Shorten(history.Describe(stopper), 40) + "` (" + input.test->violation + ")";
+/// "n2 answered `read k0 = 3`"
+std::string AnswerInWords(const History& history, uint32_t operation, const Json& detail) {
+  const std::string& node = history.node_names()[history.nodes()[operation]];
+  const bool answered = history.operations()[operation].outcome != Outcome::kInfo;
+  return (node.empty() ? "the store" : node) + (answered ? " answered `" : " was sent `") +
+         Shorten(DescribeBriefly(history, operation, detail), 120) + "`";
+}
+
+/// Sets the moment and its words by the operations that are blamed, or else by the one that
+/// completes the proof.
+void DateByOperations(const History& history, const std::vector<uint32_t>& cited,
+                      FirstViolation* first) {
+  const Clock clock(history);
+  const Json& detail = At(first->anomaly, "detail");
+  const auto end = [&](uint32_t i) {
+    const bool answered = history.operations()[i].outcome != Outcome::kInfo;
+    return answered ? clock.Return(i) : clock.Call(i);
+  };
+  std::vector<uint32_t> blamed = BlamedOperations(history, detail);
+  if (blamed.empty()) blamed = {std::ranges::max(cited, {}, end)};
+  std::vector<std::string> words;
+  for (const uint32_t i : blamed) words.push_back(AnswerInWords(history, i, detail));
+  first->moment = end(std::ranges::max(blamed, {}, end));
+  first->what = Join(words, ", and ");
 }
 
 void ChooseFaultsBefore(const History& history, const Clock& clock,
@@ -93,7 +96,7 @@ std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anom
     const Operation& op = history.operations()[i];
     const int64_t call = clock.Call(i), end = std::max(call, clock.Return(i));
     std::string text = "process " + history.ProcessName(op.process) + ": " +
-                       Shorten(DescribeCited(history, i, detail), 300) + " (" +
+                       Shorten(DescribeBriefly(history, i, detail), 300) + " (" +
                        OutcomeName(op.outcome) +
                        (end > call ? " after " + Duration(end - call) : "");
     text += op.call > final_phase ? ", in the final reads)" : ")";
@@ -108,36 +111,69 @@ std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anom
   return events;
 }
 
+std::string DescribeBriefly(const History& history, uint32_t operation, const Json& detail) {
+  const Position call = history.operations()[operation].call;
+  std::string text = TransactionLabel(detail, call);
+  if (text.empty()) text = TextAt(At(detail, "brief"), std::to_string(call));
+  return text.empty() ? DescribeCited(history, operation, detail) : VisibleText(text);
+}
+
+std::vector<uint32_t> BlamedOperations(const History& history, const Json& detail) {
+  std::vector<uint32_t> blamed;
+  for (const Json& call : ListAt(detail, "accused")) {
+    if (!call.is_number_unsigned()) continue;
+    if (const auto i = OperationAt(history, call.get<uint64_t>())) blamed.push_back(*i);
+  }
+  return blamed;
+}
+
+std::vector<FaultSpan> FaultsDuring(const History& history, std::span<const uint32_t> operations) {
+  Position first = kNever, last = 0;
+  for (const uint32_t i : operations) {
+    const Operation& op = history.operations()[i];
+    first = std::min(first, op.call);
+    last = std::max(last, op.ret == kNever ? op.call : op.ret);
+  }
+  std::vector<FaultSpan> faults = FaultsAsStruck(history);
+  std::erase_if(faults, [&](const FaultSpan& fault) {
+    return NeverStruck(fault) || fault.asked.position > last || fault.last() < first;
+  });
+  return faults;
+}
+
 std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
-  if (anomalies.empty() || !anomalies[0].anomaly->is_object()) return std::nullopt;
   const History& history = input.history;
   const Clock clock(history);
   FirstViolation first;
-  first.stopper = StopperOf(input);
-  if (input.test && !first.stopper) first.number = EarliestAnomaly(history, anomalies);
+  // A check that is not invalid may have anomalies that were excused.
+  for (const Json& checker : ListAt(input.results, "checkers")) {
+    if (TextAt(checker, "verdict") == "invalid" && !ListAt(checker, "anomalies").empty()) break;
+    first.number += ListAt(checker, "anomalies").size();
+  }
+  if (first.number == anomalies.size()) first.number = 0;
+  if (anomalies.empty() || !anomalies[first.number].anomaly->is_object()) return std::nullopt;
+  first.checker = anomalies[first.number].checker;
   first.anomaly = *anomalies[first.number].anomaly;
-  CiteStopper(history, &first);
+  const std::optional<uint32_t> stopper = CiteStopper(input, &first.anomaly);
+  const std::vector<uint32_t> cited = OperationsOf(first.anomaly, history);
+  std::vector<AccusedEvent> events = AccusedEvents(history, first.anomaly);
   // A node that does not recover has no operations. Its trouble began with a crash, if any.
-  std::vector<int64_t> moments;
-  for (size_t i = 0; i < anomalies.size() && moments.empty(); ++i) {
-    if (i > 0 && anomalies[i].checker != "crashes") continue;
-    for (const AccusedEvent& event :
-         AccusedEvents(history, i == 0 ? first.anomaly : *anomalies[i].anomaly)) {
-      moments.insert(moments.end(), {event.time, event.end});
-      if (event.end < first.moment) continue;
-      first.moment = event.end;
-      first.what = (event.node.empty() ? "" : "on " + event.node + ", ") + event.text;
-    }
+  const auto crash = std::ranges::find(anomalies, "crashes", &CitedAnomaly::checker);
+  if (first.checker == "recovery" && cited.empty() && crash != anomalies.end()) {
+    events = AccusedEvents(history, *crash->anomaly);
   }
-  if (moments.empty()) {
+  if (events.empty() || first.checker == "audit") {
     first.moment = clock.end();
-    first.what = "`" + TextAt(first.anomaly, "name") + "`, which was found at the end of the run";
+    first.what = "the run ended, and its final checks found this";
+  } else if (cited.empty()) {
+    first.moment = events.back().time;
+    first.what = "the server of " + events.back().node + " crashed";
+  } else {
+    DateByOperations(history, stopper ? std::vector{*stopper} : cited, &first);
   }
-  if (first.stopper && clock.Return(*first.stopper) <= first.moment) {
-    first.moment = clock.Return(*first.stopper);
-    first.what = StopperWords(input, first);
-  }
+  std::vector<int64_t> moments;
+  for (const AccusedEvent& event : events) moments.insert(moments.end(), {event.time, event.end});
   moments.push_back(first.moment);
   first.from = std::ranges::min(moments);
   ChooseFaultsBefore(history, clock, moments, &first);
@@ -146,6 +182,12 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
 
 Position EventOfViolation(const TestRecord& test) {
   return test.early.event < 0 ? kNever : static_cast<Position>(test.early.event);
+}
+
+std::filesystem::path ShortPath(const std::filesystem::path& path) {
+  std::error_code error;
+  const auto relative = path.lexically_relative(std::filesystem::current_path(error));
+  return relative.empty() || *relative.begin() == ".." ? path : relative;
 }
 
 std::vector<std::pair<std::string, std::string>> NextCommands(const std::string& cleave,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -17,12 +18,20 @@ struct AccusedEvent {
 };
 std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anomaly);
 
+/// An operation of an anomaly with this `detail`. Of a transaction, it has only what matters.
+std::string DescribeBriefly(const History& history, uint32_t operation, const Json& detail);
+
+/// The operations that the anomaly's sentence blames; none if it only says that some conflict.
+std::vector<uint32_t> BlamedOperations(const History& history, const Json& detail);
+
+/// Those that struck between the first call and the last return of the operations.
+std::vector<FaultSpan> FaultsDuring(const History& history, std::span<const uint32_t> operations);
+
+/// The first anomaly of the first invalid check, with which the terminal begins too.
 struct FirstViolation {
   size_t number = 0;  // in AnomaliesOf
-  /// The anomaly that stopped the run, or else the earliest. It also cites the stopping operation
-  /// if that one already lacks its element, because the checker of sets cites only the last read.
+  std::string checker;
   Json anomaly;
-  std::optional<uint32_t> stopper;  // the operation at whose response the run noticed a violation
   int64_t moment = 0;               // when the violation was certain
   std::string what;                 // happened then: "n2 answered `read k0 = 3`"
   int64_t from = 0;                 // when the first of its operations and `faults` began
@@ -33,6 +42,9 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input);
 
 /// Where the check during the run found a violation; kNever if it found none.
 Position EventOfViolation(const TestRecord& test);
+
+/// Relative to the working directory, if it lies below that.
+std::filesystem::path ShortPath(const std::filesystem::path& path);
 
 /// What to do with a failed run: each command, after what it is for. `cleave` is the program.
 std::vector<std::pair<std::string, std::string>> NextCommands(const std::string& cleave,

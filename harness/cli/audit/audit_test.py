@@ -65,7 +65,10 @@ class Audit(Case):
         self.assertRegex(anomaly["operations"][0]["text"], r"^add \d")
         self.assertIn("members", (self.run_folder / "nodes/n3/audit/dump.jsonl").read_text())
         self.assertIn("differs from the others", (self.run_folder / "junit.xml").read_text())
-        self.assertIn("failed the audit", (self.run_folder / "report.html").read_text())
+        page = (self.run_folder / "report.html").read_text()
+        self.assertIn("failed the audit", page)
+        self.assertRegex(page, r'>Object</th>.*?>n1</th>.*?>n2</th>.*?>n3</th>.*?"value differs"')
+        self.assertIn("the run ended, and its final checks found this", page)
         self.assertIn("diverged: The data of n3", self.cleave(1, "check", "store/latest"))
         self.assertNotIn("audit:", self.store(0, "diverged", DUMP, *CALM, "--no-audit"))
 
@@ -159,7 +162,7 @@ class Audit(Case):
 
     def test_the_embedded_store_is_compared_and_restarted(self):
         said = self.cleave(0, "test", "raft", "--nodes", "3", *CALM, "--audit")
-        self.assertRegex(said, r"agree on \d+ objects; each of 3 nodes has the same data after")
+        self.assertRegex(said, r"agree on \d+ objects; each of 3 nodes still has its own data")
 
 
 class RedisAudit(Case):

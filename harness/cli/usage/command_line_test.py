@@ -43,6 +43,9 @@ class Words(unittest.TestCase):
             "init a --language rsut": "unknown value of --language 'rsut': did you mean 'rust'?",
             "check x --permits many": "--permits cannot take the value 'many'",
             "test raft --nodes 3 --concurrency 2n": "2n on 3 nodes is 6",
+            "test raft --nodes n1,n2,n3": "give the number of nodes, here 3",
+            "test raft --faults kill": "did you mean '--nemesis'?",
+            "serve": "open store/latest/report.html", "analyze": "`cleave check RUN`",
             "test raft --test-count 3": "`cleave replay RUN --runs N`",
             "init a --workload --language go": "--workload takes --language python or javascript",
         }.items():
@@ -72,6 +75,14 @@ class Terminal(unittest.TestCase):
         self.assertIn("--bug stale-read", on_terminal("list targets raft"))
         self.assertIn(piped("list targets raft"), piped("list targets"))
 
+    def test_help_and_errors_are_brief(self):
+        for line, rare in {"--help": "selftest", "test --help": "--ops-per-key",
+                           "tset": "known:"}.items():
+            self.assertNotIn(rare, on_terminal(line))
+            self.assertIn(rare, piped(line))
+        self.assertIn("--ops-per-key", on_terminal("test --help-all"))
+        self.assertIn("--serializable", on_terminal("test etcd --help"))
+
     def test_the_verdict_has_colour_unless_the_user_refuses_it(self):
         check = f"check '{ROOT}/harness/package/write_skew.edn'"
         self.assertIn("\x1b[1;31mINVALID\x1b[0m", on_terminal(check))
@@ -83,14 +94,15 @@ class Terminal(unittest.TestCase):
         self.assertRegex(shown, r"\[1;32mVALID.*\n  linearizable: valid ")
         self.assertRegex(shown, r"\n  passed checks: stats")
 
-    def test_a_run_shows_its_time_left_and_folds_what_passed(self):
+    def test_a_run_shows_its_time_left_and_a_failure_in_few_lines(self):
         needs_namespaces()
         test = "test raft --nodes 3 --bug lost-update-cas --nemesis none --rate 300"
         shown = on_terminal(f"{test} --keep-going --time-limit 3s")
         self.assertRegex(shown, r"s, [123]s left  ")
-        self.assertRegex(shown, r"\n  passed checks: .*stats")
-        self.assertNotIn("stats: valid", shown)
-        self.assertIn("stats: valid", piped(test))
+        verdict = shown[shown.rindex("\x1b[1;31mINVALID"):].splitlines()
+        self.assertLessEqual(len(verdict), 11, shown)
+        self.assertRegex(verdict[-1], r"^  report: store/raft-register/[^/]+/report.html$")
+        self.assertRegex(piped(test), r"(?s)stats: valid.*repeat it: .*report: /")
 
 
 main()

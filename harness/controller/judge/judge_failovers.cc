@@ -138,6 +138,7 @@ std::optional<CheckResult> ResultOfFailovers(const History& history, const TestR
   }
   if (leaders.named().empty() && rows.empty() && !limits && options.failovers == 0) return {};
   result.reason = LeaderWords(leaders);
+  if (options.failovers > 0) result.data["asked"] = options.failovers;
   result.data["changes"] = std::max<size_t>(leaders.named().size(), 1) - 1;
   if (options.max_rto > 0) longest = longest_of_run;
   if (!rows.empty() || longest > 0) {

@@ -23,6 +23,14 @@ using ScreenLines = std::vector<std::string>;
 
 constexpr size_t kRowsBelowVerdict = 4;  // the note, the report's path on two rows, and the prompt
 
+constexpr int kNarrowestScreen = 40;
+
+/// Zero for a file or a pipe.
+winsize SizeOfScreen() {
+  winsize size{};
+  return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 ? size : winsize{};
+}
+
 bool IsEvidenceLine(const SummaryLine& line) { return line.role == SummaryLine::kEvidence; }
 
 /// The rows of the screen. A line that needs more than `most` of them loses its end.
@@ -91,32 +99,36 @@ std::string FitVerdict(SummaryLines lines, const std::string& rest, size_t colum
 }
 
 SummaryLines FoldPassedChecks(SummaryLines lines) {
-  std::vector<std::string> passed;
+  const auto passed = [](const SummaryLine& line) {
+    return line.role == SummaryLine::kPassedCheck;
+  };
+  if (std::ranges::count_if(lines, passed) < 2) return lines;
+  std::vector<std::string> names;
   for (const SummaryLine& line : lines) {
-    if (line.role == SummaryLine::kPassedCheck) passed.push_back(line.check);
+    if (passed(line)) names.push_back(line.check);
   }
-  if (passed.size() < 2) return lines;
-  std::erase_if(lines, [](const auto& line) { return line.role == SummaryLine::kPassedCheck; });
-  lines.push_back({SummaryLine::kPlain, "  passed checks: " + Join(passed)});
+  // In this list, the check's name would read as the verdict of that name.
+  const bool enough = std::erase(names, "vacuous") > 0;
+  std::erase_if(lines, passed);
+  lines.push_back({SummaryLine::kPlain,
+                   "  passed checks: " + Join(names) + (enough ? "; the run tested enough" : "")});
   return lines;
 }
 
+bool PrintsToScreen() { return SizeOfScreen().ws_col >= kNarrowestScreen; }
+
 void PrintVerdict(const Judgement& judgement, const History& history, const std::string& rest,
-                  const std::string& prefix, const std::string& commands) {
-  winsize size{};
-  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col < 40) {
-    std::cout << prefix << Summary(judgement, history) << commands << std::flush;
+                  const std::string& prefix) {
+  if (!PrintsToScreen()) {
+    std::cout << prefix << Summary(judgement, history) << std::flush;
     return;
   }
+  const winsize size = SizeOfScreen();
   // In a low window, scrolling is better than a verdict without evidence.
-  size_t rows = std::max<size_t>(size.ws_row, 24);
-  std::istringstream command_lines(commands);
-  for (std::string line; std::getline(command_lines, line);) {
-    rows -= std::min<size_t>(line.size() / size.ws_col + 1, 2);
-  }
-  SummaryLines lines = FoldPassedChecks(LinesOfSummary(judgement, history));
+  const size_t rows = std::max<size_t>(size.ws_row, 24);
+  SummaryLines lines = FoldPassedChecks(LinesForScreen(judgement, history));
   lines.front().text.insert(0, prefix);
-  const std::string text = FitVerdict(std::move(lines), rest, size.ws_col, rows) + commands;
+  const std::string text = FitVerdict(std::move(lines), rest, size.ws_col, rows);
   const std::string word = WordOfVerdict(judgement.verdict);
   // Wrapping only adds to the prefix, or takes single blanks from it.
   const size_t at = text.find(word, prefix.empty() ? 0 : prefix.size() - 2);

@@ -14,10 +14,12 @@ std::string FitVerdict(SummaryLines lines, const std::string& rest, size_t colum
 /// Replaces the lines of the checks that passed by one line with their names.
 SummaryLines FoldPassedChecks(SummaryLines lines);
 
-/// Prints a Summary behind `prefix`. A terminal that knows its size gets it folded and fitted, and
-/// the verdict in colour unless NO_COLOR is set. A file or a pipe gets all of it, plain. The lines
-/// of `commands` follow whole and unwrapped, so that they can be copied.
+/// Whether standard output is a terminal that knows its size.
+bool PrintsToScreen();
+
+/// Prints a verdict behind `prefix`. A screen gets LinesForScreen, folded and fitted, and the
+/// verdict in colour unless NO_COLOR is set. A file or a pipe gets the whole Summary, plain.
 void PrintVerdict(const Judgement& judgement, const History& history, const std::string& rest,
-                  const std::string& prefix = "", const std::string& commands = "");
+                  const std::string& prefix = "");
 
 }  // namespace cleave

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/history/notation.h"
+
 namespace cleave {
 namespace {
 
@@ -42,9 +44,34 @@ TEST(FoldPassedChecks, KeepsWhatWasShownAndWhatWasNotChecked) {
   judgement.results[1].unchecked.push_back({CheckEnding::kDoesNotApply, "x", "y"});
   judgement.results[2].data["warning"] = "b";
   judgement.results[3].reason = "no word here counts: not checked";
-  EXPECT_EQ(FitVerdict(FoldPassedChecks(LinesOfSummary(judgement, History())), "X", 80, 24),
+  EXPECT_EQ(FitVerdict(FoldPassedChecks(LinesForScreen(judgement, History())), "X", 80, 24),
             "VALID\n  set: valid\n  audit: valid\n  a: valid\n    warning: b\n"
-            "  passed checks: stats, vacuous\n");
+            "  passed checks: stats; the run tested enough\n");
+}
+
+TEST(LinesForScreen, AFailureHasOneAnomalyAndItsFaultAndATableOnlyOnRequest) {
+  const History history = ParseNotation(R"(p0: w1 ok | nemesis: info start-kill {"nodes":["n1"]}
+                                           p1@n2: r=nil | p1: r=7)");
+  Judgement judgement{Verdict::kInvalid, {}, "linearizable"};
+  judgement.results = {
+      {"linearizable",
+       Verdict::kInvalid,
+       "no",
+       {{"stale-read", "It was stale.\nThe proof.", {0, 1}}, {"other", "B.", {2}}},
+       2},
+      {"failovers", Verdict::kValid, "", {}, 0, ParseJson(R"({"rows": [{"cause": "kill"}]})")}};
+  const auto screen = [&] { return FitVerdict(LinesForScreen(judgement, history), "X", 80, 24); };
+  EXPECT_EQ(screen(),
+            "INVALID (promised: linearizable)\n"
+            "  stale-read: It was stale.\n"
+            "      event 0–1: process 0: write 1\n"
+            "      event 3–4: process 1 on n2: read = null\n"
+            "  meanwhile: kill: n1\n"
+            "  also: 1 more anomaly\n");
+  EXPECT_THAT(Summary(judgement, history),
+              testing::AllOf(testing::HasSubstr("The proof."), testing::HasSubstr("cause of")));
+  judgement.results[1].data["asked"] = 1;
+  EXPECT_THAT(screen(), testing::HasSubstr("cause of"));
 }
 
 TEST(FitVerdict, LaterAnomaliesLoseTheirEvidenceFirst) {

@@ -7,6 +7,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/controller/judge/run_checks.h"
+#include "harness/controller/screen/brief_failure.h"
 #include "harness/history/verdict_words.h"
 #include "reports/failovers.h"
 
@@ -59,11 +60,8 @@ void AddAnomalyLines(const Anomaly& anomaly, const History& history, SummaryLine
   AddLines(SummaryLine::kPlain, 4, anomaly.name + ": " + WhatHappened(anomaly.explanation), lines);
   std::string evidence;
   for (const uint32_t index : anomaly.operations) {
-    const Operation& op = history.operations()[index];
-    evidence += "event " + std::to_string(op.call) +
-                (op.ret == kNever ? "…" : "–" + std::to_string(op.ret)) + ": process " +
-                history.ProcessName(op.process) + OnNode(history, index) + ": " +
-                Cut(DescribeCited(history, index, anomaly.detail)) + "\n";
+    evidence +=
+        WhoAndWhen(history, index) + Cut(DescribeCited(history, index, anomaly.detail)) + "\n";
   }
   evidence += WhyItIsWrong(anomaly.explanation) + "\n";
   evidence += TextAt(anomaly.detail, "sql") + LongestOrder(anomaly, history);
@@ -135,23 +133,34 @@ std::string FirstLineOfSummary(const Judgement& judgement) {
   return text;
 }
 
+/// See checkers/transactions/outcome_lint.h.
+void AddDoubts(const CheckResult& result, size_t indent, SummaryLines* lines) {
+  for (const Json& found : ListAt(result.data, "lint")) {
+    AddLines(SummaryLine::kPlain, indent, "note: " + TextAt(found, "text"), lines);
+  }
+}
+
+/// Only --failovers keeps the faults far enough apart for a table that is worth a screen's room.
+bool AskedForFailovers(const CheckResult& result) {
+  return result.checker == "failovers" && result.data.contains("asked");
+}
+
 /// The line of a check, and those below it.
-SummaryLines LinesOfCheck(const CheckResult& result, const History& history, size_t max_anomalies) {
+SummaryLines LinesOfCheck(const CheckResult& result, const History& history, size_t max_anomalies,
+                          bool on_screen) {
   const bool skipped = result.ending() == CheckEnding::kDoesNotApply;
   std::string text =
       "  " + result.checker + ": " + (skipped ? "skipped" : VerdictName(result.verdict));
   // An environment's error quotes logs below its first line. results.json has them.
   if (!result.reason.empty()) text += " (" + WhatHappened(result.reason) + ")";
   SummaryLines lines = {{SummaryLine::kPlain, text}};
-  // See checkers/transactions/outcome_lint.h.
-  for (const Json& found : ListAt(result.data, "lint")) {
-    AddLines(SummaryLine::kPlain, 4, "note: " + TextAt(found, "text"), &lines);
-  }
+  AddDoubts(result, 4, &lines);
   const std::string warning = TextAt(result.data, "warning");
   if (!warning.empty()) AddLines(SummaryLine::kPlain, 4, "warning: " + warning, &lines);
-  if (result.checker == "failovers") AddFailoverLines(ListAt(result.data, "rows"), &lines);
-  const std::string timers = ChangedTimersNote(result.data);
-  if (!timers.empty()) AddLines(SummaryLine::kPlain, 4, timers, &lines);
+  if (on_screen ? AskedForFailovers(result) : result.checker == "failovers") {
+    AddFailoverLines(ListAt(result.data, "rows"), &lines);
+    AddLines(SummaryLine::kPlain, 4, ChangedTimersNote(result.data), &lines);
+  }
   AddLinesOfAnomalies(result, history, max_anomalies, &lines);
   if (result.ending() == CheckEnding::kProved && result.unchecked.empty() && lines.size() == 1) {
     lines[0] = {SummaryLine::kPassedCheck, text, result.checker};
@@ -159,10 +168,7 @@ SummaryLines LinesOfCheck(const CheckResult& result, const History& history, siz
   return lines;
 }
 
-}  // namespace
-
-SummaryLines LinesOfSummary(const Judgement& judgement, const History& history,
-                            size_t max_anomalies) {
+SummaryLines HeadOfSummary(const Judgement& judgement, const History& history) {
   SummaryLines lines = {{SummaryLine::kPlain, FirstLineOfSummary(judgement)}};
   for (const Json& warning : ListAt(judgement.health, "warnings")) {
     AddLines(SummaryLine::kPlain, 2, "warning: " + TextAt(warning, "text"), &lines);
@@ -170,13 +176,46 @@ SummaryLines LinesOfSummary(const Judgement& judgement, const History& history,
   for (const std::string& warning : history.warnings()) {
     AddLines(SummaryLine::kPlain, 2, "note: " + warning, &lines);
   }
+  return lines;
+}
+
+SummaryLines LinesOfSummary(const Judgement& judgement, const History& history,
+                            size_t max_anomalies, bool on_screen) {
+  SummaryLines lines = HeadOfSummary(judgement, history);
   for (const CheckResult& result : judgement.results) {
-    SummaryLines own = LinesOfCheck(result, history, max_anomalies);
+    SummaryLines own = LinesOfCheck(result, history, max_anomalies, on_screen);
     const bool first = &result == &judgement.results.front();
     if (first && judgement.verdict == Verdict::kValid) own[0].role = SummaryLine::kPlain;
     lines.insert(lines.end(), own.begin(), own.end());
   }
   return lines;
+}
+
+}  // namespace
+
+SummaryLines LinesForScreen(const Judgement& judgement, const History& history) {
+  constexpr size_t kMostAnomalies = 1;
+  const auto failed =
+      std::ranges::find(judgement.results, Verdict::kInvalid, &CheckResult::verdict);
+  if (failed == judgement.results.end() || failed->anomalies.empty()) {
+    return LinesOfSummary(judgement, history, kMostAnomalies, /*on_screen=*/true);
+  }
+  SummaryLines lines = HeadOfSummary(judgement, history);
+  std::ranges::move(LinesOfFailure(judgement, *failed, history), std::back_inserter(lines));
+  AddDoubts(*failed, 2, &lines);
+  const auto failovers = std::ranges::find_if(judgement.results, AskedForFailovers);
+  if (failovers != judgement.results.end()) {
+    AddFailoverLines(ListAt(failovers->data, "rows"), &lines);
+    AddLines(SummaryLine::kPlain, 4, ChangedTimersNote(failovers->data), &lines);
+  }
+  return lines;
+}
+
+std::string WhoAndWhen(const History& history, uint32_t operation) {
+  const Operation& op = history.operations()[operation];
+  return "event " + std::to_string(op.call) +
+         (op.ret == kNever ? "…" : "–" + std::to_string(op.ret)) + ": process " +
+         history.ProcessName(op.process) + OnNode(history, operation) + ": ";
 }
 
 std::string WordOfVerdict(Verdict verdict) {
@@ -187,7 +226,8 @@ std::string WordOfVerdict(Verdict verdict) {
 
 std::string Summary(const Judgement& judgement, const History& history, size_t max_anomalies) {
   std::string text;
-  for (const SummaryLine& line : LinesOfSummary(judgement, history, max_anomalies)) {
+  for (const SummaryLine& line :
+       LinesOfSummary(judgement, history, max_anomalies, /*on_screen=*/false)) {
     text += line.text + "\n";
   }
   return text;

@@ -25,9 +25,13 @@ struct SummaryLine {
 };
 using SummaryLines = std::vector<SummaryLine>;
 
-/// The lines of Summary. A valid verdict's first check says what was shown, so it is kPlain.
-SummaryLines LinesOfSummary(const Judgement& judgement, const History& history,
-                            size_t max_anomalies = 3);
+/// The lines for a terminal. A failure has only its first anomaly, without the proof. Any other
+/// verdict has the lines of Summary, where a valid verdict's first check says what was shown, and
+/// so is kPlain. The table of failovers is there only if the run had --failovers.
+SummaryLines LinesForScreen(const Judgement& judgement, const History& history);
+
+/// "event 3–7: process 1 on n2: "
+std::string WhoAndWhen(const History& history, uint32_t operation);
 
 /// "VALID"
 std::string WordOfVerdict(Verdict verdict);

@@ -1,0 +1,28 @@
+// The frames of the charts. assets/charts.js draws them from the columns at the end of the page,
+// for the same time range as the timeline.
+#include "reports/facts.h"
+#include "reports/html.h"
+#include "reports/sections.h"
+
+namespace cleave {
+namespace {
+
+std::string ChartFrame(const std::string& name, const std::string& title) {
+  return "<h4>" + title + "</h4><canvas id=\"" + name +
+         "-canvas\" class=\"chart\" role=\"img\" aria-label=\"" + title + "\"></canvas>";
+}
+
+}  // namespace
+
+std::string RenderCharts(const ReportInput& input) {
+  constexpr size_t kFewestOperations = 50;  // The timeline shows fewer ones better.
+  if (input.history.operations().size() < kFewestOperations) return "";
+  if (!Clock(input.history).has_times()) return "";
+  return "<p class=\"legend\">" + Span("outcome ok", "ok") + Span("outcome fail", "fail") +
+         Span("outcome info", "info") +
+         Span("quiet", "Shaded areas are faults. Hatched areas end when every node has answered.") +
+         "</p>" + ChartFrame("latency", "Latency; a cas that met another value counts as ok") +
+         ChartFrame("throughput", "Operations completed per second");
+}
+
+}  // namespace cleave
