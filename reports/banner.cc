@@ -85,9 +85,12 @@ std::string Reasons(const Json& results, const std::string& verdict) {
 
 /// All that a reader should know before trusting the verdict.
 std::string Warnings(const ReportInput& input) {
+  constexpr size_t kMostWarnings = 20;
   std::string html;
-  const auto add = [&html](const std::string& text) {
-    if (!text.empty()) html += "<p class=\"note\">" + Escape(text) + "</p>";
+  size_t count = 0;
+  const auto add = [&](const std::string& text) {
+    if (text.empty() || ++count > kMostWarnings) return;
+    html += "<p class=\"note\">" + Escape(Shorten(text, 2000)) + "</p>";
   };
   for (const Json& warning : ListAt(At(input.results, "health"), "warnings")) {
     add("Warning: " + TextAt(warning, "text"));
@@ -98,7 +101,9 @@ std::string Warnings(const ReportInput& input) {
   }
   if (input.test) std::ranges::for_each(input.test->warnings, add);
   std::ranges::for_each(input.history.warnings(), add);
-  return html;
+  if (count <= kMostWarnings) return html;
+  return html + "<p class=\"note\">The run's files have " +
+         CountOf(count - kMostWarnings, "more warning") + ".</p>";
 }
 
 std::string FiguresOfRun(const ReportInput& input) {
@@ -131,7 +136,7 @@ std::string TitleOfReport(const ReportInput& input) {
          input.test->options.workload;
 }
 
-std::string RenderBanner(const ReportInput& input) {
+std::string BannerOfReport(const ReportInput& input) {
   const std::string verdict = TextAt(input.results, "verdict", "not judged");
   const std::optional<FirstViolation> first = FirstViolationOf(input);
   const bool violated = first && verdict == "invalid";

@@ -10,6 +10,6 @@ namespace cleave {
 /// "etcd 3.4.23 · register", or the name of another tool's history. It is text.
 std::string TitleOfReport(const ReportInput& input);
 
-std::string RenderBanner(const ReportInput& input);
+std::string BannerOfReport(const ReportInput& input);
 
 }  // namespace cleave

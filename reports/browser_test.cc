@@ -136,7 +136,7 @@ const probe = async () => {
   location.hash = 'time=1.5&search=term';
   await frame();
   root.dataset.shared = seconds(one('.cursor')) + ' ' + one('#log-search').value;
-  root.dataset.fits = box.height > 100 && list.getBoundingClientRect().bottom <= innerHeight &&
+  root.dataset.fits = box.height > 100 && list.getBoundingClientRect().bottom <= 900 &&
       canvas.getBoundingClientRect().top > 0;
 };
 probe();

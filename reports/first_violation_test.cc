@@ -47,11 +47,11 @@ TEST(FirstScreen, TheRedLineIsOfTheFirstAnomalyEvenIfTheRunStoppedAtAnother) {
 TEST(FirstScreen, APowerLossStandsWhereTheDataWasLost) {
   const std::string html = FirstScreenOf(
       R"(p0: a1 ok | nemesis: invoke start-power-loss {} | +300ms
-      nemesis: info start-power-loss {"evidence":{"destroyed":{"n1":{"at-ms":250}},"lost":{"n1":{}}}}
+      nemesis: info start-power-loss {"evidence":{"destroyed":{"a":{"at-ms":250}},"lost":{"a":{}}}}
       p1: r=[])",
       4);
   EXPECT_THAT(html, HasSubstr(">0.250 s</a>"));
-  EXPECT_THAT(html, HasSubstr("it destroyed nothing on n1"));
+  EXPECT_THAT(html, HasSubstr("it destroyed nothing on a"));
 }
 
 TEST(FirstScreen, ACrashPointStandsWhereItStruckAndAnUnsprungTrapNowhere) {

@@ -125,7 +125,7 @@ std::string RenderPage(const ReportInput& input, const ReportLimits& limits, Tim
   frame.title = TextAt(input.results, "verdict", "not judged") + ": " + TitleOfReport(input);
   frame.navigation = LinkToSuite(input.run_directory);
   frame.body =
-      RenderBanner(input) +
+      BannerOfReport(input) +
       "<noscript><p class=\"note\">The timeline and the charts need JavaScript. If a server "
       "such as Jenkins blocks it, download this file.</p></noscript>";
   AddSections(contents, &frame);

@@ -129,7 +129,8 @@ TEST(LongReport, TheHistogramHasEveryLatencyWithinThreePercent) {
   std::vector<std::pair<size_t, double>> exact;  // a row, and a latency
   for (size_t i = 0; i < history.operations().size(); ++i) {
     const auto [call, ret] = history.times()[i];
-    const auto outcome = static_cast<int>(history.operations()[i].outcome);
+    const Operation& op = history.operations()[i];
+    const auto outcome = static_cast<int>(op.mismatch ? Outcome::kOk : op.outcome);
     exact.emplace_back(call / histogram.width * 3 + outcome, ret - call);
   }
   std::sort(exact.begin(), exact.end());

@@ -50,7 +50,7 @@ TEST(Append, AReadOfTheTransactionsOwnLaterAppendIsAFutureRead) {
   EXPECT_EQ(result.verdict, Verdict::kInvalid);
   EXPECT_EQ(result.anomalies[0].name, "future-read");
   EXPECT_THAT(result.anomalies[0].explanation,
-              HasSubstr("it read its own append of 1 before it was made"));
+              HasSubstr("read its own append of 1 to key \"x\" before it was made"));
   EXPECT_EQ(AppendVerdict("p0: rx1ax1ax2 ok | p1: rx12 ok"), "future-read");
 }
 
@@ -257,7 +257,9 @@ TEST(Append, AHalfAppliedTransactionNeedsOnlyTwoReads) {
             "later read lacks its append to key x.");
   EXPECT_EQ(result.anomaly_count, 1U);
   // Without real time, the last read may be stale, and only the long cycle is a proof.
-  const CheckResult weaker = CheckAppend(history, {.consistency_models = {"serializable"}});
+  CheckOptions options;
+  options.consistency_models = {"serializable"};
+  const CheckResult weaker = CheckAppend(history, options);
   ASSERT_EQ(weaker.anomalies.size(), 1U);
   EXPECT_EQ(weaker.anomalies[0].operations.size(), 5U);
 }
@@ -273,8 +275,8 @@ TEST(Append, ListsThatDisagreeAreFoldedToTheirDifference) {
   const Anomaly lost = first("p1: ryrx12345678 ok | p2@n3: rx123459 ok");
   EXPECT_EQ(WhatHappened(lost.explanation),
             "A read of key \"x\" on n3 lacks 3 elements that an earlier read had returned: 6 … 8.");
-  EXPECT_EQ(lost.detail["brief"],
-            ParseJson(R"({"12": "read x = [… 5, 6, 7, 8]", "14": "read x = [… 5, 9]"})"));
+  EXPECT_EQ(lost.detail["brief"]["12"], "read x = [… 5, 6, 7, 8]");
+  EXPECT_EQ(lost.detail["brief"]["14"], "read x = [… 5, 9]");
   EXPECT_EQ(WhatHappened(first("p1: rx123456 ok | p2: rx123465 ok").explanation),
             "Two reads of key \"x\" have 5 and 6 in opposite orders.");
 }

@@ -12,9 +12,10 @@ struct CycleRemark {
 };
 
 /// Describes the shape of a cycle, as the rest of a sentence that begins with "Two transactions".
-/// It is "" if there is no simple one. `types` has "rw ", "wr " or "ww " for each edge of these types, and "… " for
-/// any other edge. `one_key`: whether the first two edges are on one key. `only_reads(i)`: whether
-/// the transaction from which edge number i leads, T(i + 1), writes nothing.
+/// It is "" if there is no simple one. `types` has "rw ", "wr " or "ww " for each edge of these
+/// types, and "… " for any other edge. `one_key`: whether the first two edges are on one key.
+/// `only_reads(i)`: whether the transaction from which edge number i leads, T(i + 1), writes
+/// nothing.
 template <class OnlyReads>
 CycleRemark ShapeRemark(const std::string& types, bool one_key, const OnlyReads& only_reads) {
   if (types == "rw rw " && !one_key)

@@ -53,13 +53,14 @@ TEST(LinesForScreen, AFailureHasOneAnomalyAndItsFaultAndATableOnlyOnRequest) {
   const History history = ParseNotation(R"(p0: w1 ok | nemesis: info start-kill {"nodes":["n1"]}
                                            p1@n2: r=nil | p1: r=7)");
   Judgement judgement{Verdict::kInvalid, {}, "linearizable"};
-  judgement.results = {
-      {"linearizable",
-       Verdict::kInvalid,
-       "no",
-       {{"stale-read", "It was stale.\nThe proof.", {0, 1}}, {"other", "B.", {2}}},
-       2},
-      {"failovers", Verdict::kValid, "", {}, 0, ParseJson(R"({"rows": [{"cause": "kill"}]})")}};
+  judgement.results.resize(2);
+  CheckResult &failed = judgement.results[0], &failovers = judgement.results[1];
+  failed.verdict = Verdict::kInvalid;
+  failed.anomalies = {{"stale-read", "It was stale.\nThe proof.", {0, 1}, kNoKey, nullptr},
+                      {"other", "B.", {2}, kNoKey, nullptr}};
+  failed.anomaly_count = 2;
+  failovers.checker = "failovers";
+  failovers.data = ParseJson(R"({"rows": [{"cause": "kill"}]})");
   const auto screen = [&] { return FitVerdict(LinesForScreen(judgement, history), "X", 80, 24); };
   EXPECT_EQ(screen(),
             "INVALID (promised: linearizable)\n"
@@ -70,7 +71,7 @@ TEST(LinesForScreen, AFailureHasOneAnomalyAndItsFaultAndATableOnlyOnRequest) {
             "  also: 1 more anomaly\n");
   EXPECT_THAT(Summary(judgement, history),
               testing::AllOf(testing::HasSubstr("The proof."), testing::HasSubstr("cause of")));
-  judgement.results[1].data["asked"] = 1;
+  failovers.data["asked"] = 1;
   EXPECT_THAT(screen(), testing::HasSubstr("cause of"));
 }
 

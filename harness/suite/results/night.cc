@@ -81,7 +81,6 @@ void ExplorationMembers(auto& explore, const auto& visit) {
   visit("budget", explore.budget);
   visit("finished", explore.finished);
   visit("earlier_runs", explore.earlier_runs);
-  visit("shrinks", explore.shrinks);
   visit("space", explore.space);
 }
 
@@ -193,6 +192,7 @@ Json ToJson(const Night& night) {
   for (const NightTest& test : night.tests) {
     TestMembers(test, Into(tests.emplace_back()));
     if (test.explore.budget > 0) ExplorationMembers(test.explore, Into(tests.back()["explore"]));
+    if (!test.explore.shrinks) tests.back()["explore"]["shrinks"] = false;
   }
   return json;
 }
@@ -219,8 +219,9 @@ Night NightFromJson(const Json& json) {
   }
   for (const Json& test : json.at("tests")) {
     TestMembers(night.tests.emplace_back(), OutOf(test));
-    if (test.contains("explore"))
-      ExplorationMembers(night.tests.back().explore, OutOf(test.at("explore")));
+    if (!test.contains("explore")) continue;
+    ExplorationMembers(night.tests.back().explore, OutOf(test.at("explore")));
+    night.tests.back().explore.shrinks = test.at("explore").value("shrinks", true);
   }
   return night;
 }
