@@ -136,8 +136,8 @@ const probe = async () => {
   location.hash = 'time=1.5&search=term';
   await frame();
   root.dataset.shared = seconds(one('.cursor')) + ' ' + one('#log-search').value;
-  root.dataset.fits = box.height > 100 && list.getBoundingClientRect().bottom <= 900 &&
-      canvas.getBoundingClientRect().top > 0;
+  const section = one('#timeline').getBoundingClientRect();
+  root.dataset.fits = list.clientHeight > 100 && section.height + one('.top').offsetHeight <= 900;
 };
 probe();
 </script>)";
