@@ -179,6 +179,7 @@ TEST(Availability, WhenClientsHaveStoppedSilenceIsNoFailure) {
   EXPECT_EQ(CheckAvailability(ParseNotation(run), {}).data["longest-gap-ms"], 5001.0);
   const Json data = CheckAvailability(ParseNotation(run + stopped), {}).data;
   EXPECT_EQ(data["longest-gap-ms"], 3.0);
+  EXPECT_EQ(data["write-gap-ms"], 3.0);
   EXPECT_EQ(data["served-share"], 1.0);
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/json_at.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {
@@ -32,11 +33,13 @@ bool WriteFilter::Acknowledged(const Operation& op) const {
 }
 
 OkTimes::OkTimes(const History& history, bool only_writes) {
-  int64_t heal = INT64_MAX;
+  int64_t heal = INT64_MAX, stopped = INT64_MAX;
   for (const FaultEvent& event : history.faults()) {
     if (history.FunctionName(event.function) != "phase" || event.time == kNoTime) continue;
     const Json value = history.values().ToJson(event.value);
     if (value.contains("phase") && value.at("phase") == "heal") heal = event.time;
+    const Json& ms = At(value, "clients-stopped-ms");
+    if (ms.is_number()) stopped = static_cast<int64_t>(ms.get<double>() * 1e6);
   }
   const WriteFilter writes(history);
   for (size_t i = 0; i < history.operations().size(); ++i) {
@@ -49,6 +52,11 @@ OkTimes::OkTimes(const History& history, bool only_writes) {
     if (!only_writes || writes.Acknowledged(op)) times_.push_back(ret);
   }
   std::sort(times_.begin(), times_.end());
+  // If the store still served when the clients stopped, the wait for a straggler is no outage.
+  constexpr int64_t kJustBefore = 100'000'000;
+  if (!times_.empty() && times_.back() + kJustBefore >= stopped) {
+    end_ = std::min(end_, std::max(stopped, times_.back()));
+  }
 }
 
 int64_t OkTimes::LastBefore(int64_t time) const {
