@@ -166,7 +166,7 @@ class SequencePlayer {
   }
 
   bool Happened(const std::string& event, bool thorough, int64_t now) {
-    if (event == "service") return Serves(true);
+    if (event == "service") return stage_.leader_only ? LeaderServes() : Serves(true);
     if (event == "struck") return !stage_.hunting || !stage_.hunting();
     if (event == "snapshot")
       return !Ask(stage_.needs_snapshot, kSecond / 5, now).value_or("").empty();
@@ -215,6 +215,12 @@ class SequencePlayer {
       every = every && serves;
     }
     return any && (every || !all);
+  }
+
+  /// A former leader answers nothing, so only one node can be waited for.
+  bool LeaderServes() const {
+    const auto answered = [this](const auto& node) { return node.second.answered >= since_; };
+    return std::ranges::any_of(watch_.nodes(), answered) || Serves(true);
   }
 
   const SequenceStage stage_;

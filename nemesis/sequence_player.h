@@ -3,7 +3,7 @@
 //   failover  a node that no fault has taken away acknowledges a write, or a new leader
 //             cannot write
 //   leader    the store names another leader; a failover if it never names one
-//   service   the clients of every running node get answers again
+//   service   the clients of every running node get answers again; of one, with `leader_only`
 //   snapshot  a node needs a snapshot; half of "within" if the store cannot tell
 //   acting    a random part of the time has passed that the last action took
 //   struck    no fault waits for a point or strikes one
@@ -35,6 +35,7 @@ struct SequenceStage {
   std::vector<StoreAction> actions = {};
   std::function<bool()> hunting = nullptr;  // see PointBook::busy
   std::vector<std::string> coordinators = {};  // an isolated node loses these too
+  bool leader_only = false;                    // followers refuse all requests
 };
 
 /// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and

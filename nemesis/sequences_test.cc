@@ -78,6 +78,7 @@ class Sequences : public testing::Test {
       if (away_.Away(node) || now < serves_from_) continue;
       if (away_.Away(leader_) && now - led_ < election_) return;
       if (away_.Away(leader_)) leader_ = node;
+      if (stage_.leader_only && node != leader_) continue;
       led_ = now;
       Event event;
       event.process = 0;
@@ -139,6 +140,14 @@ TEST_F(Sequences, FaultsOutlastASlowElection) {
   Play();
   EXPECT_NE(strikes_.at(1).leader, strikes_[0].leader);
   EXPECT_NE(strikes_.at(3).leader, strikes_[2].leader);
+}
+
+TEST_F(Sequences, NobodyWaitsForAFormerLeaderThatRefusesAllRequests) {
+  stage_.leader_only = true;
+  Play();
+  ASSERT_EQ(strikes_.at(1).op.f, "stop-partition");
+  EXPECT_NE(strikes_[1].leader, strikes_[0].leader);
+  EXPECT_LT(strikes_.at(2).at - strikes_[1].at, 2);
 }
 
 TEST_F(Sequences, AStoreThatStartsSlowlyServesBeforeTheNextFault) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/spare_clients.h"
@@ -152,6 +153,7 @@ void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& inf
   };
   stage.avoid = info.avoid;
   stage.coordinators = context.Coordinators();
+  stage.leader_only = At(setup->target.Description(), "leader_only") == true;
   stage.actions = info.actions;
   stage.hunting = [&points] { return !points.busy.empty(); };
   PlayedSequences played = PlaySequences(setup->options, std::move(stage));
