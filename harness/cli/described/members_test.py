@@ -133,16 +133,14 @@ class Replays(ToyCase):
 
 
 class Crashes(ToyCase):
-    def test_a_crash_at_the_start_names_the_fault_and_warnings_do_not_quote_it(self) -> None:
+    def test_a_crash_at_the_start_names_the_fault_and_is_quoted_once(self) -> None:
         store = self.toy(nodes=1)
         script = '[ ! -e started ] || { sleep 0.3; echo the log is torn; exit 1; }; exec "$@"'
         store["start"] = [*shell(script), "-", *store["start"]]
         output = self.play(1, store, once("kill", {"nodes": ["n1"]}), "--recovery-time", "1s",
                            seconds=1)
         self.assertIn("It had started again after the fault kill.", output)
-        warnings = output[output.index("cleave: "):]
-        self.assertIn("n1 was down after the last fault", warnings)
-        self.assertNotIn("the log is torn", warnings)
+        self.assertEqual(output.count("the log is torn"), 1, output)
 
     def test_a_violation_without_a_moment_is_named(self) -> None:
         store = self.toy("starts-once", "all-serve")

@@ -83,6 +83,26 @@ void AddLinesOfAnomalies(const CheckResult& result, const History& history, size
   AddLines(SummaryLine::kPlain, 4, "and " + more + " more", lines);
 }
 
+/// A server that cannot start has crashed too, and its last words are needed only once.
+void DropLogOfCrash(const Judgement& judgement, SummaryLines* recovery) {
+  const auto crashes = std::ranges::find(judgement.results, "crashes", &CheckResult::checker);
+  if (crashes == judgement.results.end() || crashes->anomalies.empty()) return;
+  const auto unindented = [](const std::string& line) {
+    return line.substr(std::min(line.size(), line.find_first_not_of(' ')));
+  };
+  std::set<std::string> quoted;
+  std::istringstream crash(crashes->anomalies[0].explanation);
+  for (std::string line; std::getline(crash, line);) quoted.insert(unindented(line));
+
+  const auto is_quoted = [&](const SummaryLine& line) {
+    return line.role == SummaryLine::kEvidence && quoted.contains(unindented(line.text));
+  };
+  const auto first = std::ranges::find_if(*recovery, is_quoted);
+  if (first == recovery->end()) return;
+  first->text = "        (see the crash below)";
+  std::erase_if(*recovery, is_quoted);
+}
+
 size_t WidthOfCell(const std::string& cell) {
   return std::ranges::count_if(cell, [](char c) { return (c & 0xC0) != 0x80; });
 }
@@ -184,6 +204,7 @@ SummaryLines LinesOfSummary(const Judgement& judgement, const History& history,
   SummaryLines lines = HeadOfSummary(judgement, history);
   for (const CheckResult& result : judgement.results) {
     SummaryLines own = LinesOfCheck(result, history, max_anomalies, on_screen);
+    if (result.checker == "recovery") DropLogOfCrash(judgement, &own);
     const bool first = &result == &judgement.results.front();
     if (first && judgement.verdict == Verdict::kValid) own[0].role = SummaryLine::kPlain;
     lines.insert(lines.end(), own.begin(), own.end());
