@@ -10,6 +10,7 @@
 #include <map>
 
 #include "harness/run/memory_test.h"
+#include "harness/run/nodes/nodes.h"
 
 namespace cleave {
 namespace {
@@ -136,21 +137,22 @@ TEST_F(TestTest, ATargetThatIsNotInstalledEndsTheTestWithItsMessage) {
 }
 
 TEST_F(TestTest, TheLogOfItsClientsDoesNotExplainADeadServer) {
-  nemesis_.on_start = [this] {
+  std::string described;
+  nemesis_.on_start = [&] {
     cluster_.node(1).Crash();
     const auto log = cluster_.node(1).log_directory() / "client.log";
     std::ofstream(log) << "connection refused\n";
     last_write_time(log, last_write_time(log) + std::chrono::hours(1));
+    described = DescribeNode(cluster_.node(1));
   };
-  EXPECT_THAT(Run().warnings, ElementsAre(HasSubstr("\n  server")));
+  Run();
+  EXPECT_THAT(described, HasSubstr("\n  server"));
 }
 
 TEST_F(TestTest, NodesThatDoNotRunAreStartedAgainForRecovery) {
   nemesis_.on_start = [this] { cluster_.node(1).Crash(); };
   TestOutcome outcome = Run();
-  EXPECT_THAT(outcome.warnings,
-              ElementsAre(HasSubstr("is started again: n2 exited with 1. The end of")));
-  EXPECT_THAT(outcome.warnings[0], HasSubstr("\n  server"));
+  EXPECT_THAT(outcome.warnings, ElementsAre(testing::EndsWith("started again: n2 exited with 1")));
   EXPECT_EQ(cluster_.node(1).starts, 2);
   EXPECT_EQ(cluster_.node(0).starts, 1);
 }
