@@ -1,4 +1,4 @@
-// mvcc: a versioned key-value store, used as etcd's users do. See checkers/mvcc/operations.md.
+// mvcc: a versioned key-value store, used as etcd's users do. See docs/reference/mvcc.md.
 #pragma once
 
 #include "harness/run/workload.h"

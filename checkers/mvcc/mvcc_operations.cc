@@ -1,4 +1,4 @@
-// Reads the operations that checkers/mvcc/operations.md describes.
+// Reads the operations that docs/reference/mvcc.md describes.
 #include "checkers/mvcc/mvcc_builder.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/words.h"

@@ -7,7 +7,7 @@
 namespace cleave {
 namespace {
 
-/// The content of the first code block of harness/history/formats.md in this language.
+/// The content of the first code block of docs/reference/history-formats.md in this language.
 std::string Block(const std::string& language) {
   return Between(TextBeside(__FILE__, "formats.md"), "```" + language + "\n", "```");
 }
