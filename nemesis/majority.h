@@ -1,5 +1,5 @@
 // Which faults take a majority of the nodes away. A running cluster may not come back from that by
-// itself: see "A way back" in harness/remote/cluster-files.md.
+// itself: see "A way back" in docs/reference/cluster-files.md.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // Warnings about a store that keeps its promises, but would not last: it stays slow after the
-// faults, or it leaks. They change no verdict. harness/controller/judge/README.md has the rules.
+// faults, or it leaks. They change no verdict. docs/reference/runs.md has the rules.
 #pragma once
 
 #include <istream>

@@ -8,7 +8,7 @@
 namespace cleave {
 
 /// "the store served nothing for 76 s of 80 s", or "" if it served enough. `faults` is their number
-/// in the run. harness/controller/judge/README.md has the rule. O(operations · log duration).
+/// in the run. docs/reference/runs.md has the rule. O(operations · log duration).
 std::string HardlyServed(const History& history, size_t faults);
 
 }  // namespace cleave

@@ -1,4 +1,4 @@
-# Cleave as a Job beside the store: see harness/remote/kubernetes/pods.md. The Job fails unless the run is valid.
+# Cleave as a Job beside the store: see docs/reference/pods.md. The Job fails unless the run is valid.
 # Its pod needs no privileges, and its runs stay on the volume cleave-runs.
 apiVersion: v1
 kind: PersistentVolumeClaim

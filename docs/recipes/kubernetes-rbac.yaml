@@ -1,4 +1,4 @@
-# The least that Cleave needs in the namespace of a store: see harness/remote/kubernetes/pods.md.
+# The least that Cleave needs in the namespace of a store: see docs/reference/pods.md.
 #
 #   kubectl apply -n staging -f kubernetes-rbac.yaml
 #

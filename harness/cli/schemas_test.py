@@ -95,7 +95,7 @@ class Schemas(unittest.TestCase):
         self.assertEqual(seen, set(kinds))
 
     def test_they_accept_the_cluster_files_of_the_manual(self):
-        block = (ROOT / "harness/remote/cluster-files.md").read_text().split("```")[1]
+        block = (ROOT / "docs/reference/cluster-files.md").read_text().split("```")[1]
         examples = re.split(r"\n(?=\{)", block)[1:]
         self.assertGreaterEqual(len(examples), 4)
         for example in examples:

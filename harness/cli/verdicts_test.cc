@@ -1,5 +1,5 @@
 // Whole runs against small stores that are broken in one way each: see
-// harness/controller/judge/README.md.
+// docs/reference/runs.md.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -262,7 +262,7 @@ ClusterFile ReadClusterFile(const std::filesystem::path& path) {
   } catch (const UsageError& error) {
     throw UsageError(
         path.string() + ": " + error.what() + "\n  see " +
-        (file.contains("kubernetes") ? "docs/clusters.md" : "harness/remote/cluster-files.md"));
+        (file.contains("kubernetes") ? "docs/clusters.md" : "docs/reference/cluster-files.md"));
   }
 }
 

@@ -1,5 +1,5 @@
 // The file of --cluster: the machines of a test, and how to run a command on each of them.
-// harness/remote/cluster-files.md describes the format.
+// docs/reference/cluster-files.md describes the format.
 #pragma once
 
 #include <filesystem>

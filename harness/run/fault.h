@@ -84,7 +84,7 @@ enum FaultTrait : unsigned {
   kKillsServers = 1 << 7,        // they get no time to save anything
 };
 
-/// Which exits of a server a fault excuses: see harness/controller/judge/README.md.
+/// Which exits of a server a fault excuses: see docs/reference/runs.md.
 enum class Excuses {
   kNothing,
   kGivingUp,   // all but memory errors, on the nodes that it strikes

@@ -20,7 +20,7 @@ struct ShrinkOutcome {
   std::set<std::string> names = {};                // likewise
 };
 
-/// The content of shrink.json: see harness/shrink/rules.md.
+/// The content of shrink.json: see docs/reference/findings.md.
 Json ShrinkJson(const ShrinkOutcome& outcome);
 /// These two take that content.
 std::string ShrinkText(const Json& result, const std::filesystem::path& directory);

@@ -1,5 +1,5 @@
 // Recognises the bugs that the gallery and the targets' pages describe. Their signs are data, in
-// the known-bugs.json beside each target: see harness/suite/reference.md.
+// the known-bugs.json beside each target: see docs/reference/suites.md.
 #pragma once
 
 #include <filesystem>

@@ -1,5 +1,5 @@
 // Compares the figures of the report with a plain computation from their definitions in
-// harness/controller/judge/README.md, on random histories. All times here are milliseconds.
+// docs/reference/runs.md, on random histories. All times here are milliseconds.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

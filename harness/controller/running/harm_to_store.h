@@ -1,5 +1,5 @@
 // Asks a running store what the run's faults would do to its data, and refuses those that would
-// lose some. See "A way back" in harness/remote/cluster-files.md.
+// lose some. See "A way back" in docs/reference/cluster-files.md.
 //
 // Invariant: the look of KeepDataOfStore comes before every fault on a cluster. The look before the
 // confirmation is possible only if the URLs name each server, and only spares the user a question.

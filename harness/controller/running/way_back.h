@@ -1,6 +1,6 @@
 // A fault strikes a running cluster only if the cluster has a way back from it. This joins what the
 // target knows of its store with the owner's settings: see "A way back" in
-// harness/remote/cluster-files.md.
+// docs/reference/cluster-files.md.
 #pragma once
 
 #include <string>

@@ -274,7 +274,7 @@ class Pods(unittest.TestCase):
         lab.add_volumes(1)
         os.symlink(lab.ROOT / "docs", "docs")
         page = "".join((lab.ROOT / name).read_text()
-                       for name in ["docs/clusters.md", "harness/remote/kubernetes/pods.md"])
+                       for name in ["docs/clusters.md", "docs/reference/pods.md"])
         for block in re.findall("```sh\n(.*?)```", page, re.S):
             if "docker push" in block:
                 continue

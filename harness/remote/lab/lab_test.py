@@ -320,7 +320,7 @@ class Containers(Lab):
         self.cleave("test etcd --nemesis kill", 255, "db.service is masked")
 
     def test_guide(self):
-        self.follow_guide("One service of a project", "harness/remote/containers.md")
+        self.follow_guide("One service of a project", "docs/reference/containers.md")
 
 
 if __name__ == "__main__":

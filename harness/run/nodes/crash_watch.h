@@ -1,5 +1,5 @@
 // Turns every exit of a server that nobody asked for, and every failure in its logs, into an event
-// of the history. harness/controller/judge/README.md has the rules and the members of the event.
+// of the history. docs/reference/runs.md has the rules and the members of the event.
 #pragma once
 
 #include <chrono>
