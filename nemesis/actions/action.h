@@ -1,4 +1,4 @@
-// The actions of a target, as faults: see nemesis/actions/README.md. An action works in the
+// The actions of a target, as faults: see docs/reference/admin-operations.md. An action works in the
 // background, so that the nemesis can start and stop other faults meanwhile.
 #pragma once
 

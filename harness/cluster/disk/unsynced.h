@@ -2,7 +2,7 @@
 //
 // Changes are made at once, and remembered together with what was there before. So reading is as
 // fast as without this, and only what is not synced takes memory. Syncing forgets, losing power
-// restores. The rules are those of ext4 with its usual options: see nemesis/disk.md.
+// restores. The rules are those of ext4 with its usual options: see docs/reference/faults.md.
 #pragma once
 
 #include <functional>

@@ -100,7 +100,7 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
   std::vector<std::string> words = options.nemesis;
   if (std::erase(words, kAllActions) == 0) return words;
   if (target.actions.empty()) {
-    throw UsageError("target " + target.name + " has no actions: see nemesis/actions/README.md");
+    throw UsageError("target " + target.name + " has no actions: see docs/reference/admin-operations.md");
   }
   const bool adopted = OnMachines(options) && ClusterFileAt(options.cluster).running();
   if (adopted || !options.connect.empty()) {

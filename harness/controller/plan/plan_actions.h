@@ -1,4 +1,4 @@
-// Which of a target's actions a run may have: see nemesis/actions/README.md.
+// Which of a target's actions a run may have: see docs/reference/admin-operations.md.
 #pragma once
 
 #include <string>

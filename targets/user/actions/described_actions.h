@@ -1,4 +1,4 @@
-// The fields "actions", "join" and "leave" of a description: see nemesis/actions/README.md.
+// The fields "actions", "join" and "leave" of a description: see docs/reference/admin-operations.md.
 #pragma once
 
 #include <map>
