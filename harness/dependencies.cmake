@@ -55,5 +55,6 @@ if(CLEAVE_BENCHMARKS)
 endif()
 if(missing)
   list(JOIN missing "\n  " missing)
-  message(FATAL_ERROR "These libraries or their headers are missing (see docs/install.md):\n  ${missing}")
+  message(FATAL_ERROR
+    "These libraries or their headers are missing (see docs/install.md):\n  ${missing}")
 endif()

@@ -99,7 +99,8 @@ asio::awaitable<Json> ChooseNodes(FaultContext& context, Json parameters) {
   std::string shape = ShapeOf(parameters);
   const std::vector<std::string>& known = NodeShapes();
   if (std::find(known.begin(), known.end(), shape) == known.end()) {
-    throw FaultError("there is no shape \"" + shape + "\": one, minority, majority, all or leader");
+    throw FaultError("there is no selector \"" + shape +
+                     "\": one, minority, majority, all or leader");
   }
   parameters.erase("which");
   int leader = -1;

@@ -76,7 +76,7 @@ TEST(Disturb, RefusesWrongParameters) {
       {R"({"percent":0})", "\"percent\" must be a whole number from 1 to 100, not 0"},
       {R"({"percent":"5"})", "must be a whole number"},
       {R"({"ms":5})", "there is no parameter \"ms\"; there are percent, seed"},
-      {R"({"shape":"halfs"})", "there is no shape \"halfs\""},
+      {R"({"shape":"halfs"})", "there is no selector \"halfs\""},
       {R"([])", "must be an object"},
   };
   for (const auto& [parameters, text] : wrong) {

@@ -94,7 +94,7 @@ void RequireNodes(const std::string& fault, const std::string& shape, int n) {
     throw FaultError(fault + " " + shape + " needs at least " + std::to_string(name.fewest_nodes) +
                      " nodes and there are " + std::to_string(n));
   }
-  throw FaultError("there is no shape \"" + shape + "\": " + known + "or groups");
+  throw FaultError("there is no selector \"" + shape + "\": " + known + "or groups");
 }
 
 Shape MakeShape(const std::string& shape, const std::vector<int>& order, Random& random) {

@@ -353,7 +353,7 @@ std::optional<std::string> ValidateNemesis(const std::vector<std::string>& fault
       if (std::count(shapes.begin(), shapes.end(), role.name) == 0) shapes.push_back(role.name);
     }
     if (requested.shape && std::count(shapes.begin(), shapes.end(), *requested.shape) == 0)
-      return UnknownWord("shape of fault " + info->name, *requested.shape, shapes);
+      return UnknownWord("selector of fault " + info->name, *requested.shape, shapes);
     const auto problem =
         requested.shape ? WhyNot(*info, *requested.shape, nodes) : WhyNoShape(*info, nodes);
     if (problem) return problem;

@@ -264,9 +264,10 @@ TEST(ValidateNemesis, NamesTheWrongWordAndTheRightOnes) {
   EXPECT_THAT(
       *ValidateNemesis({"fire"}, 5),
       AllOf(HasSubstr("unknown fault 'fire'\n  known: partition, delay,"), HasSubstr(", all")));
-  EXPECT_THAT(*ValidateNemesis({"kill:some"}, 5),
-              HasSubstr("unknown shape of fault kill 'some': did you mean 'one'?\n  known: one,"));
-  EXPECT_THAT(*ValidateNemesis({"kill:"}, 5), HasSubstr("unknown shape of fault kill ''"));
+  EXPECT_THAT(
+      *ValidateNemesis({"kill:some"}, 5),
+      HasSubstr("unknown selector of fault kill 'some': did you mean 'one'?\n  known: one,"));
+  EXPECT_THAT(*ValidateNemesis({"kill:"}, 5), HasSubstr("unknown selector of fault kill ''"));
 }
 
 TEST(ExpandPackages, NameTheirFaultsThatTheNodesAllow) {

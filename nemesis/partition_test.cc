@@ -107,7 +107,7 @@ TEST(Partition, ALinkCannotBeCutTwice) {
 
 TEST(Partition, ImpossibleParametersAreRefusedAndCutNothing) {
   const std::pair<const char*, const char*> kWrong[] = {
-      {R"({"shape":"helves"})", "there is no shape \"helves\""},
+      {R"({"shape":"helves"})", "there is no selector \"helves\""},
       {R"({"shape":"bridge"})", "needs at least 3 nodes and there are 2"},
       {R"({"links":["n1>n9"]})", "there is no node \"n9\"; the nodes are n1, n2"},
       {R"({"links":["n1-n2"]})", "must look like \"n1>n3\""},

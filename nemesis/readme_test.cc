@@ -15,13 +15,7 @@ TEST(Readme, ShowsTheExampleAsItIs) {
 
 TEST(Readme, NamesEveryFaultAndShape) {
   const std::string guide = TextBeside(__FILE__, "../docs/faults.md");
-  std::string text;
-  for (const char* page :
-       {"network.md", "process.md", "disk.md", "clock.md", "clients/README.md",
-        "points/README.md"}) {
-    text += TextBeside(__FILE__, page);
-  }
-  text += guide;
+  const std::string text = guide + TextBeside(__FILE__, "../docs/reference/faults.md");
   for (const FaultInfo& fault : Faults()) {
     EXPECT_NE(guide.find("`" + fault.name + "`"), std::string::npos) << fault.name;
     for (const std::string& shape : fault.shapes) {

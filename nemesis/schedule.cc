@@ -71,7 +71,7 @@ std::string ReadFaultFunction(const JsonReader& in) {
     }
     if (!operation || operation->which.empty() || operation->fault != info.name) continue;
     if (MayBeSeveral(info)) return operation->name();
-    if (IsAction(info)) in.Fail("an action cannot overlap itself: write it without #");
+    if (IsAction(info)) in.Fail("an admin operation cannot overlap itself: write it without #");
     in.Fail("only one " + info.name + " can be in force: name all its links in one");
   }
   in.Expect("f", "one of " + Join(known), f);

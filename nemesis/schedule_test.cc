@@ -150,9 +150,9 @@ TEST(ValidateSchedule, ImpossibleFaultsAreNamedWithTheirPlace) {
   const std::tuple<const char*, const char*, const char*> kWrong[] = {
       {"start-kill", R"({"nodes":["n9"]})", "there is no node \"n9\"; the nodes are n1, n2"},
       {"start-kill", R"({"nodes":"n1"})", "\"nodes\" must be a list"},
-      {"start-pause", R"({"shape":"few"})", "there is no shape \"few\""},
+      {"start-pause", R"({"shape":"few"})", "there is no selector \"few\""},
       {"start-pause", R"({"shpae":"all"})", "there is no parameter \"shpae\"; there are shape"},
-      {"start-partition", R"({"shape":"helves"})", "there is no shape \"helves\""},
+      {"start-partition", R"({"shape":"helves"})", "there is no selector \"helves\""},
       {"start-partition", R"({"shape":"bridge"})", "partition bridge needs at least 3 nodes"},
       {"start-partition", R"({"groups":"n1"})", "\"groups\" must be two or more lists"},
       {"start-partition", R"({"groups":[["n1"],["n3"]]})", "there is no node \"n3\""},

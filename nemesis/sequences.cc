@@ -97,7 +97,7 @@ std::set<std::string> NodesCalled(const std::string& names, const std::vector<st
   for (const Json& step : sequence.steps) {
     if (step.contains("start")) needs.insert(Join(Alternatives(step.value("start", "")), " or "));
   }
-  throw UsageError(subject + " needs these faults in --nemesis, without a shape: " +
+  throw UsageError(subject + " needs these faults in --nemesis, without a selector: " +
                    Join({needs.begin(), needs.end()}, "; ") +
                    (limits.avoid.empty() ? "" : "\n  the target avoids " + Join(limits.avoid)));
 }

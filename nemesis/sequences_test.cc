@@ -104,7 +104,9 @@ class Sequences : public testing::Test {
 
 TEST(SequencesPage, ListsEverySequence) {
   std::ostringstream page;
-  page << std::ifstream(std::filesystem::path(__FILE__).parent_path() / "schedules.md").rdbuf();
+  page << std::ifstream(std::filesystem::path(__FILE__).parent_path() /
+                        "../docs/reference/sequences.md")
+              .rdbuf();
   for (const FaultSequence& sequence : FaultSequences()) {
     EXPECT_THAT(page.str(), testing::HasSubstr("| `" + sequence.name + "` | " + sequence.summary));
   }

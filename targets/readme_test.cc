@@ -15,9 +15,10 @@ TEST(TargetsReadme, ShowsTheExampleAsItIs) {
   ExpectReadmeShows(__FILE__, TextBeside(__FILE__, "example_test.cc"));
 }
 
-/// The page of this folder, and those of the folders in it.
+/// The reference of stores, and the pages of the targets' folders.
 std::string AllPages() {
-  std::string text = TextBeside(__FILE__, "README.md");
+  std::string text = TextBeside(__FILE__, "../docs/reference/stores.md") +
+                     TextBeside(__FILE__, "../docs/reference/migration-files.md");
   const auto folder = std::filesystem::path(__FILE__).parent_path();
   for (const auto& entry : std::filesystem::directory_iterator(folder)) {
     if (!entry.is_directory()) continue;
@@ -34,7 +35,7 @@ bool HasWord(const std::string& text, const std::string& word) {
 }
 
 TEST(TargetsReadme, NamesEveryTarget) {
-  const std::string text = TextBeside(__FILE__, "README.md");
+  const std::string text = TextBeside(__FILE__, "../docs/reference/stores.md");
   for (const TargetInfo& target : Targets()) EXPECT_TRUE(HasWord(text, target.name)) << target.name;
 }
 

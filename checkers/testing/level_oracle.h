@@ -1,6 +1,6 @@
 // An oracle for every consistency model, written from the definitions in
-// docs/reference/consistency-models.md. It tries every order of the transactions as the order of their
-// versions. It does not know the lattice of models, so it can test that too.
+// docs/reference/consistency-models.md. It tries every order of the transactions as the order of
+// their versions. It does not know the lattice of models, so it can test that too.
 #pragma once
 
 #include <map>

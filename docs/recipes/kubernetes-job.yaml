@@ -1,5 +1,5 @@
-# Cleave as a Job beside the store: see docs/reference/pods.md. The Job fails unless the run is valid.
-# Its pod needs no privileges, and its runs stay on the volume cleave-runs.
+# Cleave as a Job beside the store: see docs/reference/pods.md. The Job fails unless the run is
+# valid. Its pod needs no privileges, and its runs stay on the volume cleave-runs.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: cleave-runs}

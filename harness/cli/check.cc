@@ -71,7 +71,7 @@ void RequireKnown(const char* what, const std::vector<std::string>& words,
 
 CheckOptions OptionsFrom(const CheckArguments& arguments) {
   CheckOptions options = arguments.options;
-  RequireKnown("consistency level", arguments.consistency, PromiseNames());
+  RequireKnown("consistency model", arguments.consistency, PromiseNames());
   RequireKnown("anomaly", options.anomalies, TransactionAnomalyNames());
   options.timeout = std::chrono::milliseconds(ParseDuration(arguments.timeout) / 1'000'000);
   options.memory = arguments.memory_mib << 20;

@@ -32,7 +32,7 @@ void PrintMarkdownGroup(const CLI::App& command, const std::string& group) {
     names.reserve(options.size());
     for (const CLI::Option* option : options) names.push_back(MarkdownName(*option));
     std::cout << Join(names) << ". See `cleave test TARGET --help`, or the "
-              << "[target's page](../targets/README.md).\n";
+              << "[reference of stores](reference/stores.md).\n";
     return;
   }
   for (const CLI::Option* option : options) {

@@ -39,7 +39,7 @@ void RequireOutsideOf(const fs::path& run, const fs::path& output) {
 Plan PlanOfOriginal(const Original& original, Redactor* redact) {
   const std::string& target = original.request.options().target;
   if (IsPiped(target) || (target.ends_with(".json") && !fs::exists(target))) {
-    throw UsageError("the run's description " + target +
+    throw UsageError("the run's target file " + target +
                      " is gone. Name it at the end: -- --target FILE");
   }
   const ScopedFd schedule(Checked(memfd_create("schedule", MFD_CLOEXEC), "memfd_create"));

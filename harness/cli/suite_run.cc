@@ -106,7 +106,7 @@ std::optional<Night> EarlierNight(const SuiteArguments& arguments) {
 
 void RefuseOwnComparison(const std::optional<Night>& earlier, const Night& night) {
   if (!earlier || earlier->started != night.started || earlier->seed != night.seed) return;
-  throw UsageError("--against names the night that is being resumed: name an earlier one");
+  throw UsageError("--against names the suite run that is being resumed: name an earlier one");
 }
 
 int ListSuiteRuns(const Suite& suite, const Night& night, int jobs) {
@@ -134,9 +134,11 @@ int ListSuiteRuns(const Suite& suite, const Night& night, int jobs) {
 
 void SayResumed(const Night& night, const fs::path& directory) {
   const size_t left = DigestNight(night).not_run;
-  std::cerr << "cleave: resuming the night of " << StartOf(night) << " in " << directory.string()
-            << ": " << CountOf(night.runs.size(), "run") << " finished, " << left << " left\n";
-  if (left == 0) std::cerr << "cleave: these are old results; a new night needs another --output\n";
+  std::cerr << "cleave: resuming the suite run of " << StartOf(night) << " in "
+            << directory.string() << ": " << CountOf(night.runs.size(), "run") << " finished, "
+            << left << " left\n";
+  if (left == 0)
+    std::cerr << "cleave: these are old results; a new suite run needs another --output\n";
 }
 
 std::string SuiteResultLine(const NightRun& run) {

@@ -73,7 +73,7 @@ TEST_F(SuiteEndToEnd, ASecondNightOfShardsNamesWhatIsNewAndFixed) {
   Shell(R"sh(set -e; page=$(echo out/runs/a/*/report.html)
     test "$(grep -Eo ' (replay|shrink) [^ <]*out/runs/a/' "$page" | wc -l)" = 3)sh");
   Write({Light("a", 1), Light("b", 1, kCaught)});
-  EXPECT_THAT(Shell(R"("$c" $night)", 254), HasSubstr("holds another night"));
+  EXPECT_THAT(Shell(R"("$c" $night)", 254), HasSubstr("holds another suite run"));
   const std::string output = Shell(R"(
     for k in 1 2; do GITHUB_RUN_ID=7 "$c" suite night.json --shard $k/2 --output shards/$k; done
     "$c" suite merge shards/* --output all --against out)",

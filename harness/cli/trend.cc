@@ -22,13 +22,13 @@ int WriteTrend(const std::vector<std::string>& directories, const std::filesyste
     if (std::error_code absent; fs::equivalent(directory, page, absent)) continue;
     const Night night = ReadNight(directory);
     if (night.shards > 1)
-      throw UsageError(directory + " is one shard of a night: see `cleave suite merge`");
+      throw UsageError(directory + " is one shard of a suite run: see `cleave suite merge`");
     if (!seen.insert(night.suite + night.started + night.seed).second) continue;
     const fs::path link = fs::relative(directory, fs::absolute(page).parent_path()) / "index.html";
     nights.push_back(
         TrendOf(night, fs::exists(directory + "/index.html") ? RelativeLink(link.string()) : ""));
   }
-  if (nights.empty()) throw UsageError("name the directory of one night or more");
+  if (nights.empty()) throw UsageError("name the directory of one suite run or more");
   const size_t count = nights.size();
   ReplaceFile(page, TrendPage(std::move(nights)));
   std::cout << CountOf(count, "night") << "\n  page: " << page.string() << "\n";

@@ -58,14 +58,14 @@ TEST(Usage, VerifySuggestsTheNearestFormatAsCheckDoes) {
 
 TEST(Usage, AnUnknownConsistencyModelOrAnomalyIsRefusedWithTheNearestWord) {
   ExpectRefused("check --consistency-models PL-3,snapshot-isolatoin /dev/null",
-                "unknown consistency level 'snapshot-isolatoin': did you mean "
+                "unknown consistency model 'snapshot-isolatoin': did you mean "
                 "'snapshot-isolation'?");
   ExpectRefused("check --anomalies G-singel /dev/null", "did you mean 'G-single'?");
 }
 
 TEST(Usage, APromiseThatTheWorkloadCannotJudgeIsRefusedWithWhatFits) {
   ExpectRefused("test postgres --workload bank --consistency read-committed",
-                "workload bank cannot judge the promise read-committed, only ");
+                "workload bank cannot judge the consistency model read-committed, only ");
   ExpectRefused("test postgres --workload bank --consistency read-committed",
                 "; workloads that can judge it: register, set, append, wr");
   ExpectRefused("test etcd --workload lock --consistency sequential", "only linearizable");

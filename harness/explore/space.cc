@@ -332,7 +332,8 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
 
 void SearchSpace::AddAction(const StoreAction& action) {
   std::string why_not = WhyNoAction(action, base_.options);
-  if (base_.options.running) why_not = "a running store gets only the actions that --nemesis names";
+  if (base_.options.running)
+    why_not = "a running store gets only the admin operations that --nemesis names";
   if (IsAvoided(limits_.avoid, action.name)) why_not = kNeedNotSurvive;
   // In a cluster that has shrunk, the kill of one node may be that of all members.
   if (action.changes_members && IsAvoided(limits_.avoid, "kill", "all")) why_not = kNeedNotSurvive;

@@ -9,7 +9,8 @@ namespace {
 
 /// The content of the first code block of docs/reference/history-formats.md in this language.
 std::string Block(const std::string& language) {
-  return Between(TextBeside(__FILE__, "formats.md"), "```" + language + "\n", "```");
+  return Between(TextBeside(__FILE__, "../../docs/reference/history-formats.md"),
+                 "```" + language + "\n", "```");
 }
 
 TEST(Readme, QuotesTheEmbeddingExampleAsItIsCompiled) {

@@ -83,7 +83,8 @@ struct RunNotes {
   std::function<void()> end_main_phase;
 };
 
-/// Something that an operator does to a store while it serves: see docs/reference/admin-operations.md.
+/// Something that an operator does to a store while it serves: see
+/// docs/reference/admin-operations.md.
 struct StoreAction {
   /// What becomes of the node's server when the action is over.
   enum Then { kNothing, kStart, kReplace };

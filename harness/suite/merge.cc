@@ -27,11 +27,12 @@ std::map<uint32_t, Shard> ReadShards(const std::vector<fs::path>& directories,
   for (const fs::path& directory : directories) {
     try {
       Night night = ReadNight(directory);
-      if (night.merged) throw UsageError(directory.string() + " is a merged night, not a shard");
+      if (night.merged)
+        throw UsageError(directory.string() + " is a merged suite run, not a shard");
       const std::string difference =
           shards.empty() ? "" : PlanDifference(night, shards.begin()->second.night);
       if (!difference.empty())
-        throw UsageError(directory.string() + " belongs to another night: " + difference);
+        throw UsageError(directory.string() + " belongs to another suite run: " + difference);
       const uint32_t number = night.shard;
       if (shards.contains(number)) {
         throw UsageError(ShardName(number, night.shards) + " is there twice: " +
@@ -117,7 +118,8 @@ Night MergeShards(const std::vector<fs::path>& shards, const fs::path& output,
     directory.Save(whole);  // claims the directory, so that a merge that is killed can be repeated
   } else if (const Night old = ReadNight(output);
              !old.merged || !PlanDifference(old, whole).empty()) {
-    throw UsageError(output.string() + " holds another night or a shard: choose another --output");
+    throw UsageError(output.string() +
+                     " holds another suite run or a shard: choose another --output");
   }
   for (const auto& shard : found) AddShard(shard.second, directory.path(), &whole);
   whole.out_of_budget &= whole.problems.empty();

@@ -60,7 +60,7 @@ void ReadRunLines(const fs::path& file, Night* night, std::string* where) {
     const auto explores = exploring.find(run.test);
     if (explores != exploring.end()) places.try_emplace({*explores, run.seed}, kNotYet);
     const auto place = places.find({run.test, run.seed});
-    if (place == places.end()) throw std::runtime_error("the run is not one of this night");
+    if (place == places.end()) throw std::runtime_error("the run is not one of this suite run");
     if (place->second == kNotYet) {
       place->second = night->runs.size();
       night->runs.emplace_back();

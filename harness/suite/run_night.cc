@@ -266,7 +266,7 @@ void ResumeNight(const Suite& suite, Night stored, Night* night) {
   if (difference.empty() && stored.shard != night->shard)
     difference = "it is shard " + std::to_string(stored.shard);
   if (!difference.empty()) {
-    throw UsageError("the output directory holds another night: " + difference +
+    throw UsageError("the output directory holds another suite run: " + difference +
                      ". Choose another --output");
   }
   night->started = stored.started;

@@ -49,7 +49,7 @@ class ActionFault : public Fault {
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
     work_ = nullptr;
     const StoreAction* action = ActionOf(context);
-    if (action == nullptr) throw FaultError("the target has no action " + name_);
+    if (action == nullptr) throw FaultError("the target has no admin operation " + name_);
     work_ = action->changes_members ? MakeMembershipWork(context, *action, parameters)
                                     : std::make_shared<ActionWork>(context, *action, parameters);
     ended_ = false;
@@ -130,7 +130,7 @@ class ActionFault : public Fault {
     const std::string word = shape.is_string() ? shape.get<std::string>() : DumpJson(shape);
     const std::vector<std::string>& shapes = FindDeclaredAction(name_)->shapes;
     if (std::ranges::count(shapes, word) == 0) {
-      throw FaultError(UnknownWord("shape of an action", word, shapes));
+      throw FaultError(UnknownWord("selector of an admin operation", word, shapes));
     }
     if (word == "follower" && context.cluster.nodes().size() < 2) {
       throw FaultError("a single node has no follower");

@@ -1,5 +1,5 @@
-// The actions of a target, as faults: see docs/reference/admin-operations.md. An action works in the
-// background, so that the nemesis can start and stop other faults meanwhile.
+// The actions of a target, as faults: see docs/reference/admin-operations.md. An action works in
+// the background, so that the nemesis can start and stop other faults meanwhile.
 #pragma once
 
 #include <chrono>

@@ -23,7 +23,7 @@ void DeclareAction(const std::string& name) {
   const bool sequence = std::ranges::count(FaultSequences(), name, &FaultSequence::name) > 0;
   if (FindFault(name) != nullptr || IsPackage(name) || sequence || name == kAllActions ||
       name == kAnyAction || name == "none") {
-    throw UsageError("an action cannot be called \"" + name +
+    throw UsageError("an admin operation cannot be called \"" + name +
                      "\", because Cleave uses this word for faults: choose another name");
   }
   FaultInfo& row = DeclaredActionRows().emplace_back();

@@ -1,5 +1,6 @@
-// cleave_workload_host.js FILE ROLE: loads a workload, and speaks docs/reference/workload-protocol.md for it.
-// Whatever goes wrong in the file becomes an answer that names its line.
+// cleave_workload_host.js FILE ROLE: loads a workload, and speaks
+// docs/reference/workload-protocol.md for it. Whatever goes wrong in the file becomes an answer
+// that names its line.
 'use strict';
 
 const fs = require('node:fs');

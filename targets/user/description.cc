@@ -189,7 +189,7 @@ void ReadLeader(const DescriptionReader& in, UserDescription* out) {
 
 void ReadPromises(const DescriptionReader& in, UserDescription* out) {
   const std::string what =
-      R"(a consistency level, or one for each data type, e.g. {"append": "snapshot-isolation"})";
+      R"(a consistency model, or one for each data type, e.g. {"append": "snapshot-isolation"})";
   if (const Json* json = in.Find("promises"); json == nullptr || json->is_string()) {
     out->promises = in.Text("promises", out->promises);
     if (json == nullptr) return;

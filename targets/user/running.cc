@@ -83,7 +83,7 @@ class RunningDescribed : public RunningStore {
                          "this machine: pass it in \"environment\"");
     }
     if (opened_ && description_.cleanup.empty()) {
-      warnings.push_back(ScopeWords() + " stay in the store: the description has no \"cleanup\"");
+      warnings.push_back(ScopeWords() + " stay in the store: the target file has no \"cleanup\"");
     }
     return warnings;
   }
@@ -286,7 +286,7 @@ ConnectInfo DescribedConnect(const UserDescription& description) {
     if (info.only || UsesPlaceholder(used, setting.name)) info.flags.push_back(setting.name);
   }
   info.writes = std::string("write keys that begin with {scope}_, and ") +
-                (description.cleanup.empty() ? "LEAVE them: the description has no \"cleanup\""
+                (description.cleanup.empty() ? "LEAVE them: the target file has no \"cleanup\""
                                              : "run \"cleanup\" at the end");
   return info;
 }

@@ -1,5 +1,5 @@
-// A process of a user's workload in the role `workload`: see docs/reference/workload-protocol.md. Calls
-// block, because generators and checkers do. Its standard error is Cleave's.
+// A process of a user's workload in the role `workload`: see docs/reference/workload-protocol.md.
+// Calls block, because generators and checkers do. Its standard error is Cleave's.
 #pragma once
 
 #include <chrono>

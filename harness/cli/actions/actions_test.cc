@@ -90,8 +90,8 @@ TEST_F(PlannedActions, ImpossibleOnesAreRefused) {
   EXPECT_EQ(Planned(running + "defragment"), "defragment");
   const std::pair<std::string, std::string> cases[] = {
       {"etcd --nemesis compcat", "compact"},
-      {"raft --nemesis actions", "raft has no actions"},
-      {"postgres --nemesis compact", "postgres has no action compact"},
+      {"raft --nemesis actions", "raft has no admin operations"},
+      {"postgres --nemesis compact", "postgres has no admin operation compact"},
       {"etcd --nodes 2 --nemesis remove-member", "needs 3 nodes"},
       {"etcd --workload log --nemesis compact", "would break the workload log"},
       {"etcd --nemesis compact:all", "shape"},

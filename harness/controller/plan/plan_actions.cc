@@ -35,8 +35,8 @@ void RequireScheduledActions(const Plan& plan) {
     const auto before = std::span(faults).first(i);
     if (!awaited.empty() && (FindAction(plan.target->actions, awaited) == nullptr ||
                              std::ranges::count(before, start, &ScheduledFault::f) == 0)) {
-      throw UsageError(
-          Join({place, ".after: no step before it starts an action \"", awaited, "\""}, ""));
+      throw UsageError(Join(
+          {place, ".after: no step before it starts an admin operation \"", awaited, "\""}, ""));
     }
     const std::string name = FaultOperation::Parse(faults[i].f).value().fault;
     const StoreAction* action = FindAction(plan.target->actions, name);
@@ -100,7 +100,8 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
   std::vector<std::string> words = options.nemesis;
   if (std::erase(words, kAllActions) == 0) return words;
   if (target.actions.empty()) {
-    throw UsageError("target " + target.name + " has no actions: see docs/reference/admin-operations.md");
+    throw UsageError("target " + target.name +
+                     " has no admin operations: see docs/reference/admin-operations.md");
   }
   const bool adopted = OnMachines(options) && ClusterFileAt(options.cluster).running();
   if (adopted || !options.connect.empty()) {
@@ -108,8 +109,9 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
     for (const StoreAction& action : target.actions) {
       if (action.on_running_store) possible.push_back(action.name);
     }
-    throw UsageError("this store is running already, so name each action that it may get: " +
-                     (possible.empty() ? "there is none" : Join(possible)));
+    throw UsageError(
+        "this store is running already, so name each admin operation that it may get: " +
+        (possible.empty() ? "there is none" : Join(possible)));
   }
   bool any = false;
   for (const StoreAction& action : target.actions) {
@@ -120,7 +122,7 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
     if (!NamesFault(words, action.name)) words.push_back(action.name);
   }
   if (any) return words;
-  throw UsageError("all actions of " + target.name +
+  throw UsageError("all admin operations of " + target.name +
                    " are avoided or impossible in this run: " + Join(NamesOfActions(target)));
 }
 
@@ -138,13 +140,14 @@ void RequireActions(const Plan& plan) {
                        "file needs \"join\" and \"leave\" for that: see docs/membership.md");
     }
     if (action == nullptr) {
-      throw UsageError("target " + plan.target->name + " has no action " + name);
+      throw UsageError("target " + plan.target->name + " has no admin operation " + name);
     }
     std::string why = WhyNoAction(*action, plan.options);
     if (why.empty() && std::ranges::count(action->not_with, DataTypeInUse(plan.workload)) > 0) {
       why = "it would break the workload " + plan.options.workload;
     }
-    if (!why.empty()) throw UsageError(Join({"the action", name, "is impossible:", why}, " "));
+    if (!why.empty())
+      throw UsageError(Join({"the admin operation", name, "is impossible:", why}, " "));
   }
   RequireScheduledActions(plan);
 }

@@ -56,7 +56,7 @@ std::string RequirePromise(const TargetInfo& target, const TestOptions& options,
   if (std::ranges::count(PromiseNames(), level) == 0) {
     const std::string where =
         options.consistency.empty() ? " that " + target.name + " promises" : "";
-    throw UsageError(UnknownWord("consistency level" + where, level, PromiseNames()));
+    throw UsageError(UnknownWord("consistency model" + where, level, PromiseNames()));
   }
   const auto judged = [&level](const Workload& by) -> std::string {
     const std::string& checker = by.checkers.front();
@@ -70,7 +70,7 @@ std::string RequirePromise(const TargetInfo& target, const TestOptions& options,
     const Workload other = info.make(WorkloadOptions{});
     if (Offers(target, other) && !judged(other).empty()) others.push_back(info.name);
   }
-  throw UsageError("workload " + options.workload + " cannot judge the promise " + level +
+  throw UsageError("workload " + options.workload + " cannot judge the consistency model " + level +
                    ", only " + ListNames(PromisesOf(workload.checkers.front())) +
                    (others.empty() ? "" : "; workloads that can judge it: " + Join(others)));
 }

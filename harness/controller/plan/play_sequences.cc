@@ -111,7 +111,8 @@ void RequireAvoidable(const std::vector<std::string>& avoid) {
     }
     if (info != nullptr && requested.shape &&
         std::ranges::count(info->shapes, *requested.shape) == 0) {
-      throw UsageError(UnknownWord("shape of fault " + info->name, *requested.shape, info->shapes));
+      throw UsageError(
+          UnknownWord("selector of fault " + info->name, *requested.shape, info->shapes));
     }
   }
 }

@@ -147,7 +147,7 @@ RunAttempt AttemptFromJson(const Json& json) {
   const std::filesystem::path path = attempt.directory;
   if (path.empty() || path.is_absolute() || attempt.directory.find(':') != std::string::npos ||
       std::find(path.begin(), path.end(), "..") != path.end()) {
-    throw std::runtime_error("'" + attempt.directory + "' is not inside the night's directory");
+    throw std::runtime_error("'" + attempt.directory + "' is not inside the suite run's directory");
   }
   return attempt;
 }

@@ -1,4 +1,5 @@
-// The fields "actions", "join" and "leave" of a description: see docs/reference/admin-operations.md.
+// The fields "actions", "join" and "leave" of a description: see
+// docs/reference/admin-operations.md.
 #pragma once
 
 #include <map>
