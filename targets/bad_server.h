@@ -27,6 +27,8 @@ class BadServer {
   uint16_t port() const { return state_->port; }
   const std::vector<std::string>& requests() const { return state_->requests; }
   int accepted() const { return state_->accepted; }
+  /// Whether a script has come to its "never".
+  bool silent() const { return state_->silent; }
   bool client_closed() const { return state_->client_closed; }
 
  private:
@@ -42,7 +44,7 @@ class BadServer {
     const std::string greeting;
     std::vector<std::string> requests;
     int accepted = 0;
-    bool client_closed = false;
+    bool silent = false, client_closed = false;
   };
   using StatePtr = std::shared_ptr<State>;
 
@@ -65,7 +67,8 @@ class BadServer {
       if (error) co_return;
       state->requests.push_back(request.substr(0, size));
       if (answer.empty()) co_return;
-      if (answer == "never") break;
+      state->silent = answer == "never";
+      if (state->silent) break;
       co_await asio::async_write(socket, asio::buffer(answer), asio::use_awaitable);
     }
     if (script->back() != "never") co_return;

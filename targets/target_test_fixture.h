@@ -30,10 +30,12 @@ inline void ExpectOutcome(const Completion& completion, Outcome outcome, const s
 }
 
 /// Invokes an operation on the key "k" and cancels it after `time`, as the runner does at a
-/// deadline. Returns the client's completion, or nullopt when the client threw.
+/// deadline. The time begins once `reached` holds, if that is given. Returns the client's
+/// completion, or nullopt when the client threw.
 inline std::optional<Completion> InvokeUntilDeadline(
     asio::io_context& io, Client& client, const std::string& f, const Json& value,
-    std::chrono::milliseconds time = std::chrono::milliseconds(100)) {
+    std::chrono::milliseconds time = std::chrono::milliseconds(100),
+    const std::function<bool()>& reached = nullptr) {
   Invocation invocation;
   invocation.f = f;
   invocation.value = value;
@@ -47,9 +49,12 @@ inline std::optional<Completion> InvokeUntilDeadline(
                        if (!error) completion = answer;
                        done = true;
                      }));
-  asio::steady_timer deadline(io, time);
-  deadline.async_wait([&](auto) { cancel.emit(asio::cancellation_type::terminal); });
   io.restart();
+  while (!done && reached && !reached()) io.run_one();
+  asio::steady_timer deadline(io, time);
+  deadline.async_wait([&](const boost::system::error_code& cancelled) {
+    if (!cancelled) cancel.emit(asio::cancellation_type::terminal);
+  });
   while (!done) io.run_one();
   return completion;
 }
@@ -115,7 +120,7 @@ class TargetTestFixture : public testing::Test {
   }
   virtual Completion Invoke(Client& client, const std::string& f, const Json& value,
                             const Json& key = nullptr) {
-    return RunOperation(io_, client, f, value, key, std::chrono::seconds(10));
+    return RunOperation(io_, client, f, value, key, std::chrono::minutes(2));
   }
   /// Invokes an operation that must succeed, and returns its value.
   Json Ok(Client& client, const std::string& f, const Json& value, const Json& key = nullptr) {

@@ -4,11 +4,13 @@
 
 #include <cstdlib>
 #include <fstream>
+#include <regex>
 
 #include "harness/base/user_json.h"
 #include "harness/cli/program_test.h"
 #include "harness/cli/suite_rows.h"
 #include "harness/cluster/machine_test.h"
+#include "targets/registry.h"
 
 namespace cleave {
 namespace {
@@ -82,7 +84,9 @@ TEST_F(NewStoreEndToEnd, WhatInitWritesRunsAtOnce) {
   Expect(0, "$C test mine/mine.json" + brief_);
   Expect(0, "$C init a/js --language javascript && $C test a/js/js.json" + brief_);
   EXPECT_THAT(Expect(0, "$C suite mine/suite.json --list"), HasSubstr("mine/mine.json"));
-  if (std::getenv("CLEAVE_NIGHTLY") == nullptr) return;
+}
+
+TEST_F(NewStoreEndToEnd, ItsSuitePassesAndItsSeededBugIsFound) {
   Expect(0, "$C suite mine/suite.json");
   Expect(1, "$C test mine/mine.json --set sync=off --nemesis power-loss --time-limit 20s");
 }
@@ -110,22 +114,37 @@ TEST_F(NewStoreEndToEnd, AFailingProbeIsQuotedWhileTheTestStillWaits) {
   Expect(0, "$C test mine/mine.json" + brief_ + " 2>said");
 }
 
-TEST(FetchedStoresEndToEnd, AreInstalledAndValid) {
+class ShippedEndToEnd : public testing::TestWithParam<std::string> {};
+
+TEST_P(ShippedEndToEnd, IsInstalledAndValid) {
   if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
+  const std::string target = GetParam().substr(0, GetParam().find(' '));
+  const auto installed = RunShell(kProgram + (" install " + target));
+  if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
   const TemporaryDirectory runs;
-  const std::string options =
-      " --nemesis none --ops 200 --concurrency 3 --op-timeout 20s --store " + runs.path().string();
-  for (const std::string test :
-       {"nats --workload log", "nats --workload set", "nats --workload queue", "nats",
-        "mongodb --workload append", "mongodb --workload set", "mongodb", "rabbitmq --nodes 3",
-        "valkey", "valkey-cluster", "mysql"}) {
-    const auto installed = RunShell(kProgram + (" install " + test.substr(0, test.find(' '))));
-    if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
-    const ProgramResult result = RunCleave(("test " + test).append(options));
-    EXPECT_EQ(result.exit_code, 0) << test << "\n" << result.output;
-    if (std::getenv("CLEAVE_NIGHTLY") == nullptr) break;
-  }
+  const ProgramResult result =
+      RunShell(kProgram + (" test " + GetParam()) +
+               " --nemesis none --ops 200 --op-timeout 20s --store " + runs.path().string());
+  EXPECT_EQ(result.exit_code, 0) << result.output;
 }
+
+/// The gallery starts the migrations.
+std::vector<std::string> ShippedStores() {
+  std::vector<std::string> tests = {"nats --workload set", "nats --workload queue",
+                                    "mongodb --workload append", "mongodb --workload set"};
+  for (const TargetInfo& target : Targets()) {
+    if (target.make && target.steps.empty()) tests.push_back(target.name);
+  }
+  return tests;
+}
+
+std::string NameOfShipped(const testing::TestParamInfo<std::string>& test) {
+  return std::regex_replace(test.param, std::regex("[ -]+"), "_");
+}
+
+INSTANTIATE_TEST_SUITE_P(One, ShippedEndToEnd, testing::Values("nats --workload log"),
+                         NameOfShipped);
+INSTANTIATE_TEST_SUITE_P(Every, ShippedEndToEnd, testing::ValuesIn(ShippedStores()), NameOfShipped);
 
 TEST(FetchedStoresEndToEnd, NatsReadsAKeyThatIsAbsent) {
   if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
@@ -142,7 +161,6 @@ TEST(FetchedStoresEndToEnd, NatsReadsAKeyThatIsAbsent) {
 
 // Faults bring these states about only rarely, so a patch of the driver does it here.
 TEST(FetchedStoresEndToEnd, AreNotBlamedForLateDeliveriesOrABrokenPool) {
-  if (std::getenv("CLEAVE_NIGHTLY") == nullptr) GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";
   if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
   const std::pair<std::string, const char*> patches[] = {
       {"S=rabbitmq W=queue", R"(
@@ -174,7 +192,6 @@ pymongo.collection.Collection.update_one = update_unless_first_pool
 }
 
 TEST(FetchedStoresEndToEnd, MysqlIsMovedByADump) {
-  if (std::getenv("CLEAVE_NIGHTLY") == nullptr) GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";
   if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
   const auto installed = RunShell(kProgram + std::string(" install mysql-dump"));
   if (installed.exit_code != 0) GTEST_SKIP() << installed.output;

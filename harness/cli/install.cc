@@ -46,7 +46,8 @@ void AddLauncherCommands(CLI::App& app, Action* action) {
   for (const auto& [name, summary, options] :
        {LauncherCommand{
             "selftest", "Build and run the tests (in a source checkout)",
-            "--slow runs only the slow tests, which are otherwise left out. --all runs all tests.\n"
+            "--slow runs only the slow tests, which are otherwise left out. --all runs both "
+            "kinds.\n"
             "-R REGEX runs only the tests whose names match, and builds only their programs.\n"
             "-E REGEX leaves out the tests whose names match.\n"
             "--sanitizers instead runs the unit tests under the address and undefined-behaviour\n"
@@ -54,7 +55,8 @@ void AddLauncherCommands(CLI::App& app, Action* action) {
             "in CI, only four test programs are built, and the rest gets a check of its syntax.\n"
             "--strict, for CI, makes warnings and unexpected skips errors.\n"
             "--nightly runs everything: more random histories, all tiny ones, sanitizers,\n"
-            "benchmarks, fuzz targets, the gallery and bare systems. It takes hours.\n"
+            "benchmarks, fuzz targets, the gallery and bare systems. It takes hours, and\n"
+            "goes on where it was stopped. --share N runs only one of its twenty parts.\n"
             "These options go to ctest: -j N, --repeat MODE:N, --timeout SECONDS, "
             "--stop-on-failure.\n"
             "Exit: 0 passed, 1 a test failed, 254 bad usage, 255 something could not be built.\n\n"

@@ -11,11 +11,6 @@ namespace {
 class LabEndToEnd : public testing::TestWithParam<std::string> {};
 
 TEST_P(LabEndToEnd, LeavesTheMachinesAsTheyWere) {
-  const std::string suite = testing::UnitTest::GetInstance()->current_test_suite()->name();
-  const char* nightly = std::getenv("CLEAVE_NIGHTLY");
-  if (suite.starts_with("Nightly") && (nightly == nullptr || std::string(nightly) != "1")) {
-    GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";
-  }
   if (RunShell("(command -v apt-get && unshare --mount --net true)").exit_code != 0) {
     GTEST_SKIP() << "the lab needs root and apt";
   }
@@ -80,10 +75,6 @@ INSTANTIATE_TEST_SUITE_P(
 class PodsEndToEnd : public testing::TestWithParam<std::string> {};
 
 TEST_P(PodsEndToEnd, LeavesThePodsAsTheyWere) {
-  const char* nightly = std::getenv("CLEAVE_NIGHTLY");
-  if (nightly == nullptr || std::string(nightly) != "1") {
-    GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";
-  }
   if (RunShell("command -v kubelet && unshare --mount --net true").exit_code != 0) {
     GTEST_SKIP() << "the lab needs root, and the programs of Kubernetes in PATH";
   }

@@ -20,10 +20,13 @@ class Launcher : public testing::Test {
       fs::create_directory(root_.path() / folder);
     }
     root_.Write("CMakeLists.txt", "");
-    for (const char* file : {"cleave", "targets/packages.sh", "harness/expected_skips.txt"}) {
+    for (const char* file :
+         {"cleave", "targets/packages.sh", "harness/expected_skips.txt", "harness/night.sh"}) {
       fs::copy_file(fs::path(__FILE__).parent_path() / "../.." / file, root_.path() / file);
     }
-    root_.Write("harness/slow_tests.txt", "# a comment\nLong.One\nLong.Two\n");
+    root_.Write("harness/tiers.txt",
+                "# a comment\nLong.One slow - 9 -\nLong.Two slow - 9 -\netcd quick - 1 server\n"
+                "Late night 2 - -\nnight_fuzzers night 3 - -\nnight_packages night 4 - -\n");
     Tool("apt-cache", "exit 100");
     Tool("systemctl", Log("systemctl \"$@\""));
     Tool("dpkg-query", "[ -e " + Path("missing") + " ] || echo installed");
@@ -64,16 +67,17 @@ class Launcher : public testing::Test {
                     "mv chmod; do ln -sf /usr/bin/$tool tools; done; CXX= CLEAVE_BUILD= PATH=" +
                     Path("tools") + " bash ./cleave doctor");
   }
-  /// A ctest in which these tests fail once. Only "etcd" has the label.
+  /// A ctest in which these tests fail once. Only "etcd" starts a real server.
   void FailOnce(const std::string& tests, const std::string& output = "") {
     Tool("ctest",
-         "case $* in *' -L '*) echo '  Test #1: etcd' ;; *--rerun-failed*) ;; *) echo '" + output +
+         "case $* in *--rerun-failed*) ;; *) echo '" + output +
              "\n0% tests passed\nThe following tests FAILED:'; printf '\\t1 - %s (Failed)\\n' " +
              tests + "; exit 8 ;; esac");
   }
   void MissPackages() { root_.Write("missing", ""); }
 
   TemporaryDirectory root_;
+  const std::string night_ = "Late|night_fuzzers|night_packages";
 };
 
 TEST_F(Launcher, BuildsOnceAndBecomesTheProgramThatKnowsHowItWasCalled) {
@@ -101,11 +105,11 @@ TEST_F(Launcher, TheUsersCompilerIsKept) {
 
 TEST_F(Launcher, SlowTestsRunOnlyIfTheyAreAskedFor) {
   EXPECT_THAT(Launch("selftest").output, HasSubstr("--slow runs the slow tests"));
-  EXPECT_THAT(Calls(), testing::EndsWith("-j4 -E Long.One|Long.Two\n"));
+  EXPECT_THAT(Calls(), testing::EndsWith("-j4 -E Long.One|Long.Two|" + night_ + "\n"));
   EXPECT_THAT(Launch("selftest --slow").output, Not(HasSubstr("left out")));
-  EXPECT_THAT(Calls(), testing::EndsWith("-j4 -R Long.One|Long.Two\n"));
+  EXPECT_THAT(Calls(), testing::EndsWith("-j4 -R Long.One|Long.Two -E " + night_ + "\n"));
   EXPECT_EQ(Launch("selftest --all").exit_code, 0);
-  EXPECT_THAT(Calls(), testing::EndsWith("-j4\n"));
+  EXPECT_THAT(Calls(), testing::EndsWith("-j4 -E " + night_ + "\n"));
   EXPECT_EQ(Launch("selftest --slow -R Long").exit_code, 254);
 }
 
@@ -215,10 +219,12 @@ TEST_F(Launcher, AnUnknownOptionOfSelftestOrBenchIsRefusedBeforeAnythingIsBuilt)
 TEST_F(Launcher, TheUsersChoiceOfTestsIsJoinedWithItsOwn) {
   EXPECT_EQ(Launch("selftest -R history -E slow -j 1").exit_code, 0);
   EXPECT_THAT(Calls(), HasSubstr("build/release --output-on-failure --no-tests=error -j4 "
-                                 "-R history -E slow -j 1\n"));
+                                 "-R history -E " +
+                                 night_ + "|slow -j 1\n"));
   EXPECT_THAT(Calls(), Not(HasSubstr("CLEAVE_SANITIZE")));
   EXPECT_EQ(Launch("selftest --repeat until-fail:9").exit_code, 0);
-  EXPECT_THAT(Calls(), HasSubstr("-j4 -E Long.One|Long.Two --repeat until-fail:9\n"));
+  EXPECT_THAT(Calls(),
+              HasSubstr("-j4 -E Long.One|Long.Two|" + night_ + " --repeat until-fail:9\n"));
 }
 
 TEST_F(Launcher, SanitizersRunTheUnitTestsAloneInBuildsOfTheirOwn) {
@@ -312,17 +318,29 @@ TEST_F(LauncherFuzz, AFindingExits1AndNamesItsInputAndHowToRepeatIt) {
 TEST_F(LauncherFuzz, OnlyTheNightlySelftestFuzzes) {
   EXPECT_EQ(Launch("selftest").exit_code, 0);
   EXPECT_THAT(Calls(), Not(HasSubstr("-max_total_time")));
-  const std::string program =
-      root_.Write("build/release/cleave", "#!/bin/sh\necho \"program $*\"\n");
-  fs::permissions(program, fs::perms::owner_all);
-  fs::create_directory(root_.path() / "harness/package");
-  Tool("../harness/package/package.sh", "");
-  Tool("../harness/package/try_systems.sh", "echo bare systems");
-  const ProgramResult nightly = Launch("selftest --nightly");
-  EXPECT_EQ(nightly.exit_code, 0) << nightly.output;
+  EXPECT_THAT(Launch("selftest --nightly --share 3").output, HasSubstr("1 passed, 0 failed"));
   EXPECT_THAT(Calls(), HasSubstr("-max_total_time=60"));
-  EXPECT_THAT(nightly.output,
-              HasSubstr("program gallery run all --install --quiet\nbare systems\n"));
+}
+
+TEST_F(LauncherFuzz, ANightGoesOnAfterAFailureResumesAndListsWhatDidNotPass) {
+  Tool("ctest", Log("ctest \"$@\"") +
+                    "\necho '1/3 Test #1: a ...   Passed  1.5 sec\n2/3 Test #2: b ...***Skipped  0 "
+                    "sec\n3/3 Test #3: c ...***Timeout  9 sec'; exit 8");
+  fs::create_directory(root_.path() / "harness/package");
+  Tool("../harness/package/package.sh", "exit 1");
+  Tool("../harness/package/try_systems.sh", "");
+  EXPECT_EQ(Launch("selftest --nightly --share 5").exit_code, 254);
+  EXPECT_THAT(Launch("selftest --nightly --share 2").output,
+              HasSubstr("failed: c\nskipped: b\n1 passed, 1 failed, 1 skipped\n"));
+  EXPECT_THAT(Calls(), testing::EndsWith("-R Late\n"));
+  fs::remove(Path("log"));
+  const ProgramResult night = Launch("selftest --nightly");
+  EXPECT_EQ(night.exit_code, 1);
+  EXPECT_THAT(night.output, HasSubstr("failed: night_packages\n"));
+  EXPECT_THAT(night.output, HasSubstr("3 passed, 3 failed, 2 skipped\n"));
+  EXPECT_THAT(Calls(), Not(HasSubstr("-R Late")));
+  Launch("selftest --nightly");
+  EXPECT_THAT(Calls(), HasSubstr("-R Late"));
 }
 
 TEST_F(Launcher, ATestThatPassedOnlyAtTheSecondAttemptIsNamed) {

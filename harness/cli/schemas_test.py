@@ -9,6 +9,8 @@ from pathlib import Path
 
 from jsonschema import Draft7Validator
 
+from scripted_test import run_and_report
+
 ROOT = Path(__file__).resolve().parents[2]
 CLEAVE = sys.argv.pop(1)
 COMMANDS = {"description": ["test"], "suite": ["suite", "--list"],
@@ -115,4 +117,4 @@ class Schemas(unittest.TestCase):
             Draft7Validator.check_schema(schema)
 
 
-unittest.main()
+run_and_report()

@@ -19,13 +19,18 @@ def run(*words, **options):
                           stdin=subprocess.DEVNULL, timeout=500, **options)
 
 
-def main():
-    """Runs the tests in a folder of their own, and tells the launcher of a skip."""
-    with tempfile.TemporaryDirectory() as folder:
-        os.chdir(folder)
-        os.environ["XDG_CACHE_HOME"] = f"{folder}/cache"
-        result = unittest.main(exit=False).result
+def run_and_report():
+    """Runs the tests. unittest calls a skip a pass, so the launcher must be told."""
+    result = unittest.main(exit=False).result
     if not result.wasSuccessful():
         sys.exit(1)
     if result.skipped:
         print(f"{sys.argv[0]}: Skipped\n{result.skipped[0][1]}\n[  SKIPPED ]")
+
+
+def main():
+    """Runs the tests in a folder of their own."""
+    with tempfile.TemporaryDirectory() as folder:
+        os.chdir(folder)
+        os.environ["XDG_CACHE_HOME"] = f"{folder}/cache"
+        run_and_report()

@@ -64,7 +64,7 @@ try_sources() {
   as user 'rm -rf cleave; git clone file:///srv/cleave.git; cd cleave
     time ./cleave demo
     ./cleave selftest --all
-    CLEAVE_NIGHTLY=1 ./cleave selftest -R README'
+    python3 harness/cli/guides/guides_test.py build/release/cleave README.md --whole'
 }
 
 for trial; do

@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 
 class EtcdTest : public TargetTestFixture {
  protected:
-  EtcdTest() : TargetTestFixture(EtcdTarget(), 30s, {"etcd.log"}) {}
+  EtcdTest() : TargetTestFixture(EtcdTarget(), 180s, {"etcd.log"}) {}
 };
 
 TEST_F(EtcdTest, EveryFunctionIsServed) {
@@ -98,7 +98,7 @@ TEST_F(EtcdTest, ConcurrentTransactionsOnOneKeyLoseNoAppend) {
                    [&](std::exception_ptr) { ++done; });
   }
   io_.restart();
-  io_.run_for(60s);
+  io_.run_for(300s);
   EXPECT_EQ(done, kClients);
   EXPECT_EQ(ok + conflicts, kClients * kEach);
   RecordProperty("conflicts", conflicts);

@@ -124,10 +124,10 @@ class SqlClientFixture : public testing::Test {
   Completion Invoke(const std::string& f, const Json& value) {
     return RunOperation(io_, *client_, f, value, "k");
   }
-  /// Invokes an operation with a deadline, as the runner does. Returns nullopt when the client let
-  /// the cancellation through.
+  /// Invokes an operation whose deadline comes once the server has fallen silent. Returns nullopt
+  /// when the client let the cancellation through.
   std::optional<Completion> UntilDeadline(const std::string& f, const Json& value) {
-    return InvokeUntilDeadline(io_, *client_, f, value);
+    return InvokeUntilDeadline(io_, *client_, f, value, 1ms, [this] { return server_->silent(); });
   }
   /// Runs a transaction that appends. The answers are to BEGIN, INSERT, COMMIT, ….
   Completion Append(const Script& answers, const Script& last = {}) {

@@ -197,7 +197,6 @@ INSTANTIATE_TEST_SUITE_P(Nightly, ShippedActionsEndToEnd,
                                          "rabbitmq --nodes 3", "zookeeper"));
 
 TEST_P(ShippedActionsEndToEnd, EachSucceedsAndTheStoreKeepsItsPromise) {
-  if (std::getenv("CLEAVE_NIGHTLY") == nullptr) GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";
   const ProgramResult result =
       RunShell(std::string("timeout 400 ") + kProgram + " test " + GetParam() +
                " --nemesis actions --rate 50 --time-limit 90s --quiet --store " +

@@ -7,6 +7,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from scripted_test import run_and_report
+
 CLEAVE = sys.argv.pop(1)
 SCRIPT = str(Path(__file__).resolve().parent / "store.py")
 DUMP = {"dump": [sys.executable, "-S", SCRIPT, "dump", "{mode}", "{data}"], "local": "*.seen",
@@ -183,4 +185,4 @@ class RedisAudit(Case):
         self.assertIn('the backup "rewritten-log" of n1 restores its data', said)
 
 
-unittest.main()
+run_and_report()

@@ -19,6 +19,8 @@ sys.path.insert(0, str(TARGET))
 import audit  # noqa: E402
 from wire import Session  # noqa: E402
 
+from scripted_test import run_and_report
+
 CLEAVE = sys.argv.pop(1)
 HOST = "127.0.0.1"
 FOLLOWER, LEADER = 1, 2  # Of servers with the same log, the higher id leads.
@@ -100,4 +102,4 @@ class Integrity(unittest.TestCase):
             self.assertEqual(self.until_ready(LEADER, "integrity"), 0)
 
 
-unittest.main()
+run_and_report()

@@ -9,6 +9,8 @@ import textwrap
 import unittest
 from pathlib import Path
 
+from scripted_test import run_and_report
+
 CLEAVE = str(Path(sys.argv.pop(1)).resolve())
 HERE = Path(__file__).resolve().parent
 EXAMPLES = HERE.parents[2] / "targets/compatible"
@@ -298,4 +300,4 @@ class Restarts(Case):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    run_and_report()

@@ -1,9 +1,10 @@
 """members_test.py CLEAVE [CLASS]: changes of members, replays and crashes of a toy cluster."""
 import json
-import unittest
 from typing import Any
 
 from young_store_test import LOAD, N1, N2, N3, ToyCase, once
+
+from scripted_test import run_and_report
 
 
 def shell(line: str) -> list[str]:
@@ -155,4 +156,4 @@ class Crashes(ToyCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    run_and_report()

@@ -2,11 +2,12 @@
 import os
 import subprocess
 import sys
-import unittest
 from collections import Counter
 from typing import Any
 
 from described_test import HERE, Case
+
+from scripted_test import run_and_report
 
 LOAD = ["--concurrency", "3", "--op-timeout", "30s", "--rate", "200", "--seed", "1", "--no-audit"]
 N1, N2, N3 = "10.42.0.1", "10.42.0.2", "10.42.0.3"
@@ -142,8 +143,7 @@ class HashicorpRaft(Case):
     def test_a_healthy_store_whose_leader_keeps_moving_is_valid(self) -> None:
         example = HERE.parents[2] / "targets/hashicorp-raft"
         if not os.path.isdir("/usr/share/gocode/src/github.com/hashicorp/raft-boltdb"):
-            print("[  SKIPPED ] golang-github-hashicorp-raft-boltdb-dev is not installed")
-            return
+            self.skipTest("golang-github-hashicorp-raft-boltdb-dev is not installed")
         subprocess.run(["sh", "build.sh"], cwd=example, check=True,
                        env={**os.environ, "CLEAVE_PROGRAMS": str(self.folder)})
         output = self.cleave(0, "test", example / "hashicorp-raft.json", "--bin", "bin",
@@ -160,4 +160,4 @@ class HashicorpRaft(Case):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    run_and_report()

@@ -14,6 +14,8 @@ from random import Random
 
 from dresses import as_events, changed, changed_events, operations, written
 
+from scripted_test import run_and_report
+
 CLEAVE = os.path.abspath(sys.argv.pop(1))
 NIGHTLY = os.environ.get("CLEAVE_NIGHTLY") == "1"
 
@@ -319,4 +321,4 @@ class AnyDress(Case):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    run_and_report()

@@ -3,10 +3,11 @@ import gzip
 import json
 import re
 import subprocess
-import unittest
 from typing import Any
 
 from guesses_test import CLEAVE, Case, edn, events, flat, table
+
+from scripted_test import run_and_report
 
 Operation = tuple[str, Any, Any]  # the function, the argument and the answer
 
@@ -249,4 +250,4 @@ class Spellings(Case):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    run_and_report()

@@ -1,11 +1,11 @@
-"""guides_test.py PROGRAM PAGE [HEADING]: follows a guide as its reader would, on a terminal.
+"""guides_test.py PROGRAM PAGE [HEADING | --whole]: follows a guide as its reader would, on a terminal.
 
 In a block marked `console`, a line that begins with "$ " is a command. It must exit with 0, or as
 its comment says: "# invalid", "# vacuous", "# unknown" or "# error". The lines below it are its
 output, where "…" stands for anything. `$ cat FILE` writes these lines into the file instead, and so
 does a block that names a file after its language. The real output is printed, to renew a page from.
 
-Without CLEAVE_NIGHTLY=1 the guide ends before HEADING, and a test that is to be valid is short and
+Without --whole the guide ends before HEADING, and a test that is to be valid is short and
 has no faults.
 """
 import contextlib
@@ -18,7 +18,7 @@ import tempfile
 import time
 from pathlib import Path
 
-NIGHTLY = os.environ.get("CLEAVE_NIGHTLY") == "1"
+NIGHTLY = sys.argv[3:] == ["--whole"]
 EXIT_CODES = {"invalid": 1, "vacuous": 2, "unknown": 2, "error": 255}
 STAGING = "staging:6379"  # The guides' name for a Redis that is running. This test starts one.
 NUMBER = r"\d+(?:[.,]\d+)*(?: ?(?:ns|µs|ms|s|min)\b)?"
@@ -133,8 +133,6 @@ def main(program, page, heading=None):
     text = page.read_text()
     if heading is not None and not NIGHTLY:
         text = text[:re.search(f"^#+ {re.escape(heading)}$", text, re.M).start()]
-        if "```console" not in text:
-            skip("it needs CLEAVE_NIGHTLY=1")
     steps = list(steps_of(text))
     assert steps, f"{page} has no commands"
     if "cleave test" in text and subprocess.call(["unshare", "-rn", "true"]) != 0:

@@ -13,6 +13,8 @@ from random import Random
 
 from histories import history, queue_apply, queue_call, register_apply, register_call
 
+from scripted_test import run_and_report
+
 CLEAVE = sys.argv.pop(1)
 EXAMPLES = Path(__file__).resolve().parents[3] / "targets/clients/examples"
 NIGHTLY = os.environ.get("CLEAVE_NIGHTLY") == "1"
@@ -321,4 +323,4 @@ class Postgres(Case):
         self.cleave(0, *test, "--isolation", "serializable")
 
 
-unittest.main()
+run_and_report()

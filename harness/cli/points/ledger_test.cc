@@ -80,7 +80,6 @@ TEST_F(CrashPointsEndToEnd, AScheduleCutsThePowerAfterACallWhichOnlyTheTwinSurvi
 }
 
 TEST_F(CrashPointsEndToEnd, TheTwinSurvivesEveryPointOfItsWork) {
-  if (std::getenv("CLEAVE_NIGHTLY") == nullptr) GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";
   const ProgramResult run =
       Ledger("--nemesis crash-point --nemesis-interval 300ms --time-limit 90s");
   EXPECT_EQ(run.exit_code, 0) << run.output;

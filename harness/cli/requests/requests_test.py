@@ -15,6 +15,8 @@ QUICK = ["--nemesis", "none", "--op-timeout", "30s", "--concurrency", "3", "--ra
 # With "forget-and-count", each key also has a revision, so one forgotten write changes later keys.
 SERVER = """
 import http.server, json, os, sys
+
+from scripted_test import run_and_report
 data, locked, log, applied, jammed = {}, set(), open("log", "a+", buffering=1), [], []
 def apply(command, key, *number):
     applied.append(key)
@@ -136,20 +138,6 @@ class Requests(Case):
         self.cleave(0, "test", "toy.json", "--workload", "api", *QUICK, "--requests",
                     "small/requests.json")
 
-    @unittest.skipUnless(os.environ.get("CLEAVE_NIGHTLY") == "1", "it needs CLEAVE_NIGHTLY=1")
-    def test_a_crash_names_no_scope_and_is_shrunk_all_the_same(self):
-        options = ["--set", "bug=crash", "--recovery-time", "0", "--time-limit", "3s"]
-        self.cleave(1, "test", "toy.json", "--workload", "api", *QUICK, *options)
-        self.assertIn("to 2 requests and no faults",
-                      self.cleave(1, *SHRINK))
-
-    @unittest.skipUnless(os.environ.get("CLEAVE_NIGHTLY") == "1", "it needs CLEAVE_NIGHTLY=1")
-    def test_damage_that_spreads_to_innocent_scopes_is_shrunk_to_its_cause(self):
-        # With this seed, the first choices by name are right, and a later one is wrong.
-        self.cleave(1, "test", "toy.json", "--workload", "api", "--set", "bug=forget-and-count",
-                    *QUICK, "--ops=400", "--seed=2")
-        self.assertIn("to 2 requests and no faults: failed 1 of 1", self.cleave(1, *SHRINK))
-
     def test_a_fault_takes_turns_with_the_requests_and_stands_between_them_in_the_script(self):
         texts = ["set api000:a 1", "lock api000:b", "drop api000:a", "double api000:b"]
         requests = [{"text": text, "step": step} for text, step in zip(texts, [1, 1, 3, 3])]
@@ -161,15 +149,6 @@ class Requests(Case):
         self.assertIn("to 2 requests and 1 fault: failed 1 of 1", self.cleave(1, *SHRINK))
         self.assertRegex((self.folder / "small/script.txt").read_text(),
                          r"\nlock api000:b\n# then: kill.*\n# then: end kill\ndouble api000:b\n$")
-
-    @unittest.skipUnless(os.environ.get("CLEAVE_NIGHTLY") == "1", "it needs CLEAVE_NIGHTLY=1")
-    def test_a_bug_that_needs_two_faults_is_shrunk_at_the_original_times(self):
-        texts = ["set api000:a 1", "lock api000:b", "drop api000:a", "double api000:b"]
-        requests = [{"text": text, "at-ms": at} for text, at in zip(texts, [0, 3000, 8000, 8000])]
-        self.play(1, requests, [1, 5], "--set", "bug=forget-after-two-kills", "--time-limit", "10s")
-        self.assertIn("to 2 requests and 2 faults", self.cleave(1, *SHRINK))
-        self.assertRegex((self.folder / "small/script.txt").read_text(),
-                         r"(?s)# at .*kill.*\nlock.*# at .*kill.*\ndouble")
 
     def test_a_node_that_is_not_ready_does_not_hide_what_given_requests_have_done(self):
         # The toy's nodes share nothing, so one write makes them differ.
@@ -224,6 +203,28 @@ class Requests(Case):
         self.assertFalse((self.folder / "store").exists())
 
 
+class LongShrinks(Case):
+    def test_a_crash_names_no_scope_and_is_shrunk_all_the_same(self):
+        options = ["--set", "bug=crash", "--recovery-time", "0", "--time-limit", "3s"]
+        self.cleave(1, "test", "toy.json", "--workload", "api", *QUICK, *options)
+        self.assertIn("to 2 requests and no faults",
+                      self.cleave(1, *SHRINK))
+
+    def test_damage_that_spreads_to_innocent_scopes_is_shrunk_to_its_cause(self):
+        # With this seed, the first choices by name are right, and a later one is wrong.
+        self.cleave(1, "test", "toy.json", "--workload", "api", "--set", "bug=forget-and-count",
+                    *QUICK, "--ops=400", "--seed=2")
+        self.assertIn("to 2 requests and no faults: failed 1 of 1", self.cleave(1, *SHRINK))
+
+    def test_a_bug_that_needs_two_faults_is_shrunk_at_the_original_times(self):
+        texts = ["set api000:a 1", "lock api000:b", "drop api000:a", "double api000:b"]
+        requests = [{"text": text, "at-ms": at} for text, at in zip(texts, [0, 3000, 8000, 8000])]
+        self.play(1, requests, [1, 5], "--set", "bug=forget-after-two-kills", "--time-limit", "10s")
+        self.assertIn("to 2 requests and 2 faults", self.cleave(1, *SHRINK))
+        self.assertRegex((self.folder / "small/script.txt").read_text(),
+                         r"(?s)# at .*kill.*\nlock.*# at .*kill.*\ndouble")
+
+
 @unittest.skipUnless(shutil.which("redis-sentinel"), "redis-sentinel is not installed")
 class RedisRequests(Case):
     def test_derived_requests_succeed_beside_a_model_and_keep_off_its_keys(self):
@@ -236,4 +237,4 @@ class RedisRequests(Case):
             self.assertNotRegex(request["text"], r"(?m)^(SHUTDOWN|DEBUG|MIGRATE|FLUSHALL|MODULE)")
 
 
-unittest.main()
+run_and_report()

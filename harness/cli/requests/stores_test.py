@@ -1,4 +1,4 @@
-"""stores_test.py CLEAVE: the requests and the audit of each store work with its real server."""
+"""stores_test.py CLEAVE CLASS: the requests and the audit of each store work with its real server."""
 import json
 import os
 import re
@@ -8,8 +8,9 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from scripted_test import run_and_report
+
 CLEAVE = sys.argv.pop(1)
-NIGHTLY = os.environ.get("CLEAVE_NIGHTLY") == "1"
 AGREE, SOUND, RESTARTED = "agree on", "integrity check passes", "restart"
 # The options, and what the audit must say. The skipped requests meet known bugs.
 STORES = [
@@ -25,7 +26,7 @@ STORES = [
 ]
 
 
-class Stores(unittest.TestCase):
+class Case(unittest.TestCase):
     def run_api(self, folder, code, store, *options):
         installed = subprocess.run([CLEAVE, "install", store], capture_output=True,
                                    env=os.environ | {"CLEAVE_NO_INSTALL": "1"})
@@ -44,17 +45,25 @@ class Stores(unittest.TestCase):
         self.assertEqual(done.returncode, code, said)
         return said
 
-    def test_most_requests_succeed_and_the_audit_checks_everything(self):
-        for options, words in STORES if NIGHTLY else STORES[:1]:
-            with self.subTest(options), tempfile.TemporaryDirectory() as folder:
-                said = self.run_api(folder, 0, *options.split(),
-                                    "--ops", "2000" if NIGHTLY else "500")
-                audit = re.search(r"audit: valid .*", said)[0]
-                for word in words:
-                    self.assertIn(word, audit)
-                self.assertGreaterEqual(int(re.search(r"(\d+) of \d+ kinds", said)[1]), 5, said)
+    def expect_full_audit(self, options, words, requests):
+        with self.subTest(options), tempfile.TemporaryDirectory() as folder:
+            said = self.run_api(folder, 0, *options.split(), "--ops", str(requests))
+            audit = re.search(r"audit: valid .*", said)[0]
+            for word in words:
+                self.assertIn(word, audit)
+            self.assertGreaterEqual(int(re.search(r"(\d+) of \d+ kinds", said)[1]), 5, said)
 
-    @unittest.skipUnless(NIGHTLY, "it needs CLEAVE_NIGHTLY=1")
+
+class OneStore(Case):
+    def test_requests_succeed_and_the_audit_checks_everything(self):
+        self.expect_full_audit(*STORES[0], 500)
+
+
+class AllStores(Case):
+    def test_requests_succeed_and_the_audit_checks_everything(self):
+        for options, words in STORES:
+            self.expect_full_audit(options, words, 2000)
+
     def test_a_queue_whose_replica_does_not_answer_is_named(self):
         queue = {"queue": "api000-a", "durable": True, "arguments": {"x-queue-type": "quorum"}}
         stop = {"call": "ra:stop_server(quorum_queues, {'%2F_api000-a', node()})"}
@@ -67,4 +76,4 @@ class Stores(unittest.TestCase):
                           self.run_api(folder, 2, "rabbitmq", "--nodes", "3", "--requests", given))
 
 
-unittest.main()
+run_and_report()

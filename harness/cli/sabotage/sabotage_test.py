@@ -11,6 +11,8 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from scripted_test import run_and_report
+
 CLEAVE = sys.argv.pop(1)
 HERE = Path(__file__).resolve().parent
 SCHEMA = json.loads((HERE / "../../../targets/schemas/description.schema.json").read_text())
@@ -174,4 +176,4 @@ class Sabotage(unittest.TestCase):
                 self.assertNotEqual(result["status"], "valid", result)
 
 
-unittest.main()
+run_and_report()

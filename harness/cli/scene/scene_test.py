@@ -13,6 +13,8 @@ import time
 import unittest
 from pathlib import Path
 
+from scripted_test import run_and_report
+
 CLEAVE, COMPILER = sys.argv.pop(1), sys.argv.pop(1)
 HERE = Path(__file__).resolve().parent
 POINTS = HERE.parent / "points"
@@ -228,4 +230,4 @@ class Scene(unittest.TestCase):
 if subprocess.call(["unshare", "-rn", "true"]) != 0 or not os.access("/dev/fuse", os.W_OK):
     print(f"{__file__}: Skipped\nthis machine lacks user namespaces or FUSE\n[  SKIPPED ]")
 else:
-    unittest.main()
+    run_and_report()

@@ -60,7 +60,6 @@ TEST_F(SqlEndToEnd, APhantomIsFound) {
 
 TEST_F(SqlEndToEnd, APhantomIsShrunkToItsStatements) {
   if (const std::string why = WhyNoNamespaces(); !why.empty()) GTEST_SKIP() << why;
-  if (std::getenv("CLEAVE_NIGHTLY") == nullptr) GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";
   PlayPhantom();
   EXPECT_THAT(Cleave("shrink store/latest --runs 3 --output small", 1),
               HasSubstr("it needs: insert\n"));
@@ -80,7 +79,6 @@ TEST_F(SqlEndToEnd, RandomTransactionsKeepWhatTheVendorsDocument) {
 
 TEST_F(SqlEndToEnd, TheTablesAreThoseOfHermitage) {
   if (const std::string why = WhyNoNamespaces(); !why.empty()) GTEST_SKIP() << why;
-  if (std::getenv("CLEAVE_NIGHTLY") == nullptr) GTEST_SKIP() << "it needs CLEAVE_NIGHTLY=1";
   const auto squeezed = [this](const std::string& target) {
     std::string text = Cleave("isolation " + target, 0);
     text.erase(

@@ -1,4 +1,4 @@
-"""throughput.py CLEAVE [ROUNDS [SECONDS]]: what the watch of system calls costs etcd.
+"""cost_of_points.py CLEAVE [ROUNDS [SECONDS]]: what the watch of system calls costs etcd.
 
 Runs without faults alternate with runs in which a trap waits for a call that never comes. The
 processor time is that of Cleave and the servers together, while the clients work.

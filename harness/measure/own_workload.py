@@ -1,4 +1,4 @@
-"""bench.py CLEAVE: how fast a workload in Python makes operations, and its model judges."""
+"""own_workload.py CLEAVE: how fast a workload in Python makes operations, and its model judges."""
 import json
 import subprocess
 import sys

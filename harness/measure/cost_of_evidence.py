@@ -1,4 +1,4 @@
-"""throughput.py CLEAVE [ROUNDS [SECONDS [ARGUMENT…]]]: what evidence costs a valid run.
+"""cost_of_evidence.py CLEAVE [ROUNDS [SECONDS [ARGUMENT…]]]: what evidence costs a valid run.
 
 A run that keeps copies of data and backtraces goes side by side with a run that keeps neither, so
 that both meet the same load. The arguments are those of `cleave test`. The store has one node,

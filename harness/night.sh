@@ -1,0 +1,64 @@
+# shellcheck shell=bash disable=SC2154
+# The launcher reads this for `selftest --nightly`. harness/tiers.txt divides the night into shares.
+# Each share leaves a line for each of its tests, so a night that was stopped goes on from there.
+
+night_sanitizers() {
+  run_sanitized asan address,undefined tests
+  run_sanitized tsan thread tests
+}
+
+night_fuzzers() {
+  local targets
+  need "$fuzz_packages"
+  make_targets "$build" "-DCLEAVE_BENCHMARKS=ON" benchmarks
+  mapfile -t targets < <(fuzz_targets)
+  run_fuzz_targets "$base/fuzz" 60 "${targets[@]}"
+}
+
+night_packages() {
+  need "$system_packages"
+  harness/package/package.sh "$build" "$base/packages"
+  harness/package/try_systems.sh "$base/packages"
+}
+
+# run_share NUMBER LOG: prints "passed", "failed" or "skipped", the name, and the seconds.
+run_share() {
+  local patterns choice start=$SECONDS
+  patterns=$(tests_with 3 "$1")
+  if [[ $patterns = night_* ]]; then
+    # Only in the background does a function stop at its first error while its caller goes on.
+    "$patterns" >"$2" 2>&1 &
+    if wait $!; then echo -n passed; else echo -n failed; fi
+    echo " $patterns $((SECONDS - start))"
+    return
+  fi
+  choice=(-R "$patterns")
+  [ -n "$patterns" ] || choice=(-E "$(tests_with 2 night)")
+  # The failures are in the log.
+  ctest --test-dir "$build" --output-on-failure --no-tests=error -j2 "${choice[@]}" \
+    "${ctest_options[@]}" >"$2" 2>&1 9>&- || true
+  awk '/^ *[0-9]+\/[0-9]+ +Test +#/ {
+         print (/ Passed / ? "passed" : /\*Skipped / ? "skipped" : "failed"), $4, $(NF - 1)
+       }' "$2" | grep . || echo "failed share-$1-ran-no-test 0"
+}
+
+# run_night [SHARE]
+run_night() {
+  local folder=$base/night shares share results=()
+  shares=$(awk '!/^#/ && $3 != "-" { print $3 } END { print 1 }' harness/tiers.txt | sort -nu)
+  [ -z "$1" ] || grep -qxF -- "$1" <<<"$shares" || misuse "the shares are 1 to ${shares##*$'\n'}"
+  [ ! -e "$folder/results.txt" ] || rm -r "$folder"  # That night is over.
+  mkdir -p "$folder"
+  for share in ${1:-$shares}; do
+    results+=("$folder/$share.txt")
+    if [ -z "$1" ] && [ -e "$folder/$share.txt" ]; then continue; fi
+    echo "cleave: share $share; to repeat it: ./cleave selftest --nightly --share $share"
+    run_share "$share" "$folder/$share.log" >"$folder/$share.part"
+    mv "$folder/$share.part" "$folder/$share.txt"
+  done
+  [ -n "$1" ] || sort "${results[@]}" >"$folder/results.txt"
+  sort "${results[@]}" | awk '{ ++count[$1] } $1 != "passed" { print $1 ": " $2 }
+    END { printf "%d passed, %d failed, %d skipped\n", count["passed"], count["failed"], count["skipped"] }'
+  echo "cleave: all results, and the logs with the reasons, are in $folder"
+  if grep -q '^failed' "${results[@]}"; then exit 1; fi
+}
