@@ -42,7 +42,7 @@ std::vector<TargetInfo> DescribedTargets(const std::filesystem::path& folder,
     } catch (const DescriptionError& error) {
       target = {};
       target.name = name;
-      target.summary = "cannot be used: its description is wrong";
+      target.summary = "cannot be used: its target file is wrong";
       target.file = file;
       target.problem = error.what();
     }

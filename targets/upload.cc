@@ -34,7 +34,7 @@ std::vector<fs::path> EntriesToUpload(const fs::path& top) {
     if (bytes <= kMostUploadedMegabytes * 1'000'000) continue;
     throw std::runtime_error(top.string() + " has more than " +
                              std::to_string(kMostUploadedMegabytes) +
-                             " MB, too much to copy to every node: move the description and the "
+                             " MB, too much to copy to every node: move the target file and the "
                              "files that its commands need into a folder of their own");
   }
   return entries;

@@ -67,7 +67,7 @@ std::string NightBanner(const NightDigest& digest) {
 }
 
 std::string ChangeTable(const NightDigest& digest) {
-  const std::string since = "Compared with the night of " + digest.against;
+  const std::string since = "Compared with the suite run of " + digest.against;
   if (digest.changes.empty()) return "<p>" + Escape(since) + ": no test failed in either.</p>";
   std::vector<Row> rows;
   for (const TestChange& test : digest.changes) {

@@ -153,7 +153,7 @@ TEST(Trend, CountsOnlyRunsWithAVerdictAndSortsTheNights) {
   TrendNight first = TrendOf(SampleNight({"e"}), "");
   first.started = "2025";
   EXPECT_THAT(TrendPage({last, first}),
-              HasSubstr("last night 2 of 4 runs failed, 50 % (15 % to 85 %)"));
+              HasSubstr("last suite run 2 of 4 runs failed, 50 % (15 % to 85 %)"));
 }
 
 }  // namespace

@@ -94,7 +94,7 @@ std::string DifferencesNote(const TestChange& test) {
 
 std::string ChangesMarkdown(const NightDigest& digest) {
   std::string text = "\n### Changes since " + Markdown(digest.against) + "\n\n";
-  if (digest.changes.empty()) return text + "No test failed in either night.\n";
+  if (digest.changes.empty()) return text + "No test failed in either suite run.\n";
   text += "| change | test | before | now |\n|---|---|---|---|\n";
   for (const TestChange& test : FirstOf(digest.changes, kMostChanges)) {
     text += "| " + test.change + " | " + Markdown(test.test) + " | " + Markdown(test.before) +

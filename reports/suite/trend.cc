@@ -98,7 +98,7 @@ std::string NightTable(const std::vector<TrendNight>& nights) {
   }
   return TableOfKnown({"Night", "Verdict", "Failed", "No verdict", "Failure rate", "Recovery",
                        "p50", "p99", "RTO", "RPO"},
-                      rows, "The newest night comes first");
+                      rows, "The newest suite run comes first");
 }
 
 std::string TrendsByTest(const std::vector<TrendNight>& nights) {
@@ -163,12 +163,12 @@ std::string TrendPage(std::vector<TrendNight> nights) {
       R"(<a href="#all">All tests</a><a href="#tests">By test</a><a href="#nights">Nights</a>)";
   frame.body =
       "<div class=\"banner " + last.verdict + "\"><p class=\"what\">" +
-      Escape(frame.title + " · " + CountOf(nights.size(), "night")) + "</p><h1>In the last night " +
-      RateWords(last.all) +
+      Escape(frame.title + " · " + CountOf(nights.size(), "suite run")) +
+      "</p><h1>In the last suite run " + RateWords(last.all) +
       ".</h1></div><section id=\"all\"><h2>All tests</h2><p class=\"quiet\">The bars of the "
       "failure rate "
       "show its 95 % confidence interval. Known failures count, and runs without a verdict do not. "
-      "Times are medians over the runs of a night, with bars between the quartiles.</p>" +
+      "Times are medians over the runs of a suite run, with bars between the quartiles.</p>" +
       TrendCharts(nights, "") + "</section><section id=\"tests\"><h2>By test</h2>" +
       TrendsByTest(nights) + "</section><section id=\"nights\"><h2>Nights</h2>" +
       NightTable(nights) + "</section>";

@@ -72,7 +72,7 @@ void ChooseSmallThresholds(const TargetInfo& target, std::map<std::string, std::
   }
   if (any) return;
   throw UsageError("--small-thresholds: target " + target.name + " has no thresholds to set" +
-                   (target.file.empty() ? "" : "; a store's description names them in \"tuning\""));
+                   (target.file.empty() ? "" : "; a target file names them in \"tuning\""));
 }
 
 std::vector<std::string> EnteredPaths(const std::vector<RarePath>& paths, const fs::path& run) {

@@ -157,7 +157,7 @@ std::vector<std::string> AnnounceActions(const Plan& plan) {
   for (const std::string& word : plan.options.nemesis) {
     const StoreAction* action = FindAction(plan.target->actions, RequestedFault(word).fault);
     if (action == nullptr) continue;
-    lines.push_back("run the action " + word + " again and again, which " +
+    lines.push_back("run the admin operation " + word + " again and again, which " +
                     Redact(action->summary));
     if (action->undo && plan.options.running) {
       lines.push_back("undo " + action->name + " each time, but NOT if Cleave is killed meanwhile");
