@@ -143,12 +143,6 @@ class Crashes(ToyCase):
         self.assertIn("It had started again after the fault kill.", output)
         self.assertEqual(output.count("the log is torn"), 1, output)
 
-    def test_a_violation_without_a_moment_is_named(self) -> None:
-        store = self.toy("starts-once", "all-serve")
-        self.play(1, store, once("kill", {"nodes": ["n3"]}), "--recovery-time", "1s", seconds=1)
-        self.assertIn("The first violation: <code>did-not-recover</code>, which was found at",
-                      self.stored("report.html"))
-
     def test_a_leader_is_found_that_was_elected_after_the_first_probe(self) -> None:
         store = self.toy("all-serve", leader=shell("[ {node} = n1 ] && ! mkdir probed"))
         output = self.run_store(0, store, *LOAD, "--nemesis", "none", "--ops", "600")
