@@ -39,11 +39,12 @@ std::string VerdictInWords(const std::string& verdict) {
 
 /// What follows from the anomaly. Only the first checker judges the consistency model.
 std::string Consequence(const ReportInput& input, const FirstViolation& first) {
-  if (first.checker == "recovery") return "The store did not recover.";
-  if (first.checker == "crashes") return "The store crashed.";
-  if (first.checker == "audit") return "The store failed the audit of its data.";
+  const std::string store = input.test ? input.test->target : "The store";
+  if (first.checker == "recovery") return store + " did not recover.";
+  if (first.checker == "crashes") return store + " crashed.";
+  if (first.checker == "audit") return store + " failed the audit of its data.";
   const std::string broken = TextAt(DataOf(input.results, first.checker), "broken");
-  if (!broken.empty()) return "The store broke its promise of " + broken + ".";
+  if (!broken.empty()) return store + " broke its promise of " + broken + ".";
   std::string promise = TextAt(input.results, "promise");
   if (promise.empty() && first.checker == "linearizable") promise = first.checker;
   const bool of_model = first.checker != "whole-values" &&
@@ -96,7 +97,8 @@ std::string Warnings(const ReportInput& input) {
     add("Warning: " + TextAt(warning, "text"));
   }
   for (const Json& checker : ListAt(input.results, "checkers")) {
-    add(TextAt(At(checker, "data"), "warning"));
+    // Such a warning says what was not tested, and a run that has failed often stops too early.
+    if (TextAt(input.results, "verdict") != "invalid") add(TextAt(At(checker, "data"), "warning"));
     for (const Json& doubt : ListAt(At(checker, "data"), "lint")) add(TextAt(doubt, "text"));
   }
   if (input.test) std::ranges::for_each(input.test->warnings, add);

@@ -52,6 +52,11 @@ TEST(RegisterBlame, BothAreNamedIfTheWritesMayHaveComeInEitherOrder) {
               testing::HasSubstr("a cas 1→3 that succeeded, or a read that returned 2."));
 }
 
+TEST(RegisterBlame, ACasBesideAWriteIsNamedWithTheReadOfItsValue) {
+  EXPECT_EQ(Accusation("p0: w1 ok | p0: w2 | p1: c1>3 ok | p0: ok | p2: r=3"),
+            "stale-read: One of two operations saw a stale value: a cas 1→3 that succeeded");
+}
+
 // Two writes and a read of each, in every order of their eight events.
 TEST(RegisterBlame, EveryReadThatMayBeTheStaleOneIsBlamed) {
   const auto history_of = [](const std::vector<int>& order) {

@@ -271,6 +271,9 @@ class ZoneExplainer {
     const std::string old = words_.Value(r->demands() ? r->a : r->b);
     anomaly_.name = cas ? "lost-update" : "stale-read";
     if (either_ && x != nullptr && z != nullptr) return EitherIsStale(*x, *y, *z, *r);
+    if (const RegisterOp* maker = DoubtfulCas(*y, *r); maker != nullptr && y == z) {
+      return CasOrReadIsStale(*maker, *y, *r);
+    }
     accused_ = {r->call};
     std::string& text = anomaly_.explanation;
     text = z != nullptr ? words_.AnsweredAfter(*r, *z)
@@ -297,6 +300,35 @@ class ZoneExplainer {
     text += ", so " + newer + " came after " + old + ", and nobody wrote " + old + " again.";
   }
 
+  /// The cas that made the read's value, if it may have come after the write; else null.
+  const RegisterOp* DoubtfulCas(const RegisterOp& write, const RegisterOp& read) const {
+    if (write.kind != Kind::kWrite || read.changes()) return nullptr;
+    const auto cas = std::ranges::find_if(key_.ops, [&](const RegisterOp& o) {
+      return o.kind == Kind::kCas && o.b == read.a && !o.crashed();
+    });
+    if (cas == key_.ops.end() || cas->ret < write.call) return nullptr;
+    const bool outlasted = std::ranges::any_of(key_.ops, [&](const RegisterOp& o) {
+      return o.demands() && o.kind != Kind::kDiffer && o.a == write.b && o.call > cas->ret;
+    });
+    return outlasted ? nullptr : &*cas;
+  }
+
+  void CasOrReadIsStale(const RegisterOp& cas, const RegisterOp& write, const RegisterOp& read) {
+    NameBoth(cas, read);
+    anomaly_.explanation +=
+        "If " + words_.Who(write) +
+        " came before the cas, then the cas should have failed. If it came after the cas, then " +
+        words_.Who(read) + " is stale: it was " + words_.Called(read) + ", after " +
+        words_.HadReturned(write) + ".";
+  }
+
+  void NameBoth(const RegisterOp& one, const RegisterOp& other) {
+    accused_ = {one.call, other.call};
+    anomaly_.explanation = "One of two operations" + words_.OfKey() +
+                           " saw a stale value: " + words_.Suspect(one) + ", or " +
+                           words_.Suspect(other) + ".\n";
+  }
+
   /// Nothing but `y` and `r` orders the two writes, and they disagree. The store may have applied
   /// the writes in either order, so the history cannot tell which of the two is wrong.
   void EitherIsStale(const RegisterOp& x, const RegisterOp& y, const RegisterOp& z,
@@ -306,13 +338,10 @@ class ZoneExplainer {
              ", then " + words_.Who(late) + " is stale: it was " + words_.Called(late) +
              ", after " + words_.HadReturned(early) + ".";
     };
-    accused_ = {y.call, r.call};
-    anomaly_.explanation = "One of two operations" + words_.OfKey() +
-                           " saw a stale value: " + words_.Suspect(y) + ", or " +
-                           words_.Suspect(r) +
-                           ".\nThe history does not show in which order the two values were "
-                           "written. " +
-                           stale_if(y, x) + " " + stale_if(r, z);
+    NameBoth(y, r);
+    anomaly_.explanation +=
+        "The history does not show in which order the two values were written. " + stale_if(y, x) +
+        " " + stale_if(r, z);
   }
 
   const History& history_;

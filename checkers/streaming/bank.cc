@@ -254,7 +254,11 @@ class BankOfKey {
     const bool given = findings_.options().bank_total.has_value();
     findings_.Report("wrong-total", key_, {i, given ? kNone : complete_}, [&] {
       const std::string sum = std::to_string(total), right = std::to_string(expected_);
-      return Explained{ARead(i) + " came to " + sum + " instead of " + right + ".\n" + Saw(i) +
+      // Without a given total, the first read may be the wrong one.
+      const std::string other =
+          given ? " instead of "
+                : ", and another one" + OnNode(findings_.history(), complete_) + " to ";
+      return Explained{ARead(i) + " came to " + sum + other + right + ".\n" + Saw(i) +
                            ", which comes to " + sum + ", but " +
                            (given ? "the bank holds " : findings_.Name(complete_) + " came to ") +
                            right + ", and transfers never change the sum.",

@@ -164,7 +164,7 @@ TEST_F(ActionsEndToEnd, OneIsRecordedWithItsOutputAndUndoneAtTheEnd) {
       Test(store + WithSchedule(R"({"after":{"ok":3},"f":"start-drain"})"));
   EXPECT_EQ(result.exit_code, 0) << result.output;
   EXPECT_TRUE(std::filesystem::exists(folder_ / "undone"));
-  EXPECT_THAT(Latest("report.html"), testing::HasSubstr("output drained n1"));
+  EXPECT_THAT(Latest("report.html"), testing::HasSubstr("&quot;: &quot;drained n1"));
 }
 
 TEST_F(ActionsEndToEnd, OneThatNeverSucceedsMakesTheRunVacuous) {

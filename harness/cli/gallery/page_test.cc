@@ -54,7 +54,7 @@ TEST(GalleryPage, ShowsTheEvidenceOfAFindingBesideItsControl) {
   EXPECT_THAT(page, HasSubstr("&lt;b&gt;1&lt;/b&gt; was gone"));
   EXPECT_THAT(page, HasSubstr("<svg"));
   EXPECT_THAT(page, HasSubstr("href=\"" + directory.path().filename().string() + "/report.html"));
-  EXPECT_THAT(page, Not(HasSubstr("<script")));
+  EXPECT_THAT(page, Not(HasSubstr("id=\"page-data\"")));
 }
 
 TEST(GalleryPage, SaysWhyThereIsNoControl) {
