@@ -1,8 +1,7 @@
 // See destroyed.h. The records come from a history, so none is trusted to have its usual shape.
 #include "reports/destroyed.h"
 
-#include <fstream>
-
+#include "harness/base/read_file.h"
 #include "harness/base/words.h"
 #include "reports/html.h"
 
@@ -133,8 +132,7 @@ std::vector<std::string> WhatFaultDestroyed(const FaultSpan& fault) {
 std::vector<SavedCopy> SavedCopies(const std::filesystem::path& run) {
   std::vector<SavedCopy> copies;
   if (run.empty()) return copies;
-  std::ifstream in(run / "saved/index.json");
-  const Json index = TryParseJson(std::string(std::istreambuf_iterator<char>(in), {}));
+  const Json index = TryParseJson(ContentOfFile(run / "saved/index.json"));
   for (const Json& copy : ListAt(index, "copies")) {
     const std::string name = TextAt(copy, "name");
     std::error_code ignored;

@@ -2,12 +2,12 @@
 #include "targets/dialects.h"
 
 #include <algorithm>
-#include <cctype>
 #include <filesystem>
 #include <utility>
 
 #include "harness/base/environment.h"
 #include "harness/base/suggest.h"
+#include "harness/base/text.h"
 #include "targets/mariadb/login.h"
 
 namespace cleave {
@@ -109,8 +109,7 @@ const std::vector<UrlDialect>& UrlDialects() {
 /// "sslMode", "ssl_mode" and "ssl-mode" are all "sslmode".
 std::string Folded(std::string word) {
   std::erase_if(word, [](char c) { return c == '_' || c == '-'; });
-  for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return word;
+  return Lowercase(std::move(word));
 }
 
 bool RowMatches(const DialectRow& row, const std::string& name, const std::string& value) {

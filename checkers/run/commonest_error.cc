@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/base/text.h"
 #include "harness/base/words.h"
 
 namespace cleave {
@@ -14,8 +15,7 @@ std::string QuotedInVerdict(std::string text) {
       text, [](unsigned char c) { return c < ' '; }, ' ');
   text.erase(text.find_last_not_of(' ') + 1);
   if (text.size() <= bytes) return text;
-  while (bytes > 0 && (text[bytes] & 0xC0) == 0x80) --bytes;  // never inside a character
-  return text.substr(0, bytes) + "…";
+  return FirstBytes(text, bytes) + "…";
 }
 
 std::string QuoteCommonestError(const History& history,

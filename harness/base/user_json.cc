@@ -8,6 +8,7 @@
 
 #include "harness/base/file_error.h"
 #include "harness/base/scoped_fd.h"
+#include "harness/base/text.h"
 #include "harness/base/utf16.h"
 
 namespace cleave {
@@ -23,7 +24,7 @@ constexpr size_t kLargestUserJson = size_t{64} << 20;
     if (text[i] == '\n' || (text[i] == '\r' && text.substr(i + 1, 1) != "\n")) {
       ++line;
       column = 1;
-    } else if ((text[i] & 0xC0) != 0x80) {
+    } else if (BeginsCharacter(text[i])) {
       ++column;
     }
   }

@@ -4,10 +4,10 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
-#include <iterator>
 #include <map>
 
 #include "harness/base/environment.h"
+#include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
 #include "targets/registry.h"
@@ -63,9 +63,8 @@ void RequireStoreName(const std::string& name) {
 std::string FilledTemplate(const std::string& name,
                            const std::map<std::string, std::string>& words) {
   const std::filesystem::path file = TargetsFolder() / "clients/template" / name;
-  std::ifstream in(file);
-  if (!in) throw std::runtime_error("cannot read " + file.string());
-  std::string text(std::istreambuf_iterator<char>(in), {});
+  std::string text = ContentOfFile(file);
+  if (text.empty()) throw std::runtime_error("cannot read " + file.string());
   for (const auto& [mark, word] : words) {
     for (size_t at = 0; (at = text.find(mark, at)) != std::string::npos; at += word.size()) {
       text.replace(at, mark.size(), word);

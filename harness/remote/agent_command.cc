@@ -3,9 +3,9 @@
 
 #include <unistd.h>
 
-#include <fstream>
-#include <sstream>
 #include <utility>
+
+#include "harness/base/read_file.h"
 
 namespace cleave {
 namespace {
@@ -92,9 +92,9 @@ std::string AgentProgram() {
   std::filesystem::path file = folder / "cleave-agent";
   if (!exists(file)) file = folder.parent_path() / "libexec/cleave/cleave-agent";
   if (const char* named = std::getenv("CLEAVE_AGENT")) file = named;
-  std::ostringstream bytes;
-  if (bytes << std::ifstream(file, std::ios::binary).rdbuf()) return std::move(bytes).str();
-  throw std::runtime_error("cannot read the agent " + file.string());
+  std::string bytes = ContentOfFile(file);
+  if (bytes.empty()) throw std::runtime_error("cannot read the agent " + file.string());
+  return bytes;
 }
 
 }  // namespace cleave

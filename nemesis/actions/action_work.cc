@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/text.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/faults/finish_within.h"
 #include "harness/run/logins/secrets.h"
@@ -14,7 +15,7 @@ namespace {
 /// The end of what a command has printed, without secrets.
 std::string QuoteActionOutput(const std::string& output) {
   constexpr size_t kMostBytes = 500;
-  const std::string text = Redact(output.substr(0, output.find_last_not_of(" \r\n") + 1));
+  const std::string text = Redact(WithoutLastBlanks(output));
   if (text.size() <= kMostBytes) return text;
   // The beginning says how the command ended.
   return text.substr(0, kMostBytes / 5) + "…" + text.substr(text.size() - kMostBytes * 4 / 5);

@@ -15,6 +15,7 @@
 #include <thread>
 
 #include "harness/base/scoped_fd.h"
+#include "harness/base/text.h"
 #include "harness/run/logins/secrets.h"
 
 namespace cleave {
@@ -46,7 +47,7 @@ std::string EndOfOutput(int file) {
   std::string text(kGuardOutputBytes, '\0');
   const off_t from = std::max<off_t>(0, lseek(file, 0, SEEK_END) - kGuardOutputBytes);
   text.resize(std::max<ssize_t>(0, pread(file, text.data(), text.size(), from)));
-  return text.erase(text.find_last_not_of(" \n") + 1);
+  return WithoutLastBlanks(text);
 }
 
 class GuardProcess {

@@ -7,9 +7,8 @@
 
 #include <algorithm>
 #include <cmath>
-#include <fstream>
-#include <sstream>
 
+#include "harness/base/read_file.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
 
@@ -27,9 +26,7 @@ constexpr double kWaitIfCommon = 0.2, kWaitIfStruck = 0.2, kWaitForRank = 0.4;
 /// Empty if there is no file. Throws if it is damaged.
 StrikeCounts ReadStrikes(const std::filesystem::path& file) {
   if (!std::filesystem::exists(file)) return {};
-  std::ostringstream text;
-  text << std::ifstream(file).rdbuf();
-  const Json json = ParseJson(text.str());
+  const Json json = ParseJson(ContentOfFile(file));
   if (json.at("version") != 1) throw std::runtime_error("a newer Cleave has written it");
   return json.at("struck").get<StrikeCounts>();
 }

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <span>
 
+#include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "reports/html.h"
 #include "reports/suite/coverage.h"
@@ -159,9 +160,7 @@ std::string NightText(const NightDigest& digest) {
             ")\n";
   }
   text += LeftOut(digest.changes.size(), kMostChanges, "test");
-  std::string verdict = digest.verdict();
-  for (char& c : verdict) c = static_cast<char>(std::toupper(c));
-  text += "\n" + verdict + ": " + digest.headline + "\n";
+  text += "\n" + Uppercase(digest.verdict()) + ": " + digest.headline + "\n";
   for (const std::string& problem : digest.night->problems) text += "  " + OneLine(problem) + "\n";
   for (const auto& warning : WarningsOfNight(digest)) {
     text += "  warning: " + OneLine(warning.test) + "\n";

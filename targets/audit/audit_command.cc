@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <sysexits.h>
 
+#include "harness/base/text.h"
 #include "targets/audit/audit_scratch.h"
 #include "targets/http_client.h"
 
@@ -23,13 +24,12 @@ size_t SizeOfOutput(const ScopedFd& file) {
 std::string WholeOutput(const ScopedFd& file) {
   std::string text(SizeOfOutput(file), '\0');
   if (pread(file.get(), text.data(), text.size(), 0) != std::ssize(text)) Checked(-1, "pread");
-  text.resize(text.find_last_not_of(" \r\n") + 1);
-  return text;
+  return WithoutLastBlanks(text);
 }
 
 /// A script says last what went wrong.
 std::string LastLineOfOutput(const std::string& text) {
-  const std::string all = text.substr(0, text.find_last_not_of(" \r\n") + 1);
+  const std::string all = WithoutLastBlanks(text);
   return all.substr(all.rfind('\n') + 1, kMostWordsOfFailure);
 }
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/base/duration.h"
+#include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/run/nodes/two_configurations.h"
 #include "targets/audit/audit_command.h"
@@ -151,8 +152,8 @@ struct AuditCommands {
     access.insert(options.flags.begin(), options.flags.end());
     access.insert({{"NODE", node.name()}, {"HOSTS", Join(hosts, ",")}});
     for (const auto& [name, value] : access) {
-      std::string variable = name.starts_with("PG") ? name : "STORE_" + name;
-      for (char& c : variable) c = c == '-' ? '_' : static_cast<char>(std::toupper(c));
+      const std::string prefix = name.starts_with("PG") ? "" : "STORE_";
+      const std::string variable = prefix + WithReplaced(Uppercase(name), '-', '_');
       if (!value.empty() || !name.starts_with("PG")) child.environment.emplace(variable, value);
     }
     return child;

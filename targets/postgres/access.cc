@@ -1,8 +1,9 @@
 // See access.h.
 #include "targets/postgres/access.h"
 
-#include <cctype>
 #include <vector>
+
+#include "harness/base/text.h"
 
 namespace cleave {
 
@@ -39,9 +40,8 @@ std::map<std::string, std::string> SettingsInOptions(const std::string& options)
   for (const std::string& word : words) {
     const size_t begin = word.starts_with('-') ? 2 : 0, equals = word.find('=', begin);
     if (equals == std::string::npos) continue;
-    std::string name = word.substr(begin, equals - begin);
-    for (char& c : name) c = c == '-' ? '_' : static_cast<char>(std::tolower(c));
-    settings[name] = word.substr(equals + 1);
+    const std::string name = Lowercase(word.substr(begin, equals - begin));
+    settings[WithReplaced(name, '-', '_')] = word.substr(equals + 1);
   }
   return settings;
 }

@@ -2,8 +2,8 @@
 #include "targets/sql/running.h"
 
 #include <algorithm>
-#include <cctype>
 
+#include "harness/base/text.h"
 #include "targets/client_parts.h"
 #include "targets/served_by.h"
 
@@ -19,7 +19,7 @@ constexpr int64_t kAbandonedInDoubt = 10;
 int RankOfIsolation(std::string level) {
   const std::vector<std::string> levels = {"read uncommitted", "read committed", "repeatable read",
                                            "serializable"};
-  for (char& c : level) c = c == '-' ? ' ' : static_cast<char>(std::tolower(c));
+  level = WithReplaced(Lowercase(level), '-', ' ');
   const auto found = std::ranges::find(levels, level);
   return found == levels.end() ? -1 : static_cast<int>(found - levels.begin());
 }

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <charconv>
-#include <fstream>
-#include <sstream>
 
+#include "harness/base/read_file.h"
 #include "harness/base/scoped_fd.h"
+#include "harness/base/text.h"
 #include "harness/base/write_file.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
@@ -23,7 +23,7 @@ namespace {
 /// A colon and the end of the output; "" if there is none.
 std::string EndOfOutput(const std::string& output) {
   constexpr size_t kShownBytes = 1000;
-  std::string text = Redact(output.substr(0, output.find_last_not_of(" \r\n") + 1));
+  std::string text = Redact(WithoutLastBlanks(output));
   if (text.size() > kShownBytes) text = "…" + text.substr(text.size() - kShownBytes);
   for (size_t at = 0; (at = text.find('\n', at)) != std::string::npos;) text.insert(++at, "  ");
   return text.empty() ? "" : ": " + text;
@@ -88,11 +88,7 @@ void Readiness::AdvanceSetup() {
   EndSetup(setup_->succeeded() ? "" : ending);
 }
 
-std::string Readiness::SetupOutput() const {
-  std::ostringstream output;
-  output << std::ifstream(SetupLog()).rdbuf();
-  return output.str();
-}
+std::string Readiness::SetupOutput() const { return ContentOfFile(SetupLog()); }
 
 void Readiness::EndSetup(const std::string& failure) {
   const std::string output = SetupOutput();

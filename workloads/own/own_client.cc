@@ -1,6 +1,7 @@
 // See own_client.h.
 #include "workloads/own/own_client.h"
 
+#include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/nodes/command.h"
@@ -37,8 +38,8 @@ struct OwnClients {
     values.insert({{"PREFIX", ""}, {"NODE", node.name()}, {"HOSTS", Join(hosts, ",")}});
     for (const auto& [name, value] : values) {
       // Drivers of PostgreSQL read these themselves, and must not follow the caller's.
-      std::string variable = name.starts_with("PG") ? name : "STORE_" + name;
-      for (char& c : variable) c = c == '-' ? '_' : static_cast<char>(std::toupper(c));
+      const std::string prefix = name.starts_with("PG") ? "" : "STORE_";
+      const std::string variable = prefix + WithReplaced(Uppercase(name), '-', '_');
       child.environment[variable] = value;
       if (name.starts_with("PG") && value.empty()) child.environment.erase(variable);
     }

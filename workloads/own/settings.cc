@@ -2,8 +2,8 @@
 #include "workloads/own/settings.h"
 
 #include <algorithm>
-#include <cctype>
 
+#include "harness/base/text.h"
 #include "harness/run/logins/secrets.h"
 #include "targets/user/description_reader.h"
 
@@ -11,8 +11,7 @@ namespace cleave {
 namespace {
 
 std::string VariableOfSetting(std::string name) {
-  for (char& c : name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return kSettingVariable + name;
+  return kSettingVariable + Uppercase(std::move(name));
 }
 
 void GiveSetting(const std::string& name, const std::string& value, WorkloadFile* file) {

@@ -3,13 +3,13 @@
 
 #include <unistd.h>
 
-#include <fstream>
 #include <iostream>
 #include <map>
 #include <sstream>
 
 #include "checkers/checker_names.h"
 #include "harness/base/json_reader.h"
+#include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/run/logins/secrets.h"
@@ -25,12 +25,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr uintmax_t kLargestStoredModule = 1 << 20;
-
-std::string SourceOf(const fs::path& file) {
-  std::ostringstream text;
-  text << std::ifstream(file, std::ios::binary).rdbuf();
-  return text.str();
-}
 
 fs::path FindWorkloadPath(const fs::path& path) {
   std::error_code error;
@@ -86,7 +80,7 @@ std::vector<std::string> InterpretersIn(const std::string& folders, const std::s
 std::vector<std::vector<std::string>> CommandsOfWorkload(const fs::path& file,
                                                          const std::string& folders,
                                                          const std::string& store) {
-  const std::string source = SourceOf(file), type = file.extension();
+  const std::string source = ContentOfFile(file), type = file.extension();
   const bool program = access(file.c_str(), X_OK) == 0 &&
                        (source.starts_with("#!") || source.starts_with("\177ELF"));
   const bool alone = program && source.find("cleave_workload") == std::string::npos;
@@ -236,7 +230,7 @@ void StoreWorkloadFile(const WorkloadFile& file, const fs::path& run) {
     if (name.empty() || *name.begin() == ".." || large) continue;
     const fs::path copy = run / "workload" / name;
     create_directories(copy.parent_path());
-    WriteFile(copy, Redact(SourceOf(source)));
+    WriteFile(copy, Redact(ContentOfFile(source)));
     permissions(copy, (status(source).permissions() & fs::perms::all) | fs::perms::owner_write);
   }
   Json json = {{"version", 1}, {"file", file.name()}, {"check", file.check}};
@@ -265,7 +259,8 @@ bool IsUnchanged(const WorkloadFile& stored, const fs::path& original) {
   for (const auto& copy : fs::recursive_directory_iterator(folder)) {
     const fs::path source = original.parent_path() / copy.path().lexically_relative(folder);
     if (!copy.is_regular_file()) continue;
-    if (!is_regular_file(source, error) || SourceOf(source) != SourceOf(copy)) return false;
+    if (!is_regular_file(source, error) || ContentOfFile(source) != ContentOfFile(copy))
+      return false;
   }
   return true;
 }

@@ -16,6 +16,7 @@
 #include <set>
 #include <sstream>
 
+#include "harness/base/read_file.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/cluster/processes/namespace_processes.h"
 #include "harness/cluster/processes/node_init.h"
@@ -28,12 +29,6 @@ namespace {
 namespace fs = std::filesystem;
 using std::chrono::nanoseconds;
 
-std::string TextOf(const fs::path& file) {
-  std::ostringstream text;
-  text << std::ifstream(file, std::ios::binary).rdbuf();
-  return text.str();
-}
-
 /// The number after `name` at the start of a line.
 int64_t Field(const std::string& text, const std::string& name) {
   const size_t at = text.find('\n' + name);
@@ -41,7 +36,7 @@ int64_t Field(const std::string& text, const std::string& name) {
 }
 
 int64_t MachineLoad() {
-  const std::string stat = TextOf("/proc/stat");
+  const std::string stat = ContentOfFile("/proc/stat");
   const int64_t others = Field(stat, "procs_running") + Field(stat, "procs_blocked") - 1;
   return 100 * std::max<int64_t>(0, others) / std::max(1U, std::thread::hardware_concurrency());
 }
@@ -53,7 +48,7 @@ bool IsInit(const std::string& status) {
 
 /// The node of this run that an init belongs to, by its arguments (node_init.h); "" if none.
 std::string NodeOfInit(const fs::path& process, const fs::path& nodes) {
-  std::istringstream line(TextOf(process / "cmdline"));
+  std::istringstream line(ContentOfFile(process / "cmdline"));
   std::vector<std::string> words;
   for (std::string word; std::getline(line, word, '\0');) words.push_back(word);
   if (words.size() < 7 || words[1] != kNodeInitCommand) return "";
@@ -100,7 +95,7 @@ std::vector<ResourceSample> SampleNodes(const fs::path& nodes, const ScopedFd& b
     ResourceSample sample = {.node = ""};
     for (const pid_t pid : pids) {
       const fs::path process = "/proc/" + std::to_string(pid);
-      const std::string status = TextOf(process / "status");
+      const std::string status = ContentOfFile(process / "status");
       if (!IsInit(status)) {
         AddProcess(process, status, &sample);
         continue;

@@ -12,6 +12,7 @@
 #include <iostream>
 #include <set>
 
+#include "harness/base/text.h"
 #include "harness/base/write_file.h"
 #include "harness/cluster/local_node.h"
 #include "harness/run/logins/secrets.h"
@@ -56,9 +57,7 @@ std::string ServerPidOn(const Node& node) {
 std::vector<std::string> ConsoleOf(const HeldCluster& held, const Node& node) {
   Placeholders values;
   for (const auto& [name, value] : held.target.Access(node)) {
-    std::string lower = name == "HOST" ? "ip" : name;
-    for (char& c : lower) c = static_cast<char>(std::tolower(c));
-    values[lower] = value;
+    values[name == "HOST" ? "ip" : Lowercase(name)] = value;
   }
   values["dir"] = held.plan.target->file.parent_path();
   for (const std::string& word : held.plan.target->console) {

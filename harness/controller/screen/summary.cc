@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "harness/base/json_at.h"
+#include "harness/base/text.h"
 #include "harness/controller/judge/run_checks.h"
 #include "harness/controller/screen/brief_failure.h"
 #include "harness/history/verdict_words.h"
@@ -20,8 +21,7 @@ constexpr size_t kMostPrintedFailovers = 12;
 /// terminal.
 std::string Cut(std::string text, size_t bytes = 160) {
   if (text.size() <= bytes) return text;
-  while (bytes > 0 && (text[bytes] & 0xC0) == 0x80) --bytes;  // never inside a character
-  return text.substr(0, bytes) + "…";
+  return FirstBytes(text, bytes) + "…";
 }
 
 /// "longest order: write 1, write 2; then read = 1 cannot follow: …", or "" if the checker did not
@@ -103,10 +103,6 @@ void DropLogOfCrash(const Judgement& judgement, SummaryLines* recovery) {
   std::erase_if(*recovery, is_quoted);
 }
 
-size_t WidthOfCell(const std::string& cell) {
-  return std::ranges::count_if(cell, [](char c) { return (c & 0xC0) != 0x80; });
-}
-
 /// The table fits 80 columns.
 void AddFailoverLines(const Json& rows, SummaryLines* lines) {
   if (rows.empty()) return;
@@ -119,14 +115,15 @@ void AddFailoverLines(const Json& rows, SummaryLines* lines) {
   }
   std::vector<size_t> widths(table[0].size());
   for (const Row& row : table) {
-    for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], WidthOfCell(row[i]));
+    for (size_t i = 0; i < row.size(); ++i)
+      widths[i] = std::max(widths[i], CountCharacters(row[i]));
   }
   for (size_t number = 0; number < table.size(); ++number) {
     const Row& row = table[number];
     std::string text = "  ";
     for (size_t i = 0; i < row.size(); ++i) {
       text += "  " + Printable(row[i]);
-      if (i + 1 < row.size()) text += std::string(widths[i] - WidthOfCell(row[i]), ' ');
+      if (i + 1 < row.size()) text += std::string(widths[i] - CountCharacters(row[i]), ' ');
     }
     lines->push_back({number < head ? SummaryLine::kPlain : SummaryLine::kFailover, text});
   }
@@ -239,11 +236,7 @@ std::string WhoAndWhen(const History& history, uint32_t operation) {
          history.ProcessName(op.process) + OnNode(history, operation) + ": ";
 }
 
-std::string WordOfVerdict(Verdict verdict) {
-  std::string word = VerdictName(verdict);
-  for (char& c : word) c = static_cast<char>(std::toupper(c));
-  return word;
-}
+std::string WordOfVerdict(Verdict verdict) { return Uppercase(VerdictName(verdict)); }
 
 std::string Summary(const Judgement& judgement, const History& history, size_t max_anomalies) {
   std::string text;

@@ -3,6 +3,8 @@
 
 #include <sstream>
 
+#include "harness/base/text.h"
+
 namespace cleave {
 namespace {
 
@@ -12,8 +14,7 @@ constexpr size_t kLastTableColumn = 32;
 size_t FittingBytes(const std::string& line, size_t width) {
   size_t columns = 0;
   for (size_t at = 0; at < line.size(); ++at) {
-    const bool begins_character = (line[at] & 0xc0) != 0x80;
-    if (begins_character && ++columns > width) return at;
+    if (BeginsCharacter(line[at]) && ++columns > width) return at;
   }
   return line.size();
 }

@@ -3,20 +3,16 @@
 
 #include <algorithm>
 
+#include "harness/base/text.h"
 #include "harness/history/reading/text_source.h"
 
 namespace cleave {
 namespace {
 
-std::string_view TrimColumn(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t\r"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t\r") + 1);
-}
-
 std::string_view CutColumn(std::string_view* rest) {
-  *rest = TrimColumn(*rest);
+  *rest = WithoutBlanksAround(*rest);
   const std::string_view word = rest->substr(0, rest->find_first_of(" \t"));
-  *rest = TrimColumn(rest->substr(word.size()));
+  *rest = WithoutBlanksAround(rest->substr(word.size()));
   return word;
 }
 
@@ -70,7 +66,7 @@ std::string_view JepsenTextParser::CutForm(std::string_view* rest) {
   const char* const begin = Scan(*rest);
   const char* const end = scanner_.Skip(begin);
   const std::string_view form = rest->substr(0, end == nullptr ? 0 : end - begin);
-  *rest = TrimColumn(rest->substr(form.size()));
+  *rest = WithoutBlanksAround(rest->substr(form.size()));
   return form;
 }
 

@@ -2,8 +2,8 @@
 #include "harness/history/records/record_words.h"
 
 #include <algorithm>
-#include <cctype>
 
+#include "harness/base/text.h"
 #include "harness/history/records/record_roles.h"
 
 namespace cleave {
@@ -75,9 +75,7 @@ std::string UsualFunctionName(std::string_view name) {
   for (const auto& [usual, words] : kFunctionWords) {
     if (words.find(word) != words.npos) return std::string(usual);
   }
-  std::string lower(name);
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return lower;
+  return Lowercase(std::string(name));
 }
 
 }  // namespace cleave

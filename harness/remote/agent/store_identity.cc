@@ -5,11 +5,11 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <set>
 #include <sstream>
 
+#include "harness/base/read_file.h"
 #include "harness/base/words.h"
 #include "harness/cluster/processes/namespace_processes.h"
 #include "harness/remote/agent/socket_table.h"
@@ -88,9 +88,7 @@ std::string NameOfProcess(pid_t pid) {
 }  // namespace
 
 std::string ProcessFile(pid_t pid, const std::string& name) {
-  std::ostringstream text;
-  text << std::ifstream("/proc/" + std::to_string(pid) + "/" + name).rdbuf();
-  return text.str();
+  return ContentOfFile("/proc/" + std::to_string(pid) + "/" + name);
 }
 
 bool SocketsOfContainerAreHidden() {

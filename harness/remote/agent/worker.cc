@@ -6,10 +6,10 @@
 
 #include <algorithm>
 #include <atomic>
-#include <fstream>
 #include <sstream>
 #include <thread>
 
+#include "harness/base/read_file.h"
 #include "harness/base/write_file.h"
 #include "harness/cluster/local_node.h"
 #include "harness/cluster/processes/private_namespaces.h"
@@ -73,7 +73,7 @@ void MountNodeNames(const Agent& agent) {
     names << node.value("address", "") << ' ' << node.value("name", "") << '\n';
   }
   names << agent.session().at("controller").at(0).get<std::string>() << " controller\n";
-  names << std::ifstream("/etc/hosts").rdbuf();
+  names << ContentOfFile("/etc/hosts");
   const std::filesystem::path file = agent.folder() / "hosts";
   WriteFile(file, names.str());
   Checked(mount(file.c_str(), "/etc/hosts", nullptr, MS_BIND, nullptr), "mounting /etc/hosts");

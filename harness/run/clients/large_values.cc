@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "harness/base/random.h"
+#include "harness/base/text.h"
 #include "harness/history/torn_value.h"
 #include "harness/run/client.h"
 #include "workloads/types/data_types.h"
@@ -113,11 +114,7 @@ Json WithLargeValues(const Invocation& op, size_t size) {
 
 void RestoreNumbers(const Invocation& op, size_t size, Completion* done) {
   constexpr size_t kLongestError = 500;  // A store may quote the value.
-  if (done->text.size() > kLongestError) {
-    size_t end = kLongestError;
-    while (end > 0 && (done->text[end] & 0xC0) == 0x80) --end;  // never inside a character
-    done->text.resize(end);
-  }
+  done->text = FirstBytes(done->text, kLongestError);
   if (done->observed) ShrinkTexts(op.key, size, &*done->observed);
   if (done->outcome != Outcome::kOk || (op.f != "read" && op.f != "txn")) {
     done->value = nullptr;

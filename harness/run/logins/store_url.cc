@@ -9,6 +9,7 @@
 
 #include "harness/base/environment.h"
 #include "harness/base/suggest.h"
+#include "harness/base/text.h"
 #include "harness/run/logins/pasted_forms.h"
 #include "harness/run/logins/secrets.h"
 
@@ -74,8 +75,7 @@ bool IsSecretParameter(const std::string& name) {
 }
 
 bool IsTlsParameter(const std::pair<const std::string, std::string>& parameter) {
-  std::string name = parameter.first;
-  for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string name = Lowercase(parameter.first);
   return name.find("ssl") != std::string::npos || name.starts_with("tls") ||
          name.find("cert") != std::string::npos || name == "key" || name == "channel_binding";
 }

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "harness/base/json_at.h"
+#include "harness/base/text.h"
 #include "harness/base/words.h"
 
 namespace cleave {
@@ -120,7 +121,7 @@ std::string MessageOfExit(const Json& exit, const std::string& log) {
   std::string line = LineOfCrash(log);
   if (line.empty()) line = TextAt(exit, "failure");
   if (!line.empty() || CountAt(exit, "code") == 0) return line;
-  const std::string words = log.substr(0, log.find_last_not_of(" \r\n") + 1);
+  const std::string words = WithoutLastBlanks(log);
   return words.substr(words.rfind('\n') + 1);
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "harness/base/text.h"
 #include "targets/sql/questions.h"
 #include "workloads/types/sql/sql_text.h"
 
@@ -69,7 +70,7 @@ asio::awaitable<std::string> IsolationInForce(SqlConnection& connection, Dialect
         "SHOW VARIABLES WHERE Variable_name IN ('transaction_isolation', 'tx_isolation')");
     level = shown.Value(1).value_or("");
   }
-  for (char& c : level) c = c == '-' ? ' ' : static_cast<char>(std::tolower(c));
+  level = WithReplaced(Lowercase(level), '-', ' ');
   const bool known = level == "serializable" || level == "repeatable read" ||
                      level == "read committed" || level == "read uncommitted";
   co_return known ? level : std::string();
