@@ -1,6 +1,6 @@
 # The checkers and the history make a library without Asio, for others to embed.
-cleave_library(cleave_checkers cleave_pch_core GLOB *.cc */*.cc FOR_TESTS example_echo.cc
-  LINK cleave_types ${CADICAL})
+cleave_library(cleave_checkers cleave_pch_core GLOB *.cc */*.cc transactions/*/*.cc
+  FOR_TESTS example_echo.cc LINK cleave_types ${CADICAL})
 # Recorded histories lie beside the checkout, where there are any; ours lie in testdata.
 foreach(target cleave_checkers_test cleave_checkers_bench)
   if(TARGET ${target})

@@ -30,8 +30,8 @@
 #include "checkers/streaming/monotonic.h"
 #include "checkers/streaming/sequential.h"
 #include "checkers/stronger_proof.h"
-#include "checkers/transactions/append.h"
-#include "checkers/transactions/rw_register.h"
+#include "checkers/transactions/lists/append.h"
+#include "checkers/transactions/registers/rw_register.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {

@@ -12,7 +12,7 @@
 #include "checkers/testing/asked_histories.h"
 #include "checkers/testing/random_history.h"
 #include "checkers/testing/random_transactions.h"
-#include "checkers/transactions/order_witness.h"
+#include "checkers/transactions/registers/order_witness.h"
 #include "checkers/witness.h"
 #include "harness/history/notation.h"
 

@@ -73,3 +73,22 @@ cleave_moved_headers(reports/suite harness/suite/results digest findings night s
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/reports/story.h CONTENT "")
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/harness/run/interim_verdict.h CONTENT "")
 include_directories(${PROJECT_BINARY_DIR}/moved)
+cleave_moved_headers(nemesis nemesis/network link_fault links)
+cleave_moved_headers(nemesis nemesis/process kill_first)
+cleave_moved_headers(nemesis nemesis/clock clock_change)
+cleave_moved_headers(nemesis nemesis/schedules cue cues named_nodes new_lines schedule start_time)
+cleave_moved_headers(nemesis nemesis/sequences sequence_order sequence_player sequences store_pace)
+cleave_moved_headers(checkers/transactions checkers/transactions/lists append append_graph
+  append_history append_levels append_order append_replay append_versions append_window append_words
+  online_append)
+cleave_moved_headers(checkers/transactions checkers/transactions/registers assumed_orders
+  causal_edges certain_edges commit_order core_words isolation_core isolation_history
+  isolation_order isolation_words order_graph order_witness register_history rw_register
+  version_chains version_choices weak_levels)
+cleave_moved_headers(reports reports/sections destroyed evidence failovers migration_chart
+  migration_facts partial_orders)
+cleave_moved_headers(reports reports/comparison comparison)
+cleave_moved_headers(reports reports/drawing diagram graph histogram)
+cleave_moved_headers(harness/cli harness/cli/check check_notes check_paths check_printer
+  foreign_options history_reports proofs reading_options)
+cleave_moved_headers(harness/cli harness/cli/suites explore_rows suite_console suite_rows suite_run)

@@ -167,9 +167,9 @@ TEST(Tidy, NoExceptionIsDiscarded) {
       {"harness/shrink/original.cc", 1},
       {"nemesis/actions/action.cc", 1},
       {"nemesis/actions/action_work.cc", 1},
-      {"nemesis/cues.cc", 1},
-      {"nemesis/damage.cc", 1},
-      {"nemesis/kill.cc", 2},
+      {"nemesis/schedules/cues.cc", 1},
+      {"nemesis/disk/damage.cc", 1},
+      {"nemesis/process/kill.cc", 2},
       {"targets/user/start_fields.cc", 1},
   };
   const std::regex catches_all(R"(catch \((\.\.\.|const std::exception& ?\w*)\) \{ *(\}|//.*)?$)");

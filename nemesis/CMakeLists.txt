@@ -1,6 +1,4 @@
-cleave_library(cleave_nemesis cleave_pch_asio
-  GLOB *.cc actions/*.cc clients/*.cc command/*.cc composed/*.cc failovers/*.cc logs/*.cc
-    overtime/*.cc pods/*.cc points/*.cc
+cleave_library(cleave_nemesis cleave_pch_asio GLOB *.cc */*.cc
   LINK cleave_run ${RE2_LINK_LIBRARIES} TEST_LINK cleave_cluster_test_main)
 
 # Embeds sequences.json.

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "harness/run/fault.h"
-#include "nemesis/schedule.h"
+#include "nemesis/schedules/schedule.h"
 
 namespace cleave {
 

@@ -10,7 +10,7 @@
 #include "harness/run/nodes/first_nodes.h"
 #include "harness/run/nodes/nodes.h"
 #include "nemesis/choice.h"
-#include "nemesis/named_nodes.h"
+#include "nemesis/schedules/named_nodes.h"
 
 namespace cleave {
 namespace {

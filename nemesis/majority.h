@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/run/fault.h"
-#include "nemesis/schedule.h"
+#include "nemesis/schedules/schedule.h"
 
 namespace cleave {
 

@@ -6,9 +6,9 @@
 #include "harness/run/logins/secrets.h"
 #include "nemesis/actions/action_work.h"
 #include "nemesis/choice.h"
-#include "nemesis/cues.h"
 #include "nemesis/majority.h"
 #include "nemesis/points/point_fault.h"
+#include "nemesis/schedules/cues.h"
 #include "nemesis/settle.h"
 
 namespace cleave {

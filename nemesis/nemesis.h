@@ -17,10 +17,10 @@
 #include "harness/run/faults/nemesis_driver.h"
 #include "nemesis/fatal_faults.h"
 #include "nemesis/leader_notes.h"
-#include "nemesis/named_nodes.h"
 #include "nemesis/points/point_book.h"
 #include "nemesis/registry.h"
-#include "nemesis/schedule.h"
+#include "nemesis/schedules/named_nodes.h"
+#include "nemesis/schedules/schedule.h"
 
 namespace cleave {
 

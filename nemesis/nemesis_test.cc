@@ -9,8 +9,8 @@
 #include <fstream>
 
 #include "harness/base/temporary_directory_test.h"
-#include "nemesis/cues.h"
 #include "nemesis/fault_test_fixture.h"
+#include "nemesis/schedules/cues.h"
 
 namespace cleave {
 namespace {

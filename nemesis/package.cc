@@ -18,7 +18,7 @@
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"
-#include "nemesis/start_time.h"
+#include "nemesis/schedules/start_time.h"
 
 namespace cleave {
 namespace {

@@ -11,7 +11,7 @@
 #include "harness/run/simulate.h"
 #include "nemesis/calm.h"
 #include "nemesis/choice.h"
-#include "nemesis/schedule.h"
+#include "nemesis/schedules/schedule.h"
 
 namespace cleave {
 namespace {

@@ -10,7 +10,8 @@ add_custom_command(OUTPUT ${embedded}
   VERBATIM)
 add_custom_target(cleave_reports_assets DEPENDS ${embedded})
 
-cleave_library(cleave_reports cleave_pch_core GLOB *.cc timeline/*.cc
+cleave_library(cleave_reports cleave_pch_core
+  GLOB *.cc comparison/*.cc drawing/*.cc sections/*.cc timeline/*.cc
   LINK cleave_run PkgConfig::GRAPHVIZ ZLIB::ZLIB)
 add_dependencies(cleave_reports cleave_reports_assets)
 add_dependencies(cleave_generated cleave_reports_assets)

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "reports/columns.h"
+#include "reports/drawing/histogram.h"
 #include "reports/facts.h"
-#include "reports/histogram.h"
 #include "reports/html.h"
 #include "reports/selection.h"
 

@@ -6,8 +6,8 @@
 
 #include <cmath>
 
+#include "reports/drawing/histogram.h"
 #include "reports/facts.h"
-#include "reports/histogram.h"
 #include "reports/html.h"
 #include "reports/report.h"
 #include "reports/sections.h"

@@ -3,7 +3,7 @@
 #include "checkers/fuzz/encoded_history.h"
 #include "checkers/testing/oracle.h"
 #include "checkers/testing/random_history.h"
-#include "checkers/transactions/append.h"
+#include "checkers/transactions/lists/append.h"
 
 namespace cleave {
 namespace {

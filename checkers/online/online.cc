@@ -8,7 +8,7 @@
 #include "checkers/queue/online_queue.h"
 #include "checkers/register/online_register.h"
 #include "checkers/set/online_set.h"
-#include "checkers/transactions/online_append.h"
+#include "checkers/transactions/lists/online_append.h"
 
 namespace cleave {
 namespace {

@@ -7,7 +7,7 @@
 #include "checkers/fewest_that.h"
 #include "checkers/sessions/lost_writes.h"
 #include "checkers/sessions/session_guarantees.h"
-#include "checkers/transactions/isolation_words.h"
+#include "checkers/transactions/registers/isolation_words.h"
 
 namespace cleave {
 namespace {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "checkers/sessions/consistency.h"
-#include "checkers/transactions/assumed_orders.h"
+#include "checkers/transactions/registers/assumed_orders.h"
 
 namespace cleave {
 

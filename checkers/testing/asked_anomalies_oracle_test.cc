@@ -8,7 +8,7 @@
 #include "checkers/testing/cycle_oracle.h"
 #include "checkers/testing/isolation_oracle.h"
 #include "checkers/testing/random_transactions.h"
-#include "checkers/transactions/rw_register.h"
+#include "checkers/transactions/registers/rw_register.h"
 
 namespace cleave {
 namespace {

@@ -1,8 +1,8 @@
 // An oracle for cycles between transactions: it tries every closed walk of a small graph.
 #pragma once
 
-#include "checkers/transactions/append_history.h"
 #include "checkers/transactions/cycle_search.h"
+#include "checkers/transactions/lists/append_history.h"
 
 namespace cleave {
 

@@ -6,7 +6,7 @@
 
 #include "checkers/testing/asked_histories.h"
 #include "checkers/testing/random_history.h"
-#include "checkers/transactions/append.h"
+#include "checkers/transactions/lists/append.h"
 
 namespace cleave {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/transactions/isolation_history.h"
+#include "checkers/transactions/registers/isolation_history.h"
 
 namespace cleave {
 

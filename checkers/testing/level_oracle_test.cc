@@ -5,9 +5,9 @@
 #include <gtest/gtest.h>
 
 #include "checkers/testing/asked_histories.h"
-#include "checkers/transactions/append.h"
 #include "checkers/transactions/level_methods.h"
-#include "checkers/transactions/rw_register.h"
+#include "checkers/transactions/lists/append.h"
+#include "checkers/transactions/registers/rw_register.h"
 #include "harness/history/notation.h"
 
 namespace cleave {

@@ -7,7 +7,7 @@
 #include "checkers/testing/asked_histories.h"
 #include "checkers/testing/random_transactions.h"
 #include "checkers/transactions/consistency_models.h"
-#include "checkers/transactions/rw_register.h"
+#include "checkers/transactions/registers/rw_register.h"
 
 namespace cleave {
 namespace {

@@ -10,8 +10,8 @@
 #include "checkers/set/set.h"
 #include "checkers/testing/asked_histories.h"
 #include "checkers/testing/random_history.h"
-#include "checkers/transactions/append.h"
-#include "checkers/transactions/append_replay.h"
+#include "checkers/transactions/lists/append.h"
+#include "checkers/transactions/lists/append_replay.h"
 #include "harness/history/notation.h"
 
 namespace cleave {

@@ -13,7 +13,7 @@
 #include "checkers/object/model.h"
 #include "checkers/register/register_ops.h"
 #include "checkers/transactions/consistency_models.h"
-#include "checkers/transactions/order_witness.h"
+#include "checkers/transactions/registers/order_witness.h"
 #include "harness/history/reader.h"
 
 namespace cleave {

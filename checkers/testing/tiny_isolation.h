@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "checkers/transactions/isolation_history.h"
+#include "checkers/transactions/registers/isolation_history.h"
 
 namespace cleave {
 

@@ -9,7 +9,7 @@
 #include "checkers/testing/isolation_oracle.h"
 #include "checkers/testing/random_transactions.h"
 #include "checkers/testing/tiny_isolation.h"
-#include "checkers/transactions/weak_levels.h"
+#include "checkers/transactions/registers/weak_levels.h"
 
 namespace cleave {
 namespace {

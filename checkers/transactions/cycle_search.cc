@@ -10,8 +10,6 @@
 namespace cleave {
 namespace {
 
-constexpr CycleOrder kEveryOrder[] = {CycleOrder::kNone, CycleOrder::kProcess,
-                                      CycleOrder::kRealtime};
 constexpr CycleKind kKinds[] = {CycleKind::kG0, CycleKind::kG1c, CycleKind::kSingle,
                                 CycleKind::kNonadjacent, CycleKind::kG2};
 

@@ -24,6 +24,8 @@ constexpr size_t kCycleKinds = 5;
 /// Which order of time the cycle needs besides its dependencies.
 enum class CycleOrder : uint8_t { kNone, kProcess, kRealtime };
 constexpr size_t kCycleOrders = 3;
+inline constexpr CycleOrder kEveryOrder[] = {CycleOrder::kNone, CycleOrder::kProcess,
+                                             CycleOrder::kRealtime};
 
 struct CycleClass {
   CycleKind kind;

@@ -1,9 +1,9 @@
 // See isolation_words.h. Describes cycles of commits and cycles of versions.
 #include <algorithm>
 
-#include "checkers/transactions/core_words.h"
 #include "checkers/transactions/cycle_shapes.h"
-#include "checkers/transactions/isolation_words.h"
+#include "checkers/transactions/registers/core_words.h"
+#include "checkers/transactions/registers/isolation_words.h"
 
 namespace cleave {
 namespace {

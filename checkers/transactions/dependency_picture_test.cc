@@ -7,8 +7,8 @@
 #include <map>
 
 #include "checkers/testing/append_litmus.h"
-#include "checkers/transactions/append.h"
-#include "checkers/transactions/rw_register.h"
+#include "checkers/transactions/lists/append.h"
+#include "checkers/transactions/registers/rw_register.h"
 #include "harness/history/notation.h"
 
 namespace cleave {

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "checkers/transactions/append_history.h"
+#include "checkers/transactions/lists/append_history.h"
 #include "checkers/transactions/transaction_graph.h"
 
 namespace cleave {

@@ -5,8 +5,8 @@
 
 #include "checkers/fewest_that.h"
 #include "checkers/out_of_memory.h"
-#include "checkers/transactions/isolation_words.h"
 #include "checkers/transactions/level_methods.h"
+#include "checkers/transactions/registers/isolation_words.h"
 
 namespace cleave {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "checkers/checker.h"
-#include "checkers/transactions/assumed_orders.h"
 #include "checkers/transactions/consistency_models.h"
+#include "checkers/transactions/registers/assumed_orders.h"
 
 namespace cleave {
 

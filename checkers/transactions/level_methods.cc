@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "checkers/transactions/order_witness.h"
+#include "checkers/transactions/registers/order_witness.h"
 
 namespace cleave {
 namespace {

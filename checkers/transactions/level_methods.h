@@ -8,8 +8,8 @@
 
 #include "checkers/sessions/consistency.h"
 #include "checkers/transactions/consistency_models.h"
-#include "checkers/transactions/isolation_order.h"
-#include "checkers/transactions/weak_levels.h"
+#include "checkers/transactions/registers/isolation_order.h"
+#include "checkers/transactions/registers/weak_levels.h"
 
 namespace cleave {
 

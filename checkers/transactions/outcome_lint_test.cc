@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/transactions/append.h"
-#include "checkers/transactions/rw_register.h"
+#include "checkers/transactions/lists/append.h"
+#include "checkers/transactions/registers/rw_register.h"
 #include "harness/history/notation.h"
 
 namespace cleave {

@@ -5,8 +5,8 @@ set(demo demo.cc guards.cc help_markdown.cc request/parse_request.cc target_argu
   usage/jepsen_words.cc usage/parse_errors.cc)
 cleave_library(cleave_cli_demo cleave_pch_cli GLOB ${demo} LINK cleave_controller)
 cleave_library(cleave_cli cleave_pch_cli TEST_PCH cleave_pch_asio_test EXCLUDE main.cc ${demo}
-  GLOB *.cc actions/*.cc connect/*.cc described/*.cc pinned/*.cc points/*.cc request/*.cc
-    requests/*.cc result/*.cc sql/*.cc usage/*.cc
+  GLOB *.cc actions/*.cc check/*.cc connect/*.cc described/*.cc pinned/*.cc points/*.cc request/*.cc
+    requests/*.cc result/*.cc sql/*.cc suites/*.cc usage/*.cc whole_runs/*.cc
   LINK cleave_cli_demo cleave_explore cleave_gallery cleave_shrink)
 add_executable(cleave main.cc)
 cleave_use_pch(cleave cleave_pch_cli)

@@ -5,11 +5,11 @@
 
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
-#include "harness/cli/check_paths.h"
+#include "harness/cli/check/check_paths.h"
 #include "harness/cli/commands.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/run/record/run_directory.h"
-#include "reports/comparison.h"
+#include "reports/comparison/comparison.h"
 
 namespace cleave {
 namespace {

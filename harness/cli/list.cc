@@ -15,7 +15,7 @@
 #include "harness/run/faults/membership_action.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences.h"
+#include "nemesis/sequences/sequences.h"
 #include "reports/html.h"
 #include "targets/registry.h"
 #include "workloads/own/api/api_plan.h"

@@ -6,7 +6,7 @@
 #include "harness/cli/commands.h"
 #include "harness/cli/rerun.h"
 #include "harness/cli/result/command_result.h"
-#include "harness/cli/suite_console.h"
+#include "harness/cli/suites/suite_console.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/run_plan.h"
 #include "harness/shrink/fix_verdict.h"

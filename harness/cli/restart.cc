@@ -6,12 +6,12 @@
 #include "harness/base/words.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/rerun.h"
-#include "harness/cli/suite_rows.h"
+#include "harness/cli/suites/suite_rows.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/scene/restart_store.h"
 #include "harness/run/request/run_place.h"
 #include "harness/shrink/test_words.h"
-#include "reports/destroyed.h"
+#include "reports/sections/destroyed.h"
 
 namespace cleave {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "harness/base/write_file.h"
 #include "harness/cli/gallery/page.h"
-#include "harness/cli/suite_console.h"
-#include "harness/cli/suite_rows.h"
+#include "harness/cli/suites/suite_console.h"
+#include "harness/cli/suites/suite_rows.h"
 #include "harness/controller/run_plan.h"
 #include "targets/registry.h"
 

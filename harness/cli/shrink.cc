@@ -7,7 +7,7 @@
 #include "harness/cli/requests/shrink_requests.h"
 #include "harness/cli/rerun.h"
 #include "harness/cli/sql/shrink_script.h"
-#include "harness/cli/suite_console.h"
+#include "harness/cli/suites/suite_console.h"
 #include "harness/shrink/outcome.h"
 #include "reports/html.h"
 

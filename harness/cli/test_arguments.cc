@@ -19,7 +19,7 @@
 #include "harness/run/request/run_place.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences.h"
+#include "nemesis/sequences/sequences.h"
 #include "targets/registry.h"
 #include "targets/tuning/tuning.h"
 

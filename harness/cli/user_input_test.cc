@@ -3,7 +3,7 @@
 
 #include "harness/base/user_json.h"
 #include "harness/cli/program_test.h"
-#include "nemesis/schedule.h"
+#include "nemesis/schedules/schedule.h"
 
 namespace cleave {
 namespace {

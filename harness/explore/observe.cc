@@ -8,7 +8,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/nodes/crash_words.h"
 #include "harness/suite/run_files.h"
-#include "nemesis/sequences.h"
+#include "nemesis/sequences/sequences.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
 

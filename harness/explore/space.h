@@ -12,7 +12,7 @@
 #include "harness/controller/plan/plan.h"
 #include "harness/run/request/test_request.h"
 #include "harness/suite/known_bugs.h"
-#include "nemesis/sequences.h"
+#include "nemesis/sequences/sequences.h"
 
 namespace cleave {
 

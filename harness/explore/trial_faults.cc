@@ -15,7 +15,7 @@
 namespace cleave {
 namespace {
 
-constexpr double kFirstBeat = 0.4, kShortestBeat = 0.2;  // seconds: see nemesis/sequences.h
+constexpr double kFirstBeat = 0.4, kShortestBeat = 0.2;  // seconds: see sequences.h
 constexpr double kBeatsPerFault = 2.5, kBeatsPerSequence = 6, kBeatsPerComposed = 20;
 constexpr size_t kSequencesOfSurvey = 3;  // in one run
 constexpr double kLongRun = 75;  // seconds

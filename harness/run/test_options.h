@@ -22,7 +22,7 @@ struct TestOptions {
   std::vector<std::string> packages;         // that --nemesis named: `nemesis` has their faults
   std::string nemesis_overlap = "minority";  // of different faults: none, minority or any
   std::string during;  // faults start only during this step of the target; "": at any time
-  /// The order in which the faults of `nemesis` strike: see nemesis/sequences.h. Empty: at random.
+  /// The order in which the faults of `nemesis` strike: see nemesis/sequences. Empty: at random.
   std::vector<std::string> sequences;
   int rounds = 0;  // the main phase ends when each sequence was played so often; 0: no limit
   int failovers = 0;                           // see nemesis/failovers/failover_schedule.h

@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "nemesis/schedule.h"
+#include "nemesis/schedules/schedule.h"
 
 namespace cleave {
 

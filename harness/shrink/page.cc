@@ -2,10 +2,10 @@
 #include "harness/controller/judge/judge.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/shrink/outcome.h"
-#include "reports/evidence.h"
 #include "reports/facts.h"
 #include "reports/frame.h"
 #include "reports/html.h"
+#include "reports/sections/evidence.h"
 
 namespace cleave {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/run/request/test_request.h"
-#include "nemesis/schedule.h"
+#include "nemesis/schedules/schedule.h"
 
 namespace cleave {
 

@@ -6,7 +6,7 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences.h"
+#include "nemesis/sequences/sequences.h"
 
 namespace cleave {
 namespace {

@@ -6,11 +6,11 @@
 
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/simulate.h"
-#include "nemesis/cues.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/package.h"
 #include "nemesis/recording_cluster.h"
-#include "nemesis/sequence_order.h"
+#include "nemesis/schedules/cues.h"
+#include "nemesis/sequences/sequence_order.h"
 
 namespace cleave {
 namespace {

@@ -13,7 +13,7 @@
 #include <set>
 
 #include "harness/base/random.h"
-#include "nemesis/sequences.h"
+#include "nemesis/sequences/sequences.h"
 
 namespace cleave {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/run/target.h"
-#include "nemesis/schedule.h"
+#include "nemesis/schedules/schedule.h"
 
 namespace cleave {
 

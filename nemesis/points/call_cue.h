@@ -4,8 +4,8 @@
 
 #include <memory>
 
-#include "nemesis/cue.h"
 #include "nemesis/points/ambush.h"
+#include "nemesis/schedules/cue.h"
 
 namespace cleave {
 

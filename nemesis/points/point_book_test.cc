@@ -5,7 +5,7 @@
 
 #include "harness/base/temporary_directory_test.h"
 #include "nemesis/package.h"
-#include "nemesis/schedule.h"
+#include "nemesis/schedules/schedule.h"
 
 namespace cleave {
 namespace {

@@ -3,9 +3,9 @@
 
 #include "harness/base/words.h"
 #include "harness/run/nodes/server_exit.h"
-#include "reports/destroyed.h"
 #include "reports/facts.h"
 #include "reports/html.h"
+#include "reports/sections/destroyed.h"
 
 namespace cleave {
 namespace {

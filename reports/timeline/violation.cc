@@ -5,8 +5,8 @@
 
 #include "harness/base/visible_text.h"
 #include "harness/base/words.h"
+#include "reports/drawing/graph.h"
 #include "reports/facts.h"
-#include "reports/graph.h"
 #include "reports/html.h"
 
 namespace cleave {

@@ -3,7 +3,7 @@
 
 #include "harness/base/words.h"
 #include "harness/cli/program_test.h"
-#include "harness/cli/suite_rows.h"
+#include "harness/cli/suites/suite_rows.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/cluster/machine_test.h"
 #include "harness/controller/plan/plan_actions.h"

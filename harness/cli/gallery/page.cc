@@ -6,10 +6,10 @@
 #include "harness/history/reader.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/run_files.h"
-#include "reports/evidence.h"
 #include "reports/facts.h"
 #include "reports/frame.h"
 #include "reports/html.h"
+#include "reports/sections/evidence.h"
 
 namespace cleave {
 namespace {

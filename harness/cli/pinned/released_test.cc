@@ -8,7 +8,7 @@
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
 #include "harness/cli/program_test.h"
-#include "harness/cli/suite_rows.h"
+#include "harness/cli/suites/suite_rows.h"
 #include "harness/run/record/test_record.h"
 #include "harness/suite/night_directory.h"
 

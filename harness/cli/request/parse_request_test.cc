@@ -4,7 +4,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/base/temporary_directory_test.h"
-#include "harness/cli/suite_rows.h"
+#include "harness/cli/suites/suite_rows.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/shrink/test_words.h"
 

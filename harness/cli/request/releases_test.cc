@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/cli/program_test.h"
-#include "harness/cli/suite_rows.h"
+#include "harness/cli/suites/suite_rows.h"
 #include "harness/cluster/machine_test.h"
 
 namespace cleave {

@@ -8,7 +8,7 @@
 #include "harness/run/request/run_place.h"
 #include "harness/run/store_missing.h"
 #include "harness/suite/run_files.h"
-#include "reports/failovers.h"
+#include "reports/sections/failovers.h"
 #include "targets/described_targets.h"
 
 namespace cleave {

@@ -14,8 +14,8 @@
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/suite/night_directory.h"
+#include "reports/drawing/graph.h"
 #include "reports/frame.h"
-#include "reports/graph.h"
 #include "reports/html.h"
 #include "workloads/sql/sql.h"
 

@@ -18,7 +18,7 @@
 #include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences.h"
+#include "nemesis/sequences/sequences.h"
 #include "targets/registry.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/own/own_plan.h"

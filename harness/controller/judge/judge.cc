@@ -26,7 +26,7 @@
 #include "harness/run/record/run_directory.h"
 #include "harness/run/workload_error.h"
 #include "nemesis/package.h"
-#include "nemesis/sequence_player.h"
+#include "nemesis/sequences/sequence_player.h"
 #include "reports/report.h"
 #include "reports/run_pace.h"
 #include "reports/timeline/violation.h"

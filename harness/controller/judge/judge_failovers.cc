@@ -8,7 +8,7 @@
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
 #include "nemesis/registry.h"
-#include "reports/failovers.h"
+#include "reports/sections/failovers.h"
 #include "targets/tuning/timers.h"
 
 namespace cleave {

@@ -14,7 +14,7 @@
 #include "harness/run/target.h"
 #include "harness/run/test_options.h"
 #include "harness/run/workload.h"
-#include "nemesis/schedule.h"
+#include "nemesis/schedules/schedule.h"
 
 namespace cleave {
 

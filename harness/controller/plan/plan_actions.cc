@@ -12,7 +12,7 @@
 #include "harness/run/request/run_place.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences.h"
+#include "nemesis/sequences/sequences.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
 

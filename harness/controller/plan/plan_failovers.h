@@ -4,7 +4,7 @@
 #include "harness/controller/plan/plan.h"
 #include "harness/run/request/test_request.h"
 #include "harness/run/test.h"
-#include "nemesis/cues.h"
+#include "nemesis/schedules/cues.h"
 
 namespace cleave {
 

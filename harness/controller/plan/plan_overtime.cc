@@ -8,7 +8,7 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
 #include "nemesis/points/point_fault.h"
-#include "nemesis/sequences.h"
+#include "nemesis/sequences/sequences.h"
 
 namespace cleave {
 namespace {

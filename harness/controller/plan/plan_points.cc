@@ -9,7 +9,7 @@
 #include "nemesis/points/point_book.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences.h"
+#include "nemesis/sequences/sequences.h"
 
 namespace cleave {
 namespace {

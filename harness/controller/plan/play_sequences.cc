@@ -15,8 +15,8 @@
 #include "nemesis/package.h"
 #include "nemesis/points/point_book.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequence_player.h"
-#include "nemesis/sequences.h"
+#include "nemesis/sequences/sequence_player.h"
+#include "nemesis/sequences/sequences.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/registry.h"
 

@@ -12,7 +12,7 @@
 #include "harness/run/request/run_place.h"
 #include "nemesis/majority.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences.h"
+#include "nemesis/sequences/sequences.h"
 
 namespace cleave {
 namespace {

@@ -10,7 +10,7 @@
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
 #include "harness/controller/running/remote_look.h"
-#include "nemesis/sequences.h"
+#include "nemesis/sequences/sequences.h"
 
 namespace cleave {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "harness/base/temporary_directory_test.h"
 #include "harness/run/nodes/disk_room.h"
-#include "reports/destroyed.h"
+#include "reports/sections/destroyed.h"
 
 namespace cleave {
 namespace {

@@ -6,8 +6,8 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
+#include "reports/drawing/graph.h"
 #include "reports/facts.h"
-#include "reports/graph.h"
 #include "reports/timeline/violation.h"
 
 namespace cleave {

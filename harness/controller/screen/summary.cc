@@ -10,7 +10,7 @@
 #include "harness/controller/judge/run_checks.h"
 #include "harness/controller/screen/brief_failure.h"
 #include "harness/history/verdict_words.h"
-#include "reports/failovers.h"
+#include "reports/sections/failovers.h"
 
 namespace cleave {
 namespace {

@@ -1,0 +1,260 @@
+// See suite_run.h.
+#include "harness/cli/suites/suite_run.h"
+
+#include <iostream>
+#include <sstream>
+
+#include "harness/base/duration.h"
+#include "harness/base/suggest.h"
+#include "harness/cli/result/command_result.h"
+#include "harness/cli/suites/explore_rows.h"
+#include "harness/cli/suites/suite_console.h"
+#include "harness/cli/suites/suite_rows.h"
+#include "harness/run/record/run_directory.h"
+#include "harness/suite/classify.h"
+#include "harness/suite/merge.h"
+#include "reports/html.h"
+#include "reports/run_figures.h"
+#include "reports/suite/coverage.h"
+#include "reports/suite/night_pages.h"
+#include "targets/registry.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+Suite ChosenSuite(const SuiteArguments& arguments) {
+  if (arguments.file.empty())
+    throw UsageError("the suite file is missing\n  see: cleave suite --help");
+  const fs::path shipped = TargetsFolder() / arguments.file;
+  Suite suite = ReadSuite(
+      !fs::exists(arguments.file) && fs::exists(shipped) ? shipped : fs::path(arguments.file));
+  std::set<std::string> chosen;
+  for (const std::string& pattern : arguments.only) {
+    bool any = false;
+    for (const SuiteTest& test : suite.tests) {
+      if (!NamesTest(pattern, test.name)) continue;
+      chosen.insert(test.name);
+      any = true;
+    }
+    if (!any) throw UsageError("--only '" + pattern + "' names no test; --list shows them");
+  }
+  if (!chosen.empty())
+    std::erase_if(suite.tests, [&](const SuiteTest& test) { return !chosen.contains(test.name); });
+  constexpr size_t kCheckedAtOnce = 10'000;  // takes about a second
+  if (suite.tests.size() > kCheckedAtOnce && !arguments.quiet) {
+    std::cerr << "cleave: checking " << CountOf(suite.tests.size(), "test") << "\n";
+  }
+  CheckSuiteRows(&suite);
+  return suite;
+}
+
+/// Shards cannot talk to each other, so they take something that all of them know.
+std::string NewNightSeed(bool sharded) {
+  const auto now = std::chrono::system_clock::now();
+  if (!sharded) return UtcName(now);
+  for (const char* name : {"SLURM_ARRAY_JOB_ID", "GITHUB_RUN_ID", "CI_PIPELINE_ID"}) {
+    const char* value = std::getenv(name);
+    if (value != nullptr && *value != 0) return value;
+  }
+  return UtcText(now).substr(0, 10);
+}
+
+/// `seed` counts only if the user gave none.
+Night PlanShard(const Suite& suite, const SuiteArguments& arguments, const std::string& seed) {
+  Night night = PlanNight(suite, arguments.seed.empty() ? seed : arguments.seed);
+  if (arguments.shard.empty()) return night;
+  std::istringstream in(arguments.shard);
+  char slash = 0;
+  in >> night.shard >> slash >> night.shards;
+  if (in.fail() || !in.eof() || slash != '/' || night.shard < 1 || night.shard > night.shards ||
+      night.shards > kMostShards) {
+    throw UsageError("--shard takes K/N with K from 1 to N, such as 2/4, not '" + arguments.shard +
+                     "'");
+  }
+  return night;
+}
+
+/// Whether the night was stopped a short while ago. Yesterday's must not replace tonight's.
+bool WaitsToBeResumed(const fs::path& directory, const Suite& suite,
+                      const SuiteArguments& arguments) {
+  try {
+    const Night stored = ReadNight(directory);
+    const auto idle = fs::file_time_type::clock::now() - fs::last_write_time(directory);
+    return idle < std::chrono::hours(12) && !stored.out_of_budget &&
+           DigestNight(stored).not_run > 0 &&
+           PlanDifference(stored, PlanShard(suite, arguments, stored.seed)).empty();
+  } catch (const UsageError&) {
+    return false;
+  }
+}
+
+fs::path DefaultNightDirectory(const Suite& suite, const SuiteArguments& arguments) {
+  const fs::path parent =
+      fs::path(arguments.store) / "suites" /
+      (FolderName(suite.name) +
+       (arguments.shard.empty() ? "" : "-shard-" + FolderName(arguments.shard)));
+  return WaitsToBeResumed(parent / "latest", suite, arguments) ? parent / "latest"
+                                                               : MakeDatedDirectory(parent);
+}
+
+std::optional<Night> EarlierNight(const SuiteArguments& arguments) {
+  if (arguments.against.empty()) return std::nullopt;
+  return ReadNight(arguments.against);
+}
+
+void RefuseOwnComparison(const std::optional<Night>& earlier, const Night& night) {
+  if (!earlier || earlier->started != night.started || earlier->seed != night.seed) return;
+  throw UsageError("--against names the suite run that is being resumed: name an earlier one");
+}
+
+int ListSuiteRuns(const Suite& suite, const Night& night, int jobs) {
+  const auto seeds = SeedsOfShard(night);
+  size_t runs = 0;
+  double seconds = 0;
+  for (size_t i = 0; i < seeds.size(); ++i) {
+    if (const double budget = suite.tests[i].explore; budget > 0) {
+      std::cout << night.tests[i].name << ": explores " << night.tests[i].arguments << " for "
+                << ShortTime(1000 * budget) << "\n";
+      seconds += budget * jobs;
+      continue;
+    }
+    for (const uint64_t seed : seeds[i]) {
+      std::cout << night.tests[i].name << ": " << night.tests[i].command << " --seed " << seed
+                << "\n";
+      ++runs;
+      seconds += suite.tests[i].estimate;
+    }
+  }
+  std::cerr << CountOf(runs, "run") << ", about " << ShortTime(1000 * seconds / jobs)
+            << " with --jobs " << jobs << "\n";
+  return 0;
+}
+
+void SayResumed(const Night& night, const fs::path& directory) {
+  const size_t left = DigestNight(night).not_run;
+  std::cerr << "cleave: resuming the suite run of " << StartOf(night) << " in "
+            << directory.string() << ": " << CountOf(night.runs.size(), "run") << " finished, "
+            << left << " left\n";
+  if (left == 0)
+    std::cerr << "cleave: these are old results; a new suite run needs another --output\n";
+}
+
+std::string SuiteResultLine(const NightRun& run) {
+  if (!run.explored.shrunk.is_null())
+    return Printable("shrinking: " + TextAt(run.explored.shrunk, "summary")) + "\n";
+  const std::string trial = TrialInBrief(run.explored);
+  return Printable(std::string(StatusName(run.status)) + ": " + run.test +
+                   (trial.empty() ? "" : " (" + trial + ")") + ", seed " +
+                   std::to_string(run.seed) + (run.alone ? ", repeated alone" : "") + ", " +
+                   ShortTime(1000 * run.alone.value_or(run.first).seconds) +
+                   (run.causes.empty() ? "" : ": " + run.causes[0])) +
+         "\n";
+}
+
+/// A search may go on for hours, so it tells each new finding at once.
+std::string NewFindingLines(const Night& night, const NightRun& run, const fs::path& directory) {
+  if (run.status != RunStatus::kFailed || NeedsRepeatAlone(run) || !run.explored.shrunk.is_null())
+    return "";
+  std::vector<const NightRun*> runs;
+  for (const NightRun& other : night.runs) {
+    if (other.test == run.test) runs.push_back(&other);
+  }
+  std::string lines;
+  for (const SearchFinding& finding : FindingsOfSearch(runs)) {
+    const Sighting& first = finding.sightings[0];
+    if (first.run->seed != run.seed) continue;
+    lines += "  finding: " + first.anomaly->kind + ": " + SentenceOf(*first.anomaly) + "\n";
+  }
+  if (lines.empty()) return "";
+  return Printable(lines + "  report: " + (directory / EvidencePath(run.first)).string() + "\n");
+}
+
+std::string NightEnding(const NightDigest& digest, const fs::path& directory) {
+  return NightText(digest) + "  page: " + (directory / "index.html").string() + "\n";
+}
+
+/// Only `explore` has --json. Known failures are no anomalies of the result.
+Json ResultOfSearch(const SuiteTest& test, const NightDigest& digest, const fs::path& directory) {
+  CommandEnd end{.exit_code = digest.exit_code,
+                 .interrupted = SuiteConsole::Interrupted(),
+                 .directory = directory,
+                 .report = directory / "index.html"};
+  for (const NightRun& run : digest.night->runs) {
+    RunAttempt attempt = run.alone.value_or(run.first);
+    if (run.status != RunStatus::kFailed && run.status != RunStatus::kError) {
+      if (run.status == RunStatus::kPassed) end.AddGaps(attempt);
+      continue;
+    }
+    std::erase_if(attempt.anomalies, [](const SeenAnomaly& seen) { return !seen.ticket.empty(); });
+    end.Add(attempt);
+  }
+  if (digest.faultless) end.seen.verdict = "vacuous";
+  if (end.seen.reason.empty()) end.seen.reason = digest.headline;
+  const Plan plan = PlanOfRequest(test.request);
+  return ResultOfRuns(end, &plan, digest.night->runs.size(), digest.Count(RunStatus::kFailed));
+}
+
+}  // namespace
+
+int RunSuiteFile(const SuiteArguments& arguments) {
+  return RunSuite(ChosenSuite(arguments), arguments);
+}
+
+int RunSuite(Suite suite, const SuiteArguments& arguments) {
+  NightOptions options;
+  options.jobs = arguments.jobs;
+  options.add_jobs = arguments.add_jobs && std::ranges::none_of(suite.tests, &SuiteTest::alone);
+  if (options.jobs > 1 && std::ranges::any_of(suite.tests, &SuiteTest::alone)) {
+    std::cerr << "cleave: note: one job, because the runs would share a store or its machines\n";
+    options.jobs = 1;
+  }
+  if (!arguments.budget.empty())
+    options.budget = static_cast<double>(ParseDuration(arguments.budget)) / 1e9;
+  const std::optional<Night> earlier = EarlierNight(arguments);
+  if (earlier) options.earlier = &*earlier;
+  AddSearches(arguments, &suite);
+  Night night = PlanShard(suite, arguments, NewNightSeed(!arguments.shard.empty()));
+  if (arguments.list) return ListSuiteRuns(suite, night, arguments.jobs);
+  Suite agreed = suite;  // The commands on the page ask again.
+  RequireSuiteConsent(&agreed, arguments.yes);
+
+  const NightDirectory directory(arguments.output.empty() ? DefaultNightDirectory(suite, arguments)
+                                                          : fs::path(arguments.output));
+  if (IsNight(directory.path())) {
+    Night stored = ReadNight(directory.path());
+    night = PlanShard(suite, arguments, stored.seed);
+    ResumeNight(suite, std::move(stored), &night);
+    RefuseOwnComparison(earlier, night);
+    SayResumed(night, directory.path());
+  }
+  SuiteConsole console(arguments.quiet, &options);
+  options.on_result = [&](size_t test, const NightRun& run) {
+    console.Print(SuiteResultLine(run));
+    if (suite.tests[test].explore > 0) console.Print(NewFindingLines(night, run, directory.path()));
+  };
+  RunNight(agreed, directory, options, &night);
+  const NightDigest digest = DigestNight(night, options.earlier);
+  console.Print(NightEnding(digest, directory.path()));
+  if (digest.not_run > 0 && !night.out_of_budget) {
+    console.Print("  to resume: the same command, with --output " + directory.path().string() +
+                  "\n");
+  }
+  if (JsonWasAsked()) PrintJsonResult(ResultOfSearch(suite.tests[0], digest, directory.path()));
+  return SuiteConsole::Finish(digest.exit_code);
+}
+
+int MergeSuiteShards(const SuiteArguments& arguments) {
+  const std::optional<Night> stored = EarlierNight(arguments);
+  const Night* earlier = stored ? &*stored : nullptr;
+  const fs::path output = arguments.output.empty() ? MakeDatedDirectory("store/suites/merged")
+                                                   : fs::path(arguments.output);
+  const Night night =
+      MergeShards({arguments.shards.begin(), arguments.shards.end()}, output, earlier);
+  const NightDigest digest = DigestNight(night, earlier);
+  std::cout << NightEnding(digest, output);
+  return digest.exit_code;
+}
+
+}  // namespace cleave

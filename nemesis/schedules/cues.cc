@@ -1,0 +1,220 @@
+// See cues.h. Operations are counted as they are recorded. Logs are read whenever the schedule is
+// asked, and a coroutine keeps asking the store which nodes need a snapshot.
+#include "nemesis/schedules/cues.h"
+
+#include <algorithm>
+
+#include "harness/history/verdict_words.h"
+#include "harness/run/generator.h"
+#include "harness/run/spawn.h"
+#include "nemesis/points/point_book.h"
+
+namespace cleave {
+namespace {
+
+constexpr std::chrono::milliseconds kStorePoll{20};
+constexpr int64_t kLongestPostponement = 10 * kSecond;
+
+}  // namespace
+
+struct Cues::Snapshots {
+  bool wanted = true;
+  int effects = 0;                  // how often the events began to count
+  std::vector<std::string> behind;  // nodes that have needed a snapshot since then
+
+  static asio::awaitable<void> Watch(std::shared_ptr<Snapshots> self, Target& target) {
+    asio::steady_timer timer(co_await asio::this_coro::executor);
+    while (self->wanted) {
+      try {
+        const int before = self->effects;
+        std::vector<std::string> nodes = co_await target.NeedSnapshot();
+        if (self->effects == before) self->behind = std::move(nodes);
+      } catch (const std::exception&) {  // nobody answers
+      }
+      timer.expires_after(kStorePoll);
+      co_await timer.async_wait(asio::use_awaitable);
+    }
+  }
+};
+
+Cues::Cues(asio::any_io_executor executor, const Schedule& schedule, Cluster& cluster,
+           Target& target, NamedNodes& names)
+    : executor_(std::move(executor)),
+      schedule_(schedule),
+      cluster_(cluster),
+      target_(target),
+      names_(names) {}
+
+Cues::~Cues() {
+  if (snapshots_) snapshots_->wanted = false;
+}
+
+const Cue* Cues::Next() const {
+  if (next_ >= schedule_.faults.size()) return nullptr;
+  const std::optional<Cue>& after = schedule_.faults[next_].after;
+  return after ? &*after : nullptr;
+}
+
+void Cues::Begin(int64_t now) {
+  for (const ScheduledFault& fault : schedule_.faults) {
+    if (!fault.after) continue;
+    if (fault.after->new_leader) watch_->Hurry();
+    if (fault.after->needs_snapshot && !snapshots_) {
+      snapshots_ = std::make_shared<Snapshots>();
+      Spawn(executor_, "the schedule's watch", Snapshots::Watch(snapshots_, target_));
+    }
+  }
+  CountFromHere(now);
+}
+
+void Cues::CountFromHere(int64_t now) {
+  effect_ = now;
+  ok_ = 0;
+  happened_.reset();
+  if (watch_ != nullptr) leaders_ = watch_->changes();
+  if (snapshots_) {
+    ++snapshots_->effects;
+    snapshots_->behind.clear();
+  }
+  const Cue* cue = Next();
+  if (!ended_) calls_.Await(cue, cue != nullptr ? names_.NodeOf(cue->node) : "");
+  if (cue != nullptr && !cue->action.empty()) action_runs_ = actions_->Of(cue->action).runs;
+  if (cue == nullptr || cue->log.empty()) return;
+  std::vector<std::filesystem::path> folders;
+  for (const auto& node : cluster_.nodes()) folders.push_back(node->log_directory());
+  lines_ = NewLines(std::move(folders));
+  pattern_.emplace(cue->log);
+}
+
+void Cues::Invoked(int64_t now) {
+  calls_.Invoked();
+  postponed_ += std::exchange(late_, 0) + service_.Invoked();
+  if (++next_ == schedule_.faults.size()) {
+    postponed_ = 0;
+    ++rounds_;
+    if (schedule_.repeat) next_ = 0;
+  }
+  CountFromHere(now);
+}
+
+void Cues::Took(int64_t time) {
+  effect_ += time;
+  calls_.Release();
+}
+
+bool Cues::Postpones(const std::string& f, int64_t due, int64_t now) {
+  constexpr std::string_view kStop = "stop-";
+  const bool busy =
+      points_ != nullptr && f.starts_with(kStop) && points_->busy.contains(f.substr(kStop.size()));
+  if (!busy || now > due + kLongestPostponement) return false;
+  late_ = std::max<int64_t>(0, now - due);
+  return true;
+}
+
+void Cues::End() {
+  if (watch_ != nullptr && !std::exchange(ended_, true)) {
+    watch_->End();
+    const std::string waited = Waiting();
+    if (!waited.empty())
+      watch_->Record("schedule", {{"waited", waited}, {"needed", Next()->new_leader}});
+  }
+  ended_ = true;
+  planned_ = 0;  // Healing must not wait for the time of the schedule's next step.
+  calls_.Await(nullptr, "");
+  calls_.Invoked();
+}
+
+void Cues::Done() {
+  calls_.Release();  // also if the fault has failed
+  if (next_ == 0) names_.Forget();
+}
+
+void Cues::Take(const Event& event) {
+  service_.Take(event);
+  if (event.process == kNemesis && event.f.starts_with("start-")) {
+    if (event.value.contains(kCauseOfFailover)) cause_ = event.value.value(kCauseOfFailover, "");
+    failed_ = failed_ || !event.error.is_null();
+  }
+  const Cue* cue = Next();
+  if (cue == nullptr || event.type != EventType::kOk || happened_) return;
+  if (!cue->f.empty() && cue->f != event.f) return;
+  if (!cue->node.empty() && names_.NodeOf(cue->node) != event.node) return;
+  if (++ok_ == cue->ok) happened_ = event.time;
+}
+
+std::optional<int64_t> Cues::Due(int64_t now) {
+  const Cue* cue = Next();
+  if (cue == nullptr) return now;
+  if (!cue->HasEvent()) return effect_ + cue->delay;
+  if (!happened_ && cue->new_leader && watch_->changes() > leaders_) happened_ = now;
+  if (!happened_ && !cue->log.empty() && SeenInLogs(*cue)) happened_ = now;
+  if (!happened_ && cue->needs_snapshot && NeedsSnapshot(*cue)) happened_ = now;
+  if (!happened_ && !cue->action.empty() && actions_->Of(cue->action).runs > action_runs_) {
+    const auto age = std::chrono::steady_clock::now() - actions_->Of(cue->action).began;
+    happened_ = now - std::chrono::nanoseconds(age).count();
+  }
+  if (!happened_ && cue->awaits != Cue::kNothing) AwaitFailover(*cue, now);
+  if (!happened_ && calls_.Happened()) happened_ = now;
+  if (!happened_) return std::nullopt;
+  return *happened_ + cue->delay;
+}
+
+/// A store that does not become steady gets no further fault, because it may not survive one. A
+/// store that elects slowly also prepares slowly for the next election, as Patroni does when it
+/// chooses a synchronous standby. So a new leader gets as much rest as a failover has taken.
+void Cues::AwaitFailover(const Cue& cue, int64_t now) {
+  constexpr int64_t kLongestRest = 30 * kSecond;
+  const bool steady = cue.awaits == Cue::kSteady;
+  if (steady && !std::exchange(checking_, true)) watch_->AwaitSteady();
+  const std::string old = names_.NodeOf("old");
+  const bool done = steady ? watch_->WhyNotSteady().empty() : watch_->Replaced(old);
+  const bool resting = steady && now < rested_ && failovers_ < schedule_.failovers;
+  if ((!done || resting) && now < effect_ + cue.limit && (steady || !failed_)) return;
+  happened_ = now;
+  if (!steady) {
+    rest_ = std::clamp(now - effect_, rest_, kLongestRest);
+    rested_ = now + rest_;
+  }
+  if (!done) {
+    const std::string limit = Duration(cue.limit);
+    const std::string waited =
+        steady    ? "the failovers ended, because after " + limit + " " + watch_->WhyNotSteady()
+        : failed_ ? cause_ + ": a fault could not be injected"
+                  : cause_ + " of " + old + ": no other node led and took writes within " + limit;
+    watch_->Record("schedule", {{"waited", waited}, {"needed", steady}});
+  }
+  failovers_ += done && !steady;
+  if (!steady) return;
+  over_ = !done || failovers_ >= schedule_.failovers || next_ + 1 == schedule_.faults.size();
+  checking_ = failed_ = false;
+  names_.Forget();
+}
+
+bool Cues::SeenInLogs(const Cue& cue) {
+  if (cue.node.empty()) return lines_.Match(*pattern_);
+  for (const auto& node : cluster_.nodes()) {
+    if (node->name() != names_.NodeOf(cue.node)) continue;
+    return lines_.Match(*pattern_, node->log_directory());
+  }
+  return false;
+}
+
+bool Cues::NeedsSnapshot(const Cue& cue) const {
+  const std::vector<std::string>& nodes = snapshots_->behind;
+  if (cue.node.empty()) return !nodes.empty();
+  return std::count(nodes.begin(), nodes.end(), names_.NodeOf(cue.node)) > 0;
+}
+
+std::string Cues::Waiting() const {
+  const Cue* cue = Next();
+  if (cue == nullptr || !cue->HasEvent() || happened_ || rounds_ > 0) return "";
+  if (schedule_.failovers > 0) return "";  // The verdict counts them.
+  const bool gave_up = !cue->log.empty() && pattern_ && pattern_->undecided() > 0;
+  return "faults[" + std::to_string(next_) +
+         "] of the schedule never began: " + schedule_.faults[next_].f + " waited in vain" +
+         (gave_up ? "; some lines were too long to decide: write \"log\" without lookaheads, "
+                    "backreferences and counts above 1000"
+                  : "");
+}
+
+}  // namespace cleave

@@ -1,0 +1,134 @@
+// See sequence_order.h.
+#include "nemesis/sequences/sequence_order.h"
+
+#include <algorithm>
+
+#include "harness/base/check.h"
+#include "harness/history/faults/requested_fault.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/composed/composed.h"
+
+namespace cleave {
+
+SequenceOrder::SequenceOrder(const TestOptions& options, const std::vector<std::string>& avoid,
+                             std::span<const StoreAction> actions)
+    : limits_{options.nodes, options.nemesis, avoid},
+      rounds_(options.rounds),
+      random_(Random::For(options.seed, "sequences")),
+      sequences_(ChooseSequences(options.sequences, limits_)) {
+  CHECK(!sequences_.empty()) << "no sequence can be played";
+  for (const FaultSequence* sequence : sequences_) {
+    for (const auto& choice : FaultsFor(*sequence, limits_)) {
+      unused_.insert(choice.second.begin(), choice.second.end());
+    }
+  }
+  for (const std::string& word : options.nemesis) {
+    const RequestedFault requested(word);
+    const StoreAction* action = FindAction(actions, requested.fault);
+    if (action == nullptr) {
+      if (!unused_.contains(requested.fault)) backgrounds_.push_back(word);
+      continue;
+    }
+    // Changes of members are slow, so they stay out of other sequences if some are made for them.
+    if (action->changes_members && unused_.contains(action->name)) continue;
+    unused_.insert(action->name);
+    Json& start = actions_.emplace_back(Json{{"start", action->name}});
+    if (requested.shape) start["shape"] = *requested.shape;
+    // About once a beat.
+    const int64_t rest = std::max<int64_t>(1, options.nemesis_interval / kMillisecond / 10);
+    if (!action->undo && !action->disrupts) start[kEveryMs] = rest;
+  }
+}
+
+std::deque<Json> SequenceOrder::Next() {
+  const bool all_struck = unused_.empty() && played_ / 2 >= backgrounds_.size();
+  if (rounds_ > 0 && played_ >= rounds_ * sequences_.size() && all_struck) return {};
+  if (played_ > 0 && played_ % sequences_.size() == 0) random_.Shuffle(sequences_);
+  const FaultSequence& sequence = *sequences_[played_ % sequences_.size()];
+  std::deque<Json> steps;
+  steps.push_back({{"beats", 0.7}});
+  if (sequence.name == kComposedSequence) {
+    AddComposed(&steps);
+  } else {
+    for (int i = 0; i < sequence.times; ++i) AddOnce(sequence, &steps);
+  }
+  if (!backgrounds_.empty() && played_ % 2 == 1) {
+    const RequestedFault background(backgrounds_[played_ / 2 % backgrounds_.size()]);
+    steps.push_front({{"start", background.fault}});
+    if (background.shape) steps.front()["shape"] = *background.shape;
+    // The background may keep the store from reacting, which says nothing about its pace.
+    for (Json& step : steps) {
+      if (step.value("wait", "") == "failover") step.emplace("within", 5);
+    }
+    steps.push_back({{"stop", background.fault}});
+  }
+  steps.push_back({{"wait", "service"}});
+  const bool has_action = std::ranges::any_of(steps, [](const Json& step) {
+    return FindDeclaredAction(step.value("start", "")) != nullptr;
+  });
+  if (!has_action && !actions_.empty()) AddAction(&steps);
+  steps.push_back({{"beats", 0.3}});
+  ++played_;
+  return steps;
+}
+
+void SequenceOrder::AddAction(std::deque<Json>* steps) {
+  actions_.push_back(actions_.front());
+  actions_.pop_front();
+  const std::string name = actions_.back().value("start", "");
+  unused_.erase(name);
+  // The action may keep the store from reacting.
+  for (Json& step : *steps) {
+    const bool repeated = actions_.back().contains(kEveryMs);
+    if (!repeated && step.value("wait", "") == "failover") step.emplace("within", 5);
+  }
+  steps->push_front(actions_.back());
+  steps->push_back({{"stop", name}});
+  steps->push_back({{"wait", "service"}});
+}
+
+void SequenceOrder::AddComposed(std::deque<Json>* steps) {
+  std::set<std::string> wanted = ComposableFaults(limits_);
+  // An action gets its turn anyway.
+  std::erase_if(wanted, [this](const std::string& fault) {
+    return !unused_.contains(fault) || FindDeclaredAction(fault) != nullptr;
+  });
+  steps->push_back({{"recast", true}});
+  size_t used = 0;
+  for (Json& step : ComposeSequence(limits_, wanted, random_)) {
+    used += wanted.count(step.value("start", ""));
+    unused_.erase(step.value("start", ""));
+    steps->push_back(std::move(step));
+  }
+  // The run must end, even if a fault fits into no sequence.
+  if (used == 0 && !wanted.empty()) unused_.erase(*wanted.begin());
+}
+
+void SequenceOrder::AddOnce(const FaultSequence& sequence, std::deque<Json>* steps) {
+  std::map<std::string, std::string> chosen;
+  for (auto& [text, faults] : FaultsFor(sequence, limits_)) {
+    random_.Shuffle(faults);
+    const auto unused = std::ranges::find_first_of(faults, unused_);
+    chosen[text] = unused != faults.end() ? *unused : faults[0];
+    unused_.erase(chosen[text]);
+  }
+  steps->push_back({{"recast", true}});
+  std::vector<std::string> active;
+  for (Json step : sequence.steps) {
+    for (Json& value : step) {
+      if (!value.is_string()) continue;
+      const auto text = value.get<std::string>();
+      const std::vector<std::string> choices = Alternatives(text);
+      value = chosen.contains(text) ? chosen[text] : choices[random_.Below(choices.size())];
+    }
+    if (step.contains("start")) active.push_back(step.value("start", ""));
+    std::erase(active, step.value("stop", ""));
+    steps->push_back(std::move(step));
+  }
+  // The network is whole again before servers start.
+  std::partition(active.begin(), active.end(),
+                 [](const auto& fault) { return fault == "partition"; });
+  for (const std::string& fault : active) steps->push_back({{"stop", fault}});
+}
+
+}  // namespace cleave

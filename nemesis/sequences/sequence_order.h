@@ -1,0 +1,49 @@
+// Decides which sequence comes next, and makes its choices. Every sequence is played once before
+// any is repeated: first in the given order, then in random ones. A fault of --nemesis that no
+// sequence uses is a background: such faults take turns to last through every other sequence.
+// Actions take turns to accompany every sequence that has no action of its own.
+#pragma once
+
+#include <deque>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "harness/base/random.h"
+#include "harness/run/target.h"
+#include "harness/run/test_options.h"
+#include "nemesis/sequences/sequences.h"
+
+namespace cleave {
+
+class SequenceOrder {
+ public:
+  /// At least one of options.sequences must be playable.
+  SequenceOrder(const TestOptions& options, const std::vector<std::string>& avoid,
+                std::span<const StoreAction> actions = {});
+
+  /// The steps of the next sequence, without choices. They stop all that they start, and wait until
+  /// the store serves. {"recast": true} forgets the names of nodes. Empty after the last round.
+  std::deque<Json> Next();
+  /// The name of that sequence, and its round, from 1.
+  const std::string& name() const { return sequences_[(played_ - 1) % sequences_.size()]->name; }
+  size_t round() const { return (played_ + sequences_.size() - 1) / sequences_.size(); }
+
+ private:
+  void AddOnce(const FaultSequence& sequence, std::deque<Json>* steps);
+  void AddComposed(std::deque<Json>* steps);
+  /// Surrounds the steps with the action whose turn it is.
+  void AddAction(std::deque<Json>* steps);
+
+  SequenceLimits limits_;
+  size_t rounds_;
+  Random random_;
+  std::vector<const FaultSequence*> sequences_;
+  std::vector<std::string> backgrounds_;
+  std::deque<Json> actions_;      // their starts, the next one first
+  std::set<std::string> unused_;  // faults; a run without one of them would be vacuous
+  size_t played_ = 0;
+};
+
+}  // namespace cleave

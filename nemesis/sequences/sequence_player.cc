@@ -1,0 +1,274 @@
+// See sequence_player.h. The runner may ask for the same operation many times, so a fault's step
+// ends only with its completion.
+#include "nemesis/sequences/sequence_player.h"
+
+#include <optional>
+
+#include "harness/history/faults/requested_fault.h"
+#include "harness/run/faults/membership_action.h"
+#include "harness/run/generators/generator_parts.h"
+#include "harness/run/live/service_watch.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/registry.h"
+#include "nemesis/schedules/named_nodes.h"
+#include "nemesis/sequences/sequence_order.h"
+#include "nemesis/sequences/store_pace.h"
+
+namespace cleave {
+namespace {
+
+constexpr int64_t kSequencePoll = 5 * kMillisecond;
+constexpr int64_t kLongestWaitForACall = 2500 * kMillisecond;  // beyond the default --op-timeout
+
+class SequencePlayer {
+ public:
+  SequencePlayer(const TestOptions& options, SequenceStage stage)
+      : stage_(std::move(stage)),
+        order_(options, stage_.avoid, stage_.actions),
+        pace_(options),
+        op_timeout_(options.op_timeout),
+        random_(Random::For(options.seed, "cast")),
+        cast_(stage_.nodes) {}
+
+  /// Goes through the steps that are over. Returns the operation that is due, if there is one.
+  const std::optional<Op>& Advance(int64_t now) {
+    while (!op_ && !done_) {
+      if (steps_.empty()) {
+        steps_ = order_.Next();
+        done_ = steps_.empty();
+        pace_.BeginSequence(order_.round(), now);
+        since_ = now;
+      } else if (Over(steps_.front(), now)) {
+        EndStep(now);
+      } else {
+        break;
+      }
+    }
+    return op_;
+  }
+  bool done() const { return done_; }
+
+  void Take(const Event& event) {
+    watch_.Take(event);
+    if (event.process != kNemesis && event.type == EventType::kInvoke) met_.merge(unmet_);
+    if (event.process != kNemesis || event.type == EventType::kInvoke) return;
+    if (!op_ || op_->f != event.f) return;
+    const std::string started = steps_.front().value("start", "");
+    pace_.Started(started);
+    const bool action = FindDeclaredAction(FaultOperation::Parse(event.f).value().fault) != nullptr;
+    if (started == kMembership) names_leavers_ = !NamesOfStep(steps_.front()).empty();
+    if (action && !(names_leavers_ && event.f.ends_with(kMembership))) FollowAction(event.value);
+    if (!action && !started.empty() && !met_.contains(started)) unmet_.insert(started);
+    op_.reset();
+    EndStep(event.time);
+    const auto starts = [](const Json& step) { return step.contains("start"); };
+    if (!started.empty() && std::none_of(steps_.begin(), steps_.end(), starts)) {
+      stage_.record({{"played", order_.name()}});
+    }
+  }
+
+ private:
+  /// Takes the completion of an action's start or stop.
+  void FollowAction(const Json& value) {
+    const Json::json_pointer took("/evidence/took-ms"), node("/nodes/0");
+    if (value.contains(took)) action_time_ = value.at(took).get<int64_t>() * kMillisecond;
+    if (!value.contains(node)) return;
+    std::iter_swap(cast_.begin(), std::ranges::find(cast_, value.at(node).get<std::string>()));
+    has_cast_ = true;
+  }
+
+  void EndStep(int64_t now) {
+    steps_.pop_front();
+    since_ = now;
+    limit_ = -1;
+    named_at_ = -1;
+    answer_ = nullptr;
+    next_question_ = 0;
+  }
+
+  bool Over(const Json& step, int64_t now) {
+    if (step.contains("beats")) {
+      if (limit_ < 0) limit_ = pace_.Hold(step.value("beats", 0.0), now);
+      elected_ = false;
+      return now - since_ >= limit_;
+    }
+    if (step.value("wait", "") == "acting") {
+      if (limit_ < 0) limit_ = pace_.Fit(random_.Between(0, action_time_), now);
+      return now - since_ >= limit_;
+    }
+    if (step.contains("wait")) return WaitIsOver(step, now);
+    if (step.contains("recast")) {
+      has_cast_ = false;
+      return true;
+    }
+    if (step.contains("stop")) {
+      // A run is vacuous if no operation begins during a fault, and all clients may be waiting.
+      const std::string fault = step.value("stop", "");
+      if (unmet_.contains(fault) && now - since_ < pace_.Fit(kLongestWaitForACall, since_))
+        return false;
+      unmet_.erase(fault);
+      op_ = MakeOp(FaultOperation{false, fault}.name());
+    } else if (Cast(NamesOfStep(step), now)) {
+      op_ = MakeOp(FaultOperation{true, step.value("start", "")}.name(),
+                   ParametersOfStep(step, cast_, leader_));
+      for (const std::string& node : stage_.coordinators) {
+        if (step.contains("isolate")) op_->value["groups"][1].push_back(node);
+      }
+      if (std::exchange(just_asked_, false) && leads_) op_->value[kLedBy] = leader_;
+    }
+    return false;
+  }
+
+  /// Returns each answer once. A later call asks again, but not within `gap` of the answer.
+  std::optional<std::string> Ask(const SequenceStage::Question& question, int64_t gap,
+                                 int64_t now) {
+    if (answer_ == nullptr && now >= next_question_) {
+      answer_ = std::make_shared<std::optional<std::string>>();
+      question([answer = answer_](const std::string& node) { *answer = node; });
+    }
+    if (answer_ == nullptr || !*answer_) return std::nullopt;
+    next_question_ = now + gap;
+    return *std::exchange(answer_, nullptr);
+  }
+
+  /// Whether the nodes behind the names are known.
+  bool Cast(const std::string& names, int64_t now) {
+    if (names.empty() || names == "all" || (has_cast_ && !names.ends_with("leader"))) return true;
+    if (!std::exchange(elected_, false)) {
+      const std::optional<std::string> leader = Ask(stage_.leader, 0, now);
+      if (!leader) return false;
+      leads_ = std::ranges::count(cast_, *leader) > 0;
+      if (!leads_ && stand_ins_.empty()) random_.Shuffle(stand_ins_ = stage_.nodes);
+      leader_ = leads_ ? *leader : stand_ins_.back();
+      if (!leads_) stand_ins_.pop_back();
+    }
+    just_asked_ = true;
+    if (names.ends_with("leader")) return true;
+    random_.Shuffle(cast_);
+    std::iter_swap(cast_.begin(), std::ranges::find(cast_, leader_));
+    has_cast_ = true;
+    return true;
+  }
+
+  bool WaitIsOver(const Json& step, int64_t now) {
+    const std::string event = step.value("wait", "");
+    const double within = step.value("within", 0.0);
+    const bool blind = event == "snapshot" && !stage_.needs_snapshot;
+    const bool down = event == "service" && !Serves(false);
+    const int64_t limit = pace_.Patience(down ? "" : event, blind ? within / 2 : within, since_);
+    const bool happened = !blind && Happened(event, within == 0, now);
+    if (!happened && now - since_ < limit) return false;
+    if (within > 0) return true;
+    const bool away = watch_.Away(leader_);
+    pace_.Waited(event, happened, now - since_, leads_ && away);
+    if (happened && away) stage_.record({{"failover-ms", (now - since_) / kMillisecond}});
+    return true;
+  }
+
+  bool Happened(const std::string& event, bool thorough, int64_t now) {
+    if (event == "service") return stage_.leader_only ? LeaderServes() : Serves(true);
+    if (event == "struck") return !stage_.hunting || !stage_.hunting();
+    if (event == "snapshot")
+      return !Ask(stage_.needs_snapshot, kSecond / 5, now).value_or("").empty();
+    if (event == "leader" && leads_) {
+      const std::string leader = Ask(stage_.leader, kSequencePoll, now).value_or("");
+      elected_ = leader != leader_ && std::ranges::count(cast_, leader) > 0;
+      if (elected_) leader_ = leader;
+      return elected_;
+    }
+    bool others = false, wrote = false;
+    for (const auto& [node, service] : watch_.nodes()) {
+      if (watch_.Away(node)) continue;
+      others = true;
+      wrote = wrote || service.wrote >= since_;
+    }
+    if (!others) return true;
+    if (!thorough || !leads_ || !watch_.Away(leader_)) return wrote;
+    // A write is not enough: the clients of other nodes may have found their way to the old leader.
+    if (named_at_ < 0) {
+      const std::string leader = Ask(stage_.leader, kSecond / 5, now).value_or("");
+      if (leader.empty() || leader == leader_) return false;
+      named_at_ = now;
+    }
+    if (!wrote) return WaitedForWrite(now);
+    for_write_ = op_timeout_;
+    return true;
+  }
+
+  /// After an election, the clients may still wait for the old leader. But some stores cannot write
+  /// while a node is away, so each wait in vain halves the next one.
+  bool WaitedForWrite(int64_t now) {
+    if (now - named_at_ < for_write_) return false;
+    for_write_ /= 2;
+    since_ += now - named_at_;  // The pace of the store is that of its election.
+    return true;
+  }
+
+  /// Whether all nodes have answered during this step, or any. A node counts only if it has ever
+  /// answered. Nobody waits for a server that has ended: only another fault starts it again.
+  bool Serves(bool all) const {
+    bool any = false, every = true;
+    for (const auto& [node, service] : watch_.nodes()) {
+      if (service.answered < 0) continue;
+      const bool serves = service.answered >= since_ || watch_.Away(node) || !stage_.running(node);
+      any = any || serves;
+      every = every && serves;
+    }
+    return any && (every || !all);
+  }
+
+  /// A former leader answers nothing, so only one node can be waited for.
+  bool LeaderServes() const {
+    const auto answered = [this](const auto& node) { return node.second.answered >= since_; };
+    return std::ranges::any_of(watch_.nodes(), answered) || Serves(true);
+  }
+
+  const SequenceStage stage_;
+  SequenceOrder order_;
+  StorePace pace_;
+  const int64_t op_timeout_;
+  int64_t for_write_ = op_timeout_;  // see WaitedForWrite
+  int64_t named_at_ = -1;            // when the store named another leader, during this step
+  Random random_;
+  ServiceWatch watch_{Faults()};
+  std::set<std::string> met_, unmet_;  // faults during which an operation began; other active ones
+  std::deque<Json> steps_;
+  std::optional<Op> op_;            // of the first step
+  int64_t since_ = 0, limit_ = -1;  // when that step began, and how long its beats last
+  std::shared_ptr<std::optional<std::string>> answer_;  // to the open question
+  int64_t next_question_ = 0, action_time_ = 0;
+  std::vector<std::string> cast_;       // see ParametersOfStep
+  std::vector<std::string> stand_ins_;  // take turns, so that an unknown leader is struck soon
+  std::string leader_;
+  bool just_asked_ = false;
+  bool names_leavers_ = false;  // the last change of members has not chosen its own node
+  bool leads_ = false;    // the store has named `leader_`
+  bool elected_ = false;  // it has done so just now
+  bool has_cast_ = false, done_ = false;
+};
+
+class SequenceGenerator : public Generator {
+ public:
+  explicit SequenceGenerator(std::shared_ptr<SequencePlayer> player) : player_(std::move(player)) {}
+
+  Step Next(const Context& context, const GeneratorPtr& self) const override {
+    Step blocked;
+    if (gen::Blocked(context, self, &blocked)) return blocked;
+    const std::optional<Op>& op = player_->Advance(context.time);
+    if (op) return gen::Emit(context, *op, self);
+    return player_->done() ? gen::Done() : gen::Pending(self, context.time + kSequencePoll);
+  }
+
+ private:
+  std::shared_ptr<SequencePlayer> player_;
+};
+
+}  // namespace
+
+PlayedSequences PlaySequences(const TestOptions& options, SequenceStage stage) {
+  const auto player = std::make_shared<SequencePlayer>(options, std::move(stage));
+  return {gen::Nemesis(std::make_shared<SequenceGenerator>(player)),
+          [player](const Event& event) { player->Take(event); }};
+}
+
+}  // namespace cleave

@@ -1,0 +1,236 @@
+// See sequences.h.
+#include "nemesis/sequences/sequences.h"
+
+#include <algorithm>
+#include <set>
+#include <sstream>
+
+#include "harness/base/check.h"
+#include "harness/base/suggest.h"
+#include "harness/base/user_json.h"
+#include "harness/history/faults/requested_fault.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/choice.h"
+#include "nemesis/composed/composed.h"
+#include "nemesis/package.h"
+#include "nemesis/points/strike.h"
+#include "nemesis/registry.h"
+
+namespace cleave {
+namespace {
+
+constexpr char kSequencesText[] =
+#include "sequences.inc"
+    ;
+
+std::vector<FaultSequence> ReadFaultSequences() {
+  std::vector<FaultSequence> sequences;
+  const Json file = ParseUserJson(kSequencesText, "sequences.json");
+  for (const Json& json : file.at("sequences")) {
+    FaultSequence& sequence = sequences.emplace_back();
+    sequence.name = json.at("name").get<std::string>();
+    sequence.summary = json.at("summary").get<std::string>();
+    sequence.usual = json.value("usual", sequence.usual);
+    sequence.nodes = json.value("nodes", sequence.nodes);
+    sequence.times = json.value("times", sequence.times);
+    sequence.weight = json.value("weight", sequence.weight);
+    sequence.prefers = json.value("prefers", sequence.prefers);
+    sequence.steps = json.at("steps");
+  }
+  return sequences;
+}
+
+std::string PlaceOfStep(const Json& step) {
+  for (const char* place : {"nodes", "isolate", "apart", "hub", "to"}) {
+    if (step.contains(place)) return place;
+  }
+  return "";
+}
+
+/// The shapes of --nemesis that come nearest to what the step may do.
+std::vector<std::string> ShapesOfStep(const Json& step, int nodes) {
+  static const std::map<std::string, std::string> kShapes = {
+      {"old", "leader|one"},
+      {"leader", "leader|one"},
+      {"a", "one"},
+      {"all", "all"},
+      {"followers", "majority"},
+      {"rest", "majority|all"},  // "a" may be down, too
+      {"few", "minority|halves|majority-minority"}};
+  if (step.contains("hub")) return {"bridge"};
+  if (step.contains("apart")) return {"single-link"};
+  if (step.contains("to")) return {"leader-one-way"};
+  std::string shapes = step.value("shape", step.value("change", "")) + (nodes == 1 ? "|all" : "");
+  for (const std::string& names : Alternatives(NamesOfStep(step))) {
+    for (const std::string& name : Alternatives(names, ' ')) shapes += "|" + kShapes.at(name);
+  }
+  return Alternatives(shapes.empty() ? "all" : shapes);
+}
+
+std::set<std::string> NodesCalled(const std::string& names, const std::vector<std::string>& cast,
+                                  const std::string& leader) {
+  const int few = LargestMinority(static_cast<int>(cast.size())) - 1;
+  std::set<std::string> nodes;
+  for (const std::string& name : Alternatives(names, ' ')) {
+    if (name == "leader") nodes.insert(leader);
+    if (name == "old" || name == "all") nodes.insert(cast[0]);
+    if (name == "a") nodes.insert(cast[1 % cast.size()]);
+    if (name == "followers" || name == "all") nodes.insert(cast.begin() + 1, cast.end());
+    if (name == "rest") {
+      nodes.insert(cast.begin(), cast.end());
+      nodes.erase(cast.at(1));
+    }
+    if (name == "few") nodes.insert(cast.end() - few, cast.end());
+  }
+  CHECK(!nodes.empty()) << "no node is called " << names;
+  return nodes;
+}
+
+[[noreturn]] void RefuseSequence(const FaultSequence& sequence, const SequenceLimits& limits) {
+  const std::string subject = "the sequence " + sequence.name;
+  if (limits.nodes < sequence.nodes) {
+    throw UsageError(subject + " needs --nodes " + std::to_string(sequence.nodes) + " or more");
+  }
+  if (sequence.name == kComposedSequence)
+    throw UsageError(subject + " needs a fault such as kill or partition in --nemesis");
+  std::set<std::string> needs;
+  for (const Json& step : sequence.steps) {
+    if (step.contains("start")) needs.insert(Join(Alternatives(step.value("start", "")), " or "));
+  }
+  throw UsageError(subject + " needs these faults in --nemesis, without a selector: " +
+                   Join({needs.begin(), needs.end()}, "; ") +
+                   (limits.avoid.empty() ? "" : "\n  the target avoids " + Join(limits.avoid)));
+}
+
+}  // namespace
+
+const std::vector<FaultSequence>& FaultSequences() {
+  static const std::vector<FaultSequence> sequences = ReadFaultSequences();
+  return sequences;
+}
+
+const Json& SequenceParts() {
+  static const Json parts = ParseUserJson(kSequencesText, "sequences.json").at("parts");
+  return parts;
+}
+
+std::vector<std::string> Alternatives(const std::string& text, char separator) {
+  std::vector<std::string> parts;
+  std::istringstream in(text);
+  for (std::string part; std::getline(in, part, separator);) {
+    if (!part.empty()) parts.push_back(part);
+  }
+  return parts;
+}
+
+bool IsAvoided(const std::vector<std::string>& avoid, const std::string& fault,
+               const std::string& shape) {
+  const FaultInfo* info = FindFault(fault);
+  // A store that need not survive a fault need not survive it at a point either.
+  for (const PointStrike& strike : PointStrikes()) {
+    if (fault != strike.fault || shape != strike.how) continue;
+    if (IsAvoided(avoid, strike.like, "one")) return true;
+  }
+  return std::ranges::any_of(avoid, [&](const std::string& word) {
+    if (info != nullptr && (word == info->package || word == info->also_in)) return true;
+    const RequestedFault avoided(word);
+    const bool restarts = info != nullptr && info->Has(kEndsServers | kHealsByRestart);
+    if (avoided.fault != fault && !(avoided.fault == "kill" && restarts)) return false;
+    return !avoided.shape || avoided.shape == shape ||
+           (avoided.shape == "majority" && shape == "all");
+  });
+}
+
+std::vector<std::string> ShapesLeft(const std::string& fault, const SequenceLimits& limits) {
+  const FaultInfo& info = *FindFault(fault);
+  std::vector<std::string> words;
+  if (info.shapes.empty() && !IsAvoided(limits.avoid, fault)) words.push_back(fault);
+  for (const std::string& shape : UsualShapes(info)) {
+    const std::string word = Join({fault, shape}, ":");
+    const bool all = limits.nodes == 1 && IsAvoided(limits.avoid, fault, "all");
+    if (all || IsAvoided(limits.avoid, fault, shape)) continue;
+    if (!ValidateNemesis({word}, limits.nodes)) words.push_back(word);
+  }
+  return words;
+}
+
+std::map<std::string, std::vector<std::string>> FaultsFor(const FaultSequence& sequence,
+                                                          const SequenceLimits& limits) {
+  std::map<std::string, std::vector<std::string>> choices;
+  if (limits.nodes < sequence.nodes || IsAvoided(limits.avoid, sequence.name)) return {};
+  if (sequence.name == kComposedSequence) {
+    for (const std::string& fault : ComposableFaults(limits)) choices[fault].push_back(fault);
+    return choices;
+  }
+  for (const Json& step : sequence.steps) {
+    const std::string start = step.value("start", "");
+    if (start.empty()) continue;
+    std::vector<std::string>& faults = choices.emplace(start, Alternatives(start)).first->second;
+    if (start == kAnyAction) {
+      faults = limits.faults;
+      std::erase_if(faults, [](const auto& word) { return FindDeclaredAction(word) == nullptr; });
+    }
+    for (const std::string& shape : ShapesOfStep(step, limits.nodes)) {
+      std::erase_if(faults, [&](const std::string& fault) {
+        return std::ranges::count(limits.faults, fault) == 0 ||
+               IsAvoided(limits.avoid, fault, shape);
+      });
+    }
+    if (faults.empty()) return {};
+  }
+  return choices;
+}
+
+std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>& names,
+                                                  const SequenceLimits& limits) {
+  std::vector<const FaultSequence*> chosen;
+  for (const std::string& name : names) {
+    std::vector<std::string> known = {kUsualSequences, "all", kComposedSequence};
+    if (name == kComposedSequence) {
+      if (FaultsFor(ComposedSequence(), limits).empty()) RefuseSequence(ComposedSequence(), limits);
+      chosen.push_back(&ComposedSequence());
+    }
+    for (const FaultSequence& sequence : FaultSequences()) {
+      known.push_back(sequence.name);
+      const bool named = name == sequence.name;
+      if (!named && name != "all" && !(name == kUsualSequences && sequence.usual)) continue;
+      if (!FaultsFor(sequence, limits).empty()) {
+        chosen.push_back(&sequence);
+      } else if (named) {
+        RefuseSequence(sequence, limits);
+      }
+    }
+    if (std::ranges::count(known, name) == 0)
+      throw UsageError(UnknownWord("sequence", name, known));
+  }
+  return chosen;
+}
+
+std::string NamesOfStep(const Json& step) { return step.value(PlaceOfStep(step), ""); }
+
+Json ParametersOfStep(Json step, const std::vector<std::string>& cast, const std::string& leader) {
+  step.erase("start");
+  const std::string place = PlaceOfStep(step);
+  if (place.empty()) return step;
+  const std::set<std::string> called = NodesCalled(NamesOfStep(step), cast, leader);
+  step.erase(place);
+  Json named = Json::array(), rest = Json::array();
+  for (const std::string& node : std::set<std::string>(cast.begin(), cast.end())) {
+    (called.contains(node) ? named : rest).push_back(node);
+  }
+  if (place == "nodes") {
+    step["nodes"] = named;
+  } else if (place == "isolate") {
+    step["groups"] = Json::array({named, rest});
+  } else if (place == "to") {
+    step["groups"] = Json::array({rest, named});
+    step["one-way"] = true;
+  } else {
+    if (named.size() == 1) named.push_back(rest[0]);  // the old leader may still lead
+    for (const Json& node : place == "hub" ? rest : named)
+      step["groups"].push_back(Json::array({node}));
+  }
+  return step;
+}
+
+}  // namespace cleave

@@ -1,0 +1,273 @@
+// Plays sequences in virtual time, against a model of a store that only elects and restarts.
+#include "nemesis/sequences/sequences.h"
+
+#include <gmock/gmock.h>
+
+#include <fstream>
+
+#include "harness/base/suggest.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/run/live/service_watch.h"
+#include "nemesis/composed/composed.h"
+#include "nemesis/package.h"
+#include "nemesis/registry.h"
+#include "nemesis/rehearsal.h"
+#include "nemesis/sequences/sequence_player.h"
+
+namespace cleave {
+namespace {
+
+class Sequences : public testing::Test {
+ protected:
+  struct Strike {
+    double at;
+    Op op;
+    std::string leader;
+  };
+  Sequences() {
+    options_.nemesis = {"partition", "kill", "pause"};
+    options_.sequences = {kUsualSequences};
+    options_.nemesis_interval = 5 * kSecond;
+    options_.time_limit = 60 * kSecond;
+  }
+
+  /// Returns whether the sequences ended before the time limit.
+  bool Play() {
+    strikes_.clear();
+    for (stage_.nodes.clear(); std::ssize(stage_.nodes) < options_.nodes;) {
+      stage_.nodes.push_back("n" + std::to_string(stage_.nodes.size() + 1));
+    }
+    leader_ = stage_.nodes.back();
+    serves_from_ = 0;
+    stage_.leader = [this](const auto& answer) { answer(names_leader_ ? leader_ : ""); };
+    stage_.running = [](const std::string&) { return true; };
+    stage_.record = [this](const Json& event) {
+      if (event.contains("played")) played_.push_back(event["played"]);
+    };
+    const PlayedSequences player = PlaySequences(options_, stage_);
+    Context context{0, {kNemesis}, {kNemesis}};
+    for (; context.time < options_.time_limit; context.time += kSecond / 20) {
+      Serve(player, context.time);
+      const Step step = player.generator->Next(context, player.generator);
+      if (step.kind == Step::Kind::kDone) return true;
+      if (step.kind == Step::Kind::kOp) Inject(player, step.op, context.time);
+    }
+    return false;
+  }
+
+  void Inject(const PlayedSequences& player, const Op& op, int64_t now) {
+    strikes_.push_back({static_cast<double>(now) / kSecond, op, leader_});
+    if (op.value.contains("led-by")) {
+      EXPECT_EQ(op.value.value("led-by", ""), leader_);
+      strikes_.back().op.value.erase("led-by");
+    }
+    Event event;
+    event.process = kNemesis;
+    event.type = EventType::kInfo;
+    event.time = now;
+    event.f = op.f;
+    event.value = op.value;
+    if (op.value.contains("groups")) event.value["nodes"] = op.value.at("groups")[0];
+    if (op.f == "stop-kill") serves_from_ = now + restart_;
+    away_.Take(event);
+    player.observe(event);
+  }
+
+  void Serve(const PlayedSequences& player, int64_t now) {
+    for (const std::string& node : stage_.nodes) {
+      if (away_.Away(node) || now < serves_from_) continue;
+      if (away_.Away(leader_) && now - led_ < election_) return;
+      if (away_.Away(leader_)) leader_ = node;
+      if (stage_.leader_only && node != leader_) continue;
+      led_ = now;
+      Event event;
+      event.process = 0;
+      event.time = now;
+      event.f = writes_ ? "write" : "read";
+      event.node = node;
+      for (const EventType type : {EventType::kInvoke, EventType::kOk}) {
+        event.type = type;
+        player.observe(event);
+      }
+    }
+  }
+
+  TestOptions options_;
+  SequenceStage stage_;
+  ServiceWatch away_{Faults()};
+  std::string leader_;
+  bool names_leader_ = true, writes_ = true;
+  int64_t election_ = kSecond / 3, restart_ = 0, led_ = 0, serves_from_ = 0;
+  std::vector<Strike> strikes_;
+  std::vector<std::string> played_;
+};
+
+TEST(SequencesPage, ListsEverySequence) {
+  std::ostringstream page;
+  page << std::ifstream(std::filesystem::path(__FILE__).parent_path().parent_path() /
+                        "../docs/reference/sequences.md")
+              .rdbuf();
+  for (const FaultSequence& sequence : FaultSequences()) {
+    EXPECT_THAT(page.str(), testing::HasSubstr("| `" + sequence.name + "` | " + sequence.summary));
+  }
+}
+
+TEST_F(Sequences, TheTellingCasesComeFirstAndNoneIsRepeatedEarly) {
+  Play();
+  EXPECT_EQ(DumpJson(strikes_.at(0).op.value), R"({"groups":[["n5"],["n1","n2","n3","n4"]]})");
+  EXPECT_EQ(strikes_.at(2).op.f + DumpJson(strikes_[2].op.value), R"(start-pause{"nodes":["n1"]})");
+  EXPECT_EQ(strikes_.at(4).op.f, "start-kill");
+  EXPECT_EQ(strikes_[4].op.value.at("nodes").size(), 5U);
+  const size_t usual = ChooseSequences(options_.sequences, {5, options_.nemesis}).size();
+  ASSERT_GE(played_.size(), usual);
+  played_.resize(usual);
+  EXPECT_EQ(std::set<std::string>(played_.begin(), played_.end()).size(), usual);
+}
+
+TEST_F(Sequences, ANewLeaderThatCannotWriteEndsTheWaitEverSooner) {
+  writes_ = false;
+  options_.sequences = {"isolate-leader"};
+  options_.nemesis = {"partition"};
+  options_.op_timeout = 2 * kSecond;
+  options_.rounds = 6;
+  ASSERT_TRUE(Play());
+  // The election takes a third of a second, and three beats of half a second follow.
+  EXPECT_NEAR(strikes_.at(1).at - strikes_.at(0).at, 3.9, 0.6);
+  EXPECT_NEAR(strikes_.at(11).at - strikes_.at(10).at, 1.9, 0.6);
+}
+
+TEST_F(Sequences, FaultsOutlastASlowElection) {
+  election_ = 12 * kSecond;
+  options_.time_limit = 200 * kSecond;
+  Play();
+  EXPECT_NE(strikes_.at(1).leader, strikes_[0].leader);
+  EXPECT_NE(strikes_.at(3).leader, strikes_[2].leader);
+}
+
+TEST_F(Sequences, NobodyWaitsForAFormerLeaderThatRefusesAllRequests) {
+  stage_.leader_only = true;
+  Play();
+  ASSERT_EQ(strikes_.at(1).op.f, "stop-partition");
+  EXPECT_NE(strikes_[1].leader, strikes_[0].leader);
+  EXPECT_LT(strikes_.at(2).at - strikes_[1].at, 2);
+}
+
+TEST_F(Sequences, AStoreThatStartsSlowlyServesBeforeTheNextFault) {
+  restart_ = 24 * kSecond;
+  Play();
+  ASSERT_EQ(strikes_.at(5).op.f, "stop-kill");
+  EXPECT_GE(strikes_.at(6).at - strikes_[5].at, 32);
+}
+
+TEST_F(Sequences, EveryFaultStrikesAStoreThatNeverReacts) {
+  election_ = INT64_MAX;
+  options_.time_limit = 10 * kSecond;
+  Play();
+  EXPECT_EQ(strikes_.at(4).op.f, "start-kill");
+  EXPECT_LT(strikes_[4].at, 8.5);
+}
+
+TEST_F(Sequences, ABriefFaultLastsOnceUntilAClientCalls) {
+  election_ = 2 * kSecond;
+  options_.sequences = {"crash-loop"};
+  options_.nemesis = {"kill"};
+  Play();
+  EXPECT_NEAR(strikes_.at(1).at - strikes_[0].at, 2, 0.1);
+  EXPECT_LT(strikes_.at(3).at - strikes_[2].at, 0.2);
+}
+
+TEST_F(Sequences, AnUnknownLeaderIsStruckWithinOneTurnOfTheNodes) {
+  names_leader_ = false;
+  options_.sequences = {"isolate-leader"};
+  options_.nemesis = {"partition"};
+  options_.rounds = 5;
+  EXPECT_TRUE(Play());
+  EXPECT_EQ(strikes_.size(), 10U);
+  std::set<std::string> values;
+  for (const Strike& strike : strikes_) values.insert(DumpJson(strike.op.value));
+  EXPECT_EQ(values.size(), 6U);  // five nodes, and the stops
+}
+
+TEST_F(Sequences, AllArePossibleUseEveryFaultAndStopWhatTheyStart) {
+  options_.sequences = {"all"};
+  options_.rounds = 1;
+  options_.time_limit = 1000 * kSecond;
+  for (const int nodes : {1, 2, 3, 4, 7}) {
+    options_.seed = options_.nodes = nodes;
+    options_.nemesis = ExpandPackages({"all"}, nodes);
+    EXPECT_TRUE(Play()) << nodes;
+    std::map<std::string, bool> active;
+    for (const Strike& strike : strikes_) {
+      const FaultOperation operation = FaultOperation::Parse(strike.op.f).value();
+      EXPECT_NE(std::exchange(active[operation.fault], operation.starts), operation.starts);
+      if (!operation.starts) continue;
+      EXPECT_EQ(Rehearse(*FindFault(operation.fault), strike.op.value, nodes).value_or(""), "");
+    }
+    EXPECT_EQ(active.size(), options_.nemesis.size());
+    EXPECT_THAT(active, testing::Each(testing::Pair(testing::_, false)));
+  }
+}
+
+TEST_F(Sequences, AStoreInMemoryNeverLosesItsMajority) {
+  stage_.avoid = {"kill:majority"};
+  options_.sequences = {"all"};
+  options_.nemesis = {"partition", "pause", "kill", "power-loss", "shutdown"};
+  options_.time_limit = 200 * kSecond;
+  Play();
+  size_t most = 0;
+  for (const Strike& strike : strikes_) {
+    const FaultOperation operation = *FaultOperation::Parse(strike.op.f);
+    if (operation.starts && FindFault(operation.fault)->Has(kEndsServers))
+      most = std::max(most, strike.op.value.at("nodes").size());
+  }
+  EXPECT_EQ(most, 2U);
+}
+
+TEST_F(Sequences, ComposedOnesDifferUseEveryFaultAndStopWhatTheyStart) {
+  options_.sequences = {"composed"};
+  options_.rounds = 20;
+  options_.time_limit = 2000 * kSecond;
+  for (const int nodes : {1, 3, 5}) {
+    options_.seed = options_.nodes = nodes;
+    options_.nemesis = {"kill", "pause", "shutdown", "disk-full", "crash-point:kill"};
+    if (nodes > 1) options_.nemesis.emplace_back("partition");
+    EXPECT_TRUE(Play()) << nodes;
+    std::map<std::string, bool> active;
+    std::set<std::string> orders;
+    std::string last;
+    for (const Strike& strike : strikes_) {
+      const FaultOperation operation = FaultOperation::Parse(strike.op.f).value();
+      EXPECT_NE(std::exchange(active[operation.fault], operation.starts), operation.starts);
+      orders.insert(std::exchange(last, strike.op.f) + strike.op.f);
+      if (!operation.starts) continue;
+      EXPECT_EQ(Rehearse(*FindFault(operation.fault), strike.op.value, nodes).value_or(""), "");
+      EXPECT_TRUE(operation.fault != "crash-point" || strike.op.value.at("shape") == "kill");
+    }
+    EXPECT_EQ(active.size(), options_.nemesis.size());
+    EXPECT_THAT(active, testing::Each(testing::Pair(testing::_, false)));
+    EXPECT_GT(orders.size(), 15U);
+  }
+}
+
+TEST_F(Sequences, AComposedOneEndsOneServerOfAStoreInMemory) {
+  const SequenceLimits limits = {3, {"partition", "kill", "shutdown"}, {"kill:majority"}};
+  Random random(1);
+  for (int i = 0; i < 200; ++i) {
+    std::vector<std::string> ended;
+    for (const Json& step : ComposeSequence(limits, {}, random)) {
+      if (step.value("start", "partition") != "partition") ended.push_back(NamesOfStep(step));
+    }
+    ASSERT_LE(ended.size(), 1U);
+    EXPECT_THAT(ended, testing::Each(testing::AnyOf("old", "a", "leader")));
+  }
+}
+
+TEST_F(Sequences, OneThatIsNamedMustBePlayable) {
+  EXPECT_THROW(ChooseSequences({"blackuot"}, {5, {"power-loss"}}), UsageError);
+  EXPECT_THROW(ChooseSequences({"blackout"}, {5, {"kill"}}), UsageError);
+  EXPECT_THROW(ChooseSequences({"composed"}, {3, {"clock"}}), UsageError);
+  EXPECT_THROW(ChooseSequences({"split-brain"}, {2, {"partition"}}), UsageError);
+}
+
+}  // namespace
+}  // namespace cleave

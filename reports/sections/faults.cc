@@ -1,0 +1,183 @@
+// The section "Faults" is one table of all injected faults and what they did. The section "Schedule
+// and saved data" has what repeats them.
+#include "harness/base/words.h"
+#include "reports/facts.h"
+#include "reports/html.h"
+#include "reports/run_figures.h"
+#include "reports/sections.h"
+#include "reports/sections/destroyed.h"
+#include "reports/selection.h"
+
+namespace cleave {
+namespace {
+
+/// Why the fault could not be injected or healed; "" if nothing went wrong.
+std::string ErrorOf(const FaultSpan& fault) {
+  for (const Json* value : {&fault.injected, &fault.removed}) {
+    const Json& error = At(*value, "error");
+    if (!error.is_null()) return error.is_string() ? error.get<std::string>() : DumpJson(error);
+  }
+  return "";
+}
+
+std::string Effect(const FaultSpan& fault) {
+  const std::string error = ErrorOf(fault);
+  if (!error.empty()) return Span("mark bad", "✕ " + error);
+  if (!fault.effective) return Span("mark", "? no evidence");
+  // An action may fail under a fault, so that is not marked as bad.
+  if (fault.action) return *fault.effective ? Span("mark good", "✓ done") : Span("mark", "failed");
+  return *fault.effective ? Span("mark good", "✓ took effect") : Span("mark bad", "✕ no effect");
+}
+
+/// The slowest node to recover, and the nodes that never answered again.
+std::string RecoveryText(const FaultSpan& fault, const NodeRecoveries& nodes, const Clock& clock) {
+  if (!fault.healed) return fault.refused ? "" : Span("mark bad", "✕ never healed");
+  int64_t slowest = kNoTime;
+  std::string who, never;
+  for (const auto& [node, time] : nodes) {
+    if (time == kNoTime) {
+      never += (never.empty() ? "" : ", ") + node;
+    } else if (time > slowest) {
+      slowest = time;
+      who = node;
+    }
+  }
+  std::string text;
+  if (slowest != kNoTime) {
+    text = clock.has_times() ? Duration(slowest - clock.At(fault.healed)) : clock.Text(slowest);
+    text += " (" + who + " last)";
+  }
+  if (!never.empty()) text += (text.empty() ? "" : "; ") + ("no answer: " + never);
+  return Escape(text);
+}
+
+/// The figures of the availability checker, by the event at which each fault began.
+std::map<uint64_t, const Json*> OutagesOf(const Json& results) {
+  std::map<uint64_t, const Json*> outages;
+  for (const Json& fault : ListAt(DataOf(results, "availability"), "faults")) {
+    outages[CountAt(fault, "event")] = &fault;
+  }
+  return outages;
+}
+
+std::string OutageCell(const Json& outage, const char* figure) {
+  if (!At(outage, figure).is_number() || !At(outage, "longest-gap-ms").is_number()) return "–";
+  const char* shared = At(outage, "alone") == false ? " *" : "";
+  // Among overlapping faults the two figures have different ends, but no answer means no write.
+  const Json& longest = std::max(At(outage, figure), At(outage, "longest-gap-ms"));
+  return Span("mark", ShortTime(longest.get<double>()) + shared);
+}
+
+/// The effect, which unfolds to what the injector has recorded.
+std::string EffectWithEvidence(const FaultSpan& fault) {
+  Json evidence;
+  for (const auto& [when, value] :
+       {std::pair("injected", &fault.injected), {"healed", &fault.removed}}) {
+    Json recorded = At(*value, "evidence");
+    if (!recorded.is_object()) continue;
+    for (const char* told : {"destroyed", "calls", "traffic"}) recorded.erase(told);
+    evidence[when] = std::move(recorded);
+  }
+  return evidence.is_null() ? Effect(fault) : FoldedJson(Effect(fault), evidence, 3000);
+}
+
+/// The first sentence is in sight, and the others are folded.
+std::string Destroyed(const FaultSpan& fault) {
+  constexpr size_t kMost = 120;
+  const std::vector<std::string> sentences = WhatFaultDestroyed(fault);
+  if (sentences.size() <= 1) return Escape(Join(sentences));
+  std::string html = "<details><summary>" + Escape(Shorten(sentences[0], 600)) + "</summary>";
+  for (size_t i = 1; i < std::min(sentences.size(), kMost); ++i) {
+    html += "<div>" + Escape(Shorten(sentences[i], 600)) + "</div>";
+  }
+  return html + (sentences.size() > kMost ? "The history file has the others." : "") + "</details>";
+}
+
+/// Links to the packet captures and to the copies of data.
+std::string KeptFiles(const ReportInput& input) {
+  if (!input.test || input.run_directory.empty()) return "";
+  const auto link = [](const std::string& path, const std::string& text) {
+    return "<a href=\"" + RelativeLink(path) + "\">" + Escape(text) + "</a>";
+  };
+  std::vector<std::string> captures;
+  for (const std::string& node : input.test->nodes) {
+    const std::string file = "nodes/" + node + "/packets.pcap";
+    std::error_code ignored;
+    if (exists(input.run_directory / file, ignored)) captures.push_back(link(file, node));
+  }
+  std::string html = captures.empty() ? "" : "<p>Packet captures: " + Join(captures) + "</p>";
+  std::vector<Row> rows;
+  for (const SavedCopy& copy : SavedCopies(input.run_directory)) {
+    rows.push_back({link("saved/" + copy.name + "/", copy.name), Escape(Join(copy.nodes)),
+                    "<code>cleave restart RUN --from " + copy.name + "</code>"});
+  }
+  if (rows.empty()) return html;
+  return html + Table({"Saved data", "Nodes", "Start the store from it"}, rows,
+                      "Copies of the data directories");
+}
+
+/// The entries of schedule.json.
+std::string Planned(const Json& schedule) {
+  std::vector<Row> rows;
+  const Json& entries = ListAt(schedule, "faults");
+  for (const Json& entry : entries) {
+    if (rows.size() == kMostTableRows) break;
+    const Json& at = At(entry, entry.contains("after") ? "after" : "at");
+    rows.push_back({Escape(at.is_number() ? Duration(static_cast<int64_t>(at.get<double>() * 1e9))
+                                          : DumpJson(at)),
+                    Escape(TextAt(entry, "f")),
+                    "<code>" + Escape(Shorten(DumpJson(At(entry, "value")), 300)) + "</code>"});
+  }
+  if (rows.empty()) return "";
+  return "<details><summary>schedule.json: " + Grouped(entries.size()) +
+         " entries, which --schedule replays</summary>" +
+         RowsNote(entries.size(), "the first ones. schedule.json has all") +
+         Table({"At", "Operation", "Parameters"}, rows, "The schedule that replays these faults") +
+         "</details>";
+}
+
+}  // namespace
+
+std::string RenderFaults(const ReportInput& input) {
+  const Clock clock(input.history);
+  const std::vector<FaultSpan> faults = FaultsAsStruck(input.history);
+  const std::vector<NodeRecoveries> recoveries = Recoveries(input.history, clock, faults);
+  const std::map<uint64_t, const Json*> outages = OutagesOf(input.results);
+  const Json no_outage;
+  std::vector<Row> rows;
+  for (const size_t i : SelectFaults(input.history, input.results, faults, kMostTableRows)) {
+    const FaultSpan& fault = faults[i];
+    const int64_t began = clock.At(fault.asked);
+    const bool lasted = fault.stopped && clock.has_times();
+    // A power loss is dated to before the event that the checker knows it by.
+    const auto next = outages.lower_bound(fault.asked.position);
+    const auto own = std::find_if(next, outages.end(), [&fault](const auto& one) {
+      return one.first > fault.last() || TextAt(*one.second, "fault") == fault.fault;
+    });
+    const bool measured = own != outages.end() && own->first <= fault.last();
+    const Json& outage = measured ? *own->second : no_outage;
+    rows.push_back({LinkToMoment(clock, began),
+                    "<span class=\"chip " + Kind(fault.fault) + "\">" +
+                        WithCode(Shorten(Describe(fault), 320)) + "</span>",
+                    lasted ? Escape(Duration(clock.At(fault.stopped) - began)) : "–",
+                    EffectWithEvidence(fault), OutageCell(outage, "longest-gap-ms"),
+                    OutageCell(outage, "write-gap-ms"), RecoveryText(fault, recoveries[i], clock),
+                    Destroyed(fault)});
+  }
+  if (rows.empty()) return "";  // The banner says that there was none.
+  const std::string note = RowsNote(faults.size(),
+                                    "first the faults before an anomaly and those that went wrong, "
+                                    "then a sample of the others. The history file has all");
+  return note +
+         TableOfKnown({"Injected", "Fault", "Lasted", "Effect", "Downtime", "Writes down",
+                       "Recovery time", "Damage"},
+                      rows,
+                      "Downtime: the longest time without any answer. Recovery time: from "
+                      "healing until every node had answered. *: another fault was active too.");
+}
+
+std::string RenderKeptFiles(const ReportInput& input) {
+  return KeptFiles(input) + Planned(input.schedule);
+}
+
+}  // namespace cleave

@@ -1,0 +1,85 @@
+// The section "The violation", which fills the first screen of a failed run: the picture of one
+// anomaly, the faults before it, and the commands that come next.
+#include "reports/facts.h"
+#include "reports/html.h"
+#include "reports/sections.h"
+#include "reports/sections/destroyed.h"
+#include "reports/sections/evidence.h"
+#include "reports/timeline/events.h"
+
+namespace cleave {
+namespace {
+
+std::string WhoLedThen(const std::vector<LeaderNamed>& leaders, int64_t time) {
+  const auto next = std::ranges::upper_bound(leaders, time, {}, &LeaderNamed::time);
+  if (next == leaders.begin() || (next - 1)->node.empty()) return "";
+  return "; the last known leader before it was " + (next - 1)->node;
+}
+
+std::string FaultBeforeRow(const FaultSpan& fault, const Clock& clock, int64_t moment,
+                           const std::vector<LeaderNamed>& leaders, size_t most_losses) {
+  const bool over = fault.healed && clock.At(fault.healed) <= moment;
+  const std::string end =
+      over ? "until " + clock.Text(clock.At(fault.healed)) : "still active at the violation";
+  std::string html = "<li>" + LinkToMoment(clock, clock.At(fault.asked)) +
+                     "<div><span class=\"chip " + Kind(fault.fault) + "\">" +
+                     WithCode(Shorten(Describe(fault), 200)) + "</span> " +
+                     Span("quiet", end + WhoLedThen(leaders, clock.At(fault.asked)));
+  const std::vector<std::string> losses = WhatFaultDestroyed(fault);
+  // The sides of a partition say more than its counts of packets.
+  if (At(fault.removed, "evidence").contains("traffic")) return html + "</div></li>";
+  for (size_t i = 0; i < losses.size() && i < most_losses; ++i) {
+    html += "<p>" + WithCode(Shorten(losses[i], 300));
+    if (i + 1 == most_losses && losses.size() > most_losses) {
+      html +=
+          " <a href=\"#faults\">and " + CountOf(losses.size() - most_losses, "more line") + "</a>";
+    }
+    html += "</p>";
+  }
+  return html + "</div></li>";
+}
+
+std::string FaultsBefore(const ReportInput& input, const FirstViolation& first) {
+  const Clock clock(input.history);
+  std::string html;
+  const std::vector<LeaderNamed> leaders = LeadersNamed(input.history);
+  for (size_t i = 0; i < first.faults.size(); ++i) {
+    const size_t later = first.faults.size() - i - 1;  // the screen has room for few details
+    html += FaultBeforeRow(first.faults[i], clock, first.moment, leaders,
+                           later == 0 ? 3 : static_cast<size_t>(later < 3));
+  }
+  html += "<li>" + LinkToMoment(clock, first.moment) + "<b>" + WithCode(first.what) + ".</b></li>";
+  const std::string title = first.faults.empty() ? "No fault came before it"
+                            : first.other_faults == 0
+                                ? "The faults before it"
+                                : "The nearest " + Grouped(first.faults.size()) + " of the " +
+                                      Grouped(first.faults.size() + first.other_faults) +
+                                      " faults before it";
+  return "<h4>" + title + "</h4><ul class=\"before\">" + html + "</ul>";
+}
+
+std::string NextCommandRows(const ReportInput& input) {
+  const std::vector<std::string>& words = input.test->options.command;
+  std::string html;
+  const std::filesystem::path run = ShortPath(input.run_directory);
+  for (const auto& [purpose, command] : NextCommands(words.empty() ? "cleave" : words[0], run)) {
+    html += "<li>" + Span("quiet", purpose) + "<code>" + Escape(command) + "</code></li>";
+  }
+  return "<h4>Next</h4><ul class=\"next\">" + html + "</ul>";
+}
+
+}  // namespace
+
+std::string RenderFirstViolation(const ReportInput& input) {
+  const std::optional<FirstViolation> first = FirstViolationOf(input);
+  if (!first) return "";
+  std::string html = PictureOfAnomaly(input.history, first->checker, first->anomaly);
+  if (input.test || !first->faults.empty()) html += FaultsBefore(input, *first);
+  if (input.test && !input.run_directory.empty()) html += NextCommandRows(input);
+  const std::string particulars =
+      ParticularsOfAnomaly(input.history, first->checker, first->anomaly, "");
+  if (particulars.empty()) return html;
+  return html + "<details><summary>The whole evidence</summary>" + particulars + "</details>";
+}
+
+}  // namespace cleave
