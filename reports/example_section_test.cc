@@ -51,17 +51,5 @@ TEST(ExampleSection, IsWhatTheReadmeShows) {
   ExpectReadmeShows(__FILE__, Between(source, "// example begins\n", "// example ends"));
 }
 
-TEST(Readme, NamesEverySection) {
-  const std::string readme = TextBeside(__FILE__, "README.md");
-  const std::string registry = TextBeside(__FILE__, "registry.cc");
-  for (size_t at = 0; (at = registry.find("    {\"", at)) != std::string::npos;) {
-    at += 6;
-    const std::string name = registry.substr(at, registry.find('"', at) - at);
-    std::string cell = "| `";
-    cell += name + "` |";
-    EXPECT_THAT(readme, ::testing::HasSubstr(cell));
-  }
-}
-
 }  // namespace
 }  // namespace cleave

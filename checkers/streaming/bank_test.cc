@@ -25,6 +25,11 @@ TEST(Bank, AReadWithAnotherSumIsWrong) {
   EXPECT_EQ(result.anomalies[0].detail["expected"], 15);
 }
 
+TEST(Bank, WithoutAGivenTotalNeitherReadIsCalledTheWrongOne) {
+  const CheckResult result = ResultOf("bank", R"(p0: r={"0":10,"1":5} | p0: r={"0":10,"1":8})");
+  EXPECT_THAT(result.anomalies.at(0).explanation, HasSubstr("came to 18, and another one to 15."));
+}
+
 TEST(Bank, TheTotalCanBeAnOption) {
   CheckOptions options;
   options.bank_total = 20;

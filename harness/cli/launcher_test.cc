@@ -231,7 +231,8 @@ TEST_F(Launcher, SanitizersRunTheUnitTestsAloneInBuildsOfTheirOwn) {
   EXPECT_EQ(Launch("selftest --sanitizers -E slow").exit_code, 0);
   EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_SANITIZE=address,undefined\n"));
   EXPECT_THAT(Calls(), HasSubstr("build/asan --output-on-failure --no-tests=ignore -j4 "
-                                 "-E EndToEnd|Browser|EveryTiny|"));
+                                 "-E EndToEnd|"));
+  EXPECT_THAT(Calls(), HasSubstr("|Browser|EveryTiny|"));
   EXPECT_THAT(Calls(), HasSubstr("|NOT_BUILT|slow\n"));
   EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_SANITIZE=thread\n"));
   EXPECT_THAT(Calls(), Not(HasSubstr("ctest --test-dir " + Path("build/release"))));

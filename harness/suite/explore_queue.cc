@@ -68,7 +68,7 @@ ExploreQueue::ExploreQueue(const Suite& suite, size_t test, double most, const N
   const std::string& given = test_.search_options.shrink_budget;
   shrink_budget_ =
       given.empty() ? (spent_ + seconds_) / 3 : static_cast<double>(ParseDuration(given)) / 1e9;
-  planned.explore.shrinks = given.empty() || shrink_budget_ > 0;
+  planned.explore.shrinks = !test_.first_only && (given.empty() || shrink_budget_ > 0);
 }
 
 bool ExploreQueue::Useless() const { return found_ || errors_ >= kMostErrorsInARow; }

@@ -94,8 +94,8 @@ TEST_F(PlannedActions, ImpossibleOnesAreRefused) {
       {"postgres --nemesis compact", "postgres has no admin operation compact"},
       {"etcd --nodes 2 --nemesis remove-member", "needs 3 nodes"},
       {"etcd --workload log --nemesis compact", "would break the workload log"},
-      {"etcd --nemesis compact:all", "shape"},
-      {running + "actions", "name each action"},
+      {"etcd --nemesis compact:all", "unknown selector"},
+      {running + "actions", "name each admin operation"},
       {running + "backup", "running already"}};
   for (const auto& [words, why] : cases) EXPECT_THAT(Planned(words), testing::HasSubstr(why));
 }

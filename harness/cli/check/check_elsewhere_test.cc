@@ -160,7 +160,7 @@ TEST(Elsewhere, TheReportIsSilentAboutNodesAndFaultsThatAHistoryDoesNotName) {
   TemporaryDirectory directory;
   const std::string page = directory / "skew.html";
   RunCleave("check --report " + page + " " + directory.Write("skew.edn", kSkew));
-  EXPECT_THAT(TextOf(page), HasSubstr("When they ran:"));
+  EXPECT_THAT(TextOf(page), HasSubstr("Operations of this anomaly"));
   for (const char* absent : {"on which nodes", ">Node<", ">faults<", "No fault was active"}) {
     EXPECT_THAT(TextOf(page), Not(HasSubstr(absent)));
   }

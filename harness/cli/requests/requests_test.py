@@ -8,6 +8,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from scripted_test import run_and_report
+
 CLEAVE = sys.argv.pop(1)
 SHRINK = ["shrink", "store/latest", "--runs", "1", "--output", "small", "--yes"]
 QUICK = ["--nemesis", "none", "--op-timeout", "30s", "--concurrency", "3", "--rate", "0"]
@@ -15,8 +17,6 @@ QUICK = ["--nemesis", "none", "--op-timeout", "30s", "--concurrency", "3", "--ra
 # With "forget-and-count", each key also has a revision, so one forgotten write changes later keys.
 SERVER = """
 import http.server, json, os, sys
-
-from scripted_test import run_and_report
 data, locked, log, applied, jammed = {}, set(), open("log", "a+", buffering=1), [], []
 def apply(command, key, *number):
     applied.append(key)
