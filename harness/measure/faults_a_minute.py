@@ -7,6 +7,7 @@ name a release without known bugs: -- --bin DIR.
 """
 import argparse
 import json
+import re
 import subprocess
 import sys
 import tempfile
@@ -57,6 +58,8 @@ def search(options: argparse.Namespace, program: str, seed: int, tally: Tally) -
             sys.exit(done.stdout + done.stderr)
         if done.returncode == 1:
             print(f"{program} found something, which may have cost it time:\n{done.stdout}")
+        else:
+            print(program, *re.findall("Covered .*", done.stdout), flush=True)
         tally.seconds += time.monotonic() - began
         for file in Path(temporary).glob("suites/*/2*/runs/*/*/results.json"):
             tally.take(json.loads(file.read_text()))

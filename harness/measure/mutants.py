@@ -129,7 +129,7 @@ def cleave(options: argparse.Namespace, folder: Path, *arguments: str) -> int:
 
 
 def anomalies(folder: Path) -> str:
-    names = set()
+    names: set[str] = set()
     for file in folder.glob("search/runs/*/*/results.json"):
         for checker in json.loads(file.read_text())["checkers"]:
             names.update(anomaly["name"] for anomaly in checker["anomalies"])
@@ -155,15 +155,19 @@ def search(options: argparse.Namespace, mutant: Mutant) -> str:
     return outcome
 
 
+def absolute(path: str) -> Path:
+    return Path(path).absolute()
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("cleave", type=os.path.abspath, help="the program")
+    parser.add_argument("cleave", type=absolute, help="the program")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--count", type=int, default=12, help="mutants of each library")
     parser.add_argument("--libraries", nargs="+", choices=LIBRARIES, default=list(LIBRARIES))
     parser.add_argument("--budget", default="3m", help="of each search")
     parser.add_argument("--at-once", type=int, default=1, help="searches")
-    parser.add_argument("--keep", type=os.path.abspath, help="a directory for the searches")
+    parser.add_argument("--keep", type=absolute, help="a directory for the searches")
     parser.add_argument("--list", action="store_true", help="only print the mutants")
     options = parser.parse_args()
     controls = [Mutant(LIBRARIES[name]) for name in options.libraries]

@@ -14,12 +14,12 @@ import unittest
 import zlib
 from pathlib import Path
 
+from scripted_test import run_and_report
+
 TARGET = Path(__file__).resolve().parents[3] / "targets/zookeeper"
 sys.path.insert(0, str(TARGET))
 import audit  # noqa: E402
 from wire import Session  # noqa: E402
-
-from scripted_test import run_and_report
 
 CLEAVE = sys.argv.pop(1)
 HOST = "127.0.0.1"

@@ -1,4 +1,4 @@
-"""guides_test.py PROGRAM PAGE [HEADING | --whole]: follows a guide as its reader would, on a terminal.
+"""guides_test.py PROGRAM PAGE [HEADING | --whole]: follows a guide on a terminal.
 
 In a block marked `console`, a line that begins with "$ " is a command. It must exit with 0, or as
 its comment says: "# invalid", "# vacuous", "# unknown" or "# error". The lines below it are its

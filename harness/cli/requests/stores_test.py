@@ -1,4 +1,4 @@
-"""stores_test.py CLEAVE CLASS: the requests and the audit of each store work with its real server."""
+"""stores_test.py CLEAVE CLASS: each store's requests and audit work with its real server."""
 import json
 import os
 import re
