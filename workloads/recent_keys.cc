@@ -4,7 +4,6 @@
 namespace cleave {
 namespace {
 
-constexpr int64_t kTries = 100;
 constexpr int64_t kBetweenTries = 100 * kMillisecond;
 
 class LateGenerator : public Generator {
@@ -28,8 +27,8 @@ GeneratorPtr Late(std::function<GeneratorPtr()> make) {
   return std::make_shared<LateGenerator>(std::move(make));
 }
 
-GeneratorPtr UntilOkWithin(Op op) {
-  return gen::UntilOk(gen::Limit(kTries, gen::Delay(kBetweenTries, gen::Repeat(std::move(op)))));
+GeneratorPtr UntilOkWithin(Op op, int64_t tries) {
+  return gen::UntilOk(gen::Limit(tries, gen::Delay(kBetweenTries, gen::Repeat(std::move(op)))));
 }
 
 }  // namespace cleave

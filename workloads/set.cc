@@ -19,15 +19,17 @@ constexpr int64_t kFinalRead = 30 * kSecond;
 // After this time the next node's read begins, so that a node that does not answer does not block
 // the others.
 constexpr int64_t kPatience = 10 * kSecond;
+// A follower may refuse for ever. The run asks again in further rounds if a node owes an answer.
+constexpr int64_t kTriesOfNode = 8;
 
 /// Threads are assigned to the nodes in turn, so each of the first `nodes` threads has a different
 /// node.
 GeneratorPtr FinalReadsByNode(const Op& read, int nodes) {
   std::vector<GeneratorPtr> reads;
   for (int32_t node = 0; node < nodes; ++node) {
-    reads.push_back(gen::TimeLimit(
-        kPatience,
-        gen::OnThreads([node](int32_t thread) { return thread == node; }, UntilOkWithin(read))));
+    const auto on_node = [node](int32_t thread) { return thread == node; };
+    const GeneratorPtr tries = UntilOkWithin(read, kTriesOfNode);
+    reads.push_back(gen::TimeLimit(kPatience, gen::OnThreads(on_node, tries)));
   }
   return gen::Sequence(std::move(reads));
 }

@@ -229,6 +229,15 @@ TEST(Set, ANodeThatDoesNotAnswerDoesNotBlockTheFinalReadsOfOthers) {
   EXPECT_THAT(threads, ElementsAre(0, 1, 2));
 }
 
+TEST(Set, FollowersThatRefuseDelayTheFinalReadOfTheLeaderOnlyBriefly) {
+  const auto answer = [](const SimulatedEvent& e) {
+    return e.thread == 2 ? SimulatedAnswer{} : SimulatedAnswer{EventType::kFail, kMillisecond};
+  };
+  const auto reads = FinalReadsOfASet(3, answer);
+  EXPECT_EQ(reads.back().thread, 2);
+  EXPECT_LT(reads.back().time, 2 * kSecond);
+}
+
 TEST(Set, WithMoreNodesThanClientsEveryClientReadsOnce) {
   EXPECT_EQ(FinalReadsOfASet(50, Perfect()).size(), 10u);
 }
