@@ -55,6 +55,13 @@ bool NeedsTheReader(const std::string& arguments) {
          arguments.find(".json") != std::string::npos || arguments.find("…") != std::string::npos;
 }
 
+/// The help of a command, with that of `cleave test` if the command takes those options too.
+std::string HelpWithAllOptions(const std::string& command) {
+  const std::string help = RunCleave(command + " --help").output;
+  if (help.find("It also takes the options of `cleave test`") == std::string::npos) return help;
+  return help + RunCleave("test --help").output;
+}
+
 TEST(Help, TheOptionsOfATestAreGrouped) {
   const std::string help = RunCleave("test --help").output;
   EXPECT_THAT(Between(help, "\nWorkload:", "\nFaults:"), HasSubstr("--key-count"));
@@ -98,7 +105,7 @@ TEST(Manual, EveryCommandAndOptionOnAPageExists) {
       std::string command;
       for (std::string word; words >> word;) {
         if (word.starts_with("--")) {
-          if (!helps.contains(command)) helps[command] = RunCleave(command + " --help").output;
+          if (!helps.contains(command)) helps[command] = HelpWithAllOptions(command);
           EXPECT_THAT(helps[command], HasSubstr(word.substr(0, word.find('='))));
           continue;
         }
