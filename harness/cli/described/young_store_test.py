@@ -66,13 +66,14 @@ class Leaders(ToyCase):
     def test_terms_are_judged_only_if_they_are_those_of_a_consensus(self) -> None:
         for code, words, leaders, consensus in [
                 (0, "one leader in each of 2 observed terms", [f"{N2} 2"], True),
-                (1, "two-leaders: n1 and n2 both led in term 1", [f"{N2} 1"], True),
+                # The probes of the nodes run at once, so either claim may arrive first.
+                (1, "two-leaders: (n1 and n2|n2 and n1) both led in term 1", [f"{N2} 1"], True),
                 (1, "went back from 1 to 0", [f"{N1} 0"], True),
                 (0, "VALID", [f"{N2} 1"], False)]:
             with self.subTest(words=words):
                 store = self.toy(**self.elect(*leaders) | {"consensus_terms": consensus})
                 output = self.run_store(code, store, *LOAD, "--nemesis", "none", "--ops", "800")
-                self.assertIn(words, output)
+                self.assertRegex(output, words)
 
     def test_a_deposed_leader_is_back_only_if_it_says_so(self) -> None:
         for stale in (False, True):
