@@ -54,8 +54,7 @@ std::string RenderFrame(const Frame& frame) {
       "<header class=\"top\"><span class=\"brand\">Cleave</span><nav aria-label=\"Sections\">" +
       frame.navigation +
       "</nav><button type=\"button\" class=\"button\" id=\"theme\" hidden aria-label=\"Switch "
-      "between "
-      "light and dark\">◐</button></header><main id=\"main\">" +
+      "between light and dark\">◐</button></header><main id=\"main\">" +
       frame.body + "</main><footer>" + frame.footer + "</footer><script>" + kFrameScript +
       "</script>";
   if (!frame.data.empty()) page += frame.data + "<script>" + kScript + "</script>";

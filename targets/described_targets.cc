@@ -5,6 +5,7 @@
 #include <cctype>
 
 #include "harness/base/piped.h"
+#include "harness/base/text.h"
 #include "targets/migration/description.h"
 #include "targets/migration/migration_target.h"
 #include "targets/user/description.h"
@@ -14,8 +15,7 @@
 namespace cleave {
 
 bool IsTargetFile(std::string_view target) {
-  std::string name(target);
-  for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string name = Lowercase(std::string(target));
   return name.ends_with(".json") || name.ends_with(".jsonc") || IsPiped(target);
 }
 

@@ -4,18 +4,17 @@
 #include <algorithm>
 #include <map>
 
-#include "harness/base/text.h"
 #include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
 
 namespace cleave {
 
 std::string QuotedInVerdict(std::string text) {
-  size_t bytes = 240;
+  constexpr size_t kMostBytes = 240;
   std::ranges::replace_if(
       text, [](unsigned char c) { return c < ' '; }, ' ');
   text.erase(text.find_last_not_of(' ') + 1);
-  if (text.size() <= bytes) return text;
-  return FirstBytes(text, bytes) + "…";
+  return Shorten(text, kMostBytes);
 }
 
 std::string QuoteCommonestError(const History& history,

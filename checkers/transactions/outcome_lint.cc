@@ -9,6 +9,7 @@
 #include <map>
 
 #include "checkers/no_index.h"
+#include "harness/base/text.h"
 
 namespace cleave {
 namespace {
@@ -30,8 +31,7 @@ constexpr std::array kIndefiniteErrors = {"timeout",    "timed out", "time out",
                                           "eof",        "unknown",   "indefinite"};
 
 bool SoundsIndefinite(std::string error) {
-  std::transform(error.begin(), error.end(), error.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  error = Lowercase(std::move(error));
   return std::any_of(kIndefiniteErrors.begin(), kIndefiniteErrors.end(),
                      [&](const char* word) { return error.find(word) != std::string::npos; });
 }

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "harness/base/text.h"
 #include "harness/base/visible_text.h"
 
 namespace cleave {
@@ -93,8 +94,7 @@ std::string CountOf(size_t count, const std::string& noun) {
 
 std::string Shorten(std::string_view text, size_t bytes) {
   if (text.size() <= bytes) return std::string(text);
-  while (bytes > 0 && (text[bytes] & 0xC0) == 0x80) --bytes;
-  return std::string(text.substr(0, bytes)) + "…";
+  return FirstBytes(text, bytes) + "…";
 }
 
 std::string Grouped(uint64_t number) {

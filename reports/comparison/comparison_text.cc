@@ -1,6 +1,7 @@
 // Writes a comparison as text for a terminal, and as a Markdown table for documents.
 #include <algorithm>
 
+#include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "reports/comparison/comparison.h"
 #include "reports/html.h"
@@ -12,14 +13,8 @@ constexpr size_t kTerminal = 100;   // columns of a usual terminal
 constexpr size_t kWidestCell = 22;  // longer text is wrapped
 constexpr char kBetween[] = "  ";
 
-/// How many columns the text takes on a terminal. Its characters are narrow.
-size_t Width(std::string_view text) {
-  return static_cast<size_t>(
-      std::count_if(text.begin(), text.end(), [](char c) { return (c & 0xC0) != 0x80; }));
-}
-
 std::string Padded(const std::string& text, size_t width) {
-  return text + std::string(width - std::min(width, Width(text)), ' ');
+  return text + std::string(width - std::min(width, CountCharacters(text)), ' ');
 }
 
 /// Breaks the text between words. A longer word has a line of its own.
@@ -31,7 +26,7 @@ std::vector<std::string> Wrap(const std::string& text) {
     std::string& line = lines.back();
     if (line.empty()) {
       line = word;
-    } else if (Width(line) + 1 + Width(word) <= kWidestCell) {
+    } else if (CountCharacters(line) + 1 + CountCharacters(word) <= kWidestCell) {
       line += " " + word;
     } else {
       lines.push_back(word);
@@ -103,7 +98,7 @@ std::string ComparisonText(const Comparison& comparison) {
   for (const TextRow& row : rows) {
     for (size_t column = 0; column < row.size(); ++column) {
       for (const std::string& line : row[column]) {
-        widths[column] = std::max(widths[column], Width(line));
+        widths[column] = std::max(widths[column], CountCharacters(line));
       }
     }
   }

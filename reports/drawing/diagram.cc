@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "harness/base/text.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -19,9 +20,7 @@ constexpr char kWithoutStyle[] = R"( fill="currentColor" font-family="monospace"
 constexpr char kOutline[] = R"( fill="none" stroke="currentColor")";
 
 int WidthOf(const std::string& text) {
-  const auto code_points =
-      std::count_if(text.begin(), text.end(), [](char c) { return (c & 0xC0) != 0x80; });
-  return static_cast<int>(static_cast<double>(code_points) * kCharWidth);
+  return static_cast<int>(static_cast<double>(CountCharacters(text)) * kCharWidth);
 }
 
 std::string FaultLabel(const FaultSpan& fault) {

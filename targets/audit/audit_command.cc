@@ -24,7 +24,8 @@ size_t SizeOfOutput(const ScopedFd& file) {
 std::string WholeOutput(const ScopedFd& file) {
   std::string text(SizeOfOutput(file), '\0');
   if (pread(file.get(), text.data(), text.size(), 0) != std::ssize(text)) Checked(-1, "pread");
-  return WithoutLastBlanks(text);
+  text.resize(text.find_last_not_of(" \r\n") + 1);  // in place, because a dump can be huge
+  return text;
 }
 
 /// A script says last what went wrong.

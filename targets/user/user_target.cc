@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/run/nodes/command.h"
 #include "harness/run/nodes/nodes.h"
@@ -251,9 +252,7 @@ class User : public DescribedStore {
   std::map<std::string, std::string> Access(const Node& node) const override {
     std::map<std::string, std::string> access = Target::Access(node);
     for (const auto& [name, port] : description_->ports) {
-      std::string upper = name;
-      for (char& c : upper) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-      access[upper] = std::to_string(description_->PortOf(name, servers_.IndexOf(node)));
+      access[Uppercase(name)] = std::to_string(description_->PortOf(name, servers_.IndexOf(node)));
     }
     if (borrowed_) borrowed_->AddAccess(values_.at(node.name()), &access);
     return access;

@@ -14,6 +14,8 @@
 #include <stdexcept>
 #include <thread>
 
+#include "harness/base/read_file.h"
+
 namespace cleave {
 namespace {
 
@@ -41,17 +43,9 @@ std::optional<ino_t> PidNamespace(pid_t pid) {
   return status.st_ino;
 }
 
-/// Returns "" if the process is gone, even if it went between the opening and the reading. A
-/// stream's iterator would then throw.
-std::string ReadFile(const fs::path& path) {
-  std::ostringstream text;
-  text << std::ifstream(path, std::ios::binary).rdbuf();
-  return text.str();
-}
-
 /// The fields after "PID (NAME) ", where NAME may hold anything; nothing for a thread that is gone.
 std::optional<ProcessStat> ReadStat(const fs::path& task) {
-  const std::string text = ReadFile(task / "stat");
+  const std::string text = ContentOfFile(task / "stat");
   const size_t end = text.rfind(") ");
   if (end == std::string::npos) return std::nullopt;
   char state = 0;
@@ -85,11 +79,11 @@ std::optional<ProcessStat> StatOfAllThreads(pid_t pid) {
 }
 
 std::string CommandOf(pid_t pid) {
-  std::string command = ReadFile(Proc(pid) / "cmdline");
+  std::string command = ContentOfFile(Proc(pid) / "cmdline");
   while (!command.empty() && command.back() == '\0') command.pop_back();
   std::replace(command.begin(), command.end(), '\0', ' ');
   if (!command.empty()) return command;
-  command = ReadFile(Proc(pid) / "comm");
+  command = ContentOfFile(Proc(pid) / "comm");
   if (!command.empty()) command.pop_back();  // its newline
   return command;
 }

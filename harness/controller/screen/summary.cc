@@ -16,13 +16,7 @@ namespace cleave {
 namespace {
 
 constexpr size_t kMostPrintedFailovers = 12;
-
-/// Shortens the text of an operation to this many bytes: a read of a large set would fill the
-/// terminal.
-std::string Cut(std::string text, size_t bytes = 160) {
-  if (text.size() <= bytes) return text;
-  return FirstBytes(text, bytes) + "…";
-}
+constexpr size_t kMostBytesOfOperation = 160;  // A read of a large set would fill the terminal.
 
 /// "longest order: write 1, write 2; then read = 1 cannot follow: …", or "" if the checker did not
 /// search for an order. Of a long order only the end is shown, because the problem is there. Two
@@ -41,10 +35,11 @@ std::string LongestOrder(const Anomaly& anomaly, const History& history) {
         ops.begin(), ops.end(), order[i].at("event").get<Position>(),
         [](const Operation& operation, Position event) { return operation.call < event; });
     const auto index = static_cast<size_t>(op - ops.begin());
-    text += (text.empty() ? "" : ", ") + Cut(history.Describe(index), 40);
+    text += (text.empty() ? "" : ", ") + Shorten(history.Describe(index), 40);
   }
   const auto why = partial->at(0).at("stuck").at(0).at("why").get<std::string>();
-  return "longest order: " + text + "; " + (order.empty() ? "" : "then ") + Cut(why);
+  return "longest order: " + text + "; " + (order.empty() ? "" : "then ") +
+         Shorten(why, kMostBytesOfOperation);
 }
 
 /// The text may quote several lines of a log.
@@ -60,8 +55,9 @@ void AddAnomalyLines(const Anomaly& anomaly, const History& history, SummaryLine
   AddLines(SummaryLine::kPlain, 4, anomaly.name + ": " + WhatHappened(anomaly.explanation), lines);
   std::string evidence;
   for (const uint32_t index : anomaly.operations) {
-    evidence +=
-        WhoAndWhen(history, index) + Cut(DescribeCited(history, index, anomaly.detail)) + "\n";
+    evidence += WhoAndWhen(history, index) +
+                Shorten(DescribeCited(history, index, anomaly.detail), kMostBytesOfOperation) +
+                "\n";
   }
   evidence += WhyItIsWrong(anomaly.explanation) + "\n";
   evidence += TextAt(anomaly.detail, "sql") + LongestOrder(anomaly, history);
@@ -104,7 +100,7 @@ void DropLogOfCrash(const Judgement& judgement, SummaryLines* recovery) {
 }
 
 /// The table fits 80 columns.
-void AddFailoverLines(const Json& rows, SummaryLines* lines) {
+void AddFailoverTable(const Json& rows, SummaryLines* lines) {
   if (rows.empty()) return;
   std::vector<Row> table = {
       {"cause of", "", "writes", "reads", "acknowledged", "two", "back"},
@@ -130,6 +126,11 @@ void AddFailoverLines(const Json& rows, SummaryLines* lines) {
   if (rows.size() <= kMostPrintedFailovers) return;
   const std::string more = std::to_string(rows.size() - kMostPrintedFailovers);
   AddLines(SummaryLine::kMoreFailovers, 4, "and " + more + " more in the report", lines);
+}
+
+void AddFailoverLines(const CheckResult& failovers, SummaryLines* lines) {
+  AddFailoverTable(ListAt(failovers.data, "rows"), lines);
+  AddLines(SummaryLine::kPlain, 4, ChangedTimersNote(failovers.data), lines);
 }
 
 std::string FirstLineOfSummary(const Judgement& judgement) {
@@ -175,8 +176,7 @@ SummaryLines LinesOfCheck(const CheckResult& result, const History& history, siz
   const std::string warning = TextAt(result.data, "warning");
   if (!warning.empty()) AddLines(SummaryLine::kPlain, 4, "warning: " + warning, &lines);
   if (on_screen ? AskedForFailovers(result) : result.checker == "failovers") {
-    AddFailoverLines(ListAt(result.data, "rows"), &lines);
-    AddLines(SummaryLine::kPlain, 4, ChangedTimersNote(result.data), &lines);
+    AddFailoverLines(result, &lines);
   }
   AddLinesOfAnomalies(result, history, max_anomalies, &lines);
   if (result.ending() == CheckEnding::kProved && result.unchecked.empty() && lines.size() == 1) {
@@ -222,10 +222,7 @@ SummaryLines LinesForScreen(const Judgement& judgement, const History& history) 
   std::ranges::move(LinesOfFailure(judgement, *failed, history), std::back_inserter(lines));
   AddDoubts(*failed, 2, &lines);
   const auto failovers = std::ranges::find_if(judgement.results, AskedForFailovers);
-  if (failovers != judgement.results.end()) {
-    AddFailoverLines(ListAt(failovers->data, "rows"), &lines);
-    AddLines(SummaryLine::kPlain, 4, ChangedTimersNote(failovers->data), &lines);
-  }
+  if (failovers != judgement.results.end()) AddFailoverLines(*failovers, &lines);
   return lines;
 }
 

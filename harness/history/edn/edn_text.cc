@@ -8,6 +8,7 @@
 #include <charconv>
 #include <optional>
 
+#include "harness/base/text.h"
 #include "harness/base/utf16.h"
 #include "harness/history/numbers/decimal.h"
 
@@ -90,8 +91,7 @@ std::string CharacterText(std::string_view name) {
   for (const auto& [known, text] : kNames) {
     if (name == known) return text;
   }
-  const auto is_first_byte = [](char c) { return (c & 0xC0) != 0x80; };
-  if (std::count_if(name.begin(), name.end(), is_first_byte) == 1) return std::string(name);
+  if (CountCharacters(name) == 1) return std::string(name);
   std::string text;
   const std::string escape(name.substr(name[0] == 'o' ? 1 : 0));
   const char* const behind = AppendEscape(escape.c_str(), &text);
