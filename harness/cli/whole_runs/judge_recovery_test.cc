@@ -67,5 +67,13 @@ TEST(JudgeRecovery, CheckSaysItAgainInEveryFile) {
   EXPECT_THAT(FileIn(directory, "report.html"), HasSubstr("raft did not recover."));
 }
 
+TEST(JudgeRecovery, SaysThatItWasTurnedOff) {
+  TemporaryDirectory directory;
+  const ProgramResult result = RunCleave(
+      "test raft --nemesis none --ops 200 --recovery-time 0 --store " + directory.path().string());
+  EXPECT_THAT(result.output, HasSubstr("recovery: skipped (not checked: whether the store recovers "
+                                       "(--recovery-time is 0))"));
+}
+
 }  // namespace
 }  // namespace cleave

@@ -79,7 +79,17 @@ CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
 
 std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts) {
   Recovery recovery = facts.test.recovery;
-  if (recovery.waited < 0 && recovery.untested.empty()) return {};
+  if (recovery.waited < 0 && recovery.untested.empty()) {
+    if (facts.test.options.recovery_time != 0) return {};
+    const Unchecked off = {CheckEnding::kDoesNotApply, "whether the store recovers",
+                           "--recovery-time is 0"};
+    return CheckResult{.checker = "recovery",
+                       .reason = "not checked: " + off.Words(),
+                       .anomalies = {},
+                       .data = {},
+                       .unchecked = {off},
+                       .applies = false};
+  }
   if (facts.run.workload && facts.run.workload->HasRequests()) {
     recovery.unwritable = RefusedAfterFaults(facts.run.history);
     if (!recovery.unwritable.empty()) recovery.waited = facts.test.options.recovery_time;
