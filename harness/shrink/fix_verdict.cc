@@ -41,9 +41,11 @@ FixVerdict TooRare(size_t failures, size_t runs) {
                                    : 1 / static_cast<double>(runs + 1);
   const auto needed = static_cast<size_t>(std::lround(kExpectedFailures / rate));
   if (failures > 0) {
+    const std::string cause =
+        2 * failures > runs ? "there were too few runs" : "the old build failed too rarely";
     return {FixVerdict::kCannotTell,
-            "the old build failed too rarely for the difference to mean anything. About " +
-                Grouped(needed) + " runs of each build would settle it",
+            cause + " for the difference to mean anything. About " + Grouped(needed) +
+                " runs of each build would settle it",
             needed};
   }
   return {FixVerdict::kCannotTell,

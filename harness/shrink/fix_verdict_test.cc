@@ -29,6 +29,11 @@ TEST(JudgeFix, ARareFailureNeedsMoreRuns) {
   EXPECT_EQ(JudgeFix(Failing(0, 10), Failing(0, 10)).runs_needed, 88U);
 }
 
+TEST(JudgeFix, TooFewRunsAreNotCalledARareFailure) {
+  EXPECT_THAT(JudgeFix(Failing(3, 3), Failing(0, 2)).reason, testing::HasSubstr("too few runs"));
+  EXPECT_THAT(JudgeFix(Failing(2, 10), Failing(0, 10)).reason, testing::HasSubstr("too rarely"));
+}
+
 TEST(JudgeFix, OneFailureOfTheNewBuildIsEnough) {
   EXPECT_EQ(JudgeFix(Failing(100, 100), Failing(1, 100)).Word(), "still fails");
   EXPECT_EQ(JudgeFix(Failing(0, 10), {{kOther, 1}, {kValid, 9}}).Word(), "still fails");
