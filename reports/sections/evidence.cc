@@ -28,6 +28,14 @@ std::string NameOf(const Operation& op, const Json& detail) {
   return "";
 }
 
+/// A request of the workload api is shown as it was sent.
+std::string OperationInTable(const History& history, uint32_t i, const Json& detail) {
+  const Operation& op = history.operations()[i];
+  const bool request = history.FunctionName(op.function) == "request" && op.input != kNoValue;
+  const std::string text = request ? TextAt(history.values().ToJson(op.input), "text") : "";
+  return text.empty() ? DescribeCited(history, i, detail) : text;
+}
+
 std::string OperationsTable(const History& history, const std::vector<uint32_t>& operations,
                             const Json& detail, const std::string& report, const char* caption) {
   const Clock clock(history);
@@ -41,7 +49,7 @@ std::string OperationsTable(const History& history, const std::vector<uint32_t>&
                     Escape(history.ProcessName(op.process)),
                     Escape(history.node_names()[history.nodes()[i]]),
                     Escape(NameOf(op, detail)) + "<code>" +
-                        Escape(Shorten(DescribeCited(history, i, detail), 300)) + "</code>",
+                        Escape(Shorten(OperationInTable(history, i, detail), 300)) + "</code>",
                     Span("outcome " + outcome, outcome), Escape(clock.Text(clock.Call(i))),
                     Escape(clock.Text(clock.Return(i)))});
   }
@@ -160,7 +168,7 @@ std::string PictureOfAnomaly(const History& history, const std::string& checker,
                 ? ""
                 : "<div>" +
                       OperationsTable(history, operations, detail, report,
-                                      "The last operations that touched the first object") +
+                                      "The last operations that name the first object") +
                       "</div>");
   }
   const std::string graph = DependencyGraph(detail);

@@ -65,5 +65,24 @@ TEST(FirstScreen, ACrashPointStandsWhereItStruckAndAnUnsprungTrapNowhere) {
   EXPECT_THAT(html, Not(HasSubstr("crash-point")));
 }
 
+TEST(FirstScreen, FaultsStandInTheOrderInWhichTheyStruck) {
+  const std::string html = FirstScreenOf(
+      R"(p0: a1 ok | nemesis: info start-crash-point {"how":"kill"} | +100ms
+         nemesis: info start-pause {} | +1000ms
+         nemesis: info stop-crash-point {"evidence":{"place":"at`sync`","after-ms":765}}
+         p1: r=[])",
+      5);
+  ASSERT_THAT(html, HasSubstr("<code>sync<"));
+  EXPECT_LT(html.find("chip kind-pause"), html.rfind("<code>sync<"));
+}
+
+TEST(FirstScreen, TheAuditShowsARequestAsItWasSent) {
+  const Json results = ParseJson(R"({"checkers": [{"checker": "audit",
+      "anomalies": [{"name": "diverged", "operations": [{"index": 0}]}]}]})");
+  const History history = ParseNotation(R"(p0: k1.request({"text":"DEL,a","scope":"s"}) ok)");
+  EXPECT_THAT(RenderFirstViolation({"", history, TestRecord(), nullptr, results}),
+              HasSubstr("<code>DEL,a</code>"));
+}
+
 }  // namespace
 }  // namespace cleave

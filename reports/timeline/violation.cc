@@ -78,7 +78,10 @@ void ChooseFaultsBefore(const History& history, const Clock& clock,
   std::ranges::sort(by_distance);
   first->other_faults = by_distance.size() - std::min(by_distance.size(), kMostFaultsBefore);
   by_distance.resize(by_distance.size() - first->other_faults);
-  std::ranges::sort(by_distance, {}, [](const auto& fault) { return fault.second; });
+  // A trap strikes long after it was set, and so may follow faults that began later.
+  std::ranges::sort(by_distance, {}, [&](const auto& fault) {
+    return std::pair(clock.At(faults[fault.second].asked), fault.second);
+  });
   for (const auto& [distance, i] : by_distance) {
     first->faults.push_back(faults[i]);
     first->from = std::min(first->from, clock.At(faults[i].asked));

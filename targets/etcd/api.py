@@ -127,8 +127,8 @@ def transaction(r: Scope, depth: int = 0) -> Message:
 
 
 def name(r: Scope) -> str:
-    """Of a user or a role."""
-    return f"{r.name}-{r.one('a', 'a', 'b')}"
+    """Of a user or a role. No key has it, because the audit finds a key's requests by its name."""
+    return f"{r.name}-{r.one('u', 'u', 'v')}"
 
 
 class Requests(Api):
@@ -152,7 +152,7 @@ revision() {
         return "\n".join(lines)
 
     def begin(self, r: Scope) -> list[str]:
-        first = f"{r.name}-a"
+        first = f"{r.name}-u"
         return [call("lease/grant", ID=r.id(1), TTL=DAY), call("auth/role/add", name=first),
                 call("auth/user/add", name=first, options={"no_password": True}),
                 call("auth/user/grant", user=first, role=first)]
