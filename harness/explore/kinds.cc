@@ -10,17 +10,11 @@
 namespace cleave {
 namespace {
 
-/// A crash shows as much at a low rate, and leaves the processor to other runs.
 RunKind CrashingKind(const char* name, double weight, std::map<std::string, double> weights) {
   weights.insert({{"rate=30", 1},
-                  {"rate=100", 6},
-                  {"rate=300", 3},
-                  {"rate=1000", 1},
-                  {"rate=3000", 0.3},
                   {"nodes=3", 8},
                   {"nodes=4", 0.2},
                   {"nodes=5", 0.8},
-                  {"concurrency=20", 2},
                   {"rhythm=slow", 0.1},
                   {"fault=crash-point", 8},
                   {"fault=error-point", 1.5},
@@ -48,9 +42,10 @@ const RunKind& RunKindNamed(const std::string& name) {
                     {"op-timeout=2s", 10},
                     {"load=idle", 2},
                     {"load=bursts", 0}}),
-      // The workload api, without faults. The audit of a single node restores its backups.
+      // The workload api, without faults. The audit of a single node restores its backups. Such a
+      // run takes the processor of four runs with faults.
       {.name = kRequestsKind,
-       .weight = 4,
+       .weight = 1.5,
        .weights = {{"rate=30", 0},
                    {"rate=100", 0},
                    {"rate=300", 1},
@@ -68,9 +63,11 @@ const RunKind& RunKindNamed(const std::string& name) {
        .weights = {{"rate=30", 0},
                    {"rate=100", 0},
                    {"rate=300", 1},
+                   {"rate=1000", 4},
                    {"rate=3000", 8},
                    {"nodes=5", 2},
                    {"concurrency=5", 2},
+                   {"concurrency=20", 4},
                    {"op-timeout=500ms", 0},
                    {"op-timeout=10s", 4},
                    {"load=idle", 0},
@@ -101,9 +98,8 @@ const std::map<std::string, double>& SurveyWeights() {
                                                         {"nodes=4", 0},
                                                         {"nodes=5", 1},
                                                         {"rate=30", 0},
-                                                        {"rate=100", 4},
-                                                        {"rate=300", 8},
-                                                        {"rate=1000", 1},
+                                                        {"rate=300", 1},
+                                                        {"rate=1000", 0},
                                                         {"rate=3000", 0},
                                                         {"concurrency=20", 0},
                                                         {"op-timeout=10s", 0},

@@ -49,9 +49,10 @@ SearchSpace::SearchSpace(ExploreSetup setup)
                    std::ranges::count(setup_.survives, kTargetDefaults) == 0 && !options.running &&
                    !base_.target->variants.empty();
   AddNodes();
-  AddOption("rate", {{"30", 0.4}, {"100", 1}, {"300", 8}, {"1000", 4}});
-  if (!options.running) AddOption("rate", {{"3000", 1}});  // others may be using a running store
-  AddOption("concurrency", {{"5", 0.6}, {"10", 8}, {"20", 4}});
+  // Most faults show as much under a light load, which leaves the processor to further runs.
+  AddOption("rate", {{"30", 0.4}, {"100", 8}, {"300", 3}, {"1000", 1}});
+  if (!options.running) AddOption("rate", {{"3000", 0.3}});  // others may be using a running store
+  AddOption("concurrency", {{"5", 4}, {"10", 6}, {"20", 1.5}});
   AddOption("op-timeout", {{"500ms", 10}, {"2s", 3}, {"10s", 0.5}});
   // Races between clients need keys that are contended, or that are just being made.
   AddOption("key-count", {{"0", 1}, {"3", 2}});

@@ -52,7 +52,7 @@ double FreeBytes() {
 
 /// A run that waits for a timeout looks idle, and all of them may wake up together.
 size_t MostRuns() {
-  constexpr size_t kRunsPerCore = 5, kMostRuns = 32;
+  constexpr size_t kRunsPerCore = 8, kMostRuns = 32;
   const cpu_set_t cores = AllowedCores();
   return std::min(kMostRuns, kRunsPerCore * static_cast<size_t>(CPU_COUNT(&cores)));
 }
