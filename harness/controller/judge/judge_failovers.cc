@@ -7,7 +7,6 @@
 #include "checkers/words.h"
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
-#include "harness/run/clients/answers.h"
 #include "nemesis/registry.h"
 #include "reports/sections/failovers.h"
 #include "targets/tuning/timers.h"
@@ -41,51 +40,13 @@ Json FailoverJson(const Failover& failover, bool any_lost) {
           {"back-ms", own(failover.back)}};
 }
 
-/// The faults that took the leader away from the others.
-std::vector<FaultSpan> FaultsOnLeader(const History& history, const Leaders& leaders) {
-  std::vector<FaultSpan> spans = FaultSpans(history);
-  std::erase_if(spans, [&](const FaultSpan& span) {
+/// How many faults took the leader away from the others.
+uint64_t FaultsOnLeader(const History& history, const Leaders& leaders) {
+  return std::ranges::count_if(FaultSpans(history), [&](const FaultSpan& span) {
     const FaultInfo* info = FindFault(span.fault);
-    return info == nullptr || !info->Has(kEndsServers | kSilencesNodes) || span.effective != true ||
-           std::ranges::count(span.nodes, leaders.At(span.asked.time)) == 0;
+    return info != nullptr && info->Has(kEndsServers | kSilencesNodes) && span.effective == true &&
+           std::ranges::count(span.nodes, leaders.At(span.asked.time)) > 0;
   });
-  return spans;
-}
-
-/// A node other than `leader` that acknowledged a write during one of these faults; "" if none did.
-std::string WriterDuring(const History& history, const std::vector<FaultSpan>& faults,
-                         const std::string& leader) {
-  const auto ops = history.operations();
-  for (const FaultSpan& fault : faults) {
-    auto op = std::ranges::lower_bound(ops, fault.begun.position, {}, &Operation::call);
-    for (; op != ops.end() && op->call < fault.stopped.position; ++op) {
-      const std::string& node = history.node_names()[history.nodes()[op - ops.begin()]];
-      if (op->outcome != Outcome::kOk || op->ret > fault.stopped.position) continue;
-      if (node.empty() || node == leader) continue;
-      const Json input = op->input == kNoValue ? Json() : history.values().ToJson(op->input);
-      if (!IsRead(history.FunctionName(op->function), input)) return node;
-    }
-  }
-  return "";
-}
-
-/// Says so if faults hit the only leader that the store has named. The store is asked from time to
-/// time, and a stale leader may still claim its role, so the writes can show more than its answers.
-void NoteUnchangedLeader(const History& history, const Leaders& leaders, bool warn,
-                         CheckResult* result) {
-  const std::vector<FaultSpan> hits = FaultsOnLeader(history, leaders);
-  const std::string& leader = leaders.named()[0].node;
-  const std::string writer = WriterDuring(history, hits, leader);
-  if (!writer.empty()) {
-    result->reason = "the store named only " + leader + " as its leader, but " + writer +
-                     " took writes while a fault hit " + leader;
-  }
-  if (hits.empty() || !warn) return;
-  result->data["warning"] =
-      NumberOf("fault", hits.size()) + " hit the leader, and " +
-      (writer.empty() ? "it never changed, so no failover was tested. "
-                      : "no other leader was named, so no failover was measured. ") +
-      "--failovers N keeps each fault until another node leads";
 }
 
 std::string LeaderWords(const Leaders& leaders) {
@@ -177,8 +138,14 @@ std::optional<CheckResult> ResultOfFailovers(const History& history, const TestR
   }
   if (leaders.named().empty() && rows.empty() && !limits && options.failovers == 0) return {};
   result.reason = LeaderWords(leaders);
-  if (leaders.named().size() == 1) {
-    NoteUnchangedLeader(history, leaders, options.failovers == 0, &result);
+  // The store is asked only from time to time, and a stale leader may still claim its role. So
+  // after a fault, another node may have led without being named.
+  const uint64_t hits = leaders.named().size() == 1 ? FaultsOnLeader(history, leaders) : 0;
+  if (hits > 0) result.reason = "the store named only " + leaders.named()[0].node + " as leader";
+  if (hits > 0 && options.failovers == 0) {
+    result.data["warning"] = NumberOf("fault", hits) +
+                             " hit the leader, but no other one was named, so no failover was "
+                             "measured. --failovers N keeps each fault until another node leads";
   }
   if (options.failovers > 0) result.data["asked"] = options.failovers;
   result.data["changes"] = std::max<size_t>(leaders.named().size(), 1) - 1;

@@ -77,24 +77,21 @@ TEST(DowntimeLimit, NeedsAFaultButNoChangeOfLeader) {
   EXPECT_EQ(ResultOfLines(restart, options).verdict, Verdict::kInvalid);
 }
 
-TEST(UnchangedLeader, IsNotClaimedIfAnotherNodeTookWritesWhileItWasAway) {
-  const auto result_with = [](const std::string& during) {
-    const std::string pause = R"(-pause {"nodes":["n1"],"evidence":{"effective":true}})";
+TEST(UnchangedLeader, IsNotClaimedAfterAFaultHasHitIt) {
+  const auto result_of_pausing = [](const std::string& node) {
+    const std::string pause =
+        R"(-pause {"nodes":[")" + node + R"("],"evidence":{"effective":true}})";
     return ResultOfLines(
-        {R"(nemesis: info leader {"node":"n1"})", "p0@n1: w1 ok", "p1@n2: w2 ok",
-         "nemesis: invoke start-pause {}", "nemesis: info start" + pause, during,
-         "nemesis: invoke stop-pause {}", "nemesis: info stop" + pause, "p1@n2: w4 ok"},
+        {R"(nemesis: info leader {"node":"n1"})", "p0@n1: w1 ok", "nemesis: invoke start-pause {}",
+         "nemesis: info start" + pause, "p1@n2: w2 ok", "nemesis: invoke stop-pause {}",
+         "nemesis: info stop" + pause, "p1@n2: w3 ok"},
         TestOptions());
   };
-  const CheckResult same = result_with("p1@n2: r=2");
-  EXPECT_EQ(same.reason, "only n1 led");
-  EXPECT_TRUE(same.data["warning"].get<std::string>().starts_with(
-      "1 fault hit the leader, and it never changed"));
-  const CheckResult hidden = result_with("p1@n2: w3 ok");
-  EXPECT_EQ(hidden.reason,
-            "the store named only n1 as its leader, but n2 took writes while a fault hit n1");
-  EXPECT_TRUE(hidden.data["warning"].get<std::string>().starts_with(
-      "1 fault hit the leader, and no other leader was named"));
+  EXPECT_EQ(result_of_pausing("n3").reason, "only n1 led");
+  const CheckResult hit = result_of_pausing("n1");
+  EXPECT_EQ(hit.reason, "the store named only n1 as leader");
+  EXPECT_TRUE(hit.data["warning"].get<std::string>().starts_with(
+      "1 fault hit the leader, but no other one was named"));
 }
 
 TEST(StoreTimers, AreTheStoresOwnUnlessTheUserSetsThem) {
