@@ -42,16 +42,16 @@ def report(program: Path) -> None:
 
 
 def cycle(program: Path) -> None:
-    """The picture of the README. It shows a race, so the run may have to be repeated."""
+    """The picture of the gallery. It shows a race, so the run may have to be repeated."""
     cleave(program, "test postgres --workload read-only-anomaly --max-txn-length 3 --nemesis none "
                     "--slow-commits 10000")
-    photograph("store/latest/report.html", "../../reports/serializable.png", 945, "evidence")
+    photograph("store/latest/report.html", "../../reports/serializable.png", 740, "first")
 
 
 def latency(program: Path) -> None:
     cleave(program, "test raft --nemesis partition:leader,kill:leader --nemesis-overlap none "
                     "--time-limit 20s --rate 200")
-    photograph("store/latest/report.html", "latency.png", 935, "latency")
+    photograph("store/latest/report.html", "latency.png", 935, "charts")
 
 
 def migration(program: Path) -> None:
