@@ -19,8 +19,10 @@ std::string WhoLedThen(const std::vector<LeaderNamed>& leaders, int64_t time) {
 std::string FaultBeforeRow(const FaultSpan& fault, const Clock& clock, int64_t moment,
                            const std::vector<LeaderNamed>& leaders, size_t most_losses) {
   const bool over = fault.healed && clock.At(fault.healed) <= moment;
-  const std::string end =
-      over ? "until " + clock.Text(clock.At(fault.healed)) : "still active at the violation";
+  const bool ending = fault.stopped && clock.At(fault.stopped) <= moment;
+  const std::string end = over     ? "until " + clock.Text(clock.At(fault.healed))
+                          : ending ? "being healed at the violation"
+                                   : "still active at the violation";
   std::string html = "<li>" + LinkToMoment(clock, clock.At(fault.asked)) +
                      "<div><span class=\"chip " + Kind(fault.fault) + "\">" +
                      WithCode(Shorten(Describe(fault), 200)) + "</span> " +

@@ -76,6 +76,13 @@ TEST(FirstScreen, FaultsStandInTheOrderInWhichTheyStruck) {
   EXPECT_LT(html.find("chip kind-pause"), html.rfind("<code>sync<"));
 }
 
+TEST(FirstScreen, AFaultWhoseHealingHasBegunIsNotCalledActive) {
+  EXPECT_THAT(FirstScreenOf(R"(p0: a1 ok | nemesis: info start-kill {}
+      nemesis: invoke stop-kill {} | p1: r=[] | nemesis: info stop-kill {})",
+                            4),
+              HasSubstr("being healed at the violation"));
+}
+
 TEST(FirstScreen, TheAuditShowsARequestAsItWasSent) {
   const Json results = ParseJson(R"({"checkers": [{"checker": "audit",
       "anomalies": [{"name": "diverged", "operations": [{"index": 0}]}]}]})");

@@ -58,6 +58,11 @@ class Audit(Case):
             self.assertIn("audit: valid (the replicas on n1, n2, n3 agree on", said)
             self.assertEqual(self.starts(), 1)
 
+    def test_no_node_is_blamed_for_an_object_in_which_another_differs(self):
+        said = self.store(1, "diverged-twice", DUMP)
+        self.assertIn("The replicas differ in \"other\"", said)
+        self.assertNotIn("n2, n3 differs", said)
+
     def test_a_replica_that_differs_at_the_same_position_has_diverged(self):
         said = self.store(1, "diverged", DUMP)
         self.assertIn("The data of n3 differs from the others' in \"set\"", said)

@@ -79,6 +79,8 @@ def dump() -> None:
             members = members[:position]
     print(json.dumps({"position": position}))
     print(json.dumps({"name": "set", "value": {"members": members, "seen": time.time()}}))
+    if mode == "diverged-twice":
+        print(json.dumps({"name": "other", "value": node == "n2"}))
     if node != "n2":
         print(json.dumps({"name": "lease", "transient": True, "value": node}))
 

@@ -159,7 +159,7 @@ void ExplainMissingNodes(const History& history, CheckResult* recovery) {
     text += blow.empty() ? ".\n" : " " + blow + ".\n";
     if (cannot_start) {
       text += "Since its last answer, its server ended " + Grouped(starts.count) +
-              " times, and at last it " + starts.last + ". ";
+              " times unexpectedly, and at last it " + starts.last + ". ";
       anomaly.detail["failed-starts"] = starts.count;
     }
     if (!point.empty()) anomaly.detail["point"] = point;

@@ -237,8 +237,14 @@ class StepsOnStore : public AuditSteps {
     for (const auto& [node, dump] : dumps_) {
       if (dump.transient.contains(object)) why += " On " + node + ", this object is transient.";
     }
+    // The sentence names one object, in which some of these nodes may be right.
+    const bool always_them = std::ranges::all_of(replicas.differences, [&](const auto& one) {
+      return std::ranges::is_permutation(one.others, nodes);
+    });
     const std::string what = stuck ? "The data of " + Join(nodes) + " stays behind the others'"
-                                   : "The data of " + Join(nodes) + " differs from the others'";
+                             : always_them
+                                 ? "The data of " + Join(nodes) + " differs from the others'"
+                                 : "The replicas differ";
     Report(stuck ? "stuck-replica" : "diverged", what, why, nodes, replicas.differences);
   }
 
