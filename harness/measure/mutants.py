@@ -58,14 +58,14 @@ HASHICORP = Library(
 PYSYNCOBJ = Library(
     "pysyncobj", Path("/usr/lib/python3/dist-packages/pysyncobj"),
     {"syncobj.py": "_onTick __applyLogEntries __onMessageReceived __onBecomeLeader "
-                   "__sendAppendEntries __tryLogCompaction __loadDumpFile"},
+                   "__sendAppendEntries"},
     definition=r"    def (\w+)", condition=r"(\s*(?:el)?if )(.*)(:)$",
     negated="not ({})", false="False and ({})",
     storing=r"self\.(__raftLog\.(add|clear)|__deleteEntries\w+)\(.*\)$", nothing="None",
-    boring=r"__conf\.|[cC]lusterChange|transmission|message\['type'\] == '\w+':",
-    # The library neither syncs its log nor stores its votes, and has a bug in chunked snapshots.
+    boring=r"__conf\.|[cC]lusterChange|transmission|[sS]erializ|Dump|message\['type'\] == '\w+':",
+    # The library neither syncs its log nor stores its votes, and its snapshots lose writes.
     avoid=("--avoid", "kill,disk"),
-    settings=("--set", "chunk_bytes=100000000", "--set", "reconnect=0.5"))
+    settings=("--set", "snapshot_every=100000000", "--set", "reconnect=0.5"))
 LIBRARIES = {library.target: library for library in (HASHICORP, PYSYNCOBJ)}
 
 
