@@ -61,6 +61,15 @@ def history_hash(host: str, peer_port: int | None) -> Any:
     return {"hash": reply.get("hash"), "compacted": reply.get("compact_revision")}
 
 
+def renewed(etcd: Gateway, lease: str, deadline: float) -> bool:
+    """Waits for the end of the lease. It never comes if a client still holds a lock."""
+    while int(etcd.post("lease/timetolive", ID=lease).get("TTL", 0)) >= 0:
+        if time.monotonic() > deadline:
+            return True
+        time.sleep(0.2)
+    return False
+
+
 def auth_status(etcd: Gateway) -> Any:
     """Members with different revisions of the permissions would refuse different writes."""
     try:
@@ -92,12 +101,13 @@ def objects(etcd: Gateway, restored: bool) -> Iterator[dict[str, Any]]:
         yield {"name": f"alarm/{alarm.get('memberID')}/{alarm.get('alarm')}", "value": True}
 
     leases, expiring = lease_ids(etcd), set()
+    deadline = time.monotonic() + VERY_SHORT_LEASE + 1
     for lease in leases:
         # Only the leader knows these details. Whether the lease exists is the member's own state.
         details = etcd.post("lease/timetolive", ID=lease, keys=True)
         seconds = int(details.get("grantedTTL", 0))
-        if 0 < seconds <= VERY_SHORT_LEASE:
-            leave(NOT_READY, f"the lease {lease} is about to expire")
+        if 0 < seconds <= VERY_SHORT_LEASE and not renewed(etcd, lease, deadline):
+            leave(NOT_READY, f"the lease {lease} has just expired")
         if 0 < seconds <= SHORT_LEASE:
             expiring.add(lease)
         yield {"name": f"lease/{lease}", "transient": lease in expiring,

@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from scripted_test import run_and_report
+from scripted_test import needs_namespaces, run_and_report
 
 CLEAVE = sys.argv.pop(1)
 AGREE, SOUND, RESTARTED = "agree on", "integrity check passes", "restart"
@@ -57,6 +57,16 @@ class Case(unittest.TestCase):
 class OneStore(Case):
     def test_requests_succeed_and_the_audit_checks_everything(self):
         self.expect_full_audit(*STORES[0], 500)
+
+    def test_the_audit_does_not_wait_for_a_lease_that_a_client_still_renews(self) -> None:
+        needs_namespaces()
+        # The last of an odd number of operations acquires the lock.
+        options = ("etcd --nodes 1 --workload lock --lease 2 --nemesis none --concurrency 1 "
+                   "--ops 11 --op-timeout 30s --seed 1 --audit --store")
+        with tempfile.TemporaryDirectory() as folder:
+            done = subprocess.run([CLEAVE, "test", *options.split(), folder], text=True,
+                                  stdin=subprocess.DEVNULL, capture_output=True, timeout=600)
+        self.assertIn("audit: valid", done.stdout, done.stderr)
 
 
 class AllStores(Case):
