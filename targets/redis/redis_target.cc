@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "harness/run/nodes/on_node.h"
+#include "harness/run/nodes/replica_probe.h"
 #include "targets/access_by_url.h"
 #include "targets/node_programs.h"
 #include "targets/programs.h"
@@ -43,7 +44,7 @@ const std::vector<Tuning> kRedisTuning = {
     {"repl-diskless-sync", "with no, a full copy goes through a file of the master", {"no"}},
     {"repl-diskless-load", "with swapdb, a replica loads a full copy beside its data", {"swapdb"}}};
 
-class RedisSentinel : public Target {
+class RedisSentinel : public Target, public ReplicaProbe {
  public:
   RedisSentinel(const TargetOptions& options, bool valkey)
       : valkey_(valkey),
@@ -136,6 +137,14 @@ class RedisSentinel : public Target {
       co_return false;
     }
   }
+
+  /// A deposed master is ready until its own sentinel has heard of the failover.
+  asio::awaitable<bool> Follows(Node& node) override {
+    const std::string master = co_await MasterBy(node.address());
+    if (master.empty() || master == node.address()) co_return false;
+    co_return co_await Ready(node);
+  }
+  bool Leaderless() const override { return false; }
 
   bool ClientsFollowLeader() const override { return true; }
 

@@ -49,6 +49,23 @@ TEST_F(FailoverEndToEnd, EachWayReplacesTheLeaderAndALimitJudgesTheDowntime) {
   EXPECT_EQ(RunCleave("check --max-rto 2m " + Latest().string()).exit_code, 0);
 }
 
+// Redis replicates asynchronously, so an isolated master acknowledges writes that nobody keeps.
+// It goes on for a moment after the healing, and those losses belong to the failover too.
+TEST_F(FailoverEndToEnd, RedisLosesWritesAndTheFailoverAccountsForAll) {
+  const ProgramResult run = Run(
+      "redis-sentinel --nodes 3 --failovers 1 --nemesis partition --down-after 2000 --max-rpo 0");
+  ASSERT_EQ(run.exit_code, 1) << run.output;
+  EXPECT_THAT(run.output, HasSubstr("rpo-exceeded"));
+  const Json results = ReadJson(Latest() / "results.json");
+  int64_t lost = 0;
+  for (const Json& row : ListAt(FailoverData(results), "rows")) {
+    EXPECT_NE(row["cause"], "no failover") << run.output;
+    lost += row["lost"].get<int64_t>();
+  }
+  EXPECT_GT(lost, 0);
+  EXPECT_EQ(results["checkers"][0]["data"]["lost"], lost) << run.output;
+}
+
 TEST_F(FailoverEndToEnd, AReplayWaitsForItsOwnFailovers) {
   const ProgramResult run = Run("raft --nodes 3 --failovers 1 --nemesis kill --max-rto 1ms");
   ASSERT_EQ(run.exit_code, 1) << run.output;
