@@ -60,7 +60,7 @@ INSTANTIATE_TEST_SUITE_P(NightlyDocker, LabEndToEnd,
                                          "Compose.test_abandoned", "Compose.test_own_client",
                                          "Compose.test_data_in_memory", "Compose.test_urls",
                                          "Compose.test_commands", "Compose.test_shared_network",
-                                         "Compose.test_failovers"),
+                                         "Compose.test_failovers", "Compose.test_more_verdicts"),
                          LabTestName);
 INSTANTIATE_TEST_SUITE_P(
     NightlyTargets, LabEndToEnd,

@@ -315,9 +315,16 @@ class Compose(lab_test.Lab):
         self.one_by_one("etcd --connect 127.0.0.1:7002", [("partition", CUT)])
 
     def test_verdicts(self) -> None:
+        self.expect_valid_runs([1, 2, 3])
+
+    def test_more_verdicts(self) -> None:
+        """Five runs would not end within the time limit of one test."""
+        self.expect_valid_runs([4, 5])
+
+    def expect_valid_runs(self, seeds: list[int]) -> None:
         self.up({**etcd(), "app": APPLICATION})
         seconds = os.environ.get("SECONDS_OF_RUN", 120)
-        for seed in rounds(3):
+        for seed in seeds[:len(rounds(len(seeds)))]:
             self.cleave(f"test etcd --nemesis all --seed {seed} --time-limit {seconds}s --rate 30")
             print(Path("output").read_text(), flush=True)
 
