@@ -1,6 +1,21 @@
 # shellcheck shell=bash disable=SC2154
-# The launcher reads this for `selftest --nightly`. harness/tiers.txt divides the night into shares.
-# Each share leaves a line for each of its tests, so a night that was stopped goes on from there.
+# The launcher reads this for `selftest --nightly` and `--turn`. harness/tiers.txt divides the night
+# into shares. Each share leaves a line for each of its tests, so a night that was stopped goes on
+# from there.
+
+# choose_turn NUMBER|DATE: chooses the tests of one turn of CI's rotation. Each day has the next one.
+choose_turn() {
+  local number=$1 turns seconds
+  turns=$(awk '!/^#/ && $6 + 0 > most { most = $6 + 0 } END { print most }' harness/tiers.txt)
+  if [[ $1 = ????-??-?? ]] && seconds=$(date -ud "$1" +%s 2>/dev/null); then
+    number=$((seconds / 86400 % turns + 1))
+  fi
+  seq "$turns" | grep -xF -- "$number" >/dev/null ||
+    misuse "--turn needs a number from 1 to $turns, or a date like 2027-01-31"
+  echo "cleave: turn $number of $turns; to repeat it: ./cleave selftest --turn $number"
+  # shellcheck disable=SC2034
+  include=$(tests_with 6 "$number")
+}
 
 night_sanitizers() {
   run_sanitized asan address,undefined tests

@@ -25,8 +25,9 @@ class Launcher : public testing::Test {
       fs::copy_file(fs::path(__FILE__).parent_path() / "../.." / file, root_.path() / file);
     }
     root_.Write("harness/tiers.txt",
-                "# a comment\nLong.One slow - 9 -\nLong.Two slow - 9 -\netcd quick - 1 server\n"
-                "Late night 2 - -\nnight_fuzzers night 3 - -\nnight_packages night 4 - -\n");
+                "# a comment\nLong.One slow - 9 - 1\nLong.Two slow - 9 - 2\n"
+                "etcd quick - 1 server -\nLate night 2 - - 2\n"
+                "night_fuzzers night 3 - - not run yet\nnight_packages night 4 - - too long\n");
     Tool("apt-cache", "exit 100");
     Tool("systemctl", Log("systemctl \"$@\""));
     Tool("dpkg-query", "[ -e " + Path("missing") + " ] || echo installed");
@@ -111,6 +112,19 @@ TEST_F(Launcher, SlowTestsRunOnlyIfTheyAreAskedFor) {
   EXPECT_EQ(Launch("selftest --all").exit_code, 0);
   EXPECT_THAT(Calls(), testing::EndsWith("-j4 -E " + night_ + "\n"));
   EXPECT_EQ(Launch("selftest --slow -R Long").exit_code, 254);
+}
+
+TEST_F(Launcher, TheDateChoosesATurnAndTheOutputSaysHowToRepeatIt) {
+  EXPECT_THAT(Launch("selftest --turn 1970-01-04").output,
+              HasSubstr("turn 2 of 2; to repeat it: ./cleave selftest --turn 2\n"));
+  EXPECT_THAT(Calls(), testing::EndsWith("-R Long.Two|Late\n"));
+  for (const std::string turn : {"1970-01-05", "1"}) {
+    EXPECT_EQ(Launch("selftest --turn " + turn).exit_code, 0);
+    EXPECT_THAT(Calls(), testing::EndsWith("-R Long.One\n"));
+  }
+  for (const std::string turn : {"0", "3", "not", "1970-13-01", "1 --all"}) {
+    EXPECT_EQ(Launch("selftest --turn " + turn).exit_code, 254) << turn;
+  }
 }
 
 TEST_F(Launcher, SaysThatItBuildsWhatHasChanged) {

@@ -128,12 +128,11 @@ TEST_P(ShippedEndToEnd, IsInstalledAndValid) {
   EXPECT_EQ(result.exit_code, 0) << result.output;
 }
 
-/// The gallery starts the migrations.
 std::vector<std::string> ShippedStores() {
   std::vector<std::string> tests = {"nats --workload set", "nats --workload queue",
                                     "mongodb --workload append", "mongodb --workload set"};
   for (const TargetInfo& target : Targets()) {
-    if (target.make && target.steps.empty()) tests.push_back(target.name);
+    if (target.make && target.steps.empty() && !target.connect.only) tests.push_back(target.name);
   }
   return tests;
 }
@@ -145,6 +144,31 @@ std::string NameOfShipped(const testing::TestParamInfo<std::string>& test) {
 INSTANTIATE_TEST_SUITE_P(One, ShippedEndToEnd, testing::Values("nats --workload log"),
                          NameOfShipped);
 INSTANTIATE_TEST_SUITE_P(Every, ShippedEndToEnd, testing::ValuesIn(ShippedStores()), NameOfShipped);
+
+class ShippedMigrationEndToEnd : public testing::TestWithParam<std::string> {};
+
+TEST_P(ShippedMigrationEndToEnd, IsInstalledAndValid) {
+  if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
+  const auto installed = RunShell(kProgram + (" install " + GetParam()));
+  if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
+  // The manual's example has its bug unless it is told otherwise.
+  const char* mended = GetParam() == "example-polling" ? " --set overlap=1" : "";
+  const TemporaryDirectory runs;
+  const ProgramResult result =
+      RunShell(kProgram + (" test " + GetParam()) + mended + " --store " + runs.path().string());
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+}
+
+std::vector<std::string> ShippedMigrations() {
+  std::vector<std::string> names;
+  for (const TargetInfo& target : Targets()) {
+    if (!target.steps.empty()) names.push_back(target.name);
+  }
+  return names;
+}
+
+INSTANTIATE_TEST_SUITE_P(Every, ShippedMigrationEndToEnd, testing::ValuesIn(ShippedMigrations()),
+                         NameOfShipped);
 
 TEST(FetchedStoresEndToEnd, NatsReadsAKeyThatIsAbsent) {
   if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
@@ -190,15 +214,6 @@ pymongo.collection.Collection.update_one = update_unless_first_pool
         --op-timeout 20s && grep -qE '"ok".*(append|drain)' store/latest/history.jsonl)");
     EXPECT_EQ(result.exit_code, 0) << variables << "\n" << result.output;
   }
-}
-
-TEST(FetchedStoresEndToEnd, MysqlIsMovedByADump) {
-  if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
-  const auto installed = RunShell(kProgram + std::string(" install mysql-dump"));
-  if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
-  const TemporaryDirectory runs;
-  const ProgramResult result = RunCleave("test mysql-dump --store " + runs.path().string());
-  EXPECT_EQ(result.exit_code, 0) << result.output;
 }
 
 }  // namespace
