@@ -13,6 +13,9 @@ constexpr int64_t kNewestKeys = 20;
 constexpr int64_t kSweepPause = 100 * kMillisecond;
 /// A thread gives up after this time without an answer.
 constexpr int64_t kSweepPatience = 10 * kSecond;
+/// A follower may refuse for ever, so a thread that only gets refusals while others get answers
+/// gives up sooner. The run asks again in further rounds if its node owes an answer.
+constexpr int64_t kPatienceWithFollower = kSecond;
 
 int64_t NumberOfKey(const Json& key) {
   const auto& name = key.get_ref<const std::string&>();
@@ -103,7 +106,9 @@ void FinalSweep::Update(const GeneratorEvent& event) {
   reader.failed.insert(group);
   reader.due = event.time + kSweepPause;
   if (reader.failing_since < 0) reader.failing_since = event.time;
-  reader.gave_up = event.time - reader.failing_since >= kSweepPatience;
+  const bool follows = event.type == EventType::kFail && !reader.answered && !read_.empty();
+  reader.gave_up =
+      event.time - reader.failing_since >= (follows ? kPatienceWithFollower : kSweepPatience);
   if (reader.gave_up && reader.answered) refused_.merge(reader.failed);
 }
 

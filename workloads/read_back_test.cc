@@ -64,6 +64,16 @@ TEST(ReadBack, AnUnreadableKeyHidesNoOtherAndIsTriedInTheNextRound) {
   EXPECT_EQ(workload.coverage().unreadable, 0);
 }
 
+TEST(ReadBack, FollowersThatRefuseAreAskedOnlyBriefly) {
+  const Workload workload = Make("register", 1, 1, 10);
+  Invocations(workload, 500);
+  const auto reads = FinalInvocations(workload, [](const SimulatedEvent& e) {
+    return SimulatedAnswer{e.thread % 5 == 2 ? EventType::kOk : EventType::kFail, kMillisecond};
+  });
+  EXPECT_LT(reads.back().time, 2 * kSecond);
+  EXPECT_EQ(workload.coverage().read, workload.coverage().used);
+}
+
 TEST(ReadBack, OldKeysAreRevisitedAboveAllAfterAFault) {
   for (const bool fault : {false, true}) {
     const Workload workload = FindWorkload("register")->make({.key_count = 1, .ops_per_key = 2});
