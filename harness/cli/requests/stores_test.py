@@ -22,8 +22,17 @@ STORES = [
     ("mariadb-replicas --nodes 2", [AGREE, SOUND, RESTARTED]),
     ("zookeeper", [AGREE, SOUND, RESTARTED]),
     ("mongodb", [AGREE, SOUND, RESTARTED]),
-    ("rabbitmq --nodes 3 --skip-requests queue-delete", [AGREE, RESTARTED]),
+    ("rabbitmq --nodes 3", [AGREE, RESTARTED]),
 ]
+
+
+def lacks_a_replica(folder: str, said: str) -> bool:
+    """A queue that is deleted and declared again at once can lack a replica on some node."""
+    found = re.search(r"(n\d+) \(its replica of the queue (\S+) does not answer", said)
+    if not found:
+        return False
+    log = Path(folder, "latest/nodes", found[1], "server.log").read_text(errors="replace")
+    return "already_started" in log
 
 
 class Case(unittest.TestCase):
@@ -42,6 +51,8 @@ class Case(unittest.TestCase):
         except subprocess.TimeoutExpired:
             self.fail("The run did not end:\n" + Path(folder, "latest/harness.log").read_text())
         said = done.stdout + done.stderr
+        if code == 0 and done.returncode == 2 and lacks_a_replica(folder, said):
+            self.skipTest("RabbitMQ left a queue without a replica: see targets/rabbitmq/README.md")
         self.assertEqual(done.returncode, code, said)
         return said
 
