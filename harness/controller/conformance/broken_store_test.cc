@@ -174,8 +174,10 @@ class BrokenRun {
     } else if (how_.defect >= Defect::kAmnesia) {
       const bool claims = headline.starts_with("VALID (promised") && headline.ends_with(")");
       EXPECT_FALSE(claims && (how_.defect == Defect::kAmnesia || reads_ > 0));
-    } else if (verdict == Verdict::kVacuous && !answers_.contains(how_.function)) {
-      EXPECT_THAT(summary, HasSubstr("no " + how_.function + " was ok"));  // only the end calls it
+    } else if (how_.function == "scan" && how_.node.empty()) {
+      // A migration scans only at its end. Reads that never worked prove no failure to recover.
+      EXPECT_EQ(verdict, Verdict::kVacuous);
+      EXPECT_THAT(summary, HasSubstr("no scan was ok"));
     } else if (verdict != Verdict::kValid || !Excused(run.test->recovery)) {
       ExpectNoRecovery(verdict, run.test->recovery, summary);
     }
