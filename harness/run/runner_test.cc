@@ -384,8 +384,9 @@ TEST_F(RunnerTest, StopEndsEndlessGeneratorsAndHangingClients) {
 }
 
 TEST_F(RunnerTest, StopWakesSleepers) {
-  asio::steady_timer stop(io_, std::chrono::milliseconds(20));
-  stop.async_wait([this](boost::system::error_code) { runner_->Stop(); });
+  config_.observe = [this](const Event& event) {
+    if (event.type == EventType::kOk) asio::post(io_, [this] { runner_->Stop(); });
+  };
   Run(gen::Sequence({gen::Sleep(3'600 * kSecond), Writes(1)}));
   EXPECT_EQ(Shown().size(), 2u);
 }
