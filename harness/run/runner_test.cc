@@ -384,9 +384,7 @@ TEST_F(RunnerTest, StopEndsEndlessGeneratorsAndHangingClients) {
 }
 
 TEST_F(RunnerTest, StopWakesSleepers) {
-  config_.observe = [this](const Event& event) {
-    if (event.type == EventType::kOk) asio::post(io_, [this] { runner_->Stop(); });
-  };
+  config_.observe = [this](const Event&) { asio::post(io_, [this] { runner_->Stop(); }); };
   Run(gen::Sequence({gen::Sleep(3'600 * kSecond), Writes(1)}));
   EXPECT_EQ(Shown().size(), 2u);
 }
