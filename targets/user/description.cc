@@ -143,8 +143,8 @@ void ReadStop(const DescriptionReader& in, UserDescription* out) {
 
 void ReadProbe(const DescriptionReader& in, const std::string& field, Command* command,
                std::string* url) {
-  const std::string what = R"("tcp://{ip}:{port}", "http://{ip}:{port}/path", or a command that )"
-                           "exits with 0 once a node serves";
+  std::string what = R"("tcp://{ip}:{port}", "http://{ip}:{port}/path", or a command that )";
+  what += field == "leader" ? "exits with 0 on the leader" : "exits with 0 once a node serves";
   const Json& json = in.Require(field, what);
   if (!json.is_string()) {
     *command = in.CommandOf(field, json);
@@ -179,10 +179,10 @@ void ReadProbeTimeout(const DescriptionReader& in, UserDescription* out) {
 }
 
 void ReadLeader(const DescriptionReader& in, UserDescription* out) {
-  out->leader = in.CommandOf("leader");
+  if (in.Find("leader") != nullptr) ReadProbe(in, "leader", &out->leader, &out->leader_url);
   in.Flag("leader_only");  // The run reads it in Target::Description.
   out->consensus_terms = in.Flag("consensus_terms");
-  if (out->consensus_terms && out->leader.empty()) {
+  if (out->consensus_terms && !out->HasLeader()) {
     in.Fail(R"("consensus_terms" needs a command "leader" that prints the term)");
   }
 }
@@ -302,6 +302,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
                                                     {"replace", out.replace},
                                                     {"stop", out.stop},
                                                     {"leader", out.leader},
+                                                    {"leader", {out.leader_url}},
                                                     {"client", out.client},
                                                     {"setup", out.setup},
                                                     {"cleanup", out.cleanup},

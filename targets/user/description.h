@@ -50,6 +50,7 @@ struct UserDescription {
   std::string hint;                   // what to do when `check` fails
   std::vector<std::string> packages;  // Debian packages for `cleave install`
   std::string ready_url;      // tcp://{ip}:PORT or http://{ip}:PORT/PATH, instead of `ready`
+  std::string leader_url;     // the same, instead of `leader`
   int stop_signal = SIGTERM;  // used when there is no `stop`
   std::string log = "server.log";
   bool not_root = false;  // the server refuses to run as root
@@ -74,6 +75,7 @@ struct UserDescription {
   std::map<std::string, Command> action_commands;  // by FieldOfAction
 
   bool HasUp() const { return !up.empty() || !up_url.empty(); }
+  bool HasLeader() const { return !leader.empty() || !leader_url.empty(); }
   /// The port with this name of the node at `index`, which counts from 0.
   int PortOf(const std::string& port, size_t index) const {
     const int step = port_steps.contains(port) ? port_steps.at(port) : 0;

@@ -1,4 +1,4 @@
-// Interprets the answers of the command "leader". If the file has "consensus_terms", each change of
+// Interprets the answers of the probe "leader". If the file has "consensus_terms", each change of
 // a node's term or role becomes an event of the history:
 //
 //   term  {"node": "n2", "term": 7, "leads": true}

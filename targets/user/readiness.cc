@@ -40,6 +40,7 @@ void Readiness::RequirePorts() const {
   for (const auto& [name, values] : values_) {
     UrlOf("ready", description_.ready_url, values);
     UrlOf("up", description_.up_url, values);
+    UrlOf("leader", description_.leader_url, values);
   }
 }
 
@@ -130,8 +131,8 @@ asio::awaitable<std::string> Readiness::WhyNotUp(const Node& node) const {
         co_await commands_.Run(node, "up", child, description_.probe_timeout);
     if (!result.succeeded) failure = ProbeFailure(result);
   } else if (!description_.up_url.empty()) {
-    const Url parts = UrlOf("up", description_.up_url, values);
-    failure = co_await AskUrl(node, parts);
+    const CommandResult result = co_await AskUrl(node, "up", description_.up_url);
+    if (!result.succeeded) failure = ProbeFailure(result);
   }
   if (!failure.empty()) failure.insert(0, "\"up\" ");
   co_return failure;
@@ -165,9 +166,8 @@ asio::awaitable<bool> Readiness::Passes(const Node& node, bool up) {
     const ChildOptions child = commands_.OnNode(node, field, command, values);
     failure = co_await AskCommand(node, field, child);
   } else if (!url.empty()) {
-    const Url parts = UrlOf(field, url, values);
-    failure = co_await AskUrl(node, parts);
-    if (!failure.empty()) failure.insert(0, "at " + Redact(Fill(url, values)) + " ");
+    const CommandResult result = co_await AskUrl(node, field, url);
+    if (!result.succeeded) failure = "at " + Redact(Fill(url, values)) + " " + ProbeFailure(result);
   }
   last_[node.name()].failure = failure.empty() ? "" : "\"" + field + "\" " + failure;
   co_return failure.empty();
@@ -187,27 +187,30 @@ asio::awaitable<std::string> Readiness::AskCommand(const Node& node, std::string
   co_return ProbeFailure(result);
 }
 
-asio::awaitable<std::string> Readiness::AskUrl(const Node& node, Url url) const {
+asio::awaitable<CommandResult> Readiness::AskUrl(const Node& node, std::string field,
+                                                 std::string pattern) const {
+  const Url url = UrlOf(field, pattern, values_.at(node.name()));
   // The limit holds for connecting, and again for the reply. The usual one is for both together.
   std::chrono::milliseconds limit = description_.probe_timeout;
   if (limit == kUsualProbeTimeout) limit /= 2;
-  std::string failure;
+  CommandResult result;
   try {
     if (url.path.empty()) {
-      const bool accepts = co_await AcceptsConnections(node.address(), url.port, limit);
-      if (!accepts) failure = "could not connect";
+      result.succeeded = co_await AcceptsConnections(node.address(), url.port, limit);
+      result.ending = result.succeeded ? "connected" : "could not connect";
     } else {
       static const std::string kGet = "GET", kNoBody;
       HttpClient http(node.address(), url.port, limit);
-      const HttpReply reply = co_await http.Request(kGet, url.path, kNoBody);
-      if (reply.status / 100 != 2) {
-        failure = "got status " + std::to_string(reply.status) + EndOfOutput(reply.body);
-      }
+      HttpReply reply = co_await http.Request(kGet, url.path, kNoBody);
+      result.succeeded = reply.status / 100 == 2;
+      result.ending = "got status " + std::to_string(reply.status);
+      result.output = std::move(reply.body);
     }
+    result.exit_code = result.succeeded ? 0 : 1;
   } catch (const std::exception& error) {
-    failure = std::string("failed: ") + error.what();
+    result.ending = std::string("failed: ") + error.what();
   }
-  co_return failure;
+  co_return result;
 }
 
 Readiness::Url Readiness::UrlOf(const std::string& field, const std::string& url,

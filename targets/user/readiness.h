@@ -42,6 +42,9 @@ class Readiness {
   const std::optional<Placeholders>& setup_values() const { return setup_values_; }
   /// Probes by "up", and returns why that failed, or "". It may outlive this object.
   asio::awaitable<std::string> WhyNotUp(const Node& node) const;
+  /// Probes by a URL, and answers as a command would: a status other than 2xx is the exit code 1.
+  asio::awaitable<CommandResult> AskUrl(const Node& node, std::string field,
+                                        std::string pattern) const;
 
  private:
   struct Url {
@@ -63,10 +66,9 @@ class Readiness {
 
   /// Probes by "up" or by "ready".
   asio::awaitable<bool> Passes(const Node& node, bool up);
-  /// These two return why the probe failed, or "".
+  /// Returns why the probe failed, or "".
   asio::awaitable<std::string> AskCommand(const Node& node, std::string field,
                                           ChildOptions command);
-  asio::awaitable<std::string> AskUrl(const Node& node, Url url) const;
   Url UrlOf(const std::string& field, const std::string& url, const Placeholders& values) const;
 
   const UserDescription& description_;

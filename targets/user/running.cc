@@ -135,7 +135,10 @@ class RunningDescribed : public RunningStore {
     if (ports.contains(port) && url.port != usual && !ClientLearns(port)) {
       throw std::runtime_error("\"client\" gets no {" + port + "}, so it would use another server");
     }
-    if (url.scheme == "https") description_.ready_url.clear();  // That probe speaks no TLS.
+    if (url.scheme == "https") {  // These probes speak no TLS.
+      description_.ready_url.clear();
+      description_.leader_url.clear();
+    }
   }
 
   /// A host name stays, and only its port moves.
@@ -267,7 +270,7 @@ ConnectInfo DescribedConnect(const UserDescription& description) {
     return WhyNotSafe(description, options.interface);
   };
   const UserDescription running = WithoutOwnServers(description);
-  Command used = {running.ready_url, running.peer};
+  Command used = {running.ready_url, running.leader_url, running.peer};
   for (const Command* command :
        {&running.client, &running.setup, &running.cleanup, &running.ready, &running.leader}) {
     used.insert(used.end(), command->begin(), command->end());

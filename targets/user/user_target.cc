@@ -192,13 +192,13 @@ class User : public DescribedStore {
   }
 
   asio::awaitable<std::optional<std::string>> Leader() override {
-    if (description_->leader.empty()) co_return std::nullopt;
+    if (!description_->HasLeader()) co_return std::nullopt;
     co_return co_await leaders_.Leader(*cluster_);
   }
   /// A deposed leader is ready too, so the node itself must say that it no longer leads.
   asio::awaitable<bool> Follows(Node& node) override {
     const bool ready = co_await Ready(node);
-    if (!ready || description_->leader.empty()) co_return ready;
+    if (!ready || !description_->HasLeader()) co_return ready;
     co_return co_await leaders_.DeniesLeading(node);
   }
   bool Leaderless() const override { return false; }
@@ -211,7 +211,7 @@ class User : public DescribedStore {
   }
 
   asio::awaitable<bool> Leads(Node& node) override {
-    if (description_->leader.empty()) co_return false;
+    if (!description_->HasLeader()) co_return false;
     co_return co_await leaders_.ClaimsToLead(node);
   }
 
@@ -407,6 +407,8 @@ class User : public DescribedStore {
   Readiness readiness_{*description_, commands_, values_};
   ServerStart servers_{*description_, commands_, values_, readiness_};
   LeaderProbe leaders_{[this](const Node& node) {
+    const std::string& url = description_->leader_url;
+    if (!url.empty()) return readiness_.AskUrl(node, "leader", url);
     return Ask("leader", description_->leader, node, description_->probe_timeout);
   }};
   RunNotes notes_;

@@ -182,6 +182,33 @@ TEST_F(UserTargetTest, TheLeaderIsTheNodeThatClaimsTheHighestTerm) {
   EXPECT_EQ(Run(target_->Leader()), std::nullopt);
 }
 
+TEST_F(UserTargetTest, AUrlTellsWhoLeadsAndInWhichTerm) {
+  cluster_.emplace(1);
+  asio::ip::tcp::acceptor acceptor(
+      io_, asio::ip::tcp::endpoint(asio::ip::make_address(NodeOf(0).address()), 0));
+  json_["ports"] = {{"port", acceptor.local_endpoint().port()}};
+  json_["leader"] = "http://{ip}:{port}/leader";
+  json_["consensus_terms"] = true;
+  json_["probe_timeout"] = "30s";
+  target_ = Make();
+  std::vector<std::string> terms;
+  RunNotes notes;
+  notes.record = [&terms](auto, const Json& value) { terms.push_back(DumpJson(value)); };
+  Run(target_->Prepare(*cluster_));
+  Run(target_->BeforeClients(notes));
+  asio::co_spawn(io_,
+                 AnswerEach(acceptor, {"HTTP/1.1 503 No\r\nContent-Length: 2\r\n\r\n6\n",
+                                       "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n7\n"}),
+                 asio::detached);
+  EXPECT_EQ(Run(target_->Leader()), std::nullopt);
+  EXPECT_THAT(target_->Warnings(), testing::ElementsAre(HasSubstr("got status 503: 6")));
+  EXPECT_EQ(Run(target_->Leader()), "n1");
+  acceptor.close();
+  EXPECT_EQ(Run(target_->Leader()), std::nullopt);
+  EXPECT_THAT(terms, testing::ElementsAre(R"({"node":"n1","term":6,"leads":false})",
+                                          R"({"node":"n1","term":7,"leads":true})"));
+}
+
 TEST_F(UserTargetTest, ACommandThatHangsIsNotReadyAndEnds) {
   json_["ready"] = {"sleep", "100"};
   cluster_.emplace(1);

@@ -21,7 +21,7 @@ void ReadPlaceOfAction(const JsonReader& in, const UserDescription& store, Store
     in.Fail(UnknownWord("node in \"on\"", action->on, places));
   }
   const bool by_leader = action->on == "leader" || action->on == "follower";
-  if (by_leader && store.leader.empty()) {
+  if (by_leader && !store.HasLeader()) {
     in.Fail("\"on\": \"" + action->on + "\" needs the field \"leader\", which says who leads");
   }
   if (const Json* nodes = in.Find("nodes")) {
