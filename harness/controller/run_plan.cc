@@ -242,7 +242,9 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   SetUpScene(io, plan, &nemesis.context(), &setup);
   const std::unique_ptr<LeaderWatch> leaders = SetUpLeaderWatch(io.get_executor(), &cues, &setup);
   nemesis.context().ask_for_leader = [&leaders] { return leaders->Ask(); };
-  const std::jthread resources = WatchResources(directory.path());
+  // The many runs of a search would together spend a tenth of the processor on their samples.
+  const std::chrono::milliseconds between_samples(plan.search_ends ? 1000 : 200);
+  const std::jthread resources = WatchResources(directory.path(), between_samples);
   TestOutcome outcome = RunToEnd(io, setup);
   if (overtime && !overtime->Words().empty() && !plan.brief)
     std::cerr << "cleave: note: " << overtime->Words() << "\n";

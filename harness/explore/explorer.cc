@@ -157,6 +157,8 @@ class Explorer : public RunSearch {
         option.Sets(&TestOptions::skip_requests)) {
       return true;
     }
+    constexpr int kMostClients = 20;  // Those of `api` follow the nodes, and are no dimension.
+    if (option.Sets(&TestOptions::concurrency)) return std::stoi(given.text) <= kMostClients;
     const auto allowed = [&](const std::string& value) {
       if (option.Sets(&TestOptions::sequences))
         return open(value == kComposedKind ? "order=composed" : "sequence=" + value);

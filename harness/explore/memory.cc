@@ -19,6 +19,7 @@ void MemoryMembers(auto& memory, const auto& visit) {
   visit("runs", memory.runs);
   visit("overhead", memory.overhead);
   visit("failover", memory.failover);
+  visit("failovers", memory.failovers);
   visit("tries", memory.tries);
   visit("fruitful", memory.fruitful);
   visit("seen", memory.seen);
@@ -38,6 +39,17 @@ void Blend(double measured, double* estimate) {
 
 }  // namespace
 
+std::string ValueChosen(const ExploredRun& run, std::string_view prefix) {
+  for (const std::string& choice : run.chosen) {
+    if (choice.starts_with(prefix)) return choice.substr(prefix.size());
+  }
+  return "";
+}
+
+double SearchMemory::FailoverOf(const std::string& variant) const {
+  return failovers.contains(variant) ? failovers.at(variant) : failover;
+}
+
 std::vector<std::string> SearchMemory::Add(const NightRun& run) {
   const ExploredRun& explored = run.explored;
   std::vector<std::string> news;
@@ -52,6 +64,8 @@ std::vector<std::string> SearchMemory::Add(const NightRun& run) {
   if (run.first.verdict == "valid") {
     Blend(explored.overhead, &overhead);
     Blend(explored.failover, &failover);
+    if (explored.failover > 0)
+      Blend(explored.failover, &failovers[ValueChosen(explored, "variant=")]);
     for (auto& finding : findings)
       finding.second.misses += finding.second.chosen == explored.chosen;
     std::erase_if(findings, [](const auto& old) { return old.second.misses >= kMissesToForget; });
@@ -67,8 +81,9 @@ SearchMemory ReadSearchMemory(const std::filesystem::path& file) {
   SearchMemory memory;
   const std::string text = ReadFileEnd(file);
   if (text.empty()) return memory;
-  const Json json = ParseJson(text);
+  Json json = ParseJson(text);
   if (json.at("version") != kMemoryVersion) throw std::runtime_error("it needs a newer Cleave");
+  json.emplace("failovers", Json::object());  // An older Cleave has not written them.
   const auto from = [](const Json& object) {
     return [&object](const char* name, auto& value) { object.at(name).get_to(value); };
   };

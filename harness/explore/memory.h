@@ -6,11 +6,15 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/suite/results/night.h"
 
 namespace cleave {
+
+/// What the run has chosen in a dimension such as "variant="; "" if nothing.
+std::string ValueChosen(const ExploredRun& run, std::string_view prefix);
 
 struct SearchMemory {
   struct Finding {
@@ -22,7 +26,10 @@ struct SearchMemory {
   std::set<std::string> seen;                     // see ExploredRun::news
   std::map<std::string, Finding> findings;        // by anomaly
   double overhead = 0, failover = 0;              // see ExploredRun; recent runs count most
+  std::map<std::string, double> failovers;        // by variant, which may have timers of its own
 
+  /// Of all runs, if this variant has had no failover yet.
+  double FailoverOf(const std::string& variant) const;
   /// Returns those of the run's news that are new.
   std::vector<std::string> Add(const NightRun& run);
 };

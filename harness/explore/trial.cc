@@ -29,26 +29,29 @@ class Trial {
     if (load == "ballast") most = std::max(1.0, most / 2);  // it may take as long as the faults
     double seconds = std::max(8.0, kWorkPerOverhead * memory_.overhead);
     if (load == "idle") seconds = std::max(seconds, kIdleSeconds);
-    const TrialFaults faults =
-        ChooseTrialFaults({space_, turns_, random_, workload, memory_.failover, seconds});
+    const std::string variant = PickVariant();
+    const TrialFaults faults = ChooseTrialFaults(
+        {space_, turns_, random_, workload, memory_.FailoverOf(variant), seconds});
     options_ = options_.With(faults.options);
-    for (const std::string option : {"nodes", "rate", "concurrency", "op-timeout"}) {
-      if (load == "idle" && option == "rate") continue;
-      const std::string wish = faults.prefers.contains(option) ? faults.prefers.at(option) : "";
-      std::string value = Pick(option, [&wish](const auto& one) { return one == wish; });
-      // ChooseTrial has decided against a single node.
-      if (value.empty()) value = Pick(option, [](const auto& one) { return one != "1"; });
-      if (option == "nodes" && !value.empty()) nodes_ = value;
-      Set(option, value);
+    const auto suits = [&](const std::string& nodes) { return MayHaveNodes(variant, nodes); };
+    if (const std::string nodes = PickOption("nodes", faults, suits); !nodes.empty()) {
+      nodes_ = nodes;
     }
+    if (load != "idle") PickOption("rate", faults);
+    if (ChosenWorkload() == kApiWorkload && !space_.base().target->api.empty()) {
+      Set("concurrency", std::to_string(ClientsOfRequests(*space_.base().target, Nodes())));
+    } else {
+      PickOption("concurrency", faults);
+    }
+    PickOption("op-timeout", faults);
     if (workload.keyed && turns_.kind().name == kCalmKind) {
       for (const char* option : {"key-count", "ops-per-key"}) Set(option, Pick(option));
     }
     PickSettings(load == "idle");
     options_ = options_.With(SearchSpace::Load(load));
-    options_ = options_.With(space_.Variant(PickVariant()));
+    options_ = options_.With(space_.Variant(variant));
     for (const auto& [name, variants] : space_.base().target->workload_variants) {
-      if (options_.options().workload == name || space_.base().options.workload == name)
+      if (options_.options().workload == name || Base().workload == name)
         options_ = options_.With(space_.Variant(Pick(name)));
     }
     const auto fits = [this](const std::string& beside) {
@@ -75,6 +78,25 @@ class Trial {
     if (!value.empty() && !space_.Fixed(option)) options_.Add(TestOptionNamed(option), value);
   }
 
+  const TestOptions& Base() const { return space_.base().options; }
+  std::string ChosenWorkload() const {
+    return space_.setup().request.With(options_).options().workload;
+  }
+  int Nodes() const { return nodes_.empty() ? Base().nodes : std::stoi(nodes_); }
+
+  /// Sets the value that the faults prefer, if it fits. Returns "" if the option does not vary.
+  std::string PickOption(const std::string& option, const TrialFaults& faults,
+                         const ChoiceTurns::Filter& fits = nullptr) {
+    const std::string wish = faults.prefers.contains(option) ? faults.prefers.at(option) : "";
+    std::string value;
+    if (!wish.empty() && (!fits || fits(wish))) {
+      value = Pick(option, [&wish](const auto& one) { return one == wish; });
+    }
+    if (value.empty()) value = Pick(option, fits);
+    Set(option, value);
+    return value;
+  }
+
   WorkloadTraits PickWorkload() {
     const RunKind& kind = turns_.kind();
     // The calm runs are left to the workloads with a model.
@@ -91,7 +113,7 @@ class Trial {
       return kind.crashes && !traits.keeps_writes && !declared ? weight / 4 : weight;
     });
     Set("workload", name);
-    WorkloadTraits traits = TraitsOfWorkload(name.empty() ? space_.base().options.workload : name);
+    WorkloadTraits traits = TraitsOfWorkload(name.empty() ? Base().workload : name);
     traits.quick = traits.quick || space_.Fixed("workload");
     return traits;
   }
@@ -106,15 +128,24 @@ class Trial {
     });
   }
 
+  /// If the number of nodes still varies, ChooseTrial has decided against a single node.
+  bool MayHaveNodes(const std::string& variant, const std::string& nodes) const {
+    return nodes != "1" && space_.VariantFits(variant, std::stoi(nodes));
+  }
+
+  /// It comes before the faults, because its timers set their pace.
   std::string PickVariant() {
-    const int nodes = nodes_.empty() ? space_.base().options.nodes : std::stoi(nodes_);
-    return Pick("variant", [&](const std::string& one) { return space_.VariantFits(one, nodes); });
+    const Weighted& counts = space_.Values("nodes");
+    return Pick("variant", [&](const std::string& one) {
+      if (counts.empty()) return space_.VariantFits(one, Nodes());
+      return std::ranges::any_of(counts,
+                                 [&](const auto& count) { return MayHaveNodes(one, count.first); });
+    });
   }
 
   /// Each setting takes its turns by itself, so that their values combine.
   void PickSettings(bool idle) {
-    const std::string workload = space_.setup().request.With(options_).options().workload;
-    for (const auto& choices : ChoicesOfOwnWorkload(*space_.base().target, workload)) {
+    for (const auto& choices : ChoicesOfOwnWorkload(*space_.base().target, ChosenWorkload())) {
       const std::string setting =
           Pick("setting", [&](const auto& one) { return std::ranges::count(choices, one) > 0; });
       if (!setting.empty()) options_.Add(TestOptionNamed("set"), setting);

@@ -20,13 +20,6 @@ double CountIn(const ChoiceCounts& counts, const std::string& choice) {
   return counts.contains(choice) ? counts.at(choice) : 0;
 }
 
-std::string ValueChosen(const ExploredRun& run, std::string_view prefix) {
-  for (const std::string& choice : run.chosen) {
-    if (choice.starts_with(prefix)) return choice.substr(prefix.size());
-  }
-  return "";
-}
-
 /// The key under which a choice is counted, in a run of this scope that has made these choices.
 std::string InScope(const std::string& scope, const std::vector<std::string>& chosen,
                     const std::string& choice) {

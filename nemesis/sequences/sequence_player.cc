@@ -17,7 +17,7 @@
 namespace cleave {
 namespace {
 
-constexpr int64_t kSequencePoll = 5 * kMillisecond;
+constexpr int64_t kPollOfAnswer = 5 * kMillisecond;
 constexpr int64_t kLongestWaitForACall = 2500 * kMillisecond;  // beyond the default --op-timeout
 
 class SequencePlayer {
@@ -47,6 +47,11 @@ class SequencePlayer {
     return op_;
   }
   bool done() const { return done_; }
+  /// When to call Advance again. An answer to a question is no event, so it is looked for soon.
+  int64_t Due(int64_t now) const {
+    if (limit_ >= 0) return since_ + limit_;
+    return now + (answer_ != nullptr ? kPollOfAnswer : pace_.Poll());
+  }
 
   void Take(const Event& event) {
     watch_.Take(event);
@@ -171,7 +176,7 @@ class SequencePlayer {
     if (event == "snapshot")
       return !Ask(stage_.needs_snapshot, kSecond / 5, now).value_or("").empty();
     if (event == "leader" && leads_) {
-      const std::string leader = Ask(stage_.leader, kSequencePoll, now).value_or("");
+      const std::string leader = Ask(stage_.leader, pace_.Poll(), now).value_or("");
       elected_ = leader != leader_ && std::ranges::count(cast_, leader) > 0;
       if (elected_) leader_ = leader;
       return elected_;
@@ -256,7 +261,7 @@ class SequenceGenerator : public Generator {
     if (gen::Blocked(context, self, &blocked)) return blocked;
     const std::optional<Op>& op = player_->Advance(context.time);
     if (op) return gen::Emit(context, *op, self);
-    return player_->done() ? gen::Done() : gen::Pending(self, context.time + kSequencePoll);
+    return player_->done() ? gen::Done() : gen::Pending(self, player_->Due(context.time));
   }
 
  private:

@@ -43,6 +43,10 @@ int64_t StorePace::Fit(int64_t time, int64_t since) const {
   return std::min(time, std::max(kSecond / 10, (began_ + time_limit_ * 3 / 4 - since) / 3));
 }
 
+int64_t StorePace::Poll() const {
+  return std::clamp(Beats(0.02), 5 * kMillisecond, 50 * kMillisecond);
+}
+
 int64_t StorePace::Hold(double beats, int64_t now) {
   return Fit(Beats(beats * (0.75 + random_.Unit() / 2)) + std::exchange(rest_, 0), now);
 }

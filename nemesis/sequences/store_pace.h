@@ -27,6 +27,8 @@ class StorePace {
   void Waited(const std::string& event, bool happened, int64_t time, bool election);
   /// Leaves time for the faults that have not struck yet, because the run is vacuous without them.
   int64_t Fit(int64_t time, int64_t since) const;
+  /// How often to look whether a wait is over. Each look may start a program for each node.
+  int64_t Poll() const;
 
  private:
   int64_t Beats(double beats) const;

@@ -12,7 +12,6 @@ import os
 import signal
 import sys
 import time
-import traceback
 from typing import Any, Callable, Mapping, TextIO
 
 # Cleave replaces a client that answers late, so the answer must leave before the time is over.
@@ -113,6 +112,7 @@ def outcome_of(error: BaseException, sent: bool, definite: Mapping[type, str]) -
         if ordinary:
             print(" ".join(text.split()), file=sys.stderr, flush=True)
         else:
+            import traceback  # Most clients need not pay for this import.
             traceback.print_exc()
     if not sent:
         return {"type": "fail", "error": "unreachable", "text": text}
@@ -165,6 +165,7 @@ def answer_requests(requests: TextIO, answers: TextIO, connect: Callable[[], Any
     def close() -> None:
         awaited(client.close())
 
+    gc.freeze()  # Otherwise each collection below walks through all modules.
     for line in requests:
         request = json.loads(line)
         reconnect = False

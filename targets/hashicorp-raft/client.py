@@ -1,32 +1,47 @@
 """client.py HOST PORT INTERFACE: the client of the stores hashicorp-raft and pysyncobj.
 
-It talks only to its own node, and follows no redirect.
+It talks only to its own node, and follows no redirect. It speaks HTTP by itself, because
+http.client would double the processor time of a client, and a search starts hundreds of them.
 """
 from __future__ import annotations
 
-import http.client
 import json
+import socket
 import sys
 
 from cleave_client import Fail, serve
 
 HOST, PORT, INTERFACE = sys.argv[1:]
+OK, UNAVAILABLE = 200, 503
 
 
 class Client:
     def __init__(self) -> None:
-        self.connection = http.client.HTTPConnection(HOST, int(PORT))
-        self.connection.connect()
+        self.socket = socket.create_connection((HOST, int(PORT)))
+        self.responses = self.socket.makefile("rb")
+
+    def post(self, body: bytes) -> tuple[int, str]:
+        """Returns the status and the body of the response."""
+        self.socket.sendall(b"POST /do HTTP/1.1\r\nHost: node\r\nContent-Length: %d\r\n\r\n%s"
+                            % (len(body), body))
+        head = []
+        while (line := self.responses.readline()) != b"\r\n":
+            if not line:
+                raise EOFError("the server closed the connection")
+            head.append(line.split())
+        length = next(int(words[1]) for words in head if words[0] == b"Content-Length:")
+        text = self.responses.read(length)
+        if len(text) < length:
+            raise EOFError("the response is incomplete")
+        return int(head[0][1]), text.decode().strip()
 
     def send(self, f: str, key: object, **arguments: int) -> list[int]:
         """Returns the list that the key held before."""
         body = json.dumps({"f": f, "key": "set" if key is None else str(key), **arguments})
-        self.connection.request("POST", "/do", body.encode())
-        response = self.connection.getresponse()
-        text = response.read().decode().strip()
-        if response.status == http.HTTPStatus.SERVICE_UNAVAILABLE:
+        status, text = self.post(body.encode())
+        if status == UNAVAILABLE:
             raise Fail("temporarily-unavailable", text)
-        if response.status != http.HTTPStatus.OK:
+        if status != OK:
             raise OSError(text)
         return json.loads(text) or []
 

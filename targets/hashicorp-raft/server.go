@@ -102,7 +102,10 @@ func serve(address string, node *raft.Raft, data *machine) error {
 		if err != nil || json.Unmarshal(entry, &request{}) != nil {
 			http.Error(w, "malformed request", http.StatusBadRequest)
 		} else if future := node.Apply(entry, time.Second); succeeded(w, future.Error()) {
-			json.NewEncoder(w).Encode(future.Response())
+			// The client reads no chunks, in which a long response would come.
+			body, _ := json.Marshal(future.Response())
+			w.Header().Set("Content-Length", fmt.Sprint(len(body)))
+			w.Write(body)
 		}
 	})
 	http.HandleFunc("/ready", func(w http.ResponseWriter, _ *http.Request) {
@@ -149,11 +152,15 @@ func main() {
 	peers := flag.String("peers", "", "the -raft addresses of all servers, with commas")
 	snapshotEvery := flag.Uint64("snapshot-every", 8192, "entries between two snapshots")
 	joining := flag.Bool("joining", false, "found no cluster, but wait to be added to one")
+	election := flag.Duration("election-timeout", time.Second, "of a follower or a candidate")
 	flag.Parse()
 
 	config := raft.DefaultConfig()
 	config.LocalID = raft.ServerID(*self)
 	config.LogLevel = "INFO"
+	config.HeartbeatTimeout = *election
+	config.ElectionTimeout = *election
+	config.LeaderLeaseTimeout = *election / 2
 	config.SnapshotInterval = time.Second
 	config.SnapshotThreshold = *snapshotEvery
 	config.TrailingLogs = *snapshotEvery

@@ -257,7 +257,9 @@ TargetInfo RedisSentinelTarget() {
   info.console = {"redis-cli", "-u", "{url}"};
   // By default Redis answers before it has synced or replicated a write, and says so.
   info.avoid = {"defaults"};
-  info.variants = {"--nodes 1 --appendfsync always", "--nodes 3 --appendfsync always --wait 2"};
+  info.variants = {"--nodes 1 --appendfsync always", "--nodes 3 --appendfsync always --wait 2",
+                   "--nodes 3 --appendfsync always --wait 2 --down-after 400",
+                   "--nodes 3 --appendfsync always --wait 2 --down-after 600"};
   info.rare_variants = {"--value-size 20000 --rate 100"};
   info.api = "redis/api.py";
   // It syncs its directory, so it does not rely on the journal of one file system.

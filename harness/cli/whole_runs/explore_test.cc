@@ -273,6 +273,40 @@ TEST_F(Exploring, AStoreThatAnswersSlowlyGetsLongerTimeouts) {
   EXPECT_LE(brief, 1U);
 }
 
+TEST_F(Exploring, EachVariantHasThePaceOfItsOwnFailovers) {
+  const auto search = Search("etcd --workload set --nodes 3 --nemesis kill");
+  for (uint64_t seed = 0; seed < 30; ++seed) {
+    NightRun run;
+    run.explored = search->Next(seed, 1000).value();
+    const bool slow = std::ranges::count(run.explored.chosen, "variant=none") > 0;
+    std::vector<std::string> words = run.explored.words;
+    words.emplace_back("etcd");
+    // The longest rhythm of the fast variants is shorter than the shortest one of the slow.
+    if (seed >= 15) {
+      EXPECT_EQ(PlanOfRow(words).options.nemesis_interval > 20 * kSecond, slow) << Join(words, " ");
+    }
+    run.first.verdict = "valid";
+    run.explored.failover = slow ? 30 : 0.3;
+    search->Learn(&run);
+  }
+}
+
+TEST_F(Exploring, RequestsHaveOneClientForEachNode) {
+  for (const auto& [words, clients] : {std::pair{"redis-sentinel --nodes 3", "--concurrency 3"},
+                                       {"redis-sentinel --nodes 1", "--concurrency 2"},
+                                       {"etcd --nodes 5", "--concurrency 5"}}) {
+    EXPECT_THAT(Trials(std::string(words) + " --workload api", 1), HasSubstr(clients)) << words;
+  }
+  EXPECT_THAT(Trials("etcd --workload api --concurrency 7", 1), Not(HasSubstr("--concurrency")));
+}
+
+TEST_F(Exploring, AMemoryWithoutThePaceOfVariantsStillOpens) {
+  top_.Write("memory.json", R"({"version": 1, "runs": 4, "overhead": 1, "failover": 2, "tries": {},
+                                "fruitful": {}, "seen": [], "findings": {}})");
+  Search("raft");
+  EXPECT_EQ(remembered_, 4U);
+}
+
 TEST_F(Exploring, TheNextNightKnowsTheFindingsTheLogLinesAndThePace) {
   const auto first = Search("raft");
   NightRun failed, slow;

@@ -120,8 +120,7 @@ nanoseconds ThreadTime() {
   return std::chrono::seconds(time.tv_sec) + nanoseconds(time.tv_nsec);
 }
 
-void Watch(const std::stop_token& stop, const fs::path& run) {
-  constexpr nanoseconds kShortestPause = std::chrono::milliseconds(200);
+void Watch(const std::stop_token& stop, const fs::path& run, nanoseconds shortest_pause) {
   const auto start = std::chrono::steady_clock::now();
   std::ofstream out(run / kResourcesFile);
   out << kResourcesHead << '\n';
@@ -145,7 +144,7 @@ void Watch(const std::stop_token& stop, const fs::path& run) {
       out << sample << '\n';
     }
     out.flush();
-    const nanoseconds pause = std::max({kShortestPause, age / 500, 50 * (ThreadTime() - before)});
+    const nanoseconds pause = std::max({shortest_pause, age / 500, 50 * (ThreadTime() - before)});
     stopped.wait_for(lock, stop, pause, [] { return false; });
   }
 }
@@ -153,8 +152,9 @@ void Watch(const std::stop_token& stop, const fs::path& run) {
 }  // namespace
 }  // namespace watch_resources
 
-std::jthread WatchResources(const std::filesystem::path& run) {
-  return std::jthread(watch_resources::Watch, run);
+std::jthread WatchResources(const std::filesystem::path& run,
+                            std::chrono::milliseconds shortest_pause) {
+  return std::jthread(watch_resources::Watch, run, shortest_pause);
 }
 
 }  // namespace cleave

@@ -159,6 +159,11 @@ std::shared_ptr<const WorkloadFile> RequireRequestsFile(
                    "from cleave_api.Api, and a class Client");
 }
 
+int ClientsOfRequests(const TargetInfo& target, int nodes) {
+  const int team = std::max(1, RequireRequestsFile(target, kApiWorkload)->threads);
+  return (std::max(2, nodes) + team - 1) / team * team;
+}
+
 void PlanRequests(const std::shared_ptr<const TargetInfo>& target, const TestOptions& options,
                   Workload* workload) {
   const bool alone = workload->file && workload->file->HasRequests();

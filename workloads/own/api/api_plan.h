@@ -15,6 +15,10 @@ std::shared_ptr<const WorkloadFile> RequireRequestsFile(
     const TargetInfo& target, const std::string& word,
     const std::map<std::string, std::string>& settings = {});
 
+/// The clients that a search gives the target's requests: one for each node, in whole teams, and at
+/// least two. Each is a process, whose start costs as much as several hundred requests.
+int ClientsOfRequests(const TargetInfo& target, int nodes);
+
 /// Applies --beside, --requests and --skip-requests to any workload. Throws UsageError if they do
 /// not fit it, or if random requests would reach a store that Cleave has not started.
 void PlanRequests(const std::shared_ptr<const TargetInfo>& target, const TestOptions& options,
