@@ -28,6 +28,13 @@ std::string InScope(const std::string& scope, const std::vector<std::string>& ch
   return scope + (alone ? " alone/" : "/") + choice;
 }
 
+/// Nearly every run has the light load and lacks the rare variants, so these are in the failed runs
+/// too. Avoiding them would leave the search to its most costly runs.
+bool MayLeadToFinding(const std::string& choice) {
+  return !choice.ends_with("=none") && choice != "load=steady" && !choice.starts_with("rate=") &&
+         !choice.starts_with("concurrency=");
+}
+
 void CountOutcome(const NightRun& run, ChoiceCounts* counts) {
   const bool failed = run.first.verdict == "invalid";
   for (const std::string& choice : run.explored.chosen) {
@@ -39,7 +46,7 @@ void CountOutcome(const NightRun& run, ChoiceCounts* counts) {
       continue;
     }
     ++(*counts)[kEndedCounted + choice];
-    if (failed) ++(*counts)[kFailedCounted + choice];
+    if (failed && MayLeadToFinding(choice)) ++(*counts)[kFailedCounted + choice];
   }
 }
 

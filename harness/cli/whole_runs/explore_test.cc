@@ -95,6 +95,20 @@ TEST_F(Exploring, WhatLeadsToAFindingIsDrawnLessOften) {
   EXPECT_THAT(appends, testing::AllOf(testing::Ge(1), testing::Le(4)));  // 18 by its weight
 }
 
+TEST_F(Exploring, RareVariantsStayRareAlthoughTheUsualRunsFail) {
+  const auto search = Search("redis-sentinel --nemesis none");
+  int rare = 0;
+  for (uint64_t seed = 0; seed < 27; ++seed) {
+    NightRun run;
+    run.explored = search->Next(seed, 1000).value();
+    const bool large = std::ranges::count(run.explored.words, "--value-size") > 0;
+    run.first.verdict = large ? "valid" : "invalid";
+    rare += large;
+    search->Learn(&run);
+  }
+  EXPECT_THAT(rare, testing::AllOf(testing::Ge(1), testing::Le(4)));  // 3 by its weight
+}
+
 TEST_F(Exploring, AFailureThatDidNotRepeatIsFollowedBySimilarRuns) {
   const auto search = Search("raft");
   NightRun run;
