@@ -38,7 +38,7 @@ class Library:
     nothing: str  # stands in for such a call
     boring: str  # a pattern for lines that only handle errors or options
     settings: tuple[str, ...] = ()
-    avoid: tuple[str, ...] = ()
+    avoid: tuple[str, ...] = ()  # options of the search, for the library's own bugs
 
 
 HASHICORP = Library(
@@ -54,7 +54,8 @@ HASHICORP = Library(
     negated="!({})", false="false && ({})",
     storing=r"[\w.]+\.(Sync|persistVote|SetUint64|StoreLogs|DeleteRange)\(.*?\)(?=;|$)",
     nothing="func() error {{ if false {{ return {} }}; return nil }}()",
-    boring=r"[eE]rr [!=]= |[pP]rotocolVersion|runtime\.GOOS")
+    boring=r"[eE]rr [!=]= |[pP]rotocolVersion|runtime\.GOOS",
+    avoid=("--known", "id:hashicorp-raft-term-goes-back"))
 PYSYNCOBJ = Library(
     "pysyncobj", Path("/usr/lib/python3/dist-packages/pysyncobj"),
     {"syncobj.py": "_onTick __applyLogEntries __onMessageReceived __onBecomeLeader "
