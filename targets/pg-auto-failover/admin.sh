@@ -16,6 +16,9 @@ await() {
 
 case $action in
   switchover)
+    # The monitor accepts a failover once the standby is less than 16 MB behind. Only a node that
+    # has reported the state "primary" knows that its standby has every commit.
+    await "goalstate = 'primary'"
     ask "select pgautofailover.perform_failover()"
     await "goalstate = 'secondary'"
     ;;
