@@ -205,10 +205,10 @@ class Requests(Case):
 
 class LongShrinks(Case):
     def test_a_crash_names_no_scope_and_is_shrunk_all_the_same(self):
-        options = ["--set", "bug=crash", "--recovery-time", "0", "--time-limit", "3s"]
-        self.cleave(1, "test", "toy.json", "--workload", "api", *QUICK, *options)
-        self.assertIn("to 2 requests and no faults",
-                      self.cleave(1, *SHRINK))
+        texts = ["set api000:a 1", "lock api001:b", "double api000:a", "drop api001:b"]
+        requests = [{"text": text, "scope": text.split()[1][:6]} for text in texts]
+        self.play(1, requests, [], "--set", "bug=crash", "--recovery-time", "0")
+        self.assertIn("to 2 requests and no faults", self.cleave(1, *SHRINK))
 
     def test_damage_that_spreads_to_innocent_scopes_is_shrunk_to_its_cause(self):
         # With this seed, the first choices by name are right, and a later one is wrong.
