@@ -1,5 +1,6 @@
 """own_workload.py CLEAVE: how fast a workload in Python makes operations, and its model judges."""
 import json
+import runpy
 import subprocess
 import sys
 import tempfile
@@ -8,9 +9,8 @@ from pathlib import Path
 from random import Random
 from typing import Any, Callable
 
-from histories import history, register_apply, register_call
-
 CLEAVE = sys.argv[1]
+HISTORIES = runpy.run_path(str(Path(__file__).parents[1] / "cli/own_workload/histories.py"))
 OPERATIONS = 100_000
 WORKLOAD = """
 from cleave_workload import op
@@ -27,7 +27,8 @@ class Client:
 
 def judge(folder: Path, shape: str, keys: Callable[[int], Any]) -> None:
     file = folder / "history.jsonl"
-    file.write_text(history(Random(1), register_call(10**9), register_apply, OPERATIONS, 10, keys))
+    call, apply = HISTORIES["register_call"](10**9), HISTORIES["register_apply"]
+    file.write_text(HISTORIES["history"](Random(1), call, apply, OPERATIONS, 10, keys))
     begin = time.monotonic()
     subprocess.run([CLEAVE, "check", "--model", "register_model.py", file], check=True,
                    stdout=subprocess.DEVNULL)
