@@ -37,6 +37,21 @@ class Exploring : public testing::Test {
       all += Join(search->Next(seed, 1000).value().words, " ") + "\n";
     return all;
   }
+  /// How many of so many runs make the choice, if the verdict of each depends only on that.
+  int Draws(const std::string& words, uint64_t runs, const std::string& choice,
+            const std::string& verdict_with, const std::string& verdict_without) {
+    const auto search = Search(words);
+    int draws = 0;
+    for (uint64_t seed = 0; seed < runs; ++seed) {
+      NightRun run;
+      run.explored = search->Next(seed, 1000).value();
+      const bool drawn = std::ranges::count(run.explored.chosen, choice) > 0;
+      run.first.verdict = drawn ? verdict_with : verdict_without;
+      draws += drawn;
+      search->Learn(&run);
+    }
+    return draws;
+  }
   std::string Cleave(const std::string& arguments, int exit_code) {
     const ProgramResult result =
         RunShell("cd '" + (top_ / ".").string() + "' && timeout 200 " + kProgram + " " + arguments);
@@ -82,30 +97,13 @@ TEST_F(Exploring, TheCheapestSequencesComeFirstAndNoneRunsTwiceBeforeAllHaveRun)
 }
 
 TEST_F(Exploring, WhatLeadsToAFindingIsDrawnLessOften) {
-  const auto search = Search("raft --nemesis none");
-  int appends = 0;
-  for (uint64_t seed = 0; seed < 60; ++seed) {
-    NightRun run;
-    run.explored = search->Next(seed, 1000).value();
-    const bool fails = std::ranges::count(run.explored.chosen, "workload=append") > 0;
-    run.first.verdict = fails ? "invalid" : "valid";
-    appends += fails;
-    search->Learn(&run);
-  }
+  const int appends = Draws("raft --nemesis none", 60, "workload=append", "invalid", "valid");
   EXPECT_THAT(appends, testing::AllOf(testing::Ge(1), testing::Le(4)));  // 18 by its weight
 }
 
 TEST_F(Exploring, RareVariantsStayRareAlthoughTheUsualRunsFail) {
-  const auto search = Search("redis-sentinel --nemesis none");
-  int rare = 0;
-  for (uint64_t seed = 0; seed < 27; ++seed) {
-    NightRun run;
-    run.explored = search->Next(seed, 1000).value();
-    const bool large = std::ranges::count(run.explored.words, "--value-size") > 0;
-    run.first.verdict = large ? "valid" : "invalid";
-    rare += large;
-    search->Learn(&run);
-  }
+  const int rare = Draws("redis-sentinel --nemesis none", 27,
+                         "rare-variant=--value-size 20000 --rate 100", "valid", "invalid");
   EXPECT_THAT(rare, testing::AllOf(testing::Ge(1), testing::Le(4)));  // 3 by its weight
 }
 
