@@ -1,7 +1,7 @@
 """client.py HOST PORT INTERFACE: the client of the stores hashicorp-raft and pysyncobj.
 
 It talks only to its own node, and follows no redirect. It speaks HTTP by itself, because
-http.client would double the processor time of a client, and a search starts hundreds of them.
+importing http.client takes over a third of a client's start, and a search starts hundreds.
 """
 from __future__ import annotations
 
