@@ -69,11 +69,12 @@ class Launcher : public testing::Test {
                     Path("tools") + " bash ./cleave doctor");
   }
   /// A ctest in which these tests fail once. Only "etcd" starts a real server.
-  void FailOnce(const std::string& tests, const std::string& output = "") {
-    Tool("ctest",
-         "case $* in *--rerun-failed*) ;; *) echo '" + output +
-             "\n0% tests passed\nThe following tests FAILED:'; printf '\\t1 - %s (Failed)\\n' " +
-             tests + "; exit 8 ;; esac");
+  void FailOnce(const std::string& tests, const std::string& output = "",
+                const std::string& then = "Passed") {
+    Tool("ctest", Log("ctest \"$@\"") + "\ncase $* in *'-R ^'*) printf 'Test #1: %s " + then +
+                      " 1 sec\\n' " + tests + " ;; *) echo '" + output +
+                      "\n0% tests passed\nThe following tests FAILED:'; " +
+                      "printf '\\t1 - %s (Failed)\\n' " + tests + "; exit 8 ;; esac");
   }
   void MissPackages() { root_.Write("missing", ""); }
 
@@ -359,10 +360,13 @@ TEST_F(LauncherFuzz, ANightGoesOnAfterAFailureResumesAndListsWhatDidNotPass) {
 }
 
 TEST_F(Launcher, ATestThatPassedOnlyAtTheSecondAttemptIsNamed) {
-  FailOnce("etcd", "Start 2: Launcher.SanitizersRun");
+  FailOnce("etcd 'etcd.Runs/1  # (2)'", "Start 2: Launcher.SanitizersRun");
   const ProgramResult result = Launch("selftest");
   EXPECT_EQ(result.exit_code, 0) << result.output;
   EXPECT_THAT(result.output, HasSubstr("passed only at the second attempt: etcd\n"));
+  EXPECT_THAT(Calls(), HasSubstr(R"(-R ^etcd$|^etcd\.Runs/1  # \(2\)$)"));
+  FailOnce("etcd", "", "***Skipped");
+  EXPECT_EQ(Launch("selftest").exit_code, 1);
 }
 
 TEST_F(Launcher, OtherTestsAndReportsOfSanitizersGetNoSecondAttempt) {
