@@ -25,6 +25,8 @@ std::string InScope(const std::string& scope, const std::vector<std::string>& ch
                     const std::string& choice) {
   if (choice.starts_with(kKindChoice) || choice.starts_with("rare-variant=")) return "/" + choice;
   const bool alone = !choice.starts_with("nodes=") && std::ranges::count(chosen, kSingleNode) > 0;
+  // Few runs have a single node. If each kind began anew, all would get the heaviest workload.
+  if (alone && choice.starts_with(kWorkloadChoice)) return "alone/" + choice;
   return scope + (alone ? " alone/" : "/") + choice;
 }
 

@@ -177,7 +177,7 @@ TEST_F(Exploring, ItChangesMembersButNotBesideAnotherRemoval) {
 TEST_F(Exploring, ThresholdsCombineAndTheLoadAndASingleNodeHaveTheirTurn) {
   setup_.survives = {"replace"};
   setup_.avoid = {"membership"};  // Its sequences would need further runs.
-  const std::string words = Trials("etcd --set compaction-batch=7", 60);
+  const std::string words = Trials("etcd --set compaction-batch=7", 80);
   EXPECT_THAT(words.substr(0, words.find('\n')), HasSubstr("--set "));
   for (const char* text :
        {"count=20 --set catchup", "count=20 --set compact-", "count=500 --set ",
@@ -197,6 +197,11 @@ TEST_F(Exploring, AStoreWithAFixedNumberOfNodesMayAlsoRunOnOne) {
   const std::string words = Trials("zookeeper", 30);
   EXPECT_THAT(words, HasSubstr("--nodes 1"));
   EXPECT_THAT(words, Not(testing::ContainsRegex("--nodes [245]")));
+}
+
+TEST_F(Exploring, ASingleNodeSoonGetsAWorkloadWithAModel) {
+  EXPECT_THAT(Trials("redis-sentinel", 24),
+              testing::ContainsRegex("--workload (append|set) [^\n]*--nodes 1\n"));
 }
 
 TEST_F(Exploring, NoSequenceWaitsForTheAnswersOfAnOnlyNodeThatIsCutOff) {
