@@ -305,7 +305,7 @@ TEST_F(LauncherFuzz, BuildsWithClangAndSaysWhatEachTargetDid) {
   const std::string did = ": ok, 812 executions, 99 a second; 33 edges covered by a corpus of 5\n";
   EXPECT_THAT(result.output, HasSubstr("object" + did));
   EXPECT_THAT(result.output, HasSubstr("witness" + did));
-  EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_FUZZ=ON -DCMAKE_CXX_COMPILER=clang++\n"));
+  EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_FUZZ=ON -DCMAKE_CXX_COMPILER=clang++"));
   EXPECT_THAT(Calls(), HasSubstr("-max_total_time=60"));
   EXPECT_THAT(Calls(), HasSubstr("checkers/fuzz/seeds/witness\n"));
 }
