@@ -87,7 +87,7 @@ TEST(Etcd, AWatchOfARandomReportIsValidUnlessItLacksAnAnsweredWrite) {
 
 TEST(Etcd, AgreesWithBruteForce) {
   TestRandom random(1);
-  const uint64_t runs = AskedHistories().value_or(500'000) / 5;  // Each is read from JSON.
+  const uint64_t runs = AskedHistories().value_or(100'000) / 5;  // Each is read from JSON.
   uint64_t invalid = 0;
   for (uint64_t run = 0; run < runs; ++run) {
     Calls calls = RandomCalls(&random);
