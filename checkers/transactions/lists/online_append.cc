@@ -1,6 +1,7 @@
 // See online_append.h.
 #include "checkers/transactions/lists/online_append.h"
 
+#include "checkers/deadline.h"
 #include "checkers/online/online_keys.h"
 #include "checkers/promise.h"
 #include "checkers/transactions/lists/append.h"
@@ -25,7 +26,7 @@ class OnlineAppend : public OnlineChecker {
       : bounds_(bounds), fresh_reads_(ForbidsStaleReads(options.consistency_models)) {
     options_.consistency_models = options.consistency_models;
     options_.max_anomalies = 1;
-    options_.timeout = std::chrono::milliseconds(100);  // the clients wait meanwhile
+    options_.timeout = bounds.time;
   }
 
   void Take(const Event& event) override {
@@ -178,12 +179,16 @@ class OnlineAppend : public OnlineChecker {
   }
 
   void JudgeWindow(const Event& event) {
-    const CheckResult result = CheckAppend(window_.ToHistory(), options_);
-    if (result.verdict == Verdict::kInvalid && !result.anomalies.empty()) {
-      violation_ = {result.anomalies.front().name, event.index, ""};
-    }
+    const History window = window_.ToHistory();
     window_.KeepLast(bounds_.events);
     judged_at_ = event.time;
+    try {
+      const CheckResult result = CheckAppend(window, options_);
+      if (result.verdict != Verdict::kInvalid || result.anomalies.empty()) return;
+      violation_ = {result.anomalies.front().name, event.index, ""};
+    } catch (const OutOfTime&) {
+      return;  // The check at the end of the run judges these events too.
+    }
   }
 
   OnlineAppendBounds bounds_;

@@ -97,6 +97,15 @@ TEST(OnlineAppend, ForgetsOldKeysAndTransactions) {
   EXPECT_LT(online->live(), 600u);
 }
 
+TEST(OnlineAppend, AWindowThatRunsOutOfTimeDoesNotEndTheRun) {
+  std::string text;
+  for (int i = 0; i < 6000; ++i) text += "p0: ax" + std::to_string(i) + " ok\n";
+  const auto online = AppendsJudgedOnline(ParseNotation(text), {},
+                                          {.events = 5000, .time = std::chrono::milliseconds(-1)});
+  EXPECT_FALSE(online->violation());
+  EXPECT_EQ(online->judged(), 6000u);
+}
+
 TEST(OnlineAppend, LeavesDirtyReadsAndRepeatedElementsToTheEnd) {
   CheckOptions options;
   options.consistency_models = {"read-uncommitted"};
