@@ -118,6 +118,10 @@ TEST(Migration, ATableThatAStoreNeverHasIsNotMissing) {
   EXPECT_EQ(VerdictOn(R"(p0: 17.write(5) ok | p8: scan(source)={"orders":[17,5],"payments":[17,5]}
                          p8: scan(destination)={"orders":[17,5],"payments":null})"),
             "valid");
+  EXPECT_EQ(ResultOf("migration", R"(p8: scan(source)={"orders":[1,5],"payments":[1,5,2,5]}
+                                     p8: scan(destination)={"orders":[],"payments":null})")
+                .reason,
+            "1 row is lost, of 3");
 }
 
 TEST(Migration, RowsThatNobodyWritesMustEqualTheSource) {

@@ -141,7 +141,9 @@ std::string Tables::CutOff(bool copy) const {
   const auto written = std::span(kWrittenTableNames);
   std::vector<std::string> texts;
   for (const auto& [table, rows] : by_table_.items()) {
-    const uint64_t source = rows.value("source", 0), destination = rows.value("destination", 0);
+    // A table that the destination was not asked for, or never has, is not cut off.
+    const uint64_t source = rows.value("source", 0);
+    const uint64_t destination = rows.value("destination", source);
     if (destination >= source / 2 || missing_.contains(table)) continue;
     if (copy && std::find(written.begin(), written.end(), table) != written.end()) continue;
     texts.push_back(table + " has " + Grouped(destination) + " of " + Grouped(source) + " rows");
