@@ -6,6 +6,7 @@ the values of sequences, whether an event is enabled, and the rows of engines ot
 from __future__ import annotations
 
 import collections
+import contextlib
 import hashlib
 import json
 import os
@@ -192,34 +193,45 @@ def backup(host: str, *options: str) -> bytes:
     return made.stdout
 
 
-def restore(host: str) -> None:
-    """Loads the output of mariadb-dump into a server that begins without any table."""
-    sql, scratch = connect(host), os.environ["CLEAVE_SCRATCH"]
-    databases = [row[0] for row in sql.words(DEFINITIONS["database"])]
-    history = ["--dump-history"] if "SYSTEM VERSIONED" in [row[2] for row in tables(sql)] else []
-    script = (backup(host, "mysql", *(f"--ignore-table=mysql.{name}" for name in NEEDLESS))
-              + b"SET GLOBAL event_scheduler = OFF; FLUSH PRIVILEGES;\n"  # These load the tables.
-              + backup(host, "--events", *history, *databases))
-    os.mkdir(f"{scratch}/data")
+@contextlib.contextmanager
+def loaded_server(script: bytes, *options: str) -> Iterator[tuple[str, Any]]:
+    """Starts a server on the scratch folder, and runs the script. Gives its socket and process."""
+    scratch = os.environ["CLEAVE_SCRATCH"]
     socket = f"{scratch}/socket"
+    os.makedirs(f"{scratch}/data", exist_ok=True)
     copy = subprocess.Popen(
         [program("mariadbd"), "--no-defaults", f"--datadir={scratch}/data", f"--socket={socket}",
-         f"--tmpdir={scratch}", "--skip-networking", "--skip-grant-tables", "--user=root",
-         "--innodb-log-file-size=16M", "--debug-no-sync", "--innodb-flush-log-at-trx-commit=0"],
+         f"--tmpdir={scratch}", "--skip-networking", "--user=root", "--innodb-log-file-size=16M",
+         "--debug-no-sync", "--innodb-flush-log-at-trx-commit=0", *options],
         stderr=subprocess.DEVNULL)
     try:
         while not os.path.exists(socket):
             if copy.poll() is not None:
                 leave(NOT_OFFERED, "an empty server does not start here")
             time.sleep(0.05)
-        loaded = subprocess.run([program("mariadb"), "--no-defaults", "-S", socket], input=script,
-                                capture_output=True)
+        loaded = subprocess.run([program("mariadb"), "--no-defaults", "-S", socket, "-u", "cleave",
+                                 "--skip-ssl"], input=script, capture_output=True)
         if loaded.returncode != 0:
             leave(DAMAGED, loaded.stderr.decode(errors="replace")[-500:])
-        dump(socket)
+        yield socket, copy
     finally:
         copy.kill()
         copy.wait()
+
+
+def restore(host: str) -> None:
+    """Loads the output of mariadb-dump into a server that begins without any table."""
+    sql = connect(host)
+    databases = [row[0] for row in sql.words(DEFINITIONS["database"])]
+    history = ["--dump-history"] if "SYSTEM VERSIONED" in [row[2] for row in tables(sql)] else []
+    system = backup(host, "mysql", *(f"--ignore-table=mysql.{name}" for name in NEEDLESS))
+    data = backup(host, "--events", *history, *databases)
+    # MariaDB 11.8 accepts no events until it has started with the system's tables.
+    with loaded_server(system, "--skip-grant-tables") as (_, copy):
+        copy.terminate()
+        copy.wait()
+    with loaded_server(data) as (socket, _):
+        dump(socket)
 
 
 if __name__ == "__main__":

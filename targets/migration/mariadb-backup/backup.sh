@@ -7,7 +7,8 @@ destination="--host=$DESTINATION_HOST --port=$DESTINATION_PORT --user=$DESTINATI
 case $1 in
   snapshot)
     rm -rf backup
-    mariabackup --backup $source --datadir="$SOURCE_DATA" --target-dir=backup
+    # The server's certificate is its own, which mariabackup 11.8 refuses.
+    mariabackup --backup $source --skip-ssl --datadir="$SOURCE_DATA" --target-dir=backup
     mariabackup --prepare --target-dir=backup
     find backup -exec sync . {} + ;;
 
@@ -20,8 +21,8 @@ case $1 in
   catch-up)
     if [ "$2" = ignored ]; then exit; fi
     # The dead server's disk has its binary log, which goes on where the backup ends.
-    read -r log position _ <backup/xtrabackup_binlog_info
+    read -r log position _ <backup/*_binlog_info
     cd "$SOURCE_DATA"
-    logs=$(ls binlog.0* | sed --quiet "/$log/,\$p")
-    mysqlbinlog --disable-log-bin --start-position="$position" $logs | mysql $destination ;;
+    logs=$(ls binlog.0*[0-9] | sed --quiet "/$log/,\$p")
+    mariadb-binlog --disable-log-bin --start-position="$position" $logs | mysql $destination ;;
 esac
