@@ -78,7 +78,9 @@ std::string EnterScript(const HeldCluster& held) {
     std::error_code gone;
     const fs::path space = fs::read_symlink("/proc/" + std::to_string(pid) + "/ns/pid", gone);
     script += "  " + node->name() + ") pid=" + held.outside.PidOf(pid) + " space='" +
-              space.string() + "' data=" + CommandLine({node->data_directory()}) + ";;\n";
+              space.string() + "' data=" + CommandLine({node->data_directory()});
+    // The clients share these two with the machine, so only root could enter them.
+    script += init > 0 ? " own='-u -i';;\n" : " own=;;\n";
   }
   return script + R"sh(  *) echo "usage: $0 NODE [COMMAND...]" >&2; exit 254;;
 esac
@@ -87,7 +89,7 @@ if [ "$(readlink "/proc/$pid/ns/pid")" != "$space" ]; then
 fi
 shift
 [ $# -gt 0 ] || set -- "${SHELL:-sh}"
-exec nsenter -t "$pid" -m -n -p -u -i )sh" +
+exec nsenter -t "$pid" -m -n -p $own )sh" +
          (held.outside.HasOtherUsers() ? "-U --preserve-credentials " : "") +
          R"sh(sh -c 'cd "$0" && exec "$@"' "$data" "$@")sh" + "\n";
 }
