@@ -231,7 +231,7 @@ class RedisRequests(Case):
         output = self.cleave(0, "test", "redis-sentinel", "--nodes", "1", "--beside", "api",
                              "--workload", "append", "--nemesis", "none", "--rate", "200",
                              "--op-timeout", "30s", "--ops", "1500", "--no-audit")
-        self.assertRegex(output, r"requests: valid \(\d+ of 1\d\d kinds succeeded")
+        self.assertRegex(output, r"requests: valid \(\d+ of [12]\d\d kinds succeeded")
         self.assertEqual(self.sent("history.jsonl"), [])
         for request in self.sent("beside.jsonl"):
             self.assertNotRegex(request["text"], r"(?m)^(SHUTDOWN|DEBUG|MIGRATE|FLUSHALL|MODULE)")

@@ -22,6 +22,12 @@ NO_NAMESPACES = ["unshare", "-r", "sh", "-c",
                  'echo 0 >/proc/sys/user/max_net_namespaces && "$@"', "-"]
 
 
+def without_namespaces():
+    if subprocess.call([*NO_NAMESPACES, "true"]) != 0:
+        raise unittest.SkipTest("the limits of a user namespace cannot be set")
+    return NO_NAMESPACES
+
+
 def store(**fields):
     Path("store.json").write_text(json.dumps({
         "name": "s", "offers": {"set": ["add", "read"]}, "nodes": 1, "start": ["s-server"],
@@ -65,12 +71,12 @@ class Result(unittest.TestCase):
             self.assertTrue(Path(result["report"]).is_file())
         self.assertEqual((again["runs"], found["failed"]), (2, 1))
         self.expect("valid", 0, "replay", valid["directory"], "--runs", 1, "--on-failure", "hold")
-        self.expect("unsupported", 255, "replay", failed["directory"], before=NO_NAMESPACES)
+        self.expect("unsupported", 255, "replay", failed["directory"], before=without_namespaces())
 
     def test_only_what_the_machine_lacks_is_unsupported(self):
         needs_namespaces()
         for words in ["test", "raft"], ["explore", "raft", "--budget", "20s"]:
-            lack = self.expect("unsupported", 255, *words, before=NO_NAMESPACES)
+            lack = self.expect("unsupported", 255, *words, before=without_namespaces())
             self.assertIn("max_net_namespaces", lack["message"])
         self.expect("unsupported", 255, "test", "etcd", "--release", "3.4.16")
         self.expect("unsupported", 255, "test", "etcd", env=os.environ | {"PATH": "/nowhere"})

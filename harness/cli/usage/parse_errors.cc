@@ -60,6 +60,9 @@ std::string InOwnWords(const CLI::ParseError& error) {
   if (is({": At Most "}) || is({": At most "})) return p[0] + " is given more than once";
   if (is({": Value ", " not in range "})) {
     std::erase_if(p[2], [](char c) { return c == '[' || c == ']'; });
+    if (const size_t dash = p[2].find(" - "); dash != std::string::npos) {
+      p[2].replace(dash, 3, " to ");  // Later releases of CLI11 write a dash.
+    }
     return p[0] + " takes a whole number from " + p[2] + ", not '" + p[1] + "'";
   }
   if (is({": ", " not in {", "}"})) {
