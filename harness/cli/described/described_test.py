@@ -87,6 +87,8 @@ class Servers(Case):
         store = example(name)
         store["ports"]["outer"] = 7000
         store["client"] = store["client"].replace("{port}", "{outer}")
+        if dialect == "mysql":  # MariaDB 11.8 offers TLS, which the proxy cannot read.
+            store["files"]["script"][-1] += " --skip-ssl"
         proxy = shutil.copy(HERE / "refusing_proxy.py", self.folder)
         rules_file = self.folder / self.write("rules.json", rules)
         store["files"]["script"].insert(
