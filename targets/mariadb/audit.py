@@ -194,10 +194,9 @@ def backup(host: str, *options: str) -> bytes:
 
 
 @contextlib.contextmanager
-def loaded_server(script: bytes, *options: str) -> Iterator[tuple[str, Any]]:
-    """Starts a server on the scratch folder, and runs the script. Gives its socket and process."""
-    scratch = os.environ["CLEAVE_SCRATCH"]
-    socket = f"{scratch}/socket"
+def server(socket: str, *options: str) -> Iterator[subprocess.Popen[bytes]]:
+    """Runs a server without a network, whose files lie beside its socket."""
+    scratch = os.path.dirname(socket)
     os.makedirs(f"{scratch}/data", exist_ok=True)
     copy = subprocess.Popen(
         [program("mariadbd"), "--no-defaults", f"--datadir={scratch}/data", f"--socket={socket}",
@@ -209,14 +208,19 @@ def loaded_server(script: bytes, *options: str) -> Iterator[tuple[str, Any]]:
             if copy.poll() is not None:
                 leave(NOT_OFFERED, "an empty server does not start here")
             time.sleep(0.05)
-        loaded = subprocess.run([program("mariadb"), "--no-defaults", "-S", socket, "-u", "cleave",
-                                 "--skip-ssl"], input=script, capture_output=True)
-        if loaded.returncode != 0:
-            leave(DAMAGED, loaded.stderr.decode(errors="replace")[-500:])
-        yield socket, copy
+        yield copy
     finally:
         copy.kill()
         copy.wait()
+
+
+def load(socket: str, script: bytes) -> None:
+    loaded = subprocess.run([program("mariadb"), "--no-defaults", "-S", socket, "-u", "cleave",
+                             "--skip-ssl"], input=script, capture_output=True)
+    if loaded.returncode != 0:
+        # Only a refused statement shows a damaged backup. A refused login says nothing about it.
+        refused = re.search(rb"^ERROR \d+ \(\w+\) at line ", loaded.stderr, re.MULTILINE)
+        leave(DAMAGED if refused else 1, loaded.stderr.decode(errors="replace")[-500:])
 
 
 def restore(host: str) -> None:
@@ -226,11 +230,14 @@ def restore(host: str) -> None:
     history = ["--dump-history"] if "SYSTEM VERSIONED" in [row[2] for row in tables(sql)] else []
     system = backup(host, "mysql", *(f"--ignore-table=mysql.{name}" for name in NEEDLESS))
     data = backup(host, "--events", *history, *databases)
+    socket = f"{os.environ['CLEAVE_SCRATCH']}/socket"
     # MariaDB 11.8 accepts no events until it has started with the system's tables.
-    with loaded_server(system, "--skip-grant-tables") as (_, copy):
+    with server(socket, "--skip-grant-tables") as copy:
+        load(socket, system)
         copy.terminate()
         copy.wait()
-    with loaded_server(data) as (socket, _):
+    with server(socket):
+        load(socket, data)
         dump(socket)
 
 

@@ -23,7 +23,7 @@ function query(sql) {
 
 const numbers = (text) => text.split('\n').slice(0, -1).map((line) => line.split('\t').map(Number));
 
-/** The orders that were changed at this time or later, as text. MariaDB 11.8 has no time 0. */
+/** The orders changed at this time or later, as text. FROM_UNIXTIME(0) is NULL in MariaDB 11.8. */
 const scanOrders = (since) => query(`SELECT id, version, ${MICROSECONDS} FROM shop.orders ` +
                                     `WHERE updated_at >= FROM_UNIXTIME(${since / 1e6 || 1})`);
 

@@ -190,4 +190,27 @@ class RedisAudit(Case):
         self.assertIn('the backup "rewritten-log" of n1 restores its data', said)
 
 
+class MariadbAudit(Case):
+    def restored_with(self, code, client):
+        """Audits MariaDB. This shell command loads its backup, and $real is the usual client."""
+        server, real = shutil.which("mariadbd", path="/usr/sbin"), shutil.which("mariadb")
+        if not server or not real:
+            self.skipTest("mariadb-server is not installed")
+        for program in Path(server), *Path(real).parent.glob("mariadb-*"):
+            (self.folder / program.name).symlink_to(program)
+        (self.folder / "mariadb").write_text(f"#!/bin/sh\nreal={real}\n{client}\n")
+        (self.folder / "mariadb").chmod(0o755)
+        return self.cleave(code, "test", "mariadb", "--nodes", "1", *CALM, "--bin", ".", "--audit")
+
+    def test_a_statement_that_the_copy_refuses_is_a_damaged_backup(self):
+        said = self.restored_with(1, '{ echo "torn;"; cat; } | $real "$@"')
+        self.assertEqual([anomaly["name"] for anomaly in self.anomalies()], ["backup-differs"])
+        self.assertIn("ERROR 1064", said)
+
+    def test_a_login_that_the_copy_refuses_leaves_the_backup_unchecked(self):
+        said = self.restored_with(2, '$real "$@" --password=wrong')
+        self.assertEqual(self.anomalies(), [])
+        self.assertIn("Access denied", said)
+
+
 run_and_report()
