@@ -27,11 +27,6 @@ class NoDescriptors {
 class NodeAccepting : public testing::Test {
  protected:
   void SetUp() override {
-#ifdef __SANITIZE_ADDRESS__
-    // Without a free file descriptor, UBSan reports every object that it has not seen before as
-    // broken.
-    GTEST_SKIP() << "the sanitizer needs file descriptors to check objects; runs without it";
-#endif
     asio::co_spawn(io_, AcceptAll(acceptor_, [this](tcp::socket) { ++served_; }), asio::detached);
     client_.connect(acceptor_.local_endpoint());
   }
