@@ -52,7 +52,19 @@ void UseInContainers(Json& json, const std::string& key, T value) {
   none = std::move(maybe);
 }
 
+/// Each length of a string literal is a type, for which JSON instantiates some forty functions.
+template <size_t kSize>
+bool UseLiteralsUpTo(Json& json) {
+  const char literal[kSize] = {};
+  const Json& fixed = json;
+  json = {{literal, fixed.at(literal)}};
+  if constexpr (kSize > 1) UseLiteralsUpTo<kSize - 1>(json);
+  return fixed.contains(literal) || fixed.find(literal) == fixed.end() ||
+         std::filesystem::path(literal).empty();
+}
+
 inline bool UseCommonTemplates(Json& json, const std::string& key) {
+  UseLiteralsUpTo<16>(json);
   UseInContainers(json, key, key);
   UseInContainers(json, key, 0);
   UseInContainers(json, key, int64_t{0});

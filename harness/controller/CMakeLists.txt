@@ -3,4 +3,4 @@ cleave_library(cleave_controller cleave_pch_asio
     screen/*.cc
   LINK
   cleave_checkers cleave_workloads cleave_targets cleave_nemesis cleave_reports cleave_remote
-  cleave_suite_reports cleave_own_workloads)
+  cleave_own_workloads)
