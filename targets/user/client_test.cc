@@ -10,6 +10,7 @@
 #include <fstream>
 
 #include "harness/base/temporary_directory_test.h"
+#include "harness/run/eventually_test.h"
 #include "harness/run/faults/first_fault.h"
 #include "targets/loopback_cluster.h"
 #include "targets/run_awaitable.h"
@@ -155,10 +156,10 @@ TEST(ClientTally, AFewLateAnswersAreNoWarning) {
 }
 
 TEST_F(UserClientTest, ASecondAnswerIsIgnoredAndCounted) {
-  Open(R"(while ask; do ok "$id"; ok 77; done)");
+  Open(R"(while ask; do ok "$id"; ok 77; echo "$id" >sent; done)");
   for (int i = 1; i <= 3; ++i) {
     EXPECT_EQ(Ask("read").value, Json(i));
-    usleep(20'000);
+    Eventually(io_, [&] { return Text("sent") == std::to_string(i) + "\n"; });
   }
   EXPECT_EQ(clients_->tally().repeated, 2);
   ASSERT_EQ(clients_->tally().Warnings().size(), 1u);
@@ -197,7 +198,7 @@ TEST_F(UserClientTest, NonsenseMakesAWriteUnknownFailsAReadAndReplacesTheProgram
 TEST_F(UserClientTest, AnAnswerThatCameBeforeItsRequestIsNonsense) {
   Open(R"(ask; ok 5; [ -e again ] || { touch again; id=2; ok 9; echo >sent; }; sleep 60)");
   EXPECT_EQ(Ask("read").value, Json(5));
-  for (int i = 0; i < 3000 && Text("sent").empty(); ++i) usleep(10'000);
+  Eventually(io_, [&] { return !Text("sent").empty(); });
   EXPECT_EQ(Ask("read").value, Json(5)) << "of a new process";
   EXPECT_THAT(clients_->tally().last_nonsense, HasSubstr("an answer before its request"));
 }
@@ -212,17 +213,17 @@ TEST_F(UserClientTest, AProgramThatDiesLeavesItsOperationUnknownAndIsStartedAgai
 }
 
 TEST_F(UserClientTest, AProgramMayEndBetweenOperations) {
-  Open("ask; ok $id");
+  Open("echo $$ >pid; ask; ok $id");
   EXPECT_EQ(Ask("read").outcome, Outcome::kOk);
-  usleep(100'000);
+  Eventually(io_, [&] { return Gone(Text("pid")); });
   EXPECT_EQ(Ask("read").outcome, Outcome::kOk);
   EXPECT_TRUE(clients_->tally().Warnings().empty());
 }
 
 TEST_F(UserClientTest, AnOperationFailsWhenTheProgramHadClosedItsInput) {
-  Open("ask; ok 1; exec <&-; sleep 60");
+  Open("ask; ok 1; exec <&-; echo >closed; sleep 60");
   EXPECT_EQ(Ask("read").outcome, Outcome::kOk);
-  usleep(100'000);
+  Eventually(io_, [&] { return !Text("closed").empty(); });
   const Completion write = Ask("write", 1);
   EXPECT_EQ(write.outcome, Outcome::kFail);
   EXPECT_EQ(write.error, "client-ended");
@@ -258,9 +259,8 @@ TEST_F(UserClientTest, NoProcessOutlivesItsClient) {
   EXPECT_FALSE(Gone(Text("pid")));
   EXPECT_FALSE(Gone(Text("child")));
   client_.reset();
-  usleep(50'000);
   EXPECT_TRUE(Gone(Text("pid")));
-  EXPECT_TRUE(Gone(Text("child")));
+  EXPECT_NO_THROW(Eventually(io_, [&] { return Gone(Text("child")); }));
 }
 
 TEST_F(UserClientTest, AProgramThatOnlyAnswersNonsenseEndsTheRunWithAMessage) {

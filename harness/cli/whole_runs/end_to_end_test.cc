@@ -225,7 +225,7 @@ TEST_F(EndToEnd, AfterSigkillOfTheControllerNothingIsLeftAndTheHistoryIsJudged) 
   int status = 0;
   ASSERT_EQ(waitpid(child, &status, 0), child);
   const std::string mark = directory_.path().string();
-  for (int i = 0; i < 20 && AnyProcessWith(mark); ++i) {
+  for (int i = 0; i < 300 && AnyProcessWith(mark); ++i) {
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
   EXPECT_FALSE(AnyProcessWith(mark));

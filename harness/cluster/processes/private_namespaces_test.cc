@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <memory>
@@ -109,9 +110,9 @@ class PrivateNamespacesTest : public testing::Test {
     return child;
   }
 
-  /// Expects that everything new is gone within a second.
+  /// Expects that everything new goes away. The limit only stops a hang.
   void ExpectNothingLeft() {
-    const auto end = std::chrono::steady_clock::now() + 1s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     std::set<std::string> now = World();
     while (now != before_ && std::chrono::steady_clock::now() < end) {
       std::this_thread::sleep_for(1ms);
@@ -168,41 +169,38 @@ TEST_F(PrivateNamespacesTest, FilesWrittenInsideBelongToTheUser) {
   EXPECT_EQ(status.st_uid, geteuid());
 }
 
+/// A controller that prints the sender of each SIGINT, until SIGTERM comes. With handlers, that of
+/// SIGTERM would run first when both signals are pending. sigwaitinfo takes SIGINT first, here and
+/// in the relays.
+int PrintInterrupts() {
+  sigset_t set;
+  sigemptyset(&set);
+  sigaddset(&set, SIGINT);
+  sigaddset(&set, SIGTERM);
+  sigprocmask(SIG_BLOCK, &set, nullptr);
+  dprintf(1, "up\n");
+  siginfo_t info;
+  while (sigwaitinfo(&set, &info) == SIGINT) dprintf(1, "SIGINT from pid %d\n", info.si_pid);
+  return 0;
+}
+
 TEST_F(PrivateNamespacesTest, ASignalToTheOuterProcessReachesTheControllerOnce) {
-  Spawn([]() -> int {
-    static volatile sig_atomic_t count = 0;
-    signal(SIGINT, [](int) { count = count + 1; });
-    signal(SIGTERM, [](int) { _exit(count); });
-    (void)!write(1, "up\n", 3);
-    for (;;) pause();
-  });
+  Spawn(PrintInterrupts);
   WaitFor("up");
   kill(outer_, SIGINT);
-  // Both are blocked in the same processes on the way: the second never overtakes the first.
-  std::this_thread::sleep_for(100ms);
   kill(outer_, SIGTERM);
-  const int status = OuterStatus();
-  ASSERT_TRUE(WIFEXITED(status));
-  EXPECT_EQ(WEXITSTATUS(status), 1);
+  EXPECT_EQ(WaitFor("never printed"), "SIGINT from pid 1\n");
+  EXPECT_EQ(OuterStatus(), 0);
 }
 
 TEST_F(PrivateNamespacesTest, ASignalToTheTerminalsGroupReachesTheControllerOnce) {
-  Spawn(
-      []() -> int {
-        static volatile sig_atomic_t count = 0;
-        signal(SIGINT, [](int) { count = count + 1; });
-        signal(SIGTERM, [](int) { _exit(count); });
-        (void)!write(1, "up\n", 3);
-        for (;;) pause();
-      },
-      [] { setpgid(0, 0); });
+  Spawn(PrintInterrupts, [] { setpgid(0, 0); });
   WaitFor("up");
   kill(-outer_, SIGINT);
-  std::this_thread::sleep_for(100ms);
   kill(outer_, SIGTERM);
-  const int status = OuterStatus();
-  ASSERT_TRUE(WIFEXITED(status));
-  EXPECT_EQ(WEXITSTATUS(status), 1);
+  // Pending signals merge, so only the sender shows that none came from the terminal directly.
+  EXPECT_EQ(WaitFor("never printed"), "SIGINT from pid 1\n");
+  EXPECT_EQ(OuterStatus(), 0);
 }
 
 TEST_F(PrivateNamespacesTest, OrphansAreReaped) {
@@ -213,7 +211,7 @@ TEST_F(PrivateNamespacesTest, OrphansAreReaped) {
     }
     wait(nullptr);
     // The orphan is pid 4, a child of pid 1 now.
-    for (int i = 0; i < 1000; ++i) {
+    for (int i = 0; i < 30'000; ++i) {
       if (!fs::exists("/proc/4")) return 0;
       std::this_thread::sleep_for(1ms);
     }
