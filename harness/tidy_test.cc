@@ -109,7 +109,8 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
        {"harness/history", "harness/run", "harness/controller", "harness/suite", "workloads",
         "targets", "nemesis", "reports", "workloads/types", "workloads/own"}},
       // The precompiled headers.
-      {"harness", {"harness/history", "harness/run"}},
+      {"harness/cmake", {"harness/history", "harness/run"}},
+      {"harness", {}},
   };
   const std::regex include("^#include \"([^\"]+)\"");
   for (const Source& source : Sources()) {
@@ -170,7 +171,7 @@ TEST(Tidy, NoExceptionIsDiscarded) {
       {"nemesis/schedules/cues.cc", 1},
       {"nemesis/disk/damage.cc", 1},
       {"nemesis/process/kill.cc", 2},
-      {"targets/user/start_fields.cc", 1},
+      {"targets/common/user/start_fields.cc", 1},
   };
   const std::regex catches_all(R"(catch \((\.\.\.|const std::exception& ?\w*)\) \{ *(\}|//.*)?$)");
   const std::regex drops(R"(asio::detached|\]\((const )?std::exception_ptr&?[,)])");

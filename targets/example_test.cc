@@ -5,9 +5,9 @@
 #include <map>
 
 #include "harness/run/target.h"
-#include "targets/client_parts.h"
-#include "targets/loopback_cluster.h"
-#include "targets/run_awaitable.h"
+#include "targets/common/client_parts.h"
+#include "targets/testing/loopback_cluster.h"
+#include "targets/testing/run_awaitable.h"
 
 namespace cleave {
 namespace {

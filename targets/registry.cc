@@ -6,7 +6,7 @@
 #include <iterator>
 #include <vector>
 
-#include "targets/described_targets.h"
+#include "targets/common/described_targets.h"
 #include "targets/embedded/client/embedded_target.h"
 #include "targets/etcd/etcd_target.h"
 #include "targets/mariadb/galera_target.h"

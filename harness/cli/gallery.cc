@@ -6,7 +6,7 @@
 #include "harness/cli/run_gallery.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/plan/plan.h"
-#include "targets/install.h"
+#include "targets/common/install.h"
 #include "targets/releases/releases.h"
 
 namespace cleave {

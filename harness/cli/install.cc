@@ -1,5 +1,5 @@
 // cleave install: the programs of a target; and the commands that only the launcher has.
-#include "targets/install.h"
+#include "targets/common/install.h"
 
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"

@@ -23,7 +23,7 @@
 #include "harness/controller/run_plan.h"
 #include "harness/history/verdict.h"
 #include "harness/run/logins/secret_arguments.h"
-#include "targets/system/bundled_libraries.h"
+#include "targets/common/system/bundled_libraries.h"
 
 namespace cleave {
 namespace {

@@ -20,7 +20,7 @@
 #include "harness/shrink/test_words.h"
 #include "reports/facts.h"
 #include "reports/html.h"
-#include "targets/described_targets.h"
+#include "targets/common/described_targets.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {

@@ -5,8 +5,8 @@
 
 #include "harness/base/suggest.h"
 #include "harness/cli/target_help.h"
+#include "targets/common/user/description.h"
 #include "targets/registry.h"
-#include "targets/user/description.h"
 
 namespace cleave {
 namespace {

@@ -20,8 +20,8 @@
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
+#include "targets/common/tuning/tuning.h"
 #include "targets/registry.h"
-#include "targets/tuning/tuning.h"
 
 namespace cleave {
 namespace {

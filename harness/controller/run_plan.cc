@@ -56,9 +56,9 @@
 #include "nemesis/schedules/cues.h"
 #include "nemesis/service_gate.h"
 #include "reports/timeline/violation.h"
-#include "targets/audit/audit_scratch.h"
+#include "targets/common/audit/audit_scratch.h"
+#include "targets/common/tuning/tuning.h"
 #include "targets/releases/releases.h"
-#include "targets/tuning/tuning.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {

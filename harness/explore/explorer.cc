@@ -8,7 +8,7 @@
 #include "harness/explore/observe.h"
 #include "harness/explore/trial.h"
 #include "reports/html.h"
-#include "targets/tuning/tuning.h"
+#include "targets/common/tuning/tuning.h"
 #include "workloads/own/api/api_plan.h"
 
 namespace cleave {

@@ -64,7 +64,7 @@ def precompiled_headers(units: dict[str, list[Path]], build: Path) -> dict[str, 
     names = {unit: next((used[file] for file in members if file in used), "pch_core")
              for unit, members in units.items()}
     compiler = [f"clang++-{CLANG}", *compile_flags(build), "-fpch-instantiate-templates"]
-    if failures([[*compiler, "-xc++-header", f"harness/{name}.h", "-o", f"{build}/{name}.pch"]
+    if failures([[*compiler, "-xc++-header", f"harness/cmake/{name}.h", "-o", f"{build}/{name}.pch"]
                  for name in set(names.values())]):
         sys.exit("cleave: clang cannot compile the precompiled headers")
     return {unit: build / f"{name}.pch" for unit, name in names.items()}

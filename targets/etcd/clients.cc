@@ -7,12 +7,12 @@
 #include <utility>
 #include <vector>
 
-#include "targets/client_parts.h"
+#include "targets/common/client_parts.h"
+#include "targets/common/transactions.h"
 #include "targets/etcd/gateway.h"
 #include "targets/etcd/lock_client.h"
 #include "targets/etcd/mvcc_client.h"
 #include "targets/etcd/watch_client.h"
-#include "targets/transactions.h"
 
 namespace cleave {
 namespace {

@@ -9,7 +9,7 @@
 #include <thread>
 
 #include "targets/etcd/gateway.h"
-#include "targets/target_test_fixture.h"
+#include "targets/testing/target_test_fixture.h"
 
 namespace cleave {
 namespace {

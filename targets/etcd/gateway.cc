@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "harness/base/base64.h"
-#include "targets/client_parts.h"
+#include "targets/common/client_parts.h"
 
 namespace cleave {
 namespace {

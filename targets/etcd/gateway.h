@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/base/json.h"
-#include "targets/http_client.h"
+#include "targets/common/http_client.h"
 
 namespace cleave {
 

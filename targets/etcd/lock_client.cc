@@ -5,7 +5,7 @@
 #include <chrono>
 #include <utility>
 
-#include "targets/client_parts.h"
+#include "targets/common/client_parts.h"
 #include "targets/etcd/gateway.h"
 #include "targets/etcd/lease.h"
 

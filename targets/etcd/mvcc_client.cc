@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "targets/client_parts.h"
+#include "targets/common/client_parts.h"
 #include "targets/etcd/gateway.h"
 #include "targets/etcd/mvcc_messages.h"
 

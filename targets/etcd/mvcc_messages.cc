@@ -5,7 +5,7 @@
 
 #include "harness/base/base64.h"
 #include "harness/base/random.h"
-#include "targets/client_parts.h"
+#include "targets/common/client_parts.h"
 #include "targets/etcd/gateway.h"
 
 namespace cleave {

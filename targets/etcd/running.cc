@@ -4,10 +4,10 @@
 #include <cstdlib>
 
 #include "harness/base/environment.h"
+#include "targets/common/running_store.h"
 #include "targets/etcd/clients.h"
 #include "targets/etcd/gateway.h"
 #include "targets/etcd/maintenance.h"
-#include "targets/running_store.h"
 
 namespace cleave {
 namespace {

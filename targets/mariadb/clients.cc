@@ -7,7 +7,7 @@
 
 #include <utility>
 
-#include "targets/sql/client.h"
+#include "targets/common/sql/client.h"
 
 namespace cleave {
 namespace {

@@ -12,11 +12,11 @@
 #include <new>
 #include <utility>
 
+#include "targets/common/socket_wait.h"
+#include "targets/common/system/bundled_libraries.h"
 #include "targets/mariadb/errors.h"
 #include "targets/mariadb/greeting.h"
 #include "targets/mariadb/login.h"
-#include "targets/socket_wait.h"
-#include "targets/system/bundled_libraries.h"
 
 namespace cleave {
 namespace {

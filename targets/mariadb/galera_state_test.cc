@@ -6,8 +6,8 @@
 #include <stdexcept>
 
 #include "harness/base/write_file.h"
-#include "targets/loopback_cluster.h"
-#include "targets/run_awaitable.h"
+#include "targets/testing/loopback_cluster.h"
+#include "targets/testing/run_awaitable.h"
 
 namespace cleave {
 namespace {

@@ -9,19 +9,19 @@
 
 #include "harness/run/nodes/on_node.h"
 #include "harness/run/spawn.h"
+#include "targets/common/node_programs.h"
+#include "targets/common/programs.h"
+#include "targets/common/sql/client.h"
+#include "targets/common/sql/maintenance.h"
+#include "targets/common/sql/predicates/offer.h"
+#include "targets/common/transactions.h"
+#include "targets/common/tuning/tuning.h"
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/galera_operator.h"
 #include "targets/mariadb/galera_state.h"
 #include "targets/mariadb/running.h"
 #include "targets/mariadb/server.h"
-#include "targets/node_programs.h"
-#include "targets/programs.h"
 #include "targets/releases/releases.h"
-#include "targets/sql/client.h"
-#include "targets/sql/maintenance.h"
-#include "targets/sql/predicates/offer.h"
-#include "targets/transactions.h"
-#include "targets/tuning/tuning.h"
 
 namespace cleave {
 namespace {

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "targets/mariadb/connection.h"
-#include "targets/target_test_fixture.h"
+#include "targets/testing/target_test_fixture.h"
 
 namespace cleave {
 namespace {

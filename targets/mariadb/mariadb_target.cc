@@ -2,15 +2,15 @@
 // where InnoDB recovers by itself. No setting makes it less safe than it is by default.
 #include "targets/mariadb/mariadb_target.h"
 
+#include "targets/common/programs.h"
+#include "targets/common/sql/client.h"
+#include "targets/common/sql/maintenance.h"
+#include "targets/common/sql/predicates/offer.h"
+#include "targets/common/tuning/tuning.h"
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/running.h"
 #include "targets/mariadb/server.h"
-#include "targets/programs.h"
 #include "targets/releases/releases.h"
-#include "targets/sql/client.h"
-#include "targets/sql/maintenance.h"
-#include "targets/sql/predicates/offer.h"
-#include "targets/tuning/tuning.h"
 
 namespace cleave {
 namespace {

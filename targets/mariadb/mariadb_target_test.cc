@@ -8,7 +8,7 @@
 #include <filesystem>
 
 #include "targets/mariadb/connection.h"
-#include "targets/target_test_fixture.h"
+#include "targets/testing/target_test_fixture.h"
 
 namespace cleave {
 namespace {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/base/safety_answer.h"
-#include "targets/running/findings.h"
-#include "targets/sql/connection.h"
+#include "targets/common/running/findings.h"
+#include "targets/common/sql/connection.h"
 
 namespace cleave {
 

@@ -5,14 +5,14 @@
 
 #include <utility>
 
+#include "targets/common/running/time_limits.h"
+#include "targets/common/sql/running.h"
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/harm.h"
 #include "targets/mariadb/login.h"
 #include "targets/mariadb/login_pace.h"
 #include "targets/mariadb/neighbours.h"
 #include "targets/mariadb/replica.h"
-#include "targets/running/time_limits.h"
-#include "targets/sql/running.h"
 
 namespace cleave {
 namespace {

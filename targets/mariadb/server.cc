@@ -5,10 +5,10 @@
 #include "harness/run/logins/store_url.h"
 #include "harness/run/nodes/free_port.h"
 #include "harness/run/nodes/on_node.h"
-#include "targets/data_directory.h"
-#include "targets/node_programs.h"
-#include "targets/programs.h"
-#include "targets/sql/client.h"
+#include "targets/common/data_directory.h"
+#include "targets/common/node_programs.h"
+#include "targets/common/programs.h"
+#include "targets/common/sql/client.h"
 
 namespace cleave {
 

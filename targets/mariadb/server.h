@@ -8,8 +8,8 @@
 #include <string>
 
 #include "harness/run/target.h"
+#include "targets/common/tuning/tuning.h"
 #include "targets/mariadb/connection.h"
-#include "targets/tuning/tuning.h"
 
 namespace cleave {
 

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/base/temporary_directory_test.h"
-#include "targets/user/description.h"
+#include "targets/common/user/description.h"
 
 namespace cleave {
 namespace {

@@ -1,10 +1,10 @@
 // See migration_commands.h.
 #include "targets/migration/migration_commands.h"
 
+#include "targets/common/programs.h"
+#include "targets/common/user/described_environment.h"
 #include "targets/migration/migration.h"
 #include "targets/migration/procedure.h"
-#include "targets/programs.h"
-#include "targets/user/described_environment.h"
 
 namespace cleave {
 namespace {

@@ -5,10 +5,10 @@
 #include <optional>
 #include <string>
 
+#include "targets/common/user/client.h"
+#include "targets/common/user/described_commands.h"
 #include "targets/migration/description.h"
 #include "targets/migration/store_side.h"
-#include "targets/user/client.h"
-#include "targets/user/described_commands.h"
 
 namespace cleave {
 

@@ -3,11 +3,11 @@
 
 #include "harness/run/generator.h"
 #include "harness/run/nodes/on_node.h"
+#include "targets/common/programs.h"
+#include "targets/common/upload.h"
 #include "targets/migration/migration_commands.h"
 #include "targets/migration/procedure.h"
 #include "targets/migration/shared_files.h"
-#include "targets/programs.h"
-#include "targets/upload.h"
 
 namespace cleave {
 namespace {

@@ -5,9 +5,9 @@
 
 #include "harness/run/generator.h"
 #include "harness/run/run_until_done.h"
+#include "targets/common/programs.h"
 #include "targets/migration/migration_commands.h"
 #include "targets/migration/migration_run.h"
-#include "targets/programs.h"
 
 namespace cleave {
 namespace {

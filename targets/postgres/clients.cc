@@ -4,9 +4,9 @@
 // to arrays.
 #include "targets/postgres/clients.h"
 
+#include "targets/common/served_by.h"
+#include "targets/common/sql/client.h"
 #include "targets/postgres/primary.h"
-#include "targets/served_by.h"
-#include "targets/sql/client.h"
 
 namespace cleave {
 namespace {

@@ -9,8 +9,8 @@
 #include <cstring>
 #include <utility>
 
+#include "targets/common/socket_wait.h"
 #include "targets/postgres/errors.h"
-#include "targets/socket_wait.h"
 
 namespace cleave {
 namespace {

@@ -2,7 +2,7 @@
 #include "targets/postgres/data_directory.h"
 
 #include "harness/run/nodes/on_node.h"
-#include "targets/data_directory.h"
+#include "targets/common/data_directory.h"
 
 namespace cleave {
 

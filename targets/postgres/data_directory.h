@@ -10,7 +10,7 @@
 namespace cleave {
 
 /// Makes the directory `data`, on a node that runs no program, with the installation's initdb.
-/// Later calls copy the first result: see targets/data_directory.h.
+/// Later calls copy the first result: see targets/common/data_directory.h.
 asio::awaitable<void> MakePostgresData(Node& node, std::filesystem::path data,
                                        PostgresInstallation installation);
 

@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "targets/running/store_harm.h"
-#include "targets/sql/connection.h"
+#include "targets/common/running/store_harm.h"
+#include "targets/common/sql/connection.h"
 
 namespace cleave {
 

@@ -7,8 +7,8 @@
 #include <stdexcept>
 
 #include "harness/run/nodes/on_node.h"
-#include "targets/node_programs.h"
-#include "targets/programs.h"
+#include "targets/common/node_programs.h"
+#include "targets/common/programs.h"
 
 namespace cleave {
 namespace {

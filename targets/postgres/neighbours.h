@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "targets/running/findings.h"
-#include "targets/sql/connection.h"
+#include "targets/common/running/findings.h"
+#include "targets/common/sql/connection.h"
 
 namespace cleave {
 

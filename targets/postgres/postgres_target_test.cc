@@ -9,7 +9,7 @@
 
 #include "targets/postgres/connection.h"
 #include "targets/postgres/server.h"
-#include "targets/target_test_fixture.h"
+#include "targets/testing/target_test_fixture.h"
 
 namespace cleave {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <gtest/gtest.h>
 
-#include "targets/bad_server.h"
 #include "targets/postgres/server_messages.h"
-#include "targets/run_awaitable.h"
+#include "targets/testing/bad_server.h"
+#include "targets/testing/run_awaitable.h"
 
 namespace cleave {
 namespace {

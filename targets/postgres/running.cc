@@ -3,11 +3,11 @@
 
 #include "harness/base/environment.h"
 #include "harness/run/logins/secrets.h"
+#include "targets/common/sql/running.h"
 #include "targets/postgres/access.h"
 #include "targets/postgres/clients.h"
 #include "targets/postgres/harm.h"
 #include "targets/postgres/neighbours.h"
-#include "targets/sql/running.h"
 
 namespace cleave {
 namespace {

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "targets/bad_server.h"
 #include "targets/postgres/connection.h"
+#include "targets/testing/bad_server.h"
 
 namespace cleave::postgres_messages {
 

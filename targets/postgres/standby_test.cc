@@ -8,7 +8,7 @@
 
 #include "targets/postgres/connection.h"
 #include "targets/postgres/postgres_target.h"
-#include "targets/target_test_fixture.h"
+#include "targets/testing/target_test_fixture.h"
 
 namespace cleave {
 namespace {

@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "targets/client_parts.h"
+#include "targets/common/client_parts.h"
+#include "targets/common/transactions.h"
 #include "targets/redis/master.h"
-#include "targets/transactions.h"
 
 namespace cleave {
 namespace {

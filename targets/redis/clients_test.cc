@@ -4,9 +4,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "targets/bad_server.h"
-#include "targets/run_awaitable.h"
-#include "targets/target_test_fixture.h"
+#include "targets/testing/bad_server.h"
+#include "targets/testing/run_awaitable.h"
+#include "targets/testing/target_test_fixture.h"
 
 namespace cleave {
 namespace {

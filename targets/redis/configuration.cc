@@ -57,7 +57,7 @@ std::string SentinelText(const Node& node, const RedisNodeOptions& options) {
        << "sentinel monitor " << master << " " << options.master << " " << kRedisPort << " "
        << options.quorum
        << "\n"
-       // These are shorter than their defaults: see targets/tuning/timers.cc.
+       // These are shorter than their defaults: see targets/common/tuning/timers.cc.
        << "sentinel down-after-milliseconds " << master << " " << options.down_after << "\n"
        << "sentinel failover-timeout " << master << " 5000\n";
   // A sentinel asks the master for its replicas only every 10 s. A replica that it does not know

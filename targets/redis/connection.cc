@@ -8,7 +8,7 @@
 #include <array>
 #include <utility>
 
-#include "targets/store_socket.h"
+#include "targets/common/store_socket.h"
 
 namespace cleave {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "targets/common/tls.h"
 #include "targets/redis/errors.h"
-#include "targets/tls.h"
 
 namespace cleave {
 

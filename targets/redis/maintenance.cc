@@ -1,8 +1,8 @@
 // See maintenance.h. Each command only begins its work, so the server is asked until it is done.
 #include "targets/redis/maintenance.h"
 
+#include "targets/common/running/time_limits.h"
 #include "targets/redis/sentinel.h"
-#include "targets/running/time_limits.h"
 
 namespace cleave {
 namespace {

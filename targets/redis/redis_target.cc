@@ -8,18 +8,18 @@
 
 #include "harness/run/nodes/on_node.h"
 #include "harness/run/nodes/replica_probe.h"
-#include "targets/access_by_url.h"
-#include "targets/node_programs.h"
-#include "targets/programs.h"
+#include "targets/common/access_by_url.h"
+#include "targets/common/node_programs.h"
+#include "targets/common/programs.h"
+#include "targets/common/served_by.h"
+#include "targets/common/transactions.h"
+#include "targets/common/tuning/tuning.h"
 #include "targets/redis/clients.h"
 #include "targets/redis/configuration.h"
 #include "targets/redis/maintenance.h"
 #include "targets/redis/running.h"
 #include "targets/redis/sentinel.h"
 #include "targets/releases/releases.h"
-#include "targets/served_by.h"
-#include "targets/transactions.h"
-#include "targets/tuning/tuning.h"
 
 namespace cleave {
 namespace {

@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "targets/target_test_fixture.h"
+#include "targets/testing/target_test_fixture.h"
 
 namespace cleave {
 namespace {

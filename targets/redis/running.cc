@@ -5,9 +5,9 @@
 #include <cstdlib>
 
 #include "harness/base/environment.h"
+#include "targets/common/running_store.h"
+#include "targets/common/served_by.h"
 #include "targets/redis/clients.h"
-#include "targets/running_store.h"
-#include "targets/served_by.h"
 
 namespace cleave {
 namespace {

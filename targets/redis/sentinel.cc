@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "targets/client_parts.h"
+#include "targets/common/client_parts.h"
 
 namespace cleave {
 namespace {

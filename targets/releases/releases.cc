@@ -8,8 +8,8 @@
 #include <fstream>
 
 #include "harness/base/suggest.h"
-#include "targets/cache.h"
-#include "targets/programs.h"
+#include "targets/common/cache.h"
+#include "targets/common/programs.h"
 #include "targets/registry.h"
 
 namespace cleave {

@@ -7,8 +7,8 @@
 #include "harness/run/nodes/command.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/workload_error.h"
-#include "targets/user/client.h"
-#include "targets/user/errors.h"
+#include "targets/common/user/client.h"
+#include "targets/common/user/errors.h"
 
 namespace cleave {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/run/clients/answers.h"
-#include "targets/user/own_workloads.h"
+#include "targets/common/user/own_workloads.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/own/operations.h"
 #include "workloads/own/own_client.h"

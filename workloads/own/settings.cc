@@ -5,7 +5,7 @@
 
 #include "harness/base/text.h"
 #include "harness/run/logins/secrets.h"
-#include "targets/user/description_reader.h"
+#include "targets/common/user/description_reader.h"
 
 namespace cleave {
 namespace {

@@ -14,7 +14,7 @@
 #include "harness/base/write_file.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/run_directory.h"
-#include "targets/cache.h"
+#include "targets/common/cache.h"
 #include "targets/registry.h"
 #include "workloads/own/program.h"
 #include "workloads/own/settings.h"

@@ -9,7 +9,7 @@
 #include "harness/run/store_missing.h"
 #include "harness/suite/run_files.h"
 #include "reports/sections/failovers.h"
-#include "targets/described_targets.h"
+#include "targets/common/described_targets.h"
 
 namespace cleave {
 namespace {

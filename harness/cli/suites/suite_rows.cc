@@ -9,7 +9,7 @@
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/test_record.h"
 #include "harness/run/request/run_place.h"
-#include "targets/described_targets.h"
+#include "targets/common/described_targets.h"
 #include "targets/registry.h"
 #include "workloads/own/workload_file.h"
 

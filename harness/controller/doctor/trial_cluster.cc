@@ -8,7 +8,7 @@
 #include "harness/run/generator.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/two_configurations.h"
-#include "targets/http_client.h"
+#include "targets/common/http_client.h"
 
 namespace cleave {
 namespace {

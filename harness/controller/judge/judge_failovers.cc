@@ -9,7 +9,7 @@
 #include "harness/base/suggest.h"
 #include "nemesis/registry.h"
 #include "reports/sections/failovers.h"
-#include "targets/tuning/timers.h"
+#include "targets/common/tuning/timers.h"
 
 namespace cleave {
 namespace {

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/history/notation.h"
-#include "targets/tuning/timers.h"
+#include "targets/common/tuning/timers.h"
 
 namespace cleave {
 namespace {

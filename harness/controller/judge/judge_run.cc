@@ -8,7 +8,7 @@
 #include "checkers/run/torn_values.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
-#include "targets/user/borrowed/borrowed_clients.h"
+#include "targets/common/user/borrowed/borrowed_clients.h"
 #include "workloads/own/api/requests.h"
 
 namespace cleave {

@@ -25,10 +25,10 @@
 #include "harness/run/request/run_place.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
-#include "targets/described_targets.h"
+#include "targets/common/described_targets.h"
+#include "targets/common/user/description.h"
 #include "targets/registry.h"
 #include "targets/releases/releases.h"
-#include "targets/user/description.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {

@@ -5,7 +5,7 @@
 #include "checkers/transactions/consistency_models.h"
 #include "harness/run/audit/audit.h"
 #include "nemesis/registry.h"
-#include "targets/audit/audit_file.h"
+#include "targets/common/audit/audit_file.h"
 #include "targets/releases/releases.h"
 #include "workloads/own/workload_file.h"
 

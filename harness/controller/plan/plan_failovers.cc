@@ -13,7 +13,7 @@
 #include "harness/run/clients/outage_pacer.h"
 #include "harness/run/request/run_place.h"
 #include "nemesis/failovers/failover_schedule.h"
-#include "targets/tuning/timers.h"
+#include "targets/common/tuning/timers.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/suggest.h"
-#include "targets/user/borrowed/borrowed_clients.h"
+#include "targets/common/user/borrowed/borrowed_clients.h"
 
 namespace cleave {
 namespace {

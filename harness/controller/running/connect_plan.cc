@@ -22,11 +22,11 @@
 #include "harness/run/run_until_done.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/registry.h"
-#include "targets/dialects.h"
+#include "targets/common/dialects.h"
+#include "targets/common/running/time_limits.h"
+#include "targets/common/running_store.h"
+#include "targets/common/user/placeholders.h"
 #include "targets/registry.h"
-#include "targets/running/time_limits.h"
-#include "targets/running_store.h"
-#include "targets/user/placeholders.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {

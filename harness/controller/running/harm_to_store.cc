@@ -16,8 +16,8 @@
 #include "harness/run/run_until_done.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/registry.h"
-#include "targets/running/time_limits.h"
-#include "targets/running_store.h"
+#include "targets/common/running/time_limits.h"
+#include "targets/common/running_store.h"
 
 namespace cleave {
 namespace {

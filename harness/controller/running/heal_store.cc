@@ -10,10 +10,10 @@
 #include "harness/remote/look/machine_sight.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/run_until_done.h"
-#include "targets/dialects.h"
+#include "targets/common/dialects.h"
+#include "targets/common/running/time_limits.h"
+#include "targets/common/running_store.h"
 #include "targets/registry.h"
-#include "targets/running/time_limits.h"
-#include "targets/running_store.h"
 
 namespace cleave {
 namespace {

@@ -11,7 +11,7 @@
 #include "harness/remote/kubernetes/pod_machines.h"
 #include "harness/remote/look/url_route.h"
 #include "harness/run/request/run_place.h"
-#include "targets/dialects.h"
+#include "targets/common/dialects.h"
 
 namespace cleave {
 namespace {

@@ -19,7 +19,7 @@
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/request/run_place.h"
 #include "reports/facts.h"
-#include "targets/user/placeholders.h"
+#include "targets/common/user/placeholders.h"
 
 namespace cleave {
 namespace {

@@ -1,4 +1,4 @@
-// What the audit may do with a store. targets/audit makes it from the target's files.
+// What the audit may do with a store. targets/common/audit makes it from the target's files.
 #pragma once
 
 #include <functional>

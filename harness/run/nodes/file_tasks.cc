@@ -1,4 +1,4 @@
-// See file_tasks.h. The callers in on_node.cc and targets/upload.cc show the members of a task.
+// See file_tasks.h. The callers in on_node.cc and upload.cc show the members of a task.
 #include "harness/run/nodes/file_tasks.h"
 
 #include <fcntl.h>

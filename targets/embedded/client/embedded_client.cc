@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "harness/run/clients/answers.h"
-#include "targets/client_parts.h"
+#include "targets/common/client_parts.h"
 
 namespace cleave {
 namespace {

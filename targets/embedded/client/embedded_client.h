@@ -10,8 +10,8 @@
 #include <string>
 
 #include "harness/run/client.h"
-#include "targets/http_client.h"
-#include "targets/transactions.h"
+#include "targets/common/http_client.h"
+#include "targets/common/transactions.h"
 
 namespace cleave {
 

@@ -5,8 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "targets/bad_server.h"
-#include "targets/run_awaitable.h"
+#include "targets/testing/bad_server.h"
+#include "targets/testing/run_awaitable.h"
 
 namespace cleave {
 namespace {

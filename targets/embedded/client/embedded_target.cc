@@ -8,15 +8,15 @@
 #include <stdexcept>
 
 #include "harness/run/nodes/nodes.h"
-#include "targets/access_by_url.h"
+#include "targets/common/access_by_url.h"
+#include "targets/common/node_programs.h"
+#include "targets/common/tuning/tuning.h"
+#include "targets/common/upload.h"
 #include "targets/embedded/client/blocked_keys.h"
 #include "targets/embedded/client/embedded_client.h"
 #include "targets/embedded/client/log_client.h"
 #include "targets/embedded/protocols.h"
 #include "targets/embedded/server/options.h"
-#include "targets/node_programs.h"
-#include "targets/tuning/tuning.h"
-#include "targets/upload.h"
 
 namespace cleave {
 namespace {

@@ -11,7 +11,7 @@
 #include <future>
 
 #include "targets/embedded/client/embedded_client.h"
-#include "targets/target_test_fixture.h"
+#include "targets/testing/target_test_fixture.h"
 
 namespace cleave {
 namespace {

@@ -1,7 +1,7 @@
 // See log_client.h.
 #include "targets/embedded/client/log_client.h"
 
-#include "targets/client_parts.h"
+#include "targets/common/client_parts.h"
 
 namespace cleave {
 namespace {

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/run/asio.h"
-#include "targets/run_awaitable.h"
+#include "targets/testing/run_awaitable.h"
 
 namespace cleave::embedded {
 namespace {

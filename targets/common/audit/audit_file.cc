@@ -1,0 +1,210 @@
+// See audit_file.h.
+#include "targets/common/audit/audit_file.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+
+#include "harness/base/duration.h"
+#include "harness/base/text.h"
+#include "harness/base/words.h"
+#include "harness/run/nodes/two_configurations.h"
+#include "targets/common/audit/audit_command.h"
+#include "targets/common/programs.h"
+#include "targets/common/user/described_commands.h"
+#include "targets/common/user/described_environment.h"
+#include "targets/common/user/running.h"
+#include "targets/registry.h"
+
+namespace cleave {
+namespace {
+
+/// The file's content, with placeholders in its commands.
+struct AuditFields {
+  AuditPlan plan;                           // without its commands
+  std::map<std::string, Command> commands;  // "dump", "integrity" and "backups.NAME"
+  Command url;                              // its port and path, if the dump has one
+  std::vector<std::string> restart_unless;  // "NAME=VALUE"
+  int64_t restart_from = 0, timeout = 60'000'000'000;
+};
+
+constexpr std::string_view kOfBackup = "backups.";
+
+int64_t ReadAuditTime(const JsonReader& in, const std::string& key, int64_t otherwise) {
+  static const RE2 kTime(R"([1-9]\d{0,3}(ms|s|m))");
+  const Json* json = in.Find(key);
+  if (json == nullptr) return otherwise;
+  if (!json->is_string() || !RE2::FullMatch(json->get<std::string>(), kTime)) {
+    in.Expect(key, R"(a time in ms, s or m, e.g. "30s")", *json);
+  }
+  return ParseDuration(json->get<std::string>());
+}
+
+AuditFields ReadAuditFields(const JsonReader& in) {
+  static const RE2 kUrl(R"(http://\{ip\}:(\d{1,5}|\{\w+\})(/.*))"), kName(R"([\w-]{1,40})");
+  in.RequireKeys({"dump", "integrity", "backups", "local", "volatile", "restart", "rolling",
+                  "patience", "timeout", "version", "restart_unless", "restart_from",
+                  "position_restarts"});
+  if (in.Find("version") && *in.Find("version") != 1) in.Fail("its version needs a newer Cleave");
+  AuditFields fields;
+  const std::string dump = std::string(kCommandExpected) + R"(, or "http://{ip}:{port}/path")";
+  if (const Json* json = in.Find("dump"); json != nullptr && json->is_string()) {
+    fields.url.resize(2);
+    if (!RE2::FullMatch(json->get<std::string>(), kUrl, &fields.url[0], &fields.url[1]))
+      in.Expect("dump", dump, *json);
+  } else if (json != nullptr) {
+    fields.commands["dump"] = in.Words("dump", dump, *json);
+  }
+  if (const Json* json = in.Find("integrity")) {
+    fields.commands["integrity"] = in.Words("integrity", kCommandExpected, *json);
+  }
+  const std::string backups = R"(a command for each name, e.g. {"snapshot": ["./restore.sh"]})";
+  for (const auto& [name, json] : in.Object("backups", backups).items()) {
+    if (!RE2::FullMatch(name, kName)) in.Expect("backups", backups, name);
+    if (!in.Find("dump")) in.Fail(R"("backups" are compared with "dump", which is missing)");
+    fields.commands[std::string(kOfBackup) + name] = in.Words("backups", backups, json);
+  }
+  AuditPlan& plan = fields.plan;
+  plan.local = in.Texts("local");
+  plan.not_kept = in.Texts("volatile");
+  if (in.Find("restart") != nullptr) {
+    const std::vector<std::string> ways = {"never", "kill", "stop"};  // as in AuditPlan::Restart
+    const auto way = std::ranges::find(ways, in.Text("restart"));
+    if (way == ways.end()) in.Fail(UnknownWord("\"restart\"", in.Text("restart"), ways));
+    plan.restart = static_cast<AuditPlan::Restart>(AuditPlan::kNever + (way - ways.begin()));
+  }
+  fields.restart_unless = in.Texts("restart_unless");
+  for (const std::string& setting : fields.restart_unless) {
+    if (setting.find('=') == std::string::npos)
+      in.Expect("restart_unless", R"(settings with values, e.g. ["storage=memory"])", setting);
+  }
+  plan.rolling = in.Flag("rolling");
+  plan.position_restarts = in.Flag("position_restarts");
+  plan.patience = ReadAuditTime(in, "patience", plan.patience);
+  fields.restart_from = ReadAuditTime(in, "restart_from", 0);
+  fields.timeout = ReadAuditTime(in, "timeout", fields.timeout);
+  return fields;
+}
+
+std::vector<std::string> WordsOfFields(const AuditFields& fields) {
+  std::vector<std::string> words = fields.url;
+  for (const auto& [field, command] : fields.commands) {
+    words.insert(words.end(), command.begin(), command.end());
+  }
+  return words;
+}
+
+/// Empty if the target has none.
+std::filesystem::path AuditFileOf(const TargetInfo& info) {
+  if (!info.file.empty()) return {};
+  std::error_code absent;
+  for (const auto& folder : std::filesystem::directory_iterator(TargetsFolder(), absent)) {
+    const std::filesystem::path file = folder.path() / (info.name + ".audit.json");
+    if (exists(file, absent)) return file;
+  }
+  return {};
+}
+
+AuditFields ReadAuditFile(const std::filesystem::path& file) {
+  if (file.empty()) return {};
+  const std::vector<std::string> known = {"dir",   "node", "id",   "ip",       "port",
+                                          "peers", "data", "logs", "interface"};
+  const Json json = ReadDescriptionFile(file);
+  const DescriptionReader in(file, json);
+  AuditFields fields = ReadAuditFields(in);
+  for (const std::string& name : PlaceholdersIn(Join(WordsOfFields(fields)))) {
+    if (std::ranges::count(known, name) == 0) in.Fail(UnknownWord("placeholder", name, known));
+  }
+  return fields;
+}
+
+/// Fills in the commands of one run.
+struct AuditCommands {
+  std::filesystem::path file;  // of a compiled target
+  std::string store;
+  TargetOptions options;
+  const Target* target;
+  const Cluster* cluster;
+
+  ChildOptions About(const Node& node, const std::string& field, const Command& command) const {
+    std::map<std::string, std::string> access = target->Access(node);
+    std::vector<std::string> hosts;
+    size_t id = 0;
+    for (const auto& other : cluster->nodes()) {
+      hosts.push_back(other->address());
+      if (other.get() == &node) id = hosts.size();
+    }
+    const auto* described = dynamic_cast<const DescribedStore*>(&FirstConfiguration(*target));
+    const Placeholders values = {{"dir", file.parent_path()},
+                                 {"node", node.name()},
+                                 {"id", std::to_string(id)},
+                                 {"ip", node.address()},
+                                 {"port", access.contains("PORT") ? access.at("PORT") : ""},
+                                 {"peers", Join(hosts, ",")},
+                                 {"data", access.at("DATA")},
+                                 {"logs", node.log_directory()},
+                                 {"interface", options.interface}};
+    ChildOptions child =
+        described != nullptr
+            ? described->CommandAbout(node, "audit." + field, command)
+            : DescribedCommands(file, DescribedEnvironment({}, store, BinFolder(options)), "")
+                  .OnController(field, command, values);
+    access.insert(options.flags.begin(), options.flags.end());
+    access.insert({{"NODE", node.name()}, {"HOSTS", Join(hosts, ",")}});
+    for (const auto& [name, value] : access) {
+      const std::string prefix = name.starts_with("PG") ? "" : "STORE_";
+      const std::string variable = prefix + WithReplaced(Uppercase(name), '-', '_');
+      if (!value.empty() || !name.starts_with("PG")) child.environment.emplace(variable, value);
+    }
+    return child;
+  }
+};
+
+}  // namespace
+
+std::vector<std::string> WordsOfAudit(const DescriptionReader& description) {
+  const Json& json = description.Object("audit", R"(an object, e.g. {"dump": ["./dump", "{ip}"]})");
+  return WordsOfFields(ReadAuditFields(description.Part("audit", json)));
+}
+
+void RequireAuditFile(const TargetInfo& info) { ReadAuditFile(AuditFileOf(info)); }
+
+AuditPlan AuditPlanOf(const TargetInfo& info, const TargetOptions& options, const Target& target,
+                      const Cluster& cluster) {
+  const std::string store = info.releases.store.empty() ? info.name : info.releases.store;
+  const AuditCommands commands = {AuditFileOf(info), store, options, &target, &cluster};
+  const Json description = target.Description();
+  const AuditFields fields = description.contains("audit")
+                                 ? ReadAuditFields(JsonReader(description["audit"]))
+                                 : ReadAuditFile(commands.file);
+  const std::chrono::milliseconds limit(fields.timeout / 1'000'000);
+  AuditPlan plan = fields.plan;
+  const bool brief = options.time_limit < fields.restart_from;
+  if (brief && plan.restart != AuditPlan::kNever) plan.restart = AuditPlan::kUnknown;
+  for (const TargetFlag& flag : info.flags) {
+    const std::string value = options.Flag(flag.name, flag.values.empty() ? "" : flag.values[0]);
+    if (std::ranges::count(fields.restart_unless, flag.name + "=" + value) > 0)
+      plan.restart = AuditPlan::kNever;
+  }
+  for (const auto& entry : fields.commands) {
+    const std::string& field = entry.first;
+    if (brief && field.starts_with(kOfBackup)) continue;
+    AuditCommand& place = field == "dump"        ? plan.dump
+                          : field == "integrity" ? plan.integrity
+                                                 : plan.backups[field.substr(kOfBackup.size())];
+    place = [commands, entry, limit](Node& node, const std::function<bool()>& stop) {
+      const auto child = [=, &node] { return commands.About(node, entry.first, entry.second); };
+      return RunAuditCommand(child, !commands.file.empty(), limit, stop);
+    };
+  }
+  if (fields.url.empty()) return plan;
+  plan.dump = [commands, url = fields.url, limit](Node& node, const std::function<bool()>&) {
+    // No program runs. The parts of the URL get the placeholders of a command.
+    const Command words = commands.About(node, "dump", {"/bin/sh", url[0], url[1]}).argv;
+    return FetchDump(node.address(), static_cast<uint16_t>(std::atoi(words[1].c_str())), words[2],
+                     limit);
+  };
+  return plan;
+}
+
+}  // namespace cleave

@@ -1,0 +1,147 @@
+// See described_actions.h.
+#include "targets/common/user/actions/described_actions.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+
+#include "harness/base/duration.h"
+#include "harness/base/words.h"
+#include "harness/run/faults/membership_action.h"
+
+namespace cleave {
+namespace {
+
+void ReadPlaceOfAction(const JsonReader& in, const UserDescription& store, StoreAction* action) {
+  constexpr int kMostActionNodes = 50;
+  std::vector<std::string> places = {"leader", "follower"};
+  for (const NodeRole& role : store.roles) places.push_back(role.name);
+  action->on = in.Text("on");
+  if (!action->on.empty() && std::ranges::count(places, action->on) == 0) {
+    in.Fail(UnknownWord("node in \"on\"", action->on, places));
+  }
+  const bool by_leader = action->on == "leader" || action->on == "follower";
+  if (by_leader && !store.HasLeader()) {
+    in.Fail("\"on\": \"" + action->on + "\" needs the field \"leader\", which says who leads");
+  }
+  if (const Json* nodes = in.Find("nodes")) {
+    action->nodes = in.Number("nodes", *nodes, kMostActionNodes);
+  }
+  if (action->on == "follower") action->nodes = std::max(action->nodes, 2);
+}
+
+void ReadEndOfAction(const JsonReader& in, const UserDescription& store, StoreAction* action) {
+  const std::string then = in.Text("then");
+  if (then.empty()) return;
+  if (then != "start" && then != "replace") in.Expect("then", R"("start" or "replace")", then);
+  if ((then == "start" ? store.start : store.replace).empty()) {
+    in.Fail("\"then\": \"" + then + "\" needs the field \"" + then + "\"");
+  }
+  action->then = then == "start" ? StoreAction::kStart : StoreAction::kReplace;
+  action->disrupts = true;
+  if (then == "replace") action->nodes = std::max(action->nodes, 2);
+}
+
+void ReadTimeoutOfAction(const JsonReader& in, const std::string& field, StoreAction* action) {
+  const std::string what = R"(a time from "1ms" to "1h", e.g. "2m")";
+  const Json* json = in.Find(field);
+  if (json == nullptr) return;
+  try {
+    action->timeout =
+        std::chrono::milliseconds(ParseDuration(json->get<std::string>()) / 1'000'000);
+  } catch (const std::exception&) {
+    in.Expect(field, what, *json);
+  }
+  if (action->timeout.count() < 1 || action->timeout > std::chrono::hours(1)) {
+    in.Expect(field, what, *json);
+  }
+}
+
+/// A running store has none of these folders.
+bool NeedsFoldersOfNode(const Command& command) {
+  return std::ranges::any_of(command, [](const std::string& word) {
+    const std::vector<std::string> names = PlaceholdersIn(word);
+    return std::ranges::count(names, "data") + std::ranges::count(names, "logs") > 0;
+  });
+}
+
+void ReadMembership(const DescriptionReader& in, UserDescription* out) {
+  const Command join = in.CommandOf("join"), leave = in.CommandOf("leave");
+  if (join.empty() && leave.empty() && in.Find("membership_timeout") == nullptr) return;
+  if (join.empty() || leave.empty() || out->start.empty()) {
+    in.Fail(R"(changes of members need all of "join", "leave" and "start")");
+  }
+  if (std::ranges::count(out->actions, kMembership, &StoreAction::name) > 0) {
+    in.Fail(R"("join" and "leave" make the fault membership: rename the action "membership")");
+  }
+  StoreAction& action = out->actions.emplace_back(MembershipAction());
+  ReadTimeoutOfAction(in, "membership_timeout", &action);
+  out->action_commands["join"] = join;
+  out->action_commands["leave"] = leave;
+}
+
+}  // namespace
+
+void ReadActions(const DescriptionReader& in, UserDescription* out) {
+  const std::string what = R"(commands by their names, e.g. {"compact": ["./admin", "compact", )"
+                           R"("{ip}"], "drain": {"do": […], "undo": […]}})";
+  static const RE2 kActionName("[a-z][a-z0-9_-]{0,39}");
+  for (const auto& [name, value] : in.Object("actions", what).items()) {
+    if (!RE2::FullMatch(name, kActionName)) {
+      in.Expect("actions", "names of small letters, digits, '-' and '_'", name);
+    }
+    if (!value.is_structured()) in.Expect("actions", what, value);
+    const Json whole = value.is_array() ? Json{{"do", value}} : value;
+    const JsonReader part = in.Part("actions." + name, whole);
+    part.RequireKeys({"do", "undo", "summary", "on", "nodes", "timeout", "disrupts", "group",
+                      "then", "not_with"},
+                     {"do"});
+    StoreAction& action = out->actions.emplace_back();
+    action.name = name;
+    action.undo = whole.contains("undo");
+    action.disrupts = part.Flag("disrupts");
+    action.group = part.Text("group");
+    action.not_with = part.Texts("not_with");
+    for (const std::string& type : action.not_with) {
+      if (std::ranges::count(out->offers, type, &Offer::interface) > 0) continue;
+      part.Fail("\"not_with\" names " + type + ", which is not in \"offers\"");
+    }
+    ReadPlaceOfAction(part, *out, &action);
+    ReadEndOfAction(part, *out, &action);
+    ReadTimeoutOfAction(part, "timeout", &action);
+    action.on_running_store = action.then == StoreAction::kNothing;
+    for (const std::string step : {"do", "undo"}) {
+      if (!whole.contains(step)) continue;
+      const Command command = part.Words(step, kCommandExpected, whole[step]);
+      out->action_commands[FieldOfAction(action, step == "undo")] = command;
+      if (NeedsFoldersOfNode(command)) action.on_running_store = false;
+    }
+    const Command& command = out->action_commands[FieldOfAction(action, false)];
+    action.summary = part.Text("summary", "runs " + Join(command, " "));
+  }
+  ReadMembership(in, out);
+}
+
+Placeholders ValuesOfChange(const UserDescription& description, Placeholders node,
+                            Placeholders leader) {
+  std::vector<std::string> names = {"node", "id", "ip"};
+  for (const auto& [name, port] : description.ports) names.push_back(name);
+  for (const std::string& name : names) node["leader_" + name] = leader[name];
+  return node;
+}
+
+void SetJoining(const UserDescription& description, const std::string& node,
+                const std::vector<std::string>& members,
+                std::map<std::string, Placeholders>* values) {
+  std::vector<std::string> peers;
+  peers.reserve(members.size());
+  for (const std::string& name : members) peers.push_back(Fill(description.peer, values->at(name)));
+  values->at(node)["members"] = Join(peers, description.separator);
+  values->at(node)["joining"] = "true";
+}
+
+std::string FieldOfAction(const StoreAction& action, bool undo) {
+  return "actions." + action.name + (undo ? ".undo" : ".do");
+}
+
+}  // namespace cleave

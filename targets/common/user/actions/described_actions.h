@@ -1,0 +1,34 @@
+// The fields "actions", "join" and "leave" of a description: see
+// docs/reference/admin-operations.md.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "targets/common/user/description.h"
+#include "targets/common/user/description_reader.h"
+
+namespace cleave {
+
+/// Fills `actions` and `action_commands`. The roles, "start" and "replace" must have been read.
+void ReadActions(const DescriptionReader& in, UserDescription* out);
+
+inline bool HasMembership(const UserDescription& description) {
+  return description.action_commands.contains("join");
+}
+
+/// The placeholders of "join" and "leave": those of the node that changes, and some of the node
+/// that is asked, such as {leader_ip}.
+Placeholders ValuesOfChange(const UserDescription& description, Placeholders node,
+                            Placeholders leader);
+
+/// Sets {joining} and {members} of the node: see Target::PrepareToJoin. `values` has all nodes.
+void SetJoining(const UserDescription& description, const std::string& node,
+                const std::vector<std::string>& members,
+                std::map<std::string, Placeholders>* values);
+
+/// The key of a command in UserDescription::action_commands: "actions.compact.do".
+std::string FieldOfAction(const StoreAction& action, bool undo);
+
+}  // namespace cleave

@@ -1,0 +1,78 @@
+// See described_commands.h.
+#include "targets/common/user/described_commands.h"
+
+#include <unistd.h>
+
+#include <sstream>
+#include <stdexcept>
+
+#include "harness/base/environment.h"
+#include "harness/run/nodes/command.h"
+#include "harness/run/store_missing.h"
+
+namespace cleave {
+
+void DescribedCommands::Fail(const std::string& words) const {
+  throw std::runtime_error(file_.string() + ": " + words);
+}
+
+std::vector<std::string> DescribedCommands::Argv(const std::string& field,
+                                                 const std::vector<std::string>& command,
+                                                 const Placeholders& values) const {
+  std::vector<std::string> argv = Fill(command, values);
+  std::vector<std::filesystem::path> tried;
+  if (argv[0].find('/') != std::string::npos) {
+    tried.push_back((file_.parent_path() / argv[0]).lexically_normal());
+  } else {
+    // The fetched Python has the client's libraries, which one in the folder of --bin may lack.
+    if (argv[0] == "python3" && environment_.contains("CLEAVE_PROGRAMS")) {
+      tried.emplace_back(EnvironmentOf(values).at("CLEAVE_PROGRAMS") + "/bin/python3");
+    }
+    std::istringstream folders(EnvironmentOf(values).at("PATH"));
+    for (std::string folder; std::getline(folders, folder, ':');) {
+      tried.push_back(std::filesystem::path(folder) / argv[0]);
+    }
+  }
+  for (const std::filesystem::path& program : tried) {
+    if (access(program.c_str(), X_OK) != 0) continue;
+    argv[0] = program;
+    return argv;
+  }
+  if (tried.size() == 1 && access(tried[0].c_str(), F_OK) == 0) {
+    Fail("\"" + field + "\": " + tried[0].string() + " is not executable: use chmod +x");
+  }
+  const std::string program =
+      tried.size() == 1 ? tried[0].string() : argv[0] + " in " + EnvironmentOf(values).at("PATH");
+  throw StoreMissing(
+      file_.string() + ": \"" + field + "\": there is no program " + program + Hint(),
+      StoreMissing::kProgram);
+}
+
+std::map<std::string, std::string> DescribedCommands::EnvironmentOf(
+    const Placeholders& values) const {
+  auto environment = MinimalEnvironment(values.at("data"));
+  for (const auto& [name, value] : Fill(environment_, values)) environment[name] = value;
+  return environment;
+}
+
+ChildOptions DescribedCommands::OnController(const std::string& field,
+                                             const std::vector<std::string>& command,
+                                             const Placeholders& values) const {
+  return {Argv(field, command, values), EnvironmentOf(values), file_.parent_path(), -1, -1, -1};
+}
+
+asio::awaitable<void> DescribedCommands::RequireCheck(const std::vector<std::string>& check,
+                                                      const Placeholders& values) const {
+  if (check.empty()) co_return;
+  const CommandResult result =
+      co_await RunCommand(OnController("check", check, values), kCheckTime);
+  if (result.succeeded) co_return;
+  const std::string said = result.output.substr(0, result.output.find_last_not_of("\r\n") + 1);
+  const std::string words =
+      "\"check\" " + result.ending + (said.empty() ? "" : ": " + said) + Hint();
+  // A check that hangs or crashes has not said that the store is missing.
+  if (result.exit_code > 0) throw StoreMissing(file_.string() + ": " + words);
+  Fail(words);
+}
+
+}  // namespace cleave

@@ -1,0 +1,409 @@
+// Reads and checks the file field by field. All mistakes are reported before anything starts.
+#include "targets/common/user/description.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+
+#include "harness/base/duration.h"
+#include "harness/base/words.h"
+#include "targets/common/audit/audit_file.h"
+#include "targets/common/user/actions/described_actions.h"
+#include "targets/common/user/description_reader.h"
+#include "targets/common/user/own_workloads.h"
+#include "targets/common/user/running.h"
+#include "targets/common/user/start_fields.h"
+#include "workloads/types/data_types.h"
+
+namespace cleave {
+namespace {
+
+const std::vector<std::pair<std::string, int>> kStopSignals = {
+    {"SIGTERM", SIGTERM}, {"SIGINT", SIGINT},   {"SIGQUIT", SIGQUIT}, {"SIGHUP", SIGHUP},
+    {"SIGUSR1", SIGUSR1}, {"SIGUSR2", SIGUSR2}, {"SIGKILL", SIGKILL}};
+constexpr int kMostNodes = 50;
+
+std::vector<Offer> ReadOffers(const DescriptionReader& in) {
+  const std::string what = R"(the data types with their functions, e.g. {"register": ["read", )"
+                           R"("write", "cas"]})";
+  const Json& json = in.Require("offers", what);
+  if (!json.is_object() || json.empty()) in.Expect("offers", what, json);
+  std::vector<Offer> offers;
+  for (const auto& [interface, functions] : json.items()) {
+    const std::vector<std::string> known = UserFunctions(interface);
+    if (known.empty() && !DataTypeNamed(interface).functions.empty()) {
+      in.Fail("only a built-in client has the data type " + interface +
+              R"(: borrow one, as in "client": "postgresql://USER@{ip}:{port}/DATABASE", and )"
+              R"(leave "offers" out)");
+    }
+    if (known.empty()) in.Fail(UnknownWord("data type in \"offers\"", interface, UserInterfaces()));
+    Offer offer{interface, in.Words("offers", what, functions)};
+    for (const std::string& f : offer.functions) {
+      if (std::find(known.begin(), known.end(), f) != known.end()) continue;
+      in.Fail(UnknownWord("function of \"" + interface + "\" in \"offers\"", f, known));
+    }
+    offers.push_back(std::move(offer));
+  }
+  return offers;
+}
+
+/// With a borrowed client, "offers" chooses among its data types. A list takes all their functions.
+std::vector<Offer> ChooseOffers(const DescriptionReader& in, const std::vector<Offer>& all) {
+  const Json* json = in.Find("offers");
+  std::vector<Offer> offers;
+  if (json == nullptr) {
+    // Distributed stores hand out automatic keys in blocks, so a later row may get a lower one.
+    const Json* promises = in.Find("promises");
+    offers = all;
+    if (promises == nullptr || !promises->contains("monotonic")) {
+      std::erase_if(offers, [](const Offer& offer) { return offer.interface == "monotonic"; });
+    }
+    return offers;
+  }
+  std::vector<std::string> names;
+  for (const Offer& offer : all) names.push_back(offer.interface);
+  const std::string what = R"(a list of data types, e.g. ["append", "sql"])";
+  if (json->is_object()) offers = ReadOffers(in);
+  for (const auto& name : offers.empty() ? in.Words("offers", what, *json) : Command()) {
+    offers.push_back({name, {}});
+  }
+  for (Offer& offer : offers) {
+    const auto lent = std::ranges::find(all, offer.interface, &Offer::interface);
+    if (lent == all.end()) in.Fail(UnknownWord("data type of this client", offer.interface, names));
+    if (offer.functions.empty()) offer = *lent;
+  }
+  return offers;
+}
+
+/// Reads the roles. Without a "rest" they determine the number of nodes.
+void ReadRoles(const DescriptionReader& in, UserDescription* out) {
+  const std::string what =
+      R"(how many nodes have each role, in the nodes' order; the last may have )"
+      R"("rest", e.g. {"monitor": 1, "data": "rest"})";
+  static const RE2 kNodeName("n[0-9]+");
+  const Json& json = in.Object("roles", what);
+  for (const auto& [name, nodes] : json.items()) {
+    const bool behind_rest = !out->roles.empty() && out->roles.back().nodes == 0;
+    if (!DescriptionReader::IsName(name) || RE2::FullMatch(name, kNodeName) || behind_rest) {
+      in.Expect("roles", what, json);
+    }
+    out->roles.push_back({name, nodes == "rest" ? 0 : in.Number("roles", nodes, kMostNodes)});
+  }
+  if (out->roles.empty()) return;
+  const int fewest = FewestNodes(out->roles);
+  const bool exact = out->roles.back().nodes > 0;
+  if (out->nodes == 0 && exact) out->nodes = fewest;
+  if (out->nodes != 0 && (exact ? out->nodes != fewest : out->nodes < fewest)) {
+    in.Fail("\"roles\" need " + std::to_string(fewest) + (exact ? "" : " or more") +
+            " nodes, and \"nodes\" is " + std::to_string(out->nodes));
+  }
+}
+
+void ReadServes(const DescriptionReader& in, UserDescription* out) {
+  const std::string serves = in.Text("serves", "");
+  if (serves.empty()) return;
+  std::vector<std::string> names;
+  for (NodeRole& role : out->roles) {
+    names.push_back(role.name);
+    role.clients = role.name == serves;
+  }
+  if (std::find(names.begin(), names.end(), serves) == names.end()) {
+    in.Fail(UnknownWord("role in \"serves\"", serves, names));
+  }
+}
+
+void ReadPeers(const DescriptionReader& in, UserDescription* out) {
+  const std::string what = R"(how one peer is spelled and what stands between two, e.g. )"
+                           R"({"each": "{node}=http://{ip}:{port}", "separator": ","})";
+  const Json& json = in.Object("peers", what);
+  in.Part("peers", json).RequireKeys({"each", "separator"});
+  for (const auto& [name, text] : json.items()) {
+    if (!text.is_string()) in.Expect("peers", what, json);
+    (name == "each" ? out->peer : out->separator) = text.get<std::string>();
+  }
+}
+
+void ReadStop(const DescriptionReader& in, UserDescription* out) {
+  const Json* json = in.Find("stop");
+  if (json == nullptr) return;
+  if (!json->is_string()) {
+    out->stop = in.CommandOf("stop", *json);
+    return;
+  }
+  std::vector<std::string> names;
+  for (const auto& [name, signal] : kStopSignals) {
+    names.push_back(name);
+    if (*json == name) out->stop_signal = signal;
+  }
+  const auto name = json->get<std::string>();
+  if (std::find(names.begin(), names.end(), name) == names.end()) {
+    in.Fail(UnknownWord("signal in \"stop\"", name, names));
+  }
+}
+
+void ReadProbe(const DescriptionReader& in, const std::string& field, Command* command,
+               std::string* url) {
+  std::string what = R"("tcp://{ip}:{port}", "http://{ip}:{port}/path", or a command that )";
+  what += field == "leader" ? "exits with 0 on the leader" : "exits with 0 once a node serves";
+  const Json& json = in.Require(field, what);
+  if (!json.is_string()) {
+    *command = in.CommandOf(field, json);
+    return;
+  }
+  static const RE2 kUrl(R"((tcp://\{ip\}:(\d+|\{\w+\})|http://\{ip\}:(\d+|\{\w+\})/.*))");
+  *url = json.get<std::string>();
+  if (!RE2::FullMatch(*url, kUrl)) in.Expect(field, what, json);
+}
+
+void ReadSetup(const DescriptionReader& in, UserDescription* out) {
+  out->setup = in.CommandOf("setup");
+  if (in.Find("up") == nullptr) return;
+  if (out->setup.empty() && in.Find("after_start") == nullptr) {
+    in.Fail(R"("up" says when "setup" can run, and there is no "setup")");
+  }
+  ReadProbe(in, "up", &out->up, &out->up_url);
+}
+
+void ReadProbeTimeout(const DescriptionReader& in, UserDescription* out) {
+  const std::string what = R"(a time from "1ms" to "30s", e.g. "5s")";
+  const Json* json = in.Find("probe_timeout");
+  if (json == nullptr) return;
+  int64_t milliseconds = 0;
+  try {
+    milliseconds = ParseDuration(json->get<std::string>()) / 1'000'000;
+  } catch (const std::exception&) {
+    in.Expect("probe_timeout", what, *json);
+  }
+  if (milliseconds < 1 || milliseconds > 30'000) in.Expect("probe_timeout", what, *json);
+  out->probe_timeout = std::chrono::milliseconds(milliseconds);
+}
+
+void ReadLeader(const DescriptionReader& in, UserDescription* out) {
+  if (in.Find("leader") != nullptr) ReadProbe(in, "leader", &out->leader, &out->leader_url);
+  in.Flag("leader_only");  // The run reads it in Target::Description.
+  out->consensus_terms = in.Flag("consensus_terms");
+  if (out->consensus_terms && !out->HasLeader()) {
+    in.Fail(R"("consensus_terms" needs a command "leader" that prints the term)");
+  }
+}
+
+void ReadPromises(const DescriptionReader& in, UserDescription* out) {
+  const std::string what =
+      R"(a consistency model, or one for each data type, e.g. {"append": "snapshot-isolation"})";
+  if (const Json* json = in.Find("promises"); json == nullptr || json->is_string()) {
+    out->promises = in.Text("promises", out->promises);
+    if (json == nullptr) return;
+    for (Offer& offer : out->offers) offer.promises_with = nullptr;
+    return;
+  }
+  std::vector<std::string> offered;
+  for (const Offer& offer : out->offers) offered.push_back(offer.interface);
+  for (const auto& [interface, level] : in.Object("promises", what).items()) {
+    const auto at = std::find(offered.begin(), offered.end(), interface);
+    if (at == offered.end()) in.Fail(UnknownWord("data type in \"promises\"", interface, offered));
+    if (!level.is_string() || level == "") in.Expect("promises", what, level);
+    out->offers[at - offered.begin()].promises = level.get<std::string>();
+    out->offers[at - offered.begin()].promises_with = nullptr;
+  }
+}
+
+std::vector<std::string> OptionalWords(const DescriptionReader& in, const std::string& field,
+                                       const std::string& what) {
+  const Json* json = in.Find(field);
+  if (json == nullptr || *json == Json::array()) return {};
+  return in.Words(field, what, *json);
+}
+
+void ReadConda(const DescriptionReader& in, UserDescription* out) {
+  const std::string what = R"(a list of packages of conda-forge, e.g. ["mongodb=8", "pymongo"])";
+  out->conda = OptionalWords(in, "conda", what);
+  for (const std::string& package : out->conda) {
+    if (package.empty() || package[0] == '-') in.Expect("conda", what, package);
+  }
+}
+
+void ReadExits(const DescriptionReader& in, UserDescription* out) {
+  const std::string what = R"(a list of the exits that are by design, e.g. [{"code": 7}, )"
+                           R"({"signal": "SIGABRT", "log": "lost the lease"}])";
+  const Json* json = in.Find("exits");
+  if (json == nullptr) return;
+  if (!json->is_array()) in.Expect("exits", what, *json);
+  for (const Json& item : *json) {
+    const bool both = item.contains("code") && item.contains("signal");
+    if (!item.is_object() || item.empty() || both) in.Expect("exits", what, item);
+    in.Part("exits", item).RequireKeys({"code", "signal", "log"});
+    ExpectedExit& exit = out->exits.emplace_back();
+    for (const auto& [name, value] : item.items()) {
+      const std::string text = value.is_string() ? value.get<std::string>() : "";
+      if (name == "code" && WholeNumber(value) && value <= 255) {
+        exit.code = value.get<int>();
+      } else if (name == "signal" && SignalNamed(text) != 0) {
+        exit.signal = SignalNamed(text);
+      } else if (name == "log" && !text.empty()) {
+        exit.log = text;
+      } else {
+        in.Expect("exits", what, item);
+      }
+    }
+  }
+}
+
+void ReadFailures(const DescriptionReader& in, UserDescription* out) {
+  const std::string what =
+      R"(a list of texts that mark a failure in a line of a log, e.g. ["panic:"])";
+  const Json* json = in.Find("failures");
+  if (json == nullptr || *json == Json::array()) return;
+  out->failures = in.Words("failures", what, *json);
+  for (const std::string& text : out->failures) {
+    if (text.empty() || text.find('\n') != std::string::npos) in.Expect("failures", what, *json);
+  }
+}
+
+/// Checks that each placeholder is known in the field where it is used.
+void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out) {
+  std::vector<std::string> all = UserPlaceholders(),
+                           peer = {"node", "id", "ip", "role", "dir", "interface"};
+  const auto add = [&](const std::string& field, const std::string& name) {
+    if (std::find(all.begin(), all.end(), name) != all.end()) {
+      in.Fail("{" + name + "} is a placeholder already: choose another name in \"" + field + "\"");
+    }
+    all.push_back(name);
+  };
+  for (const auto& [name, port] : out.ports) add("ports", name);
+  for (const TargetFlag& setting : out.settings) add("settings", setting.name);
+  for (const std::string& name : ConnectPlaceholders(out)) all.push_back(name);
+  peer.insert(peer.end(), all.begin() + UserPlaceholders().size(), all.end());
+  for (const char* name : {"joining", "members"}) {
+    if (!HasMembership(out)) break;
+    if (std::ranges::count(all, name) > 0) {
+      in.Fail(Join({"with \"join\", {", name, "} is a placeholder of Cleave: rename yours"}, ""));
+    }
+    all.emplace_back(name);
+  }
+  for (const NodeRole& role : out.roles) add("roles", role.name);
+  for (const FileTemplate& file : out.files) add("files", file.placeholder);
+  for (const auto& [name, secret] : out.from_setup) add("from_setup", name);
+  RequireStartPlaceholders(in, out, all);
+  const auto require = [&](const std::string& field, const Command& texts,
+                           const std::vector<std::string>& known) {
+    for (const std::string& text : texts) {
+      for (const std::string& name : PlaceholdersIn(text)) {
+        if (std::find(known.begin(), known.end(), name) != known.end()) continue;
+        in.Fail(UnknownWord("placeholder in \"" + field + "\"", name, known) + "\n  {{" + name +
+                "}} is the text {" + name + "}");
+      }
+    }
+  };
+  if (out.borrowed) require("client", {out.borrowed->text}, all);
+  for (const auto& [field, texts] :
+       std::vector<std::pair<std::string, Command>>{{"check", out.check},
+                                                    {"version", out.version},
+                                                    {"start", out.start},
+                                                    {"replace", out.replace},
+                                                    {"stop", out.stop},
+                                                    {"leader", out.leader},
+                                                    {"leader", {out.leader_url}},
+                                                    {"client", out.client},
+                                                    {"setup", out.setup},
+                                                    {"cleanup", out.cleanup},
+                                                    {"up", out.up},
+                                                    {"up", {out.up_url}},
+                                                    {"ready", out.ready},
+                                                    {"ready", {out.ready_url}}}) {
+    require(field, texts, all);
+  }
+  require("after_start", out.after_start, all);
+  std::vector<std::string> of_change = all;
+  for (const auto& [name, none] : ValuesOfChange(out, {}, {})) of_change.push_back(name);
+  for (const auto& [field, command] : out.action_commands) {
+    require(field, command, field == "join" || field == "leave" ? of_change : all);
+  }
+  require("audit", WordsOfAudit(in), all);
+  require("peers", {out.peer}, peer);
+  require("install", out.install, {});
+  for (const auto& [name, text] : out.environment) require("environment", {text}, all);
+}
+
+}  // namespace
+
+const std::vector<std::string>& UserDescriptionFields() {
+  static const std::vector<std::string> kFields = {
+      "name",     "offers",  "start",         "ready",  "client",   "summary",  "promises",
+      "nodes",    "roles",   "serves",        "ports",  "peers",    "settings", "environment",
+      "log",      "stop",    "not_root",      "leader", "check",    "hint",     "version",
+      "setup",    "up",      "probe_timeout", "conda",  "survives", "avoid",    "variants",
+      "packages", "install", "replace",       "exits",  "failures", "cleanup",  "releases",
+      "api",      "rare_variants",
+      "files",    "from_setup", "after_start", "private_tmp", "start_timeout",
+      "tuning",   "paths",   "single_node", "actions", "workloads",
+      "audit", "console", "leader_only", "consensus_terms", "stop_timeout",
+      "join", "leave", "membership_timeout"};
+  return kFields;
+}
+
+const std::vector<std::string>& UserPlaceholders() {
+  static const std::vector<std::string> kPlaceholders = {
+      "node", "id", "ip", "role", "peers", "dir", "others", "data", "logs", "interface"};
+  return kPlaceholders;
+}
+
+UserDescription ReadUserDescription(const std::filesystem::path& file) {
+  UserDescription out;
+  out.json = ReadDescriptionFile(file);
+  out.file = DescriptionPath(file);
+  const DescriptionReader in(file, out.json);
+  in.RequireKeys(UserDescriptionFields());
+  out.name = in.Name();
+  out.summary = in.Text("summary", "described by " + out.file.string());
+  const auto workloads = ReadOwnWorkloads(in, out.file);
+  ReadClientUrl(in, &out);
+  if (out.borrowed) out.offers = ChooseOffers(in, out.offers);
+  if (!out.borrowed && (workloads.empty() || in.Find("offers"))) out.offers = ReadOffers(in);
+  // Its first workload is then the target's usual one.
+  if (out.offers.empty()) out.offers = {{workloads.begin()->first, {}}};
+  if (const Json* nodes = in.Find("nodes")) out.nodes = in.Number("nodes", *nodes, kMostNodes);
+  ReadRoles(in, &out);
+  ReadServes(in, &out);
+  out.ports = in.Ports(&out.port_steps);
+  out.settings = in.Settings();
+  ReadPeers(in, &out);
+  out.environment = in.Environment();
+  ReadPromises(in, &out);
+  out.survives = OptionalWords(in, "survives", R"(a list of faults, e.g. ["corrupt:undetected"])");
+  out.avoid = OptionalWords(in, "avoid", R"(a list of faults, e.g. ["clock", "kill:all"])");
+  out.variants = OptionalWords(in, "variants", R"(a list of options, e.g. ["--set sync=yes"])");
+  out.check = in.CommandOf("check");
+  out.hint = in.Text("hint", "");
+  out.packages = in.Packages();
+  ReadConda(in, &out);
+  out.install = in.CommandOf("install");
+  out.version = in.CommandOf("version");
+  out.start = in.CommandOf("start");
+  out.cleanup = in.CommandOf("cleanup");
+  if (const Json* replace = in.Find("replace")) {
+    out.replace = *replace == true ? out.start : in.CommandOf("replace", *replace);
+  }
+  ReadStop(in, &out);
+  // A node without clients may not have the client's port.
+  if (out.borrowed && in.Find("ready") == nullptr && in.Find("serves") == nullptr) {
+    out.ready_url = UsualProbeOf(*out.borrowed);
+  } else if (!out.start.empty() || in.Find("ready")) {
+    ReadProbe(in, "ready", &out.ready, &out.ready_url);
+  }
+  ReadSetup(in, &out);
+  ReadStartFields(in, &out);
+  ReadProbeTimeout(in, &out);
+  ReadExits(in, &out);
+  ReadFailures(in, &out);
+  ReadLeader(in, &out);
+  if (workloads.empty()) in.Require("client", kCommandExpected);
+  if (!out.borrowed) out.client = in.CommandOf("client");
+  out.log = in.Text("log", out.log);
+  if (out.log.find('/') != std::string::npos) in.Expect("log", "a file's name", out.log);
+  out.not_root = in.Flag("not_root");
+  ReadActions(in, &out);
+  RequirePlaceholders(in, out);
+  return out;
+}
+
+}  // namespace cleave

@@ -1,0 +1,93 @@
+// A store that a JSON file describes: how it is started, asked and stopped, and which data types
+// its clients support. docs/target-files.md documents the file.
+#pragma once
+
+#include <signal.h>
+
+#include <chrono>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include "harness/base/json.h"
+#include "harness/base/suggest.h"
+#include "harness/run/target.h"
+#include "targets/common/user/borrowed/client_url.h"
+#include "targets/common/user/placeholders.h"
+#include "targets/common/user/templates.h"
+
+namespace cleave {
+
+/// Something is wrong with the file. The message names the file, the field, what is expected and
+/// what is there.
+using DescriptionError = UsageError;
+
+/// A program with its arguments, before placeholders are filled in. Empty when the file has no such
+/// command.
+using Command = std::vector<std::string>;
+
+inline constexpr std::chrono::milliseconds kUsualProbeTimeout{900};
+
+struct UserDescription {
+  std::filesystem::path file;  // an absolute path
+  Json json;                   // the whole file
+  std::string name, summary;
+  std::vector<Offer> offers;
+  std::string promises = "linearizable";
+  int nodes = 0;                     // the only allowed number of nodes; 0: any
+  std::map<std::string, int> ports;  // by the name of their placeholder
+  std::string peer = "{ip}";         // how {peers} and {others} write one node
+  std::string separator = ",";       // what {peers} and {others} put between two nodes
+  std::vector<TargetFlag> settings;  // each with its values; the default is first
+  std::vector<NodeRole> roles;       // empty: all nodes do the same
+  std::map<std::string, std::string> environment;  // of every command
+  Command install, check, version, start, stop, ready, leader, client;
+  std::optional<ClientUrl> borrowed;  // instead of `client`
+  Command replace;                    // starts a server whose disk is new; empty: impossible
+  std::string hint;                   // what to do when `check` fails
+  std::vector<std::string> packages;  // Debian packages for `cleave install`
+  std::string ready_url;      // tcp://{ip}:PORT or http://{ip}:PORT/PATH, instead of `ready`
+  std::string leader_url;     // the same, instead of `leader`
+  int stop_signal = SIGTERM;  // used when there is no `stop`
+  std::string log = "server.log";
+  bool not_root = false;  // the server refuses to run as root
+  std::vector<ExpectedExit> exits;
+  std::vector<std::string> failures;  // see Program
+  std::vector<std::string> conda;     // packages of conda-forge for `cleave install`
+  Command setup;                      // runs once, when all nodes are up
+  Command cleanup;                    // removes the keys of a run from a running store
+  Command up;                         // the probe that `setup` waits for; default: `ready`
+  std::string up_url;                 // instead of `up`
+  std::map<std::string, int> port_steps;  // by how much a port grows from node to node
+  std::vector<FileTemplate> files;
+  std::map<std::string, bool> from_setup;  // the values that `setup` prints; true: a secret
+  Command after_start;
+  bool private_tmp = false;
+  int64_t start_timeout = 0;  // see TargetInfo
+  std::chrono::milliseconds probe_timeout = kUsualProbeTimeout;
+  std::chrono::milliseconds stop_timeout{0};  // 0: whoever stops the server decides
+  bool consensus_terms = false;
+  std::vector<std::string> survives, avoid, variants;  // see TargetInfo
+  std::vector<StoreAction> actions;
+  std::map<std::string, Command> action_commands;  // by FieldOfAction
+
+  bool HasUp() const { return !up.empty() || !up_url.empty(); }
+  bool HasLeader() const { return !leader.empty() || !leader_url.empty(); }
+  /// The port with this name of the node at `index`, which counts from 0.
+  int PortOf(const std::string& port, size_t index) const {
+    const int step = port_steps.contains(port) ? port_steps.at(port) : 0;
+    return ports.at(port) + step * static_cast<int>(index);
+  }
+};
+
+/// The names of all fields, and of the placeholders that are always available.
+const std::vector<std::string>& UserDescriptionFields();
+const std::vector<std::string>& UserPlaceholders();
+
+/// Throws DescriptionError. For an unknown field, the message suggests the most similar field.
+UserDescription ReadUserDescription(const std::filesystem::path& file);
+
+}  // namespace cleave

@@ -1,0 +1,57 @@
+// See description_secrets.h.
+#include "targets/common/user/description_secrets.h"
+
+#include "harness/run/logins/secrets.h"
+#include "targets/common/user/placeholders.h"
+
+namespace cleave {
+namespace {
+
+/// A secret may consist of a setting, and of text around placeholders.
+void AddSecretWithSettings(const std::string& text, const Json& settings) {
+  Placeholders gaps;
+  for (const std::string& name : PlaceholdersIn(text)) {
+    gaps[name] = "\n";
+    if (!settings.contains(name)) continue;
+    for (const Json& value : settings[name]) {
+      if (value.is_string()) AddSecret(value.get<std::string>());
+    }
+  }
+  if (gaps.empty()) AddSecret(text);
+  const std::string rest = Fill(text, gaps);
+  if (rest.find_first_not_of('\n') != std::string::npos) AddSecret(rest);
+}
+
+/// `secret`: the name of `json` says that it is one.
+void AddSecretsBelow(const Json& json, bool secret, const Json& settings) {
+  if (json.is_string()) {
+    const auto& text = json.get_ref<const std::string&>();
+    if (secret) AddSecretWithSettings(text, settings);
+    for (const std::string& part : SecretsIn(text)) AddSecretWithSettings(part, settings);
+  } else if (json.is_object()) {
+    for (const auto& [name, value] : json.items())
+      AddSecretsBelow(value, IsSecretName(name), settings);
+  } else if (json.is_array()) {
+    bool announced = false;  // by the word before: "--password"
+    for (const Json& value : json) {
+      const std::string word = value.is_string() ? value.get<std::string>() : "";
+      const bool option = word.starts_with("-");
+      AddSecretsBelow(value, secret || (announced && !option), settings);
+      const size_t equals = word.find('=');
+      announced = option && IsSecretName(word.substr(0, equals));
+      if (!announced || equals == std::string::npos) continue;
+      AddSecretWithSettings(word.substr(equals + 1), settings);
+      announced = false;
+    }
+  }
+}
+
+}  // namespace
+
+void AddSecretsOf(const Json& description) {
+  Json searched = description;
+  searched.erase("from_setup");  // It names secrets, and holds none.
+  AddSecretsBelow(searched, false, description.value("settings", Json()));
+}
+
+}  // namespace cleave

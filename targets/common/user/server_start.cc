@@ -1,0 +1,176 @@
+// See server_start.h.
+#include "targets/common/user/server_start.h"
+
+#include <fstream>
+#include <set>
+#include <sstream>
+
+#include "harness/run/logins/secrets.h"
+#include "targets/common/upload.h"
+#include "targets/common/user/node_files.h"
+#include "targets/common/user/start_fields.h"
+
+namespace cleave {
+
+/// The fault `upgrade` makes two targets for one cluster, and only the first is asked whether nodes
+/// are ready. So they share what has happened.
+struct ServerStart::Progress {
+  std::optional<Placeholders> from_setup;  // nothing until "setup" has succeeded
+  AfterStart after_start;
+  std::set<std::string> started;  // the nodes whose server has run
+
+  static std::shared_ptr<Progress> Of(const Cluster& cluster) {
+    thread_local std::map<const Cluster*, std::weak_ptr<Progress>> all;
+    std::shared_ptr<Progress> progress = all[&cluster].lock();
+    if (!progress) all[&cluster] = progress = std::make_shared<Progress>();
+    return progress;
+  }
+};
+
+ServerStart::ServerStart(const UserDescription& description, const DescribedCommands& commands,
+                         std::map<std::string, Placeholders>& values, Readiness& readiness)
+    : description_(description),
+      commands_(commands),
+      values_(values),
+      readiness_(readiness),
+      progress_(std::make_shared<Progress>()) {}
+
+asio::awaitable<void> ServerStart::Prepare(Cluster& cluster, const Node& first) {
+  cluster_ = &cluster;
+  progress_ = Progress::Of(cluster);
+  for (const auto& node : cluster.nodes()) co_await WriteFiles(*node);
+  if (description_.start.empty() || !SetupComesFirst(description_) || IsSetUp()) co_return;
+  co_await readiness_.SetUpFirst(first);
+  ShareSetupValues();
+}
+
+asio::awaitable<void> ServerStart::Run(Node& node, const char* field, const Command& command) {
+  Stops(node);
+  ShareSetupValues();
+  co_await WriteFiles(node);
+  const bool first = progress_->started.insert(node.name()).second;
+  try {
+    auto complete = CompleteDataOn(node, description_.files, AllValues(true), IndexOf(node));
+    co_await std::move(complete);
+  } catch (const std::runtime_error&) {
+    if (first) throw;  // Later a fault may fail the disk, and the server has to cope with that.
+  }
+  const Program program = ProgramOf(node, field, command);
+  co_await node.Start(program);
+  if (description_.after_start.empty() && description_.from_setup.empty()) co_return;
+  const auto executor = co_await asio::this_coro::executor;
+  progress_->after_start.Begin(executor, node, StepsAfterStart(node));
+}
+
+void ServerStart::Stops(const Node& node) { progress_->after_start.End(node); }
+
+asio::awaitable<bool> ServerStart::Ready(const Node& node) {
+  const bool ready = co_await readiness_.Ready(node);
+  ShareSetupValues();
+  co_return ready && progress_->after_start.Done(node);
+}
+
+std::string ServerStart::WhyNotReady(const Node& node) const {
+  const std::string failure = IsSetUp() ? progress_->after_start.Failure(node) : "";
+  const std::string why = failure.empty() ? readiness_.WhyNot(node) : failure;
+  const bool runs = IsSetUp() && node.Running() && !progress_->after_start.Done(node);
+  return why.empty() && runs ? "\"after_start\" is running." : why;
+}
+
+void ServerStart::ShareSetupValues() {
+  if (!progress_->from_setup) progress_->from_setup = readiness_.setup_values();
+  if (!progress_->from_setup || std::exchange(has_setup_values_, true)) return;
+  for (auto& [node, values] : values_) {
+    for (const auto& [name, value] : *progress_->from_setup) values[name] = value;
+  }
+  const std::vector<Placeholders> all = AllValues(false);
+  for (size_t i = 0; i < all.size(); ++i) WriteFilesHere(description_.files, all, i);
+}
+
+size_t ServerStart::IndexOf(const Node& node) const {
+  const auto values = values_.find(node.name());
+  return values == values_.end() ? 0 : std::stoul(values->second.at("id")) - 1;
+}
+
+bool ServerStart::IsSetUp() const {
+  return description_.setup.empty() || progress_->from_setup.has_value();
+}
+
+std::vector<AfterStart::Step> ServerStart::StepsAfterStart(Node& node) {
+  std::vector<AfterStart::Step> steps;
+  if (!has_setup_values_) steps.emplace_back([this, &node] { return AwaitSetup(node); });
+  if (description_.after_start.empty()) return steps;
+  steps.emplace_back([this, &node] { return readiness_.WhyNotUp(node); });
+  steps.emplace_back([this, &node] { return RunAfterStart(node); });
+  return steps;
+}
+
+/// The files were written without the values of "setup".
+asio::awaitable<std::string> ServerStart::AwaitSetup(Node& node) {
+  if (!IsSetUp()) co_return "\"after_start\" waits for \"setup\".";
+  ShareSetupValues();
+  if (!description_.from_setup.empty()) co_await WriteFiles(node);
+  co_return "";
+}
+
+asio::awaitable<std::string> ServerStart::RunAfterStart(const Node& node) const {
+  const std::filesystem::path log = node.log_directory() / "after_start.log";
+  const ChildOptions child =
+      commands_.OnNode(node, "after_start", description_.after_start, values_.at(node.name()));
+  CommandResult result = co_await commands_.Run(node, "after_start", child, kCheckTime);
+  if (!result.output.empty()) std::ofstream(log, std::ios::app) << Redact(result.output);
+  result.late = false;  // "probe_timeout" is not its limit
+  if (result.succeeded) co_return "";
+  co_return "\"after_start\" " + ProbeFailure(result);
+}
+
+asio::awaitable<void> ServerStart::WriteFiles(Node& node) const {
+  if (description_.files.empty()) co_return;
+  WriteFilesHere(description_.files, AllValues(false), IndexOf(node));
+  if (!TakesUploads(node)) co_return;
+  auto there = WriteFilesOn(node, description_.files, AllValues(true), IndexOf(node));
+  co_await std::move(there);
+}
+
+std::vector<Placeholders> ServerStart::AllValues(bool there) const {
+  std::vector<Placeholders> all;
+  for (const auto& node : cluster_->nodes()) {
+    const Placeholders& values = values_.at(node->name());
+    all.push_back(there ? commands_.ValuesOn(*node, values) : values);
+  }
+  return all;
+}
+
+Program ServerStart::ProgramOf(const Node& node, const char* field, const Command& command) const {
+  const size_t self = IndexOf(node);
+  const std::vector<Placeholders> all = AllValues(true);
+  const ChildOptions child =
+      commands_.OnNode(node, field, ForEachPeer(command, all, self), values_.at(node.name()));
+  Program program;
+  program.argv = child.argv;
+  program.environment = child.environment;
+  for (const auto& [name, first] : description_.ports) {
+    program.ports.push_back(description_.PortOf(name, self));
+  }
+  program.log = description_.log;
+  program.not_root = description_.not_root;
+  program.stop_signal = description_.stop_signal;
+  program.exits = description_.exits;
+  program.failures = description_.failures;
+  program.private_tmp = description_.private_tmp;
+  if (!program.private_tmp) return program;
+  program.visible = {all[self].at("dir")};
+  for (const std::string& word : command) {
+    if (word.starts_with("{dir}/")) program.visible.push_back(Fill(word, all[self]));
+  }
+  for (const TargetFlag& setting : description_.settings) {
+    if (setting.any == "PATH") program.visible.push_back(all[self].at(setting.name));
+  }
+  for (const auto& [name, value] : child.environment) {
+    std::istringstream folders(name.ends_with("PATH") ? value : "");
+    for (std::string path; std::getline(folders, path, ':');) program.visible.push_back(path);
+  }
+  return program;
+}
+
+}  // namespace cleave

@@ -1,0 +1,183 @@
+// See start_fields.h.
+#include "targets/common/user/start_fields.h"
+
+#include <algorithm>
+#include <fstream>
+#include <set>
+#include <sstream>
+
+#include "harness/base/duration.h"
+#include "harness/run/logins/secrets.h"
+
+namespace cleave {
+namespace {
+
+constexpr const char* kFilesExpected =
+    R"(a template or its lines for each placeholder, e.g. {"config": "store.conf", )"
+    R"("myid": {"template": ["{id}"], "in_data": "myid"}})";
+
+std::vector<std::string> LinesOfTemplate(const DescriptionReader& in,
+                                         const std::filesystem::path& path) {
+  std::ifstream file(path);
+  if (std::error_code none; !file || !is_regular_file(path, none)) {
+    in.Fail("\"files\": cannot read the template " + path.string());
+  }
+  std::vector<std::string> lines;
+  for (std::string line; std::getline(file, line);) lines.push_back(line);
+  return lines;
+}
+
+FileTemplate ReadFileTemplate(const DescriptionReader& in, const std::filesystem::path& folder,
+                              const std::string& placeholder, const Json& json) {
+  FileTemplate file = {placeholder, placeholder};
+  if (json.is_object()) in.Part("files", json).RequireKeys({"template", "in_data"}, {"template"});
+  const Json& source = json.is_object() ? json["template"] : json;
+  if (source.is_string() && source != "") {
+    const std::filesystem::path path = folder / source.get<std::string>();
+    file.name = path.filename();
+    file.lines = LinesOfTemplate(in, path);
+  } else if (source.is_array() && std::all_of(source.begin(), source.end(),
+                                              [](const Json& line) { return line.is_string(); })) {
+    source.get_to(file.lines);
+  } else {
+    in.Expect("files", kFilesExpected, json);
+  }
+  if (!json.contains("in_data")) return file;
+  file.in_data = true;
+  file.name = std::filesystem::path(in.Part("files", json).Text("in_data")).lexically_normal();
+  if (!file.name.has_filename() || file.name == "." || file.name.is_absolute() ||
+      *file.name.begin() == "..") {
+    in.Expect("in_data", R"(a file below the data directory, e.g. "conf/myid")", json["in_data"]);
+  }
+  return file;
+}
+
+void ReadFileTemplates(const DescriptionReader& in, UserDescription* out) {
+  std::set<std::pair<bool, std::filesystem::path>> taken;
+  for (const auto& [name, json] : in.Object("files", kFilesExpected).items()) {
+    if (!DescriptionReader::IsName(name)) in.Expect("files", kFilesExpected, name);
+    const FileTemplate file = ReadFileTemplate(in, out->file.parent_path(), name, json);
+    if (!taken.emplace(file.in_data, file.name).second) {
+      in.Fail("two of the \"files\" are called " + file.name.string() + ": rename one");
+    }
+    out->files.push_back(file);
+  }
+}
+
+void ReadFromSetup(const DescriptionReader& in, UserDescription* out) {
+  const std::string what = R"("secret" or "plain" for each NAME=VALUE that "setup" prints, e.g. )"
+                           R"({"token": "secret"})";
+  for (const auto& [name, kind] : in.Object("from_setup", what).items()) {
+    if (!DescriptionReader::IsName(name) || (kind != "secret" && kind != "plain")) {
+      in.Expect("from_setup", what, name);
+    }
+    if (out->setup.empty()) in.Fail(R"("from_setup" needs a "setup" that prints the values)");
+    out->from_setup[name] = kind == "secret";
+  }
+}
+
+/// In nanoseconds; 0 if the file does not have the field.
+int64_t ReadTimeLimit(const DescriptionReader& in, const std::string& field) {
+  constexpr int64_t kOneSecond = 1'000'000'000;
+  const Json* json = in.Find(field);
+  if (json == nullptr) return 0;
+  int64_t time = 0;
+  try {
+    time = ParseDuration(json->get<std::string>());
+  } catch (const std::exception&) {  // it is reported below
+  }
+  if (time < kOneSecond || time > 3600 * kOneSecond) {
+    in.Expect(field, R"(a time from "1s" to "1h", e.g. "5m")", *json);
+  }
+  return time;
+}
+
+}  // namespace
+
+void ReadStartFields(const DescriptionReader& in, UserDescription* out) {
+  ReadFileTemplates(in, out);
+  ReadFromSetup(in, out);
+  out->after_start = in.CommandOf("after_start");
+  out->private_tmp = in.Flag("private_tmp");
+  out->start_timeout = ReadTimeLimit(in, "start_timeout");
+  out->stop_timeout = std::chrono::milliseconds(ReadTimeLimit(in, "stop_timeout") / 1'000'000);
+  if (out->start.empty() && !out->after_start.empty()) {
+    in.Fail(R"("after_start" follows each "start", and there is no "start")");
+  }
+}
+
+void RequireStartPlaceholders(const DescriptionReader& in, const UserDescription& description,
+                              const std::vector<std::string>& known) {
+  for (const FileTemplate& file : description.files) {
+    for (size_t i = 0; i < file.lines.size(); ++i) {
+      std::vector<std::string> names = PeerPlaceholdersIn(file.lines[i]);
+      for (const std::string& name : PlaceholdersIn(file.lines[i])) names.push_back(name);
+      for (const std::string& name : names) {
+        if (std::ranges::count(known, name) > 0) continue;
+        in.Fail(UnknownWord("placeholder in line " + std::to_string(i + 1) + " of the template \"" +
+                                file.placeholder + "\"",
+                            name, known) +
+                "\n  {{" + name + "}} is the text {" + name + "}");
+      }
+    }
+  }
+  std::map<std::string, Command> early = {{"check", description.check},
+                                          {"version", description.version},
+                                          {"setup", description.setup},
+                                          {"peers", {description.peer}}};
+  if (!description.start.empty() &&
+      !SetupComesFirst(description)) {  // "setup" waits for this probe
+    const bool up = description.HasUp();
+    Command& probe = early[up ? "up" : "ready"] = up ? description.up : description.ready;
+    probe.push_back(up ? description.up_url : description.ready_url);
+  }
+  for (const auto& [field, texts] : early) {
+    for (const std::string& text : texts) {
+      for (const std::string& name : PlaceholdersIn(text)) {
+        if (!description.from_setup.contains(name)) continue;
+        in.Fail("\"" + field + "\" cannot use {" + name + "}: \"setup\" has not printed it yet" +
+                (field == "ready" ? ". Add the probe \"up\" for \"setup\" to wait for" : ""));
+      }
+    }
+  }
+}
+
+std::string SetupValueIn(const UserDescription& description,
+                         const std::vector<std::string>& texts) {
+  std::vector<std::string> open = texts;
+  std::set<std::string> seen;  // a file may name itself
+  for (size_t i = 0; i < open.size(); ++i) {
+    for (const std::string& name : PlaceholdersIn(open[i])) {
+      if (description.from_setup.contains(name)) return name;
+      for (const FileTemplate& file : description.files) {
+        if (file.placeholder != name || !seen.insert(name).second) continue;
+        open.insert(open.end(), file.lines.begin(), file.lines.end());
+      }
+    }
+  }
+  return "";
+}
+
+bool SetupComesFirst(const UserDescription& description) {
+  Command needed = description.start;
+  for (const FileTemplate& file : description.files) {
+    if (file.in_data) needed.push_back("{" + file.placeholder + "}");
+  }
+  return !SetupValueIn(description, needed).empty();
+}
+
+Placeholders SetupValuesIn(const UserDescription& description, const std::string& output) {
+  Placeholders values;
+  std::istringstream lines(output);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.ends_with('\r')) line.pop_back();
+    const size_t equals = line.find('=');
+    const auto value = description.from_setup.find(line.substr(0, equals));
+    if (equals == std::string::npos || value == description.from_setup.end()) continue;
+    values[value->first] = line.substr(equals + 1);
+    if (value->second) AddSecret(line.substr(equals + 1));
+  }
+  return values;
+}
+
+}  // namespace cleave

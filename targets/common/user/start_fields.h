@@ -1,0 +1,29 @@
+// The fields of a description that prepare a server and follow its start.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "targets/common/user/description.h"
+#include "targets/common/user/description_reader.h"
+
+namespace cleave {
+
+/// Reads "files", "from_setup", "after_start", "private_tmp" and "start_timeout". The commands
+/// "start" and "setup" must have been read.
+void ReadStartFields(const DescriptionReader& in, UserDescription* out);
+
+/// Throws if a template has a placeholder that is not `known`, or if a command needs a value of
+/// "setup" before there can be one.
+void RequireStartPlaceholders(const DescriptionReader& in, const UserDescription& description,
+                              const std::vector<std::string>& known);
+
+/// A value of "setup" that the texts use, themselves or through a file; "" if there is none.
+std::string SetupValueIn(const UserDescription& description, const std::vector<std::string>& texts);
+/// Whether no server can start without a value of "setup", which therefore runs first.
+bool SetupComesFirst(const UserDescription& description);
+
+/// The values that "setup" has printed so far, as lines NAME=VALUE. Makes the secrets known.
+Placeholders SetupValuesIn(const UserDescription& description, const std::string& output);
+
+}  // namespace cleave

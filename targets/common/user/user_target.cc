@@ -1,0 +1,497 @@
+// Runs the commands of the file. The server runs on its node. All other commands run on the
+// controller's side, as the clients of every target do, unless the node is another machine.
+// Placeholders are computed once, before the first start. Those of "setup" are empty at first.
+#include "targets/common/user/user_target.h"
+
+#include <algorithm>
+
+#include "harness/base/text.h"
+#include "harness/base/words.h"
+#include "harness/run/nodes/command.h"
+#include "harness/run/nodes/nodes.h"
+#include "harness/run/run_until_done.h"
+#include "targets/common/programs.h"
+#include "targets/common/tuning/described_tuning.h"
+#include "targets/common/upload.h"
+#include "targets/common/user/actions/described_actions.h"
+#include "targets/common/user/borrowed/borrowed_clients.h"
+#include "targets/common/user/client.h"
+#include "targets/common/user/described_commands.h"
+#include "targets/common/user/described_environment.h"
+#include "targets/common/user/description.h"
+#include "targets/common/user/description_reader.h"
+#include "targets/common/user/description_secrets.h"
+#include "targets/common/user/leader_probe.h"
+#include "targets/common/user/node_files.h"
+#include "targets/common/user/placeholders.h"
+#include "targets/common/user/readiness.h"
+#include "targets/common/user/running.h"
+#include "targets/common/user/server_start.h"
+#include "targets/releases/releases.h"
+#include "workloads/types/data_types.h"
+
+namespace cleave {
+namespace {
+
+using namespace std::chrono_literals;
+using std::chrono::steady_clock;
+
+constexpr auto kStopPoll = 10ms;
+/// Only the stop at the end of a run gives less, and nothing depends on how that one ends.
+constexpr auto kUsualStopTime = 5s;
+/// How long the others may take to serve before a node is replaced.
+constexpr auto kOthersTime = 20s;
+
+std::string FirstLine(const std::string& text) {
+  return text.substr(0, text.find_first_of("\r\n"));
+}
+
+std::string OutputOfSuccess(const CommandResult& result) {
+  if (result.succeeded) return result.output;
+  throw std::runtime_error(result.ending + (result.output.empty() ? "" : ": ") + result.output);
+}
+
+/// What placeholders tell of a node.
+struct Place {
+  std::string name, address;
+  std::filesystem::path data, logs;
+};
+
+class User : public DescribedStore {
+ public:
+  User(std::shared_ptr<const UserDescription> description, const TargetOptions& options,
+       std::vector<Placeholders> connected = {})
+      : description_(std::move(description)),
+        connected_(std::move(connected)),
+        environment_(DescribedEnvironment(description_->environment, description_->name,
+                                          BinFolder(options, description_->settings))),
+        commands_(description_->file, environment_, description_->hint),
+        bin_(BinFolder(options, description_->settings)) {
+    common_ = {{"dir", description_->file.parent_path()}, {"interface", options.interface}};
+    for (const auto& [name, secret] : description_->from_setup) common_[name] = "";
+    for (const TargetFlag& setting : description_->settings) {
+      common_[setting.name] = options.Flag(setting.name, setting.values.front());
+    }
+    AddSecretSettings();
+    const auto& client = description_->borrowed;
+    if (client) borrowed_.emplace(*client, options, description_->offers);
+  }
+
+  std::string Version() const override { return version_; }
+  Json Description() const override {
+    return borrowed_ ? borrowed_->WithRefusals(description_->json) : description_->json;
+  }
+  std::vector<std::string> Warnings() const override {
+    auto warnings = borrowed_ ? borrowed_->notes() : clients_.tally().Warnings();
+    if (const std::string text = leaders_.Warning(); !text.empty()) warnings.push_back(text);
+    return warnings;
+  }
+
+  asio::awaitable<void> Prepare(Cluster& cluster) override {
+    cluster_ = &cluster;
+    std::vector<Place> places;
+    for (const auto& node : cluster.nodes()) {
+      // These are the folders that commands on the controller see.
+      const auto& data = node->site().remote ? node->log_directory() : node->data_directory();
+      places.push_back({node->name(), node->address(), data, node->log_directory()});
+    }
+    co_await RequireInstallation(places);
+    co_await servers_.Prepare(cluster, FirstWithClients());
+    if (description_->version.empty()) co_return;
+    const CommandResult said =
+        co_await Ask("version", description_->version, *cluster.nodes()[0], kCheckTime);
+    version_ = FirstLine(said.output);
+  }
+
+  /// Throws with the file's hint if a program is missing or "check" fails.
+  asio::awaitable<void> RequireInstallation(std::vector<Place> places) {
+    places_ = places;
+    for (size_t i = 0; i < places.size(); ++i) values_[places[i].name] = ValuesOf(places, i);
+    if (cluster_ != nullptr && TakesUploads(*cluster_->nodes()[0])) {
+      const std::function<asio::awaitable<void>(Node&)> deploy = [this](Node& node) {
+        return Deploy(node);
+      };
+      co_return co_await ForEachNode(*cluster_, deploy);
+    }
+    const Placeholders& any = values_.begin()->second;
+    for (const auto& [field, command] :
+         std::map<std::string, Command>{{"start", description_->start},
+                                        {"replace", description_->replace},
+                                        {"client", description_->client},
+                                        {"setup", description_->setup},
+                                        {"after_start", description_->after_start},
+                                        {"up", description_->up},
+                                        {"ready", description_->ready},
+                                        {"leader", description_->leader},
+                                        {"stop", description_->stop}}) {
+      if (!command.empty()) commands_.Argv(field, command, any);
+    }
+    if (!description_->start.empty() || !connected_.empty()) readiness_.RequirePorts();
+    co_await commands_.RequireCheck(description_->check, any);
+  }
+
+  asio::awaitable<void> Start(Node& node) override {
+    readiness_.NeedsSetup(FirstWithClients());
+    return servers_.Run(node, "start", description_->start);
+  }
+
+  /// An empty server must not have a say in what the data is. So all others must serve first.
+  asio::awaitable<void> Replace(Node& node) override {
+    const auto deadline = steady_clock::now() + kOthersTime;
+    asio::steady_timer timer(co_await asio::this_coro::executor);
+    for (const auto& other : cluster_->nodes()) {
+      if (other.get() == &node) continue;
+      for (;;) {
+        const bool ready = co_await Ready(*other);
+        if (ready) break;
+        if (steady_clock::now() > deadline) {
+          throw std::runtime_error(node.name() + " is not replaced, because " + other->name() +
+                                   " does not serve");
+        }
+        timer.expires_after(100ms);
+        co_await timer.async_wait(asio::use_awaitable);
+      }
+    }
+    leaders_.NoteNewDisk(node);
+    co_await servers_.Run(node, "replace", description_->replace);
+  }
+
+  asio::awaitable<void> BeforeClients(RunNotes notes) override {
+    if (description_->consensus_terms) leaders_.RecordTerms(notes);
+    notes_ = std::move(notes);
+    co_return;
+  }
+
+  asio::awaitable<void> Stop(Node& node, std::chrono::milliseconds grace) override {
+    const bool matters = grace >= kUsualStopTime && node.Running() && notes_.record;
+    if (matters && description_->stop_timeout > 0ms) grace = description_->stop_timeout;
+    co_await StopWithin(node, grace);
+    const bool killed = node.Exit().signal == SIGKILL && description_->stop_signal != SIGKILL;
+    if (!matters || !killed) co_return;
+    Json value;
+    value["node"] = node.name();
+    value["limit-ms"] = grace.count();
+    notes_.record("unclean-stop", std::move(value));
+  }
+
+  asio::awaitable<bool> Ready(Node& node) override {
+    const bool ready = co_await servers_.Ready(node);
+    if (!ready || !borrowed_) co_return ready;
+    const auto roles = RolesOfNodes(description_->roles, values_.size());
+    if (!roles.empty() && !roles[servers_.IndexOf(node)].clients) co_return true;
+    co_return co_await borrowed_->Ready(values_.at(node.name()), description_->probe_timeout);
+  }
+  std::string WhyNotReady(const Node& node) const override {
+    const std::string why = servers_.WhyNotReady(node);
+    return why.empty() && borrowed_ ? borrowed_->WhyNotReady(node) : why;
+  }
+
+  void TakeSetupOutput(const std::string& output) override {
+    readiness_.TakeSetupOutput(output);
+    servers_.ShareSetupValues();
+  }
+
+  asio::awaitable<std::optional<std::string>> Leader() override {
+    if (!description_->HasLeader()) co_return std::nullopt;
+    co_return co_await leaders_.Leader(*cluster_);
+  }
+  /// A deposed leader is ready too, so the node itself must say that it no longer leads.
+  asio::awaitable<bool> Follows(Node& node) override {
+    const bool ready = co_await Ready(node);
+    if (!ready || !description_->HasLeader()) co_return ready;
+    co_return co_await leaders_.DeniesLeading(node);
+  }
+  bool Leaderless() const override { return false; }
+
+  asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool undo) override {
+    const std::string field = FieldOfAction(action, undo);
+    const CommandResult result =
+        co_await Ask(field.c_str(), description_->action_commands.at(field), node, action.timeout);
+    co_return OutputOfSuccess(result);
+  }
+
+  asio::awaitable<bool> Leads(Node& node) override {
+    if (!description_->HasLeader()) co_return false;
+    co_return co_await leaders_.ClaimsToLead(node);
+  }
+
+  /// On other machines the command runs beside the leader, so that no partition is in its way.
+  asio::awaitable<std::string> ChangeMembers(MemberChange change) override {
+    const std::string field = change.step == MemberChange::kJoin ? "join" : "leave";
+    const Placeholders values = ValuesOfChange(*description_, values_.at(change.node.name()),
+                                               values_.at(change.leader.name()));
+    const ChildOptions child =
+        commands_.OnNode(change.leader, field, description_->action_commands.at(field), values);
+    const auto limit =
+        std::ranges::find_if(description_->actions, &StoreAction::changes_members)->timeout;
+    const CommandResult result = co_await commands_.Run(change.leader, field, child, limit);
+    co_return OutputOfSuccess(result);
+  }
+
+  void PrepareToJoin(const Node& node, const std::vector<std::string>& members) override {
+    SetJoining(*description_, node.name(), members, &values_);
+    leaders_.NoteNewDisk(node);
+  }
+
+  std::unique_ptr<Client> Open(Node& node, int32_t) override {
+    const Placeholders& values = values_.at(node.name());
+    if (borrowed_) return borrowed_->Open(values);
+    if (description_->client.empty()) {
+      throw EnvironmentError(description_->file.string() + ": \"client\" is missing");
+    }
+    ChildOptions child = commands_.OnController("client", description_->client, values);
+    if (UserFunctions(values.at("interface")).empty()) child.environment["CLEAVE_OWN_FUNCTIONS"];
+    std::map<std::string, std::string> hosts;
+    for (const auto& other : cluster_->nodes()) {
+      hosts[other->name()] = hosts[other->address()] = other->name();
+    }
+    return clients_.Open({node.name(), child.argv, child.environment, child.directory,
+                          node.log_directory() / "client.log", values.at("interface"), hosts});
+  }
+
+  std::map<std::string, std::string> Access(const Node& node) const override {
+    std::map<std::string, std::string> access = Target::Access(node);
+    for (const auto& [name, port] : description_->ports) {
+      access[Uppercase(name)] = std::to_string(description_->PortOf(name, servers_.IndexOf(node)));
+    }
+    if (borrowed_) borrowed_->AddAccess(values_.at(node.name()), &access);
+    return access;
+  }
+
+  void Connect(std::vector<Placeholders> connected) override {
+    connected_ = std::move(connected);
+    for (size_t i = 0; i < places_.size(); ++i) {
+      for (const auto& [name, value] : ValuesOf(places_, i)) values_[places_[i].name][name] = value;
+    }
+  }
+
+  ChildOptions CommandAbout(const Node& node, const std::string& field,
+                            const Command& command) const override {
+    return commands_.OnController(field, command, values_.at(node.name()));
+  }
+
+ private:
+  asio::awaitable<void> StopWithin(Node& node, std::chrono::milliseconds grace) {
+    servers_.Stops(node);
+    if (description_->stop.empty() || !node.Running()) co_return co_await node.Stop(grace);
+    const auto end = steady_clock::now() + grace;
+    node.ExpectExit();
+    co_await Ask("stop", description_->stop, node, grace);
+    asio::steady_timer pause(co_await asio::this_coro::executor);
+    while (node.Running() && steady_clock::now() < end) {
+      pause.expires_after(kStopPoll);
+      co_await pause.async_wait(asio::use_awaitable);
+    }
+    co_await node.Kill();
+  }
+
+  /// RequireInstallation for a node on another machine.
+  asio::awaitable<void> Deploy(Node& node) {
+    const UserDescription& file = *description_;
+    const Placeholders& values = values_.at(node.name());
+    if (!file.client.empty()) commands_.Argv("client", file.client, values);
+    readiness_.RequirePorts();
+    if (file.ports.empty() && !node.site().admitted.empty()) {
+      commands_.Fail(
+          "\"ports\" must name the ports of the server, such as {\"port\": 7000}, so that other "
+          "machines can close them to strangers");
+    }
+    // Only these ports are known to be free there. Another one may lead to the machine's own store.
+    const auto has_client = [&](const auto& port) {
+      return UsualProbeOf(*file.borrowed).ends_with(":{" + port.first + "}");
+    };
+    if (file.borrowed && node.site().remote && std::ranges::none_of(file.ports, has_client)) {
+      commands_.Fail("with --cluster, \"client\" must take its port from \"ports\", as in {port}");
+    }
+    Deployment what = {.store = file.name, .bin = bin_, .environment = file.environment};
+    what.programs = {{"start", file.start}, {"replace", file.replace}};
+    what.questions = {{"setup", file.setup},    {"up", file.up},     {"ready", file.ready},
+                      {"leader", file.leader},  {"stop", file.stop}, {"check", file.check},
+                      {"version", file.version}};
+    what.questions["after_start"] = file.after_start;
+    what.questions.insert(file.action_commands.begin(), file.action_commands.end());
+    what.client = file.client;
+    AddFilePaths(file.files, node.data_directory(), node.site().scratch, &what.paths);
+    for (const FileTemplate& each : file.files) {
+      for (const std::string& line : each.lines) {
+        if (line.find("{dir}") != std::string::npos) what.uploads.insert(file.file.parent_path());
+      }
+    }
+    co_await commands_.Deploy(node, what, values);
+    co_await commands_.RequireCheckOn(node, file.check, values);
+  }
+
+  /// The placeholders of the node at places[of].
+  Placeholders ValuesOf(const std::vector<Place>& places, size_t of) const {
+    Placeholders values;
+    std::vector<std::string> peers, others;
+    std::map<std::string, std::vector<std::string>> by_role;
+    const auto roles = RolesOfNodes(description_->roles, places.size());
+    for (size_t i = 0; i < places.size(); ++i) {
+      Placeholders peer = common_;
+      peer["node"] = places[i].name;
+      peer["role"] = roles.empty() ? "" : roles[i].name;
+      peer["id"] = std::to_string(i + 1);
+      peer["ip"] = places[i].address;
+      for (const auto& [name, first] : description_->ports) {
+        const int port = description_->PortOf(name, i);
+        if (port > 65535) commands_.Fail("{" + name + "} of " + places[i].name + " is above 65535");
+        peer[name] = std::to_string(port);
+      }
+      for (const std::string& name : ConnectPlaceholders(*description_)) {
+        peer[name] = name == "host" ? places[i].address : "";
+      }
+      for (const auto& [name, value] : connected_.empty() ? Placeholders() : connected_[i]) {
+        peer[name] = value;
+      }
+      peers.push_back(Fill(description_->peer, peer));
+      by_role[peer["role"]].push_back(peers.back());
+      if (i != of) {
+        others.push_back(peers.back());
+        continue;
+      }
+      values.insert(peer.begin(), peer.end());
+      values["data"] = places[i].data;
+      values["logs"] = places[i].logs;
+      AddFilePaths(description_->files, places[i].data, places[i].logs, &values);
+    }
+    values["peers"] = Join(peers, description_->separator);
+    values["others"] = Join(others, description_->separator);
+    if (HasMembership(*description_)) {
+      values["members"] = values["peers"];
+      values["joining"] = "false";
+    }
+    for (const NodeRole& role : description_->roles) {
+      values[role.name] = Join(by_role[role.name], description_->separator);
+    }
+    return values;
+  }
+
+  /// Runs a command about this node. Throws only when it is cancelled.
+  asio::awaitable<CommandResult> Ask(const char* field, const Command& command, const Node& node,
+                                     std::chrono::milliseconds limit) const {
+    const ChildOptions child = commands_.OnNode(node, field, command, values_.at(node.name()));
+    return commands_.Run(node, field, child, limit);
+  }
+
+  /// The file's own values are known as secrets already, but not those of --set.
+  void AddSecretSettings() const {
+    Json json = description_->json;
+    for (const TargetFlag& setting : description_->settings) {
+      if (setting.any == "TEXT") json["settings"][setting.name] = common_.at(setting.name);
+    }
+    for (const FileTemplate& file : description_->files) {
+      json["templates"].push_back(file.lines);
+    }
+    AddSecretsOf(json);
+  }
+
+  const Node& FirstWithClients() const {
+    const auto roles = RolesOfNodes(description_->roles, cluster_->nodes().size());
+    size_t first = 0;
+    while (first + 1 < roles.size() && !roles[first].clients) ++first;
+    return *cluster_->nodes()[first];
+  }
+
+  const std::shared_ptr<const UserDescription> description_;
+  std::vector<Place> places_;
+  std::vector<Placeholders> connected_;  // see MakeDescribedStore
+  const std::map<std::string, std::string> environment_;
+  DescribedCommands commands_;
+  const std::string bin_;
+  UserClients clients_;
+  std::optional<BorrowedClients> borrowed_;
+  Placeholders common_;                         // the same for all nodes
+  std::map<std::string, Placeholders> values_;  // by node
+  Cluster* cluster_ = nullptr;
+  Readiness readiness_{*description_, commands_, values_};
+  ServerStart servers_{*description_, commands_, values_, readiness_};
+  LeaderProbe leaders_{[this](const Node& node) {
+    const std::string& url = description_->leader_url;
+    if (!url.empty()) return readiness_.AskUrl(node, "leader", url);
+    return Ask("leader", description_->leader, node, description_->probe_timeout);
+  }};
+  RunNotes notes_;
+  std::string version_;
+};
+
+/// Checks on this machine what every run checks first. Starts no server.
+void RequireInstalled(const std::shared_ptr<const UserDescription>& description) {
+  TargetOptions options;
+  options.interface = description->offers.front().interface;
+  User target(description, options);
+  // No node exists yet, so the commands see addresses and folders of this machine.
+  const std::filesystem::path folder = std::filesystem::temp_directory_path();
+  std::vector<Place> places;
+  for (int i = 1; i <= std::max({1, description->nodes, FewestNodes(description->roles)}); ++i) {
+    places.push_back({"n" + std::to_string(i), "127.0.0.1", folder, folder});
+  }
+  asio::io_context io;
+  RunUntilDone(io, target.RequireInstallation(places));
+}
+
+std::vector<std::string> ReadConsole(const DescriptionReader& in,
+                                     const UserDescription& described) {
+  std::vector<std::string> console = in.CommandOf("console"), known = {"ip", "data", "dir"};
+  for (const auto& [name, port] : described.ports) known.push_back(name);
+  for (const std::string& name : PlaceholdersIn(Join(console))) {
+    if (std::ranges::count(known, name) == 0)
+      in.Fail(UnknownWord("placeholder in \"console\"", name, known));
+  }
+  return console;
+}
+
+}  // namespace
+
+std::unique_ptr<DescribedStore> MakeDescribedStore(UserDescription description,
+                                                   const TargetOptions& options,
+                                                   std::vector<Placeholders> connected) {
+  return std::make_unique<User>(std::make_shared<UserDescription>(std::move(description)), options,
+                                std::move(connected));
+}
+
+TargetInfo UserTarget(const std::filesystem::path& file) {
+  const auto description = std::make_shared<const UserDescription>(ReadUserDescription(file));
+  TargetInfo info;
+  info.name = description->name;
+  info.summary = description->summary;
+  info.offers = description->offers;
+  info.flags = description->settings;
+  for (TargetFlag& setting : info.flags) setting.may_differ = true;
+  const DescriptionReader in(file, description->json);
+  ReadTuning(in, &info.flags);
+  info.paths = ReadRarePaths(in);
+  info.single_node = in.Flag("single_node");
+  info.console = ReadConsole(in, *description);
+  AddBinFlag(&info, true);
+  AddReleaseFlag(&info, ReadReleaseSources(in, info.name));
+  info.packages = description->packages;
+  if (!description->install.empty())
+    info.install = {{description->install, description->file.parent_path(), info.name}};
+  if (!description->conda.empty()) info.conda = {{info.name, description->conda}};
+  const auto is_usual = [&](const Offer& offer) { return offer.interface == info.workload; };
+  if (std::none_of(info.offers.begin(), info.offers.end(), is_usual)) {
+    info.workload = info.offers.front().interface;
+  }
+  info.survives = description->survives;
+  info.avoid = description->avoid;
+  info.variants = description->variants;
+  info.rare_variants = in.Texts("rare_variants");
+  if (in.Find("api") != nullptr) info.api = description->file.parent_path() / in.Text("api");
+  info.nodes = description->nodes;
+  info.replaces_nodes = !description->replace.empty();
+  info.promises = description->promises;
+  info.roles = description->roles;
+  info.start_timeout = description->start_timeout;
+  info.actions = description->actions;
+  info.file = description->file;
+  info.make = [description](const TargetOptions& options) {
+    return std::make_unique<User>(description, options);
+  };
+  info.connect = DescribedConnect(*description);
+  if (description->borrowed) LendClient(*description->borrowed, &info);
+  info.require_installed = [description] { RequireInstalled(description); };
+  return info;
+}
+
+}  // namespace cleave
