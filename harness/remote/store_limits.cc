@@ -112,8 +112,9 @@ asio::awaitable<void> FindStoreLimits(AgentLink& link) {
     const std::string also = link.opened().at("lacks").value("restart", "");
     link.Lacks("process", stranger + (also.empty() ? "" : ". Besides, " + also));
   }
-  if (survey.contains("warning")) {
-    std::cerr << "cleave: warning: " << machine.Title() << ": " << survey.value("warning", "")
+  for (const char* warning : {"warning", "watchdog_doubt"}) {
+    if (!survey.contains(warning)) continue;
+    std::cerr << "cleave: warning: " << machine.Title() << ": " << survey.value(warning, "")
               << "\n";
   }
 }

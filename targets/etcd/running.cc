@@ -139,7 +139,9 @@ class RunningEtcd : public RunningStore {
     room.limit = EtcdGauge(metrics, "etcd_server_quota_backend_bytes");
     room.name = "quota";
     room.harm = "make etcd refuse all writes";
-    room.remedy = "compact and defragment it, or raise --quota-backend-bytes";
+    room.remedy =
+        "raise --quota-backend-bytes, or compact it, which drops the old revisions for good, and "
+        "defragment one member at a time";
     if (room.used == 0 || room.limit == 0) {
       const Json status = co_await StatusOf(server);
       room.used = std::strtoll(status.value("dbSize", "").c_str(), nullptr, 10);

@@ -48,7 +48,7 @@ asio::awaitable<StoreHarm> HarmOfEndToMariadb(SqlConnection& connection, Upset u
   if (harm.answer.kind() == SafetyAnswer::Kind::kYes) {
     harm.answer =
         SafetyAnswer::Yes("a restart empties MEMORY tables, such as " + harm.answer.why());
-    harm.remedy = "use ALTER TABLE … ENGINE = InnoDB";
+    harm.remedy = "use ALTER TABLE … ENGINE = InnoDB, which blocks writes while it copies";
   }
   if (harm.answer.kind() != SafetyAnswer::Kind::kNo) co_return harm;
   const std::string doubt = co_await DoubtAboutMariadb(connection, upset);

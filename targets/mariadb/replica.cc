@@ -100,7 +100,9 @@ asio::awaitable<void> RefuseWritableReplica(SqlConnection& connection, StoreFind
                        "writes to a replica are errant transactions, which can stop its "
                        "replication and spoil a failover"};
   if (replica.why() == kStoppedReplica) {
-    check.remedy = "if it has been promoted, run RESET REPLICA ALL";
+    check.remedy =
+        "if it has been promoted and has applied its whole relay log, run RESET REPLICA ALL, which "
+        "deletes that log";
   } else if (replica.kind() == Kind::kCannotTell) {
     const std::optional<SafetyAnswer> by_gtids = co_await WeighGtids(connection);
     if (by_gtids && by_gtids->kind() != Kind::kCannotTell) {

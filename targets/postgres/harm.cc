@@ -56,7 +56,9 @@ asio::awaitable<StoreHarm> HarmOfPostgresFailover(SqlConnection& connection) {
       rewinds.IsOn().kind() == SafetyAnswer::Kind::kNo
           ? "pg_rewind cannot work, because wal_log_hints and data_checksums are off"
           : "the server does not show whether its manager runs pg_rewind");
-  harm.remedy = "turn on wal_log_hints and, for Patroni, use_pg_rewind";
+  harm.remedy =
+      "turn on wal_log_hints and, for Patroni, use_pg_rewind; a rewind drops the commits that only "
+      "the old primary has";
   co_return harm;
 }
 
@@ -74,7 +76,7 @@ asio::awaitable<StoreHarm> HarmToPostgres(SqlConnection& connection, PostgresLog
   if (harm.answer.kind() == SafetyAnswer::Kind::kYes) {
     harm.answer =
         SafetyAnswer::Yes("recovery empties unlogged tables, such as " + harm.answer.why());
-    harm.remedy = "use ALTER TABLE … SET LOGGED";
+    harm.remedy = "use ALTER TABLE … SET LOGGED, which locks the table while it copies it";
   }
   if (harm.answer.kind() != SafetyAnswer::Kind::kNo) co_return harm;
   const SqlReply commits = co_await AskServer(connection, "SHOW synchronous_commit");

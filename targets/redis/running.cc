@@ -88,6 +88,30 @@ asio::awaitable<SafetyAnswer> LosesKeysAtShutdown(RedisConnection& connection,
       "Redis has only snapshots, and is killed if the last one takes more than a few seconds");
 }
 
+/// A Redis that starts with `appendonly yes` ignores its snapshot. So an edit of the configuration
+/// alone erases the data at the next start.
+constexpr char kTurnOnAppendOnlyFile[] =
+    "run CONFIG SET appendonly yes, wait until INFO persistence shows no aof_rewrite in progress "
+    "or scheduled, and then run CONFIG REWRITE (do not just edit the configuration: the next start "
+    "would ERASE the data)";
+
+/// For a server with `aof_enabled:1`, which Redis shows before the file has all keys.
+StoreHarm HarmDespiteAppendOnlyFile(const RedisFacts& persistence) {
+  if (persistence.Text("aof_last_write_status") == "err" ||
+      persistence.Text("aof_last_bgrewrite_status") == "err") {
+    return {SafetyAnswer::Yes("Redis has failed to write its append-only file, so it may lose "
+                              "every key, and its replicas then drop those keys too"),
+            "remove the cause that its log names, and let BGREWRITEAOF succeed"};
+  }
+  if (persistence.Number("aof_rewrite_in_progress") == 1 ||
+      persistence.Number("aof_rewrite_scheduled") == 1) {
+    return {SafetyAnswer::Yes("Redis is rewriting its append-only file, and restarts without its "
+                              "keys if that is the first rewrite"),
+            "wait until INFO persistence shows no aof_rewrite in progress or scheduled"};
+  }
+  return {};
+}
+
 class RunningRedis : public RunningStore {
  public:
   using RunningStore::RunningStore;
@@ -285,19 +309,21 @@ class RunningRedis : public RunningStore {
     const RedisFacts persistence = co_await AskForFacts(*connection, "INFO", "persistence");
     const std::optional<int64_t> logs = persistence.Number("aof_enabled");
     StoreHarm harm;
-    if (logs == 1 && persistence.Text("aof_last_write_status") != "err") co_return harm;
-    const RedisFacts config = co_await AskForFacts(*connection, "CONFIG", "GET", "dir");
-    harm.folder = config.Text("dir").value_or("");
-    harm.remedy = logs ? "set appendonly yes in its configuration" : AllowInfo(persistence);
     if (!logs) {
-      harm.answer = persistence.CannotTell();
-    } else if (upset == Upset::kShutdown && logs == 0) {
+      harm = {persistence.CannotTell(), AllowInfo(persistence)};
+    } else if (logs == 1) {
+      harm = HarmDespiteAppendOnlyFile(persistence);
+    } else if (upset == Upset::kShutdown) {
       harm.answer = co_await LosesKeysAtShutdown(*connection, persistence);
     } else {
       harm.answer = SafetyAnswer::Yes(
           "Redis writes no append-only file, so it loses every key since its last snapshot, and "
           "its replicas then drop those keys too");
     }
+    if (harm.answer.kind() == SafetyAnswer::Kind::kNo) co_return harm;
+    if (logs == 0) harm.remedy = kTurnOnAppendOnlyFile;
+    const RedisFacts config = co_await AskForFacts(*connection, "CONFIG", "GET", "dir");
+    harm.folder = config.Text("dir").value_or("");
     co_return harm;
   }
 
@@ -312,7 +338,9 @@ class RunningRedis : public RunningStore {
     room.name = "maxmemory";
     const bool evicts = memory.Text("maxmemory_policy") != "noeviction";
     room.harm = evicts ? "evict your keys" : "make Redis refuse your writes";
-    room.remedy = limit && used ? "raise maxmemory, or test another server" : AllowInfo(memory);
+    room.remedy = limit && used
+                      ? "raise maxmemory if the machine has that memory, or test another server"
+                      : AllowInfo(memory);
     co_return room;
   }
 

@@ -139,7 +139,7 @@ const std::vector<NeighbourRow> kBesideEtcd = {
      "--yes --workload append --ops 1000000 --rate 500 --concurrency 10 --key-count 100 "
      "--max-txn-length 8 --time-limit 100s",
      0, "ended early, before it could make etcd refuse all writes"},
-    {"", "127.0.0.1:$PRIMARY", "--yes", 255, "of its quota are used.*compact and defragment"},
+    {"", "127.0.0.1:$PRIMARY", "--yes", 255, "of its quota are used.*or compact it"},
 };
 
 class NeighboursEndToEnd : public StoreWithNeighbours,

@@ -88,7 +88,17 @@ class Redis(Servers):
         self.shell("rd CONFIG SET save '3600 1'")
         self.strike(REFUSES, "kill")
         self.assertIn("has only snapshots", self.strike(ASKS, "shutdown"))
-        self.shell("rd CONFIG SET appendonly yes")
+
+    def test_the_advice_keeps_the_keys_and_the_first_rewrite_must_end(self) -> None:
+        self.assertRegex(self.strike(REFUSES, "kill"), "CONFIG SET appendonly yes.*CONFIG REWRITE")
+        self.shell("rd SET customer Ada; rd CONFIG SET rdb-key-save-delay 600000000; "
+                   "rd CONFIG SET appendonly yes")
+        for fault in "kill", "shutdown":
+            self.assertIn("is rewriting its append-only file", self.strike(REFUSES, fault))
+        self.shell("rd CONFIG SET appendonly no; rd CONFIG SET rdb-key-save-delay 0; "
+                   "rd CONFIG SET appendonly yes; "
+                   "rewritten() { ! rd INFO persistence | grep -E '^aof_rewrite_(in|sch).*:1'; }; "
+                   "eventually rewritten")
         self.assertNotIn(DOUBT, self.strike(ASKS, "kill,shutdown"))
 
     def behind_proxy(self, closes_at: bytes, hides: bytes) -> str:

@@ -2,9 +2,11 @@
 #include "harness/remote/agent/adopted_node.h"
 
 #include <algorithm>
+#include <fstream>
 #include <thread>
 
 #include "harness/base/environment.h"
+#include "harness/base/safety_answer.h"
 #include "harness/cluster/processes/namespace_processes.h"
 #include "harness/cluster/processes/processor_limit.h"
 #include "harness/remote/agent/fleeting_data.h"
@@ -194,28 +196,53 @@ std::string WhyRestartWouldUpgrade(pid_t pid) {
   if (!program.ends_with(kGone)) return "";
   return "its program " + program.substr(0, program.size() - kGone.size()) +
          " was replaced or removed after it started, so a restart may upgrade the store or fail. "
-         "Restart the store yourself first";
+         "Finish that upgrade first, as the store's manual describes";
+}
+
+constexpr std::string_view kWatchdogDevice = "/dev/watchdog";
+
+/// Yes has the device.
+SafetyAnswer HoldsWatchdog(pid_t pid) {
+  namespace fs = std::filesystem;
+  std::error_code error, gone;
+  fs::directory_iterator each("/proc/" + std::to_string(pid) + "/fd", error);
+  for (; !error && each != fs::directory_iterator(); each.increment(error)) {
+    const std::string file = fs::read_symlink(each->path(), gone);
+    if (file.starts_with(kWatchdogDevice)) return SafetyAnswer::Yes(file);
+  }
+  const bool hidden = error == std::errc::permission_denied && fs::exists(kWatchdogDevice, gone);
+  return hidden ? SafetyAnswer::CannotTell("allow sudo") : SafetyAnswer::No();
 }
 
 /// The kernel resets the machine unless the process that has armed a watchdog keeps writing to it.
-std::string WhyFreezeWouldReboot(const std::vector<pid_t>& pids) {
-  namespace fs = std::filesystem;
-  constexpr std::string_view kDevice = "/dev/watchdog";
-  for (const pid_t pid : pids) {
-    const std::string process = "the store's process " + std::to_string(pid);
-    std::error_code error, gone;
-    fs::directory_iterator each("/proc/" + std::to_string(pid) + "/fd", error);
-    for (; !error && each != fs::directory_iterator(); each.increment(error)) {
-      const std::string file = fs::read_symlink(each->path(), gone);
-      if (!file.starts_with(kDevice)) continue;
-      return process + " has " + file + " open, so the machine would reboot if it froze or died. " +
-             "Turn off the store's watchdog for the test (in Patroni: watchdog.mode off)";
+/// That may be a manager, which waits for the store's answer first. systemd waits for no store.
+void SurveyWatchdog(const std::vector<pid_t>& store, Json* survey) {
+  for (const pid_t pid : AllProcesses()) {
+    const SafetyAnswer holds = HoldsWatchdog(pid);
+    if (holds.kind() == SafetyAnswer::Kind::kNo) continue;
+    std::string name;
+    std::ifstream("/proc/" + std::to_string(pid) + "/comm") >> name;
+    if (pid == 1 && name == "systemd") continue;
+
+    const bool own = std::ranges::count(store, pid) > 0;
+    const std::string who =
+        (own ? "the store's process " : "the process ") + std::to_string(pid) + " (" + name + ")";
+    if (holds.kind() == SafetyAnswer::Kind::kYes) {
+      (*survey)["watchdog"] = who + " has " + holds.why() +
+                              " open, so the machine may reboot if the store freezes or dies. "
+                              "Turn off that watchdog for the test (in Patroni: watchdog.mode off)";
+      return;
     }
-    if (error == std::errc::permission_denied && fs::exists(kDevice, gone)) {
-      return "Cleave cannot see whether " + process + " has armed the watchdog: allow sudo";
+    if (own) {
+      (*survey)["watchdog"] =
+          "Cleave cannot see whether " + who + " has armed the watchdog: " + holds.why();
+    } else {
+      (*survey)["watchdog_doubt"] =
+          "Cleave cannot see whether a manager of the store has armed the watchdog, which would "
+          "reboot the machine during a pause: " +
+          holds.why();
     }
   }
-  return "";
 }
 
 /// For FindStoreLimits. `contained`: the controller has the container's engine.
@@ -227,7 +254,7 @@ Json SurveyStore(const Json& running, bool contained, const std::filesystem::pat
   if (pids.empty()) return survey;
   if (whole) survey["stranger"] = WhyNotTheStore(running, pids);
   if (whole) survey["sockets_hidden"] = SocketsOfContainerAreHidden();
-  survey["watchdog"] = WhyFreezeWouldReboot(pids);
+  SurveyWatchdog(pids, &survey);
   const bool ends = whole || (contained && ContainerEndsWith(pids[0]));
   survey["ends_container"] = ends;
   survey["fleeting"] = FleetingMounts(pids, ends, folder);

@@ -65,7 +65,9 @@ FaultRisk RiskOfOrder(const Json& pod, const Json& set, const std::string& error
   if (PodText(set, "spec/podManagementPolicy") == "Parallel") return risk;
   const std::string order = "with OrderedReady, a pod is made only when those before it are ready";
   const std::string probe = ReadinessThatMayWait(pod);
-  risk.question.remedy = "use podManagementPolicy: Parallel";
+  risk.question.remedy =
+      "use podManagementPolicy: Parallel; that needs a new StatefulSet, so delete the old one only "
+      "with --cascade=orphan, which keeps its pods and volumes";
   risk.harm = probe.empty()
                   ? SafetyAnswer::CannotTell(order)
                   : SafetyAnswer::Yes(order + ", and its " + probe + " may need a quorum");

@@ -129,6 +129,13 @@ class HostsWithStrangers(lab_test.Lab):
         self.describe(ssh=["h1"], running=running | {"disposable": True})
         for fault in "pause", "kill":
             self.cleave(f"test redis --nemesis {fault}", 255, "has /dev/watchdog open")
+
+        # A manager that is no process of the store holds the device.
+        sh("on h2 touch /dev/watchdog")
+        sh("ssh h2 'sleep 600 7</dev/watchdog >/dev/null 2>&1 </dev/null &'")
+        self.describe(ssh=["h2"], running=running | {"disposable": True})
+        sh("redis-cli -h h2 replicaof no one")
+        self.cleave("test redis --nemesis pause", 255, "(sleep) has /dev/watchdog open")
         self.before = self.state()
 
     def test_forwarded_port(self) -> None:
