@@ -38,6 +38,12 @@ bool HadTimeToConverge(const History& history, uint32_t first, uint32_t last) {
   return TimeBetween(history, first, last) >= kConvergenceTime;
 }
 
+int64_t ReplicaOf(const History& history, uint32_t operation) {
+  constexpr int64_t kFirstNode = int64_t{1} << 32;  // above all processes
+  const uint16_t node = history.nodes()[operation];
+  return node == 0 ? history.operations()[operation].process : kFirstNode + node;
+}
+
 std::vector<ReplicaReads> ReadsOfReplicas(const History& history, std::span<const uint32_t> reads,
                                           Position begin) {
   std::vector<ReplicaReads> replicas;

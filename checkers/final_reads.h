@@ -1,6 +1,7 @@
 // Finds the reads at the end of a history, by which an eventually consistent store has converged.
 #pragma once
 
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <span>
 #include <vector>
 
@@ -23,6 +24,26 @@ int64_t TimeBetween(const History& history, uint32_t first, uint32_t last);
 
 /// Whether kConvergenceTime lies between the return of one operation and the call of another.
 bool HadTimeToConverge(const History& history, uint32_t first, uint32_t last);
+
+/// Who has answered an operation: its node, or its process if the history names no node.
+int64_t ReplicaOf(const History& history, uint32_t operation);
+
+/// Picks each replica's last read of a thing. Only that read says what the replica has kept,
+/// because a store may drop data that an earlier final read has shown.
+class LastReads {
+ public:
+  explicit LastReads(const History& history) : history_(history) {}
+
+  /// Must get the reads from the last to the first. `thing` is a key, or any other number.
+  bool IsLast(uint32_t read, uint64_t thing = 0) {
+    const auto [place, fresh] = last_.try_emplace({thing, ReplicaOf(history_, read)}, read);
+    return fresh || place->second == read;
+  }
+
+ private:
+  const History& history_;
+  boost::unordered_flat_map<std::pair<uint64_t, int64_t>, uint32_t> last_;
+};
 
 struct ReplicaReads {
   uint32_t first, last;

@@ -18,6 +18,7 @@ struct FinalSets {
   bool begun = false;
   std::set<Json> elements;          // of all final reads
   std::map<int32_t, size_t> sizes;  // of each thread's last one
+  std::set<Json> unseen;            // acknowledged elements that no final read has shown
 };
 
 /// The reads of one thread: `wait` after `begin`, then after twice as long, and so on.
@@ -30,8 +31,10 @@ class CatchUp : public Generator {
     Step blocked;
     if (gen::Blocked(context, self, &blocked)) return blocked;
     const auto size = sets_->sizes.find(context.free.front());
-    const bool lags = size != sets_->sizes.end() && size->second < sets_->elements.size();
-    if (!lags || wait_ > kConvergenceTime) return gen::Done();
+    if (size == sets_->sizes.end()) return gen::Done();
+    const bool behind_others = size->second < sets_->elements.size() && wait_ <= kConvergenceTime;
+    const bool behind_adds = !sets_->unseen.empty() && wait_ <= kLongestLag;
+    if (!behind_others && !behind_adds) return gen::Done();
     const int64_t begin = begin_ < 0 ? context.time : begin_;
     return gen::Emit(context, read_, std::make_shared<CatchUp>(sets_, read_, begin, 2 * wait_),
                      begin + wait_);
@@ -70,10 +73,13 @@ void AwaitLag(const WorkloadOptions& options, const Op& read, Workload* workload
 
 void AddCatchUp(const Op& read, Workload* workload) {
   const auto sets = std::make_shared<FinalSets>();
-  workload->on_result = [sets](int32_t thread, const std::string&, const Json&, const Json& set) {
-    if (!sets->begun) return;
-    sets->elements.insert(set.begin(), set.end());
-    sets->sizes[thread] = set.size();
+  workload->on_result = [sets](int32_t thread, const std::string& f, const Json&,
+                               const Json& result) {
+    if (f == "add" && !sets->begun) sets->unseen.insert(result);
+    if (f == "add" || !sets->begun) return;
+    sets->elements.insert(result.begin(), result.end());
+    for (const Json& element : result) sets->unseen.erase(element);
+    sets->sizes[thread] = result.size();
   };
   const GeneratorPtr again =
       gen::EachThread(std::make_shared<CatchUp>(sets, read, -1, kFirstCatchUpPause));

@@ -2,6 +2,7 @@
 // end every client reads it, which shows whether an acknowledged add was lost.
 #include "workloads/counter.h"
 
+#include "workloads/catch_up.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {
@@ -20,6 +21,7 @@ Workload MakeCounter(const WorkloadOptions& options) {
     return random.Chance(0.5) ? MakeOp("read") : MakeOp("add", random.Between(1, kMostAdded));
   });
   workload.final_generator = gen::EachThread(UntilOkWithin(MakeOp("read")));
+  AwaitLag(options, MakeOp("read"), &workload);
   workload.write_again = [](int64_t) { return std::vector{MakeOp("add", 1)}; };
   workload.checkers = {"counter", "stats", "availability", "vacuous"};
   return workload;

@@ -41,5 +41,20 @@ TEST(LaggingReplica, IsReadUntilItCatchesUpOrHasDiverged) {
   }
 }
 
+TEST(LaggingReplica, AnAddThatNoReplicaShowsGetsTimeToo) {
+  WorkloadOptions options;
+  options.reads_may_lag = true;
+  const Workload workload = FindWorkload("set")->make(options);
+  workload.on_result(0, "add", nullptr, 7);
+  int64_t last = 0;
+  FinalInvocations(workload, [&](const SimulatedEvent& read) {
+    workload.on_result(read.thread, read.op.f, read.op.key, Json::array());
+    last = read.time;
+    return SimulatedAnswer();
+  });
+  EXPECT_GE(last, kLongestLag);
+  EXPECT_LT(last, 2 * kLongestLag);
+}
+
 }  // namespace
 }  // namespace cleave

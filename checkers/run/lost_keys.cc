@@ -28,15 +28,17 @@ void EachKeyAccess(const History& history, const Operation& op, const Visit& vis
   }
 }
 
-/// The keys that every final read found absent, with the last of these reads.
+/// The keys that each node's last final read found absent, with the last of these reads.
 std::unordered_map<ValueId, uint32_t> AbsentKeys(const History& history) {
   constexpr uint32_t kPresent = UINT32_MAX;
   const ValueTable& values = history.values();
   const Position begin = FinalPhase(history);
   const auto ops = history.operations();
   std::unordered_map<ValueId, uint32_t> keys;
+  LastReads last(history);
   for (auto i = static_cast<uint32_t>(ops.size()); i-- > 0 && ops[i].call > begin;) {
-    EachKeyAccess(history, ops[i], [&](ValueId key, bool, ValueId value) {
+    EachKeyAccess(history, ops[i], [&](ValueId key, bool writes, ValueId value) {
+      if (!writes && !last.IsLast(i, key)) return;
       keys.try_emplace(key, i);
       const bool empty = value == kNull || (values.IsList(value) && values.Elements(value).empty());
       if (!empty) keys[key] = kPresent;
@@ -50,7 +52,7 @@ std::unordered_map<ValueId, uint32_t> AbsentKeys(const History& history) {
   return keys;
 }
 
-/// What the final reads show of a key.
+/// What each node's last final read shows of a key.
 struct FinalValue {
   ValueId value;
   uint32_t read;              // the last one
@@ -64,8 +66,10 @@ std::unordered_map<ValueId, FinalValue> FinalValues(const History& history) {
   const Position begin = FinalPhase(history);
   const auto ops = history.operations();
   std::unordered_map<ValueId, FinalValue> keys;
+  LastReads last(history);
   for (auto i = static_cast<uint32_t>(ops.size()); i-- > 0 && ops[i].call > begin;) {
     EachKeyAccess(history, ops[i], [&](ValueId key, bool writes, ValueId value) {
+      if (!writes && !last.IsLast(i, key)) return;
       FinalValue& known = keys.try_emplace(key, FinalValue{value, i}).first->second;
       const bool lists = values.IsList(value) && values.IsList(known.value);
       const bool same =
@@ -110,7 +114,7 @@ std::optional<CheckResult> FindLostKeys(const History& history) {
       if (++count > 1) return;
       first.operations = {i, read};
       first.explanation = "The store lost key " + history.values().ToShortText(key) +
-                          ".\nEvery final read found it absent, the last one " +
+                          ".\nEvery node ended without it, the last read " +
                           HowLongAfter(history, i, read) + " a write to it was acknowledged.";
     });
   }
@@ -135,7 +139,7 @@ std::optional<CheckResult> FindLostLastWrites(const History& history) {
       first.operations = {i, final.read};
       first.explanation = "The store lost the write of " + history.values().ToShortText(value) +
                           " to key " + history.values().ToShortText(key) +
-                          ".\nEvery final read shows a state without it, the last one " +
+                          ".\nEvery node ended in a state without it, the last read " +
                           HowLongAfter(history, i, final.read) + " it was acknowledged.";
     };
     EachKeyAccess(history, op, access);

@@ -9,12 +9,12 @@
 
 namespace cleave {
 
-/// A key is lost if every final read finds it absent, the last one at least 5 s after a write to it
-/// was acknowledged. It knows registers and transactions. No result if no key is lost.
+/// A key is lost if each node's last read finds it absent, the latest at least 5 s after a write to
+/// it was acknowledged. It knows registers and transactions. No result if no key is lost.
 /// O(micro-operations).
 std::optional<CheckResult> FindLostKeys(const History& history);
 
-/// The same for keys that are still there. All final reads agree on a list that lacks an
+/// The same for keys that are still there. All last reads agree on a list that lacks an
 /// acknowledged element, or on a value that an acknowledged cas or transaction has read and
 /// replaced. No value may be written twice to a key. O(micro-operations · length of a list).
 std::optional<CheckResult> FindLostLastWrites(const History& history);

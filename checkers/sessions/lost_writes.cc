@@ -37,7 +37,7 @@ Anomaly LostWrite(const History& history, uint32_t write, uint32_t read) {
   return {"lost-write",
           "The store lost " + ProcessOf(history, lost) + history.Describe(write) +
               ", which it had acknowledged" + AtEvent(lost.ret) +
-              ". Once it had recovered, every read of the key showed an older value, e.g. " +
+              ". Once it had recovered, the last reads of the key showed an older value, e.g. " +
               ProcessOf(history, seen) + history.Describe(read) + AtEvent(seen.ret) + ".",
           {write, read},
           lost.key,
@@ -66,11 +66,16 @@ std::optional<Anomaly> FindLostWrite(const History& history, ValueId initial) {
   }
   for (const auto& [id, key] : keys) {
     uint32_t write = kNone;
-    for (const uint32_t read : key.final_reads) {
+    LastReads last(history);
+    for (size_t i = key.final_reads.size(); i-- > 0;) {
+      const uint32_t read = key.final_reads[i];
+      if (!last.IsLast(read)) continue;
       write = key.ReplacedBy(history.operations()[read].output, initial);
       if (write == kNone) break;
     }
-    if (write != kNone) return LostWrite(history, write, key.final_reads.back());
+    if (write == kNone) continue;
+    const uint32_t read = key.final_reads.back();
+    return LostWrite(history, key.ReplacedBy(history.operations()[read].output, initial), read);
   }
   return std::nullopt;
 }

@@ -10,7 +10,7 @@
 namespace cleave {
 
 /// Looks at the final reads of a run, which are called when the store has recovered and nobody
-/// writes any more. A write to a key is lost if each final read of the key shows a replaced value:
+/// writes any more. A write to a key is lost if each node's last read of it shows a replaced value:
 /// the initial one, one that a cas replaced, or one that its own session has overwritten. Returns
 /// nothing for a history without final reads. Values must be unique. O(operations).
 std::optional<Anomaly> FindLostWrite(const History& history, ValueId initial);

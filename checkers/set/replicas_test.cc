@@ -25,6 +25,15 @@ TEST(SetReplicas, WhatAllLackIsLostAndWhatComesBackWasStale) {
   EXPECT_EQ(ReplicaAnomalies("p1@n2: r=[1] | p0@n1: r=[1,2] | p1@n2: r=[1,2]"), "invalid stale");
 }
 
+TEST(SetReplicas, AnEarlyFinalReadDoesNotAcquitAnElementThatVanishes) {
+  const std::string final = R"(nemesis: info phase {"phase":"final"} |)";
+  const std::string early = "p0@n1: r=[1,2] | p1@n2: r=[1] |";
+  EXPECT_EQ(ReplicaAnomalies(final + early + "p2@n1: r=[1]", "sequential"), "invalid lost");
+  EXPECT_EQ(ReplicaAnomalies(final + early + "p2@n2: r=[1]", "sequential"), "valid");
+  EXPECT_EQ(ReplicaAnomalies(early + final + "p1@n2: r=[1]", "sequential"), "invalid lost");
+  EXPECT_EQ(ReplicaAnomalies("p1: r=[1,2] | p1: r=[1]", "read-committed"), "invalid lost");
+}
+
 TEST(SetReplicas, ALostElementDoesNotHideThatAFinalReadLacksAnother) {
   const CheckResult result =
       ResultOf("eventual-set", "p0: a1 ok | p0: a2 ok | p0: r=[2] | p1: r=[]", CheckOptions());

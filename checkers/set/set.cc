@@ -33,6 +33,7 @@ struct Element {
   uint32_t kept = kNone;          // the last read of a node, if one of these has it
   bool diverged = false;          // the last read of another node lacks it
   bool lost = false;
+  bool survives = false;  // some replica's last read has it, after the last add
 };
 
 /// Elements that are missing in the same read. They are one anomaly, which explains the element
@@ -73,6 +74,7 @@ class SetOfKey {
     while (final_ < reads_.size() && op(reads_[final_]).call < last_add_) ++final_;
     figures_.final_reads += reads_.size() - final_;
     for (uint32_t rank = static_cast<uint32_t>(reads_.size()); rank-- > 0;) Read(rank);
+    if (stale_allowed_) FindSurvivors(end);
     if (converged.empty()) CompareReplicas(end);
     for (const ValueId v : touched_) Judge(v);
     for (const auto& [read, missing] : lost_) Lost(read, missing);
@@ -181,6 +183,18 @@ class SetOfKey {
     return op(e.first_seen).ret < op(e.acknowledged).ret ? e.first_seen : e.acknowledged;
   }
 
+  /// A read before the final phase does not count, because a fault may have followed it.
+  void FindSurvivors(Position end) {
+    const bool has_phase = !reads_.empty() && op(reads_.back()).call > end;
+    LastReads last(findings_.history());
+    for (size_t rank = reads_.size(); rank-- > final_;) {
+      const uint32_t read = reads_[rank];
+      if (has_phase && op(read).call < end) break;
+      if (!last.IsLast(read)) continue;
+      for (const ValueId v : Seen(read)) elements_[v].survives = true;
+    }
+  }
+
   /// Comes before Judge, which would call the same damage lost or stale, by the order of the reads.
   void CompareReplicas(Position end) {
     if (end == kNever && stale_allowed_) return;  // a fault may still keep the nodes apart
@@ -219,10 +233,10 @@ class SetOfKey {
     const uint32_t run = e.run == kNone ? static_cast<uint32_t>(reads_.size()) : e.run;
     const uint32_t absent = run == 0 ? kNone : run - 1;  // the last read without it
     const bool missed = absent != kNone && op(reads_[absent]).call > op(known).ret;
-    // If reads may be stale, an element is only late as long as one of the final reads has it.
+    // If reads may be stale, an element is only late as long as some replica ends with it.
     const bool seen_last =
         e.last_seen != kNone &&
-        (stale_allowed_ ? e.last_seen >= final_ : absent == kNone || e.last_seen > absent);
+        (stale_allowed_ ? e.survives : absent == kNone || e.last_seen > absent);
     if (seen_last) {
       ++figures_.stable;
       if (missed) {
@@ -296,7 +310,7 @@ class SetOfKey {
       const bool one = m.count == 1;
       return Capital(Elements(m)) + OfKey() + (one ? " is" : " are") + " lost: the store had " +
              HowShown(m) + (one ? " it" : " them") + When(m) +
-             (stale_allowed_ ? ", and no read after the last add returns "
+             (stale_allowed_ ? ", and no node's last read returns "
                              : ", and the last read does not return ") +
              (one ? "it" : "them") + ".\nElement " + Text(m.element) + ": " + HowKnown(e, m.known) +
              ", and " + ProcessOf(findings_.history(), op(read)) + "read, called afterwards" +

@@ -17,7 +17,7 @@ namespace cleave {
 ///   reordered           the reads show adds in another order than real time allows
 ///
 /// If options.consistency_models allow stale reads, only `lost`, `unexpected` and `duplicated` are
-/// anomalies. A known element is then lost if all reads called after the last add lack it.
+/// anomalies. A known element is then lost if each node's last read lacks it.
 ///
 /// Unknown if no read completed or a bound of `options` was reached. O(elements of all reads), plus
 /// sorting the reads.

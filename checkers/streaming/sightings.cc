@@ -11,6 +11,12 @@
 
 namespace cleave {
 
+Sightings::Sightings(Findings* findings, Words words)
+    : findings_(*findings),
+      words_(std::move(words)),
+      final_phase_(FinalPhase(findings->history())),
+      strict_(ForbidsStaleReads(findings->options().consistency_models)) {}
+
 Sightings::Fate& Sightings::FateOf(uint32_t read, uint32_t source, uint32_t part) {
   findings_.Step(1, read);
   const auto [place, fresh] =
@@ -19,17 +25,34 @@ Sightings::Fate& Sightings::FateOf(uint32_t read, uint32_t source, uint32_t part
   return fates_[place->second];
 }
 
+void Sightings::NoteFinal(uint32_t read, const Fate& fate, bool shown) {
+  if (strict_ || findings_.op(read).call < final_phase_) return;
+  finals_.push_back({read, static_cast<uint32_t>(&fate - fates_.data()), shown});
+}
+
+std::vector<bool> Sightings::Survivors() {
+  std::vector<bool> survives(fates_.size());
+  std::ranges::sort(finals_, std::greater(), &FinalSighting::read);
+  LastReads last(findings_.history());
+  for (const FinalSighting& one : finals_) {
+    if (last.IsLast(one.read, one.fate) && one.shown) survives[one.fate] = true;
+  }
+  return survives;
+}
+
 void Sightings::Shows(uint32_t read, uint32_t source, uint32_t part) {
   Fate& fate = FateOf(read, source, part);
   if (fate.first_shown == kNone || findings_.op(read).ret < findings_.op(fate.first_shown).ret) {
     fate.first_shown = read;
   }
   if (fate.last_shown == kNone || read > fate.last_shown) fate.last_shown = read;
+  NoteFinal(read, fate, true);
 }
 
 void Sightings::Lacks(uint32_t read, uint32_t source, uint32_t part) {
   Fate& fate = FateOf(read, source, part);
   if (fate.last_lack == kNone || read > fate.last_lack) fate.last_lack = read;
+  NoteFinal(read, fate, false);
 }
 
 bool Sightings::CanPrecede(uint32_t write, uint32_t read) const {
@@ -64,18 +87,16 @@ bool Sightings::NeverCameBack(const Fate& fate) const {
 
 Shown Sightings::Judge() {
   const History& history = findings_.history();
-  const bool strict = ForbidsStaleReads(findings_.options().consistency_models);
-  const Position final_phase = FinalPhase(history);
+  const std::vector<bool> survives = Survivors();
   std::vector<std::pair<const Fate*, uint32_t>> missed;  // with their proofs
   int64_t longest_lag = -1;                              // of the things that came back
   for (const Fate& fate : fates_) {
-    const uint32_t proof = fate.last_lack == kNone ? kNone : Proof(fate, strict);
+    const uint32_t proof = fate.last_lack == kNone ? kNone : Proof(fate, strict_);
     if (proof == kNone || findings_.op(proof).ret > findings_.op(fate.last_lack).call) continue;
     const int64_t lag = TimeBetween(history, proof, fate.last_lack);
-    const auto final = [&](uint32_t i) { return i != kNone && findings_.op(i).call > final_phase; };
-    if (!strict && (!final(fate.last_lack) || final(fate.last_shown) || lag < kLongestLag))
-      continue;
-    if (strict && !NeverCameBack(fate)) longest_lag = std::max(longest_lag, lag);
+    const bool final = findings_.op(fate.last_lack).call > final_phase_;
+    if (!strict_ && (!final || survives[&fate - fates_.data()] || lag < kLongestLag)) continue;
+    if (strict_ && !NeverCameBack(fate)) longest_lag = std::max(longest_lag, lag);
     missed.emplace_back(&fate, proof);
   }
   uint32_t reported = kNone;  // The parts of one write are one anomaly.
@@ -85,8 +106,8 @@ Shown Sightings::Judge() {
     const bool overdue = TimeBetween(history, proof, fate->last_lack) / 2 > longest_lag;
     Report(*fate, proof, NeverCameBack(*fate) && overdue);
   }
-  if (strict) return {"no read was stale, and no write was lost or invented", ""};
-  return {final_phase == kNever ? "no write was invented" : "no write was lost or invented", ""};
+  if (strict_) return {"no read was stale, and no write was lost or invented", ""};
+  return {final_phase_ == kNever ? "no write was invented" : "no write was lost or invented", ""};
 }
 
 void Sightings::Report(const Fate& fate, uint32_t proof, bool lost) {

@@ -18,7 +18,7 @@ class Sightings {
   /// Names a thing for people: "subkey 3 of key k7".
   using Words = std::function<std::string(uint32_t source, uint32_t part)>;
 
-  Sightings(Findings* findings, Words words) : findings_(*findings), words_(std::move(words)) {}
+  Sightings(Findings* findings, Words words);
 
   void Shows(uint32_t read, uint32_t source, uint32_t part = 0);
   void Lacks(uint32_t read, uint32_t source, uint32_t part = 0);
@@ -28,8 +28,8 @@ class Sightings {
   void Unwritten(uint32_t read, uint32_t write, const std::string& what);
 
   /// If the promise forbids stale reads, a read must show all that was acknowledged or read before
-  /// its call. Otherwise an acknowledged write is lost if every final read lacks it kLongestLag
-  /// later.
+  /// its call. Otherwise an acknowledged write is lost if each node's last final read lacks it,
+  /// the latest one kLongestLag later.
   Shown Judge();
 
  private:
@@ -39,7 +39,17 @@ class Sightings {
     uint32_t last_shown = kNone, last_lack = kNone;  // the reads that were called last
   };
 
+  /// What a final read says of a thing.
+  struct FinalSighting {
+    uint32_t read;
+    uint32_t fate;  // in fates_
+    bool shown;
+  };
+
   Fate& FateOf(uint32_t read, uint32_t source, uint32_t part);
+  void NoteFinal(uint32_t read, const Fate& fate, bool shown);
+  /// For each fate, whether some node's last final read shows the thing.
+  std::vector<bool> Survivors();
   /// The operation whose return first proved that the thing exists; kNone if none did.
   uint32_t Proof(const Fate& fate, bool by_reads) const;
   bool NeverCameBack(const Fate& fate) const;
@@ -47,6 +57,9 @@ class Sightings {
 
   Findings& findings_;
   const Words words_;
+  const Position final_phase_;
+  const bool strict_;
+  std::vector<FinalSighting> finals_;  // only if reads may be stale
   std::vector<Fate> fates_;
   boost::unordered_flat_map<uint64_t, uint32_t> places_;  // in fates_
 };

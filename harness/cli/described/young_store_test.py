@@ -104,6 +104,35 @@ class Processes(ToyCase):
                                 "--ops", "400")
         self.assertRegex(output, r"crashed: n1 lost a process \(python.*\) to SIGSEGV")
 
+    def test_a_worker_cannot_hide_its_memory_error(self) -> None:
+        self.write("worker.c", """
+            #include <signal.h>
+            static void report(int number) {
+            #if !defined(ONCE) && !defined(__STRICT_ANSI__)
+              signal(number, SIG_DFL);
+            #endif
+              raise(number);
+            }
+            int main(void) {
+            #ifdef ONCE
+              struct sigaction action = {.sa_handler = report, .sa_flags = SA_RESETHAND};
+              sigaction(SIGSEGV, &action, 0);
+            #else
+              signal(SIGSEGV, report);
+            #endif
+              *(volatile int*)0 = 1;
+            }""")
+        for flag, log in [("-O0", "/dev/null"), ("-DONCE", "/dev/null"), ("-std=c99", "/dev/null"),
+                          ("-static", "&1")]:
+            with self.subTest(flag=flag):
+                subprocess.run(["cc", flag, "worker.c", "-o", "worker"], cwd=self.folder,
+                               check=True)
+                store = self.toy(nodes=1)
+                script = f'sh -c "{{dir}}/worker; true" 2>{log}; exec "$@"'
+                store["start"] = ["sh", "-c", script, "-", *store["start"]]
+                output = self.run_store(1, store, *LOAD, "--nemesis", "none", "--ops", "40")
+                self.assertRegex(output, "crashed: n1 lost a process .* to SIGSEGV")
+
     def test_a_clean_stop_reaches_the_server_behind_a_script(self) -> None:
         for shell, script, stop in [("sh", '"$@"; exit', "SIGTERM"),
                                     ("bash", '"$@" | cat; exit', "SIGTERM"),

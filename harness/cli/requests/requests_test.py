@@ -182,6 +182,17 @@ class Requests(Case):
         self.assertIn("no node accepted the requests double, drop, set",
                       self.cleave(1, *test, "--set", "bug=read-only"))
 
+    def test_a_store_that_breaks_before_much_has_succeeded_does_not_pass(self):
+        faults = [{"after": {"ok": 3}, "f": "start-kill", "value": {"nodes": ["n1"]}},
+                  {"after": {"ms": 100}, "f": "stop-kill"}]
+        (self.folder / "faults.json").write_text(json.dumps({"faults": faults}))
+        done = subprocess.run(
+            [CLEAVE, "test", "toy.json", "--workload", "api", "--schedule", "faults.json", "--ops",
+             "300", "--rate", "100", "--op-timeout", "30s", "--recovery-time", "2s", "--set",
+             "bug=read-only"], cwd=self.folder, capture_output=True, text=True)
+        self.assertIn(done.returncode, (1, 2), done.stdout)
+        self.assertRegex(done.stdout, "no node accepted the requests|too few to tell")
+
     def test_requests_that_were_not_sent_are_counted(self):
         output = self.play(2, [{"text": f"set api000:a {n}"} for n in range(5)], [], "--ops", "2")
         self.assertIn("3 of the file's 5 requests were not sent", output)

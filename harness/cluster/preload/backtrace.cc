@@ -51,6 +51,7 @@ constexpr unsigned kPatience = 3;  // seconds: the crash may have left a lock of
 char trace_file[4096], core_folder[4096], first_process[4096];
 char spare_stack[1 << 17];  // for an overflow of the main thread's stack
 struct sigaction ours;
+void (*one_shot[NSIG])(int, siginfo_t*, void*);  // the program's handlers behind OnFirstCrash
 
 int NextSigaction(int signal, const struct sigaction* action, struct sigaction* old) {
   static decltype(&sigaction) next;
@@ -146,6 +147,29 @@ void OnCrash(int signal) {
   raise(signal);  // It arrives when this handler returns, so a core file shows the crash itself.
 }
 
+bool IsCrash(int signal) {
+  for (const int crash : kCrashSignals) {
+    if (signal == crash) return ours.sa_handler != nullptr;
+  }
+  return false;
+}
+
+/// The kernel would put the default action in place of a handler with SA_RESETHAND. The call at
+/// the end leaves no frame of ours in the handler's own backtrace.
+void OnFirstCrash(int signal, siginfo_t* info, void* context) {
+  NextSigaction(signal, &ours, nullptr);
+  one_shot[signal](signal, info, context);
+}
+
+void WrapOneShot(int signal) {
+  struct sigaction now;
+  if (NextSigaction(signal, nullptr, &now) != 0 || (now.sa_flags & SA_RESETHAND) == 0) return;
+  if (now.sa_handler == SIG_IGN || now.sa_sigaction == OnFirstCrash) return;
+  one_shot[signal] = now.sa_sigaction;
+  now.sa_sigaction = OnFirstCrash;
+  NextSigaction(signal, &now, nullptr);
+}
+
 void CopyVariable(const char* name, char (&to)[4096]) {
   if (const char* value = getenv(name)) snprintf(to, sizeof to, "%s", value);
 }
@@ -180,20 +204,35 @@ __attribute__((constructor)) void Install() {
 extern "C" int sigaction(int signal, const struct sigaction* action,
                          struct sigaction* old) noexcept {
   const bool resets = action != nullptr && action->sa_handler == SIG_DFL;
-  for (const int crash : kCrashSignals) {
-    if (signal == crash && resets && ours.sa_handler != nullptr) action = &ours;
-  }
+  if (resets && IsCrash(signal)) action = &ours;
   const int result = NextSigaction(signal, action, old);
   if (result == 0 && old != nullptr && old->sa_handler == OnCrash) {
     old->sa_handler = SIG_DFL;
     old->sa_flags = 0;
   }
+  if (result != 0 || !IsCrash(signal)) return result;
+  if (old != nullptr && old->sa_sigaction == OnFirstCrash) old->sa_sigaction = one_shot[signal];
+  if (action != nullptr) WrapOneShot(signal);
   return result;
 }
 
 extern "C" sighandler_t signal(int number, sighandler_t handler) noexcept {
-  const sighandler_t old = NextSignal()(number, handler);
-  return old == OnCrash ? SIG_DFL : old;
+  struct sigaction old;
+  if (!IsCrash(number) || sigaction(number, nullptr, &old) != 0) {
+    return NextSignal()(number, handler);
+  }
+  const bool done = handler == SIG_DFL ? NextSigaction(number, &ours, nullptr) == 0
+                                       : NextSignal()(number, handler) != SIG_ERR;
+  return done ? old.sa_handler : SIG_ERR;
+}
+
+/// In strict ISO C, `signal` stands for this function, whose handlers run once.
+extern "C" sighandler_t __sysv_signal(int number, sighandler_t handler) noexcept {
+  struct sigaction action, old;
+  action.sa_handler = handler;
+  action.sa_flags = static_cast<int>(SA_RESETHAND | SA_NODEFER);
+  sigemptyset(&action.sa_mask);
+  return sigaction(number, &action, &old) == 0 ? old.sa_handler : SIG_ERR;
 }
 
 /// GCC's AddressSanitizer would refuse to start behind another library.

@@ -93,6 +93,7 @@ std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts) {
   if (facts.run.workload && facts.run.workload->HasRequests()) {
     recovery.unwritable = RefusedAfterFaults(facts.run.history);
     if (!recovery.unwritable.empty()) recovery.waited = facts.test.options.recovery_time;
+    if (recovery.untested.empty()) recovery.untested = WhyRequestsProveNothing(facts.run.history);
   }
   CheckResult result = JudgeRecovery(recovery, !facts.test.error.empty());
   ExplainMissingNodes(facts.run.history, &result);

@@ -105,6 +105,18 @@ const MemoryErrorText* MemoryErrorIn(const std::string& line) {
   return of_source && file.size() < place.size() ? &kUndefined : nullptr;
 }
 
+/// Whether a shell says that one of its commands has died of SIGSEGV. A static program loads no
+/// library of ours, so nothing else shows that. Bash prints "start.sh: line 3: 17 Segmentation …".
+bool IsShellsReportOfSegfault(std::string_view line) {
+  constexpr std::string_view kWords = "Segmentation fault";
+  const size_t at = line.find(kWords);
+  if (at == std::string_view::npos) return false;
+  if (at == 0) return line == kWords || line.substr(kWords.size()) == " (core dumped)";
+  const size_t place = line.substr(0, at).rfind(": line ");
+  return place != std::string_view::npos &&
+         line.find_first_not_of("0123456789: ", place + std::strlen(": line ")) == at;
+}
+
 /// Whether the target declares an exit that such a report goes with.
 bool IsDeclared(const Program& program, const std::string& report) {
   return std::ranges::any_of(program.exits, [&](const ExpectedExit& exit) {
@@ -254,8 +266,15 @@ void CrashWatch::ReadLogs() {
 }
 
 void CrashWatch::ReadLogs(const Node& node, Life& life, bool ended) {
-  life.logs.Read(ended, [&](const ServerLogLine& line) { TakeLine(node, life, line); });
+  bool segfault = false;
+  life.logs.Read(ended, [&](const ServerLogLine& line) {
+    segfault = segfault || IsShellsReportOfSegfault(line.text);
+    TakeLine(node, life, line);
+  });
   LookForWorkerCrash(node, life);
+  if (!segfault || life.worker) return;
+  life.worker = WorkerCrash{"a command of its script", SIGSEGV};
+  life.worker_noticed = std::chrono::steady_clock::now();
 }
 
 void CrashWatch::LookForWorkerCrash(const Node& node, Life& life) {

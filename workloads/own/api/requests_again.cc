@@ -1,5 +1,5 @@
-// See requests_again.h. A round sends the sample through one client, in its order. When the time is
-// up, one last request carries the refused kinds into the history, for the judge.
+// See requests_again.h. A round sends the sample through one client, in its order. At the end, one
+// last request carries the refused kinds into the history, for the judge. They may be none.
 #include "workloads/own/api/requests_again.h"
 
 #include <algorithm>
@@ -20,6 +20,8 @@ constexpr size_t kMostSampled = 100, kMostSampledScopes = 10;
 constexpr size_t kLastScope = 499, kRoundsWithFreshScopes = 20;
 /// A few kinds may fail for good, such as the compaction up to a revision.
 constexpr size_t kOneRefusedIn = 5;
+/// With fewer successes before the first fault, the shares of the kinds are chance.
+constexpr size_t kFewestCalmSuccesses = 20;
 constexpr int64_t kBetweenSamples = 250 * kMillisecond;
 
 /// Without its numbers, which differ from scope to scope.
@@ -29,12 +31,47 @@ std::string RejectionOf(const Event& event) {
   return text;
 }
 
+std::set<std::string> ManyUnserved(const std::map<std::string, size_t>& counts,
+                                   const std::set<std::string>& served) {
+  std::set<std::string> kinds;
+  size_t all = 0, refused = 0;
+  for (const auto& [kind, count] : counts) {
+    all += count;
+    if (served.contains(kind)) continue;
+    refused += count;
+    kinds.insert(kind);
+  }
+  return refused * kOneRefusedIn >= all ? kinds : std::set<std::string>();
+}
+
+Json RequestOf(const History& history, const Operation& op) {
+  const bool request = op.input != kNoValue && history.FunctionName(op.function) == "request";
+  return request ? history.values().ToJson(op.input) : Json();
+}
+
+/// Whether the repeated requests began, and did not come to their last one.
+bool RoundsWereCutShort(const History& history) {
+  const auto ops = history.operations();
+  const Position final = FinalPhase(history);
+  for (size_t i = ops.size(); i-- > 0 && ops[i].call > final;) {
+    const Json request = RequestOf(history, ops[i]);
+    if (request.contains("round")) return !request.contains("refused");
+  }
+  return false;
+}
+
 }  // namespace
+
+void RequestsAgain::AfterFault() {
+  served_.clear();
+  if (!succeeded_calmly_) succeeded_calmly_ = succeeded_;
+}
 
 bool RequestsAgain::Take(const Event& event) {
   if (event.f != "request") return false;
   if (event.type == EventType::kInvoke) {
     open_[event.process].emplace(event.value);
+    done_ = done_ || event.value.contains("refused");
     return event.value.contains("again");
   }
   const auto call = open_.extract(event.process);
@@ -69,7 +106,7 @@ void RequestsAgain::Remember(const Json& request, bool ok) {
 
 void RequestsAgain::TakeOwn(const Event& event) {
   const bool answered = StoreAnswered(event);
-  done_ = last_;
+  asked_ = true;
   if (done_ || (answered && ++place_ < sample_.size())) return;
   // The recovery judges a store that answers nothing.
   silent_rounds_ = answered ? 0 : silent_rounds_ + 1;
@@ -84,30 +121,29 @@ void RequestsAgain::TakeOwn(const Event& event) {
 }
 
 std::set<std::string> RequestsAgain::Refused() const {
-  std::set<std::string> kinds;
-  size_t all = 0, refused = 0;
-  for (const auto& [kind, count] : succeeded_) {
-    all += count;
-    if (served_.contains(kind)) continue;
-    refused += count;
-    kinds.insert(kind);
-  }
-  return refused * kOneRefusedIn >= all ? kinds : std::set<std::string>();
+  std::set<std::string> kinds = ManyUnserved(succeeded_, served_);
+  if (!kinds.empty() || !succeeded_calmly_) return kinds;
+  size_t calm = 0;
+  for (const auto& [kind, count] : *succeeded_calmly_) calm += count;
+  return calm < kFewestCalmSuccesses ? kinds : ManyUnserved(*succeeded_calmly_, served_);
 }
 
 Step RequestsAgain::Next(const Context& context, const GeneratorPtr& self) const {
   if (!begin_) begin_ = context.time;
   const std::set<std::string> refused = Refused();
-  if (done_ || refused.empty()) return gen::Done();
+  if (done_ || (refused.empty() && !asked_)) return gen::Done();
   const auto thread = static_cast<int32_t>(round_ % threads_);
   if (!std::ranges::binary_search(context.free, thread)) return gen::Pending(self);
   const auto is_refused = [&refused](const ApiRequest& one) { return refused.contains(one.kind); };
-  const ApiRequest& earlier = last_ ? *std::ranges::find_if(sample_, is_refused) : sample_[place_];
+  const bool accuses = last_ && !refused.empty();
+  const ApiRequest& earlier =
+      accuses ? *std::ranges::find_if(sample_, is_refused) : sample_[place_];
   const size_t number = std::ranges::find(scopes_, earlier.scope) - scopes_.begin();
   const ApiRequest next = MovedToScope(
       earlier, kLastScope - (round_ % kRoundsWithFreshScopes * kMostSampledScopes) - number);
   Json value = {{"kind", next.kind}, {"text", next.text}, {"scope", next.scope}, {"again", true}};
-  if (last_) value["refused"] = refused;
+  value["round"] = round_;
+  if (last_ || refused.empty()) value["refused"] = refused;
   Step step = gen::Emit(context, MakeOp("request", value, next.scope), self, paused_until_);
   step.thread = thread;
   return step;
@@ -129,6 +165,35 @@ std::string RefusedAfterFaults(const History& history) {
            ", which had succeeded before" + QuoteCommonestError(history, at_end);
   }
   return "";
+}
+
+std::string WhyRequestsProveNothing(const History& history) {
+  if (RoundsWereCutShort(history)) {
+    return "the time ended before the store had accepted its earlier requests again";
+  }
+  const std::vector<FaultSpan> faults = FaultSpans(history);
+  if (faults.empty()) return "";
+  const FaultSpan& first = faults.front();
+  size_t calm = 0;
+  std::map<std::string, size_t> later;  // requests by kind, once the first fault was over
+  std::set<std::string> served;
+  for (const Operation& op : history.operations()) {
+    const bool before = op.ret < first.asked.position;
+    if (!before && (op.call < first.last() || op.outcome == Outcome::kInfo)) continue;
+    const std::string kind = TextAt(RequestOf(history, op), "kind");
+    if (kind.empty() || kind == kBeginKind) continue;
+    calm += before && op.outcome == Outcome::kOk;
+    if (calm >= kFewestCalmSuccesses) return "";
+    if (before) continue;
+    ++later[kind];
+    if (op.outcome == Outcome::kOk) served.insert(kind);
+  }
+  const std::set<std::string> refused = ManyUnserved(later, served);
+  if (refused.empty()) return "";
+  return "the store has accepted none of the requests " +
+         Shorten(Join(std::vector(refused.begin(), refused.end())), 200) +
+         " since the first fault, and only " + CountOf(calm, "request") +
+         " had succeeded before it: too few to tell whether it should. Begin the faults later";
 }
 
 }  // namespace cleave

@@ -15,7 +15,7 @@ class RequestsAgain : public Generator {
 
   /// Hears each event of a client. Returns whether the request is one of this generator's.
   bool Take(const Event& event);
-  void AfterFault() { served_.clear(); }
+  void AfterFault();
   Step Next(const Context& context, const GeneratorPtr& self) const override;
 
  private:
@@ -30,6 +30,8 @@ class RequestsAgain : public Generator {
   ApiRequests sample_;
   std::vector<std::string> scopes_;  // of the sample
   std::map<std::string, size_t> succeeded_;  // how often each kind has, in the sample
+  /// The same before the first fault. Later on, the kinds that still work crowd out the others.
+  std::optional<std::map<std::string, size_t>> succeeded_calmly_;
   std::set<std::string> served_;
   /// A rejection is usual once its kind has succeeded afterwards. Then it shows only that the
   /// repeated request has met other data. The others are pending, by kind.
@@ -38,11 +40,14 @@ class RequestsAgain : public Generator {
   size_t round_ = 0, place_ = 0;
   int silent_rounds_ = 0;
   int64_t paused_until_ = 0;
-  bool last_ = false, done_ = false;
+  bool asked_ = false, last_ = false, done_ = false;
   mutable std::optional<int64_t> begin_;
 };
 
 /// What the store refused of those requests until the time was up, as a clause; "" if nothing.
 std::string RefusedAfterFaults(const History& history);
+
+/// Why the run cannot show that the store accepts its requests again; "" if it can.
+std::string WhyRequestsProveNothing(const History& history);
 
 }  // namespace cleave
