@@ -46,8 +46,10 @@ class Requests(socketserver.StreamRequestHandler):
 
 
 def stop(*_: object) -> None:
+    if stopping.is_set():
+        os._exit(1)  # As in Redis, a second signal skips the save.
     stopping.set()
-    time.sleep(3600 if "never-stops" in HABITS else 6 if "stops-slowly" in HABITS else 0.1)
+    time.sleep(3600 if "never-stops" in HABITS else 6 if "stops-slowly" in HABITS else 0.3)
     print("saved", flush=True)
     os._exit(0)
 
@@ -86,6 +88,9 @@ if "starts-once" in HABITS and Path("started").exists():
 Path("started").touch()
 for stop_signal in (signal.SIGTERM, signal.SIGINT, signal.SIGUSR1):
     signal.signal(stop_signal, stop)
+if "sigwait" in HABITS:
+    signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
+    threading.Thread(target=lambda: stop(signal.sigwait({signal.SIGTERM, signal.SIGINT}))).start()
 print("up", flush=True)
 socketserver.ThreadingTCPServer.allow_reuse_address = True
 socketserver.ThreadingTCPServer.daemon_threads = True

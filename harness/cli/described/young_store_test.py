@@ -137,6 +137,10 @@ class Processes(ToyCase):
         for shell, script, stop in [("sh", '"$@"; exit', "SIGTERM"),
                                     ("bash", '"$@" | cat; exit', "SIGTERM"),
                                     ("bash", '"$@"; exit', "SIGINT"),
+                                    ("sh", 'exec "$@" sigwait', "SIGTERM"),
+                                    ("sh", 'trap "kill \\$!" TERM; "$@" & wait', "SIGTERM"),
+                                    ("bash", 'trap "kill \\$!" EXIT; "$@" & wait', "SIGTERM"),
+                                    ("sh", 'trap "kill -2 \\$!" 2; "$@" & wait; wait', "SIGINT"),
                                     ("sh", 'while :; do "$@"; done', "SIGUSR1")]:
             with self.subTest(script=script, stop=stop):
                 store = self.toy(nodes=1, stop=stop)
@@ -147,6 +151,12 @@ class Processes(ToyCase):
     def test_the_verdict_names_a_server_that_had_to_be_killed(self) -> None:
         output = self.play(0, self.toy("never-stops", nodes=1, stop_timeout="1s"), self.SHUTDOWN)
         self.assertRegex(output, "the server of n1 did not stop within 1.* and was killed")
+
+    def test_a_stop_that_ends_in_a_kill_is_no_clean_restart(self) -> None:
+        store = self.toy("never-stops", nodes=1, stop_timeout="1s", audit={"restart": "stop"})
+        output = self.run_store(2, store, *LOAD[:-1], "--nemesis", "none", "--ops", "40")
+        self.assertIn("n1 did not stop in time, and had to be killed", output)
+        self.assertNotIn("clean restart", output)
 
     def test_the_file_can_raise_the_limit_of_a_stop(self) -> None:
         store = self.toy("stops-slowly", nodes=1, stop_timeout="1m")

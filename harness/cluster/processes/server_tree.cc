@@ -12,6 +12,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/cluster/processes/namespace_processes.h"
@@ -33,16 +34,11 @@ bool MaskHas(const std::filesystem::path& task, const std::string& mask, int sig
   return false;
 }
 
-/// While a handler runs, its thread blocks that signal. Other threads block all signals or none of
-/// these. A further signal could crash a handler that has begun to take the process apart.
-bool RunsAbortHandler(pid_t pid) {
-  std::error_code gone;
-  std::filesystem::directory_iterator task(FolderInProc(pid) / "task", gone);
-  for (; !gone && task != std::filesystem::directory_iterator(); task.increment(gone)) {
-    const auto blocks = [&task](int signal) { return MaskHas(task->path(), "SigBlk:", signal); };
-    if (blocks(SIGABRT) && !blocks(SIGTERM) && !blocks(SIGINT)) return true;
-  }
-  return false;
+bool Catches(pid_t pid, int signal) { return MaskHas(FolderInProc(pid), "SigCgt:", signal); }
+
+pid_t ParentOf(pid_t pid) {
+  const std::optional<ProcessStat> stat = StatOf(pid);
+  return stat ? stat->parent : 0;
 }
 
 bool RunsShell(pid_t pid) {
@@ -54,9 +50,17 @@ bool RunsShell(pid_t pid) {
 /// As `tee` does in `server | tee log`. It must outlive the server, and ends with its input.
 bool OnlyReadsPipe(pid_t pid, int signal) {
   std::error_code gone;
-  return is_fifo(FolderInProc(pid) / "fd/0", gone) && !RunsShell(pid) &&
-         !MaskHas(FolderInProc(pid), "SigCgt:", signal) &&
+  return is_fifo(FolderInProc(pid) / "fd/0", gone) && !RunsShell(pid) && !Catches(pid, signal) &&
          !MaskHas(FolderInProc(pid), "SigBlk:", signal);
+}
+
+/// Whether an ancestor may pass the signal on to this process, which would take a second one as
+/// the order to end at once. A server's helper without a handler has nothing to finish.
+bool MayGetItFromAncestor(pid_t pid, int signal) {
+  for (pid_t above = ParentOf(pid); above > 1; above = ParentOf(above)) {
+    if (Catches(above, signal) && (RunsShell(above) || Catches(pid, signal))) return true;
+  }
+  return false;
 }
 
 class ServerTree {
@@ -72,13 +76,11 @@ class ServerTree {
     sigprocmask(SIG_BLOCK, &awaited, nullptr);
     for (;;) {
       const int signal = sigtimedwait(&awaited, nullptr, stop_ != 0 ? &kLookAtTree : nullptr);
-      if (signal > 0 && signal != SIGCHLD) {
-        stop_ = signal;
-        told_.clear();
-      }
+      const bool again = signal == stop_;
+      if (again) Insist();
+      if (!again && signal > 0 && signal != SIGCHLD) Begin(signal);
       Reap();
       if (status_ && (stop_ == 0 || !TellOrphans())) return {*status_, stop_ != 0};
-      if (!status_ && stop_ != 0) Tell(program_);
     }
   }
 
@@ -94,25 +96,32 @@ class ServerTree {
     }
   }
 
-  void Tell(pid_t pid) {
-    if (told_.contains(pid) || RunsAbortHandler(pid)) return;
-    told_.insert(pid);
-    // A shell leaves these two to its command, to which a terminal sends them as well.
-    if ((stop_ == SIGINT || stop_ == SIGQUIT) && RunsShell(pid)) {
-      for (const pid_t child : AllProcesses()) {
-        const std::optional<ProcessStat> stat = StatOf(child);
-        if (stat && stat->parent == pid && !OnlyReadsPipe(child, stop_)) Tell(child);
-      }
+  void Begin(int signal) {
+    stop_ = signal;
+    told_.clear();
+    spared_.clear();
+    for (const pid_t pid : AllProcesses()) {
+      if (MayGetItFromAncestor(pid, signal)) spared_.insert(pid);
     }
-    kill(pid, stop_);
+    if (!status_) Tell(program_);
+  }
+
+  /// The script has not passed the signal on. A shell cannot, while it waits for a command.
+  void Insist() {
+    for (const pid_t pid : std::exchange(spared_, {})) {
+      if (RunsShell(ParentOf(pid)) && !OnlyReadsPipe(pid, stop_)) Tell(pid);
+    }
+  }
+
+  void Tell(pid_t pid) {
+    if (!spared_.contains(pid) && told_.insert(pid).second) kill(pid, stop_);
   }
 
   /// Returns whether any is worth waiting for. A helper that ignores the signal is not.
   bool TellOrphans() {
     std::vector<pid_t> servers, readers;
     for (const pid_t pid : AllProcesses()) {
-      const std::optional<ProcessStat> stat = StatOf(pid);
-      if (!stat || stat->parent != 1) continue;
+      if (ParentOf(pid) != 1) continue;
       if (!told_.contains(pid) && MaskHas(FolderInProc(pid), "SigIgn:", stop_)) continue;
       (OnlyReadsPipe(pid, stop_) ? readers : servers).push_back(pid);
     }
@@ -125,6 +134,7 @@ class ServerTree {
   const pid_t program_;
   int stop_ = 0;               // the signal that has asked the program to end
   std::set<pid_t> told_;       // they have got it
+  std::set<pid_t> spared_;     // they get it only when the controller insists
   std::optional<int> status_;  // once the program has ended
   bool only_readers_ = false;  // were left at the last look
 };

@@ -12,8 +12,9 @@ struct ServerEnd {
 };
 
 /// Reaps every process, and passes on the signals that ask the program to end. If the program ends
-/// after such a signal, the processes that it leaves get the signal too, and are waited for. The
-/// controller limits that wait. The caller must have the node's own /proc.
+/// after such a signal, the processes that it leaves get the signal too, and are waited for. If
+/// the program has a handler, which may pass the signal on, they get it only once it comes a second
+/// time. Each process gets it once. The caller must have the node's own /proc.
 ServerEnd AwaitServer(pid_t program);
 
 }  // namespace cleave

@@ -1,6 +1,8 @@
 // See restart_at_rest.h.
 #include "harness/run/audit/restart_at_rest.h"
 
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/nodes/nodes.h"
 
@@ -33,6 +35,8 @@ asio::awaitable<bool> RestartAtRest(AuditRestart restart, const std::function<bo
   recovery.warn = [&setup](const std::string& what) { setup.directory.log().Write(what); };
   // A server may wait for its clients before it ends.
   if (how == AuditPlan::kStop) restart.phase.runner.CloseClients();
+  const bool must_end_cleanly =
+      how == AuditPlan::kStop && At(setup.target.Description(), "stop") != "SIGKILL";
   const auto nodes = setup.cluster.nodes();
   for (size_t turn = 0; turn < (restart.rolling ? nodes.size() : 1) && !stop(); ++turn) {
     const auto due = [&](const Node& node) { return !restart.rolling || &node == &*nodes[turn]; };
@@ -44,12 +48,21 @@ asio::awaitable<bool> RestartAtRest(AuditRestart restart, const std::function<bo
     setup.directory.log().Write("audit: " + RestartWords(how) + " of " +
                                 (restart.rolling ? nodes[turn]->name() : "all nodes"));
     co_await ForEachNode(setup.cluster, end);
+    std::vector<std::string> killed;
+    for (const auto& node : nodes) {
+      if (due(*node) && node->Exit().signal == SIGKILL) killed.push_back(node->name());
+    }
     const std::function<asio::awaitable<void>(Node&)> start =
         [&](Node& node) -> asio::awaitable<void> {
       if (due(node)) co_await setup.target.Start(node);
     };
     co_await ForEachNode(setup.cluster, start);
     const Recovery back = co_await AwaitRecovery(recovery);
+    if (must_end_cleanly && !killed.empty()) {
+      record->Unfinished("a restart", "the server of " + Join(killed) +
+                                          " did not stop in time, and had to be killed");
+      co_return false;
+    }
     if (back.waited >= 0 && back.missing.empty()) continue;
     NoteMissingNodes(back, how, record);
     co_return false;
