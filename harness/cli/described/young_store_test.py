@@ -75,6 +75,18 @@ class Leaders(ToyCase):
                 output = self.run_store(code, store, *LOAD, "--nemesis", "none", "--ops", "800")
                 self.assertRegex(output, words)
 
+    def test_a_crash_may_take_a_term_only_from_a_node_that_has_not_led_in_it(self) -> None:
+        for node, code in ("n2", 0), ("n1", 1):
+            # The node's term is 5 in its first life, and 4 in its second. n1 always leads.
+            script = (f'[ $1 = {node} ] && [ $(grep -c ^up $0) -gt 1 ] && echo 4 || echo 5; '
+                      "[ $1 = n1 ]")
+            store = self.toy(leader=["sh", "-c", script, "{logs}/server.log", "{node}"],
+                             consensus_terms=True)
+            kill = once("kill", {"nodes": [node]})
+            kill[0]["after"] = {"ok": 150}
+            output = self.play(code, store, kill, seconds=5)
+            self.assertEqual("went back from 5 to 4" in output, code == 1, output)
+
     def test_a_deposed_leader_is_back_only_if_it_says_so(self) -> None:
         for stale in (False, True):
             # n2 wins with a higher term, once n1 has been seen to lead.

@@ -56,6 +56,7 @@ std::optional<CheckResult> JudgeTerms(const RunFacts& facts) {
   CheckResult result;
   std::map<uint64_t, SeenTerm> leaders;  // by term
   std::map<std::string, SeenTerm> last;  // by node
+  std::map<std::string, SeenTerm> led;   // by node: the last term in which it has led
   std::string until;
   for (const FaultEvent& event : history.faults()) {
     const std::string& name = history.FunctionName(event.function);
@@ -67,6 +68,11 @@ std::optional<CheckResult> JudgeTerms(const RunFacts& facts) {
     if (name != "term") continue;
 
     const SeenTerm seen = {TextAt(value, "node"), CountAt(value, "term"), event.time};
+    // A probe may show a term that is only in memory. Nobody leads before the term is on the disk.
+    if (value.contains("restarted")) {
+      last[seen.node] = led[seen.node];
+      continue;
+    }
     const auto add = [&](Anomaly anomaly) {
       anomaly.detail["term"] = seen.term;
       anomaly.detail["event"] = event.position;
@@ -75,6 +81,7 @@ std::optional<CheckResult> JudgeTerms(const RunFacts& facts) {
     if (seen.term < last[seen.node].term) add(TermWentBack(last[seen.node], seen));
     last[seen.node] = seen;
     if (At(value, "leads") != true) continue;
+    led[seen.node] = seen;
     const SeenTerm& first = leaders.try_emplace(seen.term, seen).first->second;
     if (first.node != seen.node) add(TwoLeadersInTerm(first, seen));
   }

@@ -26,6 +26,14 @@ void LeaderProbe::NoteNewDisk(const Node& node) const {
   if (notes_.record) notes_.record("term", {{"node", node.name()}, {"new-disk", true}});
 }
 
+void LeaderProbe::NoteRestart(const Node& node) {
+  if (!notes_.record) return;
+  Recorded& recorded = recorded_[node.name()];
+  recorded.value = nullptr;
+  ++recorded.count;
+  notes_.record("term", {{"node", node.name()}, {"restarted", true}});
+}
+
 asio::awaitable<CommandResult> LeaderProbe::Probe(const Node& node) {
   Recorded& recorded = recorded_[node.name()];
   const int64_t before = recorded.count;

@@ -3,6 +3,7 @@
 //
 //   term  {"node": "n2", "term": 7, "leads": true}
 //   term  {"node": "n2", "new-disk": true}: the node has been replaced, and may have voted before
+//   term  {"node": "n2", "restarted": true}: it may have forgotten a term in which it did not lead
 #pragma once
 
 #include <functional>
@@ -23,6 +24,7 @@ class LeaderProbe {
 
   void RecordTerms(RunNotes notes) { notes_ = std::move(notes); }
   void NoteNewDisk(const Node& node) const;
+  void NoteRestart(const Node& node);
 
   /// Asks all nodes. Among those whose command succeeds, the one with the highest term leads.
   asio::awaitable<std::optional<std::string>> Leader(Cluster& cluster);

@@ -132,6 +132,7 @@ class User : public DescribedStore {
 
   asio::awaitable<void> Start(Node& node) override {
     readiness_.NeedsSetup(FirstWithClients());
+    if (!node.Running()) leaders_.NoteRestart(node);
     return servers_.Run(node, "start", description_->start);
   }
 
