@@ -7,6 +7,7 @@
 
 #include "reports/facts.h"
 #include "reports/html.h"
+#include "reports/sections/failovers.h"
 
 namespace cleave {
 namespace {
@@ -180,7 +181,8 @@ RunFigures FiguresOf(const Json& results) {
     }
   }
   ReadAvailability(DataOf(results, "availability"), &figures);
-  for (const Json& row : ListAt(DataOf(results, "failovers"), "rows")) {
+  for (const Json& stored : ListAt(DataOf(results, "failovers"), "rows")) {
+    const Json row = WithoutAmbiguousFigures(stored);
     const double down = NumberAt(row, "writes-down-ms");
     if (down >= 0) figures.failover_times.push_back(down);
     if (NumberAt(row, "lost") >= 0) figures.failover_losses.push_back(NumberAt(row, "lost"));

@@ -16,6 +16,7 @@
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
+#include "reports/sections/failovers.h"
 
 namespace cleave {
 namespace {
@@ -42,7 +43,8 @@ void ReadChecker(const Json& checker, RunAttempt* attempt) {
   if (name == "failovers") {
     // A row lacks its downtime if its failover cannot be isolated.
     attempt->rto = std::max(attempt->rto, FigureAt(At(checker, "data"), "writes-down-ms"));
-    for (const Json& row : ListAt(At(checker, "data"), "rows")) {
+    for (const Json& stored : ListAt(At(checker, "data"), "rows")) {
+      const Json row = WithoutAmbiguousFigures(stored);
       attempt->rto = std::max(attempt->rto, FigureAt(row, "writes-down-ms"));
       attempt->rpo = std::max(attempt->rpo, FigureAt(row, "lost"));
     }

@@ -9,7 +9,16 @@ namespace cleave {
 
 const Json& FailoverData(const Json& results) { return DataOf(results, "failovers"); }
 
-Row FailoverCells(const Json& row) {
+Json WithoutAmbiguousFigures(const Json& row) {
+  Json sure = row;
+  for (const Json& key : ListAt(row, "ambiguous")) {
+    if (key.is_string()) sure[key.get<std::string>()] = nullptr;
+  }
+  return sure;
+}
+
+Row FailoverCells(const Json& stored) {
+  const Json row = WithoutAmbiguousFigures(stored);
   const auto time = [&row](std::string_view key) {
     return At(row, key).is_number() ? ShortTime(At(row, key).get<double>()) : "–";
   };

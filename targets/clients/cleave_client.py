@@ -165,7 +165,8 @@ def answer_requests(requests: TextIO, answers: TextIO, connect: Callable[[], Any
     def close() -> None:
         awaited(client.close())
 
-    gc.freeze()  # Otherwise each collection below walks through all modules.
+    if hasattr(gc, "freeze"):  # PyPy lacks it.
+        gc.freeze()  # Otherwise each collection below walks through all modules.
     for line in requests:
         request = json.loads(line)
         reconnect = False

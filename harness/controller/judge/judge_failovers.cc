@@ -21,23 +21,29 @@ Json FailoverJson(const Failover& failover, bool any_lost) {
   const auto ms = [](std::optional<int64_t> time) {
     return time ? Json(static_cast<double>(*time) / 1e6) : Json();
   };
-  const auto own = [&](std::optional<int64_t> time) {
-    return failover.isolated ? ms(time) : Json();
-  };
   const auto node = [](const std::string& name) { return name.empty() ? Json() : Json(name); };
-  const bool counted = failover.lost && (failover.isolated || failover.unexplained || !any_lost);
+  Json ambiguous = Json::array();
+  if (!failover.isolated) {
+    ambiguous = {"writes-down-ms", "before-healing-ms", "reads-down-ms", "two-leaders-ms",
+                 "back-ms"};
+  }
+  if (!failover.isolated && !failover.unexplained && any_lost) {
+    ambiguous.push_back("lost");
+    ambiguous.push_back("lost-ms");
+  }
   return {{"cause", failover.cause},
           {"at-ms", ms(failover.begin)},
           {"from", node(failover.from)},
           {"to", node(failover.to)},
-          {"writes-down-ms", own(failover.writes.length)},
-          {"before-healing-ms", own(failover.before_healing)},
-          {"reads-down-ms", own(failover.reads.length)},
+          {"writes-down-ms", ms(failover.writes.length)},
+          {"before-healing-ms", ms(failover.before_healing)},
+          {"reads-down-ms", ms(failover.reads.length)},
           {"unfinished", failover.writes.unfinished},
-          {"lost", counted ? Json(failover.lost.value_or(0)) : Json()},
-          {"lost-ms", counted ? ms(failover.last_lost - failover.first_lost) : Json()},
-          {"two-leaders-ms", own(failover.two_leaders)},
-          {"back-ms", own(failover.back)}};
+          {"lost", failover.lost ? Json(failover.lost.value_or(0)) : Json()},
+          {"lost-ms", failover.lost ? ms(failover.last_lost - failover.first_lost) : Json()},
+          {"two-leaders-ms", ms(failover.two_leaders)},
+          {"back-ms", ms(failover.back)},
+          {"ambiguous", ambiguous}};
 }
 
 /// How many faults took the leader away from the others.

@@ -80,6 +80,24 @@ std::optional<CheckResult> JudgeRefusedFunctions(const RunFacts& facts) {
   return result;
 }
 
+std::optional<CheckResult> JudgeOrderOfKeys(const RunFacts& facts) {
+  const std::string doubt = TextAt(facts.test.target_description, kUnorderedKeys);
+  const std::vector<CheckResult>& results = facts.earlier.results;
+  if (doubt.empty() || results.empty() || results.front().anomalies.empty()) return {};
+  const auto of_order = [](const Anomaly& one) { return one.name.starts_with("value-reorders"); };
+  if (!std::ranges::all_of(results.front().anomalies, of_order)) return {};
+  return PlainResult(Verdict::kUnknown,
+                     "values are out of order, but " + doubt +
+                         R"(. If its keys never go back, name "monotonic" in "offers")");
+}
+
+void ExcuseOrderOfKeys(const RunFacts&, const CheckResult&, Judgement* earlier) {
+  CheckResult& data = earlier->results.front();
+  data.verdict = Verdict::kUnknown;
+  data.anomalies.clear();
+  data.anomaly_count = 0;
+}
+
 std::string HeadlineOfRefusals(const CheckResult& result) {
   std::vector<std::string> names;
   names.reserve(result.unchecked.size());

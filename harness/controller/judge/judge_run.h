@@ -22,6 +22,10 @@ std::optional<CheckResult> JudgeRequestsBeside(const RunFacts& facts);
 std::optional<CheckResult> JudgeRefusedFunctions(const RunFacts& facts);
 std::string HeadlineOfRefusals(const CheckResult& result);
 
+/// A server that caches its automatic keys is not to blame for their order.
+std::optional<CheckResult> JudgeOrderOfKeys(const RunFacts& facts);
+void ExcuseOrderOfKeys(const RunFacts& facts, const CheckResult& own, Judgement* earlier);
+
 /// A run is valid only if some check has judged the store's data. This has a result if none has.
 std::optional<CheckResult> RequireJudgedData(const RunFacts& facts);
 

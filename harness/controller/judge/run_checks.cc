@@ -33,6 +33,7 @@ std::string NameOfFirstAnomaly(const CheckResult& result) {
 
 constexpr RunCheck kRunChecks[] = {
     {"online", CompareWithOnline},
+    {.name = "automatic-keys", .judge = JudgeOrderOfKeys, .excuse = ExcuseOrderOfKeys},
     {"recovery", JudgeRecoveryOfRun, HeadlineOfRecovery},
     {"environment", JudgeEnvironment},
     {"interrupted", JudgeInterruption},

@@ -22,9 +22,7 @@ void RequireOfLine(bool right, const std::string& what) {
 void TakeObjectLine(Json line, Dump* dump, Dump::Shard* shard) {
   RequireOfLine(line["name"].is_string(), "\"name\" is no string");
   const std::string name = line["name"];
-  const Json transient = line.value("transient", Json(false));
-  RequireOfLine(transient.is_boolean(), "\"transient\" is neither true nor false");
-  if (transient == true) {
+  if (At(line, "transient") == true) {
     dump->transient.insert(name);
     return;
   }
@@ -50,10 +48,6 @@ void TakeDumpLine(Json line, Dump* dump, Dump::Shard** shard) {
     return;
   }
   RequireOfLine(line.contains("shard") || line.contains("position"), "\"name\" is missing");
-  for (const auto& item : line.items()) {
-    RequireOfLine(item.key() == "shard" || item.key() == "position",
-                  DumpJson(item.key()) + " belongs to no object, so it cannot be compared");
-  }
   if (line.contains("shard")) {
     RequireOfLine(line["shard"].is_string(), "\"shard\" is no string");
     *shard = &dump->shards[line["shard"].get<std::string>()];

@@ -50,16 +50,8 @@ std::vector<Offer> ReadOffers(const DescriptionReader& in) {
 /// With a borrowed client, "offers" chooses among its data types. A list takes all their functions.
 std::vector<Offer> ChooseOffers(const DescriptionReader& in, const std::vector<Offer>& all) {
   const Json* json = in.Find("offers");
+  if (json == nullptr) return all;
   std::vector<Offer> offers;
-  if (json == nullptr) {
-    // Distributed stores hand out automatic keys in blocks, so a later row may get a lower one.
-    const Json* promises = in.Find("promises");
-    offers = all;
-    if (promises == nullptr || !promises->contains("monotonic")) {
-      std::erase_if(offers, [](const Offer& offer) { return offer.interface == "monotonic"; });
-    }
-    return offers;
-  }
   std::vector<std::string> names;
   for (const Offer& offer : all) names.push_back(offer.interface);
   const std::string what = R"(a list of data types, e.g. ["append", "sql"])";

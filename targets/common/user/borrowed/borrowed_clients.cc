@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/base/json_at.h"
 #include "harness/run/faults/finish_within.h"
 #include "harness/run/logins/secrets.h"
 #include "targets/common/sql/predicates/tables.h"
@@ -105,6 +106,7 @@ asio::awaitable<void> BorrowedClients::Try(StoreUrl url) {
         refusals_.notes.insert(refusals_.notes.end(), refusals.notes.begin(), refusals.notes.end());
         refusals_.functions = refusals.functions;
         refusals_.promise = refusals.promise;
+        refusals_.unordered_keys = refusals.unordered_keys;
         co_return;
       }
       refused = "the function " + refusals.functions.front();
@@ -157,6 +159,14 @@ Json BorrowedClients::WithRefusals(Json description) const {
   if (!refusals_.functions.empty())
     description[kRefusedByServer]["functions"] = refusals_.functions;
   if (!refusals_.promise.empty()) description[kRefusedByServer]["promise"] = refusals_.promise;
+  // A file that names the data type vouches for the order.
+  const Json& offers = At(description, "offers");
+  const bool named = offers.contains("monotonic") ||
+                     At(description, "promises").contains("monotonic") ||
+                     std::find(offers.begin(), offers.end(), "monotonic") != offers.end();
+  if (!named && !refusals_.unordered_keys.empty()) {
+    description[kUnorderedKeys] = refusals_.unordered_keys;
+  }
   return description;
 }
 

@@ -14,6 +14,8 @@ namespace cleave {
 /// The key of Target::Description that says what the server has refused, if the run must do
 /// without it: {"functions": ["cas"], "promise": "snapshot-isolation"}. See Refusals.
 inline constexpr const char* kRefusedByServer = "refused_by_server";
+/// The key that says why automatic keys, the timestamps of `monotonic`, need not rise.
+inline constexpr const char* kUnorderedKeys = "unordered_keys";
 
 class BorrowedClients {
  public:

@@ -16,6 +16,7 @@ struct Refusals {
   std::vector<std::string> notes;      // for people
   std::vector<std::string> functions;  // of the run's data type
   std::string promise;  // of the isolation level that it gave instead; "": it gave the right one
+  std::string unordered_keys = {};  // why a later row may get a lower automatic key; "": it cannot
 };
 
 class BorrowedProtocol {

@@ -71,6 +71,23 @@ asio::awaitable<std::string> RefusalOf(SqlConnection& connection, std::string sq
   co_return "";
 }
 
+/// Distributed stores hand out automatic keys in blocks. Returns "" if the server shows that all
+/// rows of "stamps" draw from one counter.
+asio::awaitable<std::string> DoubtAboutOrderOfKeys(SqlConnection& connection, bool postgres) {
+  const std::string one_counter =
+      postgres ? "SELECT 1 FROM pg_sequences WHERE sequencename = 'stamps_stamp_seq' AND "
+                 "schemaname = current_schema() AND cache_size = 1"
+               : "SELECT 1 FROM information_schema.INNODB_BUFFER_POOL_STATS "
+                 "WHERE @@auto_increment_increment = 1";
+  try {
+    const SqlResult found = co_await connection.Run(one_counter);
+    co_return found.rows.empty() ? "the server may hand out automatic keys in blocks" : "";
+  } catch (const StoreError&) {
+    if (!connection.Alive()) throw;
+  }
+  co_return "the server does not tell how it chooses automatic keys";
+}
+
 class BorrowedSql : public BorrowedProtocol {
  public:
   BorrowedSql(const ClientUrl& client, const TargetOptions& options)
@@ -93,6 +110,9 @@ class BorrowedSql : public BorrowedProtocol {
     if (options_.empty) co_return;
     if (plain_) co_await connection->Run("DROP TABLE IF EXISTS kv, elements");
     co_await MakeSqlTables(*connection, sessions_->statements, options_.interface);
+    if (options_.interface == "monotonic") {
+      refusals->unordered_keys = co_await DoubtAboutOrderOfKeys(*connection, postgres_);
+    }
     if (!postgres_ || options_.interface != "sql") co_return;
     const std::string refusal = co_await RefusalOf(*connection, "VACUUM ANALYZE kv");
     if (refusal.empty()) co_return;
