@@ -18,11 +18,11 @@ jobs:
     runs-on: ubuntu-24.04
     steps:
       - id: sources
-        uses: actions/checkout@v4
+        uses: actions/checkout@v5
         with:
           repository: ${{ vars.CLEAVE_REPOSITORY || github.repository }}
       - id: cache
-        uses: actions/cache@v4
+        uses: actions/cache@v5
         with:
           path: build/packages/*.deb
           key: cleave-package-${{ steps.sources.outputs.commit }}
@@ -32,7 +32,7 @@ jobs:
           sudo apt-get update
           sudo apt-get remove -y libmysqlclient-dev
           ./cleave package
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with: {name: package, path: build/packages/*.deb, retention-days: 3, overwrite: true}
 
   shard:
@@ -46,8 +46,8 @@ jobs:
     env:
       SHARD: ${{ matrix.shard }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v7
         with: {name: package}
       - name: Install Cleave and the stores
         run: |
@@ -69,7 +69,7 @@ jobs:
         run: |
           tar -cf "shard-$SHARD.tar" --exclude '*/nodes/*/data' --exclude '*/nodes/*/cores' \
             --exclude '*/saved' shards
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: shard-${{ matrix.shard }}
@@ -82,13 +82,13 @@ jobs:
     if: ${{ !cancelled() && needs.package.result == 'success' }}
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with: {name: package}
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with: {pattern: shard-*, merge-multiple: true}
       - run: sudo apt-get update && sudo apt-get install -y ./cleave_*.deb
       - name: Fetch the results of earlier nights
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v5
         with:
           path: earlier
           key: cleave-nights-${{ github.run_id }}-${{ github.run_attempt }}
@@ -106,12 +106,12 @@ jobs:
           cat night/summary.md >>"$GITHUB_STEP_SUMMARY"
           install -D -m 644 -t "earlier/$GITHUB_RUN_ID" night/night.json night/runs.jsonl
           cleave trend night earlier/* --output night/trend.html
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: ${{ !cancelled() && hashFiles('night/summary.md') != '' }}
         with:
           path: earlier
           key: cleave-nights-${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: ${{ !cancelled() }}
         with:
           name: night

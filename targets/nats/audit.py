@@ -30,14 +30,17 @@ def message_lines(account: str, stream: dict[str, Any]) -> list[dict[str, Any]]:
     folder = Path(os.environ["STORE_DATA"], "jetstream", account, "streams", name)
     if config["storage"] != "file" or config.get("compression", "none") != "none":
         return []
-    if not state.get("messages") or not folder.is_dir():
+    if not state.get("messages"):
         return []
-    found = messages(folder, state["first_seq"], state["last_seq"])
+    first, last = state["first_seq"], state["last_seq"]
+    found = messages(folder, first, last) if folder.is_dir() else {}
     whole = config["retention"] == "limits" and not state.get("num_deleted")
     if whole and not (config.get("mirror") or config.get("sources")):
-        pages: dict[int, dict[str, str]] = {}
+        # A shard is compared only among the nodes that name it, so an empty page is named too.
+        pages: dict[int, dict[str, str]] = {
+            page: {} for page in range(first // MESSAGES_OF_PAGE, last // MESSAGES_OF_PAGE + 1)}
         for number in sorted(found):
-            pages.setdefault(number // MESSAGES_OF_PAGE, {})[str(number)] = found[number]
+            pages[number // MESSAGES_OF_PAGE][str(number)] = found[number]
         return [line for page, digests in pages.items() for line in (
             {"shard": f"messages/{name}/{page}"},
             {"name": f"messages/{name}/{page}", "key": name, "value": digests})]

@@ -113,13 +113,15 @@ class Dumps(unittest.TestCase):
                 nats.flush()
                 self.assertNotIn("error", next(line for line in nats if line.startswith("{")))
 
-        def digests():
+        def pages():
             output = subprocess.check_output(
                 [sys.executable, "-B", ROOT / "targets/nats/audit.py", "127.0.0.1", http],
                 env={"STORE_HOSTS": "127.0.0.1", "STORE_DATA": "."}, text=True)
-            return {pair for line in map(json.loads, output.splitlines())
-                    if line.get("name", "").startswith("messages/")
-                    for pair in line["value"].items()}
+            return [line["value"] for line in map(json.loads, output.splitlines())
+                    if line.get("name", "").startswith("messages/")]
+
+        def digests():
+            return {pair for page in pages() for pair in page.items()}
 
         deadline = time.monotonic() + 60
         while len(before := digests()) < 1200 and time.monotonic() < deadline:
@@ -128,6 +130,9 @@ class Dumps(unittest.TestCase):
         for block in Path("jetstream").glob("*/streams/s/msgs/*.blk"):
             block.write_bytes(block.read_bytes().replace(b"body-1199.", b"body-1199!"))
         self.assertEqual([number for number, _ in digests() - before], ["1199"])
+        for block in Path("jetstream").glob("*/streams/s/msgs/*.blk"):
+            block.write_bytes(b"")
+        self.assertEqual(pages(), [{}, {}])
 
 
 main()

@@ -1,4 +1,5 @@
 """young_store_test.py CLEAVE [CLASS]: leaders, trees of processes, and a real Raft library."""
+import json
 import os
 import subprocess
 import sys
@@ -100,6 +101,23 @@ class Leaders(ToyCase):
                      if event["f"] in ("leader", "rejoined")]
             self.assertIn(("leader", "n2"), marks)
             self.assertEqual(("rejoined", "n1") in marks, not stale, marks)
+
+    def test_the_name_of_an_admin_operation_makes_no_secret(self) -> None:
+        store = self.toy(nodes=1, actions={"rotate-key": ["echo", "rotate", "--token", "hunter22"]})
+        self.play(0, store, [{"after": {"ok": 5}, "f": "start-rotate-key"}], seconds=1)
+        action = json.loads(self.stored("test.json"))["target_description"]["actions"]
+        self.assertEqual(action, {"rotate-key": ["echo", "rotate", "--token", "***"]})
+
+    def test_every_data_type_has_a_default_workload(self) -> None:
+        schema = HERE.parents[2] / "targets/schemas/description.schema.json"
+        forms = json.loads(schema.read_text())["properties"]["offers"]
+        types = next(form for form in forms.get("oneOf", forms.get("anyOf", [forms]))
+                     if "properties" in form)["properties"]
+        for name, functions in types.items():
+            store = self.toy(nodes=1, client=["false"], start=["false"], ready=["false"],
+                             offers={name: functions["items"]["enum"]})
+            with self.subTest(name=name):
+                self.assertNotIn("unknown workload", self.run_store(255, store, "--nemesis=none"))
 
     def test_mistakes_in_the_file_are_named(self) -> None:
         for fields, words in [({"consensus_terms": True}, 'needs a command "leader"'),

@@ -51,6 +51,14 @@ void AddSecretsBelow(const Json& json, bool secret, const Json& settings) {
 void AddSecretsOf(const Json& description) {
   Json searched = description;
   searched.erase("from_setup");  // It names secrets, and holds none.
+  // Their members have the names of operations and markers, such as "rotate-key", not of values.
+  for (const char* path : {"/actions", "/paths", "/audit/backups"}) {
+    const Json::json_pointer place(path);
+    if (!searched.contains(place) || !searched[place].is_object()) continue;
+    Json members = Json::array();
+    for (const Json& member : searched[place]) members.push_back(member);
+    searched[place] = std::move(members);
+  }
   AddSecretsBelow(searched, false, description.value("settings", Json()));
 }
 

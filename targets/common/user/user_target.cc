@@ -472,7 +472,8 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   if (!description->conda.empty()) info.conda = {{info.name, description->conda}};
   const auto is_usual = [&](const Offer& offer) { return offer.interface == info.workload; };
   if (std::none_of(info.offers.begin(), info.offers.end(), is_usual)) {
-    info.workload = info.offers.front().interface;
+    const std::string& type = info.offers.front().interface;
+    info.workload = type == "ids" ? "unique-ids" : type;  // The other types name their workloads.
   }
   info.survives = description->survives;
   info.avoid = description->avoid;
