@@ -47,6 +47,7 @@ std::string HeldAtTheEnd(const std::string& notation, const std::string& reads) 
 TEST(Consistency, AWriteThatNoFinalReadShowsIsLostWhateverIsPromised) {
   EXPECT_EQ(HeldAtTheEnd("p0: w1 ok", "p1: r=nil"), "none");
   EXPECT_EQ(HeldAtTheEnd("p0: w1 ok", "p1: r=nil | p2: r=1"), "sequential");  // p1 was only late
+  EXPECT_EQ(HeldAtTheEnd("p0: w1 ok", "p1@n1: r=1 | p2@n1: r=nil"), "none");  // n1 has dropped it
   EXPECT_EQ(HeldAtTheEnd("p0: w1 info", "p1: r=nil"), "sequential");
   EXPECT_EQ(HeldAtTheEnd("p0: w1 ok | p0: w2 ok", "p1: r=1"), "none");
   EXPECT_EQ(HeldAtTheEnd("p0: w1 ok | p1: w2 ok", "p2: r=1"), "sequential");  // in any order

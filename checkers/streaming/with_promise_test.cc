@@ -39,6 +39,8 @@ TEST(WithPromise, SubkeysMayBeStaleUnderAWeakPromiseButNotLost) {
   EXPECT_EQ(Weakly("sequential", written + ThenFinal(6000) + none), "lost");
   EXPECT_EQ(Weakly("sequential", written + ThenFinal(1000) + none), "valid");
   EXPECT_EQ(Weakly("sequential", written + ThenFinal(6000) + none + all + "|" + none), "valid");
+  const std::string dropped = "p2: k.read(7)=[7,[2,1]] |" + none;
+  EXPECT_EQ(Weakly("sequential", written + ThenFinal(6000) + dropped), "lost");
 }
 
 TEST(WithPromise, AValueThatNobodyWroteIsUnexpectedAtEveryLevel) {

@@ -96,6 +96,12 @@ class Python(Conformance, unittest.TestCase):
     command = ["python3", "-B", TESTDATA / "client.py"]
 
 
+class PythonWithoutFreeze(Conformance, unittest.TestCase):
+    """PyPy's module gc lacks that function."""
+    command = ["python3", "-Bc", "import gc, runpy, sys; del gc.freeze; "
+               "runpy.run_path(sys.argv[1], run_name='__main__')", TESTDATA / "client.py"]
+
+
 class JavaScript(Conformance, unittest.TestCase):
     command = ["node", TESTDATA / "client.js"]
 

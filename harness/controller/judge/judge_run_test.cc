@@ -32,6 +32,8 @@ TEST(LostKeys, AKeyIsLostIfEveryFinalReadMissesAnOldAcknowledgedWrite) {
   EXPECT_EQ(OfFinalReads("p0: k.w1 ok | +6000ms", "p1: k.r=nil"), Verdict::kInvalid);
   EXPECT_EQ(OfFinalReads("p0: k.w1 ok | +6000ms", "p1: k.r=nil | p2: k.r=1 | p3: k.r=nil"),
             Verdict::kValid);
+  EXPECT_EQ(OfFinalReads("p0: k.w1 ok | +6000ms", "p1@n1: k.r=1 | p2@n1: k.r=nil"),
+            Verdict::kInvalid);
   EXPECT_EQ(OfFinalReads("p0: k.w1 info | +6000ms", "p1: k.r=nil"), Verdict::kValid);
   EXPECT_EQ(OfFinalReads("p0: k.w1 ok | +1000ms", "p1: k.r=nil"), Verdict::kValid);
   EXPECT_EQ(OfFinalReads("p0: ax1 ok | +6000ms", "p1: rx ok"), Verdict::kInvalid);
@@ -44,6 +46,8 @@ TEST(LostKeys, TheLastWritesOfAKeyThatIsStillThereAreLostToo) {
   EXPECT_EQ(OfFinalReads("p0: ax1 ok | +6000ms | p0: ax2 ok", "p1: rx1 ok"), Verdict::kValid);
   EXPECT_EQ(OfFinalReads("p0: k.w1 ok | p1: k.c1>2 ok | +6000ms", "p1: k.r=1"), Verdict::kInvalid);
   EXPECT_EQ(OfFinalReads("p0: wx1 ok | p1: rx=1wx2 ok | +6000ms", "p1: rx=1 ok"),
+            Verdict::kInvalid);
+  EXPECT_EQ(OfFinalReads("p0: ax1 ok | p0: ax2 ok | +6000ms", "p1: rx12 ok | p1: rx1 ok"),
             Verdict::kInvalid);
   // A weak level may put a blind write first.
   EXPECT_EQ(OfFinalReads("p0: wx1 ok | p1: wx2 ok | +6000ms", "p1: rx=1 ok"), Verdict::kValid);

@@ -88,10 +88,20 @@ TEST(AuditDump, AByteOrderMarkAndAQuotedPositionAreRead) {
   EXPECT_EQ(ParseDump("\xEF\xBB\xBF{\"position\": \"7\"}\r\n").shards.at("").position, 7);
 }
 
+TEST(AuditDump, AHeaderMayHaveFurtherKeysAndOnlyTrueIsTransient) {
+  const Dump dump = ParseDump(R"({"position": 23, "term": 1})"
+                              "\n"
+                              R"({"name": "a", "value": 1, "transient": null})"
+                              "\n"
+                              R"({"name": "b", "value": 1, "transient": 0})");
+  EXPECT_EQ(dump.shards.at("").position, 23);
+  EXPECT_EQ(dump.shards.at("").objects.size(), 2u);
+}
+
 TEST(AuditDump, AWrongLineIsRefused) {
   for (const char* text :
        {"[1]", "{}", R"({"name": "a"})", R"({"name": 1, "value": 1})", R"({"position": "x"})",
-        R"({"position": 1, "rows": 7})", R"({"name": "a", "value": {"x": 1, "x": 2}})",
+        R"({"name": "a", "value": {"x": 1, "x": 2}})",
         R"({"name": "a", "value": NaN})", R"({"name": "a", "val)",
         "{\"name\": \"a\", \"value\": 1}\n{\"name\": \"a\", \"value\": 2}"}) {
     EXPECT_THROW(ParseDump(text), std::runtime_error) << text;
