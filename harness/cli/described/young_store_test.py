@@ -79,9 +79,10 @@ class Leaders(ToyCase):
     def test_a_crash_may_take_a_term_only_from_a_node_that_has_not_led_in_it(self) -> None:
         for node, code in ("n2", 0), ("n1", 1):
             # The node's term is 5 in its first life, and 4 in its second. n1 always leads.
-            script = (f'[ $1 = {node} ] && [ $(grep -c ^up $0) -gt 1 ] && echo 4 || echo 5; '
+            script = (": </dev/tcp/$2/7000 || exit; "
+                      f"[ $1 = {node} ] && [ $(grep -c ^up $0) -gt 1 ] && echo 4 || echo 5; "
                       "[ $1 = n1 ]")
-            store = self.toy(leader=["sh", "-c", script, "{logs}/server.log", "{node}"],
+            store = self.toy(leader=["bash", "-c", script, "{logs}/server.log", "{node}", "{ip}"],
                              consensus_terms=True)
             kill = once("kill", {"nodes": [node]})
             kill[0]["after"] = {"ok": 150}
@@ -105,14 +106,13 @@ class Leaders(ToyCase):
     def test_the_name_of_an_admin_operation_makes_no_secret(self) -> None:
         store = self.toy(nodes=1, actions={"rotate-key": ["echo", "rotate", "--token", "hunter22"]})
         self.play(0, store, [{"after": {"ok": 5}, "f": "start-rotate-key"}], seconds=1)
-        action = json.loads(self.stored("test.json"))["target_description"]["actions"]
-        self.assertEqual(action, {"rotate-key": ["echo", "rotate", "--token", "***"]})
+        self.assertRegex(self.stored("test.json"),
+                         r'"rotate-key": \[\s*"echo",\s*"rotate",\s*"--token",\s*"\*\*\*"')
 
     def test_every_data_type_has_a_default_workload(self) -> None:
-        schema = HERE.parents[2] / "targets/schemas/description.schema.json"
-        forms = json.loads(schema.read_text())["properties"]["offers"]
-        types = next(form for form in forms.get("oneOf", forms.get("anyOf", [forms]))
-                     if "properties" in form)["properties"]
+        schema = json.loads((HERE.parents[2] / "targets/schemas/description.schema.json")
+                            .read_text())
+        types = schema["definitions"]["store"]["properties"]["offers"]["properties"]
         for name, functions in types.items():
             store = self.toy(nodes=1, client=["false"], start=["false"], ready=["false"],
                              offers={name: functions["items"]["enum"]})
