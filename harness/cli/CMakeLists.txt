@@ -80,7 +80,7 @@ if(CLEAVE_TESTS)
   cleave_python_test(StoresRequestsEndToEnd requests/stores_test.py OneStore)
   cleave_python_test(AllStoresRequestsEndToEnd requests/stores_test.py AllStores)
   add_subdirectory(guides)
-  add_subdirectory(../measure measure)
+  add_subdirectory(../tools/measure measure)
   # Each header that was released is still found. They are only preprocessed.
   list(TRANSFORM FUSE_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE fuse_folders)
   add_test(NAME cleave_cli:Released.EveryHeaderCanBeIncluded

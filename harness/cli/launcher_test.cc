@@ -20,14 +20,16 @@ class Launcher : public testing::Test {
       fs::create_directory(root_.path() / folder);
     }
     root_.Write("CMakeLists.txt", "");
-    for (const char* file :
-         {"cleave", "targets/packages.sh", "harness/expected_skips.txt", "harness/night.sh"}) {
-      fs::copy_file(fs::path(__FILE__).parent_path() / "../.." / file, root_.path() / file);
+    for (const char* file : {"cleave", "targets/packages.sh", "harness/tools"}) {
+      fs::copy(fs::path(__FILE__).parent_path() / "../.." / file, root_.path() / file,
+               fs::copy_options::recursive);
     }
-    root_.Write("harness/tiers.txt",
+    root_.Write("harness/tools/tiers.txt",
                 "# a comment\nLong.One slow - 9 - 1\nLong.Two slow - 9 - 2\n"
                 "etcd quick - 1 server -\nLate night 2 - - 2\n"
-                "night_fuzzers night 3 - - not run yet\nnight_packages night 4 - - too long\n");
+                "night_fuzzers night 3 - - not run yet\nnight_packages night 4 - - too long\n"
+                "EndToEnd unsanitized\nBrowser unsanitized\nEveryTiny unsanitized\n"
+                "Seeds sweep\nNodeDisk no-tsan\n");
     Tool("apt-cache", "exit 100");
     Tool("systemctl", Log("systemctl \"$@\""));
     Tool("dpkg-query", "[ -e " + Path("missing") + " ] || echo installed");
@@ -248,7 +250,8 @@ TEST_F(Launcher, SanitizersRunTheUnitTestsAloneInBuildsOfTheirOwn) {
   EXPECT_THAT(Calls(), HasSubstr("build/asan --output-on-failure --no-tests=ignore -j4 "
                                  "-E EndToEnd|"));
   EXPECT_THAT(Calls(), HasSubstr("|Browser|EveryTiny|"));
-  EXPECT_THAT(Calls(), HasSubstr("|NOT_BUILT|slow\n"));
+  EXPECT_THAT(Calls(), HasSubstr("|EveryTiny|Seeds|NOT_BUILT|slow\n"));
+  EXPECT_THAT(Calls(), HasSubstr("|Seeds|NodeDisk|NOT_BUILT|slow\n"));
   EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_SANITIZE=thread\n"));
   EXPECT_THAT(Calls(), Not(HasSubstr("ctest --test-dir " + Path("build/release"))));
 }

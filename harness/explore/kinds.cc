@@ -1,4 +1,4 @@
-// See kinds.h. The scripts in harness/measure show what a change of these weights does.
+// See kinds.h. The scripts in harness/tools/measure show what a change of these weights does.
 #include "harness/explore/kinds.h"
 
 #include <algorithm>

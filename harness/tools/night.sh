@@ -1,12 +1,15 @@
 # shellcheck shell=bash disable=SC2154
-# The launcher reads this for `selftest --nightly` and `--turn`. harness/tiers.txt divides the night
-# into shares. Each share leaves a line for each of its tests, so a night that was stopped goes on
-# from there.
+# `selftest --nightly` and `--turn`. tiers.txt divides the night into shares. Each share leaves a line
+# for each of its tests, so a night that was stopped goes on from there.
+
+system_packages="
+git:clones the checkout
+mmdebstrap:makes bare systems"
 
 # choose_turn NUMBER|DATE: chooses the tests of one turn of CI's rotation. Each day has the next one.
 choose_turn() {
   local number=$1 turns seconds
-  turns=$(awk '!/^#/ && $6 + 0 > most { most = $6 + 0 } END { print most }' harness/tiers.txt)
+  turns=$(awk '!/^#/ && $6 + 0 > most { most = $6 + 0 } END { print most }' harness/tools/tiers.txt)
   if [[ $1 = ????-??-?? ]] && seconds=$(date -ud "$1" +%s 2>/dev/null); then
     number=$((seconds / 86400 % turns + 1))
   fi
@@ -25,6 +28,8 @@ night_sanitizers() {
 
 night_fuzzers() {
   local targets
+  # shellcheck source=/dev/null
+  source harness/tools/fuzz.sh
   need "$fuzz_packages"
   make_targets "$build" "-DCLEAVE_BENCHMARKS=ON" benchmarks
   mapfile -t targets < <(fuzz_targets)
@@ -61,7 +66,7 @@ run_share() {
 # run_night [SHARE]
 run_night() {
   local folder=$base/night shares share results=()
-  shares=$(awk '!/^#/ && $3 != "-" { print $3 } END { print 1 }' harness/tiers.txt | sort -nu)
+  shares=$(awk '!/^#/ && $3 + 0 > 0 { print $3 } END { print 1 }' harness/tools/tiers.txt | sort -nu)
   [ -z "$1" ] || grep -qxF -- "$1" <<<"$shares" || misuse "the shares are 1 to ${shares##*$'\n'}"
   [ ! -e "$folder/results.txt" ] || rm -r "$folder"  # That night is over.
   mkdir -p "$folder"

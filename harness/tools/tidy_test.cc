@@ -110,7 +110,7 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
         "targets", "nemesis", "reports", "workloads/types", "workloads/own"}},
       // The precompiled headers.
       {"harness/cmake", {"harness/history", "harness/run"}},
-      {"harness", {}},
+      {"harness/tools", {}},
   };
   const std::regex include("^#include \"([^\"]+)\"");
   for (const Source& source : Sources()) {
@@ -151,7 +151,7 @@ TEST(Tidy, EveryFileSaysAtItsHeadWhatItIs) {
 TEST(Tidy, ChanceComesFromTheRunsSeed) {
   const std::regex chance("\\brand\\(|random_device");
   for (const Source& source : Sources()) {
-    if (source.path == "harness/tidy_test.cc") continue;
+    if (source.path == "harness/tools/tidy_test.cc") continue;
     for (const std::string& line : source.lines) {
       EXPECT_FALSE(std::regex_search(line, chance)) << source.path << ": " << line;
     }

@@ -21,7 +21,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Iterator
 
-TARGETS = Path(__file__).resolve().parents[2] / "targets"
+TARGETS = Path(__file__).resolve().parents[3] / "targets"
 FOUND, SURVIVED, OBVIOUS = "found", "survived", "obvious"
 
 

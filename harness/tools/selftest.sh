@@ -1,0 +1,207 @@
+# shellcheck shell=bash disable=SC2001,SC2016,SC2154
+# ./cleave selftest [OPTION…]: builds everything and runs the tests.
+
+strict_packages="
+python3-pytest:runs the example for pytest
+golang-go:builds and lints the files in Go
+golang-github-hashicorp-raft-boltdb-dev:a real consensus library in the tests
+cargo:builds the clients in Rust
+rustfmt:lints them
+librust-serde-json-dev:their JSON
+nats-server:a real store in the tests
+zookeeper:a real store in the tests
+python3-kazoo:its client
+patroni:a shipped target
+python3-etcd:lets it talk to etcd
+pg-auto-failover-cli:a shipped target
+postgresql-VERSION-auto-failover:its extension
+python3-pysyncobj:a shipped target
+python3-pymysql:the client of two shipped migrations
+mariadb-backup:the tool of a shipped migration"
+
+# What the user asked of selftest: which tests, what else ctest is told, and what runs beside them.
+include='' exclude='' ctest_options=() sanitizers='' nightly='' strict='' slow='' all='' core='' share='' turn=''
+parse_selftest() {
+  while [ $# -gt 0 ]; do
+    case $1 in
+      -R | -E | -j | --repeat | --timeout | --share | --turn)
+        [ $# -gt 1 ] || misuse "$1 needs a value; see: ./cleave selftest --help"
+        case $1 in
+          -R) include=$2 ;;
+          -E) exclude=$2 ;;
+          --share) share=$2 ;;
+          --turn) turn=$2 ;;
+          *) ctest_options+=("$1" "$2") ;;
+        esac
+        shift
+        ;;
+      -j[0-9]* | --stop-on-failure) ctest_options+=("$1") ;;
+      --sanitizers) sanitizers=1 ;;
+      --core) core=1 ;;
+      --slow) slow=1 ;;
+      --all) all=1 ;;
+      --strict) strict=1 ;;
+      --nightly) nightly=1 ;;
+      *) misuse "selftest does not know '$1'; see: ./cleave selftest --help" ;;
+    esac
+    shift
+  done
+  [ -z "$slow" ] || [ -z "$include" ] || misuse "-R also chooses among the slow tests: leave out --slow"
+  [ -z "$core" ] || [ "$sanitizers,$nightly" = 1, ] || misuse "--core goes with --sanitizers, and not with --nightly"
+  [ -z "$share" ] || [ -n "$nightly" ] || misuse "--share goes with --nightly"
+  [ -z "$turn" ] || [ -z "$include$slow$all$nightly$sanitizers" ] || misuse "--turn chooses the tests itself"
+}
+
+# test_programs DIRECTORY: the test programs whose sources contain a test that -R chooses. Only the
+# programs know the names of instances (Suite.Test/3), so for such a name this chooses all programs.
+test_programs() {
+  local list program names chosen=()
+  if [ -n "$include" ] && [[ $include != */* ]]; then
+    for list in "$1"/test_sources/*; do
+      program=${list##*/}
+      names=$(xargs -d '\n' sed -nE 's/^TEST(_F|_P)?\((\w+), (\w+)\).*/\2.\3/p' <"$list")
+      # grep -q would end the pipe early, and sed's SIGPIPE would hide the match.
+      sed "s/^/${program%_test}:/" <<<"$names" | grep -E -- "$include" >/dev/null && chosen+=("$program")
+    done
+  fi
+  [ ${#chosen[@]} -gt 0 ] || chosen=(tests)
+  echo "${chosen[@]}"
+}
+
+# tests_with COLUMN VALUE: one pattern for the tests that have this value in harness/tools/tiers.txt.
+tests_with() {
+  awk -v column="$1" -v value="$2" '!/^#/ && $column == value { print $1 }' harness/tools/tiers.txt |
+    paste -sd '|'
+}
+
+# second_attempt DIRECTORY: repeats the failed tests if all of them start a real server, because
+# somebody else's server may lose a race on a busy machine. Fails if there is no second attempt.
+second_attempt() {
+  local failed names
+  [[ " ${ctest_options[*]} " != *" --"@(repeat|stop-on-failure)" "* ]] || return 1
+  ! grep -qE 'Sanitizer:|runtime error:' "$1/ctest.log" || return 1
+  failed=$(sed -nE '/tests FAILED:/,$s/^\s*[0-9]+ - (.*) \(.*/\1/p' "$1/ctest.log")
+  [ -n "$failed" ] && ! grep -qvE -- "$(tests_with 5 server)" <<<"$failed" || return 1
+  # --rerun-failed goes by the tests' numbers, which change if ctest has listed them again meanwhile.
+  names=$(sed 's/[][\\.*+?^$()|]/\\&/g; s/.*/^&$/' <<<"$failed" | paste -sd '|')
+  ctest --test-dir "$1" --output-on-failure -R "$names" 2>&1 9>&- | tee -a "$1/ctest.log" |
+    grep -cE 'Test +#.* Passed ' | grep -qx "$(wc -l <<<"$failed")" || return 1
+  sed 's/^/passed only at the second attempt: /' <<<"$failed"
+}
+
+# report_skips "REASONS": with --strict, only the reasons of harness/tools/expected_skips.txt pass.
+report_skips() {
+  [ -n "$1" ] || return 0
+  sort <<<"$1" | uniq -c | sed 's/^/skipped: /'
+  [ -n "$strict" ] || return 0
+  grep -vFf harness/tools/expected_skips.txt <<<"$1" | sed 's/^/cleave: unexpected skip: /' >&2 || return 0
+  exit 1
+}
+
+# run_tests DIRECTORY error|ignore [EXCLUDED]: prints the summary, and each skipped test with its
+# reason. The second word: what it is when the user's choice leaves no test.
+run_tests() {
+  local dir=$1 no_tests=$2 excluded=${3:-} status=0 choice=() skips
+  [ -z "$exclude" ] || excluded=${excluded:+$excluded|}$exclude
+  [ -z "$include" ] || choice+=(-R "$include")
+  [ -z "$excluded" ] || choice+=(-E "$excluded")
+  # Many tests wait for servers, so it takes four at once to keep two cores busy. ctest does not
+  # inherit the lock, because a process that a test leaves behind would keep it.
+  ctest --test-dir "$dir" --output-on-failure --no-tests="$no_tests" -j4 "${choice[@]}" \
+    "${ctest_options[@]}" >"$dir/ctest.log" 2>&1 9>&- || status=$?
+  skips=$(sed -n '/: Skipped$/{N;s|.*/\([^/]*\) Skipped\n|\1 |p}' \
+    "$dir/Testing/Temporary/LastTest.log" 2>/dev/null || true)
+  if [ $status != 0 ] && ! second_attempt "$dir"; then
+    { grep -vE '^ *Start |Passed|Skipped' "$dir/ctest.log" || true; }
+    if [ -n "$include$exclude" ] && grep -q 'No tests were found' "$dir/ctest.log"; then
+      misuse "these options choose no test; those of the night need --nightly"
+    fi
+    grep -q 'tests passed' "$dir/ctest.log" || fail "ctest failed in $dir"
+    echo "cleave: tests failed in $dir" >&2
+    exit 1
+  fi
+  sed -n '/tests passed/,$p' "$dir/ctest.log"
+  report_skips "$skips"
+}
+
+# run_sanitized NAME SANITIZER TARGET…: runs the unit tests in a build of their own. A few random
+# histories are enough to find errors of memory. tiers.txt says which tests are left out.
+run_sanitized() {
+  local dir=$base/$1 left_out quick=OFF histories=5000
+  left_out=$(tests_with 2 unsanitized)
+  [ -n "$nightly" ] || quick=ON
+  if [ -z "$nightly" ] || [ "$2" = thread ]; then
+    histories=1000
+    local -x CLEAVE_SEEDS=${CLEAVE_SEEDS:-0-9}
+    left_out+="|$(tests_with 2 sweep)"
+  fi
+  if [ "$2" = thread ]; then
+    local -x TSAN_OPTIONS="suppressions='$root/harness/tools/thread_suppressions.txt' ${TSAN_OPTIONS:-}"
+    left_out+="|$(tests_with 2 no-tsan)"
+  fi
+  echo "cleave: unit tests with -fsanitize=$2"
+  make_targets "$dir" \
+    "-DCLEAVE_TESTS=ON -DCLEAVE_BENCHMARKS=OFF -DCLEAVE_QUICK_SANITIZE=$quick -DCLEAVE_SANITIZE=$2" "${@:3}"
+  # ctest names programs that were not built NOT_BUILT, and fails them.
+  CLEAVE_ORACLE_HISTORIES=${CLEAVE_ORACLE_HISTORIES:-$histories} run_tests "$dir" ignore "$left_out|NOT_BUILT"
+}
+
+# check_syntax DIRECTORY BUILT…: shows that the compiler also accepts those units of the program that
+# these targets have not built. That takes two fifths of the time of compiling them.
+check_syntax() {
+  local dir=$1
+  shift
+  echo "cleave: checking the syntax of the rest of the program"
+  make_targets "$dir" "" cleave_generated cleave_version cleave_pch_{core,asio,cli}
+  comm -23 <(ninja -C "$dir" -t commands cleave cleave-node | sort) <(ninja -C "$dir" -t commands "$@" | sort) |
+    sed -nE 's/ -MD .* -o \S+\.o -c / -fsyntax-only /p' >"$dir/syntax-commands"
+  [ -s "$dir/syntax-commands" ] || fail "ninja names no unit of the program in $dir"
+  env -C "$dir" xargs -a syntax-commands -d '\n' -n 1 -P "$(nproc)" sh -c 9>&- ||
+    fail "the compiler of $dir refuses the sources"
+}
+
+selftest() {
+  # The example is a program of its own, and ctest always asks for it.
+  local start=$SECONDS programs threads=(cleave_run_test cleave_history_example)
+  # These read foreign input, run coroutines and make system calls, with a quarter of the object code.
+  local core_tests=(cleave_{history,run,cluster,nemesis}_test cleave_history_example)
+  local left_out=
+  parse_selftest "$@"
+  # shellcheck source=/dev/null
+  source harness/tools/night.sh
+  [ -z "$turn" ] || choose_turn "$turn"
+  # The sanitizers have builds of their own, so they may run beside the other tests.
+  if [ -n "$sanitizers" ] && [ -z "$nightly" ]; then lock "$base/asan"; else lock "$build"; fi
+  need_release "$test_packages${strict:+$strict_packages}"
+  [ -z "$nightly" ] || export CLEAVE_NIGHTLY=1
+  if [ -z "$sanitizers" ] || [ -n "$nightly" ]; then
+    echo "cleave: building"
+    # This configures, and builds nothing yet.
+    make_targets "$build" "$compiler -DCLEAVE_TESTS=ON -DCLEAVE_OPTIMISE=hot" build.ninja
+    read -ra programs <<<"$(test_programs "$build")"
+    build_release "" "${programs[@]}"
+    echo "cleave: built after $((SECONDS - start)) s; running the tests"
+  fi
+  if [ -n "$nightly" ] && [ -z "$include$exclude" ]; then
+    run_night "$share"
+  elif [ -n "$nightly$turn" ]; then
+    run_tests "$build" error
+  elif [ -z "$sanitizers" ]; then
+    # Without this number the tests compare all tiny histories, and many more random ones.
+    export CLEAVE_ORACLE_HISTORIES=${CLEAVE_ORACLE_HISTORIES:-10000}
+    [ -z "$slow" ] || include=$(tests_with 2 slow)
+    [ -n "$include$all" ] || left_out=$(tests_with 2 slow)
+    run_tests "$build" error "${left_out:+$left_out|}$(tests_with 2 night)"
+  else
+    if [ -n "$core" ]; then
+      run_sanitized asan address,undefined "${core_tests[@]}"
+      check_syntax "$base/asan" "${core_tests[@]}"
+    else
+      run_sanitized asan address,undefined tests
+    fi
+    # Outside of the runner threads are few: once a night will do.
+    run_sanitized tsan thread "${threads[@]}"
+  fi
+  echo "cleave: selftest passed in $((SECONDS - start)) s"
+  [ -z "$left_out" ] || echo "cleave: ./cleave selftest --slow runs the slow tests, which were left out"
+}
