@@ -8,6 +8,7 @@
 #include "checkers/checker.h"
 #include "checkers/register/linearizable.h"
 #include "checkers/testing/growth.h"
+#include "checkers/testing/recorded_histories.h"
 #include "checkers/testing/register_load.h"
 #include "harness/history/reader.h"
 
@@ -133,11 +134,11 @@ BENCHMARK(UniqueValuesFromFile)
     ->UseRealTime()
     ->Unit(benchmark::kMillisecond);
 
-/// Logs that other projects recorded, if they lie beside the
-/// checkout. Reading them is not measured. With evidence=0 only the
+/// Logs that other projects recorded, if CLEAVE_HISTORIES names their
+/// folder. Reading them is not measured. With evidence=0 only the
 /// verdicts are measured; evidence=1 adds the time for shrinking.
 void RecordedLogs(benchmark::State& state, const char* folder, const char* checker) {
-  const fs::path path = fs::path(CLEAVE_SHARED_HISTORIES) / folder;
+  const fs::path path = RecordedHistories() / folder;
   if (!fs::exists(path)) return state.SkipWithError("these histories are not here");
   std::vector<History> histories;
   for (const auto& entry : fs::directory_iterator(path)) {

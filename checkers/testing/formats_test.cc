@@ -7,6 +7,7 @@
 #include <iterator>
 
 #include "checkers/checker.h"
+#include "checkers/testing/recorded_histories.h"
 #include "harness/history/reader.h"
 
 namespace cleave {
@@ -84,7 +85,7 @@ TEST(Formats, AHistoryHasTheSameVerdictAndEvidenceInEveryFormat) {
 }
 
 TEST(Formats, HistoriesOfElleCliHaveTheSameResultInEdnAndJson) {
-  const std::filesystem::path folder = std::filesystem::path(CLEAVE_SHARED_HISTORIES) / "elle-cli";
+  const std::filesystem::path folder = RecordedHistories() / "elle-cli";
   if (!std::filesystem::exists(folder)) GTEST_SKIP() << "no recorded histories in " << folder;
   const struct {
     const char *name, *model;

@@ -1,5 +1,5 @@
 // Compares verdicts with recorded histories whose verdict is known. Those of other projects lie
-// beside the checkout and are skipped if they are absent. Our own are in testdata/, with the
+// in CLEAVE_HISTORIES and are skipped if they are absent. Our own are in testdata/, with the
 // verdict in their names: NAME.CHECKER.VERDICT.jsonl. The verifier replays the witness of every
 // valid history.
 #include <gtest/gtest.h>
@@ -12,6 +12,7 @@
 #include "checkers/checker.h"
 #include "checkers/object/model.h"
 #include "checkers/register/register_ops.h"
+#include "checkers/testing/recorded_histories.h"
 #include "checkers/transactions/consistency_models.h"
 #include "checkers/transactions/registers/order_witness.h"
 #include "harness/history/reader.h"
@@ -139,7 +140,7 @@ bool ExpectVerdict(const fs::path& file, const std::string& model, const std::st
 
 /// Judges every row whose model and options exist here. Lists the other rows by what they lack.
 TEST(SharedHistories, VerdictsAgree) {
-  const fs::path folder = CLEAVE_SHARED_HISTORIES;
+  const fs::path folder = RecordedHistories();
   if (!fs::exists(folder / "expected.tsv")) GTEST_SKIP() << "no recorded histories in " << folder;
   std::ifstream table(folder / "expected.tsv");
   std::string line;

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <iostream>
 
+#include "checkers/testing/recorded_histories.h"
 #include "harness/history/reader.h"
 
 namespace cleave {
@@ -130,7 +131,7 @@ TEST(WeakLevels, AKnownOrderOfVersionsCounts) {
 
 TEST(WeakLevels, AwditsOwnHistoriesAreAsStrongAsTheirFoldersSay) {
   namespace fs = std::filesystem;
-  const fs::path folder = fs::path(CLEAVE_SHARED_HISTORIES) / "awdit";
+  const fs::path folder = RecordedHistories() / "awdit";
   if (!fs::exists(folder)) GTEST_SKIP() << "no recorded histories in " << folder;
   int files = 0;
   for (const auto& entry : fs::recursive_directory_iterator(folder)) {
