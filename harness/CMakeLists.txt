@@ -10,6 +10,7 @@ add_subdirectory(explore)
 add_subdirectory(cli)
 
 if(CLEAVE_TESTS)
+  add_subdirectory(tests)
   cleave_test(cleave_tidy_test cleave_pch_core tools/tidy_test.cc)
   target_compile_definitions(cleave_tidy_test PRIVATE CLEAVE_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
   target_link_libraries(cleave_tidy_test PRIVATE GTest::gtest_main)

@@ -115,3 +115,5 @@ cleave_moved_headers(targets/user targets/common/user after_start answer client 
   tally tcp_probe templates user_target)
 cleave_moved_headers(targets/user/borrowed targets/common/user/borrowed borrowed_clients client_url
   protocol)
+cleave_moved_headers(harness/cli harness/tests program_test secured_store_test)
+cleave_moved_headers(harness/cli/connect harness/tests/connect neighbours_test)

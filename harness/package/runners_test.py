@@ -9,7 +9,7 @@ import time
 import unittest
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests"))
 from scripted_test import main, needs_namespaces, run  # noqa: E402
 
 BUILD = Path(sys.argv.pop(1)).absolute()

@@ -64,7 +64,7 @@ try_sources() {
   as user 'rm -rf cleave; git clone file:///srv/cleave.git; cd cleave
     time ./cleave demo
     ./cleave selftest --all
-    python3 harness/cli/guides/guides_test.py build/release/cleave README.md --whole'
+    python3 harness/tests/guides/guides_test.py build/release/cleave README.md --whole'
 }
 
 for trial; do

@@ -1,5 +1,5 @@
 // Tests the search against models of bugs, which give each scenario its chance to fail.
-// harness/cli/whole_runs/shrink_test.cc has real runs.
+// harness/tests/whole_runs/shrink_test.cc has real runs.
 #include "harness/shrink/search.h"
 
 #include <gtest/gtest.h>

@@ -114,7 +114,8 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
   };
   const std::regex include("^#include \"([^\"]+)\"");
   for (const Source& source : Sources()) {
-    if (Room(source.path) == "harness/cli") continue;  // The commands may include everything.
+    // The commands and their tests may include everything.
+    if (Room(source.path) == "harness/cli" || Room(source.path) == "harness/tests") continue;
     const auto rule = allowed.find(Room(source.path));
     ASSERT_NE(rule, allowed.end()) << source.path << " is in a folder that has no rule here";
     for (const std::string& line : source.lines) {

@@ -1,6 +1,6 @@
 // Tests a real PostgreSQL server with a standby on loopback addresses, and the operator: which
 // server is the primary after one of them was killed or paused, and what a synchronous standby
-// holds back. Partitions are tested in harness/cli/whole_runs/end_to_end_test.cc.
+// holds back. Partitions are tested in harness/tests/whole_runs/end_to_end_test.cc.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-"""Whole runs on the pods of kubernetes.sh. harness/cli/whole_runs/lab_test.cc starts them:
+"""Whole runs on the pods of kubernetes.sh. harness/tests/whole_runs/lab_test.cc starts them:
 
     CLEAVE=build/release/cleave harness/remote/lab/lab.sh kubernetes python3 THIS_FILE Pods
 

@@ -1,4 +1,4 @@
-"""Whole runs on the hosts and containers of lab.sh. harness/cli/whole_runs/lab_test.cc starts them:
+"""Whole runs on the hosts and containers of lab.sh. lab_test.cc in harness/tests starts them:
 
     CLEAVE=build/release/cleave harness/remote/lab/lab.sh ssh python3 THIS_FILE Hosts.test_guide
 
@@ -150,7 +150,7 @@ class Lab(unittest.TestCase):
         run.wait()
 
     def follow_guide(self, section, page="docs/clusters.md"):
-        guides = runpy.run_path(ROOT / "harness/cli/guides/guides_test.py")
+        guides = runpy.run_path(ROOT / "harness/tests/guides/guides_test.py")
         text = (ROOT / page).read_text().split(f"\n## {section}\n")[1].split("\n## ")[0]
         steps = list(guides["steps_of"](text))
         self.assertTrue(steps)

@@ -1,4 +1,4 @@
-// Tests how dumps are read and compared. harness/cli/audit has whole runs.
+// Tests how dumps are read and compared. harness/tests/audit has whole runs.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -10,7 +10,7 @@ from random import Random
 from typing import Any, Callable
 
 CLEAVE = sys.argv[1]
-HISTORIES = runpy.run_path(str(Path(__file__).parents[2] / "cli/own_workload/histories.py"))
+HISTORIES = runpy.run_path(str(Path(__file__).parents[2] / "tests/own_workload/histories.py"))
 OPERATIONS = 100_000
 WORKLOAD = """
 from cleave_workload import op

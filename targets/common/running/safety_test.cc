@@ -1,4 +1,4 @@
-// Tests the parts of the safety checks that need no server. harness/cli/connect has real ones.
+// Tests the parts of the safety checks that need no server. harness/tests/connect has real ones.
 #include <gtest/gtest.h>
 
 #include "harness/run/run_until_done.h"

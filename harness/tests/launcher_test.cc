@@ -1,0 +1,427 @@
+// The launcher, copied into a checkout of its own, with stand-ins for the tools it calls.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/tests/program_test.h"
+
+namespace cleave {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+
+namespace fs = std::filesystem;
+
+class Launcher : public testing::Test {
+ protected:
+  void SetUp() override {
+    for (const char* folder :
+         {"harness", "nemesis", "checkers", "workloads", "targets", "reports", "tools"}) {
+      fs::create_directory(root_.path() / folder);
+    }
+    root_.Write("CMakeLists.txt", "");
+    for (const char* file : {"cleave", "targets/packages.sh", "harness/tools"}) {
+      fs::copy(fs::path(__FILE__).parent_path() / "../.." / file, root_.path() / file,
+               fs::copy_options::recursive);
+    }
+    root_.Write("harness/tools/tiers.txt",
+                "# a comment\nLong.One slow - 9 - 1\nLong.Two slow - 9 - 2\n"
+                "etcd quick - 1 server -\nLate night 2 - - 2\n"
+                "night_fuzzers night 3 - - not run yet\nnight_packages night 4 - - too long\n"
+                "EndToEnd unsanitized\nBrowser unsanitized\nEveryTiny unsanitized\n"
+                "Seeds sweep\nNodeDisk no-tsan\n");
+    Tool("apt-cache", "exit 100");
+    Tool("systemctl", Log("systemctl \"$@\""));
+    Tool("dpkg-query", "[ -e " + Path("missing") + " ] || echo installed");
+    Tool("id", "echo 0");
+    Tool("apt-get", Log("apt-get \"$@\""));
+    Tool("cmake", Log("cmake \"$@\"") +
+                      "\nmkdir -p \"$6/harness/history\" \"$6/harness/run\" \"$6/checkers\"");
+    // The program that it builds says how it was called.
+    Tool("ninja", Log("ninja \"$@\"") +
+                      "\nprogram=$2/cleave; [ \"$3\" != cleave-demo ] || program=$2/$3"
+                      "\nprintf '#!/bin/sh\\necho \"program $CLEAVE_COMMAND:\" \"$@\"\\n' "
+                      ">\"$program\"\nchmod 755 \"$program\"");
+    Tool("ctest", Log("ctest \"$@\"") + "\necho '100% tests passed'; mkdir -p " +
+                      "\"$2/Testing/Temporary\"; touch \"$2/Testing/Temporary/LastTest.log\"");
+  }
+  std::string Path(const std::string& name) const { return (root_.path() / name).string(); }
+  void Tool(const std::string& name, const std::string& script) {
+    const std::string file = root_.Write("tools/" + name, "#!/bin/sh\n" + script + "\n");
+    fs::permissions(file, fs::perms::owner_all);
+  }
+  std::string Log(const std::string& words) const { return "echo " + words + " >>" + Path("log"); }
+  std::string Calls() const {
+    std::ifstream in(Path("log"));
+    return {std::istreambuf_iterator<char>(in), {}};
+  }
+  /// The beginning of a command line that starts the launcher.
+  std::string Environment() const {
+    return "cd " + Path("") + " && unset CLEAVE_NO_INSTALL CLEAVE_BUILD && PATH=" + Path("tools") +
+           ":$PATH CLEAVE_POLICY=" + Path("policy") + " ";
+  }
+  ProgramResult Launch(const std::string& arguments) const {
+    return RunShell(Environment() + "./cleave " + arguments);
+  }
+  /// On a machine that has only the stand-ins and the basic tools.
+  ProgramResult LaunchWithFewTools() const {
+    return RunShell("cd " + Path("") +
+                    " && for tool in bash dirname readlink mkdir flock find grep sed tr tee touch "
+                    "mv chmod; do ln -sf /usr/bin/$tool tools; done; CXX= CLEAVE_BUILD= PATH=" +
+                    Path("tools") + " bash ./cleave doctor");
+  }
+  /// A ctest in which these tests fail once. Only "etcd" starts a real server.
+  void FailOnce(const std::string& tests, const std::string& output = "",
+                const std::string& then = "Passed") {
+    Tool("ctest", Log("ctest \"$@\"") + "\ncase $* in *'-R ^'*) printf 'Test #1: %s " + then +
+                      " 1 sec\\n' " + tests + " ;; *) echo '" + output +
+                      "\n0% tests passed\nThe following tests FAILED:'; " +
+                      "printf '\\t1 - %s (Failed)\\n' " + tests + "; exit 8 ;; esac");
+  }
+  void MissPackages() { root_.Write("missing", ""); }
+
+  TemporaryDirectory root_;
+  const std::string night_ = "Late|night_fuzzers|night_packages";
+};
+
+TEST_F(Launcher, BuildsOnceAndBecomesTheProgramThatKnowsHowItWasCalled) {
+  const ProgramResult first = Launch("test raft");
+  EXPECT_EQ(first.exit_code, 0);
+  EXPECT_THAT(first.output, HasSubstr("program ./cleave: test raft\n"));
+  EXPECT_EQ(Launch("doctor").output, "program ./cleave: doctor\n");
+}
+
+TEST_F(Launcher, TheFirstDemoBuildsOnlyItsOwnProgramAndNoOtherCommandRunsThat) {
+  EXPECT_THAT(Launch("demo").output, HasSubstr("program ./cleave: demo\n"));
+  EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_OPTIMISE=nothing\n"));
+  EXPECT_THAT(Calls(), testing::EndsWith("build/release cleave-demo\n"));
+  EXPECT_EQ(Launch("demo").output, "program ./cleave: demo\n");
+  EXPECT_THAT(Launch("check file").output, HasSubstr("cleave: building"));
+  EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_OPTIMISE=hot\n"));
+  fs::remove(Path("build/release/cleave-demo"));
+  EXPECT_EQ(Launch("demo").output, "program ./cleave: demo\n");
+}
+
+TEST_F(Launcher, TheUsersCompilerIsKept) {
+  EXPECT_EQ(RunShell(Environment() + "CXX=my++ ./cleave doctor").exit_code, 0);
+  EXPECT_THAT(Calls(), Not(HasSubstr("clang")));
+}
+
+TEST_F(Launcher, SlowTestsRunOnlyIfTheyAreAskedFor) {
+  EXPECT_THAT(Launch("selftest").output, HasSubstr("--slow runs the slow tests"));
+  EXPECT_THAT(Calls(), testing::EndsWith("-j4 -E Long.One|Long.Two|" + night_ + "\n"));
+  EXPECT_THAT(Launch("selftest --slow").output, Not(HasSubstr("left out")));
+  EXPECT_THAT(Calls(), testing::EndsWith("-j4 -R Long.One|Long.Two -E " + night_ + "\n"));
+  EXPECT_EQ(Launch("selftest --all").exit_code, 0);
+  EXPECT_THAT(Calls(), testing::EndsWith("-j4 -E " + night_ + "\n"));
+  EXPECT_EQ(Launch("selftest --slow -R Long").exit_code, 254);
+}
+
+TEST_F(Launcher, TheDateChoosesATurnAndTheOutputSaysHowToRepeatIt) {
+  EXPECT_THAT(Launch("selftest --turn 1970-01-04").output,
+              HasSubstr("turn 2 of 2; to repeat it: ./cleave selftest --turn 2\n"));
+  EXPECT_THAT(Calls(), testing::EndsWith("-R Long.Two|Late\n"));
+  for (const std::string turn : {"1970-01-05", "1"}) {
+    EXPECT_EQ(Launch("selftest --turn " + turn).exit_code, 0);
+    EXPECT_THAT(Calls(), testing::EndsWith("-R Long.One\n"));
+  }
+  for (const std::string turn : {"0", "3", "not", "1970-13-01", "1 --all"}) {
+    EXPECT_EQ(Launch("selftest --turn " + turn).exit_code, 254) << turn;
+  }
+}
+
+TEST_F(Launcher, SaysThatItBuildsWhatHasChanged) {
+  Launch("doctor");
+  root_.Write("CMakeLists.txt", "# changed");
+  EXPECT_EQ(Launch("doctor").output,
+            "cleave: building what has changed\nprogram ./cleave: doctor\n");
+}
+
+TEST_F(Launcher, InstallsWithoutRemovingAndWhileStartsAreForbidden) {
+  MissPackages();
+  const ProgramResult result = Launch("doctor");
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+  EXPECT_THAT(Calls(), HasSubstr("apt-get install -y -q --no-remove --no-install-recommends g++"));
+  EXPECT_THAT(Calls(), HasSubstr("DPkg::Path="));
+  EXPECT_FALSE(fs::exists(Path("policy")));
+}
+
+TEST_F(Launcher, SaysWhichPackagesAreInTheWayAndWhatToType) {
+  MissPackages();
+  Tool("apt-get",
+       "case \" $* \" in *' -s '*) echo 'Remv libboost1.74-dev [1.74.0]' ;; *) exit 100; esac");
+  const ProgramResult result = Launch("doctor");
+  EXPECT_EQ(result.exit_code, 255);
+  EXPECT_THAT(result.output, HasSubstr("cannot be installed beside libboost1.74-dev; "
+                                       "if these may be removed: apt-get install g++ cmake"));
+  EXPECT_FALSE(fs::exists(Path("policy")));
+}
+
+TEST_F(Launcher, AnInterruptedInstallationLeavesThePolicyAsItWas) {
+  MissPackages();
+  root_.Write("policy", "the user's own");
+  Tool("apt-get", "kill -TERM $PPID; exit 1");
+  const ProgramResult result = Launch("doctor");
+  EXPECT_EQ(result.exit_code, 255);
+  EXPECT_THAT(result.output, HasSubstr("interrupted while installing"));
+  std::ifstream policy(Path("policy"));
+  EXPECT_EQ(std::string(std::istreambuf_iterator<char>(policy), {}), "the user's own");
+}
+
+TEST_F(Launcher, WithoutRootAndSudoItSaysSoAtOnce) {
+  MissPackages();
+  Tool("id", "echo 1000");
+  const ProgramResult result = LaunchWithFewTools();
+  EXPECT_EQ(result.exit_code, 255);
+  EXPECT_THAT(result.output, HasSubstr("there is no sudo; as root: apt-get install g++ cmake"));
+  EXPECT_EQ(Calls(), "");
+}
+
+TEST_F(Launcher, AFailedBuildWithManyErrorsExits255AndNamesItsLog) {
+  Tool("ninja", "i=0; while [ $i -lt 20000 ]; do echo error: $i; i=$((i + 1)); done; exit 1");
+  const ProgramResult result = Launch("doctor");
+  EXPECT_EQ(result.exit_code, 255);
+  EXPECT_THAT(result.output, HasSubstr("error: 59\n"));
+  EXPECT_THAT(result.output, Not(HasSubstr("error: 60\n")));
+  EXPECT_THAT(result.output,
+              HasSubstr("all of its output is in " + Path("build/release/build.log")));
+}
+
+TEST_F(Launcher, ABuildDirectoryThatCannotBeMadeExits255WithWords) {
+  root_.Write("build", "not a directory");
+  const ProgramResult result = Launch("doctor");
+  EXPECT_EQ(result.exit_code, 255);
+  EXPECT_THAT(result.output, HasSubstr("cleave: line "));
+}
+
+TEST_F(Launcher, TwoAtOnceBuildOnce) {
+  const std::string launch = "(" + Environment() + "./cleave doctor) ";
+  const ProgramResult result = RunShell("{ " + launch + "& " + launch + "; wait; }");
+  EXPECT_EQ(result.exit_code, 0);
+  EXPECT_THAT(result.output, HasSubstr("program ./cleave: doctor\n"));
+  const std::string calls = Calls();
+  EXPECT_EQ(calls.find("ninja"), calls.rfind("ninja")) << calls;
+}
+
+TEST_F(Launcher, TheProgramDoesNotHoldTheLock) {
+  Tool("ninja", "printf '#!/bin/sh\\nflock -n " + Path("build/release/lock") +
+                    " echo free\\n' >\"$2/cleave\"\nchmod 755 \"$2/cleave\"");
+  EXPECT_THAT(Launch("doctor").output, HasSubstr("free\n"));
+}
+
+TEST_F(Launcher, ARelativeBuildDirectoryIsTheCallers) {
+  fs::create_directory(root_.path() / "elsewhere");
+  const ProgramResult result =
+      RunShell(Environment() + "sh -c 'cd elsewhere && CLEAVE_BUILD=b ../cleave selftest'");
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+  EXPECT_THAT(Calls(), HasSubstr("ctest --test-dir " + Path("elsewhere/b/release")));
+}
+
+TEST_F(Launcher, HelpOfSelftestAndBenchIsTheProgramsAndBuildsNothingElse) {
+  for (const char* arguments : {"selftest --help", "selftest -R x -h", "bench --help"}) {
+    const ProgramResult result = Launch(arguments);
+    EXPECT_EQ(result.exit_code, 0) << result.output;
+    EXPECT_THAT(result.output, HasSubstr(" --help\n"));
+  }
+  EXPECT_THAT(Calls(), Not(HasSubstr("CLEAVE_TESTS=ON")));
+}
+
+TEST_F(Launcher, AnUnknownOptionOfSelftestOrBenchIsRefusedBeforeAnythingIsBuilt) {
+  for (const char* arguments : {"selftest --bogus", "selftest -R", "bench --bogus"}) {
+    EXPECT_EQ(Launch(arguments).exit_code, 254) << arguments;
+  }
+  EXPECT_EQ(Calls(), "");
+}
+
+TEST_F(Launcher, TheUsersChoiceOfTestsIsJoinedWithItsOwn) {
+  EXPECT_EQ(Launch("selftest -R history -E slow -j 1").exit_code, 0);
+  EXPECT_THAT(Calls(), HasSubstr("build/release --output-on-failure --no-tests=error -j4 "
+                                 "-R history -E " +
+                                 night_ + "|slow -j 1\n"));
+  EXPECT_THAT(Calls(), Not(HasSubstr("CLEAVE_SANITIZE")));
+  EXPECT_EQ(Launch("selftest --repeat until-fail:9").exit_code, 0);
+  EXPECT_THAT(Calls(),
+              HasSubstr("-j4 -E Long.One|Long.Two|" + night_ + " --repeat until-fail:9\n"));
+}
+
+TEST_F(Launcher, SanitizersRunTheUnitTestsAloneInBuildsOfTheirOwn) {
+  EXPECT_EQ(Launch("selftest --sanitizers -E slow").exit_code, 0);
+  EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_SANITIZE=address,undefined\n"));
+  EXPECT_THAT(Calls(), HasSubstr("build/asan --output-on-failure --no-tests=ignore -j4 "
+                                 "-E EndToEnd|"));
+  EXPECT_THAT(Calls(), HasSubstr("|Browser|EveryTiny|"));
+  EXPECT_THAT(Calls(), HasSubstr("|EveryTiny|Seeds|NOT_BUILT|slow\n"));
+  EXPECT_THAT(Calls(), HasSubstr("|Seeds|NodeDisk|NOT_BUILT|slow\n"));
+  EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_SANITIZE=thread\n"));
+  EXPECT_THAT(Calls(), Not(HasSubstr("ctest --test-dir " + Path("build/release"))));
+}
+
+TEST_F(Launcher, TheCoreRunsUnderSanitizersAndTheRestGetsACheckOfItsSyntax) {
+  Tool("ninja", Log("ninja \"$@\"") +
+                    "\n[ \"$3\" != -t ] || echo 'cxx -MD -MF a.d -o a.o -c core.cc'"
+                    "\n[ \"$5\" != cleave ] || echo 'cxx -MD -MF b.d -o b.o -c rest.cc'");
+  Tool("cxx", Log("cxx \"$@\""));
+  EXPECT_EQ(Launch("selftest --sanitizers --core").exit_code, 0);
+  EXPECT_THAT(Calls(), HasSubstr("build/asan cleave_history_test cleave_run_test "
+                                 "cleave_cluster_test cleave_nemesis_test "));
+  EXPECT_THAT(Calls(), HasSubstr("cxx -fsyntax-only rest.cc\n"));
+  EXPECT_THAT(Calls(), Not(HasSubstr("core.cc")));
+  Tool("cxx", "exit 1");
+  EXPECT_EQ(Launch("selftest --sanitizers --core").exit_code, 255);
+  EXPECT_EQ(Launch("selftest --core").exit_code, 254);
+}
+
+TEST_F(Launcher, AChoiceOfTestsBuildsOnlyTheProgramsThatHoldThem) {
+  fs::create_directories(root_.path() / "build/release/test_sources");
+  const std::string sources = "build/release/test_sources/";
+  root_.Write("a_test.cc", "TEST(Alpha, Works) {}\n");
+  root_.Write("b_test.cc", "TEST_F(Beta, Works) {}\n");
+  root_.Write(sources + "cleave_a_test", Path("a_test.cc") + "\n");
+  root_.Write(sources + "cleave_b_test", Path("b_test.cc") + "\n");
+  const std::string builds = "build/release cleave cleave-node ";
+  EXPECT_EQ(Launch("selftest -R Beta").exit_code, 0);
+  EXPECT_THAT(Calls(), HasSubstr(builds + "cleave_b_test\n"));
+  EXPECT_EQ(Launch("selftest -R ^cleave_a:").exit_code, 0);
+  EXPECT_THAT(Calls(), HasSubstr(builds + "cleave_a_test\n"));
+  EXPECT_EQ(Launch("selftest -R Works/3").exit_code, 0);  // an instance: the sources cannot tell
+  EXPECT_THAT(Calls(), HasSubstr(builds + "tests\n"));
+}
+
+class LauncherFuzz : public Launcher {
+ protected:
+  void SetUp() override {
+    Launcher::SetUp();
+    fs::create_directories(root_.path() / "checkers/fuzz");
+    root_.Write("checkers/fuzz/object_fuzz.cc", "");
+    root_.Write("checkers/fuzz/witness_fuzz.cc", "");
+    Tool("ninja", Log("ninja \"$@\"") +
+                      "\nmkdir -p \"$2/checkers\"\nfor name in object witness; do cp " +
+                      Path("tools/target") + " \"$2/checkers/${name}_fuzz\"; done");
+    Target("printf '#812\\tDONE   cov: 33 ft: 71 corp: 5/42Kb lim: 1369 exec/s: 99 rss: 9Mb\\n'");
+  }
+  void Target(const std::string& script) { Tool("target", Log("target \"$@\"") + "\n" + script); }
+};
+
+TEST_F(LauncherFuzz, BuildsWithClangAndSaysWhatEachTargetDid) {
+  const ProgramResult result = Launch("fuzz");
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+  const std::string did = ": ok, 812 executions, 99 a second; 33 edges covered by a corpus of 5\n";
+  EXPECT_THAT(result.output, HasSubstr("object" + did));
+  EXPECT_THAT(result.output, HasSubstr("witness" + did));
+  EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_FUZZ=ON -DCMAKE_CXX_COMPILER=clang++"));
+  EXPECT_THAT(Calls(), HasSubstr("-max_total_time=60"));
+  EXPECT_THAT(Calls(), HasSubstr("checkers/fuzz/seeds/witness\n"));
+}
+
+TEST_F(LauncherFuzz, SecondsAndTargetsAreTheUsers) {
+  EXPECT_EQ(Launch("fuzz 7 object").exit_code, 0);
+  EXPECT_THAT(Calls(), HasSubstr("-max_total_time=7"));
+  EXPECT_THAT(Calls(), Not(HasSubstr("seeds/witness")));
+}
+
+TEST_F(LauncherFuzz, AnUnknownTargetIsRefusedWithTheList) {
+  const ProgramResult result = Launch("fuzz 7 objekt");
+  EXPECT_EQ(result.exit_code, 254);
+  EXPECT_THAT(result.output, HasSubstr("no fuzz target 'objekt': object, witness; see"));
+  EXPECT_EQ(Calls(), "");
+}
+
+TEST_F(LauncherFuzz, AFindingExits1AndNamesItsInputAndHowToRepeatIt) {
+  Target("echo 'x.cc:3: CHECK(a == b) failed'; echo 'Test unit written to ./crash-1'; exit 77");
+  const ProgramResult result = Launch("fuzz 1 object");
+  EXPECT_EQ(result.exit_code, 1);
+  EXPECT_THAT(result.output, HasSubstr("CHECK(a == b) failed\nobject: FOUND: ./crash-1; "));
+  EXPECT_THAT(result.output, HasSubstr("build/fuzz/checkers/object_fuzz ./crash-1\n"));
+}
+
+TEST_F(LauncherFuzz, OnlyTheNightlySelftestFuzzes) {
+  EXPECT_EQ(Launch("selftest").exit_code, 0);
+  EXPECT_THAT(Calls(), Not(HasSubstr("-max_total_time")));
+  EXPECT_THAT(Launch("selftest --nightly --share 3").output, HasSubstr("1 passed, 0 failed"));
+  EXPECT_THAT(Calls(), HasSubstr("-max_total_time=60"));
+}
+
+TEST_F(LauncherFuzz, ANightGoesOnAfterAFailureResumesAndListsWhatDidNotPass) {
+  Tool("ctest", Log("ctest \"$@\"") +
+                    "\necho '1/3 Test #1: a ...   Passed  1.5 sec\n2/3 Test #2: b ...***Skipped  0 "
+                    "sec\n3/3 Test #3: c ...***Timeout  9 sec'; exit 8");
+  fs::create_directory(root_.path() / "harness/package");
+  Tool("../harness/package/package.sh", "exit 1");
+  Tool("../harness/package/try_systems.sh", "");
+  EXPECT_EQ(Launch("selftest --nightly --share 5").exit_code, 254);
+  EXPECT_THAT(Launch("selftest --nightly --share 2").output,
+              HasSubstr("failed: c\nskipped: b\n1 passed, 1 failed, 1 skipped\n"));
+  EXPECT_THAT(Calls(), testing::EndsWith("-R Late\n"));
+  fs::remove(Path("log"));
+  const ProgramResult night = Launch("selftest --nightly");
+  EXPECT_EQ(night.exit_code, 1);
+  EXPECT_THAT(night.output, HasSubstr("failed: night_packages\n"));
+  EXPECT_THAT(night.output, HasSubstr("3 passed, 3 failed, 2 skipped\n"));
+  EXPECT_THAT(Calls(), Not(HasSubstr("-R Late")));
+  Launch("selftest --nightly");
+  EXPECT_THAT(Calls(), HasSubstr("-R Late"));
+}
+
+TEST_F(Launcher, ATestThatPassedOnlyAtTheSecondAttemptIsNamed) {
+  FailOnce("etcd 'etcd.Runs/1  # (2)'", "Start 2: Launcher.SanitizersRun");
+  const ProgramResult result = Launch("selftest");
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+  EXPECT_THAT(result.output, HasSubstr("passed only at the second attempt: etcd\n"));
+  EXPECT_THAT(Calls(), HasSubstr(R"(-R ^etcd$|^etcd\.Runs/1  # \(2\)$)"));
+  FailOnce("etcd", "", "***Skipped");
+  EXPECT_EQ(Launch("selftest").exit_code, 1);
+}
+
+TEST_F(Launcher, OtherTestsAndReportsOfSanitizersGetNoSecondAttempt) {
+  FailOnce("etcd checker");
+  EXPECT_EQ(Launch("selftest").exit_code, 1);
+  FailOnce("etcd", "WARNING: ThreadSanitizer: data race");
+  EXPECT_EQ(Launch("selftest").exit_code, 1);
+}
+
+TEST_F(Launcher, OnlyWithStrictAreWarningsAndUnexpectedSkipsErrors) {
+  fs::create_directories(root_.path() / "build/release/Testing/Temporary");
+  const std::string log = "build/release/Testing/Temporary/LastTest.log";
+  const std::string expected = "/a/b_test.cc:1: Skipped\npermissions do not stop root\n";
+  root_.Write(log, expected + "/a/c_test.cc:2: Skipped\nno /dev/fuse\n");
+  EXPECT_EQ(Launch("selftest").exit_code, 0);
+  EXPECT_THAT(Calls(), Not(HasSubstr("WERROR")));
+  const ProgramResult strict = Launch("selftest --strict");
+  EXPECT_EQ(strict.exit_code, 1);
+  EXPECT_THAT(strict.output, HasSubstr("unexpected skip: c_test.cc:2: no /dev/fuse\n"));
+  EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_WERROR=ON"));
+  root_.Write(log, expected);
+  EXPECT_EQ(Launch("selftest --strict").exit_code, 0);
+}
+
+TEST_F(Launcher, DisablesTheServicesThatItInstalled) {
+  Tool("dpkg-query", "[ ! -e " + Path("log") + " ] || echo installed etcd-server");
+  Tool("dpkg", "echo /lib/systemd/system/etcd.service");
+  EXPECT_EQ(Launch("selftest").exit_code, 0);
+  EXPECT_THAT(Calls(), HasSubstr("systemctl disable --quiet etcd.service\n"));
+}
+
+TEST_F(Launcher, WithoutAptItListsWhatIsMissingOrBuilds) {
+  fs::remove(Path("tools/apt-get"));
+  fs::remove(Path("tools/dpkg-query"));
+  EXPECT_THAT(LaunchWithFewTools().output, HasSubstr("missing: c++ pkg-config;"));
+  Tool("c++", "");
+  Tool("pkg-config", "");
+  EXPECT_THAT(LaunchWithFewTools().output, HasSubstr("program ./cleave: doctor\n"));
+}
+
+TEST_F(Launcher, ShowsTheProgressOfTheBuild) {
+  Tool("ninja", "echo '[3/40] Building CXX object a.o'");
+  EXPECT_THAT(Launch("doctor").output, HasSubstr("cleave: built 3 of 40 parts in "));
+}
+
+TEST_F(Launcher, AChoiceOfNoTestIsBadUsageAndFailedTestsExit1) {
+  Tool("ctest", "echo 'No tests were found!!!'; exit 8");
+  EXPECT_EQ(Launch("selftest -R nothing").exit_code, 254);
+  EXPECT_EQ(Launch("selftest").exit_code, 255);
+  Tool("ctest", "echo '50% tests passed, 1 tests failed out of 2'; exit 8");
+  EXPECT_EQ(Launch("selftest").exit_code, 1);
+}
+
+}  // namespace
+}  // namespace cleave

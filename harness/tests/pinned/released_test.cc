@@ -1,0 +1,198 @@
+// What earlier releases accepted, planned and stored. A failure here means that an upgrade would
+// break a user's script or night. The files beside this one only grow.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "harness/base/user_json.h"
+#include "harness/base/words.h"
+#include "harness/cli/suites/suite_rows.h"
+#include "harness/run/record/test_record.h"
+#include "harness/suite/night_directory.h"
+#include "harness/tests/program_test.h"
+
+namespace cleave {
+namespace {
+
+using testing::HasSubstr;
+
+std::filesystem::path PinnedFile(const std::string& name) {
+  return (std::filesystem::path(__FILE__).parent_path() / name).lexically_normal();
+}
+
+TEST(Released, EveryFlagIsStillInTheHelpOfItsCommand) {
+  std::map<std::string, std::string> helps;
+  std::ifstream in(PinnedFile("flags.tsv"));
+  for (std::string command, flag; std::getline(in, command, '\t') && std::getline(in, flag);) {
+    if (!helps.contains(command)) helps[command] = RunCleave(command + " --help").output;
+    EXPECT_THAT(helps[command], testing::ContainsRegex("[ ,]" + flag + "[^a-z-]")) << command;
+  }
+  EXPECT_GE(helps.size(), 15U);
+}
+
+/// The lines are the tests of the shipped suites and of the manual, and some unusual spellings.
+TEST(Released, EveryTestHasTheSameCommandToRepeatIt) {
+  const std::string root = std::filesystem::canonical(PinnedFile("../../.."));
+  const auto placed = [&root](std::string text) {
+    const size_t at = text.find("ROOT/");
+    return at == std::string::npos ? text : text.replace(at, 4, root);
+  };
+  int planned = 0;
+  std::ifstream in(PinnedFile("plans.jsonl"));
+  for (std::string line; std::getline(in, line);) {
+    const Json pinned = ParseJson(line);
+    std::vector<std::string> words;
+    for (const Json& word : pinned.at("words")) words.push_back(placed(word.get<std::string>()));
+    TestOptions options;
+    EXPECT_NO_THROW(options = PlanOfRow(words).options) << line;
+    // With fewer faults of a package, the others get more time.
+    if (options.command.empty() || !options.warnings.empty()) continue;
+    EXPECT_EQ(Join({options.command.begin() + 1, options.command.end()}, " "),
+              placed(pinned.at("command").get<std::string>()))
+        << line;
+    ++planned;
+  }
+  EXPECT_GT(planned, 200);
+}
+
+class ReleasedFiles : public testing::Test {
+ protected:
+  void SetUp() override {
+    for (const auto& archive : std::filesystem::directory_iterator(PinnedFile("../released"))) {
+      const std::string unpack = "tar xzf '" + archive.path().string() + "' -C ";
+      ASSERT_EQ(RunShell(unpack + top_.path().string()).exit_code, 0);
+    }
+  }
+  std::string Cleave(const std::string& arguments, int exit_code, const char* release = "6e27c27") {
+    const ProgramResult result =
+        RunShell("cd '" + (top_ / release).string() + "' && " + kProgram + " " + arguments);
+    EXPECT_EQ(result.exit_code, exit_code) << arguments << "\n" << result.output;
+    return result.output;
+  }
+  TemporaryDirectory top_;
+};
+
+TEST_F(ReleasedFiles, EveryOptionOfARunIsReadAndWrittenAgain) {
+  for (const auto& release : std::filesystem::directory_iterator(top_.path())) {
+    for (const auto& run : std::filesystem::directory_iterator(release)) {
+      if (!exists(run.path() / "test.json")) continue;
+      const Json stored = ReadUserJson(run.path() / "test.json");
+      const Json again = ToJson(TestRecordFromJson(stored).value());
+      for (const auto& option : stored.at("options").items()) {
+        EXPECT_EQ(again.at("options").value(option.key(), Json()), option.value()) << option.key();
+      }
+    }
+  }
+}
+
+TEST_F(ReleasedFiles, ANightIsResumedAndCompared) {
+  const Night before = ReadNight(top_ / "6e27c27/night");
+  const std::string output = Cleave("suite suite.json --output night", 1);
+  EXPECT_THAT(output, HasSubstr("4 runs finished, 0 left"));
+  EXPECT_THAT(output, HasSubstr("cleave test raft --nodes 3 --rate 200 --bug lost-update-cas "
+                                "--time-limit 4s --nemesis none --seed 1"));
+  EXPECT_EQ(PlanDifference(before, ReadNight(top_ / "6e27c27/night")), "");
+  Cleave("suite suite.json --against night --budget 1ms --output next", 2);
+  EXPECT_THAT(Cleave("trend night explore", 0), HasSubstr("2 nights"));
+}
+
+TEST_F(ReleasedFiles, ASearchIsResumedHoweverItsOptionsAreSpelt) {
+  EXPECT_THAT(Cleave("explore --bug clock-lease raft --nodes=3 --budget 1s --output explore", 0),
+              HasSubstr("10 runs finished"));
+}
+
+/// A stored search and its memory are recognised by these words.
+TEST_F(ReleasedFiles, ASearchNamesItsOptionsInTheSameOrder) {
+  Cleave(
+      "explore --favour-new --avoid clock --serializable --no-online etcd --bin /usr/bin/../bin "
+      "--avoid=kill:all --bug '' --nodes=3 --nemesis none --capture=false --time-limit 9s --quiet "
+      "--seed 1 --budget 1ms --output new",
+      2);
+  EXPECT_EQ(ReadNight(top_ / "6e27c27/new").tests.at(0).arguments,
+            "etcd --time-limit 9s --nodes 3 --nemesis none --no-online --bug '' --serializable "
+            "--bin /usr/bin --avoid clock --avoid kill:all --favour-new");
+}
+
+TEST_F(ReleasedFiles, TheFlagsOfEachReleaseAreStillInTheHelp) {
+  std::map<std::string, std::string> helps;
+  for (const auto& release : std::filesystem::directory_iterator(top_.path())) {
+    std::ifstream in(release.path() / "options.tsv");
+    for (std::string command, flag; std::getline(in, command, '\t') && std::getline(in, flag);) {
+      if (!helps.contains(command)) helps[command] = RunCleave(command + " --help").output;
+      EXPECT_THAT(helps[command], testing::ContainsRegex("[ ,]" + flag + "[^a-z-]")) << command;
+    }
+  }
+  EXPECT_TRUE(helps.contains("isolation"));
+}
+
+TEST_F(ReleasedFiles, RunsOfSqlAndMvccKeepTheirAnomalies) {
+  const auto anomalies = [](const Json& results) {
+    std::set<std::string> names;
+    for (const Json& checker : results.at("checkers")) {
+      for (const Json& anomaly : checker.value("anomalies", Json::array())) {
+        names.insert(anomaly.at("name").get<std::string>());
+      }
+    }
+    return names;
+  };
+  for (const std::string run : {"sql-invalid", "mvcc-invalid"}) {
+    const std::filesystem::path results = top_ / "168f41e" / run / "results.json";
+    const std::set<std::string> stored = anomalies(ReadUserJson(results));
+    ASSERT_FALSE(stored.empty()) << run;
+    std::filesystem::remove(results);
+    Cleave("check " + run, 1, "168f41e");
+    Cleave("report " + run, 0, "168f41e");
+    EXPECT_THAT(anomalies(ReadUserJson(results)), testing::IsSupersetOf(stored)) << run;
+  }
+}
+
+TEST_F(ReleasedFiles, TheFilesOfTheThirdReleaseStillOpen) {
+  EXPECT_THAT(Cleave("suite suite.json --output night", 1, "168f41e"),
+              HasSubstr("4 runs finished, 0 left"));
+  EXPECT_THAT(Cleave("trend night explore", 0, "168f41e"), HasSubstr("2 nights"));
+  const std::string script = top_ / "168f41e/script.json";
+  EXPECT_NO_THROW(PlanOfRow({"postgres", "--workload", "sql", "--script", script}));
+}
+
+TEST_F(ReleasedFiles, TheResultsOfTheFourthReleaseOnlyGainKeys) {
+  for (const std::string run : {"failover-valid", "invalid", "audit-invalid"}) {
+    const std::filesystem::path results = top_ / "c9e10da" / run / "results.json";
+    Json stored = ReadUserJson(results);
+    stored.erase("pace");    // It has the time that judging took.
+    stored.erase("health");  // The samples lack resources.tsv.
+    Cleave("check " + run, stored["verdict"] == "valid" ? 0 : 1, "c9e10da");
+    for (const Json& change : Json::diff(stored, ReadUserJson(results))) {
+      EXPECT_EQ(change["op"], "add") << run << ": " << change;
+    }
+  }
+  EXPECT_THAT(Cleave("trend night explore", 0, "c9e10da"), HasSubstr("2 nights"));
+}
+
+TEST_F(ReleasedFiles, TheResultOfJsonKeepsItsKeys) {
+  std::ifstream in(top_ / "c9e10da/json-results.jsonl");
+  for (const std::string run : {"failover-valid", "invalid"}) {
+    std::string line;
+    std::getline(in, line);
+    const Json released = ParseJson(line);
+    const int code = released["status"] == "valid" ? 0 : 1;
+    const Json now = ParseJson(Cleave("check --json " + run + " 2>/dev/null", code, "c9e10da"));
+    for (const char* key : {"version", "status", "message", "anomalies", "report"}) {
+      EXPECT_EQ(now.value(key, Json()).type(), released[key].type()) << key;
+    }
+    EXPECT_TRUE(now["unchecked"].is_array());
+    EXPECT_TRUE(code != 0 || now["failovers"][0].contains("writes-down-ms"));
+  }
+}
+
+TEST_F(ReleasedFiles, ClusterFilesArePlanned) {
+  for (const std::string name : {"ssh.json", "containers.json", "mixed.json"}) {
+    const std::string file = top_ / "6e27c27" / name;
+    const TestOptions options = PlanOfRow({"etcd", "--nemesis", "none", "--cluster", file}).options;
+    EXPECT_EQ(options.nodes, 3) << name;
+    EXPECT_EQ(options.running, name == "containers.json") << name;
+  }
+}
+
+}  // namespace
+}  // namespace cleave

@@ -1,0 +1,498 @@
+// Tests which runs a search chooses, and whole searches with very light runs.
+#include <gmock/gmock.h>
+
+#include "harness/base/words.h"
+#include "harness/cli/suites/suite_rows.h"
+#include "harness/cli/test_arguments.h"
+#include "harness/cluster/machine_test.h"
+#include "harness/explore/explorer.h"
+#include "harness/explore/observe.h"
+#include "harness/run/nodes/crash_words.h"
+#include "harness/suite/night_directory.h"
+#include "harness/suite/run_files.h"
+#include "harness/tests/program_test.h"
+
+namespace cleave {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+
+class Exploring : public testing::Test {
+ protected:
+  std::shared_ptr<RunSearch> Search(const std::string& words) {
+    setup_.request = ParseTestLine(words);
+    setup_.memory = top_ / "memory.json";
+    setup_.plan = PlanOfRequest;
+    setup_.parse = [](const std::vector<std::string>& some) { return ParseTestWords(some); };
+    auto search = MakeExplorer(setup_);
+    remembered_ = search->Begin({}, {});
+    return search;
+  }
+  /// The words of so many runs. Each has passed the planner of `cleave test`.
+  std::string Trials(const std::string& words, uint64_t runs) {
+    const auto search = Search(words);
+    std::string all;
+    for (uint64_t seed = 0; seed < runs; ++seed)
+      all += Join(search->Next(seed, 1000).value().words, " ") + "\n";
+    return all;
+  }
+  /// How many of so many runs make the choice, if the verdict of each depends only on that.
+  int Draws(const std::string& words, uint64_t runs, const std::string& choice,
+            const std::string& verdict_with, const std::string& verdict_without) {
+    const auto search = Search(words);
+    int draws = 0;
+    for (uint64_t seed = 0; seed < runs; ++seed) {
+      NightRun run;
+      run.explored = search->Next(seed, 1000).value();
+      const bool drawn = std::ranges::count(run.explored.chosen, choice) > 0;
+      run.first.verdict = drawn ? verdict_with : verdict_without;
+      draws += drawn;
+      search->Learn(&run);
+    }
+    return draws;
+  }
+  std::string Cleave(const std::string& arguments, int exit_code) {
+    const ProgramResult result =
+        RunShell("cd '" + (top_ / ".").string() + "' && timeout 200 " + kProgram + " " + arguments);
+    EXPECT_EQ(result.exit_code, exit_code) << arguments << "\n" << result.output;
+    return result.output;
+  }
+  TemporaryDirectory top_;
+  ExploreSetup setup_;
+  size_t remembered_ = 0;
+};
+
+TEST_F(Exploring, FiftyRunsTryEverySequenceAndTheBroadWorkloads) {
+  const std::string words = Trials("raft", 50);
+  for (const FaultSequence& sequence : FaultSequences()) {
+    const auto is_action = [](const Json& step) {
+      return step.value("start", "") == "action" || step.value("start", "") == "membership";
+    };
+    if (std::ranges::any_of(sequence.steps, is_action)) continue;  // raft has none
+    EXPECT_THAT(words, HasSubstr(sequence.name));
+  }
+  for (const char* text : {"d append", "d set", "d register", "--nodes 3", "--nodes 5",
+                           "--datagrams", "--nemesis-overlap"}) {
+    EXPECT_THAT(words, HasSubstr(text));
+  }
+}
+
+TEST_F(Exploring, TheCheapestSequencesComeFirstAndNoneRunsTwiceBeforeAllHaveRun) {
+  const auto search = Search("etcd");
+  std::vector<std::string> sequences;
+  for (uint64_t seed = 0; search->Surveys(); ++seed) {
+    ASSERT_LT(seed, 25U);
+    const ExploredRun run = search->Next(seed, 1000).value();
+    for (const std::string& choice : run.chosen) {
+      if (!choice.starts_with("sequence=")) continue;
+      EXPECT_THAT(sequences, Not(testing::Contains(choice)));
+      EXPECT_THAT(Join(run.words, " "), Not(HasSubstr("api")));
+      sequences.push_back(choice);
+    }
+  }
+  ASSERT_GE(sequences.size(), 30U);
+  sequences.resize(3);
+  EXPECT_EQ(Join(sequences, " "), "sequence=blackout sequence=crash-all sequence=isolate-leader");
+}
+
+TEST_F(Exploring, WhatLeadsToAFindingIsDrawnLessOften) {
+  const int appends = Draws("raft --nemesis none", 60, "workload=append", "invalid", "valid");
+  EXPECT_THAT(appends, testing::AllOf(testing::Ge(1), testing::Le(4)));  // 18 by its weight
+}
+
+TEST_F(Exploring, RareVariantsStayRareAlthoughTheUsualRunsFail) {
+  const int rare = Draws("redis-sentinel --nemesis none", 27,
+                         "rare-variant=--value-size 20000 --rate 100", "valid", "invalid");
+  EXPECT_THAT(rare, testing::AllOf(testing::Ge(1), testing::Le(4)));  // 3 by its weight
+}
+
+TEST_F(Exploring, AFailureThatDidNotRepeatIsFollowedBySimilarRuns) {
+  const auto search = Search("raft");
+  NightRun run;
+  run.explored = search->Next(1, 1000).value();
+  run.explored.shrunk = {{"status", "not-reproduced"}};
+  search->LearnFromShrinking(run);
+  for (uint64_t seed = 2; seed < 5; ++seed) {
+    EXPECT_EQ(search->Next(seed, 1000).value().words, run.explored.words);
+  }
+  EXPECT_NE(search->Next(5, 1000).value().words, run.explored.words);
+}
+
+TEST_F(Exploring, MostRunsSkipTheRequestsOfAKnownBugUntilTheReleaseProvesFixed) {
+  KnownBug& bug = setup_.bugs.emplace_back();
+  bug.versions.ranges = {"<7.2"};
+  bug.skip = {"xsetid"};
+  const auto search = Search("redis-sentinel --workload api");
+  const auto skipping = [&search] {
+    int runs = 0;
+    for (uint64_t seed = 0; seed < 30; ++seed)
+      runs +=
+          static_cast<int>(std::ranges::count(search->Next(seed, 1000).value().words, "xsetid"));
+    return runs;
+  };
+  EXPECT_THAT(skipping(), testing::AllOf(testing::Gt(15), testing::Lt(30)));
+  NightRun run;
+  run.first.store_version = "7.2.0";
+  search->Learn(&run);
+  EXPECT_EQ(skipping(), 0);
+}
+
+TEST_F(Exploring, GivenOptionsStayFixed) {
+  const std::string words =
+      Trials("raft --nodes=3 --rate 50 --nemesis pause --time-limit 9s --datagrams", 12);
+  EXPECT_THAT(words, HasSubstr("long-pause"));
+  for (const char* text :
+       {"--nodes", "--rate", "--nemesis ", "--time-limit", "--rounds", "--datagrams", "crash"}) {
+    EXPECT_THAT(words, Not(HasSubstr(text)));
+  }
+}
+
+TEST_F(Exploring, WithoutFaultsTheRateIsHighAndKeysAreContended) {
+  const std::string words = Trials("raft --nemesis none --workload append", 20);
+  EXPECT_THAT(words, HasSubstr("--rate 3000"));
+  EXPECT_THAT(words, HasSubstr("--key-count 3"));
+  EXPECT_THAT(words, Not(testing::ContainsRegex("--rate (30|100) |--nemesis")));
+}
+
+TEST_F(Exploring, ItStaysWithinWhatTheStoreMustSurviveAndTheMachineCanDo) {
+  setup_.avoid = {"clock", "kill:all", "lock", "lock-fenced"};
+  setup_.survives = {"replace"};
+  setup_.impossible["hold"] = "no packet sockets";
+  const std::string words = Trials("etcd", 150);
+  EXPECT_THAT(words, HasSubstr("--nemesis replace:"));
+  for (const char* text : {"lock", "kill:all", "power-loss:all", "crash-all", "blackout", "hold",
+                           "damage", "lies", "strict", "undetected", "overlap any", ",replace"}) {
+    EXPECT_THAT(words, Not(HasSubstr(text)));
+  }
+}
+
+TEST_F(Exploring, ItChangesMembersButNotBesideAnotherRemoval) {
+  const std::string words = Trials("etcd", 20);
+  EXPECT_THAT(words, HasSubstr("lone-leader-removes"));
+  EXPECT_THAT(words,
+              Not(testing::ContainsRegex("membership[^ ]*remove-m|remove-m[^ ]*membership")));
+}
+
+TEST_F(Exploring, ThresholdsCombineAndTheLoadAndASingleNodeHaveTheirTurn) {
+  setup_.survives = {"replace"};
+  setup_.avoid = {"membership"};  // Its sequences would need further runs.
+  const std::string words = Trials("etcd --set compaction-batch=7", 80);
+  EXPECT_THAT(words.substr(0, words.find('\n')), HasSubstr("--set "));
+  for (const char* text :
+       {"count=20 --set catchup", "count=20 --set compact-", "count=500 --set ",
+        "--ballast 10000", "--burst 10000", "--rate 3\n|--rate 3 ", "--nodes 1"}) {
+    EXPECT_THAT(words, testing::ContainsRegex(text));
+  }
+  EXPECT_THAT(words, Not(testing::ContainsRegex("compaction-batch|default")));
+  for (const std::string& line : Alternatives(words, '\n')) {
+    EXPECT_FALSE(line.ends_with("--nodes 1") && line.find("replace") != std::string::npos) << line;
+  }
+  setup_.avoid = {"kill:all"};
+  EXPECT_THAT(Trials("etcd --rate 50 --small-thresholds", 30),
+              Not(testing::ContainsRegex("--nodes 1|--burst|--ballast|--set")));
+}
+
+TEST_F(Exploring, AStoreWithAFixedNumberOfNodesMayAlsoRunOnOne) {
+  const std::string words = Trials("zookeeper", 30);
+  EXPECT_THAT(words, HasSubstr("--nodes 1"));
+  EXPECT_THAT(words, Not(testing::ContainsRegex("--nodes [245]")));
+}
+
+TEST_F(Exploring, ASingleNodeSoonGetsAWorkloadWithAModel) {
+  EXPECT_THAT(Trials("redis-sentinel", 24),
+              testing::ContainsRegex("--workload (append|set) [^\n]*--nodes 1\n"));
+}
+
+TEST_F(Exploring, NoSequenceWaitsForTheAnswersOfAnOnlyNodeThatIsCutOff) {
+  const std::string words = Trials("raft --nodes 1", 200);
+  EXPECT_THAT(words, HasSubstr("client-cut"));
+  EXPECT_THAT(words, Not(testing::ContainsRegex("--sequences [^\n]*client-cut")));
+}
+
+TEST_F(Exploring, AfterTheOpeningEveryKindOfRunHasItsTurn) {
+  const std::vector<std::string> runs = Alternatives(Trials("etcd", 50), '\n');
+  const auto lines = [&runs](size_t from, size_t to) {
+    return Join({runs.data() + from, runs.data() + to}, "\n");
+  };
+  EXPECT_THAT(lines(0, 6), Not(testing::ContainsRegex("composed|--nodes 1|--burst|--ballast")));
+  for (const char* kind : {"--sequences composed", "--nemesis crash-point:[^\n]*--nodes 1",
+                           "--sequences crash-in-action,action-on-bad-disk"}) {
+    EXPECT_THAT(lines(6, 50), testing::ContainsRegex(kind));
+  }
+}
+
+TEST_F(Exploring, AStoreWhoseDefaultsLoseDataRunsOnlyWithItsVariants) {
+  for (const std::string& run : Alternatives(Trials("redis-sentinel", 20), '\n')) {
+    EXPECT_THAT(run, testing::ContainsRegex("--appendfsync always .*--nodes 1$|"
+                                            "--nodes 3 .*--appendfsync always --wait 2"));
+  }
+  EXPECT_THAT(Trials("redis-sentinel --nodes 3 --appendfsync no", 1),
+              testing::AllOf(HasSubstr("--wait 2"), Not(HasSubstr("always"))));
+  setup_.survives = {"defaults"};
+  EXPECT_THAT(Trials("redis-sentinel --nodes 3", 4), testing::ContainsRegex("[^2] --time-limit"));
+}
+
+TEST_F(Exploring, RandomRequestsGetALargeShareUnlessTheyAreAvoided) {
+  const std::vector<std::string> runs = Alternatives(Trials("redis-sentinel", 60), '\n');
+  const auto count = [&runs](const char* text) {
+    return std::ranges::count_if(runs, [text](const std::string& run) {
+      return run.find(text) != std::string::npos;
+    });
+  };
+  EXPECT_GE(count("--workload api"), 18);
+  EXPECT_GE(count("--beside api"), 3);
+  EXPECT_THAT(Trials("redis-sentinel --workload set", 20), Not(HasSubstr("api")));
+  setup_.avoid = {"api"};
+  EXPECT_THAT(Trials("redis-sentinel", 20), Not(HasSubstr("api")));
+}
+
+TEST_F(Exploring, TheLastRequestOfAShrunkScriptIsOftenSkipped) {
+  const auto search = Search("redis-sentinel --workload api");
+  NightRun run;
+  run.explored.shrunk = ParseJson(R"({"to-skip": ["xclaim"]})");
+  search->LearnFromShrinking(run);
+  size_t skipped = 0;
+  for (uint64_t seed = 0; seed < 20; ++seed)
+    skipped += std::ranges::count(search->Next(seed, 1000).value().words, "xclaim");
+  EXPECT_THAT(skipped, testing::AllOf(testing::Gt(8U), testing::Lt(20U)));
+}
+
+TEST_F(Exploring, RareVariantsHaveTheirTurnUnlessAnOptionIsFixed) {
+  const std::string words = Trials("etcd", 60);
+  for (const char* text : {"--nemesis replace ", "--value-size 20000 --rate 100", "--serializable"})
+    EXPECT_THAT(words, HasSubstr(text));
+  EXPECT_THAT(Trials("etcd --rate 50 --workload set --nemesis kill", 30),
+              Not(testing::ContainsRegex("replace|--value-size|--serializable")));
+}
+
+TEST_F(Exploring, AfterAFindingNoRunStopsAtItsFirstAnomaly) {
+  const auto search = Search("raft");
+  NightRun run;
+  run.explored = search->Next(1, 1000).value();
+  EXPECT_THAT(run.explored.words, Not(testing::Contains("--keep-going")));
+  run.first.verdict = "invalid";
+  search->Learn(&run);
+  EXPECT_THAT(search->Next(2, 1000).value().words, testing::Contains("--keep-going"));
+}
+
+TEST_F(Exploring, AStoreThatAnswersSlowlyGetsLongerTimeouts) {
+  const auto search = Search("raft");
+  size_t brief = 0;
+  for (uint64_t seed = 0; seed < 12; ++seed) {
+    NightRun run;
+    run.explored = search->Next(seed, 1000).value();
+    brief += seed > 1 && Join(run.explored.words, " ").find("timeout 500ms") != std::string::npos;
+    run.first.seconds = 60;
+    run.first.p50 = 200;
+    search->Learn(&run);
+  }
+  EXPECT_LE(brief, 1U);
+}
+
+TEST_F(Exploring, EachVariantHasThePaceOfItsOwnFailovers) {
+  const auto search = Search("etcd --workload set --nodes 3 --nemesis kill");
+  for (uint64_t seed = 0; seed < 30; ++seed) {
+    NightRun run;
+    run.explored = search->Next(seed, 1000).value();
+    const bool slow = std::ranges::count(run.explored.chosen, "variant=none") > 0;
+    std::vector<std::string> words = run.explored.words;
+    words.emplace_back("etcd");
+    // The longest rhythm of the fast variants is shorter than the shortest one of the slow.
+    if (seed >= 15) {
+      EXPECT_EQ(PlanOfRow(words).options.nemesis_interval > 20 * kSecond, slow) << Join(words, " ");
+    }
+    run.first.verdict = "valid";
+    run.explored.failover = slow ? 30 : 0.3;
+    search->Learn(&run);
+  }
+}
+
+TEST_F(Exploring, RequestsHaveOneClientForEachNode) {
+  for (const auto& [words, clients] : {std::pair{"redis-sentinel --nodes 3", "--concurrency 3"},
+                                       {"redis-sentinel --nodes 1", "--concurrency 2"},
+                                       {"etcd --nodes 5", "--concurrency 5"}}) {
+    EXPECT_THAT(Trials(std::string(words) + " --workload api", 1), HasSubstr(clients)) << words;
+  }
+  EXPECT_THAT(Trials("etcd --workload api --concurrency 7", 1), Not(HasSubstr("--concurrency")));
+}
+
+TEST_F(Exploring, AMemoryWithoutThePaceOfVariantsStillOpens) {
+  top_.Write("memory.json", R"({"version": 1, "runs": 4, "overhead": 1, "failover": 2, "tries": {},
+                                "fruitful": {}, "seen": [], "findings": {}})");
+  Search("raft");
+  EXPECT_EQ(remembered_, 4U);
+}
+
+TEST_F(Exploring, TheNextNightKnowsTheFindingsTheLogLinesAndThePace) {
+  const auto first = Search("raft");
+  NightRun failed, slow;
+  failed.explored = first->Next(1, 1000).value();
+  failed.status = RunStatus::kFailed;
+  failed.causes = {"lost"};
+  slow.first.verdict = "valid";
+  slow.explored = {.news = {"log: old"}, .overhead = 40, .failover = 7};
+  first->Learn(&failed);
+  first->Learn(&slow);
+
+  const auto second = Search("raft");
+  EXPECT_EQ(remembered_, 2U);
+  EXPECT_EQ(second->Next(2, 1000).value().words, failed.explored.words);
+  std::vector<std::string> words = second->Next(3, 1000).value().words;
+  words.emplace_back("raft");
+  EXPECT_GT(PlanOfRow(words).options.nemesis_interval, 7 * kSecond);
+  EXPECT_FALSE(second->Next(4, 30));
+  slow.explored.news = {"log: old", "log: new"};
+  second->Learn(&slow);
+  EXPECT_THAT(slow.explored.news, testing::ElementsAre("log: new"));
+
+  setup_.avoid = {"network", "process", "disk"};
+  EXPECT_NE(Search("raft")->Next(2, 1000).value().words, failed.explored.words);
+}
+
+TEST_F(Exploring, OnlyAFindingThatCouldBeChosenTonightIsRepeated) {
+  for (const auto& [words, repeated] : std::map<std::string, bool>{
+           {"--nodes=3 --datagrams --nemesis kill,pause --time-limit 9s", true},
+           {"--nodes 1 --set snapshot-entries=50", true},
+           {"--set snapshot-entries=1", false},
+           {"--nemesis kill --sequences composed --rounds 5 --keep-going", true},
+           {"--nodes 7", false},
+           {"--rate 300", false},  // which is fixed
+           {"--nemesis damage", false},
+           {"--target etcd", false},
+           {"--capture", false},
+           {"--nemesis kill --fault-inject true", false},
+           {"--unheard-of", false}}) {
+    std::filesystem::remove(top_ / "memory.json");
+    NightRun failed;
+    failed.explored.words = Alternatives(words, ' ');
+    failed.status = RunStatus::kFailed;
+    failed.causes = {"lost"};
+    Search("raft --rate 50")->Learn(&failed);
+    const ExploredRun first = Search("raft --rate 50")->Next(1, 1000).value();
+    EXPECT_EQ(first.words == failed.explored.words, repeated) << words;
+  }
+}
+
+TEST_F(Exploring, ADamagedMemoryIsLeftAlone) {
+  top_.Write("memory.json", "{\"version\": 2}");
+  NightRun run;
+  Search("raft")->Learn(&run);
+  EXPECT_EQ(ReadFileEnd(top_ / "memory.json"), "{\"version\": 2}");
+}
+
+TEST_F(Exploring, LinesThatDifferInNumbersAndPathsHaveOneTemplate) {
+  EXPECT_EQ(LogTemplate("12:01:07.5 n2 leads term 7 (id=9fa3, /tmp/x)"), "leads term id");
+}
+
+TEST_F(Exploring, VacuousRunsMakeItUndecidedOnlyIfTheyAreTheMajority) {
+  Night night;
+  night.tests.push_back({"t", "", "", {}, 0, {0}, {.budget = 1, .finished = true}});
+  EXPECT_EQ(DigestNight(night).exit_code, 2);
+  for (uint64_t seed = 0; seed < 3; ++seed) {
+    NightRun& run = night.runs.emplace_back();
+    run.test = "t";
+    run.seed = seed;
+    run.status = seed == 0 ? RunStatus::kPassed : RunStatus::kUndecided;
+    run.causes = {run.first.verdict = seed == 0 ? "valid" : "vacuous"};
+    EXPECT_EQ(DigestNight(night).exit_code, seed < 2 ? 0 : 2);
+  }
+}
+
+TEST_F(Exploring, WrongWordsAreRefusedBeforeAnythingIsWritten) {
+  EXPECT_THAT(Cleave("explore raft --avoid clokc", 254), HasSubstr("'clock'?"));
+  EXPECT_THAT(Cleave("explore raft --survives damge", 254), HasSubstr("'damage'?"));
+  EXPECT_THAT(Cleave("explore raft --wrokload set", 254), HasSubstr("'--workload'?"));
+  EXPECT_THAT(Cleave("explore raft --bug x", 254), testing::StartsWith("cleave: unknown bug"));
+  Cleave("explore raft --budget 0", 254);
+  Cleave("explore raft --shrink-budget soon", 254);
+  Cleave("explore raft --known @kill", 254);
+  Cleave("test raft --rounds 1 --nemesis kill", 254);
+  Cleave("test raft --sequences usual --nemesis kill,damage", 254);
+  EXPECT_FALSE(exists(top_ / "store"));
+}
+
+TEST(DefaultFaults, OnlyTheyComeInSequencesAndTheirCommandSaysSo) {
+  EXPECT_THAT(Join(PlanOfRow({"raft"}).options.command, " "), HasSubstr("--sequences usual"));
+  for (const char* other : {"--nemesis=kill", "--nemesis-interval=1s", "--calm=1s",
+                            "--time-limit=5s", "--sequences=none"}) {
+    const TestOptions options = PlanOfRow({"raft", other}).options;
+    EXPECT_TRUE(options.sequences.empty() && !options.keep_asking) << other;
+  }
+}
+
+class ExploringEndToEnd : public Exploring {
+ protected:
+  void SetUp() override {
+    if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
+  }
+};
+
+TEST_F(ExploringEndToEnd, TheDefaultFaultsCatchADeposedLeader) {
+  EXPECT_THAT(Cleave("test raft --bug stale-read --nodes 3 --rate 200 --time-limit 2m", 1),
+              HasSubstr("stale"));
+}
+
+TEST_F(ExploringEndToEnd, ShardsFindABugResumeAndMerge) {
+  const std::string search =
+      "explore raft --bug log-not-persisted --nodes 1 --workload set --rate 200 --op-timeout 5s "
+      "--nemesis kill --no-online --first --seed 1 ";
+  for (const char* shard : {"--shard 1/2 --output a", "--shard 2/2 --output b"})
+    EXPECT_THAT(Cleave(search + shard, 1), testing::ContainsRegex("finding: .*\n  report: "));
+  const size_t runs = ReadNight(top_ / "a").runs.size() + ReadNight(top_ / "b").runs.size();
+  EXPECT_THAT(Cleave(search + "--shard 1/2 --output a", 1), HasSubstr("resuming"));
+  EXPECT_THAT(Cleave("suite merge a b --output whole", 1), HasSubstr("1 of 1 faults"));
+  const Night whole = ReadNight(top_ / "whole");
+  EXPECT_EQ(whole.runs.size(), runs);
+  EXPECT_THAT(whole.problems, testing::IsEmpty());
+  EXPECT_THAT(whole.tests.at(0).command, HasSubstr("--no-online"));
+  EXPECT_TRUE(exists(top_ / "whole" / whole.runs.back().first.directory / "report.html"));
+  EXPECT_THAT(ReadFileEnd(top_ / "whole/index.html"), HasSubstr("it needs more nodes"));
+  EXPECT_THAT(ReadFileEnd(top_ / "whole/index.html"), HasSubstr("Where the time went"));
+}
+
+TEST_F(ExploringEndToEnd, ARunThatOutlastsTheBudgetEndsEarlyAndGetsItsVerdict) {
+  Cleave(
+      "explore raft --nodes 1 --workload set --nemesis none --rate 50 --op-timeout 20s "
+      "--time-limit 1h --budget 2s --jobs 1 --output out",
+      0);
+  const Night night = ReadNight(top_ / "out");
+  ASSERT_EQ(night.runs.size(), 1U);
+  EXPECT_EQ(night.runs[0].first.verdict, "valid");
+}
+
+TEST_F(ExploringEndToEnd, ARunWhoseServerHasCrashedEndsWithoutWaitingForItsRecovery) {
+  top_.Write("store.json",
+             R"({"name": "s", "offers": {"set": ["add", "read"]}, "nodes": 1,
+    "start": ["sh", "-c", "test -e {data}/once && exec sleep 999; touch {data}/once {data}/up; )"
+             R"(until test -e {data}/asked; do sleep 0.1; done; rm {data}/up; kill -ABRT $$"],
+    "ready": ["test", "-e", "{data}/up"],
+    "client": ["sh", "-c", "touch {data}/asked; exec sleep 999"]})");
+  EXPECT_THAT(Cleave("explore store.json --nodes 1 --workload set --nemesis none --op-timeout 1s "
+                     "--time-limit 1h --recovery-time 1h --budget 1h --jobs 1 --first --output out",
+                     1),
+              testing::AllOf(HasSubstr("crashed"), Not(HasSubstr("did-not-recover"))));
+}
+
+TEST_F(ExploringEndToEnd, AVacuousRunKeepsItsLogs) {
+  Cleave("explore raft --nodes 1 --workload set --nemesis none --ops 1 --concurrency 1 "
+         "--budget 8s --output out",
+         2);
+  const auto run = top_ / "out" / ReadNight(top_ / "out").runs.at(0).first.directory;
+  EXPECT_TRUE(exists(run / "nodes/n1/raft.log"));
+  EXPECT_FALSE(exists(run / "nodes/n1/data"));
+}
+
+TEST_F(ExploringEndToEnd, ARowOfASuiteExploresUntilItsCanarySings) {
+  top_.Write("night.json", R"({"tests": [
+    {"name": "canary", "explore": "3m", "expect": "invalid", "args": ["raft", "--nodes=1",
+     "--bug=lost-update-cas", "--workload=register", "--rate=0", "--nemesis=none"]},
+    {"name": "plain", "args": "raft --nodes 1 --nemesis none --op-timeout 20s --ops 100"}]})");
+  Cleave("suite night.json --output out", 0);
+  const Night night = ReadNight(top_ / "out");
+  EXPECT_EQ(night.runs.at(0).test, "plain");
+  EXPECT_EQ(night.runs.back().first.verdict, "invalid");
+}
+
+}  // namespace
+}  // namespace cleave
