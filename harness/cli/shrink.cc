@@ -2,10 +2,10 @@
 #include <iostream>
 
 #include "harness/base/suggest.h"
-#include "harness/base/write_file.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/requests/shrink_requests.h"
 #include "harness/cli/rerun.h"
+#include "harness/cli/sql/play_scripts.h"
 #include "harness/cli/sql/shrink_script.h"
 #include "harness/cli/suites/suite_console.h"
 #include "harness/shrink/outcome.h"
@@ -45,21 +45,14 @@ void ShowShrinking(const Original& original, const std::string& budget, Rerun* r
   };
 }
 
-void WriteShrinkFiles(const Json& result, const std::filesystem::path& directory) {
-  ReplaceFile(directory / "shrink.json", DumpJson(result, 2) + "\n");
-  if (!result.contains("row")) return;
-  ReplaceFile(directory / "suite.json",
-              "{\"version\": 1, \"tests\": [\n  " + DumpJson(result["row"]) + "\n]}\n");
-  ReplaceFile(directory / "report.html", ShrinkPage(result, directory));
-}
-
 int ShrinkRun(const RerunArguments& arguments) {
   Original original = ReadOriginal(arguments.run, arguments.anomaly);
   if (original.result.anomalies.empty()) {
     return NothingToShrink(arguments.run, original.result.verdict);
   }
   Rerun rerun = PrepareRerun("shrink", arguments, &original);
-  if (const auto code = ShrinkToScript(original, rerun, arguments)) return *code;
+  const ScriptPlayer player = {RequestOfScripts, PlayScripts};
+  if (const auto code = ShrinkToScript(original, rerun, arguments, player)) return *code;
   rerun.trials.wanted.resize(1);
   const NightDirectory directory(rerun.output);
   NightOptions unused;

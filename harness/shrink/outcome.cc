@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "harness/base/environment.h"
+#include "harness/base/write_file.h"
 #include "harness/shrink/test_words.h"
 #include "harness/suite/results/digest.h"
 #include "reports/facts.h"
@@ -121,6 +122,15 @@ Json ShrinkJson(const ShrinkOutcome& outcome) {
                              {"runs", step.tally.runs}});
   }
   return json;
+}
+
+void WriteShrinkFiles(Json result, const std::filesystem::path& directory) {
+  result["version"] = 1;
+  ReplaceFile(directory / "shrink.json", DumpJson(result, 2) + "\n");
+  if (!result.contains("row")) return;
+  ReplaceFile(directory / "suite.json",
+              "{\"version\": 1, \"tests\": [\n  " + DumpJson(result["row"]) + "\n]}\n");
+  ReplaceFile(directory / "report.html", ShrinkPage(result, directory));
 }
 
 std::string ShrinkText(const Json& result, const std::filesystem::path& directory) {

@@ -22,7 +22,10 @@ struct ShrinkOutcome {
 
 /// The content of shrink.json: see docs/reference/findings.md.
 Json ShrinkJson(const ShrinkOutcome& outcome);
-/// These two take that content.
+/// Every shrinker writes shrink.json through this, because a search reads the outcome there. A
+/// result with a schedule also gets suite.json and report.html.
+void WriteShrinkFiles(Json result, const std::filesystem::path& directory);
+/// These two take the content of shrink.json.
 std::string ShrinkText(const Json& result, const std::filesystem::path& directory);
 std::string ShrinkPage(const Json& result, const std::filesystem::path& directory);
 

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "harness/cli/requests/request_case.h"
-#include "harness/cli/rerun.h"
+#include "harness/shrink/rerun.h"
 
 namespace cleave {
 

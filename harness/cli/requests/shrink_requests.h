@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "harness/cli/rerun.h"
+#include "harness/shrink/rerun.h"
 
 namespace cleave {
 

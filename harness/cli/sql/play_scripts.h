@@ -1,25 +1,9 @@
 // Plays SQL scripts in a run of their own, and judges each. `isolation` and `shrink` use it.
 #pragma once
 
-#include <filesystem>
-#include <optional>
-#include <vector>
-
-#include "checkers/predicates/predicates.h"
-#include "harness/run/request/test_request.h"
-#include "workloads/types/sql/statements.h"
+#include "harness/cli/sql/script_player.h"
 
 namespace cleave {
-
-struct ScriptResult {
-  int finished = 0, violated = 0;  // of its plays
-  PlayedScript shown;              // one with an anomaly, or else one that finished
-};
-
-struct ScriptRun {
-  std::vector<ScriptResult> results;  // by script
-  std::string version;                // the server's
-};
 
 /// `request` with the options that play the scripts of this file once.
 TestRequest RequestOfScripts(const TestRequest& request, const std::filesystem::path& file,

@@ -9,9 +9,9 @@
 #include <sstream>
 
 #include "harness/base/write_file.h"
-#include "harness/cli/sql/play_scripts.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/run/record/run_directory.h"
+#include "harness/shrink/outcome.h"
 #include "harness/suite/results/digest.h"
 #include "harness/suite/run_files.h"
 #include "harness/suite/stopwatch.h"
@@ -125,8 +125,13 @@ std::vector<Script> ScriptsOfRun(const std::filesystem::path& run, const std::st
 
 class ScriptShrinker {
  public:
-  ScriptShrinker(TestRequest request, std::string level, const Rerun& rerun, bool quiet)
-      : request_(std::move(request)), level_(std::move(level)), rerun_(rerun), quiet_(quiet) {}
+  ScriptShrinker(TestRequest request, std::string level, const Rerun& rerun, bool quiet,
+                 const ScriptPlayer& player)
+      : request_(std::move(request)),
+        level_(std::move(level)),
+        rerun_(rerun),
+        quiet_(quiet),
+        player_(player) {}
 
   /// False if none of them shows an anomaly.
   bool Shrink(const std::vector<Script>& first) {
@@ -154,7 +159,7 @@ class ScriptShrinker {
     const std::filesystem::path directory = rerun_.output / "run";
     std::filesystem::remove_all(directory);
     const auto run =
-        PlayScripts(request_, scripts, std::vector(scripts.size(), level_), times, directory);
+        player_.play(request_, scripts, std::vector(scripts.size(), level_), times, directory);
     interrupted_ = !run;
     if (run) last_ = *run;
     for (size_t i = 0; run && i < scripts.size(); ++i) {
@@ -185,6 +190,7 @@ class ScriptShrinker {
   const std::string level_;
   const Rerun& rerun_;
   const bool quiet_;
+  const ScriptPlayer player_;
   const Stopwatch clock_;
   Script best_;
   ScriptRun last_;
@@ -195,7 +201,7 @@ class ScriptShrinker {
 }  // namespace predicates
 
 std::optional<int> ShrinkToScript(const Original& original, const Rerun& rerun,
-                                  const RerunArguments& arguments) {
+                                  const RerunArguments& arguments, const ScriptPlayer& player) {
   const auto scripts =
       predicates::ScriptsOfRun(original.directory, original.result.anomalies[0].kind);
   if (scripts.empty()) return std::nullopt;
@@ -207,22 +213,18 @@ std::optional<int> ShrinkToScript(const Original& original, const Rerun& rerun,
       options.consistency.empty()
           ? PromiseOf(*RequireTarget(options.target), MakeSql({}).interface, options.target_flags)
           : options.consistency;
-  predicates::ScriptShrinker shrinker(
-      request, level == "linearizable" ? "strict-serializable" : level, rerun, arguments.quiet);
+  predicates::ScriptShrinker shrinker(request,
+                                      level == "linearizable" ? "strict-serializable" : level,
+                                      rerun, arguments.quiet, player);
   const int times = static_cast<int>(std::min<size_t>(arguments.runs, 1000));
   const ScriptResult result = shrinker.Shrink(scripts) ? shrinker.Measure(times) : ScriptResult();
   if (shrinker.interrupted()) return 2;
-  // A search reads the outcome from this file.
-  const auto record = [&rerun](Json outcome) {
-    outcome["version"] = 1;
-    ReplaceFile(rerun.output / "shrink.json", DumpJson(outcome, 2) + "\n");
-  };
   if (!result.shown.anomaly) {
     const char* summary =
         "Played step by step and without faults, the statements do not repeat the anomaly.";
     std::cout << summary << "\n";
     if (original.as_run.schedule.faults.empty()) {
-      record({{"status", "not-reproduced"}, {"summary", summary}});
+      WriteShrinkFiles({{"status", "not-reproduced"}, {"summary", summary}}, rerun.output);
       return 2;
     }
     std::filesystem::remove_all(rerun.output / "run");
@@ -242,15 +244,17 @@ std::optional<int> ShrinkToScript(const Original& original, const Rerun& rerun,
                   "\n-- Run each line in the session that it names, in this order.\n" +
                   result.shown.sql);
   ReplaceFile(rerun.output / "script.json", ScriptFileText(best, 5));
-  const TestRequest again = RequestOfScripts(original.request, rerun.output / "script.json", best);
+  const TestRequest again = player.request_of(original.request, rerun.output / "script.json", best);
   const std::string command = "cleave test " + rerun.redact(CommandLine(again.Words()));
-  record({{"status", "shrunk"},
-          {"summary", "Shrunk to a script that failed in " + std::to_string(result.violated) +
-                          " of " + CountOf(times, "play") + ", and needs these features: " +
-                          predicates::NeededFeatures(best[0]) +
-                          ". Script: " + (rerun.output / "script.sql").string()},
-          {"statements", "script.sql"},
-          {"command", command}});
+  const std::string summary =
+      "Shrunk to a script that failed in " + std::to_string(result.violated) + " of " +
+      CountOf(times, "play") + ", and needs these features: " +
+      predicates::NeededFeatures(best[0]) + ". Script: " + (rerun.output / "script.sql").string();
+  const Json outcome = {{"status", "shrunk"},
+                        {"summary", summary},
+                        {"statements", "script.sql"},
+                        {"command", command}};
+  WriteShrinkFiles(outcome, rerun.output);
   std::cout << head << "\n"
             << Printable(result.shown.sql)
             << "\nfor a bug report: " << (rerun.output / "script.sql").string()

@@ -3,13 +3,14 @@
 
 #include <optional>
 
-#include "harness/cli/rerun.h"
+#include "harness/cli/sql/script_player.h"
+#include "harness/shrink/rerun.h"
 
 namespace cleave {
 
 /// Returns the exit code. nullopt if the anomaly has no script, or if the run had faults and the
 /// script does not show the anomaly without them.
 std::optional<int> ShrinkToScript(const Original& original, const Rerun& rerun,
-                                  const RerunArguments& arguments);
+                                  const RerunArguments& arguments, const ScriptPlayer& player);
 
 }  // namespace cleave
