@@ -5,8 +5,8 @@ set(demo demo.cc guards.cc help_markdown.cc request/parse_request.cc target_argu
   usage/jepsen_words.cc usage/parse_errors.cc)
 cleave_library(cleave_cli_demo cleave_pch_cli GLOB ${demo} LINK cleave_controller)
 cleave_library(cleave_cli cleave_pch_cli TEST_PCH cleave_pch_asio_test EXCLUDE main.cc ${demo}
-  GLOB *.cc check/*.cc request/*.cc requests/*.cc result/*.cc sql/*.cc suites/*.cc usage/*.cc
-    ../tests/*_test.cc ../tests/*/*_test.cc
+  GLOB *.cc check/*.cc request/*.cc result/*.cc sql/*.cc suites/*.cc usage/*.cc
+    ../tests/*_test.cc ../tests/*/*_test.cc ../shrink/requests/*_test.cc
   LINK cleave_cli_demo cleave_explore cleave_gallery cleave_shrink)
 add_executable(cleave main.cc)
 cleave_use_pch(cleave cleave_pch_cli)

@@ -3,12 +3,12 @@
 
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
-#include "harness/cli/requests/shrink_requests.h"
 #include "harness/cli/rerun.h"
 #include "harness/cli/sql/play_scripts.h"
-#include "harness/cli/sql/shrink_script.h"
 #include "harness/cli/suites/suite_console.h"
 #include "harness/shrink/outcome.h"
+#include "harness/shrink/requests/shrink_requests.h"
+#include "harness/shrink/sql/shrink_script.h"
 #include "reports/html.h"
 
 namespace cleave {

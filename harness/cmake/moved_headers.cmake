@@ -117,3 +117,6 @@ cleave_moved_headers(targets/user/borrowed targets/common/user/borrowed borrowed
   protocol)
 cleave_moved_headers(harness/cli harness/tests program_test secured_store_test)
 cleave_moved_headers(harness/cli/connect harness/tests/connect neighbours_test)
+cleave_moved_headers(harness/cli/requests harness/shrink/requests list_trials request_case
+  shrink_requests)
+cleave_moved_headers(harness/cli/sql harness/shrink/sql shrink_script)

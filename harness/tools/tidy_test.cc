@@ -103,7 +103,7 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
         "nemesis", "reports", "harness/remote", "workloads/types", "workloads/own"}},
       {"harness/shrink",
        {"harness/history", "harness/run", "harness/controller", "harness/suite", "nemesis",
-        "reports"}},
+        "reports", "checkers", "targets", "workloads", "workloads/types", "workloads/own"}},
       {"harness/suite", {"harness/history", "harness/run", "reports"}},
       {"harness/explore",
        {"harness/history", "harness/run", "harness/controller", "harness/suite", "workloads",

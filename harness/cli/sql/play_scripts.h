@@ -1,7 +1,7 @@
 // Plays SQL scripts in a run of their own, and judges each. `isolation` and `shrink` use it.
 #pragma once
 
-#include "harness/cli/sql/script_player.h"
+#include "harness/shrink/sql/script_player.h"
 
 namespace cleave {
 

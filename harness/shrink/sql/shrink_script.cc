@@ -1,6 +1,6 @@
 // See shrink_script.h. Starting a server costs more than playing a script, so each run plays many
 // candidates: all single cuts of the best script, and then the harmless cuts together.
-#include "harness/cli/sql/shrink_script.h"
+#include "harness/shrink/sql/shrink_script.h"
 
 #include <algorithm>
 #include <functional>

@@ -1,5 +1,5 @@
 // Tests the ways in which the requests of a failed run are played again.
-#include "harness/cli/requests/request_case.h"
+#include "harness/shrink/requests/request_case.h"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "harness/cli/requests/request_case.h"
+#include "harness/shrink/requests/request_case.h"
 #include "harness/shrink/rerun.h"
 
 namespace cleave {

@@ -3,8 +3,8 @@
 
 #include <optional>
 
-#include "harness/cli/sql/script_player.h"
 #include "harness/shrink/rerun.h"
+#include "harness/shrink/sql/script_player.h"
 
 namespace cleave {
 

@@ -1,5 +1,5 @@
 // See request_case.h.
-#include "harness/cli/requests/request_case.h"
+#include "harness/shrink/requests/request_case.h"
 
 #include "harness/shrink/by_role.h"
 #include "harness/shrink/edits.h"

@@ -1,5 +1,5 @@
 // See list_trials.h.
-#include "harness/cli/requests/list_trials.h"
+#include "harness/shrink/requests/list_trials.h"
 
 #include <re2/re2.h>
 

@@ -1,15 +1,15 @@
 // See shrink_requests.h.
-#include "harness/cli/requests/shrink_requests.h"
+#include "harness/shrink/requests/shrink_requests.h"
 
 #include <iostream>
 
 #include "harness/base/consent.h"
 #include "harness/base/write_file.h"
-#include "harness/cli/requests/list_trials.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/shrink/edits.h"
 #include "harness/shrink/outcome.h"
+#include "harness/shrink/requests/list_trials.h"
 #include "harness/shrink/subsets.h"
 #include "harness/suite/results/findings.h"
 #include "harness/suite/run_files.h"
