@@ -47,6 +47,21 @@ Anomaly TermWentBack(const SeenTerm& before, const SeenTerm& after) {
   return anomaly;
 }
 
+/// The nodes on which the probe succeeded alike before the first fault: see leader_probe.h.
+std::vector<std::string> RivalsOfProbe(const History& history) {
+  std::vector<std::string> rivals;
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != "term") continue;
+    const Json value = history.values().ToJson(event.value);
+    if (!value.contains("rivals")) continue;
+    rivals.clear();
+    for (const Json& node : ListAt(value, "rivals")) {
+      if (node.is_string()) rivals.push_back(node.get<std::string>());
+    }
+  }
+  return rivals;
+}
+
 }  // namespace
 
 std::optional<CheckResult> JudgeTerms(const RunFacts& facts) {
@@ -54,6 +69,12 @@ std::optional<CheckResult> JudgeTerms(const RunFacts& facts) {
   if (At(facts.test.target_description, "consensus_terms") != true) return std::nullopt;
   const History& history = facts.run.history;
   CheckResult result;
+  if (const std::vector<std::string> rivals = RivalsOfProbe(history); !rivals.empty()) {
+    result.verdict = Verdict::kUnknown;
+    result.reason = "\"leader\" succeeded on " + Join(rivals) +
+                    " at once before any fault, so the probe may be wrong instead of the store";
+    return result;
+  }
   std::map<uint64_t, SeenTerm> leaders;  // by term
   std::map<std::string, SeenTerm> last;  // by node
   std::map<std::string, SeenTerm> led;   // by node: the last term in which it has led
@@ -65,7 +86,7 @@ std::optional<CheckResult> JudgeTerms(const RunFacts& facts) {
       until = " in the first " + Duration(event.time) + ", before a fault could destroy votes";
       break;
     }
-    if (name != "term") continue;
+    if (name != "term" || value.contains("rivals")) continue;
 
     const SeenTerm seen = {TextAt(value, "node"), CountAt(value, "term"), event.time};
     // A probe may show a term that is only in memory. Nobody leads before the term is on the disk.

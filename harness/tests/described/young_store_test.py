@@ -126,6 +126,32 @@ class Leaders(ToyCase):
             self.assertIn(words, self.run_store(254, self.toy() | fields))
 
 
+class Probes(ToyCase):
+    def probed(self, code: int, line: str, **fields: Any) -> str:
+        store = self.toy("all-serve", leader=["sh", "-c", line], probe_timeout="30s", **fields)
+        return self.play(code, store, once("pause", {"shape": "leader"}), seconds=1)
+
+    def leaders(self) -> set[str]:
+        return {event["value"]["node"] for event in self.events() if event["f"] == "leader"}
+
+    def test_a_probe_that_succeeds_everywhere_names_no_leader(self) -> None:
+        for line in ("echo n2", "echo {ip}:7000", "date +%s%N"):
+            with self.subTest(line=line):
+                self.assertIn('"leader" succeeds on n1, n2, n3 at once', self.probed(0, line))
+                self.assertEqual(self.leaders(), {None})
+
+    def test_a_term_tells_the_nodes_apart(self) -> None:
+        self.assertNotIn("at once", self.probed(0, "[ {node} = n2 ] && echo 7 leads || echo 0"))
+        self.assertEqual(self.leaders(), {"n2"})
+
+    def test_a_wrong_probe_convicts_no_store(self) -> None:
+        self.assertIn("the probe may be wrong", self.probed(2, "echo 7", consensus_terms=True))
+        for text in ("{ip}:7000", "2026-12-30", "30 Dec 2026"):
+            with self.subTest(text=text):
+                output = self.probed(2, f"[ {{node}} = n2 ] && echo {text}", consensus_terms=True)
+                self.assertIn("printed no term", output)
+
+
 class Processes(ToyCase):
     SHUTDOWN = once("shutdown", {"nodes": ["n1"]})
 

@@ -1,23 +1,40 @@
 // See leader_probe.h.
 #include "targets/common/user/leader_probe.h"
 
-#include <charconv>
+#include <re2/re2.h>
 
+#include <algorithm>
+
+#include "harness/base/words.h"
+#include "harness/run/faults/first_fault.h"
 #include "harness/run/nodes/nodes.h"
 #include "targets/common/user/readiness.h"
 
 namespace cleave {
 namespace {
 
-/// The output of a failed command counts only if it is nothing but a number, because an error
-/// message may begin with an address or a date.
+/// A term is a number that stands alone as the first word, so an address or a time is none. The
+/// output of a failed command counts only if it is nothing else, because it may be an error message.
 std::optional<uint64_t> TermPrintedBy(const CommandResult& said) {
+  static const RE2 kFirstWord(R"(^(\d+)(?:[,;]|:?\s|$))");
+  static const RE2 kAlone(R"((\d+)\s*)");
+  static const RE2 kDate(R"((?i)^(?:20\d\d[01]\d[0-3]\d(?:\d{6})?\b|)"
+                         R"(\d+ (?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)\w* \d))");
+  if (said.exit_code < 0 || RE2::PartialMatch(said.output, kDate)) return std::nullopt;
   uint64_t term = 0;
-  const char* const begin = said.output.data();
-  const auto [end, error] = std::from_chars(begin, begin + said.output.size(), term);
-  if (error != std::errc() || said.exit_code < 0) return std::nullopt;
-  const bool alone = said.output.find_first_not_of(" \r\n", end - begin) == std::string::npos;
-  return said.succeeded || alone ? std::optional(term) : std::nullopt;
+  const bool printed = said.succeeded ? RE2::PartialMatch(said.output, kFirstWord, &term)
+                                      : RE2::FullMatch(said.output, kAlone, &term);
+  return printed ? std::optional(term) : std::nullopt;
+}
+
+std::vector<std::string> WithHighestTerm(const std::map<std::string, uint64_t>& claims) {
+  uint64_t highest = 0;
+  for (const auto& [node, term] : claims) highest = std::max(highest, term);
+  std::vector<std::string> nodes;
+  for (const auto& [node, term] : claims) {
+    if (term == highest) nodes.push_back(node);
+  }
+  return nodes;
 }
 
 }  // namespace
@@ -56,23 +73,47 @@ asio::awaitable<CommandResult> LeaderProbe::Probe(const Node& node) {
   co_return said;
 }
 
-asio::awaitable<std::optional<std::string>> LeaderProbe::Leader(Cluster& cluster) {
-  std::map<std::string, uint64_t> terms;  // by node
+asio::awaitable<LeaderProbe::Claims> LeaderProbe::AskAll(Cluster& cluster) {
+  Claims claims;
   const std::function<asio::awaitable<void>(Node&)> ask = [&](Node& node) -> asio::awaitable<void> {
     const CommandResult said = co_await Probe(node);
-    if (said.succeeded) terms[node.name()] = TermPrintedBy(said).value_or(0);
+    if (said.succeeded) claims[node.name()] = TermPrintedBy(said).value_or(0);
   };
   co_await ForEachNode(cluster, ask);
-  std::optional<std::string> leader;
-  for (const auto& [name, term] : terms) {
-    if (!leader || term > terms[*leader]) leader = name;
+  co_return claims;
+}
+
+void LeaderProbe::NoteRivals(std::vector<std::string> rivals) {
+  checked_ = true;
+  if (rivals == rivals_) return;
+  rivals_ = std::move(rivals);
+  Json value;
+  value["rivals"] = rivals_;
+  if (notes_.record) notes_.record("term", std::move(value));
+}
+
+asio::awaitable<std::optional<std::string>> LeaderProbe::Leader(Cluster& cluster) {
+  // Under faults, a deposed leader may rightly claim to lead beside its successor.
+  const bool checks = !FirstFault::HasBegun() || !checked_;
+  Claims claims = co_await AskAll(cluster);
+  std::vector<std::string> rivals;
+  if (checks && claims.size() > 1) {
+    // An election may have fallen between the answers. And numbers that change from one question
+    // to the next, such as the time, are no terms.
+    const Claims before = claims;
+    claims = co_await AskAll(cluster);
+    if (claims.size() > 1 && (claims != before || WithHighestTerm(claims).size() > 1)) {
+      for (const auto& [node, term] : claims) rivals.push_back(node);
+    }
   }
-  co_return leader;
+  if (checks && !claims.empty()) NoteRivals(std::move(rivals));
+  if (claims.empty() || !rivals_.empty()) co_return std::nullopt;
+  co_return WithHighestTerm(claims).front();
 }
 
 asio::awaitable<bool> LeaderProbe::ClaimsToLead(const Node& node) {
   const CommandResult said = co_await Probe(node);
-  co_return said.succeeded;
+  co_return said.succeeded && rivals_.empty();
 }
 
 asio::awaitable<bool> LeaderProbe::DeniesLeading(const Node& node) {
@@ -81,6 +122,11 @@ asio::awaitable<bool> LeaderProbe::DeniesLeading(const Node& node) {
 }
 
 std::string LeaderProbe::Warning() const {
+  if (!rivals_.empty()) {
+    return "no fault was aimed at the leader, because \"leader\" succeeds on " + Join(rivals_) +
+           " at once, and no term tells them apart. Make it fail on every node that does not lead, "
+           "or let it print the term in which the node has won";
+  }
   return led_ || failure_.empty() ? "" : "no leader was ever found: \"leader\" " + failure_;
 }
 
