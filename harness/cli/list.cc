@@ -10,6 +10,7 @@
 #include "checkers/promise.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
+#include "harness/controller/plan/known_models.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/controller/screen/wrapped.h"
 #include "harness/run/faults/membership_action.h"
@@ -165,7 +166,9 @@ void ListMatrix() {
 int List(const std::string& what, const std::string& name) {
   if (!name.empty()) {
     if (what != "targets") throw UsageError("only `list targets` takes a name");
-    ListTarget(*RequireTarget(name));
+    const auto target = RequireTarget(name);
+    if (const std::string why = WhyUnknownPromise(*target); !why.empty()) throw UsageError(why);
+    ListTarget(*target);
   } else if (what == "targets") {
     ListTargets();
   } else if (what == "workloads") {

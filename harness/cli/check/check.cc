@@ -18,6 +18,7 @@
 #include "harness/cli/commands.h"
 #include "harness/cli/guards.h"
 #include "harness/controller/guess/guess_model.h"
+#include "harness/controller/plan/known_models.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/controller/judge/judge_failovers.h"
 #include "harness/run/record/history_file.h"
@@ -71,7 +72,9 @@ void RequireKnown(const char* what, const std::vector<std::string>& words,
 
 CheckOptions OptionsFrom(const CheckArguments& arguments) {
   CheckOptions options = arguments.options;
-  RequireKnown("consistency model", arguments.consistency, PromiseNames());
+  for (const std::string& model : arguments.consistency) {
+    if (const std::string why = WhyUnknownModel(model); !why.empty()) throw UsageError(why);
+  }
   RequireKnown("anomaly", options.anomalies, TransactionAnomalyNames());
   options.timeout = std::chrono::milliseconds(ParseDuration(arguments.timeout) / 1'000'000);
   options.memory = arguments.memory_mib << 20;

@@ -8,6 +8,7 @@
 #include "harness/base/piped.h"
 #include "harness/base/suggest.h"
 #include "harness/controller/plan/controller_faults.h"
+#include "harness/controller/plan/known_models.h"
 #include "harness/controller/plan/plan_actions.h"
 #include "harness/controller/plan/plan_audit.h"
 #include "harness/controller/plan/plan_failovers.h"
@@ -283,6 +284,10 @@ Plan MakePlan(const TestOptions& options_given) {
   plan.workload = source.make(options);
   plan.promise_named = !options.consistency.empty();
   plan.options.consistency = RequireFit(*plan.target, options, plan.workload);
+  // This run does not rely on that promise, so the file still works for it.
+  if (const std::string why = WhyUnknownPromise(*plan.target); !why.empty()) {
+    plan.options.warnings.push_back(why);
+  }
   RequireBug(*plan.target, options.bug);
   RequireFlags(*plan.target, options.target_flags, source.settings);
   RequireFlags(*plan.target, options.upgrade_flags);

@@ -5,6 +5,7 @@
 
 #include "checkers/promise.h"
 #include "harness/base/suggest.h"
+#include "harness/controller/plan/known_models.h"
 #include "targets/registry.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/own/own_plan.h"
@@ -53,11 +54,8 @@ std::string RequirePromise(const TargetInfo& target, const TestOptions& options,
   const std::string level = options.consistency.empty()
                                 ? PromiseOf(target, workload.interface, options.target_flags)
                                 : options.consistency;
-  if (std::ranges::count(PromiseNames(), level) == 0) {
-    const std::string where =
-        options.consistency.empty() ? " that " + target.name + " promises" : "";
-    throw UsageError(UnknownWord("consistency model" + where, level, PromiseNames()));
-  }
+  const std::string where = options.consistency.empty() ? " that " + target.name + " promises" : "";
+  if (const std::string why = WhyUnknownModel(level, where); !why.empty()) throw UsageError(why);
   const auto judged = [&level](const Workload& by) -> std::string {
     const std::string& checker = by.checkers.front();
     const std::vector<std::string> levels = FollowPromise(checker, {level}).levels;

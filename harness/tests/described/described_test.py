@@ -58,6 +58,29 @@ class Case(unittest.TestCase):
 
 
 class Descriptions(Case):
+    STORE = {"name": "s", "offers": {"register": ["read", "write"], "set": ["add", "read"]},
+             "ports": {"raft_port": 1}, "start": ["false"], "ready": ["false"], "client": ["false"]}
+
+    def listed(self, code, **fields):
+        return self.cleave(code, "list", "targets", self.write("store.json", self.STORE | fields))
+
+    def test_a_placeholder_that_is_one_letter_off_is_refused(self):
+        for wrong, meant in [("others.ip", "other.ip"), ("pere.id", "peer.id"),
+                             ("peer-ip", "peer.ip"), ("raft-port", "raft_port")]:
+            for fields in ({"start": ["x", f"-a={{{wrong}}}"]}, {"files": {"c": [f"{{{wrong}}}"]}}):
+                self.assertIn(f"did you mean {{{meant}}}?", self.listed(254, **fields))
+        others = ["{other.ip}", "${others.ip}", "{{others.ip}}", "{self.ip}", "{.ip}", '{"ip":1}']
+        self.listed(0, start=["x", *others], files={"c": [*others, "# not {others.ip}"]})
+
+    def test_an_unknown_promise_shows_at_once(self):
+        output = self.listed(254, promises="linearisable")
+        self.assertIn("did you mean 'linearizable'", output)
+        self.assertLess(len(output), 400)
+        self.assertIn("'banana'", self.listed(254, promises={"set": "banana"}))
+        store = self.STORE | {"promises": {"set": "banana"}}
+        self.assertIn("'banana'", self.run_store(254, store, "-w", "set"))
+        self.assertIn("note: unknown consistency model", self.run_store(255, store, *CALM))
+
     def test_mistakes_are_named_before_anything_starts(self):
         redis, mysql = "redis://{ip}", "mysql://root@{ip}/test"
         for fields, words in [

@@ -10,6 +10,7 @@
 #include "targets/common/audit/audit_file.h"
 #include "targets/common/user/actions/described_actions.h"
 #include "targets/common/user/description_reader.h"
+#include "targets/common/user/near_placeholders.h"
 #include "targets/common/user/own_workloads.h"
 #include "targets/common/user/running.h"
 #include "targets/common/user/start_fields.h"
@@ -278,7 +279,9 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   RequireStartPlaceholders(in, out, all);
   const auto require = [&](const std::string& field, const Command& texts,
                            const std::vector<std::string>& known) {
+    const bool repeated = field == "start" || field == "replace";
     for (const std::string& text : texts) {
+      RefuseNearPlaceholders(in, "\"" + field + "\"", text, known, repeated);
       for (const std::string& name : PlaceholdersIn(text)) {
         if (std::find(known.begin(), known.end(), name) != known.end()) continue;
         in.Fail(UnknownWord("placeholder in \"" + field + "\"", name, known) + "\n  {{" + name +

@@ -8,6 +8,7 @@
 
 #include "harness/base/duration.h"
 #include "harness/run/logins/secrets.h"
+#include "targets/common/user/near_placeholders.h"
 
 namespace cleave {
 namespace {
@@ -110,14 +111,15 @@ void RequireStartPlaceholders(const DescriptionReader& in, const UserDescription
                               const std::vector<std::string>& known) {
   for (const FileTemplate& file : description.files) {
     for (size_t i = 0; i < file.lines.size(); ++i) {
+      const std::string where =
+          "line " + std::to_string(i + 1) + " of the template \"" + file.placeholder + "\"";
+      RefuseNearPlaceholders(in, where, file.lines[i], known, true);
       std::vector<std::string> names = PeerPlaceholdersIn(file.lines[i]);
       for (const std::string& name : PlaceholdersIn(file.lines[i])) names.push_back(name);
       for (const std::string& name : names) {
         if (std::ranges::count(known, name) > 0) continue;
-        in.Fail(UnknownWord("placeholder in line " + std::to_string(i + 1) + " of the template \"" +
-                                file.placeholder + "\"",
-                            name, known) +
-                "\n  {{" + name + "}} is the text {" + name + "}");
+        in.Fail(UnknownWord("placeholder in " + where, name, known) + "\n  {{" + name +
+                "}} is the text {" + name + "}");
       }
     }
   }
