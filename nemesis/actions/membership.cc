@@ -11,6 +11,7 @@
 #include <set>
 
 #include "harness/base/words.h"
+#include "harness/run/faults/membership_rules.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/on_node.h"
 #include "nemesis/choice.h"
@@ -34,6 +35,12 @@ enum class Standing {
 constexpr int kRejectionsOfHealthyStore = 5;
 /// A stop that waits holds up the stop of the fault that may be in the way.
 constexpr std::chrono::seconds kPatienceUnderFaults{5};
+constexpr std::chrono::seconds kTimeToStopLeaver{5};
+
+bool StopsLeavers(const FaultContext& context) {
+  const auto* rules = dynamic_cast<const MembershipRules*>(&context.target);
+  return rules != nullptr && rules->StopsBeforeLeave();
+}
 
 /// Nodes without clients, such as monitors, are no members.
 NodeList PossibleMembers(const FaultContext& context) {
@@ -200,7 +207,9 @@ class MembershipWork : public ActionWork {
     const std::string step = leaves ? "leave" : "join";
     Standing& standing = standings_[change.node.name()];
     standing = leaves ? kLeaving : kJoining;
-    const Result result = co_await Attempt(context.target.ChangeMembers(change));
+    Result result = {.succeeded = true};
+    if (leaves && StopsLeavers(context)) result = co_await Attempt(StopLeaver(change.node));
+    if (result.succeeded) result = co_await Attempt(context.target.ChangeMembers(change));
     if (result.succeeded) standing = leaves ? kRemoved : kJoined;
 
     if (leaves && (result.succeeded || succeeded == 0)) done = result;
@@ -210,14 +219,31 @@ class MembershipWork : public ActionWork {
     }
     Json more = Members();
     more["through"] = change.leader.name();
+    const bool late = std::chrono::milliseconds(result.milliseconds) >= action.timeout;
+    if (late && !result.succeeded) more["timed-out"] = true;
     Record(step, change.node, result, more);
     co_return result.succeeded;
+  }
+
+  /// Another fault may have started the server again, so this precedes every attempt.
+  asio::awaitable<std::string> StopLeaver(Node& leaver) {
+    while (board_.fault_at_work || board_.servers_claimed) co_await SleepInAction(kActionPoll);
+    if (!leaver.Running()) co_return "";
+    const ActionBoard::ServerClaim claim(board_, NodeList(1, leaver.name()));
+    co_await context.target.Stop(leaver, kTimeToStopLeaver);
+    Record("stop", leaver, {.succeeded = true}, Members());
+    co_return "";
   }
 
   /// Any node that claims to lead, or else any member. Returns nullptr if none of them runs.
   asio::awaitable<Node*> ChooseReceiver() {
     NodeList names = co_await Claimants();
+    const auto is_stopped_first = [this](const std::string& name) {
+      return StopsLeavers(context) && std::ranges::count(leavers_, name) > 0;
+    };
+    std::erase_if(names, is_stopped_first);
     if (names.empty()) names = Awake(With({kMember, kJoined}));
+    std::erase_if(names, is_stopped_first);
     if (names.empty()) co_return nullptr;
     const std::string name = names[random_.Below(names.size())];
     asked_.insert(name);
@@ -313,7 +339,16 @@ size_t PlanRemovals(FaultContext& context, Json* parameters) {
   }
   if (members.size() < 2) throw FaultError("membership needs three nodes or more");
   if (count >= members.size()) throw FaultError("at least one node must stay a member");
-  return count;
+
+  // Servers that are stopped cannot vote for their removal, so a majority has to run on.
+  const size_t minority = std::max<size_t>(1, (members.size() - 1) / 2);
+  if (!StopsLeavers(context) || count <= minority) return count;
+  if (parameters->contains("nodes")) {
+    NodeList named = (*parameters)["nodes"].get<NodeList>();
+    named.resize(minority);
+    (*parameters)["nodes"] = named;
+  }
+  return minority;
 }
 
 std::shared_ptr<ActionWork> MakeMembershipWork(FaultContext& context, const StoreAction& action,

@@ -5,6 +5,7 @@
 
 #include "harness/base/words.h"
 #include "harness/controller/judge/judge_crashes.h"
+#include "harness/controller/judge/judge_members.h"
 #include "harness/history/verdict_words.h"
 #include "workloads/own/api/requests_again.h"
 #include "workloads/own/workload_file.h"
@@ -95,6 +96,7 @@ std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts) {
     if (!recovery.unwritable.empty()) recovery.waited = facts.test.options.recovery_time;
     if (recovery.untested.empty()) recovery.untested = WhyRequestsProveNothing(facts.run.history);
   }
+  BlameStuckChange(facts, &recovery);
   CheckResult result = JudgeRecovery(recovery, !facts.test.error.empty());
   ExplainMissingNodes(facts.run.history, &result);
   return result;

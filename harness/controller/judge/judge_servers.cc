@@ -1,10 +1,10 @@
 // See judge_servers.h.
 #include "harness/controller/judge/judge_servers.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
 
-#include "checkers/run/commonest_error.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/fault_spans.h"
@@ -19,12 +19,59 @@ struct SeenTerm {
   int64_t time = 0;
 };
 
-bool MayDestroyVotes(const std::string& event, const Json& value) {
-  if (event == "term") return value.contains("new-disk");
-  if (event == "start-corrupt") return DumpJson(value).find("undetected") != std::string::npos;
-  return event == "start-replace" || event == "start-damage" || event == "start-disk-lies" ||
-         event == "start-delete-pod" || event == "start-command";
-}
+/// What the faults so far may have taken from the disks.
+class LostDisks {
+ public:
+  explicit LostDisks(const RunFacts& facts)
+      : spans_(FaultSpans(facts.run.history)), all_(facts.test.nodes) {}
+
+  void Take(const FaultEvent& event, const std::string& name, const Json& value) {
+    if (name == "term" && value.contains("new-disk")) {
+      // A node that has left comes back only after all members know of its removal.
+      if (At(value, "removed") != true) LoseVotes(event);
+      nodes_.insert(TextAt(value, "node"));
+      return;
+    }
+    const bool anywhere =
+        name == "start-command" ||
+        (name == "start-corrupt" && DumpJson(value).find("undetected") != std::string::npos);
+    const bool on_its_nodes = name == "start-replace" || name == "start-damage" ||
+                              name == "start-disk-lies" || name == "start-delete-pod";
+    if (!anywhere && !(on_its_nodes && event.type == EventType::kInvoke)) return;
+
+    LoseVotes(event);
+    const auto span = std::ranges::find(spans_, event.position,
+                                        [](const FaultSpan& one) { return one.asked.position; });
+    const bool known = on_its_nodes && span != spans_.end() && !span->nodes.empty();
+    for (const std::string& node : known ? span->nodes : all_) nodes_.insert(node);
+  }
+
+  bool Has(const std::string& node) const { return nodes_.contains(node); }
+  /// Since when a member may vote a second time in a term.
+  std::optional<int64_t> votes_lost() const { return votes_lost_; }
+
+  std::vector<Unchecked> Gaps() const {
+    std::vector<Unchecked> gaps;
+    if (votes_lost_) {
+      gaps.push_back({CheckEnding::kDoesNotApply, "two leaders after " + Duration(*votes_lost_),
+                      "a fault may have destroyed votes"});
+    }
+    if (!nodes_.empty()) {
+      gaps.push_back({CheckEnding::kDoesNotApply,
+                      "the terms of " + Join(std::vector(nodes_.begin(), nodes_.end())),
+                      "from the loss of the disk on"});
+    }
+    return gaps;
+  }
+
+ private:
+  void LoseVotes(const FaultEvent& event) { votes_lost_ = votes_lost_.value_or(event.time); }
+
+  const std::vector<FaultSpan> spans_;
+  const std::vector<std::string> all_;
+  std::set<std::string> nodes_;
+  std::optional<int64_t> votes_lost_;
+};
 
 Anomaly TwoLeadersInTerm(const SeenTerm& first, const SeenTerm& second) {
   Anomaly anomaly;
@@ -78,17 +125,15 @@ std::optional<CheckResult> JudgeTerms(const RunFacts& facts) {
   std::map<uint64_t, SeenTerm> leaders;  // by term
   std::map<std::string, SeenTerm> last;  // by node
   std::map<std::string, SeenTerm> led;   // by node: the last term in which it has led
-  std::string until;
+  LostDisks lost(facts);
   for (const FaultEvent& event : history.faults()) {
     const std::string& name = history.FunctionName(event.function);
     const Json value = history.values().ToJson(event.value);
-    if (MayDestroyVotes(name, value)) {
-      until = " in the first " + Duration(event.time) + ", before a fault could destroy votes";
-      break;
-    }
+    lost.Take(event, name, value);
     if (name != "term" || value.contains("rivals")) continue;
 
     const SeenTerm seen = {TextAt(value, "node"), CountAt(value, "term"), event.time};
+    if (lost.Has(seen.node)) continue;
     // A probe may show a term that is only in memory. Nobody leads before the term is on the disk.
     if (value.contains("restarted")) {
       last[seen.node] = led[seen.node];
@@ -103,32 +148,26 @@ std::optional<CheckResult> JudgeTerms(const RunFacts& facts) {
     last[seen.node] = seen;
     if (At(value, "leads") != true) continue;
     led[seen.node] = seen;
+    if (lost.votes_lost()) continue;
     const SeenTerm& first = leaders.try_emplace(seen.term, seen).first->second;
     if (first.node != seen.node) add(TwoLeadersInTerm(first, seen));
   }
 
+  result.unchecked = lost.Gaps();
   if (!result.anomalies.empty()) {
     result.verdict = Verdict::kInvalid;
     const std::string& text = result.anomalies.front().explanation;
     result.reason = text.substr(0, text.find(".\n"));
-  } else if (leaders.empty() && until.empty() && facts.test.options.nodes > 1) {
+  } else if (leaders.empty() && !lost.votes_lost() && facts.test.options.nodes > 1) {
     result.verdict = Verdict::kUnknown;
     result.reason = R"(the file has "consensus_terms", but "leader" printed no term of a leader)";
   } else {
-    result.reason = "one leader in each of " + CountOf(leaders.size(), "observed term") + until;
+    result.reason = "one leader in each of " + CountOf(leaders.size(), "observed term");
+    if (const std::optional<int64_t> end = lost.votes_lost()) {
+      result.reason += " in the first " + Duration(*end) + ", before a fault could destroy votes";
+    }
   }
   return result;
-}
-
-std::optional<CheckResult> JudgeMembers(const RunFacts& facts) {
-  for (const FaultSpan& span : FaultSpans(facts.run.history)) {
-    if (span.healed || !At(span.removed, "evidence").contains("members")) continue;
-    CheckResult result;
-    result.verdict = Verdict::kUnknown;
-    result.reason = QuotedInVerdict(TextAt(span.removed, "error"));
-    return result;
-  }
-  return std::nullopt;
 }
 
 std::optional<CheckResult> SummarizeStops(const RunFacts& facts) {

@@ -6,6 +6,7 @@
 #include "harness/controller/judge/judge_audit.h"
 #include "harness/controller/judge/judge_crashes.h"
 #include "harness/controller/judge/judge_failovers.h"
+#include "harness/controller/judge/judge_members.h"
 #include "harness/controller/judge/judge_points.h"
 #include "harness/controller/judge/judge_recovery.h"
 #include "harness/controller/judge/judge_run.h"
@@ -42,7 +43,7 @@ constexpr RunCheck kRunChecks[] = {
     {"crashes", [](const RunFacts& facts) { return JudgeCrashes(facts.run.history); },
      NameOfFirstAnomaly},
     {"stops", SummarizeStops},
-    {"members", JudgeMembers},
+    {"members", JudgeMembers, NameOfFirstAnomaly},
     {"terms", JudgeTerms, NameOfFirstAnomaly},
     {"points", [](const RunFacts& facts) { return SummarizePoints(facts.run.history); }},
     {"audit", JudgeAudit, NameOfFirstAnomaly},

@@ -7,8 +7,8 @@
 
 namespace cleave {
 
-/// The message for an unknown model, with the nearest names; "" if the model exists. `where` follows
-/// the words "consistency model".
+/// The message for an unknown model, with the nearest names; "" if the model exists. `where`
+/// follows the words "consistency model".
 std::string WhyUnknownModel(const std::string& model, const std::string& where = "");
 
 /// The same for the first unknown model that the target promises for any data type.

@@ -9,6 +9,7 @@
 #include "harness/base/words.h"
 #include "harness/run/asio.h"
 #include "harness/run/faults/call_traps.h"
+#include "harness/run/faults/membership_rules.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/crash_evidence.h"
 #include "harness/run/nodes/crash_words.h"
@@ -222,7 +223,10 @@ const char* CrashWatch::CauseOf(const Node& node, const Life& life, ServerExit e
                                 ExitKind ending) const {
   const std::string words =
       Join(LastWords(node.log_directory() / life.program.log, life.log_begins), "\n");
-  for (const ExpectedExit& expected : life.program.exits) {
+  const auto* rules = dynamic_cast<const MembershipRules*>(&target_);
+  std::vector<ExpectedExit> exits = life.program.exits;
+  if (rules != nullptr) std::ranges::copy(rules->ExitsOfOutsider(node), std::back_inserter(exits));
+  for (const ExpectedExit& expected : exits) {
     if (expected.code >= 0 && expected.code != exit.code) continue;
     if (expected.signal != 0 && expected.signal != exit.signal) continue;
     if (words.find(expected.log) != std::string::npos) return "design";

@@ -1,10 +1,27 @@
 """members_test.py CLEAVE [CLASS]: changes of members, replays and crashes of a toy cluster."""
 import json
+import sys
 from typing import Any
 
 from young_store_test import LOAD, N1, N2, N3, ToyCase, once
 
 from scripted_test import run_and_report
+
+# It keeps the registers in files, and refuses everything once the file `stuck` is there.
+STUCK_CLIENT = """
+import os
+from cleave_client import Fail, serve
+class Client:
+    def path(self, key):
+        if os.path.exists("stuck"): raise Fail("temporarily-unavailable", "no leader")
+        return "register-" + str(key)
+    def read(self, key, _):
+        return int(open(self.path(key)).read()) if os.path.exists(self.path(key)) else None
+    def write(self, key, value):
+        with open(str(os.getpid()), "w") as draft: draft.write(str(value))
+        os.replace(draft.name, self.path(key))
+serve(Client)
+"""
 
 
 def shell(line: str) -> list[str]:
@@ -98,6 +115,70 @@ class Members(ToyCase):
         store = self.toy("all-serve", actions={"membership": ["true"]})
         self.play(0, store, once("membership", {}), seconds=1)
         self.assertEqual([step["step"] for step in self.steps()], ["do"])
+
+
+class MemberVerdicts(ToyCase):
+    REMOVAL = once("membership", {"nodes": ["n3"]})
+
+    def changing(self, script: str = "true", **fields: Any) -> dict[str, Any]:
+        """The server runs in the background of the script."""
+        store = self.toy("all-serve", **{
+            "leader": shell("[ {node} = n1 ]"), "join": ["true"], "leave": ["true"],
+            "membership_timeout": "1s"} | fields)
+        return store | {"start": [*shell(f'"$@" & {script}; wait'), "-", *store["start"]]}
+
+    def test_a_store_that_a_removal_has_stopped_did_not_recover(self) -> None:
+        store = self.changing(leave=shell("touch stuck; exit 1"), ready=shell("! [ -e stuck ]"),
+                              client=[sys.executable, "-c", STUCK_CLIENT])
+        output = self.play(1, store, self.REMOVAL, "--recovery-time", "1s", seconds=1)
+        self.assertIn("n1, n2 did not serve again", output)
+
+    def test_a_store_that_only_refuses_a_removal_is_not_convicted(self) -> None:
+        output = self.play(2, self.changing(leave=["sleep", "9"]), self.REMOVAL, seconds=1)
+        self.assertRegex(output, '"leave" timed out')
+
+    def test_a_join_that_stops_working_is_invalid(self) -> None:
+        output = self.play(1, self.changing(join=["mkdir", "joined"]), self.REMOVAL * 2)
+        self.assertIn('n3 could never join again, although "join" had worked before', output)
+
+    def test_the_exit_of_a_removed_server_does_not_excuse_a_member(self) -> None:
+        script = ("until rm {dir}/end-{node} 2>/dev/null; do sleep 0.05; done; "
+                  "echo removed; exit 7")
+        again = [{"after": {"ms": 0}, "f": "start-end", "value": {"nodes": ["n3"]}},
+                 {"after": {"ms": 0}, "f": "stop-end"}]
+        end = shell("touch end-{node}; while [ -e end-{node} ]; do sleep 0.05; done; sleep 0.3")
+        late = shell("setsid sh -c 'sleep 0.5; touch end-{node}' >/dev/null 2>&1 &")
+        for code, words, entry, faults in [
+                (0, "n3 by design", {"member": False}, []),
+                (1, "crashed: n3 exited with 7", {"member": False}, again),
+                (2, 'add "member": false', {}, again)]:
+            with self.subTest(words=words):
+                store = self.changing(script, leave=end, actions={"end": late},
+                                      exits=[{"code": 7} | entry], membership_timeout="30s")
+                self.assertIn(words, self.play(code, store, self.REMOVAL + faults))
+
+    def test_terms_are_checked_after_a_node_has_returned(self) -> None:
+        leader = shell("[ {node} = $([ -e joined ] && echo n2 || echo n1) ] && echo 4")
+        store = self.changing(leader=leader, join=["touch", "joined"], consensus_terms=True)
+        output = self.play(1, store, self.REMOVAL, seconds=2)
+        self.assertIn("n1 and n2 both led in term 4", output)
+        unchecked = json.loads(self.stored("results.json"))["unchecked"]
+        self.assertIn("the terms of n3", [gap["subject"] for gap in unchecked])
+
+    def test_a_server_can_stop_before_it_leaves_and_return_with_a_new_id(self) -> None:
+        store = self.changing("echo {member_id} of {nodes} >>{dir}/ids-{node}",
+                              stop_before_leave=True, membership_timeout="30s")
+        self.play(0, store, once("membership", {"nodes": ["n3", "n2"]}), seconds=1)
+        steps = [event["value"] for event in self.events() if event["f"] == "action"]
+        self.assertEqual([(step["step"], step["node"]) for step in steps],
+                         [(step, "n3") for step in ("stop", "leave", "wipe", "join")])
+        self.assertEqual((self.folder / "ids-n3").read_text(), "3 of 3\n6 of 3\n")
+
+    def test_a_setting_keeps_the_name_of_a_newer_placeholder(self) -> None:
+        store = self.changing("echo {nodes} {member_id} >{dir}/said",
+                              settings={"nodes": "many", "member_id": "mine"})
+        self.play(0, store, self.REMOVAL, seconds=1)
+        self.assertEqual((self.folder / "said").read_text(), "many mine\n")
 
 
 class Replays(ToyCase):

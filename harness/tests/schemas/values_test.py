@@ -34,6 +34,7 @@ CORRECT: list[tuple[str, Any]] = [
         "start": ["true"], "ready": ["true"], "setup": ["true"], "after_start": ["true"],
         "from_setup": {"a": "secret"}, "start_timeout": "5m", "private_tmp": True,
         "join": ["true"], "leave": ["true"], "membership_timeout": "1s",
+        "stop_before_leave": True, "exits": [{"code": 0, "member": False}],
         "ports": {"port": {"first": 1, "step": 2}},
         "files": {"b": ["x"], "c": {"template": ["x"], "in_data": "c"}}}),
     ("description", {"name": "s", "start": ["true"], "offers": ["sql"],

@@ -11,6 +11,7 @@
 #include "targets/common/user/actions/described_actions.h"
 #include "targets/common/user/description_reader.h"
 #include "targets/common/user/near_placeholders.h"
+#include "targets/common/user/node_values.h"
 #include "targets/common/user/own_workloads.h"
 #include "targets/common/user/running.h"
 #include "targets/common/user/start_fields.h"
@@ -217,15 +218,18 @@ void ReadConda(const DescriptionReader& in, UserDescription* out) {
 
 void ReadExits(const DescriptionReader& in, UserDescription* out) {
   const std::string what = R"(a list of the exits that are by design, e.g. [{"code": 7}, )"
-                           R"({"signal": "SIGABRT", "log": "lost the lease"}])";
+                           R"({"signal": "SIGABRT", "log": "lost the lease"}, )"
+                           R"({"log": "removed", "member": false}])";
   const Json* json = in.Find("exits");
   if (json == nullptr) return;
   if (!json->is_array()) in.Expect("exits", what, *json);
   for (const Json& item : *json) {
     const bool both = item.contains("code") && item.contains("signal");
-    if (!item.is_object() || item.empty() || both) in.Expect("exits", what, item);
-    in.Part("exits", item).RequireKeys({"code", "signal", "log"});
-    ExpectedExit& exit = out->exits.emplace_back();
+    const bool outside = item.contains("member");
+    const bool says_nothing = item.size() == (outside ? 1 : 0);
+    if (!item.is_object() || says_nothing || both) in.Expect("exits", what, item);
+    in.Part("exits", item).RequireKeys({"code", "signal", "log", "member"});
+    ExpectedExit& exit = (outside ? out->outsider_exits : out->exits).emplace_back();
     for (const auto& [name, value] : item.items()) {
       const std::string text = value.is_string() ? value.get<std::string>() : "";
       if (name == "code" && WholeNumber(value) && value <= 255) {
@@ -234,7 +238,7 @@ void ReadExits(const DescriptionReader& in, UserDescription* out) {
         exit.signal = SignalNamed(text);
       } else if (name == "log" && !text.empty()) {
         exit.log = text;
-      } else {
+      } else if (name != "member" || value != false) {
         in.Expect("exits", what, item);
       }
     }
@@ -276,6 +280,11 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   for (const NodeRole& role : out.roles) add("roles", role.name);
   for (const FileTemplate& file : out.files) add("files", file.placeholder);
   for (const auto& [name, secret] : out.from_setup) add("from_setup", name);
+  for (const char* name : {kNodeCount, kMemberId}) {
+    if (DefinesPlaceholder(out, name)) continue;
+    all.emplace_back(name);
+    peer.emplace_back(name);
+  }
   RequireStartPlaceholders(in, out, all);
   const auto require = [&](const std::string& field, const Command& texts,
                            const std::vector<std::string>& known) {
@@ -332,7 +341,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "files",    "from_setup", "after_start", "private_tmp", "start_timeout",
       "tuning",   "paths",   "single_node", "actions", "workloads",
       "audit", "console", "leader_only", "consensus_terms", "stop_timeout",
-      "join", "leave", "membership_timeout"};
+      "join", "leave", "membership_timeout", "stop_before_leave"};
   return kFields;
 }
 

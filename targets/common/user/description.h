@@ -55,6 +55,7 @@ struct UserDescription {
   std::string log = "server.log";
   bool not_root = false;  // the server refuses to run as root
   std::vector<ExpectedExit> exits;
+  std::vector<ExpectedExit> outsider_exits;  // those with "member": false
   std::vector<std::string> failures;  // see Program
   std::vector<std::string> conda;     // packages of conda-forge for `cleave install`
   Command setup;                      // runs once, when all nodes are up
@@ -70,6 +71,7 @@ struct UserDescription {
   std::chrono::milliseconds probe_timeout = kUsualProbeTimeout;
   std::chrono::milliseconds stop_timeout{0};  // 0: whoever stops the server decides
   bool consensus_terms = false;
+  bool stop_before_leave = false;
   std::vector<std::string> survives, avoid, variants;  // see TargetInfo
   std::vector<StoreAction> actions;
   std::map<std::string, Command> action_commands;  // by FieldOfAction

@@ -14,7 +14,7 @@ namespace cleave {
 namespace {
 
 /// A term is a number that stands alone as the first word, so an address or a time is none. The
-/// output of a failed command counts only if it is nothing else, because it may be an error message.
+/// output of a failed command must have nothing else, because it may be an error message.
 std::optional<uint64_t> TermPrintedBy(const CommandResult& said) {
   static const RE2 kFirstWord(R"(^(\d+)(?:[,;]|:?\s|$))");
   static const RE2 kAlone(R"((\d+)\s*)");
@@ -39,8 +39,9 @@ std::vector<std::string> WithHighestTerm(const std::map<std::string, uint64_t>& 
 
 }  // namespace
 
-void LeaderProbe::NoteNewDisk(const Node& node) const {
-  if (notes_.record) notes_.record("term", {{"node", node.name()}, {"new-disk", true}});
+void LeaderProbe::NoteNewDisk(const Node& node, bool removed) const {
+  if (!notes_.record) return;
+  notes_.record("term", {{"node", node.name()}, {"new-disk", true}, {"removed", removed}});
 }
 
 void LeaderProbe::NoteRestart(const Node& node) {

@@ -2,7 +2,8 @@
 // a node's term or role becomes an event of the history:
 //
 //   term  {"node": "n2", "term": 7, "leads": true}
-//   term  {"node": "n2", "new-disk": true}: the node has been replaced, and may have voted before
+//   term  {"node": "n2", "new-disk": true, "removed": false}: the node has lost its disk. Unless it
+//         was removed from the members first, it may vote a second time
 //   term  {"node": "n2", "restarted": true}: it may have forgotten a term in which it did not lead
 //   term  {"rivals": ["n1", "n2"]}: the probe cannot tell which of them leads; []: now it can
 #pragma once
@@ -25,7 +26,7 @@ class LeaderProbe {
   explicit LeaderProbe(Ask ask) : ask_(std::move(ask)) {}
 
   void RecordTerms(RunNotes notes) { notes_ = std::move(notes); }
-  void NoteNewDisk(const Node& node) const;
+  void NoteNewDisk(const Node& node, bool removed) const;
   void NoteRestart(const Node& node);
 
   /// Asks all nodes. Among those whose command succeeds, the one with the highest term leads.

@@ -7,6 +7,7 @@
 
 #include "harness/base/text.h"
 #include "harness/base/words.h"
+#include "harness/run/faults/membership_rules.h"
 #include "harness/run/nodes/command.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/run_until_done.h"
@@ -23,6 +24,7 @@
 #include "targets/common/user/description_secrets.h"
 #include "targets/common/user/leader_probe.h"
 #include "targets/common/user/node_files.h"
+#include "targets/common/user/node_values.h"
 #include "targets/common/user/placeholders.h"
 #include "targets/common/user/readiness.h"
 #include "targets/common/user/running.h"
@@ -51,13 +53,7 @@ std::string OutputOfSuccess(const CommandResult& result) {
   throw std::runtime_error(result.ending + (result.output.empty() ? "" : ": ") + result.output);
 }
 
-/// What placeholders tell of a node.
-struct Place {
-  std::string name, address;
-  std::filesystem::path data, logs;
-};
-
-class User : public DescribedStore {
+class User : public DescribedStore, public MembershipRules {
  public:
   User(std::shared_ptr<const UserDescription> description, const TargetOptions& options,
        std::vector<Placeholders> connected = {})
@@ -89,7 +85,7 @@ class User : public DescribedStore {
 
   asio::awaitable<void> Prepare(Cluster& cluster) override {
     cluster_ = &cluster;
-    std::vector<Place> places;
+    std::vector<NodePlace> places;
     for (const auto& node : cluster.nodes()) {
       // These are the folders that commands on the controller see.
       const auto& data = node->site().remote ? node->log_directory() : node->data_directory();
@@ -104,9 +100,9 @@ class User : public DescribedStore {
   }
 
   /// Throws with the file's hint if a program is missing or "check" fails.
-  asio::awaitable<void> RequireInstallation(std::vector<Place> places) {
+  asio::awaitable<void> RequireInstallation(std::vector<NodePlace> places) {
     places_ = places;
-    for (size_t i = 0; i < places.size(); ++i) values_[places[i].name] = ValuesOf(places, i);
+    for (size_t i = 0; i < places.size(); ++i) values_[places[i].name] = ValuesOf(i);
     if (cluster_ != nullptr && TakesUploads(*cluster_->nodes()[0])) {
       const std::function<asio::awaitable<void>(Node&)> deploy = [this](Node& node) {
         return Deploy(node);
@@ -153,7 +149,7 @@ class User : public DescribedStore {
         co_await timer.async_wait(asio::use_awaitable);
       }
     }
-    leaders_.NoteNewDisk(node);
+    NoteWipe(node, false);
     co_await servers_.Run(node, "replace", description_->replace);
   }
 
@@ -177,6 +173,8 @@ class User : public DescribedStore {
 
   asio::awaitable<bool> Ready(Node& node) override {
     const bool ready = co_await servers_.Ready(node);
+    const auto outsider = outsiders_.find(node.name());
+    if (ready && outsider != outsiders_.end() && outsider->second) outsiders_.erase(outsider);
     if (!ready || !borrowed_) co_return ready;
     const auto roles = RolesOfNodes(description_->roles, values_.size());
     if (!roles.empty() && !roles[servers_.IndexOf(node)].clients) co_return true;
@@ -225,14 +223,22 @@ class User : public DescribedStore {
         commands_.OnNode(change.leader, field, description_->action_commands.at(field), values);
     const auto limit =
         std::ranges::find_if(description_->actions, &StoreAction::changes_members)->timeout;
+    outsiders_[change.node.name()] = false;
     const CommandResult result = co_await commands_.Run(change.leader, field, child, limit);
+    outsiders_[change.node.name()] = change.step == MemberChange::kJoin && result.succeeded;
     co_return OutputOfSuccess(result);
   }
 
   void PrepareToJoin(const Node& node, const std::vector<std::string>& members) override {
+    NoteWipe(node, true);
     SetJoining(*description_, node.name(), members, &values_);
-    leaders_.NoteNewDisk(node);
   }
+
+  std::vector<ExpectedExit> ExitsOfOutsider(const Node& node) const override {
+    if (!outsiders_.contains(node.name())) return {};
+    return description_->outsider_exits;
+  }
+  bool StopsBeforeLeave() const override { return description_->stop_before_leave; }
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
     const Placeholders& values = values_.at(node.name());
@@ -262,7 +268,7 @@ class User : public DescribedStore {
   void Connect(std::vector<Placeholders> connected) override {
     connected_ = std::move(connected);
     for (size_t i = 0; i < places_.size(); ++i) {
-      for (const auto& [name, value] : ValuesOf(places_, i)) values_[places_[i].name][name] = value;
+      for (const auto& [name, value] : ValuesOf(i)) values_[places_[i].name][name] = value;
     }
   }
 
@@ -322,50 +328,13 @@ class User : public DescribedStore {
     co_await commands_.RequireCheckOn(node, file.check, values);
   }
 
-  /// The placeholders of the node at places[of].
-  Placeholders ValuesOf(const std::vector<Place>& places, size_t of) const {
-    Placeholders values;
-    std::vector<std::string> peers, others;
-    std::map<std::string, std::vector<std::string>> by_role;
-    const auto roles = RolesOfNodes(description_->roles, places.size());
-    for (size_t i = 0; i < places.size(); ++i) {
-      Placeholders peer = common_;
-      peer["node"] = places[i].name;
-      peer["role"] = roles.empty() ? "" : roles[i].name;
-      peer["id"] = std::to_string(i + 1);
-      peer["ip"] = places[i].address;
-      for (const auto& [name, first] : description_->ports) {
-        const int port = description_->PortOf(name, i);
-        if (port > 65535) commands_.Fail("{" + name + "} of " + places[i].name + " is above 65535");
-        peer[name] = std::to_string(port);
-      }
-      for (const std::string& name : ConnectPlaceholders(*description_)) {
-        peer[name] = name == "host" ? places[i].address : "";
-      }
-      for (const auto& [name, value] : connected_.empty() ? Placeholders() : connected_[i]) {
-        peer[name] = value;
-      }
-      peers.push_back(Fill(description_->peer, peer));
-      by_role[peer["role"]].push_back(peers.back());
-      if (i != of) {
-        others.push_back(peers.back());
-        continue;
-      }
-      values.insert(peer.begin(), peer.end());
-      values["data"] = places[i].data;
-      values["logs"] = places[i].logs;
-      AddFilePaths(description_->files, places[i].data, places[i].logs, &values);
-    }
-    values["peers"] = Join(peers, description_->separator);
-    values["others"] = Join(others, description_->separator);
-    if (HasMembership(*description_)) {
-      values["members"] = values["peers"];
-      values["joining"] = "false";
-    }
-    for (const NodeRole& role : description_->roles) {
-      values[role.name] = Join(by_role[role.name], description_->separator);
-    }
-    return values;
+  Placeholders ValuesOf(size_t node) const {
+    return ValuesOfNode(*description_, common_, connected_, places_, node);
+  }
+
+  void NoteWipe(const Node& node, bool removed) {
+    leaders_.NoteNewDisk(node, removed);
+    RenewMemberId(*description_, values_.size(), &values_.at(node.name()));
   }
 
   /// Runs a command about this node. Throws only when it is cancelled.
@@ -395,7 +364,7 @@ class User : public DescribedStore {
   }
 
   const std::shared_ptr<const UserDescription> description_;
-  std::vector<Place> places_;
+  std::vector<NodePlace> places_;
   std::vector<Placeholders> connected_;  // see MakeDescribedStore
   const std::map<std::string, std::string> environment_;
   DescribedCommands commands_;
@@ -412,6 +381,9 @@ class User : public DescribedStore {
     if (!url.empty()) return readiness_.AskUrl(node, "leader", url);
     return Ask("leader", description_->leader, node, description_->probe_timeout);
   }};
+  /// The nodes that were asked to leave, and whether each has joined again. A server may learn of
+  /// its addition late, so it counts as a member only once it is ready.
+  std::map<std::string, bool> outsiders_;
   RunNotes notes_;
   std::string version_;
 };
@@ -423,7 +395,7 @@ void RequireInstalled(const std::shared_ptr<const UserDescription>& description)
   User target(description, options);
   // No node exists yet, so the commands see addresses and folders of this machine.
   const std::filesystem::path folder = std::filesystem::temp_directory_path();
-  std::vector<Place> places;
+  std::vector<NodePlace> places;
   for (int i = 1; i <= std::max({1, description->nodes, FewestNodes(description->roles)}); ++i) {
     places.push_back({"n" + std::to_string(i), "127.0.0.1", folder, folder});
   }

@@ -67,7 +67,10 @@ bool NeedsFoldersOfNode(const Command& command) {
 
 void ReadMembership(const DescriptionReader& in, UserDescription* out) {
   const Command join = in.CommandOf("join"), leave = in.CommandOf("leave");
-  if (join.empty() && leave.empty() && in.Find("membership_timeout") == nullptr) return;
+  out->stop_before_leave = in.Flag("stop_before_leave");
+  const bool has_details = in.Find("membership_timeout") != nullptr || out->stop_before_leave ||
+                           !out->outsider_exits.empty();
+  if (join.empty() && leave.empty() && !has_details) return;
   if (join.empty() || leave.empty() || out->start.empty()) {
     in.Fail(R"(changes of members need all of "join", "leave" and "start")");
   }

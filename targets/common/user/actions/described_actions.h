@@ -11,7 +11,8 @@
 
 namespace cleave {
 
-/// Fills `actions` and `action_commands`. The roles, "start" and "replace" must have been read.
+/// Fills `actions` and `action_commands`. The roles, "start", "replace" and "exits" must have been
+/// read.
 void ReadActions(const DescriptionReader& in, UserDescription* out);
 
 inline bool HasMembership(const UserDescription& description) {

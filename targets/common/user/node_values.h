@@ -1,0 +1,32 @@
+// The values of the placeholders of one node.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "targets/common/user/description.h"
+
+namespace cleave {
+
+/// A file may give these two names to its own settings, ports, roles or files, which then win.
+inline constexpr char kNodeCount[] = "nodes", kMemberId[] = "member_id";
+
+bool DefinesPlaceholder(const UserDescription& description, const std::string& name);
+
+/// What placeholders tell of a node.
+struct NodePlace {
+  std::string name, address;
+  std::filesystem::path data, logs;
+};
+
+/// The placeholders of the node at places[of]. `common` has those that are the same for all nodes.
+/// For `connected`, see MakeDescribedStore.
+Placeholders ValuesOfNode(const UserDescription& description, const Placeholders& common,
+                          const std::vector<Placeholders>& connected,
+                          const std::vector<NodePlace>& places, size_t of);
+
+/// Gives one of so many `nodes` a {member_id} that no node has had before.
+void RenewMemberId(const UserDescription& description, size_t nodes, Placeholders* values);
+
+}  // namespace cleave
