@@ -222,6 +222,7 @@ CheckResult CheckAvailability(const History& history, const CheckOptions&) {
     return result;
   }
   for (ServiceTimes& node : nodes) node.Sort();
+  begin = std::clamp(ClientsStarted(history), begin, end);  // Until then the store was not asked.
   end = EndOfAsking(history, nodes[0], begin, end);
   const std::vector<FaultSpan> spans = FaultSpans(history);
   const size_t awaited = OnlyLeadersAnswer(history, nodes, spans) ? 1 : nodes.size();

@@ -35,14 +35,15 @@ std::string HardlyServed(const History& history, size_t faults) {
   };
   std::map<int64_t, Tick> ticks;
   const int64_t end = stopped / kDowntimeTick;
+  const int64_t started = std::min(ClientsStarted(history), stopped);
   int64_t begin = end;
   for (size_t i = 0; i < history.operations().size(); ++i) {
     const Times& t = history.times()[i];
-    if (t.call < 0 || t.call > stopped) continue;
-    begin = std::min(begin, t.call / kDowntimeTick);
+    if (t.call < 0 || t.call > stopped || (t.ret >= 0 && t.ret < started)) continue;
+    begin = std::min(begin, std::max(t.call, started) / kDowntimeTick);
     const int64_t at = t.ret < t.call ? end : std::min(end, t.ret / kDowntimeTick);
     Tick& tick = ticks.try_emplace(ticks.end(), at)->second;
-    (IsAnswer(history.operations()[i]) ? tick.answer : tick.error) = true;
+    (WasServed(history, i) ? tick.answer : tick.error) = true;
   }
   ticks[end].answer = true;  // ends the last silence
   int64_t down = 0, answered = begin;

@@ -9,6 +9,15 @@ namespace {
 
 constexpr int64_t kNoticeableSilence = 100'000'000;
 
+/// The first word of the operation's error; "" if it has none.
+std::string_view SymbolOfFailure(const History& history, size_t operation) {
+  const ValueTable& values = history.values();
+  ValueId error = history.errors()[operation];
+  if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
+  if (error == kNoValue || values.kind(error) != ValueKind::kString) return "";
+  return values.AsText(error);
+}
+
 /// A store that refuses an operation for a reason in its data, such as a conflict, is not away.
 bool FoundStoreAway(const History& history, size_t operation) {
   constexpr std::string_view kAway[] = {
@@ -16,14 +25,28 @@ bool FoundStoreAway(const History& history, size_t operation) {
       "error",   "temporarily-unavailable"};
   const Outcome outcome = history.operations()[operation].outcome;
   if (outcome != Outcome::kFail) return outcome == Outcome::kInfo;
-  const ValueTable& values = history.values();
-  ValueId error = history.errors()[operation];
-  if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
-  return error != kNoValue && values.kind(error) == ValueKind::kString &&
-         std::ranges::count(kAway, values.AsText(error)) > 0;
+  return std::ranges::count(kAway, SymbolOfFailure(history, operation)) > 0;
 }
 
 }  // namespace
+
+bool FoundLockHeld(const History& history, size_t operation) {
+  const Operation& op = history.operations()[operation];
+  if (op.function != kAcquire || op.outcome != Outcome::kFail) return false;
+  const std::string_view symbol = SymbolOfFailure(history, operation);
+  return symbol == "conflict" || symbol == "key-already-exists" || symbol == "mismatch";
+}
+
+bool WasServed(const History& history, size_t operation) {
+  return IsAnswer(history.operations()[operation]) || FoundLockHeld(history, operation);
+}
+
+int64_t ClientsStarted(const History& history) {
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) == "clients-started") return event.time;
+  }
+  return kNoTime;
+}
 
 int64_t ClientsStopped(const History& history) {
   for (const FaultEvent& event : history.faults()) {
@@ -43,7 +66,7 @@ bool IsAnswer(const Operation& op) {
 
 void ServiceTimes::Add(size_t operation) {
   const Times& times = history_->times()[operation];
-  if (!IsAnswer(history_->operations()[operation])) {
+  if (!WasServed(*history_, operation)) {
     errors_.push_back(times.ret);
     return;
   }
@@ -79,7 +102,7 @@ int64_t ServiceTimes::FirstAnswerSince(int64_t from) const {
       if (node_ != 0 && history_->nodes()[i] != node_) continue;
       const auto [call, ret] = history_->times()[i];
       if (call == kNoTime || ret == kNoTime || call < from || ret >= first) continue;
-      if (IsAnswer(history_->operations()[i])) first = ret;
+      if (WasServed(*history_, i)) first = ret;
     }
   }
   return first;

@@ -19,6 +19,13 @@ struct Silence {
 /// observed) is, because the store knew it.
 bool IsAnswer(const Operation& op);
 
+/// Whether the store refused to give a lock that somebody holds. It then serves as it should.
+bool FoundLockHeld(const History& history, size_t operation);
+/// IsAnswer, or FoundLockHeld.
+bool WasServed(const History& history, size_t operation);
+
+/// When the first client program could read a request; kNoTime if the history does not say it.
+int64_t ClientsStarted(const History& history);
 /// When the clients of the main phase stopped calling; kNoTime if the history does not say it.
 int64_t ClientsStopped(const History& history);
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "checkers/run/service_times.h"
 #include "harness/base/json_at.h"
 #include "workloads/types/data_types.h"
 
@@ -48,9 +49,11 @@ OkTimes::OkTimes(const History& history, bool only_writes) {
     if (call == kNoTime || call > heal) continue;
     begin_ = std::min(begin_, call);
     end_ = std::max({end_, call, ret});
+    if (ret != kNoTime && FoundLockHeld(history, i)) times_.push_back(ret);
     if (ret == kNoTime || op.outcome != Outcome::kOk) continue;
     if (!only_writes || writes.Acknowledged(op)) times_.push_back(ret);
   }
+  begin_ = std::max(begin_, std::min(ClientsStarted(history), end_));
   std::sort(times_.begin(), times_.end());
   // If the store still served when the clients stopped, the wait for a straggler is no outage.
   constexpr int64_t kJustBefore = 100'000'000;

@@ -26,7 +26,7 @@ struct Outage {
   int64_t begin = 0;
 };
 
-/// The completions of the ok operations of the main phase.
+/// The completions of the ok operations of the main phase, and of the refusals of held locks.
 class OkTimes {
  public:
   OkTimes(const History& history, bool only_writes);

@@ -38,6 +38,7 @@ class SequencePlayer {
         done_ = steps_.empty();
         pace_.BeginSequence(order_.round(), now);
         since_ = now;
+        if (!disturbed_at_) disturbed_at_ = now;
       } else if (Over(steps_.front(), now)) {
         EndStep(now);
       } else {
@@ -58,6 +59,7 @@ class SequencePlayer {
     if (event.process != kNemesis && event.type == EventType::kInvoke) met_.merge(unmet_);
     if (event.process != kNemesis || event.type == EventType::kInvoke) return;
     if (!op_ || op_->f != event.f) return;
+    disturbed_at_ = event.time;
     const std::string started = steps_.front().value("start", "");
     pace_.Started(started);
     const bool action = FindDeclaredAction(FaultOperation::Parse(event.f).value().fault) != nullptr;
@@ -73,6 +75,14 @@ class SequencePlayer {
   }
 
  private:
+  /// A removal after a cut has only one chance, because the leader soon notices the cut.
+  bool StoreMustSettle(const Json& step, int64_t now) const {
+    const auto removes = [](const Json& later) { return later.value("start", "") == kMembership; };
+    if (!step.contains("isolate") || std::ranges::none_of(steps_, removes)) return false;
+    const int64_t since = disturbed_at_.value_or(now);
+    return stage_.time_to_settle > 0 && now - since < pace_.Fit(stage_.time_to_settle, since);
+  }
+
   /// Takes the completion of an action's start or stop.
   void FollowAction(const Json& value) {
     const Json::json_pointer took("/evidence/took-ms"), node("/nodes/0");
@@ -102,6 +112,7 @@ class SequencePlayer {
       return now - since_ >= limit_;
     }
     if (step.contains("wait")) return WaitIsOver(step, now);
+    if (StoreMustSettle(step, now)) return false;
     if (step.contains("recast")) {
       has_cast_ = false;
       return true;
@@ -245,6 +256,7 @@ class SequencePlayer {
   std::vector<std::string> cast_;       // see ParametersOfStep
   std::vector<std::string> stand_ins_;  // take turns, so that an unknown leader is struck soon
   std::string leader_;
+  std::optional<int64_t> disturbed_at_;  // by the last fault, or by the start of the store
   bool just_asked_ = false;
   bool names_leavers_ = false;  // the last change of members has not chosen its own node
   bool leads_ = false;    // the store has named `leader_`

@@ -36,6 +36,7 @@ struct SequenceStage {
   std::function<bool()> hunting = nullptr;  // see PointBook::busy
   std::vector<std::string> coordinators = {};  // an isolated node loses these too
   bool leader_only = false;                    // followers refuse all requests
+  int64_t time_to_settle = 0;                  // nanoseconds; see MembershipRules
 };
 
 /// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and

@@ -17,6 +17,7 @@
 #include "harness/controller/guess/doubt_guess.h"
 #include "harness/controller/guess/guess_model.h"
 #include "harness/controller/guess/read_independent.h"
+#include "harness/controller/judge/judge_sequences.h"
 #include "harness/controller/judge/needs.h"
 #include "harness/controller/judge/run_checks.h"
 #include "harness/controller/plan/repeat_command.h"
@@ -26,7 +27,6 @@
 #include "harness/run/record/run_directory.h"
 #include "harness/run/workload_error.h"
 #include "nemesis/package.h"
-#include "nemesis/sequences/sequence_player.h"
 #include "reports/report.h"
 #include "reports/run_pace.h"
 #include "reports/timeline/violation.h"
@@ -62,16 +62,6 @@ void PutTheStoppingAnomalyFirst(const History& history, Position stop, CheckResu
     return !anomaly.operations.empty() && std::ranges::all_of(anomaly.operations, in_time);
   });
   if (first != result->anomalies.end()) std::rotate(result->anomalies.begin(), first, first + 1);
-}
-
-/// The values of the "sequence" events, for those who do not read the history.
-Json SequenceEventsOf(const History& history) {
-  Json events = Json::array();
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != kSequenceEvent) continue;
-    events.push_back(history.values().ToJson(event.value));
-  }
-  return events;
 }
 
 /// One list, in which each entry names its check.

@@ -10,6 +10,7 @@
 #include "harness/base/words.h"
 #include "targets/common/user/borrowed/borrowed_clients.h"
 #include "workloads/own/api/requests.h"
+#include "workloads/registry.h"
 
 namespace cleave {
 namespace {
@@ -96,6 +97,28 @@ void ExcuseOrderOfKeys(const RunFacts&, const CheckResult&, Judgement* earlier) 
   data.verdict = Verdict::kUnknown;
   data.anomalies.clear();
   data.anomaly_count = 0;
+}
+
+std::optional<CheckResult> JudgeUnsentFunctions(const RunFacts& facts) {
+  const WorkloadInfo* const workload = FindWorkload(facts.test.options.workload);
+  if (workload == nullptr || facts.run.workload) return {};
+  const History& history = facts.run.history;
+  CheckResult result;
+  result.applies = false;
+  for (const std::string& name : workload->insists_on) {
+    const auto calls = [&](const Operation& op) {
+      return history.FunctionName(op.function) == name;
+    };
+    if (std::ranges::any_of(history.operations(), calls)) continue;
+    const bool planned = std::ranges::count(facts.test.functions, name) > 0;
+    const std::string cause =
+        planned ? "the run was too short"
+                : "it cannot be checked for " + facts.test.options.consistency;
+    result.unchecked.push_back({CheckEnding::kDoesNotApply, name, cause});
+    result.reason = Join({workload->name, " sent no ", name, ", because ", cause}, "");
+  }
+  if (result.unchecked.empty()) return {};
+  return result;
 }
 
 std::string HeadlineOfRefusals(const CheckResult& result) {

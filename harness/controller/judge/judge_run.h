@@ -20,6 +20,8 @@ std::optional<CheckResult> JudgeRequestsBeside(const RunFacts& facts);
 
 /// Names the functions that the run left out, because the server refuses them.
 std::optional<CheckResult> JudgeRefusedFunctions(const RunFacts& facts);
+/// Names the functions for whose sake the workload exists, if the run has never called them.
+std::optional<CheckResult> JudgeUnsentFunctions(const RunFacts& facts);
 std::string HeadlineOfRefusals(const CheckResult& result);
 
 /// A server that caches its automatic keys is not to blame for their order.

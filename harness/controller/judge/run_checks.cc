@@ -10,6 +10,7 @@
 #include "harness/controller/judge/judge_points.h"
 #include "harness/controller/judge/judge_recovery.h"
 #include "harness/controller/judge/judge_run.h"
+#include "harness/controller/judge/judge_sequences.h"
 #include "harness/controller/judge/judge_servers.h"
 #include "harness/controller/judge/judge_unmodelled.h"
 
@@ -49,8 +50,10 @@ constexpr RunCheck kRunChecks[] = {
     {"audit", JudgeAudit, NameOfFirstAnomaly},
     {"failovers", JudgeFailovers, NameOfFirstAnomaly, AcceptBoundedLosses},
     {"schedule", JudgeSchedule},
+    {"sequences", JudgeSequences, HeadlineOfRefusals},
     {"requests", JudgeRequestsBeside},
     {"functions", JudgeRefusedFunctions, HeadlineOfRefusals},
+    {"workload", JudgeUnsentFunctions, HeadlineOfRefusals},
     {"data", RequireJudgedData},
     // It comes last, because it may excuse all others.
     {.name = kFaultModel,

@@ -8,6 +8,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/spare_clients.h"
 #include "harness/run/faults/membership_action.h"
+#include "harness/run/faults/membership_rules.h"
 #include "harness/run/spawn.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
@@ -155,6 +156,9 @@ void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& inf
   stage.avoid = info.avoid;
   stage.coordinators = context.Coordinators();
   stage.leader_only = At(setup->target.Description(), "leader_only") == true;
+  if (const auto* rules = dynamic_cast<const MembershipRules*>(&setup->target)) {
+    stage.time_to_settle = rules->TimeToSettle().count();
+  }
   stage.actions = info.actions;
   stage.hunting = [&points] { return !points.busy.empty(); };
   PlayedSequences played = PlaySequences(setup->options, std::move(stage));

@@ -122,7 +122,7 @@ class MemberVerdicts(ToyCase):
 
     def changing(self, script: str = "true", **fields: Any) -> dict[str, Any]:
         """The server runs in the background of the script."""
-        store = self.toy("all-serve", **{
+        store = self.toy("all-serve", "gossips", **{
             "leader": shell("[ {node} = n1 ]"), "join": ["true"], "leave": ["true"],
             "membership_timeout": "1s"} | fields)
         return store | {"start": [*shell(f'"$@" & {script}; wait'), "-", *store["start"]]}
@@ -143,19 +143,18 @@ class MemberVerdicts(ToyCase):
 
     def test_the_exit_of_a_removed_server_does_not_excuse_a_member(self) -> None:
         script = ("until rm {dir}/end-{node} 2>/dev/null; do sleep 0.05; done; "
-                  "echo removed; exit 7")
+                  "sleep 0.5; echo removed; exit 7")
         again = [{"after": {"ms": 0}, "f": "start-end", "value": {"nodes": ["n3"]}},
                  {"after": {"ms": 0}, "f": "stop-end"}]
-        end = shell("touch end-{node}; while [ -e end-{node} ]; do sleep 0.05; done; sleep 0.3")
-        late = shell("setsid sh -c 'sleep 0.5; touch end-{node}' >/dev/null 2>&1 &")
+        end = shell("touch end-{node}; while [ -e end-{node} ]; do sleep 0.05; done; sleep 1")
         for code, words, entry, faults in [
                 (0, "n3 by design", {"member": False}, []),
                 (1, "crashed: n3 exited with 7", {"member": False}, again),
                 (2, 'add "member": false', {}, again)]:
             with self.subTest(words=words):
-                store = self.changing(script, leave=end, actions={"end": late},
+                store = self.changing(script, leave=end, actions={"end": ["touch", "end-{node}"]},
                                       exits=[{"code": 7} | entry], membership_timeout="30s")
-                self.assertIn(words, self.play(code, store, self.REMOVAL + faults))
+                self.assertIn(words, self.play(code, store, self.REMOVAL + faults, seconds=4))
 
     def test_terms_are_checked_after_a_node_has_returned(self) -> None:
         leader = shell("[ {node} = $([ -e joined ] && echo n2 || echo n1) ] && echo 4")
@@ -173,6 +172,17 @@ class MemberVerdicts(ToyCase):
         self.assertEqual([(step["step"], step["node"]) for step in steps],
                          [(step, "n3") for step in ("stop", "leave", "wipe", "join")])
         self.assertEqual((self.folder / "ids-n3").read_text(), "3 of 3\n6 of 3\n")
+
+    def test_a_sequence_counts_only_if_the_cut_off_leader_takes_a_removal(self) -> None:
+        for key, first_attempt in [("refused", "false"), ("played", "sleep 2; false")]:
+            leave = shell(f"! mkdir {key}-{{node}} || {{ {first_attempt}; }}")
+            leave[2] += " && [ $(grep -c stop-partition store/latest/history.jsonl) -gt 0 ]"
+            store = self.changing(leave=leave, membership_timeout="30s")
+            output = self.run_store(0, store, *LOAD, "--sequences", "lone-leader-removes",
+                                    "--rounds", "1", "--nemesis-interval", "200ms")
+            self.assertIn({key: "lone-leader-removes"},
+                          json.loads(self.stored("results.json"))["sequences"])
+            self.assertEqual("not checked: lone-leader-removes" in output, key == "refused")
 
     def test_a_setting_keeps_the_name_of_a_newer_placeholder(self) -> None:
         store = self.changing("echo {nodes} {member_id} >{dir}/said",

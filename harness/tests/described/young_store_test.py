@@ -3,6 +3,7 @@ import json
 import os
 import subprocess
 import sys
+import textwrap
 from collections import Counter
 from typing import Any
 
@@ -150,6 +151,46 @@ class Probes(ToyCase):
             with self.subTest(text=text):
                 output = self.probed(2, f"[ {{node}} = n2 ] && echo {text}", consensus_terms=True)
                 self.assertIn("printed no term", output)
+
+
+class Gaps(Case):
+    CALM = ("--nemesis", "none", "--concurrency", "1", "--rate", "50", "--op-timeout", "30s")
+
+    def store(self, offers: dict[str, list[str]], client: str) -> dict[str, Any]:
+        self.write("client.py", "import time\nfrom cleave_client import Fail, serve\n"
+                   + textwrap.dedent(client) + "serve(Client)\n")
+        return {"name": "s", "nodes": 1, "offers": offers, "start": ["sleep", "999"],
+                "ready": ["true"], "client": [sys.executable, "client.py"]}
+
+    def availability(self) -> dict[str, Any]:
+        checkers = json.loads(self.stored("results.json"))["checkers"]
+        return next(one["data"] for one in checkers if one["checker"] == "availability")
+
+    def test_a_run_without_deletes_says_so_and_a_slow_client_is_no_downtime(self) -> None:
+        store = self.store({"register": ["read", "write", "delete"]}, """
+            time.sleep(1)
+            class Client(dict):
+                def read(self, key, _): return self.get(key)
+                def write(self, key, value): self[key] = value
+            """)
+        output = self.run_store(0, store, *self.CALM, "--ops", "40", "-w", "register-delete",
+                                "--consistency", "sequential")
+        self.assertIn("register-delete sent no delete", output)
+        started = next(event["time"] for event in self.events() if event["f"] == "clients-started")
+        self.assertGreaterEqual(self.availability()["gap-begins-ms"], started / 1e6)
+
+    def test_the_refusal_of_a_held_lock_is_an_answer(self) -> None:
+        store = self.store({"lock": ["acquire", "release"]}, """
+            class Client:
+                calls = 0
+                def acquire(self, key, _):
+                    self.calls += 1
+                    if 2 < self.calls <= 12: raise Fail("conflict", "it is held")
+                def release(self, key, _): pass
+            """)
+        self.run_store(0, store, *self.CALM, "--ops", "26", "-w", "lock")
+        self.assertEqual(sum(event["type"] == "fail" for event in self.events()), 10)
+        self.assertEqual(self.availability()["by-node"]["n1"]["not-ok"], 0)
 
 
 class Processes(ToyCase):

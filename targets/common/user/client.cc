@@ -33,6 +33,7 @@ constexpr int kMostUnread = 1000;
 constexpr std::chrono::seconds kStartTime{30};
 /// How long a process may take for its first answer, once it is known to have read a request.
 constexpr std::chrono::seconds kFirstAnswerTime{10};
+constexpr std::chrono::milliseconds kSlowStart{100};
 constexpr size_t kReadSize = 64 << 10;
 
 /// A process of the user's program, and the pipes to and from it.
@@ -133,6 +134,7 @@ class Conversation {
 struct UserClients::State {
   ClientTally tally;
   std::map<std::string, std::vector<std::unique_ptr<Conversation>>> starting;  // see Spare
+  std::function<void()> after_slow_start;  // empty once a program has started
 };
 
 namespace {
@@ -202,6 +204,7 @@ class UserClient : public Client {
     const auto [error, sent] = co_await conversation_->Write(request);
     if (error == asio::error::operation_aborted) GiveUp(false);
     if (error) ThrowEnded(sent > 0);
+    if (state_->after_slow_start) co_await AwaitStart();
     for (int ignored = 0;;) {
       const auto [read_error, line] = co_await conversation_->ReadLine();
       if (read_error == asio::error::operation_aborted) GiveUp(true);
@@ -230,6 +233,14 @@ class UserClient : public Client {
       if (answer.reusable) Spare().push_back(std::move(conversation_));
       co_return std::move(answer.completion);
     }
+  }
+
+  asio::awaitable<void> AwaitStart() {
+    const bool drained = co_await conversation_->Drained();
+    if (!drained) GiveUp(true);
+    if (!conversation_->Reads()) co_return;  // It has ended.
+    const auto started = std::exchange(state_->after_slow_start, nullptr);
+    if (started && steady_clock::now() - conversation_->began >= kSlowStart) started();
   }
 
   /// The deadline has passed. Kills the process, because it is busy with the old operation, but
@@ -302,6 +313,10 @@ UserClients::~UserClients() { state_->starting.clear(); }
 
 std::unique_ptr<Client> UserClients::Open(UserClientOptions options) {
   return std::make_unique<UserClient>(std::move(options), state_);
+}
+
+void UserClients::AfterSlowStart(std::function<void()> started) {
+  state_->after_slow_start = std::move(started);
 }
 
 const ClientTally& UserClients::tally() const { return state_->tally; }

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -45,6 +46,8 @@ class UserClients {
   /// cannot be executed, and when the tally says that the clients are hopeless.
   std::unique_ptr<Client> Open(UserClientOptions options);
   const ClientTally& tally() const;
+  /// Calls `started` once the first program has read a request, if that has taken a while.
+  void AfterSlowStart(std::function<void()> started);
 
   struct State;  // shared by the clients
 

@@ -155,6 +155,9 @@ class User : public DescribedStore, public MembershipRules {
 
   asio::awaitable<void> BeforeClients(RunNotes notes) override {
     if (description_->consensus_terms) leaders_.RecordTerms(notes);
+    if (notes.record) {
+      clients_.AfterSlowStart([notes] { notes.record("clients-started", Json::object()); });
+    }
     notes_ = std::move(notes);
     co_return;
   }
