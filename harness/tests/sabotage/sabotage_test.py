@@ -24,7 +24,12 @@ WAYS = {"error code": "exit 3",
         "no output": 'exec "$@" >/dev/null',
         "cut-off output": '"$@" | head -c 9',
         "nonsense": "echo '<html>it works</html>'",
-        "no effect": "true"}
+        "no effect": "true",
+        "plausible": "echo 10.42.0.1:7000"}
+# These succeed on every node with output that has the right form, and is wrong.
+ANSWER_EACH = """sed -u 's/.*"id": *\\([0-9]*\\).*/{"id":\\1,"type":"ok","value":[]}/'"""
+PLAUSIBLE = {"client": ANSWER_EACH,
+             "audit.backups": """echo '{"name": "set", "value": [0]}'"""}
 
 
 def role(name):
@@ -91,7 +96,9 @@ done
 OF_WORKLOADS = {"api", "workload.next", "workload.check"}
 # These say only by their exit code what they have found or done, so a 0 has to be believed.
 BELIEVED = {"ready", "actions.do", "join", "leave", "audit.integrity"}
-EXITS_WITH_0 = {"cut-off output", "nonsense", "no effect"}
+EXITS_WITH_0 = {"cut-off output", "nonsense", "no effect", "plausible"}
+# Cleave does not know how a store encodes its data, so it has to believe well-formed dumps.
+BELIEVED_CELLS = {("audit.dump", "plausible")}
 WITHOUT_A_ROW = {
     # If one of these fails, the store does not start, and the run has no verdict.
     "settings", "check", "install", "start", "setup", "up", "after_start",
@@ -136,15 +143,15 @@ def result_of(key, way):
         "name": "s", "offers": {"set": ["add", "read"]}, "settings": {"mode": mode},
         "start": role("serve"), "client": role("client"), "start_timeout": "10s",
         "ready": shell("flock -n {data}/up true; test $? = 1")} | more))
+    line = PLAUSIBLE[key] if way == "plausible" and key in PLAUSIBLE else WAYS.get(way, "")
     if way:
         if key not in OF_WORKLOADS:
-            sabotage(store, key, WAYS[way])
+            sabotage(store, key, line)
         if key in ("client", "ready"):
             store["start_timeout"] = "2s"
     if key == "api":  # Its client must find the server's files.
         store["start"] = [*shell('echo {data} >{dir}/data; exec "$@"'), "-", *store["start"]]
     patient = "200ms" if way and key in ("client", "api") else "30s"
-    line = WAYS.get(way, "")
     with tempfile.TemporaryDirectory() as folder:
         (Path(folder) / "s.json").write_text(json.dumps(store))
         (Path(folder) / "requests.py").write_text(REQUESTS.format(line=line))
@@ -164,7 +171,8 @@ class Sabotage(unittest.TestCase):
 
     def test_the_defect_is_found_and_no_sabotage_makes_the_run_valid(self):
         cells = [(key, way) for key in ROWS for way in ("", *WAYS)
-                 if key not in BELIEVED or way not in EXITS_WITH_0]
+                 if (key not in BELIEVED or way not in EXITS_WITH_0)
+                 and (key, way) not in BELIEVED_CELLS]
         cells.sort(key=lambda cell: cell != ("workload.check", "hang"))  # It takes a minute.
         with ThreadPoolExecutor(4) as pool:
             results = list(pool.map(lambda cell: result_of(*cell), cells))
