@@ -1,6 +1,7 @@
 // cleave replay: repeats a run with its faults by role, and counts how often it fails.
 #include <iostream>
 
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
 #include "harness/cli/commands.h"
@@ -11,6 +12,7 @@
 #include "harness/controller/run_plan.h"
 #include "harness/shrink/fix_verdict.h"
 #include "harness/shrink/test_words.h"
+#include "harness/suite/night_builds.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -89,6 +91,7 @@ class Replays {
   ReplayEnds ends;
   CommandEnd all;
   std::string example;  // the report of a run with the recorded failure
+  std::set<std::string> fingerprints;
 
  private:
   ChildTrialOptions OptionsOf(ChildTrialOptions options, const TestRequest& request,
@@ -98,6 +101,8 @@ class Replays {
     options.on_result = [this, folder, say](TrialEnd end, const RunAttempt& attempt) {
       ++ends[end];
       all.Add(attempt);
+      const Json target = TargetOfRun(directory_.path() / attempt.directory);
+      if (!attempt.verdict.empty()) fingerprints.insert(TextAt(At(target, "build"), "fingerprint"));
       const std::filesystem::path report = directory_.path() / attempt.directory / "report.html";
       if (end == TrialEnd::kFailed) example = report;
       if (!attempt.anomalies.empty()) all.report = example.empty() ? report.string() : example;
@@ -159,6 +164,14 @@ Json ComparisonJson(const FixVerdict& verdict, Replays& old_build, Replays& new_
   return json;
 }
 
+void RefuseSameBuild(const Replays& old_build, const Replays& new_build) {
+  for (const std::string& fingerprint : new_build.fingerprints) {
+    if (fingerprint.empty() || !old_build.fingerprints.contains(fingerprint)) continue;
+    throw UsageError("--compare needs a new build, but both ran the same programs (fingerprint " +
+                     fingerprint + "), and no option of the store differs");
+  }
+}
+
 /// The builds take turns, so that a change in the machine's load meets both.
 int CompareBuilds(const Original& original, const Rerun& rerun, SuiteConsole& console,
                   const Replays::Say& say) {
@@ -177,6 +190,7 @@ int CompareBuilds(const Original& original, const Rerun& rerun, SuiteConsole& co
         return EndByEnvironment(error, build->all, rerun.plan);
       }
     }
+    if (rerun.same_options) RefuseSameBuild(old_build, new_build);
   }
 
   const FixVerdict verdict = JudgeFix(old_build.ends, new_build.ends);

@@ -8,16 +8,19 @@
 
 #include "harness/base/consent.h"
 #include "harness/base/duration.h"
+#include "harness/base/json_at.h"
 #include "harness/base/piped.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/controller/fingerprint/file_hash.h"
 #include "harness/controller/run_plan.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/request/run_place.h"
 #include "harness/shrink/test_words.h"
+#include "harness/suite/night_builds.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "targets/common/described_targets.h"
@@ -88,15 +91,6 @@ TestRequest RequestOfOldBuild(const Original& original, const TestRequest& recor
       changes.Edited([&lost](const GivenOption& given) { return lost.Mentions(given); });
   TestRequest request =
       FixedRequest(recorded, restored, original.as_run.ends_itself).With(FailoverRequest(recorded));
-  const bool differs = std::ranges::any_of(changes.given(), [&](const GivenOption& change) {
-    return std::ranges::none_of(request.given(), [&](const GivenOption& old) {
-      return old.option == change.option && old.text == change.text;
-    });
-  });
-  if (!differs) {
-    throw UsageError(
-        "--compare needs a new build beside the recorded one. Name it at the end: -- --bin DIR");
-  }
   // The user consents to the code and the machines of the new build only.
   const TestOptions &before = request.options(), &after = original.request.options();
   if (changes.Has(&TestOptions::workload) || before.beside != after.beside ||
@@ -108,6 +102,50 @@ TestRequest RequestOfOldBuild(const Original& original, const TestRequest& recor
   }
   request.Set(&TestOptions::workload, after.workload);
   return request;
+}
+
+/// All that chooses the store's behaviour, apart from its programs. Defaults are left out.
+Json OptionsOfStore(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  std::map<std::string, std::string> flags = options.target_flags;
+  for (const TargetFlag& flag : plan.target->flags) {
+    const auto given = flags.find(flag.name);
+    if (given == flags.end()) continue;
+    const bool of_programs = flag.values.empty() && (flag.name == "bin" || flag.name == "release");
+    if (of_programs || (!flag.values.empty() && given->second == flag.values[0])) {
+      flags.erase(given);
+    }
+  }
+  return Json::array({options.target, options.bug, options.nodes, flags, options.upgrade_flags});
+}
+
+/// Returns whether only the programs can make a difference.
+bool RequireTwoBuilds(const Original& original, const Plan& before, const Plan& after) {
+  const auto programs = [](const Plan& plan) {
+    const TargetOptions given = {.bug = "", .flags = plan.options.target_flags, .interface = ""};
+    return std::pair(given.Flag("bin", ""), given.Flag("release", ""));
+  };
+  const bool same_options = OptionsOfStore(before) == OptionsOfStore(after);
+  if (same_options && programs(before) == programs(after)) {
+    throw UsageError(
+        "--compare needs a new build beside the recorded one. Name it at the end: -- --bin DIR");
+  }
+
+  // The system's programs and Cleave's own may have been updated, which is no fix of the store.
+  const Json build = At(TargetOfRun(original.directory), "build");
+  const Json& files = At(build, "files");
+  for (const auto& file : files.items()) {
+    const std::string now = Sha256OfFile(file.key());
+    if (now.empty() || file.value() == now) continue;
+    const std::string change = file.key() + " has changed since the run";
+    if (IsFileOfSystem(file.key()) || fs::path(file.key()).filename() == "cleave-node") {
+      std::cerr << "cleave: note: " << change << "\n";
+      continue;
+    }
+    throw UsageError("the old build was overwritten: " + change +
+                     ". Restore it, and put the new build into another folder");
+  }
+  return same_options;
 }
 
 std::string HelpOfChanges() {
@@ -182,13 +220,15 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
   if (!original->request.options().requests.empty() && !changes.Has(&TestOptions::requests)) {
     RequireConsent({"send the requests in the run's file, which can execute code"}, arguments.yes);
   }
+  std::optional<Plan> old_plan;
   if (arguments.compare) {
     Original old = *original;
     old.request = RequestOfOldBuild(*original, recorded, changes);
-    PlanOfOriginal(old, &rerun.redact);
+    old_plan = PlanOfOriginal(old, &rerun.redact);
     rerun.old_build = old.request;
   }
   Plan& plan = rerun.plan = PlanOfOriginal(*original, &rerun.redact);
+  if (old_plan) rerun.same_options = RequireTwoBuilds(*original, *old_plan, plan);
   plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
   plan.options.on_failure = arguments.on_failure;
   const TestOptions& options = plan.options;

@@ -19,6 +19,7 @@
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/cluster/processes/watch_resources.h"
 #include "harness/controller/doctor/mechanisms.h"
+#include "harness/controller/fingerprint/build_watch.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/controller/plan/controller_faults.h"
 #include "harness/controller/plan/plan_actions.h"
@@ -242,6 +243,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   SetUpScene(io, plan, &nemesis.context(), &setup);
   const std::unique_ptr<LeaderWatch> leaders = SetUpLeaderWatch(io.get_executor(), &cues, &setup);
   nemesis.context().ask_for_leader = [&leaders] { return leaders->Ask(); };
+  SetUpBuildWatch(plan, &setup);
   // The many runs of a search would together spend a tenth of the processor on their samples.
   const std::chrono::milliseconds between_samples(plan.search_ends ? 1000 : 200);
   const std::jthread resources = WatchResources(directory.path(), between_samples);

@@ -22,6 +22,7 @@ struct Rerun {
   Redactor redact;
   Plan plan;              // of the original
   TestRequest old_build;  // with --compare: the original's request without the changes
+  bool same_options = false;  // with --compare: the two stores differ in their programs at most
 };
 
 }  // namespace cleave

@@ -4,6 +4,8 @@
 #include <map>
 
 #include "harness/base/suggest.h"
+#include "harness/history/verdict_words.h"
+#include "harness/suite/night_builds.h"
 #include "harness/suite/suite.h"
 
 namespace cleave {
@@ -45,6 +47,21 @@ std::map<uint32_t, Shard> ReadShards(const std::vector<fs::path>& directories,
   }
   if (shards.empty()) throw UsageError(Join(*problems, "\n"));
   return shards;
+}
+
+void CompareBuildsOfShards(const std::map<uint32_t, Shard>& shards,
+                           std::vector<std::string>* problems) {
+  SeenBuilds earlier;
+  for (const auto& [number, shard] : shards) {
+    SeenBuilds own = BuildsOfNight(shard.directory, shard.night);
+    const std::string thing = BuildDifference(own, earlier);
+    if (!thing.empty()) {
+      problems->push_back(ShardName(number, shard.night.shards) +
+                          " tested another build than the shards before it: " + thing +
+                          " differs.");
+    }
+    earlier.merge(own);
+  }
 }
 
 /// Hard links take no space and no time. Sockets that servers have left are skipped.
@@ -109,6 +126,7 @@ Night MergeShards(const std::vector<fs::path>& shards, const fs::path& output,
     if (!found.contains(number))
       problems.push_back(ShardName(number, whole.shards) + " is missing.");
   }
+  CompareBuildsOfShards(found, &problems);
   whole.shard = whole.shards = 1;
   whole.merged = true;
   whole.problems = std::move(problems);

@@ -19,7 +19,20 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr char kPlanFile[] = "night.json", kRunsFile[] = "runs.jsonl";
+constexpr char kPlanFile[] = "night.json", kRunsFile[] = "runs.jsonl", kLockFile[] = ".night.lock";
+constexpr const char* kFilesBesidePlan[] = {"index.html", "junit.xml", "summary.json", "summary.md",
+                                            "runs",       "running",   kRunsFile};
+
+/// Returns false if another process keeps the lock. The runs of a suite that was just killed need a
+/// moment to die. Other errors are no obstacle: some file systems of clusters have no locks.
+bool AwaitNightLock(int file, std::chrono::seconds patience) {
+  const auto end = std::chrono::steady_clock::now() + patience;
+  while (flock(file, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+    if (std::chrono::steady_clock::now() > end) return false;
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+  }
+  return true;
+}
 
 void WriteAndSync(const fs::path& file, int flags, std::string_view text) {
   const ScopedFd fd(open(file.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | flags, 0666));
@@ -115,9 +128,13 @@ fs::path MakeDatedDirectory(const fs::path& parent) {
   return parent / name;
 }
 
+bool IsNightInUse(const fs::path& directory) {
+  const ScopedFd lock(open((directory / kLockFile).c_str(), O_RDWR | O_CLOEXEC));
+  return lock.get() >= 0 && !AwaitNightLock(lock.get(), std::chrono::seconds(5));
+}
+
 NightDirectory::NightDirectory(const fs::path& path) {
-  for (const char* name :
-       {"index.html", "junit.xml", "summary.json", "summary.md", "runs", "running", kRunsFile}) {
+  for (const char* name : kFilesBesidePlan) {
     std::error_code absent;
     if (!fs::exists(path / name, absent) || IsNight(path)) continue;
     throw UsageError((path / name).string() +
@@ -127,17 +144,21 @@ NightDirectory::NightDirectory(const fs::path& path) {
   fs::create_directories(path, error);
   if (error) ThrowFileError(error.value(), "cannot create", path);
   path_ = fs::canonical(path);
-  lock_ = ScopedFd(open((path_ / ".night.lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666));
+  lock_ = ScopedFd(open((path_ / kLockFile).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666));
   if (lock_.get() < 0) ThrowFileError(errno, "cannot write to", path);
-  // The runs of a suite that was just killed need a moment to die. Other errors are no obstacle,
-  // because some file systems of clusters have no locks.
-  for (int tries = 0; flock(lock_.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK; ++tries) {
-    if (tries == 100) {
-      throw UsageError("another suite is running in " + path.string() +
-                       ": each suite and each shard needs its own --output");
-    }
-    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+  if (!AwaitNightLock(lock_.get(), std::chrono::seconds(5))) {
+    throw UsageError("another suite is running in " + path.string() +
+                     ": each suite and each shard needs its own --output");
   }
+}
+
+fs::path NightDirectory::SetAside() const {
+  fs::path aside = MakeDatedDirectory(path_ / "earlier");
+  for (const char* name : kFilesBesidePlan) {
+    if (fs::exists(path_ / name)) fs::rename(path_ / name, aside / name);
+  }
+  fs::rename(path_ / kPlanFile, aside / kPlanFile);
+  return aside;
 }
 
 void NightDirectory::Save(const Night& night) const {

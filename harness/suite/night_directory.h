@@ -22,6 +22,9 @@ std::string FolderName(const std::string& name);
 /// Makes PARENT/<UTC time>, and points PARENT/latest to it.
 std::filesystem::path MakeDatedDirectory(const std::filesystem::path& parent);
 
+/// Whether a suite is running there.
+bool IsNightInUse(const std::filesystem::path& directory);
+
 /// The right to write to a night. Methods throw std::system_error if that fails.
 class NightDirectory {
  public:
@@ -33,6 +36,8 @@ class NightDirectory {
   /// An empty file. Whoever has this descriptor open holds the lock.
   int lock() const { return lock_.get(); }
 
+  /// Moves the night into a new folder below earlier/, and returns that.
+  std::filesystem::path SetAside() const;
   /// Replaces the state.
   void Save(const Night& night) const;
   /// Returns once the run is on disk.

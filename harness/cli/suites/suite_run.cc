@@ -5,14 +5,17 @@
 #include <sstream>
 
 #include "harness/base/duration.h"
+#include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/result/command_result.h"
 #include "harness/cli/suites/explore_rows.h"
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/suites/suite_rows.h"
+#include "harness/controller/fingerprint/file_hash.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/classify.h"
 #include "harness/suite/merge.h"
+#include "harness/suite/night_builds.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
 #include "reports/suite/coverage.h"
@@ -76,15 +79,48 @@ Night PlanShard(const Suite& suite, const SuiteArguments& arguments, const std::
   return night;
 }
 
+/// Why the stored runs say nothing about the builds that `planned` would test; "" if they do.
+std::string ChangeOfBuilds(const fs::path& directory, const Night& stored, const Night& planned) {
+  // A run may have finished without its line in the night, so this looks at the folders.
+  std::set<std::string> compared;
+  std::error_code none;
+  for (fs::recursive_directory_iterator run(directory / "runs", none), end; run != end;
+       run.increment(none)) {
+    if (!fs::exists(run->path() / "test.json", none)) continue;
+    run.disable_recursion_pending();
+    const Json build = At(TargetOfRun(run->path()), "build");
+    if (build.is_null() || !compared.insert(DumpJson(build)).second) continue;
+    for (const char* list : {"files", "inputs"}) {
+      const std::string file = FirstChangedFile(At(build, list));
+      if (!file.empty()) return file + " has changed";
+    }
+  }
+
+  // The folder of --bin may be a link that leads elsewhere now.
+  const auto options = [](const NightTest& test) {
+    return test.command.substr(std::min(test.command.find(" test "), test.command.size()));
+  };
+  for (size_t i = 0; i < stored.tests.size() && !compared.empty(); ++i) {
+    if (options(stored.tests[i]) == options(planned.tests.at(i))) continue;
+    return "the test '" + stored.tests[i].name + "' has other paths";
+  }
+  return "";
+}
+
 /// Whether the night was stopped a short while ago. Yesterday's must not replace tonight's.
 bool WaitsToBeResumed(const fs::path& directory, const Suite& suite,
                       const SuiteArguments& arguments) {
+  if (IsNightInUse(directory)) return false;
   try {
     const Night stored = ReadNight(directory);
     const auto idle = fs::file_time_type::clock::now() - fs::last_write_time(directory);
-    return idle < std::chrono::hours(12) && !stored.out_of_budget &&
-           DigestNight(stored).not_run > 0 &&
-           PlanDifference(stored, PlanShard(suite, arguments, stored.seed)).empty();
+    const Night planned = PlanShard(suite, arguments, stored.seed);
+    const bool waits = idle < std::chrono::hours(12) && !stored.out_of_budget &&
+                       DigestNight(stored).not_run > 0 && PlanDifference(stored, planned).empty();
+    if (!waits) return false;
+    const std::string change = ChangeOfBuilds(directory, stored, planned);
+    if (!change.empty()) std::cerr << "cleave: beginning anew, because " << change << "\n";
+    return change.empty();
   } catch (const UsageError&) {
     return false;
   }
@@ -95,8 +131,11 @@ fs::path DefaultNightDirectory(const Suite& suite, const SuiteArguments& argumen
       fs::path(arguments.store) / "suites" /
       (FolderName(suite.name) +
        (arguments.shard.empty() ? "" : "-shard-" + FolderName(arguments.shard)));
-  return WaitsToBeResumed(parent / "latest", suite, arguments) ? parent / "latest"
-                                                               : MakeDatedDirectory(parent);
+  // Another job may point the link to its own night at any moment.
+  std::error_code none;
+  fs::path latest = fs::canonical(parent / "latest", none);
+  if (!none && WaitsToBeResumed(latest, suite, arguments)) return latest;
+  return MakeDatedDirectory(parent);
 }
 
 std::optional<Night> EarlierNight(const SuiteArguments& arguments) {
@@ -223,11 +262,19 @@ int RunSuite(Suite suite, const SuiteArguments& arguments) {
   const NightDirectory directory(arguments.output.empty() ? DefaultNightDirectory(suite, arguments)
                                                           : fs::path(arguments.output));
   if (IsNight(directory.path())) {
-    Night stored = ReadNight(directory.path());
-    night = PlanShard(suite, arguments, stored.seed);
-    ResumeNight(suite, std::move(stored), &night);
-    RefuseOwnComparison(earlier, night);
-    SayResumed(night, directory.path());
+    const Night stored = ReadNight(directory.path());
+    Night resumed = PlanShard(suite, arguments, stored.seed);
+    ResumeNight(suite, stored, &resumed);
+    const std::string change = ChangeOfBuilds(directory.path(), stored, resumed);
+    if (change.empty()) {
+      night = std::move(resumed);
+      RefuseOwnComparison(earlier, night);
+      SayResumed(night, directory.path());
+    } else {
+      const fs::path aside = directory.SetAside();
+      std::cerr << "cleave: beginning anew, because " << change << "; the old results are in "
+                << aside.string() << "\n";
+    }
   }
   SuiteConsole console(arguments.quiet, &options);
   options.on_result = [&](size_t test, const NightRun& run) {

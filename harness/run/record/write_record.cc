@@ -2,6 +2,7 @@
 #include "harness/run/record/write_record.h"
 
 #include "harness/run/logins/secrets.h"
+#include "harness/run/record/record_part.h"
 
 namespace cleave {
 
@@ -36,7 +37,11 @@ void RecordTest(const TestSetup& setup, const TestOutcome& outcome, bool done) {
   record.warnings = setup.options.warnings;
   record.warnings.insert(record.warnings.end(), outcome.warnings.begin(), outcome.warnings.end());
   RedactRecord(&record);
-  setup.directory.WriteFile("test.json", DumpJson(ToJson(record), 2) + "\n");
+  Json json = ToJson(record);
+  for (const auto& part : setup.parts) {
+    if (auto* const recorded = dynamic_cast<RecordPart*>(part.get())) recorded->AddTo(&json);
+  }
+  setup.directory.WriteFile("test.json", DumpJson(json, 2) + "\n");
 }
 
 }  // namespace cleave

@@ -1,0 +1,227 @@
+// See build_watch.h.
+#include "harness/controller/fingerprint/build_watch.h"
+
+#include <algorithm>
+#include <sstream>
+
+#include "harness/base/json_at.h"
+#include "harness/base/read_file.h"
+#include "harness/base/words.h"
+#include "harness/controller/fingerprint/code_files.h"
+#include "harness/controller/fingerprint/file_hash.h"
+#include "harness/controller/fingerprint/folder_watch.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/record/record_part.h"
+#include "harness/run/request/run_place.h"
+#include "targets/registry.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+using FileHashes = std::map<std::string, std::string>;  // by path
+
+bool LiesBelow(const fs::path& file, const fs::path& folder) {
+  return file.string().starts_with((folder / "").string());
+}
+
+/// A distribution spreads its programs over the folders beside its bin/.
+bool BelongsToBin(const fs::path& file, const fs::path& bin) {
+  if (LiesBelow(file, bin)) return true;
+  if (bin.filename() != "bin" && bin.filename() != "sbin") return false;
+  const auto beside = [&](const char* name) { return LiesBelow(file, bin.parent_path() / name); };
+  return std::ranges::any_of(std::array{"bin", "sbin", "lib", "libexec", "root"}, beside);
+}
+
+/// Python opens only __pycache__/NAME.VERSION.pyc once it has compiled NAME.py.
+fs::path SourceOfOpened(const fs::path& file) {
+  if (file.parent_path().filename() != "__pycache__") return file;
+  return file.parent_path().parent_path() / file.stem().replace_extension(".py");
+}
+
+/// Whether an interpreter looks for its libraries in the folder, as by PYTHONPATH.
+bool SearchesForCodeIn(int pid, const fs::path& folder) {
+  std::istringstream variables(ContentOfFile("/proc/" + std::to_string(pid) + "/environ"));
+  for (std::string variable; std::getline(variables, variable, '\0');) {
+    const std::string name = variable.substr(0, variable.find('='));
+    const bool of_libraries = name.ends_with("PATH") && name != "PATH";
+    if (of_libraries && variable.find(folder.string()) != std::string::npos) return true;
+  }
+  return false;
+}
+
+fs::path BinOfFlags(const TargetInfo& target, const std::map<std::string, std::string>& flags) {
+  return flags.contains("bin") && !IsSetting(target, "bin") ? flags.at("bin") : "";
+}
+
+class BuildWatch : public RecordPart {
+ public:
+  BuildWatch(const Plan& plan, const TestSetup& setup)
+      : setup_(setup),
+        description_(setup.target.Description()),
+        file_(plan.target->file),
+        bin_(BinOfFlags(*plan.target, plan.options.target_flags)) {
+    for (const fs::path& folder : {bin_, BinOfFlags(*plan.target, plan.options.upgrade_flags)}) {
+      if (folder.empty()) continue;
+      folders_.emplace_back(folder);
+      // Two builds may have the same launcher, and differ only in the modules that it loads.
+      const fs::path modules = folder.parent_path() / "lib";
+      if (BelongsToBin(modules / "", folder) && modules != "/usr/lib" && modules != "/lib") {
+        folders_.emplace_back(modules);
+      }
+    }
+    for (const fs::path& file : FilesOfField("start")) {
+      if (IsCodeFile(file)) Note(file, &files_);
+    }
+    if (file_.empty()) return;
+    Note(file_, &inputs_);
+    for (const fs::path& file : FilesOfField("version")) Note(file, &inputs_);
+    for (const fs::path& file : FilesNamedBy(description_, file_.parent_path())) {
+      if (IsCodeFile(file) && !files_.contains(file)) Note(file, &inputs_);
+    }
+  }
+
+  asio::awaitable<void> BeforeClients() override {
+    Look();
+    if (!MayUseBinLater()) RequireUseOfBin();
+    co_return;
+  }
+
+  asio::awaitable<void> AfterFaults() override {
+    Look();  // A fault may have upgraded the servers.
+    co_return;
+  }
+
+  asio::awaitable<void> AtRest(const LastPhase&, Rest rest, TestOutcome*) override {
+    TakeOpened();
+    if (rest == kAfterLastWrites) RequireUseOfBin();
+    co_return;
+  }
+
+  std::vector<std::string> Warnings() const override {
+    if (!ChecksBin() || servers_.empty() || server_from_bin_ || refused_) return {};
+    return {"the server does not come from --bin " + bin_.string() + ": it runs " +
+            Join({servers_.begin(), servers_.end()})};
+  }
+
+  void AddTo(Json* test) override {
+    TakeOpened();
+    if (files_.empty()) return;
+    std::set<std::string> hashes;
+    for (const auto& [path, hash] : files_) hashes.insert(hash);
+    constexpr size_t kDigits = 16;
+    Json& build = (*test)["target"]["build"];
+    build["fingerprint"] = Sha256OfText(Join({hashes.begin(), hashes.end()})).substr(0, kDigits);
+    build["files"] = build["inputs"] = Json::object();
+    for (const auto& [path, hash] : files_) build["files"][Redact(path)] = hash;
+    for (const auto& [path, hash] : inputs_) build["inputs"][Redact(path)] = hash;
+    for (const std::string& warning : Warnings()) (*test)["warnings"].push_back(Redact(warning));
+  }
+
+ private:
+  CodeFiles FilesOfField(const char* field) const {
+    return FilesNamedBy(At(description_, field), file_.parent_path());
+  }
+
+  /// Keeps the content that the run saw first. `source` is where to read it.
+  void Note(const fs::path& file, FileHashes* hashes, const fs::path& source = {}) const {
+    if (hashes->contains(file) || LiesBelow(file, run_)) return;
+    const std::string hash = Sha256OfFile(source.empty() ? file : source);
+    if (!hash.empty()) (*hashes)[file] = hash;
+  }
+
+  void TakeOpened() {
+    for (FolderWatch& folder : folders_) {
+      for (const fs::path& opened : folder.TakeOpened()) {
+        const fs::path file = SourceOfOpened(opened);
+        if (!IsCodeFile(file)) continue;
+        Note(file, &files_);
+        if (LiesBelow(file, bin_)) from_bin_.insert(file);
+      }
+    }
+  }
+
+  void Look() {
+    TakeOpened();
+    for (const auto& node : setup_.cluster.nodes()) {
+      for (const ProcessState& process : node->Processes()) LookAt(process.pid);
+    }
+    // A script of --bin may have replaced itself with the installed server.
+    for (const std::string& word : WordsOfCommands(At(description_, "start"))) {
+      server_from_bin_ = server_from_bin_ || from_bin_.contains(bin_ / word);
+    }
+  }
+
+  void LookAt(int pid) {
+    const fs::path link = "/proc/" + std::to_string(pid) + "/exe";
+    std::error_code gone;
+    const fs::path program = read_symlink(link, gone);
+    CodeFiles code = CodeOfProcess(pid);
+    if (!gone) {
+      Note(program, &files_, link);
+      code.insert(program);
+      servers_.insert(program);
+    }
+    for (const fs::path& file : code) {
+      Note(file, &files_);
+      const auto is_linked = [&](const fs::path& used) { return equivalent(used, file, gone); };
+      if (bin_.empty() || LiesBelow(file, run_)) continue;
+      if (BelongsToBin(file, bin_) || std::ranges::any_of(from_bin_, is_linked)) {
+        server_from_bin_ = true;
+      }
+    }
+    if (!from_bin_.empty() && SearchesForCodeIn(pid, bin_)) server_from_bin_ = true;
+  }
+
+  /// A target in C++ has looked for each of its programs in the folder.
+  bool ChecksBin() const { return !bin_.empty() && !file_.empty(); }
+
+  /// Whether a command that has not run yet, or its script, names a program of the folder.
+  bool MayUseBinLater() const {
+    if (!ChecksBin()) return false;
+    if (setup_.workload.file) return true;
+    Json later = Json::array();
+    for (const char* field : {"client", "leader", "actions", "join", "leave", "replace", "stop",
+                              "audit", "api"}) {
+      later.push_back(At(description_, field));
+      for (const fs::path& file : FilesOfField(field)) {
+        std::string text = ContentOfFile(file);
+        if (text.find('\0') == std::string::npos) later.push_back(std::move(text));
+      }
+    }
+    return std::ranges::any_of(WordsOfCommands(later), [this](const std::string& word) {
+      if (word.find("CLEAVE_BIN") != std::string::npos) return true;
+      return word.find('/') == std::string::npos && IsCodeFile(bin_ / word);
+    });
+  }
+
+  void RequireUseOfBin() {
+    if (!ChecksBin() || server_from_bin_ || !from_bin_.empty() || !folders_[0].complete()) return;
+    refused_ = true;
+    const Json& start = ListAt(description_, "start");
+    const std::string program = start.empty() ? "" : " It runs " + DumpJson(start[0]) + " now.";
+    throw std::runtime_error("the run uses nothing from --bin " + bin_.string() +
+                             "\n  Let \"start\" name a program of that folder, without a path." +
+                             program);
+  }
+
+  const TestSetup& setup_;
+  const Json description_;
+  const fs::path file_, bin_;  // empty if there is no target file, or no --bin
+  const fs::path run_ = weakly_canonical(setup_.directory.path());
+  std::vector<FolderWatch> folders_;  // that of --bin first
+  FileHashes files_, inputs_;
+  CodeFiles from_bin_;
+  std::set<std::string> servers_;  // the programs of their processes
+  bool server_from_bin_ = false, refused_ = false;
+};
+
+}  // namespace
+
+void SetUpBuildWatch(const Plan& plan, TestSetup* setup) {
+  if (!IsLocal(plan.options)) return;
+  setup->parts.push_back(std::make_shared<BuildWatch>(plan, *setup));
+}
+
+}  // namespace cleave

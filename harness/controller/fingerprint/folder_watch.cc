@@ -1,0 +1,67 @@
+// See folder_watch.h, and inotify(7).
+#include "harness/controller/fingerprint/folder_watch.h"
+
+#include <sys/inotify.h>
+#include <unistd.h>
+
+#include <array>
+#include <deque>
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// The folder may be a whole project, and all programs of a user share a limit.
+constexpr size_t kMostWatches = 1000;
+
+bool HoldsResults(const fs::path& folder) {
+  std::error_code absent;
+  return exists(folder / "harness.log", absent) || exists(folder / "night.json", absent);
+}
+
+}  // namespace
+
+FolderWatch::FolderWatch(const fs::path& folder)
+    : events_(inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) {
+  for (std::deque<fs::path> open = {folder}; !open.empty() && complete_; open.pop_front()) {
+    Add(open.front());
+    std::error_code unreadable;
+    for (const auto& entry : fs::directory_iterator(open.front(), unreadable)) {
+      const bool hidden = entry.path().filename().string().starts_with('.');
+      if (entry.is_symlink(unreadable)) {
+        if (entry.is_regular_file(unreadable)) Add(entry.path());
+      } else if (entry.is_directory(unreadable) && !hidden && !HoldsResults(entry.path())) {
+        open.push_back(entry.path());
+      }
+    }
+  }
+}
+
+void FolderWatch::Add(const fs::path& path) {
+  const bool full = watched_.size() >= kMostWatches;
+  const int number = full ? -1 : inotify_add_watch(events_.get(), path.c_str(), IN_OPEN);
+  if (number < 0) {
+    complete_ = false;
+    return;
+  }
+  watched_.emplace(number, path);
+}
+
+std::set<fs::path> FolderWatch::TakeOpened() {
+  std::set<fs::path> opened;
+  alignas(inotify_event) std::array<char, 4096> buffer = {};
+  for (ssize_t size = 0; (size = read(events_.get(), buffer.data(), buffer.size())) > 0;) {
+    for (const char* at = buffer.data(); at < buffer.data() + size;) {
+      const auto* event = reinterpret_cast<const inotify_event*>(at);
+      at += sizeof(inotify_event) + event->len;
+      if ((event->mask & IN_Q_OVERFLOW) != 0) complete_ = false;
+      if (event->mask != IN_OPEN) continue;  // A folder has IN_ISDIR as well.
+      const fs::path& watched = watched_.at(event->wd);
+      opened.insert(event->len == 0 ? watched : watched / event->name);
+    }
+  }
+  return opened;
+}
+
+}  // namespace cleave

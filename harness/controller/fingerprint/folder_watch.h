@@ -1,0 +1,31 @@
+// Notices which files of a folder are opened. That shows a script that has long replaced itself
+// with the server, and a library that an interpreter has read. It cannot tell who opened a file.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <set>
+
+#include "harness/base/scoped_fd.h"
+
+namespace cleave {
+
+class FolderWatch {
+ public:
+  /// Also watches the folders below, and the files that their links lead to.
+  explicit FolderWatch(const std::filesystem::path& folder);
+
+  /// The files that were opened or executed since the last call.
+  std::set<std::filesystem::path> TakeOpened();
+  /// False if it may have missed a file.
+  bool complete() const { return complete_; }
+
+ private:
+  void Add(const std::filesystem::path& path);
+
+  ScopedFd events_;
+  std::map<int, std::filesystem::path> watched_;  // by the number of the watch
+  bool complete_ = true;
+};
+
+}  // namespace cleave

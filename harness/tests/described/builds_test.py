@@ -1,0 +1,137 @@
+"""builds_test.py CLEAVE [CLASS]: a run knows which build it has tested."""
+import fcntl
+import hashlib
+import json
+import sys
+
+from described_test import Case
+
+from scripted_test import run_and_report
+
+# The server only says which build it is. The client loses its writes if that is "broken".
+SERVER = "#!/bin/sh\necho {} >build; exec sleep 999\n"
+CLIENT = """
+import sys
+from cleave_client import serve
+class Client(dict):
+    def read(self, key, _): return self.get(key)
+    def write(self, key, value):
+        if "broken" not in open(sys.argv[1] + "/build").read(): self[key] = value
+serve(Client)
+"""
+CALM = ["--nemesis", "none", "--ops", "40", "--concurrency", "1", "--op-timeout", "30s"]
+
+
+class BuildCase(Case):
+    def setUp(self):
+        super().setUp()
+        self.write("client.py", CLIENT)
+        self.describe("kvd")
+
+    def describe(self, program, **fields):
+        self.write("kv.json", {
+            "name": "kv", "nodes": 1, "offers": {"register": ["read", "write"]},
+            "start": [program], "ready": ["test", "-s", "{data}/build"],
+            "client": [sys.executable, "client.py", "{data}"]} | fields)
+
+    def build(self, folder, kind, name="kvd"):
+        program = self.folder / folder / name
+        program.parent.mkdir(exist_ok=True)
+        program.write_text(SERVER.format(kind))
+        program.chmod(0o755)
+        return program
+
+    def run_kv(self, code, *arguments):
+        return self.cleave(code, "test", "kv.json", *CALM, *arguments)
+
+
+class Builds(BuildCase):
+    def recorded(self):
+        return json.loads(self.stored("test.json"))["target"]["build"]
+
+    def test_the_record_has_the_script_and_the_program_that_it_became(self):
+        program = self.build("a", "fixed")
+        self.assertNotIn("does not come from", self.run_kv(0, "--bin", "a"))
+        build = self.recorded()
+        self.assertEqual(build["files"][str(program)],
+                         hashlib.sha256(program.read_bytes()).hexdigest())
+        self.assertTrue(any(path.endswith("/sleep") for path in build["files"]), build)
+        self.build("a", "broken")
+        self.run_kv(1, "--bin", "a")
+        self.assertNotEqual(self.recorded()["fingerprint"], build["fingerprint"])
+
+    def test_the_modules_beside_a_launcher_belong_to_the_build(self):
+        module = self.build("lib", "fixed", "store.sh")
+        self.build("bin", "").write_text('#!/bin/sh\n. "${0%/*}/../lib/store.sh"\n')
+        self.run_kv(0, "--bin", "bin")
+        self.assertIn(str(module), self.recorded()["files"])
+
+    def test_a_folder_that_the_server_does_not_come_from(self):
+        self.build(".", "fixed")
+        self.build("bin", "broken")
+        self.describe("./kvd")
+        self.assertIn("uses nothing from --bin", self.run_kv(255, "--bin", "bin"))
+        (self.folder / "bin/python").symlink_to(sys.executable)
+        self.describe("./kvd", client=["python", "client.py", "{data}"])
+        self.assertIn("the server does not come from --bin", self.run_kv(0, "--bin", "bin"))
+        self.describe("./kvd", actions={"never": ["kvd"]})
+        (self.folder / "bin/python").unlink()
+        self.assertIn("uses nothing from --bin", self.run_kv(255, "--bin", "bin"))
+
+    def test_a_comparison_needs_two_builds(self):
+        for folder, kind in [("old", "broken"), ("copy", "broken"), ("new", "fixed")]:
+            self.build(folder, kind)
+        self.run_kv(1, "--bin", "old")
+        compare = ["replay", (self.folder / "store/latest").resolve(), "--compare", "--runs", "1"]
+        self.assertIn("needs a new build", self.cleave(254, *compare, "--", "--key-count", "2"))
+        self.assertIn("the same programs", self.cleave(254, *compare, "--", "--bin", "copy"))
+        self.assertIn("cannot tell", self.cleave(2, *compare, "--", "--bin", "new"))
+        self.build("old", "fixed")
+        self.assertIn("was overwritten", self.cleave(254, *compare, "--", "--bin", "new"))
+
+
+class SuiteBuilds(BuildCase):
+    def setUp(self):
+        super().setUp()
+        self.build("bin", "fixed")
+        self.write("nightly.json", {"tests": [
+            {"name": "kv", "args": " ".join(["kv.json", "--bin", "bin", *CALM]), "seeds": [1, 2]}]})
+
+    def suite(self, code, *arguments):
+        return self.cleave(code, "suite", "nightly.json", *arguments)
+
+    def cancelled(self):
+        """A night that has recorded only its first run."""
+        self.suite(0)
+        night = (self.folder / "store/suites/nightly/latest").resolve()
+        runs = night / "runs.jsonl"
+        runs.write_text(runs.read_text().splitlines(keepends=True)[0])
+        return night
+
+    def test_a_night_lends_no_pass_to_another_build(self):
+        self.cancelled()
+        self.build("bin", "broken")
+        self.assertIn("beginning anew", self.suite(1))
+
+    def test_a_second_job_gets_its_own_directory(self):
+        night = self.cancelled()
+        with (night / ".night.lock").open() as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.assertNotIn(str(night), self.suite(0))
+
+    def test_an_output_keeps_the_results_of_the_old_build_aside(self):
+        self.suite(0, "--output", "out")
+        self.assertIn("resuming", self.suite(0, "--output", "out"))
+        self.build("bin", "broken")
+        self.assertIn("beginning anew", self.suite(1, "--output", "out"))
+        self.assertIn("2 runs passed", (self.folder / "out/earlier/latest/summary.md").read_text())
+
+    def test_a_merge_names_shards_of_different_builds(self):
+        for shard, kind in [(1, "fixed"), (2, "improved")]:
+            self.build("bin", kind)
+            self.suite(0, "--shard", f"{shard}/2", "--seed", "1", "--output", shard)
+        self.assertIn("Shard 2/2 tested another build", self.cleave(255, "suite", "merge", 1, 2))
+
+
+if __name__ == "__main__":
+    run_and_report()
