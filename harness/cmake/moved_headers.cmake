@@ -120,3 +120,7 @@ cleave_moved_headers(harness/cli/connect harness/tests/connect neighbours_test)
 cleave_moved_headers(harness/cli/requests harness/shrink/requests list_trials request_case
   shrink_requests)
 cleave_moved_headers(harness/cli/sql harness/shrink/sql shrink_script)
+foreach(name plan_overtime plan_refusals)
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/harness/controller/plan/${name}.h
+    CONTENT "#include \"harness/controller/parts/parts.h\"\n")
+endforeach()

@@ -7,7 +7,6 @@
 #include <iostream>
 #include <stdexcept>
 
-#include "checkers/online/online.h"
 #include "harness/base/consent.h"
 #include "harness/base/environment.h"
 #include "harness/base/shared_text.h"
@@ -19,17 +18,12 @@
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/cluster/processes/watch_resources.h"
 #include "harness/controller/doctor/mechanisms.h"
-#include "harness/controller/fingerprint/build_watch.h"
 #include "harness/controller/judge/judge.h"
+#include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/controller_faults.h"
 #include "harness/controller/plan/plan_actions.h"
-#include "harness/controller/plan/plan_audit.h"
 #include "harness/controller/plan/plan_failovers.h"
-#include "harness/controller/plan/plan_overtime.h"
 #include "harness/controller/plan/plan_points.h"
-#include "harness/controller/plan/plan_refusals.h"
-#include "harness/controller/plan/play_sequences.h"
-#include "harness/controller/plan/repeat_command.h"
 #include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/harm_to_store.h"
 #include "harness/controller/running/remote_look.h"
@@ -40,22 +34,13 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/remote/connected_cluster.h"
 #include "harness/run/asio.h"
-#include "harness/run/clients/large_values.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/first_nodes.h"
 #include "harness/run/record/log_times.h"
 #include "harness/run/record/write_record.h"
 #include "harness/run/request/run_place.h"
-#include "harness/run/test.h"
 #include "harness/run/workload_error.h"
-#include "nemesis/actions/action.h"
-#include "nemesis/calm.h"
-#include "nemesis/first_write.h"
-#include "nemesis/nemesis.h"
-#include "nemesis/package.h"
 #include "nemesis/registry.h"
-#include "nemesis/schedules/cues.h"
-#include "nemesis/service_gate.h"
 #include "reports/timeline/violation.h"
 #include "targets/common/audit/audit_scratch.h"
 #include "targets/common/tuning/tuning.h"
@@ -64,71 +49,6 @@
 
 namespace cleave {
 namespace {
-
-GeneratorPtr NemesisGeneratorOf(const Plan& plan, const Target& target, Cues* cues,
-                                const ActionBoard* actions, const PointBook* points) {
-  const TestOptions& options = plan.options;
-  const auto roles = RolesOfRun(*plan.target, options);
-  GeneratorPtr nemesis =
-      !options.schedule.empty() || options.failovers > 0
-          ? ReplayGenerator(plan.schedule, cues)
-          : NemesisGenerator(options.nemesis, options.nodes, options.nemesis_interval, options.seed,
-                             options.nemesis_overlap, roles, actions, points,
-                             plan.way_back.minority_shapes);
-  if (nemesis != nullptr && options.calm > 0) {
-    // Long enough for each fault to start and stop once, even one after the other.
-    const int64_t unrest = 2 * options.nemesis_interval * std::ssize(options.nemesis);
-    nemesis = WithCalm(unrest, options.calm, nemesis);
-  }
-  if (nemesis == nullptr || options.during.empty()) return nemesis;
-  return OnlyWhile([&target, step = options.during] { return target.Step() == step; }, nemesis);
-}
-
-void AwaitFirstWrite(TestSetup* setup) {
-  if (setup->nemesis_generator == nullptr) return;
-  // A built-in client that follows the leader says nothing about its own node.
-  const size_t nodes = setup->target.ClientsFollowLeader() ? 1 : NodesWithClients(*setup).size();
-  const auto first = std::make_shared<FirstWrite>(setup->options.recovery_time, nodes);
-  setup->nemesis_generator =
-      OnlyWhile([first] { return first->FaultsMayBegin(); }, setup->nemesis_generator);
-  setup->parts.push_back(ListeningPart(first));
-}
-
-/// Whether a server has ended by itself. Only the healing of another fault starts it again.
-bool WaitsInVain(const Cluster& cluster, const Nemesis& nemesis) {
-  return nemesis.HealOps().empty() &&
-         std::ranges::any_of(cluster.nodes(), [](const auto& node) { return !node->Running(); });
-}
-
-std::string ViolationWords(const OnlineViolation& violation) {
-  return violation.anomaly + (violation.key.empty() ? "" : " of key " + violation.key) +
-         " at event " + std::to_string(violation.event);
-}
-
-/// The verdict so far, for the progress line.
-std::string OnlineWords(const OnlineChecker& online) {
-  if (online.violation()) return "INVALID: " + online.violation()->anomaly;
-  if (online.judged() == 0) return "no verdict yet";
-  if (online.left_out() == 0) return "valid so far";
-  return "valid so far (" + std::to_string(online.left_out()) + " operations left to the end)";
-}
-
-/// `large`: values can be torn.
-TestSetup::Online JudgeOnline(OnlineChecker& checker, bool large) {
-  const auto found = std::make_shared<EarlyViolation>();
-  const auto take = [&checker, large, found](const Event& event) -> std::string {
-    if (large && (HasTornValue(event.value) || HasTornValue(event.observed))) {
-      *found = {"torn-value", event.index};
-      return "torn-value at event " + std::to_string(event.index);
-    }
-    checker.Take(event);
-    const auto& violation = checker.violation();
-    if (!violation) return "";
-    *found = {violation->anomaly, static_cast<int64_t>(violation->event)};
-    return ViolationWords(*violation);
-  };
-  return {take, [&checker] { return OnlineWords(checker); }, [found] { return *found; }};
-}
 
 /// Runs the coroutine to its end, then stops `io`, which drops pending work of abandoned clients.
 TestOutcome RunToEnd(asio::io_context& io, TestSetup& setup) {
@@ -173,9 +93,15 @@ std::unique_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
   return MakeLocalCluster(io, nodes);
 }
 
+/// What a run needs from before its namespaces or its child process were made.
+struct CallerSide {
+  Outside outside;
+  std::unique_ptr<CommandGuard> guard;  // for the fault `command`
+};
+
 /// `connected`: the machines of --cluster, or nullptr.
-TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& directory,
-                    std::unique_ptr<RemoteCluster> connected) {
+TestOutcome Execute(asio::io_context& io, const Plan& plan, const CallerSide& caller,
+                    RunDirectory& directory, std::unique_ptr<RemoteCluster> connected) {
   RemoteCluster* const remote = connected.get();
   const std::unique_ptr<Cluster> cluster = ClusterOfRun(io, plan, directory, std::move(connected));
   const std::unique_ptr<Target> target = MakeTarget(plan);
@@ -184,6 +110,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
   Nemesis nemesis(*cluster, *target, plan.options.seed, directory.path() / "schedule.json", faults,
                   plan.schedule.names);
   nemesis.context().actions = &actions;
+  nemesis.context().commands = caller.guard.get();
   nemesis.SetMembers(plan.options.nodes, RolesOfRun(*plan.target, plan.options));
   FirstNodes store(*cluster, plan.options.nodes);
   nemesis.KeepMajority(plan.way_back.guarded);
@@ -200,58 +127,23 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, RunDirectory& direct
                   .target = *target,
                   .workload = plan.workload,
                   .nemesis = &nemesis,
-                  .nemesis_generator = NemesisGeneratorOf(plan, *target, &cues, &actions, &points),
-                  .roles = RolesOfNodes(plan.target->roles, plan.options.nodes)};
+                  .roles = RolesOfNodes(plan.target->roles, plan.options.nodes),
+                  .excuse = plan.way_back.excuse,
+                  .search_ends = plan.search_ends};
   if (plan.target->start_timeout > 0) setup.setup_time = plan.target->start_timeout;
-  if (remote != nullptr) WatchMachines(*remote, &setup);
-  setup.excuse = plan.way_back.excuse;
-  setup.search_ends = plan.search_ends;
-  const Workload& workload = plan.workload;
-  const Judges judges =
-      workload.follows_promise ? JudgesOf(workload.checkers, {plan.options.consistency}) : Judges{};
-  const std::unique_ptr<OnlineChecker> online =
-      plan.options.online && workload.usual_values
-          ? MakeOnlineChecker(judges.checkers.front(), judges.options)
-          : nullptr;
-  if (online) setup.online = JudgeOnline(*online, plan.options.value_size > 0);
-  ServiceGate gate(FaultsByName(plan.options), plan.options.recovery_time);
-  if (!plan.schedule.faults.empty()) {
-    setup.parts.push_back(ListeningPart(&cues));
-  } else if (setup.nemesis_generator != nullptr) {
-    setup.parts.push_back(ListeningPart(&gate));
-    setup.nemesis_generator = OnlyWhile([&] { return gate.Open() || WaitsInVain(store, nemesis); },
-                                        setup.nemesis_generator);
-  }
-  SetUpSequences(io.get_executor(), *plan.target, &setup, points, nemesis.context());
-  if (plan.options.schedule.empty() && plan.options.failovers == 0) AwaitFirstWrite(&setup);
-  SetUpSpareClients(&setup);
-  SetUpAudit(plan, &setup);
-  if (workload.set_up) workload.set_up(&setup);
-  FitToRefusals(plan, &setup);
-  nemesis.context().commands = plan.guard;
-  actions.record = [&setup](Json value) { setup.mark(kActionEvent, std::move(value)); };
-  const auto hold_actions = [&actions]() -> asio::awaitable<void> {
-    actions.scene_held = true;
-    co_return;
-  };
-  setup.parts.push_back(PartOf({.after_faults = hold_actions}));
-  RelayClients(io, &setup, &nemesis.context());
+  const LiveRun run = {plan, io, caller.outside, remote, nemesis, actions, cues, setup};
+  for (SetUpPart* set_up : kParts) set_up(run);
   if (!plan.options.schedule.empty())
     directory.WriteFile(kRequestedSchedule, ToText(plan.schedule));
   const std::jthread log_times = WatchLogTimes(directory.path());
-  const std::shared_ptr<Overtime> overtime = SetUpOvertime(plan, nemesis, &cues, &setup);
-  SetUpScene(io, plan, &nemesis.context(), &setup);
-  const std::unique_ptr<LeaderWatch> leaders = SetUpLeaderWatch(io.get_executor(), &cues, &setup);
-  nemesis.context().ask_for_leader = [&leaders] { return leaders->Ask(); };
-  SetUpBuildWatch(plan, &setup);
   // The many runs of a search would together spend a tenth of the processor on their samples.
   const std::chrono::milliseconds between_samples(plan.search_ends ? 1000 : 200);
   const std::jthread resources = WatchResources(directory.path(), between_samples);
   TestOutcome outcome = RunToEnd(io, setup);
-  if (overtime && !overtime->Words().empty() && !plan.brief)
-    std::cerr << "cleave: note: " << overtime->Words() << "\n";
-  for (const auto& part : PartsOf(setup)) {
-    if (outcome.error_cause == kWorkloadFailed) break;
+  for (const auto& part : setup.parts) {
+    const std::string note = part->ClosingNote();
+    if (!note.empty() && !plan.brief) std::cerr << "cleave: note: " << note << "\n";
+    if (outcome.error_cause == kWorkloadFailed) continue;
     for (const std::string& warning : part->Warnings()) outcome.warnings.push_back(Redact(warning));
   }
   const bool stopped = !outcome.violation.empty() && !plan.options.keep_going;
@@ -322,19 +214,21 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   return judged && mistake.empty() ? ExitCode(judgement.verdict) : kEnvironment;
 }
 
-int RunInside(Plan plan, SharedText* path) {
+/// Fits the plan to its machines, and runs it. From Execute on, the plan is constant.
+int RunInside(Plan* fitted, const CallerSide& caller, SharedText* path) {
+  const Plan& plan = *fitted;
   std::optional<asio::io_context> io(std::in_place, 1);
-  std::unique_ptr<RemoteCluster> remote = ConnectCluster(*io, &plan);
+  std::unique_ptr<RemoteCluster> remote = ConnectCluster(*io, fitted);
   RunDirectory directory(plan.options.store, plan.target->name, plan.options.workload);
   path->Set(directory.path());
   if (remote) {
     remote->MakeNodes(directory.path());
-    KeepDataOfStore(*io, *remote, &plan);
+    KeepDataOfStore(*io, *remote, fitted);
   }
-  ScheduleFailovers(&plan);
+  ScheduleFailovers(fitted);
   std::optional<OutliveCaller> to_clean_up;
   if (OnlyConnects(plan.options)) to_clean_up.emplace();
-  const TestOutcome outcome = Execute(*io, plan, directory, std::move(remote));
+  const TestOutcome outcome = Execute(*io, plan, caller, directory, std::move(remote));
   io.reset();  // ends abandoned clients
   for (const std::string& log : RedactLogs(directory.path() / "nodes")) {
     std::cerr << "cleave: cannot remove secrets from " << log << "\n";
@@ -394,12 +288,9 @@ void RequireMachine(const Plan& plan) {
 
 PlanOutcome RunPlan(const Plan& planned) {
   Plan plan = planned;
-  const Outside outside;
-  plan.outside = &outside;
   if (plan.options.core_files && !WhyNoCoreFiles().empty())
     plan.options.warnings.push_back(WhyNoCoreFiles());
-  const std::unique_ptr<CommandGuard> guard = GuardFaultCommands(plan.options);
-  plan.guard = guard.get();
+  const CallerSide caller = {Outside(), GuardFaultCommands(plan.options)};
   // The reader of the output may leave early, as `head` does. Unlike SIG_IGN, a handler is not
   // passed on to the programs that the run starts.
   std::signal(SIGPIPE, [](int) {});
@@ -416,7 +307,7 @@ PlanOutcome RunPlan(const Plan& planned) {
   SharedText directory, failure;
   const auto run = [&] {
     try {
-      return RunInside(plan, &directory);
+      return RunInside(&plan, caller, &directory);
     } catch (const std::exception& error) {
       failure.Set(Redact(error.what()));
       std::cerr << "cleave: " << Redact(error.what()) << "\n";

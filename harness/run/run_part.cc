@@ -10,6 +10,15 @@ class CallbackPart : public RunPart {
  public:
   explicit CallbackPart(PartCallbacks callbacks) : callbacks_(std::move(callbacks)) {}
 
+  ClientOpener WrapClients(ClientOpener open) override {
+    return callbacks_.wrap_clients ? callbacks_.wrap_clients(std::move(open)) : std::move(open);
+  }
+  GeneratorPtr WrapFaults(GeneratorPtr faults) override {
+    return callbacks_.wrap_faults ? callbacks_.wrap_faults(std::move(faults)) : std::move(faults);
+  }
+  GeneratorPtr AtTimeLimit(int64_t now) override {
+    return callbacks_.at_time_limit ? callbacks_.at_time_limit(now) : nullptr;
+  }
   asio::awaitable<void> BeforeClients() override {
     if (callbacks_.before_clients) co_await callbacks_.before_clients();
   }
@@ -21,6 +30,14 @@ class CallbackPart : public RunPart {
   }
   std::vector<std::string> Warnings() const override {
     return callbacks_.warnings ? callbacks_.warnings() : std::vector<std::string>();
+  }
+  std::string ClosingNote() const override { return callbacks_.note ? callbacks_.note() : ""; }
+  std::string Lost() const override { return callbacks_.lost ? callbacks_.lost() : ""; }
+  void Hurry() override {
+    if (callbacks_.hurry) callbacks_.hurry();
+  }
+  asio::awaitable<void> Release(std::vector<std::string>* warnings) override {
+    if (callbacks_.release) co_await callbacks_.release(warnings);
   }
 
  private:
@@ -39,10 +56,28 @@ std::shared_ptr<RunPart> PartOf(PartCallbacks callbacks) {
 }
 
 RunParts PartsOf(const TestSetup& setup) {
-  RunParts parts = {
-      PartOf({setup.before_clients, setup.observe, setup.after_faults, setup.client_warnings})};
+  RunParts parts = {PartOf({.before_clients = setup.before_clients,
+                            .take = setup.observe,
+                            .after_faults = setup.after_faults,
+                            .warnings = setup.client_warnings,
+                            .at_time_limit = setup.overtime,
+                            .lost = setup.lost,
+                            .hurry = setup.hurry,
+                            .release = setup.release})};
   parts.insert(parts.end(), setup.parts.begin(), setup.parts.end());
   return parts;
+}
+
+ClientOpener WrappedClients(const TestSetup& setup) {
+  ClientOpener open = setup.open ? setup.open : std::bind_front(&Target::Open, &setup.target);
+  for (const auto& part : setup.parts) open = part->WrapClients(std::move(open));
+  return open;
+}
+
+GeneratorPtr WrappedFaults(const TestSetup& setup) {
+  GeneratorPtr faults = setup.nemesis_generator;
+  for (const auto& part : setup.parts) faults = part->WrapFaults(std::move(faults));
+  return faults;
 }
 
 }  // namespace cleave

@@ -70,7 +70,7 @@ asio::awaitable<TestOutcome> RunningTest::Run() {
   co_await Guarded(&RunningTest::StopNodes);
   for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(nullptr);
   NoticeLoss();
-  if (setup_.release) co_await setup_.release(&outcome_.warnings);
+  for (const auto& part : parts_) co_await part->Release(&outcome_.warnings);
   Enter(kDone);
   co_await Guarded(&RunningTest::NoteEnd);
   on_spawn_error = nullptr;
@@ -81,9 +81,8 @@ asio::awaitable<TestOutcome> RunningTest::Run() {
 
 RunnerConfig RunningTest::Config() {
   RunnerConfig config = RunnerLimitsOf(setup_);
-  config.open = [this](int32_t process, int32_t thread) {
-    Node& node = places_.NodeOf(thread);
-    auto client = setup_.open ? setup_.open(node, process) : setup_.target.Open(node, process);
+  config.open = [this, open = WrappedClients(setup_)](int32_t process, int32_t thread) {
+    auto client = open(places_.NodeOf(thread), process);
     return ClientOfWorkload(setup_.workload, setup_.options.value_size, std::move(client));
   };
   config.node_of = [this](int32_t thread) { return places_.NodeOf(thread).name(); };
@@ -243,6 +242,7 @@ asio::awaitable<void> RunningTest::Body() {
   prepared_ = true;
   Enter(kMain);
   main_at_ = runner_.Now();
+  const GeneratorPtr faults = WrappedFaults(setup_);
   GeneratorPtr clients = setup_.workload.generator;
   if (GeneratorPtr ballast = BallastOf(setup_.options, &clients)) {
     const int64_t before = runner_.Now();
@@ -251,8 +251,14 @@ asio::awaitable<void> RunningTest::Body() {
   }
   limit_at_ = runner_.Now() + setup_.options.time_limit;
   if (setup_.nemesis != nullptr) setup_.nemesis->MainPhaseBegan(runner_.Now());
-  GeneratorPtr generator = MainGenerator(setup_.options, clients, setup_.nemesis_generator,
-                                         setup_.spare.get(), setup_.overtime);
+  const auto overtime = [this](int64_t now) -> GeneratorPtr {
+    for (const auto& part : parts_) {
+      if (GeneratorPtr more = part->AtTimeLimit(now)) return more;
+    }
+    return nullptr;
+  };
+  GeneratorPtr generator =
+      MainGenerator(setup_.options, clients, faults, setup_.spare.get(), overtime);
   if (!Convicted() && outcome_.error.empty() && !outcome_.interrupted)
     co_await runner_.Run(generator);
 }

@@ -46,29 +46,20 @@ struct TestSetup {
     std::function<EarlyViolation()> found = nullptr;  // what `take` has returned; may be empty
   };
   Online online = {};
-  /// Gets every invocation and completion once it is recorded. May be empty.
-  std::function<void(const Event& event)> observe = nullptr;
-  /// Opens a client in place of Target::Open. May be empty.
-  std::function<std::unique_ptr<Client>(Node& node, int32_t process)> open = nullptr;
-  /// What these clients need once the store is ready, and what is to be said about them at the end.
-  /// Both may be empty.
+  /// These callbacks, `lost`, `hurry`, `release` and `overtime` are for callers outside Cleave.
+  /// Each may be empty, and means what the method of RunPart does. `open` replaces Target::Open.
+  std::function<void(const Event& event)> observe = nullptr;  // Take
+  ClientOpener open = nullptr;
   std::function<asio::awaitable<void>()> before_clients = nullptr;
   std::function<std::vector<std::string>()> client_warnings = nullptr;
-  /// Ends what `before_clients` has started, once the faults are healed. May be empty.
   std::function<asio::awaitable<void>()> after_faults = nullptr;
   Json machines = Json::object();  // see TestRecord
-  /// Why a machine is out of reach; "" while none is. That ends the test as a failure of the
-  /// environment. May be empty.
   std::function<std::string()> lost = nullptr;
-  /// Ends the waits for machines, because the user has interrupted the test. May be empty.
   std::function<void()> hurry = nullptr;
   std::string excuse = {};  // why the store is not to blame if it does not recover
-  /// Gives the machines back once the nodes are stopped, and adds warnings. May be empty.
   std::function<asio::awaitable<void>(std::vector<std::string>*)> release = nullptr;
   std::shared_ptr<SpareClients> spare = nullptr;  // a part must give it the events
-  /// Is asked when the main phase would end. If it returns a generator for the nemesis, the clients
-  /// go on until that is exhausted. May be empty.
-  std::function<GeneratorPtr(int64_t now)> overtime = nullptr;
+  std::function<GeneratorPtr(int64_t now)> overtime = nullptr;  // AtTimeLimit
   FailureScene* scene = nullptr;  // one of `parts`; nullptr: the test never holds
   /// RunTest sets this. It records an event in the history that is no operation and no fault.
   std::function<void(const std::string& what, Json value)> mark = nullptr;
@@ -79,8 +70,11 @@ struct TestSetup {
   std::optional<std::chrono::steady_clock::time_point> search_ends = std::nullopt;
 };
 
-/// `observe`, `before_clients`, `after_faults` and `client_warnings` as one part, and then `parts`.
+/// The caller's callbacks as one part, and then `parts`.
 RunParts PartsOf(const TestSetup& setup);
+/// The clients and the faults of the main phase, after each part has wrapped them in its turn.
+ClientOpener WrappedClients(const TestSetup& setup);
+GeneratorPtr WrappedFaults(const TestSetup& setup);
 
 struct TestOutcome {
   /// Why the environment failed; "" when the test ran to its end. The events recorded until then
@@ -113,7 +107,7 @@ std::vector<Node*> NodesWithClients(const TestSetup& setup);
 
 /// The generator of the main phase: the workload's generator, bounded and paced as the options say,
 /// together with the nemesis's. It is exhausted when the clients' part is, and with
-/// options.rounds also when the nemesis's is. For `overtime`, see TestSetup.
+/// options.rounds also when the nemesis's is. For `overtime`, see RunPart::AtTimeLimit.
 GeneratorPtr MainGenerator(const TestOptions& options, GeneratorPtr clients, GeneratorPtr nemesis,
                            SpareClients* spare = nullptr,
                            std::function<GeneratorPtr(int64_t now)> overtime = nullptr);

@@ -106,11 +106,12 @@ void RunningTest::KeepDeadline() {
   Failed(overdue);
   hurry_ = true;
   StopClients();
-  if (setup_.hurry) setup_.hurry();
+  for (const auto& part : parts_) part->Hurry();
 }
 
 void RunningTest::NoticeLoss() {
-  const std::string lost = setup_.lost ? setup_.lost() : "";
+  std::string lost;
+  for (const auto& part : parts_) lost += part->Lost();
   if (lost.empty() && crashes_.FullDisk().empty()) return;
   outcome_.error = Redact(lost.empty() ? crashes_.FullDisk() : lost);
   if (outcome_.error_cause.empty()) outcome_.error_cause = kEnvironmentFailed;
@@ -130,7 +131,9 @@ void RunningTest::TickLater() {
     if (!self->held_) self->KeepDeadline();
     self->HurryAfterSignal();
     self->SpareTimeOfSearch();
-    if (self->hurry_ && self->outcome_.interrupted && self->setup_.hurry) self->setup_.hurry();
+    if (self->hurry_ && self->outcome_.interrupted) {
+      for (const auto& part : self->parts_) part->Hurry();
+    }
     self->NoticeLoss();
     if (!self->nemesis_works_ && (self->Phase() == kMain || self->AtEnd()))
       self->crashes_.RestartInterrupted(self->redraw_.get_executor(), self->setup_.cluster);

@@ -176,10 +176,17 @@ void SetUpOwnClients(std::shared_ptr<const WorkloadFile> file,
                      TestSetup* setup) {
   const std::shared_ptr<OwnClients> clients(new OwnClients{
       std::move(file), std::move(flags), own_functions, setup->target, setup->cluster});
-  setup->open = [clients](Node& node, int32_t process) {
-    return std::make_unique<OwnClient>(clients, node, process);
+  PartCallbacks part;
+  part.wrap_clients = [clients](const ClientOpener&) -> ClientOpener {
+    return [clients](Node& node, int32_t process) {
+      return std::make_unique<OwnClient>(clients, node, process);
+    };
   };
-  setup->client_warnings = [clients] { return clients->programs.tally().Warnings(); };
+  part.warnings = [clients] { return clients->programs.tally().Warnings(); };
+  if (clients->file->has_setup) {
+    part.before_clients = std::bind_front(RunOwnSetup, clients, NodesWithClients(*setup).front());
+  }
+  setup->parts.push_back(PartOf(std::move(part)));
   if (const GeneratorPtr last = setup->workload.final_generator) {
     setup->workload.final_generator = gen::Map(
         [clients](Op op) {
@@ -191,10 +198,6 @@ void SetUpOwnClients(std::shared_ptr<const WorkloadFile> file,
   setup->workload.go_on = [clients, go_on = setup->workload.go_on](int turn) {
     clients->goes_on = true;
     return go_on(turn);
-  };
-  if (!clients->file->has_setup) return;
-  setup->before_clients = [clients, first = NodesWithClients(*setup).front()] {
-    return RunOwnSetup(clients, first);
   };
 }
 

@@ -7,7 +7,7 @@
 
 namespace cleave {
 
-/// Sets `open`, `before_clients` and `client_warnings`. `flags` has the target's options with their
+/// Adds a part whose clients replace all earlier ones. `flags` has the target's options with their
 /// defaults. `own_functions`: no data type of Cleave's says what the client's errors mean.
 void SetUpOwnClients(std::shared_ptr<const WorkloadFile> file,
                      std::map<std::string, std::string> flags, bool own_functions,

@@ -7,7 +7,6 @@
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/logins/secrets.h"
-#include "nemesis/clients/diverted_clients.h"
 #include "nemesis/registry.h"
 
 namespace cleave {
@@ -53,20 +52,6 @@ std::unique_ptr<CommandGuard> GuardFaultCommands(const TestOptions& options) {
   return std::make_unique<CommandGuard>(
       FaultCommands{options.fault_inject, options.fault_heal, options.fault_prove,
                     std::chrono::milliseconds(options.fault_timeout / kMillisecond)});
-}
-
-void RelayClients(asio::io_context& io, TestSetup* setup, FaultContext* context) {
-  const bool needed = std::ranges::any_of(setup->options.nemesis, [](const std::string& word) {
-    return StrikesClients(*FindFault(RequestedFault(word).fault));
-  });
-  if (!needed) return;
-  const auto clients = std::make_shared<DivertedClients>(io);
-  context->clients = clients->relay();
-  setup->open = [clients, open = setup->open, &target = setup->target](Node& node,
-                                                                       int32_t process) {
-    return clients->Open(node.name(),
-                         [&] { return open ? open(node, process) : target.Open(node, process); });
-  };
 }
 
 std::vector<std::string> ControllerActions(const TestOptions& options) {

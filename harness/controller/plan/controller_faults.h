@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "harness/run/fault.h"
-#include "harness/run/test.h"
+#include "harness/run/test_options.h"
 #include "nemesis/command/command_guard.h"
 
 namespace cleave {
@@ -15,9 +15,6 @@ void RequireFaultCommands(const TestOptions& options);
 
 /// nullptr if the run has no fault `command`.
 std::unique_ptr<CommandGuard> GuardFaultCommands(const TestOptions& options);
-
-/// Leads the clients of `setup` through a relay, if one of its faults needs that.
-void RelayClients(asio::io_context& io, TestSetup* setup, FaultContext* context);
 
 /// What these faults will do, for RequireConsent.
 std::vector<std::string> ControllerActions(const TestOptions& options);

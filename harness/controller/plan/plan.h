@@ -19,7 +19,6 @@
 namespace cleave {
 
 struct ClusterFile;
-class Outside;
 
 /// What a running cluster allows: see running/way_back.h.
 struct WayBack {
@@ -39,12 +38,10 @@ struct Plan {
   Schedule schedule;
   /// Print errors only: the caller reads the results from the run directory.
   bool brief = false;
-  CommandGuard* guard = nullptr;  // RunPlan sets it for the fault `command`
   /// Those of a running store, as LookAtMachines has seen them.
   std::shared_ptr<const ClusterFile> machines = nullptr;
-  WayBack way_back = {};  // RunPlan sets it
-  const Outside* outside = nullptr;  // RunPlan sets it
-  bool promise_named = false;        // by --consistency, and not by the target
+  WayBack way_back = {};       // RunPlan sets it
+  bool promise_named = false;  // by --consistency, and not by the target
   std::optional<std::chrono::steady_clock::time_point> search_ends = {};  // see TestSetup
 };
 

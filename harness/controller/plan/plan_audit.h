@@ -1,14 +1,14 @@
-// Decides whether a run ends with an audit, and gives it the target's commands.
+// Decides whether a run ends with an audit.
 #pragma once
 
 #include "harness/controller/plan/plan.h"
-#include "harness/run/test.h"
 
 namespace cleave {
 
 /// Throws UsageError if --audit is impossible, or if the target's audit file is wrong.
 void RequireAudit(const Plan& plan);
 
-void SetUpAudit(const Plan& plan, TestSetup* setup);
+/// "" if the run can have an audit.
+std::string WhyTargetHasNoAudit(const Plan& plan);
 
 }  // namespace cleave

@@ -10,7 +10,6 @@
 #include "harness/controller/running/remote_plan.h"
 #include "harness/history/verdict_words.h"
 #include "harness/remote/container_node.h"
-#include "harness/run/clients/outage_pacer.h"
 #include "harness/run/request/run_place.h"
 #include "nemesis/failovers/failover_schedule.h"
 #include "targets/common/tuning/timers.h"
@@ -42,13 +41,6 @@ std::vector<std::string> FaultsOfFailovers(const TargetInfo& target, const TestO
   if (switchover != target.actions.end()) faults.push_back(switchover->name);
   if (!options.fault_inject.empty()) faults.emplace_back("command");
   return faults;
-}
-
-asio::awaitable<void> PaceClients(TestSetup* setup) {
-  Workload& workload = setup->workload;
-  workload.generator =
-      PacedInOutages(setup->options, workload.repeatable_reads, workload.generator);
-  co_return;
 }
 
 FailoverStage StageOfPlan(const Plan& plan) {
@@ -134,18 +126,6 @@ std::string FailoverAction(const Plan& plan) {
          std::to_string(most.faults) + " faults in at most " + std::to_string(most.attempts) +
          " attempts. An attempt lasts up to " + Duration(stage.limit) +
          ". Other clients may lose commits too, and another node may lead afterwards";
-}
-
-std::unique_ptr<LeaderWatch> SetUpLeaderWatch(const asio::any_io_executor& executor, Cues* cues,
-                                              TestSetup* setup) {
-  const bool failovers = setup->options.failovers > 0;
-  auto watch = std::make_unique<LeaderWatch>(
-      executor, setup->cluster, setup->target, failovers, setup->options.running,
-      [setup](const std::string& what, Json value) { setup->mark(what, std::move(value)); });
-  cues->Watch(watch.get());
-  setup->parts.push_back(ListeningPart(watch.get()));
-  if (failovers) setup->parts.push_back(PartOf({[setup] { return PaceClients(setup); }}));
-  return watch;
 }
 
 }  // namespace cleave

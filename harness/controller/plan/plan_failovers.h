@@ -1,10 +1,8 @@
-// What --failovers, --max-rto and --max-rpo change in a run, and the watch of its leader.
+// What --failovers, --max-rto and --max-rpo change in a run.
 #pragma once
 
 #include "harness/controller/plan/plan.h"
 #include "harness/run/request/test_request.h"
-#include "harness/run/test.h"
-#include "nemesis/schedules/cues.h"
 
 namespace cleave {
 
@@ -19,9 +17,5 @@ void RequireCountableLoss(const Plan& plan);
 void ScheduleFailovers(Plan* plan);
 /// For the confirmation. It stays true if some of the faults are left out later.
 std::string FailoverAction(const Plan& plan);
-
-/// Lets the test record its leader. Call it after all that replaces the setup's observer.
-std::unique_ptr<LeaderWatch> SetUpLeaderWatch(const asio::any_io_executor& executor, Cues* cues,
-                                              TestSetup* setup);
 
 }  // namespace cleave

@@ -3,51 +3,19 @@
 
 #include <algorithm>
 
-#include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/history/faults/requested_fault.h"
-#include "harness/run/clients/spare_clients.h"
 #include "harness/run/faults/membership_action.h"
-#include "harness/run/faults/membership_rules.h"
-#include "harness/run/spawn.h"
 #include "nemesis/actions/action.h"
-#include "nemesis/choice.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
-#include "nemesis/points/point_book.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences/sequence_player.h"
 #include "nemesis/sequences/sequences.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/registry.h"
 
 namespace cleave {
 namespace {
-
-using NodeAnswer = std::function<void(const std::string&)>;
-
-asio::awaitable<void> AskStore(const FaultContext& context, bool for_leader, NodeAnswer answer) {
-  // The runner may be recording another event now, and a new leader is one too.
-  co_await asio::post(co_await asio::this_coro::executor, asio::use_awaitable);
-  std::string node;
-  try {
-    if (for_leader) {
-      const std::optional<std::string> leader = co_await context.Leader();
-      node = leader.value_or("");
-    } else {
-      const std::vector<std::string> behind = co_await context.target.NeedSnapshot();
-      if (!behind.empty()) node = behind[0];
-    }
-  } catch (const std::exception&) {
-    node.clear();  // nobody answers
-  }
-  answer(node);
-}
-
-bool HasSequences(const TargetInfo& target, const TestOptions& options) {
-  return !ChooseSequences(options.sequences, {options.nodes, options.nemesis, target.avoid})
-              .empty();
-}
 
 void RequireBackground(const std::string& word) {
   const RequestedFault requested(word);
@@ -60,6 +28,11 @@ void RequireBackground(const std::string& word) {
 }
 
 }  // namespace
+
+bool HasSequences(const TargetInfo& target, const TestOptions& options) {
+  return !ChooseSequences(options.sequences, {options.nodes, options.nemesis, target.avoid})
+              .empty();
+}
 
 void LeaveOutAvoided(const TargetInfo& target, TestOptions* options) {
   if (target.avoid.empty()) return;
@@ -132,47 +105,6 @@ void PlanSequences(const TargetInfo& target, TestOptions* options) {
         "--calm, --during and --nemesis-overlap are for random faults, not for --sequences");
   }
   for (const std::string& word : options->nemesis) RequireBackground(word);
-}
-
-void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& info, TestSetup* setup,
-                    const PointBook& points, const FaultContext& context) {
-  if (!HasSequences(info, setup->options)) return;
-  const auto question = [executor, &context](bool for_leader) -> SequenceStage::Question {
-    return [executor, &context, for_leader](NodeAnswer answer) {
-      Spawn(executor, "a question to the store", AskStore(context, for_leader, std::move(answer)));
-    };
-  };
-  SequenceStage stage;
-  for (const auto& node : setup->cluster.nodes()) stage.nodes.push_back(node->name());
-  stage.leader = question(true);
-  if (info.knows_snapshots) stage.needs_snapshot = question(false);
-  stage.running = [setup](const std::string& node) {
-    return FindNode(setup->cluster, node).Running();
-  };
-  // Later, because the runner may be recording another event now.
-  stage.record = [executor, setup](const Json& value) {
-    asio::post(executor, [mark = setup->mark, value] { mark(kSequenceEvent, value); });
-  };
-  stage.avoid = info.avoid;
-  stage.coordinators = context.Coordinators();
-  stage.leader_only = At(setup->target.Description(), "leader_only") == true;
-  if (const auto* rules = dynamic_cast<const MembershipRules*>(&setup->target)) {
-    stage.time_to_settle = rules->TimeToSettle().count();
-  }
-  stage.actions = info.actions;
-  stage.hunting = [&points] { return !points.busy.empty(); };
-  PlayedSequences played = PlaySequences(setup->options, std::move(stage));
-  setup->nemesis_generator = std::move(played.generator);
-  setup->parts.push_back(PartOf({.take = std::move(played.observe)}));
-}
-
-void SetUpSpareClients(TestSetup* setup) {
-  if (!setup->options.keep_asking || !setup->workload.repeatable_reads) return;
-  const std::vector<Node*> nodes = NodesWithClients(*setup);
-  std::vector<std::string> of_threads(setup->options.concurrency);
-  for (size_t i = 0; i < of_threads.size(); ++i) of_threads[i] = nodes[i % nodes.size()]->name();
-  setup->spare = std::make_shared<SpareClients>(setup->options, of_threads, Faults());
-  setup->parts.push_back(ListeningPart(setup->spare));
 }
 
 }  // namespace cleave

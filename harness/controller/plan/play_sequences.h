@@ -2,11 +2,10 @@
 #pragma once
 
 #include "harness/run/fault.h"
-#include "harness/run/test.h"
+#include "harness/run/target.h"
+#include "harness/run/test_options.h"
 
 namespace cleave {
-
-class PointBook;
 
 /// In TargetInfo::avoid: the store keeps its promise only with one of its variants.
 inline constexpr char kTargetDefaults[] = "defaults";
@@ -24,11 +23,7 @@ void RequireAvoidable(const std::vector<std::string>& avoid);
 /// run has a schedule, or no fault that a usual sequence could use.
 void PlanSequences(const TargetInfo& target, TestOptions* options);
 
-/// Replaces the setup's faults and its observer, if its options have sequences that can be played.
-void SetUpSequences(const asio::any_io_executor& executor, const TargetInfo& info, TestSetup* setup,
-                    const PointBook& points, const FaultContext& context);
-
-/// Gives the setup its spare clients, if options and workload allow them.
-void SetUpSpareClients(TestSetup* setup);
+/// Whether the options have sequences that can be played.
+bool HasSequences(const TargetInfo& target, const TestOptions& options);
 
 }  // namespace cleave

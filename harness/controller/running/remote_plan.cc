@@ -285,15 +285,4 @@ std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan) 
   return cluster;
 }
 
-void WatchMachines(RemoteCluster& cluster, TestSetup* setup) {
-  setup->machines = cluster.machines().facts;
-  setup->lost = [&cluster] { return cluster.Lost(); };
-  setup->hurry = [&cluster] {
-    for (const auto& link : cluster.machines().links) link->Hurry();
-  };
-  setup->release = [&cluster](std::vector<std::string>* warnings) {
-    return CloseMachines(cluster.machines(), warnings);
-  };
-}
-
 }  // namespace cleave

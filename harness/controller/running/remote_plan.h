@@ -8,7 +8,6 @@
 #include "harness/controller/plan/plan.h"
 #include "harness/remote/remote_cluster.h"
 #include "harness/run/fault.h"
-#include "harness/run/test.h"
 
 namespace cleave {
 
@@ -64,8 +63,5 @@ void KeepFaultsOn(RemoteCluster& cluster,
 /// Connects, and leaves out the faults of packages that are impossible there, with a note. Throws
 /// if a fault that was asked for by name is impossible. nullptr without --cluster.
 std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan);
-
-/// Lets the test record the machines, notice a lost one, and release them at its end.
-void WatchMachines(RemoteCluster& cluster, TestSetup* setup);
 
 }  // namespace cleave

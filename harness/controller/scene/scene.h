@@ -1,19 +1,12 @@
-// Keeps the scene of a failure: holds the cluster for --on-failure hold, and saves the data
-// directories at the first violation and after power losses.
+// What the scene of a failure needs before and after a run. parts/scene.cc keeps it meanwhile.
 #pragma once
 
-#include <memory>
-
 #include "harness/controller/scene/hold.h"
-#include "harness/run/test.h"
 
 namespace cleave {
 
 /// Throws UsageError for options of the group "Evidence" that are wrong or cannot work together.
 void RequireSceneOptions(const TestOptions& options);
-
-/// Adds the part that saves the data of a violation, and holds the run.
-void SetUpScene(asio::io_context& io, const Plan& plan, FaultContext* faults, TestSetup* setup);
 
 /// Once the run is judged: removes the copies of a run that is not invalid, and the secrets from
 /// the logs in the other ones.

@@ -48,8 +48,10 @@ void SetUpRequests(const std::function<void(TestSetup*)>& as_usual, TestSetup* s
   }
   const auto replay =
       std::make_shared<RequestReplay>(ReadRequestFile(options.requests), options.concurrency);
-  setup->nemesis_generator =
-      replay->Beside(options.nemesis.empty() ? nullptr : setup->nemesis_generator);
+  const auto in_turn = [replay, has_faults = !options.nemesis.empty()](const GeneratorPtr& faults) {
+    return replay->Beside(has_faults ? faults : nullptr);
+  };
+  setup->parts.push_back(PartOf({.wrap_faults = in_turn}));
   workload.generator = replay;
   workload.on_event = [replay](const Event& event) { replay->Take(event); };
   workload.final_generator = nullptr;
@@ -61,13 +63,14 @@ void SetUpRequests(const std::function<void(TestSetup*)>& as_usual, TestSetup* s
 class BesideRequests : public RunPart, public std::enable_shared_from_this<BesideRequests> {
  public:
   explicit BesideRequests(TestSetup setup) : setup_(std::move(setup)) {
+    parts_of_run_.swap(setup_.parts);
     const auto set_up = setup_.workload.set_up;
     set_up(&setup_);
   }
 
   asio::awaitable<void> BeforeClients() override {
     constexpr double kHighestRate = 300;
-    if (setup_.before_clients) co_await setup_.before_clients();
+    for (const auto& part : setup_.parts) co_await part->BeforeClients();
     const auto executor = co_await asio::this_coro::executor;
     const TestOptions& options = setup_.options;
     runner_.emplace(executor, Config());
@@ -106,20 +109,21 @@ class BesideRequests : public RunPart, public std::enable_shared_from_this<Besid
     config.concurrency = setup_.options.concurrency;
     config.op_timeout = setup_.options.op_timeout;
     config.seed = setup_.options.seed;
-    config.open = [this, node_of](int32_t process, int32_t thread) {
-      return setup_.open(*node_of(thread), process);
+    config.open = [open = WrappedClients(setup_), node_of](int32_t process, int32_t thread) {
+      return open(*node_of(thread), process);
     };
     config.node_of = [node_of](int32_t thread) { return node_of(thread)->name(); };
     config.journal = &journal_.emplace(setup_.directory.path() / kBesideHistory);
     config.observe = [this](const Event& event) {
       setup_.workload.on_event(event);
       if (event.type != EventType::kInfo) return;
-      for (const auto& part : setup_.parts) part->TakeUnrecorded(event);
+      for (const auto& part : parts_of_run_) part->TakeUnrecorded(event);
     };
     return config;
   }
 
-  TestSetup setup_;
+  TestSetup setup_;  // with only the parts of these requests
+  RunParts parts_of_run_;
   std::optional<Journal> journal_;
   std::optional<Runner> runner_;
   std::optional<asio::steady_timer> ended_;
@@ -131,7 +135,6 @@ void SetUpBeside(const std::shared_ptr<const TargetInfo>& target,
                  const std::shared_ptr<const WorkloadFile>& file, TestSetup* setup) {
   constexpr int kClients = 3;
   TestSetup own = *setup;
-  own.before_clients = nullptr;
   own.options.concurrency = std::max(kClients, file->threads);
   own.workload = WorkloadOfFile(file, target,
                                 {.seed = own.options.seed, .concurrency = own.options.concurrency});

@@ -1,6 +1,12 @@
-// See build_watch.h.
-#include "harness/controller/fingerprint/build_watch.h"
-
+// Observes which build a run tests, and writes it into test.json, beside the target's version:
+//
+//   "build": {"fingerprint": "3f2a…", "files": {PATH: SHA256}, "inputs": {PATH: SHA256}}
+//
+// "files" are what the servers execute, the scripts that "start" names, and what the run uses from
+// --bin. The fingerprint is a hash of their hashes. "inputs" are the target file and the other
+// files that its commands name.
+//
+// It also ends a run that uses nothing from --bin.
 #include <algorithm>
 #include <sstream>
 
@@ -10,6 +16,7 @@
 #include "harness/controller/fingerprint/code_files.h"
 #include "harness/controller/fingerprint/file_hash.h"
 #include "harness/controller/fingerprint/folder_watch.h"
+#include "harness/controller/parts/parts.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/record_part.h"
 #include "harness/run/request/run_place.h"
@@ -219,9 +226,9 @@ class BuildWatch : public RecordPart {
 
 }  // namespace
 
-void SetUpBuildWatch(const Plan& plan, TestSetup* setup) {
-  if (!IsLocal(plan.options)) return;
-  setup->parts.push_back(std::make_shared<BuildWatch>(plan, *setup));
+void SetUpBuildWatch(const LiveRun& run) {
+  if (!IsLocal(run.plan.options)) return;
+  run.setup.parts.push_back(std::make_shared<BuildWatch>(run.plan, run.setup));
 }
 
 }  // namespace cleave

@@ -1,9 +1,11 @@
-// See plan_refusals.h. The verdict comes from test.json, which gets the options of `setup`.
-#include "harness/controller/plan/plan_refusals.h"
-
+// Fits a run to what a server with a borrowed client turns out to refuse, just before the first
+// operation. The workload does without the refused functions. If the server gives a weaker
+// isolation level, the run is checked by what that promises, unless the user has named a promise.
+// The verdict comes from test.json, which gets the options of the setup.
 #include <algorithm>
 
 #include "harness/base/suggest.h"
+#include "harness/controller/parts/parts.h"
 #include "targets/common/user/borrowed/borrowed_clients.h"
 
 namespace cleave {
@@ -22,7 +24,8 @@ std::string FitWorkload(const Plan& plan, TestSetup* setup) {
   const std::string weaker = refused.value("promise", ""), planned = plan.options.consistency;
   std::string note;
   if (!weaker.empty() && !planned.empty()) note = "the run is still checked as " + planned;
-  if (plan.workload.file) return note;  // Its program runs already, and chooses its own functions.
+  // The program of a user's workload runs already, so its functions cannot be taken away.
+  if (plan.workload.file) return note;
   const auto target = std::make_shared<TargetInfo>(*plan.target);
   const auto functions = refused.value("functions", std::vector<std::string>());
   for (Offer& offer : target->offers) {
@@ -69,9 +72,8 @@ class RefusalsPart : public RunPart {
 
 }  // namespace
 
-void FitToRefusals(const Plan& plan, TestSetup* setup) {
-  // The other parts must see the workload that will run.
-  setup->parts.insert(setup->parts.begin(), std::make_shared<RefusalsPart>(plan, setup));
+void SetUpRefusals(const LiveRun& run) {
+  run.setup.parts.push_back(std::make_shared<RefusalsPart>(run.plan, &run.setup));
 }
 
 }  // namespace cleave

@@ -1,11 +1,12 @@
-// See plan_overtime.h.
-#include "harness/controller/plan/plan_overtime.h"
-
+// Decides whether a run may go on beyond its time limit, and with which faults: see
+// nemesis/overtime/overtime.h.
 #include <algorithm>
 
+#include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
+#include "nemesis/overtime/overtime.h"
 #include "nemesis/package.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/sequences/sequences.h"
@@ -41,15 +42,18 @@ std::vector<Json> ShapesInOvertime(const Plan& plan, const std::string& fault) {
 
 }  // namespace
 
-std::shared_ptr<Overtime> SetUpOvertime(const Plan& plan, Nemesis& nemesis, Cues* cues,
-                                        TestSetup* setup) {
-  if (!plan.options.schedule.empty() && !MustEndOnTime(plan)) {
-    setup->overtime = [&plan, cues](int64_t now) {
-      return ReplayOvertime(plan.schedule, cues, now);
+void SetUpOvertime(const LiveRun& run) {
+  const Plan& plan = run.plan;
+  Nemesis& nemesis = run.nemesis;
+  if (MustEndOnTime(plan)) return;
+  if (!plan.options.schedule.empty()) {
+    const auto rest_of_schedule = [&run](int64_t now) {
+      return ReplayOvertime(run.plan.schedule, &run.cues, now);
     };
-    return nullptr;
+    run.setup.parts.push_back(PartOf({.at_time_limit = rest_of_schedule}));
+    return;
   }
-  if (setup->nemesis_generator == nullptr || MustEndOnTime(plan)) return nullptr;
+  if (WrappedFaults(run.setup) == nullptr) return;
   const TestOptions& options = plan.options;
   OvertimeStage stage;
   const std::vector<std::string> named = FaultsByName(options);
@@ -59,7 +63,7 @@ std::shared_ptr<Overtime> SetUpOvertime(const Plan& plan, Nemesis& nemesis, Cues
   }
   stage.rest = std::clamp(options.nemesis_interval / 2, kSecond / 4, 2 * kSecond);
   stage.patience = std::clamp(options.recovery_time, 3 * kSecond, 30 * kSecond);
-  stage.final_reads = setup->workload.final_generator != nullptr;
+  stage.final_reads = run.setup.workload.final_generator != nullptr;
   stage.shapes = [&plan](const std::string& fault) { return ShapesInOvertime(plan, fault); };
   stage.busy = [&nemesis](const std::string& fault) -> std::optional<bool> {
     if (StrikesAtPoints(*FindFault(fault))) return nemesis.points().busy.contains(fault);
@@ -67,13 +71,14 @@ std::shared_ptr<Overtime> SetUpOvertime(const Plan& plan, Nemesis& nemesis, Cues
     return std::nullopt;
   };
   stage.heal = [&nemesis] { return nemesis.HealOps(); };
-  stage.all_running = [&cluster = setup->cluster] {
+  stage.all_running = [&cluster = run.setup.cluster] {
     return std::ranges::all_of(cluster.nodes(), [](const auto& node) { return node->Running(); });
   };
   const auto overtime = std::make_shared<Overtime>(std::move(stage));
-  setup->overtime = [overtime](int64_t now) { return overtime->Begin(now); };
-  setup->parts.push_back(ListeningPart(overtime));
-  return overtime;
+  run.setup.parts.push_back(
+      PartOf({.take = [overtime](const Event& event) { overtime->Take(event); },
+              .at_time_limit = [overtime](int64_t now) { return overtime->Begin(now); },
+              .note = [overtime] { return overtime->Words(); }}));
 }
 
 }  // namespace cleave

@@ -1,0 +1,31 @@
+// Gives the audit at the end of a run the target's commands.
+#include "checkers/promise.h"
+#include "checkers/transactions/consistency_models.h"
+#include "harness/controller/parts/parts.h"
+#include "harness/controller/plan/plan_audit.h"
+#include "harness/run/audit/audit.h"
+#include "nemesis/registry.h"
+#include "targets/common/audit/audit_file.h"
+#include "targets/releases/releases.h"
+#include "workloads/own/workload_file.h"
+
+namespace cleave {
+
+void SetUpAudit(const LiveRun& run) {
+  const Plan& plan = run.plan;
+  if (plan.options.no_audit || !WhyTargetHasNoAudit(plan).empty()) return;
+  TargetOptions options;
+  options.flags = WithReleaseFolder(*plan.target, plan.options.target_flags);
+  options.interface = plan.workload.interface;
+  options.time_limit = plan.options.ops > 0 ? 0 : plan.options.time_limit;
+  const bool only_check = plan.workload.file && plan.workload.file->HasRequests();
+  // A single node can only be compared with itself, so even a short run of api needs those steps.
+  if (plan.options.audit || (only_check && plan.options.nodes == 1)) options.time_limit = INT64_MAX;
+  AuditPlan audit = AuditPlanOf(*plan.target, options, run.setup.target, run.setup.cluster);
+  const std::string& level = plan.options.consistency;
+  audit.reads_may_lag = FindConsistencyModel(level) == nullptr || !ForbidsStaleReads({level});
+  audit.only_check = only_check;
+  run.setup.parts.push_back(std::make_shared<Audit>(std::move(audit), run.setup, Faults()));
+}
+
+}  // namespace cleave

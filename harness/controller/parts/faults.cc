@@ -1,0 +1,84 @@
+// The faults of the main phase, and what holds them back.
+#include <algorithm>
+
+#include "harness/controller/parts/parts.h"
+#include "harness/controller/plan/repeat_command.h"
+#include "harness/controller/running/remote_plan.h"
+#include "nemesis/calm.h"
+#include "nemesis/first_write.h"
+#include "nemesis/package.h"
+#include "nemesis/service_gate.h"
+
+namespace cleave {
+namespace {
+
+GeneratorPtr NemesisGeneratorOf(const LiveRun& run) {
+  const Plan& plan = run.plan;
+  const TestOptions& options = plan.options;
+  const auto roles = RolesOfRun(*plan.target, options);
+  GeneratorPtr nemesis =
+      !options.schedule.empty() || options.failovers > 0
+          ? ReplayGenerator(plan.schedule, &run.cues)
+          : NemesisGenerator(options.nemesis, options.nodes, options.nemesis_interval, options.seed,
+                             options.nemesis_overlap, roles, &run.actions, &run.nemesis.points(),
+                             plan.way_back.minority_shapes);
+  if (nemesis != nullptr && options.calm > 0) {
+    // Long enough for each fault to start and stop once, even one after the other.
+    const int64_t unrest = 2 * options.nemesis_interval * std::ssize(options.nemesis);
+    nemesis = WithCalm(unrest, options.calm, nemesis);
+  }
+  if (nemesis == nullptr || options.during.empty()) return nemesis;
+  const Target& target = run.setup.target;
+  return OnlyWhile([&target, step = options.during] { return target.Step() == step; }, nemesis);
+}
+
+/// Whether a server has ended by itself. Only the healing of another fault starts it again.
+bool WaitsInVain(const Cluster& cluster, const Nemesis& nemesis) {
+  return nemesis.HealOps().empty() &&
+         std::ranges::any_of(cluster.nodes(), [](const auto& node) { return !node->Running(); });
+}
+
+/// A part that gives `gate` the events, and starts faults only while `is_open` holds.
+std::shared_ptr<RunPart> GatePart(auto gate, const std::function<bool()>& is_open) {
+  const auto hold_back = [is_open](const GeneratorPtr& faults) {
+    return faults == nullptr ? nullptr : OnlyWhile(is_open, faults);
+  };
+  return PartOf(
+      {.take = [gate](const Event& event) { gate->Take(event); }, .wrap_faults = hold_back});
+}
+
+}  // namespace
+
+void SetUpFaults(const LiveRun& run) {
+  const TestOptions& options = run.plan.options;
+  run.setup.nemesis_generator = NemesisGeneratorOf(run);
+  if (!run.plan.schedule.faults.empty()) {
+    run.setup.parts.push_back(ListeningPart(&run.cues));
+  } else if (run.setup.nemesis_generator != nullptr) {
+    const auto gate = std::make_shared<ServiceGate>(FaultsByName(options), options.recovery_time);
+    run.setup.parts.push_back(GatePart(gate, [gate, &run] {
+      return gate->Open() || WaitsInVain(run.setup.cluster, run.nemesis);
+    }));
+  }
+}
+
+void SetUpFirstWrite(const LiveRun& run) {
+  TestSetup& setup = run.setup;
+  if (!setup.options.schedule.empty() || setup.options.failovers > 0) return;
+  if (WrappedFaults(setup) == nullptr) return;
+  // A built-in client that follows the leader says nothing about its own node.
+  const size_t nodes = setup.target.ClientsFollowLeader() ? 1 : NodesWithClients(setup).size();
+  const auto first = std::make_shared<FirstWrite>(setup.options.recovery_time, nodes);
+  setup.parts.push_back(GatePart(first, [first] { return first->FaultsMayBegin(); }));
+}
+
+void SetUpActions(const LiveRun& run) {
+  run.actions.record = [&run](Json value) { run.setup.mark(kActionEvent, std::move(value)); };
+  const auto hold_actions = [&run]() -> asio::awaitable<void> {
+    run.actions.scene_held = true;
+    co_return;
+  };
+  run.setup.parts.push_back(PartOf({.after_faults = hold_actions}));
+}
+
+}  // namespace cleave

@@ -1,0 +1,70 @@
+// Plays sequences of faults, which ask the store for their nodes.
+#include "harness/base/json_at.h"
+#include "harness/controller/parts/parts.h"
+#include "harness/controller/plan/play_sequences.h"
+#include "harness/run/faults/membership_rules.h"
+#include "harness/run/spawn.h"
+#include "nemesis/choice.h"
+#include "nemesis/sequences/sequence_player.h"
+
+namespace cleave {
+namespace {
+
+using NodeAnswer = std::function<void(const std::string&)>;
+
+asio::awaitable<void> AskStore(const FaultContext& context, bool for_leader, NodeAnswer answer) {
+  // The runner may be recording another event now, and a new leader is one too.
+  co_await asio::post(co_await asio::this_coro::executor, asio::use_awaitable);
+  std::string node;
+  try {
+    if (for_leader) {
+      const std::optional<std::string> leader = co_await context.Leader();
+      node = leader.value_or("");
+    } else {
+      const std::vector<std::string> behind = co_await context.target.NeedSnapshot();
+      if (!behind.empty()) node = behind[0];
+    }
+  } catch (const std::exception&) {
+    node.clear();  // nobody answers
+  }
+  answer(node);
+}
+
+}  // namespace
+
+void SetUpSequences(const LiveRun& run) {
+  const TargetInfo& info = *run.plan.target;
+  TestSetup* const setup = &run.setup;
+  const FaultContext& context = run.nemesis.context();
+  const auto executor = run.io.get_executor();
+  if (!HasSequences(info, setup->options)) return;
+  const auto question = [executor, &context](bool for_leader) -> SequenceStage::Question {
+    return [executor, &context, for_leader](NodeAnswer answer) {
+      Spawn(executor, "a question to the store", AskStore(context, for_leader, std::move(answer)));
+    };
+  };
+  SequenceStage stage;
+  for (const auto& node : setup->cluster.nodes()) stage.nodes.push_back(node->name());
+  stage.leader = question(true);
+  if (info.knows_snapshots) stage.needs_snapshot = question(false);
+  stage.running = [setup](const std::string& node) {
+    return FindNode(setup->cluster, node).Running();
+  };
+  // Later, because the runner may be recording another event now.
+  stage.record = [executor, setup](const Json& value) {
+    asio::post(executor, [mark = setup->mark, value] { mark(kSequenceEvent, value); });
+  };
+  stage.avoid = info.avoid;
+  stage.coordinators = context.Coordinators();
+  stage.leader_only = At(setup->target.Description(), "leader_only") == true;
+  if (const auto* rules = dynamic_cast<const MembershipRules*>(&setup->target)) {
+    stage.time_to_settle = rules->TimeToSettle().count();
+  }
+  stage.actions = info.actions;
+  stage.hunting = [&run] { return !run.nemesis.points().busy.empty(); };
+  PlayedSequences played = PlaySequences(setup->options, std::move(stage));
+  const auto instead = [faults = played.generator](const GeneratorPtr&) { return faults; };
+  setup->parts.push_back(PartOf({.take = std::move(played.observe), .wrap_faults = instead}));
+}
+
+}  // namespace cleave
