@@ -21,5 +21,3 @@ target_include_directories(cleave_reports PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 add_executable(cleave_sample_report EXCLUDE_FROM_ALL testing/sample_report_main.cc)
 cleave_use_pch(cleave_sample_report cleave_pch_core)
 target_link_libraries(cleave_sample_report PRIVATE cleave_reports_testing)
-
-add_subdirectory(suite)

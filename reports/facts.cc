@@ -46,14 +46,6 @@ std::string Quoted(const std::string& word) {
 
 }  // namespace
 
-const Json& EvidenceOfPlace(const FaultSpan& fault) {
-  static const Json kNone;
-  for (const Json* value : {&fault.injected, &fault.removed}) {
-    if (At(At(*value, "evidence"), "place").is_string()) return At(*value, "evidence");
-  }
-  return kNone;
-}
-
 std::string Describe(const FaultSpan& fault) {
   const Json& place = EvidenceOfPlace(fault);
   if (!place.is_null()) return TextAt(place, "place");
@@ -130,73 +122,9 @@ std::string Kind(const std::string& fault) {
   return "kind-other";
 }
 
-Clock::Clock(const History& history) : history_(history) {
-  for (const Times& times : history.times()) has_times_ = has_times_ && times.call != kNoTime;
-  for (size_t i = 0; i < history.operations().size(); ++i) {
-    end_ = std::max({end_, Call(i), Return(i)});
-  }
-  for (const FaultEvent& event : history.faults()) {
-    end_ = std::max(end_, At({event.position, event.time}));
-  }
-}
-
-int64_t Clock::Call(size_t operation) const {
-  return has_times_ ? history_.times()[operation].call : history_.operations()[operation].call;
-}
-
-int64_t Clock::Return(size_t operation) const {
-  const Operation& op = history_.operations()[operation];
-  if (!has_times_) return op.ret == kNever ? kNoTime : op.ret;
-  const Times& times = history_.times()[operation];
-  return times.ret == kNoTime ? kNoTime : std::max(times.ret, times.call);
-}
-
-int64_t Clock::At(const FaultMoment& moment) const {
-  if (!moment) return kNoTime;
-  return has_times_ ? std::max<int64_t>(moment.time, 0) : moment.position;
-}
-
-std::string Clock::Text(int64_t time) const {
-  if (time == kNoTime) return "–";
-  if (!has_times_) return "event " + Grouped(time);
-  char text[32];
-  std::snprintf(text, sizeof text, "%.3f s", static_cast<double>(time) / 1e9);
-  return text;
-}
-
 std::string LinkToMoment(const Clock& clock, int64_t time) {
   return "<a href=\"#timeline\" data-time=\"" + std::to_string(time) + "\">" +
          Escape(clock.Text(time)) + "</a>";
-}
-
-// One pass from the end of the history keeps, for each node, the earliest ok return among the later
-// calls.
-std::vector<NodeRecoveries> Recoveries(const History& history, const Clock& clock,
-                                       const std::vector<FaultSpan>& faults) {
-  std::vector<size_t> latest_first;
-  for (size_t i = 0; i < faults.size(); ++i) {
-    if (faults[i].healed) latest_first.push_back(i);
-  }
-  std::sort(latest_first.begin(), latest_first.end(), [&](size_t a, size_t b) {
-    return faults[a].healed.position > faults[b].healed.position;
-  });
-  std::vector<NodeRecoveries> recoveries(faults.size());
-  std::vector<int64_t> first_ok(history.node_names().size(), kNoTime);
-  size_t next = history.operations().size();
-  for (const size_t fault : latest_first) {
-    const Position healed = faults[fault].healed.position;
-    for (; next > 0 && history.operations()[next - 1].call > healed; --next) {
-      const size_t i = next - 1;
-      if (history.operations()[i].outcome != Outcome::kOk) continue;
-      int64_t& best = first_ok[history.nodes()[i]];
-      if (best == kNoTime || clock.Return(i) < best) best = clock.Return(i);
-    }
-    for (size_t node = 1; node < first_ok.size(); ++node) {
-      recoveries[fault].emplace_back(history.node_names()[node], first_ok[node]);
-    }
-    std::sort(recoveries[fault].begin(), recoveries[fault].end());
-  }
-  return recoveries;
 }
 
 std::optional<uint32_t> OperationAt(const History& history, uint64_t position) {

@@ -124,3 +124,6 @@ foreach(name plan_overtime plan_refusals)
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/harness/controller/plan/${name}.h
     CONTENT "#include \"harness/controller/parts/parts.h\"\n")
 endforeach()
+cleave_moved_headers(reports/suite harness/suite/pages coverage folding night_pages trend trend_chart
+  warnings)
+cleave_moved_headers(reports harness/run/record run_pace)

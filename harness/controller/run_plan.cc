@@ -155,7 +155,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, const CallerSide& ca
   return outcome;
 }
 
-/// Adds the two phases that follow the history to "pace": see reports/run_pace.h.
+/// Adds the two phases that follow the history to "pace": see harness/run/record/run_pace.h.
 void RecordLastPhases(const std::filesystem::path& directory, std::chrono::nanoseconds judge,
                       std::chrono::nanoseconds report) {
   using std::chrono_literals::operator""ms;

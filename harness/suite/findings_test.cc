@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 
 #include "harness/run/nodes/crash_words.h"
+#include "harness/suite/pages/night_pages.h"
 #include "harness/suite/results/sample_night_test.h"
-#include "reports/suite/night_pages.h"
 
 namespace cleave {
 namespace {

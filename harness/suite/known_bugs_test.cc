@@ -8,8 +8,8 @@
 #include "harness/base/random.h"
 #include "harness/base/temporary_directory_test.h"
 #include "harness/suite/classify.h"
+#include "harness/suite/pages/night_pages.h"
 #include "harness/suite/results/sample_night_test.h"
-#include "reports/suite/night_pages.h"
 
 namespace cleave {
 namespace {

@@ -1,5 +1,5 @@
 // Which builds the runs of a night have tested. Their test.json says it: see
-// harness/controller/fingerprint/build_watch.h.
+// harness/controller/parts/build_watch.cc.
 #pragma once
 
 #include <filesystem>

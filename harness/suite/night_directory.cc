@@ -12,7 +12,7 @@
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/run/record/run_directory.h"
-#include "reports/suite/night_pages.h"
+#include "harness/suite/pages/night_pages.h"
 
 namespace cleave {
 namespace {

@@ -13,11 +13,11 @@
 #include "harness/suite/child_run.h"
 #include "harness/suite/classify.h"
 #include "harness/suite/explore_queue.h"
+#include "harness/suite/pages/coverage.h"
 #include "harness/suite/run_files.h"
 #include "harness/suite/run_queue.h"
 #include "harness/suite/spare_cores.h"
 #include "harness/suite/stopwatch.h"
-#include "reports/suite/coverage.h"
 
 namespace cleave {
 namespace {

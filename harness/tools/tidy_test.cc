@@ -125,9 +125,6 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       const std::string room = Room(target);
       const bool test_of_cluster = IsTest(source.path) && room == "harness/cluster";
       if (target.ends_with(".inc")) continue;  // generated at build
-      // The pages of a suite draw its results.
-      if (source.path.starts_with("reports/suite/") && target.starts_with("harness/suite/results/"))
-        continue;
       EXPECT_TRUE(room == rule->first || room == "harness/base" || rule->second.contains(room) ||
                   test_of_cluster)
           << source.path << " includes " << target;

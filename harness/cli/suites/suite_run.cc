@@ -16,10 +16,10 @@
 #include "harness/suite/classify.h"
 #include "harness/suite/merge.h"
 #include "harness/suite/night_builds.h"
+#include "harness/suite/pages/coverage.h"
+#include "harness/suite/pages/night_pages.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
-#include "reports/suite/coverage.h"
-#include "reports/suite/night_pages.h"
 #include "targets/registry.h"
 
 namespace cleave {

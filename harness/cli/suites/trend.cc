@@ -1,5 +1,5 @@
 // cleave trend: draws many nights of a suite on one page.
-#include "reports/suite/trend.h"
+#include "harness/suite/pages/trend.h"
 
 #include <iostream>
 #include <set>

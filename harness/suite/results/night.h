@@ -78,7 +78,7 @@ struct ExploredRun {
   /// Seconds: outside the main phase; of a failover, or 0; of the test's budget until its end.
   double overhead = 0, failover = 0, spent = 0;
   Json shrunk = nullptr;  // shrink.json, with the "anomaly" and the "seconds" that it took
-  Json pace = nullptr;    // see reports/run_pace.h
+  Json pace = nullptr;    // see harness/run/record/run_pace.h
 };
 /// The files of `cleave shrink` lie beside those of the run.
 inline constexpr char kShrunkSuffix[] = "-shrunk";

@@ -1,5 +1,5 @@
 // See trend_chart.h.
-#include "reports/suite/trend_chart.h"
+#include "harness/suite/pages/trend_chart.h"
 
 #include <algorithm>
 #include <cmath>

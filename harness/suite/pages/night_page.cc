@@ -2,13 +2,13 @@
 #include <algorithm>
 
 #include "harness/base/words.h"
+#include "harness/suite/pages/coverage.h"
+#include "harness/suite/pages/folding.h"
+#include "harness/suite/pages/night_pages.h"
+#include "harness/suite/pages/warnings.h"
 #include "reports/frame.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
-#include "reports/suite/coverage.h"
-#include "reports/suite/folding.h"
-#include "reports/suite/night_pages.h"
-#include "reports/suite/warnings.h"
 
 namespace cleave {
 namespace {

@@ -1,8 +1,8 @@
 // Writes a night for programs: junit.xml and summary.json.
 #include "harness/base/words.h"
+#include "harness/suite/pages/night_pages.h"
 #include "reports/html.h"
 #include "reports/report.h"
-#include "reports/suite/night_pages.h"
 
 namespace cleave {
 namespace {

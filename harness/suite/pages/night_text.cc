@@ -4,10 +4,10 @@
 
 #include "harness/base/text.h"
 #include "harness/base/words.h"
+#include "harness/suite/pages/coverage.h"
+#include "harness/suite/pages/night_pages.h"
+#include "harness/suite/pages/warnings.h"
 #include "reports/html.h"
-#include "reports/suite/coverage.h"
-#include "reports/suite/night_pages.h"
-#include "reports/suite/warnings.h"
 
 namespace cleave {
 namespace {

@@ -1,11 +1,11 @@
 // See run_pace.h. The marks of the phases are in the history, so a stored run has its pace, too.
-#include "reports/run_pace.h"
+#include "harness/run/record/run_pace.h"
 
 #include <algorithm>
 #include <map>
 
-#include "reports/facts.h"
-#include "reports/html.h"
+#include "harness/base/json_at.h"
+#include "harness/run/record/history_clock.h"
 
 namespace cleave {
 namespace {

@@ -1,13 +1,13 @@
 // See coverage.h.
-#include "reports/suite/coverage.h"
+#include "harness/suite/pages/coverage.h"
 
 #include <algorithm>
 #include <cmath>
 
 #include "harness/base/words.h"
+#include "harness/run/record/run_pace.h"
+#include "harness/suite/pages/folding.h"
 #include "reports/run_figures.h"
-#include "reports/run_pace.h"
-#include "reports/suite/folding.h"
 
 namespace cleave {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/suite/pages/trend_chart.h"
 #include "harness/suite/results/night.h"
-#include "reports/suite/trend_chart.h"
 
 namespace cleave {
 

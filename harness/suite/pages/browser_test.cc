@@ -3,10 +3,10 @@
 #include <gmock/gmock.h>
 
 #include "harness/base/temporary_directory_test.h"
+#include "harness/suite/pages/night_pages.h"
+#include "harness/suite/pages/trend.h"
 #include "harness/suite/results/sample_night_test.h"
 #include "reports/html.h"
-#include "reports/suite/night_pages.h"
-#include "reports/suite/trend.h"
 
 namespace cleave {
 namespace {

@@ -1,8 +1,8 @@
 // Measures all outputs of a night. Ten times the results should take ten times as long.
 #include <benchmark/benchmark.h>
 
+#include "harness/suite/pages/night_pages.h"
 #include "harness/suite/results/sample_night_test.h"
-#include "reports/suite/night_pages.h"
 
 namespace cleave {
 namespace {

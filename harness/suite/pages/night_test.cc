@@ -1,9 +1,9 @@
 // Tests what the runs of a night add up to, and that all outputs say so.
 #include <gmock/gmock.h>
 
+#include "harness/suite/pages/night_pages.h"
+#include "harness/suite/pages/trend.h"
 #include "harness/suite/results/sample_night_test.h"
-#include "reports/suite/night_pages.h"
-#include "reports/suite/trend.h"
 
 namespace cleave {
 namespace {

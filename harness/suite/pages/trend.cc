@@ -1,14 +1,14 @@
 // See trend.h.
-#include "reports/suite/trend.h"
+#include "harness/suite/pages/trend.h"
 
 #include <algorithm>
 #include <cmath>
 #include <span>
 
+#include "harness/suite/pages/folding.h"
 #include "harness/suite/results/digest.h"
 #include "reports/frame.h"
 #include "reports/html.h"
-#include "reports/suite/folding.h"
 
 namespace cleave {
 namespace {

@@ -1,0 +1,43 @@
+// When things happened in a recorded history, and how soon its nodes recovered from faults.
+#pragma once
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/history/faults/fault_spans.h"
+#include "harness/history/history.h"
+
+namespace cleave {
+
+/// The evidence that names the system call at which the fault struck; null if there is none.
+const Json& EvidenceOfPlace(const FaultSpan& fault);
+
+/// A history's clock: nanoseconds, or event positions if the history has no times.
+class Clock {
+ public:
+  explicit Clock(const History& history);
+  bool has_times() const { return has_times_; }
+  int64_t Call(size_t operation) const;
+  /// When the completion was recorded; kNoTime if there is none.
+  int64_t Return(size_t operation) const;
+  /// kNoTime if there was no such event.
+  int64_t At(const FaultMoment& moment) const;
+  int64_t end() const { return end_; }
+  /// A time as text: "12.345 s" or "event 17".
+  std::string Text(int64_t time) const;
+
+ private:
+  const History& history_;
+  bool has_times_ = true;
+  int64_t end_ = 0;
+};
+
+/// For each node, when it first answered ok to an operation that was called after the heal; kNoTime
+/// if it never did. Empty if the fault was never healed.
+using NodeRecoveries = std::vector<std::pair<std::string, int64_t>>;
+/// The recoveries from each of `faults`. O(operations + faults × nodes).
+std::vector<NodeRecoveries> Recoveries(const History& history, const Clock& clock,
+                                       const std::vector<FaultSpan>& faults);
+
+}  // namespace cleave
