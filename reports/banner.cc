@@ -37,7 +37,7 @@ std::string VerdictInWords(const std::string& verdict) {
   return "This run has not been judged.";
 }
 
-/// What follows from the anomaly. Only the first checker judges the consistency model.
+/// What follows from the anomaly. Only one check judges the consistency model.
 std::string Consequence(const ReportInput& input, const FirstViolation& first) {
   const std::string store = input.test ? input.test->target : "The store";
   if (first.checker == "recovery") return store + " did not recover.";
@@ -45,10 +45,10 @@ std::string Consequence(const ReportInput& input, const FirstViolation& first) {
   if (first.checker == "audit") return store + " failed the audit of its data.";
   const std::string broken = TextAt(DataOf(input.results, first.checker), "broken");
   if (!broken.empty()) return store + " broke its promise of " + broken + ".";
-  std::string promise = TextAt(input.results, "promise");
+  const StoredResults results(input.results);
+  std::string promise = results.promise;
   if (promise.empty() && first.checker == "linearizable") promise = first.checker;
-  const bool of_model = first.checker != "whole-values" &&
-                        first.checker == TextAt(ListAt(input.results, "checkers")[0], "checker");
+  const bool of_model = results.Find(first.checker) == results.JudgeOfData();
   if (!of_model || promise.empty()) return "The check " + first.checker + " failed.";
   return (promise.ends_with("able") ? "The history is not " : "The history violates ") + promise +
          ".";
@@ -62,30 +62,29 @@ std::string BelowViolation(const ReportInput& input, const FirstViolation& first
 }
 
 /// The reasons of the checks that decided the verdict. Of a valid one, that is the first check.
-std::string Reasons(const Json& results, const std::string& verdict) {
+std::string Reasons(const StoredResults& results) {
   std::string html;
-  const std::string promise = TextAt(results, "promise"), checked = TextAt(results, "checked");
+  const std::string &verdict = results.verdict, &promise = results.promise;
+  const std::string& checked = results.checked;
   if (verdict == "valid" && !promise.empty()) {
     html = "<p class=\"why\">The promise was " + Escape(promise) + "." +
            (checked.empty() ? "" : " The run checked only that " + Escape(checked) + ".") + "</p>";
   }
-  for (const Json& checker : ListAt(results, "checkers")) {
-    if (TextAt(checker, "verdict") != verdict) continue;
-    html += "<p class=\"why\"><b>" + Escape(TextAt(checker, "checker")) +
-            "</b>: " + WithCode(Shorten(TextAt(checker, "reason"), 800)) + "</p>";
+  for (const StoredCheck& check : results.checks) {
+    if (check.verdict != verdict) continue;
+    html += "<p class=\"why\"><b>" + Escape(check.name) +
+            "</b>: " + WithCode(Shorten(check.reason, 800)) + "</p>";
     if (verdict == "valid") break;
   }
   std::vector<std::string> parts;
-  for (const Json& one : ListAt(results, "unchecked")) {
-    parts.push_back(Escape(UncheckedFromJson(one).Words()));
-  }
+  for (const Unchecked& one : results.unchecked) parts.push_back(Escape(one.Words()));
   // The reasons of any other verdict say this already.
   if (parts.empty() || verdict != "valid") return html;
   return html + "<p class=\"why\"><b>Not checked</b>: " + Join(parts, "; ") + "</p>";
 }
 
 /// All that a reader should know before trusting the verdict.
-std::string Warnings(const ReportInput& input) {
+std::string Warnings(const ReportInput& input, const StoredResults& results) {
   constexpr size_t kMostWarnings = 20;
   std::string html;
   size_t count = 0;
@@ -93,14 +92,9 @@ std::string Warnings(const ReportInput& input) {
     if (text.empty() || ++count > kMostWarnings) return;
     html += "<p class=\"note\">" + Escape(Shorten(text, 2000)) + "</p>";
   };
-  for (const Json& warning : ListAt(At(input.results, "health"), "warnings")) {
-    add("Warning: " + TextAt(warning, "text"));
-  }
-  for (const Json& checker : ListAt(input.results, "checkers")) {
-    // Such a warning says what was not tested, and a run that has failed often stops too early.
-    if (TextAt(input.results, "verdict") != "invalid") add(TextAt(At(checker, "data"), "warning"));
-    for (const Json& doubt : ListAt(At(checker, "data"), "lint")) add(TextAt(doubt, "text"));
-  }
+  for (const std::string& warning : results.health_warnings) add("Warning: " + warning);
+  // A run that has failed often stops too early, so what it has not tested is no news.
+  std::ranges::for_each(results.Warnings(/*untested=*/results.verdict != "invalid"), add);
   if (input.test) std::ranges::for_each(input.test->warnings, add);
   std::ranges::for_each(input.history.warnings(), add);
   if (count <= kMostWarnings) return html;
@@ -139,7 +133,8 @@ std::string TitleOfReport(const ReportInput& input) {
 }
 
 std::string BannerOfReport(const ReportInput& input) {
-  const std::string verdict = TextAt(input.results, "verdict", "not judged");
+  const StoredResults results(input.results);
+  const std::string verdict = results.verdict.empty() ? "not judged" : results.verdict;
   const std::optional<FirstViolation> first = FirstViolationOf(input);
   const bool violated = first && verdict == "invalid";
   const std::string headline =
@@ -149,8 +144,8 @@ std::string BannerOfReport(const ReportInput& input) {
          Escape(TitleOfReport(input)) + (input.test ? ChangedOptions(input.test->options) : "") +
          "</p><h1>" + VerdictBadge(verdict) + " <span class=\"headline\">" + WithCode(headline) +
          "</span></h1>" +
-         (violated ? BelowViolation(input, *first) : Reasons(input.results, verdict)) +
-         Warnings(input) + FiguresOfRun(input) + "</div>";
+         (violated ? BelowViolation(input, *first) : Reasons(results)) + Warnings(input, results) +
+         FiguresOfRun(input) + "</div>";
 }
 
 }  // namespace cleave

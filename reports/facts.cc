@@ -147,18 +147,6 @@ std::vector<uint32_t> OperationsOf(const Json& anomaly, const History& history) 
   return found;
 }
 
-std::vector<CitedAnomaly> AnomaliesOf(const Json& results) {
-  std::vector<CitedAnomaly> cited;
-  const Json& checkers = At(results, "checkers");
-  if (!checkers.is_array()) return cited;
-  for (const Json& checker : checkers) {
-    const Json& anomalies = At(checker, "anomalies");
-    if (!anomalies.is_array()) continue;
-    for (const Json& anomaly : anomalies) cited.push_back({TextAt(checker, "checker"), &anomaly});
-  }
-  return cited;
-}
-
 std::string CommandLine(const std::vector<std::string>& words) {
   std::string line;
   for (const std::string& word : words) line += (line.empty() ? "" : " ") + Quoted(word);

@@ -10,6 +10,7 @@
 
 #include "harness/history/faults/fault_spans.h"
 #include "harness/run/record/history_clock.h"
+#include "harness/run/record/results.h"
 #include "harness/run/section.h"
 
 namespace cleave {
@@ -39,13 +40,6 @@ std::optional<uint32_t> OperationAt(const History& history, uint64_t position);
 /// The operations that an anomaly of results.json cites. Skips those that the history does not
 /// contain.
 std::vector<uint32_t> OperationsOf(const Json& anomaly, const History& history);
-
-/// An anomaly of results.json with its checker. AnomaliesOf returns them in the order of the page.
-struct CitedAnomaly {
-  std::string checker;
-  const Json* anomaly;
-};
-std::vector<CitedAnomaly> AnomaliesOf(const Json& results);
 
 /// The words of a command line, quoted for a shell.
 std::string CommandLine(const std::vector<std::string>& words);

@@ -16,12 +16,11 @@ std::string Property(const std::string& name, const Json& value) {
          EscapeXml(value.is_string() ? value.get<std::string>() : DumpJson(value)) + "\"/>\n";
 }
 
-std::string EvidenceText(const Json& checker) {
-  std::string text = TextAt(checker, "reason") + "\n";
-  for (const Json& anomaly : ListAt(checker, "anomalies")) {
-    text +=
-        "\n" + TextAt(anomaly, "name", "anomaly") + ": " + TextAt(anomaly, "explanation") + "\n";
-    for (const Json& op : ListAt(anomaly, "operations")) {
+std::string EvidenceText(const StoredCheck& check) {
+  std::string text = check.reason + "\n";
+  for (const CitedAnomaly& cited : check.anomalies) {
+    text += "\n" + (cited.name.empty() ? "anomaly" : cited.name) + ": " + cited.explanation + "\n";
+    for (const Json& op : ListAt(*cited.anomaly, "operations")) {
       text += "  event " + DumpJson(At(op, "index")) + ", process " + DumpJson(At(op, "process")) +
               ": " + Shorten(TextAt(op, "text"), 300) + " (" + TextAt(op, "outcome") + ")\n";
     }
@@ -30,11 +29,9 @@ std::string EvidenceText(const Json& checker) {
 }
 
 /// The first anomaly in a sentence, with the reason for the verdict.
-std::string Message(const Json& checker) {
-  const Json& anomalies = ListAt(checker, "anomalies");
-  const std::string reason = TextAt(checker, "reason");
-  if (anomalies.empty()) return reason;
-  return WhatHappened(TextAt(anomalies[0], "explanation")) + " (" + reason + ")";
+std::string Message(const StoredCheck& check) {
+  if (check.anomalies.empty()) return check.reason;
+  return WhatHappened(check.anomalies[0].explanation) + " (" + check.reason + ")";
 }
 
 /// Dashboards merge what has the same name, so each run has its own.
@@ -51,35 +48,34 @@ bool EndedByOps(const ReportInput& input) {
 }
 
 /// The element that says this verdict; "" if the test case has passed.
-std::string ElementOf(const Json& checker, bool ended_by_ops) {
-  const std::string verdict = TextAt(checker, "verdict", "unknown");
-  if (TextAt(checker, "ending") == EndingName(CheckEnding::kDoesNotApply)) return "skipped";
-  if (verdict == "valid") return "";
-  if (verdict == "vacuous") return ended_by_ops ? "skipped" : "failure";
-  return verdict == "invalid" ? "failure" : "error";
+std::string ElementOf(const StoredCheck& check, bool ended_by_ops) {
+  if (check.skipped) return "skipped";
+  if (check.verdict == "valid") return "";
+  if (check.verdict == "vacuous") return ended_by_ops ? "skipped" : "failure";
+  return check.verdict == "invalid" ? "failure" : "error";
 }
 
-/// The check's warning, and what it has left out; "" if there is neither.
-std::string OutputOfCase(const Json& checker) {
+/// The check's warning, its doubts, and what it has left out; "" if there is none of these.
+std::string OutputOfCase(const StoredCheck& check) {
   std::vector<std::string> lines;
-  const std::string warning = TextAt(At(checker, "data"), "warning");
+  const std::string warning = WarningOfCheck(check.data);
   if (!warning.empty()) lines.push_back("warning: " + warning);
-  for (const Json& one : ListAt(checker, "unchecked")) {
-    lines.push_back("not checked: " + UncheckedFromJson(one).Words());
-  }
+  for (const std::string& doubt : DoubtsOfCheck(check.data)) lines.push_back("note: " + doubt);
+  for (const Unchecked& one : check.unchecked) lines.push_back("not checked: " + one.Words());
   if (lines.empty()) return "";
   return "      <system-out>" + EscapeXml(Join(lines, "\n")) + "</system-out>\n";
 }
 
-std::string TestCase(const Json& checker, const std::string& suite, const std::string& element) {
-  const std::string verdict = TextAt(checker, "verdict", "unknown");
+std::string TestCase(const StoredCheck& check, const std::string& suite,
+                     const std::string& element) {
+  const std::string verdict = check.verdict.empty() ? "unknown" : check.verdict;
   std::string xml = "    <testcase classname=\"" + EscapeXml(suite) + "\" name=\"" +
-                    EscapeXml(TextAt(checker, "checker")) + "\" time=\"0\"";
-  const std::string warning = OutputOfCase(checker);
+                    EscapeXml(check.name) + "\" time=\"0\"";
+  const std::string warning = OutputOfCase(check);
   if (element.empty())
     return xml + (warning.empty() ? "/>\n" : ">\n" + warning + "    </testcase>\n");
   return xml + ">\n      <" + element + " type=\"" + EscapeXml(verdict) + "\" message=\"" +
-         EscapeXml(Message(checker)) + "\">" + EscapeXml(EvidenceText(checker)) + "</" + element +
+         EscapeXml(Message(check)) + "\">" + EscapeXml(EvidenceText(check)) + "</" + element +
          ">\n" + warning + "    </testcase>\n";
 }
 
@@ -97,13 +93,13 @@ void JUnitDocument::Add(const ReportInput& input) {
   Counts counts;
   const std::string suite = SuiteName(input);
   const bool ended_by_ops = EndedByOps(input);
-  for (const Json& checker : ListAt(input.results, "checkers")) {
-    const std::string element = ElementOf(checker, ended_by_ops);
+  for (const StoredCheck& check : StoredResults(input.results).checks) {
+    const std::string element = ElementOf(check, ended_by_ops);
     ++counts.tests;
     counts.failures += element == "failure";
     counts.errors += element == "error";
     counts.skipped += element == "skipped";
-    cases += TestCase(checker, suite, element);
+    cases += TestCase(check, suite, element);
   }
   if (counts.tests == 0) {  // an empty suite would look like a success
     counts.tests = counts.errors = 1;

@@ -62,39 +62,38 @@ void ReadAvailability(const Json& data, RunFigures* figures) {
 
 /// Counts the anomalies of a checker by name. Some checkers count them themselves; others explain
 /// the first few, and say how many there are.
-void ReadAnomalies(const Json& checker, std::map<std::string, uint64_t>* anomalies) {
-  const Json& counted = At(At(checker, "data"), "anomalies");
+void ReadAnomalies(const StoredCheck& check, std::map<std::string, uint64_t>* anomalies) {
+  const Json& counted = At(check.data, "anomalies");
   if (counted.is_object() && !counted.empty()) {
     for (const auto& [name, count] : counted.items()) (*anomalies)[name] += CountAt(counted, name);
     return;
   }
   std::map<std::string, uint64_t> listed;
   uint64_t sum = 0;
-  for (const Json& anomaly : ListAt(checker, "anomalies")) {
-    const uint64_t alike = StandsFor(At(anomaly, "detail"));
-    listed[TextAt(anomaly, "name", "anomaly")] += alike;
+  for (const CitedAnomaly& anomaly : check.anomalies) {
+    const uint64_t alike = StandsFor(anomaly.detail());
+    listed[anomaly.name.empty() ? "anomaly" : anomaly.name] += alike;
     sum += alike;
   }
-  const uint64_t all = CountAt(checker, "anomaly-count");
+  const uint64_t all = check.anomaly_count;
   if (all > sum) listed[listed.size() == 1 ? listed.begin()->first : "anomaly"] += all - sum;
   for (const auto& [name, count] : listed) (*anomalies)[name] += count;
 }
 
 /// The strongest levels that the checkers could prove. If there is none, a violation says at least
 /// that the promised one did not hold.
-std::string LevelOf(const Json& results) {
-  for (const Json& checker : ListAt(results, "checkers")) {
+std::string LevelOf(const StoredResults& results) {
+  for (const StoredCheck& check : results.checks) {
     std::string names;
-    for (const Json& level : ListAt(At(checker, "data"), "holds")) {
+    for (const Json& level : ListAt(check.data, "holds")) {
       if (level.is_string()) names += (names.empty() ? "" : ", ") + level.get<std::string>();
     }
     if (!names.empty()) return names;
   }
-  const Json& checkers = ListAt(results, "checkers");
-  const std::string promise = TextAt(results, "promise");
-  const bool broken = !checkers.empty() && TextAt(checkers[0], "verdict") == "invalid";
-  if (broken && !TextAt(At(checkers[0], "data"), "broken").empty()) return "";  // not a level
-  return broken && !promise.empty() ? "not " + promise : "";
+  const StoredCheck* judge = results.JudgeOfData();
+  if (judge == nullptr || judge->verdict != "invalid" || results.promise.empty()) return "";
+  // A check that names a broken promise of its own has judged no level.
+  return TextAt(judge->data, "broken").empty() ? "not " + results.promise : "";
 }
 
 /// "a in 9 of 10, b in 1", the most frequent first; only "a" if there is no other.
@@ -172,16 +171,15 @@ const FaultFigures* RunFigures::Find(const std::string& fault) const {
 RunFigures FiguresOf(const Json& results) {
   RunFigures figures;
   figures.runs = 1;
-  figures.verdicts[TextAt(results, "verdict")] = 1;
-  figures.levels[LevelOf(results)] = 1;
-  for (const Json& checker : ListAt(results, "checkers")) {
-    if (TextAt(checker, "verdict") == "invalid") ReadAnomalies(checker, &figures.anomalies);
-    if (At(checker, "data").contains("lost")) {
-      figures.acknowledged += CountAt(At(checker, "data"), "acknowledged");
-    }
+  const StoredResults run(results);
+  figures.verdicts[run.verdict] = 1;
+  figures.levels[LevelOf(run)] = 1;
+  for (const StoredCheck& check : run.checks) {
+    if (check.verdict == "invalid") ReadAnomalies(check, &figures.anomalies);
+    if (check.data.contains("lost")) figures.acknowledged += CountAt(check.data, "acknowledged");
   }
   ReadAvailability(DataOf(results, "availability"), &figures);
-  for (const Json& stored : ListAt(DataOf(results, "failovers"), "rows")) {
+  for (const Json& stored : ListAt(FailoverData(results), "rows")) {
     const Json row = WithoutAmbiguousFigures(stored);
     const double down = NumberAt(row, "writes-down-ms");
     if (down >= 0) figures.failover_times.push_back(down);
@@ -241,13 +239,6 @@ std::string WrongWords(const RunFigures& figures) {
   if (!text.empty()) return text;
   const auto valid = figures.verdicts.find("valid");
   return valid != figures.verdicts.end() && valid->second == figures.runs ? "nothing" : "–";
-}
-
-const Json& DataOf(const Json& results, std::string_view name) {
-  for (const Json& checker : ListAt(results, "checkers")) {
-    if (TextAt(checker, "checker") == name) return At(checker, "data");
-  }
-  return At(Json(), "");
 }
 
 }  // namespace cleave

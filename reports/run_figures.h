@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/base/json.h"
+#include "harness/run/record/results.h"
 
 namespace cleave {
 
@@ -72,8 +72,5 @@ std::string LevelWords(const RunFigures& figures);
 std::string WrongWords(const RunFigures& figures);
 /// "valid"; "invalid in 3 of 10, valid in 7".
 std::string VerdictWords(const RunFigures& figures);
-
-/// The "data" of this checker in results.json; null if there is none.
-const Json& DataOf(const Json& results, std::string_view name);
 
 }  // namespace cleave

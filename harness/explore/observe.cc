@@ -7,6 +7,7 @@
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/nodes/crash_words.h"
+#include "harness/run/record/results.h"
 #include "harness/suite/run_files.h"
 #include "nemesis/sequences/sequences.h"
 #include "reports/html.h"
@@ -37,19 +38,12 @@ void AddLogTemplates(const fs::path& directory, std::set<std::string>* signs) {
   }
 }
 
-const Json& DataOfChecker(const Json& results, std::string_view name) {
-  for (const Json& checker : ListAt(results, "checkers")) {
-    if (TextAt(checker, "checker") == name) return At(checker, "data");
-  }
-  return At(results, "data");
-}
-
 }  // namespace
 
 void ObserveRun(const fs::path& directory, ExploredRun* run) {
-  const Json results = TryParseJson(ReadFileEnd(directory / "results.json"));
-  const Json& availability = DataOfChecker(results, "availability");
-  const Json& total = At(DataOfChecker(results, "stats"), "total");
+  const Json results = TryReadResults(directory);
+  const Json& availability = DataOf(results, "availability");
+  const Json& total = At(DataOf(results, "stats"), "total");
   std::set<std::string> covered, signs;
   for (const Json& fault : ListAt(availability, "faults")) {
     if (At(fault, "effective") != true) continue;

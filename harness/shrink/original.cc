@@ -231,9 +231,9 @@ void PutAnomalyFirst(const std::string& name, std::vector<SeenAnomaly>* anomalie
 std::vector<int64_t> AccusedTimes(const RecordedRun& run, const std::string& name,
                                   const MainPhase& phase) {
   std::vector<int64_t> times;
-  const Json results = TryParseJson(ReadFileEnd(run.directory / "results.json"));
+  const Json results = TryReadResults(run.directory);
   for (const CitedAnomaly& cited : AnomaliesOf(results)) {
-    if (TextAt(*cited.anomaly, "name") != name || !times.empty()) continue;
+    if (cited.name != name || !times.empty()) continue;
     for (const AccusedEvent& event : AccusedEvents(run.history, *cited.anomaly)) {
       // Final reads only reveal what went wrong before.
       if (event.time - phase.begin > phase.length) continue;

@@ -53,7 +53,7 @@ std::string ShrinkPage(const Json& result, const std::filesystem::path& director
   const std::string name = result["anomalies"][0];
   const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
   const auto same = [names = At(At(result, "row"), "expect")](const CitedAnomaly& cited) {
-    return std::count(names.begin(), names.end(), TextAt(*cited.anomaly, "name")) > 0;
+    return std::count(names.begin(), names.end(), cited.name) > 0;
   };
   const size_t shown = std::ranges::find_if(anomalies, same) - anomalies.begin();
   const Json anomaly = shown < anomalies.size() ? *anomalies[shown].anomaly : Json();

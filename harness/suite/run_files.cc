@@ -11,7 +11,6 @@
 #include "harness/base/write_file.h"
 #include "harness/history/verdict.h"
 #include "harness/run/nodes/crash_words.h"
-#include "harness/run/record/older_runs.h"
 #include "harness/suite/results/findings.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -27,38 +26,34 @@ double FigureAt(const Json& json, std::string_view key) {
   return At(json, key).is_number() ? At(json, key).get<double>() : -1;
 }
 
-void ReadChecker(const Json& checker, RunAttempt* attempt) {
-  const std::string name = TextAt(checker, "checker"), verdict = TextAt(checker, "verdict");
-  const std::string reason = TextAt(checker, "reason");
-  if (verdict == attempt->verdict && attempt->reason.empty()) attempt->reason = reason;
+void ReadChecker(const StoredCheck& check, RunAttempt* attempt) {
+  const std::string& name = check.name;
+  if (check.verdict == attempt->verdict && attempt->reason.empty()) attempt->reason = check.reason;
   if (name == "environment" || name == kInterruptedRun) {
     attempt->error = name;
-    attempt->reason = reason;
+    attempt->reason = check.reason;
   }
   if (name == "stats") {
-    const Json& total = At(At(checker, "data"), "total");
+    const Json& total = At(check.data, "total");
     attempt->p50 = FigureAt(At(At(total, "latency-ms"), "ok"), "p50");
     attempt->p99 = FigureAt(At(At(total, "latency-ms"), "ok"), "p99");
   }
   if (name == "failovers") {
     // A row lacks its downtime if its failover cannot be isolated.
-    attempt->rto = std::max(attempt->rto, FigureAt(At(checker, "data"), "writes-down-ms"));
-    for (const Json& stored : ListAt(At(checker, "data"), "rows")) {
+    attempt->rto = std::max(attempt->rto, FigureAt(check.data, "writes-down-ms"));
+    for (const Json& stored : ListAt(check.data, "rows")) {
       const Json row = WithoutAmbiguousFigures(stored);
       attempt->rto = std::max(attempt->rto, FigureAt(row, "writes-down-ms"));
       attempt->rpo = std::max(attempt->rpo, FigureAt(row, "lost"));
     }
   }
-  if (verdict != "invalid") return;
+  if (check.verdict != "invalid") return;
   std::map<std::vector<std::string>, size_t> seen;  // the place of each
-  const Json complete = CompleteOlderResult(checker);
-  for (const Json& anomaly : ListAt(complete, "anomalies")) {
-    const std::string text = TextAt(anomaly, "explanation");
-    SeenAnomaly one = {TextAt(anomaly, "name"), TextAt(anomaly, "kind"), WhatHappened(text),
-                       TextAt(anomaly, "log-line")};
-    one.explanation = Shorten(text, 20'000);
-    one.features = NeededFeaturesAt(At(anomaly, "detail"), one.kind);
-    one.needs = At(At(anomaly, "detail"), "needs");
+  for (const CitedAnomaly& cited : check.anomalies) {
+    SeenAnomaly one = {cited.name, cited.kind, WhatHappened(cited.explanation), cited.log_line};
+    one.explanation = Shorten(cited.explanation, 20'000);
+    one.features = NeededFeaturesAt(cited.detail(), one.kind);
+    one.needs = At(cited.detail(), "needs");
     const std::vector<std::string> key = {one.name, one.kind, LogTemplate(one.log_line),
                                           DumpJson(At(one.needs, "frames")),
                                           TextAt(one.needs, "ending")};
@@ -68,7 +63,7 @@ void ReadChecker(const Json& checker, RunAttempt* attempt) {
     Json& needs = attempt->anomalies[place->second].needs;
     if (ListAt(one.needs, "faults").size() < ListAt(needs, "faults").size()) needs = one.needs;
   }
-  if (seen.empty()) attempt->anomalies.push_back({name, name, reason});
+  if (seen.empty()) attempt->anomalies.push_back({name, name, check.reason});
 }
 
 /// The longest time from the end of a fault until every node served again; -1 without faults.
@@ -107,24 +102,19 @@ void LinkCompressedHistory(const fs::path& report) {
 
 }  // namespace
 
-std::string KindOf(const Json& anomaly) {
-  return anomaly.contains("kind") ? TextAt(anomaly, "kind") : KindOfOlderAnomaly(anomaly);
-}
-
 RunAttempt AttemptOfResults(const Json& results) {
   RunAttempt attempt;
-  attempt.verdict = TextAt(results, "verdict");
+  const StoredResults stored(results);
+  attempt.verdict = stored.verdict;
   attempt.unchecked = ListAt(results, "unchecked");
   attempt.ok = CountAt(At(results, "counts"), "ok");
-  for (const Json& warning : ListAt(At(results, "health"), "warnings")) {
-    attempt.warnings.push_back(TextAt(warning, "text"));
-  }
-  for (const Json& checker : ListAt(results, "checkers")) ReadChecker(checker, &attempt);
+  attempt.warnings = stored.health_warnings;
+  for (const StoredCheck& check : stored.checks) ReadChecker(check, &attempt);
   return attempt;
 }
 
 RunAttempt ReadAttempt(const fs::path& run) {
-  const Json results = TryParseJson(ReadFileEnd(run / "results.json"));
+  const Json results = TryReadResults(run);
   const Json test = TryParseJson(ReadFileEnd(run / "test.json"));
   RunAttempt attempt = AttemptOfResults(results);
   attempt.has_report = fs::exists(run / "report.html");

@@ -4,12 +4,10 @@
 #include <filesystem>
 #include <string>
 
+#include "harness/run/record/results.h"
 #include "harness/suite/results/night.h"
 
 namespace cleave {
-
-/// The kind of an anomaly in results.json: see Anomaly::kind.
-std::string KindOf(const Json& anomaly);
 
 /// The error of a run that a signal has ended early.
 inline constexpr char kInterruptedRun[] = "interrupted";

@@ -7,18 +7,15 @@
 namespace cleave {
 
 std::string RenderCheckers(const ReportInput& input) {
-  const Json& checkers = ListAt(input.results, "checkers");
-  if (checkers.empty()) {
+  const StoredResults results(input.results);
+  if (results.checks.empty()) {
     return "<p class=\"note\">This run was not judged: it has no results.</p>";
   }
   std::vector<Row> rows;
-  for (const Json& checker : checkers) {
-    const uint64_t anomalies = CountAt(checker, "anomaly-count");
-    const bool skipped = TextAt(checker, "ending") == EndingName(CheckEnding::kDoesNotApply);
-    rows.push_back({"<b>" + Escape(TextAt(checker, "checker")) + "</b>",
-                    VerdictBadge(skipped ? "skipped" : TextAt(checker, "verdict")),
-                    WithCode(TextAt(checker, "reason")),
-                    anomalies == 0 ? "none" : Grouped(anomalies)});
+  for (const StoredCheck& check : results.checks) {
+    rows.push_back({"<b>" + Escape(check.name) + "</b>",
+                    VerdictBadge(check.skipped ? "skipped" : check.verdict), WithCode(check.reason),
+                    check.anomaly_count == 0 ? "none" : Grouped(check.anomaly_count)});
   }
   return Table({"Checker", "Verdict", "Reason", "Anomalies"}, rows, "Verdicts of all checkers");
 }

@@ -191,7 +191,8 @@ std::string ParticularsOfAnomaly(const History& history, const std::string& chec
 std::string RenderAnomaly(const ReportInput& input, size_t number, const std::string& report) {
   const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
   if (number >= anomalies.size() || !anomalies[number].anomaly->is_object()) return "";
-  const auto& [checker, anomaly] = anomalies[number];
+  const std::string& checker = anomalies[number].checker;
+  const Json* anomaly = anomalies[number].anomaly;
   std::string html = "<article class=\"anomaly\"><header><h3>" +
                      Escape(TextAt(*anomaly, "name", "anomaly")) + "</h3>" +
                      Span("quiet", "found by " + checker) + "</header><p class=\"happened\">" +
@@ -218,9 +219,7 @@ std::string RenderEvidence(const ReportInput& input) {
             Span("quiet", WithoutBackticks(happened)) + "</summary>" + RenderAnomaly(input, i, "") +
             "</details>";
   }
-  for (const Json& checker : ListAt(input.results, "checkers")) {
-    found += CountAt(checker, "anomaly-count");
-  }
+  for (const StoredCheck& check : StoredResults(input.results).checks) found += check.anomaly_count;
   if (found <= explained) return html;
   return html + "<p class=\"quiet\">" + Grouped(found - explained) +
          " more anomalies were found, but are not explained.</p>";

@@ -7,8 +7,6 @@
 
 namespace cleave {
 
-const Json& FailoverData(const Json& results) { return DataOf(results, "failovers"); }
-
 Json WithoutAmbiguousFigures(const Json& row) {
   Json sure = row;
   for (const Json& key : ListAt(row, "ambiguous")) {

@@ -8,14 +8,6 @@
 namespace cleave {
 namespace {
 
-const Json& DataOfChecker(const Json& results) {
-  static const Json kNone;
-  for (const Json& checker : ListAt(results, "checkers")) {
-    if (TextAt(checker, "checker") == "migration") return At(checker, "data");
-  }
-  return kNone;
-}
-
 std::string Ending(const StepSpan& step) {
   if (step.ending.empty()) {
     return Span("mark bad", step.ended == kNoTime ? "✕ had not ended" : "✕ killed");
@@ -76,7 +68,7 @@ std::string RenderMigration(const ReportInput& input) {
   if (facts.clients.empty() && facts.steps.empty()) return "";
   const Clock clock(input.history);
   const std::vector<FaultSpan> faults = FaultSpans(input.history);
-  const Json& data = DataOfChecker(input.results);
+  const Json& data = DataOf(input.results, "migration");
   CountProgress(ListAt(data, "series"), &facts.steps);
   return "<div class=\"scroll\">" + MigrationChart(facts, faults, data, clock.end()) + "</div>" +
          Interruption(facts) + StepsTable(facts, clock) + RowsTable(At(data, "tables"));

@@ -78,10 +78,8 @@ std::string ErrorTable(const History& history) {
 
 std::string RenderStatistics(const ReportInput& input) {
   std::string html = FunctionTable(input.history) + ErrorTable(input.history);
-  for (const Json& checker : ListAt(input.results, "checkers")) {
-    const Json& data = At(checker, "data");
-    const std::string name = TextAt(checker, "checker");
-    if (!data.empty()) html += FoldedJson("Figures of " + Escape(name), data);
+  for (const StoredCheck& check : StoredResults(input.results).checks) {
+    if (!check.data.empty()) html += FoldedJson("Figures of " + Escape(check.name), check.data);
   }
   return html;
 }

@@ -150,9 +150,9 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   const Clock clock(history);
   FirstViolation first;
   // A check that is not invalid may have anomalies that were excused.
-  for (const Json& checker : ListAt(input.results, "checkers")) {
-    if (TextAt(checker, "verdict") == "invalid" && !ListAt(checker, "anomalies").empty()) break;
-    first.number += ListAt(checker, "anomalies").size();
+  for (const StoredCheck& check : StoredResults(input.results).checks) {
+    if (check.verdict == "invalid" && !check.anomalies.empty()) break;
+    first.number += check.anomalies.size();
   }
   if (first.number == anomalies.size()) first.number = 0;
   if (anomalies.empty() || !anomalies[first.number].anomaly->is_object()) return std::nullopt;
@@ -181,10 +181,6 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   first.from = std::ranges::min(moments);
   ChooseFaultsBefore(history, clock, moments, &first);
   return first;
-}
-
-Position EventOfViolation(const TestRecord& test) {
-  return test.early.event < 0 ? kNever : static_cast<Position>(test.early.event);
 }
 
 std::filesystem::path ShortPath(const std::filesystem::path& path) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/history/faults/fault_spans.h"
+#include "harness/run/record/results.h"
 #include "harness/run/section.h"
 
 namespace cleave {
@@ -39,9 +40,6 @@ struct FirstViolation {
   size_t other_faults = 0;          // that also began before the moment
 };
 std::optional<FirstViolation> FirstViolationOf(const ReportInput& input);
-
-/// Where the check during the run found a violation; kNever if it found none.
-Position EventOfViolation(const TestRecord& test);
 
 /// Relative to the working directory, if it lies below that.
 std::filesystem::path ShortPath(const std::filesystem::path& path);

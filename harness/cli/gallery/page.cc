@@ -124,7 +124,7 @@ std::string Evidence(const GalleryEntry& entry, const fs::path& directory) {
   const ReportInput input{run, history, test, Json(), results};
   const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
   for (size_t i = 0; i < anomalies.size(); ++i) {
-    if (KindOf(*anomalies[i].anomaly) != entry.finding->kind) continue;
+    if (anomalies[i].kind != entry.finding->kind) continue;
     return RenderAnomaly(input, i, ReportOf(*shows));
   }
   return "";

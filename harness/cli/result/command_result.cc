@@ -8,7 +8,6 @@
 #include "harness/run/request/run_place.h"
 #include "harness/run/store_missing.h"
 #include "harness/suite/run_files.h"
-#include "reports/sections/failovers.h"
 #include "targets/common/described_targets.h"
 
 namespace cleave {
@@ -43,9 +42,8 @@ void AddQualifications(const CommandEnd& end, Json* result) {
   Json warnings = ListAt(end.test, "warnings");
   for (const std::string& warning : end.seen.warnings) warnings.push_back(warning);
   for (const Json& warning : ListAt(end.results, "warnings")) warnings.push_back(warning);
-  for (const Json& checker : ListAt(end.results, "checkers")) {
-    const std::string warning = TextAt(At(checker, "data"), "warning");
-    if (!warning.empty()) warnings.push_back(warning);
+  for (const std::string& warning : StoredResults(end.results).Warnings(/*untested=*/true)) {
+    warnings.push_back(warning);
   }
   (*result)["warnings"] = std::move(warnings);
   const Json failovers = FailoverData(end.results);
@@ -90,7 +88,7 @@ CommandEnd EndOfRun(const PlanOutcome& outcome) {
   CommandEnd end{.exit_code = outcome.exit_code, .interrupted = outcome.interrupted};
   if (!outcome.directory.empty()) {
     end.seen = ReadAttempt(outcome.directory);
-    end.results = TryParseJson(ReadFileEnd(outcome.directory / "results.json"));
+    end.results = TryReadResults(outcome.directory);
     end.test = TryParseJson(ReadFileEnd(outcome.directory / "test.json"));
     end.directory = outcome.directory;
     end.report = outcome.directory / "report.html";

@@ -7,8 +7,9 @@
 #include "checkers/words.h"
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/record/results.h"
 #include "nemesis/registry.h"
-#include "reports/sections/failovers.h"
 #include "targets/common/tuning/timers.h"
 
 namespace cleave {
@@ -261,12 +262,12 @@ void SetFailoverLimits(const std::string& rto, const std::string& rpo, bool as_r
 }
 
 Json WithFailoverTable(const RecordedRun& run, Json results) {
-  if (!run.test || ListAt(results, "checkers").empty() || Leaders(run.history).recorded() ||
+  const StoredResults stored(results);
+  if (!run.test || stored.checks.empty() || Leaders(run.history).recorded() ||
       !FailoverData(results).is_null()) {
     return results;
   }
-  const auto result =
-      ResultOfFailovers(run.history, *run.test, TextAt(results, "verdict") == "valid");
+  const auto result = ResultOfFailovers(run.history, *run.test, stored.verdict == "valid");
   if (result) results["checkers"].push_back(ToJson(*result, run.history));
   return results;
 }

@@ -10,6 +10,7 @@
 #include "harness/controller/judge/run_checks.h"
 #include "harness/controller/screen/brief_failure.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/record/results.h"
 #include "reports/sections/failovers.h"
 
 namespace cleave {
@@ -153,8 +154,8 @@ std::string FirstLineOfSummary(const Judgement& judgement) {
 
 /// See checkers/transactions/outcome_lint.h.
 void AddDoubts(const CheckResult& result, size_t indent, SummaryLines* lines) {
-  for (const Json& found : ListAt(result.data, "lint")) {
-    AddLines(SummaryLine::kPlain, indent, "note: " + TextAt(found, "text"), lines);
+  for (const std::string& doubt : DoubtsOfCheck(result.data)) {
+    AddLines(SummaryLine::kPlain, indent, "note: " + doubt, lines);
   }
 }
 
@@ -173,7 +174,7 @@ SummaryLines LinesOfCheck(const CheckResult& result, const History& history, siz
   if (!result.reason.empty()) text += " (" + WhatHappened(result.reason) + ")";
   SummaryLines lines = {{SummaryLine::kPlain, text}};
   AddDoubts(result, 4, &lines);
-  const std::string warning = TextAt(result.data, "warning");
+  const std::string warning = WarningOfCheck(result.data);
   if (!warning.empty()) AddLines(SummaryLine::kPlain, 4, "warning: " + warning, &lines);
   if (on_screen ? AskedForFailovers(result) : result.checker == "failovers") {
     AddFailoverLines(result, &lines);

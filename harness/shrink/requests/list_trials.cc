@@ -20,13 +20,12 @@ NamedScopes ScopesOfAnomaly(const std::filesystem::path& run, const SeenAnomaly&
   static const RE2 kScope("(api[0-9]{3})"), kObject("^(.*?)(api[0-9]{3})");
   if (wanted.name == kNotRecovered) return {UnansweredScopes(ReadRun(run).history), {}};
   NamedScopes named;
-  const Json results = TryParseJson(ReadFileEnd(run / "results.json"));
+  const Json results = TryReadResults(run);
   for (const CitedAnomaly& cited : AnomaliesOf(results)) {
-    const Json& anomaly = *cited.anomaly;
-    if (cited.checker != "audit" || KindOf(anomaly) != wanted.kind) continue;
+    if (cited.checker != "audit" || cited.kind != wanted.kind) continue;
     std::string type, scope;
-    const Json& paths = ListAt(At(anomaly, "detail"), "paths");
-    if (paths.empty() || std::cmp_less(paths.size(), CountAt(At(anomaly, "detail"), "objects")))
+    const Json& paths = ListAt(cited.detail(), "paths");
+    if (paths.empty() || std::cmp_less(paths.size(), CountAt(cited.detail(), "objects")))
       named.complete = false;
     for (const Json& path : paths) {
       if (!path.is_string() || !RE2::PartialMatch(path.get<std::string>(), kObject, &type, &scope))
@@ -35,7 +34,7 @@ NamedScopes ScopesOfAnomaly(const std::filesystem::path& run, const SeenAnomaly&
       if (types.empty() || types.contains(type)) named.scopes.insert(scope);
     }
     if (!named.types.empty()) continue;
-    const std::string text = TextAt(anomaly, "explanation") + DumpJson(At(anomaly, "detail"));
+    const std::string text = cited.explanation + DumpJson(cited.detail());
     re2::StringPiece rest(text);
     while (RE2::FindAndConsume(&rest, kScope, &scope)) named.scopes.insert(scope);
   }

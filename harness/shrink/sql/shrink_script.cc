@@ -114,11 +114,9 @@ std::string NeededFeatures(const Script& script) {
 std::vector<Script> ScriptsOfRun(const std::filesystem::path& run, const std::string& kind) {
   std::vector<Script> scripts;
   const Json results = ReadJson(run / "results.json");
-  for (const Json& checker : ListAt(results, "checkers")) {
-    for (const Json& anomaly : ListAt(checker, "anomalies")) {
-      const Json& script = At(At(anomaly, "detail"), "script");
-      if (KindOf(anomaly) == kind && script.is_object()) scripts.push_back(ReadScript(script));
-    }
+  for (const CitedAnomaly& cited : AnomaliesOf(results)) {
+    const Json& script = At(cited.detail(), "script");
+    if (cited.kind == kind && script.is_object()) scripts.push_back(ReadScript(script));
   }
   return scripts;
 }
