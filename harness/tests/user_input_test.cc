@@ -3,6 +3,7 @@
 
 #include "harness/base/user_json.h"
 #include "harness/tests/program_test.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/schedules/schedule.h"
 
 namespace cleave {
@@ -85,6 +86,7 @@ TEST(UserInput, ADescriptionAndAScheduleWithCommentsComeFromPipes) {
 }
 
 TEST(UserInput, RunsOfEveryReleaseStillOpenWhole) {
+  DeclareAction("membership");  // A replay does this for the actions that its run names.
   const TemporaryDirectory directory;
   const auto released = std::filesystem::path(__FILE__).parent_path() / "released";
   for (const auto& archive : std::filesystem::directory_iterator(released)) {

@@ -70,6 +70,16 @@ class ReleasedFiles : public testing::Test {
     EXPECT_EQ(result.exit_code, exit_code) << arguments << "\n" << result.output;
     return result.output;
   }
+  void ExpectResultsOnlyGainKeys(const char* release, const std::string& run) {
+    const std::filesystem::path results = top_ / release / run / "results.json";
+    Json stored = ReadUserJson(results);
+    stored.erase("pace");    // It has the time that judging took.
+    stored.erase("health");  // The samples lack resources.tsv.
+    Cleave("check " + run, stored["verdict"] == "valid" ? 0 : 1, release);
+    for (const Json& change : Json::diff(stored, ReadUserJson(results))) {
+      EXPECT_EQ(change["op"], "add") << run << ": " << change;
+    }
+  }
   TemporaryDirectory top_;
 };
 
@@ -157,16 +167,15 @@ TEST_F(ReleasedFiles, TheFilesOfTheThirdReleaseStillOpen) {
 
 TEST_F(ReleasedFiles, TheResultsOfTheFourthReleaseOnlyGainKeys) {
   for (const std::string run : {"failover-valid", "invalid", "audit-invalid"}) {
-    const std::filesystem::path results = top_ / "c9e10da" / run / "results.json";
-    Json stored = ReadUserJson(results);
-    stored.erase("pace");    // It has the time that judging took.
-    stored.erase("health");  // The samples lack resources.tsv.
-    Cleave("check " + run, stored["verdict"] == "valid" ? 0 : 1, "c9e10da");
-    for (const Json& change : Json::diff(stored, ReadUserJson(results))) {
-      EXPECT_EQ(change["op"], "add") << run << ": " << change;
-    }
+    ExpectResultsOnlyGainKeys("c9e10da", run);
   }
   EXPECT_THAT(Cleave("trend night explore", 0, "c9e10da"), HasSubstr("2 nights"));
+}
+
+TEST_F(ReleasedFiles, TheResultsOfTheFifthReleaseOnlyGainKeys) {
+  ExpectResultsOnlyGainKeys("8ae1852", "membership-valid");
+  ExpectResultsOnlyGainKeys("8ae1852", "invalid");
+  EXPECT_THAT(Cleave("trend explore", 0, "8ae1852"), HasSubstr("1 night"));
 }
 
 TEST_F(ReleasedFiles, TheResultOfJsonKeepsItsKeys) {
