@@ -24,12 +24,13 @@ struct InitArguments {
 struct ClientLanguage {
   std::string name, command;  // the beginning of "client", as JSON
   std::string build;          // what the user runs in the folder after each change; "": nothing
-  /// Each file that is written, and its template. The first one is the client.
+  /// Each file that is written, and its template. The first one is the client, if there is one.
   std::vector<std::pair<std::string, std::string>> files;
 };
 
 const std::vector<ClientLanguage>& ClientLanguages() {
   static const std::vector<ClientLanguage> languages = {
+      {"http", "", "", {}},
       {"python", R"("python3", "client.py")", "", {{"client.py", "client.py"}}},
       {"javascript", R"("node", "client.js")", "", {{"client.js", "client.js"}}},
       {"go",
@@ -99,11 +100,11 @@ int InitStore(const InitArguments& arguments) {
   RequireStoreName(name);
   const ClientLanguage& language =
       *std::ranges::find(ClientLanguages(), arguments.language, &ClientLanguage::name);
-  const std::string& client = language.files[0].first;
+  const std::string client = language.files.empty() ? "" : language.files[0].first;
   const std::map<std::string, std::string> words = {{"@NAME@", name},
                                                     {"\"@CLIENT@\"", language.command}};
   std::map<std::string, std::string> files = {
-      {name + ".json", FilledTemplate("store.json", words)}};
+      {name + ".json", FilledTemplate(client.empty() ? "http.json" : "store.json", words)}};
   for (const char* file : {"suite.json", "server.py"}) files[file] = FilledTemplate(file, words);
   for (const auto& [file, source] : language.files) files[file] = FilledTemplate(source, words);
   // Copies, so that editors find them wherever the folder is checked out.
@@ -122,7 +123,8 @@ int InitStore(const InitArguments& arguments) {
   std::cout << "\nThese run at once, against the small store in server.py:\n  " << CleaveAsCalled()
             << " test " << (folder / name).string() << ".json --time-limit 10s\n  "
             << CleaveAsCalled() << " suite " << (folder / "suite.json").string()
-            << "\nThen put your server into \"start\", and your driver into " << client
+            << "\nThen put your server into \"start\", and your "
+            << (client.empty() ? "requests into \"client\"" : "driver into " + client)
             << ": see docs/your-own-store.md.\n";
   return 0;
 }
@@ -132,6 +134,9 @@ int InitWorkload(const InitArguments& arguments) {
   if (!folder.has_filename()) folder = folder.parent_path();
   RequireStoreName(folder.filename());
   const bool python = arguments.language == "python";
+  if (arguments.language == "http") {
+    throw UsageError("--workload takes --language python or javascript");
+  }
   if (!python && arguments.language != "javascript") {
     throw UsageError("--workload takes --language python or javascript; a workload in " +
                      arguments.language + " speaks docs/reference/workload-protocol.md itself");
@@ -167,8 +172,10 @@ void AddInit(CLI::App& app, Action* action) {
       ->required();
   command->add_flag("--workload", arguments->workload,
                     "write a workload with its own operations, client and check, and no store");
-  command->add_option("--language", arguments->language, "of the client or the workload")
-      ->check(CLI::IsMember({"python", "javascript", "go", "rust"}))
+  command
+      ->add_option("--language", arguments->language,
+                   "of the client or the workload; http needs no client")
+      ->check(CLI::IsMember({"http", "python", "javascript", "go", "rust"}))
       ->capture_default_str();
   command->footer(
       "It never overwrites a file.\n\nExamples:\n  cleave init mystore\n"

@@ -317,6 +317,13 @@ struct TargetInfo {
   /// The command of the store's own client, for --on-failure hold. It may contain {ip}, and the
   /// names of Target::Access in lower case: {port}, {url}.
   std::vector<std::string> console = {};
+  /// For the fault storm: see docs/storms.md.
+  struct Storms {
+    bool in_search = false;        // the store elects its leaders
+    std::string variant = {};      // the options for its shortest timers
+    bool changes_members = false;  // a removed server may join again with its data
+  };
+  Storms storms = {};
 };
 
 }  // namespace cleave

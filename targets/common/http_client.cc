@@ -98,6 +98,7 @@ asio::awaitable<HttpReply> HttpClient::Receive(bool wait) {
   HttpReply reply;
   reply.status = static_cast<int>(parser.get().result_int());
   reply.body = std::move(parser.get().body());
+  reply.content_type = std::string(parser.get()[http::field::content_type]);
   connection.parser.reset();
   if (!keep) connection_.reset();
   co_return reply;
@@ -118,11 +119,16 @@ asio::awaitable<HttpReply> HttpClient::Request(const std::string& method, const 
                                                const std::string& body) {
   if (connection_ && !connection_->socket.Idle()) connection_.reset();
   if (!connection_) co_await Connect();
-  std::string request =
-      method + " " + path + " HTTP/1.1\r\nHost: " + HostAndPort(address_, port_) +
-      (authorization_.empty() ? "" : "\r\nAuthorization: " + authorization_) +
-      "\r\nContent-Type: application/json\r\nContent-Length: " + std::to_string(body.size()) +
-      "\r\n\r\n" + body;
+  std::string request = method + " " + path + " HTTP/1.1\r\n";
+  const auto add = [&](const std::string& name, const std::string& value) {
+    request.append(name).append(": ").append(value).append("\r\n");
+  };
+  if (!headers_.contains("host")) add("Host", HostAndPort(address_, port_));
+  if (!authorization_.empty()) add("Authorization", authorization_);
+  if (!headers_.contains("content-type")) add("Content-Type", "application/json");
+  for (const auto& [name, value] : headers_) add(name, value);
+  add("Content-Length", std::to_string(body.size()));
+  request.append("\r\n").append(body);
   std::optional<StoreSocket::Deadline> deadline;
   if (reply_timeout_) deadline.emplace(connection_->socket, *reply_timeout_);
   try {

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,6 +16,7 @@ namespace cleave {
 struct HttpReply {
   int status = 0;
   std::string body;
+  std::string content_type = {};
 };
 
 /// Connecting is given up after this long. Nothing was sent then.
@@ -46,6 +48,8 @@ class HttpClient {
   asio::awaitable<HttpReply> Post(const std::string& path, const std::string& body);
   /// The header of later requests; "": none.
   void SetAuthorization(std::string value) { authorization_ = std::move(value); }
+  /// More headers of later requests, with names in lower case. They replace the usual ones.
+  void SetHeaders(std::map<std::string, std::string> headers) { headers_ = std::move(headers); }
   /// For a reply that never ends: the next request is the last, and returns its first line.
   void ReadByLines() { by_lines_ = true; }
   /// Waits for another line of that reply. Throws like Request, also if the reply has ended.
@@ -61,6 +65,7 @@ class HttpClient {
   std::optional<std::chrono::milliseconds> reply_timeout_;
   TlsContext tls_;
   std::string authorization_;
+  std::map<std::string, std::string> headers_;
   std::unique_ptr<Connection> connection_;
   bool by_lines_ = false;
 };

@@ -5,10 +5,12 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"log"
 	"net/http"
 	"os"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -86,6 +88,40 @@ func (m *machine) dump(w http.ResponseWriter, _ *http.Request) {
 	}
 }
 
+// lastEntry returns the index and the term of the newest entry, which may be in a snapshot.
+func lastEntry(stats map[string]string) (index, term uint64) {
+	for _, place := range []string{"last_log", "last_snapshot"} {
+		i, _ := strconv.ParseUint(stats[place+"_index"], 10, 64)
+		t, _ := strconv.ParseUint(stats[place+"_term"], 10, 64)
+		if t > term || (t == term && i > index) {
+			index, term = i, t
+		}
+	}
+	return index, term
+}
+
+// facts returns positions, each with values of the same moment.
+func facts(node *raft.Raft, data *machine) map[string]interface{} {
+	data.lock.Lock()
+	lists, _ := json.Marshal(data.Lists)
+	told := map[string]interface{}{"applied": data.Applied, "hash": crc32.ChecksumIEEE(lists)}
+	data.lock.Unlock()
+
+	// The library changes its log and its members one after the other. Its main thread refuses
+	// this request, which shows that it has ended what it was doing.
+	before := node.Stats()
+	node.BootstrapCluster(raft.Configuration{}).Error()
+	after := node.Stats()
+	told["commit_index"] = after["commit_index"]
+	index, term := lastEntry(before)
+	sameIndex, sameTerm := lastEntry(after)
+	members := after["latest_configuration"]
+	if index == sameIndex && term == sameTerm && members == before["latest_configuration"] {
+		told["last_index"], told["last_term"], told["members"] = index, term, members
+	}
+	return told
+}
+
 // succeeded answers 503 if the library has refused the request, and 500 if its outcome is unknown.
 func succeeded(w http.ResponseWriter, err error) bool {
 	if err == raft.ErrNotLeader || err == raft.ErrLeadershipTransferInProgress {
@@ -135,6 +171,9 @@ func serve(address string, node *raft.Raft, data *machine) error {
 	})
 	http.HandleFunc("/leave", func(w http.ResponseWriter, r *http.Request) {
 		succeeded(w, node.RemoveServer(raft.ServerID(r.FormValue("peer")), 0, time.Second).Error())
+	})
+	http.HandleFunc("/facts", func(w http.ResponseWriter, _ *http.Request) {
+		json.NewEncoder(w).Encode(facts(node, data))
 	})
 	http.HandleFunc("/dump", data.dump)
 	return http.ListenAndServe(address, nil)

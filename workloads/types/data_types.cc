@@ -1,4 +1,4 @@
-// See data_types.h. docs/your-own-store.md says what each function does.
+// See data_types.h. docs/reference/clients.md says what each function does.
 #include "workloads/types/data_types.h"
 
 #include <algorithm>

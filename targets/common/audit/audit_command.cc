@@ -86,6 +86,19 @@ asio::awaitable<AuditAnswer> RunAuditCommand(std::function<ChildOptions()> comma
   co_return answer;
 }
 
+asio::awaitable<AuditAnswer> DumpOfRequest(asio::awaitable<CommandResult> request) {
+  CommandResult result = co_await std::move(request);
+  AuditAnswer answer;
+  answer.kind = result.succeeded                     ? AuditAnswer::kDone
+                : result.exit_code == EX_TEMPFAIL    ? AuditAnswer::kNotReady
+                : result.exit_code == EX_UNAVAILABLE ? AuditAnswer::kNotOffered
+                                                     : AuditAnswer::kFailed;
+  if (!result.succeeded)
+    answer.words = "it " + result.ending + ": " + LastLineOfOutput(result.output);
+  answer.output = std::move(result.output);
+  co_return answer;
+}
+
 asio::awaitable<AuditAnswer> FetchDump(std::string address, uint16_t port, std::string path,
                                        std::chrono::milliseconds limit) {
   const std::string method = "GET", body;

@@ -5,6 +5,7 @@
 
 #include "harness/base/child_process.h"
 #include "harness/run/audit/audit_plan.h"
+#include "harness/run/nodes/command.h"
 
 namespace cleave {
 
@@ -18,5 +19,8 @@ asio::awaitable<AuditAnswer> RunAuditCommand(std::function<ChildOptions()> comma
 /// The same for a dump that a GET request returns.
 asio::awaitable<AuditAnswer> FetchDump(std::string address, uint16_t port, std::string path,
                                        std::chrono::milliseconds limit);
+
+/// The same for a request of the target file.
+asio::awaitable<AuditAnswer> DumpOfRequest(asio::awaitable<CommandResult> request);
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/base/duration.h"
+#include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/run/nodes/two_configurations.h"
@@ -24,11 +25,18 @@ struct AuditFields {
   AuditPlan plan;                           // without its commands
   std::map<std::string, Command> commands;  // "dump", "integrity" and "backups.NAME"
   Command url;                              // its port and path, if the dump has one
+  bool dump_is_request = false;
   std::vector<std::string> restart_unless;  // "NAME=VALUE"
   int64_t restart_from = 0, timeout = 60'000'000'000;
 };
 
 constexpr std::string_view kOfBackup = "backups.";
+constexpr const char* kDumpRequest = "audit.dump";
+
+/// A plain http:// URL is no such request, but a page of lines.
+bool IsDumpRequest(const Json& json) {
+  return json.is_object() || (json.is_string() && json.get<std::string>().starts_with("https://"));
+}
 
 int64_t ReadAuditTime(const JsonReader& in, const std::string& key, int64_t otherwise) {
   static const RE2 kTime(R"([1-9]\d{0,3}(ms|s|m))");
@@ -48,7 +56,9 @@ AuditFields ReadAuditFields(const JsonReader& in) {
   if (in.Find("version") && *in.Find("version") != 1) in.Fail("its version needs a newer Cleave");
   AuditFields fields;
   const std::string dump = std::string(kCommandExpected) + R"(, or "http://{ip}:{port}/path")";
-  if (const Json* json = in.Find("dump"); json != nullptr && json->is_string()) {
+  if (const Json* json = in.Find("dump"); json != nullptr && IsDumpRequest(*json)) {
+    fields.dump_is_request = true;
+  } else if (json != nullptr && json->is_string()) {
     fields.url.resize(2);
     if (!RE2::FullMatch(json->get<std::string>(), kUrl, &fields.url[0], &fields.url[1]))
       in.Expect("dump", dump, *json);
@@ -112,6 +122,7 @@ AuditFields ReadAuditFile(const std::filesystem::path& file) {
   const Json json = ReadDescriptionFile(file);
   const DescriptionReader in(file, json);
   AuditFields fields = ReadAuditFields(in);
+  if (fields.dump_is_request) in.Expect("dump", kCommandExpected, json["dump"]);
   for (const std::string& name : PlaceholdersIn(Join(WordsOfFields(fields)))) {
     if (std::ranges::count(known, name) == 0) in.Fail(UnknownWord("placeholder", name, known));
   }
@@ -167,6 +178,18 @@ std::vector<std::string> WordsOfAudit(const DescriptionReader& description) {
   return WordsOfFields(ReadAuditFields(description.Part("audit", json)));
 }
 
+void ReadDumpRequest(const DescriptionReader& description, UserDescription* out) {
+  const Json& audit = At(description.json(), "audit");
+  if (!IsDumpRequest(At(audit, "dump"))) return;
+  const JsonReader in = description.Part("audit", audit);
+  const RequestUse use = {{"each", "name", "value", "position"}};
+  ReadRequest(in, "dump", audit["dump"], kDumpRequest, use, out);
+  const auto& taken = out->requests.at(kDumpRequest).taken;
+  if (!taken.empty() && !taken.contains("each")) {
+    in.Fail(R"("dump" needs "each", which says where the objects are, e.g. "each": "$.items")");
+  }
+}
+
 void RequireAuditFile(const TargetInfo& info) { ReadAuditFile(AuditFileOf(info)); }
 
 AuditPlan AuditPlanOf(const TargetInfo& info, const TargetOptions& options, const Target& target,
@@ -195,6 +218,12 @@ AuditPlan AuditPlanOf(const TargetInfo& info, const TargetOptions& options, cons
     place = [commands, entry, limit](Node& node, const std::function<bool()>& stop) {
       const auto child = [=, &node] { return commands.About(node, entry.first, entry.second); };
       return RunAuditCommand(child, !commands.file.empty(), limit, stop);
+    };
+  }
+  const auto* described = dynamic_cast<const DescribedStore*>(&FirstConfiguration(target));
+  if (fields.dump_is_request && described != nullptr) {
+    plan.dump = [described, limit](Node& node, const std::function<bool()>&) {
+      return DumpOfRequest(described->Ask(kDumpRequest, {kMarkOfRequest}, node, limit));
     };
   }
   if (fields.url.empty()) return plan;

@@ -8,8 +8,13 @@
 
 namespace cleave {
 
+struct UserDescription;
+
 /// Checks "audit" of a description. Returns the words of all its commands, which have placeholders.
 std::vector<std::string> WordsOfAudit(const DescriptionReader& description);
+
+/// Reads a "dump" that is a request, if there is one.
+void ReadDumpRequest(const DescriptionReader& description, UserDescription* out);
 
 /// Throws UsageError if a compiled target has an audit file that is wrong.
 void RequireAuditFile(const TargetInfo& info);

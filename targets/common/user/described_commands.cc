@@ -9,8 +9,31 @@
 #include "harness/base/environment.h"
 #include "harness/run/nodes/command.h"
 #include "harness/run/store_missing.h"
+#include "targets/common/user/description.h"
+#include "targets/common/user/http/request_command.h"
 
 namespace cleave {
+
+void DescribedCommands::SetRequests(std::shared_ptr<const UserDescription> description) {
+  requests_ = std::move(description);
+  sender_ = std::make_shared<RequestSender>(file_.parent_path());
+}
+
+Placeholders DescribedCommands::WithVariables(Placeholders values) const {
+  for (const auto& [name, value] : Fill(requests_->environment, values)) values[name] = value;
+  return values;
+}
+
+void DescribedCommands::CloseConnections() const { sender_->CloseConnections(); }
+
+asio::awaitable<CommandResult> DescribedCommands::Ask(const Node& node, const std::string& field,
+                                                      const std::vector<std::string>& command,
+                                                      const Placeholders& values,
+                                                      std::chrono::milliseconds limit) const {
+  if (!IsRequest(command)) return Run(node, field, OnNode(node, field, command, values), limit);
+  const std::shared_ptr<const RequestForm> form(requests_, &requests_->requests.at(field));
+  return SendAsCommand(sender_, form, WithVariables(values), limit);
+}
 
 void DescribedCommands::Fail(const std::string& words) const {
   throw std::runtime_error(file_.string() + ": " + words);
@@ -20,6 +43,7 @@ std::vector<std::string> DescribedCommands::Argv(const std::string& field,
                                                  const std::vector<std::string>& command,
                                                  const Placeholders& values) const {
   std::vector<std::string> argv = Fill(command, values);
+  if (IsRequest(command)) return argv;
   std::vector<std::filesystem::path> tried;
   if (argv[0].find('/') != std::string::npos) {
     tried.push_back((file_.parent_path() / argv[0]).lexically_normal());

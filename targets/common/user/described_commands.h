@@ -5,6 +5,7 @@
 #include <chrono>
 #include <filesystem>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -14,6 +15,9 @@
 #include "targets/common/user/placeholders.h"
 
 namespace cleave {
+
+class RequestSender;
+struct UserDescription;
 
 inline constexpr std::chrono::seconds kCheckTime{30};
 
@@ -37,6 +41,13 @@ class DescribedCommands {
   DescribedCommands(std::filesystem::path file, std::map<std::string, std::string> environment,
                     std::string hint)
       : file_(std::move(file)), environment_(std::move(environment)), hint_(std::move(hint)) {}
+
+  /// Lets Ask send the requests of this description.
+  void SetRequests(std::shared_ptr<const UserDescription> description);
+  /// The placeholders of a request: `values`, and the variables of the file.
+  Placeholders WithVariables(Placeholders values) const;
+  /// A server may wait for its clients before it stops.
+  void CloseConnections() const;
 
   /// Throws std::runtime_error with the file's name.
   [[noreturn]] void Fail(const std::string& words) const;
@@ -69,6 +80,12 @@ class DescribedCommands {
   /// Runs what OnNode has returned, on the machine that it is meant for.
   asio::awaitable<CommandResult> Run(const Node& node, std::string field, ChildOptions command,
                                      std::chrono::milliseconds limit) const;
+  /// Sends the request of this field, or runs its command on the machine that it is meant for.
+  /// Throws like Argv, and when it is cancelled.
+  asio::awaitable<CommandResult> Ask(const Node& node, const std::string& field,
+                                     const std::vector<std::string>& command,
+                                     const Placeholders& values,
+                                     std::chrono::milliseconds limit) const;
   /// A check may ask for the server or for the client's libraries. So it must pass on the node or
   /// on the controller.
   asio::awaitable<void> RequireCheckOn(const Node& node, const std::vector<std::string>& check,
@@ -85,6 +102,8 @@ class DescribedCommands {
 
   asio::awaitable<std::string> FindOn(Node& node, std::string field, ChildOptions asked) const;
 
+  std::shared_ptr<const UserDescription> requests_;
+  std::shared_ptr<RequestSender> sender_;
   std::map<std::string, Remote> remotes_;  // by node
   const std::filesystem::path file_;
   const std::map<std::string, std::string> environment_;

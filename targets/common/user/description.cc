@@ -6,10 +6,12 @@
 #include <algorithm>
 
 #include "harness/base/duration.h"
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "targets/common/audit/audit_file.h"
 #include "targets/common/user/actions/described_actions.h"
 #include "targets/common/user/description_reader.h"
+#include "targets/common/user/http/table_client.h"
 #include "targets/common/user/near_placeholders.h"
 #include "targets/common/user/node_values.h"
 #include "targets/common/user/own_workloads.h"
@@ -121,7 +123,7 @@ void ReadStop(const DescriptionReader& in, UserDescription* out) {
   const Json* json = in.Find("stop");
   if (json == nullptr) return;
   if (!json->is_string()) {
-    out->stop = in.CommandOf("stop", *json);
+    out->stop = ReadCommandOrRequest(in, "stop", {}, out);
     return;
   }
   std::vector<std::string> names;
@@ -136,12 +138,15 @@ void ReadStop(const DescriptionReader& in, UserDescription* out) {
 }
 
 void ReadProbe(const DescriptionReader& in, const std::string& field, Command* command,
-               std::string* url) {
-  std::string what = R"("tcp://{ip}:{port}", "http://{ip}:{port}/path", or a command that )";
+               std::string* url, UserDescription* out) {
+  std::string what =
+      R"("tcp://{ip}:{port}", "http://{ip}:{port}/path", a request, or a command that )";
   what += field == "leader" ? "exits with 0 on the leader" : "exits with 0 once a node serves";
   const Json& json = in.Require(field, what);
-  if (!json.is_string()) {
-    *command = in.CommandOf(field, json);
+  if (!json.is_string() || json.get<std::string>().starts_with("https://")) {
+    RequestUse use;
+    if (field == "leader") use.takes = {"term"};
+    *command = ReadCommandOrRequest(in, field, use, out);
     return;
   }
   static const RE2 kUrl(R"((tcp://\{ip\}:(\d+|\{\w+\})|http://\{ip\}:(\d+|\{\w+\})/.*))");
@@ -150,12 +155,12 @@ void ReadProbe(const DescriptionReader& in, const std::string& field, Command* c
 }
 
 void ReadSetup(const DescriptionReader& in, UserDescription* out) {
-  out->setup = in.CommandOf("setup");
+  out->setup = ReadCommandOrRequest(in, "setup", {{"values"}}, out);
   if (in.Find("up") == nullptr) return;
   if (out->setup.empty() && in.Find("after_start") == nullptr) {
     in.Fail(R"("up" says when "setup" can run, and there is no "setup")");
   }
-  ReadProbe(in, "up", &out->up, &out->up_url);
+  ReadProbe(in, "up", &out->up, &out->up_url, out);
 }
 
 void ReadProbeTimeout(const DescriptionReader& in, UserDescription* out) {
@@ -173,11 +178,14 @@ void ReadProbeTimeout(const DescriptionReader& in, UserDescription* out) {
 }
 
 void ReadLeader(const DescriptionReader& in, UserDescription* out) {
-  if (in.Find("leader") != nullptr) ReadProbe(in, "leader", &out->leader, &out->leader_url);
+  if (in.Find("leader") != nullptr) ReadProbe(in, "leader", &out->leader, &out->leader_url, out);
   in.Flag("leader_only");  // The run reads it in Target::Description.
   out->consensus_terms = in.Flag("consensus_terms");
   if (out->consensus_terms && !out->HasLeader()) {
     in.Fail(R"("consensus_terms" needs a command "leader" that prints the term)");
+  }
+  if (out->consensus_terms && IsRequest(out->leader) && out->requests.at("leader").taken.empty()) {
+    in.Fail(R"("consensus_terms" needs "term" in the request of "leader", e.g. "term": "$.term")");
   }
 }
 
@@ -298,6 +306,15 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
       }
     }
   };
+  std::vector<std::string> of_change = all;
+  for (const auto& [name, none] : ValuesOfChange(out, {}, {})) of_change.push_back(name);
+  for (const auto& [field, form] : out.requests) {
+    std::vector<std::string> known = field == "join" || field == "leave" ? of_change : all;
+    known.insert(known.end(), form.of_operation.begin(), form.of_operation.end());
+    for (const auto& [name, text] : out.environment) known.push_back(name);
+    for (const std::string& name : form.placeholders) require(field, {"{" + name + "}"}, known);
+  }
+  for (const FactSource& source : out.facts) require(source.field, source.ask, all);
   if (out.borrowed) require("client", {out.borrowed->text}, all);
   for (const auto& [field, texts] :
        std::vector<std::pair<std::string, Command>>{{"check", out.check},
@@ -317,8 +334,6 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
     require(field, texts, all);
   }
   require("after_start", out.after_start, all);
-  std::vector<std::string> of_change = all;
-  for (const auto& [name, none] : ValuesOfChange(out, {}, {})) of_change.push_back(name);
   for (const auto& [field, command] : out.action_commands) {
     require(field, command, field == "join" || field == "leave" ? of_change : all);
   }
@@ -331,17 +346,65 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
 }  // namespace
 
 const std::vector<std::string>& UserDescriptionFields() {
-  static const std::vector<std::string> kFields = {
-      "name",     "offers",  "start",         "ready",  "client",   "summary",  "promises",
-      "nodes",    "roles",   "serves",        "ports",  "peers",    "settings", "environment",
-      "log",      "stop",    "not_root",      "leader", "check",    "hint",     "version",
-      "setup",    "up",      "probe_timeout", "conda",  "survives", "avoid",    "variants",
-      "packages", "install", "replace",       "exits",  "failures", "cleanup",  "releases",
-      "api",      "rare_variants",
-      "files",    "from_setup", "after_start", "private_tmp", "start_timeout",
-      "tuning",   "paths",   "single_node", "actions", "workloads",
-      "audit", "console", "leader_only", "consensus_terms", "stop_timeout",
-      "join", "leave", "membership_timeout", "stop_before_leave"};
+  static const std::vector<std::string> kFields = {"name",
+                                                   "offers",
+                                                   "start",
+                                                   "ready",
+                                                   "client",
+                                                   "summary",
+                                                   "promises",
+                                                   "nodes",
+                                                   "roles",
+                                                   "serves",
+                                                   "ports",
+                                                   "peers",
+                                                   "settings",
+                                                   "environment",
+                                                   "log",
+                                                   "stop",
+                                                   "not_root",
+                                                   "leader",
+                                                   "check",
+                                                   "hint",
+                                                   "version",
+                                                   "setup",
+                                                   "up",
+                                                   "probe_timeout",
+                                                   "conda",
+                                                   "survives",
+                                                   "avoid",
+                                                   "variants",
+                                                   "packages",
+                                                   "install",
+                                                   "replace",
+                                                   "exits",
+                                                   "failures",
+                                                   "cleanup",
+                                                   "releases",
+                                                   "api",
+                                                   "rare_variants",
+                                                   "files",
+                                                   "from_setup",
+                                                   "after_start",
+                                                   "private_tmp",
+                                                   "start_timeout",
+                                                   "tuning",
+                                                   "paths",
+                                                   "single_node",
+                                                   "actions",
+                                                   "workloads",
+                                                   "audit",
+                                                   "console",
+                                                   "leader_only",
+                                                   "consensus_terms",
+                                                   "stop_timeout",
+                                                   "join",
+                                                   "leave",
+                                                   "membership_timeout",
+                                                   "stop_before_leave",
+                                                   "http",
+                                                   "facts",
+                                                   "storm"};
   return kFields;
 }
 
@@ -360,9 +423,12 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   out.name = in.Name();
   out.summary = in.Text("summary", "described by " + out.file.string());
   const auto workloads = ReadOwnWorkloads(in, out.file);
-  ReadClientUrl(in, &out);
+  out.environment = in.Environment();
+  const bool table = HasClientTable(in);
+  table ? ReadClientTable(in, &out) : ReadClientUrl(in, &out);
+  const bool written = !table && !out.borrowed;
   if (out.borrowed) out.offers = ChooseOffers(in, out.offers);
-  if (!out.borrowed && (workloads.empty() || in.Find("offers"))) out.offers = ReadOffers(in);
+  if (written && (workloads.empty() || in.Find("offers"))) out.offers = ReadOffers(in);
   // Its first workload is then the target's usual one.
   if (out.offers.empty()) out.offers = {{workloads.begin()->first, {}}};
   if (const Json* nodes = in.Find("nodes")) out.nodes = in.Number("nodes", *nodes, kMostNodes);
@@ -371,7 +437,6 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   out.ports = in.Ports(&out.port_steps);
   out.settings = in.Settings();
   ReadPeers(in, &out);
-  out.environment = in.Environment();
   ReadPromises(in, &out);
   out.survives = OptionalWords(in, "survives", R"(a list of faults, e.g. ["corrupt:undetected"])");
   out.avoid = OptionalWords(in, "avoid", R"(a list of faults, e.g. ["clock", "kill:all"])");
@@ -381,9 +446,9 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   out.packages = in.Packages();
   ReadConda(in, &out);
   out.install = in.CommandOf("install");
-  out.version = in.CommandOf("version");
+  out.version = ReadCommandOrRequest(in, "version", {{"value"}}, &out);
   out.start = in.CommandOf("start");
-  out.cleanup = in.CommandOf("cleanup");
+  out.cleanup = ReadCommandOrRequest(in, "cleanup", {}, &out);
   if (const Json* replace = in.Find("replace")) {
     out.replace = *replace == true ? out.start : in.CommandOf("replace", *replace);
   }
@@ -392,7 +457,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   if (out.borrowed && in.Find("ready") == nullptr && in.Find("serves") == nullptr) {
     out.ready_url = UsualProbeOf(*out.borrowed);
   } else if (!out.start.empty() || in.Find("ready")) {
-    ReadProbe(in, "ready", &out.ready, &out.ready_url);
+    ReadProbe(in, "ready", &out.ready, &out.ready_url, &out);
   }
   ReadSetup(in, &out);
   ReadStartFields(in, &out);
@@ -401,11 +466,13 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   ReadFailures(in, &out);
   ReadLeader(in, &out);
   if (workloads.empty()) in.Require("client", kCommandExpected);
-  if (!out.borrowed) out.client = in.CommandOf("client");
+  if (written) out.client = in.CommandOf("client");
   out.log = in.Text("log", out.log);
   if (out.log.find('/') != std::string::npos) in.Expect("log", "a file's name", out.log);
   out.not_root = in.Flag("not_root");
   ReadActions(in, &out);
+  ReadDumpRequest(in, &out);
+  ReadFactSources(in, &out);
   RequirePlaceholders(in, out);
   return out;
 }

@@ -15,7 +15,9 @@
 #include "harness/base/json.h"
 #include "harness/base/suggest.h"
 #include "harness/run/target.h"
+#include "targets/common/facts/fact_source.h"
 #include "targets/common/user/borrowed/client_url.h"
+#include "targets/common/user/http/request_form.h"
 #include "targets/common/user/placeholders.h"
 #include "targets/common/user/templates.h"
 
@@ -75,6 +77,8 @@ struct UserDescription {
   std::vector<std::string> survives, avoid, variants;  // see TargetInfo
   std::vector<StoreAction> actions;
   std::map<std::string, Command> action_commands;  // by FieldOfAction
+  std::map<std::string, RequestForm> requests;     // by field; their commands pass IsRequest
+  std::vector<FactSource> facts;
 
   bool HasUp() const { return !up.empty() || !up_url.empty(); }
   bool HasLeader() const { return !leader.empty() || !leader_url.empty(); }

@@ -51,8 +51,8 @@ asio::awaitable<bool> Readiness::Ready(const Node& node) {
   }
   if (AwaitsSetup() && up_.size() == values_.size()) {
     const auto executor = co_await asio::this_coro::executor;
-    commands_.RemoteFor(*first_, "setup") != nullptr ? AdvanceRemoteSetup(executor)
-                                                     : AdvanceSetup();
+    const bool remote = commands_.RemoteFor(*first_, "setup") != nullptr;
+    remote || IsRequest(description_.setup) ? AdvanceRemoteSetup(executor) : AdvanceSetup();
     if (!description_.from_setup.empty()) co_return false;  // The probe lacks the values.
   }
   if (AwaitsSetup()) co_return false;
@@ -60,6 +60,7 @@ asio::awaitable<bool> Readiness::Ready(const Node& node) {
 }
 
 std::string Readiness::WhyNot(const Node& node) const {
+  if (!setup_refused_.empty() && !set_up_) return "\"setup\" " + setup_refused_;
   if (remote_setup_ && !set_up_) return "\"setup\" is running.";
   if (setup_ && !set_up_) {
     SetupValuesIn(description_, SetupOutput());  // The log may show secrets.
@@ -115,9 +116,8 @@ asio::awaitable<void> Readiness::SetUpFirst(const Node& first) {
   first_ = &first;
   const std::chrono::milliseconds own(description_.start_timeout / 1'000'000);
   const std::chrono::milliseconds limit = own.count() > 0 ? own : kUsualLimit;
-  const ChildOptions child =
-      commands_.OnNode(first, "setup", description_.setup, values_.at(first.name()));
-  const CommandResult result = co_await commands_.Run(first, "setup", child, limit);
+  const CommandResult result =
+      co_await commands_.Ask(first, "setup", description_.setup, values_.at(first.name()), limit);
   WriteFile(SetupLog(), result.output);
   EndSetup(result.succeeded ? "" : result.ending);
 }
@@ -126,9 +126,8 @@ asio::awaitable<std::string> Readiness::WhyNotUp(const Node& node) const {
   const Placeholders& values = values_.at(node.name());
   std::string failure;
   if (!description_.up.empty()) {
-    const ChildOptions child = commands_.OnNode(node, "up", description_.up, values);
     const CommandResult result =
-        co_await commands_.Run(node, "up", child, description_.probe_timeout);
+        co_await commands_.Ask(node, "up", description_.up, values, description_.probe_timeout);
     if (!result.succeeded) failure = ProbeFailure(result);
   } else if (!description_.up_url.empty()) {
     const CommandResult result = co_await AskUrl(node, "up", description_.up_url);
@@ -139,12 +138,13 @@ asio::awaitable<std::string> Readiness::WhyNotUp(const Node& node) const {
 }
 
 void Readiness::AdvanceRemoteSetup(const asio::any_io_executor& executor) {
+  const bool request = IsRequest(description_.setup);
   if (!remote_setup_) {
-    constexpr std::chrono::hours kLimit{1};  // the caller gives up earlier
+    // The caller gives up on a command earlier. A request is sent again.
+    const std::chrono::milliseconds limit = request ? kCheckTime : std::chrono::hours(1);
     remote_setup_ = std::make_shared<CommandResult>();
-    const ChildOptions child =
-        commands_.OnNode(*first_, "setup", description_.setup, values_.at(first_->name()));
-    asio::co_spawn(executor, commands_.Run(*first_, "setup", child, kLimit),
+    const Placeholders& values = values_.at(first_->name());
+    asio::co_spawn(executor, commands_.Ask(*first_, "setup", description_.setup, values, limit),
                    [kept = remote_setup_](const std::exception_ptr& error, CommandResult result) {
                      ReportSpawnError("the command \"setup\"", error);
                      *kept = std::move(result);
@@ -152,6 +152,12 @@ void Readiness::AdvanceRemoteSetup(const asio::any_io_executor& executor) {
   }
   const std::string& ending = remote_setup_->ending;
   if (ending.empty()) return;
+  if (request && !remote_setup_->succeeded) {
+    remote_setup_->late = false;  // "probe_timeout" is not its limit
+    setup_refused_ = ProbeFailure(*remote_setup_);
+    remote_setup_.reset();
+    return;
+  }
   WriteFile(SetupLog(), remote_setup_->output);
   EndSetup(remote_setup_->succeeded ? "" : ending);
 }
@@ -163,8 +169,7 @@ asio::awaitable<bool> Readiness::Passes(const Node& node, bool up) {
   const Placeholders& values = values_.at(node.name());
   std::string failure;
   if (!command.empty()) {
-    const ChildOptions child = commands_.OnNode(node, field, command, values);
-    failure = co_await AskCommand(node, field, child);
+    failure = co_await AskCommand(node, field, command);
   } else if (!url.empty()) {
     const CommandResult result = co_await AskUrl(node, field, url);
     if (!result.succeeded) failure = "at " + Redact(Fill(url, values)) + " " + ProbeFailure(result);
@@ -174,13 +179,14 @@ asio::awaitable<bool> Readiness::Passes(const Node& node, bool up) {
 }
 
 asio::awaitable<std::string> Readiness::AskCommand(const Node& node, std::string field,
-                                                   ChildOptions command) {
+                                                   Command command) {
   asio::steady_timer pause(co_await asio::this_coro::executor);
   pause.expires_at(last_[node.name()].next);
   co_await pause.async_wait(asio::use_awaitable);
-  const CommandResult result =
-      co_await commands_.Run(node, field, command, description_.probe_timeout);
+  const CommandResult result = co_await commands_.Ask(node, field, command, values_.at(node.name()),
+                                                      description_.probe_timeout);
   if (result.succeeded) co_return std::string();
+  if (IsRequest(command)) co_return ProbeFailure(result);
   // Probes without a pause would take the processor from a server that starts.
   last_[node.name()].next = std::chrono::steady_clock::now() +
                             std::min(description_.probe_timeout / 10, kUsualProbeTimeout);

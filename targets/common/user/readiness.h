@@ -67,8 +67,7 @@ class Readiness {
   /// Probes by "up" or by "ready".
   asio::awaitable<bool> Passes(const Node& node, bool up);
   /// Returns why the probe failed, or "".
-  asio::awaitable<std::string> AskCommand(const Node& node, std::string field,
-                                          ChildOptions command);
+  asio::awaitable<std::string> AskCommand(const Node& node, std::string field, Command command);
   Url UrlOf(const std::string& field, const std::string& url, const Placeholders& values) const;
 
   const UserDescription& description_;
@@ -79,6 +78,7 @@ class Readiness {
   std::set<std::string> up_;
   std::optional<ChildProcess> setup_;
   std::shared_ptr<CommandResult> remote_setup_;  // without an ending while it runs
+  std::string setup_refused_;                    // how the last request of "setup" has failed
   bool set_up_ = false;
   std::optional<Placeholders> setup_values_;
 };

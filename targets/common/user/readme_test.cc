@@ -13,7 +13,7 @@ namespace {
 
 std::string UserGuide() {
   return TextBeside(__FILE__, "../../../docs/target-files.md") +
-         TextBeside(__FILE__, "../../../docs/your-own-store.md");
+         TextBeside(__FILE__, "../../../docs/reference/clients.md");
 }
 
 TEST(UserReadme, SaysForEveryErrorCodeWhetherItIsDefinite) {

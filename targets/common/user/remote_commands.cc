@@ -8,6 +8,7 @@
 #include "targets/common/programs.h"
 #include "targets/common/upload.h"
 #include "targets/common/user/described_commands.h"
+#include "targets/common/user/http/request_form.h"
 
 namespace cleave {
 namespace {
@@ -72,7 +73,8 @@ bool RunsTheClient(const std::vector<std::string>& command, const std::vector<st
 asio::awaitable<void> DescribedCommands::Deploy(Node& node, Deployment what, Placeholders values) {
   const fs::path folder = file_.parent_path();
   for (const auto& [field, command] : what.questions) {
-    if (!RunsTheClient(command, what.client, folder)) what.programs[field] = command;
+    if (IsRequest(command) || RunsTheClient(command, what.client, folder)) continue;
+    what.programs[field] = command;
   }
   std::vector<std::string> words;
   for (const auto& [name, value] : what.environment) words.push_back(value);

@@ -7,6 +7,7 @@
 #include "targets/common/http_client.h"
 #include "targets/common/running_store.h"
 #include "targets/common/store_socket.h"
+#include "targets/common/user/http/table_client.h"
 #include "targets/common/user/prefixed_client.h"
 #include "targets/common/user/readiness.h"
 #include "targets/common/user/start_fields.h"
@@ -22,9 +23,16 @@ bool UsesPlaceholder(const Command& command, const std::string& name) {
 
 /// Whether the command learns the run's prefix, by an argument or by a variable.
 bool GetsPrefix(const UserDescription& description, Command command) {
-  for (const auto& [name, value] : description.environment) command.push_back(value);
+  for (const auto& [name, value] : description.environment) {
+    if (!IsRequest(command)) command.push_back(value);
+  }
   return std::ranges::count(ConnectPlaceholders(description), "prefix") > 0 &&
          UsesPlaceholder(command, "prefix");
+}
+
+bool ClientGetsPrefix(const UserDescription& description, const std::string& interface) {
+  if (IsRequest(description.client) && !TableGetsPrefix(description, interface)) return false;
+  return GetsPrefix(description, description.client);
 }
 
 /// Leaves out what is meant for servers that Cleave starts.
@@ -56,6 +64,7 @@ std::string PasswordAsArgument(const UserDescription& description, const StoreUr
     commands.emplace_back(field, &command);
   }
   for (const auto& [field, command] : commands) {
+    if (IsRequest(*command)) continue;
     for (const std::string name : {"url", "password"}) {
       if (UsesPlaceholder(*command, name)) return '"' + field + "\" gets {" + name + "}";
     }
@@ -63,7 +72,7 @@ std::string PasswordAsArgument(const UserDescription& description, const StoreUr
   return "";
 }
 
-class RunningDescribed : public RunningStore {
+class RunningDescribed : public RunningStore, public FactTeller {
  public:
   RunningDescribed(const UserDescription& description, const TargetOptions& options)
       : RunningStore(options),
@@ -103,10 +112,16 @@ class RunningDescribed : public RunningStore {
     return store_->Act(action, node, undo);
   }
 
+  const std::vector<FactSource>& fact_sources() const override { return description_.facts; }
+  asio::awaitable<CommandResult> AskForFacts(const Node& node,
+                                             const FactSource& source) const override {
+    return store_->AskForFacts(node, source);
+  }
+
   std::unique_ptr<Client> Open(Node& node, int32_t process) override {
     opened_ = true;
     std::unique_ptr<Client> client = UntilMoved(IndexOf(node), store_->Open(node, process));
-    if (GetsPrefix(description_, description_.client)) return client;
+    if (ClientGetsPrefix(description_, options_.interface)) return client;
     return WithPrefixedKeys(prefix_, std::move(client));
   }
 
@@ -129,6 +144,7 @@ class RunningDescribed : public RunningStore {
     const int usual = ports.contains(port) ? description_.PortOf(port, values_.size() - 1) : 0;
     if (url.port == 0) url.port = usual;
     if (url.port != 0) values[port] = std::to_string(url.port);
+    values[kUrlOfConnect] = url.Text();
     if (url.port == 0 && values.contains(port) && UsesPlaceholder(description_.client, port)) {
       throw std::runtime_error("the port is missing");
     }
@@ -148,6 +164,7 @@ class RunningDescribed : public RunningStore {
     boost::system::error_code is_name;
     asio::ip::make_address(url.host, is_name);
     if (!is_name) values["ip"] = url.host;
+    values[kUrlOfConnect] = url.Text();
     const std::vector<std::string> filled = ConnectPlaceholders(description_);
     if (std::ranges::count(filled, "url") > 0) values["url"] = url.Text();
     if (std::ranges::count(filled, "host") > 0) values["host"] = url.host;
@@ -159,6 +176,7 @@ class RunningDescribed : public RunningStore {
     Command words = description_.client;
     words.push_back(description_.peer);
     for (const auto& [name, value] : description_.environment) words.push_back(value);
+    if (IsRequest(description_.client)) words = description_.client;
     return UsesPlaceholder(words, port) || UsesPlaceholder(words, "url");
   }
 
@@ -212,8 +230,17 @@ class RunningDescribed : public RunningStore {
     if (command.empty()) co_return;
     const auto roles = RolesOfNodes(description_.roles, urls_.size());
     while (server + 1 < roles.size() && !roles[server].clients) ++server;
-    const ChildOptions child = store_->CommandAbout(*cluster_->nodes()[server], field, command);
-    const CommandResult result = co_await RunCommand(child, kCheckTime);
+    const Node& node = *cluster_->nodes()[server];
+    const auto end = std::chrono::steady_clock::now() + kCheckTime;
+    asio::steady_timer pause(co_await asio::this_coro::executor);
+    CommandResult result;
+    for (;;) {
+      result = co_await store_->Ask(field, command, node, kCheckTime);
+      const bool repeats = field == "setup" && IsRequest(command);
+      if (result.succeeded || !repeats || std::chrono::steady_clock::now() > end) break;
+      pause.expires_after(std::chrono::milliseconds(200));
+      co_await pause.async_wait(asio::use_awaitable);
+    }
     SetupValuesIn(description_, result.output);  // The message may show secrets.
     if (!result.succeeded) throw StoreError(field, "\"" + field + "\" " + ProbeFailure(result));
     if (field == "setup") store_->TakeSetupOutput(result.output);
@@ -239,7 +266,7 @@ std::string WhyNotSafe(const UserDescription& description, const std::string& in
   if (!description.cleanup.empty() && !GetsPrefix(description, description.cleanup)) {
     return refused + "\"cleanup\" does not get {prefix}";
   }
-  if (GetsPrefix(description, description.client)) return "";
+  if (ClientGetsPrefix(description, interface)) return "";
   if (!description.setup.empty() && WithoutOwnServers(description).setup.empty()) {
     return refused + "neither \"setup\" nor \"client\" gets {prefix}";
   }

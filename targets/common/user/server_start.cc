@@ -115,9 +115,8 @@ asio::awaitable<std::string> ServerStart::AwaitSetup(Node& node) {
 
 asio::awaitable<std::string> ServerStart::RunAfterStart(const Node& node) const {
   const std::filesystem::path log = node.log_directory() / "after_start.log";
-  const ChildOptions child =
-      commands_.OnNode(node, "after_start", description_.after_start, values_.at(node.name()));
-  CommandResult result = co_await commands_.Run(node, "after_start", child, kCheckTime);
+  CommandResult result = co_await commands_.Ask(node, "after_start", description_.after_start,
+                                                values_.at(node.name()), kCheckTime);
   if (!result.output.empty()) std::ofstream(log, std::ios::app) << Redact(result.output);
   result.late = false;  // "probe_timeout" is not its limit
   if (result.succeeded) co_return "";

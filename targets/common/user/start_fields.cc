@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "harness/base/duration.h"
+#include "harness/base/words.h"
 #include "harness/run/logins/secrets.h"
 #include "targets/common/user/near_placeholders.h"
 
@@ -74,6 +75,12 @@ void ReadFromSetup(const DescriptionReader& in, UserDescription* out) {
     }
     if (out->setup.empty()) in.Fail(R"("from_setup" needs a "setup" that prints the values)");
     out->from_setup[name] = kind == "secret";
+    if (!IsRequest(out->setup)) continue;
+    RequestForm& request = out->requests.at("setup");
+    request.hides_values = request.hides_values || kind == "secret";
+    if (request.taken.contains("values." + name)) continue;
+    in.Fail(Join({R"("setup" must say where )", name, R"( is: "values": {")", name, R"(": "$.…"})"},
+                 ""));
   }
 }
 
@@ -98,10 +105,13 @@ int64_t ReadTimeLimit(const DescriptionReader& in, const std::string& field) {
 void ReadStartFields(const DescriptionReader& in, UserDescription* out) {
   ReadFileTemplates(in, out);
   ReadFromSetup(in, out);
-  out->after_start = in.CommandOf("after_start");
+  out->after_start = ReadCommandOrRequest(in, "after_start", {}, out);
   out->private_tmp = in.Flag("private_tmp");
   out->start_timeout = ReadTimeLimit(in, "start_timeout");
   out->stop_timeout = std::chrono::milliseconds(ReadTimeLimit(in, "stop_timeout") / 1'000'000);
+  if (IsRequest(out->setup) && SetupComesFirst(*out)) {
+    in.Fail(R"("start" needs a value of "setup", whose request no server could answer yet)");
+  }
   if (out->start.empty() && !out->after_start.empty()) {
     in.Fail(R"("after_start" follows each "start", and there is no "start")");
   }

@@ -22,6 +22,7 @@
 #include "targets/common/user/description.h"
 #include "targets/common/user/description_reader.h"
 #include "targets/common/user/description_secrets.h"
+#include "targets/common/user/http/table_client.h"
 #include "targets/common/user/leader_probe.h"
 #include "targets/common/user/node_files.h"
 #include "targets/common/user/node_values.h"
@@ -69,6 +70,8 @@ class User : public DescribedStore, public MembershipRules {
       common_[setting.name] = options.Flag(setting.name, setting.values.front());
     }
     AddSecretSettings();
+    commands_.SetRequests(description_);
+    if (IsRequest(description_->client)) table_.emplace(description_, options.interface);
     const auto& client = description_->borrowed;
     if (client) borrowed_.emplace(*client, options, description_->offers);
   }
@@ -79,6 +82,7 @@ class User : public DescribedStore, public MembershipRules {
   }
   std::vector<std::string> Warnings() const override {
     auto warnings = borrowed_ ? borrowed_->notes() : clients_.tally().Warnings();
+    if (table_) warnings = table_->Warnings();
     if (const std::string text = leaders_.Warning(); !text.empty()) warnings.push_back(text);
     return warnings;
   }
@@ -208,7 +212,7 @@ class User : public DescribedStore, public MembershipRules {
   asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool undo) override {
     const std::string field = FieldOfAction(action, undo);
     const CommandResult result =
-        co_await Ask(field.c_str(), description_->action_commands.at(field), node, action.timeout);
+        co_await Ask(field, description_->action_commands.at(field), node, action.timeout);
     co_return OutputOfSuccess(result);
   }
 
@@ -222,12 +226,12 @@ class User : public DescribedStore, public MembershipRules {
     const std::string field = change.step == MemberChange::kJoin ? "join" : "leave";
     const Placeholders values = ValuesOfChange(*description_, values_.at(change.node.name()),
                                                values_.at(change.leader.name()));
-    const ChildOptions child =
-        commands_.OnNode(change.leader, field, description_->action_commands.at(field), values);
+    const Command& command = description_->action_commands.at(field);
     const auto limit =
         std::ranges::find_if(description_->actions, &StoreAction::changes_members)->timeout;
     outsiders_[change.node.name()] = false;
-    const CommandResult result = co_await commands_.Run(change.leader, field, child, limit);
+    const CommandResult result =
+        co_await commands_.Ask(change.leader, field, command, values, limit);
     outsiders_[change.node.name()] = change.step == MemberChange::kJoin && result.succeeded;
     co_return OutputOfSuccess(result);
   }
@@ -246,6 +250,7 @@ class User : public DescribedStore, public MembershipRules {
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
     const Placeholders& values = values_.at(node.name());
     if (borrowed_) return borrowed_->Open(values);
+    if (table_) return table_->Open(commands_.WithVariables(values));
     if (description_->client.empty()) {
       throw EnvironmentError(description_->file.string() + ": \"client\" is missing");
     }
@@ -280,9 +285,22 @@ class User : public DescribedStore, public MembershipRules {
     return commands_.OnController(field, command, values_.at(node.name()));
   }
 
+  asio::awaitable<CommandResult> Ask(const std::string& field, const Command& command,
+                                     const Node& node,
+                                     std::chrono::milliseconds limit) const override {
+    return commands_.Ask(node, field, command, values_.at(node.name()), limit);
+  }
+
+  const std::vector<FactSource>& fact_sources() const override { return description_->facts; }
+  asio::awaitable<CommandResult> AskForFacts(const Node& node,
+                                             const FactSource& source) const override {
+    return Ask(source.field, source.ask, node, description_->probe_timeout);
+  }
+
  private:
   asio::awaitable<void> StopWithin(Node& node, std::chrono::milliseconds grace) {
     servers_.Stops(node);
+    commands_.CloseConnections();
     if (description_->stop.empty() || !node.Running()) co_return co_await node.Stop(grace);
     const auto end = steady_clock::now() + grace;
     node.ExpectExit();
@@ -320,6 +338,7 @@ class User : public DescribedStore, public MembershipRules {
                       {"version", file.version}};
     what.questions["after_start"] = file.after_start;
     what.questions.insert(file.action_commands.begin(), file.action_commands.end());
+    for (const FactSource& source : file.facts) what.questions[source.field] = source.ask;
     what.client = file.client;
     AddFilePaths(file.files, node.data_directory(), node.site().scratch, &what.paths);
     for (const FileTemplate& each : file.files) {
@@ -338,13 +357,6 @@ class User : public DescribedStore, public MembershipRules {
   void NoteWipe(const Node& node, bool removed) {
     leaders_.NoteNewDisk(node, removed);
     RenewMemberId(*description_, values_.size(), &values_.at(node.name()));
-  }
-
-  /// Runs a command about this node. Throws only when it is cancelled.
-  asio::awaitable<CommandResult> Ask(const char* field, const Command& command, const Node& node,
-                                     std::chrono::milliseconds limit) const {
-    const ChildOptions child = commands_.OnNode(node, field, command, values_.at(node.name()));
-    return commands_.Run(node, field, child, limit);
   }
 
   /// The file's own values are known as secrets already, but not those of --set.
@@ -374,6 +386,7 @@ class User : public DescribedStore, public MembershipRules {
   const std::string bin_;
   UserClients clients_;
   std::optional<BorrowedClients> borrowed_;
+  std::optional<TableClients> table_;
   Placeholders common_;                         // the same for all nodes
   std::map<std::string, Placeholders> values_;  // by node
   Cluster* cluster_ = nullptr;
@@ -417,6 +430,16 @@ std::vector<std::string> ReadConsole(const DescriptionReader& in,
   return console;
 }
 
+TargetInfo::Storms ReadStorms(const DescriptionReader& file, const UserDescription& described) {
+  const JsonReader in = file.Part("storm", file.Object("storm", R"({"variant": "--set ms=50"})"));
+  in.RequireKeys({"variant", "changes_members"});
+  if (in.Flag("changes_members") && !HasMembership(described)) {
+    in.Fail(R"("changes_members" needs "join" and "leave")");
+  }
+  return {described.consensus_terms || file.Find("storm") != nullptr, in.Text("variant"),
+          in.Flag("changes_members")};
+}
+
 }  // namespace
 
 std::unique_ptr<DescribedStore> MakeDescribedStore(UserDescription description,
@@ -439,6 +462,7 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   info.paths = ReadRarePaths(in);
   info.single_node = in.Flag("single_node");
   info.console = ReadConsole(in, *description);
+  info.storms = ReadStorms(in, *description);
   AddBinFlag(&info, true);
   AddReleaseFlag(&info, ReadReleaseSources(in, info.name));
   info.packages = description->packages;

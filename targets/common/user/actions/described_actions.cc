@@ -66,7 +66,8 @@ bool NeedsFoldersOfNode(const Command& command) {
 }
 
 void ReadMembership(const DescriptionReader& in, UserDescription* out) {
-  const Command join = in.CommandOf("join"), leave = in.CommandOf("leave");
+  const Command join = ReadCommandOrRequest(in, "join", {}, out);
+  const Command leave = ReadCommandOrRequest(in, "leave", {}, out);
   out->stop_before_leave = in.Flag("stop_before_leave");
   const bool has_details = in.Find("membership_timeout") != nullptr || out->stop_before_leave ||
                            !out->outsider_exits.empty();
@@ -83,6 +84,20 @@ void ReadMembership(const DescriptionReader& in, UserDescription* out) {
   out->action_commands["leave"] = leave;
 }
 
+const std::vector<std::string> kKeysOfAction = {
+    "do", "undo", "summary", "on", "nodes", "timeout", "disrupts", "group", "then", "not_with"};
+
+/// An action may be written as its command or its request alone.
+Json WholeAction(const Json& value) {
+  if (!value.is_object()) return {{"do", value}};
+  if (!value.contains("url")) return value;
+  Json whole;
+  for (const auto& [key, part] : value.items()) {
+    (std::ranges::count(kKeysOfAction, key) > 0 && key != "do" ? whole : whole["do"])[key] = part;
+  }
+  return whole;
+}
+
 }  // namespace
 
 void ReadActions(const DescriptionReader& in, UserDescription* out) {
@@ -93,12 +108,10 @@ void ReadActions(const DescriptionReader& in, UserDescription* out) {
     if (!RE2::FullMatch(name, kActionName)) {
       in.Expect("actions", "names of small letters, digits, '-' and '_'", name);
     }
-    if (!value.is_structured()) in.Expect("actions", what, value);
-    const Json whole = value.is_array() ? Json{{"do", value}} : value;
+    if (!value.is_structured() && !IsRequestForm(value)) in.Expect("actions", what, value);
+    const Json whole = WholeAction(value);
     const JsonReader part = in.Part("actions." + name, whole);
-    part.RequireKeys({"do", "undo", "summary", "on", "nodes", "timeout", "disrupts", "group",
-                      "then", "not_with"},
-                     {"do"});
+    part.RequireKeys(kKeysOfAction, {"do"});
     StoreAction& action = out->actions.emplace_back();
     action.name = name;
     action.undo = whole.contains("undo");
@@ -115,12 +128,18 @@ void ReadActions(const DescriptionReader& in, UserDescription* out) {
     action.on_running_store = action.then == StoreAction::kNothing;
     for (const std::string step : {"do", "undo"}) {
       if (!whole.contains(step)) continue;
-      const Command command = part.Words(step, kCommandExpected, whole[step]);
-      out->action_commands[FieldOfAction(action, step == "undo")] = command;
+      const std::string field = FieldOfAction(action, step == "undo");
+      const Command command = IsRequestForm(whole[step])
+                                  ? ReadRequest(part, step, whole[step], field, {}, out)
+                                  : part.Words(step, kCommandExpected, whole[step]);
+      out->action_commands[field] = command;
       if (NeedsFoldersOfNode(command)) action.on_running_store = false;
     }
-    const Command& command = out->action_commands[FieldOfAction(action, false)];
-    action.summary = part.Text("summary", "runs " + Join(command, " "));
+    const std::string field = FieldOfAction(action, false);
+    const Command& command = out->action_commands[field];
+    action.summary =
+        part.Text("summary", IsRequest(command) ? "sends " + out->requests.at(field).title
+                                                : "runs " + Join(command, " "));
   }
   ReadMembership(in, out);
 }

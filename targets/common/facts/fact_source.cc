@@ -1,0 +1,168 @@
+// See fact_source.h.
+#include "targets/common/facts/fact_source.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "harness/base/duration.h"
+#include "harness/base/json_at.h"
+#include "harness/base/text.h"
+#include "harness/run/nodes/two_configurations.h"
+#include "targets/common/user/described_commands.h"
+#include "targets/common/user/description.h"
+#include "targets/common/user/description_reader.h"
+#include "targets/registry.h"
+
+namespace cleave {
+namespace {
+
+void ReadFactPositions(const JsonReader& in, FactSource* source) {
+  const std::string what = R"(the values that each position determines, e.g. {"index": ["hash"]})";
+  for (const auto& [names, values] : in.Object("at", what).items()) {
+    FactPosition& position = source->positions.emplace_back();
+    std::istringstream words(WithReplaced(names, ',', ' '));
+    for (std::string name; words >> name;) position.names.push_back(name);
+    if (position.names.empty()) in.Expect("at", what, names);
+    position.values = in.Words("at", what, values);
+  }
+  for (const std::string& name : in.Texts("committed")) {
+    const std::vector<std::string> alone = {name};
+    auto known = std::ranges::find(source->positions, alone, &FactPosition::names);
+    if (known == source->positions.end()) known = source->positions.insert(known, {alone, {}});
+    known->committed = true;
+  }
+}
+
+/// `told` are the names that the source gives to its values.
+void RequireNamesOfFacts(const JsonReader& in, const FactSource& source,
+                         const std::vector<std::string>& told) {
+  for (const FactPosition& position : source.positions) {
+    for (const auto* names : {&position.names, &position.values}) {
+      for (const std::string& name : *names) {
+        if (std::ranges::count(told, name) == 0) in.Fail(UnknownWord("value", name, told));
+      }
+    }
+  }
+  const bool of_terms = std::ranges::count(told, "term") + std::ranges::count(told, "role") > 0;
+  if (source.positions.empty() && !of_terms && source.role.empty()) {
+    in.Fail(R"(nothing would be checked: add "at" or "committed", or a value "term" or "role")");
+  }
+}
+
+void ReadLogSource(const JsonReader& in, FactSource* source) {
+  in.RequireKeys({"log", "role", "leader", "at", "committed", "stores_votes"});
+  source->role = in.Text("role");
+  source->log = std::make_shared<RE2>(in.Text("log"), RE2::Quiet);
+  if (!source->log->ok()) {
+    in.Fail(R"re("log" must be a regular expression, e.g. "term (?P<term>[0-9]+)": )re" +
+            source->log->error());
+  }
+  std::vector<std::string> groups;
+  for (const auto& [name, number] : source->log->NamedCapturingGroups()) groups.push_back(name);
+  RequireNamesOfFacts(in, *source, groups);
+}
+
+void ReadAskedSource(const JsonReader& in, FactSource* source, UserDescription* out) {
+  in.RequireKeys({"ask", "leader", "at", "committed", "every", "one_moment", "stores_votes"});
+  const Json& ask = in.Require("ask", R"(a request or a command, unless there is a "log")");
+  source->ask = IsRequestForm(ask) ? ReadRequest(in, "ask", ask, source->field, {{"values"}}, out)
+                                   : in.Words("ask", kCommandExpected, ask);
+  source->one_moment = in.Flag("one_moment");
+  static const RE2 kTime(R"([1-9]\d{0,4}(ms|s))");
+  const std::string every = in.Text("every", "100ms");
+  if (!RE2::FullMatch(every, kTime)) in.Expect("every", R"(a time such as "50ms" or "2s")", every);
+  source->every = std::chrono::milliseconds(ParseDuration(every) / 1'000'000);
+  std::vector<std::string> told;
+  for (const auto& value : At(ask, "values").items()) told.push_back(value.key());
+  if (!told.empty()) RequireNamesOfFacts(in, *source, told);
+}
+
+/// The facts of a compiled target, whose file knows only {ip} and {node}.
+class FactsOfFile : public FactTeller {
+ public:
+  explicit FactsOfFile(const std::filesystem::path& file) : commands_(file, {}, "") {
+    const auto description = std::make_shared<UserDescription>();
+    description->file = file;
+    description->json = ReadDescriptionFile(file);
+    ReadFactSources(DescriptionReader(file, description->json), description.get());
+    commands_.SetRequests(description);
+    sources_ = description->facts;
+  }
+
+  const std::vector<FactSource>& fact_sources() const override { return sources_; }
+  asio::awaitable<CommandResult> AskForFacts(const Node& node,
+                                             const FactSource& source) const override {
+    const Placeholders values = {
+        {"ip", node.address()}, {"node", node.name()}, {"data", node.log_directory()}};
+    return commands_.Ask(node, source.field, source.ask, values, kUsualProbeTimeout);
+  }
+
+ private:
+  DescribedCommands commands_;
+  std::vector<FactSource> sources_;
+};
+
+}  // namespace
+
+Json FactSource::ValuesOfAnswer(const std::string& output) const {
+  Json values = TryParseJson(output);
+  if (!values.is_object()) {
+    values = nullptr;
+    std::istringstream lines(output);
+    for (std::string line; std::getline(lines, line);) {
+      const size_t equals = line.find('=');
+      if (equals == std::string::npos) continue;
+      values[line.substr(0, equals)] = WithoutLastBlanks(line.substr(equals + 1));
+    }
+  }
+  for (Json& value : values) value = NumberIfDigits(std::move(value));
+  return values;
+}
+
+Json FactSource::ValuesOfLine(const std::string& line) const {
+  if (!RE2::PartialMatch(line, *log)) return nullptr;
+  std::vector<re2::StringPiece> groups(log->NumberOfCapturingGroups() + 1);
+  log->Match(line, 0, line.size(), RE2::UNANCHORED, groups.data(), static_cast<int>(groups.size()));
+  Json values = Json::object();
+  if (!role.empty()) values["role"] = role;
+  for (const auto& [name, number] : log->NamedCapturingGroups()) {
+    if (!groups[number].empty()) values[name] = NumberIfDigits(std::string(groups[number]));
+  }
+  return values;
+}
+
+void ReadFactSources(const JsonReader& in, UserDescription* out) {
+  const Json* list = in.Find("facts");
+  if (list == nullptr) return;
+  if (!list->is_array()) {
+    in.Expect("facts", R"(a list such as [{"ask": "http://{ip}:{port}/status", "at": …}])", *list);
+  }
+  for (const Json& entry : *list) {
+    FactSource source;
+    source.field = "facts[" + std::to_string(out->facts.size()) + "]";
+    const JsonReader part = in.Part(source.field, entry);
+    ReadFactPositions(part, &source);
+    source.leader = Lowercase(part.Text("leader", source.leader));
+    source.stores_votes = !entry.contains("stores_votes") || part.Flag("stores_votes");
+    if (entry.contains("log")) {
+      ReadLogSource(part, &source);
+    } else {
+      ReadAskedSource(part, &source, out);
+    }
+    out->facts.push_back(std::move(source));
+  }
+}
+
+std::shared_ptr<const FactTeller> FactTellerOf(const TargetInfo& info, const Target& target) {
+  if (const auto* described = dynamic_cast<const FactTeller*>(&FirstConfiguration(target))) {
+    if (described->fact_sources().empty()) return nullptr;
+    return {std::shared_ptr<void>(), described};  // The target owns itself.
+  }
+  const std::filesystem::path file = TargetsFolder() / info.name / (info.name + ".facts.json");
+  if (!info.file.empty() || !exists(file)) return nullptr;
+  return std::make_shared<FactsOfFile>(file);
+}
+
+}  // namespace cleave

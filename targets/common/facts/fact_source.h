@@ -1,0 +1,64 @@
+// The key "facts" of a target file, or the file NAME.facts.json beside a compiled target: where a
+// node tells its role, its term and its position. See docs/invariants.md.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/base/json_reader.h"
+#include "harness/run/cluster.h"
+#include "harness/run/nodes/command.h"
+
+namespace re2 {
+class RE2;
+}
+
+namespace cleave {
+
+struct TargetInfo;
+struct UserDescription;
+class Target;
+
+struct FactPosition {
+  std::vector<std::string> names;   // a number, and what else tells two positions apart
+  std::vector<std::string> values;  // that it determines
+  bool committed = false;           // it never goes back while the process lives
+};
+
+struct FactSource {
+  std::string field;             // "facts[0]"
+  std::vector<std::string> ask;  // a command or a request; empty: `log` is set
+  std::shared_ptr<const re2::RE2> log;
+  std::vector<FactPosition> positions;
+  std::string role;               // of each node that writes such a line
+  std::string leader = "leader";  // the role of a leader, in lower case
+  std::chrono::milliseconds every{100};
+  bool one_moment = false;   // an answer is consistent, so it need not be confirmed
+  bool stores_votes = true;  // its terms survive a restart
+
+  /// The named values of an answer, or of a line; not an object if there are none.
+  Json ValuesOfAnswer(const std::string& output) const;
+  Json ValuesOfLine(const std::string& line) const;
+};
+
+/// Fills out->facts. "environment" must have been read. Throws UsageError.
+void ReadFactSources(const JsonReader& in, UserDescription* out);
+
+/// A store whose nodes can be asked.
+class FactTeller {
+ public:
+  virtual ~FactTeller() = default;
+  virtual const std::vector<FactSource>& fact_sources() const = 0;
+  /// Throws only when it is cancelled, or if the program is missing.
+  virtual asio::awaitable<CommandResult> AskForFacts(const Node& node,
+                                                     const FactSource& source) const = 0;
+};
+
+/// nullptr if the target has no facts. `target` must outlive the result.
+std::shared_ptr<const FactTeller> FactTellerOf(const TargetInfo& info, const Target& target);
+
+}  // namespace cleave
