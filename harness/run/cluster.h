@@ -27,6 +27,8 @@
 
 namespace cleave {
 
+class LinkGate;
+
 /// A server process to run on a node.
 struct Program {
   std::vector<std::string> argv;                   // argv[0]: a path
@@ -194,10 +196,10 @@ using Link = std::pair<int, int>;
 
 /// What happens to packets on their way. `tc netem` knows the same kinds, except two. kFlap: the
 /// link goes down and up again and again. kHold: packets wait until it ends, and then arrive in
-/// their order.
+/// their order. kGate, only in a local cluster: packets with a payload wait for `gate`.
 struct Disturbance {
-  enum Kind { kDelay, kLoss, kDuplicate, kReorder, kCorrupt, kRate, kReset, kFlap, kHold };
-  static constexpr int kKinds = kHold + 1;
+  enum Kind { kDelay, kLoss, kDuplicate, kReorder, kCorrupt, kRate, kReset, kFlap, kHold, kGate };
+  static constexpr int kKinds = kGate + 1;
 
   Kind kind = kDelay;
   double share = 1;                     // of the packets that it strikes, chosen at random
@@ -207,6 +209,7 @@ struct Disturbance {
   uint64_t kilobits = 0;                // kRate: per second, for each link
   bool checksum_fits = false;           // kCorrupt: the receiver cannot notice it
   uint64_t seed = 0;                    // the k-th packet of a link always meets the same fate
+  std::shared_ptr<LinkGate> gate = nullptr;
 };
 
 /// Packets of one link since the cluster began.

@@ -39,6 +39,11 @@ struct FaultContext {
   std::map<std::string, std::string> members = {};
   /// Asks the run's LeaderWatch, so that the history has the answer too. May be empty.
   std::function<asio::awaitable<std::optional<std::string>>()> ask_for_leader = nullptr;
+  /// See TestSetup::mark. May be empty.
+  std::function<void(const std::string& what, Json value)> mark = nullptr;
+  std::filesystem::path directory = {};  // of the run; may be empty
+  /// Whether hundreds of clients are cheap, and may write registers that the workload never uses.
+  bool spare_keys = false;
 
   asio::awaitable<std::optional<std::string>> Leader() const {
     return ask_for_leader ? ask_for_leader() : target.Leader();

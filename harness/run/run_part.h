@@ -16,9 +16,13 @@ namespace cleave {
 class Client;
 class Node;
 struct LastPhase;
+struct Program;
 struct TestOutcome;
 
 using ClientOpener = std::function<std::unique_ptr<Client>(Node& node, int32_t process)>;
+
+/// A mark of this name, with {"what": WORDS}, says that a check has found a violation.
+inline constexpr char kViolationMark[] = "violation";
 
 /// The audit comes twice within the last phase: before the last writes, and after them.
 enum class RunPhase : uint8_t { kSetup, kMain, kHeal, kRecovery, kFinal, kAudit, kDone };
@@ -37,10 +41,14 @@ class RunPart {
   virtual ClientOpener WrapClients(ClientOpener open) { return open; }
   virtual GeneratorPtr WrapFaults(GeneratorPtr faults) { return faults; }
 
+  /// A server is about to start, also the first time. It has not written to its log yet.
+  virtual void ServerStarts(const Node&, const Program&) {}
   /// The store is ready, and no client has begun.
   virtual asio::awaitable<void> BeforeClients() { co_return; }
   /// Gets every invocation and completion once it is recorded.
   virtual void Take(const Event&, RunPhase) {}
+  /// Gets every other event: see TestSetup::mark.
+  virtual void TakeMark(const Event&) {}
   /// Gets a write of unknown outcome that the history lacks.
   virtual void TakeUnrecorded(const Event&) {}
   /// The main phase would end. If a part returns faults, the clients go on until these end.
@@ -52,6 +60,8 @@ class RunPart {
   /// Some check has found the run's first violation, and nothing was healed or restarted since.
   /// Returns whether the main phase must end.
   virtual bool AtViolation(const std::string& /*what*/) { return false; }
+  /// The nodes are about to be stopped for good.
+  virtual void BeforeStop() {}
 
   /// What it is waiting for now: "the dump of n3". "" if nothing.
   virtual std::string WaitsFor() const { return ""; }

@@ -56,6 +56,9 @@ asio::awaitable<TestOutcome> RunningTest::Run() {
   };
   AwaitSignal();
   TickLater();
+  crashes_.at_start = [this](const Node& node, const Program& program) {
+    for (const auto& part : parts_) part->ServerStarts(node, program);
+  };
   for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(&crashes_);
   co_await Guarded(&RunningTest::Body);
   co_await Guarded(&RunningTest::LookAtScene);
@@ -65,6 +68,7 @@ asio::awaitable<TestOutcome> RunningTest::Run() {
     co_await Guarded(&RunningTest::AfterHeal);
   }
   stopping_ = true;
+  co_await Guarded(&RunningTest::BeforeStop);
   co_await Guarded(&RunningTest::LookAtScene);
   stopped_at_ = runner_.Now();
   co_await Guarded(&RunningTest::StopNodes);
@@ -184,11 +188,21 @@ void RunningTest::Enter(RunPhase phase) {
 }
 
 void RunningTest::Mark(const std::string& what, Json value) {
+  Event event;
+  event.time = runner_.Now();
+  event.process = kNemesis;
+  event.type = EventType::kInfo;
+  event.f = what;
+  event.value = value;
   try {
     runner_.Mark(what, std::move(value));
   } catch (const std::exception& e) {
     Failed(e.what());
   }
+  for (const auto& part : parts_) part->TakeMark(event);
+  if (what != kViolationMark) return;
+  Violated("the first violation: " + event.value.value("what", ""));
+  if (!setup_.options.keep_going) StopSoon(kMain);
 }
 
 void RunningTest::Failed(const std::string& why, const char* cause) {
@@ -342,6 +356,11 @@ asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
   const bool writes = phase.limit > 0 && outcome_.violation.empty() && !outcome_.interrupted;
   co_await EndRecovery(last, setup_.options, writes ? &*writes_ : nullptr, unready, &recovery);
   co_await AtRest(last, RunPart::kAfterLastWrites);
+}
+
+asio::awaitable<void> RunningTest::BeforeStop() {
+  for (const auto& part : parts_) part->BeforeStop();
+  co_return;
 }
 
 asio::awaitable<void> RunningTest::StopNodes() {

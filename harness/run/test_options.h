@@ -28,6 +28,7 @@ struct TestOptions {
   int failovers = 0;                           // see nemesis/failovers/failover_schedule.h
   int64_t failover_timeout = 120'000'000'000;  // nanoseconds for each of its waits
   int64_t max_rto = 0;                         // nanoseconds; 0: no limit
+  int64_t max_lag = 0;                         // nanoseconds; 0: no limit
   std::string max_rpo;                         // "100" writes or "5s"; "": none may be lost
   bool keep_asking = false;  // see spare_clients.h
   std::string bug;
@@ -60,6 +61,7 @@ struct TestOptions {
   bool online = true;              // judge while the run goes on, if the workload's checker can
   bool audit = false;              // every step of the audit, also where the store promises none
   bool no_audit = false;
+  bool facts = false, no_facts = false;  // watch the replicas of a running store, or of none
   bool keep_going = false;         // do not stop at the first violation
   bool capture = false;            // write every packet of the nodes into files
   bool quiet = false;

@@ -70,6 +70,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   asio::awaitable<void> Heal();
   asio::awaitable<void> AfterHeal();
   asio::awaitable<void> ReadAndWrite(const RecoveryPhase& phase);
+  asio::awaitable<void> BeforeStop();
   asio::awaitable<void> StopNodes();
   /// Whoever judges the run again must know what its history does not show.
   asio::awaitable<void> NoteEnd();

@@ -126,6 +126,11 @@ std::vector<std::string> WhatFaultDestroyed(const FaultSpan& fault) {
   AddDiskCalls(last, &sentences);
   AddDamage(fault.injected, &sentences);
   AddLinks(last, &sentences);
+  if (last.contains("cuts-of-loudest")) {
+    sentences.push_back("It played " + CountOf(CountAt(last, "rounds"), "round") +
+                        ", and cut the loudest node off in " +
+                        Grouped(CountAt(last, "cuts-of-loudest")) + " of them.");
+  }
   return sentences;
 }
 

@@ -123,8 +123,9 @@ std::string CopiesTable(const Json& places) {
 /// The parts of `detail` that the page does not show in another form.
 std::string OtherDetails(Json detail) {
   if (!detail.is_object()) return "";
-  for (const char* shown : {"partial", "transactions", "edges", "element", "count", "labels", "sql",
-                            "schema", "accused", "brief", "key", "places", "circumstances"}) {
+  for (const char* shown :
+       {"partial", "transactions", "edges", "element", "count", "labels", "sql", "schema",
+        "accused", "brief", "key", "places", "circumstances", "answers", "recent"}) {
     detail.erase(shown);
   }
   return detail.empty() ? "" : FoldedJson("Machine-readable details", detail);
@@ -152,6 +153,28 @@ std::string ProofOf(const Json& anomaly) {
          (words == why ? "" : "<pre tabindex=\"0\">" + Escape(WhyItIsWrong(why)) + "</pre>");
 }
 
+/// What two nodes have told, side by side. What differs is bold.
+std::string TwoAnswersTable(const History& history, const Json& answers) {
+  const Clock clock(history);
+  std::string html = "<table><thead><tr><th></th>";
+  for (const AccusedEvent& answer : AnswersOfNodes(history, answers)) {
+    html += "<th>" + Escape(answer.node) + " at " + LinkToMoment(clock, answer.time) + "</th>";
+  }
+  html += "</tr></thead><tbody>";
+  const Json &first = At(answers[0], "said"), &second = At(answers[1], "said");
+  for (const auto& fact : first.items()) {
+    const std::string& name = fact.key();
+    html += "<tr><th>" + Escape(name) + "</th>";
+    for (const Json* said : {&first, &second}) {
+      const std::string text = Escape(TextAt(*said, name, DumpJson(At(*said, name))));
+      html +=
+          "<td>" + (At(first, name) == At(second, name) ? text : "<b>" + text + "</b>") + "</td>";
+    }
+    html += "</tr>";
+  }
+  return html + "</tbody></table>";
+}
+
 }  // namespace
 
 std::string PictureOfAnomaly(const History& history, const std::string& checker,
@@ -170,6 +193,10 @@ std::string PictureOfAnomaly(const History& history, const std::string& checker,
                       OperationsTable(history, operations, detail, report,
                                       "The last operations that name the first object") +
                       "</div>");
+  }
+  if (ListAt(detail, "answers").size() == 2) {
+    return "<div>" + TwoAnswersTable(history, ListAt(detail, "answers")) + "</div>" +
+           ProofOf(anomaly);
   }
   const std::string graph = DependencyGraph(detail);
   if (!graph.empty()) return graph;  // The sentences below it are the proof.

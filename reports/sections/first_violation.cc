@@ -50,6 +50,10 @@ std::string FaultsBefore(const ReportInput& input, const FirstViolation& first) 
     html += FaultBeforeRow(first.faults[i], clock, first.moment, leaders,
                            later == 0 ? 3 : static_cast<size_t>(later < 3));
   }
+  constexpr size_t kRoundsOnScreen = 5;
+  for (const TimedLine& round : RoundsBefore(input, first.moment, kRoundsOnScreen)) {
+    html += "<li>" + LinkToMoment(clock, round.time) + Span("quiet", round.text) + "</li>";
+  }
   html += "<li>" + LinkToMoment(clock, first.moment) + "<b>" + WithCode(first.what) + ".</b></li>";
   const std::string title = first.faults.empty() ? "No fault came before it"
                             : first.other_faults == 0

@@ -1,7 +1,11 @@
 // See events.h.
 #include "reports/timeline/events.h"
 
+#include <deque>
+#include <fstream>
+
 #include "harness/base/words.h"
+#include "harness/run/faults/link_gate.h"
 #include "harness/run/nodes/server_exit.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -52,7 +56,8 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
   }
   for (const FaultEvent& event : history.faults()) {
     const std::string& name = history.FunctionName(event.function);
-    if (name != "phase" && name != "server-exit") continue;
+    if (name != "phase" && name != "server-exit" && name != "term" && name != "storm-crash")
+      continue;
     const Json value = history.values().ToJson(event.value);
     const int64_t time = clock.At({event.position, event.time});
     if (name == "phase") {
@@ -60,6 +65,16 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
       continue;
     }
     const std::string node = TextAt(value, "node");
+    if (name == "storm-crash") {
+      const bool power = At(value, "power") == true;
+      lines.push_back({time, LineKind::kFault, node,
+                       power ? "lost power in the storm" : "was killed in the storm"});
+    }
+    if (name == "term" && At(value, "leads") == true) {
+      lines.push_back(
+          {time, LineKind::kLeader, node, "leads in term " + DumpJson(At(value, "term"))});
+    }
+    if (name != "server-exit") continue;
     lines.push_back({time, LineKind::kError, node, ExitWords(value)});
     for (const Json& frame : ListAt(value, "backtrace")) {
       if (!frame.is_string()) continue;
@@ -73,6 +88,12 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
                      node.empty() ? "the store names no leader" : "the store names it as leader"});
   }
   if (!first) return lines;
+  constexpr size_t kRoundsInLog = 60;
+  std::ranges::move(RoundsBefore(input, first->moment, kRoundsInLog), std::back_inserter(lines));
+  for (const AccusedEvent& answer :
+       AnswersOfNodes(history, At(At(first->anomaly, "detail"), "recent"))) {
+    lines.push_back({answer.time, LineKind::kInfo, answer.node, answer.text});
+  }
   for (const AccusedEvent& event : AccusedEvents(history, first->anomaly)) {
     const char* note = first->checker == "audit" ? "touched the object: " : "";
     lines.push_back({event.time, LineKind::kAccused, event.node, note + event.text});
@@ -80,6 +101,26 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
   lines.push_back(
       {first->moment, LineKind::kAccused, "", "the violation: " + WithoutBackticks(first->what)});
   return lines;
+}
+
+std::vector<TimedLine> RoundsBefore(const ReportInput& input, int64_t moment, size_t most) {
+  if (input.run_directory.empty()) return {};
+  const Clock clock(input.history);
+  std::deque<TimedLine> rounds;
+  std::ifstream file(input.run_directory / kRoundsFile);
+  for (std::string line; std::getline(file, line);) {
+    const Json round = TryParseJson(line);
+    const int64_t time = clock.At({0, static_cast<int64_t>(CountAt(round, "time"))});
+    if (time > moment) break;
+    if (!round.is_object()) continue;
+    rounds.push_back({time, LineKind::kFault, "",
+                      "round " + std::to_string(CountAt(round, "round")) + ": " +
+                          TextAt(round, "links") + ", after " +
+                          CountOf(CountAt(round, "after-messages"), "message") + "; " +
+                          TextAt(round, "loudest") + " was the loudest"});
+    if (rounds.size() > most) rounds.pop_front();
+  }
+  return {rounds.begin(), rounds.end()};
 }
 
 std::vector<LeaderNamed> LeadersNamed(const History& history) {

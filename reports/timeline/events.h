@@ -23,4 +23,7 @@ struct LeaderNamed {
 /// Empty if the store never named a leader. The last entry ends the time in which Cleave asked.
 std::vector<LeaderNamed> LeadersNamed(const History& history);
 
+/// The last rounds of a storm that began before this moment.
+std::vector<TimedLine> RoundsBefore(const ReportInput& input, int64_t moment, size_t most);
+
 }  // namespace cleave

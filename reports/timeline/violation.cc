@@ -90,6 +90,21 @@ void ChooseFaultsBefore(const History& history, const Clock& clock,
 
 }  // namespace
 
+std::vector<AccusedEvent> AnswersOfNodes(const History& history, const Json& answers) {
+  const Clock clock(history);
+  std::vector<AccusedEvent> events;
+  for (const Json& answer : answers) {
+    if (!At(answer, "said").is_object()) continue;
+    std::vector<std::string> facts;
+    for (const auto& [name, value] : At(answer, "said").items()) {
+      facts.push_back(name + " " + Shorten(TextAt(At(answer, "said"), name, DumpJson(value)), 100));
+    }
+    const int64_t time = clock.At({0, static_cast<int64_t>(CountAt(answer, "time"))});
+    events.push_back({time, time, TextAt(answer, "node"), "told " + VisibleText(Join(facts))});
+  }
+  return events;
+}
+
 std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anomaly) {
   const Clock clock(history);
   const Json& detail = At(anomaly, "detail");
@@ -104,6 +119,9 @@ std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anom
                        (end > call ? " after " + Duration(end - call) : "");
     text += op.call > final_phase ? ", in the final reads)" : ")";
     events.push_back({call, end, history.node_names()[history.nodes()[i]], std::move(text)});
+  }
+  for (AccusedEvent& answer : AnswersOfNodes(history, At(detail, "answers"))) {
+    events.push_back(std::move(answer));
   }
   if (TextAt(anomaly, "name") != "crashed") return events;
   for (const FaultEvent& exit : history.faults()) {
@@ -171,7 +189,9 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
     first.what = "the run ended, and its final checks found this";
   } else if (cited.empty()) {
     first.moment = events.back().time;
-    first.what = "the server of " + events.back().node + " crashed";
+    first.what = At(first.anomaly, "detail").contains("answers")
+                     ? events.back().node + " " + Shorten(events.back().text, 160)
+                     : "the server of " + events.back().node + " crashed";
   } else {
     DateByOperations(history, stopper ? std::vector{*stopper} : cited, &first);
   }

@@ -18,6 +18,8 @@ struct AccusedEvent {
   std::string node, text;
 };
 std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anomaly);
+/// What nodes have told of their state: "answers" or "recent" of an anomaly's detail.
+std::vector<AccusedEvent> AnswersOfNodes(const History& history, const Json& answers);
 
 /// An operation of an anomaly with this `detail`. Of a transaction, it has only what matters.
 std::string DescribeBriefly(const History& history, uint32_t operation, const Json& detail);

@@ -6,13 +6,15 @@ from __future__ import annotations
 
 import json
 import sys
+import zlib
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 import pysyncobj
 
-HOST, PORT, RAFT_PORT, PEERS, SNAPSHOT_EVERY, CHUNK_BYTES, RECONNECT = sys.argv[1:]
+HOST, PORT, RAFT_PORT, PEERS, SNAPSHOT_EVERY, CHUNK_BYTES, RECONNECT, ELECTION_MS = sys.argv[1:]
+PACE = int(ELECTION_MS) / 400  # of the library's usual timers
 PATIENCE_SECONDS = 30
 
 
@@ -25,13 +27,26 @@ class Lists(pysyncobj.SyncObj):  # type: ignore[misc]  # The library has no type
             logCompactionMinEntries=int(SNAPSHOT_EVERY),
             logCompactionBatchSize=int(CHUNK_BYTES),
             connectionRetryTime=float(RECONNECT),
+            raftMinTimeout=0.4 * PACE,
+            raftMaxTimeout=1.4 * PACE,
+            connectionTimeout=3.5 * max(PACE, 1),
+            appendEntriesPeriod=0.1 * PACE,
+            autoTickPeriod=0.05 * PACE,
+            onStateChanged=self.log_leadership,
         )
         super().__init__(own, [peer for peer in PEERS.split(",") if peer != own], settings)
         self.lists: dict[str, list[int]] = {}
+        self.facts = {"applied": 0, "hash": 0}  # The hash is of all requests so far.
+
+    def log_leadership(self, _old: int, _new: int) -> None:
+        if self._isLeader():
+            print(f"leads in term {self._getTerm()}", flush=True)
 
     @pysyncobj.replicated  # type: ignore[misc]
     def apply(self, request: dict[str, Any]) -> list[int]:
         """Returns what the key held before, unless the request is an add."""
+        digest = zlib.crc32(json.dumps(request).encode(), self.facts["hash"])
+        self.facts = {"applied": self.raftLastApplied + 1, "hash": digest}
         f, key = request["f"], request["key"]
         before = self.lists.get(key, [])
         if f == "add":
@@ -57,7 +72,10 @@ class Requests(BaseHTTPRequestHandler):
             self.close_connection = True
 
     def do_GET(self) -> None:
-        """Serves /leader and /ready."""
+        """Serves /facts, /leader and /ready."""
+        if self.path == "/facts":
+            self.answer(HTTPStatus.OK, store.facts)
+            return
         status = store.getStatus()
         wanted = status["self"] if self.path == "/leader" else status["leader"]
         yes = status["leader"] is not None and status["leader"] == wanted

@@ -152,16 +152,29 @@ std::optional<CheckResult> JudgeMembers(const RunFacts& facts) {
   CheckResult result;
   if (!timeouts.empty()) result.data["warning"] = timeouts;
 
-  if (open != nullptr && JoinStoppedWorking(facts.test, spans, *open, steps)) {
-    const std::string node = TextAt(steps.back().value, "node");
+  const auto never_joined = [&](const std::string& node, const char* circumstances,
+                                const std::string& answer, Position position) {
     result.verdict = Verdict::kInvalid;
     result.reason = node + " could never join again, although \"join\" had worked before";
     Anomaly& anomaly = result.anomalies.emplace_back();
     anomaly.name = "did-not-recover";
-    anomaly.explanation = result.reason + ".\nAll members serve, and no fault is active. " +
-                          "The last attempt said: " + TextAt(steps.back().value, "output");
-    anomaly.detail = {{"node", node}, {"event", steps.back().position}};
+    anomaly.explanation =
+        result.reason + ".\n" + circumstances + " The last attempt said: " + answer;
+    anomaly.detail = {{"node", node}, {"event", position}};
     result.anomaly_count = 1;
+  };
+  const auto storm = std::ranges::find_if(spans, [](const FaultSpan& span) {
+    return At(span.removed, "evidence").contains("never-joined");
+  });
+
+  if (open != nullptr && JoinStoppedWorking(facts.test, spans, *open, steps)) {
+    const MemberStep& last = steps.back();
+    never_joined(TextAt(last.value, "node"), "All members serve, and no fault is active.",
+                 TextAt(last.value, "output"), last.position);
+  } else if (storm != spans.end()) {
+    const Json& evidence = At(storm->removed, "evidence");
+    never_joined(TextAt(evidence, "never-joined"), "The storm was over, and a node led.",
+                 TextAt(evidence, "last-answer"), storm->last());
   } else if (open != nullptr) {
     result.verdict = Verdict::kUnknown;
     result.reason = QuotedInVerdict(TextAt(open->removed, "error"));

@@ -8,10 +8,6 @@
 
 namespace cleave {
 
-/// Invalid if two nodes led in one term, or if the term of a node went back. It judges the nodes
-/// that have kept their disks. No result unless the target file has "consensus_terms".
-std::optional<CheckResult> JudgeTerms(const RunFacts& facts);
-
 /// Names the servers that Cleave killed because they did not stop in time. That is no anomaly, but
 /// it may explain one. No result if every stop was clean.
 std::optional<CheckResult> SummarizeStops(const RunFacts& facts);

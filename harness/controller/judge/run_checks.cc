@@ -13,6 +13,8 @@
 #include "harness/controller/judge/judge_sequences.h"
 #include "harness/controller/judge/judge_servers.h"
 #include "harness/controller/judge/judge_unmodelled.h"
+#include "harness/controller/judge/position_check.h"
+#include "harness/controller/judge/term_check.h"
 
 namespace cleave {
 namespace {
@@ -46,6 +48,7 @@ constexpr RunCheck kRunChecks[] = {
     {"stops", SummarizeStops},
     {"members", JudgeMembers, NameOfFirstAnomaly},
     {"terms", JudgeTerms, NameOfFirstAnomaly},
+    {"replicas", JudgePositions, NameOfFirstAnomaly},
     {"points", [](const RunFacts& facts) { return SummarizePoints(facts.run.history); }},
     {"audit", JudgeAudit, NameOfFirstAnomaly},
     {"failovers", JudgeFailovers, NameOfFirstAnomaly, AcceptBoundedLosses},

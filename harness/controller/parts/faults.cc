@@ -1,6 +1,7 @@
 // The faults of the main phase, and what holds them back.
 #include <algorithm>
 
+#include "harness/base/json_at.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/controller/running/remote_plan.h"
@@ -70,6 +71,18 @@ void SetUpFirstWrite(const LiveRun& run) {
   const size_t nodes = setup.target.ClientsFollowLeader() ? 1 : NodesWithClients(setup).size();
   const auto first = std::make_shared<FirstWrite>(setup.options.recovery_time, nodes);
   setup.parts.push_back(GatePart(first, [first] { return first->FaultsMayBegin(); }));
+}
+
+void SetUpStorms(const LiveRun& run) {
+  FaultContext& context = run.nemesis.context();
+  context.mark = [&run](const std::string& what, Json value) {
+    run.setup.mark(what, std::move(value));
+  };
+  context.directory = run.setup.directory.path();
+  // Only a table of requests opens a client without a process or a login.
+  const Json client = At(run.setup.target.Description(), "client");
+  const Workload& workload = run.plan.workload;
+  context.spare_keys = At(client, workload.interface).contains("write") && !workload.file;
 }
 
 void SetUpActions(const LiveRun& run) {

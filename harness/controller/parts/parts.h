@@ -28,25 +28,20 @@ struct LiveRun {
 using SetUpPart = void(const LiveRun& run);
 SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequences,
     SetUpFirstWrite, SetUpSpareClients, SetUpAudit, SetUpWorkload, SetUpActions, SetUpRelay,
-    SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpBuildWatch;
+    SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpReplicaWatch, SetUpStorms, SetUpBuildWatch;
 
 /// The parts are set up in this order, and the run calls them in it. A part wraps the clients and
 /// the faults of those above it.
 inline constexpr SetUpPart* kParts[] = {
     SetUpMachines,
     SetUpRefusals,  // may replace the workload, which the parts below must see
-    SetUpOnlineCheck,
-    SetUpFaults,
+    SetUpOnlineCheck, SetUpFaults,
     SetUpSequences,  // replaces the faults
-    SetUpFirstWrite,
-    SetUpSpareClients,
-    SetUpAudit,
+    SetUpFirstWrite,  SetUpSpareClients, SetUpAudit,
     SetUpWorkload,  // may replace the clients; --beside tells the audit of its writes
-    SetUpActions,
-    SetUpRelay,
+    SetUpActions,     SetUpRelay,
     SetUpOvertime,  // needs the final faults and the final workload
-    SetUpScene,
-    SetUpLeaderWatch,
+    SetUpScene,       SetUpLeaderWatch,  SetUpReplicaWatch, SetUpStorms,
     SetUpBuildWatch,  // last, because the other parts may use the folder of --bin too
 };
 

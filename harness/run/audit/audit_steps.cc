@@ -218,9 +218,28 @@ class StepsOnStore : public AuditSteps {
         ReportReplicas(now, needed);
         co_return true;
       }
+      if (pace.waited() - still_since >= plan_.patience / 2) {
+        const bool reported = co_await ReportNodeAhead(now, plan_.patience / 2);
+        if (reported) co_return true;
+      }
       co_await pace.Pause();
     }
     co_return false;
+  }
+
+  /// Nobody can have committed what the leader and all other nodes lack.
+  asio::awaitable<bool> ReportNodeAhead(const ReplicaView& replicas, int64_t waited) {
+    std::vector<std::string> ahead = NodesIn(dumps_);
+    std::erase_if(ahead, [&](const std::string& node) { return replicas.lagging.contains(node); });
+    if (ahead.size() != 1 || replicas.lagging.size() < 2) co_return false;
+    const std::optional<std::string> leader = co_await setup_.target.Leader();
+    if (!leader || !replicas.lagging.contains(*leader)) co_return false;
+    Report("diverged", ahead[0] + " has applied what the others never committed",
+           "It is ahead of the leader " + *leader +
+               ". Every fault was healed, and the difference " + "stood still for " +
+               Duration(waited) + ". The dumps are in nodes/*/audit.",
+           ahead, replicas.differences);
+    co_return true;
   }
 
   void ReportReplicas(const ReplicaView& replicas, int64_t waited) {

@@ -131,6 +131,7 @@ void CrashWatch::Starts(const Node& node, const Program& program) {
   lives_.erase(&node);
   interrupted_.erase(&node);
   if (!program.server) return;
+  if (at_start) at_start(node, program);
   Life& life = lives_[&node];
   life.program = program;
   life.log_begins = SizeOfLog(node.log_directory() / program.log);

@@ -24,6 +24,9 @@ class CrashWatch : public NodeWatcher {
              std::filesystem::path disk = {})
       : target_(target), nemesis_(nemesis), record_(std::move(record)), disk_(std::move(disk)) {}
 
+  /// Hears of each start of a server. May be empty.
+  std::function<void(const Node&, const Program&)> at_start;
+
   void Starts(const Node& node, const Program& program) override;
   void Ended(const Node& node, ServerExit exit, bool asked) override;
   /// Call it at every event of the nemesis. It records nothing.

@@ -1,0 +1,159 @@
+// See term_check.h.
+#include "harness/controller/judge/term_check.h"
+
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kMostTermAnomalies = 10;
+
+std::vector<std::string> TextsInList(const Json& value, std::string_view key) {
+  std::vector<std::string> texts;
+  for (const Json& text : ListAt(value, key)) {
+    if (text.is_string()) texts.push_back(text.get<std::string>());
+  }
+  return texts;
+}
+
+}  // namespace
+
+void TermCheck::TakeLossOfDisks(const std::string& name, EventType type, const Json& value,
+                                int64_t time) {
+  const bool wiped = name == "action" && TextAt(value, "step") == "wipe";
+  if (wiped || (name == "term" && value.contains("new-disk"))) {
+    // A node that has left comes back only after all members know of its removal.
+    if (!wiped && At(value, "removed") != true) votes_lost_ = votes_lost_.value_or(time);
+    lost_disks_.insert(TextAt(value, "node"));
+    return;
+  }
+  const bool anywhere =
+      name == "start-command" ||
+      (name == "start-corrupt" && DumpJson(value).find("undetected") != std::string::npos);
+  const bool on_its_nodes = name == "start-replace" || name == "start-damage" ||
+                            name == "start-disk-lies" || name == "start-delete-pod";
+  if (!anywhere && !on_its_nodes) return;
+  votes_lost_ = votes_lost_.value_or(time);
+  // Only the completion says which nodes the fault has struck.
+  losing_disks_ = type == EventType::kInvoke;
+  const std::vector<std::string> nodes = TextsInList(value, "nodes");
+  if (!losing_disks_) lost_disks_.insert(nodes.begin(), nodes.end());
+  all_disks_lost_ = all_disks_lost_ || anywhere || (!losing_disks_ && nodes.empty());
+}
+
+Anomaly TermCheck::Violation(const SeenTerm& first, const SeenTerm& second) {
+  Anomaly anomaly;
+  if (first.node != second.node) {
+    anomaly.name = "two-leaders";
+    anomaly.explanation =
+        first.node + " and " + second.node + " both led in term " + std::to_string(first.term);
+    anomaly.detail["nodes"] = Json::array({first.node, second.node});
+  } else {
+    anomaly.name = "term-went-back";
+    anomaly.explanation = "The term of " + second.node + " went back from " +
+                          std::to_string(first.term) + " to " + std::to_string(second.term) +
+                          ", although it has kept its disk";
+    anomaly.detail["node"] = second.node;
+  }
+  const std::string source = first.from != second.from ? "The nodes"
+                             : first.from.empty()      ? "The probe \"leader\""
+                             : first.from == "log"     ? "The logs"
+                                                       : "\"" + first.from + "\"";
+  anomaly.explanation += ".\n" + source + " showed that " + Duration(first.time) + " and " +
+                         Duration(second.time) + " into the run.";
+  anomaly.detail["term"] = second.term;
+  for (const SeenTerm* seen : {&first, &second}) {
+    const Json said = {{"term", seen->term}, {"leads", seen->leads}};
+    anomaly.detail["answers"].push_back(
+        {{"node", seen->node}, {"time", seen->time}, {"said", said}});
+  }
+  return anomaly;
+}
+
+std::optional<Anomaly> TermCheck::TakeTerm(const SeenTerm& seen) {
+  const Stream stream(seen.node, seen.from);
+  const SeenTerm before = std::exchange(last_[stream], seen);
+  if (seen.leads) led_[stream] = seen;
+  if (seen.leads && !votes_lost_) {
+    const SeenTerm& first = leaders_.try_emplace(seen.term, seen).first->second;
+    if (first.node != seen.node) return Violation(first, seen);
+  }
+  if (seen.term < before.term) return Violation(before, seen);
+  return std::nullopt;
+}
+
+std::optional<Anomaly> TermCheck::Take(const std::string& name, EventType type, const Json& value,
+                                       int64_t time, Position position) {
+  TakeLossOfDisks(name, type, value, time);
+  under_faults_ = under_faults_ || type == EventType::kInvoke;
+  if (name != "term") return std::nullopt;
+  if (value.contains("rivals")) rivals_ = TextsInList(value, "rivals");
+  const SeenTerm seen = {TextAt(value, "node"), TextAt(value, "from"), CountAt(value, "term"), time,
+                         At(value, "leads") == true};
+  if (all_disks_lost_ || losing_disks_ || lost_disks_.contains(seen.node)) return std::nullopt;
+  // A node may show a term that is only in memory. Nobody leads before the term is on the disk.
+  if (value.contains("restarted")) last_[{seen.node, seen.from}] = led_[{seen.node, seen.from}];
+  if (!value.contains("term")) return std::nullopt;
+
+  std::optional<Anomaly> anomaly = TakeTerm(seen);
+  if (!anomaly) return std::nullopt;
+  anomaly->detail["event"] = position;
+  if (++result_.anomaly_count <= kMostTermAnomalies) result_.anomalies.push_back(*anomaly);
+  return anomaly;
+}
+
+CheckResult TermCheck::Result(bool must) const {
+  CheckResult result;
+  if (!rivals_.empty()) {
+    result.verdict = Verdict::kUnknown;
+    result.reason = "\"leader\" succeeded on " + Join(rivals_) +
+                    " at once before any fault, so the probe may be wrong instead of the store";
+    return result;
+  }
+  result = result_;
+  if (votes_lost_) {
+    result.unchecked.push_back({CheckEnding::kDoesNotApply,
+                                "two leaders after " + Duration(*votes_lost_),
+                                "a fault may have destroyed votes"});
+  }
+  if (all_disks_lost_ || !lost_disks_.empty()) {
+    const std::vector nodes(lost_disks_.begin(), lost_disks_.end());
+    result.unchecked.push_back({CheckEnding::kDoesNotApply,
+                                "the terms of " + (all_disks_lost_ ? "all nodes" : Join(nodes)),
+                                "from the loss of the disk on"});
+  }
+  if (!result.anomalies.empty()) {
+    result.verdict = Verdict::kInvalid;
+    const std::string& text = result.anomalies.front().explanation;
+    result.reason = text.substr(0, text.find(".\n"));
+  } else if (leaders_.empty() && !votes_lost_ && must) {
+    result.verdict = Verdict::kUnknown;
+    result.reason = R"(the file has "consensus_terms", but "leader" printed no term of a leader)";
+  } else {
+    result.reason = "one leader in each of " + CountOf(leaders_.size(), "observed term");
+    if (votes_lost_) {
+      result.reason +=
+          " in the first " + Duration(*votes_lost_) + ", before a fault could destroy votes";
+    }
+  }
+  return result;
+}
+
+std::optional<CheckResult> JudgeTerms(const RunFacts& facts) {
+  const History& history = facts.run.history;
+  const bool of_probe = At(facts.test.target_description, "consensus_terms") == true;
+  bool of_facts = false;
+  TermCheck check;
+  for (const FaultEvent& event : history.faults()) {
+    const std::string& name = history.FunctionName(event.function);
+    const Json value = history.values().ToJson(event.value);
+    of_facts = of_facts || (name == "term" && value.contains("from") && value.contains("term"));
+    check.Take(name, event.type, value, event.time, event.position);
+  }
+  if (!of_probe && !of_facts) return std::nullopt;
+  return check.Result(of_probe && facts.test.options.nodes > 1);
+}
+
+}  // namespace cleave

@@ -1,0 +1,52 @@
+// The invariants of terms: each has one leader, and they do not go back. The run checks each event
+// of the nemesis as it comes, and the judge checks the same events again from the history. For the
+// event "term", see targets/common/user/leader_probe.h. With "from", it comes from "facts".
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/controller/judge/run_checks.h"
+
+namespace cleave {
+
+class TermCheck {
+ public:
+  /// Returns the anomaly that this event completes.
+  std::optional<Anomaly> Take(const std::string& name, EventType type, const Json& value,
+                              int64_t time, Position position = 0);
+  /// `must`: the probe "leader" owes the term of a leader.
+  CheckResult Result(bool must) const;
+  /// Whether the probe "leader" may be wrong instead of the store, as far as is known yet.
+  bool DoubtsProbe() const { return !rivals_.empty() || !under_faults_; }
+
+ private:
+  struct SeenTerm {
+    std::string node, from;
+    uint64_t term = 0;
+    int64_t time = 0;
+    bool leads = false;
+  };
+
+  void TakeLossOfDisks(const std::string& name, EventType type, const Json& value, int64_t time);
+  std::optional<Anomaly> TakeTerm(const SeenTerm& seen);
+  static Anomaly Violation(const SeenTerm& first, const SeenTerm& second);
+
+  /// Each source has its own delay, so only its own answers are in order.
+  using Stream = std::pair<std::string, std::string>;  // node and source
+
+  std::map<uint64_t, SeenTerm> leaders_;   // by term
+  std::map<Stream, SeenTerm> last_, led_;  // the last term, and the last in which it has led
+  std::vector<std::string> rivals_;        // on which the probe succeeded alike
+  std::set<std::string> lost_disks_;
+  bool all_disks_lost_ = false, losing_disks_ = false, under_faults_ = false;
+  std::optional<int64_t> votes_lost_;  // since when a member may vote a second time in a term
+  CheckResult result_;
+};
+
+std::optional<CheckResult> JudgeTerms(const RunFacts& facts);
+
+}  // namespace cleave
