@@ -122,7 +122,7 @@ TEST_F(LocalFaults, APartitionWithoutTrafficIsNotEffective) {
 TEST_F(LocalFaults, EveryDisturbanceIsFeltAndHeals) {
   const char* kinds[] = {"delay", "loss",  "duplicate", "reorder", "corrupt",
                          "rate",  "reset", "flap",      "hold"};
-  for (int kind = 0; kind < Disturbance::kKinds; ++kind) {
+  for (int kind = 0; kind <= Disturbance::kHold; ++kind) {
     const std::string name = kinds[kind];
     if (name == "reset") continue;  // the nodes have no connections
     Do("start-" + name);

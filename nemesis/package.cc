@@ -19,6 +19,7 @@
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"
 #include "nemesis/schedules/start_time.h"
+#include "nemesis/storm/storm.h"
 
 namespace cleave {
 namespace {
@@ -124,6 +125,8 @@ class Package : public Generator {
     // An action takes only a moment, so it must come often to meet the start of a fault.
     stream.due = time + (stream.Free() ? length / 2 : length);
     if (stream.points != nullptr) stream.due = time + std::min(length / 20, 50 * kMillisecond);
+    // A storm has calm rounds of its own.
+    if (stream.fault == kStorm && stream.active) stream.due = time + 8 * length;
     if (!stream.active) {
       stream.recovered = time + interval_ / 2;
       stream.ChooseShape();

@@ -9,6 +9,7 @@
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 #include "nemesis/points/point_fault.h"
+#include "nemesis/storm/storm.h"
 
 namespace cleave {
 
@@ -78,6 +79,15 @@ std::span<const FaultInfo> Faults() {
       Having(kSafe | kSilencesNodes,
              {"hold", "network", "holds packets between nodes back, and releases them in order",
               PartitionShapes(), MakeHold, Strikes::kLinks, kPacketSockets}),
+      {.name = kStorm,
+       .package = "network",
+       .summary = "holds other links in each of many short rounds, for hundreds of elections",
+       .shapes = StormShapes(),
+       .make = MakeStorm,
+       .strikes = Strikes::kPackets,
+       .needs = kPacketSockets,
+       .only_named = {kMembersStorm, kKillStorm, kPowerStorm},
+       .only_by_name = true},
       Having(kSafe | kSilencesNodes,
              {"pause", "process", "stops all processes of nodes (SIGSTOP), later continues them",
               NodeShapes(), MakePause}),

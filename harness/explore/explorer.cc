@@ -146,6 +146,7 @@ class Explorer : public RunSearch {
     }
     for (const auto& one : space_.Values("rare-variant"))
       bundles.push_back(space_.RareVariant(one.first));
+    bundles.push_back(space_.Variant(space_.base().target->storms.variant));
     for (const auto& one : space_.Values("load")) bundles.push_back(SearchSpace::Load(one.first));
     for (const TestRequest& options : bundles) {
       for (const auto& [own, text] : options.given()) {

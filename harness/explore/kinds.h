@@ -23,7 +23,7 @@ struct RunKind {
 inline constexpr char kWrittenKind[] = "sequences", kRandomKind[] = "random",
                       kComposedKind[] = "composed", kPointsKind[] = "points",
                       kMaintenanceKind[] = "maintenance", kCalmKind[] = "calm",
-                      kRequestsKind[] = "requests";
+                      kRequestsKind[] = "requests", kStormKind[] = "storms";
 
 /// Any other name is taken for a run whose faults do not vary.
 const RunKind& RunKindNamed(const std::string& name);

@@ -15,6 +15,7 @@
 #include "nemesis/package.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
+#include "nemesis/storm/storm.h"
 #include "targets/releases/releases.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/own/own_plan.h"
@@ -324,7 +325,8 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
   constexpr double kDeclared = 8;
   const bool soon = fault.name == "partition" || fault.name == "kill" || fault.name == "pause" ||
                     fault.name == kCrashPoint || fault.only_by_name;
-  Add("fault", fault.name, soon || shapes.size() > usual_shapes ? 4 : 1, why_not);
+  const double weight = soon || shapes.size() > usual_shapes ? 4 : 1;
+  Add("fault", fault.name, fault.name == kStorm ? 0 : weight, why_not);  // It has its own runs.
   if (!why_not.empty()) return;
   if (usual) limits_.faults.push_back(fault.name);
   for (size_t i = 0; i < shapes.size(); ++i)
@@ -343,6 +345,25 @@ void SearchSpace::AddAction(const StoreAction& action) {
   if (why_not.empty()) limits_.faults.push_back(action.name);
 }
 
+/// A storm brings only what the store must survive one by one.
+std::vector<std::string> SearchSpace::SurvivedStorms() const {
+  const auto survived = [this](const std::string& fault) {
+    return !IsAvoided(limits_.avoid, fault) && !IsAvoided(limits_.avoid, fault, "one") &&
+           !setup_.impossible.contains(fault);
+  };
+  const TargetInfo::Storms& storms = base_.target->storms;
+  if (!storms.in_search || !survived("partition") || !survived("hold")) return {};
+  std::vector<std::string> words;
+  for (const std::string& shape : StormShapes()) {
+    if (shape == kMembersStorm && !(storms.changes_members && survived("membership"))) continue;
+    if ((shape == kKillStorm || shape == kPowerStorm) && !(survived("kill") && survived(shape))) {
+      continue;
+    }
+    words.push_back(kStorm + (":" + shape));
+  }
+  return words;
+}
+
 void SearchSpace::AddFaults() {
   std::vector<std::string> survives =
       ExpandPackages(Both(base_.target->survives, setup_.survives), limits_.nodes);
@@ -355,6 +376,7 @@ void SearchSpace::AddFaults() {
   if (limits_.nodes == 1 && base_.target->single_node) std::erase_if(survives, NeedsOtherNodes);
   if (!Fixed("nemesis") && !Fixed("schedule") && base_.options.rounds == 0 &&
       !(Fixed("sequences") && !base_.options.sequences.empty())) {
+    survives = Both(survives, SurvivedStorms());
     for (const FaultInfo& fault : Faults()) AddFault(fault, survives);
     for (const StoreAction& action : base_.target->actions) AddAction(action);
     return;
@@ -403,6 +425,12 @@ void SearchSpace::AddKind(const char* name, bool possible, double factor) {
 }
 
 void SearchSpace::AddFocusedKinds() {
+  const bool storms = std::ranges::count(Values("fault"), kStorm, &Weighted::value_type::first) > 0;
+  AddKind(kStormKind, storms);
+  if (const std::string& variant = base_.target->storms.variant; storms && !variant.empty()) {
+    const std::string why_not = Refusal(Variant(variant));
+    if (!why_not.empty()) throw UsageError("the variant in \"storm\" is wrong: " + why_not);
+  }
   AddKind(kPointsKind, std::ranges::any_of(Values("fault"), [](const auto& fault) {
             return StrikesAtPoints(*FindFault(fault.first));
           }));

@@ -85,6 +85,7 @@ class SearchSpace {
   void AddSingleNode();
   void AddFault(const FaultInfo& fault, const std::vector<std::string>& survives);
   void AddAction(const StoreAction& action);
+  std::vector<std::string> SurvivedStorms() const;
   void AddFaults();
   void AddOrders();
   void AddKind(const char* name, bool possible, double factor = 1);

@@ -40,6 +40,8 @@ class Trial {
     if (load != "idle") PickOption("rate", faults);
     if (ChosenWorkload() == kApiWorkload && !space_.base().target->api.empty()) {
       Set("concurrency", std::to_string(ClientsOfRequests(*space_.base().target, Nodes())));
+    } else if (Storms()) {
+      Set("concurrency", std::to_string(Nodes()));
     } else {
       PickOption("concurrency", faults);
     }
@@ -78,6 +80,7 @@ class Trial {
     if (!value.empty() && !space_.Fixed(option)) options_.Add(TestOptionNamed(option), value);
   }
 
+  bool Storms() const { return turns_.kind().name == kStormKind; }
   const TestOptions& Base() const { return space_.base().options; }
   std::string ChosenWorkload() const {
     return space_.setup().request.With(options_).options().workload;
@@ -104,10 +107,13 @@ class Trial {
       if (kind.name == kRequestsKind) return one == kApiWorkload;
       return one != kApiWorkload || kind.name != kCalmKind || space_.Fixed("nemesis");
     };
-    const std::string name = Pick("workload", fits, [&](const auto& one, double weight) {
+    const std::string name = Pick("workload", fits, [&](const auto& one, double weight) -> double {
       const WorkloadTraits traits = TraitsOfWorkload(one);
       // A sequence that runs only once needs a workload in which every lost write shows.
       if (turns_.surveys() && !(traits.keeps_writes && traits.quick)) return weight / 20;
+      // The bursts of a chase go to registers.
+      if (Storms())
+        return traits.keeps_writes && traits.quick ? 2 : traits.keyed && traits.quick ? 1 : 0.05;
       const bool declared = weight > traits.weight;
       if (kind.name == kCalmKind && traits.needs_no_faults) return 16 * weight;
       return kind.crashes && !traits.keeps_writes && !declared ? weight / 4 : weight;
@@ -135,6 +141,8 @@ class Trial {
 
   /// It comes before the faults, because its timers set their pace.
   std::string PickVariant() {
+    const std::string& shortest = space_.base().target->storms.variant;
+    if (Storms() && !shortest.empty()) return shortest;
     const Weighted& counts = space_.Values("nodes");
     return Pick("variant", [&](const std::string& one) {
       if (counts.empty()) return space_.VariantFits(one, Nodes());
@@ -178,7 +186,10 @@ class Trial {
 
 ChosenTrial ChooseInSpace(const SearchSpace& space, const SearchMemory& memory, ChoiceTurns& turns,
                           double most, Random& random) {
-  const std::string kind = turns.Pick(space, "order");
+  const auto is_storm = [](const std::string& order) { return order == kStormKind; };
+  std::string kind;
+  if (!turns.Had(std::string("order=") + kStormKind)) kind = turns.Pick(space, "order", is_storm);
+  if (kind.empty()) kind = turns.Pick(space, "order");
   const SearchSpace* single = space.single();
   const bool alone = single != nullptr &&
                      (kind.empty() || std::ranges::count(single->Values("order"), kind,

@@ -11,6 +11,7 @@
 #include "nemesis/composed/composed.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
+#include "nemesis/storm/storm.h"
 
 namespace cleave {
 namespace {
@@ -38,7 +39,7 @@ class FaultChooser {
   TrialFaults Choose() {
     const std::string& kind = trial_.turns.kind().name;
     const bool calm = kind == kCalmKind || kind == kRequestsKind;
-    const std::string rhythm = calm ? "" : Pick("rhythm");
+    const std::string rhythm = calm || kind == kStormKind ? "" : Pick("rhythm");
     const bool measured = trial_.failover > 0 && !trial_.turns.opening();
     beat_ = std::max(measured ? kShortestBeat : kFirstBeat, trial_.failover);
     beat_ *= rhythm == "slow" ? 4 : rhythm == "fast" ? 0.5 : 1;
@@ -48,6 +49,7 @@ class FaultChooser {
     if (kind == kComposedKind) AddComposed();
     if (kind == kPointsKind) AddPoints();
     if (kind == kMaintenanceKind) AddMaintenance();
+    if (kind == kStormKind) AddStorm();
     if (calm && random_.Chance(0.4)) AddCalmActions();
     std::erase_if(faults_, [this, all = faults_](const std::string& word) {
       return ClashesWithMembership(*space_.base().target, all, RequestedFault(word).fault);
@@ -103,13 +105,35 @@ class FaultChooser {
   void AddRandom() {
     if (Chooses()) {
       AddFaultWithShape(nullptr);
-      for (auto more = Mixes(faults_.at(0)) ? random_.Between(1, 2) : 0; more > 0; --more)
-        AddFaultWithShape(Mixes);
+      const auto is_new = [this](const std::string& fault) {
+        return Mixes(fault) && !trial_.turns.Had("fault=" + fault);
+      };
+      for (auto more = Mixes(faults_.at(0)) ? random_.Between(1, 2) : 0; more > 0; --more) {
+        const size_t before = faults_.size();
+        AddFaultWithShape(is_new);
+        if (faults_.size() == before) AddFaultWithShape(Mixes);
+      }
       // Some runs have no action, because one such as a compaction can also hide a bug.
       if (Mixes(faults_[0])) AddActions(random_.Between(0, 2));
     }
     Set("nemesis-overlap", Pick("nemesis-overlap"));
     Scatter(kBeatsPerFault * beat_);
+  }
+
+  /// It lasts for the whole run. Beside it may strike a fault that takes no node away, if no run
+  /// has had that yet.
+  void AddStorm() {
+    constexpr double kSecondsOfStorm = 10;
+    AddFaultWithShape([](const std::string& fault) { return fault == kStorm; });
+    if (trial_.turns.Had(std::string("order=") + kStormKind) && random_.Chance(0.6)) {
+      AddFaultWithShape([this](const std::string& fault) {
+        const Strikes strikes = FaultOfWord(fault).strikes;
+        return (strikes == Strikes::kPackets || strikes == Strikes::kClocks) && Mixes(fault) &&
+               !trial_.turns.Had("fault=" + fault);
+      });
+    }
+    run_.seconds = std::max(run_.seconds, kSecondsOfStorm);
+    SetInterval(run_.seconds / 5);
   }
 
   void AddPointFault() {

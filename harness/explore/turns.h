@@ -41,6 +41,8 @@ class ChoiceTurns {
   bool opening() const { return opening_; }
   /// Whether this run plays only sequences that are untried, as cheaply as it can.
   bool surveys() const { return untried_ && kind_->name == kWrittenKind; }
+  /// Whether a run of tonight has made this choice: "fault=delay".
+  bool Had(const std::string& choice) const { return tonight_.contains(choice); }
   bool Tried(const std::string& sequence) const;
 
  private:

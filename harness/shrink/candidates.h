@@ -20,6 +20,8 @@ Scenarios FewerFaults(const Original& original, const Scenario& scenario);
 /// For a race, which needs many chances: a few of the faults, again and again.
 Scenarios FoldedFaults(const Original& original, const Scenario& scenario);
 Scenarios FewerNodes(const Original& original, const Scenario& scenario);
+/// Storms without their extras.
+Scenarios PlainerStorms(const Original& original, const Scenario& scenario);
 Scenarios LessTime(const Original& original, const Scenario& scenario);
 Scenarios LessLoad(const Original& original, const Scenario& scenario);
 Scenarios PlainerRoles(const Original& original, const Scenario& scenario);

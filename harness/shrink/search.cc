@@ -19,7 +19,7 @@ struct ShrinkPass {
   bool major;
 };
 constexpr ShrinkPass kShrinkPasses[] = {
-    {FewerFaults, true}, {FoldedFaults, true}, {FewerNodes, false},
+    {FewerFaults, true}, {FoldedFaults, true}, {FewerNodes, false},   {PlainerStorms, false},
     {LessTime, false},   {LessLoad, false},    {PlainerRoles, false},
 };
 

@@ -53,6 +53,8 @@ uint32_t Checksum(std::span<const uint8_t> bytes, uint32_t sum) {
 
 }  // namespace
 
+size_t PayloadSize(std::span<uint8_t> frame) { return Payload(frame).size(); }
+
 bool TurnIntoReset(std::vector<uint8_t>& frame) {
   constexpr uint8_t kSyn = 2, kReset = 4, kAck = 16;
   const IpLayout layout = LayoutOf(frame);

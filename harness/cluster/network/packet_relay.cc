@@ -6,8 +6,10 @@
 #include <time.h>
 
 #include <limits>
+#include <utility>
 
 #include "harness/cluster/network/corrupt_packet.h"
+#include "harness/run/faults/link_gate.h"
 
 namespace cleave {
 namespace {
@@ -59,6 +61,11 @@ void PacketRelay::Disturb(const Disturbance& disturbance, std::span<const Link> 
     links_[link].rules[disturbance.kind] = std::move(rule);
   }
   Release();
+  if (disturbance.kind == Disturbance::kGate) {
+    gate_ = nullptr;
+    PassGate();
+    if (!links.empty()) gate_ = disturbance.gate;
+  }
   std::erase_if(links_, [](const auto& entry) {
     for (const auto& rule : entry.second.rules) {
       if (rule) return false;
@@ -106,6 +113,8 @@ void PacketRelay::Run() {
     int64_t wait = kSecond;
     {
       const std::lock_guard lock(mutex_);
+      if (gate_) gate_->Advance(Now());
+      if (gate_) PassGate();
       for (int i = 0; i < kBatch; ++i) {
         const auto frame = wire_->Next();
         if (!frame) break;
@@ -113,6 +122,10 @@ void PacketRelay::Run() {
       }
       SendDue(Now());
       if (!waiting_.empty()) wait = std::clamp<int64_t>(waiting_.top().due - Now(), 0, kSecond - 1);
+      if (gate_) {
+        wait = std::clamp<int64_t>(gate_->Advance(Now()) - Now(), 0, wait);
+        PassGate();
+      }
     }
     const timespec timeout = {wait / kSecond, wait % kSecond};
     ppoll(events, 2, &timeout, nullptr);
@@ -204,6 +217,8 @@ void PacketRelay::SendDue(int64_t now) {
       ++lost_[packet.link];
     } else if (links_.at(packet.link).rules[Disturbance::kHold]) {
       Hold(packet);
+    } else if (gate_ && links_.at(packet.link).rules[Disturbance::kGate]) {
+      QueueAtGate(packet);
     } else {
       Send(packet);
     }
@@ -234,6 +249,35 @@ void PacketRelay::Release() {
     }
   }
   held_ = std::move(still);
+}
+
+/// Bare acknowledgements always pass, so that a link can be closed in one direction.
+void PacketRelay::QueueAtGate(Packet packet) {
+  if (PayloadSize(packet.frame) == 0) return Send(packet);
+  if (held_bytes_ + packet.frame.size() > kMostHeld) {
+    ++lost_[packet.link];
+    return;
+  }
+  std::deque<Packet>& queue = links_.at(packet.link).at_gate;
+  held_bytes_ += packet.frame.size();
+  queue.push_back(std::move(packet));
+  PassGate();
+  if (!queue.empty()) ++counts_[Disturbance::kGate];
+}
+
+/// A packet that passes may open other links.
+void PacketRelay::PassGate() {
+  for (bool again = true; std::exchange(again, false);) {
+    for (auto& [link, state] : links_) {
+      for (; !state.at_gate.empty(); state.at_gate.pop_front()) {
+        Packet& packet = state.at_gate.front();
+        if (gate_ && !gate_->Admit(link, PayloadSize(packet.frame), packet.due, Now())) break;
+        held_bytes_ -= packet.frame.size();
+        Send(packet);
+        again = true;
+      }
+    }
+  }
 }
 
 void PacketRelay::Send(const Packet& packet) {

@@ -49,12 +49,6 @@ class PacketRelay {
     int64_t change = 0;  // kFlap: when the link next goes down, or up
     bool down = false;
   };
-  struct State {  // of a link
-    std::array<std::optional<Rule>, Disturbance::kKinds> rules;
-    int64_t free = 0;          // kRate: when the link has sent everything before
-    int64_t last = 0;          // when the last packet that kept its place is due
-    uint64_t newest_sent = 0;  // the largest number of a packet that was sent
-  };
   struct Packet {
     int64_t due;
     uint64_t number;  // in the order of arrival
@@ -65,6 +59,13 @@ class PacketRelay {
     bool operator<(const Packet& other) const {  // the queue's top is its largest element
       return std::pair(due, number) > std::pair(other.due, other.number);
     }
+  };
+  struct State {  // of a link
+    std::array<std::optional<Rule>, Disturbance::kKinds> rules;
+    int64_t free = 0;          // kRate: when the link has sent everything before
+    int64_t last = 0;          // when the last packet that kept its place is due
+    uint64_t newest_sent = 0;  // the largest number of a packet that was sent
+    std::deque<Packet> at_gate;
   };
 
   void Run();
@@ -79,6 +80,9 @@ class PacketRelay {
   void SendDue(int64_t now);
   void Hold(const Packet& packet);
   void Release();
+  void QueueAtGate(Packet packet);
+  /// Sends what the gate admits, or everything if there is no gate any more.
+  void PassGate();
   void Send(const Packet& packet);
 
   DisturbedCounts& counts_;
@@ -90,7 +94,8 @@ class PacketRelay {
   std::map<Link, uint64_t> lost_;
   std::priority_queue<Packet> waiting_;
   std::deque<Packet> held_;  // in the order in which they were due
-  size_t held_bytes_ = 0;
+  std::shared_ptr<LinkGate> gate_;
+  size_t held_bytes_ = 0;  // also of those at the gate
   uint64_t packets_ = 0;
   std::thread thread_;
 };

@@ -167,6 +167,11 @@ const FaultTrial kTrials[] = {
        return Ping(cluster, "ping/n2/100/0", "%.0f of 100 packets came back", "answers",
                    [](double answers) { return answers == 0; });
      }},
+    {"storm", R"({"seed":1,"timeout-ms":1})", "rounds of at most 4 ms",
+     [](TrialCluster& cluster) {
+       return Ping(cluster, "ping/n2/100/0", "%.0f of 100 packets came back", "answers",
+                   [](double answers) { return answers > 0; });
+     }},
     {"pause", kOnN1, "n1", Silence},
     {"cpu", R"({"nodes":["n1"],"percent":20})", "n1 gets 20 %", BusyProgram},
     {"kill", kOnN1, "n1", Silence},

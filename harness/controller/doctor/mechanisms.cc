@@ -10,6 +10,7 @@
 #include "harness/run/faults/deletable_pod.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
+#include "nemesis/storm/storm.h"
 
 namespace cleave {
 
@@ -17,6 +18,7 @@ std::vector<std::string> MechanismsOf(const std::string& word) {
   const RequestedFault requested(word);
   std::vector<std::string> needs = {FindFault(requested.fault)->needs};
   if (requested.fault == kCrashPoint && requested.shape != "kill") needs.emplace_back("FUSE");
+  if (requested.fault == kStorm && requested.shape == kPowerStorm) needs.emplace_back("FUSE");
   return needs;
 }
 

@@ -5,6 +5,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
+#include "harness/controller/plan/plan_points.h"
 #include "harness/controller/running/remote_plan.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/faults/membership_action.h"
@@ -13,6 +14,7 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
+#include "nemesis/storm/storm.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
 
@@ -67,6 +69,23 @@ bool BreaksOwnWorkload(const StoreAction& action, const TargetInfo& target,
 bool NamesFault(const std::vector<std::string>& words, const std::string& fault) {
   return std::ranges::any_of(
       words, [&](const std::string& word) { return RequestedFault(word).fault == fault; });
+}
+
+void RequireStorms(const Plan& plan) {
+  for (const std::string& word : FaultsToEquip(plan)) {
+    const RequestedFault requested(word);
+    if (requested.fault != kStorm) continue;
+    if (!IsLocal(plan.options)) {
+      throw UsageError(
+          "a storm counts the messages of all links in one place, so it needs a local "
+          "cluster: use --nemesis hold with a short --nemesis-interval");
+    }
+    if (requested.shape == kMembersStorm && !plan.target->storms.changes_members) {
+      throw UsageError("storm:members lets removed servers join again with their data. If " +
+                       plan.target->name + R"( allows that, its target file needs "storm": )" +
+                       R"({"changes_members": true}: see docs/storms.md)");
+    }
+  }
 }
 
 }  // namespace
@@ -150,6 +169,7 @@ void RequireActions(const Plan& plan) {
       throw UsageError(Join({"the admin operation", name, "is impossible:", why}, " "));
   }
   RequireScheduledActions(plan);
+  RequireStorms(plan);
 }
 
 std::vector<std::string> AnnounceActions(const Plan& plan) {

@@ -5,11 +5,13 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "harness/base/json_at.h"
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/points/point_book.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
+#include "nemesis/storm/storm.h"
 
 namespace cleave {
 namespace {
@@ -34,6 +36,9 @@ std::vector<std::string> FaultsToEquip(const Plan& plan) {
   if (WaitsForACall(plan.schedule)) faults.emplace_back(kStallPoint);
   for (const ScheduledFault& fault : plan.schedule.faults) {
     const auto operation = FaultOperation::Parse(fault.f);
+    if (operation && operation->fault == kStorm && fault.value.contains("shape")) {
+      faults.push_back(kStorm + (":" + TextAt(fault.value, "shape")));
+    }
     if (!operation || !operation->starts || operation->fault != kCrashPoint) continue;
     std::erase(faults, kCrashPoint);
     Json how;

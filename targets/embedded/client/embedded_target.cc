@@ -237,6 +237,7 @@ std::vector<TargetInfo> EmbeddedTargets() {
     AddTuning(&info, {{"snapshot-entries", "commands between two snapshots", {"50", "500"}}});
     if (protocol.sends_snapshots) info.paths = {{"snapshot-transfer", "installs a snapshot"}};
     info.single_node = true;
+    info.storms.in_search = protocol.name == "raft" || protocol.name == "paxos";
     info.console = {"curl", "{url}/v1/status"};
     info.knows_snapshots = protocol.sends_snapshots;
     info.make = [&protocol](const TargetOptions& options) {
