@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "harness/base/json_at.h"
 #include "harness/run/faults/finish_within.h"
 #include "harness/run/nodes/on_node.h"
 #include "harness/run/run_part.h"
@@ -256,6 +257,11 @@ class StormMembers : public ExtrasAside {
 };
 
 }  // namespace
+
+bool TakesBursts(const Target& target, const std::string& interface) {
+  const Json description = target.Description();
+  return At(At(description, "client"), interface).contains("write");
+}
 
 std::shared_ptr<StormExtras> MakeStormExtras(const std::string& shape, FaultContext& context,
                                              const asio::any_io_executor& executor, uint64_t seed) {

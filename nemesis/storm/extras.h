@@ -22,6 +22,9 @@ class StormExtras {
   virtual void AddEvidence(Evidence* evidence) const = 0;
 };
 
+/// Whether the client writes registers, and opens without a process or a login.
+bool TakesBursts(const Target& target, const std::string& interface);
+
 /// nullptr if this shape has no extras here. `context` must outlive the run of the executor.
 std::shared_ptr<StormExtras> MakeStormExtras(const std::string& shape, FaultContext& context,
                                              const asio::any_io_executor& executor, uint64_t seed);

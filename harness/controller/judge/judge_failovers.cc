@@ -7,9 +7,11 @@
 #include "checkers/words.h"
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/results.h"
 #include "nemesis/registry.h"
+#include "nemesis/storm/storm.h"
 #include "targets/common/tuning/timers.h"
 
 namespace cleave {
@@ -211,6 +213,11 @@ LossLimit ParseLossLimit(const std::string& text) {
 std::optional<CheckResult> JudgeFailovers(const RunFacts& facts) {
   const std::vector<CheckResult>& earlier = facts.earlier.results;
   if (facts.run.history.operations().empty() || earlier.empty()) return {};
+  // The probe sees few of a storm's elections, and none of them has a cause of its own.
+  const TestOptions& options = facts.test.options;
+  const auto storms = [](const std::string& word) { return RequestedFault(word).fault == kStorm; };
+  const bool limited = options.max_rto > 0 || !options.max_rpo.empty();
+  if (!limited && std::ranges::any_of(options.nemesis, storms)) return {};
   const bool nothing_lost = earlier[0].judged_data && earlier[0].verdict == Verdict::kValid &&
                             WorstOf(earlier) != Verdict::kInvalid;
   std::optional<CheckResult> result =

@@ -1,7 +1,6 @@
 // The faults of the main phase, and what holds them back.
 #include <algorithm>
 
-#include "harness/base/json_at.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/controller/running/remote_plan.h"
@@ -9,6 +8,7 @@
 #include "nemesis/first_write.h"
 #include "nemesis/package.h"
 #include "nemesis/service_gate.h"
+#include "nemesis/storm/extras.h"
 
 namespace cleave {
 namespace {
@@ -79,10 +79,8 @@ void SetUpStorms(const LiveRun& run) {
     run.setup.mark(what, std::move(value));
   };
   context.directory = run.setup.directory.path();
-  // Only a table of requests opens a client without a process or a login.
-  const Json client = At(run.setup.target.Description(), "client");
   const Workload& workload = run.plan.workload;
-  context.spare_keys = At(client, workload.interface).contains("write") && !workload.file;
+  context.spare_keys = !workload.file && TakesBursts(run.setup.target, workload.interface);
 }
 
 void SetUpActions(const LiveRun& run) {
