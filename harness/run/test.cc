@@ -312,6 +312,7 @@ int64_t RunningTest::RecoveryLimit() const {
 
 asio::awaitable<void> RunningTest::Heal() {
   Enter(kHeal);
+  healed_at_ = runner_.Now();
   places_.SendHome();
   if (setup_.nemesis == nullptr) co_return;
   setup_.nemesis->MainPhaseEnded();

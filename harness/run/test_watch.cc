@@ -7,6 +7,7 @@
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/request/run_place.h"
 #include "harness/run/test_state.h"
 
 namespace cleave {
@@ -88,6 +89,8 @@ void RunningTest::SpareTimeOfSearch() {
   Log("has failed already: waits no longer for the store");
   hurry_ = true;
   StopClients();
+  if (!IsLocal(setup_.options)) return;  // Other machines must be healed in any case.
+  for (const auto& part : parts_) part->Hurry();
 }
 
 void RunningTest::ExplainWait() {

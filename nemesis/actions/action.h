@@ -71,6 +71,7 @@ class ActionBoard {
   std::function<void(Json)> record = {};  // gets each kActionEvent; may be empty
   std::map<std::string, Progress> progress = {};
   bool servers_claimed = false;
+  bool hurry = false;       // the run has failed, and its local nodes are about to be thrown away
   bool scene_held = false;  // the user looks at a failure, so only a stop may change the members
 
   // The nemesis tells what the faults do that are no actions.

@@ -122,7 +122,7 @@ class MembershipWork : public ActionWork {
       if (advanced) {
         progressed_ = ActionClock::now();
         rest = kFirstRest;
-      } else if (!board_.under_faults && GivesUp(progressed_)) {
+      } else if (board_.hurry || (!board_.under_faults && GivesUp(progressed_))) {
         break;
       } else {
         co_await SleepInAction(rest);

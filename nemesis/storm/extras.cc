@@ -136,6 +136,12 @@ class StormBursts : public ExtrasAside {
   bool calm_ = true;
 };
 
+class ClosedGate : public LinkGate {
+ public:
+  int64_t Advance(int64_t) override { return INT64_MAX; }
+  bool Admit(std::pair<int, int>, size_t, int64_t, int64_t) override { return false; }
+};
+
 /// Asks a leader that was just cut off to remove members, and adds them again later. No disk is
 /// wiped, and nothing waits for a healthy cluster.
 class StormMembers : public ExtrasAside {
@@ -169,26 +175,16 @@ class StormMembers : public ExtrasAside {
   asio::awaitable<void> End() override {
     if (std::exchange(ended_, true)) co_return;
     co_await AwaitWork();
-    // An addition at the end also shows that changes of members still work.
     maybe_out_.insert(asked_to_leave_.begin(), asked_to_leave_.end());
-    const auto end = ActionClock::now() + std::max<std::chrono::milliseconds>(Timeout(), 20s);
-    for (auto restart = ActionClock::now() + 2s; !maybe_out_.empty() && ActionClock::now() < end;) {
-      const int leader = co_await LeaderIndex(context_);
-      const size_t before = maybe_out_.size();
-      const std::set<int> nodes = maybe_out_;
-      for (const int node : nodes) {
-        if (leader >= 0) co_await Change(MemberChange::kJoin, node, leader);
-      }
-      led_ = leader >= 0;
-      if (maybe_out_.size() < before) continue;
-      co_await SleepInAction(100ms);
-      if (ActionClock::now() < restart) continue;
-      co_await RestartRemoved();
-      restart = end;
+    co_await JoinAll();
+    // A node that has learnt of the changes as a follower must be able to make one too.
+    if (maybe_out_.empty()) {
+      const int deposed = co_await DeposeLeader();
+      if (deposed >= 0) maybe_out_.insert(deposed);
+      co_await JoinAll();
     }
-    co_await RestartRemoved();
     if (NeverJoins() && context_.mark) {
-      context_.mark(kViolationMark, {{"what", "a removed member could never join again"}});
+      context_.mark(kViolationMark, {{"what", "a member could never join again"}});
     }
   }
 
@@ -210,6 +206,50 @@ class StormMembers : public ExtrasAside {
     const auto& actions = context_.actions->actions;
     const auto action = std::ranges::find_if(actions, &StoreAction::changes_members);
     return action == actions.end() ? 0s : action->timeout;
+  }
+
+  asio::awaitable<void> JoinAll() {
+    const auto end = ActionClock::now() + std::max<std::chrono::milliseconds>(Timeout(), 20s);
+    for (auto restart = ActionClock::now() + 2s; !maybe_out_.empty() && ActionClock::now() < end;) {
+      if (context_.actions != nullptr && context_.actions->hurry) {
+        led_ = false;  // The wait was too short for a verdict.
+        co_return;
+      }
+      const int leader = co_await LeaderIndex(context_);
+      const size_t before = maybe_out_.size();
+      const std::set<int> nodes = maybe_out_;
+      for (const int node : nodes) {
+        if (leader >= 0) co_await Change(MemberChange::kJoin, node, leader);
+      }
+      led_ = leader >= 0;
+      if (maybe_out_.size() < before) continue;
+      co_await SleepInAction(100ms);
+      if (ActionClock::now() < restart) continue;
+      co_await RestartRemoved();
+      restart = end;
+    }
+    co_await RestartRemoved();
+  }
+
+  /// Holds the links of the leader until another node leads. Returns the old leader, or -1.
+  asio::awaitable<int> DeposeLeader() {
+    co_await SleepInAction(200ms);  // The followers learn what is committed.
+    const int old = co_await LeaderIndex(context_);
+    std::vector<Link> links;
+    for (int node = 0; node < context_.StoreNodes() && old >= 0; ++node) {
+      if (node != old) links.insert(links.end(), {{old, node}, {node, old}});
+    }
+    Network& network = context_.cluster.network();
+    const Disturbance hold = {.kind = Disturbance::kGate, .gate = std::make_shared<ClosedGate>()};
+    network.Disturb(hold, links);
+    int leader = old;
+    for (const auto end = ActionClock::now() + 5s; ActionClock::now() < end && old >= 0;) {
+      co_await SleepInAction(50ms);
+      leader = co_await LeaderIndex(context_);
+      if (leader >= 0 && leader != old) break;
+    }
+    network.Disturb(hold, {});
+    co_return leader >= 0 && leader != old ? old : -1;
   }
 
   /// A server may give up by design once it learns of its removal.

@@ -10,7 +10,7 @@ namespace {
 
 constexpr int64_t kFirstTimeout = 100'000'000, kShortestTimeout = 30'000'000,
                   kLongestTimeout = 3'000'000'000;
-constexpr size_t kSilencesKept = 12;
+constexpr size_t kSilencesKept = 12, kSilencesNeeded = 3;
 
 double LogUniform(Random& random, double low, double high) {
   return low * std::pow(high / low, random.Unit());
@@ -100,7 +100,10 @@ void StormRounds::SetEnd(Random& random, int64_t now) {
 
 void StormRounds::NextRound(int64_t now) {
   if (round_.kind == StormRound::kMajority && round_.cut_off) {
-    silences_.push_back(messages_ == 0 ? now - round_.began : longest_silence_);
+    // Nodes that are no members stay silent for good, which says nothing about their timeouts.
+    measured_ += messages_ > 0;
+    if (messages_ > 0) silences_.push_back(longest_silence_);
+    if (messages_ == 0 && measured_ < kSilencesNeeded) silences_.push_back(Timeout() * 3 / 2);
     if (silences_.size() > kSilencesKept) silences_.pop_front();
   }
   ++round_.number;

@@ -55,6 +55,7 @@ class StormRounds : public LinkGate {
   std::vector<int64_t> opened_;   // when each link did
   std::vector<size_t> bytes_;     // that each node has sent in this round
   std::deque<int64_t> silences_;  // the latest ones that a lost leader has caused
+  size_t measured_ = 0;           // silences that a message has ended
   int64_t ends_ = 0, heard_ = 0;
   int64_t messages_ = 0, most_messages_ = INT64_MAX;
   int64_t burst_ = 0, longest_burst_ = 0;  // messages since a silence

@@ -1,6 +1,7 @@
 // See position_check.h.
 #include "harness/controller/judge/position_check.h"
 
+#include <algorithm>
 #include <fstream>
 
 #include "harness/base/json_at.h"
@@ -20,6 +21,17 @@ std::string FactsInWords(const Json& facts) {
                     Shorten(value.is_string() ? value.get<std::string>() : DumpJson(value), 80));
   }
   return Join(words);
+}
+
+/// A sentence has room only for the part of two long texts in which they differ.
+void DropCommonStart(Json* one, Json* other) {
+  if (!one->is_string() || !other->is_string()) return;
+  const auto first = one->get<std::string>(), second = other->get<std::string>();
+  const size_t common = std::ranges::mismatch(first, second).in1 - first.begin();
+  const size_t word = common < 2 ? std::string::npos : first.find_last_of(" ,", common - 2);
+  if (common < 40 || word == std::string::npos) return;
+  *one = "…" + first.substr(word);
+  *other = "…" + second.substr(word);
 }
 
 std::string NamesOfFacts(const Json& facts) {
@@ -95,6 +107,8 @@ std::optional<Anomaly> PositionCheck::Compare(Track& track, const Json& fact) {
     theirs[name] = value;
   }
   if (ours.empty()) return std::nullopt;
+  for (const auto& one_value : ours.items())
+    DropCommonStart(&one_value.value(), &theirs[one_value.key()]);
 
   Anomaly anomaly;
   anomaly.name = "state-differs";

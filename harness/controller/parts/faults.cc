@@ -4,6 +4,7 @@
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/controller/running/remote_plan.h"
+#include "harness/run/request/run_place.h"
 #include "nemesis/calm.h"
 #include "nemesis/first_write.h"
 #include "nemesis/package.h"
@@ -89,7 +90,8 @@ void SetUpActions(const LiveRun& run) {
     run.actions.scene_held = true;
     co_return;
   };
-  run.setup.parts.push_back(PartOf({.after_faults = hold_actions}));
+  const auto hurry = [&run] { run.actions.hurry = IsLocal(run.plan.options); };
+  run.setup.parts.push_back(PartOf({.after_faults = hold_actions, .hurry = hurry}));
 }
 
 }  // namespace cleave

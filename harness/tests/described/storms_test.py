@@ -1,0 +1,66 @@
+"""storms_test.py CLEAVE: storms on the built-in Raft, and on changed copies of HashiCorp's."""
+import json
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+from described_test import HERE, Case
+
+from scripted_test import run_and_report
+
+LOAD = ["--nodes", "3", "--concurrency", "3", "--rate", "100"]
+STORE = HERE.parents[2] / "targets/hashicorp-raft"
+LIBRARY = Path("/usr/share/gocode/src/github.com/hashicorp/raft")
+
+
+class Storms(Case):
+    def evidence(self):
+        return next(event["value"]["evidence"] for event in self.events()
+                    if event["f"] == "stop-storm" and event["type"] == "info")
+
+    def storm(self, shape, **end):
+        start = {"after": {"ok": 20}, "f": "start-storm", "value": {"shape": shape}}
+        return self.write("schedule.json", {"faults": [start, {"after": end, "f": "stop-storm"}]})
+
+    def hashicorp(self, old, new):
+        """Builds the store with one change of its server."""
+        if not LIBRARY.is_dir():
+            self.skipTest("golang-github-hashicorp-raft-boltdb-dev is not installed")
+        copy = shutil.copytree(STORE, self.folder / "copy")
+        source = (copy / "server.go").read_text()
+        self.assertIn(old, source)
+        (copy / "server.go").write_text(source.replace(old, new))
+        subprocess.run(["sh", "build.sh"], cwd=copy, check=True,
+                       env={**os.environ, "CLEAVE_PROGRAMS": str(self.folder)})
+        return ["test", copy / "hashicorp-raft.json", "--bin", "bin", *LOAD]
+
+    def test_a_correct_store_survives_and_a_replay_has_the_same_seed(self):
+        self.cleave(0, "test", "raft", *LOAD, "--schedule", self.storm("kill", ms=3000),
+                    "--time-limit", "6s", "--op-timeout", "500ms")
+        evidence = self.evidence()
+        self.assertTrue(evidence["effective"] and evidence["healed"])
+        self.assertEqual(len(self.stored("rounds.jsonl").splitlines()), evidence["rounds"])
+        played = json.loads(self.stored("schedule.json"))["faults"][0]["value"]
+        self.cleave(0, "replay", "store/latest")
+        self.assertEqual(json.loads(self.stored("schedule.json"))["faults"][0]["value"], played)
+
+    def test_a_storm_that_the_store_need_not_survive_is_refused(self):
+        self.assertIn('"changes_members"', self.cleave(254, "test", "raft", "--nemesis",
+                                                       "storm:members"))
+        self.assertIn("two nodes", self.cleave(254, "test", "raft", "--nodes", "1", "--nemesis",
+                                               "storm"))
+
+    def test_an_entry_that_a_follower_applies_wrongly_shows_only_in_the_facts(self):
+        # The follower keeps a wrong value for a while, until a later entry takes it away again.
+        test = self.hashicorp("\tbefore := m.Lists[r.Key]\n", """\tbefore := m.Lists[r.Key]
+            if delete(m.Lists, "wrong"); entry.Index < 300 && os.Args[2] == "10.42.0.3:7000" {
+                m.Lists["wrong"] = nil
+            }\n""")
+        run = [*test, "--nemesis", "none", "--ops", "600", "--op-timeout", "30s"]
+        self.assertIn("state-differs", self.cleave(1, *run))
+        self.cleave(0, *run, "--no-facts")
+
+
+if __name__ == "__main__":
+    run_and_report()
