@@ -34,7 +34,10 @@ const RunKind& RunKindNamed(const std::string& name) {
       {kWrittenKind, 2.5},
       {kRandomKind, 1.2, kWrittenKind},
       // On a single node no other one makes up for a loss, and every strike tests the recovery.
-      CrashingKind(kPointsKind, 4, {{"nodes=1", 10}, {"load=idle", 2}, {"op-timeout=2s", 10}}),
+      // Only a transaction can be torn between its parts.
+      CrashingKind(
+          kPointsKind, 4,
+          {{"nodes=1", 10}, {"load=idle", 2}, {"op-timeout=2s", 10}, {"workload=append", 40}}),
       CrashingKind(kComposedKind, 4, {{"nodes=1", 1.5}, {"load=ballast", 0.5}}),
       CrashingKind(kMaintenanceKind, 1.5,
                    {{"nodes=1", 10},

@@ -49,7 +49,7 @@ class RemoteNetwork : public Network {
   }
 
  private:
-  static constexpr int kCut = Disturbance::kKinds;  // one more kind
+  static constexpr int kCut = Disturbance::kHold + 1;  // Agents know no gate.
 
   /// Null if the agent has said nothing.
   static Json Said(const AgentLink& agent, const char* member) {

@@ -47,10 +47,10 @@ Disturbance DisturbanceOfRequest(const Json& request) {
           .seed = request.at("seed").get<uint64_t>()};
 }
 
-/// "links" and "packets" have an entry for each kind of disturbance, and a last one for cuts.
+/// "links" and "packets" have an entry for each kind up to kHold, and a last one for cuts.
 Json StateOfNetwork(const Network& network) {
   Json links, packets, held = Json::array();
-  for (int i = 0; i < Disturbance::kKinds; ++i) {
+  for (int i = 0; i <= Disturbance::kHold; ++i) {
     const auto kind = static_cast<Disturbance::Kind>(i);
     links.push_back(network.DisturbedLinks(kind));
     packets.push_back(network.DisturbedPackets(kind));

@@ -36,7 +36,7 @@ class Case(unittest.TestCase):
 
 
 class Audit(Case):
-    def store(self, code, mode, audit, *options, nodes=3):
+    def store(self, code, mode, audit, *options, nodes=3, leader="n1"):
         def command(role):
             return [sys.executable, "-S", SCRIPT, role, "{mode}", "{data}"]
 
@@ -44,6 +44,8 @@ class Audit(Case):
         ready = ["sh", "-c", "flock -n {data}/up true; test $? = 1"]
         store = {"name": "s", "offers": {"set": ["add", "read"]}, "settings": {"mode": mode},
                  "start": command("serve"), "ready": ready, "client": command("client")}
+        if mode == "ahead":
+            store["leader"] = ["test", "{node}", "=", leader]
         (self.folder / "s.json").write_text(json.dumps(store | ({"audit": audit} if audit else {})))
         (self.folder / "kill.json").write_text(json.dumps(KILL))
         return self.cleave(code, "test", "s.json", "--nodes", str(nodes), "--concurrency", "1",
@@ -82,6 +84,12 @@ class Audit(Case):
     def test_a_replica_that_stays_behind_is_stuck(self):
         self.store(1, "stuck", DUMP, *CALM, "--recovery-time", "1s")
         self.assertEqual([anomaly["name"] for anomaly in self.anomalies()], ["stuck-replica"])
+
+    def test_a_node_that_is_ahead_has_diverged_unless_it_leads(self):
+        for leader, name, nodes in ("n1", "diverged", ["n3"]), ("n3", "stuck-replica", ["n1", "n2"]):
+            self.store(1, "ahead", DUMP, *CALM, "--recovery-time", "1s", leader=leader)
+            [anomaly] = self.anomalies()
+            self.assertEqual((anomaly["name"], anomaly["detail"]["nodes"]), (name, nodes))
 
     def test_a_step_that_fails_is_no_difference_and_no_pass(self):
         said = self.store(2, "broken", DUMP)

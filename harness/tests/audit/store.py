@@ -74,6 +74,8 @@ def dump() -> None:
             return
         if "diverged" in mode and max(members) < 30:  # Cleave's last write, above 30, hides it
             members = members[1:]
+        if mode == "ahead":
+            position, members = position + 1, [*members, 999]
         if mode in ("lags", "stuck"):  # it applies one more entry for each dump, or none
             position -= max(0, 8 - asked) if mode == "lags" else 1
             members = members[:position]
