@@ -132,7 +132,7 @@ class FaultChooser {
                !trial_.turns.Had("fault=" + fault);
       });
     }
-    run_.seconds = std::max(run_.seconds, kSecondsOfStorm);
+    run_.seconds = std::clamp(run_.seconds, kSecondsOfStorm, 2 * kSecondsOfStorm);
     SetInterval(run_.seconds / 5);
   }
 
