@@ -44,7 +44,7 @@ TestRecord Unusual() {
   o.capture = true;
   o.save_data = 7;
   o.backtraces = false;
-  o.core_files = o.audit = o.no_audit = true;
+  o.core_files = o.audit = o.no_audit = o.facts = o.no_facts = true;
   o.beside = "api";
   o.requests = "requests.jsonl";
   o.skip_requests = {"compact"};
