@@ -86,7 +86,8 @@ class Audit(Case):
         self.assertEqual([anomaly["name"] for anomaly in self.anomalies()], ["stuck-replica"])
 
     def test_a_node_that_is_ahead_has_diverged_unless_it_leads(self):
-        for leader, name, nodes in ("n1", "diverged", ["n3"]), ("n3", "stuck-replica", ["n1", "n2"]):
+        for leader, name, nodes in [("n1", "diverged", ["n3"]),
+                                    ("n3", "stuck-replica", ["n1", "n2"])]:
             self.store(1, "ahead", DUMP, *CALM, "--recovery-time", "1s", leader=leader)
             [anomaly] = self.anomalies()
             self.assertEqual((anomaly["name"], anomaly["detail"]["nodes"]), (name, nodes))

@@ -9,6 +9,7 @@ from described_test import CLEAVE, HERE, Case
 
 from scripted_test import run_and_report
 
+SERVER = HERE / "testdata/http_store.py"
 AT = "http://{ip}:{port}"
 CALM = ["--nemesis", "none", "--concurrency", "4", "--op-timeout", "30s", "--rate", "300"]
 
@@ -27,7 +28,7 @@ class HttpCase(Case):
     def store(self, *habits, **fields):
         (self.folder / "shared.db").unlink(missing_ok=True)
         return {"name": "web", "nodes": 1, "ports": {"port": 7000}, "ready": "tcp://{ip}:{port}",
-                "start": [sys.executable, str(HERE / "http_store.py"), "{ip}", "{dir}", *habits],
+                "start": [sys.executable, str(SERVER), "{ip}", "{dir}", *habits],
                 "client": {"register": register()}, **fields}
 
     def written(self):
@@ -59,14 +60,15 @@ class Requests(HttpCase):
             self.run_store(0, self.store(client=client), *CALM, "-w", workload, "--ops", "100")
 
     def test_probes_setup_actions_and_the_dump_are_requests(self):
+        token = {"X-Token": "{token}"}
         store = self.store(
             "token", nodes=2, consensus_terms=True, leader_only=False,
             ready={"url": AT + "/status"}, from_setup={"token": "secret"},
             setup={"method": "PUT", "url": AT + "/setup", "values": {"token": "$.token"}},
             leader={"url": AT + "/status", "expect": {"$.leader": "$.me"}, "term": "$.term"},
-            client={"register": register() | {"write": put("/{key}", headers={"X-Token": "{token}"})}},
+            client={"register": register() | {"write": put("/{key}", headers=token)}},
             settings={"note": 'a "b" &c/d'},
-            actions={"note": put("/{note}", headers={"X-Token": "{token}"}, body={"v": "{note}"})},
+            actions={"note": put("/{note}", headers=token, body={"v": "{note}"})},
             audit={"dump": {"url": AT + "/all", "each": "$.items", "name": "$.k", "value": "$.v"}})
         output = self.run_store(0, store, *CALM[2:], "--nemesis", "note", "--time-limit", "2s")
         self.assertIn("one leader in each of 1 observed term", output)
@@ -96,8 +98,9 @@ class Requests(HttpCase):
         store = self.store(client={"register": register(), "counter": {
             "add": put("/sum"), "read": AT + "/sum"}})
         self.write("store.json", store)
-        script = (f'ip link set lo up; {sys.executable} {HERE}/http_store.py 127.0.0.1 . & '
-                  'trap "kill $!" EXIT; until (: </dev/tcp/127.0.0.1/7000) 2>&-; do sleep .1; done; '
+        script = (f'ip link set lo up; {sys.executable} {SERVER} 127.0.0.1 . & '
+                  'trap "kill $!" EXIT; '
+                  'until (: </dev/tcp/127.0.0.1/7000) 2>&-; do sleep .1; done; '
                   '"$0" test store.json --connect http://127.0.0.1:7000 --yes --ops 100')
         subprocess.run(["unshare", "-rn", "bash", "-c", script, CLEAVE], cwd=self.folder,
                        check=True, capture_output=True)

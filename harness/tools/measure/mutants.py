@@ -3,7 +3,7 @@
 
 A mutant changes one line of the code for elections, replication and snapshots: it negates a
 condition, makes it false, or drops a call that stores something. The seed draws the mutants from
-all such changes. Each library is first searched as it is, and what that search finds does not count.
+all such changes. Each library is first searched as it is, and its own findings do not count.
 """
 import argparse
 import json
@@ -154,7 +154,7 @@ def search(options: argparse.Namespace, mutant: Mutant, usual: set[str]) -> tupl
                           "--budget", options.budget, "--output", "search")
             outcome = FOUND if code == 1 and anomalies(folder) - usual else SURVIVED
         names = anomalies(folder)
-        print(f"{outcome:13}{time.monotonic() - began:4.0f} s  {mutant}  {', '.join(sorted(names))}",
+        print(f"{outcome:13}{time.monotonic() - began:4.0f} s  {mutant} ", *sorted(names),
               flush=True)
     return outcome, names
 
@@ -189,7 +189,8 @@ def main() -> None:
                              strict=True))
         if any(outcome == OBVIOUS for outcome, _ in unchanged.values()):
             sys.exit("A library fails without faults as it is, so a score would mean nothing.")
-        results = pool.map(lambda one: search(options, one, unchanged[one.library.target][1]), drawn)
+        results = pool.map(lambda one: search(options, one, unchanged[one.library.target][1]),
+                           drawn)
         counts = Counter(outcome for outcome, _ in results)
     print(f"found {counts[FOUND]} of {counts[FOUND] + counts[SURVIVED]} mutants that work without "
           f"faults; {counts[OBVIOUS]} others do not")
