@@ -7,12 +7,16 @@
 
 namespace cleave {
 
+bool IsEventual(const CheckOptions& options) {
+  return std::ranges::count(options.consistency_models, kEventual) > 0;
+}
+
 bool MarksFinalReads(const History& history) {
   return std::ranges::any_of(history.operations(), [](const Operation& op) { return op.final; });
 }
 
 std::vector<uint32_t> FinalReads(const History& history, std::span<const uint32_t> operations,
-                                 bool marks) {
+                                 bool marks, Position phase) {
   boost::unordered_flat_map<int32_t, uint32_t> last;  // by process
   Position updated = 0;
   for (const uint32_t i : operations) {
@@ -24,9 +28,20 @@ std::vector<uint32_t> FinalReads(const History& history, std::span<const uint32_
   for (const uint32_t i : operations) {
     const Operation& op = history.operations()[i];
     if (op.function != kRead || op.outcome != Outcome::kOk || op.output == kNoValue) continue;
-    if (marks ? op.final : last[op.process] == i && op.call >= updated) reads.push_back(i);
+    const bool unmarked = last[op.process] == i && op.call >= updated;
+    if (phase != kNever ? op.call > phase : marks ? op.final : unmarked) reads.push_back(i);
   }
-  return reads;
+  return phase == kNever ? reads : LastOfEachReplica(history, reads);
+}
+
+std::vector<uint32_t> LastOfEachReplica(const History& history, std::span<const uint32_t> reads) {
+  std::vector<uint32_t> kept;
+  LastReads last(history);
+  for (size_t i = reads.size(); i-- > 0;) {
+    if (last.IsLast(reads[i])) kept.push_back(reads[i]);
+  }
+  std::ranges::reverse(kept);
+  return kept;
 }
 
 int64_t TimeBetween(const History& history, uint32_t first, uint32_t last) {

@@ -5,19 +5,27 @@
 #include <span>
 #include <vector>
 
+#include "checkers/checker.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/history.h"
 
 namespace cleave {
+
+/// Whether the store promises kEventual.
+bool IsEventual(const CheckOptions& options);
 
 /// Whether the history marks its final reads, as Maelstrom does.
 bool MarksFinalReads(const History& history);
 
 /// The final reads with a result among `operations`, which are those of one key in call order. If
 /// the history has no `marks`, a read is final if it is the last operation of its process and was
-/// called after the last update. O(operations).
+/// called after the last update. In a run with a final `phase`, they are each replica's last read
+/// in it. O(operations).
 std::vector<uint32_t> FinalReads(const History& history, std::span<const uint32_t> operations,
-                                 bool marks);
+                                 bool marks, Position phase);
+
+/// The last of `reads` on each replica. Both lists are in call order.
+std::vector<uint32_t> LastOfEachReplica(const History& history, std::span<const uint32_t> reads);
 
 /// Nanoseconds from the return of one operation to the call of another; 0 if that is not known.
 int64_t TimeBetween(const History& history, uint32_t first, uint32_t last);

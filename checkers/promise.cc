@@ -8,6 +8,7 @@
 #include "checkers/predicates/predicates.h"
 #include "checkers/sessions/consistency.h"
 #include "checkers/transactions/level_methods.h"
+#include "harness/history/convergence.h"
 
 namespace cleave {
 namespace {
@@ -75,6 +76,12 @@ std::string CanonicalChecker(std::string_view name) {
   return info == nullptr ? "" : info->name;
 }
 
+/// The checker that judges the same data by kEventual; "" if there is none.
+std::string EventualChecker(const std::string& checker) {
+  if (checker.starts_with("eventual-")) return checker;
+  return CanonicalChecker("eventual-" + (checker == "linearizable" ? "register" : checker));
+}
+
 bool OfTransactions(const std::string& checker) {
   return checker == "append" || checker == "rw-register" || checker == "sql" ||
          std::any_of(Questions().begin(), Questions().end(), [&](const Question& question) {
@@ -105,6 +112,7 @@ const ConsistencyLevelInfo* OfSessions(const std::string& level) {
 
 /// The levels that a checker can judge, before InWordsOf gives them the checker's own names.
 NameSet LevelsOf(const std::string& checker) {
+  if (checker == "eventual-register") return {};
   if (checker == "eventual-counter" || checker == "eventual-set") return LevelsOf("set");
   if (checker == "append" || checker == "linearizable" || checker == "rw-register") {
     return ImpliedModels({"strict-serializable"});
@@ -141,6 +149,7 @@ std::string CheckerOfRegisters(const std::string& checker, const std::string& le
 std::vector<std::string> PromiseNames() {
   std::vector<std::string> names = ConsistencyModelNames();
   names.emplace_back(kAtLeastOnce);
+  names.emplace_back(kEventual);
   return names;
 }
 
@@ -154,6 +163,7 @@ NameSet PromisesOf(std::string_view name) {
   if (const auto found = known.find(checker); found != known.end()) return found->second;
   NameSet levels;
   for (const std::string& level : LevelsOf(checker)) levels.insert(InWordsOf(checker, level));
+  if (!EventualChecker(checker).empty()) levels.insert(kEventual);
   return known[checker] = levels;
 }
 
@@ -164,6 +174,9 @@ PromisedCheck FollowPromise(std::string_view name, const std::vector<std::string
   for (const std::string& level : levels) {
     followed.levels.push_back(InWordsOf(checker, ModelName(level)));
     if (!judged.contains(followed.levels.back())) return {};
+  }
+  if (std::ranges::count(levels, kEventual) > 0) {
+    return levels.size() > 1 ? PromisedCheck{} : PromisedCheck{EventualChecker(checker), levels};
   }
   if (checker == "counter" || checker == "eventual-counter") {
     followed.checker = ForbidsStaleReads(followed.levels) ? "counter" : "eventual-counter";
@@ -180,6 +193,7 @@ PromisedCheck FollowPromise(std::string_view name, const std::vector<std::string
 }
 
 std::string ProvenBy(std::string_view checker, const std::vector<std::string>& levels) {
+  if (std::ranges::count(levels, kEventual) > 0) return "";
   const bool strict = levels.empty() || ForbidsStaleReads(levels);
   if (strict && CanonicalChecker(checker) == "set") return "";  // It then decides linearizability.
   const auto property = kProvenProperties.find(CanonicalChecker(checker));
@@ -188,7 +202,7 @@ std::string ProvenBy(std::string_view checker, const std::vector<std::string>& l
 
 bool ForbidsStaleReads(const std::vector<std::string>& levels) {
   return std::any_of(levels.begin(), levels.end(), [](const std::string& level) {
-    if (level == kAtLeastOnce) return false;
+    if (level == kAtLeastOnce || level == kEventual) return false;
     return ImpliedModels({level}).contains("linearizable") ||
            ProscribedAnomalies({level}).contains("G-single-realtime");
   });

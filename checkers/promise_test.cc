@@ -54,6 +54,7 @@ TEST(Promise, EachCheckerAllowsAStaleReadIfTheStoreDoes) {
   for (const auto& [checker, notation] : histories) {
     const History history = ParseNotation(notation);
     for (const std::string& level : PromisesOf(checker)) {
+      if (level == "eventual") continue;  // A last read must not be stale there.
       const PromisedCheck promised = FollowPromise(checker, {level});
       ASSERT_NE(promised.checker, "") << checker << " " << level;
       CheckOptions options;

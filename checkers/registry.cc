@@ -14,6 +14,7 @@
 #include "checkers/object/object.h"
 #include "checkers/predicates/predicates.h"
 #include "checkers/queue/queue.h"
+#include "checkers/register/eventual_register.h"
 #include "checkers/register/linearizable.h"
 #include "checkers/run/availability.h"
 #include "checkers/run/stats.h"
@@ -50,6 +51,8 @@ const CheckerInfo kCheckers[] = {
     {"counter", "a counter: each read is a sum that real time allows", CheckCounter},
     {"eventual-counter", "a counter whose reads may lag: the final reads count every add",
      CheckEventualCounter},
+    {"eventual-register", "registers whose reads may lag: the final reads agree on a new value",
+     CheckEventualRegister},
     {"eventual-set", "a set whose reads may lag: the final reads have every element",
      CheckEventualSet},
     {"queue", "a queue in any order: only enqueued elements come out, and no more often",

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 
+#include "harness/run/generators/generator_parts.h"
 #include "workloads/read_back.h"
 #include "workloads/recent_keys.h"
 
@@ -20,6 +21,7 @@ namespace {
 
 constexpr int64_t kOpsPerKey = 150;
 constexpr int kThreadsPerKey = 5;
+constexpr int64_t kKeysInConflict = 3, kOpsInConflict = 16;
 
 enum class Kind { kRead, kWrite, kCas, kDelete };
 
@@ -75,7 +77,75 @@ GeneratorPtr KeyGenerator(RegisterMix mix, int64_t key, int64_t operations) {
   return gen::Limit(operations, gen::Fn(mix.seed, nth));
 }
 
+/// Clients of all nodes race on a few keys, which then rest, so that no later write hides a
+/// divergence. Most updates follow a read on their own node, so they replace a value knowingly.
+class Conflicts : public Generator {
+ public:
+  Conflicts(const WorkloadOptions& options, int64_t live, bool deletes)
+      : seed_(Random::For(options.seed, "conflicts").Next()),
+        live_(live),
+        per_key_(options.ops_per_key > 0 ? options.ops_per_key : kOpsInConflict),
+        deletes_(deletes) {}
+
+  Step Next(const Context& context, const GeneratorPtr& self) const override {
+    Step blocked;
+    if (gen::Blocked(context, self, &blocked)) return blocked;
+    const auto next = std::make_shared<Conflicts>(*this);
+    return gen::Emit(context, next->Take(gen::FreeThread(context)), next);
+  }
+
+ private:
+  struct Change {
+    int64_t key;
+    bool deletes;
+  };
+
+  Op Take(int32_t thread) {
+    const int64_t n = taken_++, oldest = n / per_key_;
+    Random random(seed_ + static_cast<uint64_t>(n));
+    Change update = {oldest + random.Between(0, live_ - 1), random.Chance(0.3)};
+    bool reads = random.Chance(0.6);
+    if (const auto planned = planned_.extract(thread)) {
+      update = planned.mapped();
+      reads = false;
+    } else if (oldest > 0 && random.Chance(0.4)) {
+      // Reads of keys of all ages show the lag, and a few of them lead to a delete.
+      const int64_t most = std::min(oldest, int64_t{1} << random.Between(1, 10));
+      update = {oldest - random.Between(1, most), true};
+      if (visited_ == oldest) return MakeOp("read", nullptr, KeyName(update.key));
+      reads = true;
+      visited_ = oldest;
+    }
+    if (reads) {
+      planned_[thread] = update;
+      return MakeOp("read", nullptr, KeyName(update.key));
+    }
+    if (update.deletes && deletes_) return MakeOp("delete", nullptr, KeyName(update.key));
+    return MakeOp("write", n + 1, KeyName(update.key));
+  }
+
+  uint64_t seed_;
+  int64_t live_, per_key_;
+  bool deletes_;
+  int64_t taken_ = 0;
+  int64_t visited_ = 0;                // the oldest live key at the last delete of a resting one
+  std::map<int32_t, Change> planned_;  // what each thread does after its read
+};
+
+void AddReadBackOfRegisters(const WorkloadOptions& options, int64_t live, Workload* workload) {
+  const auto read = [](int64_t key, int64_t) { return MakeOp("read", nullptr, KeyName(key)); };
+  AddReadBack(options, {.live = live, .read = read}, workload);
+  WriteUsedKeys([](int64_t key, int64_t n) { return MakeOp("write", n, KeyName(key)); }, workload);
+}
+
 }  // namespace
+
+void MakeConflicts(const WorkloadOptions& options, Workload* workload) {
+  const int64_t live = options.key_count > 0 ? options.key_count : kKeysInConflict;
+  const bool deletes = std::ranges::count(workload->functions, "delete") > 0;
+  workload->generator = std::make_shared<Conflicts>(options, live, deletes);
+  AddReadBackOfRegisters(options, live, workload);
+}
 
 Workload MakeRegister(const WorkloadOptions& options) {
   const int64_t operations = options.ops_per_key > 0 ? options.ops_per_key : kOpsPerKey;
@@ -94,15 +164,13 @@ Workload MakeRegister(const WorkloadOptions& options) {
   if (mix.deletes) workload.functions.emplace_back("delete");
   const auto make = [=](int64_t key) { return KeyGenerator(mix, key, operations); };
   workload.generator = gen::Concurrent(threads, -1, make, KeyName);
-  const auto read = [](int64_t key, int64_t) { return MakeOp("read", nullptr, KeyName(key)); };
-  AddReadBack(options, {.live = keys_at_once, .read = read}, &workload);
+  AddReadBackOfRegisters(options, keys_at_once, &workload);
   workload.write_again = [mix](int64_t n) {
     std::vector<Op> ops = {MakeOp("write", 1, KeyName(n))};
     if (mix.has_cas) ops.push_back(MakeOp("cas", Json::array({1, 2}), KeyName(n)));
     if (mix.deletes) ops.push_back(MakeOp("delete", nullptr, KeyName(n)));
     return ops;
   };
-  WriteUsedKeys([](int64_t key, int64_t n) { return MakeOp("write", n, KeyName(key)); }, &workload);
   workload.checkers = {"linearizable", "stats", "availability", "vacuous"};
   workload.repeatable_reads = true;
   return workload;

@@ -101,8 +101,11 @@ class EventualCounter {
 
  private:
   void Agree(uint32_t first, uint32_t second, const SubsetSums& maybe) {
-    if (maybe.Leads(Number(first), Number(second))) return;
-    if (f_.op(second).call < f_.op(first).ret && maybe.Leads(Number(second), Number(first))) return;
+    const bool late = maybe.Leads(Number(first), Number(second)) ||
+                      (f_.op(second).call < f_.op(first).ret &&
+                       maybe.Leads(Number(second), Number(first)));
+    // At kEventual, a run reads again until a late add has reached every node.
+    if (IsEventual(f_.options()) ? Number(first) == Number(second) : late) return;
     Report("diverged", second, first,
            f_.Name(first) + " returned " + std::to_string(Number(first)) +
                ". Both are final reads, and no late add explains the difference");
@@ -139,10 +142,11 @@ CheckResult CheckEventualCounter(const History& history, const CheckOptions& opt
     for (size_t i = 0; i < moments.keys(); ++i) counter.Bounds(moments.Of(i));
     const ByKey keys(history);
     const bool marks = MarksFinalReads(history);
+    const Position phase = FinalPhase(history);
     size_t final_reads = 0;
     Shown shown;
     for (size_t i = 0; i < keys.size(); ++i) {
-      std::vector<uint32_t> reads = FinalReads(history, keys.Operations(i), marks);
+      std::vector<uint32_t> reads = FinalReads(history, keys.Operations(i), marks, phase);
       std::erase_if(reads, [&](uint32_t read) { return findings->op(read).output == kNull; });
       final_reads += reads.size();
       if (!reads.empty()) counter.Converged(keys.Operations(i), reads);

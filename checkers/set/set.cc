@@ -177,6 +177,8 @@ class SetOfKey {
 
   /// The operation after which the element must be there, or kNone.
   uint32_t Known(const Element& e) const {
+    // At that promise, an add of unknown outcome may show and vanish again.
+    if (e.acknowledged == kNone && !e.survives && IsEventual(findings_.options())) return kNone;
     if (e.first_seen == kNone || e.acknowledged == kNone) {
       return std::min(e.first_seen, e.acknowledged);
     }
@@ -335,7 +337,7 @@ class SetOfKey {
     MissingTogether m{};
     for (const ValueId v : Lacking(read)) {
       const Element& e = elements_[v];
-      const uint32_t known = e.acknowledged != kNone ? e.acknowledged : e.first_seen;
+      const uint32_t known = e.acknowledged != kNone ? e.acknowledged : Known(e);
       if (known != kNone && !e.lost && op(known).ret < op(read).call) Miss(v, known, kNone, &m);
     }
     Diverged(read, m);
@@ -434,7 +436,7 @@ CheckResult JudgeSets(const History& history, const CheckOptions& options, bool 
     const Position end = FinalPhase(history);
     for (size_t i = 0; i < keys.size(); ++i) {
       std::vector<uint32_t> converged;
-      if (marks || converges) converged = FinalReads(history, keys.Operations(i), marks);
+      if (marks || converges) converged = FinalReads(history, keys.Operations(i), marks, end);
       SetOfKey(findings, &elements, &f, keys.key(i)).Run(keys.Operations(i), converged, end);
     }
     Shown shown;
@@ -486,7 +488,7 @@ CheckResult CheckSet(const History& history, const CheckOptions& options) {
 
 CheckResult CheckEventualSet(const History& history, const CheckOptions& options) {
   CheckOptions lagging = options;
-  lagging.consistency_models = {"read-committed"};
+  if (!IsEventual(options)) lagging.consistency_models = {"read-committed"};
   return JudgeSets(history, lagging, true);
 }
 

@@ -295,6 +295,10 @@ Table MakeTable() {
                          {{"write", "put"}, kNoTransaction, kDone},
                          {{"cas"}, kOldAndNew, kDone},
                          {{"delete"}, kNoArgument, kDeleted}});
+  add({"eventual-register"}, {{{"read"}, kNoTransaction, kAny},
+                              {{"write"}, kNoTransaction, kDone},
+                              {{"cas"}, kOldAndNew, kDone},
+                              {{"delete"}, kNoArgument, kDeleted}});
   add({"versioned-register"},
       {{{"read"}, kAny, kVersionRead, true}, {{"write", "cas"}, kVersioned, kVersionMade}});
   add({"sql"}, {{{"create", "sql", "dump"}, kOfSql, kOfSql}});

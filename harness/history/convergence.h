@@ -1,9 +1,12 @@
-// The time that workloads give a replica to catch up, and that checkers demand as proof.
+// What workloads and checkers agree on for stores whose replicas may lag.
 #pragma once
 
 #include <cstdint>
 
 namespace cleave {
+
+/// The promise of a store whose nodes all take writes, and agree only in the end.
+inline constexpr const char* kEventual = "eventual";
 
 /// Nanoseconds. A replica whose final reads may lag has diverged once it lacks data for this long.
 inline constexpr int64_t kConvergenceTime = 20'000'000'000;

@@ -204,8 +204,26 @@ const drawThroughput = canvas => {
   context.restore();
 };
 
+// Each point of the series is [when, age, missed], in milliseconds: see checkers/run/lag.h.
+const drawLag = canvas => {
+  const {context, width, height} = prepare(canvas, 240), series = JSON.parse(canvas.dataset.series);
+  const top = faultSpace, bottom = height - 22, plotWidth = Math.max(width - chartLeft, 1);
+  const powers = series.map(([, age]) => Math.log10(Math.max(age * 1e6, 1e5)));
+  const lowest = Math.floor(Math.min(...powers)), highest = Math.floor(Math.max(...powers)) + 1;
+  const y = power => bottom - (power - lowest) / (highest - lowest) * (bottom - top);
+  drawFaultBands(context, chartLeft, width, top, bottom - top);
+  drawTimeAxis(context, chartLeft, width, bottom, top);
+  for (let power = lowest; power <= highest; ++power) drawLevel(context, plotWidth, y(power), duration(10 ** power));
+  series.forEach(([when, , missed], i) => {
+    const x = chartLeft + (when * 1e6 - view.from) / (view.to - view.from) * plotWidth;
+    context.fillStyle = context.strokeStyle = outcomeColour(Number(missed));
+    if (x >= chartLeft) drawMarker(context, Number(missed), x, y(powers[i]));
+  });
+};
+
 const startCharts = () => {
-  for (const [id, draw] of [['latency-canvas', drawLatency], ['throughput-canvas', drawThroughput]]) {
+  const charts = [['latency-canvas', drawLatency], ['throughput-canvas', drawThroughput], ['lag-canvas', drawLag]];
+  for (const [id, draw] of charts) {
     const canvas = document.getElementById(id);
     if (canvas) addPainter(canvas, () => draw(canvas));
   }

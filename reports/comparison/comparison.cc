@@ -19,7 +19,7 @@ using Parts = std::vector<std::pair<std::string, std::string>>;
 std::string OptionWords(const std::string& name, const Json& value) {
   static const std::set<std::string> kTimes = {"time limit",      "nemesis interval", "calm",
                                                "op timeout",      "recovery time",    "max rto",
-                                               "failover timeout"};
+                                               "failover timeout", "max lag"};
   const bool no_time = kTimes.contains(name) && value == 0;
   if (no_time || value == "" || value == false || (value.is_array() && value.empty())) {
     return "no " + name;

@@ -7,9 +7,19 @@
 namespace cleave {
 namespace {
 
-std::string ChartFrame(const std::string& name, const std::string& title) {
+std::string ChartFrame(const std::string& name, const std::string& title,
+                       const std::string& attributes = "") {
   return "<h4>" + title + "</h4><canvas id=\"" + name +
-         "-canvas\" class=\"chart\" role=\"img\" aria-label=\"" + title + "\"></canvas>";
+         "-canvas\" class=\"chart\" role=\"img\" aria-label=\"" + title + "\"" + attributes +
+         "></canvas>";
+}
+
+std::string LagChartFrame(const ReportInput& input) {
+  const StoredResults results(input.results);
+  const StoredCheck* const lag = results.Find("lag");
+  if (lag == nullptr || !lag->data.contains("series")) return "";
+  return ChartFrame("lag", "Lag: the age of the writes that reads found (dots) or missed (crosses)",
+                    " data-series=\"" + Escape(DumpJson(lag->data["series"])) + "\"");
 }
 
 }  // namespace
@@ -22,7 +32,7 @@ std::string RenderCharts(const ReportInput& input) {
          Span("outcome info", "info") +
          Span("quiet", "Shaded areas are faults. Hatched areas end when every node has answered.") +
          "</p>" + ChartFrame("latency", "Latency; a cas that met another value counts as ok") +
-         ChartFrame("throughput", "Operations completed per second");
+         ChartFrame("throughput", "Operations completed per second") + LagChartFrame(input);
 }
 
 }  // namespace cleave

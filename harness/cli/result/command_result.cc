@@ -39,15 +39,19 @@ void AddQualifications(const CommandEnd& end, Json* result) {
     if (end.results.contains(key)) (*result)[key] = end.results[key];
   }
   (*result)["unchecked"] = end.seen.unchecked;
+  const StoredResults results(end.results);
   Json warnings = ListAt(end.test, "warnings");
   for (const std::string& warning : end.seen.warnings) warnings.push_back(warning);
   for (const Json& warning : ListAt(end.results, "warnings")) warnings.push_back(warning);
-  for (const std::string& warning : StoredResults(end.results).Warnings(/*untested=*/true)) {
+  for (const std::string& warning : results.Warnings(/*untested=*/true)) {
     warnings.push_back(warning);
   }
   (*result)["warnings"] = std::move(warnings);
   const Json failovers = FailoverData(end.results);
   if (failovers.contains("rows")) (*result)["failovers"] = failovers["rows"];
+  if (const StoredCheck* lag = results.Find("lag"); lag != nullptr && lag->data.contains("calm")) {
+    (*result)["lag"] = {{"calm", lag->data["calm"]}, {"faults", ListAt(lag->data, "faults")}};
+  }
 }
 
 std::string StatusOfEnd(const CommandEnd& end) {

@@ -4,11 +4,16 @@
 #include <algorithm>
 #include <fstream>
 
+#include "checkers/promise.h"
+#include "checkers/run/lag.h"
 #include "checkers/run/lost_keys.h"
 #include "checkers/run/torn_values.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/history/convergence.h"
+#include "harness/history/faults/fault_spans.h"
 #include "targets/common/user/borrowed/borrowed_clients.h"
+#include "workloads/agreement.h"
 #include "workloads/own/api/requests.h"
 #include "workloads/registry.h"
 
@@ -92,11 +97,44 @@ std::optional<CheckResult> JudgeOrderOfKeys(const RunFacts& facts) {
                          R"(. If its keys never go back, name "monotonic" in "offers")");
 }
 
-void ExcuseOrderOfKeys(const RunFacts&, const CheckResult&, Judgement* earlier) {
+void ExcuseAnomaliesOfData(const RunFacts&, const CheckResult&, Judgement* earlier) {
   CheckResult& data = earlier->results.front();
   data.verdict = Verdict::kUnknown;
   data.anomalies.clear();
   data.anomaly_count = 0;
+}
+
+std::optional<CheckResult> JudgeTimeToConverge(const RunFacts& facts) {
+  const std::vector<CheckResult>& results = facts.earlier.results;
+  if (facts.judges.promise != kEventual || results.empty()) return {};
+  const auto may_heal = [](const Anomaly& one) {
+    return one.name == "diverged" || one.name == "resurrected" || one.name.starts_with("lost") ||
+           one.name == "wrong-final-read";
+  };
+  const std::vector<Anomaly>& anomalies = results.front().anomalies;
+  if (anomalies.empty() || !std::ranges::all_of(anomalies, may_heal)) return {};
+
+  const History& history = facts.run.history;
+  const auto phase =
+      std::ranges::find(history.faults(), FinalPhase(history), &FaultEvent::position);
+  const int64_t waited =
+      phase == history.faults().end() ? 0 : history.times().back().call - phase->time;
+  const int64_t limit = facts.test.options.recovery_time;
+  if (limit > 0 && waited >= limit) return {};
+  return PlainResult(Verdict::kUnknown,
+                     "the nodes had not converged, but they were not read for all of "
+                     "--recovery-time, or that is 0");
+}
+
+std::optional<CheckResult> JudgeLag(const RunFacts& facts) {
+  const TestOptions& options = facts.test.options;
+  const WorkloadInfo* const info = facts.run.workload ? nullptr : FindWorkload(options.workload);
+  if (info == nullptr) return {};
+  const Workload workload = info->make(WorkloadOptions{});
+  const bool lags = options.nodes > 1 && !facts.judges.promise.empty() &&
+                    !ForbidsStaleReads(facts.judges.options.consistency_models);
+  if (!CanConverge(workload) || (!lags && options.max_lag == 0)) return {};
+  return MeasureLag(facts.run.history, workload.interface, options.max_lag);
 }
 
 std::optional<CheckResult> JudgeUnsentFunctions(const RunFacts& facts) {

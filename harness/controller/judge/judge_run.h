@@ -26,7 +26,12 @@ std::string HeadlineOfRefusals(const CheckResult& result);
 
 /// A server that caches its automatic keys is not to blame for their order.
 std::optional<CheckResult> JudgeOrderOfKeys(const RunFacts& facts);
-void ExcuseOrderOfKeys(const RunFacts& facts, const CheckResult& own, Judgement* earlier);
+/// Unknown if an eventually consistent store ended wrongly, but had less than --recovery-time.
+std::optional<CheckResult> JudgeTimeToConverge(const RunFacts& facts);
+void ExcuseAnomaliesOfData(const RunFacts& facts, const CheckResult& own, Judgement* earlier);
+
+/// The lag of a run at a weak model, or with --max-lag.
+std::optional<CheckResult> JudgeLag(const RunFacts& facts);
 
 /// A run is valid only if some check has judged the store's data. This has a result if none has.
 std::optional<CheckResult> RequireJudgedData(const RunFacts& facts);

@@ -37,7 +37,8 @@ std::string NameOfFirstAnomaly(const CheckResult& result) {
 
 constexpr RunCheck kRunChecks[] = {
     {"online", CompareWithOnline},
-    {.name = "automatic-keys", .judge = JudgeOrderOfKeys, .excuse = ExcuseOrderOfKeys},
+    {.name = "automatic-keys", .judge = JudgeOrderOfKeys, .excuse = ExcuseAnomaliesOfData},
+    {.name = "convergence", .judge = JudgeTimeToConverge, .excuse = ExcuseAnomaliesOfData},
     {"recovery", JudgeRecoveryOfRun, HeadlineOfRecovery},
     {"environment", JudgeEnvironment},
     {"interrupted", JudgeInterruption},
@@ -52,6 +53,7 @@ constexpr RunCheck kRunChecks[] = {
     {"points", [](const RunFacts& facts) { return SummarizePoints(facts.run.history); }},
     {"audit", JudgeAudit, NameOfFirstAnomaly},
     {"failovers", JudgeFailovers, NameOfFirstAnomaly, AcceptBoundedLosses},
+    {"lag", JudgeLag, NameOfFirstAnomaly},
     {"schedule", JudgeSchedule},
     {"sequences", JudgeSequences, HeadlineOfRefusals},
     {"requests", JudgeRequestsBeside},

@@ -25,7 +25,8 @@ std::string WhyUnknownModel(const std::string& model, const std::string& where) 
   if (nearest.size() > 1) text += "\n  also near: " + Join({nearest.begin() + 1, nearest.end()});
   return text +
          "\n  common ones: linearizable, sequential, read-your-writes, serializable, "
-         "snapshot-isolation, read-committed\n  all of them: docs/reference/consistency-models.md";
+         "snapshot-isolation, read-committed, eventual"
+         "\n  all of them: docs/reference/consistency-models.md";
 }
 
 std::string WhyUnknownPromise(const TargetInfo& target) {

@@ -6,7 +6,9 @@
 #include "checkers/promise.h"
 #include "harness/base/suggest.h"
 #include "harness/controller/plan/known_models.h"
+#include "harness/history/convergence.h"
 #include "targets/registry.h"
+#include "workloads/agreement.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
@@ -121,6 +123,12 @@ WorkloadSource FindWorkloadSource(const std::shared_ptr<const TargetInfo>& targe
     WorkloadOptions made = WorkloadOptionsOf(options);
     made.flags = FlagsOfWorkload(*target, options);
     Workload workload = make(made);
+    if (options.max_lag > 0 && !CanConverge(workload)) {
+      throw UsageError("--max-lag needs the workload register, register-delete, set or counter");
+    }
+    if (options.consistency == kEventual && CanConverge(workload)) {
+      AimAtConvergence(made, options.recovery_time, &workload);
+    }
     PlanRequests(target, options, &workload);
     // RequirePromise refuses an unknown level, with a hint.
     if (std::ranges::count(PromiseNames(), options.consistency) > 0 && workload.follows_promise) {
@@ -170,7 +178,9 @@ WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
                            !ForbidsStaleReads({options.consistency});
   // The checkers of weaker levels must know which write a read saw, and all deletes look alike.
   const std::string& level = options.consistency;
-  if (!level.empty() && FollowPromise("linearizable", {level}).checker != "linearizable") {
+  if (level == kEventual) {
+    workload.missing.emplace_back("cas");  // No node can decide one alone.
+  } else if (!level.empty() && FollowPromise("linearizable", {level}).checker != "linearizable") {
     workload.missing.emplace_back("delete");
   }
   for (const DataType& type : DataTypes()) {

@@ -180,7 +180,8 @@ SummaryLines LinesOfCheck(const CheckResult& result, const History& history, siz
     AddFailoverLines(result, &lines);
   }
   AddLinesOfAnomalies(result, history, max_anomalies, &lines);
-  if (result.ending() == CheckEnding::kProved && result.unchecked.empty() && lines.size() == 1) {
+  const bool plain = result.unchecked.empty() && lines.size() == 1 && result.checker != "lag";
+  if (result.ending() == CheckEnding::kProved && plain) {
     lines[0] = {SummaryLine::kPassedCheck, text, result.checker};
   }
   return lines;

@@ -56,6 +56,7 @@ TestRecord Unusual() {
   o.failovers = 3;
   o.failover_timeout = 13;
   o.max_rto = 14;
+  o.max_lag = 15;
   o.max_rpo = "5s";
   o.keep_asking = true;
   o.fault_inject = "inject";

@@ -134,6 +134,9 @@ const std::vector<TestOption>& TestOptionTable() {
        "accept that each failover loses N acknowledged writes (100), or those of less than "
        "this time (5s)",
        "LOSS"},
+      {"Verdict", "max-lag", &O::max_lag, "0s", kTime, 94,
+       "the run is invalid if a node misses an acknowledged write for longer while no fault is "
+       "active; 0: no limit"},
       {"Verdict", "online", &O::online, "", kHasNo, 33,
        "check during the run (the default if the checker can: see `cleave list checkers`)"},
       {"Verdict", "keep-going", &O::keep_going, "", kEachRun, 34,
