@@ -88,6 +88,7 @@ void AddSequences(const TestRequest& request, const TargetInfo& target, TestOpti
   const bool rhythm = request.Has(&TestOptions::nemesis_interval) || options->calm > 0 ||
                       options->nemesis_overlap != TestOptions{}.nemesis_overlap ||
                       !options->during.empty();
+  const bool leaderless = options->nodes > 1 && IsLeaderless(target, *options);
   if (GivesList(request, &TestOptions::sequences)) {
     if (request.Text(&TestOptions::sequences) == "none") options->sequences.clear();
     if (!options->sequences.empty() && !named) {
@@ -95,12 +96,12 @@ void AddSequences(const TestRequest& request, const TargetInfo& target, TestOpti
     }
   } else if (usual && !rhythm &&
              (options->time_limit == 0 || options->time_limit >= 10 * kSecond)) {
-    options->sequences = {kUsualSequences};
+    options->sequences = {leaderless ? kLeaderlessSequences : kUsualSequences};
   }
   if (usual) LeaveOutAvoided(target, options);
   if (request.Has(&TestOptions::keep_asking)) return;
   // The reads of spare clients would not count for --ops.
-  options->keep_asking = !options->sequences.empty() && options->ops == 0;
+  options->keep_asking = !options->sequences.empty() && options->ops == 0 && !leaderless;
 }
 
 /// Turns "damage:flip" into "damage:flip-beyond-quorum".

@@ -368,6 +368,9 @@ void SearchSpace::AddFaults() {
   std::vector<std::string> survives =
       ExpandPackages(Both(base_.target->survives, setup_.survives), limits_.nodes);
   std::erase(survives, kTargetDefaults);
+  if (base_.target->replaces_nodes && IsLeaderless(*base_.target, base_.options)) {
+    survives.emplace_back("replace");  // A sequence needs it.
+  }
   constexpr int kEnoughForEveryShape = 5;
   const auto roles = RolesOfNodes(base_.target->roles, base_.options.nodes);
   const auto problem =
@@ -407,8 +410,12 @@ void SearchSpace::AddOrders() {
   for (const std::string option : {"sequences", "nemesis-overlap", "calm", "during"}) {
     if (Fixed(option)) why_not = "--" + option + " asks for random faults";
   }
-  if (why_not.empty() && Fixed("nemesis")) why_not = Refusal("sequences", "all");
+  const bool leaderless = IsLeaderless(*base_.target, base_.options);
+  if (why_not.empty() && Fixed("nemesis")) {
+    why_not = Refusal("sequences", leaderless ? kLeaderlessSequences : "all");
+  }
   for (const FaultSequence& sequence : FaultSequences()) {
+    if (sequence.leaderless != leaderless) continue;
     Add("sequence", sequence.name, sequence.weight,
         !why_not.empty() || !FaultsFor(sequence, limits_).empty() ? why_not
         : limits_.nodes < sequence.nodes                          ? "it needs more nodes"
@@ -416,6 +423,7 @@ void SearchSpace::AddOrders() {
                                                   : "it needs a fault that is left out");
   }
   AddKind(kWrittenKind, !Values("sequence").empty());
+  if (leaderless) return;  // The other kinds of run aim at leaders and their logs.
   AddKind(kComposedKind, why_not.empty() && !FaultsFor(ComposedSequence(), limits_).empty());
   if (!Fixed("nemesis") && why_not.empty()) AddFocusedKinds();
 }

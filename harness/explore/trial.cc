@@ -6,6 +6,7 @@
 
 #include "harness/base/words.h"
 #include "harness/explore/trial_faults.h"
+#include "harness/history/convergence.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/own/own_plan.h"
 
@@ -46,6 +47,10 @@ class Trial {
       PickOption("concurrency", faults);
     }
     PickOption("op-timeout", faults);
+    // A run that has diverged waits for all of this time.
+    if (Base().consistency == kEventual) {
+      Set("recovery-time", std::to_string(kConvergenceTime / kSecond) + "s");
+    }
     if (workload.keyed && turns_.kind().name == kCalmKind) {
       for (const char* option : {"key-count", "ops-per-key"}) Set(option, Pick(option));
     }
@@ -109,6 +114,8 @@ class Trial {
     };
     const std::string name = Pick("workload", fits, [&](const auto& one, double weight) -> double {
       const WorkloadTraits traits = TraitsOfWorkload(one);
+      // Each data type has its own way to merge. Registers have a second workload, with deletes.
+      if (Base().consistency == kEventual) return traits.keyed ? 1 : 3;
       // A sequence that runs only once needs a workload in which every lost write shows.
       if (turns_.surveys() && !(traits.keeps_writes && traits.quick)) return weight / 20;
       // The bursts of a chase go to registers.

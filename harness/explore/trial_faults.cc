@@ -6,6 +6,7 @@
 
 #include "harness/base/words.h"
 #include "harness/controller/plan/plan_actions.h"
+#include "harness/history/convergence.h"
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
@@ -43,6 +44,10 @@ class FaultChooser {
     const bool measured = trial_.failover > 0 && !trial_.turns.opening();
     beat_ = std::max(measured ? kShortestBeat : kFirstBeat, trial_.failover);
     beat_ *= rhythm == "slow" ? 4 : rhythm == "fast" ? 0.5 : 1;
+    // Without a leader, a fault must last until conflicts have piled up.
+    if (space_.base().options.consistency == kEventual) {
+      beat_ = std::max(beat_, kind == kWrittenKind ? kFirstBeat : 1);
+    }
     run_.seconds = trial_.seconds;
     if (kind == kWrittenKind) AddWritten();
     if (kind == kRandomKind) AddRandom();

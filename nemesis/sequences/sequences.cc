@@ -31,6 +31,7 @@ std::vector<FaultSequence> ReadFaultSequences() {
     sequence.name = json.at("name").get<std::string>();
     sequence.summary = json.at("summary").get<std::string>();
     sequence.usual = json.value("usual", sequence.usual);
+    sequence.leaderless = json.value("leaderless", sequence.leaderless);
     sequence.nodes = json.value("nodes", sequence.nodes);
     sequence.times = json.value("times", sequence.times);
     sequence.weight = json.value("weight", sequence.weight);
@@ -185,7 +186,8 @@ std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>
                                                   const SequenceLimits& limits) {
   std::vector<const FaultSequence*> chosen;
   for (const std::string& name : names) {
-    std::vector<std::string> known = {kUsualSequences, "all", kComposedSequence};
+    std::vector<std::string> known = {kUsualSequences, "all", kComposedSequence,
+                                      kLeaderlessSequences};
     if (name == kComposedSequence) {
       if (FaultsFor(ComposedSequence(), limits).empty()) RefuseSequence(ComposedSequence(), limits);
       chosen.push_back(&ComposedSequence());
@@ -193,7 +195,10 @@ std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>
     for (const FaultSequence& sequence : FaultSequences()) {
       known.push_back(sequence.name);
       const bool named = name == sequence.name;
-      if (!named && name != "all" && !(name == kUsualSequences && sequence.usual)) continue;
+      const bool in_group = sequence.leaderless
+                                ? name == kLeaderlessSequences
+                                : name == "all" || (name == kUsualSequences && sequence.usual);
+      if (!named && !in_group) continue;
       if (!FaultsFor(sequence, limits).empty()) {
         chosen.push_back(&sequence);
       } else if (named) {

@@ -34,10 +34,12 @@ struct FaultSequence {
   double weight = 1;   // how often `cleave explore` chooses it
   std::map<std::string, std::string> prefers = {};  // options that help it, for `cleave explore`
   Json steps = {};
+  bool leaderless = false;  // for stores that promise eventual consistency, in place of the others
 };
 
 /// Stands for all usual sequences in --sequences.
 inline constexpr char kUsualSequences[] = "usual";
+inline constexpr char kLeaderlessSequences[] = "leaderless";
 
 const std::vector<FaultSequence>& FaultSequences();
 
@@ -63,8 +65,9 @@ std::vector<std::string> ShapesLeft(const std::string& fault, const SequenceLimi
 std::map<std::string, std::vector<std::string>> FaultsFor(const FaultSequence& sequence,
                                                           const SequenceLimits& limits);
 
-/// The sequences with these names. "usual" and "all" stand for those that can be played. Throws
-/// UsageError for an unknown name, and for a named sequence that cannot be played.
+/// The sequences with these names. "leaderless", and of the others "usual" and "all", stand for
+/// those that can be played. Throws UsageError for an unknown name, and for a named sequence that
+/// cannot be played.
 std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>& names,
                                                   const SequenceLimits& limits);
 

@@ -69,7 +69,8 @@ Completions ValuesOfOption(const CLI::Option& option, const TargetInfo& target,
   }
   if (name == "nemesis") return FaultCompletions(target, typed);
   if (name == "sequences") {
-    return NamesAnd(FaultSequences(), {ComposedSequence().name, kUsualSequences, "all", "none"});
+    return NamesAnd(FaultSequences(), {ComposedSequence().name, kUsualSequences,
+                                       kLeaderlessSequences, "all", "none"});
   }
   if (name == "consistency") return PromiseNames();
   if (name == "anomalies") return TransactionAnomalyNames();

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/suggest.h"
+#include "harness/history/convergence.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/faults/membership_action.h"
 #include "nemesis/actions/action.h"
@@ -11,6 +12,7 @@
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
+#include "targets/registry.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/registry.h"
 
@@ -28,6 +30,13 @@ void RequireBackground(const std::string& word) {
 }
 
 }  // namespace
+
+bool IsLeaderless(const TargetInfo& target, const TestOptions& options) {
+  if (!options.consistency.empty()) return options.consistency == kEventual;
+  const WorkloadInfo* const workload = FindWorkload(options.workload);
+  const std::string type = workload == nullptr ? "" : workload->make({}).interface;
+  return PromiseOf(target, type, options.target_flags) == kEventual;
+}
 
 bool HasSequences(const TargetInfo& target, const TestOptions& options) {
   return !ChooseSequences(options.sequences, {options.nodes, options.nemesis, target.avoid})
@@ -52,12 +61,10 @@ void LeaveOutAvoided(const TargetInfo& target, TestOptions* options) {
 std::vector<std::string> FaultsOfSequences(const TargetInfo& target, const TestOptions& options) {
   SequenceLimits limits{options.nodes, ExpandPackages({"all"}, options.nodes), target.avoid};
   for (const FaultSequence& sequence : FaultSequences()) {
-    const bool named = std::ranges::count(options.sequences, sequence.name) > 0;
-    const auto changes_members = [](const Json& step) {
-      return step.value("start", "") == kMembership;
-    };
-    if (named && std::ranges::any_of(sequence.steps, changes_members)) {
-      limits.faults.emplace_back(kMembership);
+    if (std::ranges::count(options.sequences, sequence.name) == 0) continue;
+    for (const Json& step : sequence.steps) {
+      const std::string fault = step.value("start", "");
+      if (fault == kMembership || fault == "replace") limits.faults.push_back(fault);
     }
   }
   std::vector<std::string> faults;
@@ -104,7 +111,12 @@ void PlanSequences(const TargetInfo& target, TestOptions* options) {
     throw UsageError(
         "--calm, --during and --nemesis-overlap are for random faults, not for --sequences");
   }
-  for (const std::string& word : options->nemesis) RequireBackground(word);
+  const SequenceLimits limits = {options->nodes, options->nemesis, target.avoid};
+  std::vector<std::string> backgrounds = options->nemesis;
+  for (const FaultSequence* sequence : ChooseSequences(options->sequences, limits)) {
+    for (const auto& choice : FaultsFor(*sequence, limits)) std::erase(backgrounds, choice.first);
+  }
+  for (const std::string& word : backgrounds) RequireBackground(word);
 }
 
 }  // namespace cleave

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "harness/history/convergence.h"
+
 namespace cleave {
 
 ClientPlaces::ClientPlaces(const TestSetup& setup, const ServiceSurvey& survey)
@@ -17,7 +19,7 @@ Node& ClientPlaces::NodeOf(int32_t thread) const {
 }
 
 void ClientPlaces::Take(const Event& event, int32_t thread) {
-  if (!described_) return;
+  if (!described_ || setup_.options.consistency == kEventual) return;
   const bool answered = AnsweredWrite(event);
   if (answered) answered_ = &NodeOf(thread);
   if (!survey_.OnlyLeaderServes()) {

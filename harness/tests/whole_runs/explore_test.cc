@@ -66,6 +66,7 @@ class Exploring : public testing::Test {
 TEST_F(Exploring, FiftyRunsTryEverySequenceAndTheBroadWorkloads) {
   const std::string words = Trials("raft", 50);
   for (const FaultSequence& sequence : FaultSequences()) {
+    if (sequence.leaderless) continue;
     const auto is_action = [](const Json& step) {
       return step.value("start", "") == "action" || step.value("start", "") == "membership";
     };
