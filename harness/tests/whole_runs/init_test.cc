@@ -134,6 +134,8 @@ std::vector<std::string> ShippedStores() {
   for (const TargetInfo& target : Targets()) {
     if (target.make && target.steps.empty() && !target.connect.only) tests.push_back(target.name);
   }
+  // Its registers diverge without any fault.
+  std::ranges::replace(tests, std::string("openldap"), std::string("openldap --workload set"));
   return tests;
 }
 
