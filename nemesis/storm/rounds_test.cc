@@ -1,3 +1,4 @@
+// Tests of the rounds of a storm.
 #include "nemesis/storm/rounds.h"
 
 #include <gtest/gtest.h>
