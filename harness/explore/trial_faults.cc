@@ -203,6 +203,8 @@ class FaultChooser {
     const bool surveys = trial_.turns.surveys();
     size_t count = CountFor(run_.seconds / (better ? 2 : 1), kBeatsPerSequence, better ? 2 : 5);
     if (surveys) count = kSequencesOfSurvey;
+    // There are few, and each data type must meet all of them.
+    if (space_.base().options.consistency == kEventual) count = space_.Values("sequence").size();
     const auto fits = [&](const std::string& one) {
       return Agrees(SequenceNamed(one)) && !(surveys && trial_.turns.Tried(one));
     };
