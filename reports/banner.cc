@@ -6,6 +6,7 @@
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
+#include "reports/sections/evidence.h"
 #include "reports/timeline/violation.h"
 
 namespace cleave {
@@ -140,12 +141,12 @@ std::string BannerOfReport(const ReportInput& input) {
   const std::string headline =
       violated ? Shorten(WhatHappened(TextAt(first->anomaly, "explanation")), 400)
                : VerdictInWords(verdict);
-  return "<div class=\"banner " + Escape(verdict) + "\"><p class=\"what\">" +
+  const std::string anchor = first ? "<a id=\"" + AnchorOfAnomaly(first->number) + "\"></a>" : "";
+  return "<div class=\"banner " + Escape(verdict) + "\">" + anchor + "<p class=\"what\">" +
          Escape(TitleOfReport(input)) + (input.test ? ChangedOptions(input.test->options) : "") +
          "</p><h1>" + VerdictBadge(verdict) + " <span class=\"headline\">" + WithCode(headline) +
-         "</span></h1>" +
-         (violated ? BelowViolation(input, *first) : Reasons(results)) + Warnings(input, results) +
-         FiguresOfRun(input) + "</div>";
+         "</span></h1>" + (violated ? BelowViolation(input, *first) : Reasons(results)) +
+         Warnings(input, results) + FiguresOfRun(input) + "</div>";
 }
 
 }  // namespace cleave

@@ -93,7 +93,9 @@ void AddShrink(CLI::App& app, Action* action) {
   auto arguments = std::make_shared<RerunArguments>();
   arguments->budget = "10m";
   AddRerunOptions(command, arguments.get());
-  command->add_option("--anomaly", arguments->anomaly, "the one to keep (default: the run's first)")
+  command
+      ->add_option("--anomaly", arguments->anomaly,
+                   "the one to keep, by name or number (default: the run's first)")
       ->type_name("NAME");
   command->footer(
       R"(Writes schedule.json, suite.json, shrink.json and report.html, also after Ctrl-C.

@@ -222,19 +222,23 @@ void PutAnomalyFirst(const std::string& name, std::vector<SeenAnomaly>* anomalie
   if (name.empty() || anomalies->empty()) return;
   std::vector<std::string> names;
   for (SeenAnomaly& seen : *anomalies) {
-    if (seen.name == name || seen.kind == name) return std::swap(seen, anomalies->front());
+    const bool numbered = seen.number > 0 && std::to_string(seen.number) == name;
+    if (seen.name == name || seen.kind == name || numbered) {
+      return std::swap(seen, anomalies->front());
+    }
     names.push_back(seen.name);
   }
   throw UsageError(UnknownWord("anomaly of this run", name, names));
 }
 
-std::vector<int64_t> AccusedTimes(const RecordedRun& run, const std::string& name,
-                                  const MainPhase& phase) {
+/// For `number`, see SeenAnomaly.
+std::vector<int64_t> AccusedTimes(const RecordedRun& run, size_t number, const MainPhase& phase) {
   std::vector<int64_t> times;
   const Json results = TryReadResults(run.directory);
-  for (const CitedAnomaly& cited : AnomaliesOf(results)) {
-    if (cited.name != name || !times.empty()) continue;
-    for (const AccusedEvent& event : AccusedEvents(run.history, *cited.anomaly)) {
+  const std::vector<CitedAnomaly> all = AnomaliesOf(results);
+  for (size_t i = number - 1; i < all.size() && times.empty(); ++i) {
+    if (all[i].name != all[number - 1].name) continue;
+    for (const AccusedEvent& event : AccusedEvents(run.history, *all[i].anomaly)) {
       // Final reads only reveal what went wrong before.
       if (event.time - phase.begin > phase.length) continue;
       times.push_back(event.end - phase.step.value_or(phase.begin));
@@ -269,7 +273,7 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
   original.seed = options.seed;
   original.as_run = AsRun(run, options, phase);
   original.words.assign(options.command.begin() + 2, options.command.end());
-  original.accused = AccusedTimes(stored, name, phase);
+  original.accused = AccusedTimes(stored, anomalies.empty() ? 0 : anomalies[0].number, phase);
   original.has_roles = !stored.test->roles.empty();
   original.about_time = name == "did-not-recover";
   PlanRepetitions(stored, phase, &original);

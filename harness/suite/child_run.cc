@@ -265,7 +265,8 @@ Json ShrinkChild(const ChildRun& run, double budget, int jobs, const NightDirect
                                     "--budget",    std::to_string(static_cast<int>(budget)),
                                     "--jobs",      std::to_string(jobs),
                                     "--suite-pid", std::to_string(getpid())};
-  if (!run.anomaly.empty()) words.insert(words.end(), {"--anomaly", run.anomaly});
+  const std::string anomaly = run.number > 0 ? std::to_string(run.number) : run.anomaly;
+  if (!anomaly.empty()) words.insert(words.end(), {"--anomaly", anomaly});
   // The files of the run lack its secrets.
   words.emplace_back("--");
   for (const auto& [option, text] : run.test->request.given()) {
@@ -279,6 +280,7 @@ Json ShrinkChild(const ChildRun& run, double budget, int jobs, const NightDirect
   if (stop && !result.contains("command")) return nullptr;
   Json brief = {{"seconds", age.seconds()}};
   if (!run.anomaly.empty()) brief["anomaly"] = run.anomaly;
+  if (run.number > 0) brief["number"] = run.number;
   if (!result.is_object()) brief["summary"] = Shorten(run.redact("It failed: " + end.output), 600);
   for (const char* key :
        {"status", "summary", "fresh", "steps", "command", "to-skip", "statements"}) {

@@ -22,6 +22,7 @@ struct ChildRun {
   std::vector<std::string> explored = {};  // see ExploredRun::words
   std::string anomaly = {};                // the one to shrink; "": the run's first
   std::optional<double> search_seconds = {};  // that are left, if the run belongs to a search
+  size_t number = 0;                          // of `anomaly`: see SeenAnomaly
 };
 
 /// Blocks until the run is over; several threads may call it. If an earlier call was killed after

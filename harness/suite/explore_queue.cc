@@ -92,11 +92,8 @@ std::optional<QueuedRun> ExploreQueue::Shrinking(size_t place) const {
     QueuedRun queued{index_, run.seed, place};
     const double useful = std::max(kUsefulShrink, kUsefulRunsOfShrink * run.first.seconds);
     queued.shrink = std::min({left, std::max(left / 2, useful), kLongestShrink});
-    for (const SeenAnomaly& seen : run.first.anomalies) {
-      const auto same = [&seen](const Sighting& one) { return one.anomaly->kind == seen.kind; };
-      if (queued.anomaly.empty() && std::ranges::any_of(finding.sightings, same))
-        queued.anomaly = seen.kind;
-    }
+    queued.anomaly = finding.In(run).anomaly->kind;
+    queued.number = finding.In(run).anomaly->number;
     return queued;
   }
   return std::nullopt;

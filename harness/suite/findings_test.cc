@@ -198,6 +198,8 @@ TEST(SearchFindings, AFailureRepeatsUnderAnotherNameButNotAsAMilderOne) {
   EXPECT_TRUE(RepeatsFailure(OfKind("lost write"), OfKind("diverged")));
   EXPECT_TRUE(RepeatsFailure(OfKind("did-not-recover"), OfKind("crashed")));
   EXPECT_FALSE(RepeatsFailure(OfKind("crashed"), OfKind("did-not-recover")));
+  EXPECT_TRUE(RepeatsFailure(OfKind("crashed", "panic: at 7"), OfKind("crashed", "panic: at 8")));
+  EXPECT_FALSE(RepeatsFailure(OfKind("crashed", "panic: at 7"), OfKind("crashed", "panic: nil")));
   EXPECT_FALSE(RepeatsFailure(OfKind("lost write"), OfKind("stale read")));
   EXPECT_FALSE(RepeatsFailure(OfKind("missed delete"), OfKind("repeated event")));
 }

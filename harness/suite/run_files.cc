@@ -26,7 +26,8 @@ double FigureAt(const Json& json, std::string_view key) {
   return At(json, key).is_number() ? At(json, key).get<double>() : -1;
 }
 
-void ReadChecker(const StoredCheck& check, RunAttempt* attempt) {
+/// `number` counts the anomalies of the earlier checks.
+void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
   const std::string& name = check.name;
   if (check.verdict == attempt->verdict && attempt->reason.empty()) attempt->reason = check.reason;
   if (name == "environment" || name == kInterruptedRun) {
@@ -54,6 +55,7 @@ void ReadChecker(const StoredCheck& check, RunAttempt* attempt) {
     one.explanation = Shorten(cited.explanation, 20'000);
     one.features = NeededFeaturesAt(cited.detail(), one.kind);
     one.needs = At(cited.detail(), "needs");
+    one.number = ++number;
     const std::vector<std::string> key = {one.name, one.kind, LogTemplate(one.log_line),
                                           DumpJson(At(one.needs, "frames")),
                                           TextAt(one.needs, "ending")};
@@ -109,7 +111,11 @@ RunAttempt AttemptOfResults(const Json& results) {
   attempt.unchecked = ListAt(results, "unchecked");
   attempt.ok = CountAt(At(results, "counts"), "ok");
   attempt.warnings = stored.health_warnings;
-  for (const StoredCheck& check : stored.checks) ReadChecker(check, &attempt);
+  size_t anomalies = 0;
+  for (const StoredCheck& check : stored.checks) {
+    ReadChecker(check, anomalies, &attempt);
+    anomalies += check.anomalies.size();
+  }
   return attempt;
 }
 

@@ -168,9 +168,9 @@ class NightRunner {
   std::optional<NightRun> Work(const QueuedRun& queued, NightRun run) const {
     const SuiteTest& test = suite_.tests[queued.test];
     if (queued.shrink > 0) {
-      run.explored.shrunk =
-          ShrinkChild({&test, run.seed, run.first.directory, suite_.redact, {}, queued.anomaly},
-                      queued.shrink, UsualJobs(), directory_, stop_);
+      ChildRun child = {&test, run.seed, run.first.directory, suite_.redact, {}, queued.anomaly};
+      child.number = queued.number;
+      run.explored.shrunk = ShrinkChild(child, queued.shrink, UsualJobs(), directory_, stop_);
       return run.explored.shrunk.is_null() ? std::nullopt : std::optional(run);
     }
     const std::string folder =

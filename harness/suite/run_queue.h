@@ -17,6 +17,7 @@ struct QueuedRun {
   double shrink = 0;         // seconds in which it shrinks that run, in place of repeating it
   bool seen_enough = false;  // the search has kept the servers' data of many failures
   std::string anomaly = {};  // the kind that it shrinks
+  size_t number = 0;         // see SeenAnomaly
   std::optional<double> search_seconds = {};  // see ChildRun
 };
 

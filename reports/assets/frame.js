@@ -1,4 +1,5 @@
-// What every page has: the switch between light and dark, and a button that copies each command.
+// What every page has: the switch between light and dark, a button that copies each command, and
+// links into folded parts.
 const themeButton = document.getElementById('theme');
 themeButton.hidden = false;
 themeButton.addEventListener('click', () => {
@@ -25,3 +26,14 @@ for (const source of document.querySelectorAll('.command pre, .next code')) {
     }, 1500);
   });
 }
+
+const unfoldTarget = () => {
+  const target = document.getElementById(location.hash.slice(1));
+  if (!target?.closest('details')) return;
+  for (let fold = target.closest('details'); fold; fold = fold.parentElement.closest('details')) {
+    fold.open = true;
+  }
+  target.scrollIntoView({behavior: 'instant'});
+};
+addEventListener('hashchange', unfoldTarget);
+unfoldTarget();

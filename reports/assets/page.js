@@ -340,6 +340,8 @@ const start = async () => {
     if (page.first && logs.count > 0) showFirstViolation();
     paintEverything();
     if (logs.list) listAroundCursor();  // only now has the list its height
+    // The timeline has moved what lies below it.
+    document.querySelector('summary:target')?.scrollIntoView({behavior: 'instant'});
     readAddress();
     addEventListener('hashchange', readAddress);
     addEventListener('resize', redraw);

@@ -242,7 +242,8 @@ std::string RenderEvidence(const ReportInput& input) {
     explained += StandsFor(At(anomaly, "detail"));
     if (!anomaly.is_object() || (first && i == first->number)) continue;
     const std::string happened = Shorten(WhatHappened(TextAt(anomaly, "explanation")), 200);
-    html += "<details class=\"log\"><summary>" + Escape(TextAt(anomaly, "name", "anomaly")) + ": " +
+    html += "<details class=\"log\"><summary id=\"" + AnchorOfAnomaly(i) + "\">" +
+            Escape(TextAt(anomaly, "name", "anomaly")) + ": " +
             Span("quiet", WithoutBackticks(happened)) + "</summary>" + RenderAnomaly(input, i, "") +
             "</details>";
   }

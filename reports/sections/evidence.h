@@ -19,4 +19,9 @@ std::string PictureOfAnomaly(const History& history, const std::string& checker,
 std::string ParticularsOfAnomaly(const History& history, const std::string& checker,
                                  const Json& anomaly, const std::string& report);
 
+/// The id of the place in report.html that shows this one of AnomaliesOf.
+inline std::string AnchorOfAnomaly(size_t number) {
+  return "anomaly-" + std::to_string(number + 1);
+}
+
 }  // namespace cleave

@@ -205,9 +205,9 @@ std::string NewFindingLines(const Night& night, const NightRun& run, const fs::p
     const Sighting& first = finding.sightings[0];
     if (first.run->seed != run.seed) continue;
     lines += "  finding: " + first.anomaly->kind + ": " + SentenceOf(*first.anomaly) + "\n";
+    lines += "  report: " + (directory / first.Link()).string() + "\n";
   }
-  if (lines.empty()) return "";
-  return Printable(lines + "  report: " + (directory / EvidencePath(run.first)).string() + "\n");
+  return Printable(lines);
 }
 
 std::string NightEnding(const NightDigest& digest, const fs::path& directory) {

@@ -80,12 +80,13 @@ std::string ChangeTable(const NightDigest& digest) {
   return TableOfTests({"Change", "Test", "Before", "Now", "What changed"}, rows, since);
 }
 
-/// A link to each run. With `status`, those that did not pass say so.
-std::string SeedLinks(const TestDigest& test, bool status) {
+/// A link to each run. Without a group, those that did not pass say so.
+std::string SeedLinks(const TestDigest& test, const RunGroup* group) {
   std::vector<std::string> links;
   for (const NightRun* run : test.runs) {
-    std::string link = LinkTo(EvidencePath(run->first), std::to_string(run->seed));
-    if (status && run->status != RunStatus::kPassed) {
+    std::string link = LinkTo(group != nullptr ? group->Link(*run) : EvidencePath(run->first),
+                              std::to_string(run->seed));
+    if (group == nullptr && run->status != RunStatus::kPassed) {
       link += "&nbsp;" + Span("quiet", StatusName(test.StatusOf(*run)));
     }
     if (run->alone) {
@@ -105,9 +106,9 @@ std::string SeedLinks(const TestDigest& test, bool status) {
 std::string SightingsTable(const SearchFinding& finding) {
   std::vector<Row> rows;
   rows.reserve(finding.sightings.size());
-  for (const auto& [run, anomaly] : finding.sightings) {
-    rows.push_back({Escape(anomaly->kind), Escape(SentenceOf(*anomaly)),
-                    LinkTo(EvidencePath(run->first), std::to_string(run->seed))});
+  for (const Sighting& one : finding.sightings) {
+    rows.push_back({Escape(one.anomaly->kind), Escape(SentenceOf(*one.anomaly)),
+                    LinkTo(one.Link(), std::to_string(one.run->seed))});
   }
   if (rows.size() < 2) return "";
   return Table({"Seen as", "Example", "Report"}, rows, "One bug can cause all of these");
@@ -139,16 +140,16 @@ std::string FailingTests(const Night& night, const RunGroup& group,
     const NightRun& run = *test.runs.front();
     html += "<div class=\"failing\"><h4>" + Escape(test.test->name) + "</h4><p class=\"why\">" +
             WithCode(group.Sentence(run)) + " " +
-            LinkTo(EvidencePath(run.first), run.first.has_report ? "Report" : "Output") + "</p>";
-    if (run.causes.size() > 1 && group.finding.runs.empty()) {
-      html +=
-          "<p class=\"quiet\">Also: " + Escape(Join({run.causes.begin() + 1, run.causes.end()})) +
-          "</p>";
+            LinkTo(group.Link(run), run.first.has_report ? "Report" : "Output") + "</p>";
+    const std::vector<Sighting> shown = group.Shown(run);
+    for (size_t i = 1; i < shown.size(); ++i) {
+      html += "<p class=\"why\">Also: " + WithCode(SentenceOf(*shown[i].anomaly)) + " " +
+              LinkTo(shown[i].Link(), "Report") + "</p>";
     }
     html += "<div class=\"command\"><pre>" + Escape(test.Command(run)) + "</pre></div>";
     if (test.runs.size() > 1 || run.alone) {
       const std::string label = test.runs.size() <= kMostOpenSeeds ? "By seed: " : "";
-      html += "<div class=\"quiet\">" + label + SeedLinks(test, false) + "</div>";
+      html += "<div class=\"quiet\">" + label + SeedLinks(test, &group) + "</div>";
     }
     html += AdviceHtml(night, group, test) + SightingsTable(group.finding);
     const auto shrunk = std::ranges::find_if(
@@ -182,7 +183,7 @@ std::string AllTests(std::vector<TestDigest> tests) {
                     Span("test-name", test.test->name),
                     Grouped(passed) + " of " + Grouped(test.runs.size()),
                     test.not_run.empty() ? "" : Grouped(test.not_run.size()),
-                    Escape(Join(test.test->expect, " or ")), SeedLinks(test, true)});
+                    Escape(Join(test.test->expect, " or ")), SeedLinks(test, nullptr)});
   }
   return TableOfTests({"Result", "Test", "Passed", "Not run", "Expected", "Reports, by seed"}, rows,
                       "The worst results come first");

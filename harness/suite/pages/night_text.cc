@@ -50,6 +50,17 @@ std::string OtherKindsLine(const RunGroup& group) {
   return kinds.size() < 2 ? "" : "  " + OneLine("Seen as: " + Join(kinds)) + "\n";
 }
 
+/// Nobody should accept a failure that was not shown.
+std::string AlsoLines(const RunGroup& group, const NightRun& run, const std::string& before,
+                      std::string (*escape)(const std::string&)) {
+  const std::vector<Sighting> shown = group.Shown(run);
+  std::string text;
+  for (size_t i = 1; i < shown.size(); ++i) {
+    text += before + escape("Also: " + SentenceOf(*shown[i].anomaly)) + "\n";
+  }
+  return text;
+}
+
 /// The bug that a failure looks like, and how to accept the failure.
 std::string AdviceLines(const NightDigest& digest, const RunGroup& group, const TestDigest& test,
                         const std::string& before, std::string (*escape)(const std::string&)) {
@@ -122,8 +133,9 @@ std::string NightMarkdown(const NightDigest& digest) {
     for (const TestDigest& test : FirstOf(group.tests, kMostTestsOfGroup)) {
       const NightRun& run = *test.runs.front();
       text += "\n**" + Markdown(test.test->name) + "**: " + Markdown(group.Sentence(run)) +
-              " See " + Markdown(EvidencePath(run.first)) + ".\n\n    " +
-              OneLine(test.Command(run)) + "\n" + AdviceLines(digest, group, test, "\n", Markdown);
+              " See " + Markdown(group.Link(run)) + ".\n\n    " + OneLine(test.Command(run)) +
+              "\n" + AlsoLines(group, run, "\n", Markdown) +
+              AdviceLines(digest, group, test, "\n", Markdown);
     }
     text += LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
   }
@@ -137,7 +149,8 @@ std::string NightText(const NightDigest& digest) {
     for (const TestDigest& test : FirstOf(group.tests, kMostTestsOfGroup)) {
       const NightRun& run = *test.runs.front();
       text += "  " + OneLine(test.test->name + ": " + group.Sentence(run)) + "\n    " +
-              OneLine(test.Command(run)) + "\n" + OtherKindsLine(group);
+              OneLine(test.Command(run)) + "\n" + AlsoLines(group, run, "  ", OneLine) +
+              OtherKindsLine(group);
       const Json& shrunk = run.explored.shrunk;
       if (group.ShrunkIn(run) && shrunk.contains("command")) {
         text += "  " + OneLine(TextAt(shrunk, "summary")) + "\n    " +

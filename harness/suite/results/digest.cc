@@ -254,15 +254,22 @@ std::string TestDigest::Command(const NightRun& run) const {
          std::to_string(run.seed);
 }
 
+std::vector<Sighting> RunGroup::Shown(const NightRun& run) const {
+  if (!finding.runs.empty()) return {finding.In(run)};
+  std::vector<Sighting> shown;
+  for (const SearchFinding& one : FindingsOfSearch({&run})) shown.push_back(one.all[0]);
+  return shown;
+}
+
 std::string RunGroup::Sentence(const NightRun& run) const {
-  for (const Sighting& sighting : finding.sightings) {
-    for (const SeenAnomaly& seen : run.first.anomalies) {
-      // The run's sentence also says how its repetition went.
-      if (seen.kind == sighting.anomaly->kind && seen.ticket.empty() && !run.alone)
-        return SentenceOf(seen);
-    }
-  }
-  return run.sentence;
+  const std::vector<Sighting> shown = Shown(run);
+  // The run's sentence also says how its repetition went.
+  return shown.empty() || run.alone ? run.sentence : SentenceOf(*shown[0].anomaly);
+}
+
+std::string RunGroup::Link(const NightRun& run) const {
+  const std::vector<Sighting> shown = Shown(run);
+  return shown.empty() ? EvidencePath(run.first) : shown[0].Link();
 }
 
 std::vector<std::string> RunGroup::KnownIds(const TestDigest& test) const {
@@ -343,9 +350,13 @@ std::string NotShrunkWords(const RunGroup& group) {
   const auto shrunk = [&group](const NightRun* run) { return group.ShrunkIn(*run); };
   if (group.finding.runs.empty() || std::ranges::any_of(group.finding.runs, shrunk)) return "";
   const std::string why = group.tests[0].test->explore.shrinks ? "had no time" : "was told not";
+  const NightRun& run = *group.tests[0].runs[0];
+  std::vector<std::string> words = {"cleave", "shrink", run.first.directory};
+  if (run.first.anomalies.size() > 1) {
+    words.insert(words.end(), {"--anomaly", WordForShrink(group.finding.In(run))});
+  }
   return "The search " + why +
-         " to shrink this finding. In the search's folder, run: cleave shrink " +
-         CommandLine({group.tests[0].runs[0]->first.directory});
+         " to shrink this finding. In the search's folder, run: " + CommandLine(words);
 }
 
 const char* StatusHeading(RunStatus status) {
@@ -359,10 +370,6 @@ std::string StartOf(const Night& night) {
   std::string minute = night.started.substr(0, 16);
   std::replace(minute.begin(), minute.end(), 'T', ' ');
   return minute + " UTC";
-}
-
-std::string EvidencePath(const RunAttempt& attempt) {
-  return attempt.directory + (attempt.has_report ? "/report.html" : "/output.log");
 }
 
 }  // namespace cleave

@@ -35,8 +35,11 @@ struct RunGroup {
   size_t runs = 0;
   SearchFinding finding = {};
 
-  /// What went wrong in one of its runs.
+  /// What one of its runs shows of it: one anomaly for each of the findings whose ids it prints.
+  std::vector<Sighting> Shown(const NightRun& run) const;
+  /// What went wrong in one of its runs, and where the run's report tells of that.
   std::string Sentence(const NightRun& run) const;
+  std::string Link(const NightRun& run) const;
   /// The ids that accept the failures of one of its tests, with kIdMark; none unless it has failed
   /// with anomalies.
   std::vector<std::string> KnownIds(const TestDigest& test) const;
@@ -91,7 +94,5 @@ std::string NotShrunkWords(const RunGroup& group);
 const char* StatusHeading(RunStatus status);
 /// "2026-11-20 20:56 UTC".
 std::string StartOf(const Night& night);
-/// The file to open for a run, relative to the night: its report, or else what it printed.
-std::string EvidencePath(const RunAttempt& attempt);
 
 }  // namespace cleave

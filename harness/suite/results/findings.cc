@@ -6,11 +6,17 @@
 
 #include "harness/base/json_at.h"
 #include "harness/history/verdict.h"
+#include "harness/run/nodes/crash_words.h"
+#include "reports/sections/evidence.h"
 
 namespace cleave {
 namespace {
 
 unsigned FamiliesOf(const SeenAnomaly& seen) { return cleave::FamiliesOf(seen.name, seen.kind); }
+
+bool HasMessageOfCrash(const SeenAnomaly& seen) {
+  return seen.name == kCrashAnomaly && !seen.log_line.empty();
+}
 
 bool IsBlamed(const NightRun& run, const SeenAnomaly& seen) {
   return run.status == RunStatus::kFailed && seen.ticket.empty() &&
@@ -62,17 +68,32 @@ std::vector<std::string> IdsOfFailures(const std::vector<const NightRun*>& runs)
 bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen) {
   // Not the other way round, because a busy machine can keep a correct store from recovering.
   if (wanted.name == kNoRecoveryAnomaly && seen.name == kCrashAnomaly) return true;
+  if (HasMessageOfCrash(wanted) && HasMessageOfCrash(seen)) {
+    return LogTemplate(wanted.log_line) == LogTemplate(seen.log_line);
+  }
   const bool cycles = wanted.name.starts_with('G') && seen.name.starts_with('G') &&
                       FamiliesOf(wanted) != 0 && FamiliesOf(seen) != 0;
   return seen.kind == wanted.kind || cycles || (FamiliesOf(wanted) & FamiliesOf(seen)) != 0;
+}
+
+std::string Sighting::Link() const {
+  const bool has_place = run->first.has_report && anomaly->number > 0;
+  return EvidencePath(run->first) + (has_place ? "#" + AnchorOfAnomaly(anomaly->number - 1) : "");
+}
+
+const Sighting& SearchFinding::In(const NightRun& run) const {
+  const auto own = std::ranges::find(all, &run, &Sighting::run);
+  return own != all.end() ? *own : all.at(0);
 }
 
 bool SearchFinding::ShrunkIn(const NightRun& run) const {
   const Json& shrunk = run.explored.shrunk;
   if (shrunk.is_null()) return false;
   // Older searches did not say which anomaly it was.
-  return !shrunk.contains("anomaly") || std::ranges::any_of(sightings, [&](const Sighting& one) {
-    return one.anomaly->kind == TextAt(shrunk, "anomaly");
+  return !shrunk.contains("anomaly") || std::ranges::any_of(all, [&](const Sighting& one) {
+    const bool same =
+        !shrunk.contains("number") || CountAt(shrunk, "number") == one.anomaly->number;
+    return one.run == &run && one.anomaly->kind == TextAt(shrunk, "anomaly") && same;
   });
 }
 
@@ -90,6 +111,7 @@ std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& 
     const auto [place, fresh] = places.try_emplace(key, findings.size());
     SearchFinding& finding = fresh ? findings.emplace_back() : findings[place->second];
     if (fresh || finding.runs.back() != one.run) finding.runs.push_back(one.run);
+    finding.all.push_back(one);
     const auto same = [&one](const Sighting& old) {
       return old.anomaly->kind == one.anomaly->kind;
     };
@@ -108,6 +130,17 @@ std::vector<std::string> AcceptedBy(const std::string& ticket, const std::vector
     }
   }
   return {stems.begin(), stems.end()};
+}
+
+std::string WordForShrink(const Sighting& one) {
+  const SeenAnomaly& seen = *one.anomaly;
+  const bool alone =
+      std::ranges::count(one.run->first.anomalies, seen.kind, &SeenAnomaly::kind) < 2;
+  return alone || seen.number == 0 ? seen.kind : std::to_string(seen.number);
+}
+
+std::string EvidencePath(const RunAttempt& attempt) {
+  return attempt.directory + (attempt.has_report ? "/report.html" : "/output.log");
 }
 
 std::string SentenceOf(const SeenAnomaly& anomaly) {

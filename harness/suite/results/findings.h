@@ -14,21 +14,28 @@ namespace cleave {
 std::vector<std::string> IdsOfFailures(const std::vector<const NightRun*>& runs);
 
 /// Whether a run that shows `seen` has repeated the failure `wanted`. A lost write is not repeated
-/// by a stale read, although one bug may cause both, because it is the worse failure.
+/// by a stale read, although one bug may cause both, because it is the worse failure. A crash is not
+/// repeated by one with another message.
 bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen);
 
 struct Sighting {
   const NightRun* run = nullptr;
   const SeenAnomaly* anomaly = nullptr;
+
+  /// The place of this anomaly in the run's report, relative to the night.
+  std::string Link() const;
 };
 
 /// Points into the runs.
 struct SearchFinding {
   std::vector<const NightRun*> runs = {};
+  std::vector<Sighting> all = {};
   std::vector<Sighting> sightings = {};  // the first one of each kind
   /// They accept all anomalies of this finding, and none of another. The first stands for it.
   std::vector<std::string> ids = {};
 
+  /// How it shows in one of its runs.
+  const Sighting& In(const NightRun& run) const;
   /// Whether somebody has tried to shrink this finding in that run.
   bool ShrunkIn(const NightRun& run) const;
 };
@@ -39,6 +46,13 @@ std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& 
 
 /// The stems of the anomalies that this ticket has accepted in these runs.
 std::vector<std::string> AcceptedBy(const std::string& ticket, const std::vector<NightRun>& runs);
+
+/// The word by which `cleave shrink --anomaly` finds this anomaly in its run: its kind, or its number
+/// if the run has several of that kind.
+std::string WordForShrink(const Sighting& one);
+
+/// The file to open for a run, relative to the night: its report, or else what it printed.
+std::string EvidencePath(const RunAttempt& attempt);
 
 /// Its sentence, and what the server said.
 std::string SentenceOf(const SeenAnomaly& anomaly);

@@ -122,6 +122,7 @@ void AddAttempt(const RunAttempt& attempt, Json& json) {
     if (!seen.ticket.empty()) anomalies.back()["ticket"] = seen.ticket;
     if (!seen.bug.id.empty()) BugMembers(seen.bug, Into(anomalies.back()["bug"]));
     if (!seen.needs.is_null()) anomalies.back()["needs"] = seen.needs;
+    if (seen.number > 0) anomalies.back()["number"] = seen.number;
     if (!seen.features.empty()) anomalies.back()["needed-features"] = seen.features;
   }
 }
@@ -139,6 +140,7 @@ RunAttempt AttemptFromJson(const Json& json) {
     AnomalyMembers(attempt.anomalies.emplace_back(), OutOf(seen));
     attempt.anomalies.back().log_line = seen.value("log_line", "");
     attempt.anomalies.back().needs = seen.value("needs", Json());
+    attempt.anomalies.back().number = seen.value("number", size_t{0});
     attempt.anomalies.back().ticket = seen.value("ticket", "");
     if (seen.contains("bug")) BugMembers(attempt.anomalies.back().bug, OutOf(seen.at("bug")));
     attempt.anomalies.back().features = NeededFeaturesAt(seen, attempt.anomalies.back().kind);

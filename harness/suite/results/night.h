@@ -30,6 +30,7 @@ struct SeenAnomaly {
   std::vector<std::string> features = {};  // of SQL, that the anomaly needs
   std::string explanation = {};  // only for the signatures of known bugs; a night does not store it
   Json needs = nullptr;          // see judge/needs.h; null for the runs of older releases
+  size_t number = 0;  // among the anomalies of results.json, from 1; 0: the night did not store it
 };
 
 /// The "needed-features" of an anomaly in a night, or of its detail in results.json. Files of
