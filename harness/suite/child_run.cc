@@ -183,6 +183,11 @@ void CleanTexts(const ChildRun& run, const std::string& old_path, RunAttempt* at
   for (SeenAnomaly& seen : attempt->anomalies) {
     clean(seen.sentence, kLongestSentence);
     clean(seen.log_line, kLongestSentence / 2);
+    for (const char* place : {"/last-line", "/former/log-line"}) {
+      const Json::json_pointer line(place);
+      if (!seen.needs.contains(line) || !seen.needs[line].is_string()) continue;
+      clean(seen.needs[line].get_ref<std::string&>(), kLongestSentence / 2);
+    }
   }
 }
 

@@ -19,8 +19,8 @@ bool IsAmong(const SeenAnomaly& seen, const Patterns& patterns) {
 }
 
 /// A known anomaly may be ANOMALY@TEXT, so that it does not hide another bug of that name.
-std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation, const NightRun& run) {
-  if (expectation.known.empty()) return "";
+std::string TicketByNames(const SeenAnomaly& seen, const Expectation& expectation,
+                          const NightRun& run) {
   const Patterns ids = AcceptingIds(run, seen);
   std::string facts = Join(run.explored.words, " ") + "\n" + seen.log_line;
   // A node that does not recover has no message of its own. A crash never borrows another's.
@@ -42,6 +42,13 @@ std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation, co
     }
   }
   return "";
+}
+
+std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation, const NightRun& run) {
+  if (expectation.known.empty()) return "";
+  const std::string ticket = TicketByNames(seen, expectation, run);
+  return ticket.empty() ? TicketByNames(WithFormerName(seen), expectation, WithFormerNames(run))
+                        : ticket;
 }
 
 /// A ticket excuses only its own anomalies.

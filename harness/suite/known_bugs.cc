@@ -84,8 +84,9 @@ bool ShowsBug(const KnownBug& bug, const std::string& options, const NightRun& r
     return NamesAnomaly(pattern, seen.name) || NamesAnomaly(pattern, seen.kind) ||
            NamesAnomaly(pattern, kIdMark + BroadId(run, seen));
   };
+  const std::string lines = seen.log_line + "\n" + WithFormerName(seen).log_line;
   const std::string message =
-      seen.log_line.empty() ? seen.sentence + "\n" + seen.explanation : seen.log_line;
+      seen.log_line.empty() ? seen.sentence + "\n" + seen.explanation : lines;
   // A resumed night has lost the explanation, but remembers what it matched.
   const bool says_it = HasAlternative(message, bug.message) ||
                        (seen.explanation.empty() && seen.bug.id == bug.about.id);

@@ -7,6 +7,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/controller/judge/crash_name.h"
 #include "harness/controller/judge/judge_points.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/nodes/crash_words.h"
@@ -70,40 +71,45 @@ Anomaly CrashAnomaly(const History& history, const FaultEvent& event, const Json
   return anomaly;
 }
 
+Json NeedsOfCrash(const CrashName& name, const Json& exit) {
+  Json needs = {{"frames", name.frames}};
+  if (!name.message.empty() || !name.frames.empty()) return needs;
+  const Json& signal = At(exit, "signal");
+  needs["ending"] = signal.is_number_integer() ? NameOfSignal(signal.get<int>())
+                                               : "exit " + DumpJson(At(exit, "code"));
+  return needs;
+}
+
 /// Lists each distinct crash, so that a ticket for one hides no other.
 class ShownCrashes {
  public:
   void Add(const History& history, const FaultEvent& event, const Json& exit,
            std::vector<Anomaly>* anomalies) {
-    const std::string node = TextAt(exit, "node"), log = TextAt(exit, "log");
-    Identity own = {log.empty() ? "" : MessageOfExit(exit, log), FramesOfExit(exit)};
+    const std::string node = TextAt(exit, "node");
+    Json named = exit;
     // The exit that follows a failure in the log is the same crash.
     if (const auto failure = failures_.extract(node); failure && !exit.contains("failure")) {
-      own = failure.mapped();
+      named = failure.mapped();
     }
-    if (exit.contains("failure")) failures_[node] = own;
-    const Json& signal = At(exit, "signal");
-    Json needs = {{"frames", own.frames}};
-    if (own.line.empty() && own.frames.empty()) {
-      needs["ending"] = signal.is_number_integer() ? NameOfSignal(signal.get<int>())
-                                                   : "exit " + DumpJson(At(exit, "code"));
-    }
-    const std::string key = LogTemplate(own.line) + DumpJson(needs);
+    if (exit.contains("failure")) failures_[node] = exit;
+    const CrashName own = NameOfCrash(named), former = FormerNameOfCrash(named);
+    Json needs = NeedsOfCrash(own, exit);
+    const std::string key = LogTemplate(own.message) + DumpJson(needs);
     const bool distinct = distinct_.insert(key).second && distinct_.size() <= kMostDistinctCrashes;
     const bool new_here = on_nodes_.insert(node + HowItEnded(exit) + key).second;
     if (!distinct && !(new_here && anomalies->size() < kMostCrashesShown)) return;
     Anomaly& anomaly = anomalies->emplace_back(CrashAnomaly(history, event, exit));
-    anomaly.log_line = own.line;
+    anomaly.log_line = own.message;
+    if (!own.last_line.empty()) needs["last-line"] = own.last_line;
+    if (former.message != own.message || former.frames != own.frames) {
+      needs["former"] = NeedsOfCrash(former, exit);
+      needs["former"]["log-line"] = former.message;
+    }
     anomaly.detail["needs"] = std::move(needs);
   }
 
  private:
-  struct Identity {
-    std::string line;
-    std::vector<std::string> frames;
-  };
-
-  std::map<std::string, Identity> failures_;  // by node
+  std::map<std::string, Json> failures_;  // by node
   std::set<std::string> distinct_, on_nodes_;
 };
 

@@ -25,7 +25,8 @@ size_t EndOfMonth(const std::string& line) {
   return 0;
 }
 
-constexpr size_t kFramesOfCrash = 3;
+/// Enough to get past the frames of a logging library.
+constexpr size_t kFramesOfCrash = 12;
 
 bool ReportsCrash(const std::string& function) {
   constexpr std::string_view kBeginnings[] = {"__",

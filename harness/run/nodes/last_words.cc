@@ -43,11 +43,12 @@ size_t PlaceOfSign(const std::vector<std::string>& lines) {
   return lines.size();
 }
 
-/// That line, or else the last one that is no frame of a stack.
+/// That line, or else the last one that is no part of a stack. Glog gives its stacks headlines.
 size_t PlaceOfCause(const std::vector<std::string>& lines) {
   if (const size_t sign = PlaceOfSign(lines); sign < lines.size()) return sign;
   for (size_t i = lines.size(); i-- > 0;) {
-    if (lines[i].find_first_not_of(" \t") == 0) return i;
+    const bool headline = lines[i].starts_with("*** ") || lines[i].starts_with("PC: @");
+    if (lines[i].find_first_not_of(" \t") == 0 && !headline) return i;
   }
   return lines.size();
 }

@@ -264,4 +264,18 @@ std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& se
   return ids;
 }
 
+SeenAnomaly WithFormerName(SeenAnomaly seen) {
+  const Json former = At(seen.needs, "former");
+  if (!former.is_object()) return seen;
+  seen.log_line = TextAt(former, "log-line");
+  seen.needs.erase("ending");
+  seen.needs.update(former);
+  return seen;
+}
+
+NightRun WithFormerNames(NightRun run) {
+  for (SeenAnomaly& seen : run.first.anomalies) seen = WithFormerName(seen);
+  return run;
+}
+
 }  // namespace cleave

@@ -29,4 +29,8 @@ std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& se
 /// The id of its family, as if no bug had been published: "lost-writes".
 std::string BroadId(const NightRun& run, const SeenAnomaly& seen);
 
+/// These are named as by earlier releases, whose ids must keep working.
+SeenAnomaly WithFormerName(SeenAnomaly seen);
+NightRun WithFormerNames(NightRun run);
+
 }  // namespace cleave

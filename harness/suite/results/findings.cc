@@ -15,7 +15,7 @@ namespace {
 unsigned FamiliesOf(const SeenAnomaly& seen) { return cleave::FamiliesOf(seen.name, seen.kind); }
 
 bool HasMessageOfCrash(const SeenAnomaly& seen) {
-  return seen.name == kCrashAnomaly && !seen.log_line.empty();
+  return seen.name == kCrashAnomaly && !seen.log_line.empty() && !seen.needs.contains("last-line");
 }
 
 bool IsBlamed(const NightRun& run, const SeenAnomaly& seen) {
@@ -144,6 +144,9 @@ std::string EvidencePath(const RunAttempt& attempt) {
 }
 
 std::string SentenceOf(const SeenAnomaly& anomaly) {
+  if (const std::string last = TextAt(anomaly.needs, "last-line"); !last.empty()) {
+    return anomaly.sentence + " The last line of its log, which may not be the cause, is: " + last;
+  }
   const char* source = anomaly.name == "corrupt" ? " The check says: " : " Its log says: ";
   return anomaly.sentence + (anomaly.log_line.empty() ? "" : source + anomaly.log_line);
 }

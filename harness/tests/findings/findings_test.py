@@ -61,6 +61,75 @@ class Findings(Case):
             self.assertIn("--anomaly " + anchor.removeprefix("anomaly-"), part)
             self.assertRegex(said, f"  s: .*{message}")
 
+    def test_a_crash_is_named_by_the_message_below_its_banner(self):
+        self.store("banner")
+        self.search()
+        self.assertCountEqual(self.ids(),
+                              ["id:crashed-the-log-begins-at-but-the-snapshot-ends-at",
+                               "id:crashed-cannot-reopen-the-log-no-space-left-on-device"])
+        self.again(0, "--known", "id:crashed-store-panic")  # as released
+
+    def test_a_last_line_is_called_that_and_a_routine_one_names_nothing(self):
+        self.store("routine")
+        self.assertIn("may not be the cause, is: [info] 0 already expired", self.search())
+        self.assertCountEqual(self.ids(),
+                              ["id:crashed-exit-1", "id:crashed-cannot-open-the-journal"])
+        self.again(0, "--known", "id:crashed-info-already-expired,crashed@journal")
+
+
+class CrashNames(Case):
+    """n1 and n3 die of one bug, with other numbers in the message. n2 dies of another bug."""
+
+    def expect(self, build, start, cut, vote):
+        sources = shutil.copytree(HERE / "testdata", self.folder / "sources")
+        tool = (build or start).split()[0]
+        if not shutil.which(tool):
+            self.skipTest(f"{tool} is not installed")
+        built = run("sh", "-c", build, cwd=sources)
+        if "glog/logging.h" in built.stderr:
+            self.skipTest("libgoogle-glog-dev is not installed")
+        self.assertEqual(built.returncode, 0, built.stderr)
+        script = self.folder / "bug"
+        script.write_text(f'#!/bin/sh\nunset RUST_BACKTRACE\ncd {sources}\nexec {start} "$1"\n')
+        script.chmod(0o755)
+        self.store("run")
+        # The runtime must have time to start.
+        row = {"name": "s", "args": " ".join(["s.json", *CALM]).replace("1s", "4s"), "seeds": 1}
+        (self.folder / "suite.json").write_text(json.dumps({"tests": [row]}))
+        said = self.cleave(1, "suite", "suite.json", "--output", "out")
+        self.assertCountEqual(self.ids(), ["id:crashed-" + cut, "id:crashed-" + vote])
+        self.assertIn("Also: The server of", said)
+
+    def test_go(self):
+        self.expect("go build -o bugs bugs.go", "./bugs",
+                    "panic-impossible-state-at-main-cut-main-main",
+                    "panic-impossible-state-at-main-vote-main-main")
+
+    def test_rust(self):
+        self.expect("rustc bugs.rs", "./bugs",
+                    "index-out-of-bounds-the-len-is-but-the-index-is-at-bugs-rs",
+                    "voted-without-a-term-at-bugs-rs")
+
+    def test_java(self):
+        self.expect("javac Bugs.java", "java Bugs",
+                    "arrayindexoutofboundsexception-index-out-of-bounds-for-length"
+                    "-at-bugs-cut-bugs-main",
+                    "numberformatexception-for-input-string-none-at-bugs-vote-bugs-main")
+
+    def test_python(self):
+        self.expect("", f"{sys.executable} bugs.py", "keyerror-at-cut",
+                    "valueerror-invalid-literal-for-int-with-base-none-at-vote")
+
+    def test_javascript(self):
+        message = "typeerror-cannot-read-properties-of-undefined-reading-term"
+        self.expect("", "node bugs.js", message + "-at-cut-object-anonymous",
+                    message + "-at-vote-object-anonymous")
+
+    def test_glog(self):
+        self.expect("c++ -g bugs.cpp -lglog -o bugs", "./bugs",
+                    "check-failed-index-vs-gap-in-the-log-at-cut-main",
+                    "voted-twice-in-term-at-vote-main")
+
 
 if __name__ == "__main__":
     run_and_report()
