@@ -95,7 +95,7 @@ void AddShrink(CLI::App& app, Action* action) {
   AddRerunOptions(command, arguments.get());
   command
       ->add_option("--anomaly", arguments->anomaly,
-                   "the one to keep, by name or number (default: the run's first)")
+                   "the one to keep, by name or number (default: the run's worst)")
       ->type_name("NAME");
   command->footer(
       R"(Writes schedule.json, suite.json, shrink.json and report.html, also after Ctrl-C.

@@ -8,6 +8,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/record/run_directory.h"
+#include "harness/run/record/severity.h"
 #include "harness/run/request/run_place.h"
 #include "harness/shrink/by_role.h"
 #include "harness/shrink/edits.h"
@@ -219,7 +220,11 @@ void PlanRepetitions(const RecordedRun& run, const MainPhase& phase, Original* o
 }
 
 void PutAnomalyFirst(const std::string& name, std::vector<SeenAnomaly>* anomalies) {
-  if (name.empty() || anomalies->empty()) return;
+  if (anomalies->empty()) return;
+  if (name.empty()) {
+    const auto severity = [](const SeenAnomaly& seen) { return SeverityOf(seen.name); };
+    return std::swap(*std::ranges::min_element(*anomalies, {}, severity), anomalies->front());
+  }
   std::vector<std::string> names;
   for (SeenAnomaly& seen : *anomalies) {
     const bool numbered = seen.number > 0 && std::to_string(seen.number) == name;

@@ -28,8 +28,8 @@ struct Original {
   bool about_time = false;
 };
 
-/// Moves the anomaly with this name or number to the front of the result's; "" leaves the first one
-/// there. Throws UsageError if there is none, or if this is no run of `cleave test`.
+/// Moves the anomaly with this name or number to the front of the result's; "" moves the worst one.
+/// Throws UsageError if there is none, or if this is no run of `cleave test`.
 Original ReadOriginal(const std::filesystem::path& run, const std::string& anomaly);
 
 /// This name, and the others that the same failure may get in another run.

@@ -118,17 +118,26 @@ void RedirectReport(const fs::path& from, const fs::path& to) {
   }
 }
 
+fs::path StoreOfChild(const std::string& directory, const NightDirectory& night) {
+  return night.path() / "running" / std::to_string(Random::For(0, directory).Next());
+}
+
+/// Empty if the store has no run. The link `latest` is no help on a file system without links.
+fs::path RunInStore(const fs::path& store) {
+  std::error_code gone;
+  for (fs::directory_iterator family(store, gone), end; family != end; family.increment(gone)) {
+    if (family->is_symlink(gone)) continue;
+    for (fs::directory_iterator run(*family, gone); run != end; run.increment(gone)) {
+      if (!run->is_symlink(gone)) return *run;
+    }
+  }
+  return {};
+}
+
 /// Returns where the run was, or "" if the store has none.
 std::string MoveRun(const fs::path& store, const fs::path& to) {
   std::error_code ignored;
-  fs::path from;
-  // The link `latest` is no help on a file system without links.
-  for (const auto& family : fs::directory_iterator(store, ignored)) {
-    if (family.is_symlink()) continue;
-    for (const auto& run : fs::directory_iterator(family, ignored)) {
-      if (!run.is_symlink()) from = run;
-    }
-  }
+  const fs::path from = RunInStore(store);
   if (!from.empty()) {
     fs::create_directories(to.parent_path());
     fs::rename(from, to);
@@ -214,8 +223,7 @@ std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store)
 std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& night,
                                    const std::atomic<bool>& stop) {
   const fs::path directory = night.path() / run.directory;
-  const fs::path store =
-      night.path() / "running" / std::to_string(Random::For(0, run.directory).Next());
+  const fs::path store = StoreOfChild(run.directory, night);
   std::string old_path = MoveRun(store, directory);
   RunAttempt attempt = ReadAttempt(directory);
   ChildEnd end;
@@ -258,6 +266,24 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
   fs::create_directories(directory);
   if (!fs::exists(directory / "output.log")) ReplaceFile(directory / "output.log", end.output);
   return attempt;
+}
+
+std::string WhatChildDoes(const std::string& directory, const NightDirectory& night) {
+  constexpr std::pair<std::string_view, const char*> kWordsOfPhases[] = {
+      {" phase setup\n", "whose store is starting"},
+      {" phase main\n", "under load"},
+      {" phase heal\n", "whose faults are being healed"},
+      {" phase recovery\n", "whose store has not recovered yet"},
+      {" phase final\n", "in the final reads"},
+      {" phase audit\n", "whose data is being audited"}};
+  const fs::path run = RunInStore(StoreOfChild(directory, night));
+  const std::string log = run.empty() ? "" : ReadFileEnd(run / "harness.log", 1 << 18);
+  const std::string_view last =
+      std::string_view(log).substr(std::min(log.rfind(" phase "), log.size()));
+  for (const auto& [line, words] : kWordsOfPhases) {
+    if (last.starts_with(line)) return words;
+  }
+  return "to end";
 }
 
 Json ShrinkChild(const ChildRun& run, double budget, int jobs, const NightDirectory& night,

@@ -20,7 +20,7 @@ struct ChildRun {
   std::string directory;  // where its files end up, relative to the night
   Redactor redact;
   std::vector<std::string> explored = {};  // see ExploredRun::words
-  std::string anomaly = {};                // the one to shrink; "": the run's first
+  std::string anomaly = {};                // the one to shrink; "": the run's worst
   std::optional<double> search_seconds = {};  // that are left, if the run belongs to a search
   size_t number = 0;                          // of `anomaly`: see SeenAnomaly
 };
@@ -31,6 +31,10 @@ struct ChildRun {
 /// full. In these two cases the run's files are removed.
 std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& night,
                                    const std::atomic<bool>& stop);
+
+/// Words that follow "1 run", for the child with this ChildRun::directory: "whose store has not
+/// recovered yet".
+std::string WhatChildDoes(const std::string& directory, const NightDirectory& night);
 
 /// Runs `cleave shrink` on a finished run. Returns its shrink.json, or only a "summary" of what
 /// went wrong; null if `stop` ended it without a result.

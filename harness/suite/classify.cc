@@ -57,6 +57,8 @@ void Blame(std::vector<SeenAnomaly> wrong, const Expectation& expectation, Night
   const auto known = [](const SeenAnomaly& seen) { return !seen.ticket.empty(); };
   const bool all_known = std::all_of(wrong.begin(), wrong.end(), known);
   if (!all_known) std::erase_if(wrong, known);
+  std::ranges::stable_sort(wrong, {},
+                           [](const SeenAnomaly& seen) { return SeverityOf(seen.name); });
   run->status = all_known ? RunStatus::kKnown : RunStatus::kFailed;
   run->ticket = wrong[0].ticket;
   run->sentence = wrong[0].sentence;

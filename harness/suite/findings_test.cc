@@ -61,6 +61,17 @@ TEST(SearchFindings, AnomaliesOfOneFamilyAreTwoFindingsUnlessOneExplainsTheOther
                                  "halves\n  It covers every \"lost write\" that follows kill."));
 }
 
+TEST(SearchFindings, TheWorstComesFirstHoweverRareItIs) {
+  const SeenAnomaly crash = OfKind("crashed", "panic: a"), lost = {"lost", "lost write", ""};
+  EXPECT_THAT(
+      FindingsIn({{crash},
+                  {crash, OfKind("two-leaders")},
+                  {OfKind("crashed", "panic: b"), OfKind("did-not-recover")},
+                  {OfKind("a new anomaly")},
+                  {OfKind("G2"), lost}}),
+      ElementsAre("lost write 1", "a new anomaly 1", "two-leaders 1", "crashed 1", "crashed 2"));
+}
+
 TEST(SearchFindings, AnIdAcceptsOnlyWhatHasAllThatItNames) {
   SeenAnomaly seen = After("diverged in text", {"kill:all", "pause"});
   seen.needs["requests"] = {"get", "getset", "set"};

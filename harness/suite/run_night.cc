@@ -165,6 +165,10 @@ class NightRunner {
     }
   }
 
+  std::string FolderOf(const QueuedRun& run) const {
+    return folders_[run.test] + "/" + std::to_string(run.seed) + (run.repeats ? "-alone" : "");
+  }
+
   std::optional<NightRun> Work(const QueuedRun& queued, NightRun run) const {
     const SuiteTest& test = suite_.tests[queued.test];
     if (queued.shrink > 0) {
@@ -173,8 +177,7 @@ class NightRunner {
       run.explored.shrunk = ShrinkChild(child, queued.shrink, UsualJobs(), directory_, stop_);
       return run.explored.shrunk.is_null() ? std::nullopt : std::optional(run);
     }
-    const std::string folder =
-        folders_[queued.test] + "/" + std::to_string(run.seed) + (queued.repeats ? "-alone" : "");
+    const std::string folder = FolderOf(queued);
     const std::filesystem::path files = directory_.path() / folder;
     if (test.search) SetUnrecordedRunAside(files);
     ChildRun child = {&test, run.seed, folder, suite_.redact, run.explored.words};
@@ -234,6 +237,11 @@ class NightRunner {
                                  (job.queued.shrink > 0 ? " (shrinking)"
                                   : job.queued.repeats  ? " (again, alone)"
                                                         : ""));
+      if (search_ && SecondsLeft() <= 0) {
+        const bool shrinks = job.queued.shrink > 0;
+        progress.awaited.push_back(shrinks ? "being shrunk"
+                                           : WhatChildDoes(FolderOf(job.queued), directory_));
+      }
       const double left = std::max(1.0, queue_.Estimate(job.queued.test) - job.age.seconds());
       work += left;
       longest = std::max(longest, left);

@@ -15,6 +15,7 @@ struct NightProgress {
   std::vector<std::string> running;  // names of tests
   double seconds_left = 0;
   std::vector<std::string> trials = {};  // for each running test: what a search tries, or ""
+  std::vector<std::string> awaited = {};  // past a search's budget, for each: see WhatChildDoes
 };
 
 /// The functions are called on the thread of RunNight, and each may be empty.

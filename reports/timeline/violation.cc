@@ -5,6 +5,7 @@
 
 #include "harness/base/visible_text.h"
 #include "harness/base/words.h"
+#include "harness/run/record/severity.h"
 #include "reports/drawing/graph.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -168,11 +169,13 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   const Clock clock(history);
   FirstViolation first;
   // A check that is not invalid may have anomalies that were excused.
+  std::vector<std::pair<bool, Severity>> ranks;
   for (const StoredCheck& check : StoredResults(input.results).checks) {
-    if (check.verdict == "invalid" && !check.anomalies.empty()) break;
-    first.number += check.anomalies.size();
+    for (const CitedAnomaly& one : check.anomalies) {
+      ranks.emplace_back(check.verdict != "invalid", SeverityOf(one.name));
+    }
   }
-  if (first.number == anomalies.size()) first.number = 0;
+  first.number = std::ranges::min_element(ranks) - ranks.begin();
   if (anomalies.empty() || !anomalies[first.number].anomaly->is_object()) return std::nullopt;
   first.checker = anomalies[first.number].checker;
   first.anomaly = *anomalies[first.number].anomaly;

@@ -30,7 +30,7 @@ std::vector<uint32_t> BlamedOperations(const History& history, const Json& detai
 /// Those that struck between the first call and the last return of the operations.
 std::vector<FaultSpan> FaultsDuring(const History& history, std::span<const uint32_t> operations);
 
-/// The first anomaly of the first invalid check, with which the terminal begins too.
+/// The worst anomaly of the invalid checks, with which the terminal begins too.
 struct FirstViolation {
   size_t number = 0;  // in AnomaliesOf
   std::string checker;

@@ -8,6 +8,7 @@
 #include <csignal>
 #include <cstdio>
 #include <iostream>
+#include <map>
 
 #include "harness/base/visible_text.h"
 #include "harness/base/words.h"
@@ -32,6 +33,16 @@ std::string RoughTime(double seconds) {
          " min";
 }
 
+/// "2 runs of etcd, 1 run of raft"
+std::string CountedRuns(const std::vector<std::string>& texts, const std::string& joint) {
+  std::map<std::string, size_t> counts;
+  for (const std::string& text : texts) ++counts[text];
+  std::vector<std::string> parts;
+  parts.reserve(counts.size());
+  for (const auto& [text, n] : counts) parts.push_back(CountOf(n, "run").append(joint + text));
+  return Join(parts);
+}
+
 }  // namespace
 
 SuiteConsole::SuiteConsole(bool quiet, NightOptions* options)
@@ -53,13 +64,19 @@ void SuiteConsole::Show(const NightProgress& progress) {
   for (size_t i = 0; terminal_ && i < progress.trials.size(); ++i) {
     if (!progress.trials[i].empty()) names[i] += " (" + progress.trials[i] + ")";
   }
+  const bool waits = !progress.awaited.empty() && !Interrupted();
   const std::string running =
-      (Interrupted() ? "; stopping: " : "; running: ") + Printable(Join(names));
+      waits ? "; waiting for " + CountedRuns(progress.awaited, " ")
+            : (Interrupted() ? "; stopping: " : "; running: ") +
+                  Printable(terminal_ ? Join(names) : CountedRuns(names, " of "));
   const std::string line =
-      count + ", about " + RoughTime(progress.seconds_left) + " left" + running;
-  // A log gets a line only when a run starts or ends.
+      count + (waits ? "" : ", about " + RoughTime(progress.seconds_left) + " left") + running;
+  // A log gets a line only when more than the time has changed, and not often.
+  constexpr double kSecondsBetweenLines = 10;
+  if (!terminal_ && !shown_.empty() && since_shown_.seconds() < kSecondsBetweenLines) return;
   const std::string state = terminal_ ? line : count + running;
   if (std::exchange(shown_, state) == state) return;
+  since_shown_ = Stopwatch();
   if (!terminal_) {
     std::cerr << line + "\n";
     return;

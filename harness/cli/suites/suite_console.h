@@ -4,6 +4,7 @@
 #include <string>
 
 #include "harness/suite/run_night.h"
+#include "harness/suite/stopwatch.h"
 
 namespace cleave {
 
@@ -26,6 +27,7 @@ class SuiteConsole {
 
   bool terminal_;
   std::string shown_;
+  Stopwatch since_shown_;
 };
 
 }  // namespace cleave

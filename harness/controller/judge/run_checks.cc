@@ -15,6 +15,7 @@
 #include "harness/controller/judge/judge_unmodelled.h"
 #include "harness/controller/judge/position_check.h"
 #include "harness/controller/judge/term_check.h"
+#include "harness/run/record/severity.h"
 
 namespace cleave {
 namespace {
@@ -91,6 +92,10 @@ void AddChecksOfRun(const RecordedRun& run, const Judges& judges, Judgement* jud
     if (result->checker.empty()) result->checker = check.name;
     if (check.excuse != nullptr) check.excuse(facts, *result, judgement);
     results.insert(check.leads ? results.begin() : results.end(), std::move(*result));
+  }
+  for (CheckResult& result : results) {
+    std::ranges::stable_sort(result.anomalies, {},
+                             [](const Anomaly& anomaly) { return SeverityOf(anomaly.name); });
   }
   judgement->verdict = VerdictOfRun(facts.test, results);
 }

@@ -11,6 +11,7 @@
 #include "harness/controller/screen/brief_failure.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/results.h"
+#include "harness/run/record/severity.h"
 #include "reports/sections/failovers.h"
 
 namespace cleave {
@@ -136,9 +137,8 @@ void AddFailoverLines(const CheckResult& failovers, SummaryLines* lines) {
 
 std::string FirstLineOfSummary(const Judgement& judgement) {
   std::string text = WordOfVerdict(judgement.verdict);
-  const auto failed =
-      std::ranges::find(judgement.results, Verdict::kInvalid, &CheckResult::verdict);
-  if (failed != judgement.results.end() && !HeadlineOf(*failed).empty()) {
+  const CheckResult* failed = WorstCheck(judgement.results);
+  if (failed != nullptr && !HeadlineOf(*failed).empty()) {
     return text + ": " + HeadlineOf(*failed);
   }
   if (!judgement.promise.empty()) text += " (promised: " + judgement.promise + ")";
@@ -215,9 +215,8 @@ SummaryLines LinesOfSummary(const Judgement& judgement, const History& history,
 
 SummaryLines LinesForScreen(const Judgement& judgement, const History& history) {
   constexpr size_t kMostAnomalies = 1;
-  const auto failed =
-      std::ranges::find(judgement.results, Verdict::kInvalid, &CheckResult::verdict);
-  if (failed == judgement.results.end() || failed->anomalies.empty()) {
+  const CheckResult* failed = WorstCheck(judgement.results);
+  if (failed == nullptr || failed->anomalies.empty()) {
     return LinesOfSummary(judgement, history, kMostAnomalies, /*on_screen=*/true);
   }
   SummaryLines lines = HeadOfSummary(judgement, history);

@@ -3,6 +3,7 @@
 
 #include "harness/base/words.h"
 #include "harness/suite/pages/coverage.h"
+#include "harness/suite/pages/finding_table.h"
 #include "harness/suite/pages/folding.h"
 #include "harness/suite/pages/night_pages.h"
 #include "harness/suite/pages/warnings.h"
@@ -31,10 +32,10 @@ std::string NightBanner(const NightDigest& digest) {
   std::string html = std::string("<div class=\"banner ") + digest.verdict() +
                      "\"><p class=\"what\">" + Escape(digest.title + " · " + StartOf(night)) +
                      "</p><h1>" + VerdictBadge(digest.verdict()) + Escape(digest.headline) +
-                     "</h1>";
+                     "</h1>" + FindingTableHtml(digest);
   for (size_t i = 0; i < digest.groups.size() && i < kMostInBanner; ++i) {
     const RunGroup& group = digest.groups[i];
-    if (group.status != RunStatus::kFailed) continue;
+    if (group.status != RunStatus::kFailed || !group.finding.runs.empty()) continue;
     html += "<p class=\"why\"><b>" + Escape(group.cause) +
             "</b>: " + WithCode(Shorten(group.Sentence(*group.tests[0].runs[0]), 300)) + "</p>";
   }
@@ -161,8 +162,13 @@ std::string FailingTests(const Night& night, const RunGroup& group,
   return html;
 }
 
-std::string GroupArticle(const Night& night, const RunGroup& group) {
+std::string GroupArticle(const Night& night, const RunGroup& group, size_t place) {
   const auto part = [&](const auto& tests) { return FailingTests(night, group, tests); };
+  if (!group.finding.runs.empty()) {
+    const std::string title = group.cause + ": " + group.finding.ids[0];
+    const std::string body = "<article id=\"" + AnchorOfGroup(place) + "\">" + part(group.tests);
+    return Fold(title, body + "</article>");
+  }
   return std::string("<article class=\"anomaly status-") + StatusName(group.status) +
          "\"><header><h3>" + Escape(group.cause) + "</h3>" +
          Span("quiet", CountOf(group.runs, "run") + " of " + CountOf(group.tests.size(), "test")) +
@@ -203,8 +209,9 @@ std::string NightPage(const NightDigest& digest) {
   };
   if (!digest.against.empty()) section("changes", "Changes", ChangeTable(digest));
   std::map<RunStatus, std::string, std::greater<>> articles;
-  for (const RunGroup& group : digest.groups)
-    articles[group.status] += GroupArticle(*digest.night, group);
+  for (size_t i = 0; i < digest.groups.size(); ++i) {
+    articles[digest.groups[i].status] += GroupArticle(*digest.night, digest.groups[i], i);
+  }
   for (const auto& [status, html] : articles)
     section(StatusName(status), StatusHeading(status), html);
   std::string coverage;

@@ -94,7 +94,8 @@ TEST(Night, ASearchNamesItsFindingAtTheTopAndSaysThatItWasNotShrunk) {
   night.runs[0].first.anomalies = {{"lost", "lost write", "7 is gone."}};
   night.runs[0].causes = {"lost"};
   const std::string page = NightPage(DigestNight(night));
-  EXPECT_THAT(page.substr(0, page.find("<section")), HasSubstr("<b>lost write</b>: 7 is gone."));
+  EXPECT_THAT(page.substr(0, page.find("<section")),
+              testing::ContainsRegex("<b>lost write</b></td><td[^>]*>7 is gone."));
   EXPECT_THAT(page, HasSubstr("cleave shrink runs/t0/0"));
 }
 

@@ -5,6 +5,7 @@
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/suite/pages/coverage.h"
+#include "harness/suite/pages/finding_table.h"
 #include "harness/suite/pages/night_pages.h"
 #include "harness/suite/pages/warnings.h"
 #include "reports/html.h"
@@ -179,7 +180,7 @@ std::string NightText(const NightDigest& digest) {
     text += "  warning: " + OneLine(warning.test) + "\n";
     for (const std::string& line : warning.lines) text += "    " + OneLine(line) + "\n";
   }
-  return text + CoverageLines(digest, "  ", OneLine);
+  return text + CoverageLines(digest, "  ", OneLine) + FindingTableText(digest);
 }
 
 }  // namespace cleave

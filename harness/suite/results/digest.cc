@@ -64,6 +64,7 @@ RunGroup GroupOfFinding(const TestDigest& test, const SearchFinding& finding) {
   RunGroup group = {RunStatus::kFailed, finding.sightings[0].anomaly->kind, "", {}, 0, finding};
   group.tests.push_back({test.test, finding.runs, {}, test.too_rare});
   group.runs = finding.runs.size();
+  group.severity = finding.severity;
   // The first run stands for the others.
   std::ranges::stable_partition(group.tests[0].runs, [&finding](const NightRun* run) {
     return finding.ShrunkIn(*run) && run->explored.shrunk.contains("command");
@@ -99,10 +100,11 @@ std::vector<RunGroup> GroupRuns(const std::vector<TestDigest>& tests) {
       }
       group.tests.back().runs.push_back(run);
       ++group.runs;
+      group.severity = std::min(group.severity, SeverityOf(run->causes[0]));
     }
   }
   std::stable_sort(groups.begin(), groups.end(), [](const RunGroup& a, const RunGroup& b) {
-    return std::tie(a.status, a.runs) > std::tie(b.status, b.runs);
+    return std::tie(a.status, b.severity, a.runs) > std::tie(b.status, a.severity, b.runs);
   });
   return groups;
 }

@@ -34,6 +34,7 @@ struct RunGroup {
   std::vector<TestDigest> tests;  // each with only these runs
   size_t runs = 0;
   SearchFinding finding = {};
+  Severity severity = Severity::kCrash;
 
   /// What one of its runs shows of it: one anomaly for each of the findings whose ids it prints.
   std::vector<Sighting> Shown(const NightRun& run) const;

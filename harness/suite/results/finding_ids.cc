@@ -91,32 +91,6 @@ bool FollowsFrom(const SeenAnomaly& seen, const SeenAnomaly& cause) {
   return differs && &cause < &seen && cause.kind != seen.kind && !IsCycleOfRun(cause);
 }
 
-/// The anomaly of the run that gives this one its id. A crash speaks only for itself.
-const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen) {
-  const std::vector<SeenAnomaly>& all = run.first.anomalies;
-  const auto same = [&seen](const SeenAnomaly& other) {
-    return other.kind == seen.kind && other.name == seen.name && other.log_line == seen.log_line &&
-           other.needs == seen.needs;
-  };
-  auto speaker = std::ranges::find_if(all, same);
-  if (speaker == all.end() || !seen.bug.id.empty()) return seen;
-  for (size_t step = 0; step < all.size() && speaker->bug.id.empty(); ++step) {
-    const auto causes = [&speaker](const SeenAnomaly& other) {
-      return FollowsFrom(*speaker, other);
-    };
-    auto cause = std::ranges::find_if(all, causes);
-    if (cause == all.end()) break;
-    // A message says best why a node stays down.
-    const auto explains = [&](const SeenAnomaly& other) {
-      return causes(other) && !other.log_line.empty();
-    };
-    if (const auto better = std::ranges::find_if(all, explains); better != all.end())
-      cause = better;
-    speaker = cause;
-  }
-  return *speaker;
-}
-
 /// What the last request of the shrunk list has used.
 IdWords ShrunkRequests(const NightRun& run, const SeenAnomaly& speaker) {
   const Json& shrunk = run.explored.shrunk;
@@ -195,6 +169,32 @@ std::string WayAround(const NightRun& run, const SeenAnomaly& speaker) {
 }
 
 }  // namespace
+
+// A crash speaks only for itself.
+const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen) {
+  const std::vector<SeenAnomaly>& all = run.first.anomalies;
+  const auto same = [&seen](const SeenAnomaly& other) {
+    return other.kind == seen.kind && other.name == seen.name && other.log_line == seen.log_line &&
+           other.needs == seen.needs;
+  };
+  auto speaker = std::ranges::find_if(all, same);
+  if (speaker == all.end() || !seen.bug.id.empty()) return seen;
+  for (size_t step = 0; step < all.size() && speaker->bug.id.empty(); ++step) {
+    const auto causes = [&speaker](const SeenAnomaly& other) {
+      return FollowsFrom(*speaker, other);
+    };
+    auto cause = std::ranges::find_if(all, causes);
+    if (cause == all.end()) break;
+    // A message says best why a node stays down.
+    const auto explains = [&](const SeenAnomaly& other) {
+      return causes(other) && !other.log_line.empty();
+    };
+    if (const auto better = std::ranges::find_if(all, explains); better != all.end())
+      cause = better;
+    speaker = cause;
+  }
+  return *speaker;
+}
 
 std::string BroadId(const NightRun& run, const SeenAnomaly& seen) {
   if (const SuspectFeatures features(seen); !features.names.empty())

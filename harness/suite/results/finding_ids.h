@@ -14,6 +14,9 @@ inline constexpr char kIdMark[] = "id:";
 
 inline constexpr char kCrashAnomaly[] = "crashed", kNoRecoveryAnomaly[] = "did-not-recover";
 
+/// The anomaly of the run that gives this one its id, because this one follows from it.
+const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen);
+
 /// The narrowest id that accepts this anomaly. It depends on that run alone.
 std::string FindingId(const NightRun& run, const SeenAnomaly& seen);
 /// The same without the requests and faults.

@@ -18,25 +18,35 @@ bool HasMessageOfCrash(const SeenAnomaly& seen) {
   return seen.name == kCrashAnomaly && !seen.log_line.empty() && !seen.needs.contains("last-line");
 }
 
-bool IsBlamed(const NightRun& run, const SeenAnomaly& seen) {
+bool IsBlamed(const NightRun& run, const SeenAnomaly& seen, bool accepted) {
+  if (accepted) return run.status >= RunStatus::kKnown && !seen.ticket.empty();
   return run.status == RunStatus::kFailed && seen.ticket.empty() &&
          std::ranges::count(run.causes, seen.name) > 0;
 }
 
-/// What the runs are blamed for. A node that stays down comes after the crash that explains it.
-std::vector<Sighting> BlamedIn(const std::vector<const NightRun*>& runs) {
+/// What the runs are blamed for. In each run, an anomaly comes before those that follow from it.
+std::vector<Sighting> BlamedIn(const std::vector<const NightRun*>& runs, bool accepted) {
   std::vector<Sighting> blamed;
   for (const NightRun* run : runs) {
-    const auto& all = run->first.anomalies;
-    const bool crashed = std::ranges::any_of(all, [run](const SeenAnomaly& seen) {
-      return seen.name == kCrashAnomaly && IsBlamed(*run, seen);
-    });
-    for (const SeenAnomaly& seen : all) {
-      const bool explained = crashed && seen.name == kNoRecoveryAnomaly && seen.bug.id.empty();
-      if (IsBlamed(*run, seen) && !explained) blamed.push_back({run, &seen});
+    for (const bool speaks : {true, false}) {
+      for (const SeenAnomaly& seen : run->first.anomalies) {
+        if (!IsBlamed(*run, seen, accepted)) continue;
+        if ((&SpeakerOf(*run, seen) == &seen) == speaks) blamed.push_back({run, &seen});
+      }
     }
   }
   return blamed;
+}
+
+/// The faults before it, each also without its shape.
+std::set<std::string> FaultsBeforeSighting(const Sighting& one) {
+  std::set<std::string> names;
+  for (const Json& fault : ListAt(SpeakerOf(*one.run, *one.anomaly).needs, "faults")) {
+    if (!fault.is_string()) continue;
+    const std::string name = fault;
+    names.insert({name, name.substr(0, name.find(':'))});
+  }
+  return names;
 }
 
 void AddUnlessCovered(const std::string& id, const Sighting& one, std::vector<std::string>* ids) {
@@ -59,7 +69,7 @@ std::string IdWithOneFeature(const Sighting& one, const std::set<std::string>& a
 
 std::vector<std::string> IdsOfFailures(const std::vector<const NightRun*>& runs) {
   std::vector<std::string> ids;
-  for (const Sighting& one : BlamedIn(runs)) {
+  for (const Sighting& one : BlamedIn(runs, false)) {
     AddUnlessCovered(FindingId(*one.run, *one.anomaly), one, &ids);
   }
   return ids;
@@ -81,6 +91,27 @@ std::string Sighting::Link() const {
   return EvidencePath(run->first) + (has_place ? "#" + AnchorOfAnomaly(anomaly->number - 1) : "");
 }
 
+std::vector<std::string> SearchFinding::FaultsInCommon() const {
+  std::set<std::string> common = FaultsBeforeSighting(all.at(0));
+  for (const Sighting& one : all) {
+    const std::set<std::string> own = FaultsBeforeSighting(one);
+    std::erase_if(common, [&own](const std::string& name) { return !own.contains(name); });
+  }
+  for (const std::string& name : std::set(common)) {
+    if (const size_t shape = name.find(':'); shape != name.npos)
+      common.erase(name.substr(0, shape));
+  }
+  return {common.begin(), common.end()};
+}
+
+size_t SearchFinding::RunsWithoutFaults() const {
+  std::set<const NightRun*> calm;
+  for (const Sighting& one : all) {
+    if (FaultsBeforeSighting(one).empty()) calm.insert(one.run);
+  }
+  return calm.size();
+}
+
 const Sighting& SearchFinding::In(const NightRun& run) const {
   const auto own = std::ranges::find(all, &run, &Sighting::run);
   return own != all.end() ? *own : all.at(0);
@@ -97,8 +128,9 @@ bool SearchFinding::ShrunkIn(const NightRun& run) const {
   });
 }
 
-std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& runs) {
-  const std::vector<Sighting> blamed = BlamedIn(runs);
+std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& runs,
+                                            bool accepted) {
+  const std::vector<Sighting> blamed = BlamedIn(runs, accepted);
   std::set<std::string> alone;
   for (const auto& [run, seen] : blamed) {
     if (seen->bug.id.empty() && seen->features.size() == 1) alone.insert(BroadId(*run, *seen));
@@ -112,6 +144,7 @@ std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& 
     SearchFinding& finding = fresh ? findings.emplace_back() : findings[place->second];
     if (fresh || finding.runs.back() != one.run) finding.runs.push_back(one.run);
     finding.all.push_back(one);
+    finding.severity = std::min(finding.severity, SeverityOf(one.anomaly->name));
     const auto same = [&one](const Sighting& old) {
       return old.anomaly->kind == one.anomaly->kind;
     };
@@ -119,6 +152,7 @@ std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& 
     AddUnlessCovered(simplest.empty() ? FindingId(*one.run, *one.anomaly) : simplest, one,
                      &finding.ids);
   }
+  std::ranges::stable_sort(findings, {}, &SearchFinding::severity);
   return findings;
 }
 

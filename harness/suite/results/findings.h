@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/record/severity.h"
 #include "harness/suite/results/finding_ids.h"
 #include "harness/suite/results/night.h"
 
@@ -33,16 +34,22 @@ struct SearchFinding {
   std::vector<Sighting> sightings = {};  // the first one of each kind
   /// They accept all anomalies of this finding, and none of another. The first stands for it.
   std::vector<std::string> ids = {};
+  Severity severity = Severity::kCrash;  // with that of its consequences
 
+  /// The faults that came before it in every run. A shape stays only if it was always the same.
+  std::vector<std::string> FaultsInCommon() const;
+  /// In how many of its runs no fault came before it.
+  size_t RunsWithoutFaults() const;
   /// How it shows in one of its runs.
   const Sighting& In(const NightRun& run) const;
   /// Whether somebody has tried to shrink this finding in that run.
   bool ShrunkIn(const NightRun& run) const;
 };
 
-/// The findings of those runs that have failed with an anomaly, in the order of their appearance.
-/// Anomalies that have a ticket belong to none.
-std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& runs);
+/// The findings of those runs that have failed with an anomaly, the worst first. They are made of
+/// the anomalies without a ticket, or of those with one if `accepted`.
+std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& runs,
+                                            bool accepted = false);
 
 /// The stems of the anomalies that this ticket has accepted in these runs.
 std::vector<std::string> AcceptedBy(const std::string& ticket, const std::vector<NightRun>& runs);

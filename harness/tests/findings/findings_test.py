@@ -4,6 +4,7 @@ import re
 import shutil
 import sys
 import tempfile
+import time
 import unittest
 from pathlib import Path
 
@@ -75,6 +76,30 @@ class Findings(Case):
         self.assertCountEqual(self.ids(),
                               ["id:crashed-exit-1", "id:crashed-cannot-open-the-journal"])
         self.again(0, "--known", "id:crashed-info-already-expired,crashed@journal")
+
+    def test_the_worst_anomaly_is_the_headline_and_the_first_row(self):
+        self.store("crash+lose")
+        table = self.search().split("INVALID: ")[1]
+        self.assertRegex(table, r"finding +runs +after +known\n  lost write +1 of 1  no fault  no\n"
+                                r".*\n  crashed .*\n.*no entry at 17\n")
+        banner = (self.folder / "out/index.html").read_text().split("<section")[0]
+        self.assertRegex(banner, "<table.*<b>lost write</b>.*<b>crashed</b>.*no entry at 17")
+        self.assertRegex(self.again(1, "--known", "lost"), "  crashed .* no\n.*\n.* accepted\n")
+        self.store("crash+diverge")
+        self.assertIn("INVALID: diverged", self.cleave(1, "test", "s.json", *CALM))
+        report = (self.folder / "store/latest/report.html").read_text()
+        self.assertIn('class="headline">The data of n3 differs', report)
+
+
+class Progress(Case):
+    def test_a_log_gets_few_lines_and_learns_what_a_late_search_waits_for(self):
+        self.store("diverge", patience="12s")
+        began = time.monotonic()
+        done = run(CLEAVE, "explore", "s.json", *CALM, "--jobs", "1", "--budget", "6s",
+                   cwd=self.folder)
+        lines = [line for line in done.stderr.splitlines() if re.match(r"\d+ done", line)]
+        self.assertLessEqual(len(lines), 1 + (time.monotonic() - began) // 10, lines)
+        self.assertIn("0 done; waiting for 1 run whose data is being audited", lines)
 
 
 class CrashNames(Case):
