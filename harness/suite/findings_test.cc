@@ -61,6 +61,25 @@ TEST(SearchFindings, AnomaliesOfOneFamilyAreTwoFindingsUnlessOneExplainsTheOther
                                  "halves\n  It covers every \"lost write\" that follows kill."));
 }
 
+TEST(SearchFindings, AnIdNamesTheFaultsThatItsRunsHaveInCommon) {
+  const auto ids = [](const std::vector<std::string>& one, const std::vector<std::string>& other) {
+    const Night night = SearchThatSaw({{After("stale read", one)}, {After("stale read", other)}});
+    return DigestNight(night).groups.at(0).finding.ids;
+  };
+  EXPECT_THAT(ids({"compact", "kill:one"}, {"kill:one", "pause"}),
+              ElementsAre("stale-read-after-kill-one"));
+  EXPECT_THAT(ids({"kill:one"}, {"kill:all"}), ElementsAre("stale-read-after-kill"));
+  EXPECT_THAT(ids({"kill"}, {}), ElementsAre("stale-read"));
+}
+
+TEST(SearchFindings, FieldsThatHaveDifferedInOneObjectAreOneFinding) {
+  SeenAnomaly size = After("diverged in size", {});
+  size.needs["follows"] = "diverged in members";
+  EXPECT_THAT(FindingsIn({{size, After("diverged in members", {})},
+                          {After("diverged in size", {}), After("diverged in owner", {})}}),
+              ElementsAre("diverged in members 2", "diverged in owner 1"));
+}
+
 TEST(SearchFindings, TheWorstComesFirstHoweverRareItIs) {
   const SeenAnomaly crash = OfKind("crashed", "panic: a"), lost = {"lost", "lost write", ""};
   EXPECT_THAT(

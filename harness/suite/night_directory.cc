@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 
 constexpr char kPlanFile[] = "night.json", kRunsFile[] = "runs.jsonl", kLockFile[] = ".night.lock";
 constexpr const char* kFilesBesidePlan[] = {"index.html", "junit.xml", "summary.json", "summary.md",
-                                            "runs",       "running",   kRunsFile};
+                                            "runs",       "running",   kRunsFile,      kIdsFile};
 
 /// Returns false if another process keeps the lock. The runs of a suite that was just killed need a
 /// moment to die. Other errors are no obstacle: some file systems of clusters have no locks.
@@ -177,6 +177,7 @@ void NightDirectory::WritePages(const NightDigest& digest) const {
   ReplaceFile(path_ / "junit.xml", NightJUnit(digest));
   ReplaceFile(path_ / "summary.md", NightMarkdown(digest));
   ReplaceFile(path_ / "summary.json", NightJson(digest));
+  if (IsSearch(*digest.night)) ReplaceFile(path_ / kIdsFile, IdsText(digest));
 }
 
 }  // namespace cleave

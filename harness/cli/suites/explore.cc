@@ -1,6 +1,9 @@
 // cleave explore: searches for bugs with short runs. It is a suite of one row that explores.
+#include <fstream>
+
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
+#include "harness/base/text.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/result/json_output.h"
 #include "harness/cli/suites/suite_rows.h"
@@ -32,6 +35,26 @@ std::vector<std::string> WrittenWordsOf(const SuiteTest& test) {
   return words;
 }
 
+/// Replaces the name of each file with its lines.
+std::vector<std::string> KnownPatterns(const std::vector<std::string>& words) {
+  std::vector<std::string> patterns;
+  for (const std::string& word : words) {
+    std::ifstream file;
+    if (word.find('/') != std::string::npos || word.ends_with(".txt")) file.open(word);
+    const bool only_a_file = word.ends_with(".txt") && word.find('@') == std::string::npos;
+    if (!file.is_open() && !only_a_file) {
+      patterns.push_back(word);
+      continue;
+    }
+    for (std::string line; std::getline(file, line);) {
+      const std::string_view pattern = WithoutBlanksAround(line);
+      if (!pattern.empty() && !pattern.starts_with('#')) patterns.emplace_back(pattern);
+    }
+    if (!file.eof()) throw UsageError("--known: cannot read the file " + word);
+  }
+  return patterns;
+}
+
 int Explore(const ExploreArguments& arguments) {
   Suite suite;
   SuiteTest& test = suite.tests.emplace_back();
@@ -43,7 +66,7 @@ int Explore(const ExploreArguments& arguments) {
   test.explore = static_cast<double>(ParseDuration(arguments.budget)) / 1e9;
   if (test.explore == 0) throw UsageError("--budget must be more than 0");
   test.first_only = arguments.first;
-  for (const std::string& pattern : arguments.known) {
+  for (const std::string& pattern : KnownPatterns(arguments.known)) {
     if (pattern.empty() || pattern.starts_with('@'))
       throw UsageError(
           "--known needs an anomaly, as in --known crashed or --known lost@power-loss");
@@ -68,7 +91,8 @@ void AddSearchGroup(CLI::App* command, ExploreArguments* a) {
   command->add_flag("--first", a->first, "end at the first finding");
   command
       ->add_option("--known", a->known,
-                   "findings to accept, as the output prints them, or anomalies; ANOMALY@TEXT only "
+                   "findings to accept, as the output prints them, anomalies, or a .txt file with "
+                   "one on each line; ANOMALY@TEXT only "
                    "if the run's options or the crashed server's message have this text")
       ->type_name("LIST")
       ->delimiter(',')

@@ -18,6 +18,7 @@
 #include "harness/suite/night_builds.h"
 #include "harness/suite/pages/coverage.h"
 #include "harness/suite/pages/night_pages.h"
+#include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
 #include "targets/registry.h"
@@ -211,7 +212,12 @@ std::string NewFindingLines(const Night& night, const NightRun& run, const fs::p
 }
 
 std::string NightEnding(const NightDigest& digest, const fs::path& directory) {
-  return NightText(digest) + "  page: " + (directory / "index.html").string() + "\n";
+  const auto is_finding = [](const RunGroup& group) { return !group.finding.runs.empty(); };
+  std::string text = NightText(digest);
+  if (IsSearch(*digest.night) && std::ranges::any_of(digest.groups, is_finding)) {
+    text += "  to accept all findings: --known " + CommandLine({directory / kIdsFile}) + "\n";
+  }
+  return text + "  page: " + (directory / "index.html").string() + "\n";
 }
 
 /// Only `explore` has --json. Known failures are no anomalies of the result.

@@ -93,6 +93,10 @@ Anomaly AnomalyOfFinding(const Json& finding, const History& history, bool alone
   for (const char* key : {"nodes", "objects", "paths", "places", "circumstances"}) {
     if (finding.contains(key)) anomaly.detail[key] = finding[key];
   }
+  const std::string widest = TextAt(finding, "widest_field", field);
+  if (alone && widest != field) {
+    anomaly.detail["needs"]["follows"] = anomaly.name + (widest.empty() ? "" : " in " + widest);
+  }
   const std::vector<std::string> clues = TextsOfAudit(finding, "clues");
   for (size_t i = 0; i < clues.size() && anomaly.operations.empty(); ++i) {
     if (clues[i].empty()) continue;

@@ -46,10 +46,18 @@ void AddFaultsNeeded(const History& history, const std::vector<FaultSpan>& spans
   NeedNames before, near;
   std::string latest;
   size_t during = 0;
+  bool struck = false;  // by a fault that is no admin operation
   for (const FaultSpan& span : spans) {
     if (span.asked.position >= last || span.refused || span.effective == false) continue;
+    before.insert(NameWithShape(span));
+    // Admin operations are frequent, so one of them is often the last thing before any anomaly.
+    if (span.action && struck) continue;
+    if (!span.action && !struck) {
+      near.clear();
+      during = 0;
+    }
+    struck = !span.action;
     latest = NameWithShape(span);
-    before.insert(latest);
     if (span.last() > first && during++ < kMostNearFaults) near.insert(latest);
   }
   Json& needs = anomaly->detail["needs"];

@@ -39,6 +39,17 @@ Json PlacesOf(const std::vector<const CopyDifference*>& differences) {
   return places;
 }
 
+/// The first of the fields that differ in the most objects, among them all those of `field`.
+std::string WidestField(const std::map<std::string, std::set<std::string>>& objects,
+                        const std::string& field) {
+  const std::pair<const std::string, std::set<std::string>>* widest = nullptr;
+  for (const auto& other : objects) {
+    if (!std::ranges::includes(other.second, objects.at(field))) continue;
+    if (widest == nullptr || other.second.size() > widest->second.size()) widest = &other;
+  }
+  return widest == nullptr ? field : widest->first;
+}
+
 }  // namespace
 
 void AuditRecord::Add(const char* list, Json item) {
@@ -71,12 +82,14 @@ void AuditRecord::Found(const std::string& anomaly, const std::string& what, con
                         const std::vector<std::string>& nodes,
                         const std::vector<CopyDifference>& differences) {
   std::map<std::string, std::vector<const CopyDifference*>> by_field;
+  std::map<std::string, std::set<std::string>> objects_of_field;
   for (const CopyDifference& difference : differences) {
     std::string field = difference.field.substr(0, 40);
     std::erase_if(field,
                   [](unsigned char c) { return std::isdigit(c) != 0 || c < ' ' || c > '~'; });
     if (!by_field.contains(field) && by_field.size() >= kMostFieldsReported) field.clear();
     by_field[field].push_back(&difference);
+    objects_of_field[field].insert(difference.object);
   }
   for (const auto& [field, group] : by_field) {
     std::set<std::string> objects;
@@ -95,6 +108,7 @@ void AuditRecord::Found(const std::string& anomaly, const std::string& what, con
                      {"explanation", text + why},
                      {"nodes", nodes},
                      {"field", field},
+                     {"widest_field", WidestField(objects_of_field, field)},
                      {"objects", objects.size()},
                      {"paths", first},
                      {"places", PlacesOf(group)},

@@ -15,6 +15,9 @@ std::string NightJUnit(const NightDigest& digest);
 std::string NightJson(const NightDigest& digest);
 /// summary.md, which stays far below the 1 MiB that a job summary of GitHub may have.
 std::string NightMarkdown(const NightDigest& digest);
+/// The ids of a search's findings, one on each line, in a file that --known reads.
+std::string IdsText(const NightDigest& digest);
+inline constexpr char kIdsFile[] = "finding-ids.txt";
 /// For a terminal.
 std::string NightText(const NightDigest& digest);
 

@@ -1,5 +1,6 @@
 // Writes the summary of a night as Markdown, and for a terminal.
 #include <algorithm>
+#include <set>
 #include <span>
 
 #include "harness/base/text.h"
@@ -76,21 +77,6 @@ std::string AdviceLines(const NightDigest& digest, const RunGroup& group, const 
          "\n" + covers;
 }
 
-/// One text for all findings of a search, also for those that the output leaves out.
-std::string AcceptAllLine(const NightDigest& digest) {
-  std::vector<std::string> ids;
-  size_t findings = 0;
-  for (const RunGroup& group : digest.groups) {
-    findings += !group.finding.runs.empty();
-    for (const std::string& id : group.KnownIds(group.tests[0])) {
-      if (std::ranges::count(ids, id) == 0) ids.push_back(id);
-    }
-  }
-  if (digest.tests.size() != 1 || findings < 2) return "";
-  return "\nTo accept all " + CountOf(findings, "finding") + ": " +
-         Printable(KnownText(*digest.night, *digest.tests[0].test, ids)) + "\n";
-}
-
 std::string CoverageLines(const NightDigest& digest, const std::string& before,
                           std::string (*escape)(const std::string&)) {
   std::string text;
@@ -143,6 +129,27 @@ std::string NightMarkdown(const NightDigest& digest) {
   return text + LeftOut(digest.groups.size(), kMostGroups, "group");
 }
 
+std::string IdsText(const NightDigest& digest) {
+  std::string text = "# For --known. The search rewrites this file, so edit only a copy of it.\n";
+  for (const RunGroup& group : digest.groups) {
+    const std::vector<std::string> ids = group.KnownIds(group.tests[0]);
+    if (ids.empty()) continue;
+    text += "\n# " + OneLine(group.cause + ": " + group.Sentence(*group.tests[0].runs[0])) + "\n";
+    text += "# " + OneLine(group.Covers(*digest.night, group.tests[0])) + "\n";
+    text += Join(ids, "\n") + "\n";
+  }
+  std::set<std::string> accepted;
+  for (const NightRun& run : digest.night->runs) {
+    for (const SeenAnomaly& seen : run.first.anomalies) {
+      if (seen.ticket.starts_with("--known "))
+        accepted.insert(seen.ticket.substr(seen.ticket.find(' ') + 1));
+    }
+  }
+  if (!accepted.empty()) text += "\n# These were accepted already.\n";
+  for (const std::string& pattern : accepted) text += OneLine(pattern) + "\n";
+  return text;
+}
+
 std::string NightText(const NightDigest& digest) {
   std::string text;
   for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
@@ -163,7 +170,7 @@ std::string NightText(const NightDigest& digest) {
     }
     text += LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
   }
-  text += LeftOut(digest.groups.size(), kMostGroups, "group") + AcceptAllLine(digest);
+  text += LeftOut(digest.groups.size(), kMostGroups, "group");
   if (!digest.against.empty()) {
     text +=
         "\nChanges since " + OneLine(digest.against) + (digest.changes.empty() ? ": none\n" : "\n");

@@ -214,6 +214,10 @@ std::vector<TestChange> ChangesSince(const Night& earlier, const std::vector<Tes
   return changes;
 }
 
+std::vector<SearchFinding> FindingsOfGroup(const RunGroup& group, const TestDigest& test) {
+  return group.finding.runs.empty() ? FindingsOfSearch(test.runs) : std::vector{group.finding};
+}
+
 int NightExitCode(const NightDigest& digest) {
   if (digest.Count(RunStatus::kFailed) > 0) return 1;
   if (digest.Count(RunStatus::kError) > 0 || !digest.night->problems.empty()) return 255;
@@ -275,8 +279,10 @@ std::string RunGroup::Link(const NightRun& run) const {
 }
 
 std::vector<std::string> RunGroup::KnownIds(const TestDigest& test) const {
-  std::vector<std::string> ids = finding.runs.empty() ? IdsOfFailures(test.runs) : finding.ids;
-  for (std::string& id : ids) id.insert(0, kIdMark);
+  std::vector<std::string> ids;
+  for (const SearchFinding& one : FindingsOfGroup(*this, test)) {
+    for (const std::string& id : one.ids) ids.push_back(kIdMark + id);
+  }
   return ids;
 }
 
@@ -291,12 +297,7 @@ std::string RunGroup::Covers(const Night& night, const TestDigest& test) const {
   const std::vector<std::string> ids = KnownIds(test);
   if (ids.empty()) return "";
   const std::string others = ids.size() > 1 ? " The other ids cover the rest in the same way." : "";
-  for (const NightRun* run : test.runs) {
-    for (const SeenAnomaly& seen : run->first.anomalies) {
-      if (kIdMark + FindingId(*run, seen) == ids[0]) return CoverWords(*run, seen) + others;
-    }
-  }
-  return "";
+  return FindingsOfGroup(*this, test)[0].covers + others;
 }
 
 const PublishedBug* RunGroup::Bug(const TestDigest& test) const {
@@ -307,9 +308,13 @@ const PublishedBug* RunGroup::Bug(const TestDigest& test) const {
   return nullptr;
 }
 
+bool IsSearch(const Night& night) {
+  return night.tests.size() == 1 && night.suite == "explore-" + night.tests[0].name;
+}
+
 std::string KnownText(const Night& night, const NightTest& test,
                       const std::vector<std::string>& ids) {
-  if (night.suite == "explore-" + test.name) return "--known " + Join(ids, ",");
+  if (IsSearch(night)) return "--known " + Join(ids, ",");
   return R"({"test": )" + DumpJson(test.name) + R"(, "anomaly": )" + DumpJson(ids) +
          R"(, "ticket": "TICKET"})";
 }

@@ -83,6 +83,9 @@ struct NightDigest {
 
 NightDigest DigestNight(const Night& night, const Night* earlier = nullptr);
 
+/// Whether `cleave explore` has made it.
+bool IsSearch(const Night& night);
+
 /// What the user must write to accept these ids in this test: an option of `cleave explore`, or an
 /// entry of a suite's "known".
 std::string KnownText(const Night& night, const NightTest& test,

@@ -81,6 +81,8 @@ bool IsCycleOfRun(const SeenAnomaly& seen) { return RankOfCycle(seen) < std::siz
 /// Whether `seen` is what one must expect of a store that shows `cause`.
 bool FollowsFrom(const SeenAnomaly& seen, const SeenAnomaly& cause) {
   if (seen.name == kNoRecoveryAnomaly) return cause.name == kCrashAnomaly;
+  // The audit has found another field that differs in the same objects.
+  if (seen.needs.contains("follows")) return cause.kind == TextAt(seen.needs, "follows");
   if (RankOfFamily(cause) == std::size(kFamilyIds)) return false;
   if (IsCycleOfRun(seen)) return !IsCycleOfRun(cause) || RankOfCycle(cause) < RankOfCycle(seen);
   const bool lost = cause.kind == "lost write" || cause.kind == "lost-append";
@@ -105,7 +107,8 @@ IdWords ShrunkRequests(const NightRun& run, const SeenAnomaly& speaker) {
 
 /// The parts of a narrow id.
 struct FindingName {
-  FindingName(const NightRun& run, const SeenAnomaly& seen) : speaker(SpeakerOf(run, seen)) {
+  FindingName(const NightRun& run, const SeenAnomaly& seen, const FaultsOfId& common = {})
+      : speaker(SpeakerOf(run, seen)) {
     const Json& needs = speaker.needs;
     if (!speaker.bug.id.empty()) {
       stem = speaker.bug.id;
@@ -122,7 +125,7 @@ struct FindingName {
       const bool cycle = IsCycleOfRun(speaker);
       stem = AsId(cycle ? std::string(kCycleNames[RankOfCycle(speaker)])
                         : speaker.kind + " " + LogTemplate(speaker.log_line));
-      faults = TextsAt(needs, "near");
+      faults = common.value_or(TextsAt(needs, "near"));
       requests = ShrunkRequests(run, speaker);
       const IdWords got = TextsAt(needs, "requests");
       if (requests.empty() && got.size() <= kMostRequestsInId) requests = got;
@@ -209,8 +212,8 @@ std::string BroadId(const NightRun& run, const SeenAnomaly& seen) {
   return kFamilyIds[rank];
 }
 
-std::string FindingId(const NightRun& run, const SeenAnomaly& seen) {
-  const FindingName name(run, seen);
+std::string FindingId(const NightRun& run, const SeenAnomaly& seen, const FaultsOfId& faults) {
+  const FindingName name(run, seen, faults);
   return name.stem + PartOfId(kByRequests, name.requests) + PartOfId(kAfterFaults, name.faults);
 }
 
@@ -218,8 +221,8 @@ std::string StemOfFinding(const NightRun& run, const SeenAnomaly& seen) {
   return FindingName(run, seen).stem;
 }
 
-std::string CoverWords(const NightRun& run, const SeenAnomaly& seen) {
-  const FindingName name(run, seen);
+std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const FaultsOfId& faults) {
+  const FindingName name(run, seen, faults);
   const SeenAnomaly& speaker = name.speaker;
   if (!speaker.bug.id.empty())
     return "It covers the failures that match the signature of this bug.";
@@ -265,6 +268,7 @@ std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& se
 }
 
 SeenAnomaly WithFormerName(SeenAnomaly seen) {
+  if (seen.needs.is_object()) seen.needs.erase("follows");
   const Json former = At(seen.needs, "former");
   if (!former.is_object()) return seen;
   seen.log_line = TextAt(former, "log-line");

@@ -17,12 +17,15 @@ inline constexpr char kCrashAnomaly[] = "crashed", kNoRecoveryAnomaly[] = "did-n
 /// The anomaly of the run that gives this one its id, because this one follows from it.
 const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen);
 
-/// The narrowest id that accepts this anomaly. It depends on that run alone.
-std::string FindingId(const NightRun& run, const SeenAnomaly& seen);
+/// The faults that an id names; not set: those near the anomaly in its own run.
+using FaultsOfId = std::optional<std::vector<std::string>>;
+
+/// The narrowest id that accepts this anomaly.
+std::string FindingId(const NightRun& run, const SeenAnomaly& seen, const FaultsOfId& faults = {});
 /// The same without the requests and faults.
 std::string StemOfFinding(const NightRun& run, const SeenAnomaly& seen);
 /// One or two sentences on what FindingId accepts.
-std::string CoverWords(const NightRun& run, const SeenAnomaly& seen);
+std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const FaultsOfId& faults = {});
 
 /// Whether a narrow id accepts the anomaly: it has its stem, and all that the id says it needs.
 bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnomaly& seen);

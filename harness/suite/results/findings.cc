@@ -65,15 +65,46 @@ std::string IdWithOneFeature(const Sighting& one, const std::set<std::string>& a
   return "";
 }
 
-}  // namespace
-
-std::vector<std::string> IdsOfFailures(const std::vector<const NightRun*>& runs) {
-  std::vector<std::string> ids;
-  for (const Sighting& one : BlamedIn(runs, false)) {
-    AddUnlessCovered(FindingId(*one.run, *one.anomaly), one, &ids);
-  }
-  return ids;
+/// Several runs show better than one what a bug needs.
+FaultsOfId FaultsOfFinding(const SearchFinding& finding) {
+  constexpr size_t kMostFaultsInId = 3;
+  if (finding.runs.size() < 2) return std::nullopt;
+  std::vector<std::string> common = finding.FaultsInCommon();
+  if (common.empty() && finding.RunsWithoutFaults() == 0) return std::nullopt;
+  if (common.size() <= kMostFaultsInId) return common;
+  // The evidence of each run then points to some of them.
+  return std::nullopt;
 }
+
+void AddIdsOfFinding(const std::set<std::string>& alone, SearchFinding* finding) {
+  const FaultsOfId faults = FaultsOfFinding(*finding);
+  for (const Sighting& one : finding->all) {
+    const std::string own = FindingId(*one.run, *one.anomaly, faults);
+    const std::string simplest = IdWithOneFeature(one, alone);
+    AddUnlessCovered(simplest.empty() ? own : simplest, one, &finding->ids);
+    if (finding->covers.empty() && own == finding->ids[0]) {
+      finding->covers = CoverWords(*one.run, *one.anomaly, faults);
+    }
+  }
+}
+
+/// Which field speaks for a diverged object may vary from run to run. So the kinds whose fields
+/// have differed in the same objects all get one key.
+std::map<std::string, std::string> KeysOfFields(const std::vector<Sighting>& blamed) {
+  std::map<std::string, std::string> keys;
+  for (const Sighting& one : blamed) {
+    const std::string widest = TextAt(one.anomaly->needs, "follows"), &kind = one.anomaly->kind;
+    if (widest.empty()) continue;
+    const std::string kept = keys.try_emplace(widest, widest).first->second;
+    const std::string joined = keys.try_emplace(kind, kind).first->second;
+    for (auto& entry : keys) {
+      if (entry.second == joined) entry.second = kept;
+    }
+  }
+  return keys;
+}
+
+}  // namespace
 
 bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen) {
   // Not the other way round, because a busy machine can keep a correct store from recovering.
@@ -135,11 +166,14 @@ std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& 
   for (const auto& [run, seen] : blamed) {
     if (seen->bug.id.empty() && seen->features.size() == 1) alone.insert(BroadId(*run, *seen));
   }
+  const std::map<std::string, std::string> fields = KeysOfFields(blamed);
   std::map<std::string, size_t> places;
   std::vector<SearchFinding> findings;
   for (const Sighting& one : blamed) {
-    const std::string simplest = IdWithOneFeature(one, alone);
-    const std::string key = simplest.empty() ? StemOfFinding(*one.run, *one.anomaly) : simplest;
+    const SeenAnomaly& speaker = SpeakerOf(*one.run, *one.anomaly);
+    std::string key = IdWithOneFeature(one, alone);
+    if (speaker.bug.id.empty() && fields.contains(speaker.kind)) key = fields.at(speaker.kind);
+    if (key.empty()) key = StemOfFinding(*one.run, *one.anomaly);
     const auto [place, fresh] = places.try_emplace(key, findings.size());
     SearchFinding& finding = fresh ? findings.emplace_back() : findings[place->second];
     if (fresh || finding.runs.back() != one.run) finding.runs.push_back(one.run);
@@ -149,9 +183,8 @@ std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& 
       return old.anomaly->kind == one.anomaly->kind;
     };
     if (std::ranges::none_of(finding.sightings, same)) finding.sightings.push_back(one);
-    AddUnlessCovered(simplest.empty() ? FindingId(*one.run, *one.anomaly) : simplest, one,
-                     &finding.ids);
   }
+  for (SearchFinding& finding : findings) AddIdsOfFinding(alone, &finding);
   std::ranges::stable_sort(findings, {}, &SearchFinding::severity);
   return findings;
 }

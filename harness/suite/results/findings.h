@@ -11,9 +11,6 @@
 
 namespace cleave {
 
-/// The ids of all that these runs have failed for, without those that an earlier one covers.
-std::vector<std::string> IdsOfFailures(const std::vector<const NightRun*>& runs);
-
 /// Whether a run that shows `seen` has repeated the failure `wanted`. A lost write is not repeated
 /// by a stale read, although one bug may cause both, because it is the worse failure. A crash is not
 /// repeated by one with another message.
@@ -34,6 +31,7 @@ struct SearchFinding {
   std::vector<Sighting> sightings = {};  // the first one of each kind
   /// They accept all anomalies of this finding, and none of another. The first stands for it.
   std::vector<std::string> ids = {};
+  std::string covers = {};               // see CoverWords; of the first id
   Severity severity = Severity::kCrash;  // with that of its consequences
 
   /// The faults that came before it in every run. A shape stays only if it was always the same.

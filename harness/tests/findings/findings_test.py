@@ -90,6 +90,28 @@ class Findings(Case):
         report = (self.folder / "store/latest/report.html").read_text()
         self.assertIn('class="headline">The data of n3 differs', report)
 
+    def test_the_fields_of_one_object_are_one_finding_and_a_file_accepts_all(self):
+        self.store("crash+diverge")
+        self.assertIn("finding-ids.txt", self.search())
+        self.assertEqual(self.ids(), ["id:diverged-in-members", "id:crashed-panic-no-entry-at"])
+        shutil.copy(self.folder / "out/finding-ids.txt", self.folder / "mine.txt")
+        self.again(0, "--known", "mine.txt")
+        self.again(0, "--known", "out/finding-ids.txt")
+        self.again(1, "--known", "crashed,id:diverged-in-size")  # A released id stays as narrow.
+        self.assertEqual(self.ids(), ["id:diverged-in-members"])
+        self.again(254, "--known", "absent.txt")
+
+    def test_an_admin_operation_that_came_last_is_not_in_the_id(self):
+        self.store("late", actions={"compact": {"do": ["true"]}})
+        steps = [("start-pause", 100), ("stop-pause", 200), ("start-compact", 300),
+                 ("stop-compact", 500)]
+        faults = [{"at": at * 1_000_000, "f": f, "value": {"nodes": ["n1"]}} for f, at in steps]
+        (self.folder / "faults.json").write_text(json.dumps({"faults": faults}))
+        self.cleave(1, "test", "s.json", *CALM[2:], "--schedule", "faults.json")
+        results = json.loads((self.folder / "store/latest/results.json").read_text())
+        needs = results["checkers"][0]["anomalies"][0]["detail"]["needs"]
+        self.assertEqual(needs, {"faults": ["compact", "pause"], "near": ["pause"]})
+
 
 class Progress(Case):
     def test_a_log_gets_few_lines_and_learns_what_a_late_search_waits_for(self):
