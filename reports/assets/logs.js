@@ -87,14 +87,18 @@ const logElement = (style, time, node, text) => {
 const rowElement = place => {
   const {line, folded, last} = logs.rows[place], {node, file} = sourceOf(line), kind = lineKinds[kindOf(line)];
   const text = file && logs.text[line].startsWith(node + ' ') ? logs.text[line].slice(node.length + 1) : logs.text[line];
+  const [head, ...traceback] = text.split(' ⏎ ');
   const row = folded
     ? logElement('fold', logs.time[line], '', `${grouped(folded)} routine lines, until ${moment(logs.time[last])}`)
-    : logElement(kind + (file ? '' : ' event'), logs.time[line], node, text);
+    : logElement(kind + (file ? '' : ' event'), logs.time[line], node, head);
   row.dataset.place = place;
   if (folded) return row;
+  if (traceback.length > 0) {
+    row.lastChild.appendChild(document.createElement('samp')).textContent = '\n' + traceback.join('\n');
+  }
   if (file) row.title = `nodes/${node}/${file}`;
   const tags = [file && logs.severalFiles && file.slice(0, -4), file && kind !== 'info' && !text.toLowerCase().includes(kind) && kind,
-                logs.fresh.has(line) && 'new'];
+                traceback.length > 0 && `\u25B8 ${traceback.length + 1} lines`, logs.fresh.has(line) && 'new'];
   for (const tag of tags.filter(word => word).reverse()) {
     const label = document.createElement('i');
     label.textContent = tag;

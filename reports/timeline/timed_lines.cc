@@ -140,6 +140,34 @@ class LogClock {
   bool has_zone_ = false;
 };
 
+/// Makes one line of each traceback among the lines from `first` on. It begins with the exception,
+/// which Python prints last. assets/logs.js unfolds it.
+void FoldTracebacks(size_t first, std::vector<TimedLine>* lines) {
+  constexpr size_t kLongestTraceback = 8000;
+  size_t kept = first;
+  bool awaits_exception = false;
+  for (size_t i = first; i < lines->size(); ++i) {
+    const std::string text = (*lines)[i].text;
+    const bool indented = text.starts_with(' ') || text.starts_with('\t');
+    const bool begins = text.starts_with("Traceback (most recent call last)");
+    const bool chains = text.starts_with("During handling of the above") ||
+                        text.starts_with("The above exception was") ||
+                        text.starts_with("Caused by: ");
+    if (kept == first || !(indented || chains || awaits_exception)) {
+      std::swap((*lines)[kept++], (*lines)[i]);
+      awaits_exception = begins;
+      continue;
+    }
+    std::string& whole = (*lines)[kept - 1].text;
+    const bool is_exception = awaits_exception && !indented && !begins && !chains;
+    if (is_exception) whole.insert(0, text + " ⏎ ");
+    if (!is_exception && whole.size() < kLongestTraceback) whole += " ⏎ " + text;
+    awaits_exception =
+        (awaits_exception && !is_exception) || (chains && !text.starts_with("Caused"));
+  }
+  lines->resize(kept);
+}
+
 /// Returns how many bytes it has read: at most `bytes`, most of them from before the focus.
 uint64_t ReadGrownLog(const GrownLog& log, uint64_t bytes, LogClock clock, TimedLines* timed) {
   constexpr size_t kLongestLine = 1000;
@@ -155,6 +183,7 @@ uint64_t ReadGrownLog(const GrownLog& log, uint64_t bytes, LogClock clock, Timed
   const std::string node = log.file.parent_path().filename(), file = log.file.filename();
   LineKind level = LineKind::kInfo;
   bool stamped = false;
+  const size_t first = timed->lines.size();
   for (size_t at = 0, next = 0; at < text.size(); at = next + 1) {
     next = std::min(text.find('\n', at), text.size());
     if (next == at || (at == 0 && begin > 0)) continue;
@@ -168,6 +197,7 @@ uint64_t ReadGrownLog(const GrownLog& log, uint64_t bytes, LogClock clock, Timed
     timed->lines.push_back(
         {time, level, node, Shorten(line.text, kLongestLine), file, MentionsLeadership(line.text)});
   }
+  if (file.starts_with("client")) FoldTracebacks(first, &timed->lines);
   return bytes;
 }
 

@@ -61,6 +61,30 @@ void DateByOperations(const History& history, const std::vector<uint32_t>& cited
   first->what = Join(words, ", and ");
 }
 
+bool IsDivergence(const std::string& name) { return name == "diverged" || name == "stuck-replica"; }
+
+/// The audit sees a divergence long after its cause, when the servers are about to stop.
+void DateByLastWrite(const History& history, const std::vector<uint32_t>& writes,
+                     FirstViolation* first) {
+  const Clock clock(history);
+  if (writes.empty()) {
+    // The last operation before the final reads is the best guess.
+    const auto ops = history.operations();
+    const auto end = std::ranges::lower_bound(ops, FinalPhase(history), {}, &Operation::call);
+    first->moment = end == ops.begin() ? clock.end() : clock.Call(end - ops.begin() - 1);
+    first->what = "the load ended";
+  } else {
+    DateByOperations(history, writes, first);
+    first->what += ", the last write of this object";
+  }
+  const auto later = [&](const FaultSpan& fault) {
+    return !NeverStruck(fault) && clock.At(fault.asked) > first->moment;
+  };
+  const size_t faults = std::ranges::count_if(FaultsAsStruck(history), later);
+  first->what += faults == 0 ? ". The" : ". After " + CountOf(faults, "later fault") + ", the";
+  first->what += " final audit found the difference";
+}
+
 void ChooseFaultsBefore(const History& history, const Clock& clock,
                         const std::vector<int64_t>& moments, FirstViolation* first) {
   constexpr size_t kMostFaultsBefore = 5;
@@ -187,7 +211,9 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   if (first.checker == "recovery" && cited.empty() && crash != anomalies.end()) {
     events = AccusedEvents(history, *crash->anomaly);
   }
-  if (events.empty() || first.checker == "audit") {
+  if (IsDivergence(anomalies[first.number].name)) {
+    DateByLastWrite(history, cited, &first);
+  } else if (events.empty() || first.checker == "audit") {
     first.moment = clock.end();
     first.what = "the run ended, and its final checks found this";
   } else if (cited.empty()) {

@@ -236,8 +236,8 @@ class StepsOnStore : public AuditSteps {
     if (!leader || !replicas.lagging.contains(*leader)) co_return false;
     Report("diverged", ahead[0] + " has applied what the others never committed",
            "It is ahead of the leader " + *leader +
-               ". Every fault was healed, and the difference " + "stood still for " +
-               Duration(waited) + ". The dumps are in nodes/*/audit.",
+               ". No fault was active, and the difference stood still for " + Duration(waited) +
+               ". The dumps are in nodes/*/audit.",
            ahead, replicas.differences);
     co_return true;
   }
@@ -250,7 +250,7 @@ class StepsOnStore : public AuditSteps {
       if (!stuck) odd.insert(difference.others.begin(), difference.others.end());
     }
     const std::vector<std::string> nodes(odd.begin(), odd.end());
-    std::string why = "Every fault was healed, and the difference stood still for " +
+    std::string why = "No fault was active, and the difference stood still for " +
                       Duration(waited) + ". The dumps are in nodes/*/audit.";
     const std::string& object = replicas.differences.front().object;
     for (const auto& [node, dump] : dumps_) {

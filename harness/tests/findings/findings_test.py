@@ -112,6 +112,19 @@ class Findings(Case):
         needs = results["checkers"][0]["anomalies"][0]["detail"]["needs"]
         self.assertEqual(needs, {"faults": ["compact", "pause"], "near": ["pause"]})
 
+    def test_the_report_of_a_divergence_opens_at_the_last_write(self):
+        self.store("diverge+noisy")
+        self.cleave(1, "test", "s.json", *CALM)
+        report = (self.folder / "store/latest/report.html").read_text()
+        self.assertRegex(report, r"answered <code>add \d+</code>, the last write of this object")
+        self.assertNotIn("fault was healed", report)
+        lines = (self.folder / "store/latest/timeline.txt").read_text().splitlines()
+        [traceback] = [line for line in lines if "client.log" in line]
+        self.assertRegex(traceback, "OSError: no route ⏎ Traceback .* ⏎ +send")
+        moment = int(re.search(r'"moment":(\d+)', report)[1]) / 1e9
+        healed = next(float(line.split()[0]) for line in lines if re.search("PHASE.*heal", line))
+        self.assertLess(moment, healed)
+
 
 class Progress(Case):
     def test_a_log_gets_few_lines_and_learns_what_a_late_search_waits_for(self):
