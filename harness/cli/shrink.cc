@@ -65,8 +65,12 @@ int ShrinkRun(const RerunArguments& arguments) {
   if (!arguments.quiet) ShowShrinking(original, arguments.budget, &rerun);
   rerun.limits.only_if_frequent = arguments.parent != 0;  // A search has better uses for the time.
   ChildTrials trials(rerun.trials, directory);
+  if (original.result.anomalies[0].name == "diverged") {
+    rerun.limits.fresh_wait = trials.Hurry(original.directory);
+  }
   ShrinkOutcome outcome{original, directory.path(), rerun.redact,
                         Shrink(original, trials, rerun.limits)};
+  outcome.hurried = rerun.limits.fresh_wait > 0;
   std::optional<Scenario> smallest;
   if (!outcome.trail.steps.empty()) {
     smallest = outcome.trail.steps.back().scenario;

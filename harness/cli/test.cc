@@ -13,6 +13,7 @@
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/controller/run_plan.h"
+#include "harness/run/audit/audit_haste.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/child_run.h"
 #include "harness/suite/known_bugs.h"
@@ -80,6 +81,7 @@ void AddTest(CLI::App& app, Action* action) {
   auto suite = std::make_shared<FromSuite>();
   command->add_option("--suite-pid", suite->pid)->group("");
   command->add_option("--suite-store", suite->store)->group("");
+  command->add_option("--suite-haste", HasteOfAudits())->group("");
   command->add_option("--suite-search", suite->search_seconds)->group("");
   command->footer(
       "Starts a cluster of private Linux namespaces, without root. Ctrl-C ends the run early and "

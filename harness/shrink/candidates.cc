@@ -64,7 +64,7 @@ Scenario Impatient(const Original& original, Scenario scenario) {
 Scenario Busier(const Original& original, Scenario scenario) {
   constexpr int kManyClients = 40;
   constexpr double kHighRate = 2000;
-  if (original.about_time || original.shared) return scenario;
+  if (original.about_time || original.shared || scenario.least_load) return scenario;
   scenario.rate = std::max(scenario.rate, std::min(2 * scenario.rate, kHighRate));
   scenario.clients = std::max(scenario.clients, std::min(2 * scenario.clients, kManyClients));
   return scenario;
@@ -173,6 +173,37 @@ Scenarios FoldedFaults(const Original& original, const Scenario& scenario) {
     if (FaultCount(part) == 0 || FaultCount(part) >= count || HasLastingFault(part)) continue;
     Scenario& folded = Propose("a few faults repeated", Repeated(part, 2), &list);
     folded.time = std::max(folded.time, scenario.time);
+  }
+  return list;
+}
+
+// The boldest come first, because a miss costs one run, and a hit saves many steps.
+Scenarios LeastLoad(const Original& original, const Scenario& scenario) {
+  constexpr int64_t kManyOperations = 200;
+  Scenarios list;
+  const bool has_steps = scenario.ends_itself && scenario.ops == 0;
+  if (FaultCount(scenario) > 0 || has_steps || original.about_time) return list;
+  const int now = scenario.clients;
+  const int64_t most = scenario.ops > 0 ? scenario.ops : INT64_MAX;
+  for (const int clients : std::set{now > 2 ? 2 : 1, std::min(3, now), (now + 1) / 2, now}) {
+    Scenario fewer = scenario;
+    fewer.clients = clients;
+    fewer.keep_asking = false;
+    fewer.least_load = true;
+    fewer.one_key = original.has_keys;
+    const bool smaller = clients < now || fewer.one_key != scenario.one_key;
+    for (const int64_t ops :
+         std::set<int64_t>{4L * clients, 16L * clients, kManyOperations, most}) {
+      if (ops > most || ops == INT64_MAX || (ops > most / 2 && !smaller)) continue;
+      Scenario& brief = Propose("fewer clients and operations", fewer, &list);
+      brief.ops = ops;
+      brief.ends_itself = true;
+      if (original.shared) continue;
+      // At full speed, even few clients race.
+      brief.rate = 0;
+      brief.time = std::min(brief.time, kShortGap);
+    }
+    if (smaller) Propose("fewer clients", fewer, &list);
   }
   return list;
 }

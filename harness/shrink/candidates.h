@@ -19,6 +19,8 @@ Scenarios Amplified(const Original& original, const Scenario& scenario);
 Scenarios FewerFaults(const Original& original, const Scenario& scenario);
 /// For a race, which needs many chances: a few of the faults, again and again.
 Scenarios FoldedFaults(const Original& original, const Scenario& scenario);
+/// For a failure without faults: few clients and few operations, on one key at a time.
+Scenarios LeastLoad(const Original& original, const Scenario& scenario);
 Scenarios FewerNodes(const Original& original, const Scenario& scenario);
 /// Storms without their extras.
 Scenarios PlainerStorms(const Original& original, const Scenario& scenario);

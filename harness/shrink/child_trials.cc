@@ -6,6 +6,8 @@
 
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
+#include "harness/run/audit/audit_haste.h"
+#include "harness/run/record/results.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/shrink/original.h"
 #include "harness/shrink/test_words.h"
@@ -45,7 +47,18 @@ bool ChildTrials::Possible(const Scenario& scenario) {
   }
 }
 
+double ChildTrials::Hurry(const std::filesystem::path& run) {
+  const Json results = TryReadResults(run);
+  const auto time = [&results](const char* key) {
+    return static_cast<int64_t>(CountAt(DataOf(results, "audit"), key) % INT32_MAX) * kMillisecond;
+  };
+  if (time(kPatienceMs) == 0) return 0;
+  haste_ = std::max({haste_, kSecond, 3 * time(kSettledMs)});
+  return static_cast<double>(std::max<int64_t>(0, time(kPatienceMs) - haste_)) / 1e9;
+}
+
 void ChildTrials::Publish(const Scenario& scenario) {
+  haste_ = 0;
   published_ = ScenarioKey(scenario);
   suites_.erase(published_);
   SuiteOf(scenario);
@@ -60,6 +73,7 @@ std::vector<TrialEnd> ChildTrials::Run(const std::vector<const Scenario*>& batch
     const Suite& suite = SuiteOf(*scenario);
     runs.push_back({suite.tests.data(), scenario->seed.value_or(seeds_.Below(1'000'000'000)),
                     "runs/" + std::to_string(++started_), suite.redact});
+    runs.back().haste = haste_;
   }
   std::atomic<bool> stop = false;
   std::vector<std::future<std::optional<RunAttempt>>> jobs;
@@ -89,7 +103,10 @@ TrialEnd ChildTrials::EndOf(const RunAttempt& attempt) const {
       return TrialEnd::kFailed;
     }
   }
-  if (!attempt.anomalies.empty()) return TrialEnd::kOther;
+  if (!attempt.anomalies.empty()) {
+    const bool may_be_lag = haste_ > 0 && attempt.anomalies[0].name == "diverged";
+    return may_be_lag ? TrialEnd::kUndecided : TrialEnd::kOther;
+  }
   if (!attempt.error.empty()) return TrialEnd::kError;
   return attempt.verdict == "valid" ? TrialEnd::kValid : TrialEnd::kUndecided;
 }
@@ -99,6 +116,7 @@ TrialEnd ChildTrials::Collect(const Scenario& scenario, const RunAttempt& attemp
   const TrialEnd end = EndOf(attempt);
   const std::filesystem::path run = directory_.path() / attempt.directory;
   ++runs_;
+  if (haste_ > 0) Hurry(run);
   if (end == TrialEnd::kError && ++errors_ == runs_ && errors_ >= kHopeless) {
     throw std::runtime_error("no run came to its end: " + attempt.reason + "\n  see " +
                              run.string());

@@ -31,6 +31,9 @@ class ChildTrials : public Trials {
   std::vector<TrialEnd> Run(const std::vector<const Scenario*>& batch, double deadline) override;
   double Now() const override;
 
+  /// Until Publish, the audits wait only a few times as long as the replicas have needed so far,
+  /// beginning with this run. Returns the seconds that a run with a divergence saves by that.
+  double Hurry(const std::filesystem::path& run);
   /// Writes the scenario to schedule.json, which its runs use from now on.
   void Publish(const Scenario& scenario);
   /// Moves the last run in which the scenario failed to run/, and removes those of the others.
@@ -56,6 +59,7 @@ class ChildTrials : public Trials {
   std::map<std::string, std::string> examples_;  // directories of runs
   std::map<std::string, std::string> others_;
   std::set<std::string> names_;
+  int64_t haste_ = 0;  // see ChildRun
   size_t files_ = 0, started_ = 0, runs_ = 0, errors_ = 0;
 };
 

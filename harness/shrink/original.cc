@@ -279,6 +279,9 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
   original.as_run = AsRun(run, options, phase);
   original.words.assign(options.command.begin() + 2, options.command.end());
   original.accused = AccusedTimes(stored, anomalies.empty() ? 0 : anomalies[0].number, phase);
+  const auto is_transaction = [](const Operation& op) { return op.function == kTxn; };
+  original.has_keys = stored.history.keys().size() > 1 ||
+                      std::ranges::any_of(stored.history.operations(), is_transaction);
   original.has_roles = !stored.test->roles.empty();
   original.about_time = name == "did-not-recover";
   PlanRepetitions(stored, phase, &original);

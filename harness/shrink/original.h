@@ -22,6 +22,7 @@ struct Original {
   /// Runs that share machines or a store need consent and come one at a time. They keep their
   /// nodes, and get no more load.
   bool shared = false;
+  bool has_keys = false;   // its operations name several keys
   bool has_roles = false;  // so its nodes are not interchangeable
   /// The anomaly is that the store is slow or stuck. More load, shorter timeouts and fewer nodes
   /// could make a correct store look like that.

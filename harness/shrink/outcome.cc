@@ -26,14 +26,14 @@ Json SizeJson(const Scenario& scenario) {
 bool IsConfirmed(const ShrinkOutcome& outcome) {
   if (outcome.trail.steps.empty()) return false;
   return outcome.fresh.runs > 0 ? outcome.fresh.failed > 0
-                                : outcome.trail.steps.back().tally.failed > 1;
+                                : !outcome.hurried && outcome.trail.steps.back().tally.failed > 1;
 }
 
 /// A run may end a little earlier or later by chance.
 bool IsSmaller(const Scenario& result, const Scenario& original) {
   return FaultCount(result) < FaultCount(original) ||
          result.schedule.nodes < original.schedule.nodes || result.clients < original.clients ||
-         result.ops < original.ops || result.time < original.time * 9 / 10;
+         result.least_load || result.ops < original.ops || result.time < original.time * 9 / 10;
 }
 
 std::string ShrinkSummary(const ShrinkOutcome& outcome) {
@@ -51,7 +51,9 @@ std::string ShrinkSummary(const ShrinkOutcome& outcome) {
   const FailureTally& tally = fresh ? outcome.fresh : last.tally;
   if (!IsConfirmed(outcome)) {
     return "Not shrunk: " + anomaly + " came back with " + SizeInWords(last.scenario) + ", but " +
-           (fresh ? "then in none of " + CountOf(tally.runs, "fresh run") : "only once") +
+           (fresh             ? "then in none of " + CountOf(tally.runs, "fresh run")
+            : outcome.hurried ? "only in runs that did not wait long for the replicas"
+                              : "only once") +
            ". The original verdict stands." + cut;
   }
   const std::string result = IsSmaller(last.scenario, outcome.original.as_run)

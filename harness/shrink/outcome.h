@@ -18,6 +18,7 @@ struct ShrinkOutcome {
   bool interrupted = false;
   std::map<std::string, std::string> others = {};  // see ChildTrials
   std::set<std::string> names = {};                // likewise
+  bool hurried = false;                            // see ChildTrials::Hurry
 };
 
 /// The content of shrink.json: see docs/reference/findings.md.

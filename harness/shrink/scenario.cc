@@ -139,6 +139,7 @@ TestRequest OptionsOfScenario(const Scenario& scenario, const std::string& sched
                 TimeWord(scenario.time + TimeToWaitForCalls(scenario.schedule)));
   }
   if (scenario.ops > 0) request.Set(&TestOptions::ops, scenario.ops);
+  if (scenario.one_key) request.Set(&TestOptions::key_count, int64_t{1});
   request.Set(&TestOptions::keep_going, scenario.keep_going);
   if (scenario.keep_asking) request.Set(&TestOptions::keep_asking, true);
   request.Set(&TestOptions::schedule, schedule_file);
@@ -156,6 +157,7 @@ std::string SizeInWords(const Scenario& scenario) {
   if (scenario.schedule.repeat) text += " (repeated)";
   text +=
       ", " + CountOf(scenario.schedule.nodes, "node") + ", " + CountOf(scenario.clients, "client");
+  if (scenario.one_key) text += ", 1 key at a time";
   if (scenario.ops > 0) return text + ", " + CountOf(scenario.ops, "operation");
   return scenario.ends_itself ? text : text + ", " + PlainSeconds(scenario.time);
 }

@@ -21,6 +21,8 @@ struct Scenario {
   bool keep_going = false, keep_asking = false;
   std::optional<uint64_t> seed = std::nullopt;  // not set: a fresh one for each run
   std::string change = "";                      // how it came about: "fewer nodes"
+  bool one_key = false;                         // at a time; otherwise as many as the run had
+  bool least_load = false;                      // it comes from LeastLoad, and gets no more clients
 };
 
 /// One fault: the places of its two operations in a schedule.

@@ -19,8 +19,8 @@ struct ShrinkPass {
   bool major;
 };
 constexpr ShrinkPass kShrinkPasses[] = {
-    {FewerFaults, true}, {FoldedFaults, true}, {FewerNodes, false},   {PlainerStorms, false},
-    {LessTime, false},   {LessLoad, false},    {PlainerRoles, false},
+    {FewerFaults, true},    {FoldedFaults, true}, {LeastLoad, true}, {FewerNodes, false},
+    {PlainerStorms, false}, {LessTime, false},    {LessLoad, false}, {PlainerRoles, false},
 };
 
 Scenarios Joined(Scenarios first, const Scenarios& second) {
@@ -131,7 +131,13 @@ class ShrinkSearch {
 
   /// Leaves time for so many runs of the best scenario, but at most this share of the budget.
   double DeadlineBefore(size_t runs, double share) const {
-    return options_.budget - std::min(1.25 * contest_.Cost(best(), runs), share * options_.budget);
+    const size_t batches = (options_.fresh_runs + options_.jobs - 1) / options_.jobs;
+    const double wanted =
+        1.25 * contest_.Cost(best(), runs) + static_cast<double>(batches) * options_.fresh_wait;
+    // Only fresh runs confirm what hurried ones have shown, so one batch must fit.
+    const double least =
+        options_.fresh_wait > 0 ? 1.5 * contest_.Cost(best(), 1) + options_.fresh_wait : 0;
+    return options_.budget - std::max(least, std::min(wanted, share * options_.budget));
   }
 
   /// A rare failure is held to its rate at the beginning, so that small losses do not add up.

@@ -20,6 +20,7 @@ struct ShrinkOptions {
   size_t fresh_runs = 10;  // for which the search leaves time
   std::function<void(const ShrinkStep&)> on_step = {};
   bool only_if_frequent = false;  // it gives up if none of a few runs fails
+  double fresh_wait = 0;  // seconds by which a fresh run outlasts a hurried one of the search
 };
 
 struct ShrinkTrail {

@@ -103,6 +103,17 @@ TEST(ShrinkSearch, ARunThatIsLongerThanTheBudgetShrinksWithOneJob) {
             (std::vector<std::string>{"at 1 s: kill leader", "at 2 s: end kill"}));
 }
 
+TEST(ShrinkSearch, ARaceWithoutFaultsKeepsTwoClientsAndOneKey) {
+  Original run = RunWith({});
+  run.recorded.time = 5 * kSecond;
+  run.has_keys = true;
+  ModelTrials trials(1, [](const Scenario& s) {
+    return s.clients >= 2 && s.schedule.nodes >= 3 && (s.ops == 0 || s.ops >= 8);
+  });
+  EXPECT_EQ(SizeInWords(Shrink(run, trials, {2, 180}).steps.back().scenario),
+            "no faults, 3 nodes, 2 clients, 1 key at a time, 8 operations");
+}
+
 TEST(ShrinkSearch, ForASearchItGivesUpAfterAFewRuns) {
   int runs = 0;
   ModelTrials never(1, [&runs](const Scenario&) { return 0 * ++runs; });

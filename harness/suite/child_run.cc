@@ -207,6 +207,7 @@ std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store)
   if (run.search_seconds) {
     words.insert(words.end(), {"--suite-search", std::to_string(*run.search_seconds)});
   }
+  if (run.haste > 0) words.insert(words.end(), {"--suite-haste", std::to_string(run.haste)});
   if (run.test->agreed) words.emplace_back("--yes");
   // A run that upgrades to the release of its search begins with another one.
   const TestRequest fixed = run.test->request.Edited([&run](const GivenOption& given) {

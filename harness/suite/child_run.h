@@ -23,6 +23,7 @@ struct ChildRun {
   std::string anomaly = {};                // the one to shrink; "": the run's worst
   std::optional<double> search_seconds = {};  // that are left, if the run belongs to a search
   size_t number = 0;                          // of `anomaly`: see SeenAnomaly
+  int64_t haste = 0;                          // see HasteOfAudits; 0: none
 };
 
 /// Blocks until the run is over; several threads may call it. If an earlier call was killed after

@@ -8,6 +8,7 @@
 #include "harness/base/write_file.h"
 #include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/audit/audit_haste.h"
 #include "harness/run/audit/audit_pace.h"
 #include "harness/run/audit/audit_record.h"
 #include "harness/run/audit/left_out.h"
@@ -81,7 +82,11 @@ class StepsOnStore : public AuditSteps {
     AuditRecord record = record_;
     left_out_.Note(dumps_, &record);
     record.Judged(shows_data_ && record.json().contains("passed"));
-    return record.json();
+    Json json = record.json();
+    if (json.is_null() || dumps_.size() < 2) return json;
+    json[kSettledMs] = settled_ / kMillisecond;
+    json[kPatienceMs] = plan_.patience / kMillisecond;
+    return json;
   }
 
  private:
@@ -194,6 +199,7 @@ class StepsOnStore : public AuditSteps {
       dumps_ = std::move(dumps);
       const bool changed = first || !changes.empty();
       const ReplicaView now = LookAtReplicas(dumps_, left_out_.ignored(), changed, &goals);
+      if (!first && changed) settled_ = std::max(settled_, pace.elapsed());
       if (now.differences.empty() && (!changed || !twice || dumps_.empty())) {
         if (now.objects > 0 && !twice) {
           record_.Passed("the replicas on " + Join(NodesIn(dumps_)) + " agree on " +
@@ -211,9 +217,10 @@ class StepsOnStore : public AuditSteps {
           co_return false;
         }
       }
+      const int64_t patience = std::min(plan_.patience, HasteOfAudits());
       const int64_t needed = !now.lagging.empty() ? for_lag_
-                             : now.placed         ? std::min(plan_.patience, kPatienceWithoutLag)
-                                                  : plan_.patience;
+                             : now.placed         ? std::min(patience, kPatienceWithoutLag)
+                                                  : patience;
       if (pace.waited() - still_since >= needed) {
         ReportReplicas(now, needed);
         co_return true;
@@ -475,6 +482,7 @@ class StepsOnStore : public AuditSteps {
   AuditRecord record_;
   Dumps dumps_;  // the last ones before the restart
   std::set<std::string> without_dump_;
+  int64_t settled_ = 0;  // nanoseconds until the dumps last changed
   bool at_rest_ = true, shows_data_ = false;
   std::string waits_for_;
   std::set<std::string> asked_;  // the nodes whose commands run now

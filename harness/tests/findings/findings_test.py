@@ -14,6 +14,15 @@ CLEAVE = sys.argv.pop(1)
 HERE = Path(__file__).resolve().parent
 CALM = ["--nemesis", "none", "--time-limit", "1s", "--rate", "30", "--concurrency", "1",
         "--op-timeout", "30s", "--keep-going", "--workload", "set", "--nodes", "3"]
+WRITES = """
+from cleave_workload import Workload, op
+class Writes(Workload):
+    def ops(self, t):
+        for _ in range(4):
+            yield op("write", t.unique())
+    def check(self, h):
+        return []
+"""
 
 
 class Case(unittest.TestCase):
@@ -189,6 +198,21 @@ class CrashNames(Case):
         self.expect("c++ -g bugs.cpp -lglog -o bugs", "./bugs",
                     "check-failed-index-vs-gap-in-the-log-at-cut-main",
                     "voted-twice-in-term-at-vote-main")
+
+
+class RaceShrinks(Case):
+    def test_a_divergence_of_racing_writers_shrinks_to_few_clients_and_one_key(self):
+        self.store("race", "8s", offers={"register": ["read", "write"]})
+        (self.folder / "writes.py").write_text(WRITES)
+        self.cleave(1, "test", "s.json", "--workload", "./writes.py", "--nodes", "3", "--nemesis",
+                    "none", "--time-limit", "2s", "--rate", "200", "--op-timeout", "30s")
+        self.cleave(1, "shrink", "store/latest", "--budget", "3m", "--runs", "4", "--yes",
+                    "--output", "small")
+        result = json.loads((self.folder / "small/shrink.json").read_text())
+        self.assertTrue(result["confirmed"], result)
+        self.assertLessEqual(result["after"]["clients"], 3)
+        self.assertRegex(result["command"], r"--ops \d+ .*--key-count 1|--key-count 1 .*--ops \d+")
+        self.assertIn("stood still for 8", (self.folder / "small/run/results.json").read_text())
 
 
 if __name__ == "__main__":
