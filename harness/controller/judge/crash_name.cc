@@ -86,6 +86,7 @@ std::string MessageBySign(CrashLines lines) {
 CrashLines OwnFramesOf(CrashLines frames) {
   static const RE2 kOfLibrary(
       R"(^(<?(google|absl|spdlog|alloc|core|std|log|tracing)::|(log|log/slog|java|jdk|sun)\.|)"
+      R"(_ZNK?(6google|4absl|6spdlog|St|10__cxxabiv1|9__gnu_cxx)|_ZSt|)"
       R"(org\.slf4j\.|org\.apache\.log|ch\.qos\.logback\.|go\.uber\.org/zap|k8s\.io/klog|)"
       R"(github\.com/(sirupsen/logrus|golang/glog|rs/zerolog|hashicorp/go-hclog)))");
   std::erase_if(frames, [](const auto& frame) { return RE2::PartialMatch(frame, kOfLibrary); });

@@ -114,8 +114,9 @@ TEST(Night, EveryOutputHasTheSentenceTheReportAndTheCommand) {
   const Night night = SampleNight({"pf", "fg", "ke"});
   const NightDigest digest = DigestNight(night);
   ASSERT_EQ(digest.groups.size(), 4U);
-  EXPECT_EQ(digest.groups[0].cause, "stale-read");
-  EXPECT_EQ(digest.groups[0].tests.size(), 2U);
+  EXPECT_EQ(digest.groups[0].cause, "lost");
+  EXPECT_EQ(digest.groups[1].cause, "stale-read");
+  EXPECT_EQ(digest.groups[1].tests.size(), 2U);
   for (const auto render : {NightPage, NightJUnit, NightMarkdown}) {
     for (const char* text : {"A read returned", "runs/t0/1/report.html", "runs/t2/1/output.log",
                              "cleave test raft --seed 1", "tracker.example/7"}) {

@@ -113,10 +113,10 @@ class Findings(Case):
     def test_an_admin_operation_that_came_last_is_not_in_the_id(self):
         self.store("late", actions={"compact": {"do": ["true"]}})
         steps = [("start-pause", 100), ("stop-pause", 200), ("start-compact", 300),
-                 ("stop-compact", 500)]
-        faults = [{"at": at * 1_000_000, "f": f, "value": {"nodes": ["n1"]}} for f, at in steps]
+                 ("stop-compact", 400)]
+        faults = [{"at": at / 1000, "f": f, "value": {"nodes": ["n1"]}} for f, at in steps]
         (self.folder / "faults.json").write_text(json.dumps({"faults": faults}))
-        self.cleave(1, "test", "s.json", *CALM[2:], "--schedule", "faults.json")
+        self.cleave(1, "test", "s.json", *CALM[4:], "--ops", "60", "--schedule", "faults.json")
         results = json.loads((self.folder / "store/latest/results.json").read_text())
         needs = results["checkers"][0]["anomalies"][0]["detail"]["needs"]
         self.assertEqual(needs, {"faults": ["compact", "pause"], "near": ["pause"]})
@@ -135,7 +135,7 @@ class Findings(Case):
         self.assertLess(moment, healed)
 
 
-class Progress(Case):
+class SearchProgress(Case):
     def test_a_log_gets_few_lines_and_learns_what_a_late_search_waits_for(self):
         self.store("diverge", patience="12s")
         began = time.monotonic()
@@ -176,7 +176,7 @@ class CrashNames(Case):
 
     def test_rust(self):
         self.expect("rustc bugs.rs", "./bugs",
-                    "index-out-of-bounds-the-len-is-but-the-index-is-at-bugs-rs",
+                    "index-out-of-bounds-the-len-is-but-the-index-at-bugs-rs",
                     "voted-without-a-term-at-bugs-rs")
 
     def test_java(self):

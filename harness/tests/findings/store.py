@@ -56,7 +56,7 @@ def client() -> None:
     for line in sys.stdin:
         request = json.loads(line)
         f, value = request["f"], request.get("value")
-        lost = ("lose" in bugs and value == 5) or ("late" in bugs and value == 20)
+        lost = ("lose" in bugs and value == 5) or ("late" in bugs and value == 40)
         for folder in folders() if f == "add" and not lost else []:
             with open(folder / "set", "a") as file:
                 print(value, file=file)
