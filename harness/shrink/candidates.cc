@@ -14,6 +14,7 @@ namespace {
 
 /// Shorter gaps would be no easier to read, and would fail less often on another machine.
 constexpr int64_t kShortGap = kSecond, kUsualRest = 2 * kSecond;
+constexpr int64_t kManyOperations = 200;
 
 Scenario& Propose(const char* change, Scenario scenario, Scenarios* list) {
   scenario.change = change;
@@ -179,7 +180,6 @@ Scenarios FoldedFaults(const Original& original, const Scenario& scenario) {
 
 // The boldest come first, because a miss costs one run, and a hit saves many steps.
 Scenarios LeastLoad(const Original& original, const Scenario& scenario) {
-  constexpr int64_t kManyOperations = 200;
   Scenarios list;
   const bool has_steps = scenario.ends_itself && scenario.ops == 0;
   if (FaultCount(scenario) > 0 || has_steps || original.about_time) return list;
@@ -205,6 +205,15 @@ Scenarios LeastLoad(const Original& original, const Scenario& scenario) {
     }
     if (smaller) Propose("fewer clients", fewer, &list);
   }
+  return list;
+}
+
+Scenarios Crowded(const Original& original) {
+  constexpr int kFewClients = 3;
+  Scenarios list = LeastLoad(original, original.recorded);
+  std::erase_if(list, [](const Scenario& one) {
+    return one.ops != kManyOperations || one.clients > kFewClients;
+  });
   return list;
 }
 

@@ -21,6 +21,8 @@ Scenarios FewerFaults(const Original& original, const Scenario& scenario);
 Scenarios FoldedFaults(const Original& original, const Scenario& scenario);
 /// For a failure without faults: few clients and few operations, on one key at a time.
 Scenarios LeastLoad(const Original& original, const Scenario& scenario);
+/// If the run had no faults: a few clients at full speed, which give a race many chances.
+Scenarios Crowded(const Original& original);
 Scenarios FewerNodes(const Original& original, const Scenario& scenario);
 /// Storms without their extras.
 Scenarios PlainerStorms(const Original& original, const Scenario& scenario);

@@ -124,6 +124,7 @@ class ShrinkSearch {
       if (faults <= kFewFaults) pressed.push_back(Pressed(original_, excerpt));
     }
     if (options_.only_if_frequent && !FailsSoon(pressed)) return false;
+    if (TryFrequent(Crowded(original_))) return true;
     if (TryFrequent(small) || Amplify(2) || TryFrequent(pressed) || TryFrequent(large)) return true;
     Insist(Joined(small, large));
     return Amplify(12);

@@ -54,6 +54,7 @@ class StepsOnStore : public AuditSteps {
   }
 
   asio::awaitable<void> RestoreAndRestart() override {
+    if (HasteOfAudits() < plan_.patience && record_.json().contains("findings")) co_return;
     const bool asked = setup_.options.audit;
     const AuditPlan::Restart restart = HowToRestart();
     const bool backups = !plan_.backups.empty() && (asked || setup_.cluster.nodes().size() == 1);
