@@ -12,8 +12,8 @@
 namespace cleave {
 
 /// Whether a run that shows `seen` has repeated the failure `wanted`. A lost write is not repeated
-/// by a stale read, although one bug may cause both, because it is the worse failure. A crash is not
-/// repeated by one with another message.
+/// by a stale read, although one bug may cause both, because it is the worse failure. A crash is
+/// not repeated by one with another message.
 bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen);
 
 struct Sighting {
@@ -52,8 +52,8 @@ std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& 
 /// The stems of the anomalies that this ticket has accepted in these runs.
 std::vector<std::string> AcceptedBy(const std::string& ticket, const std::vector<NightRun>& runs);
 
-/// The word by which `cleave shrink --anomaly` finds this anomaly in its run: its kind, or its number
-/// if the run has several of that kind.
+/// The word by which `cleave shrink --anomaly` finds this anomaly in its run: its kind, or its
+/// number if the run has several of that kind.
 std::string WordForShrink(const Sighting& one);
 
 /// The file to open for a run, relative to the night: its report, or else what it printed.
