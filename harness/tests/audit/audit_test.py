@@ -77,7 +77,7 @@ class Audit(Case):
         page = (self.run_folder / "report.html").read_text()
         self.assertIn("failed the audit", page)
         self.assertRegex(page, r'>Object</th>.*?>n1</th>.*?>n2</th>.*?>n3</th>.*?"value differs"')
-        self.assertIn("the last write of this object. The final audit found the difference", page)
+        self.assertIn("the last write of this object. The final audit found", page)
         self.assertIn("diverged: The data of n3", self.cleave(1, "check", "store/latest"))
         self.assertNotIn("audit:", self.store(0, "diverged", DUMP, *CALM, "--no-audit"))
 

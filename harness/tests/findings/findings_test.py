@@ -196,8 +196,8 @@ class CrashNames(Case):
 
     def test_glog(self):
         self.expect("c++ -g bugs.cpp -lglog -o bugs", "./bugs",
-                    "check-failed-index-vs-gap-in-the-log-at-cut-main",
-                    "voted-twice-in-term-at-vote-main")
+                    "check-failed-index-vs-gap-in-the-log-at-cut-main-start",
+                    "voted-twice-in-term-at-vote-main-start")
 
 
 class RaceShrinks(Case):
