@@ -56,6 +56,7 @@ std::map<std::string, std::string> ModelSamples() {
        R"(p0: get()=<""> | p0: put(<"a">) ok | p0: append(<"b">) ok | p1: get()=<"ab">)"},
       {"set", set},
       {"eventual-set", set},
+      {"eventual-register", "p0: w1 ok | p1: read()=<1>"},
       {"linearizable-set", set},
       {"list", set},
       {"counter", counter},

@@ -37,7 +37,7 @@ def register_histories(first: Any) -> dict[str, str]:
     micro = events(reads(a=first, b=first), writes(a=3), reads(a=3, b=first))
     levels = ["sequential-consistency", "causal-consistency", "pram-consistency",
               "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"]
-    return dict.fromkeys(["linearizable", *levels], plain) | {
+    return dict.fromkeys(["linearizable", "eventual-register", *levels], plain) | {
         "rw-register": micro,
         "multi-register": micro,
         "long-fork -c strict-serializable": micro,
