@@ -71,7 +71,6 @@ const RunKind& RunKindNamed(const std::string& name) {
                    {"rate=3000", 0},
                    {"nodes=4", 2.5},
                    {"nodes=5", 0},
-                   {"op-timeout=2s", 0},
                    {"op-timeout=10s", 0},
                    {"workload=api", 0},
                    {"beside=api", 0},
