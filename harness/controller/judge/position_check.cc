@@ -57,7 +57,10 @@ Json AnswerOfFact(const Json& fact) {
 }  // namespace
 
 std::optional<Anomaly> PositionCheck::Take(const Json& fact) {
-  if (fact.contains("silent")) {
+  if (fact.contains("silent") && At(fact, "owed") == true) {
+    result_.verdict = Verdict::kUnknown;
+    result_.reason = TextAt(fact, "silent") + " has never told anything: " + TextAt(fact, "why");
+  } else if (fact.contains("silent")) {
     result_.unchecked.push_back(
         {CheckEnding::kDoesNotApply, TextAt(fact, "silent"), TextAt(fact, "why")});
   }
@@ -139,6 +142,7 @@ CheckResult PositionCheck::Result() const {
     result.reason = text.substr(0, text.find(".\n"));
     return result;
   }
+  if (result.verdict == Verdict::kUnknown) return result;
   std::vector<std::string> shown;
   for (const auto& [name, track] : tracks_) {
     if (track.shared > 0) {

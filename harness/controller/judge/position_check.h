@@ -3,7 +3,7 @@
 //
 //   {"time": 1200000000, "node": "n2", "life": 1, "position": {"applied": 90},
 //    "values": {"hash": "5f3a"}, "committed": true}
-//   {"silent": "facts[0]", "why": "got status 404"}: this source has never told anything
+//   {"silent": "facts[0]", "why": "got status 404", "owed": true}: it has never told anything
 #pragma once
 
 #include <deque>

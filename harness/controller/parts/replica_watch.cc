@@ -117,7 +117,11 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
       if (!file_.is_open() || heard_.contains(source.field)) continue;
       const std::string why =
           source.ask.empty() ? "no line of a log matches" : failures_[source.field];
-      file_ << DumpJson({{"silent", source.field}, {"why", Shorten(Redact(why), 300)}}) << '\n';
+      // Not every release of a compiled target has its page, and a log may have nothing to say.
+      const bool owed = !source.ask.empty() && setup_.target.Description().contains("facts");
+      const Json line = {
+          {"silent", source.field}, {"why", Shorten(Redact(why), 300)}, {"owed", owed}};
+      file_ << DumpJson(line) << '\n';
     }
     if (file_.is_open() && !file_.flush()) throw std::runtime_error("cannot write the facts");
     file_.close();

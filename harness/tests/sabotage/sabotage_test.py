@@ -63,6 +63,8 @@ ROWS = {
                         CALM),
     "audit.backups": ("plain", 1, {"audit": DUMP | {"backups": {"old": shell(
         "echo '{\"name\": \"set\", \"value\": 0}'")}}}, CALM),
+    "facts.ask": ("plain", 2, {"facts": [{"ask": ["echo", '{"index": 1, "who": "{node}"}'],
+                                          "at": {"index": ["who"]}}]}, CALM),
     "api": ("memory", 1, {"api": "requests.py", "audit": DUMP | {"restart": "kill"}},
             ["--workload", "api", *CALM]),
     "workload.next": ("plain", 1, {}, ["--workload", "./own.sh", *CALM]),
@@ -132,6 +134,8 @@ def sabotage(store, key, line):
         place, name = store["actions"]["tidy"], "do"
     elif key == "audit.backups":
         place, name = store["audit"]["backups"], "old"
+    elif key == "facts.ask":
+        place, name = store["facts"][0], "ask"
     elif key.startswith("audit."):
         place, name = store["audit"], key.removeprefix("audit.")
     place[name] = [*shell(line), "-", *place[name]]
