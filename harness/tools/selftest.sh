@@ -8,6 +8,10 @@ golang-github-hashicorp-raft-boltdb-dev:a real consensus library in the tests
 cargo:builds the clients in Rust
 rustfmt:lints them
 librust-serde-json-dev:their JSON
+libgoogle-glog-dev:builds a program whose crash must be named
+default-jdk-headless:builds another one
+slapd:a shipped target
+python3-ldap:its client
 nats-server:a real store in the tests
 zookeeper:a real store in the tests
 python3-kazoo:its client
