@@ -52,10 +52,11 @@ class Storms(Case):
                                                "storm"))
 
     def test_an_entry_that_a_follower_applies_wrongly_shows_only_in_the_facts(self):
-        # The follower keeps a wrong value for a while, until a later entry takes it away again.
+        # Each node keeps a wrong key of its own, until a later entry takes it away again. One such
+        # node is not enough: it may become the leader, which is ahead of the others under load.
         test = self.hashicorp("\tbefore := m.Lists[r.Key]\n", """\tbefore := m.Lists[r.Key]
-            if delete(m.Lists, "wrong"); entry.Index < 300 && os.Args[2] == "10.42.0.3:7000" {
-                m.Lists["wrong"] = nil
+            if delete(m.Lists, os.Args[2]); entry.Index < 300 {
+                m.Lists[os.Args[2]] = nil
             }\n""")
         run = [*test, "--nemesis", "none", "--ops", "600", "--op-timeout", "30s"]
         self.assertIn("state-differs", self.cleave(1, *run))
