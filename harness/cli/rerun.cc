@@ -11,6 +11,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/piped.h"
 #include "harness/base/suggest.h"
+#include "harness/base/system_files.h"
 #include "harness/base/write_file.h"
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/suites/suite_rows.h"

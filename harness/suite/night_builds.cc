@@ -4,14 +4,10 @@
 #include <algorithm>
 
 #include "harness/base/json_at.h"
+#include "harness/base/system_files.h"
 #include "harness/suite/run_files.h"
 
 namespace cleave {
-
-bool IsFileOfSystem(const std::string& path) {
-  return path.starts_with("/bin/") || path.starts_with("/sbin/") ||
-         (path.starts_with("/usr/") && !path.starts_with("/usr/local/"));
-}
 
 Json TargetOfRun(const std::filesystem::path& run) {
   const Json test = TryParseJson(ReadFileEnd(run / "test.json"));

@@ -11,9 +11,6 @@
 
 namespace cleave {
 
-/// Whether the system's packages own this place.
-bool IsFileOfSystem(const std::string& path);
-
 /// "target" of the run's test.json; null if the file is missing or damaged.
 Json TargetOfRun(const std::filesystem::path& run);
 

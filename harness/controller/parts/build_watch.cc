@@ -3,15 +3,19 @@
 //   "build": {"fingerprint": "3f2a…", "files": {PATH: SHA256}, "inputs": {PATH: SHA256}}
 //
 // "files" are what the servers execute, the scripts that "start" names, and what the run uses from
-// --bin. The fingerprint is a hash of their hashes. "inputs" are the target file and the other
-// files that its commands name.
+// --bin. The fingerprint is a hash of their hashes, without those of the system's programs that
+// only start a server. "inputs" are the target file and the other files that its commands name.
 //
 // It also ends a run that uses nothing from --bin.
+#include <fcntl.h>
+
 #include <algorithm>
 #include <sstream>
 
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
+#include "harness/base/scoped_fd.h"
+#include "harness/base/system_files.h"
 #include "harness/base/words.h"
 #include "harness/controller/fingerprint/code_files.h"
 #include "harness/controller/fingerprint/file_hash.h"
@@ -101,7 +105,7 @@ class BuildWatch : public RecordPart {
   }
 
   asio::awaitable<void> AtRest(const LastPhase&, Rest rest, TestOutcome*) override {
-    TakeOpened();
+    Look();  // By now a server that was restarted has left its launcher behind.
     if (rest == kAfterLastWrites) RequireUseOfBin();
     co_return;
   }
@@ -114,13 +118,18 @@ class BuildWatch : public RecordPart {
 
   void AddTo(Json* test) override {
     TakeOpened();
-    if (files_.empty()) return;
     std::set<std::string> hashes;
     for (const auto& [path, hash] : files_) hashes.insert(hash);
+    for (const auto& [path, hash] : executed_) {
+      // It is chance whether a look catches the shell that starts a server.
+      if (!IsFileOfSystem(path) || last_executed_.contains(path)) hashes.insert(hash);
+    }
+    if (hashes.empty()) return;
     constexpr size_t kDigits = 16;
     Json& build = (*test)["target"]["build"];
     build["fingerprint"] = Sha256OfText(Join({hashes.begin(), hashes.end()})).substr(0, kDigits);
     build["files"] = build["inputs"] = Json::object();
+    for (const auto& [path, hash] : executed_) build["files"][Redact(path)] = hash;
     for (const auto& [path, hash] : files_) build["files"][Redact(path)] = hash;
     for (const auto& [path, hash] : inputs_) build["inputs"][Redact(path)] = hash;
     for (const std::string& warning : Warnings()) (*test)["warnings"].push_back(Redact(warning));
@@ -151,27 +160,34 @@ class BuildWatch : public RecordPart {
 
   void Look() {
     TakeOpened();
+    CodeFiles running;
     for (const auto& node : setup_.cluster.nodes()) {
-      for (const ProcessState& process : node->Processes()) LookAt(process.pid);
+      for (const ProcessState& process : node->Processes()) running.merge(LookAt(process.pid));
     }
+    if (!running.empty()) last_executed_ = std::move(running);
     // A script of --bin may have replaced itself with the installed server.
     for (const std::string& word : WordsOfCommands(At(description_, "start"))) {
       server_from_bin_ = server_from_bin_ || from_bin_.contains(bin_ / word);
     }
   }
 
-  void LookAt(int pid) {
-    const fs::path link = "/proc/" + std::to_string(pid) + "/exe";
+  /// Returns the files that the process executes.
+  CodeFiles LookAt(int pid) {
+    // The process may execute another program at any moment, so the name and the content must
+    // come from one descriptor.
+    const ScopedFd held(
+        open(("/proc/" + std::to_string(pid) + "/exe").c_str(), O_PATH | O_CLOEXEC));
+    const fs::path link = "/proc/self/fd/" + std::to_string(held.get());
     std::error_code gone;
     const fs::path program = read_symlink(link, gone);
     CodeFiles code = CodeOfProcess(pid);
     if (!gone) {
-      Note(program, &files_, link);
+      Note(program, &executed_, link);
       code.insert(program);
       servers_.insert(program);
     }
     for (const fs::path& file : code) {
-      Note(file, &files_);
+      Note(file, &executed_);
       const auto is_linked = [&](const fs::path& used) { return equivalent(used, file, gone); };
       if (bin_.empty() || LiesBelow(file, run_)) continue;
       if (BelongsToBin(file, bin_) || std::ranges::any_of(from_bin_, is_linked)) {
@@ -179,6 +195,7 @@ class BuildWatch : public RecordPart {
       }
     }
     if (!from_bin_.empty() && SearchesForCodeIn(pid, bin_)) server_from_bin_ = true;
+    return code;
   }
 
   /// A target in C++ has looked for each of its programs in the folder.
@@ -219,6 +236,8 @@ class BuildWatch : public RecordPart {
   const fs::path run_ = weakly_canonical(setup_.directory.path());
   std::vector<FolderWatch> folders_;  // that of --bin first
   FileHashes files_, inputs_;
+  FileHashes executed_;      // by the servers' processes
+  CodeFiles last_executed_;  // at the last look that found any
   CodeFiles from_bin_;
   std::set<std::string> servers_;  // the programs of their processes
   bool server_from_bin_ = false, refused_ = false;

@@ -3,6 +3,7 @@ import fcntl
 import hashlib
 import json
 import sys
+from pathlib import Path
 
 from described_test import Case
 
@@ -59,6 +60,35 @@ class Builds(BuildCase):
         self.build("a", "broken")
         self.run_kv(1, "--bin", "a")
         self.assertNotEqual(self.recorded()["fingerprint"], build["fingerprint"])
+
+    def test_a_process_that_changes_its_program_gives_no_file_the_hash_of_another(self):
+        shells = [self.folder / f"shell{i}" for i in range(20)]
+        for i, shell in enumerate(shells):
+            shell.write_bytes(Path("/bin/sh").read_bytes() + bytes(i))
+            shell.chmod(0o755)
+        self.write("turn.sh", 'exec "${0%/*}/shell$1" "$0" $((($1 + 1) % 20))\n')
+        self.write("start.sh", 'for i in 0 5 10 15; do sh "${0%/*}/turn.sh" $i & done\n'
+                               'echo fixed >build; wait\n')
+        self.describe("", start=["sh", "{dir}/start.sh"])
+        seen = []
+        for _ in range(3):
+            self.run_kv(0)
+            seen += self.recorded()["files"].items()
+        self.assertTrue(any(Path(path) in shells for path, _ in seen), seen)
+        for path, digest in seen:
+            self.assertEqual(digest, hashlib.sha256(Path(path).read_bytes()).hexdigest(), path)
+
+    def test_a_slow_launcher_does_not_change_the_fingerprint(self):
+        # Only in the first run is the shell still there when the client starts.
+        began = self.folder / "began"
+        self.write("client.py", f"open({str(began)!r}, 'w').close()\n{CLIENT}")
+        self.build("bin", "").write_text(
+            f"#!/bin/sh\necho fixed >build; until [ -e {began} ]; do :; done; exec sleep 999\n")
+        self.run_kv(0, "--bin", "bin")
+        slow = self.recorded()
+        self.assertIn(str(Path("/bin/sh").resolve()), slow["files"])
+        self.run_kv(0, "--bin", "bin")
+        self.assertEqual(self.recorded()["fingerprint"], slow["fingerprint"])
 
     def test_the_modules_beside_a_launcher_belong_to_the_build(self):
         module = self.build("lib", "fixed", "store.sh")
