@@ -9,6 +9,7 @@
 #include "harness/controller/judge/position_check.h"
 #include "harness/controller/judge/term_check.h"
 #include "harness/controller/parts/parts.h"
+#include "harness/history/verdict_words.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/server_logs.h"
@@ -118,7 +119,8 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
       const std::string why =
           source.ask.empty() ? "no line of a log matches" : failures_[source.field];
       // Not every release of a compiled target has its page, and a log may have nothing to say.
-      const bool owed = !source.ask.empty() && setup_.target.Description().contains("facts");
+      const bool owed =
+          !source.ask.empty() && !source.optional && setup_.target.Description().contains("facts");
       const Json line = {
           {"silent", source.field}, {"why", Shorten(Redact(why), 300)}, {"owed", owed}};
       file_ << DumpJson(line) << '\n';

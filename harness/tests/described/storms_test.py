@@ -62,6 +62,11 @@ class Storms(Case):
         self.assertIn("state-differs", self.cleave(1, *run))
         self.cleave(0, *run, "--no-facts")
 
+    def test_a_server_that_was_built_without_facts_still_runs(self):
+        test = self.hashicorp('HandleFunc("/facts"', 'HandleFunc("/other"')
+        output = self.cleave(0, *test, "--nemesis", "none", "--ops", "100", "--op-timeout", "30s")
+        self.assertIn("status 404", output)
+
 
 if __name__ == "__main__":
     run_and_report()

@@ -65,11 +65,13 @@ void ReadLogSource(const JsonReader& in, FactSource* source) {
 }
 
 void ReadAskedSource(const JsonReader& in, FactSource* source, UserDescription* out) {
-  in.RequireKeys({"ask", "leader", "at", "committed", "every", "one_moment", "stores_votes"});
+  in.RequireKeys(
+      {"ask", "leader", "at", "committed", "every", "one_moment", "optional", "stores_votes"});
   const Json& ask = in.Require("ask", R"(a request or a command, unless there is a "log")");
   source->ask = IsRequestForm(ask) ? ReadRequest(in, "ask", ask, source->field, {{"values"}}, out)
                                    : in.Words("ask", kCommandExpected, ask);
   source->one_moment = in.Flag("one_moment");
+  source->optional = in.Flag("optional");
   static const RE2 kTime(R"([1-9]\d{0,4}(ms|s))");
   const std::string every = in.Text("every", "100ms");
   if (!RE2::FullMatch(every, kTime)) in.Expect("every", R"(a time such as "50ms" or "2s")", every);

@@ -39,6 +39,7 @@ struct FactSource {
   std::chrono::milliseconds every{100};
   bool one_moment = false;   // an answer is consistent, so it need not be confirmed
   bool stores_votes = true;  // its terms survive a restart
+  bool optional = false;     // not every build of the store answers
 
   /// The named values of an answer, or of a line; not an object if there are none.
   Json ValuesOfAnswer(const std::string& output) const;
