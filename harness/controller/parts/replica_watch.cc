@@ -1,6 +1,7 @@
 // Watches what the nodes tell of their state, records each change, and checks the invariants of
 // replication at once: see docs/invariants.md. Terms go into the history. Positions go into a file
 // of their own, because they change with every write.
+#include <bit>
 #include <fstream>
 
 #include "harness/base/json_at.h"
@@ -23,7 +24,7 @@ namespace {
 using WatchClock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kBetweenLooksAtLogs{50};
-/// A node rests this many times as long as its answer has taken, but not for more than a while.
+/// A node rests about this many times as long as its answer has taken, but only for a while.
 constexpr int kRestPerAnswer = 20;
 constexpr std::chrono::seconds kLongestRestOfNode{5};
 constexpr char kOfLog[] = "log";
@@ -148,9 +149,13 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
       const WatchClock::time_point now = WatchClock::now();
       const auto rest =
           std::min<WatchClock::duration>((now - began) * kRestPerAnswer, kLongestRestOfNode);
-      // All nodes are asked at the same moments, when they are most often at one position.
-      const auto due = (answered ? now + rest : now).time_since_epoch();
-      timer.expires_at(WatchClock::time_point((due / source.every + 1) * source.every));
+      // All nodes are asked at the same moments, when they are most often at one position. The
+      // period of a slow node is doubled, so that its moments stay among those of the others.
+      const uint64_t slowness = answered ? rest / source.every : 0;
+      const auto period = source.every * static_cast<int64_t>(std::bit_floor(slowness | 1));
+      const auto due = (answered ? now + rest - period / 2 : now).time_since_epoch();
+      const auto next = (std::max(due, now.time_since_epoch()) / period + 1) * period;
+      timer.expires_at(WatchClock::time_point(next));
       co_await timer.async_wait(asio::use_awaitable);
     }
   }
