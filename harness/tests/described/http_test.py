@@ -116,7 +116,8 @@ class Facts(HttpCase):
 
     def watch(self, code, habit, *sources, more=()):
         store = self.store(habit, nodes=3, facts=list(sources))
-        return self.run_store(code, store, *CALM, "--ops", "1200", *more)
+        # A violation stops the run, so a long one only gives a busy machine the time to show it.
+        return self.run_store(code, store, *CALM, "--ops", "12000" if code else "1200", *more)
 
     def test_replicas_that_agree_are_valid(self):
         output = self.watch(0, "", self.SOURCE | {"committed": ["index"]})
@@ -124,7 +125,7 @@ class Facts(HttpCase):
 
     def test_a_difference_that_heals_stops_the_run_and_is_found_again(self):
         self.assertRegex(self.watch(1, "differs", self.SOURCE), "state-differs: .*n2")
-        self.assertLess(len(self.events()), 2000)
+        self.assertLess(len(self.events()), 20000)
         self.assertIn("state-differs", self.cleave(1, "check", "store/latest"))
         self.assertIn("<th>sum</th>", self.stored("report.html"))
         self.watch(0, "differs", self.SOURCE, more=["--no-facts"])

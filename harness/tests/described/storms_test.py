@@ -1,20 +1,15 @@
 """storms_test.py CLEAVE: storms on the built-in Raft, and on changed copies of HashiCorp's."""
 import json
-import os
-import shutil
-import subprocess
-from pathlib import Path
 
-from described_test import HERE, Case
+from young_store_test import HashicorpCase
 
 from scripted_test import run_and_report
 
 LOAD = ["--nodes", "3", "--concurrency", "3", "--rate", "100"]
-STORE = HERE.parents[2] / "targets/hashicorp-raft"
-LIBRARY = Path("/usr/share/gocode/src/github.com/hashicorp/raft")
+CALM = ["--nemesis", "none", "--concurrency", "3", "--op-timeout", "30s"]
 
 
-class Storms(Case):
+class Storms(HashicorpCase):
     def evidence(self):
         return next(event["value"]["evidence"] for event in self.events()
                     if event["f"] == "stop-storm" and event["type"] == "info")
@@ -22,18 +17,6 @@ class Storms(Case):
     def storm(self, shape, **end):
         start = {"after": {"ok": 20}, "f": "start-storm", "value": {"shape": shape}}
         return self.write("schedule.json", {"faults": [start, {"after": end, "f": "stop-storm"}]})
-
-    def hashicorp(self, old, new):
-        """Builds the store with one change of its server."""
-        if not LIBRARY.is_dir():
-            self.skipTest("golang-github-hashicorp-raft-boltdb-dev is not installed")
-        copy = shutil.copytree(STORE, self.folder / "copy")
-        source = (copy / "server.go").read_text()
-        self.assertIn(old, source)
-        (copy / "server.go").write_text(source.replace(old, new))
-        subprocess.run(["sh", "build.sh"], cwd=copy, check=True,
-                       env={**os.environ, "CLEAVE_PROGRAMS": str(self.folder)})
-        return ["test", copy / "hashicorp-raft.json", "--bin", "bin", *LOAD]
 
     def test_a_correct_store_survives_and_a_replay_has_the_same_seed(self):
         self.cleave(0, "test", "raft", *LOAD, "--schedule", self.storm("kill", ms=3000),
@@ -54,18 +37,19 @@ class Storms(Case):
     def test_an_entry_that_a_follower_applies_wrongly_shows_only_in_the_facts(self):
         # Each node keeps a wrong key of its own, until a later entry takes it away again. One such
         # node is not enough: it may become the leader, which is ahead of the others under load.
-        test = self.hashicorp("\tbefore := m.Lists[r.Key]\n", """\tbefore := m.Lists[r.Key]
+        line = "\tbefore := m.Lists[r.Key]\n"
+        test = self.hashicorp((line, line + """
             if delete(m.Lists, os.Args[2]); entry.Index < 300 {
                 m.Lists[os.Args[2]] = nil
-            }\n""")
-        run = [*test, "--nemesis", "none", "--ops", "600", "--op-timeout", "30s"]
-        self.assertIn("state-differs", self.cleave(1, *run))
-        self.cleave(0, *run, "--no-facts")
+            }\n"""))
+        run = [*test, *CALM, "--ops", "600"]
+        # The run stops at the difference. Until then, a low rate lets the nodes rest at a position.
+        self.assertIn("state-differs", self.cleave(1, *run, "--rate", "10"))
+        self.cleave(0, *run, "--rate", "100", "--no-facts")
 
     def test_a_server_that_was_built_without_facts_still_runs(self):
-        test = self.hashicorp('HandleFunc("/facts"', 'HandleFunc("/other"')
-        output = self.cleave(0, *test, "--nemesis", "none", "--ops", "100", "--op-timeout", "30s")
-        self.assertIn("status 404", output)
+        test = self.hashicorp(('HandleFunc("/facts"', 'HandleFunc("/other"'))
+        self.assertIn("status 404", self.cleave(0, *test, *CALM, "--ops", "100"))
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 """young_store_test.py CLEAVE [CLASS]: leaders, trees of processes, and a real Raft library."""
 import json
 import os
+import shutil
 import subprocess
 import sys
 import textwrap
@@ -14,6 +15,14 @@ from scripted_test import run_and_report
 LOAD = ["--concurrency", "3", "--op-timeout", "30s", "--rate", "200", "--seed", "1", "--no-audit"]
 N1, N2, N3 = "10.42.0.1", "10.42.0.2", "10.42.0.3"
 LEADER = 'read ip term <"$1/leader"; echo "$term"; [ "$ip" = "$0" ]'
+# The thread for heartbeats sets the term of HashiCorp Raft back on a busy machine: see the target's
+# README. With this transport, the main thread handles them.
+WITHOUT_KNOWN_BUG = [
+    ("NewRaft(config, data, disk, disk, snapshots, network)",
+     "NewRaft(config, data, disk, disk, snapshots, serial{network})"),
+    ("func main() {", """type serial struct{ *raft.NetworkTransport }
+     func (serial) SetHeartbeatHandler(func(raft.RPC)) {}
+     func main() {""")]
 
 
 def once(fault: str, value: dict[str, Any], ms: int = 100) -> list[dict[str, Any]]:
@@ -87,7 +96,7 @@ class Leaders(ToyCase):
                              consensus_terms=True)
             kill = once("kill", {"nodes": [node]})
             kill[0]["after"] = {"ok": 150}
-            output = self.play(code, store, kill, seconds=5)
+            output = self.play(code, store, kill, "--ops", "1000", seconds=120)
             self.assertEqual("went back from 5 to 4" in output, code == 1, output)
 
     def test_a_deposed_leader_is_back_only_if_it_says_so(self) -> None:
@@ -276,20 +285,30 @@ class Processes(ToyCase):
             self.assertEqual({to for to, sent in heard if cut < sent < healed}, {N1, N2})
 
 
-class HashicorpRaft(Case):
-    def test_a_healthy_store_whose_leader_keeps_moving_is_valid(self) -> None:
-        example = HERE.parents[2] / "targets/hashicorp-raft"
+class HashicorpCase(Case):
+    def hashicorp(self, *changes: tuple[str, str]) -> list[Any]:
+        """Builds the store with these changes of its server. Returns the start of a command."""
         if not os.path.isdir("/usr/share/gocode/src/github.com/hashicorp/raft-boltdb"):
             self.skipTest("golang-github-hashicorp-raft-boltdb-dev is not installed")
-        subprocess.run(["sh", "build.sh"], cwd=example, check=True,
+        copy = shutil.copytree(HERE.parents[2] / "targets/hashicorp-raft", self.folder / "copy")
+        source = (copy / "server.go").read_text()
+        for old, new in [*WITHOUT_KNOWN_BUG, *changes]:
+            self.assertIn(old, source)
+            source = source.replace(old, new)
+        (copy / "server.go").write_text(source)
+        subprocess.run(["sh", "build.sh"], cwd=copy, check=True,
                        env={**os.environ, "CLEAVE_PROGRAMS": str(self.folder)})
-        output = self.cleave(0, "test", example / "hashicorp-raft.json", "--bin", "bin",
-                             "--nodes", "3", "--workload", "set", "--nemesis", "move-leader",
+        return ["test", copy / "hashicorp-raft.json", "--bin", "bin", "--nodes", "3"]
+
+
+class HashicorpRaft(HashicorpCase):
+    def test_a_healthy_store_whose_leader_keeps_moving_is_valid(self) -> None:
+        test = self.hashicorp()
+        output = self.cleave(0, *test, "--workload", "set", "--nemesis", "move-leader",
                              "--nemesis-interval", "300ms", "--rate", "50", "--time-limit", "5s")
         self.assertIn("one leader in each of", output)
 
-        self.cleave(0, "test", example / "hashicorp-raft.json", "--bin", "bin", "--nodes", "3",
-                    "--sequences", "lone-leader-removes", "--rounds", "1", "--rate", "50",
+        self.cleave(0, *test, "--sequences", "lone-leader-removes", "--rounds", "1", "--rate", "50",
                     "--nemesis-interval", "1s", "--no-audit")
         joined = {event["value"]["node"] for event in self.events() if event["f"] == "action"
                   and event["value"]["step"] == "join" and event["value"]["succeeded"]}

@@ -14,7 +14,7 @@ database = sqlite3.connect(f"{FOLDER}/shared.db", timeout=60, isolation_level=No
                            check_same_thread=False)
 database.executescript("""pragma synchronous = off;
     create table if not exists log (position integer primary key, key, value)""")
-asked = {"setup": 0, "facts": 0}
+asked = {"setup": 0, "facts": 0, "position": 0}
 
 
 def query(text, *arguments):
@@ -25,6 +25,9 @@ def query(text, *arguments):
 def facts():
     [(position,)] = query("select count(*) / 50 from log")
     asked["facts"] += 1
+    if "differs" in HABITS:
+        # However rarely a node is asked, it shows each position to a question and its confirmation.
+        position = asked["position"] = min(position, asked["position"] + (asked["facts"] % 3 == 1))
     odd = IP.endswith(".2")
     if odd and "goes-back" in HABITS and position > 1 and asked["facts"] % 8 > 5:
         position = 0
