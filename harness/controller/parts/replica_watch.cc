@@ -1,7 +1,6 @@
 // Watches what the nodes tell of their state, records each change, and checks the invariants of
 // replication at once: see docs/invariants.md. Terms go into the history. Positions go into a file
 // of their own, because they change with every write.
-#include <bit>
 #include <fstream>
 
 #include "harness/base/json_at.h"
@@ -24,9 +23,6 @@ namespace {
 using WatchClock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kBetweenLooksAtLogs{50};
-/// A node rests about this many times as long as its answer has taken, but only for a while.
-constexpr int kRestPerAnswer = 20;
-constexpr std::chrono::seconds kLongestRestOfNode{5};
 constexpr char kOfLog[] = "log";
 
 /// The values with these names; null if one is missing. A long value becomes a digest.
@@ -119,9 +115,8 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
       if (!file_.is_open() || heard_.contains(source.field)) continue;
       const std::string why =
           source.ask.empty() ? "no line of a log matches" : failures_[source.field];
-      // Not every release of a compiled target has its page, and a log may have nothing to say.
-      const bool owed =
-          !source.ask.empty() && !source.optional && setup_.target.Description().contains("facts");
+      // A log may have nothing to say.
+      const bool owed = !source.ask.empty() && !source.optional;
       const Json line = {
           {"silent", source.field}, {"why", Shorten(Redact(why), 300)}, {"owed", owed}};
       file_ << DumpJson(line) << '\n';
@@ -147,15 +142,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
       bool answered = false;
       if (node.Running() && !node.Paused()) answered = co_await self->Ask(node, source);
       const WatchClock::time_point now = WatchClock::now();
-      const auto rest =
-          std::min<WatchClock::duration>((now - began) * kRestPerAnswer, kLongestRestOfNode);
-      // All nodes are asked at the same moments, when they are most often at one position. The
-      // period of a slow node is doubled, so that its moments stay among those of the others.
-      const uint64_t slowness = answered ? rest / source.every : 0;
-      const auto period = source.every * static_cast<int64_t>(std::bit_floor(slowness | 1));
-      const auto due = (answered ? now + rest - period / 2 : now).time_since_epoch();
-      const auto next = (std::max(due, now.time_since_epoch()) / period + 1) * period;
-      timer.expires_at(WatchClock::time_point(next));
+      timer.expires_at(source.NextQuestion(now, answered ? now - began : WatchClock::duration()));
       co_await timer.async_wait(asio::use_awaitable);
     }
   }

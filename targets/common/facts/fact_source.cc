@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <bit>
 #include <sstream>
 
 #include "harness/base/duration.h"
@@ -121,6 +122,18 @@ Json FactSource::ValuesOfAnswer(const std::string& output) const {
   }
   for (Json& value : values) value = NumberIfDigits(std::move(value));
   return values;
+}
+
+std::chrono::steady_clock::time_point FactSource::NextQuestion(
+    std::chrono::steady_clock::time_point now, std::chrono::steady_clock::duration took) const {
+  constexpr int kRestPerAnswer = 20;
+  constexpr std::chrono::nanoseconds kLongestRest = std::chrono::seconds(5);
+  const auto rest = std::min(took * kRestPerAnswer, kLongestRest);
+  // The period only doubles, so that a slow node's moments stay among those of the others.
+  const uint64_t slowness = rest / every;
+  const auto period = every * static_cast<int64_t>(std::bit_floor(slowness | 1));
+  const auto due = std::max(now, now + rest - period / 2).time_since_epoch();
+  return std::chrono::steady_clock::time_point((due / period + 1) * period);
 }
 
 Json FactSource::ValuesOfLine(const std::string& line) const {

@@ -44,6 +44,11 @@ struct FactSource {
   /// The named values of an answer, or of a line; not an object if there are none.
   Json ValuesOfAnswer(const std::string& output) const;
   Json ValuesOfLine(const std::string& line) const;
+
+  /// When to ask a node again whose answer has just come after `took`. All nodes are asked at the
+  /// same moments, when they are most often at one position. A slow node skips some of them.
+  std::chrono::steady_clock::time_point NextQuestion(
+      std::chrono::steady_clock::time_point now, std::chrono::steady_clock::duration took) const;
 };
 
 /// Fills out->facts. "environment" must have been read. Throws UsageError.
