@@ -4,6 +4,7 @@
 #include "harness/base/write_file.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/sleep.h"
 #include "nemesis/actions/action_work.h"
 #include "nemesis/choice.h"
 #include "nemesis/majority.h"
@@ -116,7 +117,7 @@ asio::awaitable<Completion> Nemesis::Invoke(const Invocation& invocation) {
   }
   ActionBoard* const board = IsAction(*state->info) ? nullptr : context_.actions;
   if (board != nullptr) {
-    while (board->servers_claimed) co_await SleepInAction(kActionPoll);
+    while (board->servers_claimed) co_await Sleep(kActionPoll);
     board->fault_at_work = true;
   }
   auto work = operation->starts ? Start(*state, invocation) : Stop(*state, invocation);

@@ -7,6 +7,7 @@
 #include "harness/run/clients/answers.h"
 #include "harness/run/faults/finish_within.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/sleep.h"
 #include "nemesis/choice.h"
 
 namespace cleave {
@@ -22,11 +23,6 @@ std::string QuoteActionOutput(const std::string& output) {
 }
 
 }  // namespace
-
-asio::awaitable<void> SleepInAction(std::chrono::milliseconds time) {
-  asio::steady_timer timer(co_await asio::this_coro::executor, time);
-  co_await timer.async_wait(asio::use_awaitable);
-}
 
 ActionWork::ActionWork(FaultContext& context, const StoreAction& action, const Json& parameters)
     : context(context),
@@ -72,7 +68,7 @@ asio::awaitable<void> ActionWork::Undo() {
     undone = co_await RunOnce(true);
     if (undone.succeeded || GivesUp(began)) co_return;
     co_await Rest(rest);
-    co_await SleepInAction(kFirstRest);
+    co_await Sleep(kFirstRest);
   }
 }
 
@@ -128,7 +124,7 @@ void ActionWork::Record(const std::string& step, const Node& on, const Result& r
 
 asio::awaitable<void> ActionWork::Rest(std::chrono::milliseconds time) const {
   const ActionClock::time_point end = ActionClock::now() + time;
-  while (!stopped && ActionClock::now() < end) co_await SleepInAction(kActionPoll);
+  while (!stopped && ActionClock::now() < end) co_await Sleep(kActionPoll);
 }
 
 }  // namespace cleave

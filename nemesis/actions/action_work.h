@@ -13,8 +13,6 @@ using ActionClock = std::chrono::steady_clock;
 
 inline constexpr std::chrono::milliseconds kActionPoll{5};
 
-asio::awaitable<void> SleepInAction(std::chrono::milliseconds time);
-
 class ActionWork {
  public:
   struct Result {

@@ -14,6 +14,7 @@
 #include "harness/run/faults/membership_rules.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/on_node.h"
+#include "harness/run/sleep.h"
 #include "nemesis/choice.h"
 #include "nemesis/settle.h"
 
@@ -103,7 +104,7 @@ class MembershipWork : public ActionWork {
   }
 
   asio::awaitable<void> RemoveInTurn(Node& leaver) {
-    while (leavers_[turn_] != leaver.name()) co_await SleepInAction(kActionPoll);
+    while (leavers_[turn_] != leaver.name()) co_await Sleep(kActionPoll);
     if (turn_ == 0) {
       receiver_ = co_await ChooseReceiver();
     } else if (across_elections_) {
@@ -117,7 +118,7 @@ class MembershipWork : public ActionWork {
     const ActionClock::time_point began = progressed_ = ActionClock::now();
     auto rest = kFirstRest;
     while (With({kMember}).size() < standings_.size()) {
-      while (board_.scene_held && !stopped) co_await SleepInAction(kActionPoll);
+      while (board_.scene_held && !stopped) co_await Sleep(kActionPoll);
       const bool advanced = co_await TakeStepBack();
       if (advanced) {
         progressed_ = ActionClock::now();
@@ -125,7 +126,7 @@ class MembershipWork : public ActionWork {
       } else if (board_.hurry || (!board_.under_faults && GivesUp(progressed_))) {
         break;
       } else {
-        co_await SleepInAction(rest);
+        co_await Sleep(rest);
         rest = std::min(rest + kFirstRest, kLongestRest / 2);
       }
     }
@@ -227,7 +228,7 @@ class MembershipWork : public ActionWork {
 
   /// Another fault may have started the server again, so this precedes every attempt.
   asio::awaitable<std::string> StopLeaver(Node& leaver) {
-    while (board_.fault_at_work || board_.servers_claimed) co_await SleepInAction(kActionPoll);
+    while (board_.fault_at_work || board_.servers_claimed) co_await Sleep(kActionPoll);
     if (!leaver.Running()) co_return "";
     const ActionBoard::ServerClaim claim(board_, NodeList(1, leaver.name()));
     co_await context.target.Stop(leaver, kTimeToStopLeaver);
@@ -258,7 +259,7 @@ class MembershipWork : public ActionWork {
       for (const std::string& name : claimants) {
         if (asked_.insert(name).second) co_return &NodeNamed(name);
       }
-      co_await SleepInAction(4 * kActionPoll);
+      co_await Sleep(4 * kActionPoll);
     }
     co_return nullptr;
   }

@@ -7,6 +7,7 @@
 #include "harness/run/faults/finish_within.h"
 #include "harness/run/nodes/on_node.h"
 #include "harness/run/run_part.h"
+#include "harness/run/sleep.h"
 #include "harness/run/spawn.h"
 #include "nemesis/actions/action_work.h"
 #include "nemesis/choice.h"
@@ -34,7 +35,7 @@ class ExtrasAside : public StormExtras, public std::enable_shared_from_this<Extr
                    });
   }
   asio::awaitable<void> AwaitWork() const {
-    while (working_ > 0) co_await SleepInAction(kActionPoll);
+    while (working_ > 0) co_await Sleep(kActionPoll);
   }
 
   FaultContext& context_;
@@ -223,7 +224,7 @@ class StormMembers : public ExtrasAside {
       }
       led_ = leader >= 0;
       if (maybe_out_.size() < before) continue;
-      co_await SleepInAction(100ms);
+      co_await Sleep(100ms);
       if (ActionClock::now() < restart) continue;
       co_await RestartRemoved();
       restart = end;
@@ -233,7 +234,7 @@ class StormMembers : public ExtrasAside {
 
   /// Holds the links of the leader until another node leads. Returns the old leader, or -1.
   asio::awaitable<int> DeposeLeader() {
-    co_await SleepInAction(200ms);  // The followers learn what is committed.
+    co_await Sleep(200ms);  // The followers learn what is committed.
     const int old = co_await LeaderIndex(context_);
     std::vector<Link> links;
     for (int node = 0; node < context_.StoreNodes() && old >= 0; ++node) {
@@ -244,7 +245,7 @@ class StormMembers : public ExtrasAside {
     network.Disturb(hold, links);
     int leader = old;
     for (const auto end = ActionClock::now() + 5s; ActionClock::now() < end && old >= 0;) {
-      co_await SleepInAction(50ms);
+      co_await Sleep(50ms);
       leader = co_await LeaderIndex(context_);
       if (leader >= 0 && leader != old) break;
     }

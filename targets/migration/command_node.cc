@@ -2,6 +2,7 @@
 #include "targets/migration/command_node.h"
 
 #include "harness/run/asio.h"
+#include "harness/run/sleep.h"
 
 namespace cleave {
 namespace {
@@ -20,11 +21,6 @@ Program DoNothing() {
 }
 
 }  // namespace
-
-asio::awaitable<void> Sleep(std::chrono::milliseconds time) {
-  asio::steady_timer timer(co_await asio::this_coro::executor, time);
-  co_await timer.async_wait(asio::use_awaitable);
-}
 
 bool WasKilled(const Node& node) { return node.Exit().signal == SIGKILL; }
 

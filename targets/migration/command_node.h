@@ -43,6 +43,4 @@ class CommandNode {
 /// Whether a node was killed, and will be started again by whoever did that.
 bool WasKilled(const Node& node);
 
-asio::awaitable<void> Sleep(std::chrono::milliseconds time);
-
 }  // namespace cleave

@@ -2,6 +2,7 @@
 #include "targets/migration/moving_client.h"
 
 #include "harness/run/asio.h"
+#include "harness/run/sleep.h"
 
 namespace cleave {
 namespace {
@@ -82,8 +83,7 @@ class MovingClient : public Client {
   /// is back. If it did so between the scans of the two stores, they would not agree.
   asio::awaitable<void> LetApplicationRest() {
     if (!options_.application || !traffic_->unanswered) co_return;
-    asio::steady_timer timer(co_await asio::this_coro::executor, options_.rest);
-    co_await timer.async_wait(asio::use_awaitable);
+    co_await Sleep(options_.rest);
     traffic_->unanswered = false;
   }
 

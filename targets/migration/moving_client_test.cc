@@ -5,6 +5,7 @@
 
 #include "harness/run/asio.h"
 #include "harness/run/clients/answers.h"
+#include "harness/run/sleep.h"
 #include "targets/migration/command_node.h"
 
 namespace cleave {

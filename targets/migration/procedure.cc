@@ -6,6 +6,7 @@
 
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/sleep.h"
 #include "targets/migration/progress_log.h"
 
 // g++ 12 miscompiles `a && !co_await b` here. So the result of each such wait has a name.

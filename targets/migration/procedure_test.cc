@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/run/sleep.h"
+
 namespace cleave {
 namespace {
 

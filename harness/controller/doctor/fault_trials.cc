@@ -15,6 +15,7 @@
 #include "harness/history/verdict_words.h"
 #include "harness/run/faults/deletable_pod.h"
 #include "harness/run/run_until_done.h"
+#include "harness/run/sleep.h"
 #include "nemesis/registry.h"
 
 namespace cleave {
@@ -196,11 +197,6 @@ const FaultTrial* TrialOf(const std::string& fault) {
     if (trial.fault == fault) return &trial;
   }
   return nullptr;
-}
-
-asio::awaitable<void> Sleep(milliseconds time) {
-  asio::steady_timer timer(co_await asio::this_coro::executor, time);
-  co_await timer.async_wait(asio::use_awaitable);
 }
 
 /// Injects the fault, looks, and heals it. Throws with what went wrong.

@@ -9,6 +9,7 @@
 #include "harness/remote/kubernetes/pod_object.h"
 #include "harness/remote/kubernetes/pod_risks.h"
 #include "harness/run/run_until_done.h"
+#include "harness/run/sleep.h"
 #include "harness/run/spawn.h"
 
 namespace cleave {
@@ -19,12 +20,6 @@ constexpr std::chrono::seconds kRejoinTime{45};
 constexpr int kMostWaitsForKubelet = 4;
 
 std::chrono::steady_clock::time_point PodNow() { return std::chrono::steady_clock::now(); }
-
-asio::awaitable<void> PodNap(int milliseconds) {
-  asio::steady_timer timer(co_await asio::this_coro::executor);
-  timer.expires_after(std::chrono::milliseconds(milliseconds));
-  co_await timer.async_wait(asio::use_awaitable);
-}
 
 asio::awaitable<void> GetPodInto(const Machine& machine, Json* pod) {
   *pod = co_await GetPod(machine);
@@ -149,7 +144,7 @@ asio::awaitable<void> PodNode::Rejoin() {
 asio::awaitable<void> PodNode::Release() {
   released_ = true;
   wake_.cancel();
-  while (following_) co_await PodNap(10);
+  while (following_) co_await Sleep(std::chrono::milliseconds(10));
   watch_.reset();
 }
 
@@ -195,7 +190,7 @@ asio::awaitable<void> PodNode::Kill() {
   KillProcess(0);
   for (const Time end = PodNow() + std::chrono::seconds(10); Running() && followed_ == id;) {
     if (PodNow() > end) throw std::runtime_error(name() + ": its container has outlived SIGKILL");
-    co_await PodNap(5);
+    co_await Sleep(std::chrono::milliseconds(5));
     co_await Settle();
   }
 }

@@ -7,6 +7,7 @@
 
 #include "harness/run/asio.h"
 #include "harness/run/generator.h"
+#include "harness/run/sleep.h"
 
 namespace cleave {
 
@@ -15,8 +16,7 @@ namespace cleave {
 class AuditPace {
  public:
   asio::awaitable<void> Pause() {
-    asio::steady_timer timer(co_await asio::this_coro::executor, pause_);
-    co_await timer.async_wait(asio::use_awaitable);
+    co_await Sleep(pause_);
     pause_ = std::min(2 * pause_, std::chrono::milliseconds(1000));
     const auto now = std::chrono::steady_clock::now();
     waited_ += std::min<int64_t>((now - std::exchange(last_, now)).count(), 3 * kSecond);

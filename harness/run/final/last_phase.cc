@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/run/logins/secrets.h"
+#include "harness/run/sleep.h"
 
 namespace cleave {
 namespace {
@@ -43,8 +44,7 @@ asio::awaitable<int64_t> ReadUntilAnswered(const LastPhase& phase, const FinalAn
 }  // namespace
 
 asio::awaitable<void> LastPhase::BeforeNextRound(const std::set<const Node*>& owing) const {
-  asio::steady_timer pause(co_await asio::this_coro::executor, kBetweenRounds);
-  co_await pause.async_wait(asio::use_awaitable);
+  co_await Sleep(kBetweenRounds);
   for (Node* node : nodes) {
     if (*recovery.give_up || !owing.contains(node) || node->Running()) continue;
     if (recovery.hopeless(*node)) continue;

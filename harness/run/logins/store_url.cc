@@ -24,21 +24,6 @@ constexpr const char* kSchemeLetters = "abcdefghijklmnopqrstuvwxyz0123456789+-."
                    "in brackets\n  in a password, write / as %2F, ? as %3F and % as %25");
 }
 
-std::string UrlEncoded(const std::string& text, std::string_view also_plain = "") {
-  constexpr std::string_view kDigits = "0123456789ABCDEF", kPlain = "-._~";
-  std::string encoded;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) != 0 || kPlain.find(c) != kPlain.npos ||
-        also_plain.find(c) != also_plain.npos) {
-      encoded += c;
-    } else {
-      encoded += {'%', kDigits[byte / 16], kDigits[byte % 16]};
-    }
-  }
-  return encoded;
-}
-
 /// Cuts `text` at the first separator, and returns what followed it.
 std::string CutUrlAt(char separator, std::string* text) {
   const size_t at = text->find(separator);
@@ -93,14 +78,14 @@ std::string TextOfUrl(StoreUrl url, bool secrets) {
   if (IsJdbc(url) && !url.password.empty()) {
     url.parameters["password"] = std::exchange(url.password, "");
   }
-  std::string text = (url.scheme.empty() ? "" : url.scheme + "://") + UrlEncoded(url.user);
-  if (!url.password.empty() || lone) text += ":" + UrlEncoded(url.password);
+  std::string text = (url.scheme.empty() ? "" : url.scheme + "://") + PercentEncoded(url.user);
+  if (!url.password.empty() || lone) text += ":" + PercentEncoded(url.password);
   if (!url.user.empty() || !url.password.empty()) text += "@";
-  text += HostAndPort(UrlEncoded(url.host, ":"), url.port);
-  if (!url.path.empty()) text += "/" + UrlEncoded(url.path, "/");
+  text += HostAndPort(PercentEncoded(url.host, ":"), url.port);
+  if (!url.path.empty()) text += "/" + PercentEncoded(url.path, "/");
   char separator = '?';
   for (const auto& [name, value] : url.parameters) {
-    text += separator + UrlEncoded(name) + "=" + UrlEncoded(value, "/:");
+    text += separator + PercentEncoded(name) + "=" + PercentEncoded(value, "/:");
     separator = '&';
   }
   return text;
@@ -197,6 +182,21 @@ void ReadOneUrl(std::string text, std::vector<StoreUrl>* urls) {
 
 }  // namespace
 
+std::string PercentEncoded(const std::string& text, std::string_view also_plain) {
+  constexpr std::string_view kDigits = "0123456789ABCDEF", kPlain = "-._~";
+  std::string encoded;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (std::isalnum(byte) != 0 || kPlain.find(c) != kPlain.npos ||
+        also_plain.find(c) != also_plain.npos) {
+      encoded += c;
+    } else {
+      encoded += {'%', kDigits[byte / 16], kDigits[byte % 16]};
+    }
+  }
+  return encoded;
+}
+
 std::string PercentDecoded(std::string text) {
   for (size_t at = 0; at + 2 < text.size(); ++at) {
     unsigned byte = 0;
@@ -270,11 +270,11 @@ std::string PublicStoreUrls(const std::string& text) {
 }
 
 void AddSecretsOfUrl(const StoreUrl& url) {
-  AddSecret(UrlEncoded(url.password));
+  AddSecret(PercentEncoded(url.password));
   AddSecret(url.password);
-  if (IsJdbc(url)) AddSecret(UrlEncoded(url.password, "/:"));
+  if (IsJdbc(url)) AddSecret(PercentEncoded(url.password, "/:"));
   for (const auto& [name, value] : url.parameters) {
-    if (IsSecretParameter(name)) AddSecret(UrlEncoded(value, "/:"));
+    if (IsSecretParameter(name)) AddSecret(PercentEncoded(value, "/:"));
   }
 }
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace cleave {
@@ -47,6 +48,8 @@ void AddSecretsOfUrl(const StoreUrl& url);
 /// "db1:5432", "[::1]:5432"; without a port if that is 0.
 std::string HostAndPort(const std::string& host, uint16_t port);
 
+/// Only letters, digits, "-._~" and the characters of `also_plain` stay as they are.
+std::string PercentEncoded(const std::string& text, std::string_view also_plain = "");
 std::string PercentDecoded(std::string text);
 
 }  // namespace cleave

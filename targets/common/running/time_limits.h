@@ -3,13 +3,15 @@
 
 #include <chrono>
 
-#include "harness/run/asio.h"
 #include "harness/run/faults/finish_within.h"
+#include "harness/run/sleep.h"
 
 namespace cleave {
 
 /// Pauses, because somebody else's server must not be flooded with logins.
-asio::awaitable<void> SpareTheStore(
-    std::chrono::milliseconds time = std::chrono::milliseconds(100));
+inline asio::awaitable<void> SpareTheStore(
+    std::chrono::milliseconds time = std::chrono::milliseconds(100)) {
+  return Sleep(time);
+}
 
 }  // namespace cleave

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/sleep.h"
 #include "targets/common/client_parts.h"
 #include "workloads/types/rows.h"
 
@@ -59,8 +60,7 @@ asio::awaitable<void> WriteBoth(SqlConnection& connection, const SqlRowStatement
   const std::string order = "shop.orders", payment = "bank.payments";
   co_await WriteRow(connection, order, statements, invocation);
   if (!invocation.value.is_null() && StaysOpen(invocation.value.get<int64_t>())) {
-    asio::steady_timer timer(co_await asio::this_coro::executor, kStaysOpen);
-    co_await timer.async_wait(asio::use_awaitable);
+    co_await Sleep(kStaysOpen);
   }
   co_await WriteRow(connection, payment, statements, invocation);
 }

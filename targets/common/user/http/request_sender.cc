@@ -18,19 +18,7 @@ using EscapeValue = std::string (*)(const std::string& text);
 
 std::string Unescaped(const std::string& text) { return text; }
 
-std::string EscapedForUrl(const std::string& text) {
-  constexpr std::string_view kHex = "0123456789ABCDEF", kUnreserved = "-._~";
-  std::string escaped;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) != 0 || kUnreserved.find(c) != std::string_view::npos) {
-      escaped += c;
-    } else {
-      escaped += {'%', kHex[byte / 16], kHex[byte % 16]};
-    }
-  }
-  return escaped;
-}
+std::string EscapedForUrl(const std::string& text) { return PercentEncoded(text); }
 
 std::string EscapedForJson(const std::string& text) {
   const std::string quoted = DumpJson(text);
