@@ -9,7 +9,6 @@
 #include "targets/common/described_targets.h"
 #include "targets/embedded/client/embedded_target.h"
 #include "targets/etcd/etcd_target.h"
-#include "targets/mariadb/galera_target.h"
 #include "targets/mariadb/mariadb_target.h"
 #include "targets/postgres/postgres_target.h"
 #include "targets/redis/redis_target.h"

@@ -5,8 +5,8 @@
 
 #include "harness/history/event.h"
 #include "harness/run/generators/generator_parts.h"
+#include "workloads/built_in.h"
 #include "workloads/read_back.h"
-#include "workloads/register.h"
 #include "workloads/types/replaced_value.h"
 
 namespace cleave {

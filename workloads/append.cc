@@ -1,7 +1,6 @@
 // append: transactions over lists (Elle's list-append). A read returns all appends before it, in
 // their order. Keys retire, so that lists stay short.
-#include "workloads/append.h"
-
+#include "workloads/built_in.h"
 #include "workloads/transactions.h"
 
 namespace cleave {

@@ -1,11 +1,11 @@
 // bank: half of the operations transfer a small amount from one account to another, and half read
 // all accounts (Jepsen's jepsen.tests.bank). The sum of all balances must never change, and no
 // balance may become negative.
-#include "workloads/bank.h"
+#include "workloads/types/bank.h"
 
+#include "workloads/built_in.h"
 #include "workloads/catch_up.h"
 #include "workloads/recent_keys.h"
-#include "workloads/types/bank.h"
 
 namespace cleave {
 namespace {

@@ -1,7 +1,6 @@
 // counter: half of the operations add a small number to a single counter, and half read it. At the
 // end every client reads it, which shows whether an acknowledged add was lost.
-#include "workloads/counter.h"
-
+#include "workloads/built_in.h"
 #include "workloads/catch_up.h"
 #include "workloads/recent_keys.h"
 

@@ -2,8 +2,7 @@
 // jepsen.tests.adya). Each transaction reads whether one of the two rows exists, and inserts its
 // own row if not. Only one of them may commit. If both do, each has read what the other then
 // changed (Adya's G2). Row numbers are unique across all keys.
-#include "workloads/g2.h"
-
+#include "workloads/built_in.h"
 #include "workloads/read_back.h"
 #include "workloads/recent_keys.h"
 

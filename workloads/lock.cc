@@ -1,12 +1,11 @@
 // lock, lock-fenced: a few threads share each lock. Each thread repeatedly acquires it, holds it
 // and releases it, while the others wait. Half of the time a thread holds the lock for seconds, so
 // that a lease of a few seconds can expire while the thread still believes that it holds the lock.
-#include "workloads/lock.h"
-
 #include <algorithm>
 #include <string>
 
 #include "harness/run/generators/generator_parts.h"
+#include "workloads/built_in.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {

@@ -1,13 +1,12 @@
 // log: clients send unique records to a few logs, and poll them from an offset. The workload keeps
 // the positions, one for each node and log, so a client that is replaced loses nothing. At the end
 // one client per node polls every log from its beginning, and waits if its replica lags.
-#include "workloads/log.h"
-
 #include <map>
 #include <optional>
 
 #include "harness/history/convergence.h"
 #include "harness/run/generators/generator_parts.h"
+#include "workloads/built_in.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {

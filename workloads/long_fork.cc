@@ -2,11 +2,10 @@
 // operations of the group read all of its keys, in random order (Jepsen's jepsen.tests.long-fork).
 // The writes and reads of a group are close together in time, so that reads see only some of the
 // writes.
-#include "workloads/long_fork.h"
-
 #include <algorithm>
 #include <numeric>
 
+#include "workloads/built_in.h"
 #include "workloads/catch_up.h"
 #include "workloads/recent_keys.h"
 #include "workloads/transactions.h"

@@ -1,9 +1,9 @@
-// See mvcc.h. Busy phases alternate with idle ones. In those, one client puts a key, deletes it,
-// compacts at that revision and watches from there, with rests in between, while the others only
-// read. Many bugs of compaction need that the last change is a delete, and a write hides them.
-#include "workloads/mvcc.h"
-
+// mvcc: a versioned key-value store, used as etcd's users do. See docs/reference/mvcc.md. Busy
+// phases alternate with idle ones. In those, one client puts a key, deletes it, compacts at that
+// revision and watches from there, with rests in between, while the others only read. Many bugs of
+// compaction need that the last change is a delete, and a write hides them.
 #include "harness/run/generators/generator_parts.h"
+#include "workloads/built_in.h"
 #include "workloads/mvcc_watchers.h"
 #include "workloads/recent_keys.h"
 

@@ -1,7 +1,8 @@
-// See order.h. `comments` and `sequential` spread one key of the history over several keys of the
-// store, so they need no data type of their own, and a sharded store has them on several shards.
-#include "workloads/order.h"
-
+// Workloads that each ask one question about order or uniqueness, after Jepsen's tests of
+// CockroachDB and Hazelcast. `comments` and `sequential` spread one key of the history over several
+// keys of the store, so they need no data type of their own, and a sharded store has them on
+// several shards.
+#include "workloads/built_in.h"
 #include "workloads/catch_up.h"
 #include "workloads/read_back.h"
 #include "workloads/recent_keys.h"

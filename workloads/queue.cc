@@ -2,9 +2,8 @@
 // enqueues for two dequeues, so that the queue always contains elements that could be lost. At the
 // end one client drains the queue. If the target has no drain, all clients dequeue until nothing
 // comes out. An element that was acknowledged but never dequeued is lost.
-#include "workloads/queue.h"
-
 #include "harness/run/generators/generator_parts.h"
+#include "workloads/built_in.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {

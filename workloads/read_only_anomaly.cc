@@ -2,10 +2,9 @@
 // order explains, although the transactions that write have one (Fekete, O'Neil & O'Neil 2004). It
 // takes three: T2 reads x and appends to y, T3 appends to x, and T1 sees T3's append and not T2's,
 // which was made without knowing T3's.
-#include "workloads/read_only_anomaly.h"
-
 #include <algorithm>
 
+#include "workloads/built_in.h"
 #include "workloads/recent_keys.h"
 #include "workloads/transactions.h"
 

@@ -8,11 +8,10 @@
 //
 // If the target has deletes, they replace a third of the writes in every third key. All deletes
 // store the same value, so these keys need a search.
-#include "workloads/register.h"
-
 #include <algorithm>
 
 #include "harness/run/generators/generator_parts.h"
+#include "workloads/built_in.h"
 #include "workloads/read_back.h"
 #include "workloads/recent_keys.h"
 

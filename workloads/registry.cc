@@ -1,22 +1,8 @@
 // The table of workloads.
 #include "workloads/registry.h"
 
-#include "workloads/append.h"
-#include "workloads/bank.h"
-#include "workloads/counter.h"
-#include "workloads/g2.h"
-#include "workloads/lock.h"
-#include "workloads/log.h"
-#include "workloads/long_fork.h"
-#include "workloads/mvcc.h"
-#include "workloads/order.h"
-#include "workloads/queue.h"
-#include "workloads/read_only_anomaly.h"
-#include "workloads/register.h"
-#include "workloads/rows.h"
-#include "workloads/set.h"
+#include "workloads/built_in.h"
 #include "workloads/sql/sql.h"
-#include "workloads/wr.h"
 
 namespace cleave {
 

@@ -4,10 +4,10 @@
 //
 // Each block of ten operations begins with five new ids. The operations depend only on their
 // numbers. So every run has all kinds of writes at every moment.
-#include "workloads/rows.h"
-
-#include "workloads/recent_keys.h"
 #include "workloads/types/rows.h"
+
+#include "workloads/built_in.h"
+#include "workloads/recent_keys.h"
 
 namespace cleave {
 namespace {

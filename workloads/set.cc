@@ -3,10 +3,9 @@
 // the whole set. At the end one client per node reads until it succeeds. An element that was
 // acknowledged but is missing then is lost. A read of a large set keeps a node busy for seconds, so
 // the final reads run one after another and have a long timeout.
-#include "workloads/set.h"
-
 #include <algorithm>
 
+#include "workloads/built_in.h"
 #include "workloads/catch_up.h"
 #include "workloads/recent_keys.h"
 

@@ -55,7 +55,7 @@ INSTANTIATE_TEST_SUITE_P(Registry, EveryWorkload,
                                            "lock-fenced", "rows", "rows-ddl", "log", "sql"),
                          TestName);
 
-// Those of order.h run whole in harness/tests/described. Those of mvcc.h have mvcc_test.cc.
+// Those of order.cc run whole in harness/tests/described. Those of mvcc.cc have mvcc_test.cc.
 TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 24u); }
 
 TEST_P(EveryWorkload, DoesTheSameFromTheSameSeed) {

@@ -1,7 +1,6 @@
 // wr: transactions over registers (Elle's rw-register). A read returns only the last value, so the
 // checker has to consider every order of the versions.
-#include "workloads/wr.h"
-
+#include "workloads/built_in.h"
 #include "workloads/transactions.h"
 
 namespace cleave {

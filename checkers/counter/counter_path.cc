@@ -1,9 +1,14 @@
-// See counter_path.h.
-#include "checkers/counter/counter_path.h"
-
+// Fast path for a counter that always changes by the same amount. It is exact, also with crashed
+// adds.
+//
+// Every add gets a slot. The k-th add lies at or after the latest call of a read of less than k,
+// and at or before the earliest return of a read of k or more. Both bounds grow with k. So the
+// history is linearizable exactly if the adds can be put into slots whose windows they meet. All
+// completed adds need a slot, and no slot below the greatest read may stay empty.
 #include <cstdlib>
 
 #include "checkers/object/fast_columns.h"
+#include "checkers/object/fast_paths.h"
 #include "checkers/object/object_words.h"
 #include "checkers/object/places.h"
 #include "harness/history/columns/column.h"

@@ -1,9 +1,8 @@
-// See eventual_counter.h.
-#include "checkers/counter/eventual_counter.h"
-
+// Checks an eventually consistent counter, such as Maelstrom's g-counter and pn-counter.
 #include <algorithm>
 
 #include "checkers/by_key.h"
+#include "checkers/counter/counter.h"
 #include "checkers/final_reads.h"
 #include "checkers/findings.h"
 #include "checkers/initial_value.h"

@@ -1,7 +1,6 @@
-// See ids_path.h.
-#include "checkers/counter/ids_path.h"
-
+// Fast path for generated identifiers. It is exact: if no two are equal, any order explains them.
 #include "checkers/object/fast_columns.h"
+#include "checkers/object/fast_paths.h"
 #include "checkers/object/object_words.h"
 
 namespace cleave {

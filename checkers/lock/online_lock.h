@@ -1,5 +1,5 @@
 // Judges a mutex or semaphore online: there must never be more holders than permits (see
-// semaphore_path.h).
+// semaphore_path.cc).
 #pragma once
 
 #include <vector>

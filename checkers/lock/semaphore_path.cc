@@ -1,7 +1,9 @@
-// See semaphore_path.h.
-#include "checkers/lock/semaphore_path.h"
-
+// Fast path for a mutex, or a semaphore of several permits, whose processes release only what they
+// hold. It is exact. An acquire may as well take effect just before it returns, and a release as
+// soon as it is called: in no other order are fewer permits held at any moment. So it is enough to
+// count.
 #include "checkers/object/fast_columns.h"
+#include "checkers/object/fast_paths.h"
 #include "checkers/object/object_words.h"
 #include "checkers/object/places.h"
 #include "harness/history/columns/column.h"

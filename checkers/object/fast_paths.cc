@@ -4,15 +4,6 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/counter/counter_path.h"
-#include "checkers/counter/ids_path.h"
-#include "checkers/lock/semaphore_path.h"
-#include "checkers/queue/bag_path.h"
-#include "checkers/queue/fifo_path.h"
-#include "checkers/queue/priority_path.h"
-#include "checkers/queue/stack_path.h"
-#include "checkers/set/chain_path.h"
-
 namespace cleave {
 namespace {
 

@@ -6,12 +6,7 @@
 #include <set>
 #include <string>
 
-#include "checkers/counter/counter_path.h"
-#include "checkers/lock/semaphore_path.h"
-#include "checkers/queue/fifo_path.h"
-#include "checkers/queue/priority_path.h"
-#include "checkers/queue/stack_path.h"
-#include "checkers/set/chain_path.h"
+#include "checkers/object/fast_paths.h"
 #include "checkers/testing/growth.h"
 #include "checkers/testing/random_history.h"
 

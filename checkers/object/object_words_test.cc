@@ -3,12 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/checker.h"
-#include "checkers/counter/counter_path.h"
-#include "checkers/lock/semaphore_path.h"
-#include "checkers/queue/fifo_path.h"
-#include "checkers/queue/priority_path.h"
-#include "checkers/queue/stack_path.h"
-#include "checkers/set/chain_path.h"
+#include "checkers/object/fast_paths.h"
 #include "harness/history/notation.h"
 
 namespace cleave {

@@ -1,7 +1,9 @@
-// See bag_path.h.
-#include "checkers/queue/bag_path.h"
-
+// Fast path for a queue without an order, whose values are unique. It is exact. Each value must
+// come out at most once and not before it went in, and no answer "empty" may fall into a time when
+// some value was certainly inside. Values that never came out are given to the crashed dequeues,
+// the first value to the first dequeue, because that leaves the queue empty as often as possible.
 #include "checkers/object/fast_columns.h"
+#include "checkers/object/fast_paths.h"
 #include "checkers/object/places.h"
 #include "checkers/queue/passages.h"
 

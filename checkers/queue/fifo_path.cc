@@ -1,7 +1,10 @@
-// See fifo_path.h.
-#include "checkers/queue/fifo_path.h"
-
+// Fast path for a first-in-first-out queue whose values are unique. It is exact, also with crashed
+// enqueues and dequeues and with answers "empty". It sweeps over the events in order of time, after
+// Henzinger, Sezgin & Vafeiadis, "Aspect-oriented linearizability proofs", CONCUR 2013. It checks
+// that no value comes from nowhere, twice or too early, that no value overtakes another, and that
+// no answer "empty" lies within the certain stays of values.
 #include "checkers/object/fast_columns.h"
+#include "checkers/object/fast_paths.h"
 #include "checkers/object/object_words.h"
 #include "checkers/object/places.h"
 #include "checkers/queue/passages.h"

@@ -1,10 +1,14 @@
-// See stack_path.h.
-#include "checkers/queue/stack_path.h"
-
+// Fast path for a stack whose values are unique. It is exact. The method is decrease and conquer,
+// after Lee & Mathur, "Efficient Decrease-and-Conquer Linearizability Monitoring", OOPSLA 2025. At
+// a moment at which no value is certainly inside, the history falls apart into two. If there is no
+// such moment, some value lies at the bottom all the time: its push may come first and its pop
+// last. Any such value may be taken away without changing the verdict. If there is none, there is
+// no linearization.
 #include <optional>
 #include <set>
 
 #include "checkers/object/fast_columns.h"
+#include "checkers/object/fast_paths.h"
 #include "checkers/object/object_words.h"
 #include "checkers/object/places.h"
 #include "checkers/queue/cover_tree.h"

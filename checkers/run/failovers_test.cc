@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/run/availability.h"
+#include "checkers/run/run_checkers.h"
 #include "harness/base/random.h"
 #include "harness/history/notation.h"
 

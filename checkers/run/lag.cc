@@ -1,12 +1,11 @@
-// See lag.h.
-#include "checkers/run/lag.h"
-
+// Measures how long an acknowledged write takes to show on every node.
 #include <algorithm>
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <map>
 
 #include "checkers/by_key.h"
 #include "checkers/final_reads.h"
+#include "checkers/run/run_checkers.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {

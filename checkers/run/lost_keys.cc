@@ -1,11 +1,11 @@
-// See lost_keys.h.
-#include "checkers/run/lost_keys.h"
-
+// Finds keys that are gone at the end of a run. A level that allows stale reads accepts an absent
+// key, but no store may forget what it has acknowledged.
 #include <algorithm>
 #include <unordered_map>
 
 #include "checkers/final_reads.h"
 #include "checkers/no_index.h"
+#include "checkers/run/run_checkers.h"
 #include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
 

@@ -2,9 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/run/availability.h"
-#include "checkers/run/stats.h"
-#include "checkers/run/vacuous.h"
+#include "checkers/run/run_checkers.h"
 #include "harness/history/notation.h"
 
 namespace cleave {

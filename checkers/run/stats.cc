@@ -1,10 +1,9 @@
-// See stats.h.
-#include "checkers/run/stats.h"
-
+// Counts the operations of each function by outcome, and measures how long they took.
 #include <algorithm>
 #include <map>
 
 #include "checkers/run/percentiles.h"
+#include "checkers/run/run_checkers.h"
 
 namespace cleave {
 namespace {

@@ -1,6 +1,5 @@
-// See torn_values.h.
-#include "checkers/run/torn_values.h"
-
+// Finds the large values of --value-size that did not come back whole.
+#include "checkers/run/run_checkers.h"
 #include "harness/history/torn_value.h"
 #include "harness/history/verdict_words.h"
 

@@ -1,6 +1,4 @@
-// See vacuous.h.
-#include "checkers/run/vacuous.h"
-
+// Protects against runs that pass although nothing was tested.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -9,6 +7,7 @@
 #include "checkers/mvcc/mvcc.h"
 #include "checkers/run/commonest_error.h"
 #include "checkers/run/downtime.h"
+#include "checkers/run/run_checkers.h"
 #include "checkers/run/service_times.h"
 #include "checkers/run/write_times.h"
 #include "harness/base/words.h"

@@ -1,9 +1,13 @@
-// See chain_path.h.
-#include "checkers/set/chain_path.h"
-
+// Fast path for an append-only list, and for a set that only grows, if each element is added once
+// and reads return all elements. It is exact, also with crashed adds.
+//
+// The reads form one chain, so the operations fall into layers: the adds that a read was the first
+// to show, the reads that show the same, the next adds, …, and last the adds that no read shows. No
+// operation may be called after one of a later layer has returned.
 #include <set>
 
 #include "checkers/object/fast_columns.h"
+#include "checkers/object/fast_paths.h"
 #include "checkers/object/object_words.h"
 #include "harness/history/columns/column.h"
 

@@ -10,9 +10,9 @@
 #include "checkers/by_key.h"
 #include "checkers/final_reads.h"
 #include "checkers/findings.h"
+#include "checkers/object/fast_paths.h"
 #include "checkers/promise.h"
 #include "checkers/run/percentiles.h"
-#include "checkers/set/chain_path.h"
 #include "checkers/words.h"
 #include "harness/history/verdict_words.h"
 

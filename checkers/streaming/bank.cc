@@ -1,11 +1,11 @@
-// See bank.h. Equal reads are the same value in the history, so each distinct read is summed once.
-#include "checkers/streaming/bank.h"
-
+// Checks a bank: transfers between accounts must never change the sum of all balances. Equal reads
+// are the same value in the history, so each distinct read is summed once.
 #include <algorithm>
 #include <utility>
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
+#include "checkers/streaming/small_checkers.h"
 #include "checkers/streaming/transfers.h"
 #include "checkers/with_promise.h"
 #include "harness/history/verdict_words.h"

@@ -1,11 +1,11 @@
-// See causal.h. The state is the last value and the crashed writes that may still take effect.
-#include "checkers/streaming/causal.h"
-
+// Checks a causal register: one session reads and writes a key and must see its own past. The state
+// is the last value and the crashed writes that may still take effect.
 #include <algorithm>
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
 #include "checkers/register/register_ops.h"
+#include "checkers/streaming/small_checkers.h"
 
 namespace cleave {
 namespace {

@@ -1,9 +1,7 @@
-// See comments.h. Acknowledged writes are numbered in the order of their returns, and each write
-// remembers how many had returned when it was called. Let n be the largest such number among the
-// writes that a read shows. Then the read lacks a write exactly if it does not show all of the
-// first n.
-#include "checkers/streaming/comments.h"
-
+// Checks that a read which shows a write also shows every write that was acknowledged before it.
+// Acknowledged writes are numbered in the order of their returns, and each write remembers how many
+// had returned when it was called. Let n be the largest such number among the writes that a read
+// shows. Then the read lacks a write exactly if it does not show all of the first n.
 #include <algorithm>
 #include <boost/unordered/unordered_flat_set.hpp>
 
@@ -11,6 +9,7 @@
 #include "checkers/findings.h"
 #include "checkers/moments.h"
 #include "checkers/streaming/sightings.h"
+#include "checkers/streaming/small_checkers.h"
 #include "checkers/with_promise.h"
 #include "checkers/words.h"
 

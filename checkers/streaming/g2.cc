@@ -1,9 +1,9 @@
-// See g2.h.
-#include "checkers/streaming/g2.h"
-
+// Checks for G2, a cycle of anti-dependencies: two transactions both insert a row, although each
+// does so only if the other has not.
 #include "checkers/by_key.h"
 #include "checkers/final_reads.h"
 #include "checkers/findings.h"
+#include "checkers/streaming/small_checkers.h"
 #include "checkers/with_promise.h"
 
 namespace cleave {

@@ -1,14 +1,12 @@
-// See log.h. The known offsets are sorted and numbered, which gives each message a place in its
-// log. All anomalies are then found by comparing places.
-#include "checkers/streaming/log.h"
-
+// Checks Kafka-style logs: messages are sent to the end of a log and polled in the order of their
+// offsets. The known offsets are sorted and numbered, which gives each message a place in its log.
+// All anomalies are then found by comparing places.
 #include <algorithm>
 
 #include "checkers/findings.h"
 #include "checkers/promise.h"
 #include "checkers/streaming/log_history.h"
-#include "checkers/streaming/log_seeks.h"
-#include "checkers/streaming/log_time.h"
+#include "checkers/streaming/small_checkers.h"
 
 namespace cleave {
 namespace {

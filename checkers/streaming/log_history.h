@@ -1,9 +1,10 @@
 // LogHistory reads the sends and polls of Kafka-style logs. It collects the messages, their offsets
-// and the messages of each operation in order; log.cc judges them.
+// and the messages of each operation in order; log.cc and the functions below judge them.
 #pragma once
 
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "checkers/findings.h"
@@ -99,5 +100,28 @@ class LogHistory {
   boost::unordered_flat_map<uint64_t, uint32_t> message_of_;   // (key, value)
   std::vector<int64_t> placed_;                                // by message: its last known offset
 };
+
+/// Such a poll must return every record from its offset up to its last one, in order. A record
+/// that a final poll lacks has `diverged` if another one has it, and is a `lost-write` otherwise.
+/// Returns why a history without anomalies is undecided, or "". O(polled records · log records),
+/// plus the records that polls lack.
+std::string JudgeSeeks(const LogHistory& log, Findings* findings);
+
+/// Reports each message that was polled before its send was called (`future-read`). If the log is
+/// promised to be linearizable, it also reports each message that lies before one that was known
+/// when its send was called (`reordered-send`). The messages must have their `index`. O(messages
+/// log messages).
+void JudgeRealTime(const LogHistory& log, Findings* findings);
+
+/// Reports acknowledged messages at the end of a log that consumers waited for in vain
+/// (`lost-write`). It judges polls that name no offset; log_seeks.cc judges the others. Returns why
+/// a history without anomalies is undecided, or "". O(operations + messages + assigned logs).
+std::string JudgeFinalPolls(const LogHistory& log, Findings* findings);
+
+/// Returns why the history is undecided if no poll has returned an acknowledged message, or "". A
+/// run's last writes come after its final polls, and do not count. Polls that name their offset may
+/// read only a part of a log, so they are asked for every message only if some are marked as final.
+/// O(operations + messages).
+std::string WhyUnseen(const LogHistory& log, const Findings& findings);
 
 }  // namespace cleave

@@ -1,11 +1,10 @@
-// See log_seeks.h.
-#include "checkers/streaming/log_seeks.h"
-
+// Judges polls that name the offset from which they read, as those of the workload log do.
 #include <algorithm>
 #include <map>
 #include <set>
 
 #include "checkers/final_reads.h"
+#include "checkers/streaming/log_history.h"
 #include "checkers/words.h"
 #include "harness/history/verdict_words.h"
 

@@ -1,11 +1,10 @@
-// See log_time.h.
-#include "checkers/streaming/log_time.h"
-
+// Judges the messages of a log against real time.
 #include <algorithm>
 #include <map>
 
 #include "checkers/final_reads.h"
 #include "checkers/promise.h"
+#include "checkers/streaming/log_history.h"
 #include "checkers/words.h"
 
 namespace cleave {

@@ -1,7 +1,6 @@
-// See long_fork.h. A group is all reads of the same keys. Each read is the set of keys whose write
-// it sees. Sorted by size, the sets must each contain the one before.
-#include "checkers/streaming/long_fork.h"
-
+// Checks for long forks: two reads that see the writes of two keys in opposite orders. A group is
+// all reads of the same keys. Each read is the set of keys whose write it sees. Sorted by size, the
+// sets must each contain the one before.
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <map>
@@ -10,6 +9,7 @@
 #include "checkers/findings.h"
 #include "checkers/register/register_ops.h"
 #include "checkers/streaming/sightings.h"
+#include "checkers/streaming/small_checkers.h"
 #include "checkers/with_promise.h"
 
 namespace cleave {

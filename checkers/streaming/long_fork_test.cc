@@ -1,12 +1,12 @@
 // Tests of the checker long-fork. Each test states one fact, and the last one compares random
 // histories with brute force.
-#include "checkers/streaming/long_fork.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <map>
 
+#include "checkers/streaming/small_checkers.h"
 #include "checkers/testing/asked_histories.h"
 #include "checkers/testing/one_pass_run.h"
 #include "checkers/testing/verdict_of.h"

@@ -1,6 +1,4 @@
-// See monotonic.h.
-#include "checkers/streaming/monotonic.h"
-
+// Checks monotonic inserts: in the order of the store's timestamps, the inserted values must rise.
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <map>
@@ -8,6 +6,7 @@
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
 #include "checkers/streaming/sightings.h"
+#include "checkers/streaming/small_checkers.h"
 #include "checkers/with_promise.h"
 #include "harness/history/numbers/decimal.h"
 

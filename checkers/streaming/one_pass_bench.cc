@@ -5,7 +5,7 @@
 #include "checkers/counter/counter.h"
 #include "checkers/counter/unique_ids.h"
 #include "checkers/queue/queue.h"
-#include "checkers/streaming/bank.h"
+#include "checkers/streaming/small_checkers.h"
 #include "checkers/testing/random_history.h"
 
 namespace cleave {

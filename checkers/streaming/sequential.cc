@@ -1,12 +1,12 @@
-// See sequential.h.
-#include "checkers/streaming/sequential.h"
-
+// Checks that the writes of one process are seen in their order: it writes subkeys one after the
+// other, and others read them in reverse.
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
 #include "checkers/streaming/sightings.h"
+#include "checkers/streaming/small_checkers.h"
 #include "checkers/with_promise.h"
 
 namespace cleave {

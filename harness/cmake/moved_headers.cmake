@@ -7,6 +7,17 @@ function(cleave_moved_headers from to)
   endforeach()
 endfunction()
 
+# The same for headers that have become a part of `header`. With "", nothing declares their names
+# any more, and released code that only includes them still compiles.
+function(cleave_joined_headers header)
+  if(header)
+    set(content "#include \"${header}\"\n")
+  endif()
+  foreach(path ${ARGN})
+    file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/${path}.h CONTENT "${content}")
+  endforeach()
+endfunction()
+
 cleave_moved_headers(harness/history harness/base
   base64 check file_error json percentile readme_text_test temporary_directory_test words write_file)
 cleave_moved_headers(harness/run harness/base environment random scoped_fd unprivileged)
@@ -64,14 +75,9 @@ cleave_moved_headers(harness/controller/own_workload workloads/own operations ow
   own_plan program workload_file)
 cleave_moved_headers(reports reports/timeline timed_lines)
 # The checker etcd is a part of checkers/mvcc, whose header declares CheckEtcd.
-foreach(name etcd etcd_facts etcd_ops etcd_store etcd_watches)
-  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/checkers/etcd/${name}.h
-    CONTENT "#include \"checkers/mvcc/mvcc.h\"\n")
-endforeach()
+cleave_joined_headers(checkers/mvcc/mvcc.h checkers/etcd/etcd checkers/etcd/etcd_facts
+  checkers/etcd/etcd_ops checkers/etcd/etcd_store checkers/etcd/etcd_watches)
 cleave_moved_headers(reports/suite harness/suite/results digest findings night sample_night_test)
-# What these headers declared is gone. Released code that only includes them still compiles.
-file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/reports/story.h CONTENT "")
-file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/harness/run/interim_verdict.h CONTENT "")
 include_directories(${PROJECT_BINARY_DIR}/moved)
 cleave_moved_headers(nemesis nemesis/network link_fault links)
 cleave_moved_headers(nemesis nemesis/process kill_first)
@@ -120,10 +126,56 @@ cleave_moved_headers(harness/cli/connect harness/tests/connect neighbours_test)
 cleave_moved_headers(harness/cli/requests harness/shrink/requests list_trials request_case
   shrink_requests)
 cleave_moved_headers(harness/cli/sql harness/shrink/sql shrink_script)
-foreach(name plan_overtime plan_refusals)
-  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/harness/controller/plan/${name}.h
-    CONTENT "#include \"harness/controller/parts/parts.h\"\n")
-endforeach()
+cleave_joined_headers(harness/controller/parts/parts.h harness/controller/plan/plan_overtime
+  harness/controller/plan/plan_refusals)
 cleave_moved_headers(reports/suite harness/suite/pages coverage folding night_pages trend trend_chart
   warnings)
 cleave_moved_headers(reports harness/run/record run_pace)
+cleave_joined_headers(checkers/counter/counter.h checkers/counter/eventual_counter)
+cleave_joined_headers(checkers/object/fast_paths.h checkers/counter/counter_path
+  checkers/counter/ids_path checkers/lock/semaphore_path checkers/queue/bag_path
+  checkers/queue/fifo_path checkers/queue/priority_path checkers/queue/stack_path
+  checkers/set/chain_path)
+cleave_joined_headers(checkers/run/run_checkers.h checkers/run/availability checkers/run/lost_keys
+  checkers/run/stats checkers/run/torn_values checkers/run/vacuous)
+cleave_joined_headers(checkers/streaming/log_history.h checkers/streaming/log_seeks
+  checkers/streaming/log_time)
+cleave_joined_headers(checkers/streaming/small_checkers.h checkers/streaming/bank
+  checkers/streaming/causal checkers/streaming/comments checkers/streaming/g2 checkers/streaming/log
+  checkers/streaming/long_fork checkers/streaming/monotonic checkers/streaming/sequential)
+cleave_joined_headers(harness/controller/judge/run_checks.h harness/controller/judge/judge_audit
+  harness/controller/judge/judge_crashes harness/controller/judge/judge_points
+  harness/controller/judge/judge_recovery harness/controller/judge/judge_servers
+  harness/controller/judge/judge_unmodelled)
+cleave_joined_headers(harness/history/formats/formats.h harness/history/formats/porcupine_log
+  harness/history/formats/session_binary harness/history/formats/session_text)
+cleave_joined_headers(harness/remote/agent/serve_node.h harness/remote/agent/serve_network)
+cleave_joined_headers(targets/etcd/clients.h targets/etcd/lock_client targets/etcd/mvcc_client
+  targets/etcd/watch_client)
+cleave_joined_headers(targets/etcd/etcd_target.h targets/etcd/running)
+cleave_joined_headers(targets/mariadb/mariadb_target.h targets/mariadb/galera_target
+  targets/mariadb/running)
+cleave_joined_headers(targets/postgres/postgres_target.h targets/postgres/running)
+cleave_joined_headers(targets/redis/redis_target.h targets/redis/running)
+cleave_joined_headers(workloads/built_in.h workloads/append workloads/bank workloads/counter
+  workloads/g2 workloads/lock workloads/log workloads/long_fork workloads/mvcc workloads/order
+  workloads/queue workloads/read_only_anomaly workloads/register workloads/rows workloads/set
+  workloads/wr)
+cleave_joined_headers("" checkers/migration/snapshot checkers/migration/stream
+  checkers/object/row_set checkers/queue/covered_time checkers/run/fault_latency
+  checkers/sessions/lost_writes checkers/transactions/lists/append_levels
+  checkers/transactions/lists/append_window harness/base/shared_text
+  harness/cli/check/foreign_options harness/cluster/disk/newer_protocol
+  harness/cluster/points/fail_call harness/cluster/points/trap_aim
+  harness/controller/guess/read_independent harness/controller/screen/brief_failure
+  harness/remote/agent/pod/port_owners harness/remote/look/shared_namespaces
+  harness/remote/lost_agent harness/remote/remote_network harness/run/audit/exact_json
+  harness/run/interim_verdict harness/run/request/runner_limits harness/suite/suite_values
+  nemesis/logs/ecmascript nemesis/sequences/store_pace reports/operation_data
+  reports/sections/migration_chart reports/sections/partial_orders reports/story
+  targets/common/audit/audit_command targets/common/sql/predicates/turns
+  targets/common/user/prefixed_client targets/common/user/tcp_probe
+  targets/embedded/client/log_client targets/etcd/lease targets/etcd/membership
+  targets/mariadb/greeting targets/mariadb/harm targets/migration/migration_run
+  targets/postgres/data_directory targets/postgres/harm workloads/final_sweep
+  workloads/own/api/request_replay workloads/own/settings)

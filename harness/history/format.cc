@@ -1,8 +1,8 @@
 // The table of formats, and how each format is recognised.
 #include "harness/history/format.h"
 
+#include "harness/history/formats/formats.h"
 #include "harness/history/formats/jepsen_text.h"
-#include "harness/history/formats/session_text.h"
 #include "harness/history/records/csv_records.h"
 #include "harness/history/records/json_records.h"
 

@@ -7,10 +7,8 @@
 #include <cstring>
 
 #include "harness/history/edn/edn_reader.h"
+#include "harness/history/formats/formats.h"
 #include "harness/history/formats/jepsen_text.h"
-#include "harness/history/formats/porcupine_log.h"
-#include "harness/history/formats/session_binary.h"
-#include "harness/history/formats/session_text.h"
 #include "harness/history/json/json_array.h"
 #include "harness/history/json/json_event.h"
 #include "harness/history/json/line_blocks.h"

@@ -12,10 +12,11 @@
 #include "harness/remote/agent/channel.h"
 #include "harness/remote/agent_command.h"
 #include "harness/remote/copied_agent.h"
-#include "harness/remote/lost_agent.h"
 
 namespace cleave {
 
+/// How the error of a run begins if it lost an agent.
+static constexpr const char* kLostAgent = "lost the agent of ";
 /// Seconds. Nobody sends heartbeats during a login, the trials of mechanisms and the clean-up.
 static constexpr int kSetupPatience = 30;
 /// A command may close its output before it says why.

@@ -1,4 +1,4 @@
-// Follows the events of a run, to tell what it has not tested yet. checkers/run/vacuous.h decides
+// Follows the events of a run, to tell what it has not tested yet. checkers/run/vacuous.cc decides
 // that afterwards, so this class may be stricter than the checker, but never more lenient.
 #pragma once
 

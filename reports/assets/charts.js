@@ -204,7 +204,7 @@ const drawThroughput = canvas => {
   context.restore();
 };
 
-// Each point of the series is [when, age, missed], in milliseconds: see checkers/run/lag.h.
+// Each point of the series is [when, age, missed], in milliseconds: see checkers/run/lag.cc.
 const drawLag = canvas => {
   const {context, width, height} = prepare(canvas, 240), series = JSON.parse(canvas.dataset.series);
   const top = faultSpace, bottom = height - 22, plotWidth = Math.max(width - chartLeft, 1);

@@ -10,9 +10,6 @@
 #include "targets/common/client_parts.h"
 #include "targets/common/transactions.h"
 #include "targets/etcd/gateway.h"
-#include "targets/etcd/lock_client.h"
-#include "targets/etcd/mvcc_client.h"
-#include "targets/etcd/watch_client.h"
 
 namespace cleave {
 namespace {

@@ -12,4 +12,7 @@ TargetInfo EtcdTarget();
 /// 3.6 refuses to get both names.
 std::string EtcdVariableOf(const std::string& version, std::string variable);
 
+/// For a store that is running already.
+ConnectInfo EtcdConnect();
+
 }  // namespace cleave

@@ -1,9 +1,9 @@
-// See mvcc_client.h.
-#include "targets/etcd/mvcc_client.h"
-
+// The client of the data type "mvcc", whose operations docs/reference/mvcc.md describes. Each
+// is one request, and each watch is one connection that the clients of a run share.
 #include <map>
 
 #include "targets/common/client_parts.h"
+#include "targets/etcd/clients.h"
 #include "targets/etcd/gateway.h"
 #include "targets/etcd/mvcc_messages.h"
 

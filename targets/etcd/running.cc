@@ -1,11 +1,10 @@
 // A running etcd, with the names that etcdctl has for certificates and passwords.
-#include "targets/etcd/running.h"
-
 #include <cstdlib>
 
 #include "harness/base/environment.h"
 #include "targets/common/running_store.h"
 #include "targets/etcd/clients.h"
+#include "targets/etcd/etcd_target.h"
 #include "targets/etcd/gateway.h"
 #include "targets/etcd/maintenance.h"
 

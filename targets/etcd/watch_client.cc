@@ -1,9 +1,9 @@
-// See watch_client.h.
-#include "targets/etcd/watch_client.h"
-
+// Logs in etcd. A log is the history of one key: a send is a put, its offset is the revision, and
+// polls read a watch that stays open between them.
 #include <map>
 
 #include "targets/common/client_parts.h"
+#include "targets/etcd/clients.h"
 #include "targets/etcd/gateway.h"
 
 namespace cleave {

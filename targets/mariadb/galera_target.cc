@@ -2,8 +2,6 @@
 // Then it joins the nodes that run. When all nodes were killed, it waits until all are back, and
 // Galera continues from the node with the newest position (pc.recovery). If that fails, an operator
 // helps.
-#include "targets/mariadb/galera_target.h"
-
 #include <algorithm>
 #include <filesystem>
 
@@ -19,7 +17,7 @@
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/galera_operator.h"
 #include "targets/mariadb/galera_state.h"
-#include "targets/mariadb/running.h"
+#include "targets/mariadb/mariadb_target.h"
 #include "targets/mariadb/server.h"
 #include "targets/releases/releases.h"
 

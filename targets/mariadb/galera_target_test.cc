@@ -1,10 +1,10 @@
 // Tests Galera on loopback addresses: three nodes are one store, also after all of them were
 // killed, and the operator helps when the servers only wait for each other.
-#include "targets/mariadb/galera_target.h"
 
 #include <gtest/gtest.h>
 
 #include "targets/mariadb/connection.h"
+#include "targets/mariadb/mariadb_target.h"
 #include "targets/testing/target_test_fixture.h"
 
 namespace cleave {

@@ -8,7 +8,6 @@
 #include "targets/common/sql/predicates/offer.h"
 #include "targets/common/tuning/tuning.h"
 #include "targets/mariadb/clients.h"
-#include "targets/mariadb/running.h"
 #include "targets/mariadb/server.h"
 #include "targets/releases/releases.h"
 

@@ -1,4 +1,4 @@
-// A single MariaDB server from Debian. The run chooses its isolation level.
+// A single MariaDB or MySQL server, and a Galera cluster. The run chooses the isolation level.
 #pragma once
 
 #include "harness/run/target.h"
@@ -8,5 +8,11 @@ namespace cleave {
 /// The row for targets/registry.cc.
 TargetInfo MariadbTarget();
 TargetInfo MysqlTarget();
+TargetInfo GaleraTarget();
+
+/// For a store that is running already.
+ConnectInfo MariadbConnect();
+/// Every node takes writes.
+ConnectInfo GaleraConnect();
 
 }  // namespace cleave

@@ -8,4 +8,7 @@ namespace cleave {
 /// The row for targets/registry.cc.
 TargetInfo PostgresTarget();
 
+/// For a store that is running already.
+ConnectInfo PostgresConnect();
+
 }  // namespace cleave

@@ -17,7 +17,6 @@
 #include "targets/redis/clients.h"
 #include "targets/redis/configuration.h"
 #include "targets/redis/maintenance.h"
-#include "targets/redis/running.h"
 #include "targets/redis/sentinel.h"
 #include "targets/releases/releases.h"
 

@@ -11,4 +11,7 @@ TargetInfo RedisSentinelTarget();
 TargetInfo ValkeyTarget();
 TargetInfo RunningRedisTarget();
 
+/// For a store that is running already.
+ConnectInfo RedisConnect();
+
 }  // namespace cleave

@@ -1,13 +1,12 @@
 // A running Redis, with the names that redis-cli has for certificates and passwords. Clients use
 // whichever of the servers is a master.
-#include "targets/redis/running.h"
-
 #include <cstdlib>
 
 #include "harness/base/environment.h"
 #include "targets/common/running_store.h"
 #include "targets/common/served_by.h"
 #include "targets/redis/clients.h"
+#include "targets/redis/redis_target.h"
 
 namespace cleave {
 namespace {

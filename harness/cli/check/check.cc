@@ -1,4 +1,5 @@
 // cleave check: judges a run directory again, or histories from files.
+#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <filesystem>
 #include <iostream>
@@ -10,7 +11,6 @@
 #include "harness/cli/check/check_notes.h"
 #include "harness/cli/check/check_paths.h"
 #include "harness/cli/check/check_printer.h"
-#include "harness/cli/check/foreign_options.h"
 #include "harness/cli/check/history_reports.h"
 #include "harness/cli/check/proofs.h"
 #include "harness/cli/check/reading_options.h"
@@ -18,9 +18,9 @@
 #include "harness/cli/commands.h"
 #include "harness/cli/guards.h"
 #include "harness/controller/guess/guess_model.h"
-#include "harness/controller/plan/known_models.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/controller/judge/judge_failovers.h"
+#include "harness/controller/plan/known_models.h"
 #include "harness/run/record/history_file.h"
 #include "harness/run/workload_error.h"
 #include "targets/registry.h"
@@ -28,6 +28,33 @@
 
 namespace cleave {
 namespace {
+
+struct ForeignOption {
+  const char* names;  // the last one is the long one
+  const char* why;    // it has no effect
+};
+
+constexpr ForeignOption kForeignOptions[] = {
+    {"-s,--cycle-search-timeout", "--timeout limits the search of a whole history"},
+    {"-p,--plot-format", "reports (--report) draw anomalies as SVG"},
+    {"-t,--plot-timeout", "reports draw every anomaly that they explain"},
+    {"-b,--max-plot-bytes", "reports draw every anomaly that they explain"},
+    {"--max-transfer", "a transfer may have any amount"},
+    {"--algorithm", "Cleave chooses the search itself"},
+};
+
+/// Adds the options of elle-cli and Knossos that have no effect here, so that their command lines
+/// work unchanged. Each prints a note that says why.
+void AddForeignOptions(CLI::App* command) {
+  for (const ForeignOption& option : kForeignOptions) {
+    const std::string names = option.names, name = names.substr(names.find("--"));
+    const auto note = [name, why = option.why](const std::string&) {
+      std::cerr << "cleave: note: " << name << " has no effect: " << why << "\n";
+    };
+    command->add_option_function<std::string>(names, note, option.why)
+        ->group("Options of elle-cli and Knossos without effect");
+  }
+}
 
 constexpr int kBadUsage = 254;
 constexpr int kUnreadable = 255;

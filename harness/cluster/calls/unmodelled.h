@@ -1,5 +1,5 @@
 // Calls that a node's disk or clock cannot answer as a real machine does. Their use is recorded in
-// the node's log directory, and the verdict names them: see judge_unmodelled.h.
+// the node's log directory, and the verdict names them: see judge_unmodelled.cc.
 #pragma once
 
 #include <fcntl.h>

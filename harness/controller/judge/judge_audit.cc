@@ -1,10 +1,9 @@
-// See judge_audit.h.
-#include "harness/controller/judge/judge_audit.h"
-
+// Makes a verdict of what the audit has recorded, and finds the last operations on what differs.
 #include <algorithm>
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/controller/judge/run_checks.h"
 #include "harness/run/audit/run_memory.h"
 #include "harness/run/clients/answers.h"
 #include "workloads/own/workload_file.h"

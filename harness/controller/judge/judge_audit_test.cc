@@ -1,8 +1,8 @@
 // Which operations a finding of the audit cites.
-#include "harness/controller/judge/judge_audit.h"
 
 #include <gtest/gtest.h>
 
+#include "harness/controller/judge/run_checks.h"
 #include "harness/history/notation.h"
 
 namespace cleave {

@@ -1,6 +1,4 @@
-// See judge_crashes.h.
-#include "harness/controller/judge/judge_crashes.h"
-
+// Judges the exits of servers that a run has recorded: see harness/run/nodes/crash_watch.h.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -8,7 +6,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/controller/judge/crash_name.h"
-#include "harness/controller/judge/judge_points.h"
+#include "harness/controller/judge/run_checks.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/nodes/crash_words.h"
 #include "harness/run/nodes/server_exit.h"

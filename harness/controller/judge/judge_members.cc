@@ -1,6 +1,4 @@
-// See judge_members.h.
-#include "harness/controller/judge/judge_members.h"
-
+// Judges the changes of members by their events: see docs/membership.md.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -8,6 +6,7 @@
 #include "checkers/run/commonest_error.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/controller/judge/run_checks.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/faults/membership_action.h"

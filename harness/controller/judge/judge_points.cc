@@ -1,11 +1,10 @@
-// See judge_points.h.
-#include "harness/controller/judge/judge_points.h"
-
+// Tells from a history at which system calls faults have struck.
 #include <algorithm>
 #include <set>
 
 #include "checkers/words.h"
 #include "harness/base/words.h"
+#include "harness/controller/judge/run_checks.h"
 #include "harness/history/faults/fault_spans.h"
 #include "nemesis/registry.h"
 #include "reports/facts.h"

@@ -1,11 +1,8 @@
-// See judge_recovery.h.
-#include "harness/controller/judge/judge_recovery.h"
-
+// Judges whether every node served again once all faults had been healed.
 #include <algorithm>
 
 #include "harness/base/words.h"
-#include "harness/controller/judge/judge_crashes.h"
-#include "harness/controller/judge/judge_members.h"
+#include "harness/controller/judge/run_checks.h"
 #include "harness/history/verdict_words.h"
 #include "workloads/own/api/requests_again.h"
 #include "workloads/own/workload_file.h"

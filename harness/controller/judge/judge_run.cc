@@ -5,9 +5,7 @@
 #include <fstream>
 
 #include "checkers/promise.h"
-#include "checkers/run/lag.h"
-#include "checkers/run/lost_keys.h"
-#include "checkers/run/torn_values.h"
+#include "checkers/run/run_checkers.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/convergence.h"

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/run/downtime.h"
-#include "checkers/run/vacuous.h"
+#include "checkers/run/run_checkers.h"
 #include "harness/history/notation.h"
 
 namespace cleave {

@@ -1,11 +1,10 @@
-// See judge_sequences.h.
-#include "harness/controller/judge/judge_sequences.h"
-
+// Finds the sequences that have tested nothing, because the store refused their requests.
 #include <algorithm>
 #include <map>
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/controller/judge/run_checks.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/faults/membership_action.h"

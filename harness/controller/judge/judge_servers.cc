@@ -1,10 +1,10 @@
-// See judge_servers.h.
-#include "harness/controller/judge/judge_servers.h"
-
+// Judges what the target of a described store has recorded about its servers: see
+// targets/common/user/leader_probe.h for the event "term", and user_target.cc for "unclean-stop".
 #include <set>
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/controller/judge/run_checks.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {

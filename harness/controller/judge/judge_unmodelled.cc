@@ -1,6 +1,5 @@
-// See judge_unmodelled.h.
-#include "harness/controller/judge/judge_unmodelled.h"
-
+// What it means for the verdict that a store has used calls which Cleave's disk or clock cannot
+// model: see harness/cluster/calls/unmodelled.h.
 #include <algorithm>
 #include <fstream>
 #include <map>
@@ -8,6 +7,7 @@
 
 #include "harness/base/words.h"
 #include "harness/cluster/calls/unmodelled.h"
+#include "harness/controller/judge/run_checks.h"
 
 namespace cleave {
 namespace {

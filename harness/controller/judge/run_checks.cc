@@ -3,16 +3,8 @@
 
 #include <algorithm>
 
-#include "harness/controller/judge/judge_audit.h"
-#include "harness/controller/judge/judge_crashes.h"
 #include "harness/controller/judge/judge_failovers.h"
-#include "harness/controller/judge/judge_members.h"
-#include "harness/controller/judge/judge_points.h"
-#include "harness/controller/judge/judge_recovery.h"
 #include "harness/controller/judge/judge_run.h"
-#include "harness/controller/judge/judge_sequences.h"
-#include "harness/controller/judge/judge_servers.h"
-#include "harness/controller/judge/judge_unmodelled.h"
 #include "harness/controller/judge/position_check.h"
 #include "harness/controller/judge/term_check.h"
 #include "harness/run/record/severity.h"

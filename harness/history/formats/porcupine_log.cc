@@ -1,8 +1,10 @@
-// Reads one line of a Jepsen log.
-#include "harness/history/formats/porcupine_log.h"
-
+// Reads lines of Jepsen's log, as in Porcupine's etcd histories:
+//   INFO  jepsen.util - PROCESS :invoke|:ok|:fail|:info :read|:write|:cas VALUE
+// with tabs or spaces between the words. A failed cas did not find the expected value. Any other
+// failure constrains nothing. A log may have other lines too, which are not events.
 #include <charconv>
 
+#include "harness/history/formats/formats.h"
 #include "harness/history/reading/event_fields.h"
 
 namespace cleave {

@@ -1,12 +1,23 @@
-// Reads the histories of dbcop and Cobra.
-#include "harness/history/formats/session_binary.h"
-
+// Reads binary and JSON formats that record transactions by session.
+//
+// dbcop (Biswas & Enea) has a JSON format, {"params": …, "data": SESSIONS} or SESSIONS alone:
+//   SESSIONS  an array of sessions; a session is an array of transactions
+//   a transaction  {"events": [EVENT…], "committed": BOOL}
+//   EVENT  {"Read": {"variable": V, "version": N}}, "Write" likewise, or ["r", V, N], ["w", V, N]
+// Its first version wrote history.bincode, which Plume, PolySI and AWDIT read too: little-endian
+// 64-bit numbers, bytes for booleans, and a length before everything that repeats. Version null is
+// the initial state, and so is version 0 unless it is written.
+//
+// Cobra (Tan et al., OSDI 2020) has a big-endian log for each session, with these entries:
+//   S ID    R WRITER WRITE KEY HASH    W WRITE KEY HASH    C ID
+// Values are the numbers of writes.
 #include <cstring>
 #include <limits>
 #include <stdexcept>
 #include <string>
 
 #include "harness/base/user_json.h"
+#include "harness/history/formats/formats.h"
 
 namespace cleave {
 namespace {

@@ -1,9 +1,17 @@
-// Reads the text formats of AWDIT and Plume.
-#include "harness/history/formats/session_text.h"
-
+// Reads text formats that record transactions by session, as other isolation checkers use them.
+//
+// AWDIT's test format has one operation per line, "r KEY VALUE" or "w KEY VALUE". A line -----
+// separates the transactions of a session, and ===== separates sessions (one dash or sign is
+// enough).
+//
+// Plume's format, which PolySI's text histories share, has one operation per line,
+// "r(KEY,VALUE,SESSION,TRANSACTION)" or "w(…)". Operations of transaction -1 were aborted. Each key
+// is 0 at first.
 #include <charconv>
 #include <optional>
 #include <unordered_map>
+
+#include "harness/history/formats/formats.h"
 
 namespace cleave {
 namespace {

@@ -1,8 +1,8 @@
-// See serve_network.h.
-#include "harness/remote/agent/serve_network.h"
-
+// The agent's methods "cut" and "disturb", and its state "network": a HostNetwork for a
+// RemoteNetwork. And "guard-ports": a PortGuard.
 #include "harness/cluster/network/host_network.h"
 #include "harness/cluster/network/port_guard.h"
+#include "harness/remote/agent/serve_node.h"
 
 namespace cleave {
 namespace {

@@ -1,4 +1,4 @@
-// The agent's half of a RemoteNode.
+// The agent's half of a RemoteNode, and of the network between such nodes.
 #pragma once
 
 #include <memory>
@@ -10,5 +10,8 @@ namespace cleave {
 
 /// Adds a method for each function of the node, and pushes its logs and the ends of its programs.
 void ServeNode(Agent& agent, std::shared_ptr<Node> node);
+
+/// Says that "network" or "packet sockets" is lacking if links cannot be cut or disturbed here.
+void ServeNetwork(Agent& agent);
 
 }  // namespace cleave

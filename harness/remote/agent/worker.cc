@@ -18,7 +18,6 @@
 #include "harness/remote/agent/agent.h"
 #include "harness/remote/agent/channel.h"
 #include "harness/remote/agent/pod/serve_pod.h"
-#include "harness/remote/agent/serve_network.h"
 #include "harness/remote/agent/serve_node.h"
 #include "harness/run/faults/call_traps.h"
 

@@ -1,9 +1,9 @@
 // A run whose nodes did not serve again is invalid, unless something else is to blame.
-#include "harness/controller/judge/judge_recovery.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "harness/controller/judge/run_checks.h"
 #include "harness/tests/program_test.h"
 
 namespace cleave {

@@ -5,20 +5,37 @@
 
 #include <algorithm>
 #include <charconv>
+#include <chrono>
+#include <cstdint>
+#include <string>
 
 #include "harness/base/read_file.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/text.h"
 #include "harness/base/write_file.h"
+#include "harness/run/asio.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/spawn.h"
 #include "targets/common/http_client.h"
+#include "targets/common/store_socket.h"
 #include "targets/common/user/start_fields.h"
-#include "targets/common/user/tcp_probe.h"
 
 namespace cleave {
 namespace {
+
+/// Whether the address accepts a TCP connection within `limit`. The connection is closed at once.
+/// `address` may be a name.
+asio::awaitable<bool> AcceptsConnections(const std::string& address, uint16_t port,
+                                         std::chrono::milliseconds limit) {
+  StoreSocket socket(co_await asio::this_coro::executor);
+  try {
+    co_await socket.Connect(address, port, nullptr, limit);
+    co_return true;
+  } catch (const StoreError&) {
+    co_return false;
+  }
+}
 
 /// A colon and the end of the output; "" if there is none.
 std::string EndOfOutput(const std::string& output) {

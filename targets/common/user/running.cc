@@ -3,17 +3,56 @@
 #include "targets/common/user/running.h"
 
 #include <algorithm>
+#include <memory>
+#include <string>
 
+#include "harness/run/client.h"
+#include "targets/common/client_parts.h"
 #include "targets/common/http_client.h"
 #include "targets/common/running_store.h"
 #include "targets/common/store_socket.h"
 #include "targets/common/user/http/table_client.h"
-#include "targets/common/user/prefixed_client.h"
 #include "targets/common/user/readiness.h"
 #include "targets/common/user/start_fields.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {
+
+/// Keeps a client that knows nothing of prefixes away from the user's keys. The history has the
+/// keys without the prefix.
+class PrefixedClient : public Client {
+ public:
+  PrefixedClient(std::string prefix, std::unique_ptr<Client> inner)
+      : prefix_(std::move(prefix)), inner_(std::move(inner)) {}
+
+  asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
+    Invocation prefixed = invocation;
+    if (invocation.f != "txn") {
+      prefixed.key = prefix_ + KeyText(invocation.key);
+      co_return co_await inner_->Invoke(prefixed);
+    }
+    for (Json& op : prefixed.value) op.at(1) = prefix_ + KeyText(op.at(1));
+    Completion done = co_await inner_->Invoke(prefixed);
+    // The inner client has checked that the answer has the request's operations.
+    for (size_t i = 0; done.outcome == Outcome::kOk && i < done.value.size(); ++i) {
+      done.value[i].at(1) = invocation.value.at(i).at(1);
+    }
+    co_return done;
+  }
+
+ private:
+  const std::string prefix_;
+  const std::unique_ptr<Client> inner_;
+};
+
+/// Whether every request of this data type names its keys, and these may be any text.
+bool CanPrefixKeys(const std::string& interface) { return DataTypeNamed(interface).takes_prefix; }
+
+/// `inner` gets each key as a text that begins with the prefix, also the keys in a transaction.
+std::unique_ptr<Client> WithPrefixedKeys(std::string prefix, std::unique_ptr<Client> inner) {
+  return std::make_unique<PrefixedClient>(std::move(prefix), std::move(inner));
+}
 
 bool UsesPlaceholder(const Command& command, const std::string& name) {
   return std::ranges::any_of(command, [&](const std::string& word) {

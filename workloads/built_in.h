@@ -1,0 +1,41 @@
+// The functions that make the built-in workloads. The head of its file says what a workload does,
+// and registry.cc has its row.
+#pragma once
+
+#include "harness/run/workload.h"
+
+namespace cleave {
+
+Workload MakeRegister(const WorkloadOptions& options);
+/// Replaces its operations by those for a store that promises eventual consistency.
+void MakeConflicts(const WorkloadOptions& options, Workload* workload);
+
+Workload MakeSet(const WorkloadOptions& options);
+Workload MakeAppend(const WorkloadOptions& options);
+Workload MakeWr(const WorkloadOptions& options);
+Workload MakeBank(const WorkloadOptions& options);
+Workload MakeLongFork(const WorkloadOptions& options);
+Workload MakeG2(const WorkloadOptions& options);
+Workload MakeReadOnlyAnomaly(const WorkloadOptions& options);
+Workload MakeCounter(const WorkloadOptions& options);
+Workload MakeQueue(const WorkloadOptions& options);
+Workload MakeLog(const WorkloadOptions& options);
+
+Workload MakeLock(const WorkloadOptions& options);
+/// Clients end with a commit, which releases the lock and fails if it is no longer held.
+Workload MakeFencedLock(const WorkloadOptions& options);
+
+Workload MakeComments(const WorkloadOptions& options);
+Workload MakeSequential(const WorkloadOptions& options);
+Workload MakeMonotonic(const WorkloadOptions& options);
+Workload MakeUniqueIds(const WorkloadOptions& options);
+
+Workload MakeMvcc(const WorkloadOptions& options);
+Workload MakeMvccNoCompaction(const WorkloadOptions& options);
+Workload MakeMvccOldReads(const WorkloadOptions& options);
+
+Workload MakeRows(const WorkloadOptions& options);
+/// The same, and the tables change, too.
+Workload MakeRowsDdl(const WorkloadOptions& options);
+
+}  // namespace cleave
