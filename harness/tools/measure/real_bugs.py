@@ -12,6 +12,7 @@ shows it.
 import argparse
 import json
 import os
+import random
 import re
 import signal
 import subprocess
@@ -19,7 +20,7 @@ import sys
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -58,6 +59,12 @@ def read_bugs(file: Path) -> list[Bug]:
         for pattern in bug.signature.values():
             re.compile(pattern)
     return bugs
+
+
+def draw(bugs: list[Bug], count: int, seed: str) -> list[Bug]:
+    """Each bug keeps one affected release, so that all have the same budget."""
+    return [replace(bug, affected=bug.affected[:1], fixed=[])
+            for bug in random.Random(seed).sample(bugs, count)]
 
 
 def shows(signature: dict[str, str], anomaly: dict[str, Any], options: str, run: Path) -> bool:
@@ -172,6 +179,8 @@ def main() -> int:
     parser.add_argument("--bugs", type=Path, default=Path(__file__).with_suffix(".json"))
     parser.add_argument("--only", default="", help="a regular expression for 'TARGET RELEASE'")
     parser.add_argument("--seed", default="1")
+    parser.add_argument("--count", type=int,
+                        help="draw this many bugs by the seed, and try no fixed release")
     parser.add_argument("--budget", default="30m", help="for each release (30m)")
     parser.add_argument("--jobs", default="3", help="of each search (3, which fill two cores)")
     parser.add_argument("--at-once", type=int, default=1, help="releases (1)")
@@ -183,6 +192,8 @@ def main() -> int:
     options.words = sys.argv[end + 1:]
     try:
         bugs = read_bugs(options.bugs)
+        if options.count is not None:
+            bugs = draw(bugs, options.count, options.seed)
     except (OSError, ValueError, TypeError, KeyError, re.error) as error:
         parser.error(f"{options.bugs}: {error}")
     releases = dict.fromkeys([(bug.target, one) for bug in bugs for one in bug.affected]
