@@ -1,7 +1,7 @@
 // Stores the operations as compressed columns in the page. Numbers are zigzag varints, delta-coded
 // if neighbours are similar, then compressed with zlib and coded in base64. A million operations
-// take a few megabytes, and a browser unpacks them quickly. reports/README.md describes the format;
-// assets/data.js reads it.
+// take a few megabytes, and a browser unpacks them quickly. assets/data.js describes the format,
+// and reads it.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,21 @@
 // Loads the page's data: decodes and unpacks the columns into typed arrays. Strings are created only on demand,
 // so that a million values need little memory.
+//
+// The JSON in #page-data has the number of operations, the clock (`time` in nanoseconds, or `position`), names, faults
+// and anomalies. Each script.column has one column in invocation order: zigzag LEB128 varints, zlib, base64. Its
+// data-coding is plain, delta or bytes. The columns are:
+//
+//   call, duration             invocation time; time to completion, or -1
+//   process, function, node    a number; indexes into the names
+//   outcome                    0 ok, 1 fail, 2 info
+//   position, completion       event number; events until completion, or 0
+//   key, input, output, error  number of a text, or 0
+//   text-size, text            lengths and UTF-8 of the texts, from number 1. Each is cut at 200 bytes, or at 24 bytes
+//                              once the page has 32 MiB of texts.
+//   log-time, log-source       a line's microsecond; an index into `sources`
+//   log-kind, log-text         its LineKind, plus 16 if it mentions a leader; the texts, one on each line
+//   index, gaps                long runs: which operations are kept, and where others are missing
+//   histogram, completions, latency-cell, latency-count    long runs: all operations, counted for the charts
 const page = JSON.parse(document.getElementById('page-data').textContent);
 const outcomes = ['ok', 'fail', 'info'];
 
