@@ -12,8 +12,9 @@ from scripted_test import run, run_and_report
 
 CLEAVE = sys.argv.pop(1)
 HERE = Path(__file__).resolve().parent
-CALM = ["--nemesis", "none", "--time-limit", "1s", "--rate", "30", "--concurrency", "1",
-        "--op-timeout", "30s", "--keep-going", "--workload", "set", "--nodes", "3"]
+LOAD = ["--time-limit", "1m", "--rate", "30", "--concurrency", "1", "--op-timeout", "30s",
+        "--keep-going", "--workload", "set", "--nodes", "3"]
+CALM = ["--nemesis", "none", "--ops", "30", *LOAD]
 WRITES = """
 from cleave_workload import Workload, op
 class Writes(Workload):
@@ -116,7 +117,7 @@ class Findings(Case):
                  ("stop-compact", 400)]
         faults = [{"at": at / 1000, "f": f, "value": {"nodes": ["n1"]}} for f, at in steps]
         (self.folder / "faults.json").write_text(json.dumps({"faults": faults}))
-        self.cleave(1, "test", "s.json", *CALM[4:], "--ops", "60", "--schedule", "faults.json")
+        self.cleave(1, "test", "s.json", *LOAD, "--ops", "60", "--schedule", "faults.json")
         results = json.loads((self.folder / "store/latest/results.json").read_text())
         needs = results["checkers"][0]["anomalies"][0]["detail"]["needs"]
         self.assertEqual(needs, {"faults": ["compact", "pause"], "near": ["pause"]})
@@ -163,7 +164,7 @@ class CrashNames(Case):
         script.chmod(0o755)
         self.store("run")
         # The runtime must have time to start.
-        row = {"name": "s", "args": " ".join(["s.json", *CALM]).replace("1s", "4s"), "seeds": 1}
+        row = {"name": "s", "args": ["s.json", "--nemesis", "none", "--ops", "120", *LOAD]}
         (self.folder / "suite.json").write_text(json.dumps({"tests": [row]}))
         said = self.cleave(1, "suite", "suite.json", "--output", "out")
         self.assertCountEqual(self.ids(), ["id:crashed-" + cut, "id:crashed-" + vote])

@@ -53,16 +53,19 @@ def write(key: str, value: int) -> None:
 
 
 def client() -> None:
+    """The seed decides which values are added, so the bugs count the adds instead."""
+    adds = 0
     for line in sys.stdin:
         request = json.loads(line)
         f, value = request["f"], request.get("value")
-        lost = ("lose" in bugs and value == 5) or ("late" in bugs and value == 40)
+        adds += f == "add"
+        lost = ("lose" in bugs and adds == 6) or ("late" in bugs and adds == 37)
         for folder in folders() if f == "add" and not lost else []:
             with open(folder / "set", "a") as file:
                 print(value, file=file)
         if f == "write":
             write(request["key"], value)
-        if "noisy" in bugs and value == 2:
+        if "noisy" in bugs and f == "add" and adds == 3:
             print('Traceback (most recent call last):\n  File "c.py", line 7, in add\n'
                   "    send()\nOSError: no route", file=sys.stderr, flush=True)
         answer = elements(folders()[0]) if f == "read" else None
