@@ -156,7 +156,8 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     }
   }
 
-  /// Returns whether the node has answered.
+  /// Returns whether the node has reacted in time. An answer without facts may have cost it as much
+  /// as any other.
   asio::awaitable<bool> Ask(const Node& node, const FactSource& source) {
     Watched& watched = nodes_[&node];
     const int life = watched.life;
@@ -170,7 +171,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     }
     // Of two questions that overlap, the one that ends later may have the older answer.
     const bool outdated = life != watched.life || question != questions_[{&node, &source}];
-    if (!said.succeeded || outdated || !reads_) co_return false;
+    if (!said.succeeded || outdated || !reads_) co_return !said.late;
     TakeValues(node, source, values,
                source.one_moment ? values : source.ValuesOfAnswer(said.output));
     co_return true;

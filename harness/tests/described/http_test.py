@@ -1,5 +1,6 @@
 """http_test.py CLEAVE [CLASS]: requests in a target file, and the facts that nodes tell."""
 import json
+import shutil
 import sqlite3
 import subprocess
 import sys
@@ -147,6 +148,28 @@ class Facts(HttpCase):
         self.assertIn("both led in term 7", self.watch(1, "twins", source))
         self.assertIn("one leader in each of 1", self.watch(0, "", source))
         self.assertEqual(json.loads(self.stored("results.json"))["verdict"], "valid")
+
+
+class EtcdFacts(Case):
+    def revisions(self, *options):
+        """Returns the last revision whose hash was recorded, and the number of writes."""
+        if not shutil.which("etcd"):
+            self.skipTest("etcd is not installed")
+        self.cleave(0, "test", "etcd", "--nodes", "3", "--nemesis", "none", "--workload", "set",
+                    "--op-timeout", "30s", "--rate", "20", "--no-audit", *options)
+        facts = map(json.loads, self.stored("facts.jsonl").splitlines())
+        told = [fact["position"]["revision"] for fact in facts if "position" in fact]
+        writes = [event for event in self.events() if (event["f"], event["type"]) == ("add", "ok")]
+        return max(told, default=0), len(writes)
+
+    def test_the_hashes_are_compared_until_the_end(self):
+        last, writes = self.revisions("--ops", "30")
+        self.assertGreater(last, writes)
+
+    def test_no_hash_counts_after_a_compaction(self):
+        last, writes = self.revisions("--ops", "150", "--set", "compact-every=1s")
+        self.assertIn("finished scheduled compaction", self.stored("nodes/n1/etcd.log"))
+        self.assertLess(last, writes)
 
 
 if __name__ == "__main__":
