@@ -2,7 +2,7 @@
 """Draws runs that a shipped store should pass, and counts their verdicts.
 
 Each store has the settings, workloads and faults with which it keeps its promise. A store that is
-not installed is left out of the draw. Every run that is not valid is kept, and must be explained.
+not installed is left out of the draw. A run that is not valid is printed, and must be explained.
 """
 import argparse
 import random
@@ -48,8 +48,8 @@ def cleave(options: argparse.Namespace, arguments: str) -> int:
                                f"{folder}/store"], capture_output=True, text=True, check=False)
         if done.returncode and options.keep:
             subprocess.run(["cp", "-a", folder, options.keep], check=True)
-    headline = next(iter((done.stdout + done.stderr).splitlines()), "")
-    print(f"{done.returncode:3}  {arguments}  {headline if done.returncode else ''}", flush=True)
+    said = "\n" + done.stdout + done.stderr if done.returncode else ""
+    print(f"{done.returncode:3}  {arguments}{said}", flush=True)
     return done.returncode
 
 
