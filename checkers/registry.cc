@@ -6,7 +6,6 @@
 
 #include "checkers/checker.h"
 #include "checkers/counter/counter.h"
-#include "checkers/counter/unique_ids.h"
 #include "checkers/lock/lock.h"
 #include "checkers/migration/migration.h"
 #include "checkers/mvcc/mvcc.h"

@@ -2,7 +2,10 @@
 // and registry.cc has its row.
 #pragma once
 
+#include <vector>
+
 #include "harness/run/workload.h"
+#include "workloads/types/sql/statements.h"
 
 namespace cleave {
 
@@ -37,5 +40,12 @@ Workload MakeMvccOldReads(const WorkloadOptions& options);
 Workload MakeRows(const WorkloadOptions& options);
 /// The same, and the tables change, too.
 Workload MakeRowsDdl(const WorkloadOptions& options);
+
+Workload MakeSql(const WorkloadOptions& options);
+Workload SqlWithFeatures(const WorkloadOptions& options, predicates::FeatureChoice choice);
+
+/// Plays script i on table i + 1, and ends after the last one. No script may have more
+/// transactions than the run has threads.
+Workload SqlOfScripts(std::vector<predicates::Script> scripts);
 
 }  // namespace cleave

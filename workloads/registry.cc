@@ -2,7 +2,6 @@
 #include "workloads/registry.h"
 
 #include "workloads/built_in.h"
-#include "workloads/sql/sql.h"
 
 namespace cleave {
 

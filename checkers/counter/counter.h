@@ -18,4 +18,8 @@ CheckResult CheckCounter(const History& history, const CheckOptions& options);
 /// read. O(events + crashed adds · ranges of their sums).
 CheckResult CheckEventualCounter(const History& history, const CheckOptions& options);
 
+/// Invalid if two ok `generate` of a key returned the same value. Unknown if none returned a value.
+/// Exact. O(operations + values).
+CheckResult CheckUniqueIds(const History& history, const CheckOptions& options);
+
 }  // namespace cleave

@@ -1,7 +1,7 @@
-// See unique_ids.h. Values are dense numbers, so one array holds the first operation that got each.
-#include "checkers/counter/unique_ids.h"
-
+// Checks a service that hands out identifiers: no identifier may come twice. Values are dense
+// numbers, so one array holds the first operation that got each.
 #include "checkers/by_key.h"
+#include "checkers/counter/counter.h"
 #include "checkers/findings.h"
 
 namespace cleave {

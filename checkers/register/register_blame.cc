@@ -1,7 +1,6 @@
-// See register_blame.h.
-#include "checkers/register/register_blame.h"
-
+// Chooses the operation that a register's anomaly accuses.
 #include "checkers/no_index.h"
+#include "checkers/register/register_words.h"
 
 namespace cleave {
 namespace {

@@ -6,7 +6,6 @@
 
 #include "checkers/no_index.h"
 #include "checkers/object/partial_orders.h"
-#include "checkers/register/register_blame.h"
 #include "checkers/words.h"
 #include "harness/history/verdict_words.h"
 

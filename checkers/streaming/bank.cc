@@ -6,7 +6,6 @@
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
 #include "checkers/streaming/small_checkers.h"
-#include "checkers/streaming/transfers.h"
 #include "checkers/with_promise.h"
 #include "harness/history/verdict_words.h"
 

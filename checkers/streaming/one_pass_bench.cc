@@ -3,7 +3,6 @@
 #include <benchmark/benchmark.h>
 
 #include "checkers/counter/counter.h"
-#include "checkers/counter/unique_ids.h"
 #include "checkers/queue/queue.h"
 #include "checkers/streaming/small_checkers.h"
 #include "checkers/testing/random_history.h"

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "checkers/checker.h"
+#include "checkers/findings.h"
 
 namespace cleave {
 
@@ -60,5 +61,12 @@ CheckResult CheckMonotonic(const History& history, const CheckOptions& options);
 /// written earlier must be there. This is CockroachDB's sequential test. Exact for this question.
 /// Unknown if no read saw anything. O(elements of all reads).
 CheckResult CheckSequential(const History& history, const CheckOptions& options);
+
+/// Each account must have an opening balance that explains all its reads. A read counts the
+/// transfers that were acknowledged before its call, and may count those of unknown outcome and
+/// those that overlap it. If the promise allows stale reads, only the final reads must count
+/// anything. Sound, but not exact: each read of each account is bounded by itself, so transfers of
+/// unknown outcome widen the bounds. O(operations · accounts).
+Shown AccountForTransfers(Findings* findings);
 
 }  // namespace cleave

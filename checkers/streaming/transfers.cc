@@ -1,7 +1,7 @@
-// See transfers.h. A read of an account, less what the transfers can have moved, is a range of
-// opening balances. The ranges of all reads must have a number in common.
-#include "checkers/streaming/transfers.h"
-
+// Checks that the balances of a bank follow from its transfers. A constant total does not show
+// that: a store keeps it even if it ignores or forgets every transfer. A read of an account, less
+// what the transfers can have moved, is a range of opening balances. The ranges of all reads must
+// have a number in common.
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <optional>
@@ -9,6 +9,7 @@
 #include "checkers/final_reads.h"
 #include "checkers/moments.h"
 #include "checkers/promise.h"
+#include "checkers/streaming/small_checkers.h"
 #include "checkers/words.h"
 #include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"

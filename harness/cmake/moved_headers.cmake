@@ -75,8 +75,6 @@ cleave_moved_headers(harness/controller/own_workload workloads/own operations ow
   own_plan program workload_file)
 cleave_moved_headers(reports reports/timeline timed_lines)
 # The checker etcd is a part of checkers/mvcc, whose header declares CheckEtcd.
-cleave_joined_headers(checkers/mvcc/mvcc.h checkers/etcd/etcd checkers/etcd/etcd_facts
-  checkers/etcd/etcd_ops checkers/etcd/etcd_store checkers/etcd/etcd_watches)
 cleave_moved_headers(reports/suite harness/suite/results digest findings night sample_night_test)
 include_directories(${PROJECT_BINARY_DIR}/moved)
 cleave_moved_headers(nemesis nemesis/network link_fault links)
@@ -126,29 +124,37 @@ cleave_moved_headers(harness/cli/connect harness/tests/connect neighbours_test)
 cleave_moved_headers(harness/cli/requests harness/shrink/requests list_trials request_case
   shrink_requests)
 cleave_moved_headers(harness/cli/sql harness/shrink/sql shrink_script)
-cleave_joined_headers(harness/controller/parts/parts.h harness/controller/plan/plan_overtime
-  harness/controller/plan/plan_refusals)
 cleave_moved_headers(reports/suite harness/suite/pages coverage folding night_pages trend trend_chart
   warnings)
 cleave_moved_headers(reports harness/run/record run_pace)
-cleave_joined_headers(checkers/counter/counter.h checkers/counter/eventual_counter)
+
+cleave_joined_headers(checkers/counter/counter.h checkers/counter/eventual_counter
+  checkers/counter/unique_ids)
+cleave_joined_headers(checkers/mvcc/mvcc.h checkers/etcd/etcd checkers/etcd/etcd_facts
+  checkers/etcd/etcd_ops checkers/etcd/etcd_store checkers/etcd/etcd_watches)
 cleave_joined_headers(checkers/object/fast_paths.h checkers/counter/counter_path
   checkers/counter/ids_path checkers/lock/semaphore_path checkers/queue/bag_path
   checkers/queue/fifo_path checkers/queue/priority_path checkers/queue/stack_path
   checkers/set/chain_path)
+cleave_joined_headers(checkers/register/register_words.h checkers/register/register_blame)
 cleave_joined_headers(checkers/run/run_checkers.h checkers/run/availability checkers/run/lost_keys
   checkers/run/stats checkers/run/torn_values checkers/run/vacuous)
 cleave_joined_headers(checkers/streaming/log_history.h checkers/streaming/log_seeks
   checkers/streaming/log_time)
 cleave_joined_headers(checkers/streaming/small_checkers.h checkers/streaming/bank
   checkers/streaming/causal checkers/streaming/comments checkers/streaming/g2 checkers/streaming/log
-  checkers/streaming/long_fork checkers/streaming/monotonic checkers/streaming/sequential)
+  checkers/streaming/long_fork checkers/streaming/monotonic checkers/streaming/sequential
+  checkers/streaming/transfers)
 cleave_joined_headers(harness/controller/judge/run_checks.h harness/controller/judge/judge_audit
   harness/controller/judge/judge_crashes harness/controller/judge/judge_points
   harness/controller/judge/judge_recovery harness/controller/judge/judge_servers
   harness/controller/judge/judge_unmodelled)
+cleave_joined_headers(harness/controller/parts/parts.h harness/controller/plan/plan_overtime
+  harness/controller/plan/plan_refusals)
 cleave_joined_headers(harness/history/formats/formats.h harness/history/formats/porcupine_log
   harness/history/formats/session_binary harness/history/formats/session_text)
+cleave_joined_headers(harness/history/records/record_meaning.h
+  harness/history/records/left_out_columns harness/history/records/record_values)
 cleave_joined_headers(harness/remote/agent/serve_node.h harness/remote/agent/serve_network)
 cleave_joined_headers(targets/etcd/clients.h targets/etcd/lock_client targets/etcd/mvcc_client
   targets/etcd/watch_client)
@@ -156,19 +162,21 @@ cleave_joined_headers(targets/etcd/etcd_target.h targets/etcd/running)
 cleave_joined_headers(targets/mariadb/mariadb_target.h targets/mariadb/galera_target
   targets/mariadb/running)
 cleave_joined_headers(targets/postgres/postgres_target.h targets/postgres/running)
-cleave_joined_headers(targets/redis/redis_target.h targets/redis/running)
+cleave_joined_headers(targets/redis/redis_target.h targets/redis/maintenance targets/redis/running)
 cleave_joined_headers(workloads/built_in.h workloads/append workloads/bank workloads/counter
   workloads/g2 workloads/lock workloads/log workloads/long_fork workloads/mvcc workloads/order
   workloads/queue workloads/read_only_anomaly workloads/register workloads/rows workloads/set
-  workloads/wr)
+  workloads/sql/sql workloads/wr)
 cleave_joined_headers("" checkers/migration/snapshot checkers/migration/stream
   checkers/object/row_set checkers/queue/covered_time checkers/run/fault_latency
   checkers/sessions/lost_writes checkers/transactions/lists/append_levels
   checkers/transactions/lists/append_window harness/base/shared_text
-  harness/cli/check/foreign_options harness/cluster/disk/newer_protocol
-  harness/cluster/points/fail_call harness/cluster/points/trap_aim
-  harness/controller/guess/read_independent harness/controller/screen/brief_failure
-  harness/remote/agent/pod/port_owners harness/remote/look/shared_namespaces
+  harness/cli/check/foreign_options harness/cli/check/proofs harness/cli/suites/explore_rows
+  harness/cluster/disk/newer_protocol harness/cluster/points/fail_call
+  harness/cluster/points/trap_aim harness/cluster/processes/server_tree
+  harness/controller/doctor/controller_trials harness/controller/guess/read_independent
+  harness/controller/screen/brief_failure harness/remote/agent/pod/port_owners
+  harness/remote/compose_project harness/remote/copied_agent harness/remote/look/shared_namespaces
   harness/remote/lost_agent harness/remote/remote_network harness/run/audit/exact_json
   harness/run/interim_verdict harness/run/request/runner_limits harness/suite/suite_values
   nemesis/logs/ecmascript nemesis/sequences/store_pace reports/operation_data
@@ -176,6 +184,7 @@ cleave_joined_headers("" checkers/migration/snapshot checkers/migration/stream
   targets/common/audit/audit_command targets/common/sql/predicates/turns
   targets/common/user/prefixed_client targets/common/user/tcp_probe
   targets/embedded/client/log_client targets/etcd/lease targets/etcd/membership
-  targets/mariadb/greeting targets/mariadb/harm targets/migration/migration_run
-  targets/postgres/data_directory targets/postgres/harm workloads/final_sweep
-  workloads/own/api/request_replay workloads/own/settings)
+  targets/etcd/mvcc_messages targets/mariadb/greeting targets/mariadb/harm
+  targets/migration/migration_run targets/postgres/data_directory targets/postgres/harm
+  targets/redis/configuration workloads/final_sweep workloads/own/api/request_replay
+  workloads/own/settings)

@@ -2,6 +2,9 @@
 // the master.
 #pragma once
 
+#include <string>
+#include <vector>
+
 #include "harness/run/target.h"
 
 namespace cleave {
@@ -13,5 +16,10 @@ TargetInfo RunningRedisTarget();
 
 /// For a store that is running already.
 ConnectInfo RedisConnect();
+
+std::vector<StoreAction> RedisActions();
+
+/// Does an action on the server or the sentinel at this address: see Target::Act.
+asio::awaitable<std::string> MaintainRedis(std::string address, StoreAction action);
 
 }  // namespace cleave

@@ -1,12 +1,11 @@
-// See sql.h. One table follows the other: `create`, many times `sql`, and `dump` once all of those
-// have ended. No name is used twice, and a create that fails is not repeated. So a statement that
-// the server executes late can never touch a table that is in use.
-#include "workloads/sql/sql.h"
-
+// The workload `sql`: see docs/sql.md. One table follows the other: `create`, many times `sql`, and
+// `dump` once all of those have ended. No name is used twice, and a create that fails is not
+// repeated. So a statement that the server executes late can never touch a table that is in use.
 #include <optional>
 #include <utility>
 
 #include "harness/run/generators/generator_parts.h"
+#include "workloads/built_in.h"
 #include "workloads/sql/random_tables.h"
 #include "workloads/sql/script_file.h"
 

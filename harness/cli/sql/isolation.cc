@@ -17,7 +17,7 @@
 #include "reports/drawing/graph.h"
 #include "reports/frame.h"
 #include "reports/html.h"
-#include "workloads/sql/sql.h"
+#include "workloads/built_in.h"
 
 namespace cleave {
 namespace {

@@ -56,6 +56,5 @@ Plan MakePlan(const TestOptions& options);
 
 /// The target with the plan's options.
 std::unique_ptr<Target> MakeTarget(const Plan& plan);
-inline const Workload& WorkloadOf(const Plan& plan) { return plan.workload; }
 
 }  // namespace cleave

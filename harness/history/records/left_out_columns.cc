@@ -1,10 +1,10 @@
-// See left_out_columns.h.
-#include "harness/history/records/left_out_columns.h"
-
+// What the columns without a role could be. Their names say nothing, so their cells decide: a
+// column may be an outcome or a result, a part of the key, or the client.
 #include <algorithm>
 
 #include "harness/history/numbers/decimal.h"
 #include "harness/history/reading/event_fields.h"
+#include "harness/history/records/record_meaning.h"
 
 namespace cleave {
 namespace {

@@ -7,9 +7,7 @@
 
 #include "harness/history/reading/event_fields.h"
 #include "harness/history/records/csv_records.h"
-#include "harness/history/records/left_out_columns.h"
 #include "harness/history/records/record_answers.h"
-#include "harness/history/records/record_values.h"
 
 namespace cleave {
 namespace {

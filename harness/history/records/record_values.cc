@@ -1,7 +1,8 @@
-// See record_values.h.
-#include "harness/history/records/record_values.h"
-
+// Gives the values of records the form that Cleave's models read: versions, strings that grow, and
+// the zero by which a Go program says that a key is absent.
 #include <algorithm>
+
+#include "harness/history/records/record_meaning.h"
 
 namespace cleave {
 namespace {

@@ -8,7 +8,6 @@
 #include "harness/base/text.h"
 #include "harness/history/torn_value.h"
 #include "harness/run/client.h"
-#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {
@@ -83,8 +82,6 @@ void ShrinkTexts(const Json& key, size_t size, Json* json) {
 }
 
 }  // namespace
-
-bool HasLargeValues(const std::string& interface) { return DataTypeNamed(interface).large_values; }
 
 std::string LargeValue(const Json& key, int64_t number, size_t size) {
   const uint64_t seed = SeedOfValueKey(key);

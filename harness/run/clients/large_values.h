@@ -10,9 +10,6 @@ namespace cleave {
 
 inline constexpr int64_t kSmallestValueSize = 32, kLargestValueSize = 4 << 20;
 
-/// Whether the values of this data type can be texts.
-bool HasLargeValues(const std::string& interface);
-
 /// Letters, digits and dots. Each block begins with the number, so a mixture names its parts. The
 /// rest is random, so that a store cannot compress it away.
 std::string LargeValue(const Json& key, int64_t number, size_t size);

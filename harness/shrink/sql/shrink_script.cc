@@ -18,8 +18,8 @@
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "targets/registry.h"
+#include "workloads/built_in.h"
 #include "workloads/sql/script_file.h"
-#include "workloads/sql/sql.h"
 
 namespace cleave {
 namespace predicates {
