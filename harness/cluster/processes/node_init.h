@@ -4,9 +4,11 @@
 // launcher joins the node's net namespace, makes pid, mount, uts and ipc namespaces, and starts the
 // node's pid 1 in them. Pid 1 mounts /proc, /dev/shm and /run, runs the program and reaps orphans.
 // When the program ends, pid 1 ends too, with everything on the node, but see AwaitServer. Both
-// report to a pipe, with a line for each event:   init PID          the node's pid 1, as the
-// launcher sees it   error ERRNO TEXT  the program could not be started   started           the
-// program was executed   status N          the program ended with this wait status
+// report to a pipe, with a line for each event:
+//   init PID          the node's pid 1, as the launcher sees it
+//   error ERRNO TEXT  the program could not be started
+//   started           the program was executed
+//   status N          the program ended with this wait status
 #pragma once
 
 namespace cleave {
