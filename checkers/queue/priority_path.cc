@@ -15,82 +15,17 @@
 // u does not cover b, so the take of u had been called by then. No value smaller than u covers b
 // either, because it is smaller than v too. So u came out in b at the latest, before v.
 #include <numeric>
-#include <span>
 
 #include "checkers/object/fast_columns.h"
 #include "checkers/object/fast_paths.h"
 #include "checkers/object/object_words.h"
 #include "checkers/object/places.h"
+#include "checkers/queue/covered_time.h"
 #include "checkers/queue/passages.h"
 #include "harness/history/columns/column.h"
 
 namespace cleave {
 namespace {
-
-/// CoveredTime tells which moments lie within the certain stays of some values, while more and more
-/// values are added. Time is cut at the marks of the values: their put_ret, and the first moment at
-/// which each can be taken. Covered stretches point to the next one that is not covered
-/// (union-find). That takes O(n α(n)) in all if events lie close together, O(n log n) otherwise.
-/// The values must outlive it.
-class CoveredTime {
- public:
-  explicit CoveredTime(std::span<const Passage> values);
-
-  /// Marks the value's certain stay, (put_ret, take_call), as covered.
-  void Cover(uint32_t value);
-  /// Finds the first moment that is not covered and at which the value can be taken. Returns the
-  /// event just before it; kNever if there is none. The value must be one that is taken.
-  Position FirstBare(uint32_t value);
-
- private:
-  uint32_t Bare(uint32_t stretch);
-
-  std::span<const Passage> values_;
-  BigVector<Position> begins_;    // of stretches; the last one has no end
-  BigVector<uint32_t> in_, out_;  // by value: the stretch that begins at its mark; kNone: never
-  BigVector<uint32_t> next_;      // by stretch: leads to the first uncovered one at or after it
-};
-
-CoveredTime::CoveredTime(std::span<const Passage> values)
-    : values_(values), in_(values.size(), kNone), out_(values.size(), kNone) {
-  const auto mark = [&](uint32_t end) {
-    const Passage& p = values_[end / 2];
-    if (end % 2 == 0) return p.put_ret;
-    return p.take_call == kNever ? kNever : std::max(p.take_call, p.put_call);
-  };
-  const auto ends = InOrderOfTime(static_cast<uint32_t>(2 * values.size()), mark);
-  begins_.reserve(ends.size());
-  for (const uint32_t end : ends) {
-    if (!begins_.empty() && begins_.back() == mark(end)) continue;
-    (end % 2 == 0 ? in_ : out_)[end / 2] = static_cast<uint32_t>(begins_.size());
-    begins_.push_back(mark(end));
-  }
-  // If one operation may take several values, they share its mark.
-  for (uint32_t v = 0; v < values.size(); ++v) {
-    if (out_[v] != kNone || mark(2 * v + 1) == kNever) continue;
-    const auto at = std::lower_bound(begins_.begin(), begins_.end(), mark(2 * v + 1));
-    out_[v] = static_cast<uint32_t>(at - begins_.begin());
-  }
-  next_.resize(begins_.size() + 1);
-  for (uint32_t s = 0; s < next_.size(); ++s) next_[s] = s;
-}
-
-uint32_t CoveredTime::Bare(uint32_t stretch) {
-  while (next_[stretch] != stretch) stretch = next_[stretch] = next_[next_[stretch]];
-  return stretch;
-}
-
-void CoveredTime::Cover(uint32_t value) {
-  const Passage& p = values_[value];
-  if (p.put_ret >= p.take_call) return;
-  const uint32_t end = std::min(out_[value], static_cast<uint32_t>(begins_.size()));
-  for (uint32_t s = Bare(in_[value]); s < end; s = Bare(s)) next_[s] = s + 1;
-}
-
-Position CoveredTime::FirstBare(uint32_t value) {
-  const uint32_t s = Bare(out_[value]);
-  return s < begins_.size() ? begins_[s] : kNever;
-}
 
 /// The values in the order of the model, the smallest first. O(n) if they are integers that lie
 /// close together.

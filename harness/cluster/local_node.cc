@@ -185,7 +185,7 @@ asio::awaitable<void> LocalNode::Stop(std::chrono::milliseconds grace) {
   run->Signal(stop_signal_);
   bool gone = co_await run->Ended(grace / 2);
   if (gone) co_return;
-  run->Signal(stop_signal_);  // for those whom a start script has not told: see node_init.cc
+  run->Signal(stop_signal_);  // for those whom a start script has not told: see server_tree.h
   gone = co_await run->Ended(grace - grace / 2);
   if (!gone) co_await Kill();
 }

@@ -7,14 +7,10 @@ function(cleave_moved_headers from to)
   endforeach()
 endfunction()
 
-# The same for headers that have become a part of `header`. With "", nothing declares their names
-# any more, and released code that only includes them still compiles.
+# The same for headers whose declarations are now a part of `header`.
 function(cleave_joined_headers header)
-  if(header)
-    set(content "#include \"${header}\"\n")
-  endif()
   foreach(path ${ARGN})
-    file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/${path}.h CONTENT "${content}")
+    file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/${path}.h CONTENT "#include \"${header}\"\n")
   endforeach()
 endfunction()
 
@@ -74,7 +70,6 @@ cleave_moved_headers(harness/cluster harness/cluster/processes namespace_process
 cleave_moved_headers(harness/controller/own_workload workloads/own operations own_check own_client
   own_plan program workload_file)
 cleave_moved_headers(reports reports/timeline timed_lines)
-# The checker etcd is a part of checkers/mvcc, whose header declares CheckEtcd.
 cleave_moved_headers(reports/suite harness/suite/results digest findings night sample_night_test)
 include_directories(${PROJECT_BINARY_DIR}/moved)
 cleave_moved_headers(nemesis nemesis/network link_fault links)
@@ -167,24 +162,10 @@ cleave_joined_headers(workloads/built_in.h workloads/append workloads/bank workl
   workloads/g2 workloads/lock workloads/log workloads/long_fork workloads/mvcc workloads/order
   workloads/queue workloads/read_only_anomaly workloads/register workloads/rows workloads/set
   workloads/sql/sql workloads/wr)
-cleave_joined_headers("" checkers/migration/snapshot checkers/migration/stream
-  checkers/object/row_set checkers/queue/covered_time checkers/run/fault_latency
-  checkers/sessions/lost_writes checkers/transactions/lists/append_levels
-  checkers/transactions/lists/append_window harness/base/shared_text
-  harness/cli/check/foreign_options harness/cli/check/proofs harness/cli/suites/explore_rows
-  harness/cluster/disk/newer_protocol harness/cluster/points/fail_call
-  harness/cluster/points/trap_aim harness/cluster/processes/server_tree
-  harness/controller/doctor/controller_trials harness/controller/guess/read_independent
-  harness/controller/screen/brief_failure harness/remote/agent/pod/port_owners
-  harness/remote/compose_project harness/remote/copied_agent harness/remote/look/shared_namespaces
-  harness/remote/lost_agent harness/remote/remote_network harness/run/audit/exact_json
-  harness/run/interim_verdict harness/run/request/runner_limits harness/suite/suite_values
-  nemesis/logs/ecmascript nemesis/sequences/store_pace reports/operation_data
-  reports/sections/migration_chart reports/sections/partial_orders reports/story
-  targets/common/audit/audit_command targets/common/sql/predicates/turns
+
+# These paths have nothing left to declare, because their code was deleted. No README offered them.
+foreach(path
   targets/common/user/prefixed_client targets/common/user/tcp_probe
-  targets/embedded/client/log_client targets/etcd/lease targets/etcd/membership
-  targets/etcd/mvcc_messages targets/mariadb/greeting targets/mariadb/harm
-  targets/migration/migration_run targets/postgres/data_directory targets/postgres/harm
-  targets/redis/configuration workloads/final_sweep workloads/own/api/request_replay
-  workloads/own/settings)
+  harness/run/interim_verdict reports/story)
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/${path}.h CONTENT "")
+endforeach()

@@ -1,18 +1,15 @@
 // Runs a test: connects cluster, target, workload, nemesis, checkers and report.
 #include "harness/controller/run_plan.h"
 
-#include <sys/mman.h>
-
 #include <algorithm>
 #include <csignal>
 #include <exception>
 #include <iostream>
-#include <new>
 #include <stdexcept>
-#include <string>
 
 #include "harness/base/consent.h"
 #include "harness/base/environment.h"
+#include "harness/base/shared_text.h"
 #include "harness/base/version.h"
 #include "harness/base/write_file.h"
 #include "harness/cluster/local_cluster.h"
@@ -52,28 +49,6 @@
 
 namespace cleave {
 namespace {
-
-/// Carries a short text from a forked child to its parent, which reads it after the child's end.
-class SharedText {
- public:
-  SharedText()
-      : bytes_(mmap(nullptr, kSize, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0)) {
-    if (bytes_ == MAP_FAILED) throw std::bad_alloc();
-  }
-  ~SharedText() { munmap(bytes_, kSize); }
-  SharedText(const SharedText&) = delete;
-  SharedText& operator=(const SharedText&) = delete;
-
-  /// A long text loses its end.
-  void Set(const std::string& text) { chars()[text.copy(chars(), kSize - 1)] = 0; }
-  std::string Get() const { return chars(); }
-
- private:
-  static constexpr size_t kSize = 8192;
-  char* chars() const { return static_cast<char*>(bytes_); }
-
-  void* bytes_;
-};
 
 /// Runs the coroutine to its end, then stops `io`, which drops pending work of abandoned clients.
 TestOutcome RunToEnd(asio::io_context& io, TestSetup& setup) {

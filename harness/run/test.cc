@@ -6,13 +6,10 @@
 
 #include <algorithm>
 
-#include "harness/base/duration.h"
 #include "harness/base/hangup.h"
-#include "harness/base/json_at.h"
 #include "harness/run/asio.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/clients/workload_client.h"
-#include "harness/run/faults/deletable_pod.h"
 #include "harness/run/faults/heal_faults.h"
 #include "harness/run/final/last_writes.h"
 #include "harness/run/final/recovery.h"
@@ -21,6 +18,7 @@
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/record/write_record.h"
 #include "harness/run/request/run_place.h"
+#include "harness/run/request/runner_limits.h"
 #include "harness/run/spawn.h"
 #include "harness/run/store_missing.h"
 #include "harness/run/test_state.h"
@@ -28,26 +26,6 @@
 
 namespace cleave {
 namespace {
-
-/// Turns the options of a test into the numbers of its runner. The caller adds the clients, the
-/// journal and the observers.
-RunnerConfig RunnerLimitsOf(const TestSetup& setup) {
-  RunnerConfig config;
-  const TestOptions& options = setup.options;
-  config.concurrency = options.concurrency;
-  config.op_timeout = options.op_timeout;
-  // `command` runs a proof, the injection, and proofs of which the last may begin at the limit.
-  if (!options.fault_inject.empty()) config.nemesis_timeout += 4 * options.fault_timeout;
-  if (setup.nemesis != nullptr) config.nemesis_timeout += setup.nemesis->ExtraTime();
-  config.nemesis_timeout += ExtraTimeForPods(setup.cluster).count();
-  // A fault may stop one server after the other.
-  const std::string stop_timeout = TextAt(setup.target.Description(), "stop_timeout");
-  if (!stop_timeout.empty()) config.nemesis_timeout += options.nodes * ParseDuration(stop_timeout);
-  // Somebody else's store must not be flooded with logins while it is in trouble.
-  if (options.running) config.longest_pause = kSecond;
-  config.seed = options.seed;
-  return config;
-}
 
 constexpr auto kStopTime = std::chrono::milliseconds(2'000);
 /// A machine on which the nodes need long to start needs long for their recovery, too.

@@ -2,123 +2,20 @@
 // ends only with its completion.
 #include "nemesis/sequences/sequence_player.h"
 
-#include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
-#include <string>
-#include <utility>
 
-#include "harness/base/random.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/faults/membership_action.h"
-#include "harness/run/generator.h"
 #include "harness/run/generators/generator_parts.h"
 #include "harness/run/live/service_watch.h"
-#include "harness/run/test_options.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/registry.h"
 #include "nemesis/schedules/named_nodes.h"
 #include "nemesis/sequences/sequence_order.h"
+#include "nemesis/sequences/store_pace.h"
 
 namespace cleave {
 namespace {
-
-/// How long the steps of a sequence last. It learns that from the store, whose elections may take
-/// 200 ms or half a minute. Times are nanoseconds.
-class StorePace {
- public:
-  explicit StorePace(const TestOptions& options);
-
-  void BeginSequence(size_t round, int64_t now);
-  void Started(const std::string& fault) { unstarted_.erase(fault); }
-  /// About so many beats. After an outage it adds a third of its length, so that a store that
-  /// starts slowly is not down for the whole run.
-  int64_t Hold(double beats, int64_t now);
-  /// How long to wait for an event from `since` on. `within` is in beats, or 0 if the event is
-  /// expected. The event "" is the first answer of a store that is down.
-  int64_t Patience(const std::string& event, double within, int64_t since) const;
-  /// An expected event has happened, or not. `election`: the leader was away.
-  void Waited(const std::string& event, bool happened, int64_t time, bool election);
-  /// Leaves time for the faults that have not struck yet, because the run is vacuous without them.
-  int64_t Fit(int64_t time, int64_t since) const;
-  /// How often to look whether a wait is over. Each look may start a program for each node.
-  int64_t Poll() const;
-
- private:
-  int64_t Beats(double beats) const;
-
-  const int64_t interval_, time_limit_;
-  const bool endless_;
-  Random random_;
-  std::set<std::string> unstarted_;
-  std::map<std::string, int64_t> in_vain_;  // how many waits for each event
-  int64_t began_ = -1, reaction_ = 0, rest_ = 0, stretch_ = 1;
-  bool elects_ = false;  // `reaction_` is that of an election
-};
-
-constexpr int64_t kLongestStep = 60 * kSecond;
-constexpr int64_t kBeatsPerInterval = 10;
-/// A store that did not react may only be slow, so one in so many waits is long again, and longer.
-constexpr int64_t kWaitsPerLongOne = 4;
-
-StorePace::StorePace(const TestOptions& options)
-    : interval_(options.nemesis_interval),
-      time_limit_(options.time_limit),
-      endless_(options.rounds == 0),
-      random_(Random::For(options.seed, "pace")) {
-  for (const std::string& word : options.nemesis) unstarted_.insert(RequestedFault(word).fault);
-}
-
-void StorePace::BeginSequence(size_t round, int64_t now) {
-  if (began_ < 0) began_ = now;
-  // A long run has time for leases and sessions that outlast an election by far.
-  if (endless_ && round > 1)
-    stretch_ = random_.Between(1, std::min<int64_t>(static_cast<int64_t>(round), 10));
-}
-
-int64_t StorePace::Beats(double beats) const {
-  const int64_t beat = std::max(reaction_, stretch_ * interval_ / kBeatsPerInterval);
-  return static_cast<int64_t>(beats * static_cast<double>(beat));
-}
-
-int64_t StorePace::Fit(int64_t time, int64_t since) const {
-  time = std::min(time, std::max(kLongestStep, interval_));
-  if (unstarted_.empty() || time_limit_ == 0) return time;
-  return std::min(time, std::max(kSecond / 10, (began_ + time_limit_ * 3 / 4 - since) / 3));
-}
-
-int64_t StorePace::Poll() const {
-  return std::clamp(Beats(0.02), 5 * kMillisecond, 50 * kMillisecond);
-}
-
-int64_t StorePace::Hold(double beats, int64_t now) {
-  return Fit(Beats(beats * (0.75 + random_.Unit() / 2)) + std::exchange(rest_, 0), now);
-}
-
-int64_t StorePace::Patience(const std::string& event, double within, int64_t since) const {
-  if (within > 0) return Fit(Beats(within), since);
-  if (event.empty()) return Fit(kLongestStep, since);
-  if (event == "failover" && elects_) return Fit(Beats(10), since);
-  const int64_t in_vain = in_vain_.contains(event) ? in_vain_.at(event) : 0;
-  const bool hopeless = in_vain >= 4 * kWaitsPerLongOne;
-  if (hopeless || in_vain % kWaitsPerLongOne != 0) return Fit(Beats(6), since);
-  return Fit(3 * interval_ * (1 + in_vain / kWaitsPerLongOne), since);
-}
-
-void StorePace::Waited(const std::string& event, bool happened, int64_t time, bool election) {
-  if (!happened) ++in_vain_[event];
-  if (event == "service") {
-    if (happened) in_vain_[event] = 0;
-    if (time > kSecond) rest_ = time / 3;
-  } else if (happened && election) {
-    // One slow election must not slow down the rest of the run.
-    reaction_ = elects_ ? std::min(time, reaction_ * 5 / 4) : time;
-    elects_ = true;
-  } else if (happened && !elects_) {
-    reaction_ = std::max(time, reaction_ * 3 / 4);
-  }
-}
 
 constexpr int64_t kPollOfAnswer = 5 * kMillisecond;
 constexpr int64_t kLongestWaitForACall = 2500 * kMillisecond;  // beyond the default --op-timeout

@@ -8,58 +8,18 @@
 #include <poll.h>
 #include <sys/socket.h>
 
-#include <algorithm>
-#include <array>
 #include <cerrno>
-#include <cstdint>
 #include <new>
-#include <string_view>
 #include <utility>
 
 #include "targets/common/socket_wait.h"
 #include "targets/common/system/bundled_libraries.h"
 #include "targets/mariadb/errors.h"
+#include "targets/mariadb/greeting.h"
 #include "targets/mariadb/login.h"
 
 namespace cleave {
 namespace {
-
-enum class MariadbOffer : uint8_t { kIncomplete, kTls, kNoTls, kError };
-
-constexpr size_t kLongestGreeting = 1024, kPacketHead = 4;
-
-/// Reads from a server's first packet, HandshakeV10 of MySQL's protocol, whether it offers TLS.
-/// libmariadb goes on without TLS if the server offers none, unless it verifies the certificate's
-/// name, and may then send the password. `bytes` is what the server has sent so far.
-MariadbOffer OfferOfGreeting(std::string_view bytes) {
-  constexpr size_t kVersionToCapabilities = 1 + 4 + 8 + 1;  // NUL, thread, scramble, filler
-  constexpr size_t kClientSsl = 0x800;
-  const auto at = [&bytes](size_t i) -> size_t { return static_cast<unsigned char>(bytes[i]); };
-  if (bytes.size() <= kPacketHead) return MariadbOffer::kIncomplete;
-  const size_t size = kPacketHead + (at(0) | at(1) << 8 | at(2) << 16);
-  if (size > kLongestGreeting) return MariadbOffer::kNoTls;
-  if (bytes.size() < size) return MariadbOffer::kIncomplete;
-  if (at(kPacketHead) == 0xff) return MariadbOffer::kError;
-  const size_t flags = std::min(bytes.find('\0', kPacketHead + 1), size) + kVersionToCapabilities;
-  const bool tls = flags + 2 <= size && (at(flags + 1) << 8 & kClientSsl) != 0;
-  return tls ? MariadbOffer::kTls : MariadbOffer::kNoTls;
-}
-
-/// Blocks until the greeting has arrived or the socket is shut down, and leaves it unread.
-MariadbOffer PeekAtGreeting(int socket) {
-  constexpr int kPieceMilliseconds = 5;
-  pollfd watched = {socket, POLLIN, 0};
-  poll(&watched, 1, -1);
-  for (bool ended = false;;) {
-    std::array<char, kLongestGreeting> bytes = {};
-    const ssize_t size = recv(socket, bytes.data(), bytes.size(), MSG_PEEK | MSG_DONTWAIT);
-    const MariadbOffer offer =
-        OfferOfGreeting({bytes.data(), static_cast<size_t>(std::max<ssize_t>(size, 0))});
-    if (offer != MariadbOffer::kIncomplete || ended) return offer;
-    watched.events = POLLRDHUP;  // An unread piece keeps the socket readable.
-    ended = poll(&watched, 1, kPieceMilliseconds) > 0;
-  }
-}
 
 struct FreeMariadbResult {
   void operator()(MYSQL_RES* result) const { mysql_free_result(result); }

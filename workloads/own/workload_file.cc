@@ -3,70 +3,24 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <iostream>
 #include <map>
 #include <sstream>
-#include <string>
 
 #include "checkers/checker_names.h"
-#include "harness/base/json.h"
 #include "harness/base/json_reader.h"
 #include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
-#include "harness/base/text.h"
 #include "harness/base/write_file.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/run_directory.h"
 #include "targets/common/cache.h"
-#include "targets/common/user/description_reader.h"
 #include "targets/registry.h"
 #include "workloads/own/program.h"
+#include "workloads/own/settings.h"
 
 namespace cleave {
 namespace {
-
-inline constexpr const char* kSettingVariable = "CLEAVE_SETTING_";
-
-/// Every process of the workload gets the settings in variables such as CLEAVE_SETTING_BATCH.
-std::string VariableOfSetting(std::string name) {
-  return kSettingVariable + Uppercase(std::move(name));
-}
-
-void GiveSetting(const std::string& name, const std::string& value, WorkloadFile* file) {
-  if (IsSecretName(name)) AddSecret(value);
-  file->values[name] = file->command.environment[VariableOfSetting(name)] = value;
-}
-
-/// Reads "settings" of the answer to "describe", which has the form of a description's. The file
-/// gets their defaults. Throws UsageError.
-void ReadWorkloadSettings(const Json& answer, WorkloadFile* file) {
-  const DescriptionReader in(file->path, answer);
-  file->settings = in.Settings();
-  for (const TargetFlag& setting : file->settings) {
-    if (setting.name == "bin" || setting.name == "release" ||
-        file->command.environment.contains(VariableOfSetting(setting.name))) {
-      in.Fail("the name of its setting " + setting.name + " is taken: choose another one");
-    }
-    GiveSetting(setting.name, setting.values.front(), file);
-  }
-}
-
-/// Takes from `given` the settings that the file declares, and returns whether one has changed.
-/// Throws UsageError for a value that a setting does not have.
-bool ChooseWorkloadSettings(const std::map<std::string, std::string>& given, WorkloadFile* file) {
-  const std::map<std::string, std::string> before = file->values;
-  for (const TargetFlag& setting : file->settings) {
-    if (!given.contains(setting.name)) continue;
-    std::string value = given.at(setting.name);
-    if (setting.any.empty() && std::ranges::count(setting.values, value) == 0) {
-      throw UsageError(UnknownWord("value of setting " + setting.name, value, setting.values));
-    }
-    if (setting.any == "PATH" && !value.empty()) value = std::filesystem::absolute(value);
-    GiveSetting(setting.name, value, file);
-  }
-  return file->values != before;
-}
 
 namespace fs = std::filesystem;
 

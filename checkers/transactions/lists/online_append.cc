@@ -1,135 +1,14 @@
 // See online_append.h.
 #include "checkers/transactions/lists/online_append.h"
 
-#include <algorithm>
-#include <cstdint>
-#include <deque>
-#include <memory>
-#include <span>
-#include <vector>
-
 #include "checkers/deadline.h"
 #include "checkers/online/online_keys.h"
-#include "checkers/online/token.h"
 #include "checkers/promise.h"
 #include "checkers/transactions/lists/append.h"
-#include "harness/history/history.h"
+#include "checkers/transactions/lists/append_window.h"
 
 namespace cleave {
 namespace {
-
-/// Appends are numbered through the whole run, in the order of their invocations.
-struct NumberedElement {
-  Token element;
-  int64_t number = 0;  // 0: its append is forgotten
-};
-
-/// The longest list that was read from a key. Every other read is a prefix of it.
-struct LongestList {
-  int64_t key = 0;
-  std::vector<NumberedElement> elements;
-};
-
-struct WindowStep {
-  std::shared_ptr<const LongestList> list;
-  int64_t append = 0;  // its number; 0 for a read
-  size_t length = 0;   // of what a read returned
-};
-
-struct WindowTransaction {
-  int32_t process = 0;
-  int64_t call = 0;          // the index of the invocation
-  int64_t first_append = 0;  // lower numbers belong to earlier transactions
-  std::vector<WindowStep> steps;
-};
-
-/// The latest transactions of a run, as a history of their own for the online checker.
-class AppendWindow {
- public:
-  void Add(EventType type, std::shared_ptr<const WindowTransaction> transaction) {
-    events_.push_back({type, std::move(transaction)});
-  }
-  void KeepLast(size_t events) {
-    while (events_.size() > events) events_.pop_front();
-  }
-  size_t size() const { return events_.size(); }
-
-  /// The transactions that began within the window. Lists lack the elements of all others. Leaving
-  /// a transaction out in this way never makes a possible history impossible.
-  History ToHistory() const;
-
- private:
-  struct Entry {
-    EventType type;
-    std::shared_ptr<const WindowTransaction> transaction;
-  };
-  std::deque<Entry> events_;
-};
-
-/// Writes transactions without the appends below `first`.
-class WindowValues {
- public:
-  WindowValues(ValueTable& values, int64_t first)
-      : values_(values),
-        first_(first),
-        read_(values.String("r")),
-        append_(values.String("append")) {}
-
-  ValueId Of(const WindowTransaction& transaction, bool answered) {
-    steps_.clear();
-    for (const WindowStep& step : transaction.steps) {
-      if (SeemsToReadFromAnother(step)) continue;
-      ValueId parts[] = {read_, values_.Int(step.list->key), kNull};
-      if (step.append != 0) {
-        parts[0] = append_;
-        parts[2] = values_.Int(step.append - first_);
-      } else if (answered) {
-        parts[2] = ListOf(step);
-      }
-      steps_.push_back(values_.LooseList(parts));
-    }
-    return values_.LooseList(steps_);
-  }
-
- private:
-  /// A read depends on the writer of its last element. If that one is left out, an earlier writer
-  /// would take its place, and weak levels would demand that the reader sees all of that one.
-  bool SeemsToReadFromAnother(const WindowStep& read) const {
-    const auto seen = std::span(read.list->elements).first(read.length);
-    const auto kept = [this](const NumberedElement& element) { return element.number >= first_; };
-    return !seen.empty() && !kept(seen.back()) && std::ranges::any_of(seen, kept);
-  }
-
-  ValueId ListOf(const WindowStep& read) {
-    elements_.clear();
-    for (size_t i = 0; i < read.length; ++i) {
-      const int64_t number = read.list->elements[i].number;
-      if (number >= first_) elements_.push_back(values_.Int(number - first_));
-    }
-    return values_.List(elements_);
-  }
-
-  ValueTable& values_;
-  int64_t first_;
-  ValueId read_, append_;
-  std::vector<ValueId> steps_, elements_;
-};
-
-History AppendWindow::ToHistory() const {
-  HistoryBuilder builder;
-  const auto first = std::ranges::find(events_, EventType::kInvoke, &Entry::type);
-  if (first == events_.end()) return builder.Finish();
-  WindowValues values(builder.values(), first->transaction->first_append);
-  const FunctionId function = builder.Function("txn");
-  for (const auto& [type, transaction] : events_) {
-    if (transaction->call < first->transaction->call) continue;
-    builder.Add({.type = type,
-                 .process = transaction->process,
-                 .function = function,
-                 .value = values.Of(*transaction, type == EventType::kOk)});
-  }
-  return builder.Finish();
-}
 
 struct OnlineList : LongestList {
   struct Element {

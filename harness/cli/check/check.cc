@@ -1,32 +1,26 @@
 // cleave check: judges a run directory again, or histories from files.
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <filesystem>
 #include <iostream>
-#include <sstream>
-#include <stdexcept>
-#include <string>
-#include <vector>
 
-#include "checkers/minimal_history.h"
 #include "checkers/promise.h"
 #include "checkers/transactions/consistency_models.h"
-#include "checkers/witness.h"
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
-#include "harness/base/write_file.h"
 #include "harness/cli/check/check_notes.h"
 #include "harness/cli/check/check_paths.h"
 #include "harness/cli/check/check_printer.h"
+#include "harness/cli/check/foreign_options.h"
 #include "harness/cli/check/history_reports.h"
+#include "harness/cli/check/proofs.h"
 #include "harness/cli/check/reading_options.h"
 #include "harness/cli/check/unused_input.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/guards.h"
 #include "harness/controller/guess/guess_model.h"
+#include "harness/controller/plan/known_models.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/controller/judge/judge_failovers.h"
-#include "harness/controller/plan/known_models.h"
 #include "harness/run/record/history_file.h"
 #include "harness/run/workload_error.h"
 #include "targets/registry.h"
@@ -34,68 +28,6 @@
 
 namespace cleave {
 namespace {
-
-/// The files to write; "" for a file that was not asked for.
-struct ProofFiles {
-  std::string witness, minimal;
-};
-
-/// Why there is no witness for a valid verdict, according to its checkers.
-std::string WhyNoWitness(const Judgement& judgement) {
-  for (const CheckResult& result : judgement.results) {
-    if (result.data.is_object() && result.data.contains("no-witness"))
-      return result.data["no-witness"].get<std::string>();
-  }
-  return "this model has no witnesses, or the search took too long";
-}
-
-/// Writes the files that prove a verdict: the witnesses of a valid one, or a minimal history that
-/// shows the first anomaly. `options` are those of the judgement. Throws std::runtime_error for a
-/// file that cannot be written, and for a valid verdict without a witness.
-void WriteProofs(const ProofFiles& files, const Judgement& judgement, const History& history,
-                 const std::vector<Witness>& witnesses, const CheckOptions& options) {
-  if (!files.witness.empty() && judgement.verdict == Verdict::kValid) {
-    if (witnesses.empty()) {
-      throw std::runtime_error("no witness for " + files.witness + ": " + WhyNoWitness(judgement));
-    }
-    std::ostringstream text;
-    WriteWitnesses(text, history, witnesses);
-    WriteFile(files.witness, text.str());
-  }
-  if (files.minimal.empty()) return;
-  for (const CheckResult& result : judgement.results) {
-    if (result.anomalies.empty()) continue;
-    WriteFile(files.minimal, MinimalHistory(history, result.checker, result.anomalies[0], options));
-    return;
-  }
-}
-
-struct ForeignOption {
-  const char* names;  // the last one is the long one
-  const char* why;    // it has no effect
-};
-
-constexpr ForeignOption kForeignOptions[] = {
-    {"-s,--cycle-search-timeout", "--timeout limits the search of a whole history"},
-    {"-p,--plot-format", "reports (--report) draw anomalies as SVG"},
-    {"-t,--plot-timeout", "reports draw every anomaly that they explain"},
-    {"-b,--max-plot-bytes", "reports draw every anomaly that they explain"},
-    {"--max-transfer", "a transfer may have any amount"},
-    {"--algorithm", "Cleave chooses the search itself"},
-};
-
-/// Adds the options of elle-cli and Knossos that have no effect here, so that their command lines
-/// work unchanged. Each prints a note that says why.
-void AddForeignOptions(CLI::App* command) {
-  for (const ForeignOption& option : kForeignOptions) {
-    const std::string names = option.names, name = names.substr(names.find("--"));
-    const auto note = [name, why = option.why](const std::string&) {
-      std::cerr << "cleave: note: " << name << " has no effect: " << why << "\n";
-    };
-    command->add_option_function<std::string>(names, note, option.why)
-        ->group("Options of elle-cli and Knossos without effect");
-  }
-}
 
 constexpr int kBadUsage = 254;
 constexpr int kUnreadable = 255;

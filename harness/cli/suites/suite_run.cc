@@ -4,35 +4,20 @@
 #include <iostream>
 #include <sstream>
 
-#include "harness/base/consent.h"
 #include "harness/base/duration.h"
 #include "harness/base/json_at.h"
-#include "harness/base/piped.h"
-#include "harness/base/scoped_fd.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/result/command_result.h"
+#include "harness/cli/suites/explore_rows.h"
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/suites/suite_rows.h"
-#include "harness/cli/test_arguments.h"
-#include "harness/controller/doctor/mechanisms.h"
 #include "harness/controller/fingerprint/file_hash.h"
-#include "harness/controller/plan/plan_points.h"
-#include "harness/controller/run_plan.h"
-#include "harness/controller/running/harm_to_store.h"
-#include "harness/controller/running/remote_look.h"
-#include "harness/controller/running/remote_plan.h"
-#include "harness/controller/running/way_back.h"
-#include "harness/explore/explorer.h"
 #include "harness/run/record/run_directory.h"
-#include "harness/run/request/run_place.h"
 #include "harness/suite/classify.h"
 #include "harness/suite/merge.h"
 #include "harness/suite/night_builds.h"
-#include "harness/suite/night_directory.h"
 #include "harness/suite/pages/coverage.h"
 #include "harness/suite/pages/night_pages.h"
-#include "harness/suite/suite.h"
-#include "nemesis/registry.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
@@ -40,89 +25,6 @@
 
 namespace cleave {
 namespace {
-
-ExploreSetup SetupOfRow(const SuiteTest& test, const Suite& suite,
-                        const std::filesystem::path& store) {
-  ExploreSetup setup;
-  setup.request = test.request;
-  setup.plan = PlanOfRequest;
-  setup.parse = [](const std::vector<std::string>& words) { return ParseTestWords(words); };
-  setup.avoid = Alternatives(Join(test.search_options.avoid, ","), ',');
-  setup.survives = Alternatives(Join(test.search_options.survives, ","), ',');
-  setup.favour_new = test.search_options.favour_new;
-  setup.has_known_failures = !test.expectation.known.empty();
-  // Other options may make another store of it.
-  const uint64_t hash = Random::For(0, suite.redact(Join(test.written, " "))).Below(1'000'000'000);
-  setup.memory = store / "explore" /
-                 (FolderName(suite.redact(test.name)) + "-" + std::to_string(hash) + ".json");
-  return setup;
-}
-
-/// The faults of the plan that its machines cannot inject, with the reasons.
-std::map<std::string, std::string> AskMachines(const Plan& plan) {
-  const TestOptions& options = plan.options;
-  asio::io_context io(1);
-  std::unique_ptr<RemoteCluster> cluster;
-  if (OnMachines(options)) cluster = ConnectFor(io, MachinesOfPlan(plan), options.nemesis);
-  std::map<std::string, std::string> impossible;
-  for (const std::string& name : options.nemesis) {
-    const FaultInfo& fault = *FindFault(name);
-    const std::string why = cluster ? WhyImpossibleOn(*cluster, fault) : WhyImpossible(fault);
-    if (!why.empty()) impossible[name] = why;
-  }
-  if (!cluster) return impossible;
-  std::string logs = std::filesystem::temp_directory_path() / "cleave-explore.XXXXXX";
-  if (mkdtemp(logs.data()) == nullptr) ThrowErrno(logs);
-  if (options.running) cluster->MakeNodes(logs);
-  impossible.merge(FindHarm(io, *cluster, plan).refused);
-  cluster->Close();
-  std::filesystem::remove_all(logs);
-  return impossible;
-}
-
-/// Gives the rows that explore their search. Call it after CheckSuiteRows. Unless the suite is only
-/// listed, it asks for consent, and then asks the machines which faults they can inject. Throws
-/// UsageError.
-void AddSearches(const SuiteArguments& arguments, Suite* suite) {
-  SharePoints(arguments.store);
-  for (SuiteTest& test : suite->tests) {
-    if (test.explore == 0) continue;
-    if (!test.search_options.shrink_budget.empty())
-      ParseDuration(test.search_options.shrink_budget);
-    ExploreSetup setup = SetupOfRow(test, *suite, arguments.store);
-    const SearchSpace space(setup);
-    const TestOptions& options = space.base().options;
-    if (IsPiped(options.target) || IsPiped(options.schedule) || IsPiped(options.cluster)) {
-      throw UsageError("a search makes many runs, so it cannot read its files from a pipe");
-    }
-    Plan widest = space.base();
-    widest.options.nemesis.clear();
-    for (const auto& fault : space.Values("fault")) widest.options.nemesis.push_back(fault.first);
-    for (const auto& one : space.Values("action")) widest.options.nemesis.push_back(one.first);
-    widest.options.time_limit = static_cast<int64_t>(test.explore * 1e9);
-    if (const Weighted& clients = space.Values("concurrency"); !clients.empty()) {
-      widest.options.concurrency = std::stoi(clients.back().first);
-    }
-    if (!test.alone) {
-      widest.options.concurrency *= arguments.jobs;
-      widest.options.rate *= arguments.jobs;
-    }
-    widest.options.scope = "cleave_DATE_ID";  // Each run has another one.
-    if (!arguments.list) LookAtMachines(&widest);
-    const auto actions = arguments.list ? std::vector<std::string>() : ActionsOf(widest);
-    if (!actions.empty()) {
-      RequireConsent(actions, arguments.yes || options.yes);
-      test.agreed = true;
-    }
-    if (!arguments.list) {
-      const auto words = MajorityWords(FindWayBack(widest).guarded);
-      setup.avoid.insert(setup.avoid.end(), words.begin(), words.end());
-    }
-    if (!arguments.list) setup.impossible = AskMachines(widest);
-    setup.bugs = ReadKnownBugs(TargetsFolder(), widest.target->name);
-    test.search = MakeExplorer(std::move(setup));
-  }
-}
 
 namespace fs = std::filesystem;
 

@@ -1,7 +1,6 @@
 // Mounts a node's disk, and serves it with a thread.
 #include "harness/cluster/disk/disk.h"
 
-#include <linux/fuse.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -9,53 +8,12 @@
 #include <sys/eventfd.h>
 #include <sys/mount.h>
 #include <sys/resource.h>
-#include <unistd.h>
 
-#include <cstdint>
-
+#include "harness/cluster/disk/newer_protocol.h"
 #include "harness/cluster/disk/sync_request.h"
 
 namespace cleave {
 namespace {
-
-// Older headers lack them.
-constexpr uint32_t kTmpfileRequest = 51;
-constexpr uint32_t kHandleKillprivV2 = 1u << 28;
-
-/// Without HANDLE_KILLPRIV_V2 the kernel asks for the attribute security.capability before every
-/// write, which doubles its cost. libfuse answers this request, too, but then the kernel ignores
-/// it. ATOMIC_O_TRUNC is left out, so O_TRUNC is a request of its own and Open changes nothing.
-void AnswerInit(int fuse, const fuse_in_header& header, const fuse_init_in& offered) {
-  struct {
-    fuse_out_header header;
-    fuse_init_out init;
-  } answer = {};
-  answer.header.len = sizeof answer;
-  answer.header.unique = header.unique;
-  answer.init.major = 7;
-  answer.init.minor = 31;
-  answer.init.max_readahead = offered.max_readahead;
-  answer.init.flags =
-      offered.flags & (FUSE_ASYNC_READ | FUSE_BIG_WRITES | FUSE_AUTO_INVAL_DATA | FUSE_ASYNC_DIO |
-                       FUSE_PARALLEL_DIROPS | FUSE_MAX_PAGES | kHandleKillprivV2);
-  // Pages of mappings should not wait in a second queue, where a sync of the disk overtakes them.
-  answer.init.max_background = answer.init.congestion_threshold = UINT16_MAX;
-  answer.init.max_pages = 256;  // what the buffer of libfuse holds
-  answer.init.max_write = 1 << 20;
-  answer.init.time_gran = 1;
-  (void)!write(fuse, &answer, sizeof answer);
-}
-
-/// Adds two parts of the kernel's FUSE protocol that libfuse 3.14 does not offer. Call it with each
-/// request that was read from the descriptor `fuse`, before libfuse gets it.
-void AdaptRequest(int fuse, void* request) {
-  auto* const header = static_cast<fuse_in_header*>(request);
-  if (header->opcode == FUSE_INIT) {
-    AnswerInit(fuse, *header, *reinterpret_cast<const fuse_init_in*>(header + 1));
-  }
-  // The two have the same form and the same answer. O_TMPFILE in the flags tells them apart.
-  if (header->opcode == kTmpfileRequest) header->opcode = FUSE_CREATE;
-}
 
 constexpr int kTick = 1000;  // milliseconds until a disk without requests looks at what is old
 

@@ -1,144 +1,15 @@
 // The launcher's side of traps: it counts the points of a server, and holds the call at which a
 // trap springs. It never strikes by itself, so a fault is always recorded before it is felt.
-#include <sys/socket.h>
-#include <sys/syscall.h>
-#include <sys/uio.h>
-
 #include <algorithm>
-#include <chrono>
-#include <cstdlib>
 #include <map>
-#include <memory>
 #include <mutex>
-#include <set>
-#include <unordered_map>
 
-#include "harness/base/json.h"
-#include "harness/base/random.h"
 #include "harness/cluster/points/board.h"
-#include "harness/cluster/points/call_reader.h"
-#include "harness/cluster/points/point.h"
+#include "harness/cluster/points/fail_call.h"
+#include "harness/cluster/points/trap_aim.h"
 
 namespace cleave {
 namespace {
-
-constexpr size_t kShortWriteBlock = 4096, kLongestShortWrite = 1 << 20;
-
-/// A filter cannot change the arguments of a call. So the launcher writes the first half itself,
-/// through the caller's own open file. Returns "" if there is no half.
-std::string WriteOnlyHalf(const HeldCall& call, pid_t process) {
-  const int number = call.number();
-  const bool plain = number == SYS_write || number == SYS_pwrite64;
-  if (!plain && number != SYS_writev && number != SYS_pwritev && number != SYS_pwritev2) return "";
-  struct {
-    uint64_t address, size;  // as in iovec
-  } part = {call.argument(1), call.argument(2)};
-  if (!plain && (part.size == 0 || !call.Read(call.argument(1), &part, sizeof part))) return "";
-  size_t half = std::min<size_t>(part.size / 2, kLongestShortWrite);
-  if (half > kShortWriteBlock) half -= half % kShortWriteBlock;
-  // Aligned, for files with O_DIRECT.
-  const std::unique_ptr<void, void (*)(void*)> bytes(
-      std::aligned_alloc(kShortWriteBlock, kLongestShortWrite), std::free);
-  if (half == 0 || !bytes || !call.Read(part.address, bytes.get(), half)) return "";
-  const ScopedFd file = DescriptorOfProcess(process, static_cast<int>(call.argument(0)));
-  const auto offset = static_cast<int64_t>(call.argument(3));
-  const bool placed = number != SYS_write && number != SYS_writev && offset >= 0;
-  const long written = syscall(placed ? SYS_pwrite64 : SYS_write, file.get(), bytes.get(), half,
-                               offset, 0, kPassMark);
-  if (written <= 0) return "";
-  call.Return(written);
-  return "a short write of " + std::to_string(written) +
-         (plain ? " of " + std::to_string(part.size) : "") + " bytes";
-}
-
-/// Ends a held call as a failing disk or network would. `how` is "eio", "enospc", "short-write" or
-/// "socket". Returns what the caller got: "EIO", or "a short write, 12 of 24 bytes". Returns "" if
-/// it waited no longer. May wait for the disk.
-std::string FailCall(const HeldCall& call, const SeenCall& seen, const std::string& how) {
-  if (!call.Waits()) return "";
-  const auto fail = [&call](int error, const char* name) {
-    call.Return(-error);
-    return name;
-  };
-  if (seen.kind == "connect") return fail(ECONNREFUSED, "ECONNREFUSED");
-  if (seen.socket && seen.path.starts_with("udp")) return fail(ENETUNREACH, "ENETUNREACH");
-  if (seen.socket) {
-    // The connection must really end. No network loses bytes in the middle of a stream.
-    const auto socket = static_cast<int>(call.argument(call.number() == SYS_splice ? 2 : 0));
-    shutdown(DescriptorOfProcess(seen.process, socket).get(), SHUT_RDWR);
-    return fail(ECONNRESET, "ECONNRESET");
-  }
-  if (how == "eio") return fail(EIO, "EIO");
-  const std::string half = how == "short-write" ? WriteOnlyHalf(call, seen.process) : "";
-  return half.empty() ? fail(ENOSPC, "ENOSPC") : half;
-}
-
-/// Decides at which call a trap springs. harness/run/faults/call_traps.h has the members of a trap.
-class TrapAim {
- public:
-  /// "since" in the trap is when it was set, in nanoseconds of the steady clock.
-  explicit TrapAim(const Json& trap);
-
-  /// Counts the call if it matches. `before` is nullptr for a call on a socket.
-  bool Springs(const SeenCall& call, const RecentCalls* before, const std::string& point);
-  bool OnSockets() const { return calls_.contains("send") || calls_.contains("connect"); }
-
- private:
-  bool IsRipe(const SeenCall& call, const RecentCalls* before, const std::string& point) const;
-
-  std::set<std::string, std::less<>> calls_, common_;
-  std::string file_, following_;
-  int64_t left_;
-  std::chrono::steady_clock::time_point since_;
-  std::unordered_map<std::string, int64_t> delays_;
-  bool searches_;
-  double new_share_ = 0;
-  int64_t new_delay_ = 0;
-  uint64_t seed_ = 0;
-};
-
-TrapAim::TrapAim(const Json& trap)
-    : file_(trap.value("file", "")),
-      following_(trap.value("following", "")),
-      left_(trap.value("count", int64_t{1})),
-      since_(std::chrono::nanoseconds(trap.at("since").get<int64_t>())),
-      searches_(trap.contains("new")) {
-  for (const Json& call : trap.at("calls")) calls_.insert(call.get<std::string>());
-  if (!searches_) return;
-  for (const Json& pair : trap.at("delays")) delays_[pair.at(0).get<std::string>()] = pair.at(1);
-  const Json& others = trap.at("new");
-  for (const Json& call : others.at("common")) common_.insert(call.get<std::string>());
-  new_share_ = others.at("share");
-  new_delay_ = others.at("ms");
-  seed_ = others.at("seed");
-}
-
-bool TrapAim::Springs(const SeenCall& call, const RecentCalls* before, const std::string& point) {
-  if (!calls_.contains(call.kind)) return false;
-  if (!following_.empty() && (before == nullptr || before->following() != following_)) return false;
-  const bool named = file_.empty() || PathMatches(file_, call.file) ||
-                     PathMatches(file_, call.path) ||
-                     (!call.to.empty() &&
-                      (PathMatches(file_, call.to) || PathMatches(file_, MaskNumbers(call.to))));
-  return named && (!searches_ || IsRipe(call, before, point)) && --left_ <= 0;
-}
-
-bool TrapAim::IsRipe(const SeenCall& call, const RecentCalls* before,
-                     const std::string& point) const {
-  const auto age = std::chrono::steady_clock::now() - since_;
-  if (const auto known = delays_.find(point); known != delays_.end()) {
-    return known->second >= 0 && age >= std::chrono::milliseconds(known->second);
-  }
-  if (age >= std::chrono::milliseconds(new_delay_)) return true;
-  // Threads mix their usual calls in ever new orders, and those are no news.
-  std::vector<std::string> named = before != nullptr ? before->Named() : std::vector<std::string>();
-  named.push_back(call.Masked());
-  if (std::ranges::all_of(named, [this](const auto& one) { return common_.contains(one); })) {
-    return false;
-  }
-  // Otherwise only the first point of a new procedure would ever be struck.
-  return Random::For(seed_, point).Chance(new_share_);
-}
 
 class PointWatcher {
  public:

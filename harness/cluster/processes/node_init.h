@@ -3,7 +3,7 @@
 // The controller starts its own executable again as `PROGRAM internal-node …`: the launcher. The
 // launcher joins the node's net namespace, makes pid, mount, uts and ipc namespaces, and starts the
 // node's pid 1 in them. Pid 1 mounts /proc, /dev/shm and /run, runs the program and reaps orphans.
-// When the program ends, pid 1 ends too, with everything on the node, but see AwaitServer. Both
+// When the program ends, pid 1 ends too, with everything on the node, but see server_tree.h. Both
 // report to a pipe, with a line for each event:
 //   init PID          the node's pid 1, as the launcher sees it
 //   error ERRNO TEXT  the program could not be started

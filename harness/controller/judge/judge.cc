@@ -5,7 +5,6 @@
 #include <fstream>
 #include <functional>
 #include <iostream>
-#include <optional>
 #include <system_error>
 
 #include "checkers/health/health.h"
@@ -17,11 +16,11 @@
 #include "harness/base/write_file.h"
 #include "harness/controller/guess/doubt_guess.h"
 #include "harness/controller/guess/guess_model.h"
+#include "harness/controller/guess/read_independent.h"
 #include "harness/controller/judge/needs.h"
 #include "harness/controller/judge/run_checks.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/history/columns/spill.h"
-#include "harness/history/reader.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/history_file.h"
 #include "harness/run/record/results.h"
@@ -36,24 +35,6 @@
 
 namespace cleave {
 namespace {
-
-/// Spares a large history of jepsen.independent from being read twice. Returns the history with its
-/// keys split off, if the beginning of the file LooksIndependent and the rest agrees. Returns
-/// nothing for a small or packed file, a pipe, or a file with errors.
-std::optional<History> ReadIfIndependent(const std::filesystem::path& file, ReadOptions options) {
-  std::error_code error;  // reading the file reports it
-  if (options.independent || file == "-" || !is_regular_file(file, error)) return std::nullopt;
-  std::string beginning(size_t{128} << 10, '\0');
-  if (!std::ifstream(file).read(beginning.data(), std::ssize(beginning))) return std::nullopt;
-  if (beginning[0] == '[') beginning[0] = ' ';  // the vector of events is not closed yet
-  try {
-    if (!LooksIndependent(ReadHistoryText(beginning, "", options))) return std::nullopt;
-    options.independent = true;
-    return ReadHistory(file, options);
-  } catch (const HistoryError&) {
-    return std::nullopt;
-  }
-}
 
 Json CountsOf(const History& history) {
   uint64_t counts[3] = {};

@@ -1,25 +1,16 @@
 // See audit_file.h.
 #include "targets/common/audit/audit_file.h"
 
-#include <fcntl.h>
 #include <re2/re2.h>
-#include <sys/mman.h>
-#include <sys/stat.h>
-#include <sysexits.h>
 
 #include <algorithm>
-#include <chrono>
 
-#include "harness/base/child_process.h"
 #include "harness/base/duration.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
-#include "harness/run/audit/audit_plan.h"
-#include "harness/run/nodes/command.h"
 #include "harness/run/nodes/two_configurations.h"
-#include "targets/common/audit/audit_scratch.h"
-#include "targets/common/http_client.h"
+#include "targets/common/audit/audit_command.h"
 #include "targets/common/programs.h"
 #include "targets/common/user/described_commands.h"
 #include "targets/common/user/described_environment.h"
@@ -28,116 +19,6 @@
 
 namespace cleave {
 namespace {
-
-constexpr size_t kMostWordsOfDamage = 2000, kMostWordsOfFailure = 200;
-
-size_t SizeOfOutput(const ScopedFd& file) {
-  struct stat facts {};
-  Checked(fstat(file.get(), &facts), "fstat");
-  return static_cast<size_t>(facts.st_size);
-}
-
-std::string WholeOutput(const ScopedFd& file) {
-  std::string text(SizeOfOutput(file), '\0');
-  if (pread(file.get(), text.data(), text.size(), 0) != std::ssize(text)) Checked(-1, "pread");
-  text.resize(text.find_last_not_of(" \r\n") + 1);  // in place, because a dump can be huge
-  return text;
-}
-
-/// A script says last what went wrong.
-std::string LastLineOfOutput(const std::string& text) {
-  const std::string all = WithoutLastBlanks(text);
-  return all.substr(all.rfind('\n') + 1, kMostWordsOfFailure);
-}
-
-/// Runs one command of the audit on the controller, and says what its exit code means. The codes
-/// are those of sysexits.h, which no crashing script returns. `command` throws if its program is
-/// missing, which is a failure unless it is `optional`. The program gets an AuditScratch in
-/// $CLEAVE_SCRATCH. It is killed at the limit, or once `stop` returns true.
-asio::awaitable<AuditAnswer> RunAuditCommand(std::function<ChildOptions()> command, bool optional,
-                                             std::chrono::milliseconds limit,
-                                             const std::function<bool()>& stop) {
-  AuditAnswer answer;
-  bool found = false;
-  try {
-    ChildOptions options = command();
-    found = true;
-    const AuditScratch scratch;
-    const ScopedFd in(Checked(open("/dev/null", O_RDONLY | O_CLOEXEC), "/dev/null"));
-    const ScopedFd out(Checked(memfd_create("dump", MFD_CLOEXEC), "memfd_create"));
-    const ScopedFd errors(Checked(memfd_create("errors", MFD_CLOEXEC), "memfd_create"));
-    options.environment["CLEAVE_SCRATCH"] = scratch.path();
-    options.in = in.get();
-    options.out = out.get();
-    options.error = errors.get();
-    ChildProcess process(options);
-    const auto end = std::chrono::steady_clock::now() + limit;
-    asio::steady_timer timer(co_await asio::this_coro::executor);
-    const auto floods = [&] { return SizeOfOutput(out) + SizeOfOutput(errors) > kMaxReplyBytes; };
-    while (process.Running() && std::chrono::steady_clock::now() < end && !stop() && !floods()) {
-      timer.expires_after(std::chrono::milliseconds(5));
-      co_await timer.async_wait(asio::use_awaitable);
-    }
-    if (floods()) throw std::runtime_error("it printed more than 512 MiB");
-    if (process.Running()) {
-      throw std::runtime_error("it did not end within " + std::to_string(limit.count()) + " ms");
-    }
-    const std::string ending = process.End(), said = WholeOutput(errors);
-    answer.output = WholeOutput(out);
-    answer.words = LastLineOfOutput(said);
-    switch (process.exit_code()) {
-      case EX_OK: answer.kind = AuditAnswer::kDone; break;
-      case EX_TEMPFAIL: answer.kind = AuditAnswer::kNotReady; break;
-      case EX_UNAVAILABLE: answer.kind = AuditAnswer::kNotOffered; break;
-      case EX_DATAERR:
-        answer.kind = AuditAnswer::kDamaged;
-        answer.words = (said.empty() ? answer.output : said).substr(0, kMostWordsOfDamage);
-        break;
-      default: answer.words = "it " + ending + (said.empty() ? "" : ": ") + answer.words;
-    }
-    if (answer.words.empty()) answer.words = "it " + ending;
-  } catch (const std::exception& error) {
-    const std::string words = error.what();
-    answer.kind = optional && !found ? AuditAnswer::kNotOffered : AuditAnswer::kFailed;
-    answer.words = words.substr(0, words.find('\n'));
-  }
-  co_return answer;
-}
-
-/// The same for a request of the target file.
-asio::awaitable<AuditAnswer> DumpOfRequest(asio::awaitable<CommandResult> request) {
-  CommandResult result = co_await std::move(request);
-  AuditAnswer answer;
-  answer.kind = result.succeeded                     ? AuditAnswer::kDone
-                : result.exit_code == EX_TEMPFAIL    ? AuditAnswer::kNotReady
-                : result.exit_code == EX_UNAVAILABLE ? AuditAnswer::kNotOffered
-                                                     : AuditAnswer::kFailed;
-  if (!result.succeeded)
-    answer.words = "it " + result.ending + ": " + LastLineOfOutput(result.output);
-  answer.output = std::move(result.output);
-  co_return answer;
-}
-
-/// The same for a dump that a GET request returns.
-asio::awaitable<AuditAnswer> FetchDump(std::string address, uint16_t port, std::string path,
-                                       std::chrono::milliseconds limit) {
-  const std::string method = "GET", body;
-  AuditAnswer answer;
-  try {
-    HttpClient http(address, port, limit);
-    HttpReply reply = co_await http.Request(method, path, body);
-    answer.kind = reply.status == 200   ? AuditAnswer::kDone
-                  : reply.status == 503 ? AuditAnswer::kNotReady
-                  : reply.status == 501 ? AuditAnswer::kNotOffered
-                                        : AuditAnswer::kFailed;
-    if (reply.status != 200)
-      answer.words = "HTTP " + std::to_string(reply.status) + ": " + LastLineOfOutput(reply.body);
-    answer.output = std::move(reply.body);
-  } catch (const StoreError& error) {
-    answer.words = error.what();
-  }
-  co_return answer;
-}
 
 /// The file's content, with placeholders in its commands.
 struct AuditFields {

@@ -1,0 +1,103 @@
+// See brief_failure.h.
+#include "harness/controller/screen/brief_failure.h"
+
+#include <sstream>
+
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
+#include "reports/drawing/graph.h"
+#include "reports/facts.h"
+#include "reports/timeline/violation.h"
+
+namespace cleave {
+namespace {
+
+using Texts = std::vector<std::string>;
+
+/// Both ends say the most: a log ends with the crash, and a list of operations with the impossible
+/// one.
+Texts BothEnds(Texts lines) {
+  constexpr size_t kAtEachEnd = 2;
+  if (lines.size() <= 2 * kAtEachEnd + 1) return lines;
+  const std::string gap = "… " + CountOf(lines.size() - 2 * kAtEachEnd, "more line");
+  *lines.erase(lines.begin() + kAtEachEnd, lines.end() - kAtEachEnd - 1) = gap;
+  return lines;
+}
+
+Texts ProofInLines(const Anomaly& anomaly) {
+  Texts lines;
+  std::istringstream proof(WhyItIsWrong(anomaly.explanation));
+  for (std::string line; std::getline(proof, line);) {
+    if (!line.empty()) lines.push_back(line);
+  }
+  // The sentence says how many other objects differ.
+  if (!ListAt(anomaly.detail, "places").empty()) lines.resize(1);
+  return lines;
+}
+
+Texts OperationsInLines(const Anomaly& anomaly, const History& history) {
+  Texts lines;
+  const bool cycle = !ListAt(anomaly.detail, "edges").empty();
+  for (const uint32_t i : anomaly.operations) {
+    // It only proves one of the cycle's edges.
+    if (cycle && TransactionLabel(anomaly.detail, history.operations()[i].call).empty()) continue;
+    lines.push_back(WhoAndWhen(history, i) +
+                    Shorten(DescribeBriefly(history, i, anomaly.detail), 80));
+  }
+  return lines;
+}
+
+/// "" if the history has no faults at all.
+std::string FaultsInALine(const Anomaly& anomaly, const History& history) {
+  constexpr size_t kMostNamed = 2;
+  const std::vector<FaultSpan> faults = FaultsDuring(history, anomaly.operations);
+  if (faults.empty()) return FaultSpans(history).empty() ? "" : "no fault was active meanwhile";
+  Texts names;
+  for (size_t i = 0; i < faults.size() && i < kMostNamed; ++i) {
+    names.push_back(Shorten(WithoutBackticks(Describe(faults[i])), 70));
+  }
+  if (faults.size() > kMostNamed)
+    names.push_back(CountOf(faults.size() - kMostNamed, "more fault"));
+  return "meanwhile: " + Join(names, "; ");
+}
+
+/// "also: 3 more anomalies; audit: unknown", or "".
+std::string WhatElse(const Judgement& judgement, const CheckResult& failed) {
+  Texts parts;
+  const uint64_t told = StandsFor(failed.anomalies[0].detail);
+  if (failed.anomaly_count > told) {
+    const uint64_t more = failed.anomaly_count - told;
+    parts.push_back(Grouped(more) + (more == 1 ? " more anomaly" : " more anomalies"));
+  }
+  for (const CheckResult& other : judgement.results) {
+    // A run that stops early has often tested little, which no longer matters.
+    const bool matters = other.verdict == Verdict::kInvalid || other.verdict == Verdict::kUnknown;
+    if (&other == &failed || !matters) continue;
+    parts.push_back("the check " + other.checker + " is " + VerdictName(other.verdict));
+  }
+  return parts.empty() ? "" : "also: " + Join(parts, "; ");
+}
+
+}  // namespace
+
+SummaryLines LinesOfFailure(const Judgement& judgement, const CheckResult& failed,
+                            const History& history) {
+  const Anomaly& anomaly = failed.anomalies[0];
+  SummaryLines lines = {
+      {SummaryLine::kPlain, "  " + anomaly.name + ": " + WhatHappened(anomaly.explanation)}};
+  // The audit cites requests that have touched an object, and none of them need be wrong.
+  const bool by_operations = !anomaly.operations.empty() && failed.checker != "audit";
+  const Texts evidence =
+      by_operations ? OperationsInLines(anomaly, history) : ProofInLines(anomaly);
+  for (const std::string& text : BothEnds(evidence)) {
+    lines.push_back({SummaryLine::kEvidence, "      " + text});
+  }
+  const std::string faults = by_operations ? FaultsInALine(anomaly, history) : "";
+  for (const std::string& text : {faults, WhatElse(judgement, failed)}) {
+    if (!text.empty()) lines.push_back({SummaryLine::kPlain, "  " + text});
+  }
+  return lines;
+}
+
+}  // namespace cleave

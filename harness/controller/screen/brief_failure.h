@@ -1,0 +1,13 @@
+// The few lines in which a terminal tells of a failure. The report has the proof.
+#pragma once
+
+#include "harness/controller/screen/summary.h"
+
+namespace cleave {
+
+/// The first anomaly of `failed`: its sentence, its operations, and the faults during them. A last
+/// line counts what else the judgement has found.
+SummaryLines LinesOfFailure(const Judgement& judgement, const CheckResult& failed,
+                            const History& history);
+
+}  // namespace cleave

@@ -1,0 +1,45 @@
+// How long the steps of a sequence last. It learns that from the store, whose elections may take
+// 200 ms or half a minute. Times are nanoseconds.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "harness/base/random.h"
+#include "harness/run/test_options.h"
+
+namespace cleave {
+
+class StorePace {
+ public:
+  explicit StorePace(const TestOptions& options);
+
+  void BeginSequence(size_t round, int64_t now);
+  void Started(const std::string& fault) { unstarted_.erase(fault); }
+  /// About so many beats. After an outage it adds a third of its length, so that a store that
+  /// starts slowly is not down for the whole run.
+  int64_t Hold(double beats, int64_t now);
+  /// How long to wait for an event from `since` on. `within` is in beats, or 0 if the event is
+  /// expected. The event "" is the first answer of a store that is down.
+  int64_t Patience(const std::string& event, double within, int64_t since) const;
+  /// An expected event has happened, or not. `election`: the leader was away.
+  void Waited(const std::string& event, bool happened, int64_t time, bool election);
+  /// Leaves time for the faults that have not struck yet, because the run is vacuous without them.
+  int64_t Fit(int64_t time, int64_t since) const;
+  /// How often to look whether a wait is over. Each look may start a program for each node.
+  int64_t Poll() const;
+
+ private:
+  int64_t Beats(double beats) const;
+
+  const int64_t interval_, time_limit_;
+  const bool endless_;
+  Random random_;
+  std::set<std::string> unstarted_;
+  std::map<std::string, int64_t> in_vain_;  // how many waits for each event
+  int64_t began_ = -1, reaction_ = 0, rest_ = 0, stretch_ = 1;
+  bool elects_ = false;  // `reaction_` is that of an election
+};
+
+}  // namespace cleave

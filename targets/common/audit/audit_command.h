@@ -1,0 +1,26 @@
+// Runs one command of the audit on the controller, and says what its exit code means.
+#pragma once
+
+#include <chrono>
+
+#include "harness/base/child_process.h"
+#include "harness/run/audit/audit_plan.h"
+#include "harness/run/nodes/command.h"
+
+namespace cleave {
+
+/// `command` throws if its program is missing, which is a failure unless it is `optional`. The
+/// program gets an AuditScratch in $CLEAVE_SCRATCH. It is killed at the limit, or once `stop`
+/// returns true.
+asio::awaitable<AuditAnswer> RunAuditCommand(std::function<ChildOptions()> command, bool optional,
+                                             std::chrono::milliseconds limit,
+                                             const std::function<bool()>& stop);
+
+/// The same for a dump that a GET request returns.
+asio::awaitable<AuditAnswer> FetchDump(std::string address, uint16_t port, std::string path,
+                                       std::chrono::milliseconds limit);
+
+/// The same for a request of the target file.
+asio::awaitable<AuditAnswer> DumpOfRequest(asio::awaitable<CommandResult> request);
+
+}  // namespace cleave

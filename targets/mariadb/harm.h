@@ -1,0 +1,12 @@
+// What a running MariaDB or MySQL would lose when it ends. Everything here only reads.
+#pragma once
+
+#include "targets/common/running/store_harm.h"
+#include "targets/common/sql/connection.h"
+
+namespace cleave {
+
+/// For a crash or a shutdown.
+asio::awaitable<StoreHarm> HarmOfEndToMariadb(SqlConnection& connection, Upset upset);
+
+}  // namespace cleave

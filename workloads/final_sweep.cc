@@ -1,0 +1,127 @@
+// See final_sweep.h. A read that fails goes to the end of the queue, so that one unreadable key
+// does not hide the others.
+#include "workloads/final_sweep.h"
+
+#include <charconv>
+
+#include "harness/run/generators/generator_parts.h"
+
+namespace cleave {
+namespace {
+
+constexpr int64_t kNewestKeys = 20;
+constexpr int64_t kSweepPause = 100 * kMillisecond;
+/// A thread gives up after this time without an answer.
+constexpr int64_t kSweepPatience = 10 * kSecond;
+/// A follower may refuse for ever, so a thread that only gets refusals while others get answers
+/// gives up sooner. The run asks again in further rounds if its node owes an answer.
+constexpr int64_t kPatienceWithFollower = kSecond;
+
+int64_t NumberOfKey(const Json& key) {
+  const auto& name = key.get_ref<const std::string&>();
+  int64_t number = 0;
+  std::from_chars(name.data() + 1, name.data() + name.size(), number);
+  return number;
+}
+
+/// All of the first `groups`, or one from each of `most` equal spans of age.
+std::vector<int64_t> SampleOfAllAges(int64_t groups, int64_t most, uint64_t seed) {
+  Random random = Random::For(seed, "final reads");
+  const int64_t spans = std::min(groups, most);
+  std::vector<int64_t> sample(spans);
+  for (int64_t i = 0; i < spans; ++i) {
+    sample[i] = random.Between(i * groups / spans, (i + 1) * groups / spans - 1);
+  }
+  random.Shuffle(sample);
+  return sample;
+}
+
+}  // namespace
+
+void FinalSweep::Note(const Op& op) {
+  ++operations_;
+  if (op.f != "txn") {
+    keys_ = std::max(keys_, NumberOfKey(op.key) + 1);
+    return;
+  }
+  for (const Json& micro : op.value) keys_ = std::max(keys_, NumberOfKey(micro[1]) + 1);
+}
+
+bool FinalSweep::IsAnswer(const GeneratorEvent& event) const {
+  return event.type == EventType::kOk ||
+         (how_.by_refusal && event.type == EventType::kFail && event.served);
+}
+
+void FinalSweep::Begin() {
+  for (Reader& reader : readers_) {
+    reader.gave_up = false;
+    reader.failing_since = -1;
+  }
+  if (!readers_.empty()) return;
+  const int64_t old =
+      std::max<int64_t>(0, groups() - std::max(how_.live, kNewestKeys / how_.width));
+  const std::vector<int64_t> sample = SampleOfAllAges(old, kMostGroupsReadBack, options_.seed);
+  // Threads are assigned to the nodes in turn, so `nodes` of them in a row reach every node.
+  const int nodes = options_.nodes;
+  const int teams = std::max(1, options_.concurrency / nodes);
+  readers_.resize(options_.concurrency);
+  for (int thread = 0; thread < options_.concurrency; ++thread) {
+    std::deque<int64_t>& own = readers_[thread].groups;
+    for (int64_t group = groups() - 1; group >= old; --group) own.push_back(group);
+    for (size_t i = thread / nodes % teams; i < sample.size(); i += teams) own.push_back(sample[i]);
+  }
+}
+
+Step FinalSweep::Next(const Context& context, const GeneratorPtr& self) const {
+  const auto works = [this](int32_t thread) {
+    return thread >= 0 && thread < std::ssize(readers_) && !readers_[thread].gave_up &&
+           !readers_[thread].groups.empty();
+  };
+  int32_t first = -1;
+  for (const int32_t thread : context.free) {
+    if (works(thread) && (first < 0 || readers_[thread].due < readers_[first].due)) first = thread;
+  }
+  if (first < 0)
+    return std::ranges::any_of(context.threads, works) ? gen::Pending(self) : gen::Done();
+  Step step = gen::Emit(context, Read(readers_[first].groups.front()), self, readers_[first].due);
+  step.thread = first;
+  return step;
+}
+
+void FinalSweep::Update(const GeneratorEvent& event) {
+  Reader& reader = readers_.at(event.thread);
+  if (event.type == EventType::kInvoke) {
+    ++operations_;
+    return;
+  }
+  const int64_t group = reader.groups.front();
+  reader.groups.pop_front();
+  if (IsAnswer(event)) {
+    read_.insert(group);
+    reader.answered = true;
+    reader.failing_since = -1;
+    return;
+  }
+  reader.groups.push_back(group);
+  reader.failed.insert(group);
+  reader.due = event.time + kSweepPause;
+  if (reader.failing_since < 0) reader.failing_since = event.time;
+  const bool follows = event.type == EventType::kFail && !reader.answered && !read_.empty();
+  reader.gave_up =
+      event.time - reader.failing_since >= (follows ? kPatienceWithFollower : kSweepPatience);
+  if (reader.gave_up && reader.answered) refused_.merge(reader.failed);
+}
+
+KeyCoverage FinalSweep::Coverage() const {
+  const auto keys = [this](int64_t group) {
+    return std::min(how_.width, keys_ - group * how_.width);
+  };
+  KeyCoverage coverage;
+  coverage.used = keys_;
+  for (const int64_t group : read_) coverage.read += keys(group);
+  for (const int64_t group : refused_)
+    coverage.unreadable += read_.contains(group) ? 0 : keys(group);
+  return coverage;
+}
+
+}  // namespace cleave
