@@ -17,6 +17,7 @@ constexpr Section kSections[] = {
     {"run", "What was tested", RenderRun},
     {"checkers", "Checks", RenderCheckers},
     {"evidence", "More anomalies", RenderEvidence},
+    {"responses", "Responses", RenderResponses},
     {"statistics", "Statistics", RenderStatistics},
     {"resources", "Resources", RenderResources},
     {"kept", "Schedule and saved data", RenderKeptFiles},

@@ -17,6 +17,7 @@ std::string RenderCharts(const ReportInput& input);          // charts.cc
 std::string RenderEvidence(const ReportInput& input);      // evidence.cc
 std::string RenderRun(const ReportInput& input);           // run.cc
 std::string RenderCheckers(const ReportInput& input);      // checkers.cc
+std::string RenderResponses(const ReportInput& input);     // responses.cc
 std::string RenderResources(const ReportInput& input);     // resources.cc
 std::string RenderStatistics(const ReportInput& input);    // statistics.cc
 std::string RenderKeptFiles(const ReportInput& input);     // faults.cc

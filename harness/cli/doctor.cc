@@ -1,17 +1,42 @@
 // cleave doctor: tests which mechanisms work on this machine, and says how to enable the others.
-// With --faults it tries the faults that need them.
+// With --faults it tries the faults that need them, and with a target file it rehearses that.
 #include <iostream>
 
+#include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
+#include "harness/cli/target_arguments.h"
+#include "harness/cli/test_arguments.h"
 #include "harness/cluster/probe/probe.h"
 #include "harness/controller/doctor/fault_trials.h"
+#include "harness/controller/doctor/rehearsal.h"
 #include "harness/controller/doctor/remote_doctor.h"
+#include "harness/controller/run_plan.h"
 
 namespace cleave {
+namespace {
+
+int RehearseFile(const std::string& file, const TestRequest& options) {
+  if (RequireTarget(file)->connect.only) {
+    throw UsageError(file + R"( has no "start", and a rehearsal starts its own servers)");
+  }
+  const Plan plan =
+      MakePlan(ToTestOptions(ParseTestWords({file, "--nemesis", "none"}).With(options)));
+  if (plan.target->file.empty() || !plan.target->steps.empty()) {
+    throw UsageError(file + " is no target file of a store, so there is nothing to rehearse");
+  }
+  RequireMachine(plan);
+  return OnRehearsalStage([&plan](const std::filesystem::path& folder) {
+    const Rehearsal rehearsal = Rehearse(plan, folder);
+    std::cout << ScreenOf(rehearsal) << std::flush;
+    return rehearsal.Fits() ? 0 : kEnvironment;
+  });
+}
+
+}  // namespace
 
 void AddDoctor(CLI::App& app, Action* action) {
   CLI::App* command =
-      app.add_subcommand("doctor", "Say what works on this machine, and how to enable the rest");
+      app.add_subcommand("doctor", "Say what works on this machine, or rehearse a target file");
   const auto faults = std::make_shared<bool>(false);
   command->add_flag("--faults", *faults,
                     "try every fault on a small cluster instead, and say what a program on a node "
@@ -21,13 +46,26 @@ void AddDoctor(CLI::App& app, Action* action) {
   command->add_option("--cluster", *cluster, "examine the machines that this file names")
       ->type_name("FILE");
   command->add_flag("--yes,-y", *yes, "do not ask before using them");
+  const auto file = std::make_shared<std::string>();
+  CLI::Option* const rehearsed =
+      command->add_option("file", *file,
+                          "a target file: start its store, send each request, and show how the "
+                          "responses are understood");
+  rehearsed->excludes("--faults", "--cluster");
+  const auto request = std::make_shared<TestRequest>();
+  for (const TestOption& row : TestOptionsWithTargets()) {
+    const bool of_store = row.name == "nodes" || row.name == "set" || row.name == "bin";
+    if (of_store) AddTestOption(command, row, request.get())->needs(rehearsed);
+  }
   command->footer(
       "Tests each mechanism in a child process, and changes nothing on this machine.\n"
       "Exit: 0 when a test can run here, or when every fault that is possible here took effect\n"
-      "and healed; 255 when not.\n\nExamples:\n  cleave doctor\n  cleave doctor --faults\n"
+      "and healed, or when the file fits its store; 255 when not.\n\n"
+      "Examples:\n  cleave doctor\n  cleave doctor mystore.json\n  cleave doctor --faults\n"
       "  cleave doctor --faults --cluster cluster.json");
-  command->callback([action, faults, cluster, yes] {
-    *action = [faults, cluster, yes] {
+  command->callback([action, faults, cluster, yes, file, request] {
+    *action = [faults, cluster, yes, file, request] {
+      if (!file->empty()) return RehearseFile(*file, *request);
       if (!cluster->empty()) return ExamineCluster(*cluster, *faults, *yes);
       if (*faults) return TryFaults();
       const std::vector<ProbeResult> probes = Probe();

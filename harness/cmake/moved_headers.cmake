@@ -163,9 +163,15 @@ cleave_joined_headers(workloads/built_in.h workloads/append workloads/bank workl
   workloads/queue workloads/read_only_anomaly workloads/register workloads/rows workloads/set
   workloads/sql/sql workloads/wr)
 
+cleave_moved_headers(harness/remote/agent harness/run/nodes socket_table)
+cleave_moved_headers(targets/common/user/http targets/common/user/requests request_form
+  request_sender response_value table_client)
+cleave_joined_headers(targets/common/user/requests/send_probe.h
+  targets/common/user/http/request_command)
+
 # These paths have nothing left to declare, because their code was deleted. No README offered them.
 foreach(path
-  targets/common/user/prefixed_client targets/common/user/tcp_probe
+  targets/common/user/tcp_probe
   harness/run/interim_verdict reports/story)
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/${path}.h CONTENT "")
 endforeach()

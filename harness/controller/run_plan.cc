@@ -238,6 +238,13 @@ int RunInside(Plan* fitted, const CallerSide& caller, SharedText* path) {
   if (!outcome.error.empty()) {
     std::cerr << "cleave: " << outcome.error << "\n  recorded so far: " << directory.path().string()
               << "\n";
+    const bool described = !plan.target->file.empty() && plan.target->steps.empty();
+    const bool of_file =
+        outcome.error_cause == kSetupFailed || outcome.error_cause == kEnvironmentFailed;
+    if (described && of_file && IsLocal(plan.options)) {
+      std::cerr << "  to rehearse the target file: " << CleaveAsCalled() << " doctor "
+                << plan.options.target << "\n";
+    }
   }
   if (outcome.interrupted && !plan.brief) {
     std::cerr << "cleave: interrupted; judging what was recorded\n";

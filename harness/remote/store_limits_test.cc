@@ -3,7 +3,7 @@
 
 #include <gmock/gmock.h>
 
-#include "harness/remote/agent/socket_table.h"
+#include "harness/run/nodes/socket_table.h"
 
 namespace cleave {
 namespace {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/run/record/responses.h"
 #include "reports/drawing/diagram.h"
 #include "reports/drawing/graph.h"
 #include "reports/facts.h"
@@ -125,7 +126,7 @@ std::string OtherDetails(Json detail) {
   if (!detail.is_object()) return "";
   for (const char* shown :
        {"partial", "transactions", "edges", "element", "count", "labels", "sql", "schema",
-        "accused", "brief", "key", "places", "circumstances", "answers", "recent"}) {
+        "accused", "brief", "key", "places", "circumstances", "answers", "recent", "responses"}) {
     detail.erase(shown);
   }
   return detail.empty() ? "" : FoldedJson("Machine-readable details", detail);
@@ -140,6 +141,13 @@ std::string SqlOfAnomaly(const Json& detail) {
          ". <code>cleave shrink RUN</code> finds those that it needs, and writes a script.</p>"
          "<details><summary>The table as it was created</summary><pre tabindex=\"0\">" +
          Escape(TextAt(detail, "schema")) + "</pre></details>";
+}
+
+std::string ResponsesOfAnomaly(const Json& detail) {
+  std::string items;
+  for (const std::string& sentence : ResponsesIn(detail))
+    items += "<li>" + WithCode(sentence) + "</li>";
+  return items.empty() ? "" : "<ul class=\"quiet\">" + items + "</ul>";
 }
 
 /// The explanation without its first line.
@@ -199,8 +207,10 @@ std::string PictureOfAnomaly(const History& history, const std::string& checker,
            ProofOf(anomaly);
   }
   const std::string graph = DependencyGraph(detail);
-  if (!graph.empty()) return graph;  // The sentences below it are the proof.
-  return (operations.empty() ? "" : DiagramOf(history, operations, detail)) + ProofOf(anomaly);
+  // The sentences below a graph are the proof.
+  if (!graph.empty()) return graph + ResponsesOfAnomaly(detail);
+  return (operations.empty() ? "" : DiagramOf(history, operations, detail)) + ProofOf(anomaly) +
+         ResponsesOfAnomaly(detail);
 }
 
 std::string ParticularsOfAnomaly(const History& history, const std::string& checker,

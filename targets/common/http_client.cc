@@ -8,6 +8,7 @@
 #include <boost/beast/http/string_body.hpp>
 #include <utility>
 
+#include "harness/base/text.h"
 #include "harness/run/logins/store_url.h"
 #include "targets/common/store_socket.h"
 
@@ -27,6 +28,9 @@ constexpr size_t kHttpChunk = 64 << 10;
   }
   throw StoreError("nonsense", "the answer is not HTTP: " + error.message());
 }
+
+/// A server may send these unasked before its final reply (RFC 9110, section 15.2).
+bool IsInterim(int status) { return status / 100 == 1; }
 
 }  // namespace
 
@@ -60,6 +64,7 @@ asio::awaitable<HttpReply> HttpClient::Receive(bool wait) {
   Connection& connection = *connection_;
   ResponseParser& parser = connection.parser ? *connection.parser : connection.parser.emplace();
   parser.body_limit(kMaxReplyBytes);
+  parser.header_limit(kHttpChunk);
   parser.eager(true);
   bool read_more = connection.buffer.size() == 0;
   while (!parser.is_done()) {
@@ -93,12 +98,17 @@ asio::awaitable<HttpReply> HttpClient::Receive(bool wait) {
     if (parse_error && parse_error != http::error::need_more) ThrowParseError(parse_error);
     read_more = parse_error == http::error::need_more || used == 0 || connection.buffer.size() == 0;
   }
-  // Bytes after a complete reply were not asked for. They must not be taken for the next reply.
-  const bool keep = parser.keep_alive() && connection.buffer.size() == 0;
+  // Bytes after a final reply were not asked for. They must not be taken for the next reply.
+  const bool keep = IsInterim(static_cast<int>(parser.get().result_int())) ||
+                    (parser.keep_alive() && connection.buffer.size() == 0);
   HttpReply reply;
   reply.status = static_cast<int>(parser.get().result_int());
   reply.body = std::move(parser.get().body());
   reply.content_type = std::string(parser.get()[http::field::content_type]);
+  for (const auto& header : parser.get()) {
+    if (!keeps_headers_) break;
+    reply.headers.emplace(Lowercase(std::string(header.name_string())), header.value());
+  }
   connection.parser.reset();
   if (!keep) connection_.reset();
   co_return reply;
@@ -125,7 +135,7 @@ asio::awaitable<HttpReply> HttpClient::Request(const std::string& method, const 
   };
   if (!headers_.contains("host")) add("Host", HostAndPort(address_, port_));
   if (!authorization_.empty()) add("Authorization", authorization_);
-  if (!headers_.contains("content-type")) add("Content-Type", "application/json");
+  if (!body.empty() && !headers_.contains("content-type")) add("Content-Type", "application/json");
   for (const auto& [name, value] : headers_) add(name, value);
   add("Content-Length", std::to_string(body.size()));
   request.append("\r\n").append(body);
@@ -133,7 +143,10 @@ asio::awaitable<HttpReply> HttpClient::Request(const std::string& method, const 
   if (reply_timeout_) deadline.emplace(connection_->socket, *reply_timeout_);
   try {
     co_await connection_->socket.Write(std::move(request));
-    co_return co_await Receive();
+    for (;;) {
+      HttpReply reply = co_await Receive();
+      if (!IsInterim(reply.status)) co_return reply;
+    }
   } catch (...) {
     connection_.reset();  // a late reply must not be taken for the reply to another request
     if (deadline && deadline->Passed()) throw StoreError("timeout", "no reply in time");

@@ -17,6 +17,7 @@ struct HttpReply {
   int status = 0;
   std::string body;
   std::string content_type = {};
+  std::map<std::string, std::string> headers = {};  // see KeepHeadersOfReplies
 };
 
 /// Connecting is given up after this long. Nothing was sent then.
@@ -50,6 +51,8 @@ class HttpClient {
   void SetAuthorization(std::string value) { authorization_ = std::move(value); }
   /// More headers of later requests, with names in lower case. They replace the usual ones.
   void SetHeaders(std::map<std::string, std::string> headers) { headers_ = std::move(headers); }
+  /// Later replies have their headers, with names in lower case.
+  void KeepHeadersOfReplies() { keeps_headers_ = true; }
   /// For a reply that never ends: the next request is the last, and returns its first line.
   void ReadByLines() { by_lines_ = true; }
   /// Waits for another line of that reply. Throws like Request, also if the reply has ended.
@@ -67,7 +70,7 @@ class HttpClient {
   std::string authorization_;
   std::map<std::string, std::string> headers_;
   std::unique_ptr<Connection> connection_;
-  bool by_lines_ = false;
+  bool by_lines_ = false, keeps_headers_ = false;
 };
 
 }  // namespace cleave

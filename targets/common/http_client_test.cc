@@ -69,6 +69,23 @@ TEST_F(HttpClientTest, KeepsOneConnectionForManyRequests) {
                              testing::EndsWith("\r\n\r\n{\"a\":1}")));
 }
 
+TEST_F(HttpClientTest, AnInterimReplyIsSkipped) {
+  const std::string hints = "HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n";
+  BadServer server(io_, {{hints + hints + Answer("one"), Answer("two")}});
+  HttpClient client = ClientOf(server);
+  EXPECT_EQ(Request(client).reply.value().body, "one");
+  EXPECT_EQ(Request(client).reply.value().body, "two");
+}
+
+TEST_F(HttpClientTest, OnlyABodyHasAContentType) {
+  BadServer server(io_, {{Answer("one"), Answer("two")}});
+  HttpClient client = ClientOf(server);
+  Request(client, "");
+  Request(client, "{}");
+  EXPECT_THAT(server.requests().at(0), testing::Not(testing::HasSubstr("Content-Type")));
+  EXPECT_THAT(server.requests().at(1), testing::HasSubstr("Content-Type: application/json"));
+}
+
 TEST_F(HttpClientTest, AnErrorStatusIsAReplyAndNotAnException) {
   BadServer server(io_, {{"HTTP/1.1 503 Busy\r\nContent-Length: 4\r\n\r\nbusy"}});
   HttpClient client = ClientOf(server);

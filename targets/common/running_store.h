@@ -63,6 +63,10 @@ class RunningStore : public Target, public ReplicaProbe {
   /// host their addresses, and may be nullptr. Writes nothing. Throws if the server is silent.
   asio::awaitable<StoreHarm> AskForHarm(Cluster* nodes, size_t server, Upset upset);
 
+  /// The addresses beside the user's URLs that a run sends requests to, as actions of Cleave. Call
+  /// Look first if that is possible. `facts`: the run asks for them.
+  virtual std::vector<std::string> OtherAddresses(bool /*facts*/) const { return {}; }
+
   /// What the checks so far could not tell, as actions of Cleave.
   std::vector<std::string> OpenQuestions() const;
   virtual bool ListsLeftovers() const { return true; }

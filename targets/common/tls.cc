@@ -34,7 +34,7 @@ TlsContext MakeTlsContext(const TlsFiles& files) {
   SSL_CTX* context = owner.get();
   if (context == nullptr) throw std::bad_alloc();
   SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
-  SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
+  SSL_CTX_set_verify(context, files.trusts_anyone ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nullptr);
   // OpenSSL would ask for a key's passphrase on the terminal.
   SSL_CTX_set_default_passwd_cb(context, [](char*, int, int, void*) { return -1; });
   RequireTlsFile(files.authorities.empty()

@@ -17,6 +17,7 @@ struct TlsFiles {
   std::string authorities;  // "": those of the system
   std::string certificate;  // of the client; "": none
   std::string key;          // "": it is in the certificate's file
+  bool trusts_anyone = false;  // the server's certificate is not verified
 };
 
 /// nullptr: no TLS.

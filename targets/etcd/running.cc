@@ -2,6 +2,8 @@
 #include <cstdlib>
 
 #include "harness/base/environment.h"
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
 #include "targets/common/running_store.h"
 #include "targets/etcd/clients.h"
 #include "targets/etcd/etcd_target.h"
@@ -42,6 +44,25 @@ SafetyAnswer WhyNoEtcdStatus(const Json& status) {
                                                  : "etcd's status was unexpected");
 }
 
+/// The port on which the member at `url` serves its peers; 0 unless that is certain. Behind a proxy
+/// or a tunnel, the member's own addresses may lead to another etcd from here.
+uint16_t PeerPortOf(const StoreUrl& url, const Json& status, const Json& list) {
+  const auto port_among = [&](const Json& urls, uint16_t wanted) -> uint16_t {
+    for (const Json& text : urls) {
+      if (!text.is_string() || !text.get<std::string>().starts_with("http://")) continue;
+      const StoreUrl own = ParseStoreUrls(text.get<std::string>()).front();
+      if (own.host == url.host && (wanted == 0 || own.port == wanted)) return own.port;
+    }
+    return 0;
+  };
+  for (const Json& member : ListAt(list, "members")) {
+    if (At(member, "ID") != At(At(status, "header"), "member_id")) continue;
+    if (port_among(ListAt(member, "clientURLs"), url.port) == 0) break;
+    return port_among(ListAt(member, "peerURLs"), 0);
+  }
+  return 0;
+}
+
 class RunningEtcd : public RunningStore {
  public:
   using RunningStore::RunningStore;
@@ -64,6 +85,24 @@ class RunningEtcd : public RunningStore {
 
   asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool) override {
     return MaintainEtcd(GatewayOf(IndexOf(node)), action.name);
+  }
+
+  std::map<std::string, std::string> Access(const Node& node) const override {
+    std::map<std::string, std::string> access = RunningStore::Access(node);
+    const auto port = peer_ports_.find(IndexOf(node));
+    if (port != peer_ports_.end()) access["PEER_PORT"] = std::to_string(port->second);
+    return access;
+  }
+
+  std::vector<std::string> OtherAddresses(bool facts) const override {
+    if (!facts) return {};
+    std::vector<std::string> peers;
+    for (const auto& [server, port] : peer_ports_) {
+      peers.push_back("http://" + HostAndPort(urls_[server].host, port));
+    }
+    if (version_.empty()) peers = {"its peer URL"};  // No member has told it yet.
+    if (peers.empty()) return {};
+    return {"ask each member for a hash of all its data at " + Join(peers)};
   }
 
  private:
@@ -100,6 +139,14 @@ class RunningEtcd : public RunningStore {
     }
     const Json status = co_await StatusOf(server);
     version_ = status.value("version", "");
+    try {
+      // A proxy need not pass this on, and only the facts need it.
+      EtcdGateway members(urls_[server].host, urls_[server].port, kConnectTimeout, logins_[server]);
+      const Json list = co_await members.Call("/v3/cluster/member/list", "{}");
+      if (const uint16_t port = PeerPortOf(urls_[server], status, list)) peer_ports_[server] = port;
+    } catch (const std::runtime_error&) {
+      peer_ports_.erase(server);
+    }
   }
 
   std::vector<std::string> OwnParameters() const override { return {"allow"}; }
@@ -242,6 +289,7 @@ class RunningEtcd : public RunningStore {
 
   std::vector<std::shared_ptr<EtcdLogin>> logins_;
   std::map<size_t, int64_t> quotas_;  // by server, as last seen
+  std::map<size_t, uint16_t> peer_ports_;  // by server, if it is known
   std::string prefix_;
   const std::shared_ptr<EtcdWatches> watches_ = MakeEtcdWatches();
 };

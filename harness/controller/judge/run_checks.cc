@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/controller/judge/judge_failovers.h"
+#include "harness/controller/judge/judge_responses.h"
 #include "harness/controller/judge/judge_run.h"
 #include "harness/controller/judge/position_check.h"
 #include "harness/controller/judge/term_check.h"
@@ -52,6 +53,7 @@ constexpr RunCheck kRunChecks[] = {
     {"requests", JudgeRequestsBeside},
     {"functions", JudgeRefusedFunctions, HeadlineOfRefusals},
     {"workload", JudgeUnsentFunctions, HeadlineOfRefusals},
+    {.name = "responses", .judge = JudgeResponses, .excuse = QuoteResponses},
     {"data", RequireJudgedData},
     // It comes last, because it may excuse all others.
     {.name = kFaultModel,

@@ -14,8 +14,7 @@
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/server_logs.h"
 #include "harness/run/spawn.h"
-#include "targets/common/facts/fact_source.h"
-#include "targets/common/user/readiness.h"
+#include "targets/common/facts/fact_pace.h"
 
 namespace cleave {
 namespace {
@@ -49,6 +48,9 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     for (FactSource& source : sources_) {
       if (setup.options.upgrade_flags.empty()) break;
       for (FactPosition& position : source.positions) position.values.clear();
+    }
+    for (const FactSource& source : sources_) {
+      paces_.try_emplace(&source, source, setup.options.running);
     }
   }
 
@@ -97,7 +99,8 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     if (rest != kBeforeLastWrites) co_return;
     for (const FactSource& source : sources_) {
       for (const Node* node : NodesWithClients(setup_)) {
-        if (!source.ask.empty() && node->Running()) co_await Ask(*node, source);
+        if (source.ask.empty() || !paces_.at(&source).Asks(node->name())) continue;
+        if (node->Running()) co_await Ask(*node, source);
       }
     }
   }
@@ -112,11 +115,12 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     for (auto& [node, watched] : nodes_) ReadLog(*node, watched, false);
     asks_ = reads_ = false;
     for (const FactSource& source : sources_) {
-      if (!file_.is_open() || heard_.contains(source.field)) continue;
-      const std::string why =
-          source.ask.empty() ? "no line of a log matches" : failures_[source.field];
+      const bool heard = heard_.contains(source.field);
+      if (!file_.is_open() || (heard && !paces_.at(&source).gave_up())) continue;
+      std::string why = source.ask.empty() ? "no line of a log matches" : failures_[source.field];
+      if (heard) why = "it was no longer asked once its answers had become useless";
       // A log may have nothing to say.
-      const bool owed = !source.ask.empty() && !source.optional;
+      const bool owed = !source.ask.empty() && !source.optional && !heard;
       const Json line = {
           {"silent", source.field}, {"why", Shorten(Redact(why), 300)}, {"owed", owed}};
       file_ << DumpJson(line) << '\n';
@@ -137,12 +141,16 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
   static asio::awaitable<void> KeepAsking(std::shared_ptr<ReplicaWatch> self, const Node& node,
                                           const FactSource& source) {
     asio::steady_timer timer(co_await asio::this_coro::executor);
-    while (self->asks_) {
+    FactPace& pace = self->paces_.at(&source);
+    while (self->asks_ && pace.Asks(node.name())) {
       const WatchClock::time_point began = WatchClock::now();
-      bool answered = false;
-      if (node.Running() && !node.Paused()) answered = co_await self->Ask(node, source);
+      ProbeAnswer::Kind kind = ProbeAnswer::kFailed;
+      if (node.Running() && !node.Paused()) kind = co_await self->Ask(node, source);
       const WatchClock::time_point now = WatchClock::now();
-      timer.expires_at(source.NextQuestion(now, answered ? now - began : WatchClock::duration()));
+      // The silence of a node that a fault has stopped says nothing about the question's cost.
+      const bool stopped = !self->asks_ || !node.Running() || node.Paused();
+      timer.expires_at(stopped ? source.NextQuestion(now, {})
+                               : pace.Take(node.name(), kind, now, now - began));
       co_await timer.async_wait(asio::use_awaitable);
     }
   }
@@ -156,25 +164,22 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     }
   }
 
-  /// Returns whether the node has reacted in time. An answer without facts may have cost it as much
-  /// as any other.
-  asio::awaitable<bool> Ask(const Node& node, const FactSource& source) {
+  asio::awaitable<ProbeAnswer::Kind> Ask(const Node& node, const FactSource& source) {
     Watched& watched = nodes_[&node];
     const int life = watched.life;
     const int64_t question = ++questions_[{&node, &source}];
-    CommandResult said = co_await teller_->AskForFacts(node, source);
-    const Json values = source.ValuesOfAnswer(said.output);
-    if (said.succeeded && !source.one_moment) said = co_await teller_->AskForFacts(node, source);
+    ProbeAnswer said = co_await teller_->AskForFacts(node, source);
+    const Json values = source.ValuesOfAnswer(said);
+    if (said.yes() && !source.one_moment) said = co_await teller_->AskForFacts(node, source);
     if (!heard_.contains(source.field)) {
       failures_[source.field] =
-          "it " + (said.succeeded ? "lacks the values: " + said.output : ProbeFailure(said));
+          "it " + (said.yes() ? "lacks the values: " + said.output : ProbeFailure(said));
     }
     // Of two questions that overlap, the one that ends later may have the older answer.
     const bool outdated = life != watched.life || question != questions_[{&node, &source}];
-    if (!said.succeeded || outdated || !reads_) co_return !said.late;
-    TakeValues(node, source, values,
-               source.one_moment ? values : source.ValuesOfAnswer(said.output));
-    co_return true;
+    if (!said.yes() || outdated || !reads_) co_return said.kind;
+    TakeValues(node, source, values, source.one_moment ? values : source.ValuesOfAnswer(said));
+    co_return heard_.contains(source.field) ? said.kind : ProbeAnswer::kUnusable;
   }
 
   void ReadLog(const Node& node, Watched& watched, bool ended) {
@@ -262,6 +267,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
   const TestSetup& setup_;
   const std::shared_ptr<const FactTeller> teller_;
   std::vector<FactSource> sources_;
+  std::map<const FactSource*, FactPace> paces_;
   std::map<const Node*, Watched> nodes_;
   std::map<std::pair<const Node*, const FactSource*>, int64_t> questions_;
   std::set<std::string> heard_;                  // the sources that have told something

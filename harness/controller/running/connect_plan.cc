@@ -123,6 +123,18 @@ std::set<std::string>& ScopesWithoutLook() {
   return scopes;
 }
 
+bool AsksForFacts(const TestOptions& options) { return options.facts && !options.no_facts; }
+
+std::vector<std::string> OtherAddressesOf(const Target& target, const TestOptions& options) {
+  const auto* const store = dynamic_cast<const RunningStore*>(&target);
+  try {
+    if (store != nullptr) return store->OtherAddresses(AsksForFacts(options));
+  } catch (const std::runtime_error& error) {
+    return {"refuse the run, because " + Redact(error.what())};
+  }
+  return {};
+}
+
 /// The values for ConnectInfo::writes.
 Placeholders PlaceOfData(const TargetOptions& options) {
   std::string prefix, schema;
@@ -234,6 +246,10 @@ std::vector<std::string> ConnectActions(const Plan& plan) {
                       " with your login. Cleave tells it that place, and removes all that is "
                       "there at the end, but CANNOT keep it from touching other data");
   }
+  if (AsksForFacts(options)) {
+    actions.emplace_back(
+        "ask each node for its facts all through the run (--facts), which adds load");
+  }
   if (options.failovers > 0) actions.push_back(FailoverAction(plan));
   if (!CanLookBeforeRun(options)) {
     actions.emplace_back("check the store only after this question, and print what stays unknown");
@@ -243,11 +259,12 @@ std::vector<std::string> ConnectActions(const Plan& plan) {
 }
 
 std::vector<std::string> LookAtStore(const Plan& plan) {
-  if (!CanLookBeforeRun(plan.options)) return {};
+  if (!plan.options.running) return {};
   TargetOptions options = RunningTargetOptions(plan);
   options.looked = false;
   asio::io_context io;
   const std::unique_ptr<Target> target = plan.target->connect.make(options);
+  if (!CanLookBeforeRun(plan.options)) return OtherAddressesOf(*target, plan.options);
   auto* const store = dynamic_cast<RunningStore*>(target.get());
   std::vector<std::string> noticed;
   try {
@@ -260,8 +277,9 @@ std::vector<std::string> LookAtStore(const Plan& plan) {
     const bool may_run = plan.options.yes || isatty(STDIN_FILENO) != 0;
     if (may_run && OnlyConnects(plan.options)) throw std::runtime_error(Redact(error.what()));
     ScopesWithoutLook().insert(plan.options.scope);
-    return {"look at the store first, which has just failed: " + Redact(error.what())};
+    noticed = {"look at the store first, which has just failed: " + std::string(error.what())};
   }
+  std::ranges::move(OtherAddressesOf(*target, plan.options), std::back_inserter(noticed));
   for (std::string& action : noticed) action = Redact(action);
   return noticed;
 }
@@ -269,9 +287,10 @@ std::vector<std::string> LookAtStore(const Plan& plan) {
 std::vector<std::string> ForeseenInStore(const Plan& plan) {
   static std::map<std::string, std::vector<std::string>> foreseen;  // A suite has many like rows.
   const TestOptions& options = plan.options;
-  if (!CanLookBeforeRun(options)) return {};
+  if (!options.running) return {};
   const auto [known, is_new] = foreseen.try_emplace(
       plan.target->name + " " + std::to_string(options.concurrency) + " " + options.connect +
+      (plan.target->file.empty() ? "" : plan.workload.interface) + (options.facts ? " facts" : "") +
       (RunningTargetOptions(plan).empty ? " with its own client" : ""));
   try {
     if (is_new) known->second = LookAtStore(plan);

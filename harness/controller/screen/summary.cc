@@ -10,6 +10,7 @@
 #include "harness/controller/judge/run_checks.h"
 #include "harness/controller/screen/brief_failure.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/record/responses.h"
 #include "harness/run/record/results.h"
 #include "harness/run/record/severity.h"
 #include "reports/sections/failovers.h"
@@ -62,6 +63,7 @@ void AddAnomalyLines(const Anomaly& anomaly, const History& history, SummaryLine
                 "\n";
   }
   evidence += WhyItIsWrong(anomaly.explanation) + "\n";
+  for (const std::string& sentence : ResponsesIn(anomaly.detail)) evidence += sentence + "\n";
   evidence += TextAt(anomaly.detail, "sql") + LongestOrder(anomaly, history);
   AddLines(SummaryLine::kEvidence, 6, evidence, lines);
 }
@@ -221,7 +223,12 @@ SummaryLines LinesForScreen(const Judgement& judgement, const History& history) 
   }
   SummaryLines lines = HeadOfSummary(judgement, history);
   std::ranges::move(LinesOfFailure(judgement, *failed, history), std::back_inserter(lines));
-  AddDoubts(*failed, 2, &lines);
+  for (const std::string& sentence : ResponsesIn(failed->anomalies[0].detail)) {
+    AddLines(SummaryLine::kPlain, 2, sentence, &lines);
+  }
+  for (const CheckResult& result : judgement.results) {
+    if (&result == failed || result.checker == "responses") AddDoubts(result, 2, &lines);
+  }
   const auto failovers = std::ranges::find_if(judgement.results, AskedForFailovers);
   if (failovers != judgement.results.end()) AddFailoverLines(*failovers, &lines);
   return lines;

@@ -11,8 +11,8 @@
 
 #include "harness/base/version.h"
 #include "harness/remote/agent/channel.h"
-#include "harness/remote/agent/socket_table.h"
 #include "harness/remote/agent/store_identity.h"
+#include "harness/run/nodes/socket_table.h"
 
 namespace cleave {
 namespace {

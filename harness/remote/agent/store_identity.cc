@@ -12,7 +12,7 @@
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
 #include "harness/cluster/processes/namespace_processes.h"
-#include "harness/remote/agent/socket_table.h"
+#include "harness/run/nodes/socket_table.h"
 
 namespace cleave {
 namespace {

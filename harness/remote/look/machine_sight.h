@@ -10,9 +10,9 @@
 
 #include "harness/base/child_process.h"
 #include "harness/base/scoped_fd.h"
-#include "harness/remote/agent/socket_table.h"
 #include "harness/remote/cluster_file.h"
 #include "harness/remote/container_ends.h"
+#include "harness/run/nodes/socket_table.h"
 
 namespace cleave {
 

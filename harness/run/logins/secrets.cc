@@ -78,10 +78,12 @@ void AddSecret(const std::string& value) {
     if (value == word) return;
   }
   // A search plans runs while other threads read the list.
-  if (IsKnownSecret(value) && IsKnownSecret(PercentDecoded(value))) return;
   const std::string quoted = DumpJson(value);
-  for (const std::string& form :
-       {value, PercentDecoded(value), quoted.substr(1, quoted.size() - 2)}) {
+  std::vector<std::string> forms = {value, PercentDecoded(value),
+                                    quoted.substr(1, quoted.size() - 2)};
+  if (value.size() >= kShortestSecret) forms.push_back(PercentEncoded(value));
+  if (std::ranges::all_of(forms, IsKnownSecret)) return;
+  for (const std::string& form : forms) {
     if (!IsKnownSecret(form)) KnownSecrets().push_back(form);
   }
   std::ranges::sort(KnownSecrets(),

@@ -23,12 +23,7 @@ std::string Beginning(int file) {
 
 }  // namespace
 
-asio::awaitable<CommandResult> RunCommand(ChildOptions options, std::chrono::milliseconds limit) {
-  const ScopedFd input(Checked(open("/dev/null", O_RDONLY | O_CLOEXEC), "/dev/null"));
-  const ScopedFd output(Checked(memfd_create("output", MFD_CLOEXEC), "memfd_create"));
-  options.in = input.get();
-  options.out = options.error = output.get();
-  ChildProcess process(options);
+asio::awaitable<void> AwaitExit(const ChildProcess& process, std::chrono::milliseconds limit) {
   const auto executor = co_await asio::this_coro::executor;
   const int pidfd = static_cast<int>(syscall(SYS_pidfd_open, process.pid(), 0));
   const auto end =
@@ -46,6 +41,15 @@ asio::awaitable<CommandResult> RunCommand(ChildOptions options, std::chrono::mil
     auto [error] = co_await end->async_wait(asio::posix::stream_descriptor::wait_read, kAwaitTuple);
     if (error && !*late) throw boost::system::system_error(error);
   }
+}
+
+asio::awaitable<CommandResult> RunCommand(ChildOptions options, std::chrono::milliseconds limit) {
+  const ScopedFd input(Checked(open("/dev/null", O_RDONLY | O_CLOEXEC), "/dev/null"));
+  const ScopedFd output(Checked(memfd_create("output", MFD_CLOEXEC), "memfd_create"));
+  options.in = input.get();
+  options.out = options.error = output.get();
+  ChildProcess process(options);
+  co_await AwaitExit(process, limit);
   CommandResult result;
   const bool in_time = !process.Running();
   result.ending = process.End();

@@ -17,6 +17,9 @@ struct CommandResult {
   int exit_code = -1;      // -1: it did not exit by itself
 };
 
+/// Returns when the process has ended, or after `limit`.
+asio::awaitable<void> AwaitExit(const ChildProcess& process, std::chrono::milliseconds limit);
+
 /// Runs the command with an empty standard input, and kills it when it takes longer than `limit`.
 /// The streams in `options` are ignored. Throws std::system_error when the command cannot be
 /// executed. Cancelling the coroutine also kills the command.

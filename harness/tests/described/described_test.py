@@ -44,7 +44,8 @@ class Case(unittest.TestCase):
     def cleave(self, code, *arguments):
         done = subprocess.run([CLEAVE, *map(str, arguments)], cwd=self.folder, timeout=240,
                               stdin=subprocess.DEVNULL, capture_output=True, text=True)
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        codes = code if isinstance(code, tuple) else (code,)
+        self.assertIn(done.returncode, codes, done.stdout + done.stderr)
         return done.stdout + done.stderr
 
     def run_store(self, code, store, *arguments):

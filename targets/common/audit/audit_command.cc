@@ -7,6 +7,7 @@
 #include <sysexits.h>
 
 #include "harness/base/text.h"
+#include "harness/base/words.h"
 #include "targets/common/audit/audit_scratch.h"
 #include "targets/common/http_client.h"
 
@@ -32,6 +33,35 @@ std::string WholeOutput(const ScopedFd& file) {
 std::string LastLineOfOutput(const std::string& text) {
   const std::string all = WithoutLastBlanks(text);
   return all.substr(all.rfind('\n') + 1, kMostWordsOfFailure);
+}
+
+/// The lines of docs/reference/audit.md, from what the paths of the request have found.
+AuditAnswer DumpOfObjects(const RequestForm& form, const Json& found) {
+  AuditAnswer dump;
+  const Json& objects = found["each"];
+  if (!objects.is_structured() && !objects.is_null()) {
+    dump.words = "\"each\" is neither a list nor an object: " + LastLineOfOutput(DumpJson(objects));
+    return dump;
+  }
+  if (found.contains("position")) dump.output = DumpJson({{"position", found["position"]}}) + "\n";
+  for (const auto& [place, object] : objects.items()) {
+    Json line = {{"name", place}, {"value", object}};
+    for (const std::string key : {"name", "value"}) {
+      if (!form.taken.contains(key)) continue;
+      const std::optional<Json> part = form.taken.at(key).In(object);
+      if (!part) {
+        dump.words = Join({"an object lacks \"", key, "\" (", form.taken.at(key).Words(),
+                           "): ", LastLineOfOutput(DumpJson(object))},
+                          "");
+        return dump;
+      }
+      line[key] = *part;
+    }
+    line["name"] = PlainText(line["name"]);
+    dump.output += DumpJson(line) + "\n";
+  }
+  dump.kind = AuditAnswer::kDone;
+  return dump;
 }
 
 }  // namespace
@@ -86,37 +116,17 @@ asio::awaitable<AuditAnswer> RunAuditCommand(std::function<ChildOptions()> comma
   co_return answer;
 }
 
-asio::awaitable<AuditAnswer> DumpOfRequest(asio::awaitable<CommandResult> request) {
-  CommandResult result = co_await std::move(request);
-  AuditAnswer answer;
-  answer.kind = result.succeeded                     ? AuditAnswer::kDone
-                : result.exit_code == EX_TEMPFAIL    ? AuditAnswer::kNotReady
-                : result.exit_code == EX_UNAVAILABLE ? AuditAnswer::kNotOffered
-                                                     : AuditAnswer::kFailed;
-  if (!result.succeeded)
-    answer.words = "it " + result.ending + ": " + LastLineOfOutput(result.output);
-  answer.output = std::move(result.output);
-  co_return answer;
-}
-
-asio::awaitable<AuditAnswer> FetchDump(std::string address, uint16_t port, std::string path,
-                                       std::chrono::milliseconds limit) {
-  const std::string method = "GET", body;
-  AuditAnswer answer;
-  try {
-    HttpClient http(address, port, limit);
-    HttpReply reply = co_await http.Request(method, path, body);
-    answer.kind = reply.status == 200   ? AuditAnswer::kDone
-                  : reply.status == 503 ? AuditAnswer::kNotReady
-                  : reply.status == 501 ? AuditAnswer::kNotOffered
-                                        : AuditAnswer::kFailed;
-    if (reply.status != 200)
-      answer.words = "HTTP " + std::to_string(reply.status) + ": " + LastLineOfOutput(reply.body);
-    answer.output = std::move(reply.body);
-  } catch (const StoreError& error) {
-    answer.words = error.what();
-  }
-  co_return answer;
+asio::awaitable<AuditAnswer> DumpOfRequest(NodeProbe dump, asio::awaitable<ProbeAnswer> answer) {
+  ProbeAnswer said = co_await std::move(answer);
+  const RequestForm& form = dump.requests().back();
+  if (said.yes() && form.taken.contains("each")) co_return DumpOfObjects(form, said.values);
+  AuditAnswer result;
+  if (said.yes()) result.kind = AuditAnswer::kDone;
+  if (said.kind == ProbeAnswer::kNotReady) result.kind = AuditAnswer::kNotReady;
+  if (said.kind == ProbeAnswer::kNotOffered) result.kind = AuditAnswer::kNotOffered;
+  if (!said.yes()) result.words = "it " + said.ending + ": " + LastLineOfOutput(said.output);
+  result.output = std::move(said.output);
+  co_return result;
 }
 
 }  // namespace cleave

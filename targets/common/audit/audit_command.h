@@ -5,7 +5,7 @@
 
 #include "harness/base/child_process.h"
 #include "harness/run/audit/audit_plan.h"
-#include "harness/run/nodes/command.h"
+#include "targets/common/user/requests/probe.h"
 
 namespace cleave {
 
@@ -16,11 +16,7 @@ asio::awaitable<AuditAnswer> RunAuditCommand(std::function<ChildOptions()> comma
                                              std::chrono::milliseconds limit,
                                              const std::function<bool()>& stop);
 
-/// The same for a dump that a GET request returns.
-asio::awaitable<AuditAnswer> FetchDump(std::string address, uint16_t port, std::string path,
-                                       std::chrono::milliseconds limit);
-
-/// The same for a request of the target file.
-asio::awaitable<AuditAnswer> DumpOfRequest(asio::awaitable<CommandResult> request);
+/// The same for a dump that is a request. `answer` is what `dump` gets.
+asio::awaitable<AuditAnswer> DumpOfRequest(NodeProbe dump, asio::awaitable<ProbeAnswer> answer);
 
 }  // namespace cleave

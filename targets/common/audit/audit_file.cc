@@ -24,18 +24,23 @@ namespace {
 struct AuditFields {
   AuditPlan plan;                           // without its commands
   std::map<std::string, Command> commands;  // "dump", "integrity" and "backups.NAME"
-  Command url;                              // its port and path, if the dump has one
-  bool dump_is_request = false;
+  NodeProbe request;                        // the dump of a compiled target, if it is no command
   std::vector<std::string> restart_unless;  // "NAME=VALUE"
   int64_t restart_from = 0, timeout = 60'000'000'000;
 };
 
 constexpr std::string_view kOfBackup = "backups.";
-constexpr const char* kDumpRequest = "audit.dump";
 
-/// A plain http:// URL is no such request, but a page of lines.
-bool IsDumpRequest(const Json& json) {
-  return json.is_object() || (json.is_string() && json.get<std::string>().starts_with("https://"));
+NodeProbe ReadRequestOfDump(const JsonReader& audit, const ProbeReader& probes) {
+  if (!IsRequestForm(At(audit.json(), "dump"))) return {};
+  const ProbeUse use = {.takes = {"each", "name", "value", "position"}, .bare_url = true};
+  NodeProbe dump = probes.Read(audit, "dump", "audit.dump", use);
+  const auto& taken = dump.requests().back().taken;
+  if (!taken.empty() && !taken.contains("each")) {
+    audit.Fail(R"("dump" needs "each", which says where the objects are, e.g. "each": "$.items")");
+  }
+  if (dump.OnlyConnects()) audit.Fail(R"("dump" needs a line in "send")");
+  return dump;
 }
 
 int64_t ReadAuditTime(const JsonReader& in, const std::string& key, int64_t otherwise) {
@@ -49,20 +54,14 @@ int64_t ReadAuditTime(const JsonReader& in, const std::string& key, int64_t othe
 }
 
 AuditFields ReadAuditFields(const JsonReader& in) {
-  static const RE2 kUrl(R"(http://\{ip\}:(\d{1,5}|\{\w+\})(/.*))"), kName(R"([\w-]{1,40})");
+  static const RE2 kName(R"([\w-]{1,40})");
   in.RequireKeys({"dump", "integrity", "backups", "local", "volatile", "restart", "rolling",
                   "patience", "timeout", "version", "restart_unless", "restart_from",
                   "position_restarts"});
   if (in.Find("version") && *in.Find("version") != 1) in.Fail("its version needs a newer Cleave");
   AuditFields fields;
   const std::string dump = std::string(kCommandExpected) + R"(, or "http://{ip}:{port}/path")";
-  if (const Json* json = in.Find("dump"); json != nullptr && IsDumpRequest(*json)) {
-    fields.dump_is_request = true;
-  } else if (json != nullptr && json->is_string()) {
-    fields.url.resize(2);
-    if (!RE2::FullMatch(json->get<std::string>(), kUrl, &fields.url[0], &fields.url[1]))
-      in.Expect("dump", dump, *json);
-  } else if (json != nullptr) {
+  if (const Json* json = in.Find("dump"); json != nullptr && !IsRequestForm(*json)) {
     fields.commands["dump"] = in.Words("dump", dump, *json);
   }
   if (const Json* json = in.Find("integrity")) {
@@ -97,7 +96,7 @@ AuditFields ReadAuditFields(const JsonReader& in) {
 }
 
 std::vector<std::string> WordsOfFields(const AuditFields& fields) {
-  std::vector<std::string> words = fields.url;
+  std::vector<std::string> words = fields.request.needs;
   for (const auto& [field, command] : fields.commands) {
     words.insert(words.end(), command.begin(), command.end());
   }
@@ -122,7 +121,7 @@ AuditFields ReadAuditFile(const std::filesystem::path& file) {
   const Json json = ReadDescriptionFile(file);
   const DescriptionReader in(file, json);
   AuditFields fields = ReadAuditFields(in);
-  if (fields.dump_is_request) in.Expect("dump", kCommandExpected, json["dump"]);
+  fields.request = ReadRequestOfDump(in, ProbeReader(in, {}));
   for (const std::string& name : PlaceholdersIn(Join(WordsOfFields(fields)))) {
     if (std::ranges::count(known, name) == 0) in.Fail(UnknownWord("placeholder", name, known));
   }
@@ -137,31 +136,37 @@ struct AuditCommands {
   const Target* target;
   const Cluster* cluster;
 
-  ChildOptions About(const Node& node, const std::string& field, const Command& command) const {
-    std::map<std::string, std::string> access = target->Access(node);
+  /// The placeholders of a compiled target.
+  Placeholders ValuesOf(const Node& node) const {
+    const std::map<std::string, std::string> access = target->Access(node);
     std::vector<std::string> hosts;
     size_t id = 0;
     for (const auto& other : cluster->nodes()) {
       hosts.push_back(other->address());
       if (other.get() == &node) id = hosts.size();
     }
+    return {{"dir", file.parent_path()},
+            {"node", node.name()},
+            {"id", std::to_string(id)},
+            {"ip", node.address()},
+            {"port", access.contains("PORT") ? access.at("PORT") : ""},
+            {"peers", Join(hosts, ",")},
+            {"data", access.at("DATA")},
+            {"logs", node.log_directory()},
+            {"interface", options.interface}};
+  }
+
+  ChildOptions About(const Node& node, const std::string& field, const Command& command) const {
+    std::map<std::string, std::string> access = target->Access(node);
     const auto* described = dynamic_cast<const DescribedStore*>(&FirstConfiguration(*target));
-    const Placeholders values = {{"dir", file.parent_path()},
-                                 {"node", node.name()},
-                                 {"id", std::to_string(id)},
-                                 {"ip", node.address()},
-                                 {"port", access.contains("PORT") ? access.at("PORT") : ""},
-                                 {"peers", Join(hosts, ",")},
-                                 {"data", access.at("DATA")},
-                                 {"logs", node.log_directory()},
-                                 {"interface", options.interface}};
+    const Placeholders values = ValuesOf(node);
     ChildOptions child =
         described != nullptr
             ? described->CommandAbout(node, "audit." + field, command)
             : DescribedCommands(file, DescribedEnvironment({}, store, BinFolder(options)), "")
                   .OnController(field, command, values);
     access.insert(options.flags.begin(), options.flags.end());
-    access.insert({{"NODE", node.name()}, {"HOSTS", Join(hosts, ",")}});
+    access.insert({{"NODE", node.name()}, {"HOSTS", values.at("peers")}});
     for (const auto& [name, value] : access) {
       const std::string prefix = name.starts_with("PG") ? "" : "STORE_";
       const std::string variable = prefix + WithReplaced(Uppercase(name), '-', '_');
@@ -178,16 +183,8 @@ std::vector<std::string> WordsOfAudit(const DescriptionReader& description) {
   return WordsOfFields(ReadAuditFields(description.Part("audit", json)));
 }
 
-void ReadDumpRequest(const DescriptionReader& description, UserDescription* out) {
-  const Json& audit = At(description.json(), "audit");
-  if (!IsDumpRequest(At(audit, "dump"))) return;
-  const JsonReader in = description.Part("audit", audit);
-  const RequestUse use = {{"each", "name", "value", "position"}};
-  ReadRequest(in, "dump", audit["dump"], kDumpRequest, use, out);
-  const auto& taken = out->requests.at(kDumpRequest).taken;
-  if (!taken.empty() && !taken.contains("each")) {
-    in.Fail(R"("dump" needs "each", which says where the objects are, e.g. "each": "$.items")");
-  }
+NodeProbe ReadDumpRequest(const DescriptionReader& description, const ProbeReader& probes) {
+  return ReadRequestOfDump(description.Part("audit", At(description.json(), "audit")), probes);
 }
 
 void RequireAuditFile(const TargetInfo& info) { ReadAuditFile(AuditFileOf(info)); }
@@ -221,17 +218,17 @@ AuditPlan AuditPlanOf(const TargetInfo& info, const TargetOptions& options, cons
     };
   }
   const auto* described = dynamic_cast<const DescribedStore*>(&FirstConfiguration(target));
-  if (fields.dump_is_request && described != nullptr) {
+  if (described != nullptr && !described->file().dump.empty()) {
     plan.dump = [described, limit](Node& node, const std::function<bool()>&) {
-      return DumpOfRequest(described->Ask(kDumpRequest, {kMarkOfRequest}, node, limit));
+      const NodeProbe& dump = described->file().dump;
+      return DumpOfRequest(dump, described->Ask(dump, node, limit));
     };
   }
-  if (fields.url.empty()) return plan;
-  plan.dump = [commands, url = fields.url, limit](Node& node, const std::function<bool()>&) {
-    // No program runs. The parts of the URL get the placeholders of a command.
-    const Command words = commands.About(node, "dump", {"/bin/sh", url[0], url[1]}).argv;
-    return FetchDump(node.address(), static_cast<uint16_t>(std::atoi(words[1].c_str())), words[2],
-                     limit);
+  if (fields.request.empty()) return plan;
+  DescribedCommands sender(commands.file, {}, "");
+  sender.SendRequests({});
+  plan.dump = [=, dump = fields.request](Node& node, const std::function<bool()>&) {
+    return DumpOfRequest(dump, sender.Ask(node, dump, commands.ValuesOf(node), limit));
   };
   return plan;
 }

@@ -5,16 +5,15 @@
 #include "harness/run/audit/audit_plan.h"
 #include "harness/run/target.h"
 #include "targets/common/user/description_reader.h"
+#include "targets/common/user/requests/probe.h"
 
 namespace cleave {
-
-struct UserDescription;
 
 /// Checks "audit" of a description. Returns the words of all its commands, which have placeholders.
 std::vector<std::string> WordsOfAudit(const DescriptionReader& description);
 
 /// Reads a "dump" that is a request, if there is one.
-void ReadDumpRequest(const DescriptionReader& description, UserDescription* out);
+NodeProbe ReadDumpRequest(const DescriptionReader& description, const ProbeReader& probes);
 
 /// Throws UsageError if a compiled target has an audit file that is wrong.
 void RequireAuditFile(const TargetInfo& info);

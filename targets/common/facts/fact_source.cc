@@ -10,6 +10,7 @@
 #include "harness/base/duration.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
+#include "harness/base/words.h"
 #include "harness/run/nodes/two_configurations.h"
 #include "targets/common/user/described_commands.h"
 #include "targets/common/user/description.h"
@@ -65,12 +66,12 @@ void ReadLogSource(const JsonReader& in, FactSource* source) {
   RequireNamesOfFacts(in, *source, groups);
 }
 
-void ReadAskedSource(const JsonReader& in, FactSource* source, UserDescription* out) {
-  in.RequireKeys(
-      {"ask", "leader", "at", "committed", "every", "one_moment", "optional", "stores_votes"});
-  const Json& ask = in.Require("ask", R"(a request or a command, unless there is a "log")");
-  source->ask = IsRequestForm(ask) ? ReadRequest(in, "ask", ask, source->field, {{"values"}}, out)
-                                   : in.Words("ask", kCommandExpected, ask);
+void ReadAskedSource(const JsonReader& in, const ProbeReader& probes, FactSource* source) {
+  in.RequireKeys({"ask", "leader", "at", "committed", "every", "one_moment", "optional",
+                  "stores_votes", "until_unexpected"});
+  in.Require("ask", R"(a request or a command, unless there is a "log")");
+  source->ask = probes.Read(in, "ask", source->field, {{"values"}});
+  source->until_unexpected = in.Flag("until_unexpected");
   source->one_moment = in.Flag("one_moment");
   source->optional = in.Flag("optional");
   static const RE2 kTime(R"([1-9]\d{0,4}(ms|s))");
@@ -78,42 +79,55 @@ void ReadAskedSource(const JsonReader& in, FactSource* source, UserDescription* 
   if (!RE2::FullMatch(every, kTime)) in.Expect("every", R"(a time such as "50ms" or "2s")", every);
   source->every = std::chrono::milliseconds(ParseDuration(every) / 1'000'000);
   std::vector<std::string> told;
-  for (const auto& value : At(ask, "values").items()) told.push_back(value.key());
+  for (const RequestForm& form : source->ask.requests()) {
+    for (const auto& [name, place] : form.values) told.push_back(name);
+  }
   if (!told.empty()) RequireNamesOfFacts(in, *source, told);
 }
 
-/// The facts of a compiled target, whose file knows only {ip} and {node}.
+/// The facts of a compiled target. Its file knows {ip}, {node}, and the names of Target::Access.
 class FactsOfFile : public FactTeller {
  public:
-  explicit FactsOfFile(const std::filesystem::path& file) : commands_(file, {}, "") {
-    const auto description = std::make_shared<UserDescription>();
-    description->file = file;
-    description->json = ReadDescriptionFile(file);
-    ReadFactSources(DescriptionReader(file, description->json), description.get());
-    commands_.SetRequests(description);
-    sources_ = description->facts;
+  FactsOfFile(const std::filesystem::path& file, const Target& target)
+      : target_(target), commands_(file, {}, "") {
+    const Json json = ReadDescriptionFile(file);
+    const DescriptionReader in(file, json);
+    sources_ = ReadFactSources(in, ProbeReader(in, {}));
+    commands_.SendRequests({});
   }
 
   const std::vector<FactSource>& fact_sources() const override { return sources_; }
-  asio::awaitable<CommandResult> AskForFacts(const Node& node,
-                                             const FactSource& source) const override {
-    const Placeholders values = {
-        {"ip", node.address()}, {"node", node.name()}, {"data", node.log_directory()}};
-    return commands_.Ask(node, source.field, source.ask, values, kUsualProbeTimeout);
+  asio::awaitable<ProbeAnswer> AskForFacts(const Node& node,
+                                           const FactSource& source) const override {
+    Placeholders values;
+    for (const auto& [name, value] : target_.Access(node)) values[Lowercase(name)] = value;
+    values["ip"] = node.address();
+    values["node"] = node.name();
+    values["data"] = node.log_directory();
+    for (const std::string& name : PlaceholdersIn(Join(source.ask.needs))) {
+      if (values.contains(name)) continue;
+      ProbeAnswer unsent;
+      unsent.kind = ProbeAnswer::kForbidden;
+      unsent.ending = "was not sent, because the {" + name + "} of " + node.name() + " is unknown";
+      co_return unsent;
+    }
+    co_return co_await commands_.Ask(node, source.ask, values, kUsualProbeTimeout);
   }
 
  private:
+  const Target& target_;
   DescribedCommands commands_;
   std::vector<FactSource> sources_;
 };
 
 }  // namespace
 
-Json FactSource::ValuesOfAnswer(const std::string& output) const {
-  Json values = TryParseJson(output);
+Json FactSource::ValuesOfAnswer(const ProbeAnswer& answer) const {
+  if (!answer.values.is_null()) return answer.values;
+  Json values = TryParseJson(answer.output);
   if (!values.is_object()) {
     values = nullptr;
-    std::istringstream lines(output);
+    std::istringstream lines(answer.output);
     for (std::string line; std::getline(lines, line);) {
       const size_t equals = line.find('=');
       if (equals == std::string::npos) continue;
@@ -148,15 +162,16 @@ Json FactSource::ValuesOfLine(const std::string& line) const {
   return values;
 }
 
-void ReadFactSources(const JsonReader& in, UserDescription* out) {
+std::vector<FactSource> ReadFactSources(const JsonReader& in, const ProbeReader& probes) {
+  std::vector<FactSource> sources;
   const Json* list = in.Find("facts");
-  if (list == nullptr) return;
+  if (list == nullptr) return sources;
   if (!list->is_array()) {
     in.Expect("facts", R"(a list such as [{"ask": "http://{ip}:{port}/status", "at": …}])", *list);
   }
   for (const Json& entry : *list) {
     FactSource source;
-    source.field = "facts[" + std::to_string(out->facts.size()) + "]";
+    source.field = "facts[" + std::to_string(sources.size()) + "]";
     const JsonReader part = in.Part(source.field, entry);
     ReadFactPositions(part, &source);
     source.leader = Lowercase(part.Text("leader", source.leader));
@@ -164,10 +179,11 @@ void ReadFactSources(const JsonReader& in, UserDescription* out) {
     if (entry.contains("log")) {
       ReadLogSource(part, &source);
     } else {
-      ReadAskedSource(part, &source, out);
+      ReadAskedSource(part, probes, &source);
     }
-    out->facts.push_back(std::move(source));
+    sources.push_back(std::move(source));
   }
+  return sources;
 }
 
 std::shared_ptr<const FactTeller> FactTellerOf(const TargetInfo& info, const Target& target) {
@@ -177,7 +193,7 @@ std::shared_ptr<const FactTeller> FactTellerOf(const TargetInfo& info, const Tar
   }
   const std::filesystem::path file = TargetsFolder() / info.name / (info.name + ".facts.json");
   if (!info.file.empty() || !exists(file)) return nullptr;
-  return std::make_shared<FactsOfFile>(file);
+  return std::make_shared<FactsOfFile>(file, target);
 }
 
 }  // namespace cleave

@@ -11,7 +11,7 @@
 
 #include "harness/base/json_reader.h"
 #include "harness/run/cluster.h"
-#include "harness/run/nodes/command.h"
+#include "targets/common/user/requests/probe.h"
 
 namespace re2 {
 class RE2;
@@ -20,7 +20,6 @@ class RE2;
 namespace cleave {
 
 struct TargetInfo;
-struct UserDescription;
 class Target;
 
 struct FactPosition {
@@ -30,8 +29,8 @@ struct FactPosition {
 };
 
 struct FactSource {
-  std::string field;             // "facts[0]"
-  std::vector<std::string> ask;  // a command or a request; empty: `log` is set
+  std::string field;  // "facts[0]"
+  NodeProbe ask;      // empty: `log` is set
   std::shared_ptr<const re2::RE2> log;
   std::vector<FactPosition> positions;
   std::string role;               // of each node that writes such a line
@@ -40,9 +39,10 @@ struct FactSource {
   bool one_moment = false;   // an answer is consistent, so it need not be confirmed
   bool stores_votes = true;  // its terms survive a restart
   bool optional = false;     // not every build of the store answers
+  bool until_unexpected = false;  // once an answer does not fit "expect", no later one will
 
   /// The named values of an answer, or of a line; not an object if there are none.
-  Json ValuesOfAnswer(const std::string& output) const;
+  Json ValuesOfAnswer(const ProbeAnswer& answer) const;
   Json ValuesOfLine(const std::string& line) const;
 
   /// When to ask a node again whose answer has just come after `took`. All nodes are asked at the
@@ -51,8 +51,8 @@ struct FactSource {
       std::chrono::steady_clock::time_point now, std::chrono::steady_clock::duration took) const;
 };
 
-/// Fills out->facts. "environment" must have been read. Throws UsageError.
-void ReadFactSources(const JsonReader& in, UserDescription* out);
+/// Throws UsageError.
+std::vector<FactSource> ReadFactSources(const JsonReader& in, const ProbeReader& probes);
 
 /// A store whose nodes can be asked.
 class FactTeller {
@@ -60,8 +60,8 @@ class FactTeller {
   virtual ~FactTeller() = default;
   virtual const std::vector<FactSource>& fact_sources() const = 0;
   /// Throws only when it is cancelled, or if the program is missing.
-  virtual asio::awaitable<CommandResult> AskForFacts(const Node& node,
-                                                     const FactSource& source) const = 0;
+  virtual asio::awaitable<ProbeAnswer> AskForFacts(const Node& node,
+                                                   const FactSource& source) const = 0;
 };
 
 /// nullptr if the target has no facts. `target` must outlive the result.

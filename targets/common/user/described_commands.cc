@@ -9,30 +9,48 @@
 #include "harness/base/environment.h"
 #include "harness/run/nodes/command.h"
 #include "harness/run/store_missing.h"
-#include "targets/common/user/description.h"
-#include "targets/common/user/http/request_command.h"
+#include "targets/common/user/requests/send_probe.h"
 
 namespace cleave {
+namespace {
 
-void DescribedCommands::SetRequests(std::shared_ptr<const UserDescription> description) {
-  requests_ = std::move(description);
-  sender_ = std::make_shared<RequestSender>(file_.parent_path());
+asio::awaitable<ProbeAnswer> AnswerOfCommand(asio::awaitable<CommandResult> command) {
+  CommandResult result = co_await std::move(command);
+  ProbeAnswer answer;
+  if (result.exit_code > 0) answer.kind = ProbeAnswer::kNo;
+  if (result.succeeded) answer.kind = ProbeAnswer::kYes;
+  if (result.late) answer.kind = ProbeAnswer::kLate;
+  answer.ending = std::move(result.ending);
+  answer.output = std::move(result.output);
+  co_return answer;
+}
+
+}  // namespace
+
+void DescribedCommands::SendRequests(std::map<std::string, std::string> variables) {
+  variables_ = std::move(variables);
+  // Clients may outlive this object.
+  const auto setting = [commands = *this](const std::string& field, Command words,
+                                          const Placeholders& node) {
+    for (std::string& word : words) word = WithoutPlaceholders(word);
+    return commands.OnController(field, words, node);
+  };
+  sender_ = std::make_shared<RequestSender>(file_.parent_path(), setting);
 }
 
 Placeholders DescribedCommands::WithVariables(Placeholders values) const {
-  for (const auto& [name, value] : Fill(requests_->environment, values)) values[name] = value;
+  for (const auto& [name, value] : Fill(variables_, values)) values[name] = value;
   return values;
 }
 
-void DescribedCommands::CloseConnections() const { sender_->CloseConnections(); }
-
-asio::awaitable<CommandResult> DescribedCommands::Ask(const Node& node, const std::string& field,
-                                                      const std::vector<std::string>& command,
-                                                      const Placeholders& values,
-                                                      std::chrono::milliseconds limit) const {
-  if (!IsRequest(command)) return Run(node, field, OnNode(node, field, command, values), limit);
-  const std::shared_ptr<const RequestForm> form(requests_, &requests_->requests.at(field));
-  return SendAsCommand(sender_, form, WithVariables(values), limit);
+asio::awaitable<ProbeAnswer> DescribedCommands::Ask(const Node& node, const NodeProbe& probe,
+                                                    const Placeholders& values,
+                                                    std::chrono::milliseconds limit,
+                                                    ProbeAnswer earlier) const {
+  if (probe.forms)
+    return SendProbe(sender_, probe, WithVariables(values), limit, std::move(earlier));
+  return AnswerOfCommand(
+      Run(node, probe.field, OnNode(node, probe.field, probe.command, values), limit));
 }
 
 void DescribedCommands::Fail(const std::string& words) const {
@@ -43,7 +61,6 @@ std::vector<std::string> DescribedCommands::Argv(const std::string& field,
                                                  const std::vector<std::string>& command,
                                                  const Placeholders& values) const {
   std::vector<std::string> argv = Fill(command, values);
-  if (IsRequest(command)) return argv;
   std::vector<std::filesystem::path> tried;
   if (argv[0].find('/') != std::string::npos) {
     tried.push_back((file_.parent_path() / argv[0]).lexically_normal());

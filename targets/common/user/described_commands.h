@@ -13,11 +13,11 @@
 #include "harness/run/cluster.h"
 #include "harness/run/nodes/command.h"
 #include "targets/common/user/placeholders.h"
+#include "targets/common/user/requests/probe.h"
 
 namespace cleave {
 
 class RequestSender;
-struct UserDescription;
 
 inline constexpr std::chrono::seconds kCheckTime{30};
 
@@ -42,12 +42,12 @@ class DescribedCommands {
                     std::string hint)
       : file_(std::move(file)), environment_(std::move(environment)), hint_(std::move(hint)) {}
 
-  /// Lets Ask send the requests of this description.
-  void SetRequests(std::shared_ptr<const UserDescription> description);
+  /// Lets Ask send requests, in which these variables of the file are placeholders.
+  void SendRequests(std::map<std::string, std::string> variables);
+  /// Call SendRequests first.
+  RequestSender& sender() const { return *sender_; }
   /// The placeholders of a request: `values`, and the variables of the file.
   Placeholders WithVariables(Placeholders values) const;
-  /// A server may wait for its clients before it stops.
-  void CloseConnections() const;
 
   /// Throws std::runtime_error with the file's name.
   [[noreturn]] void Fail(const std::string& words) const;
@@ -80,12 +80,16 @@ class DescribedCommands {
   /// Runs what OnNode has returned, on the machine that it is meant for.
   asio::awaitable<CommandResult> Run(const Node& node, std::string field, ChildOptions command,
                                      std::chrono::milliseconds limit) const;
-  /// Sends the request of this field, or runs its command on the machine that it is meant for.
-  /// Throws like Argv, and when it is cancelled.
-  asio::awaitable<CommandResult> Ask(const Node& node, const std::string& field,
-                                     const std::vector<std::string>& command,
-                                     const Placeholders& values,
-                                     std::chrono::milliseconds limit) const;
+  /// Sends the probe's requests, or runs its command on the machine that it is meant for. Requests
+  /// that have succeeded in `earlier` are left out. Throws like Argv, and when it is cancelled.
+  asio::awaitable<ProbeAnswer> Ask(const Node& node, const NodeProbe& probe,
+                                   const Placeholders& values, std::chrono::milliseconds limit,
+                                   ProbeAnswer earlier) const;
+  asio::awaitable<ProbeAnswer> Ask(const Node& node, const NodeProbe& probe,
+                                   const Placeholders& values,
+                                   std::chrono::milliseconds limit) const {
+    return Ask(node, probe, values, limit, ProbeAnswer());
+  }
   /// A check may ask for the server or for the client's libraries. So it must pass on the node or
   /// on the controller.
   asio::awaitable<void> RequireCheckOn(const Node& node, const std::vector<std::string>& check,
@@ -102,7 +106,7 @@ class DescribedCommands {
 
   asio::awaitable<std::string> FindOn(Node& node, std::string field, ChildOptions asked) const;
 
-  std::shared_ptr<const UserDescription> requests_;
+  std::map<std::string, std::string> variables_;
   std::shared_ptr<RequestSender> sender_;
   std::map<std::string, Remote> remotes_;  // by node
   const std::filesystem::path file_;

@@ -55,6 +55,8 @@ std::map<std::string, std::string> DescribedEnvironment(
   append("NODE_PATH", TargetsFolder() / "clients");
   // Run by root, Python would leave files in the installation that no package owns.
   environment.emplace("PYTHONDONTWRITEBYTECODE", "1");
+  // Python would hold back what a server prints, and lose it at a kill.
+  environment.emplace("PYTHONUNBUFFERED", "1");
   return WithBinFolder(std::move(environment), bin);
 }
 

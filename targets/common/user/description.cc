@@ -11,7 +11,6 @@
 #include "targets/common/audit/audit_file.h"
 #include "targets/common/user/actions/described_actions.h"
 #include "targets/common/user/description_reader.h"
-#include "targets/common/user/http/table_client.h"
 #include "targets/common/user/near_placeholders.h"
 #include "targets/common/user/node_values.h"
 #include "targets/common/user/own_workloads.h"
@@ -123,7 +122,7 @@ void ReadStop(const DescriptionReader& in, UserDescription* out) {
   const Json* json = in.Find("stop");
   if (json == nullptr) return;
   if (!json->is_string()) {
-    out->stop = ReadCommandOrRequest(in, "stop", {}, out);
+    out->stop = ProbeReader(in, out->environment).Read("stop");
     return;
   }
   std::vector<std::string> names;
@@ -137,30 +136,29 @@ void ReadStop(const DescriptionReader& in, UserDescription* out) {
   }
 }
 
-void ReadProbe(const DescriptionReader& in, const std::string& field, Command* command,
-               std::string* url, UserDescription* out) {
+NodeProbe ReadProbe(const DescriptionReader& in, const std::string& field,
+                    const UserDescription& out) {
   std::string what =
       R"("tcp://{ip}:{port}", "http://{ip}:{port}/path", a request, or a command that )";
   what += field == "leader" ? "exits with 0 on the leader" : "exits with 0 once a node serves";
   const Json& json = in.Require(field, what);
-  if (!json.is_string() || json.get<std::string>().starts_with("https://")) {
-    RequestUse use;
-    if (field == "leader") use.takes = {"term"};
-    *command = ReadCommandOrRequest(in, field, use, out);
-    return;
+  static const RE2 kUrl(R"(tcp://\{ip\}:(\d+|\{\w+\})|http://(\S+@)?\{\w+\}(:\d+|:\{\w+\})?/.*|)"
+                        R"((https|grpcs?)://.*)");
+  if (json.is_string() && !RE2::FullMatch(json.get<std::string>(), kUrl)) {
+    in.Expect(field, what, json);
   }
-  static const RE2 kUrl(R"((tcp://\{ip\}:(\d+|\{\w+\})|http://\{ip\}:(\d+|\{\w+\})/.*))");
-  *url = json.get<std::string>();
-  if (!RE2::FullMatch(*url, kUrl)) in.Expect(field, what, json);
+  ProbeUse use = {.bare_url = true};
+  if (field == "leader") use.takes = {"term"};
+  return ProbeReader(in, out.environment).Read(field, use);
 }
 
 void ReadSetup(const DescriptionReader& in, UserDescription* out) {
-  out->setup = ReadCommandOrRequest(in, "setup", {{"values"}}, out);
+  out->setup = ProbeReader(in, out->environment).Read("setup", {{"values"}});
   if (in.Find("up") == nullptr) return;
   if (out->setup.empty() && in.Find("after_start") == nullptr) {
     in.Fail(R"("up" says when "setup" can run, and there is no "setup")");
   }
-  ReadProbe(in, "up", &out->up, &out->up_url, out);
+  out->up = ReadProbe(in, "up", *out);
 }
 
 void ReadProbeTimeout(const DescriptionReader& in, UserDescription* out) {
@@ -178,13 +176,14 @@ void ReadProbeTimeout(const DescriptionReader& in, UserDescription* out) {
 }
 
 void ReadLeader(const DescriptionReader& in, UserDescription* out) {
-  if (in.Find("leader") != nullptr) ReadProbe(in, "leader", &out->leader, &out->leader_url, out);
+  if (in.Find("leader") != nullptr) out->leader = ReadProbe(in, "leader", *out);
   in.Flag("leader_only");  // The run reads it in Target::Description.
   out->consensus_terms = in.Flag("consensus_terms");
   if (out->consensus_terms && !out->HasLeader()) {
     in.Fail(R"("consensus_terms" needs a command "leader" that prints the term)");
   }
-  if (out->consensus_terms && IsRequest(out->leader) && out->requests.at("leader").taken.empty()) {
+  if (!out->consensus_terms || !out->leader.forms || out->leader.OnlyConnects()) return;
+  if (const RequestForm& last = out->leader.forms->back(); !last.bare && last.taken.empty()) {
     in.Fail(R"("consensus_terms" needs "term" in the request of "leader", e.g. "term": "$.term")");
   }
 }
@@ -308,35 +307,22 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   };
   std::vector<std::string> of_change = all;
   for (const auto& [name, none] : ValuesOfChange(out, {}, {})) of_change.push_back(name);
-  for (const auto& [field, form] : out.requests) {
-    std::vector<std::string> known = field == "join" || field == "leave" ? of_change : all;
-    known.insert(known.end(), form.of_operation.begin(), form.of_operation.end());
-    for (const auto& [name, text] : out.environment) known.push_back(name);
-    for (const std::string& name : form.placeholders) require(field, {"{" + name + "}"}, known);
-  }
-  for (const FactSource& source : out.facts) require(source.field, source.ask, all);
   if (out.borrowed) require("client", {out.borrowed->text}, all);
-  for (const auto& [field, texts] :
-       std::vector<std::pair<std::string, Command>>{{"check", out.check},
-                                                    {"version", out.version},
-                                                    {"start", out.start},
-                                                    {"replace", out.replace},
-                                                    {"stop", out.stop},
-                                                    {"leader", out.leader},
-                                                    {"leader", {out.leader_url}},
-                                                    {"client", out.client},
-                                                    {"setup", out.setup},
-                                                    {"cleanup", out.cleanup},
-                                                    {"up", out.up},
-                                                    {"up", {out.up_url}},
-                                                    {"ready", out.ready},
-                                                    {"ready", {out.ready_url}}}) {
-    require(field, texts, all);
+  for (const NodeProbe* probe : out.Probes()) {
+    const auto& of_node = probe->field == "join" || probe->field == "leave" ? of_change : all;
+    require(probe->field, probe->command, of_node);
+    for (const RequestForm& form : probe->requests()) {
+      std::vector<std::string> known = of_node;
+      known.insert(known.end(), form.given.begin(), form.given.end());
+      for (const auto& [name, text] : out.environment) known.push_back(name);
+      for (const std::string& name : form.needed) require(form.field, {"{" + name + "}"}, known);
+      if (form.bare) require(form.field, {form.path}, known);
+    }
   }
-  require("after_start", out.after_start, all);
-  for (const auto& [field, command] : out.action_commands) {
-    require(field, command, field == "join" || field == "leave" ? of_change : all);
-  }
+  require("check", out.check, all);
+  require("start", out.start, all);
+  require("replace", out.replace, all);
+  require("client", out.client, all);
   require("audit", WordsOfAudit(in), all);
   require("peers", {out.peer}, peer);
   require("install", out.install, {});
@@ -345,66 +331,36 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
 
 }  // namespace
 
+std::vector<const NodeProbe*> UserDescription::Probes() const {
+  std::vector<const NodeProbe*> all = {&version, &up,   &setup,   &after_start, &ready,
+                                       &leader,  &stop, &cleanup, &dump};
+  for (const TableFunction& function : table) all.push_back(&function.probe);
+  for (const auto& [field, probe] : action_commands) all.push_back(&probe);
+  for (const FactSource& source : facts) all.push_back(&source.ask);
+  std::erase_if(all, [](const NodeProbe* probe) { return probe->empty(); });
+  return all;
+}
+
+Command UserDescription::NeedsOfClients() const {
+  Command texts = client;
+  for (const TableFunction& function : table) {
+    texts.insert(texts.end(), function.probe.needs.begin(), function.probe.needs.end());
+  }
+  return texts;
+}
+
 const std::vector<std::string>& UserDescriptionFields() {
-  static const std::vector<std::string> kFields = {"name",
-                                                   "offers",
-                                                   "start",
-                                                   "ready",
-                                                   "client",
-                                                   "summary",
-                                                   "promises",
-                                                   "nodes",
-                                                   "roles",
-                                                   "serves",
-                                                   "ports",
-                                                   "peers",
-                                                   "settings",
-                                                   "environment",
-                                                   "log",
-                                                   "stop",
-                                                   "not_root",
-                                                   "leader",
-                                                   "check",
-                                                   "hint",
-                                                   "version",
-                                                   "setup",
-                                                   "up",
-                                                   "probe_timeout",
-                                                   "conda",
-                                                   "survives",
-                                                   "avoid",
-                                                   "variants",
-                                                   "packages",
-                                                   "install",
-                                                   "replace",
-                                                   "exits",
-                                                   "failures",
-                                                   "cleanup",
-                                                   "releases",
-                                                   "api",
-                                                   "rare_variants",
-                                                   "files",
-                                                   "from_setup",
-                                                   "after_start",
-                                                   "private_tmp",
-                                                   "start_timeout",
-                                                   "tuning",
-                                                   "paths",
-                                                   "single_node",
-                                                   "actions",
-                                                   "workloads",
-                                                   "audit",
-                                                   "console",
-                                                   "leader_only",
-                                                   "consensus_terms",
-                                                   "stop_timeout",
-                                                   "join",
-                                                   "leave",
-                                                   "membership_timeout",
-                                                   "stop_before_leave",
-                                                   "http",
-                                                   "facts",
-                                                   "storm"};
+  // clang-format off
+  static const std::vector<std::string> kFields = {
+      "name", "offers", "start", "ready", "client", "summary", "promises", "nodes", "roles",
+      "serves", "ports", "peers", "settings", "environment", "log", "stop", "not_root", "leader",
+      "check", "hint", "version", "setup", "up", "probe_timeout", "conda", "survives", "avoid",
+      "variants", "packages", "install", "replace", "exits", "failures", "cleanup", "releases",
+      "api", "rare_variants", "files", "from_setup", "after_start", "private_tmp", "start_timeout",
+      "tuning", "paths", "single_node", "actions", "workloads", "audit", "console", "leader_only",
+      "consensus_terms", "stop_timeout", "join", "leave", "membership_timeout",
+      "stop_before_leave", "http", "facts", "storm", "lines", "commands"};
+  // clang-format on
   return kFields;
 }
 
@@ -424,9 +380,11 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   out.summary = in.Text("summary", "described by " + out.file.string());
   const auto workloads = ReadOwnWorkloads(in, out.file);
   out.environment = in.Environment();
-  const bool table = HasClientTable(in);
-  table ? ReadClientTable(in, &out) : ReadClientUrl(in, &out);
-  const bool written = !table && !out.borrowed;
+  const ProbeReader probes(in, out.environment);
+  out.table = ReadClientTable(in, probes);
+  out.offers = OffersOf(out.table);
+  if (out.table.empty()) ReadClientUrl(in, &out);
+  const bool written = out.table.empty() && !out.borrowed;
   if (out.borrowed) out.offers = ChooseOffers(in, out.offers);
   if (written && (workloads.empty() || in.Find("offers"))) out.offers = ReadOffers(in);
   // Its first workload is then the target's usual one.
@@ -446,18 +404,19 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   out.packages = in.Packages();
   ReadConda(in, &out);
   out.install = in.CommandOf("install");
-  out.version = ReadCommandOrRequest(in, "version", {{"value"}}, &out);
+  out.version = probes.Read("version", {{"value"}});
   out.start = in.CommandOf("start");
-  out.cleanup = ReadCommandOrRequest(in, "cleanup", {}, &out);
+  out.cleanup = probes.Read("cleanup");
   if (const Json* replace = in.Find("replace")) {
     out.replace = *replace == true ? out.start : in.CommandOf("replace", *replace);
   }
   ReadStop(in, &out);
   // A node without clients may not have the client's port.
   if (out.borrowed && in.Find("ready") == nullptr && in.Find("serves") == nullptr) {
-    out.ready_url = UsualProbeOf(*out.borrowed);
+    const Json usual = {{"client", UsualProbeOf(*out.borrowed)}};
+    out.ready = probes.Read(DescriptionReader(file, usual), "client", "ready");
   } else if (!out.start.empty() || in.Find("ready")) {
-    ReadProbe(in, "ready", &out.ready, &out.ready_url, &out);
+    out.ready = ReadProbe(in, "ready", out);
   }
   ReadSetup(in, &out);
   ReadStartFields(in, &out);
@@ -471,8 +430,8 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   if (out.log.find('/') != std::string::npos) in.Expect("log", "a file's name", out.log);
   out.not_root = in.Flag("not_root");
   ReadActions(in, &out);
-  ReadDumpRequest(in, &out);
-  ReadFactSources(in, &out);
+  out.dump = ReadDumpRequest(in, probes);
+  out.facts = ReadFactSources(in, probes);
   RequirePlaceholders(in, out);
   return out;
 }

@@ -17,8 +17,8 @@
 #include "harness/run/target.h"
 #include "targets/common/facts/fact_source.h"
 #include "targets/common/user/borrowed/client_url.h"
-#include "targets/common/user/http/request_form.h"
 #include "targets/common/user/placeholders.h"
+#include "targets/common/user/requests/client_table.h"
 #include "targets/common/user/templates.h"
 
 namespace cleave {
@@ -26,10 +26,6 @@ namespace cleave {
 /// Something is wrong with the file. The message names the file, the field, what is expected and
 /// what is there.
 using DescriptionError = UsageError;
-
-/// A program with its arguments, before placeholders are filled in. Empty when the file has no such
-/// command.
-using Command = std::vector<std::string>;
 
 inline constexpr std::chrono::milliseconds kUsualProbeTimeout{900};
 
@@ -46,13 +42,13 @@ struct UserDescription {
   std::vector<TargetFlag> settings;  // each with its values; the default is first
   std::vector<NodeRole> roles;       // empty: all nodes do the same
   std::map<std::string, std::string> environment;  // of every command
-  Command install, check, version, start, stop, ready, leader, client;
+  Command install, check, start, client;
+  NodeProbe version, stop, ready, leader;
+  ClientTable table;                  // instead of `client`
   std::optional<ClientUrl> borrowed;  // instead of `client`
   Command replace;                    // starts a server whose disk is new; empty: impossible
   std::string hint;                   // what to do when `check` fails
   std::vector<std::string> packages;  // Debian packages for `cleave install`
-  std::string ready_url;      // tcp://{ip}:PORT or http://{ip}:PORT/PATH, instead of `ready`
-  std::string leader_url;     // the same, instead of `leader`
   int stop_signal = SIGTERM;  // used when there is no `stop`
   std::string log = "server.log";
   bool not_root = false;  // the server refuses to run as root
@@ -60,14 +56,13 @@ struct UserDescription {
   std::vector<ExpectedExit> outsider_exits;  // those with "member": false
   std::vector<std::string> failures;  // see Program
   std::vector<std::string> conda;     // packages of conda-forge for `cleave install`
-  Command setup;                      // runs once, when all nodes are up
-  Command cleanup;                    // removes the keys of a run from a running store
-  Command up;                         // the probe that `setup` waits for; default: `ready`
-  std::string up_url;                 // instead of `up`
+  NodeProbe setup;                    // runs once, when all nodes are up
+  NodeProbe cleanup;                  // removes the keys of a run from a running store
+  NodeProbe up;                       // the probe that `setup` waits for; default: `ready`
   std::map<std::string, int> port_steps;  // by how much a port grows from node to node
   std::vector<FileTemplate> files;
   std::map<std::string, bool> from_setup;  // the values that `setup` prints; true: a secret
-  Command after_start;
+  NodeProbe after_start;
   bool private_tmp = false;
   int64_t start_timeout = 0;  // see TargetInfo
   std::chrono::milliseconds probe_timeout = kUsualProbeTimeout;
@@ -76,12 +71,16 @@ struct UserDescription {
   bool stop_before_leave = false;
   std::vector<std::string> survives, avoid, variants;  // see TargetInfo
   std::vector<StoreAction> actions;
-  std::map<std::string, Command> action_commands;  // by FieldOfAction
-  std::map<std::string, RequestForm> requests;     // by field; their commands pass IsRequest
+  std::map<std::string, NodeProbe> action_commands;  // by FieldOfAction
+  NodeProbe dump;                                    // of the audit, unless that is a command
   std::vector<FactSource> facts;
 
-  bool HasUp() const { return !up.empty() || !up_url.empty(); }
-  bool HasLeader() const { return !leader.empty() || !leader_url.empty(); }
+  bool HasUp() const { return !up.empty(); }
+  bool HasLeader() const { return !leader.empty(); }
+  /// All that the file has, with the functions of `table`.
+  std::vector<const NodeProbe*> Probes() const;
+  /// The texts with placeholders that the clients need.
+  Command NeedsOfClients() const;
   /// The port with this name of the node at `index`, which counts from 0.
   int PortOf(const std::string& port, size_t index) const {
     const int step = port_steps.contains(port) ? port_steps.at(port) : 0;

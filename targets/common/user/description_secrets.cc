@@ -46,6 +46,13 @@ void AddSecretsBelow(const Json& json, bool secret, const Json& settings) {
   }
 }
 
+/// In "values": {"token": "$.token"}, the path is no secret.
+void DropPathsOfValues(Json* json) {
+  if (!json->is_structured()) return;
+  if (json->contains("url") || json->contains("command")) return void(json->erase("values"));
+  for (Json& part : *json) DropPathsOfValues(&part);
+}
+
 }  // namespace
 
 void AddSecretsOf(const Json& description) {
@@ -59,6 +66,7 @@ void AddSecretsOf(const Json& description) {
     for (const Json& member : searched[place]) members.push_back(member);
     searched[place] = std::move(members);
   }
+  DropPathsOfValues(&searched);
   AddSecretsBelow(searched, false, description.value("settings", Json()));
 }
 

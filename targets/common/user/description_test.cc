@@ -76,8 +76,8 @@ TEST_F(UserDescriptionTest, EveryFieldIsRead) {
   EXPECT_EQ(mine.log, "mine.log");
   EXPECT_TRUE(mine.not_root);
   EXPECT_EQ(mine.stop_signal, SIGINT);
-  EXPECT_EQ(mine.ready_url, "http://{ip}:{port}/health");
-  EXPECT_EQ(mine.leader.size(), 3u);
+  EXPECT_EQ(mine.ready.requests()[0].title, "GET http://{ip}:{port}/health");
+  EXPECT_EQ(mine.leader.command.size(), 3u);
   EXPECT_EQ(mine.json, ParseJson(kWhole));
 }
 
@@ -89,7 +89,7 @@ TEST_F(UserDescriptionTest, FourFieldsAndAClientAreEnough) {
   EXPECT_EQ(mine.promises, "linearizable");
   EXPECT_EQ(mine.stop_signal, SIGTERM);
   EXPECT_EQ(mine.log, "server.log");
-  EXPECT_EQ(mine.ready, Command{"true"});
+  EXPECT_EQ(mine.ready.command, Command{"true"});
   EXPECT_EQ(mine.peer, "{ip}");
 }
 

@@ -5,27 +5,13 @@
 
 #include <algorithm>
 
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/nodes/nodes.h"
-#include "targets/common/user/readiness.h"
 
 namespace cleave {
 namespace {
-
-/// A term is a number that stands alone as the first word, so an address or a time is none. The
-/// output of a failed command must have nothing else, because it may be an error message.
-std::optional<uint64_t> TermPrintedBy(const CommandResult& said) {
-  static const RE2 kFirstWord(R"(^(\d+)(?:[,;]|:?\s|$))");
-  static const RE2 kAlone(R"((\d+)\s*)");
-  static const RE2 kDate(R"((?i)^(?:20\d\d[01]\d[0-3]\d(?:\d{6})?\b|)"
-                         R"(\d+ (?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)\w* \d))");
-  if (said.exit_code < 0 || RE2::PartialMatch(said.output, kDate)) return std::nullopt;
-  uint64_t term = 0;
-  const bool printed = said.succeeded ? RE2::PartialMatch(said.output, kFirstWord, &term)
-                                      : RE2::FullMatch(said.output, kAlone, &term);
-  return printed ? std::optional(term) : std::nullopt;
-}
 
 std::vector<std::string> WithHighestTerm(const std::map<std::string, uint64_t>& claims) {
   uint64_t highest = 0;
@@ -38,6 +24,21 @@ std::vector<std::string> WithHighestTerm(const std::map<std::string, uint64_t>& 
 }
 
 }  // namespace
+
+/// A term is a number that stands alone as the first word, so an address or a time is none. The
+/// output of a failed command must have nothing else, because it may be an error message.
+std::optional<uint64_t> TermOfLeaderProbe(const ProbeAnswer& said) {
+  static const RE2 kFirstWord(R"(^(\d+)(?:[,;]|:?\s|$))");
+  static const RE2 kAlone(R"((\d+)\s*)");
+  static const RE2 kDate(R"((?i)^(?:20\d\d[01]\d[0-3]\d(?:\d{6})?\b|)"
+                         R"(\d+ (?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)\w* \d))");
+  if (!said.values.is_null()) return WholeNumber(At(said.values, "term"));
+  if (!said.answered() || RE2::PartialMatch(said.output, kDate)) return std::nullopt;
+  uint64_t term = 0;
+  const bool printed = said.yes() ? RE2::PartialMatch(said.output, kFirstWord, &term)
+                                  : RE2::FullMatch(said.output, kAlone, &term);
+  return printed ? std::optional(term) : std::nullopt;
+}
 
 void LeaderProbe::NoteNewDisk(const Node& node, bool removed) const {
   if (!notes_.record) return;
@@ -52,20 +53,20 @@ void LeaderProbe::NoteRestart(const Node& node) {
   notes_.record("term", {{"node", node.name()}, {"restarted", true}});
 }
 
-asio::awaitable<CommandResult> LeaderProbe::Probe(const Node& node) {
+asio::awaitable<ProbeAnswer> LeaderProbe::AskOne(const Node& node) {
   Recorded& recorded = recorded_[node.name()];
   const int64_t before = recorded.count;
-  const CommandResult said = co_await ask_(node);
-  led_ = led_ || said.succeeded;
-  if (!said.succeeded) failure_ = ProbeFailure(said);
+  const ProbeAnswer said = co_await ask_(node);
+  led_ = led_ || said.yes();
+  if (!said.yes()) failure_ = ProbeFailure(said);
 
   // Of two probes that overlap, the one that ends later may have the older answer.
-  const std::optional<uint64_t> term = TermPrintedBy(said);
+  const std::optional<uint64_t> term = TermOfLeaderProbe(said);
   if (!notes_.record || !term || recorded.count != before) co_return said;
   Json value;
   value["node"] = node.name();
   value["term"] = *term;
-  value["leads"] = said.succeeded;
+  value["leads"] = said.yes();
   if (value != recorded.value) {
     recorded.value = value;
     ++recorded.count;
@@ -77,8 +78,8 @@ asio::awaitable<CommandResult> LeaderProbe::Probe(const Node& node) {
 asio::awaitable<LeaderProbe::Claims> LeaderProbe::AskAll(Cluster& cluster) {
   Claims claims;
   const std::function<asio::awaitable<void>(Node&)> ask = [&](Node& node) -> asio::awaitable<void> {
-    const CommandResult said = co_await Probe(node);
-    if (said.succeeded) claims[node.name()] = TermPrintedBy(said).value_or(0);
+    const ProbeAnswer said = co_await AskOne(node);
+    if (said.yes()) claims[node.name()] = TermOfLeaderProbe(said).value_or(0);
   };
   co_await ForEachNode(cluster, ask);
   co_return claims;
@@ -113,13 +114,13 @@ asio::awaitable<std::optional<std::string>> LeaderProbe::Leader(Cluster& cluster
 }
 
 asio::awaitable<bool> LeaderProbe::ClaimsToLead(const Node& node) {
-  const CommandResult said = co_await Probe(node);
-  co_return said.succeeded && rivals_.empty();
+  const ProbeAnswer said = co_await AskOne(node);
+  co_return said.yes() && rivals_.empty();
 }
 
 asio::awaitable<bool> LeaderProbe::DeniesLeading(const Node& node) {
-  const CommandResult said = co_await Probe(node);
-  co_return !said.succeeded && said.exit_code > 0;
+  const ProbeAnswer said = co_await AskOne(node);
+  co_return !said.yes() && said.answered() && said.kind != ProbeAnswer::kUnusable;
 }
 
 std::string LeaderProbe::Warning() const {

@@ -14,14 +14,16 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/nodes/command.h"
 #include "harness/run/target.h"
+#include "targets/common/user/requests/probe.h"
 
 namespace cleave {
 
+std::optional<uint64_t> TermOfLeaderProbe(const ProbeAnswer& said);
+
 class LeaderProbe {
  public:
-  using Ask = std::function<asio::awaitable<CommandResult>(const Node& node)>;
+  using Ask = std::function<asio::awaitable<ProbeAnswer>(const Node& node)>;
 
   explicit LeaderProbe(Ask ask) : ask_(std::move(ask)) {}
 
@@ -46,7 +48,7 @@ class LeaderProbe {
 
   using Claims = std::map<std::string, uint64_t>;  // the term of each node that claims to lead
 
-  asio::awaitable<CommandResult> Probe(const Node& node);
+  asio::awaitable<ProbeAnswer> AskOne(const Node& node);
   asio::awaitable<Claims> AskAll(Cluster& cluster);
   void NoteRivals(std::vector<std::string> rivals);
 

@@ -17,6 +17,15 @@ bool DefinesPlaceholder(const UserDescription& description, const std::string& n
          std::ranges::count(description.files, name, &FileTemplate::placeholder) > 0;
 }
 
+Placeholders CommonValues(const UserDescription& description, const TargetOptions& options) {
+  Placeholders common = {{"dir", description.file.parent_path()}, {"interface", options.interface}};
+  for (const auto& [name, secret] : description.from_setup) common[name] = "";
+  for (const TargetFlag& setting : description.settings) {
+    common[setting.name] = options.Flag(setting.name, setting.values.front());
+  }
+  return common;
+}
+
 Placeholders ValuesOfNode(const UserDescription& description, const Placeholders& common,
                           const std::vector<Placeholders>& connected,
                           const std::vector<NodePlace>& places, size_t of) {

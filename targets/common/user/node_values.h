@@ -14,6 +14,9 @@ inline constexpr char kNodeCount[] = "nodes", kMemberId[] = "member_id";
 
 bool DefinesPlaceholder(const UserDescription& description, const std::string& name);
 
+/// The placeholders that are the same for all nodes. Those of "setup" are empty.
+Placeholders CommonValues(const UserDescription& description, const TargetOptions& options);
+
 /// What placeholders tell of a node.
 struct NodePlace {
   std::string name, address;

@@ -4,7 +4,6 @@
 #include <fcntl.h>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -17,75 +16,48 @@
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/spawn.h"
-#include "targets/common/http_client.h"
-#include "targets/common/store_socket.h"
+#include "targets/common/user/requests/route.h"
 #include "targets/common/user/start_fields.h"
 
 namespace cleave {
-namespace {
-
-/// Whether the address accepts a TCP connection within `limit`. The connection is closed at once.
-/// `address` may be a name.
-asio::awaitable<bool> AcceptsConnections(const std::string& address, uint16_t port,
-                                         std::chrono::milliseconds limit) {
-  StoreSocket socket(co_await asio::this_coro::executor);
-  try {
-    co_await socket.Connect(address, port, nullptr, limit);
-    co_return true;
-  } catch (const StoreError&) {
-    co_return false;
-  }
-}
-
-/// A colon and the end of the output; "" if there is none.
-std::string EndOfOutput(const std::string& output) {
-  constexpr size_t kShownBytes = 1000;
-  std::string text = Redact(WithoutLastBlanks(output));
-  if (text.size() > kShownBytes) text = "…" + text.substr(text.size() - kShownBytes);
-  for (size_t at = 0; (at = text.find('\n', at)) != std::string::npos;) text.insert(++at, "  ");
-  return text.empty() ? "" : ": " + text;
-}
-
-}  // namespace
-
-std::string ProbeFailure(const CommandResult& result) {
-  return result.ending + (result.late ? " (\"probe_timeout\" raises this limit)" : "") +
-         EndOfOutput(result.output);
-}
 
 void Readiness::RequirePorts() const {
-  for (const auto& [name, values] : values_) {
-    UrlOf("ready", description_.ready_url, values);
-    UrlOf("up", description_.up_url, values);
-    UrlOf("leader", description_.leader_url, values);
+  const Json no_operation;
+  for (const NodeProbe* probe : {&description_.ready, &description_.up, &description_.leader}) {
+    if (!probe->forms || !(probe->OnlyConnects() || probe->forms->back().bare)) continue;
+    for (const auto& [name, values] : values_) {
+      const Placeholders all = commands_.WithVariables(values);
+      PortOfRequest(probe->forms->back(), RequestFiller(all, no_operation));
+    }
   }
 }
 
 asio::awaitable<bool> Readiness::Ready(const Node& node) {
   if (AwaitsSetup() && !up_.contains(node.name())) {
-    const bool up = co_await Passes(node, description_.HasUp());
+    const NodeProbe& probe = description_.HasUp() ? description_.up : description_.ready;
+    const bool up = co_await Passes(node, probe);
     if (up) up_.insert(node.name());
   }
   if (AwaitsSetup() && up_.size() == values_.size()) {
     const auto executor = co_await asio::this_coro::executor;
     const bool remote = commands_.RemoteFor(*first_, "setup") != nullptr;
-    remote || IsRequest(description_.setup) ? AdvanceRemoteSetup(executor) : AdvanceSetup();
+    remote || description_.setup.forms ? AdvanceRemoteSetup(executor) : AdvanceSetup();
     if (!description_.from_setup.empty()) co_return false;  // The probe lacks the values.
   }
   if (AwaitsSetup()) co_return false;
-  co_return co_await Passes(node, false);
+  co_return co_await Passes(node, description_.ready);
 }
 
 std::string Readiness::WhyNot(const Node& node) const {
-  if (!setup_refused_.empty() && !set_up_) return "\"setup\" " + setup_refused_;
+  if (!setup_refused_.ending.empty() && !set_up_) return "\"setup\" " + setup_refused_.Words();
   if (remote_setup_ && !set_up_) return "\"setup\" is running.";
   if (setup_ && !set_up_) {
-    SetupValuesIn(description_, SetupOutput());  // The log may show secrets.
+    SetupValuesIn(description_, LoggedSetup());  // The log may show secrets.
     return "\"setup\" is running. " + EndOfLog(SetupLog());
   }
   const auto last = last_.find(node.name());
   if (last == last_.end() || last->second.failure.empty()) return "";
-  const bool may_need_setup = !description_.HasUp() && !description_.ready_url.starts_with("tcp");
+  const bool may_need_setup = !description_.HasUp() && !description_.ready.OnlyConnects();
   if (!AwaitsSetup() || !may_need_setup) return last->second.failure;
   return last->second.failure +
          "\n\"setup\" waits for this probe. If the probe needs the setup, add the probe \"up\".";
@@ -97,33 +69,37 @@ void Readiness::AdvanceSetup() {
     const ScopedFd log(Checked(
         open(SetupLog().c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644), SetupLog()));
     ChildOptions options =
-        commands_.OnController("setup", description_.setup, values_.at(first_->name()));
+        commands_.OnController("setup", description_.setup.command, values_.at(first_->name()));
     options.in = input.get();
     options.out = options.error = log.get();
     setup_.emplace(options);
   }
   if (setup_->Running()) return;
   const std::string& ending = setup_->End();
-  EndSetup(setup_->succeeded() ? "" : ending);
+  ProbeAnswer answer = LoggedSetup();
+  answer.ending = ending;
+  answer.kind = setup_->succeeded() ? ProbeAnswer::kYes : ProbeAnswer::kNo;
+  EndSetup(answer);
 }
 
-std::string Readiness::SetupOutput() const { return ContentOfFile(SetupLog()); }
+ProbeAnswer Readiness::LoggedSetup() const { return {.output = ContentOfFile(SetupLog())}; }
 
-void Readiness::EndSetup(const std::string& failure) {
-  const std::string output = SetupOutput();
+void Readiness::EndSetup(const ProbeAnswer& answer) {
   // Secrets leave the log at once, because the run may be killed before it cleans its logs.
-  if (!SetupValuesIn(description_, output).empty()) WriteFile(SetupLog(), Redact(output));
-  if (!failure.empty()) commands_.Fail("\"setup\" " + failure + ". " + EndOfLog(SetupLog()));
-  TakeSetupOutput(output);
+  SetupValuesIn(description_, answer);
+  WriteFile(SetupLog(), Redact(answer.output));
+  if (!answer.yes()) commands_.Fail("\"setup\" " + answer.ending + ". " + EndOfLog(SetupLog()));
+  TakeSetupAnswer(answer);
   set_up_ = true;
 }
 
-void Readiness::TakeSetupOutput(const std::string& output) {
-  const Placeholders values = SetupValuesIn(description_, output);
+void Readiness::TakeSetupAnswer(const ProbeAnswer& answer) {
+  const Placeholders values = SetupValuesIn(description_, answer);
   for (const auto& [name, secret] : description_.from_setup) {
     if (values.contains(name)) continue;
-    commands_.Fail("\"setup\" printed no line " + name + "=VALUE, which \"from_setup\" asks for" +
-                   EndOfOutput(output));
+    ProbeAnswer lack = answer;
+    lack.ending = "printed no line " + name + "=VALUE, which \"from_setup\" asks for";
+    commands_.Fail("\"setup\" " + lack.Words());
   }
   setup_values_ = values;
 }
@@ -133,122 +109,59 @@ asio::awaitable<void> Readiness::SetUpFirst(const Node& first) {
   first_ = &first;
   const std::chrono::milliseconds own(description_.start_timeout / 1'000'000);
   const std::chrono::milliseconds limit = own.count() > 0 ? own : kUsualLimit;
-  const CommandResult result =
-      co_await commands_.Ask(first, "setup", description_.setup, values_.at(first.name()), limit);
-  WriteFile(SetupLog(), result.output);
-  EndSetup(result.succeeded ? "" : result.ending);
+  const ProbeAnswer answer =
+      co_await commands_.Ask(first, description_.setup, values_.at(first.name()), limit);
+  EndSetup(answer);
 }
 
 asio::awaitable<std::string> Readiness::WhyNotUp(const Node& node) const {
-  const Placeholders& values = values_.at(node.name());
-  std::string failure;
-  if (!description_.up.empty()) {
-    const CommandResult result =
-        co_await commands_.Ask(node, "up", description_.up, values, description_.probe_timeout);
-    if (!result.succeeded) failure = ProbeFailure(result);
-  } else if (!description_.up_url.empty()) {
-    const CommandResult result = co_await AskUrl(node, "up", description_.up_url);
-    if (!result.succeeded) failure = ProbeFailure(result);
-  }
-  if (!failure.empty()) failure.insert(0, "\"up\" ");
-  co_return failure;
+  if (!description_.HasUp()) co_return "";
+  const ProbeAnswer answer = co_await commands_.Ask(node, description_.up, values_.at(node.name()),
+                                                    description_.probe_timeout);
+  if (answer.yes()) co_return "";
+  co_return "\"up\" " + ProbeFailure(answer);
 }
 
 void Readiness::AdvanceRemoteSetup(const asio::any_io_executor& executor) {
-  const bool request = IsRequest(description_.setup);
+  const NodeProbe& setup = description_.setup;
   if (!remote_setup_) {
     // The caller gives up on a command earlier. A request is sent again.
-    const std::chrono::milliseconds limit = request ? kCheckTime : std::chrono::hours(1);
-    remote_setup_ = std::make_shared<CommandResult>();
+    const std::chrono::milliseconds limit = setup.forms ? kCheckTime : std::chrono::hours(1);
+    remote_setup_ = std::make_shared<ProbeAnswer>();
     const Placeholders& values = values_.at(first_->name());
-    asio::co_spawn(executor, commands_.Ask(*first_, "setup", description_.setup, values, limit),
-                   [kept = remote_setup_](const std::exception_ptr& error, CommandResult result) {
+    asio::co_spawn(executor, commands_.Ask(*first_, setup, values, limit, setup_refused_),
+                   [kept = remote_setup_](const std::exception_ptr& error, ProbeAnswer answer) {
                      ReportSpawnError("the command \"setup\"", error);
-                     *kept = std::move(result);
+                     *kept = std::move(answer);
                    });
   }
-  const std::string& ending = remote_setup_->ending;
-  if (ending.empty()) return;
-  if (request && !remote_setup_->succeeded) {
-    remote_setup_->late = false;  // "probe_timeout" is not its limit
-    setup_refused_ = ProbeFailure(*remote_setup_);
-    remote_setup_.reset();
-    return;
-  }
-  WriteFile(SetupLog(), remote_setup_->output);
-  EndSetup(remote_setup_->succeeded ? "" : ending);
+  if (remote_setup_->ending.empty()) return;
+  // A success that lacks a value has had its effect, and would lack the value again.
+  const bool over = remote_setup_->yes() || remote_setup_->kind == ProbeAnswer::kUnusable;
+  if (over || !setup.forms) return EndSetup(*remote_setup_);
+  setup_refused_ = *std::exchange(remote_setup_, nullptr);
+  SetupValuesIn(description_, setup_refused_);  // Its earlier requests may have given secrets.
 }
 
-asio::awaitable<bool> Readiness::Passes(const Node& node, bool up) {
-  const std::string field = up ? "up" : "ready";
-  const Command& command = up ? description_.up : description_.ready;
-  const std::string& url = up ? description_.up_url : description_.ready_url;
-  const Placeholders& values = values_.at(node.name());
-  std::string failure;
-  if (!command.empty()) {
-    failure = co_await AskCommand(node, field, command);
-  } else if (!url.empty()) {
-    const CommandResult result = co_await AskUrl(node, field, url);
-    if (!result.succeeded) failure = "at " + Redact(Fill(url, values)) + " " + ProbeFailure(result);
-  }
-  last_[node.name()].failure = failure.empty() ? "" : "\"" + field + "\" " + failure;
-  co_return failure.empty();
+bool Readiness::Forbidden(const Node& node) const {
+  return last_.contains(node.name()) && last_.at(node.name()).forbidden;
 }
 
-asio::awaitable<std::string> Readiness::AskCommand(const Node& node, std::string field,
-                                                   Command command) {
-  asio::steady_timer pause(co_await asio::this_coro::executor);
-  pause.expires_at(last_[node.name()].next);
+asio::awaitable<bool> Readiness::Passes(const Node& node, const NodeProbe& probe) {
+  if (probe.empty()) co_return true;
+  LastProbe& last = last_[node.name()];
+  asio::steady_timer pause(co_await asio::this_coro::executor, last.next);
   co_await pause.async_wait(asio::use_awaitable);
-  const CommandResult result = co_await commands_.Ask(node, field, command, values_.at(node.name()),
-                                                      description_.probe_timeout);
-  if (result.succeeded) co_return std::string();
-  if (IsRequest(command)) co_return ProbeFailure(result);
-  // Probes without a pause would take the processor from a server that starts.
-  last_[node.name()].next = std::chrono::steady_clock::now() +
-                            std::min(description_.probe_timeout / 10, kUsualProbeTimeout);
-  co_return ProbeFailure(result);
-}
-
-asio::awaitable<CommandResult> Readiness::AskUrl(const Node& node, std::string field,
-                                                 std::string pattern) const {
-  const Url url = UrlOf(field, pattern, values_.at(node.name()));
-  // The limit holds for connecting, and again for the reply. The usual one is for both together.
-  std::chrono::milliseconds limit = description_.probe_timeout;
-  if (limit == kUsualProbeTimeout) limit /= 2;
-  CommandResult result;
-  try {
-    if (url.path.empty()) {
-      result.succeeded = co_await AcceptsConnections(node.address(), url.port, limit);
-      result.ending = result.succeeded ? "connected" : "could not connect";
-    } else {
-      static const std::string kGet = "GET", kNoBody;
-      HttpClient http(node.address(), url.port, limit);
-      HttpReply reply = co_await http.Request(kGet, url.path, kNoBody);
-      result.succeeded = reply.status / 100 == 2;
-      result.ending = "got status " + std::to_string(reply.status);
-      result.output = std::move(reply.body);
-    }
-    result.exit_code = result.succeeded ? 0 : 1;
-  } catch (const std::exception& error) {
-    result.ending = std::string("failed: ") + error.what();
+  const ProbeAnswer answer =
+      co_await commands_.Ask(node, probe, values_.at(node.name()), description_.probe_timeout);
+  last.failure = answer.yes() ? "" : "\"" + probe.field + "\" " + ProbeFailure(answer);
+  last.forbidden = answer.kind == ProbeAnswer::kForbidden;
+  if (!answer.yes() && (!probe.forms || probe.forms->back().transport == Transport::kCommand)) {
+    // Commands without a pause would take the processor from a server that starts.
+    last.next = std::chrono::steady_clock::now() +
+                std::min(description_.probe_timeout / 10, kUsualProbeTimeout);
   }
-  co_return result;
-}
-
-Readiness::Url Readiness::UrlOf(const std::string& field, const std::string& url,
-                                const Placeholders& values) const {
-  Url parts;
-  if (url.empty()) return parts;
-  const std::string text = Fill(url, values);
-  const size_t port = text.find("://") + 3 + values.at("ip").size() + 1;
-  const size_t path = std::min(text.find('/', port), text.size());
-  const auto [end, error] = std::from_chars(text.data() + port, text.data() + path, parts.port);
-  if (error != std::errc() || end != text.data() + path || parts.port == 0) {
-    commands_.Fail("\"" + field + "\": there is no port in " + text);
-  }
-  parts.path = text.substr(path);
-  return parts;
+  co_return answer.yes();
 }
 
 }  // namespace cleave

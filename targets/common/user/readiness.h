@@ -14,9 +14,6 @@
 
 namespace cleave {
 
-/// How a probe ended, and the end of what it said, without secrets.
-std::string ProbeFailure(const CommandResult& result);
-
 class Readiness {
  public:
   /// `values` has the placeholders of each node. All three must outlive this object.
@@ -33,42 +30,35 @@ class Readiness {
   /// hold for it too. Throws with its output if it has failed.
   asio::awaitable<bool> Ready(const Node& node);
   std::string WhyNot(const Node& node) const;
+  /// Whether the last probe of the node must not be sent again.
+  bool Forbidden(const Node& node) const;
 
   /// Runs "setup" although no server runs yet, and waits for it.
   asio::awaitable<void> SetUpFirst(const Node& first);
-  /// Takes the values of "from_setup" from what "setup" has printed. Throws if one is missing.
-  void TakeSetupOutput(const std::string& output);
+  /// Takes the values of "from_setup" from the answer of "setup". Throws if one is missing.
+  void TakeSetupAnswer(const ProbeAnswer& answer);
   /// Nothing until "setup" has succeeded.
   const std::optional<Placeholders>& setup_values() const { return setup_values_; }
   /// Probes by "up", and returns why that failed, or "". It may outlive this object.
   asio::awaitable<std::string> WhyNotUp(const Node& node) const;
-  /// Probes by a URL, and answers as a command would: a status other than 2xx is the exit code 1.
-  asio::awaitable<CommandResult> AskUrl(const Node& node, std::string field,
-                                        std::string pattern) const;
 
  private:
-  struct Url {
-    uint16_t port = 0;
-    std::string path;  // "" for tcp://
-  };
   struct LastProbe {
     std::string failure;                         // "": it succeeded
+    bool forbidden = false;
     std::chrono::steady_clock::time_point next;  // of a command, at the earliest
   };
 
   bool AwaitsSetup() const { return first_ != nullptr && !description_.setup.empty() && !set_up_; }
-  /// Ends the setup with what its log holds. `failure`: how it ended, or "" if it succeeded.
-  void EndSetup(const std::string& failure);
-  std::string SetupOutput() const;
+  /// Throws unless it has succeeded.
+  void EndSetup(const ProbeAnswer& answer);
+  /// What the command has written to its log so far.
+  ProbeAnswer LoggedSetup() const;
   void AdvanceSetup();
   void AdvanceRemoteSetup(const asio::any_io_executor& executor);
   std::filesystem::path SetupLog() const { return first_->log_directory() / "setup.log"; }
 
-  /// Probes by "up" or by "ready".
-  asio::awaitable<bool> Passes(const Node& node, bool up);
-  /// Returns why the probe failed, or "".
-  asio::awaitable<std::string> AskCommand(const Node& node, std::string field, Command command);
-  Url UrlOf(const std::string& field, const std::string& url, const Placeholders& values) const;
+  asio::awaitable<bool> Passes(const Node& node, const NodeProbe& probe);
 
   const UserDescription& description_;
   const DescribedCommands& commands_;
@@ -77,8 +67,8 @@ class Readiness {
   std::map<std::string, LastProbe> last_;  // by node
   std::set<std::string> up_;
   std::optional<ChildProcess> setup_;
-  std::shared_ptr<CommandResult> remote_setup_;  // without an ending while it runs
-  std::string setup_refused_;                    // how the last request of "setup" has failed
+  std::shared_ptr<ProbeAnswer> remote_setup_;  // without an ending while it runs
+  ProbeAnswer setup_refused_;                  // the last failure of its requests
   bool set_up_ = false;
   std::optional<Placeholders> setup_values_;
 };

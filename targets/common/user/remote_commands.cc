@@ -8,7 +8,6 @@
 #include "targets/common/programs.h"
 #include "targets/common/upload.h"
 #include "targets/common/user/described_commands.h"
-#include "targets/common/user/http/request_form.h"
 
 namespace cleave {
 namespace {
@@ -73,7 +72,7 @@ bool RunsTheClient(const std::vector<std::string>& command, const std::vector<st
 asio::awaitable<void> DescribedCommands::Deploy(Node& node, Deployment what, Placeholders values) {
   const fs::path folder = file_.parent_path();
   for (const auto& [field, command] : what.questions) {
-    if (IsRequest(command) || RunsTheClient(command, what.client, folder)) continue;
+    if (command.empty() || RunsTheClient(command, what.client, folder)) continue;
     what.programs[field] = command;
   }
   std::vector<std::string> words;

@@ -115,12 +115,11 @@ asio::awaitable<std::string> ServerStart::AwaitSetup(Node& node) {
 
 asio::awaitable<std::string> ServerStart::RunAfterStart(const Node& node) const {
   const std::filesystem::path log = node.log_directory() / "after_start.log";
-  CommandResult result = co_await commands_.Ask(node, "after_start", description_.after_start,
-                                                values_.at(node.name()), kCheckTime);
+  const ProbeAnswer result =
+      co_await commands_.Ask(node, description_.after_start, values_.at(node.name()), kCheckTime);
   if (!result.output.empty()) std::ofstream(log, std::ios::app) << Redact(result.output);
-  result.late = false;  // "probe_timeout" is not its limit
-  if (result.succeeded) co_return "";
-  co_return "\"after_start\" " + ProbeFailure(result);
+  if (result.yes()) co_return "";
+  co_return "\"after_start\" " + result.Words();
 }
 
 asio::awaitable<void> ServerStart::WriteFiles(Node& node) const {

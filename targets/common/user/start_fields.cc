@@ -75,10 +75,8 @@ void ReadFromSetup(const DescriptionReader& in, UserDescription* out) {
     }
     if (out->setup.empty()) in.Fail(R"("from_setup" needs a "setup" that prints the values)");
     out->from_setup[name] = kind == "secret";
-    if (!IsRequest(out->setup)) continue;
-    RequestForm& request = out->requests.at("setup");
-    request.hides_values = request.hides_values || kind == "secret";
-    if (request.taken.contains("values." + name)) continue;
+    const auto takes = [key = name](const RequestForm& form) { return form.values.contains(key); };
+    if (!out->setup.forms || std::ranges::any_of(out->setup.requests(), takes)) continue;
     in.Fail(Join({R"("setup" must say where )", name, R"( is: "values": {")", name, R"(": "$.…"})"},
                  ""));
   }
@@ -105,11 +103,11 @@ int64_t ReadTimeLimit(const DescriptionReader& in, const std::string& field) {
 void ReadStartFields(const DescriptionReader& in, UserDescription* out) {
   ReadFileTemplates(in, out);
   ReadFromSetup(in, out);
-  out->after_start = ReadCommandOrRequest(in, "after_start", {}, out);
+  out->after_start = ProbeReader(in, out->environment).Read("after_start");
   out->private_tmp = in.Flag("private_tmp");
   out->start_timeout = ReadTimeLimit(in, "start_timeout");
   out->stop_timeout = std::chrono::milliseconds(ReadTimeLimit(in, "stop_timeout") / 1'000'000);
-  if (IsRequest(out->setup) && SetupComesFirst(*out)) {
+  if (out->setup.forms && SetupComesFirst(*out)) {
     in.Fail(R"("start" needs a value of "setup", whose request no server could answer yet)");
   }
   if (out->start.empty() && !out->after_start.empty()) {
@@ -134,14 +132,13 @@ void RequireStartPlaceholders(const DescriptionReader& in, const UserDescription
     }
   }
   std::map<std::string, Command> early = {{"check", description.check},
-                                          {"version", description.version},
-                                          {"setup", description.setup},
+                                          {"version", description.version.sends},
+                                          {"setup", description.setup.sends},
                                           {"peers", {description.peer}}};
   if (!description.start.empty() &&
       !SetupComesFirst(description)) {  // "setup" waits for this probe
-    const bool up = description.HasUp();
-    Command& probe = early[up ? "up" : "ready"] = up ? description.up : description.ready;
-    probe.push_back(up ? description.up_url : description.ready_url);
+    const NodeProbe& probe = description.HasUp() ? description.up : description.ready;
+    early[probe.field] = probe.sends;
   }
   for (const auto& [field, texts] : early) {
     for (const std::string& text : texts) {
@@ -178,16 +175,19 @@ bool SetupComesFirst(const UserDescription& description) {
   return !SetupValueIn(description, needed).empty();
 }
 
-Placeholders SetupValuesIn(const UserDescription& description, const std::string& output) {
+Placeholders SetupValuesIn(const UserDescription& description, const ProbeAnswer& answer) {
   Placeholders values;
-  std::istringstream lines(output);
+  const auto take = [&](const std::string& name, const std::string& value) {
+    if (!description.from_setup.contains(name)) return;
+    values[name] = value;
+    if (description.from_setup.at(name)) AddSecret(value);
+  };
+  for (const auto& value : answer.values.items()) take(value.key(), PlainText(value.value()));
+  std::istringstream lines(answer.values.is_null() ? answer.output : "");
   for (std::string line; std::getline(lines, line);) {
     if (line.ends_with('\r')) line.pop_back();
     const size_t equals = line.find('=');
-    const auto value = description.from_setup.find(line.substr(0, equals));
-    if (equals == std::string::npos || value == description.from_setup.end()) continue;
-    values[value->first] = line.substr(equals + 1);
-    if (value->second) AddSecret(line.substr(equals + 1));
+    if (equals != std::string::npos) take(line.substr(0, equals), line.substr(equals + 1));
   }
   return values;
 }

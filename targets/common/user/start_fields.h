@@ -23,7 +23,8 @@ std::string SetupValueIn(const UserDescription& description, const std::vector<s
 /// Whether no server can start without a value of "setup", which therefore runs first.
 bool SetupComesFirst(const UserDescription& description);
 
-/// The values that "setup" has printed so far, as lines NAME=VALUE. Makes the secrets known.
-Placeholders SetupValuesIn(const UserDescription& description, const std::string& output);
+/// The values that "setup" has given so far, by paths or as lines NAME=VALUE. Makes the secrets
+/// known.
+Placeholders SetupValuesIn(const UserDescription& description, const ProbeAnswer& answer);
 
 }  // namespace cleave

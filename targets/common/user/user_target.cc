@@ -12,7 +12,6 @@
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/run_until_done.h"
 #include "targets/common/programs.h"
-#include "targets/common/tuning/described_tuning.h"
 #include "targets/common/upload.h"
 #include "targets/common/user/actions/described_actions.h"
 #include "targets/common/user/borrowed/borrowed_clients.h"
@@ -20,17 +19,15 @@
 #include "targets/common/user/described_commands.h"
 #include "targets/common/user/described_environment.h"
 #include "targets/common/user/description.h"
-#include "targets/common/user/description_reader.h"
 #include "targets/common/user/description_secrets.h"
-#include "targets/common/user/http/table_client.h"
 #include "targets/common/user/leader_probe.h"
 #include "targets/common/user/node_files.h"
 #include "targets/common/user/node_values.h"
 #include "targets/common/user/placeholders.h"
 #include "targets/common/user/readiness.h"
+#include "targets/common/user/requests/table_client.h"
 #include "targets/common/user/running.h"
 #include "targets/common/user/server_start.h"
-#include "targets/releases/releases.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {
@@ -49,9 +46,28 @@ std::string FirstLine(const std::string& text) {
   return text.substr(0, text.find_first_of("\r\n"));
 }
 
-std::string OutputOfSuccess(const CommandResult& result) {
-  if (result.succeeded) return result.output;
+std::string OutputOfSuccess(const ProbeAnswer& result) {
+  if (result.yes()) return result.output;
   throw std::runtime_error(result.ending + (result.output.empty() ? "" : ": ") + result.output);
+}
+
+/// Throws for a program that every run needs, if this machine lacks it.
+void RequirePrograms(const UserDescription& file, const DescribedCommands& commands,
+                     const Placeholders& any) {
+  Deployment::Commands all = {{"start", file.start}, {"replace", file.replace}};
+  all["client"] = file.client;
+  for (const NodeProbe* probe :
+       {&file.setup, &file.after_start, &file.up, &file.ready, &file.leader, &file.stop}) {
+    all[probe->field] = probe->command;
+  }
+  for (const TableFunction& function : file.table) {
+    for (const RequestForm& form : function.probe.requests()) {
+      if (!form.command.empty()) all[form.field] = {form.command.front()};
+    }
+  }
+  for (const auto& [field, command] : all) {
+    if (!command.empty()) commands.Argv(field, command, commands.WithVariables(any));
+  }
 }
 
 class User : public DescribedStore, public MembershipRules {
@@ -64,14 +80,9 @@ class User : public DescribedStore, public MembershipRules {
                                           BinFolder(options, description_->settings))),
         commands_(description_->file, environment_, description_->hint),
         bin_(BinFolder(options, description_->settings)) {
-    common_ = {{"dir", description_->file.parent_path()}, {"interface", options.interface}};
-    for (const auto& [name, secret] : description_->from_setup) common_[name] = "";
-    for (const TargetFlag& setting : description_->settings) {
-      common_[setting.name] = options.Flag(setting.name, setting.values.front());
-    }
+    common_ = CommonValues(*description_, options);
     AddSecretSettings();
-    commands_.SetRequests(description_);
-    if (IsRequest(description_->client)) table_.emplace(description_, options.interface);
+    commands_.SendRequests(description_->environment);
     const auto& client = description_->borrowed;
     if (client) borrowed_.emplace(*client, options, description_->offers);
   }
@@ -82,7 +93,6 @@ class User : public DescribedStore, public MembershipRules {
   }
   std::vector<std::string> Warnings() const override {
     auto warnings = borrowed_ ? borrowed_->notes() : clients_.tally().Warnings();
-    if (table_) warnings = table_->Warnings();
     if (const std::string text = leaders_.Warning(); !text.empty()) warnings.push_back(text);
     return warnings;
   }
@@ -98,9 +108,9 @@ class User : public DescribedStore, public MembershipRules {
     co_await RequireInstallation(places);
     co_await servers_.Prepare(cluster, FirstWithClients());
     if (description_->version.empty()) co_return;
-    const CommandResult said =
-        co_await Ask("version", description_->version, *cluster.nodes()[0], kCheckTime);
-    version_ = FirstLine(said.output);
+    const ProbeAnswer said = co_await Ask(description_->version, *cluster.nodes()[0], kCheckTime);
+    version_ =
+        FirstLine(said.values.contains("value") ? PlainText(said.values["value"]) : said.output);
   }
 
   /// Throws with the file's hint if a program is missing or "check" fails.
@@ -114,18 +124,7 @@ class User : public DescribedStore, public MembershipRules {
       co_return co_await ForEachNode(*cluster_, deploy);
     }
     const Placeholders& any = values_.begin()->second;
-    for (const auto& [field, command] :
-         std::map<std::string, Command>{{"start", description_->start},
-                                        {"replace", description_->replace},
-                                        {"client", description_->client},
-                                        {"setup", description_->setup},
-                                        {"after_start", description_->after_start},
-                                        {"up", description_->up},
-                                        {"ready", description_->ready},
-                                        {"leader", description_->leader},
-                                        {"stop", description_->stop}}) {
-      if (!command.empty()) commands_.Argv(field, command, any);
-    }
+    RequirePrograms(*description_, commands_, any);
     if (!description_->start.empty() || !connected_.empty()) readiness_.RequirePorts();
     co_await commands_.RequireCheck(description_->check, any);
   }
@@ -192,8 +191,8 @@ class User : public DescribedStore, public MembershipRules {
     return why.empty() && borrowed_ ? borrowed_->WhyNotReady(node) : why;
   }
 
-  void TakeSetupOutput(const std::string& output) override {
-    readiness_.TakeSetupOutput(output);
+  void TakeSetupAnswer(const ProbeAnswer& answer) override {
+    readiness_.TakeSetupAnswer(answer);
     servers_.ShareSetupValues();
   }
 
@@ -211,8 +210,8 @@ class User : public DescribedStore, public MembershipRules {
 
   asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool undo) override {
     const std::string field = FieldOfAction(action, undo);
-    const CommandResult result =
-        co_await Ask(field, description_->action_commands.at(field), node, action.timeout);
+    const ProbeAnswer result =
+        co_await Ask(description_->action_commands.at(field), node, action.timeout);
     co_return OutputOfSuccess(result);
   }
 
@@ -226,13 +225,12 @@ class User : public DescribedStore, public MembershipRules {
     const std::string field = change.step == MemberChange::kJoin ? "join" : "leave";
     const Placeholders values = ValuesOfChange(*description_, values_.at(change.node.name()),
                                                values_.at(change.leader.name()));
-    const Command& command = description_->action_commands.at(field);
+    const NodeProbe& probe = description_->action_commands.at(field);
     const auto limit =
         std::ranges::find_if(description_->actions, &StoreAction::changes_members)->timeout;
     outsiders_[change.node.name()] = false;
-    const CommandResult result =
-        co_await commands_.Ask(change.leader, field, command, values, limit);
-    outsiders_[change.node.name()] = change.step == MemberChange::kJoin && result.succeeded;
+    const ProbeAnswer result = co_await commands_.Ask(change.leader, probe, values, limit);
+    outsiders_[change.node.name()] = change.step == MemberChange::kJoin && result.yes();
     co_return OutputOfSuccess(result);
   }
 
@@ -248,9 +246,16 @@ class User : public DescribedStore, public MembershipRules {
   bool StopsBeforeLeave() const override { return description_->stop_before_leave; }
 
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
+    return OpenFor(node, common_.at("interface"));
+  }
+
+  std::unique_ptr<Client> OpenFor(Node& node, const std::string& type) override {
     const Placeholders& values = values_.at(node.name());
     if (borrowed_) return borrowed_->Open(values);
-    if (table_) return table_->Open(commands_.WithVariables(values));
+    if (const ClientTable& table = description_->table; !table.empty()) {
+      tables_.try_emplace(type, description_->file.filename(), table, type, commands_.sender());
+      return tables_.at(type).Open(commands_.WithVariables(values));
+    }
     if (description_->client.empty()) {
       throw EnvironmentError(description_->file.string() + ": \"client\" is missing");
     }
@@ -285,26 +290,30 @@ class User : public DescribedStore, public MembershipRules {
     return commands_.OnController(field, command, values_.at(node.name()));
   }
 
-  asio::awaitable<CommandResult> Ask(const std::string& field, const Command& command,
-                                     const Node& node,
-                                     std::chrono::milliseconds limit) const override {
-    return commands_.Ask(node, field, command, values_.at(node.name()), limit);
+  asio::awaitable<ProbeAnswer> Ask(const NodeProbe& probe, const Node& node,
+                                   std::chrono::milliseconds limit,
+                                   const ProbeAnswer* earlier = nullptr) const override {
+    return commands_.Ask(node, probe, values_.at(node.name()), limit,
+                         earlier == nullptr ? ProbeAnswer() : *earlier);
   }
+  bool RefusesProbe(const Node& node) const override { return readiness_.Forbidden(node); }
+  const UserDescription& file() const override { return *description_; }
+  ResponseAccount* responses() const override { return &commands_.sender().account(); }
 
   const std::vector<FactSource>& fact_sources() const override { return description_->facts; }
-  asio::awaitable<CommandResult> AskForFacts(const Node& node,
-                                             const FactSource& source) const override {
-    return Ask(source.field, source.ask, node, description_->probe_timeout);
+  asio::awaitable<ProbeAnswer> AskForFacts(const Node& node,
+                                           const FactSource& source) const override {
+    return Ask(source.ask, node, description_->probe_timeout);
   }
 
  private:
   asio::awaitable<void> StopWithin(Node& node, std::chrono::milliseconds grace) {
     servers_.Stops(node);
-    commands_.CloseConnections();
+    commands_.sender().CloseConnections();
     if (description_->stop.empty() || !node.Running()) co_return co_await node.Stop(grace);
     const auto end = steady_clock::now() + grace;
     node.ExpectExit();
-    co_await Ask("stop", description_->stop, node, grace);
+    co_await Ask(description_->stop, node, grace);
     asio::steady_timer pause(co_await asio::this_coro::executor);
     while (node.Running() && steady_clock::now() < end) {
       pause.expires_after(kStopPoll);
@@ -333,12 +342,10 @@ class User : public DescribedStore, public MembershipRules {
     }
     Deployment what = {.store = file.name, .bin = bin_, .environment = file.environment};
     what.programs = {{"start", file.start}, {"replace", file.replace}};
-    what.questions = {{"setup", file.setup},    {"up", file.up},     {"ready", file.ready},
-                      {"leader", file.leader},  {"stop", file.stop}, {"check", file.check},
-                      {"version", file.version}};
-    what.questions["after_start"] = file.after_start;
-    what.questions.insert(file.action_commands.begin(), file.action_commands.end());
-    for (const FactSource& source : file.facts) what.questions[source.field] = source.ask;
+    what.questions["check"] = file.check;
+    for (const NodeProbe* probe : file.Probes()) {
+      if (probe != &file.cleanup) what.questions[probe->field] = probe->command;
+    }
     what.client = file.client;
     AddFilePaths(file.files, node.data_directory(), node.site().scratch, &what.paths);
     for (const FileTemplate& each : file.files) {
@@ -386,16 +393,14 @@ class User : public DescribedStore, public MembershipRules {
   const std::string bin_;
   UserClients clients_;
   std::optional<BorrowedClients> borrowed_;
-  std::optional<TableClients> table_;
+  std::map<std::string, TableClients> tables_;  // by data type
   Placeholders common_;                         // the same for all nodes
   std::map<std::string, Placeholders> values_;  // by node
   Cluster* cluster_ = nullptr;
   Readiness readiness_{*description_, commands_, values_};
   ServerStart servers_{*description_, commands_, values_, readiness_};
   LeaderProbe leaders_{[this](const Node& node) {
-    const std::string& url = description_->leader_url;
-    if (!url.empty()) return readiness_.AskUrl(node, "leader", url);
-    return Ask("leader", description_->leader, node, description_->probe_timeout);
+    return Ask(description_->leader, node, description_->probe_timeout);
   }};
   /// The nodes that were asked to leave, and whether each has joined again. A server may learn of
   /// its addition late, so it counts as a member only once it is ready.
@@ -404,8 +409,9 @@ class User : public DescribedStore, public MembershipRules {
   std::string version_;
 };
 
-/// Checks on this machine what every run checks first. Starts no server.
-void RequireInstalled(const std::shared_ptr<const UserDescription>& description) {
+}  // namespace
+
+void RequireDescribedInstalled(const std::shared_ptr<const UserDescription>& description) {
   TargetOptions options;
   options.interface = description->offers.front().interface;
   User target(description, options);
@@ -419,80 +425,11 @@ void RequireInstalled(const std::shared_ptr<const UserDescription>& description)
   RunUntilDone(io, target.RequireInstallation(places));
 }
 
-std::vector<std::string> ReadConsole(const DescriptionReader& in,
-                                     const UserDescription& described) {
-  std::vector<std::string> console = in.CommandOf("console"), known = {"ip", "data", "dir"};
-  for (const auto& [name, port] : described.ports) known.push_back(name);
-  for (const std::string& name : PlaceholdersIn(Join(console))) {
-    if (std::ranges::count(known, name) == 0)
-      in.Fail(UnknownWord("placeholder in \"console\"", name, known));
-  }
-  return console;
-}
-
-TargetInfo::Storms ReadStorms(const DescriptionReader& file, const UserDescription& described) {
-  const JsonReader in = file.Part("storm", file.Object("storm", R"({"variant": "--set ms=50"})"));
-  in.RequireKeys({"variant", "changes_members"});
-  if (in.Flag("changes_members") && !HasMembership(described)) {
-    in.Fail(R"("changes_members" needs "join" and "leave")");
-  }
-  return {described.consensus_terms || file.Find("storm") != nullptr, in.Text("variant"),
-          in.Flag("changes_members")};
-}
-
-}  // namespace
-
 std::unique_ptr<DescribedStore> MakeDescribedStore(UserDescription description,
                                                    const TargetOptions& options,
                                                    std::vector<Placeholders> connected) {
   return std::make_unique<User>(std::make_shared<UserDescription>(std::move(description)), options,
                                 std::move(connected));
-}
-
-TargetInfo UserTarget(const std::filesystem::path& file) {
-  const auto description = std::make_shared<const UserDescription>(ReadUserDescription(file));
-  TargetInfo info;
-  info.name = description->name;
-  info.summary = description->summary;
-  info.offers = description->offers;
-  info.flags = description->settings;
-  for (TargetFlag& setting : info.flags) setting.may_differ = true;
-  const DescriptionReader in(file, description->json);
-  ReadTuning(in, &info.flags);
-  info.paths = ReadRarePaths(in);
-  info.single_node = in.Flag("single_node");
-  info.console = ReadConsole(in, *description);
-  info.storms = ReadStorms(in, *description);
-  AddBinFlag(&info, true);
-  AddReleaseFlag(&info, ReadReleaseSources(in, info.name));
-  info.packages = description->packages;
-  if (!description->install.empty())
-    info.install = {{description->install, description->file.parent_path(), info.name}};
-  if (!description->conda.empty()) info.conda = {{info.name, description->conda}};
-  const auto is_usual = [&](const Offer& offer) { return offer.interface == info.workload; };
-  if (std::none_of(info.offers.begin(), info.offers.end(), is_usual)) {
-    const std::string& type = info.offers.front().interface;
-    info.workload = type == "ids" ? "unique-ids" : type;  // The other types name their workloads.
-  }
-  info.survives = description->survives;
-  info.avoid = description->avoid;
-  info.variants = description->variants;
-  info.rare_variants = in.Texts("rare_variants");
-  if (in.Find("api") != nullptr) info.api = description->file.parent_path() / in.Text("api");
-  info.nodes = description->nodes;
-  info.replaces_nodes = !description->replace.empty();
-  info.promises = description->promises;
-  info.roles = description->roles;
-  info.start_timeout = description->start_timeout;
-  info.actions = description->actions;
-  info.file = description->file;
-  info.make = [description](const TargetOptions& options) {
-    return std::make_unique<User>(description, options);
-  };
-  info.connect = DescribedConnect(*description);
-  if (description->borrowed) LendClient(*description->borrowed, &info);
-  info.require_installed = [description] { RequireInstalled(description); };
-  return info;
 }
 
 }  // namespace cleave

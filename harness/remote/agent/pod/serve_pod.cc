@@ -6,8 +6,8 @@
 #include "harness/remote/agent/pod/container_cgroup.h"
 #include "harness/remote/agent/pod/port_owners.h"
 #include "harness/remote/agent/pod/tunnel.h"
-#include "harness/remote/agent/socket_table.h"
 #include "harness/remote/agent/store_identity.h"
+#include "harness/run/nodes/socket_table.h"
 
 namespace cleave {
 namespace {

@@ -66,8 +66,8 @@ bool NeedsFoldersOfNode(const Command& command) {
 }
 
 void ReadMembership(const DescriptionReader& in, UserDescription* out) {
-  const Command join = ReadCommandOrRequest(in, "join", {}, out);
-  const Command leave = ReadCommandOrRequest(in, "leave", {}, out);
+  const ProbeReader probes(in, out->environment);
+  const NodeProbe join = probes.Read("join"), leave = probes.Read("leave");
   out->stop_before_leave = in.Flag("stop_before_leave");
   const bool has_details = in.Find("membership_timeout") != nullptr || out->stop_before_leave ||
                            !out->outsider_exits.empty();
@@ -90,7 +90,7 @@ const std::vector<std::string> kKeysOfAction = {
 /// An action may be written as its command or its request alone.
 Json WholeAction(const Json& value) {
   if (!value.is_object()) return {{"do", value}};
-  if (!value.contains("url")) return value;
+  if (!value.contains("url") && !value.contains("command")) return value;
   Json whole;
   for (const auto& [key, part] : value.items()) {
     (std::ranges::count(kKeysOfAction, key) > 0 && key != "do" ? whole : whole["do"])[key] = part;
@@ -129,17 +129,13 @@ void ReadActions(const DescriptionReader& in, UserDescription* out) {
     for (const std::string step : {"do", "undo"}) {
       if (!whole.contains(step)) continue;
       const std::string field = FieldOfAction(action, step == "undo");
-      const Command command = IsRequestForm(whole[step])
-                                  ? ReadRequest(part, step, whole[step], field, {}, out)
-                                  : part.Words(step, kCommandExpected, whole[step]);
-      out->action_commands[field] = command;
-      if (NeedsFoldersOfNode(command)) action.on_running_store = false;
+      const NodeProbe probe = ProbeReader(in, out->environment).Read(part, step, field);
+      out->action_commands[field] = probe;
+      if (NeedsFoldersOfNode(probe.needs)) action.on_running_store = false;
     }
-    const std::string field = FieldOfAction(action, false);
-    const Command& command = out->action_commands[field];
-    action.summary =
-        part.Text("summary", IsRequest(command) ? "sends " + out->requests.at(field).title
-                                                : "runs " + Join(command, " "));
+    const NodeProbe& probe = out->action_commands[FieldOfAction(action, false)];
+    action.summary = part.Text("summary", probe.forms ? "sends " + probe.forms->back().title
+                                                      : "runs " + Join(probe.command, " "));
   }
   ReadMembership(in, out);
 }

@@ -1,5 +1,5 @@
 // See socket_table.h.
-#include "harness/remote/agent/socket_table.h"
+#include "harness/run/nodes/socket_table.h"
 
 #include <arpa/inet.h>
 

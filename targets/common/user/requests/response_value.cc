@@ -1,5 +1,5 @@
 // See response_value.h. The paths are the part of JSONPath (RFC 9535) that has no logic.
-#include "targets/common/user/http/response_value.h"
+#include "targets/common/user/requests/response_value.h"
 
 #include <re2/re2.h>
 
@@ -95,6 +95,12 @@ std::optional<Json> ResponseValue::In(const Json& body) const {
   return garbled ? std::nullopt : otherwise;
 }
 
+std::string ResponseValue::Words() const {
+  if (!header.empty()) return "the header " + header;
+  if (!match) return path;
+  return (steps.empty() ? "" : path + ", ") + DumpJson(match->pattern());
+}
+
 ResponseValue ReadResponseValue(const JsonReader& in, const std::string& key, const Json& json) {
   ResponseValue value;
   if (!json.is_object()) {
@@ -103,8 +109,10 @@ ResponseValue ReadResponseValue(const JsonReader& in, const std::string& key, co
     return value;
   }
   const JsonReader part = in.Part(key, json);
-  part.RequireKeys({"path", "match", "base64", "default"});
+  part.RequireKeys({"path", "match", "base64", "default", "header", "stderr"});
   if (const Json* path = part.Find("path")) value = ReadResponseValue(part, "path", *path);
+  value.header = Lowercase(part.Text("header"));
+  value.of_errors = part.Flag("stderr");
   value.base64 = part.Flag("base64");
   if (json.contains("default")) value.otherwise.emplace(At(json, "default"));
   if (part.Find("match") == nullptr) return value;
@@ -133,6 +141,7 @@ Json NumberIfDigits(Json value) {
 }
 
 std::string PlainText(const Json& value) {
+  if (value.is_discarded()) return "";
   return value.is_string() ? value.get<std::string>() : DumpJson(value);
 }
 

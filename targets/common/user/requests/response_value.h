@@ -18,11 +18,17 @@ struct ResponseValue {
   std::string path = "$";
   std::vector<Json> steps;  // a text names a member, a number an element, and null each of them
   std::shared_ptr<const re2::RE2> match;  // its group is the value
+  std::string header;                     // in lower case: the value is there, and not in the body
+  bool of_errors = false;                 // it is in a command's standard error
   bool base64 = false;
   std::optional<Json> otherwise;  // for a body of JSON that lacks the value
 
   /// Nothing if the body lacks the value. `body` is a result of ParseBody.
   std::optional<Json> In(const Json& body) const;
+  /// Whether the value is a part of the response, which other responses may lack.
+  bool Picks() const { return !steps.empty() || match != nullptr; }
+  /// "$.item.value", "the header etag"
+  std::string Words() const;
 };
 
 /// `json` is the value of `key`: a path, or an object with "path". Throws UsageError.
@@ -34,7 +40,7 @@ Json ParseBody(const std::string& body);
 /// Turns "12" into 12, because many stores keep only text, or quote their long numbers.
 Json NumberIfDigits(Json value);
 
-/// A text as it is, and anything else as JSON.
+/// A text as it is, a discarded value as "", and anything else as JSON.
 std::string PlainText(const Json& value);
 
 }  // namespace cleave

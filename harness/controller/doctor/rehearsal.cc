@@ -1,0 +1,203 @@
+// See rehearsal.h.
+#include "harness/controller/doctor/rehearsal.h"
+
+#include <algorithm>
+#include <csignal>
+#include <iostream>
+
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "harness/cluster/local_cluster.h"
+#include "harness/cluster/processes/private_namespaces.h"
+#include "harness/controller/doctor/rehearsal_steps.h"
+#include "harness/controller/doctor/stray_files.h"
+#include "harness/controller/run_plan.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/listeners.h"
+#include "harness/run/nodes/nodes.h"
+#include "harness/run/nodes/start_notice.h"
+#include "harness/run/run_until_done.h"
+
+namespace cleave {
+namespace {
+
+int64_t SteadyNanoseconds() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
+
+/// Returns the time that it took. Throws with a node that is not ready by the file's limit.
+asio::awaitable<std::string> AwaitAllNodes(const RehearsedStore& stage, int64_t began) {
+  const int64_t own = stage.plan.target->start_timeout, limit = own > 0 ? own : 120 * kSecond;
+  const bool never = false;
+  StartNotice notice;
+  notice.Begin(stage.cluster, "start", began);
+  for (;;) {
+    const auto waiting =
+        co_await WaitUntilReady(stage.cluster, stage.store, kSecond, &never, false);
+    const int64_t now = SteadyNanoseconds();
+    if (waiting.empty()) co_return Duration(now - began);
+    if (now - began > limit) throw std::runtime_error(DescribeNode(*waiting.front(), stage.store));
+    notice.Waits(waiting);
+    const std::string words = notice.Take(stage.store, now);
+    if (!words.empty()) std::cerr << "cleave: " << words << "\n";
+  }
+}
+
+asio::awaitable<void> RehearseStart(const RehearsedStore& stage) {
+  const int64_t began = SteadyNanoseconds();
+  co_await stage.store.Prepare(stage.cluster);
+  const std::function<asio::awaitable<void>(Node&)> start = [&stage](Node& node) {
+    return stage.store.Start(node);
+  };
+  co_await ForEachNode(stage.cluster, start);
+  const std::string took = co_await AwaitAllNodes(stage, began);
+  stage.result.started = true;
+  stage.result.Add(Rehearsal::kFits, "start",
+                   CountOf(stage.cluster.nodes().size(), "node") + " ready after " + took);
+  const Node& first = *stage.serving.front();
+  stage.result.Add(Rehearsal::kFits, "ports", first.name() + " " + ListenersInWords(first));
+}
+
+asio::awaitable<void> RehearseRestart(const RehearsedStore& stage) {
+  const bool last_leads = stage.result.writers == std::set{stage.serving.back()->name()};
+  Node& node =
+      *stage.serving[stage.serving.size() - (last_leads && stage.serving.size() > 1 ? 2 : 1)];
+  const UserDescription& file = stage.store.file();
+  const std::chrono::milliseconds usual(5000);
+  const auto grace = file.stop_timeout.count() > 0 ? file.stop_timeout : usual;
+  const int64_t began = SteadyNanoseconds();
+  co_await stage.store.Stop(node, grace);
+  if (node.Exit().signal == SIGKILL && file.stop_signal != SIGKILL) {
+    stage.result.Add(Rehearsal::kNote, "stop",
+                     node.name() + R"( had to be killed: see "stop" and "stop_timeout")");
+  }
+  co_await stage.store.Start(node);
+  const std::string took = co_await AwaitAllNodes(stage, began);
+  stage.result.Add(Rehearsal::kFits, "restart", node.name() + " was ready again after " + took);
+  stage.result.restarted = true;
+  if (stage.result.Fits()) co_await RehearseClients(stage);
+}
+
+void NoteStrayFiles(const std::filesystem::path& folder, Rehearsal* result) {
+  constexpr size_t kMostNamed = 4;
+  const auto stray = TakeStrayFiles(folder);
+  if (!stray) return result->Add(Rehearsal::kNote, "files", "this kernel does not show them");
+  if (stray->empty())
+    return result->Add(Rehearsal::kFits, "files", "none outside {data} and {logs}");
+  std::vector<std::string> names(stray->begin(), stray->end());
+  if (names.size() > kMostNamed) {
+    names.resize(kMostNamed);
+    names.push_back("and " + std::to_string(stray->size() - kMostNamed) + " more");
+  }
+  result->Add(Rehearsal::kNote, "files",
+              "the servers write outside {data}: " + Join(names) +
+                  ". No disk fault strikes there, and old data there misleads the next run");
+}
+
+void NoteMisfits(Rehearsal* result) {
+  std::set<std::string> named;
+  for (const ResponseKind& kind : result->kinds) {
+    const std::string& mend = kind.understood.mend;
+    const bool misfit = kind.understood.grade == Understanding::kMisfit;
+    const auto fits = [&](const ResponseKind& other) {
+      return other.field == kind.field && other.understood.grade == Understanding::kOk;
+    };
+    // The page of a probe may lack a value while the server starts.
+    if (!kind.of_client && std::ranges::any_of(result->kinds, fits)) continue;
+    if ((!misfit && mend.empty()) || !named.insert(kind.field + mend).second) continue;
+    result->Add(misfit ? Rehearsal::kProblem : Rehearsal::kNote, kind.field,
+                "`" + Shorten(kind.Quote(), 120) + "`" +
+                    (misfit ? " " + kind.understood.words : "") +
+                    (mend.empty() ? "" : ": " + mend));
+  }
+}
+
+std::vector<std::string> KeysThatCheckMore(const RehearsedStore& stage) {
+  const UserDescription& file = stage.store.file();
+  const bool several = stage.serving.size() > 1;
+  const auto lacks_function = [&](const char* name) {
+    return std::ranges::count(file.table, "write", &TableFunction::name) > 0 &&
+           std::ranges::count(file.table, name, &TableFunction::name) == 0;
+  };
+  const bool unsure = std::ranges::any_of(stage.result.kinds, [](const ResponseKind& kind) {
+    return kind.of_client && !kind.of_read && kind.understood.grade == Understanding::kUnexplained;
+  });
+  const std::pair<bool, const char*> rows[] = {
+      {unsure,
+       R"("answers" can call a refusal definite, so that a write that happens anyway shows)"},
+      {several && stage.result.writers.size() == 1 && stage.result.readers.size() == 1 &&
+           !file.json.contains("leader_only"),
+       R"("leader_only": true says that only one node serves)"},
+      {several && !file.HasLeader() && file.facts.empty(),
+       R"("leader" lets faults aim at the leader)"},
+      {!At(file.json, "audit").contains("dump"),
+       R"("audit" with a "dump" compares the nodes' data)"},
+      {several && file.facts.empty(), R"("facts" checks terms and positions during the run)"},
+      {several && !stage.plan.target->storms.in_search && (file.HasLeader() || !file.facts.empty()),
+       R"("storm" lets a search play storms of elections)"},
+      {lacks_function("cas"), R"("cas" and "delete" in "client" test more of the store)"}};
+  constexpr size_t kFewKeys = 4;
+  std::vector<std::string> keys;
+  for (const auto& [helps, words] : rows) {
+    if (helps && keys.size() < kFewKeys) keys.emplace_back(words);
+  }
+  return keys;
+}
+
+}  // namespace
+
+int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder)>& work) {
+  std::string name = std::filesystem::temp_directory_path() / "cleave-doctor-XXXXXX";
+  if (mkdtemp(name.data()) == nullptr) Checked(-1, name);
+  const std::filesystem::path folder = std::filesystem::canonical(name);
+  const int code = EnterPrivateNamespaces([&] {
+    try {
+      std::signal(SIGPIPE, [](int) {});
+      WatchFilesOfServers();
+      return work(folder);
+    } catch (const std::exception& error) {
+      std::cerr << "cleave: " << Redact(error.what()) << "\n";
+      return kEnvironment;
+    }
+  });
+  std::error_code ignored;
+  if (code == 0 || is_empty(folder, ignored)) remove_all(folder, ignored);
+  if (exists(folder, ignored)) std::cout << "The servers' logs are in " << folder.string() << "\n";
+  return code;
+}
+
+Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
+                   const AnswerListener& listener) {
+  Rehearsal result;
+  asio::io_context io(1);
+  const auto cluster = MakeLocalCluster(io, {.nodes = plan.options.nodes, .run_directory = folder});
+  const std::unique_ptr<Target> target = MakeTarget(plan);
+  RehearsedStore stage = {plan, *cluster, dynamic_cast<DescribedStore&>(*target), {}, result};
+  const auto roles = RolesOfNodes(plan.target->roles, cluster->nodes().size());
+  for (size_t i = 0; i < cluster->nodes().size(); ++i) {
+    if (roles.empty() || roles[i].clients) stage.serving.push_back(cluster->nodes()[i].get());
+  }
+  stage.store.responses()->of_answer = listener;
+
+  const std::pair<const char*, decltype(&RehearseStart)> steps[] = {{"start", RehearseStart},
+                                                                    {"client", RehearseClients},
+                                                                    {"probes", RehearseProbes},
+                                                                    {"restart", RehearseRestart}};
+  for (const auto& [subject, step] : steps) {
+    try {
+      RunUntilDone(io, step(stage));
+    } catch (const std::runtime_error& error) {
+      result.Add(Rehearsal::kProblem, subject, error.what());
+    }
+    if (!result.started) break;
+  }
+  for (const auto& node : cluster->nodes()) RunUntilDone(io, node->Kill());
+  RedactLogs(folder / "nodes");
+
+  result.kinds = stage.store.responses()->Kinds();
+  NoteStrayFiles(folder, &result);
+  NoteMisfits(&result);
+  result.more_keys = KeysThatCheckMore(stage);
+  return result;
+}
+
+}  // namespace cleave

@@ -1,0 +1,51 @@
+// Rehearses a target file on a local cluster of its own, without faults. It shows how Cleave
+// understands the store, and is no test of the store's consistency.
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/controller/plan/plan.h"
+#include "harness/run/record/responses.h"
+#include "targets/common/user/requests/response_account.h"
+
+namespace cleave {
+
+struct Rehearsal {
+  enum Mark : uint8_t { kFits, kNote, kProblem };
+  struct Finding {
+    Mark mark;
+    std::string subject, words;
+  };
+
+  void Add(Mark mark, std::string subject, std::string words) {
+    findings.push_back({mark, std::move(subject), std::move(words)});
+  }
+  bool Fits() const { return std::ranges::count(findings, kProblem, &Finding::mark) == 0; }
+
+  std::vector<Finding> findings;
+  std::vector<ResponseKind> kinds;
+  bool started = false, restarted = false;
+  bool apart = false;  // a node that serves reads has not shown the write of another one
+  std::set<std::string> writers, readers;  // the nodes that have served writes, and reads
+  std::vector<std::string> more_keys;      // that would let Cleave check more, each with its use
+};
+
+using AnswerListener = decltype(ResponseAccount::of_answer);
+
+/// Calls `work` in private namespaces, with an empty folder. Returns its exit code. The folder is
+/// kept, and named, only if that is not 0. Call it before any thread starts.
+int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder)>& work);
+
+/// Call it on that stage. The plan's target must come from a target file that has "start". The
+/// nodes get their folders below `folder`.
+Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
+                   const AnswerListener& listener = nullptr);
+
+/// The kinds of response, the findings, and what to add.
+std::string ScreenOf(const Rehearsal& rehearsal);
+
+}  // namespace cleave

@@ -1,0 +1,327 @@
+// Sends the functions of the clients in an order that leaves one right result for each. A store may
+// lag, so a read gets a moment to show a write, and may show it on any node.
+#include <algorithm>
+
+#include "harness/base/base64.h"
+#include "harness/base/words.h"
+#include "harness/controller/doctor/rehearsal_steps.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/clients/answers.h"
+#include "harness/run/clients/workload_client.h"
+#include "harness/run/faults/finish_within.h"
+#include "harness/run/nodes/nodes.h"
+#include "harness/run/sleep.h"
+#include "workloads/types/data_types.h"
+
+namespace cleave {
+namespace {
+
+using RehearsalClock = std::chrono::steady_clock;
+
+constexpr std::chrono::seconds kFirstElection{15}, kLongestCall{5}, kLongestLag{3};
+constexpr std::chrono::milliseconds kBetweenTries{200};
+
+std::string CompletionInWords(const Completion& done) {
+  if (done.outcome == Outcome::kOk) return "returned " + Shorten(PlainText(done.value), 80);
+  return "ended with " + done.error + (done.text.empty() ? "" : ": " + Shorten(done.text, 200));
+}
+
+/// The rehearsal of one data type.
+class ClientRehearsal {
+ public:
+  ClientRehearsal(const RehearsedStore& stage, const Offer& offer)
+      : stage_(stage), offer_(offer), type_(DataTypeNamed(offer.interface)) {}
+
+  asio::awaitable<void> Run() {
+    if (stage_.result.restarted && !HasKeys()) co_return;
+    const bool writes = co_await AwaitWrites();
+    if (stage_.result.restarted) {
+      if (writes) co_await AwaitSpread();
+      co_return;
+    }
+    if (HasKeys()) co_await ReadAbsentKey();
+    if (!writes) co_return;
+    if (HasKeys() || Accumulates()) co_await ReadWrites();
+    if (HasKeys()) co_await Overwrite();
+    if (HasKeys() && fits_) co_await AwaitSpread();
+    if (HasKeys() && Offers("cas") && fits_) co_await CompareAndSet();
+    if (HasKeys() && Offers("delete") && fits_) co_await Delete();
+    if (!fits_) co_return;
+    std::string words = "writes work on " + Names(stage_.result.writers);
+    if (HasKeys() || Accumulates()) words += ", and reads on " + Names(stage_.result.readers);
+    stage_.result.Add(Rehearsal::kFits, offer_.interface, words);
+  }
+
+ private:
+  using Results = std::map<Node*, Completion>;
+
+  static std::string Names(const std::set<std::string>& nodes) {
+    return Join({nodes.begin(), nodes.end()});
+  }
+  bool Offers(const char* f) const { return std::ranges::count(offer_.functions, f) > 0; }
+  bool HasKeys() const { return type_.keyed && Offers("write") && Offers("read"); }
+  bool Accumulates() const { return !type_.keyed && Offers("add") && Offers("read"); }
+  bool OfWorkload() const { return !HasKeys() && !Accumulates() && !Offers("generate"); }
+
+  void Problem(const std::string& words) {
+    fits_ = false;
+    stage_.result.Add(Rehearsal::kProblem, offer_.interface, words);
+  }
+
+  asio::awaitable<Completion> Call(Node& node, const Op& op) {
+    const int64_t limit = std::chrono::nanoseconds(kLongestCall).count();
+    const Invocation call = {op.f, op.value, op.key, 0, 0, 0, limit};
+    std::unique_ptr<Client>& client = clients_[&node];
+    Completion done;
+    try {
+      if (!client) client = Open(node);
+      co_await FinishWithin(kLongestCall, KeepResult(client->Invoke(call), &done));
+    } catch (const std::exception&) {
+      done = Thrown(std::current_exception());
+      client.reset();
+    }
+    if (done.value.is_discarded()) done.value = nullptr;
+    if (done.outcome == Outcome::kOk && !stage_.result.restarted) {
+      (op.f == "read" ? stage_.result.readers : stage_.result.writers).insert(node.name());
+    }
+    co_return done;
+  }
+
+  std::unique_ptr<Client> Open(Node& node) {
+    std::unique_ptr<Client> client = stage_.store.OpenFor(node, offer_.interface);
+    if (OfWorkload()) return ClientOfWorkload(stage_.plan.workload, 0, std::move(client));
+    return client;
+  }
+
+  /// Asks the nodes at once.
+  asio::awaitable<Results> CallEach(const std::map<Node*, Op>& ops) {
+    Results results;
+    const std::function<asio::awaitable<void>(Node&)> call =
+        [&](Node& node) -> asio::awaitable<void> {
+      if (ops.contains(&node)) co_await KeepResult(Call(node, ops.at(&node)), &results[&node]);
+    };
+    co_await ForEachNode(stage_.cluster, call);
+    co_return results;
+  }
+
+  asio::awaitable<Results> ReadEverywhere(const Json& key) {
+    std::map<Node*, Op> reads;
+    for (Node* node : stage_.serving) {
+      if (!silent_.contains(node)) reads[node] = MakeOp("read", nullptr, key);
+    }
+    const Results results = co_await CallEach(reads);
+    for (const auto& [node, done] : results) {
+      if (done.error == "timeout") silent_.insert(node);
+    }
+    co_return results;
+  }
+
+  /// Its number is unlike a version, an index or the key's own number.
+  Op NextWrite() {
+    const int64_t number = ++writes_, value = 7340 + number;
+    if (HasKeys()) return MakeOp("write", value, "k" + std::to_string(number));
+    if (Accumulates()) return MakeOp("add", value);
+    return OfWorkload() ? stage_.plan.workload.write_again(value).front() : MakeOp("generate");
+  }
+
+  /// A store that is ready may still lack a leader, and its refusals may look like successes.
+  /// So it writes in rounds until a read shows a write, and the round after that one counts.
+  asio::awaitable<bool> AwaitWrites() {
+    const auto end = RehearsalClock::now() + kFirstElection;
+    Completion last;
+    for (bool serves = false;;) {
+      std::map<Node*, Op> ops;
+      for (Node* node : stage_.serving) ops[node] = NextWrite();
+      const Results results = co_await CallEach(ops);
+      acknowledged_.clear();
+      for (const auto& [node, done] : results) {
+        if (done.outcome == Outcome::kOk) acknowledged_[node] = ops.at(node);
+        if (done.outcome != Outcome::kOk) last = done;
+      }
+      if (serves || RehearsalClock::now() > end) break;
+      serves = co_await Serves();
+      co_await Sleep(kBetweenTries);
+    }
+    if (acknowledged_.empty())
+      Problem("no node takes a write; the last one " + CompletionInWords(last));
+    co_return !acknowledged_.empty();
+  }
+
+  /// Whether a response has the number of a write, even if the file does not find it there.
+  asio::awaitable<bool> Serves() {
+    if (!HasKeys()) co_return !acknowledged_.empty();
+    earlier_.insert(earlier_.end(), acknowledged_.begin(), acknowledged_.end());
+    // A write of the round before has had the time to show.
+    const size_t recent = std::min(earlier_.size(), 2 * stage_.serving.size());
+    for (const auto& write : std::span(earlier_).last(recent)) {
+      const Op read = MakeOp("read", nullptr, write.second.key);
+      const Completion done = co_await Call(*write.first, read);
+      const std::string number = DumpJson(write.second.value);
+      const std::string said = DumpJson(done.value) + done.text;
+      if (said.find(number) != said.npos || said.find(Base64Encode(number)) != said.npos)
+        co_return true;
+    }
+    co_return false;
+  }
+
+  asio::awaitable<void> ReadAbsentKey() {
+    const Json key = "k0";
+    const Results results = co_await ReadEverywhere(key);
+    const Completion* telling = nullptr;
+    for (const auto& [node, done] : results) {
+      const bool ok = done.outcome == Outcome::kOk;
+      if (telling == nullptr || (ok && telling->value.is_null())) telling = &done;
+      if (telling->outcome != Outcome::kOk && acknowledged_.contains(node)) telling = &done;
+    }
+    if (telling == nullptr || (telling->outcome == Outcome::kOk && telling->value.is_null()))
+      co_return;
+    Problem("the read of an absent key " + CompletionInWords(*telling));
+  }
+
+  static bool Shows(const Op& write, const Json& read) {
+    if (write.f != "add") return read == write.value;
+    if (read.is_number()) return read >= write.value;
+    return std::find(read.begin(), read.end(), write.value) != read.end();
+  }
+
+  /// `write.value` is what a read of its key should show now.
+  asio::awaitable<void> RequireEffect(Node& writer, const Op& write) {
+    const auto end = RehearsalClock::now() + kLongestLag;
+    Completion telling = Unanswered("timeout");
+    for (;;) {
+      const Results results = co_await ReadEverywhere(write.key);
+      for (const auto& [node, done] : results) {
+        if (done.outcome == Outcome::kOk && Shows(write, done.value)) co_return;
+        if (done.outcome == Outcome::kOk || telling.outcome != Outcome::kOk) telling = done;
+      }
+      if (!fits_ || RehearsalClock::now() > end) break;
+      co_await Sleep(kBetweenTries);
+    }
+    if (!unseen_.insert(write.f).second) co_return;
+    Problem(writer.name() + " acknowledged a " + write.f + ", but no node then showed " +
+            DumpJson(write.value) + ". A read " + CompletionInWords(telling) +
+            R"(. If the response was no success, add "expect")");
+  }
+
+  asio::awaitable<void> ReadWrites() {
+    for (const auto& write : acknowledged_) co_await RequireEffect(*write.first, write.second);
+  }
+
+  /// The request of some stores only creates a key.
+  asio::awaitable<void> Overwrite() {
+    for (auto& [node, write] : acknowledged_) write.value = NextWrite().value;
+    const Results results = co_await CallEach(acknowledged_);
+    for (const auto& result : results) {
+      if (result.second.outcome == Outcome::kOk) {
+        co_await RequireEffect(*result.first, acknowledged_.at(result.first));
+      } else if (fits_) {
+        Problem("the second write of a key " + CompletionInWords(result.second));
+      }
+    }
+  }
+
+  /// Nodes that have not found each other would look like a store that loses writes.
+  asio::awaitable<void> AwaitSpread() {
+    const Op& write = acknowledged_.begin()->second;
+    std::set<std::string> behind;
+    for (const auto end = RehearsalClock::now() + kLongestLag; RehearsalClock::now() < end;) {
+      const Results results = co_await ReadEverywhere(write.key);
+      behind.clear();
+      for (const auto& [node, done] : results) {
+        if (done.outcome == Outcome::kOk && done.value != write.value) behind.insert(node->name());
+      }
+      if (behind.empty()) co_return;
+      co_await Sleep(kBetweenTries);
+    }
+    if (std::exchange(stage_.result.apart, true)) co_return;
+    stage_.result.Add(Rehearsal::kNote, stage_.result.restarted ? "restart" : offer_.interface,
+                      "a write on " + acknowledged_.begin()->first->name() + " did not show on " +
+                          Names(behind) + " within " + std::to_string(kLongestLag.count()) +
+                          " s. Do the nodes form one cluster?");
+  }
+
+  /// Each node changes the key that it has written, or else that of another node.
+  std::map<Node*, Op> Changes(const std::string& f) const {
+    std::map<Node*, Op> ops;
+    for (Node* node : stage_.serving) {
+      const Op& write =
+          acknowledged_.contains(node) ? acknowledged_.at(node) : acknowledged_.begin()->second;
+      if (!silent_.contains(node)) ops[node] = MakeOp(f, write.value, write.key);
+    }
+    return ops;
+  }
+
+  /// Requires that some node takes the change, after which the key has `value`.
+  asio::awaitable<void> RequireChange(const std::map<Node*, Op>& ops, const Json& value) {
+    const Results results = co_await CallEach(ops);
+    bool taken = false;
+    for (const auto& result : results) {
+      if (result.second.outcome != Outcome::kOk) continue;
+      taken = true;
+      const Op effect = MakeOp(ops.at(result.first).f, value, ops.at(result.first).key);
+      co_await RequireEffect(*result.first, effect);
+    }
+    const auto own = results.find(acknowledged_.begin()->first);
+    if (taken || own == results.end()) co_return;
+    Problem("a " + ops.at(own->first).f + " that should succeed " + CompletionInWords(own->second));
+  }
+
+  asio::awaitable<void> CompareAndSet() {
+    const Json wrong = 9001, never = 9002, next = 9003;
+    std::map<Node*, Op> misses = Changes("cas"), hits = misses;
+    for (auto& [node, op] : misses) op.value = Json::array({wrong, never});
+    for (auto& [node, op] : hits) op.value = Json::array({op.value, next});
+    const Results results = co_await CallEach(misses);
+    for (const auto& [node, done] : results) {
+      const bool misread = done.outcome == Outcome::kOk ||
+                           (acknowledged_.contains(node) && done.outcome == Outcome::kInfo);
+      if (!misread) continue;
+      const bool ok = done.outcome == Outcome::kOk;
+      Problem("a cas with a wrong old value " + (ok ? "succeeded" : CompletionInWords(done)));
+      co_return;
+    }
+    co_await RequireChange(hits, next);
+  }
+
+  asio::awaitable<void> Delete() {
+    const Json absent;
+    std::map<Node*, Op> ops = Changes("delete");
+    for (auto& [node, op] : ops) op.value = nullptr;
+    co_await RequireChange(ops, absent);
+  }
+
+  const RehearsedStore& stage_;
+  const Offer& offer_;
+  const DataType& type_;
+  std::map<Node*, std::unique_ptr<Client>> clients_;
+  std::map<Node*, Op> acknowledged_;           // in the last round
+  std::vector<std::pair<Node*, Op>> earlier_;  // in all rounds
+  std::set<Node*> silent_;                     // a read has timed out there
+  std::set<std::string> unseen_;               // the functions whose effect has not shown
+  int64_t writes_ = stage_.result.restarted ? 10'000 : 0;
+  bool fits_ = true;
+};
+
+}  // namespace
+
+asio::awaitable<void> RehearseClients(const RehearsedStore& stage) {
+  const UserDescription& file = stage.store.file();
+  const Workload& workload = stage.plan.workload;
+  // A client of its own, or the setup, may be prepared for one data type only.
+  const bool all =
+      !file.table.empty() && DumpJson(file.json).find("{interface}") == std::string::npos;
+  std::vector<std::string> left_out;
+  for (const Offer& offer : file.offers) {
+    const bool usual = offer.interface == workload.interface && workload.write_again;
+    if (!all && !usual) {
+      left_out.push_back(offer.interface);
+      continue;
+    }
+    ClientRehearsal rehearsal(stage, offer);
+    co_await rehearsal.Run();
+  }
+  if (left_out.empty() || stage.result.restarted) co_return;
+  stage.result.Add(Rehearsal::kNote, "not rehearsed", Join(left_out));
+}
+
+}  // namespace cleave

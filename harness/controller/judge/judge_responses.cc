@@ -1,0 +1,194 @@
+// See judge_responses.h.
+#include "harness/controller/judge/judge_responses.h"
+
+#include <algorithm>
+#include <fstream>
+#include <map>
+
+#include "harness/base/json_at.h"
+#include "harness/base/read_file.h"
+#include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
+
+namespace cleave {
+namespace {
+
+using ResponseKinds = std::vector<ResponseKind>;
+
+constexpr size_t kMostQuotedKinds = 6;
+
+bool FieldHasGrade(const ResponseKinds& kinds, const std::string& field,
+                   Understanding::Grade grade) {
+  return std::ranges::any_of(kinds, [&](const ResponseKind& kind) {
+    return kind.field == field && kind.understood.grade == grade;
+  });
+}
+
+std::string SentenceOfKind(const ResponseKind& kind) {
+  const std::string nodes = Join({kind.nodes.begin(), kind.nodes.end()});
+  const std::string& mend = kind.understood.mend;
+  return "\"" + kind.field + "\", " + CountOf(kind.count, "time") + " on " + nodes + " (" +
+         kind.understood.words + "): " + kind.Quote() + (mend.empty() ? "" : "; " + mend);
+}
+
+/// Whether the file does not fit a response that a check needs.
+bool HidesSomething(const ResponseKinds& kinds, const ResponseKind& kind) {
+  if (kind.understood.grade != Understanding::kMisfit) return false;
+  // The watch of the replicas knows which facts are owed, and no check needs the version.
+  if (kind.field.starts_with("facts") || kind.field == "version") return false;
+  return kind.of_read || !FieldHasGrade(kinds, kind.field, Understanding::kOk);
+}
+
+bool DeservesNote(const ResponseKinds& kinds, const ResponseKind& kind, bool in_trouble) {
+  const Understanding::Grade grade = kind.understood.grade;
+  if (!kind.of_client) return grade == Understanding::kMisfit && kind.field == "version";
+  if (grade <= Understanding::kAbsent) return false;
+  const bool answered = grade != Understanding::kNoResponse;
+  if (!FieldHasGrade(kinds, kind.field, Understanding::kOk)) {
+    if (in_trouble || grade == Understanding::kUnexplained) return true;
+  }
+  if ((in_trouble && answered) || !kind.understood.mend.empty()) return true;
+  // The store may say in this way that a key is absent.
+  return kind.of_read && grade == Understanding::kUnexplained &&
+         !FieldHasGrade(kinds, kind.field, Understanding::kAbsent);
+}
+
+/// By process and time of invocation: the kinds of the responses to an operation.
+using KindsOfOperations = std::map<std::pair<std::string, int64_t>, std::vector<size_t>>;
+
+/// A client gets its invocation a moment before the history does. So the last lines of a process
+/// up to that time are the operation's.
+void ReadKindsOfOperations(const std::filesystem::path& file, KindsOfOperations* wanted) {
+  std::map<const std::vector<size_t>*, int64_t> latest;
+  std::ifstream lines(file);
+  int64_t time = 0;
+  size_t kind = 0;
+  for (std::string process; lines >> time >> process >> kind;) {
+    const auto next = wanted->lower_bound({process, time});
+    if (next == wanted->end() || next->first.first != process) continue;
+    if (std::exchange(latest[&next->second], time) != time) next->second.clear();
+    next->second.push_back(kind);
+  }
+}
+
+std::string SentenceOfOperations(const ResponseKind& kind, const std::vector<std::string>& events) {
+  const std::string who =
+      events.empty() ? CountOf(kind.count, "other request") + " of \"" + kind.field + "\""
+                     : (events.size() == 1 ? "event " : "events ") + Shorten(Join(events), 40);
+  if (kind.understood.grade == Understanding::kNoResponse) return who + ": " + kind.Quote();
+  return who + " got a response like `" + kind.Quote() +
+         "`, understood as: " + kind.understood.words;
+}
+
+/// A repeated write brings back an old value, or counts twice. It removes nothing.
+bool RepeatCouldExplain(const Anomaly& anomaly) {
+  return anomaly.name != "lost" && anomaly.name != "diverged" &&
+         anomaly.name != "did-not-recover" &&
+         anomaly.explanation.find("returned null") == std::string::npos;
+}
+
+}  // namespace
+
+CheckResult JudgeResponseKinds(const ResponseKinds& kinds, bool in_trouble) {
+  CheckResult result;
+  result.data["kinds"] = ToJson(kinds);
+  std::vector<const ResponseKind*> noted;
+  uint64_t responses = 0;
+  for (const ResponseKind& kind : kinds) {
+    if (kind.understood.grade != Understanding::kNoResponse) responses += kind.count;
+    const bool hides = HidesSomething(kinds, kind);
+    if (hides || DeservesNote(kinds, kind, in_trouble)) noted.push_back(&kind);
+    if (!hides) continue;
+    result.unchecked.push_back({CheckEnding::kUnfinished,
+                                CountOf(kind.count, "response") + " to \"" + kind.field + "\"",
+                                "each " + kind.understood.words});
+  }
+  // What the file cannot explain comes first, because the user can mend that.
+  std::ranges::stable_sort(noted, std::greater(), [](const ResponseKind* kind) {
+    const Understanding::Grade grade = kind->understood.grade;
+    return grade == Understanding::kNoResponse ? Understanding::kOk : grade;
+  });
+  noted.resize(std::min(noted.size(), kMostQuotedKinds));
+  for (const ResponseKind* kind : noted)
+    result.data["lint"].push_back({{"text", SentenceOfKind(*kind)}});
+
+  result.reason = "the report shows how " + CountOf(responses, "response") + " were understood";
+  if (!result.unchecked.empty()) {
+    result.verdict = Verdict::kUnknown;
+    result.reason = "the target file does not fit " + result.unchecked.front().subject;
+  }
+  if (!noted.empty() && (in_trouble || !result.unchecked.empty())) {
+    result.reason += "; `cleave doctor FILE` rehearses the file";
+  }
+  return result;
+}
+
+std::optional<CheckResult> JudgeResponses(const RunFacts& facts) {
+  const std::filesystem::path file = facts.run.directory / kResponsesFile;
+  if (facts.run.directory.empty() || !exists(file)) return std::nullopt;
+  const ResponseKinds kinds = ResponseKindsOf(ListAt(TryParseJson(ContentOfFile(file)), "kinds"));
+  const bool in_trouble = std::ranges::any_of(facts.earlier.results, [](const CheckResult& one) {
+    return one.verdict == Verdict::kVacuous ||
+           (one.checker == "recovery" && one.verdict != Verdict::kValid);
+  });
+  // A run that stops at a violation may have tested little, which no longer matters.
+  CheckResult result = JudgeResponseKinds(kinds, in_trouble && facts.judges.violation.empty());
+  if (kinds.empty()) {
+    result.verdict = Verdict::kUnknown;
+    result.reason = std::string(kResponsesFile) + " is damaged";
+  }
+  const bool matters = result.verdict != Verdict::kValid || result.data.contains("lint");
+  if (!matters && std::ranges::none_of(kinds, &ResponseKind::of_client)) return std::nullopt;
+  return result;
+}
+
+void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* earlier) {
+  const History& history = facts.run.history;
+  const auto invocation = [&](uint32_t operation) {
+    return std::pair(history.ProcessName(history.operations()[operation].process),
+                     history.times()[operation].call);
+  };
+  std::vector<Anomaly*> anomalies;
+  KindsOfOperations got;
+  for (CheckResult& result : earlier->results) {
+    for (Anomaly& anomaly : result.anomalies) {
+      if (anomaly.operations.empty() || result.checker == "audit") continue;
+      anomalies.push_back(&anomaly);
+      for (const uint32_t operation : anomaly.operations) got[invocation(operation)];
+    }
+  }
+  if (anomalies.empty()) return;
+  ReadKindsOfOperations(facts.run.directory / kResponsesOfOperations, &got);
+
+  const ResponseKinds kinds = ResponseKindsOf(ListAt(own.data, "kinds"));
+  const bool by_command = std::ranges::any_of(kinds, [](const ResponseKind& kind) {
+    return kind.by_command && kind.of_client && !kind.of_read;
+  });
+  for (Anomaly* anomaly : anomalies) {
+    std::map<size_t, std::vector<std::string>> events;  // by kind
+    for (const uint32_t operation : anomaly->operations) {
+      for (const size_t kind : got[invocation(operation)]) {
+        if (kind >= kinds.size() || (events.size() == kMostQuotedKinds && !events.contains(kind)))
+          continue;
+        events[kind].push_back(std::to_string(history.operations()[operation].call));
+      }
+    }
+    // A sum or a set may be wrong because of any write, and the anomaly cites none of them.
+    const auto of_write = [&](const auto& cited) { return !kinds[cited.first].of_read; };
+    if (std::ranges::none_of(events, of_write)) {
+      for (size_t i = 0; i < kinds.size() && events.size() < kMostQuotedKinds; ++i) {
+        const bool answered = kinds[i].understood.grade <= Understanding::kExplained;
+        if (kinds[i].of_client && !kinds[i].of_read && answered) events[i];
+      }
+    }
+    for (const auto& [kind, numbers] : events) {
+      anomaly->detail["responses"].push_back(SentenceOfOperations(kinds[kind], numbers));
+    }
+    if (!by_command || !RepeatCouldExplain(*anomaly)) continue;
+    anomaly->detail["responses"].push_back(
+        "if the client's command retries by itself, a write that it has repeated could explain "
+        "this");
+  }
+}
+
+}  // namespace cleave

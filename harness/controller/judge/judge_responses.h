@@ -1,0 +1,22 @@
+// A verdict rests on how the target file reads the store's responses. So a run is no pass if the
+// file does not fit them, and every other verdict quotes the responses that it rests on.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "harness/controller/judge/run_checks.h"
+#include "harness/run/record/responses.h"
+
+namespace cleave {
+
+/// `in_trouble`: another check has found that too little has succeeded.
+CheckResult JudgeResponseKinds(const std::vector<ResponseKind>& kinds, bool in_trouble);
+
+/// No result if the clients have sent no request of a target file, and all probes have fitted.
+std::optional<CheckResult> JudgeResponses(const RunFacts& facts);
+
+/// Gives each anomaly "responses" in its detail: a sentence for each kind that its operations got.
+void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* earlier);
+
+}  // namespace cleave

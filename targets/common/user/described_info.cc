@@ -1,0 +1,85 @@
+// Makes the row of the registry for a target file.
+#include <algorithm>
+
+#include "harness/base/words.h"
+#include "targets/common/programs.h"
+#include "targets/common/tuning/described_tuning.h"
+#include "targets/common/user/actions/described_actions.h"
+#include "targets/common/user/description_reader.h"
+#include "targets/common/user/running.h"
+#include "targets/common/user/user_target.h"
+#include "targets/releases/releases.h"
+
+namespace cleave {
+namespace {
+
+std::vector<std::string> ReadConsole(const DescriptionReader& in,
+                                     const UserDescription& described) {
+  std::vector<std::string> console = in.CommandOf("console"), known = {"ip", "data", "dir"};
+  for (const auto& [name, port] : described.ports) known.push_back(name);
+  for (const std::string& name : PlaceholdersIn(Join(console))) {
+    if (std::ranges::count(known, name) == 0)
+      in.Fail(UnknownWord("placeholder in \"console\"", name, known));
+  }
+  return console;
+}
+
+TargetInfo::Storms ReadStorms(const DescriptionReader& file, const UserDescription& described) {
+  const JsonReader in = file.Part("storm", file.Object("storm", R"({"variant": "--set ms=50"})"));
+  in.RequireKeys({"variant", "changes_members"});
+  if (in.Flag("changes_members") && !HasMembership(described)) {
+    in.Fail(R"("changes_members" needs "join" and "leave")");
+  }
+  return {described.consensus_terms || file.Find("storm") != nullptr, in.Text("variant"),
+          in.Flag("changes_members")};
+}
+
+}  // namespace
+
+TargetInfo UserTarget(const std::filesystem::path& file) {
+  const auto description = std::make_shared<const UserDescription>(ReadUserDescription(file));
+  TargetInfo info;
+  info.name = description->name;
+  info.summary = description->summary;
+  info.offers = description->offers;
+  info.flags = description->settings;
+  for (TargetFlag& setting : info.flags) setting.may_differ = true;
+  const DescriptionReader in(file, description->json);
+  ReadTuning(in, &info.flags);
+  info.paths = ReadRarePaths(in);
+  info.single_node = in.Flag("single_node");
+  info.console = ReadConsole(in, *description);
+  info.storms = ReadStorms(in, *description);
+  AddBinFlag(&info, true);
+  AddReleaseFlag(&info, ReadReleaseSources(in, info.name));
+  info.packages = description->packages;
+  if (!description->install.empty())
+    info.install = {{description->install, description->file.parent_path(), info.name}};
+  if (!description->conda.empty()) info.conda = {{info.name, description->conda}};
+  const auto is_usual = [&](const Offer& offer) { return offer.interface == info.workload; };
+  if (std::none_of(info.offers.begin(), info.offers.end(), is_usual)) {
+    const std::string& type = info.offers.front().interface;
+    info.workload = type == "ids" ? "unique-ids" : type;  // The other types name their workloads.
+  }
+  info.survives = description->survives;
+  info.avoid = description->avoid;
+  info.variants = description->variants;
+  info.rare_variants = in.Texts("rare_variants");
+  if (in.Find("api") != nullptr) info.api = description->file.parent_path() / in.Text("api");
+  info.nodes = description->nodes;
+  info.replaces_nodes = !description->replace.empty();
+  info.promises = description->promises;
+  info.roles = description->roles;
+  info.start_timeout = description->start_timeout;
+  info.actions = description->actions;
+  info.file = description->file;
+  info.make = [description](const TargetOptions& options) {
+    return MakeDescribedStore(*description, options, {});
+  };
+  info.connect = DescribedConnect(*description);
+  if (description->borrowed) LendClient(*description->borrowed, &info);
+  info.require_installed = [description] { RequireDescribedInstalled(description); };
+  return info;
+}
+
+}  // namespace cleave

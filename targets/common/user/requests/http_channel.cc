@@ -1,0 +1,81 @@
+// Sends the requests of a target file over HTTP/1.1.
+#include "harness/base/base64.h"
+#include "harness/run/logins/secrets.h"
+#include "targets/common/http_client.h"
+#include "targets/common/user/requests/channel.h"
+
+namespace cleave {
+namespace {
+
+/// RFC 9110, section 15.
+Response::Sense SenseOfHttpStatus(int status) {
+  switch (status) {
+    case 401:
+    case 407: return Response::kBadLogin;
+    case 403: return Response::kForbidden;
+    case 404:
+    case 410: return Response::kNotFound;
+    case 408:
+    case 421:
+    case 425:
+    case 429: return Response::kOtherError;
+    case 501: return Response::kNotOffered;
+    case 503: return Response::kUnavailable;
+    default: break;
+  }
+  if (status / 100 == 2) return Response::kSuccess;
+  return status / 100 == 4 ? Response::kBadRequest : Response::kOtherError;
+}
+
+std::string HttpBodyOf(const RequestForm& form, const RequestFiller& filler) {
+  if (form.body.is_null()) return "";
+  if (!form.body.is_string()) return DumpJson(filler.Typed(form.body));
+  const auto header = form.headers.find("content-type");
+  const std::string type = header == form.headers.end() ? "" : header->second;
+  RequestFiller::Escape escape = RequestFiller::kAsItIs;
+  if (type.find("json") != std::string::npos) escape = RequestFiller::kForJson;
+  if (type.find("urlencoded") != std::string::npos) escape = RequestFiller::kForUrl;
+  return filler.Text(form.body.get<std::string>(), escape);
+}
+
+class HttpChannel : public RequestChannel {
+ public:
+  HttpChannel(const Route& route, TlsContext tls)
+      : http_(route.host, route.port, std::nullopt, std::move(tls)) {
+    http_.KeepHeadersOfReplies();
+  }
+
+  asio::awaitable<Response> Exchange(const RequestForm& form, const Route& route,
+                                     const RequestFiller& filler) override {
+    const auto escape = form.bare ? RequestFiller::kAsItIs : RequestFiller::kForUrl;
+    const std::string path = route.base + filler.Text(form.path, escape);
+    const std::string body = HttpBodyOf(form, filler);
+    std::map<std::string, std::string> headers = filler.Headers(form);
+    if (form.body.is_string()) headers.emplace("content-type", "text/plain");
+    if (!route.login.empty()) {
+      AddSecret(Base64Encode(route.login));
+      headers.emplace("authorization", "Basic " + Base64Encode(route.login));
+    }
+    http_.SetHeaders(std::move(headers));
+
+    HttpReply reply = co_await http_.Request(form.method, path, body);
+    Response response;
+    response.sense = SenseOfHttpStatus(reply.status);
+    response.status_in_file = response.status = reply.status;
+    response.status_words = "status " + std::to_string(reply.status);
+    response.body = std::move(reply.body);
+    response.headers = std::move(reply.headers);
+    co_return response;
+  }
+
+ private:
+  HttpClient http_;
+};
+
+}  // namespace
+
+std::unique_ptr<RequestChannel> MakeHttpChannel(const Route& route, TlsContext tls) {
+  return std::make_unique<HttpChannel>(route, std::move(tls));
+}
+
+}  // namespace cleave

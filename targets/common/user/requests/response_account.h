@@ -1,0 +1,45 @@
+// Counts every response to the requests of a target file, by its kind. Its memory is bounded: once
+// a request has many kinds, further responses are told apart only by how they were understood.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/run/record/responses.h"
+#include "targets/common/user/requests/meaning.h"
+
+namespace cleave {
+
+class ResponseAccount {
+ public:
+  /// A request on its way.
+  struct Sent {
+    const RequestForm& form;
+    const std::string& node;
+    const Invocation* operation = nullptr;
+  };
+
+  void Note(const Sent& sent, const RequestAnswer& answer, const Understanding& understood);
+  void NoteSilence(const Sent& sent, const StoreError& error);
+
+  /// Without the secrets that are known by now.
+  std::vector<ResponseKind> Kinds() const;
+
+  /// Gets each response to an operation, with its place in Kinds. May be empty.
+  std::function<void(const Invocation& operation, size_t kind)> of_operation;
+  /// Gets each response as a whole. May be empty.
+  std::function<void(const Sent& sent, const RequestAnswer& answer)> of_answer;
+
+ private:
+  /// `traits` go from the coarsest to the finest. Returns the kind if it is new, or else nullptr.
+  ResponseKind* Count(const Sent& sent, const Understanding& understood,
+                      const std::vector<std::string>& traits);
+
+  std::vector<ResponseKind> kinds_;
+  std::map<std::string, size_t> places_;                   // by the joined traits
+  std::map<std::string, std::set<std::string>> branches_;  // the traits that have followed these
+};
+
+}  // namespace cleave
