@@ -30,15 +30,11 @@ namespace {
 
 constexpr int kBadUsage = 254;
 
-#ifdef CLEAVE_ONLY_DEMO
-constexpr void (*kCommands[])(CLI::App&, Action*) = {AddDemo};
-#else
 constexpr void (*kCommands[])(CLI::App&, Action*) = {
     AddDemo,  AddTest,    AddExplore, AddIsolation, AddReplay,  AddRestart,          AddShrink,
     AddSuite, AddGallery, AddCheck,   AddVerify,    AddReport,  AddCompare,          AddTrend,
     AddList,  AddDoctor,  AddHeal,    AddInit,      AddInstall, AddLauncherCommands, AddComplete,
 };
-#endif
 
 /// The subcommand that was parsed, or the program itself if none was recognised.
 const CLI::App& Chosen(const CLI::App& app) {

@@ -36,12 +36,12 @@ class Launcher : public testing::Test {
     Tool("id", "echo 0");
     Tool("apt-get", Log("apt-get \"$@\""));
     Tool("cmake", Log("cmake \"$@\"") +
-                      "\nmkdir -p \"$6/harness/history\" \"$6/harness/run\" \"$6/checkers\"");
+                      "\nmkdir -p \"$6/harness/history\" \"$6/harness/run\" \"$6/checkers\""
+                      "\ntouch \"$6/CMakeCache.txt\"");
     // The program that it builds says how it was called.
     Tool("ninja", Log("ninja \"$@\"") +
-                      "\nprogram=$2/cleave; [ \"$3\" != cleave-demo ] || program=$2/$3"
                       "\nprintf '#!/bin/sh\\necho \"program $CLEAVE_COMMAND:\" \"$@\"\\n' "
-                      ">\"$program\"\nchmod 755 \"$program\"");
+                      ">\"$2/cleave\"\nchmod 755 \"$2/cleave\"");
     Tool("ctest", Log("ctest \"$@\"") + "\necho '100% tests passed'; mkdir -p " +
                       "\"$2/Testing/Temporary\"; touch \"$2/Testing/Temporary/LastTest.log\"");
   }
@@ -57,7 +57,8 @@ class Launcher : public testing::Test {
   }
   /// The beginning of a command line that starts the launcher.
   std::string Environment() const {
-    return "cd " + Path("") + " && unset CLEAVE_NO_INSTALL CLEAVE_BUILD && PATH=" + Path("tools") +
+    return "cd " + Path("") +
+           " && unset CLEAVE_OPTIMISE CLEAVE_NO_INSTALL CLEAVE_BUILD && PATH=" + Path("tools") +
            ":$PATH CLEAVE_POLICY=" + Path("policy") + " ";
   }
   ProgramResult Launch(const std::string& arguments) const {
@@ -67,7 +68,7 @@ class Launcher : public testing::Test {
   ProgramResult LaunchWithFewTools() const {
     return RunShell("cd " + Path("") +
                     " && for tool in bash dirname readlink mkdir flock find grep sed tr tee touch "
-                    "mv chmod; do ln -sf /usr/bin/$tool tools; done; CXX= CLEAVE_BUILD= PATH=" +
+                    "mv rm chmod; do ln -sf /usr/bin/$tool tools; done; CXX= CLEAVE_BUILD= PATH=" +
                     Path("tools") + " bash ./cleave doctor");
   }
   /// A ctest in which these tests fail once. Only "etcd" starts a real server.
@@ -91,15 +92,45 @@ TEST_F(Launcher, BuildsOnceAndBecomesTheProgramThatKnowsHowItWasCalled) {
   EXPECT_EQ(Launch("doctor").output, "program ./cleave: doctor\n");
 }
 
-TEST_F(Launcher, TheFirstDemoBuildsOnlyItsOwnProgramAndNoOtherCommandRunsThat) {
+TEST_F(Launcher, OneUnoptimisedBuildServesEveryCommandThatNeedsNoSpeed) {
   EXPECT_THAT(Launch("demo").output, HasSubstr("program ./cleave: demo\n"));
   EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_OPTIMISE=nothing\n"));
-  EXPECT_THAT(Calls(), testing::EndsWith("build/release cleave-demo\n"));
+  root_.Write("small", "{}");
+  for (const std::string words :
+       {"--help", "explore --help", "init suite", "doctor", "gallery", "check small",
+        "check absent", "test raft --rate 1000 --time-limit 90s",
+        "test raft --time-limit 5000ms"}) {
+    EXPECT_EQ(Launch(words).output, "program ./cleave: " + words + "\n");
+  }
+  root_.Write("CMakeLists.txt", "# changed");
+  Launch("check - <small");
+  EXPECT_THAT(Calls(), Not(HasSubstr("=hot")));
+}
+
+TEST_F(Launcher, WorkThatNeedsSpeedGetsTheOptimisedProgramWhichThenStays) {
+  fs::resize_file(root_.Write("a run/history.jsonl", ""), 30'000'000);
+  fs::resize_file(root_.Write("packed.zst", ""), 3'000'000);
+  for (const char* words :
+       {"explore raft", "suite s.json", "gallery run all", "report 'a run'",
+        "check -m set '*/*.jsonl'", "check packed.zst", "check - <'a run/history.jsonl'",
+        "test raft --rate=0", "test raft --time-limit 10m"}) {
+    fs::remove_all(Path("build"));
+    Launch("demo");
+    fs::remove(Path("log"));
+    EXPECT_THAT(Launch(words).output, HasSubstr("optimised program, because")) << words;
+    EXPECT_THAT(Launch(words).output, Not(HasSubstr("building"))) << words;
+  }
+  root_.Write("CMakeLists.txt", "# changed");
+  EXPECT_THAT(Launch("demo").output, HasSubstr("what has changed"));
+  EXPECT_THAT(Calls(), testing::AllOf(HasSubstr("=hot"), Not(HasSubstr("=nothing"))));
+}
+
+TEST_F(Launcher, AFailedOptimisedBuildLeavesTheFirstProgramAndIsTriedAgain) {
+  Launch("demo");
+  Tool("ninja", "exit 1");
+  EXPECT_EQ(RunShell(Environment() + "CLEAVE_OPTIMISE=1 ./cleave demo").exit_code, 255);
   EXPECT_EQ(Launch("demo").output, "program ./cleave: demo\n");
-  EXPECT_THAT(Launch("check file").output, HasSubstr("cleave: building"));
-  EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_OPTIMISE=hot\n"));
-  fs::remove(Path("build/release/cleave-demo"));
-  EXPECT_EQ(Launch("demo").output, "program ./cleave: demo\n");
+  EXPECT_EQ(Launch("explore raft").exit_code, 255);
 }
 
 TEST_F(Launcher, TheUsersCompilerIsKept) {

@@ -183,7 +183,7 @@ selftest() {
     # This configures, and builds nothing yet.
     make_targets "$build" "$compiler -DCLEAVE_TESTS=ON -DCLEAVE_OPTIMISE=hot" build.ninja
     read -ra programs <<<"$(test_programs "$build")"
-    build_release "" "${programs[@]}"
+    build_release hot "${programs[@]}"
     echo "cleave: built after $((SECONDS - start)) s; running the tests"
   fi
   if [ -n "$nightly" ] && [ -z "$include$exclude" ]; then
