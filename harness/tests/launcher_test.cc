@@ -446,6 +446,14 @@ TEST_F(Launcher, ShowsTheProgressOfTheBuild) {
   EXPECT_THAT(Launch("doctor").output, HasSubstr("cleave: built 3 of 40 parts in "));
 }
 
+TEST_F(Launcher, ShowsTheProgressOfTheTestsWhileTheyRun) {
+  Tool("ctest",
+       "echo ' 1/20 Test  #7: a ...***Failed  0.5 sec'\n"
+       "timeout 60 sh -c 'until grep -q \"ran 1 of 20 tests in .*; 1 failed\" said; do "
+       "sleep 0.1; done'");
+  EXPECT_EQ(RunShell("(" + Environment() + "./cleave selftest 2>said)").exit_code, 0);
+}
+
 TEST_F(Launcher, AChoiceOfNoTestIsBadUsageAndFailedTestsExit1) {
   Tool("ctest", "echo 'No tests were found!!!'; exit 8");
   EXPECT_EQ(Launch("selftest -R nothing").exit_code, 254);

@@ -112,7 +112,7 @@ run_tests() {
   # Many tests wait for servers, so it takes four at once to keep two cores busy. ctest does not
   # inherit the lock, because a process that a test leaves behind would keep it.
   ctest --test-dir "$dir" --output-on-failure --no-tests="$no_tests" -j4 "${choice[@]}" \
-    "${ctest_options[@]}" >"$dir/ctest.log" 2>&1 9>&- || status=$?
+    "${ctest_options[@]}" 2>&1 9>&- | tee "$dir/ctest.log" | show_progress || status=$?
   skips=$(sed -n '/: Skipped$/{N;s|.*/\([^/]*\) Skipped\n|\1 |p}' \
     "$dir/Testing/Temporary/LastTest.log" 2>/dev/null || true)
   if [ $status != 0 ] && ! second_attempt "$dir"; then
