@@ -454,6 +454,25 @@ TEST_F(Launcher, ShowsTheProgressOfTheTestsWhileTheyRun) {
   EXPECT_EQ(RunShell("(" + Environment() + "./cleave selftest 2>said)").exit_code, 0);
 }
 
+TEST_F(Launcher, WithStrictItListsTheSlowestTestsFirst) {
+  Tool("ctest", "printf '1/3 Test #1: %s ...   Passed  %s sec\\n' a 20.1 b 9.5 c 100.2");
+  EXPECT_THAT(Launch("selftest --strict").output,
+              HasSubstr("slow:  100 s c\nslow:   20 s a\ncleave"));
+}
+
+TEST_F(Launcher, AChangedTargetDoesNotWaitForItsTurn) {
+  root_.Write("harness/tools/tiers.txt",
+              "Fixed slow - - - -\nPlain slow - - - 1\nA slow - - - 1 raft\n"
+              "B slow - - - 2 b shared\n");
+  root_.Write("targets/raft/README.md", "");
+  root_.Write("targets/shared/client.py", "");
+  const ProgramResult result = RunShell(Environment() + R"(bash -c '. harness/tools/night.sh
+      git init -q; git add targets; before=$(git write-tree); left_to_their_turns $before
+      echo new | tee targets/raft/README.md >targets/shared/client.py
+      left_to_their_turns $before')");
+  EXPECT_EQ(result.output, "Plain|A|B\nPlain|A\n");
+}
+
 TEST_F(Launcher, AChoiceOfNoTestIsBadUsageAndFailedTestsExit1) {
   Tool("ctest", "echo 'No tests were found!!!'; exit 8");
   EXPECT_EQ(Launch("selftest -R nothing").exit_code, 254);

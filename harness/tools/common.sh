@@ -28,6 +28,7 @@ python3-jsonschema:tests the JSON Schemas
 python3-psycopg2:the client of a workload in the tests
 nodejs:the official client of Table Store
 npm:installs it
+git:the test of the rotation
 procps:tests look for processes that were left
 $package_packages"
 # Ubuntu has Chromium only as a snap.

@@ -20,6 +20,17 @@ choose_turn() {
   include=$(tests_with 6 "$number")
 }
 
+# left_to_their_turns COMMIT: one pattern for the slow tests that have a turn. It leaves out the rows
+# whose folders have changed since the commit.
+left_to_their_turns() {
+  local row
+  awk '!/^#/ && $2 == "slow" && $6 != "-"' harness/tools/tiers.txt | while read -ra row; do
+    if [ ${#row[@]} = 6 ] || git -C targets diff --quiet "$1" -- "${row[@]:6}" ':!*.md'; then
+      echo "${row[0]}"
+    fi
+  done | paste -sd '|'
+}
+
 night_sanitizers() {
   unset CLEAVE_NIGHTLY  # With so many cases, instrumented tests run out of time.
   run_sanitized asan address,undefined tests

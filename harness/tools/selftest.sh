@@ -102,6 +102,12 @@ report_skips() {
   exit 1
 }
 
+# report_slowest LOG: shows where CI's time goes. Tests below ten seconds do not matter for that.
+report_slowest() {
+  awk '/^ *[0-9]+\/[0-9]+ +Test +#/ && $(NF - 1) >= 10 { printf "slow: %4d s %s\n", $(NF - 1), $4 }' "$1" |
+    sort -k2,2nr | sed -n 1,30p
+}
+
 # run_tests DIRECTORY error|ignore [EXCLUDED]: prints the summary, and each skipped test with its
 # reason. The second word: what it is when the user's choice leaves no test.
 run_tests() {
@@ -113,6 +119,7 @@ run_tests() {
   # inherit the lock, because a process that a test leaves behind would keep it.
   ctest --test-dir "$dir" --output-on-failure --no-tests="$no_tests" -j4 "${choice[@]}" \
     "${ctest_options[@]}" 2>&1 9>&- | tee "$dir/ctest.log" | show_progress || status=$?
+  [ -z "$strict" ] || report_slowest "$dir/ctest.log"
   skips=$(sed -n '/: Skipped$/{N;s|.*/\([^/]*\) Skipped\n|\1 |p}' \
     "$dir/Testing/Temporary/LastTest.log" 2>/dev/null || true)
   if [ $status != 0 ] && ! second_attempt "$dir"; then
