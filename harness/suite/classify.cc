@@ -46,9 +46,12 @@ std::string TicketByNames(const SeenAnomaly& seen, const Expectation& expectatio
 
 std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation, const NightRun& run) {
   if (expectation.known.empty()) return "";
-  const std::string ticket = TicketByNames(seen, expectation, run);
-  return ticket.empty() ? TicketByNames(WithFormerName(seen), expectation, WithFormerNames(run))
-                        : ticket;
+  std::string ticket = TicketByNames(seen, expectation, run);
+  for (const char* field : {"former", "with-entry-point"}) {
+    if (!ticket.empty()) break;
+    ticket = TicketByNames(WithFormerName(seen, field), expectation, WithFormerNames(run, field));
+  }
+  return ticket;
 }
 
 /// A ticket excuses only its own anomalies.

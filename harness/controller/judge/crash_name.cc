@@ -139,6 +139,18 @@ CrashName NameOfCrash(const Json& exit) {
   return name;
 }
 
+CrashName WithoutEntryPoint(CrashName name) {
+  // A function of the store may have such a name too, but then the store has called it.
+  static const RE2 kEntryPoint("_start|start_thread( clone3?)?");
+  CrashLines& frames = name.frames;
+  for (auto first = frames.begin(); first != frames.end(); ++first) {
+    if (!RE2::FullMatch(Join(CrashLines(first, frames.end()), " "), kEntryPoint)) continue;
+    frames.erase(first, frames.end());
+    break;
+  }
+  return name;
+}
+
 CrashName FormerNameOfCrash(const Json& exit) {
   const std::string log = TextAt(exit, "log");
   CrashName name = {log.empty() ? "" : MessageOfExit(exit, log), FramesOfExit(exit)};

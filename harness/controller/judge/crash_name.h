@@ -18,6 +18,9 @@ struct CrashName {
 /// frames of logging libraries are the same for every bug, so the name has none of them.
 CrashName NameOfCrash(const Json& exit);
 
+/// Every stack ends in the entry point of its process or thread, so that tells no crashes apart.
+CrashName WithoutEntryPoint(CrashName name);
+
 /// The name that earlier releases gave it. Users have accepted the ids that were made from it.
 CrashName FormerNameOfCrash(const Json& exit);
 

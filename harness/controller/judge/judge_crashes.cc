@@ -90,7 +90,7 @@ class ShownCrashes {
       named = failure.mapped();
     }
     if (exit.contains("failure")) failures_[node] = exit;
-    const CrashName own = NameOfCrash(named), former = FormerNameOfCrash(named);
+    const CrashName whole = NameOfCrash(named), own = WithoutEntryPoint(whole);
     Json needs = NeedsOfCrash(own, exit);
     const std::string key = LogTemplate(own.message) + DumpJson(needs);
     const bool distinct = distinct_.insert(key).second && distinct_.size() <= kMostDistinctCrashes;
@@ -99,10 +99,13 @@ class ShownCrashes {
     Anomaly& anomaly = anomalies->emplace_back(CrashAnomaly(history, event, exit));
     anomaly.log_line = own.message;
     if (!own.last_line.empty()) needs["last-line"] = own.last_line;
-    if (former.message != own.message || former.frames != own.frames) {
-      needs["former"] = NeedsOfCrash(former, exit);
-      needs["former"]["log-line"] = former.message;
-    }
+    const auto keep_former = [&](const char* field, const CrashName& former) {
+      if (former.message == own.message && former.frames == own.frames) return;
+      needs[field] = NeedsOfCrash(former, exit);
+      needs[field]["log-line"] = former.message;
+    };
+    keep_former("former", FormerNameOfCrash(named));
+    keep_former("with-entry-point", whole);
     anomaly.detail["needs"] = std::move(needs);
   }
 

@@ -267,9 +267,9 @@ std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& se
   return ids;
 }
 
-SeenAnomaly WithFormerName(SeenAnomaly seen) {
+SeenAnomaly WithFormerName(SeenAnomaly seen, const char* field) {
   if (seen.needs.is_object()) seen.needs.erase("follows");
-  const Json former = At(seen.needs, "former");
+  const Json former = At(seen.needs, field);
   if (!former.is_object()) return seen;
   seen.log_line = TextAt(former, "log-line");
   seen.needs.erase("ending");
@@ -277,8 +277,8 @@ SeenAnomaly WithFormerName(SeenAnomaly seen) {
   return seen;
 }
 
-NightRun WithFormerNames(NightRun run) {
-  for (SeenAnomaly& seen : run.first.anomalies) seen = WithFormerName(seen);
+NightRun WithFormerNames(NightRun run, const char* field) {
+  for (SeenAnomaly& seen : run.first.anomalies) seen = WithFormerName(seen, field);
   return run;
 }
 

@@ -35,8 +35,9 @@ std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& se
 /// The id of its family, as if no bug had been published: "lost-writes".
 std::string BroadId(const NightRun& run, const SeenAnomaly& seen);
 
-/// These are named as by earlier releases, whose ids must keep working.
-SeenAnomaly WithFormerName(SeenAnomaly seen);
-NightRun WithFormerNames(NightRun run);
+/// These are named as by earlier releases, whose ids must keep working. `field` is the member of
+/// a crash's needs that has such a name.
+SeenAnomaly WithFormerName(SeenAnomaly seen, const char* field = "former");
+NightRun WithFormerNames(NightRun run, const char* field = "former");
 
 }  // namespace cleave
