@@ -70,6 +70,5 @@ add_subdirectory(../tools/measure measure)
 # Each header that was released is still found. They are only preprocessed.
 list(TRANSFORM FUSE_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE fuse_folders)
 add_test(NAME cleave_cli:Released.EveryHeaderCanBeIncluded
-  COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -w -M -MF /dev/null
-          -I${PROJECT_SOURCE_DIR} -I${PROJECT_BINARY_DIR}/moved ${fuse_folders}
-          -x c++ ${CMAKE_CURRENT_SOURCE_DIR}/pinned/headers.txt)
+  COMMAND ${SYSTEM_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/pinned/headers_test.py ${CMAKE_CXX_COMPILER}
+          -I${PROJECT_SOURCE_DIR} -I${PROJECT_BINARY_DIR}/moved ${fuse_folders})

@@ -25,8 +25,28 @@ class Storms(HashicorpCase):
         self.assertTrue(evidence["effective"] and evidence["healed"])
         self.assertEqual(len(self.stored("rounds.jsonl").splitlines()), evidence["rounds"])
         played = json.loads(self.stored("schedule.json"))["faults"][0]["value"]
-        self.cleave(0, "replay", "store/latest")
-        self.assertEqual(json.loads(self.stored("schedule.json"))["faults"][0]["value"], played)
+        self.assertIn("seed", played)
+        self.cleave(0, "replay", "store/latest", "--runs", "1", "--output", "again")
+        [history] = {file.resolve() for file in self.folder.glob("again/**/history.jsonl")}
+        replayed = json.loads(history.with_name("schedule.json").read_text())
+        self.assertEqual(replayed["faults"][0]["value"], played)
+
+    def test_a_storm_finds_a_deposed_leader_that_still_answers_reads(self):
+        # The run stops at the violation, after some seconds. The time limit only stops a hang.
+        said = self.cleave(1, "test", "raft", "--bug", "stale-read", "--nodes", "3", "--rate",
+                           "100", "--concurrency", "9", "--key-count", "1", "--op-timeout", "200ms",
+                           "--schedule", self.storm("rounds", ms=170_000), "--time-limit", "3m")
+        self.assertIn("linearizable: invalid", said)
+        self.assertGreater(self.evidence()["held"], 0)
+
+    def test_members_that_a_storm_removes_join_again(self):
+        storm = self.storm("members", log="command=RemoveServer", ms=2000)
+        self.cleave(0, *self.hashicorp(), "--set", "election_ms=150", "--concurrency", "3",
+                    "--rate", "50", "--schedule", storm, "--time-limit", "15s")
+        evidence = self.evidence()
+        self.assertTrue(evidence["effective"] and evidence["healed"], evidence)
+        self.assertGreater(evidence["removals"]["sent"], 0)
+        self.assertGreater(evidence["additions"], 1)  # The first one comes before the storm.
 
     def test_a_storm_that_the_store_need_not_survive_is_refused(self):
         self.assertIn('"changes_members"', self.cleave(254, "test", "raft", "--nemesis",
@@ -34,7 +54,7 @@ class Storms(HashicorpCase):
         self.assertIn("two nodes", self.cleave(254, "test", "raft", "--nodes", "1", "--nemesis",
                                                "storm"))
 
-    def test_an_entry_that_a_follower_applies_wrongly_shows_only_in_the_facts(self):
+    def test_a_state_that_differs_for_a_while_on_every_node_shows_only_in_the_facts(self):
         # Each node keeps a wrong key of its own, until a later entry takes it away again. One such
         # node is not enough: it may become the leader, which is ahead of the others under load.
         line = "\tbefore := m.Lists[r.Key]\n"
