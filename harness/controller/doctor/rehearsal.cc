@@ -101,6 +101,7 @@ void NoteMisfits(Rehearsal* result) {
     const auto fits = [&](const ResponseKind& other) {
       return other.field == kind.field && other.understood.grade == Understanding::kOk;
     };
+    if (kind.field.starts_with("facts")) continue;  // RehearseFacts knows which are owed.
     // The page of a probe may lack a value while the server starts.
     if (!kind.of_client && std::ranges::any_of(result->kinds, fits)) continue;
     if ((!misfit && mend.empty()) || !named.insert(kind.field + mend).second) continue;
@@ -171,16 +172,20 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
   asio::io_context io(1);
   const auto cluster = MakeLocalCluster(io, {.nodes = plan.options.nodes, .run_directory = folder});
   const std::unique_ptr<Target> target = MakeTarget(plan);
-  RehearsedStore stage = {plan, *cluster, dynamic_cast<DescribedStore&>(*target), {}, result};
+  std::map<std::string, ServerLogs> logs;
+  RehearsedStore stage = {plan, *cluster, dynamic_cast<DescribedStore&>(*target), {}, result, logs};
   const auto roles = RolesOfNodes(plan.target->roles, cluster->nodes().size());
   for (size_t i = 0; i < cluster->nodes().size(); ++i) {
-    if (roles.empty() || roles[i].clients) stage.serving.push_back(cluster->nodes()[i].get());
+    Node& node = *cluster->nodes()[i];
+    if (roles.empty() || roles[i].clients) stage.serving.push_back(&node);
+    logs[node.name()] = ServerLogs(node.log_directory(), stage.store.file().log);
   }
   stage.store.responses()->of_answer = listener;
 
   const std::pair<const char*, decltype(&RehearseStart)> steps[] = {{"start", RehearseStart},
                                                                     {"client", RehearseClients},
                                                                     {"probes", RehearseProbes},
+                                                                    {"facts", RehearseFacts},
                                                                     {"restart", RehearseRestart}};
   for (const auto& [subject, step] : steps) {
     try {

@@ -108,6 +108,9 @@ CheckResult JudgeResponseKinds(const ResponseKinds& kinds, bool in_trouble) {
     const Understanding::Grade grade = kind->understood.grade;
     return grade == Understanding::kNoResponse ? Understanding::kOk : grade;
   });
+  std::set<std::string> quoted;
+  std::erase_if(noted,
+                [&](auto* kind) { return !quoted.insert(kind->field + kind->Quote()).second; });
   noted.resize(std::min(noted.size(), kMostQuotedKinds));
   for (const ResponseKind* kind : noted)
     result.data["lint"].push_back({{"text", SentenceOfKind(*kind)}});

@@ -7,6 +7,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
+#include "targets/common/facts/fact_numbers.h"
 
 namespace cleave {
 namespace {
@@ -40,44 +41,64 @@ std::string NamesOfFacts(const Json& facts) {
   return Join(names);
 }
 
-std::string TimesOfFacts(const Json& first, const Json& second) {
-  const auto time = [](const Json& fact) {
-    return Duration(static_cast<int64_t>(CountAt(fact, "time")));
-  };
-  return time(first) + " and " + time(second) + " into the run.";
+std::string TimesOfFacts(const PositionFact& first, const PositionFact& second) {
+  return Duration(first.time) + " and " + Duration(second.time) + " into the run.";
 }
 
 /// What the report shows of a fact.
-Json AnswerOfFact(const Json& fact) {
-  Json said = At(fact, "position");
-  if (At(fact, "values").is_object()) said.update(At(fact, "values"));
-  return {{"node", At(fact, "node")}, {"time", At(fact, "time")}, {"said", said}};
+Json AnswerOfFact(const PositionFact& fact) {
+  Json said = fact.position;
+  if (fact.values.is_object()) said.update(fact.values);
+  if (!fact.stream.group.empty()) said["group"] = fact.stream.group;
+  return {{"node", fact.stream.node}, {"time", fact.time}, {"said", said}};
 }
 
 }  // namespace
 
-std::optional<Anomaly> PositionCheck::Take(const Json& fact) {
-  if (fact.contains("silent") && At(fact, "owed") == true) {
-    result_.verdict = Verdict::kUnknown;
-    result_.reason = TextAt(fact, "silent") + " has never told anything: " + TextAt(fact, "why");
-  } else if (fact.contains("silent")) {
-    result_.unchecked.push_back(
-        {CheckEnding::kDoesNotApply, TextAt(fact, "silent"), TextAt(fact, "why")});
-  }
-  const Json& position = At(fact, "position");
+Json ToJson(const PositionFact& fact) {
+  Json line = ToJson(fact.stream);
+  line["life"] = fact.life;
+  line["position"] = fact.position;
+  if (!fact.values.empty()) line["values"] = fact.values;
+  if (fact.committed) line["committed"] = true;
+  line["time"] = fact.time;
+  return line;
+}
+
+Json ToJson(const FactGap& gap) {
+  return {{"silent", gap.subject}, {"why", gap.why}, {"owed", gap.owed}};
+}
+
+PositionFact PositionFactOf(const Json& line) {
+  const ToldPosition told = {At(line, "position"), At(line, "values"),
+                             At(line, "committed") == true};
+  return {told, ToldTermOf(line).stream, CountAt(line, "life"),
+          static_cast<int64_t>(CountAt(line, "time"))};
+}
+
+void PositionCheck::Take(const FactGap& gap) {
+  const CheckEnding ending = gap.owed ? CheckEnding::kUnfinished : CheckEnding::kDoesNotApply;
+  result_.unchecked.push_back({ending, gap.subject, gap.why});
+  if (!gap.owed) return;
+  result_.verdict = Verdict::kUnknown;
+  result_.reason = gap.subject + " has never told anything: " + gap.why +
+                   "; `cleave doctor FILE` rehearses the file";
+}
+
+std::optional<Anomaly> PositionCheck::Take(const PositionFact& fact) {
+  const Json& position = fact.position;
   if (!position.is_object() || position.empty()) return std::nullopt;
   recent_.push_back(fact);
   if (recent_.size() > kMostRecentFacts) recent_.pop_front();
 
   Track& track = tracks_[NamesOfFacts(position)];
-  const std::string node = TextAt(fact, "node");
-  const Json before = std::exchange(track.last[node], fact);
+  const std::string& node = fact.stream.node;
+  const PositionFact before = std::exchange(track.last[fact.stream], fact);
   std::optional<Anomaly> found = Compare(track, fact);
-  if (At(fact, "committed") != true || At(before, "life") != At(fact, "life")) return found;
-  const Json& earlier = At(before, "position");
-  if (earlier.empty()) return found;
+  const Json& earlier = before.position;
+  if (!fact.committed || before.life != fact.life || earlier.empty()) return found;
   ++track.steps;
-  if (position.front() >= earlier.front()) return found;
+  if (!PositionIsBefore(position.front(), earlier.front())) return found;
 
   Anomaly anomaly;
   anomaly.name = "position-went-back";
@@ -88,25 +109,36 @@ std::optional<Anomaly> PositionCheck::Take(const Json& fact) {
   return found ? found : back;
 }
 
-std::optional<Anomaly> PositionCheck::Compare(Track& track, const Json& fact) {
-  if (At(fact, "values").empty()) return std::nullopt;
+std::optional<Anomaly> PositionCheck::Compare(Track& track, const PositionFact& fact) {
+  if (fact.values.empty()) return std::nullopt;
   track.determines = true;
-  const std::string place = DumpJson(At(fact, "position"));
-  const auto [entry, fresh] = track.known.try_emplace(place, Known{fact});
-  if (fresh) {
-    track.ages.push_back(place);
-    if (track.ages.size() <= kMostKnownPositions) return std::nullopt;
+  const std::string place = fact.stream.group + DumpJson(fact.position);
+  if (!track.known.contains(place)) track.ages.push_back(place);
+  if (track.ages.size() > kMostKnownPositions) {
     track.known.erase(track.ages.front());
     track.ages.pop_front();
-    return std::nullopt;
   }
-  const Json& first = entry->second.fact;
-  const std::string one = TextAt(first, "node"), other = TextAt(fact, "node");
-  if (one != other && !std::exchange(entry->second.shared, true)) ++track.shared;
+  // Two sources may tell different values of one position.
+  Known& known = track.known[place];
+  std::optional<Anomaly> found;
+  bool new_values = true;
+  for (const PositionFact& first : known.facts) {
+    if (!found) found = CompareWith(track, first, fact);
+    if (NamesOfFacts(first.values) != NamesOfFacts(fact.values)) continue;
+    new_values = false;
+    if (first.stream.node != fact.stream.node && !std::exchange(known.shared, true)) ++track.shared;
+  }
+  if (new_values) known.facts.push_back(fact);
+  return found;
+}
+
+std::optional<Anomaly> PositionCheck::CompareWith(Track& track, const PositionFact& first,
+                                                  const PositionFact& fact) {
+  const std::string &one = first.stream.node, &other = fact.stream.node;
   Json ours = Json::object(), theirs = Json::object();
-  for (const auto& [name, value] : At(fact, "values").items()) {
-    if (At(At(first, "values"), name) == value) continue;
-    ours[name] = At(At(first, "values"), name);
+  for (const auto& [name, value] : fact.values.items()) {
+    if (!first.values.contains(name) || first.values[name] == value) continue;
+    ours[name] = first.values[name];
     theirs[name] = value;
   }
   if (ours.empty()) return std::nullopt;
@@ -117,19 +149,20 @@ std::optional<Anomaly> PositionCheck::Compare(Track& track, const Json& fact) {
   anomaly.name = "state-differs";
   anomaly.explanation = (one == other ? one + " had two different states"
                                       : one + " and " + other + " had different states") +
-                        " at " + FactsInWords(At(fact, "position")) + ".\n" + one + " had " +
+                        " at " + FactsInWords(fact.position) + ".\n" + one + " had " +
                         FactsInWords(ours) + ", and " + other + " had " + FactsInWords(theirs) +
                         ". They said so " + TimesOfFacts(first, fact);
   return Report(&track.differed, std::move(anomaly), first, fact);
 }
 
-std::optional<Anomaly> PositionCheck::Report(bool* reported, Anomaly anomaly, const Json& first,
-                                             const Json& second) {
+std::optional<Anomaly> PositionCheck::Report(bool* reported, Anomaly anomaly,
+                                             const PositionFact& first,
+                                             const PositionFact& second) {
   ++result_.anomaly_count;
   if (std::exchange(*reported, true)) return std::nullopt;
-  anomaly.detail["node"] = At(second, "node");
+  anomaly.detail["node"] = second.stream.node;
   anomaly.detail["answers"] = Json::array({AnswerOfFact(first), AnswerOfFact(second)});
-  for (const Json& fact : recent_) anomaly.detail["recent"].push_back(AnswerOfFact(fact));
+  for (const PositionFact& fact : recent_) anomaly.detail["recent"].push_back(AnswerOfFact(fact));
   result_.anomalies.push_back(anomaly);
   return anomaly;
 }
@@ -156,6 +189,7 @@ CheckResult PositionCheck::Result() const {
   }
   result.reason = Join(shown, "; ");
   result.applies = !shown.empty();
+  for (const Unchecked& gap : result_.unchecked) result.reason += "; not checked: " + gap.Words();
   if (result.applies) return result;
   if (result.unchecked.empty()) {
     result.unchecked.push_back({CheckEnding::kDoesNotApply, "the positions", "none has changed"});
@@ -168,7 +202,12 @@ std::optional<CheckResult> JudgePositions(const RunFacts& facts) {
   std::ifstream file(facts.run.directory / kFactsFile);
   if (facts.run.directory.empty() || !file || file.peek() == EOF) return std::nullopt;
   PositionCheck check;
-  for (std::string line; std::getline(file, line);) check.Take(TryParseJson(line));
+  for (std::string line; std::getline(file, line);) {
+    const Json json = TryParseJson(line);
+    check.Take(PositionFactOf(json));
+    if (!json.contains("silent")) continue;
+    check.Take(FactGap{TextAt(json, "silent"), TextAt(json, "why"), At(json, "owed") == true});
+  }
   return check.Result();
 }
 

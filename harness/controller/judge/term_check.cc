@@ -4,6 +4,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
+#include "targets/common/facts/fact_reader.h"
 
 namespace cleave {
 namespace {
@@ -45,40 +46,43 @@ void TermCheck::TakeLossOfDisks(const std::string& name, EventType type, const J
 
 Anomaly TermCheck::Violation(const SeenTerm& first, const SeenTerm& second) {
   Anomaly anomaly;
-  if (first.node != second.node) {
+  if (first.stream.node != second.stream.node) {
     anomaly.name = "two-leaders";
-    anomaly.explanation =
-        first.node + " and " + second.node + " both led in term " + std::to_string(first.term);
-    anomaly.detail["nodes"] = Json::array({first.node, second.node});
+    anomaly.explanation = first.stream.node + " and " + second.stream.node + " both led in term " +
+                          std::to_string(first.term);
+    anomaly.detail["nodes"] = Json::array({first.stream.node, second.stream.node});
   } else {
     anomaly.name = "term-went-back";
-    anomaly.explanation = "The term of " + second.node + " went back from " +
+    anomaly.explanation = "The term of " + second.stream.node + " went back from " +
                           std::to_string(first.term) + " to " + std::to_string(second.term) +
                           ", although it has kept its disk";
-    anomaly.detail["node"] = second.node;
+    anomaly.detail["node"] = second.stream.node;
   }
-  const std::string source = first.from != second.from ? "The nodes"
-                             : first.from.empty()      ? "The probe \"leader\""
-                             : first.from == "log"     ? "The logs"
-                                                       : "\"" + first.from + "\"";
+  if (!second.stream.group.empty()) anomaly.explanation += " (group " + second.stream.group + ")";
+  const std::string source = first.stream.from != second.stream.from ? "The nodes"
+                             : first.stream.from.empty()             ? "The probe \"leader\""
+                             : first.stream.from == "log"            ? "The logs"
+                                                          : "\"" + first.stream.from + "\"";
   anomaly.explanation += ".\n" + source + " showed that " + Duration(first.time) + " and " +
                          Duration(second.time) + " into the run.";
   anomaly.detail["term"] = second.term;
   for (const SeenTerm* seen : {&first, &second}) {
+    if (!seen->quote.empty())
+      anomaly.explanation += "\n" + seen->stream.node + " said `" + seen->quote + "`.";
     const Json said = {{"term", seen->term}, {"leads", seen->leads}};
     anomaly.detail["answers"].push_back(
-        {{"node", seen->node}, {"time", seen->time}, {"said", said}});
+        {{"node", seen->stream.node}, {"time", seen->time}, {"said", said}});
   }
   return anomaly;
 }
 
 std::optional<Anomaly> TermCheck::TakeTerm(const SeenTerm& seen) {
-  const Stream stream(seen.node, seen.from);
+  const TermStream& stream = seen.stream;
   const SeenTerm before = std::exchange(last_[stream], seen);
   if (seen.leads) led_[stream] = seen;
   if (seen.leads && !votes_lost_) {
-    const SeenTerm& first = leaders_.try_emplace(seen.term, seen).first->second;
-    if (first.node != seen.node) return Violation(first, seen);
+    const SeenTerm& first = leaders_.try_emplace({stream.group, seen.term}, seen).first->second;
+    if (first.stream.node != seen.stream.node) return Violation(first, seen);
   }
   if (seen.term < before.term) return Violation(before, seen);
   return std::nullopt;
@@ -90,11 +94,12 @@ std::optional<Anomaly> TermCheck::Take(const std::string& name, EventType type, 
   under_faults_ = under_faults_ || type == EventType::kInvoke;
   if (name != "term") return std::nullopt;
   if (value.contains("rivals")) rivals_ = TextsInList(value, "rivals");
-  const SeenTerm seen = {TextAt(value, "node"), TextAt(value, "from"), CountAt(value, "term"), time,
-                         At(value, "leads") == true};
-  if (all_disks_lost_ || losing_disks_ || lost_disks_.contains(seen.node)) return std::nullopt;
+  if (value.contains("roles")) roles_ = TextsInList(value, "roles");
+  const SeenTerm seen = {ToldTermOf(value), time};
+  if (all_disks_lost_ || losing_disks_ || lost_disks_.contains(seen.stream.node))
+    return std::nullopt;
   // A node may show a term that is only in memory. Nobody leads before the term is on the disk.
-  if (value.contains("restarted")) last_[{seen.node, seen.from}] = led_[{seen.node, seen.from}];
+  if (value.contains("restarted")) last_[seen.stream] = led_[seen.stream];
   if (!value.contains("term")) return std::nullopt;
 
   std::optional<Anomaly> anomaly = TakeTerm(seen);
@@ -131,7 +136,18 @@ CheckResult TermCheck::Result(bool must) const {
   } else if (leaders_.empty() && !votes_lost_ && must) {
     result.verdict = Verdict::kUnknown;
     result.reason = R"(the file has "consensus_terms", but "leader" printed no term of a leader)";
+  } else if (leaders_.empty() && !roles_.empty()) {
+    result.verdict = Verdict::kUnknown;
+    result.reason = WhyNoLeaderAmong(roles_);
+  } else if (leaders_.empty() && !votes_lost_) {
+    result.unchecked.push_back(
+        {CheckEnding::kDoesNotApply, "two leaders", R"(no "role" has shown a leader)"});
+    result.reason = "no term went back; not checked: " + result.unchecked.back().Words();
   } else {
+    if (!roles_.empty()) {
+      result.unchecked.push_back(
+          {CheckEnding::kDoesNotApply, "the roles in the facts", WhyNoLeaderAmong(roles_)});
+    }
     result.reason = "one leader in each of " + CountOf(leaders_.size(), "observed term");
     if (votes_lost_) {
       result.reason +=

@@ -1,6 +1,6 @@
 // The invariants of terms: each has one leader, and they do not go back. The run checks each event
 // of the nemesis as it comes, and the judge checks the same events again from the history. For the
-// event "term", see targets/common/user/leader_probe.h. With "from", it comes from "facts".
+// event "term", see targets/common/facts/term_recorder.h.
 #pragma once
 
 #include <map>
@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/controller/judge/run_checks.h"
+#include "targets/common/facts/term_recorder.h"
 
 namespace cleave {
 
@@ -24,23 +25,18 @@ class TermCheck {
   bool DoubtsProbe() const { return !rivals_.empty() || !under_faults_; }
 
  private:
-  struct SeenTerm {
-    std::string node, from;
-    uint64_t term = 0;
+  struct SeenTerm : ToldTerm {
     int64_t time = 0;
-    bool leads = false;
   };
 
   void TakeLossOfDisks(const std::string& name, EventType type, const Json& value, int64_t time);
   std::optional<Anomaly> TakeTerm(const SeenTerm& seen);
   static Anomaly Violation(const SeenTerm& first, const SeenTerm& second);
 
-  /// Each source has its own delay, so only its own answers are in order.
-  using Stream = std::pair<std::string, std::string>;  // node and source
-
-  std::map<uint64_t, SeenTerm> leaders_;   // by term
-  std::map<Stream, SeenTerm> last_, led_;  // the last term, and the last in which it has led
-  std::vector<std::string> rivals_;        // on which the probe succeeded alike
+  std::map<std::pair<std::string, uint64_t>, SeenTerm> leaders_;  // by group and term
+  std::map<TermStream, SeenTerm> last_, led_;  // the last term, and the last in which it has led
+  std::vector<std::string> rivals_;            // on which the probe succeeded alike
+  std::vector<std::string> roles_;             // of facts that have shown no leader
   std::set<std::string> lost_disks_;
   bool all_disks_lost_ = false, losing_disks_ = false, under_faults_ = false;
   std::optional<int64_t> votes_lost_;  // since when a member may vote a second time in a term

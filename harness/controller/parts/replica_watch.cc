@@ -4,16 +4,14 @@
 #include <fstream>
 
 #include "harness/base/json_at.h"
-#include "harness/base/text.h"
-#include "harness/base/words.h"
 #include "harness/controller/judge/position_check.h"
 #include "harness/controller/judge/term_check.h"
 #include "harness/controller/parts/parts.h"
-#include "harness/history/verdict_words.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/server_logs.h"
 #include "harness/run/spawn.h"
+#include "targets/common/facts/fact_leaders.h"
 #include "targets/common/facts/fact_pace.h"
 
 namespace cleave {
@@ -22,28 +20,11 @@ namespace {
 using WatchClock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kBetweenLooksAtLogs{50};
-constexpr char kOfLog[] = "log";
-
-/// The values with these names; null if one is missing. A long value becomes a digest.
-Json NamedFacts(const Json& values, const std::vector<std::string>& names) {
-  constexpr size_t kLongestFact = 500;
-  Json named = Json::object();
-  for (const std::string& name : names) {
-    if (!values.contains(name)) return nullptr;
-    named[name] = values[name];
-    if (values[name].is_number()) continue;
-    const std::string text = DumpJson(values[name]);
-    if (text.size() <= kLongestFact) continue;
-    named[name] = FirstBytes(text, 60) + "… #" + std::to_string(std::hash<std::string>()(text));
-  }
-  return named;
-}
 
 class ReplicaWatch : public RunPart, public std::enable_shared_from_this<ReplicaWatch> {
  public:
   ReplicaWatch(const TestSetup& setup, std::shared_ptr<const FactTeller> teller)
       : setup_(setup), teller_(std::move(teller)) {
-    if (teller_) sources_ = teller_->fact_sources();
     // Two builds need not compute the same digests.
     for (FactSource& source : sources_) {
       if (setup.options.upgrade_flags.empty()) break;
@@ -77,11 +58,10 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     ReadLog(node, watched, true);
     watched.logs = ServerLogs(node.log_directory(), program.log);
     if (watched.life++ == 0) return;
-    for (const auto& [from, term] : std::exchange(watched.terms, {})) {
-      setup_.mark("term", {{"node", node.name()}, {"from", from}, {"restarted", true}});
-    }
+    recorder_.NoteRestart(node.name());
+    ForgetClaimOf(node);
     if (!std::ranges::all_of(sources_, &FactSource::stores_votes)) {
-      setup_.mark("term", {{"node", node.name()}, {"new-disk", true}});
+      recorder_.NoteNewDisk(node.name(), false);
     }
   }
 
@@ -91,6 +71,10 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     const std::optional<Anomaly> found = terms_.Take(event.f, event.type, event.value, event.time);
     if (found && (event.value.contains("from") || !terms_.DoubtsProbe())) Violated(*found);
     if (event.f == "phase" && TextAt(event.value, "phase") == "final") asks_ = false;
+    if (event.f != "start-command" && event.f != "stop-command") return;
+    // The user's command may restart any server, at any time until it is healed.
+    may_restart_ = event.f == "start-command" || event.type == EventType::kInvoke;
+    for (auto& [node, watched] : nodes_) ++watched.life;
   }
   void TakeMark(const Event& event) override { Take(event, RunPhase::kMain); }
 
@@ -114,28 +98,24 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
   void BeforeStop() override {
     for (auto& [node, watched] : nodes_) ReadLog(*node, watched, false);
     asks_ = reads_ = false;
-    for (const FactSource& source : sources_) {
-      const bool heard = heard_.contains(source.field);
-      if (!file_.is_open() || (heard && !paces_.at(&source).gave_up())) continue;
-      std::string why = source.ask.empty() ? "no line of a log matches" : failures_[source.field];
-      if (heard) why = "it was no longer asked once its answers had become useless";
-      // A log may have nothing to say.
-      const bool owed = !source.ask.empty() && !source.optional && !heard;
-      const Json line = {
-          {"silent", source.field}, {"why", Shorten(Redact(why), 300)}, {"owed", owed}};
-      file_ << DumpJson(line) << '\n';
+    if (!file_.is_open()) return;
+    std::vector<FactGap> gaps = reader_.Gaps();
+    for (const auto& [source, pace] : paces_) {
+      if (pace.gave_up())
+        gaps.push_back({source->field, "it was given up, as its answers were of no use"});
     }
-    if (file_.is_open() && !file_.flush()) throw std::runtime_error("cannot write the facts");
+    for (const FactGap& gap : gaps) file_ << DumpJson(ToJson(gap)) << '\n';
+    const std::vector<std::string> roles = reader_.RolesWithoutLeader();
+    if (!roles.empty()) recorder_.NoteRoles(roles);
+    if (!file_.flush()) throw std::runtime_error("cannot write the facts");
     file_.close();
   }
 
  private:
   struct Watched {
-    int life = 0;  // counts the starts of its server
+    uint64_t life = 0;  // see PositionFact
     ServerLogs logs;
-    uint64_t logged_term = 0;
-    std::map<std::string, Json> terms;      // the last event of each source
-    std::map<std::string, Json> positions;  // the last fact of each kind
+    std::map<std::pair<TermStream, std::string>, Json> positions;  // the last fact of each kind
   };
 
   static asio::awaitable<void> KeepAsking(std::shared_ptr<ReplicaWatch> self, const Node& node,
@@ -158,7 +138,10 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
   static asio::awaitable<void> KeepReading(std::shared_ptr<ReplicaWatch> self) {
     asio::steady_timer timer(co_await asio::this_coro::executor);
     while (self->reads_) {
-      for (auto& [node, watched] : self->nodes_) self->ReadLog(*node, watched, false);
+      for (auto& [node, watched] : self->nodes_) {
+        self->ReadLog(*node, watched, false);
+        if (!node->Running()) self->ForgetClaimOf(*node);
+      }
       timer.expires_after(kBetweenLooksAtLogs);
       co_await timer.async_wait(asio::use_awaitable);
     }
@@ -166,95 +149,65 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
 
   asio::awaitable<ProbeAnswer::Kind> Ask(const Node& node, const FactSource& source) {
     Watched& watched = nodes_[&node];
-    const int life = watched.life;
+    const uint64_t life = watched.life;
     const int64_t question = ++questions_[{&node, &source}];
-    ProbeAnswer said = co_await teller_->AskForFacts(node, source);
-    const Json values = source.ValuesOfAnswer(said);
-    if (said.yes() && !source.one_moment) said = co_await teller_->AskForFacts(node, source);
-    if (!heard_.contains(source.field)) {
-      failures_[source.field] =
-          "it " + (said.yes() ? "lacks the values: " + said.output : ProbeFailure(said));
-    }
+    const ProbeAnswer first = co_await teller_->AskForFacts(node, source);
+    const bool confirms = !source.one_moment && !source.ValuesOfAnswer(first).empty();
+    ProbeAnswer second;
+    if (confirms) second = co_await teller_->AskForFacts(node, source);
+    const ProbeAnswer& again = confirms ? second : first;
     // Of two questions that overlap, the one that ends later may have the older answer.
     const bool outdated = life != watched.life || question != questions_[{&node, &source}];
-    if (!said.yes() || outdated || !reads_) co_return said.kind;
-    TakeValues(node, source, values, source.one_moment ? values : source.ValuesOfAnswer(said));
-    co_return heard_.contains(source.field) ? said.kind : ProbeAnswer::kUnusable;
+    if (outdated || !reads_) co_return again.kind;
+
+    const ToldFacts told = reader_.TakeAnswers(node.name(), source, first, again);
+    Record(node, told, false);
+    // Others may restart a running store, and only its silence shows that.
+    if (setup_.options.running && !again.answered()) {
+      ++watched.life;
+      recorder_.NoteRestart(node.name());
+    }
+    if (!again.yes() && again.kind != ProbeAnswer::kUnusable) co_return again.kind;
+    co_return told.empty() ? ProbeAnswer::kUnusable : ProbeAnswer::kYes;
   }
 
   void ReadLog(const Node& node, Watched& watched, bool ended) {
     const auto of_log = [](const FactSource& source) { return source.log != nullptr; };
     if (!reads_ || std::ranges::none_of(sources_, of_log)) return;
     watched.logs.Read(ended, [&](const ServerLogLine& line) {
-      for (const FactSource& source : sources_) {
-        Json values = source.log ? source.ValuesOfLine(line.text) : Json();
-        if (!values.is_object()) continue;
-        // A line such as "election won" is about the last term that the node has logged.
-        if (At(values, "term").is_number_unsigned()) watched.logged_term = CountAt(values, "term");
-        if (values.contains("role") && watched.logged_term > 0)
-          values["term"] = watched.logged_term;
-        TakeValues(node, source, values, values);
+      for (const ToldFacts& told : reader_.TakeLine(node.name(), line.file, line.text)) {
+        Record(node, told, node.site().remote);
       }
     });
   }
 
-  /// Takes only what both answers agree on. Then the values were read between two equal positions.
-  void TakeValues(const Node& node, const FactSource& source, const Json& values,
-                  const Json& again) {
-    if (At(values, "term").is_number_unsigned() && At(values, "term") == At(again, "term") &&
-        At(values, "role") == At(again, "role")) {
-      heard_.insert(source.field);
-      TakeTerm(node, source, CountAt(values, "term"), At(values, "role"));
-    }
-    for (const FactPosition& kind : source.positions) {
-      const Json position = NamedFacts(values, kind.names);
-      Json determined = NamedFacts(values, kind.values);
-      if (position.is_null() || !position.front().is_number() || determined.is_null()) continue;
-      heard_.insert(source.field);
-      if (position != NamedFacts(again, kind.names) ||
-          determined != NamedFacts(again, kind.values)) {
-        determined = Json::object();
-      }
-      TakePosition(node, position, std::move(determined),
-                   kind.committed && !LogComesLate(node, source));
-    }
+  void ForgetClaimOf(const Node& node) const {
+    if (FactLeaders* leaders = teller_->leaders()) leaders->Forget(node.name());
   }
 
-  /// Then a line of the last life may arrive in this one.
-  static bool LogComesLate(const Node& node, const FactSource& source) {
-    return source.log != nullptr && node.site().remote;
-  }
-
-  void TakeTerm(const Node& node, const FactSource& source, uint64_t term, const Json& role) {
+  /// `may_be_late`: a line of the last life may arrive in this one.
+  void Record(const Node& node, const ToldFacts& told, bool may_be_late) {
+    if (told.empty()) return;
+    if (FactLeaders* leaders = teller_->leaders()) leaders->Take(told);
     // The only node needs no vote, so it may lead before its term is on the disk.
-    if (setup_.cluster.nodes().size() == 1) return;
-    const std::string from = source.log ? kOfLog : source.field;
-    const std::string word = role.is_string() ? role.get<std::string>() : DumpJson(role);
-    Json event = {{"node", node.name()},
-                  {"from", from},
-                  {"term", term},
-                  {"leads", Lowercase(word) == source.leader}};
-    Json& last = nodes_[&node].terms[from];
-    if (event == last) return;
-    const bool forgiven = LogComesLate(node, source) && term < CountAt(last, "term");
-    last = event;
-    if (forgiven) event["restarted"] = true;
-    setup_.mark("term", std::move(event));
-  }
-
-  void TakePosition(const Node& node, const Json& position, Json values, bool committed) {
-    if (!file_.is_open() || (values.empty() && !committed)) return;
+    if (told.term && setup_.cluster.nodes().size() > 1) {
+      recorder_.Take({told.stream, *told.term, told.leads.value_or(false), told.quote},
+                     may_be_late);
+    }
     Watched& watched = nodes_[&node];
-    RedactStrings(&values);
-    Json fact = {{"node", node.name()}, {"life", watched.life}, {"position", position}};
-    if (!values.empty()) fact["values"] = std::move(values);
-    if (committed) fact["committed"] = true;
-    if (std::exchange(watched.positions[position.begin().key()], fact) == fact) return;
-    fact["time"] = std::chrono::nanoseconds(WatchClock::now() - epoch_).count();
-    const std::string line = DumpJson(fact);
-    file_ << line << '\n';
-    // The judge reads the line, whose numbers may have another type than those of `fact`.
-    if (const std::optional<Anomaly> found = positions_.Take(ParseJson(line))) Violated(*found);
+    for (const ToldPosition& position : told.positions) {
+      PositionFact fact = {position, told.stream, watched.life};
+      fact.committed = fact.committed && !may_be_late && !may_restart_;
+      if (!file_.is_open() || (fact.values.empty() && !fact.committed)) continue;
+      RedactStrings(&fact.values);
+      Json& last = watched.positions[{fact.stream, fact.position.begin().key()}];
+      if (const Json timeless = ToJson(fact); std::exchange(last, timeless) == timeless) continue;
+      fact.time = std::chrono::nanoseconds(WatchClock::now() - epoch_).count();
+      const std::string line = DumpJson(ToJson(fact));
+      file_ << line << '\n';
+      // The judge reads the line, whose numbers may have another type than those of `fact`.
+      if (const auto found = positions_.Take(PositionFactOf(ParseJson(line)))) Violated(*found);
+    }
   }
 
   void Violated(const Anomaly& anomaly) {
@@ -266,17 +219,18 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
 
   const TestSetup& setup_;
   const std::shared_ptr<const FactTeller> teller_;
-  std::vector<FactSource> sources_;
+  std::vector<FactSource> sources_ = teller_ ? teller_->fact_sources() : std::vector<FactSource>();
+  FactReader reader_{sources_};
+  TermRecorder recorder_{
+      [this](const std::string& what, Json value) { setup_.mark(what, std::move(value)); }};
   std::map<const FactSource*, FactPace> paces_;
   std::map<const Node*, Watched> nodes_;
   std::map<std::pair<const Node*, const FactSource*>, int64_t> questions_;
-  std::set<std::string> heard_;                  // the sources that have told something
-  std::map<std::string, std::string> failures_;  // why the others have not
   std::ofstream file_;
   TermCheck terms_;
   PositionCheck positions_;
   WatchClock::time_point epoch_ = WatchClock::now();  // of the history
-  bool asks_ = true, reads_ = true, violated_ = false;
+  bool asks_ = true, reads_ = true, violated_ = false, may_restart_ = false;
 };
 
 }  // namespace

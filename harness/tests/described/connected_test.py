@@ -40,8 +40,8 @@ class Handler(BaseHTTPRequestHandler):
 
 class ConnectedCase(Case):
     def listen(self, kind, handler):
-        server = type("Server", (kind,), {"request_queue_size": 64, "daemon_threads": True,
-                                          "handle_error": lambda *_: None})(("127.0.0.1", 0), handler)
+        traits = {"request_queue_size": 64, "daemon_threads": True, "handle_error": lambda *_: None}
+        server = type("Server", (kind,), traits)(("127.0.0.1", 0), handler)
         server.lock, server.saw, server.port = threading.Lock(), [], server.server_address[1]
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         self.addCleanup(server.server_close)
@@ -193,8 +193,8 @@ class Transports(ConnectedCase):
 
     def run_commands(self, code, kind, add, read):
         self.write("added", "")
-        where = ["{url}", "{prefix}"]
-        return self.connect(code, self.serve(), "--ops", "120", "--op-timeout", "2s", client={kind: {
+        server, where = self.serve(), ["{url}", "{prefix}"]
+        return self.connect(code, server, "--ops", "120", "--op-timeout", "2s", client={kind: {
             "add": {"command": ["sh", "-c", "read v; " + add, *where], "input": "{value}",
                     "expect": "^OK$"},
             "read": ["sh", "-c", "echo a warning >&2; " + read, *where]}})

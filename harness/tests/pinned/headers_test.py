@@ -4,7 +4,7 @@ import sys
 from pathlib import Path
 
 # Their code was deleted: see harness/cmake/moved_headers.cmake.
-DELETED = ("harness/run/interim_verdict.h", "reports/story.h")
+DELETED = ("harness/run/interim_verdict.h", "reports/story.h", "targets/common/user/tcp_probe.h")
 
 released = Path(__file__).with_name("headers.txt")
 done = subprocess.run([*sys.argv[1:], "-std=c++20", "-w", "-M", "-H", "-x", "c++", released],

@@ -12,6 +12,7 @@
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/run/nodes/two_configurations.h"
+#include "targets/common/facts/fact_numbers.h"
 #include "targets/common/user/described_commands.h"
 #include "targets/common/user/description.h"
 #include "targets/common/user/description_reader.h"
@@ -35,6 +36,10 @@ void ReadFactPositions(const JsonReader& in, FactSource* source) {
     if (known == source->positions.end()) known = source->positions.insert(known, {alone, {}});
     known->committed = true;
   }
+  for (const FactPosition& position : source->positions) {
+    source->declared.insert(position.names.begin(), position.names.end());
+    source->declared.insert(position.values.begin(), position.values.end());
+  }
 }
 
 /// `told` are the names that the source gives to its values.
@@ -54,7 +59,7 @@ void RequireNamesOfFacts(const JsonReader& in, const FactSource& source,
 }
 
 void ReadLogSource(const JsonReader& in, FactSource* source) {
-  in.RequireKeys({"log", "role", "leader", "at", "committed", "stores_votes"});
+  in.RequireKeys({"log", "role", "leader", "group", "at", "committed", "stores_votes"});
   source->role = in.Text("role");
   source->log = std::make_shared<RE2>(in.Text("log"), RE2::Quiet);
   if (!source->log->ok()) {
@@ -64,10 +69,11 @@ void ReadLogSource(const JsonReader& in, FactSource* source) {
   std::vector<std::string> groups;
   for (const auto& [name, number] : source->log->NamedCapturingGroups()) groups.push_back(name);
   RequireNamesOfFacts(in, *source, groups);
+  source->declared.insert(groups.begin(), groups.end());
 }
 
 void ReadAskedSource(const JsonReader& in, const ProbeReader& probes, FactSource* source) {
-  in.RequireKeys({"ask", "leader", "at", "committed", "every", "one_moment", "optional",
+  in.RequireKeys({"ask", "leader", "group", "at", "committed", "every", "one_moment", "optional",
                   "stores_votes", "until_unexpected"});
   in.Require("ask", R"(a request or a command, unless there is a "log")");
   source->ask = probes.Read(in, "ask", source->field, {{"values"}});
@@ -83,6 +89,7 @@ void ReadAskedSource(const JsonReader& in, const ProbeReader& probes, FactSource
     for (const auto& [name, place] : form.values) told.push_back(name);
   }
   if (!told.empty()) RequireNamesOfFacts(in, *source, told);
+  source->declared.insert(told.begin(), told.end());
 }
 
 /// The facts of a compiled target. Its file knows {ip}, {node}, and the names of Target::Access.
@@ -123,6 +130,7 @@ class FactsOfFile : public FactTeller {
 }  // namespace
 
 Json FactSource::ValuesOfAnswer(const ProbeAnswer& answer) const {
+  if (!answer.yes() && answer.kind != ProbeAnswer::kUnusable) return nullptr;
   if (!answer.values.is_null()) return answer.values;
   Json values = TryParseJson(answer.output);
   if (!values.is_object()) {
@@ -174,7 +182,10 @@ std::vector<FactSource> ReadFactSources(const JsonReader& in, const ProbeReader&
     source.field = "facts[" + std::to_string(sources.size()) + "]";
     const JsonReader part = in.Part(source.field, entry);
     ReadFactPositions(part, &source);
-    source.leader = Lowercase(part.Text("leader", source.leader));
+    const Json& leader = At(entry, "leader");
+    const bool flag = leader.is_boolean() || leader.is_number();
+    source.leader = Lowercase(PlainText(AsFactNumber(flag ? leader : Json(part.Text("leader")))));
+    source.group = At(entry, "group").is_number() ? DumpJson(entry["group"]) : part.Text("group");
     source.stores_votes = !entry.contains("stores_votes") || part.Flag("stores_votes");
     if (entry.contains("log")) {
       ReadLogSource(part, &source);

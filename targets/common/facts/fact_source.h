@@ -20,6 +20,7 @@ class RE2;
 namespace cleave {
 
 struct TargetInfo;
+class FactLeaders;
 class Target;
 
 struct FactPosition {
@@ -33,8 +34,10 @@ struct FactSource {
   NodeProbe ask;      // empty: `log` is set
   std::shared_ptr<const re2::RE2> log;
   std::vector<FactPosition> positions;
-  std::string role;               // of each node that writes such a line
-  std::string leader = "leader";  // the role of a leader, in lower case
+  std::set<std::string> declared;  // the values that the file names
+  std::string role;                // of each node that writes such a line
+  std::string leader;              // the role of a leader, in lower case; "": "leader" or true
+  std::string group;               // unless a value tells it
   std::chrono::milliseconds every{100};
   bool one_moment = false;   // an answer is consistent, so it need not be confirmed
   bool stores_votes = true;  // its terms survive a restart
@@ -59,6 +62,8 @@ class FactTeller {
  public:
   virtual ~FactTeller() = default;
   virtual const std::vector<FactSource>& fact_sources() const = 0;
+  /// Where the store wants to hear who leads; nullptr if it finds that out itself.
+  virtual FactLeaders* leaders() const { return nullptr; }
   /// Throws only when it is cancelled, or if the program is missing.
   virtual asio::awaitable<ProbeAnswer> AskForFacts(const Node& node,
                                                    const FactSource& source) const = 0;

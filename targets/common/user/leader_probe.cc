@@ -9,6 +9,7 @@
 #include "harness/base/words.h"
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/nodes/nodes.h"
+#include "targets/common/facts/fact_numbers.h"
 
 namespace cleave {
 namespace {
@@ -32,7 +33,7 @@ std::optional<uint64_t> TermOfLeaderProbe(const ProbeAnswer& said) {
   static const RE2 kAlone(R"((\d+)\s*)");
   static const RE2 kDate(R"((?i)^(?:20\d\d[01]\d[0-3]\d(?:\d{6})?\b|)"
                          R"(\d+ (?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)\w* \d))");
-  if (!said.values.is_null()) return WholeNumber(At(said.values, "term"));
+  if (!said.values.is_null()) return WholeNumber(AsFactNumber(At(said.values, "term")));
   if (!said.answered() || RE2::PartialMatch(said.output, kDate)) return std::nullopt;
   uint64_t term = 0;
   const bool printed = said.yes() ? RE2::PartialMatch(said.output, kFirstWord, &term)
@@ -40,38 +41,16 @@ std::optional<uint64_t> TermOfLeaderProbe(const ProbeAnswer& said) {
   return printed ? std::optional(term) : std::nullopt;
 }
 
-void LeaderProbe::NoteNewDisk(const Node& node, bool removed) const {
-  if (!notes_.record) return;
-  notes_.record("term", {{"node", node.name()}, {"new-disk", true}, {"removed", removed}});
-}
-
-void LeaderProbe::NoteRestart(const Node& node) {
-  if (!notes_.record) return;
-  Recorded& recorded = recorded_[node.name()];
-  recorded.value = nullptr;
-  ++recorded.count;
-  notes_.record("term", {{"node", node.name()}, {"restarted", true}});
-}
-
 asio::awaitable<ProbeAnswer> LeaderProbe::AskOne(const Node& node) {
-  Recorded& recorded = recorded_[node.name()];
-  const int64_t before = recorded.count;
+  const int64_t before = terms_.Changes(node.name());
   const ProbeAnswer said = co_await ask_(node);
   led_ = led_ || said.yes();
   if (!said.yes()) failure_ = ProbeFailure(said);
 
   // Of two probes that overlap, the one that ends later may have the older answer.
   const std::optional<uint64_t> term = TermOfLeaderProbe(said);
-  if (!notes_.record || !term || recorded.count != before) co_return said;
-  Json value;
-  value["node"] = node.name();
-  value["term"] = *term;
-  value["leads"] = said.yes();
-  if (value != recorded.value) {
-    recorded.value = value;
-    ++recorded.count;
-    notes_.record("term", std::move(value));
-  }
+  if (term && terms_.Changes(node.name()) == before)
+    terms_.Take({{node.name()}, *term, said.yes()});
   co_return said;
 }
 
@@ -89,9 +68,7 @@ void LeaderProbe::NoteRivals(std::vector<std::string> rivals) {
   checked_ = true;
   if (rivals == rivals_) return;
   rivals_ = std::move(rivals);
-  Json value;
-  value["rivals"] = rivals_;
-  if (notes_.record) notes_.record("term", std::move(value));
+  terms_.NoteRivals(rivals_);
 }
 
 asio::awaitable<std::optional<std::string>> LeaderProbe::Leader(Cluster& cluster) {

@@ -1,11 +1,5 @@
 // Interprets the answers of the probe "leader". If the file has "consensus_terms", each change of
-// a node's term or role becomes an event of the history:
-//
-//   term  {"node": "n2", "term": 7, "leads": true}
-//   term  {"node": "n2", "new-disk": true, "removed": false}: the node has lost its disk. Unless it
-//         was removed from the members first, it may vote a second time
-//   term  {"node": "n2", "restarted": true}: it may have forgotten a term in which it did not lead
-//   term  {"rivals": ["n1", "n2"]}: the probe cannot tell which of them leads; []: now it can
+// a node's term or role becomes an event of the history: see facts/term_recorder.h.
 #pragma once
 
 #include <functional>
@@ -15,6 +9,7 @@
 #include <vector>
 
 #include "harness/run/target.h"
+#include "targets/common/facts/term_recorder.h"
 #include "targets/common/user/requests/probe.h"
 
 namespace cleave {
@@ -27,9 +22,8 @@ class LeaderProbe {
 
   explicit LeaderProbe(Ask ask) : ask_(std::move(ask)) {}
 
-  void RecordTerms(RunNotes notes) { notes_ = std::move(notes); }
-  void NoteNewDisk(const Node& node, bool removed) const;
-  void NoteRestart(const Node& node);
+  TermRecorder& terms() { return terms_; }
+  bool led() const { return led_; }
 
   /// Asks all nodes. Among those whose command succeeds, the one with the highest term leads.
   /// If the answers before the first fault do not single out one node, it names none any more.
@@ -41,11 +35,6 @@ class LeaderProbe {
   std::string Warning() const;
 
  private:
-  struct Recorded {
-    Json value;
-    int64_t count = 0;
-  };
-
   using Claims = std::map<std::string, uint64_t>;  // the term of each node that claims to lead
 
   asio::awaitable<ProbeAnswer> AskOne(const Node& node);
@@ -53,8 +42,7 @@ class LeaderProbe {
   void NoteRivals(std::vector<std::string> rivals);
 
   const Ask ask_;
-  RunNotes notes_;
-  std::map<std::string, Recorded> recorded_;  // by node
+  TermRecorder terms_;
   std::string failure_;                       // the last one
   std::vector<std::string> rivals_;           // on which it succeeds alike in a calm cluster
   bool checked_ = false;                      // some node has claimed to lead in Leader

@@ -82,6 +82,7 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
   }
 
   ResponseAccount* responses() const override { return store_ ? store_->responses() : nullptr; }
+  FactLeaders* leaders() const override { return store_ ? store_->leaders() : nullptr; }
   const std::vector<FactSource>& fact_sources() const override { return description_.facts; }
   asio::awaitable<ProbeAnswer> AskForFacts(const Node& node,
                                            const FactSource& source) const override {

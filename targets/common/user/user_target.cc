@@ -11,6 +11,7 @@
 #include "harness/run/nodes/command.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/run_until_done.h"
+#include "targets/common/facts/fact_leaders.h"
 #include "targets/common/programs.h"
 #include "targets/common/upload.h"
 #include "targets/common/user/actions/described_actions.h"
@@ -131,7 +132,7 @@ class User : public DescribedStore, public MembershipRules {
 
   asio::awaitable<void> Start(Node& node) override {
     readiness_.NeedsSetup(FirstWithClients());
-    if (!node.Running()) leaders_.NoteRestart(node);
+    if (!node.Running()) leaders_.terms().NoteRestart(node.name());
     return servers_.Run(node, "start", description_->start);
   }
 
@@ -157,7 +158,7 @@ class User : public DescribedStore, public MembershipRules {
   }
 
   asio::awaitable<void> BeforeClients(RunNotes notes) override {
-    if (description_->consensus_terms) leaders_.RecordTerms(notes);
+    if (description_->consensus_terms) leaders_.terms() = TermRecorder(notes.record);
     if (notes.record) {
       clients_.AfterSlowStart([notes] { notes.record("clients-started", Json::object()); });
     }
@@ -177,8 +178,16 @@ class User : public DescribedStore, public MembershipRules {
     notes_.record("unclean-stop", std::move(value));
   }
 
+  bool AfterClients() override {
+    clients_ended_ = true;
+    return false;
+  }
+
   asio::awaitable<bool> Ready(Node& node) override {
     const bool ready = co_await servers_.Ready(node);
+    // A short run may have asked for the leader only before the first election.
+    const bool unproven = clients_ended_ && description_->HasLeader() && !leaders_.led();
+    if (ready && unproven) co_await leaders_.ClaimsToLead(node);
     const auto outsider = outsiders_.find(node.name());
     if (ready && outsider != outsiders_.end() && outsider->second) outsiders_.erase(outsider);
     if (!ready || !borrowed_) co_return ready;
@@ -197,7 +206,7 @@ class User : public DescribedStore, public MembershipRules {
   }
 
   asio::awaitable<std::optional<std::string>> Leader() override {
-    if (!description_->HasLeader()) co_return std::nullopt;
+    if (!description_->HasLeader()) co_return told_leaders_.Leader();
     co_return co_await leaders_.Leader(*cluster_);
   }
   /// A deposed leader is ready too, so the node itself must say that it no longer leads.
@@ -216,7 +225,7 @@ class User : public DescribedStore, public MembershipRules {
   }
 
   asio::awaitable<bool> Leads(Node& node) override {
-    if (!description_->HasLeader()) co_return false;
+    if (!description_->HasLeader()) co_return told_leaders_.Claims(node.name());
     co_return co_await leaders_.ClaimsToLead(node);
   }
 
@@ -300,6 +309,7 @@ class User : public DescribedStore, public MembershipRules {
   const UserDescription& file() const override { return *description_; }
   ResponseAccount* responses() const override { return &commands_.sender().account(); }
 
+  FactLeaders* leaders() const override { return &told_leaders_; }
   const std::vector<FactSource>& fact_sources() const override { return description_->facts; }
   asio::awaitable<ProbeAnswer> AskForFacts(const Node& node,
                                            const FactSource& source) const override {
@@ -362,7 +372,7 @@ class User : public DescribedStore, public MembershipRules {
   }
 
   void NoteWipe(const Node& node, bool removed) {
-    leaders_.NoteNewDisk(node, removed);
+    leaders_.terms().NoteNewDisk(node.name(), removed);
     RenewMemberId(*description_, values_.size(), &values_.at(node.name()));
   }
 
@@ -405,6 +415,8 @@ class User : public DescribedStore, public MembershipRules {
   /// The nodes that were asked to leave, and whether each has joined again. A server may learn of
   /// its addition late, so it counts as a member only once it is ready.
   std::map<std::string, bool> outsiders_;
+  mutable FactLeaders told_leaders_;  // the watch of the replicas fills it
+  bool clients_ended_ = false;
   RunNotes notes_;
   std::string version_;
 };

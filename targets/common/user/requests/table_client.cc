@@ -95,7 +95,7 @@ class TableClient : public Client {
     state_->knows_absence = state_->knows_absence || understood.grade == Understanding::kAbsent;
     if (state_->knows_absence || !outcome->completion) return;
     const Invocation& call = *sent.operation;
-    if (understood.grade == Understanding::kUnexplained && LooksAbsent(answer)) {
+    if (answer.means != "ok" && answer.means != "temporarily-unavailable" && LooksAbsent(answer)) {
       if (acknowledged) understood = {Understanding::kMisfit, "may say that a written key is gone"};
       understood.mend = AdviceOnAbsence(sent.form, call, answer);
       return;

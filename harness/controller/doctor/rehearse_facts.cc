@@ -1,0 +1,53 @@
+// Asks each node for its facts, and reads what its logs have so far.
+#include "harness/base/words.h"
+#include "harness/controller/doctor/rehearsal_steps.h"
+#include "targets/common/facts/fact_reader.h"
+
+namespace cleave {
+namespace {
+
+std::string ToldInWords(const ToldFacts& told) {
+  std::vector<std::string> parts;
+  if (told.leads) parts.emplace_back(*told.leads ? "leads" : "does not lead");
+  if (told.term) parts.push_back("term " + std::to_string(*told.term));
+  if (!told.stream.group.empty()) parts.push_back("group " + told.stream.group);
+  for (const ToldPosition& one : told.positions) {
+    parts.push_back(one.position.begin().key() + " " + PlainText(one.position.front()));
+  }
+  return told.stream.node + ": " + Join(parts);
+}
+
+}  // namespace
+
+asio::awaitable<void> RehearseFacts(const RehearsedStore& stage) {
+  const std::vector<FactSource>& sources = stage.store.fact_sources();
+  FactReader reader(sources);
+  std::map<std::string, ToldFacts> examples;  // by source; that of a leader says the most
+  const auto keep = [&examples](const ToldFacts& told) {
+    if (told.empty()) return;
+    ToldFacts& example = examples[told.stream.from];
+    if (example.leads != true || told.leads == true) example = told;
+  };
+  for (const FactSource& source : sources) {
+    for (const Node* node : stage.serving) {
+      if (source.ask.empty()) break;
+      const ProbeAnswer answer = co_await stage.store.AskForFacts(*node, source);
+      keep(reader.TakeAnswers(node->name(), source, answer, answer));
+    }
+  }
+  for (auto& logs : stage.logs) {
+    logs.second.Read(false, [&](const ServerLogLine& line) {
+      std::ranges::for_each(reader.TakeLine(logs.first, line.file, line.text), keep);
+    });
+  }
+
+  for (const auto& [from, told] : examples)
+    stage.result.Add(Rehearsal::kFits, from, ToldInWords(told));
+  for (const FactGap& gap : reader.Gaps()) {
+    stage.result.Add(gap.owed ? Rehearsal::kProblem : Rehearsal::kNote, gap.subject, gap.why);
+  }
+  const std::vector<std::string> roles = reader.RolesWithoutLeader();
+  if (!roles.empty()) stage.result.Add(Rehearsal::kProblem, "facts", WhyNoLeaderAmong(roles));
+}
+
+}  // namespace cleave
