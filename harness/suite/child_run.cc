@@ -269,6 +269,22 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
   return attempt;
 }
 
+/// The child's log from the beginning of its current phase on.
+static std::string LogOfLastPhase(const std::string& directory, const NightDirectory& night) {
+  const fs::path run = RunInStore(StoreOfChild(directory, night));
+  const std::string log = run.empty() ? "" : ReadFileEnd(run / "harness.log", 1 << 18);
+  return log.substr(std::min(log.rfind(" phase "), log.size()));
+}
+
+std::string NoteOnRecovery(const std::string& directory, const NightDirectory& night) {
+  constexpr std::string_view kWaits = "still waiting for ";  // see StartNotice
+  const std::string log = LogOfLastPhase(directory, night);
+  const size_t notice = log.rfind(kWaits), end = log.find(" to recover", notice);
+  if (end == std::string::npos) return "";
+  const size_t names = notice + kWaits.size();
+  return " (waits for " + log.substr(names, end - names) + ": see --recovery-time)";
+}
+
 std::string WhatChildDoes(const std::string& directory, const NightDirectory& night) {
   constexpr std::pair<std::string_view, const char*> kWordsOfPhases[] = {
       {" phase setup\n", "whose store is starting"},
@@ -277,12 +293,9 @@ std::string WhatChildDoes(const std::string& directory, const NightDirectory& ni
       {" phase recovery\n", "whose store has not recovered yet"},
       {" phase final\n", "in the final reads"},
       {" phase audit\n", "whose data is being audited"}};
-  const fs::path run = RunInStore(StoreOfChild(directory, night));
-  const std::string log = run.empty() ? "" : ReadFileEnd(run / "harness.log", 1 << 18);
-  const std::string_view last =
-      std::string_view(log).substr(std::min(log.rfind(" phase "), log.size()));
+  const std::string last = LogOfLastPhase(directory, night);
   for (const auto& [line, words] : kWordsOfPhases) {
-    if (last.starts_with(line)) return words;
+    if (last.starts_with(line)) return words + NoteOnRecovery(directory, night);
   }
   return "to end";
 }

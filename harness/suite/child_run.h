@@ -36,6 +36,8 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
 /// Words that follow "1 run", for the child with this ChildRun::directory: "whose store has not
 /// recovered yet".
 std::string WhatChildDoes(const std::string& directory, const NightDirectory& night);
+/// " (waits for n2: see --recovery-time)" once that child has said so, and otherwise "".
+std::string NoteOnRecovery(const std::string& directory, const NightDirectory& night);
 
 /// Runs `cleave shrink` on a finished run. Returns its shrink.json, or only a "summary" of what
 /// went wrong; null if `stop` ended it without a result.

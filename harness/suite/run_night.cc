@@ -237,6 +237,9 @@ class NightRunner {
                                  (job.queued.shrink > 0 ? " (shrinking)"
                                   : job.queued.repeats  ? " (again, alone)"
                                                         : ""));
+      if (search_ && job.queued.shrink == 0) {
+        progress.running.back() += NoteOnRecovery(FolderOf(job.queued), directory_);
+      }
       if (search_ && SecondsLeft() <= 0) {
         const bool shrinks = job.queued.shrink > 0;
         progress.awaited.push_back(shrinks ? "being shrunk"

@@ -14,6 +14,7 @@
 #include <array>
 #include <fstream>
 
+#include "harness/cluster/network/localhost_router.h"
 #include "harness/cluster/network/net_namespace.h"
 
 namespace cleave {
@@ -193,6 +194,21 @@ void LocalNetwork::AddNode(int node, int nodes) {
   AddNeighbour(netlink, kEthernet, kController);
   for (int other = 0; other < nodes; ++other) {
     if (other != node) AddNeighbour(netlink, kEthernet, Host(other));
+  }
+}
+
+void LocalNetwork::ShareLocalhost() {
+  if (localhost_) return;
+  const ScopedFd controller = CurrentNetNamespace();
+  std::vector<LocalhostRouter::Place> places = {{controller.get(), Ip(kController)}};
+  for (int node = 0; node < std::ssize(namespaces_); ++node) {
+    places.push_back({net_namespace(node), Ip(Host(node))});
+  }
+  try {
+    localhost_ = std::make_unique<LocalhostRouter>(places);
+  } catch (const std::system_error& error) {
+    throw std::runtime_error(std::string("the nodes cannot share localhost: ") + error.what() +
+                             ". `cleave doctor` says what the kernel needs");
   }
 }
 

@@ -15,12 +15,15 @@
 #include "harness/cluster/network/nftables.h"
 #include "harness/cluster/network/packet_relay.h"
 #include "harness/run/cluster.h"
+#include "harness/run/nodes/localhost_network.h"
 
 namespace cleave {
 
+class LocalhostRouter;
+
 /// The bridge's ports are named after their nodes, n1 … nN. Inside a node the interface is eth0.
 /// Used by one thread. The net namespaces live as long as this object.
-class LocalNetwork : public Network {
+class LocalNetwork : public Network, public LocalhostNetwork {
  public:
   /// Throws std::system_error or std::runtime_error, after removing what it has made.
   explicit LocalNetwork(int nodes);
@@ -38,6 +41,7 @@ class LocalNetwork : public Network {
   std::vector<Link> CutLinks() const override;
   uint64_t DroppedPackets() const override;
   std::map<Link, LinkTraffic> Traffic() const override;
+  void ShareLocalhost() override;
 
   // In local_disturbances.cc.
   void Disturb(const Disturbance& disturbance, std::span<const Link> links) override;
@@ -56,6 +60,7 @@ class LocalNetwork : public Network {
   NetlinkSocket netlink_;
   mutable Nftables nftables_;
   std::vector<ScopedFd> namespaces_;
+  std::unique_ptr<LocalhostRouter> localhost_;
   bool counts_links_ = false;
   std::map<Link, uint64_t> lost_in_relays_;  // in those that have ended
   DisturbedCounts disturbed_ = {};

@@ -6,6 +6,7 @@
 #include <endian.h>
 #include <linux/if_packet.h>
 #include <linux/netfilter.h>
+#include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nf_tables_compat.h>
 #include <linux/netfilter/nfnetlink.h>
@@ -57,6 +58,41 @@ NetlinkRequest EndRule(NetlinkRequest rule, uint32_t verdict, bool counted = tru
   return rule.End();
 }
 
+/// The value stays loaded.
+template <class T>
+void MatchMeta(NetlinkRequest& rule, uint32_t key, uint32_t relation, T value) {
+  LoadMeta(rule, key);
+  CompareLoaded(rule, relation, &value, sizeof value);
+}
+
+template <class T>
+void MatchInHeader(NetlinkRequest& rule, uint32_t offset, T value) {
+  LoadFromHeader(rule, offset, sizeof value);
+  CompareLoaded(rule, NFT_CMP_EQ, &value, sizeof value);
+}
+
+/// Matches by one bit of what connection tracking knows.
+void MatchTracking(NetlinkRequest& rule, uint32_t key, uint32_t bit, bool set) {
+  const uint32_t none = 0, loaded = htonl(NFT_REG32_00);
+  Expression(rule, "ct").Add(NFTA_CT_KEY, htonl(key)).Add(NFTA_CT_DREG, loaded).End().End();
+  Expression(rule, "bitwise").Add(NFTA_BITWISE_SREG, loaded).Add(NFTA_BITWISE_DREG, loaded);
+  rule.Add(NFTA_BITWISE_LEN, htonl(sizeof bit));
+  rule.Begin(NFTA_BITWISE_MASK).Add(NFTA_DATA_VALUE, bit).End();
+  rule.Begin(NFTA_BITWISE_XOR).Add(NFTA_DATA_VALUE, none).End().End().End();
+  CompareLoaded(rule, set ? NFT_CMP_NEQ : NFT_CMP_EQ, &none, sizeof none);
+}
+
+NetlinkRequest TranslateToLoaded(NetlinkRequest rule, uint32_t kind) {
+  Expression(rule, "nat").Add(NFTA_NAT_TYPE, htonl(kind)).Add(NFTA_NAT_FAMILY, htonl(NFPROTO_IPV4));
+  return rule.Add(NFTA_NAT_REG_ADDR_MIN, htonl(NFT_REG32_00)).End().End().End();
+}
+
+NetlinkRequest TranslateSource(NetlinkRequest rule, uint32_t address) {
+  Expression(rule, "immediate").Add(NFTA_IMMEDIATE_DREG, htonl(NFT_REG32_00));
+  rule.Begin(NFTA_IMMEDIATE_DATA).Add(NFTA_DATA_VALUE, address).End().End().End();
+  return TranslateToLoaded(std::move(rule), NFT_NAT_SNAT);
+}
+
 template <class T>
 T AttributeAs(std::string_view bytes) {
   if (bytes.size() != sizeof(T)) ThrowErrno("an answer of nftables", EPROTO);
@@ -103,9 +139,10 @@ NetlinkRequest Nftables::NewSet(const std::string& name, uint32_t id, size_t key
   return set.Begin(NFTA_SET_DESC).Add(NFTA_SET_DESC_SIZE, htonl(size)).End();
 }
 
-NetlinkRequest Nftables::NewChain(const std::string& name, uint32_t hook, uint32_t priority) const {
+NetlinkRequest Nftables::NewChain(const std::string& name, uint32_t hook, uint32_t priority,
+                                  const char* type) const {
   NetlinkRequest chain = TableMessage(NFT_MSG_NEWCHAIN, NLM_F_CREATE);
-  chain.Add(NFTA_CHAIN_NAME, name).Add(NFTA_CHAIN_TYPE, "filter").Begin(NFTA_CHAIN_HOOK);
+  chain.Add(NFTA_CHAIN_NAME, name).Add(NFTA_CHAIN_TYPE, type).Begin(NFTA_CHAIN_HOOK);
   return chain.Add(NFTA_HOOK_HOOKNUM, htonl(hook)).Add(NFTA_HOOK_PRIORITY, htonl(priority)).End();
 }
 
@@ -236,18 +273,72 @@ NetlinkRequest Nftables::MatchForward(const std::string& chain, bool arrives) co
   return rule;
 }
 
-/// A kernel may have the target of iptables, the expression of nftables, or both.
 void Nftables::QueueArrivals(uint16_t queue) {
-  NetlinkRequest target = MatchArrivals("relayed", false), native = target;
+  CommitQueueing({MatchArrivals("relayed", false)}, queue);
+}
+
+/// A kernel may have the target of iptables, the expression of nftables, or both.
+void Nftables::CommitQueueing(std::vector<NetlinkRequest> rules, uint16_t queue) {
+  std::vector<NetlinkRequest> native = rules;
   const uint16_t padded[4] = {queue}, number = htons(queue);
-  Expression(target, "target").Add(NFTA_TARGET_NAME, "NFQUEUE").Add(NFTA_TARGET_REV, uint32_t{0});
-  target.Add(NFTA_TARGET_INFO, padded, sizeof padded).End().End().End();
-  Expression(native, "queue").Add(NFTA_QUEUE_NUM, &number, sizeof number).End().End().End();
-  try {
-    Commit({target}, "queueing packets");
-  } catch (const std::system_error&) {
-    Commit({native}, "queueing packets");
+  for (NetlinkRequest& rule : rules) {
+    Expression(rule, "target").Add(NFTA_TARGET_NAME, "NFQUEUE").Add(NFTA_TARGET_REV, uint32_t{0});
+    rule.Add(NFTA_TARGET_INFO, padded, sizeof padded).End().End().End();
   }
+  for (NetlinkRequest& rule : native) {
+    Expression(rule, "queue").Add(NFTA_QUEUE_NUM, &number, sizeof number).End().End().End();
+  }
+  try {
+    Commit(std::move(rules), "queueing packets");
+  } catch (const std::system_error&) {
+    Commit(std::move(native), "queueing packets");
+  }
+}
+
+void Nftables::CreateTranslation(uint32_t own, uint32_t controller, uint16_t queue) {
+  constexpr int kAfterTracking = -150, kDestinationNat = -100, kSourceNat = 100;
+  constexpr uint32_t kSource = 12, kDestination = 16, kLoopbackIndex = 1;
+  constexpr uint8_t kLoopbackNet = IN_LOOPBACKNET, kTcp = IPPROTO_TCP, kUdp = IPPROTO_UDP;
+  family_ = NFPROTO_IPV4;
+  std::vector<NetlinkRequest> changes = {NewOwnedTable()}, queueing;
+  const auto to = [&](const std::string& chain, uint8_t protocol, auto destination) {
+    NetlinkRequest rule = BeginRule(chain);
+    MatchMeta(rule, NFT_META_L4PROTO, NFT_CMP_EQ, protocol);
+    MatchInHeader(rule, kDestination, destination);
+    if (!chain.ends_with("leave")) MatchMeta(rule, NFT_META_IIF, NFT_CMP_NEQ, kLoopbackIndex);
+    return rule;
+  };
+  const auto translate = [&](const std::string& chain, uint32_t hook, uint32_t kind,
+                             auto destination, std::initializer_list<uint8_t> protocols) {
+    const int priority = kind == NFT_NAT_DNAT ? kDestinationNat : kSourceNat;
+    changes.push_back(NewChain("ask_" + chain, hook, kAfterTracking));
+    changes.push_back(NewChain(chain, hook, priority, "nat"));
+    for (const uint8_t protocol : protocols) {
+      queueing.push_back(to("ask_" + chain, protocol, destination));
+      MatchTracking(queueing.back(), NFT_CT_STATUS, IPS_CONFIRMED, false);
+      NetlinkRequest marked = to(chain, protocol, destination);
+      MatchMeta(marked, NFT_META_MARK, NFT_CMP_NEQ, uint32_t{0});
+      changes.push_back(TranslateToLoaded(marked, kind));
+    }
+  };
+  translate("leave", NF_INET_LOCAL_OUT, NFT_NAT_DNAT, kLoopbackNet, {kTcp, kUdp});
+  NetlinkRequest sent = BeginRule("send");
+  MatchMeta(sent, NFT_META_OIF, NFT_CMP_NEQ, kLoopbackIndex);
+  MatchInHeader(sent, kSource, kLoopbackNet);
+  changes.push_back(NewChain("send", NF_INET_POST_ROUTING, kSourceNat, "nat"));
+  changes.push_back(TranslateSource(sent, own));
+  if (own != controller) {
+    translate("arrive", NF_INET_PRE_ROUTING, NFT_NAT_DNAT, own, {kTcp, kUdp});
+    translate("deliver", NF_INET_LOCAL_IN, NFT_NAT_SNAT, kLoopbackNet, {kUdp});
+    NetlinkRequest client = to("deliver", kTcp, kLoopbackNet), stray = to("ask_arrive", kTcp, own);
+    MatchInHeader(client, kSource, controller);
+    changes.push_back(TranslateSource(client, htonl(INADDR_LOOPBACK)));
+    // NAT skips an invalid packet. It would find no socket, and reset its connection.
+    MatchTracking(stray, NFT_CT_STATE, NF_CT_STATE_INVALID_BIT, true);
+    changes.push_back(EndRule(stray, NF_DROP));
+  }
+  Commit(std::move(changes), "making a table for NAT");
+  CommitQueueing(std::move(queueing), queue);
 }
 
 /// What this table accepts, the host's other tables may still drop.

@@ -57,6 +57,10 @@ class Nftables {
   /// In place of Create. Drops TCP and UDP to ports in the set "ports" (big-endian), unless they
   /// come from this host or an admitted address.
   void CreatePortFilter(std::span<const std::string> admitted);
+  /// In place of Create, for LocalhostRouter. The first packet of a flow to loopback, or from
+  /// outside to a node's `own` address, goes to the queue. NAT then uses its mark as an address,
+  /// unless that is 0. Addresses are big-endian. The table ends with this object.
+  void CreateTranslation(uint32_t own, uint32_t controller, uint16_t queue);
   void ReplaceKeys(const std::string& set, std::span<const std::string> keys);
   std::vector<std::string> ListKeys(const std::string& set);
   /// Whether the table is there, whoever made it.
@@ -68,11 +72,14 @@ class Nftables {
   NetlinkRequest NewElements(const std::string& set, std::span<const std::string> keys) const;
   NetlinkRequest NewOwnedTable() const;
   NetlinkRequest NewSet(const std::string& name, uint32_t id, size_t key, uint32_t size) const;
-  NetlinkRequest NewChain(const std::string& name, uint32_t hook, uint32_t priority) const;
+  NetlinkRequest NewChain(const std::string& name, uint32_t hook, uint32_t priority,
+                          const char* type = "filter") const;
   /// These leave the list of expressions open.
   NetlinkRequest BeginRule(const std::string& set) const;
   NetlinkRequest MatchArrivals(const std::string& set, bool multicast) const;
   NetlinkRequest MatchForward(const std::string& chain, bool arrives) const;
+  /// Ends the open rules with a verdict that queues the packet, and commits them.
+  void CommitQueueing(std::vector<NetlinkRequest> rules, uint16_t queue);
   void Commit(std::vector<NetlinkRequest> changes, const std::string& what);
 
   std::string table_;

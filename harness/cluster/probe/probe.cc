@@ -29,6 +29,7 @@ struct Mechanism {
   std::string (*trial)();
   const char* remedy;
   const char* fault = "";
+  const char* key = "";
 };
 
 constexpr const char* kUserNamespaces =
@@ -60,6 +61,10 @@ constexpr Mechanism kMechanisms[] = {
     {"seccomp user notification", false, Where::kHere, trials::SeccompNotification,
      "needs Linux 5.0 with CONFIG_SECCOMP_FILTER", "clock"},
     {"clocks of nodes", false, Where::kInside, trials::ClocksOfNodes, kClocks, "clock"},
+    {"shared localhost", false, Where::kInside, trials::SharedLocalhost,
+     "needs Linux 5.12: modprobe -a nft_chain_nat nft_nat nft_ct nft_queue nfnetlink_queue "
+     "tcp_diag udp_diag",
+     "", "localhost"},
 };
 
 /// The answer of a trial: "+what was seen" or "-why not".
@@ -117,6 +122,7 @@ ProbeResult ProbeOne(const Mechanism& mechanism) {
   result.name = mechanism.name;
   result.used = mechanism.used;
   result.fault = mechanism.fault;
+  result.key = mechanism.key;
   result.works = answer[0] == '+';
   // EnterPrivateNamespaces adds a line for each reason that it knows. Those lines are better than a
   // general remedy.
@@ -151,6 +157,7 @@ std::string FormatProbes(const std::vector<ProbeResult>& results) {
     text += (result.works ? "  works    " : "  MISSING  ") + result.name;
     text += std::string(width - result.name.size() + 2, ' ') + result.detail;
     if (!result.fault.empty()) text += "  (for the fault " + result.fault + ")";
+    if (!result.key.empty()) text += "  (for the key \"" + result.key + "\")";
     text += "\n";
     if (!result.remedy.empty()) text += "           to enable: " + result.remedy + "\n";
   }

@@ -3,6 +3,8 @@
 
 #include <stdexcept>
 
+#include "harness/cluster/network/localhost_router.h"
+#include "harness/cluster/network/net_namespace.h"
 #include "harness/cluster/network/netlink.h"
 #include "harness/cluster/network/nftables.h"
 #include "harness/cluster/network/packet_socket.h"
@@ -45,6 +47,12 @@ std::string NftablesBridge() {
 std::string PacketSockets() {
   const PacketSocket socket;
   return "a ring of copied packets";
+}
+
+std::string SharedLocalhost() {
+  const ScopedFd controller = CurrentNetNamespace(), node = MakeNetNamespace();
+  const LocalhostRouter router({{controller.get(), 1}, {node.get(), 2}});
+  return "NAT, a queue of packets, a list of sockets";
 }
 
 }  // namespace cleave::trials

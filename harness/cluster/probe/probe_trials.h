@@ -19,6 +19,7 @@ std::string NodeNamespaces();
 std::string VethAndBridge();
 std::string NftablesBridge();
 std::string PacketSockets();
+std::string SharedLocalhost();
 std::string Fuse();
 std::string ClocksOfNodes();
 

@@ -14,6 +14,7 @@
 #include "harness/controller/scene/saved_data.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/run_until_done.h"
+#include "targets/common/user/server_start.h"
 
 namespace cleave {
 namespace {
@@ -27,6 +28,7 @@ asio::awaitable<void> StartFromCopies(const HeldCluster& held, Target& target, f
   const auto interrupted = std::make_shared<bool>(false);
   signals.async_wait([interrupted](boost::system::error_code, int) { *interrupted = true; });
   co_await target.Prepare(held.cluster);
+  ServerStart::NoteEarlierStarts(held.cluster);
   std::vector<Node*> saved;
   for (const auto& node : held.cluster.nodes()) {
     const fs::path data = nodes / node->name() / "data";

@@ -2,9 +2,11 @@
 #include "harness/run/nodes/start_notice.h"
 
 #include <algorithm>
+#include <sstream>
 
 #include "harness/base/words.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/listeners.h"
 #include "harness/run/nodes/nodes.h"
 
 namespace cleave {
@@ -23,6 +25,19 @@ std::string InOneLine(std::string why) {
   if (why == first) return first;
   const std::string last = why.substr(why.rfind('\n') + 1);
   return first + " … " + last.substr(std::min(last.find_first_not_of(' '), last.size()));
+}
+
+/// Indented lines about what the server does, and about the limit of the wait.
+std::string SceneOfWait(const Node& node, bool recovers) {
+  std::string lines;
+  const bool local = !node.site().remote && !node.Processes().empty();
+  if (local) lines += "\n  " + node.name() + " " + ListenersInWords(node) + ".";
+  if (recovers) lines += "\n  --recovery-time says how long Cleave waits.";
+  const std::string log = EndOfNewestLog(node);
+  if (log.find('\n') == std::string::npos) return lines;
+  std::istringstream quoted(log);
+  for (std::string line; std::getline(quoted, line);) lines += "\n  " + line;
+  return lines;
 }
 
 }  // namespace
@@ -45,7 +60,7 @@ const Node& StartNotice::MostTelling(const Target& target) const {
 std::string StartNotice::Take(const Target& target, int64_t now) {
   const int64_t waited = now - began_;
   if (waiting_.empty() || waited < next_) return "";
-  const bool full = next_ == kFullNotice;
+  const bool first = next_ == kFirstNotice, full = next_ == kFullNotice;
   while (next_ <= waited) next_ *= 2;
   const Node& node = MostTelling(target);
   std::string why = target.WhyNotReady(node);
@@ -53,9 +68,10 @@ std::string StartNotice::Take(const Target& target, int64_t now) {
   if (!node.Running()) why = "its server does not run, and " + node.ExitDescription();
   std::vector<std::string> names;
   for (const Node* one : waiting_) names.push_back(one->name());
+  const bool recovers = std::string_view(verb_) == "recover";
   return Redact("still waiting for " + Join(names) + " to " + verb_ + " after " +
                 std::to_string(waited / kSecond) + " s. " + node.name() + ": " +
-                (full ? why : InOneLine(why)));
+                (full ? why : InOneLine(why)) + (first || full ? SceneOfWait(node, recovers) : ""));
 }
 
 asio::awaitable<void> StartNotice::AwaitStart(Cluster& cluster, Target& target, int64_t limit,

@@ -60,6 +60,7 @@ UserDescription ForRunningStore(UserDescription description, const std::string& 
     std::erase_if(description.table, [&](const auto& one) { return one.type != interface; });
   }
   description.dump = description.up = description.stop = NodeProbe();
+  description.start_in_order.reset();
   if (description.start.empty()) return description;
   // It may form the cluster.
   if (!ProbeSendsPrefix(description, description.setup)) description.setup = {};
@@ -91,6 +92,10 @@ std::string PasswordAsArgument(const UserDescription& description, const StoreUr
 }
 
 std::string WhyNotSafe(const UserDescription& description, const std::string& interface) {
+  if (description.localhost) {
+    return description.name + R"( has "localhost": true, which is only for nodes that Cleave )" +
+           "starts on this machine. Remove the key to use --connect";
+  }
   const UserDescription running = ForRunningStore(description, interface);
   Command used = running.NeedsOfClients();
   for (const auto& [name, value] : running.environment) used.push_back(value);

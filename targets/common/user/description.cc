@@ -12,6 +12,7 @@
 #include "targets/common/user/actions/described_actions.h"
 #include "targets/common/user/description_reader.h"
 #include "targets/common/user/near_placeholders.h"
+#include "targets/common/user/node_starts.h"
 #include "targets/common/user/node_values.h"
 #include "targets/common/user/own_workloads.h"
 #include "targets/common/user/running.h"
@@ -287,7 +288,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   for (const NodeRole& role : out.roles) add("roles", role.name);
   for (const FileTemplate& file : out.files) add("files", file.placeholder);
   for (const auto& [name, secret] : out.from_setup) add("from_setup", name);
-  for (const char* name : {kNodeCount, kMemberId}) {
+  for (const char* name : {kNodeCount, kMemberId, kNodeIndex}) {
     if (DefinesPlaceholder(out, name)) continue;
     all.emplace_back(name);
     peer.emplace_back(name);
@@ -359,6 +360,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "api", "rare_variants", "files", "from_setup", "after_start", "private_tmp", "start_timeout",
       "tuning", "paths", "single_node", "actions", "workloads", "audit", "console", "leader_only",
       "consensus_terms", "stop_timeout", "join", "leave", "membership_timeout",
+      "localhost", "start_in_order", "copy",
       "stop_before_leave", "http", "facts", "storm", "lines", "commands"};
   // clang-format on
   return kFields;
@@ -390,9 +392,9 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   // Its first workload is then the target's usual one.
   if (out.offers.empty()) out.offers = {{workloads.begin()->first, {}}};
   if (const Json* nodes = in.Find("nodes")) out.nodes = in.Number("nodes", *nodes, kMostNodes);
+  ReadStartsAndPorts(in, kMostNodes, &out);
   ReadRoles(in, &out);
   ReadServes(in, &out);
-  out.ports = in.Ports(&out.port_steps);
   out.settings = in.Settings();
   ReadPeers(in, &out);
   ReadPromises(in, &out);
@@ -405,9 +407,9 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   ReadConda(in, &out);
   out.install = in.CommandOf("install");
   out.version = probes.Read("version", {{"value"}});
-  out.start = in.CommandOf("start");
   out.cleanup = probes.Read("cleanup");
   if (const Json* replace = in.Find("replace")) {
+    out.replace_is_start = *replace == true && !out.start.empty();
     out.replace = *replace == true ? out.start : in.CommandOf("replace", *replace);
   }
   ReadStop(in, &out);

@@ -29,6 +29,11 @@ using DescriptionError = UsageError;
 
 inline constexpr std::chrono::milliseconds kUsualProbeTimeout{900};
 
+/// The command of a node's first start, and that of all later ones.
+struct StartCommand {
+  Command first, later;
+};
+
 struct UserDescription {
   std::filesystem::path file;  // an absolute path
   Json json;                   // the whole file
@@ -42,7 +47,9 @@ struct UserDescription {
   std::vector<TargetFlag> settings;  // each with its values; the default is first
   std::vector<NodeRole> roles;       // empty: all nodes do the same
   std::map<std::string, std::string> environment;  // of every command
-  Command install, check, start, client;
+  Command install, check, client;
+  std::vector<StartCommand> starts;  // one for all nodes, or one for each
+  Command start;                     // all words of `starts`; empty: Cleave starts no server
   NodeProbe version, stop, ready, leader;
   ClientTable table;                  // instead of `client`
   std::optional<ClientUrl> borrowed;  // instead of `client`
@@ -60,7 +67,12 @@ struct UserDescription {
   NodeProbe cleanup;                  // removes the keys of a run from a running store
   NodeProbe up;                       // the probe that `setup` waits for; default: `ready`
   std::map<std::string, int> port_steps;  // by how much a port grows from node to node
+  std::map<std::string, std::vector<int>> port_lists;  // the port of each node
   std::vector<FileTemplate> files;
+  std::vector<FileTemplate> copies;       // of "copy"; they have no placeholder
+  bool localhost = false;                 // the nodes find each other there
+  bool replace_is_start = false;          // "replace" is true
+  std::optional<int64_t> start_in_order;  // the first node's lead, in nanoseconds
   std::map<std::string, bool> from_setup;  // the values that `setup` prints; true: a secret
   NodeProbe after_start;
   bool private_tmp = false;
@@ -81,8 +93,17 @@ struct UserDescription {
   std::vector<const NodeProbe*> Probes() const;
   /// The texts with placeholders that the clients need.
   Command NeedsOfClients() const;
+  const StartCommand& StartOf(size_t index) const {
+    return starts.at(starts.size() > 1 ? index : 0);
+  }
+  const Command& ReplaceOf(size_t index) const {
+    return replace_is_start ? StartOf(index).later : replace;
+  }
   /// The port with this name of the node at `index`, which counts from 0.
   int PortOf(const std::string& port, size_t index) const {
+    // With --connect, there may be more servers than the list has.
+    const auto list = port_lists.find(port);
+    if (list != port_lists.end()) return list->second[index % list->second.size()];
     const int step = port_steps.contains(port) ? port_steps.at(port) : 0;
     return ports.at(port) + step * static_cast<int>(index);
   }

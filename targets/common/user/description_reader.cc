@@ -112,12 +112,18 @@ std::map<std::string, std::string> DescriptionReader::Environment() const {
   return environment;
 }
 
-std::map<std::string, int> DescriptionReader::Ports(std::map<std::string, int>* steps) const {
+std::map<std::string, int> DescriptionReader::Ports(
+    std::map<std::string, int>* steps, std::map<std::string, std::vector<int>>* lists) const {
   const std::string what = R"(port numbers by the placeholder that is to stand for them, e.g. )"
                            R"({"port": 7000})";
   std::map<std::string, int> ports;
   for (const auto& [name, port] : Object("ports", what).items()) {
     if (!IsName(name)) Expect("ports", what, name);
+    if (port.is_array() && !port.empty() && lists != nullptr) {
+      for (const Json& each : port) (*lists)[name].push_back(Number("ports", each, 65535));
+      ports[name] = lists->at(name).front();
+      continue;
+    }
     const bool differs = port.is_object() && steps != nullptr;
     if (differs) Part("ports", port).RequireKeys({"first", "step"}, {"first"});
     ports[name] = Number("ports", differs ? port["first"] : port, 65535);

@@ -36,8 +36,9 @@ class DescriptionReader : public JsonReader {
   std::vector<TargetFlag> Settings() const;
   std::map<std::string, std::string> Environment() const;
   std::vector<std::string> Packages() const;
-  /// Those of the first node. Only with `steps` may they differ by node.
-  std::map<std::string, int> Ports(std::map<std::string, int>* steps = nullptr) const;
+  /// Those of the first node. Only with `steps` and `lists` may they differ by node.
+  std::map<std::string, int> Ports(std::map<std::string, int>* steps = nullptr,
+                                   std::map<std::string, std::vector<int>>* lists = nullptr) const;
 
  private:
   std::string FromCaller(const std::string& variable) const;

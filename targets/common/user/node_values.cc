@@ -40,6 +40,7 @@ Placeholders ValuesOfNode(const UserDescription& description, const Placeholders
     peer["id"] = std::to_string(i + 1);
     peer["ip"] = places[i].address;
     if (!DefinesPlaceholder(description, kMemberId)) peer[kMemberId] = peer["id"];
+    if (!DefinesPlaceholder(description, kNodeIndex)) peer[kNodeIndex] = std::to_string(i);
     if (!DefinesPlaceholder(description, kNodeCount)) {
       peer[kNodeCount] = std::to_string(places.size());
     }

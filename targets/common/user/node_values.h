@@ -9,8 +9,8 @@
 
 namespace cleave {
 
-/// A file may give these two names to its own settings, ports, roles or files, which then win.
-inline constexpr char kNodeCount[] = "nodes", kMemberId[] = "member_id";
+/// A file may give these names to its own settings, ports, roles or files, which then win.
+inline constexpr char kNodeCount[] = "nodes", kMemberId[] = "member_id", kNodeIndex[] = "index";
 
 bool DefinesPlaceholder(const UserDescription& description, const std::string& name);
 

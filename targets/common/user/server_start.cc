@@ -6,9 +6,12 @@
 #include <sstream>
 
 #include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/localhost_network.h"
 #include "targets/common/upload.h"
+#include "targets/common/user/loopback_advice.h"
 #include "targets/common/user/node_files.h"
 #include "targets/common/user/start_fields.h"
+#include "targets/common/user/start_order.h"
 
 namespace cleave {
 
@@ -17,6 +20,7 @@ namespace cleave {
 struct ServerStart::Progress {
   std::optional<Placeholders> from_setup;  // nothing until "setup" has succeeded
   AfterStart after_start;
+  StartOrder order;
   std::set<std::string> started;  // the nodes whose server has run
 
   static std::shared_ptr<Progress> Of(const Cluster& cluster) {
@@ -44,6 +48,40 @@ asio::awaitable<void> ServerStart::Prepare(Cluster& cluster, const Node& first) 
   ShareSetupValues();
 }
 
+void ServerStart::PrepareNetwork(Cluster& cluster) const {
+  const std::string only_here = " is only for nodes on this machine: remove it to use --cluster";
+  if (description_.localhost) {
+    auto* const network = dynamic_cast<LocalhostNetwork*>(&cluster.network());
+    if (network == nullptr) commands_.Fail("\"localhost\"" + only_here);
+    network->ShareLocalhost();
+  }
+  if (description_.start_in_order && cluster.nodes().front()->site().remote) {
+    commands_.Fail("\"start_in_order\"" + only_here);
+  }
+}
+
+void ServerStart::NoteEarlierStarts(const Cluster& cluster) {
+  for (const auto& node : cluster.nodes()) Progress::Of(cluster)->started.insert(node->name());
+}
+
+asio::awaitable<void> ServerStart::Start(Node& node) {
+  const size_t index = IndexOf(node);
+  const StartCommand& command = description_.StartOf(index);
+  if (progress_->started.contains(node.name())) {
+    co_return co_await Run(node, "start", command.later);
+  }
+  if (!description_.start_in_order) co_return co_await Run(node, "start", command.first);
+  const bool has_turn = co_await progress_->order.AwaitTurn(index);
+  if (!has_turn) co_return;
+  try {
+    co_await Run(node, "start", command.first);
+    if (index + 1 < values_.size()) co_await progress_->order.PassTurn(description_, node);
+  } catch (...) {
+    progress_->order.GiveUp();
+    throw;
+  }
+}
+
 asio::awaitable<void> ServerStart::Run(Node& node, const char* field, const Command& command) {
   Stops(node);
   ShareSetupValues();
@@ -52,6 +90,8 @@ asio::awaitable<void> ServerStart::Run(Node& node, const char* field, const Comm
   try {
     auto complete = CompleteDataOn(node, description_.files, AllValues(true), IndexOf(node));
     co_await std::move(complete);
+    auto copy = CompleteDataOn(node, description_.copies, AllValues(true), IndexOf(node));
+    co_await std::move(copy);
   } catch (const std::runtime_error&) {
     if (first) throw;  // Later a fault may fail the disk, and the server has to cope with that.
   }
@@ -72,9 +112,12 @@ asio::awaitable<bool> ServerStart::Ready(const Node& node) {
 
 std::string ServerStart::WhyNotReady(const Node& node) const {
   const std::string failure = IsSetUp() ? progress_->after_start.Failure(node) : "";
-  const std::string why = failure.empty() ? readiness_.WhyNot(node) : failure;
+  std::string why = failure.empty() ? readiness_.WhyNot(node) : failure;
   const bool runs = IsSetUp() && node.Running() && !progress_->after_start.Done(node);
-  return why.empty() && runs ? "\"after_start\" is running." : why;
+  if (why.empty()) return runs ? "\"after_start\" is running." : "";
+  if (node.address().starts_with("127.")) return why;
+  const std::string advice = LoopbackAdvice(description_, IndexOf(node), ListenersOf(node));
+  return advice.empty() ? why : advice + " " + why;
 }
 
 void ServerStart::ShareSetupValues() {

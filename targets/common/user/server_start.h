@@ -24,6 +24,12 @@ class ServerStart {
   /// Writes the files, and runs "setup" if the servers need its values. `first` is the node whose
   /// placeholders "setup" gets.
   asio::awaitable<void> Prepare(Cluster& cluster, const Node& first);
+  /// Does what "localhost" asks for. Throws if a key needs local nodes, and these are not.
+  void PrepareNetwork(Cluster& cluster) const;
+  /// Says, after Prepare, that the nodes have the data of an earlier run. No start is then a first.
+  static void NoteEarlierStarts(const Cluster& cluster);
+  /// Runs the server by "start". All nodes must get their first start at once, or in their order.
+  asio::awaitable<void> Start(Node& node);
   /// Runs the server by the command of this field.
   asio::awaitable<void> Run(Node& node, const char* field, const Command& command);
   /// Call it before the server is stopped.

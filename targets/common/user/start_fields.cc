@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "harness/base/duration.h"
+#include "harness/base/read_file.h"
 #include "harness/base/words.h"
 #include "harness/run/logins/secrets.h"
 #include "targets/common/user/near_placeholders.h"
@@ -29,6 +30,10 @@ std::vector<std::string> LinesOfTemplate(const DescriptionReader& in,
   return lines;
 }
 
+bool NamesFileBelow(const std::filesystem::path& name) {
+  return name.has_filename() && name != "." && name.is_relative() && *name.begin() != "..";
+}
+
 FileTemplate ReadFileTemplate(const DescriptionReader& in, const std::filesystem::path& folder,
                               const std::string& placeholder, const Json& json) {
   FileTemplate file = {placeholder, placeholder};
@@ -47,8 +52,7 @@ FileTemplate ReadFileTemplate(const DescriptionReader& in, const std::filesystem
   if (!json.contains("in_data")) return file;
   file.in_data = true;
   file.name = std::filesystem::path(in.Part("files", json).Text("in_data")).lexically_normal();
-  if (!file.name.has_filename() || file.name == "." || file.name.is_absolute() ||
-      *file.name.begin() == "..") {
+  if (!NamesFileBelow(file.name)) {
     in.Expect("in_data", R"(a file below the data directory, e.g. "conf/myid")", json["in_data"]);
   }
   return file;
@@ -64,6 +68,37 @@ void ReadFileTemplates(const DescriptionReader& in, UserDescription* out) {
     }
     out->files.push_back(file);
   }
+}
+
+void ReadCopies(const DescriptionReader& in, UserDescription* out) {
+  for (const std::string& text : in.Texts("copy")) {
+    const std::filesystem::path name = std::filesystem::path(text).lexically_normal();
+    if (!NamesFileBelow(name)) {
+      in.Expect("copy", R"(files below the target file's folder, e.g. ["conf/1.yaml"])", text);
+    }
+    const std::filesystem::path path = out->file.parent_path() / name;
+    if (std::error_code none; !is_regular_file(path, none) || !std::ifstream(path)) {
+      in.Fail("\"copy\": " + path.string() + " is not a readable file");
+    }
+    const auto same = [&](const FileTemplate& file) { return file.in_data && file.name == name; };
+    if (std::ranges::any_of(out->files, same)) {
+      in.Fail(R"("copy" and "files" both write )" + text + ": remove one");
+    }
+    out->copies.push_back({"", name, {}, true, ContentOfFile(path)});
+  }
+}
+
+void ReadStartInOrder(const DescriptionReader& in, UserDescription* out) {
+  constexpr int64_t kLongestLead = 60'000'000'000;
+  const std::string what = R"(true, false or a time of at most "1m", e.g. "3s")";
+  const Json* json = in.Find("start_in_order");
+  if (json == nullptr || *json == false) return;
+  try {
+    out->start_in_order = *json == true ? 0 : ParseDuration(json->get<std::string>());
+  } catch (const std::exception&) {
+    in.Expect("start_in_order", what, *json);
+  }
+  if (out->start_in_order > kLongestLead) in.Expect("start_in_order", what, *json);
 }
 
 void ReadFromSetup(const DescriptionReader& in, UserDescription* out) {
@@ -102,6 +137,9 @@ int64_t ReadTimeLimit(const DescriptionReader& in, const std::string& field) {
 
 void ReadStartFields(const DescriptionReader& in, UserDescription* out) {
   ReadFileTemplates(in, out);
+  ReadCopies(in, out);
+  ReadStartInOrder(in, out);
+  out->localhost = in.Flag("localhost");
   ReadFromSetup(in, out);
   out->after_start = ProbeReader(in, out->environment).Read("after_start");
   out->private_tmp = in.Flag("private_tmp");

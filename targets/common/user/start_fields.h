@@ -9,8 +9,8 @@
 
 namespace cleave {
 
-/// Reads "files", "from_setup", "after_start", "private_tmp" and "start_timeout". The commands
-/// "start" and "setup" must have been read.
+/// Reads "files", "from_setup", "after_start", "private_tmp", "copy", "localhost", "start_in_order"
+/// and the time limits. The commands "start" and "setup" must have been read.
 void ReadStartFields(const DescriptionReader& in, UserDescription* out);
 
 /// Throws if a template has a placeholder that is not `known`, or if a command needs a value of

@@ -56,7 +56,7 @@ std::vector<std::string> ForEachPeer(const std::vector<std::string>& texts,
 
 std::string FillTemplate(const FileTemplate& file, std::span<const Placeholders> nodes,
                          size_t self) {
-  std::string content;
+  std::string content = file.verbatim;
   for (const std::string& line : ForEachPeer(file.lines, nodes, self)) {
     content += Fill(line, nodes[self]) + "\n";
   }

@@ -15,6 +15,7 @@ struct FileTemplate {
   std::filesystem::path name;  // of the copy
   std::vector<std::string> lines = {};
   bool in_data = false;  // the copy belongs to the server, and is written only if it is missing
+  std::string verbatim = {};  // the content of a file without `lines`
 };
 
 /// The NAME of each {peer.NAME} and {other.NAME} in the text.

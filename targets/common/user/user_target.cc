@@ -69,6 +69,9 @@ void RequirePrograms(const UserDescription& file, const DescribedCommands& comma
   for (const auto& [field, command] : all) {
     if (!command.empty()) commands.Argv(field, command, commands.WithVariables(any));
   }
+  for (size_t i = 1; i < file.starts.size() && !file.start.empty(); ++i) {
+    commands.Argv("start", file.starts[i].first, any);
+  }
 }
 
 class User : public DescribedStore, public MembershipRules {
@@ -100,6 +103,7 @@ class User : public DescribedStore, public MembershipRules {
 
   asio::awaitable<void> Prepare(Cluster& cluster) override {
     cluster_ = &cluster;
+    servers_.PrepareNetwork(cluster);
     std::vector<NodePlace> places;
     for (const auto& node : cluster.nodes()) {
       // These are the folders that commands on the controller see.
@@ -133,7 +137,7 @@ class User : public DescribedStore, public MembershipRules {
   asio::awaitable<void> Start(Node& node) override {
     readiness_.NeedsSetup(FirstWithClients());
     if (!node.Running()) leaders_.terms().NoteRestart(node.name());
-    return servers_.Run(node, "start", description_->start);
+    return servers_.Start(node);
   }
 
   /// An empty server must not have a say in what the data is. So all others must serve first.
@@ -154,7 +158,7 @@ class User : public DescribedStore, public MembershipRules {
       }
     }
     NoteWipe(node, false);
-    co_await servers_.Run(node, "replace", description_->replace);
+    co_await servers_.Run(node, "replace", description_->ReplaceOf(servers_.IndexOf(node)));
   }
 
   asio::awaitable<void> BeforeClients(RunNotes notes) override {
@@ -351,7 +355,9 @@ class User : public DescribedStore, public MembershipRules {
       commands_.Fail("with --cluster, \"client\" must take its port from \"ports\", as in {port}");
     }
     Deployment what = {.store = file.name, .bin = bin_, .environment = file.environment};
-    what.programs = {{"start", file.start}, {"replace", file.replace}};
+    if (const size_t index = servers_.IndexOf(node); !file.start.empty()) {
+      what.programs = {{"start", file.StartOf(index).first}, {"replace", file.ReplaceOf(index)}};
+    }
     what.questions["check"] = file.check;
     for (const NodeProbe* probe : file.Probes()) {
       if (probe != &file.cleanup) what.questions[probe->field] = probe->command;

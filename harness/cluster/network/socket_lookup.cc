@@ -1,0 +1,61 @@
+// A lookup for IPv4 also finds the IPv6 sockets that take IPv4. A dump does not.
+#include "harness/cluster/network/socket_lookup.h"
+
+#include <arpa/inet.h>
+#include <linux/inet_diag.h>
+#include <linux/sock_diag.h>
+#include <netinet/tcp.h>
+
+#include <cstring>
+#include <utility>
+
+namespace cleave {
+namespace {
+
+inet_diag_req_v2 SocketQuery(const NewFlow& flow, uint8_t family) {
+  inet_diag_req_v2 query = {};
+  query.sdiag_family = family;
+  query.sdiag_protocol = flow.udp ? IPPROTO_UDP : IPPROTO_TCP;
+  query.idiag_states = 1U << (flow.udp ? TCP_CLOSE : TCP_LISTEN);
+  query.id.idiag_sport = flow.port;
+  query.id.idiag_cookie[0] = query.id.idiag_cookie[1] = INET_DIAG_NOCOOKIE;
+  return query;
+}
+
+}  // namespace
+
+SocketLookup::SocketLookup() {
+  // Only a dump tells a missing kernel module from a missing socket.
+  for (const bool udp : {false, true}) LoopbackAddressFor({.udp = udp});
+}
+
+bool SocketLookup::Takes(const NewFlow& flow) {
+  inet_diag_req_v2 query = SocketQuery(flow, AF_INET);
+  query.id.idiag_src[0] = flow.destination;
+  if (flow.udp) {  // The socket may be connected, and the kernel expects the two ends swapped.
+    query.id.idiag_dst[0] = std::exchange(query.id.idiag_src[0], flow.source);
+    query.id.idiag_dport = std::exchange(query.id.idiag_sport, flow.source_port);
+  }
+  // Exchange would throw for each miss, and most lookups miss.
+  NetlinkRequest request(SOCK_DIAG_BY_FAMILY, 0, query);
+  netlink_.Post(request);
+  nlmsghdr answer = {};
+  Checked(recv(netlink_.fd(), &answer, sizeof answer, MSG_DONTWAIT), "looking for a socket");
+  return answer.nlmsg_type == SOCK_DIAG_BY_FAMILY;
+}
+
+std::optional<uint32_t> SocketLookup::LoopbackAddressFor(const NewFlow& flow) {
+  for (const uint8_t family : {AF_INET, AF_INET6}) {
+    NetlinkRequest request(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, SocketQuery(flow, family));
+    for (const std::string& answer : netlink_.Exchange({&request, 1}, "listing sockets")) {
+      inet_diag_msg socket = {};
+      answer.copy(reinterpret_cast<char*>(&socket), sizeof socket);
+      // Java binds ::ffff:127.0.0.2.
+      const uint32_t address = socket.id.idiag_src[family == AF_INET ? 0 : 3];
+      if (ntohl(address) >> 24 == IN_LOOPBACKNET) return address;
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace cleave
