@@ -9,7 +9,9 @@
 
 #include "harness/base/temporary_directory_test.h"
 #include "harness/cluster/cluster_test_main.h"
+#include "harness/cluster/probe/probe.h"
 #include "harness/run/eventually_test.h"
+#include "harness/run/nodes/localhost_network.h"
 #include "harness/run/run_until_done.h"
 
 namespace cleave {
@@ -90,6 +92,34 @@ TEST_F(LocalClusterTest, TheControllerReachesNodesByAddressAndByName) {
   freeaddrinfo(found);
   tcp::socket socket(io_);
   socket.connect({asio::ip::make_address(node(2).address()), 7});
+}
+
+TEST_F(LocalClusterTest, OneClusterAfterAnotherSharesLocalhost) {
+  const ProbeResult kernel = Probe("shared localhost");
+  if (!kernel.works) GTEST_SKIP() << kernel.detail;
+  const tcp::endpoint localhost(asio::ip::address_v4::loopback(), 7);
+  for (int listener = 0; listener < 3; ++listener) {
+    dynamic_cast<LocalhostNetwork&>(network()).ShareLocalhost();
+    EXPECT_ANY_THROW(tcp::socket(io_).connect(localhost));
+    Shell(listener, kListener);
+    WaitForLog(listener, "listening");
+    EXPECT_NO_THROW(tcp::socket(io_).connect(localhost));
+    Make(3);
+  }
+}
+
+TEST_F(LocalClusterTest, ACutHoldsUpAConnectionToLocalhost) {
+  const ProbeResult kernel = Probe("shared localhost");
+  if (!kernel.works) GTEST_SKIP() << kernel.detail;
+  dynamic_cast<LocalhostNetwork&>(network()).ShareLocalhost();
+  Shell(0, kListener);
+  WaitForLog(0, "listening");
+  network().Cut(std::vector<Link>{{1, 0}});
+  Shell(1, Connect("localhost"));
+  Eventually(io_, [&] { return network().DroppedPackets() > 0; });
+  EXPECT_THAT(Log(1), IsEmpty());
+  network().Cut({});
+  WaitForLog(1, "got echo hello");
 }
 
 TEST_F(LocalClusterTest, TheOomKillerTakesServersFirst) {

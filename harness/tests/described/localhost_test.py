@@ -134,6 +134,16 @@ class Starts(LocalCase):
         self.assertEqual(self.stored("nodes/n2/data/starts"), "1 --join 9001\n")
         self.assertEqual(self.stored("nodes/n2/data/conf/1.yaml"), "id: {id} {unknown}")
 
+    def test_a_restart_from_the_data_of_a_run_is_no_first_start(self):
+        self.run_store(0, STORE | {"start": [*SERVE, "any", {"first": ["once"]}]}, *SHORT)
+        starts = self.folder / "again/nodes/n1/data/starts"
+        words = [CLEAVE, "restart", "store/latest", "--yes", "--from", "end", "--output", "again"]
+        with subprocess.Popen(words, cwd=self.folder, stdin=subprocess.PIPE) as child:
+            while not (starts.exists() and starts.read_text().count("\n") == 2):
+                self.assertRaises(subprocess.TimeoutExpired, child.wait, 0.05)
+            child.communicate(b"\n")
+        self.assertEqual(starts.read_text(), "any once\nany\n")
+
     def test_a_setting_may_be_called_index(self):
         self.run_store(0, STORE | {"settings": {"index": "btree"}, "start": [*SERVE, "{index}"]},
                        *SHORT)
