@@ -30,7 +30,7 @@ bool IsCodeFile(const fs::path& file) {
          file.filename().string().find(".so.") != std::string::npos;
 }
 
-CodeFiles CodeOfProcess(int pid) {
+CodeFiles CodeOfProcess(int pid, const CodeFiles& build) {
   const fs::path process = fs::path("/proc") / std::to_string(pid);
   std::error_code gone;
   CodeFiles files;
@@ -51,7 +51,8 @@ CodeFiles CodeOfProcess(int pid) {
     const fs::path file = read_symlink(fd->path(), gone);
     if (file.extension() == ".jar") files.insert(file);
   }
-  std::erase_if(files, [](const fs::path& file) { return !IsCodeFile(file); });
+  std::erase_if(files,
+                [&](const fs::path& file) { return !IsCodeFile(file) && !build.contains(file); });
   return files;
 }
 

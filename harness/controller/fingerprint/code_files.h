@@ -15,8 +15,9 @@ using CodeFiles = std::set<std::filesystem::path>;
 bool IsCodeFile(const std::filesystem::path& file);
 
 /// The script and the jars that a process of this machine runs, and those of its libraries that are
-/// not the system's. Its program is not among them.
-CodeFiles CodeOfProcess(int pid);
+/// not the system's. Its program is not among them. A file of the `build` that its arguments name
+/// counts whatever its ending is, because it may be an archive or a script of any language.
+CodeFiles CodeOfProcess(int pid, const CodeFiles& build = {});
 
 /// The words of all texts in `commands`, split as a shell roughly would.
 std::set<std::string> WordsOfCommands(const Json& commands);

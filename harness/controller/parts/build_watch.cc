@@ -151,9 +151,10 @@ class BuildWatch : public RecordPart {
     for (FolderWatch& folder : folders_) {
       for (const fs::path& opened : folder.TakeOpened()) {
         const fs::path file = SourceOfOpened(opened);
-        if (!IsCodeFile(file)) continue;
-        Note(file, &files_);
-        if (LiesBelow(file, bin_)) from_bin_.insert(file);
+        // No list of endings knows every archive and script, so any file counts as a use.
+        const bool of_cleave = file == file_ || LiesBelow(file, run_);
+        if (!of_cleave && LiesBelow(file, bin_)) from_bin_.insert(file);
+        if (IsCodeFile(file)) Note(file, &files_);
       }
     }
   }
@@ -180,7 +181,7 @@ class BuildWatch : public RecordPart {
     const fs::path link = "/proc/self/fd/" + std::to_string(held.get());
     std::error_code gone;
     const fs::path program = read_symlink(link, gone);
-    CodeFiles code = CodeOfProcess(pid);
+    CodeFiles code = CodeOfProcess(pid, from_bin_);
     if (!gone) {
       Note(program, &executed_, link);
       code.insert(program);

@@ -108,6 +108,12 @@ class Builds(BuildCase):
         (self.folder / "bin/python").unlink()
         self.assertIn("uses nothing from --bin", self.run_kv(255, "--bin", "bin"))
 
+    def test_a_file_of_any_kind_counts_as_a_use_of_the_folder(self):
+        self.build("bin", "fixed", "server.pack").chmod(0o644)
+        self.build(".", "").write_text('#!/bin/sh\nexec sh "$CLEAVE_BIN/server.pack"\n')
+        self.describe("./kvd")
+        self.assertNotIn("uses nothing", self.run_kv(0, "--bin", "bin"))
+
     def test_a_comparison_needs_two_builds(self):
         for folder, kind in [("old", "broken"), ("copy", "broken"), ("new", "fixed")]:
             self.build(folder, kind)
