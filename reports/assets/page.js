@@ -247,9 +247,9 @@ const readAddress = () => {
 
 // Shows the time from the faults before the first violation to that violation.
 const showFirstViolation = () => {
-  const {from, moment: end} = page.first, margin = Math.max((end - from) * 0.15, 1e9);
+  const {from, focus, moment: end} = page.first, margin = Math.max((end - from) * 0.15, 1e9);
   show(from - margin, end + margin);
-  selectTime(end);
+  selectTime(focus);
 };
 
 const startTimeline = () => {

@@ -4,6 +4,7 @@
 
 #include "harness/history/notation.h"
 #include "reports/sections.h"
+#include "reports/timeline/violation.h"
 
 namespace cleave {
 namespace {
@@ -42,6 +43,17 @@ TEST(FirstScreen, TheRedLineIsOfTheFirstAnomalyEvenIfTheRunStoppedAtAnother) {
   test.early.event = 3;
   EXPECT_THAT(RenderFirstViolation({"", history, test, nullptr, results}),
               HasSubstr("<b>n3 answered <code>read = 7"));
+}
+
+TEST(FirstScreen, TheLogsOfALossOpenAtTheWriteAndNotAtTheFinalRead) {
+  const Json results = ParseJson(R"({"checkers": [{"anomalies": [
+      {"name": "lost-write", "operations": [{"index": 0}, {"index": 3}]}]}]})");
+  const History history =
+      ParseNotation(R"(p0: w1 ok | +14000ms | nemesis: info phase {"phase":"final"} | p1: r=nil)");
+  const FirstViolation first =
+      FirstViolationOf({"", history, TestRecord(), nullptr, results}).value_or(FirstViolation());
+  EXPECT_EQ(first.focus, 1'000'000);
+  EXPECT_EQ(first.moment, 14'004'000'000);
 }
 
 TEST(FirstScreen, APowerLossStandsWhereTheDataWasLost) {

@@ -207,7 +207,7 @@ TimedLines ReadTimedLines(const ReportInput& input, uint64_t bytes) {
   const Clock clock(input.history);
   if (!input.test || !clock.has_times()) return {};
   const std::optional<FirstViolation> first = FirstViolationOf(input);
-  TimedLines timed{EventsOfRun(input, first), first ? first->moment : clock.end()};
+  TimedLines timed{EventsOfRun(input, first), first ? first->focus : clock.end()};
   if (!input.run_directory.empty()) {
     std::vector<FaultSpan> skews = FaultSpans(input.history);
     std::erase_if(skews, [](const FaultSpan& f) {

@@ -59,8 +59,10 @@ std::string TimelineColumns(const ReportInput& input, TimedLines timed, size_t b
     leaders.push_back({{"node", node}, {"time", time}});
   }
   if (const std::optional<FirstViolation> first = FirstViolationOf(input)) {
-    (*page)["first"] = {
-        {"from", first->from}, {"moment", first->moment}, {"anomaly", first->number}};
+    (*page)["first"] = {{"from", first->from},
+                        {"moment", first->moment},
+                        {"focus", first->focus},
+                        {"anomaly", first->number}};
     (*page)["anomalies"][first->number]["operations"] = OperationsOf(first->anomaly, history);
   }
   return columns;

@@ -85,6 +85,26 @@ void DateByLastWrite(const History& history, const std::vector<uint32_t>& writes
   first->what += " final audit found the difference";
 }
 
+/// A final read proves a loss long after its cause, so the logs of the write say more.
+int64_t FocusOfViolation(const History& history, const std::vector<uint32_t>& cited,
+                         const FirstViolation& first) {
+  const std::string name = TextAt(first.anomaly, "name");
+  if (!name.starts_with("lost") && name != "resurrected" && name != "stalled") return first.moment;
+  const Clock clock(history);
+  const Position final_phase = FinalPhase(history);
+  std::optional<int64_t> written;
+  bool by_final_read = false;
+  for (const uint32_t i : cited) {
+    const Operation& op = history.operations()[i];
+    if (op.call > final_phase) {
+      by_final_read = by_final_read || clock.Call(i) <= first.moment;
+    } else if (op.function != kRead) {
+      written = op.outcome == Outcome::kOk ? clock.Return(i) : clock.Call(i);
+    }
+  }
+  return by_final_read ? written.value_or(first.moment) : first.moment;
+}
+
 void ChooseFaultsBefore(const History& history, const Clock& clock,
                         const std::vector<int64_t>& moments, FirstViolation* first) {
   constexpr size_t kMostFaultsBefore = 5;
@@ -224,6 +244,7 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   } else {
     DateByOperations(history, stopper ? std::vector{*stopper} : cited, &first);
   }
+  first.focus = FocusOfViolation(history, cited, first);
   std::vector<int64_t> moments;
   for (const AccusedEvent& event : events) moments.insert(moments.end(), {event.time, event.end});
   moments.push_back(first.moment);

@@ -37,6 +37,7 @@ struct FirstViolation {
   Json anomaly;
   int64_t moment = 0;               // when the violation was certain
   std::string what;                 // happened then: "n2 answered `read k0 = 3`"
+  int64_t focus = 0;                // where the logs open: at the moment, or at a lost write
   int64_t from = 0;                 // when the first of its operations and `faults` began
   std::vector<FaultSpan> faults;    // the few that are nearest to its operations, in their order
   size_t other_faults = 0;          // that also began before the moment
