@@ -178,6 +178,13 @@ TEST_F(ReleasedFiles, TheResultsOfTheFifthReleaseOnlyGainKeys) {
   EXPECT_THAT(Cleave("trend explore", 0, "8ae1852"), HasSubstr("1 night"));
 }
 
+TEST_F(ReleasedFiles, TheRunsOfTheSixthReleaseKeepTheirVerdicts) {
+  ExpectResultsOnlyGainKeys("d80f411", "eventual-valid");
+  Cleave("check storm-valid", 0, "d80f411");
+  Cleave("check facts-invalid", 1, "d80f411");
+  EXPECT_THAT(Cleave("trend explore", 0, "d80f411"), HasSubstr("1 night"));
+}
+
 TEST_F(ReleasedFiles, TheResultOfJsonKeepsItsKeys) {
   std::ifstream in(top_ / "c9e10da/json-results.jsonl");
   for (const std::string run : {"failover-valid", "invalid"}) {
