@@ -8,7 +8,7 @@
 namespace cleave {
 
 bool IsEventual(const CheckOptions& options) {
-  return std::ranges::count(options.consistency_models, kEventual) > 0;
+  return std::ranges::any_of(options.consistency_models, OnlyConverges);
 }
 
 bool MarksFinalReads(const History& history) {

@@ -11,7 +11,7 @@
 
 namespace cleave {
 
-/// Whether the store promises kEventual.
+/// Whether the store promises kEventual or kConvergent.
 bool IsEventual(const CheckOptions& options);
 
 /// Whether the history marks its final reads, as Maelstrom does.

@@ -150,6 +150,7 @@ std::vector<std::string> PromiseNames() {
   std::vector<std::string> names = ConsistencyModelNames();
   names.emplace_back(kAtLeastOnce);
   names.emplace_back(kEventual);
+  names.emplace_back(kConvergent);
   return names;
 }
 
@@ -163,7 +164,7 @@ NameSet PromisesOf(std::string_view name) {
   if (const auto found = known.find(checker); found != known.end()) return found->second;
   NameSet levels;
   for (const std::string& level : LevelsOf(checker)) levels.insert(InWordsOf(checker, level));
-  if (!EventualChecker(checker).empty()) levels.insert(kEventual);
+  if (!EventualChecker(checker).empty()) levels.insert({kEventual, kConvergent});
   return known[checker] = levels;
 }
 
@@ -175,7 +176,7 @@ PromisedCheck FollowPromise(std::string_view name, const std::vector<std::string
     followed.levels.push_back(InWordsOf(checker, ModelName(level)));
     if (!judged.contains(followed.levels.back())) return {};
   }
-  if (std::ranges::count(levels, kEventual) > 0) {
+  if (std::ranges::any_of(levels, OnlyConverges)) {
     return levels.size() > 1 ? PromisedCheck{} : PromisedCheck{EventualChecker(checker), levels};
   }
   if (checker == "counter" || checker == "eventual-counter") {
@@ -193,7 +194,7 @@ PromisedCheck FollowPromise(std::string_view name, const std::vector<std::string
 }
 
 std::string ProvenBy(std::string_view checker, const std::vector<std::string>& levels) {
-  if (std::ranges::count(levels, kEventual) > 0) return "";
+  if (std::ranges::any_of(levels, OnlyConverges)) return "";
   const bool strict = levels.empty() || ForbidsStaleReads(levels);
   if (strict && CanonicalChecker(checker) == "set") return "";  // It then decides linearizability.
   const auto property = kProvenProperties.find(CanonicalChecker(checker));
@@ -202,7 +203,7 @@ std::string ProvenBy(std::string_view checker, const std::vector<std::string>& l
 
 bool ForbidsStaleReads(const std::vector<std::string>& levels) {
   return std::any_of(levels.begin(), levels.end(), [](const std::string& level) {
-    if (level == kAtLeastOnce || level == kEventual) return false;
+    if (level == kAtLeastOnce || OnlyConverges(level)) return false;
     return ImpliedModels({level}).contains("linearizable") ||
            ProscribedAnomalies({level}).contains("G-single-realtime");
   });

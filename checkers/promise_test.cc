@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/checker.h"
+#include "harness/history/convergence.h"
 #include "harness/history/notation.h"
 
 namespace cleave {
@@ -54,7 +55,7 @@ TEST(Promise, EachCheckerAllowsAStaleReadIfTheStoreDoes) {
   for (const auto& [checker, notation] : histories) {
     const History history = ParseNotation(notation);
     for (const std::string& level : PromisesOf(checker)) {
-      if (level == "eventual") continue;  // A last read must not be stale there.
+      if (OnlyConverges(level)) continue;  // A last read must not be stale there.
       const PromisedCheck promised = FollowPromise(checker, {level});
       ASSERT_NE(promised.checker, "") << checker << " " << level;
       CheckOptions options;

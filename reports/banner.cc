@@ -2,6 +2,7 @@
 #include "reports/banner.h"
 
 #include "harness/base/words.h"
+#include "harness/history/convergence.h"
 #include "harness/history/verdict.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -51,8 +52,12 @@ std::string Consequence(const ReportInput& input, const FirstViolation& first) {
   if (promise.empty() && first.checker == "linearizable") promise = first.checker;
   const bool of_model = results.Find(first.checker) == results.JudgeOfData();
   if (!of_model || promise.empty()) return "The check " + first.checker + " failed.";
-  return (promise.ends_with("able") ? "The history is not " : "The history violates ") + promise +
-         ".";
+  if (promise == kEventual) return "The history is not eventually consistent.";
+  if (promise == kConvergent || promise.ends_with("able")) {
+    return "The history is not " + promise + ".";
+  }
+  const bool adjective = promise == "sequential" || promise == "causal" || promise == "prefix";
+  return "The history violates " + promise + (adjective ? " consistency." : ".");
 }
 
 std::string BelowViolation(const ReportInput& input, const FirstViolation& first) {

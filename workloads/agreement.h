@@ -8,9 +8,10 @@ namespace cleave {
 /// Whether it is one of the built-in workloads register, register-delete, set and counter.
 bool CanConverge(const Workload& workload);
 
-/// Lets registers make conflicts, and replaces the final reads. One client of each node reads every
-/// key, round after round, until the nodes agree on a value that the checker accepts. The last
-/// round begins after `patience` nanoseconds.
-void AimAtConvergence(const WorkloadOptions& options, int64_t patience, Workload* workload);
+/// Lets registers make conflicts, and replaces the final reads. Every key is read from every node,
+/// round after round, until the nodes keep agreeing on a value that the `promise` allows. They have
+/// `patience` nanoseconds for that. See harness/run/final/convergence_reads.h for the stages.
+void AimAtConvergence(const WorkloadOptions& options, std::string_view promise, int64_t patience,
+                      Workload* workload);
 
 }  // namespace cleave

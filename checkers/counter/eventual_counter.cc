@@ -5,6 +5,7 @@
 #include "checkers/counter/counter.h"
 #include "checkers/final_reads.h"
 #include "checkers/findings.h"
+#include "checkers/history_end.h"
 #include "checkers/initial_value.h"
 #include "checkers/moments.h"
 #include "checkers/words.h"
@@ -41,8 +42,8 @@ class SubsetSums {
 
 class EventualCounter {
  public:
-  explicit EventualCounter(Findings* findings)
-      : f_(*findings), initial_(InitialCount(findings->options())) {}
+  EventualCounter(Findings* findings, const HistoryEnd& end)
+      : f_(*findings), end_(end), initial_(InitialCount(findings->options())) {}
 
   /// Any read may count only adds that were called before it returned.
   void Bounds(std::span<const Moment> moments) {
@@ -85,6 +86,7 @@ class EventualCounter {
     uint32_t before = kNone;
     for (const uint32_t read : reads) {
       if (!maybe.Leads(sure, Number(read))) {
+        if (end_.CaughtUp(f_.op(read).key)) return HistoryEnd::ReportStall({read}, &f_);
         Report("wrong-final-read", read, kNone,
                "it is a final read, and the acknowledged adds sum to " + std::to_string(sure) +
                    (initial_ == 0 ? "" : " with the initial value") +
@@ -105,6 +107,7 @@ class EventualCounter {
                        maybe.Leads(Number(second), Number(first)));
     // At kEventual, a run reads again until a late add has reached every node.
     if (IsEventual(f_.options()) ? Number(first) == Number(second) : late) return;
+    if (end_.CaughtUp(f_.op(first).key)) return HistoryEnd::ReportStall({first, second}, &f_);
     Report("diverged", second, first,
            f_.Name(first) + " returned " + std::to_string(Number(first)) +
                ". Both are final reads, and no late add explains the difference");
@@ -114,6 +117,7 @@ class EventualCounter {
   int64_t Number(uint32_t i) const {
     const ValueId value = f_.op(i).function == kAdd ? f_.op(i).input : f_.op(i).output;
     if (f_.values().IsInt(value)) return f_.values().AsInt(value);
+    if (value == kNull && f_.op(i).function == kRead) return initial_;
     throw std::invalid_argument("a counter holds whole numbers; " + f_.Name(i) + " has " +
                                 f_.Text(value));
   }
@@ -128,6 +132,7 @@ class EventualCounter {
   }
 
   Findings& f_;
+  const HistoryEnd& end_;
   const int64_t initial_;
   size_t held_ = 0;
 };
@@ -135,18 +140,20 @@ class EventualCounter {
 }  // namespace
 
 CheckResult CheckEventualCounter(const History& history, const CheckOptions& options) {
-  return Judged("eventual-counter", history, options, [&](Findings* findings) {
-    EventualCounter counter(findings);
+  HistoryEnd end(history);
+  CheckResult result = Judged("eventual-counter", history, options, [&](Findings* findings) {
+    EventualCounter counter(findings, end);
     const Moments moments(history);
     for (size_t i = 0; i < moments.keys(); ++i) counter.Bounds(moments.Of(i));
     const ByKey keys(history);
-    const bool marks = MarksFinalReads(history);
-    const Position phase = FinalPhase(history);
     size_t final_reads = 0;
     Shown shown;
     for (size_t i = 0; i < keys.size(); ++i) {
-      std::vector<uint32_t> reads = FinalReads(history, keys.Operations(i), marks, phase);
-      std::erase_if(reads, [&](uint32_t read) { return findings->op(read).output == kNull; });
+      std::vector<uint32_t> reads = end.ReadsOf(keys.Operations(i));
+      // In a run, null means that the node has no counter. Other tools write it for no result.
+      if (!end.has_phase()) {
+        std::erase_if(reads, [&](uint32_t read) { return findings->op(read).output == kNull; });
+      }
       final_reads += reads.size();
       if (!reads.empty()) counter.Converged(keys.Operations(i), reads);
     }
@@ -155,6 +162,8 @@ CheckResult CheckEventualCounter(const History& history, const CheckOptions& opt
     shown.valid = "every acknowledged add is counted in " + NumberOf("final read", final_reads);
     return shown;
   });
+  end.NoteUnreadKeys(&result);
+  return result;
 }
 
 }  // namespace cleave

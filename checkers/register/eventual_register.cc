@@ -6,12 +6,18 @@
 #include "checkers/by_key.h"
 #include "checkers/final_reads.h"
 #include "checkers/findings.h"
+#include "checkers/history_end.h"
 #include "checkers/words.h"
+#include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
 #include "workloads/types/replaced_value.h"
 
 namespace cleave {
 namespace {
+
+constexpr char kCausesOfReplacedValue[] =
+    " The usual causes are last-write-wins with skewed clocks, and a coordinator that forwards "
+    "requests to any replica. If the store allows that, check it with --consistency convergent.";
 
 class EventualRegister {
  public:
@@ -42,19 +48,23 @@ class EventualRegister {
     }
   }
 
-  void JudgeEnd(std::span<const uint32_t> reads) {
+  void JudgeEnd(std::span<const uint32_t> reads, bool caught_up) {
     const uint32_t last = reads.back();
     const ValueId value = f_.op(last).output;
     for (const uint32_t read : reads) {
       if (f_.op(read).output == value) continue;
+      if (caught_up) return HistoryEnd::ReportStall({read, last}, &f_);
       return Report("diverged", {read, last},
                     "The replicas" + f_.Of(key_) + " did not converge.\nIn the end, " +
                         Where(read) + " returned " + f_.Text(f_.op(read).output) + ", and " +
                         Where(last) + " returned " + f_.Text(value) + ".");
     }
-    const auto found = FindReplacement(accesses_, value, IsInitial(value) ? value : kNoValue);
+    const bool any_wins = std::ranges::count(f_.options().consistency_models, kConvergent) > 0;
+    const auto found = FindReplacement(accesses_, value, IsInitial(value) ? value : kNoValue,
+                                       any_wins ? WriteOrder::kAny : WriteOrder::kAfterReads);
     if (!found) return;
     const uint32_t write = found->write->operation;
+    if (caught_up) return HistoryEnd::ReportStall({write, last}, &f_);
     const uint32_t read = found->read == nullptr ? kNone : found->read->operation;
     const bool deleted = f_.op(write).function == kDelete;
     const std::string seen =
@@ -63,7 +73,7 @@ class EventualRegister {
            (deleted ? "A deleted value" + f_.Of(key_) + " came back"
                     : "An acknowledged write" + f_.Of(key_) + " is lost") +
                ": every replica ends with " + f_.Text(value) + ".\n" + seen + ", and then " +
-               Where(write) + " was acknowledged.");
+               Where(write) + " was acknowledged." + (read == kNone ? "" : kCausesOfReplacedValue));
   }
 
  private:
@@ -109,20 +119,19 @@ class EventualRegister {
 }  // namespace
 
 CheckResult CheckEventualRegister(const History& history, const CheckOptions& options) {
-  return Judged("eventual-register", history, options, [&](Findings* findings) {
+  HistoryEnd end(history);
+  CheckResult result = Judged("eventual-register", history, options, [&](Findings* findings) {
     const Json initial = ParseJson(options.initial);
     const ByKey keys(history);
-    const bool marks = MarksFinalReads(history);
-    const Position phase = FinalPhase(history);
     std::vector<size_t> replicas;  // of each key with final reads
     for (size_t i = 0; i < keys.size(); ++i) {
       EventualRegister key(findings, keys.Operations(i), initial);
       key.JudgeReads();
-      const std::vector<uint32_t> reads =
-          LastOfEachReplica(history, FinalReads(history, keys.Operations(i), marks, phase));
+      const std::vector<uint32_t> reads = end.ReadsOf(keys.Operations(i));
       if (reads.empty()) continue;
-      key.JudgeEnd(reads);
-      replicas.push_back(reads.size());
+      const std::vector<uint32_t> last = LastOfEachReplica(history, reads);
+      key.JudgeEnd(end.has_phase() ? reads : last, end.CaughtUp(keys.key(i)));
+      replicas.push_back(last.size());
     }
     Shown shown;
     shown.data = {{"keys", keys.size()}, {"final-keys", replicas.size()}};
@@ -131,11 +140,16 @@ CheckResult CheckEventualRegister(const History& history, const CheckOptions& op
       return shown;
     }
     const auto [fewest, most] = std::ranges::minmax(replicas);
-    if (phase != kNever && fewest < most) shown.unknown = "some nodes did not return every key";
+    if (end.has_phase() && fewest < most) shown.unknown = "some nodes did not return every key";
     shown.valid = "the final reads of " + NumberOf("key", replicas.size()) + " agree on " +
-                  NumberOf("replica", most) + ", and show no replaced value";
+                  NumberOf("replica", most);
+    if (std::ranges::count(options.consistency_models, kConvergent) == 0) {
+      shown.valid += ", and show no replaced value";
+    }
     return shown;
   });
+  end.NoteUnreadKeys(&result);
+  return result;
 }
 
 }  // namespace cleave

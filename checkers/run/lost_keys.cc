@@ -4,6 +4,7 @@
 #include <unordered_map>
 
 #include "checkers/final_reads.h"
+#include "checkers/history_end.h"
 #include "checkers/no_index.h"
 #include "checkers/run/run_checkers.h"
 #include "harness/history/convergence.h"
@@ -49,6 +50,8 @@ std::unordered_map<ValueId, uint32_t> AbsentKeys(const History& history) {
     const bool deletes = op.function == kDelete && op.outcome != Outcome::kFail;
     if (deletes && op.key != kNoKey) keys.erase(history.keys()[op.key]);
   }
+  const HistoryEnd end(history);
+  std::erase_if(keys, [&](const auto& key) { return end.CaughtUp(ops[key.second].key); });
   return keys;
 }
 

@@ -10,9 +10,10 @@
 #include "checkers/by_key.h"
 #include "checkers/final_reads.h"
 #include "checkers/findings.h"
+#include "checkers/history_end.h"
 #include "checkers/object/fast_paths.h"
 #include "checkers/promise.h"
-#include "checkers/run/percentiles.h"
+#include "checkers/set/set_figures.h"
 #include "checkers/words.h"
 #include "harness/history/verdict_words.h"
 
@@ -47,15 +48,6 @@ struct MissingTogether {
 };
 constexpr size_t kMostOthers = 10;
 
-struct SetFigures {
-  uint64_t attempts = 0, acknowledged = 0, reads = 0, stable = 0, never_read = 0, recovered = 0;
-  uint64_t final_reads = 0;    // called after the last add had returned
-  uint64_t allowed_stale = 0;  // elements that were missing in a read, as the promise allows
-  std::vector<int64_t> stable_latency;
-  Json lost = Json::array(), stale = Json::array(), not_read = Json::array(),
-       unexpected = Json::array(), duplicated = Json::object();
-};
-
 class SetOfKey {
  public:
   SetOfKey(Findings* findings, std::vector<Element>* elements, SetFigures* figures, KeyId key)
@@ -67,20 +59,26 @@ class SetOfKey {
         stale_allowed_(!ForbidsStaleReads(findings->options().consistency_models)) {}
 
   /// `converged` are the reads that must not be stale, whatever the promise allows. Replicas are
-  /// compared from `end` on, or after the last add if that is kNever.
+  /// compared from `end` on, or after the last add if that is kNever. See HistoryEnd::CaughtUp.
   void Run(std::span<const uint32_t> operations, std::span<const uint32_t> converged,
-           Position end) {
+           Position end, bool caught_up) {
+    caught_up_ = caught_up;
     for (const uint32_t i : operations) Gather(i);
     while (final_ < reads_.size() && op(reads_[final_]).call < last_add_) ++final_;
     figures_.final_reads += reads_.size() - final_;
     for (uint32_t rank = static_cast<uint32_t>(reads_.size()); rank-- > 0;) Read(rank);
-    if (stale_allowed_) FindSurvivors(end);
+    if (stale_allowed_) FindSurvivors(converged, end);
     if (converged.empty()) CompareReplicas(end);
     for (const ValueId v : touched_) Judge(v);
     for (const auto& [read, missing] : lost_) Lost(read, missing);
     for (const auto& [read, missing] : stale_) Stale(read, missing);
     if (!wrong_ && !stale_allowed_) JudgeChain();
-    for (const uint32_t read : converged) Complete(read);
+    std::set<int64_t> behind;  // A run reads each replica many times, and one report is enough.
+    for (const uint32_t read : converged) {
+      const int64_t replica = ReplicaOf(findings_.history(), read);
+      if (end != kNever && behind.contains(replica)) continue;
+      if (!Complete(read)) behind.insert(replica);
+    }
     for (const ValueId v : touched_) elements_[v] = Element();
   }
 
@@ -186,7 +184,11 @@ class SetOfKey {
   }
 
   /// A read before the final phase does not count, because a fault may have followed it.
-  void FindSurvivors(Position end) {
+  void FindSurvivors(std::span<const uint32_t> converged, Position end) {
+    for (const uint32_t read : converged) {
+      if (op(read).call < end) continue;
+      for (const ValueId v : Seen(read)) elements_[v].survives = true;
+    }
     const bool has_phase = !reads_.empty() && op(reads_.back()).call > end;
     LastReads last(findings_.history());
     for (size_t rank = reads_.size(); rank-- > final_;) {
@@ -251,7 +253,7 @@ class SetOfKey {
       }
       Latency(known, missed ? reads_[absent] : kNone);
     } else if (missed && (!stale_allowed_ || final_ < reads_.size())) {
-      ListValue(&figures_.lost, findings_.values(), v);
+      if (!caught_up_) ListValue(&figures_.lost, findings_.values(), v);
       elements_[v].lost = true;
       Miss(v, known, kNone, &lost_[reads_[absent]]);
     } else {
@@ -308,6 +310,7 @@ class SetOfKey {
 
   void Lost(uint32_t read, const MissingTogether& m) {
     const Element& e = elements_[m.element];
+    if (caught_up_) return HistoryEnd::ReportStall({e.add, read}, &findings_);
     Report("lost", m.count, m.element, {e.add, m.known, read}, [&] {
       const bool one = m.count == 1;
       return Capital(Elements(m)) + OfKey() + (one ? " is" : " are") + " lost: the store had " +
@@ -333,19 +336,25 @@ class SetOfKey {
   }
 
   /// Reports the known elements that a final read lacks, unless they are reported as lost.
-  void Complete(uint32_t read) {
+  /// Returns whether it lacks none.
+  bool Complete(uint32_t read) {
     MissingTogether m{};
     for (const ValueId v : Lacking(read)) {
       const Element& e = elements_[v];
       const uint32_t known = e.acknowledged != kNone ? e.acknowledged : Known(e);
-      if (known != kNone && !e.lost && op(known).ret < op(read).call) Miss(v, known, kNone, &m);
+      if (known == kNone || e.lost) continue;
+      // At that promise, a run reads again until a late add has reached every node.
+      const bool late = e.acknowledged == kNone && IsEventual(findings_.options());
+      if (late || op(known).ret < op(read).call) Miss(v, known, kNone, &m);
     }
     Diverged(read, m);
+    return m.count == 0;
   }
 
   void Diverged(uint32_t read, const MissingTogether& m) {
     if (m.count == 0) return;
     const Element& e = elements_[m.element];
+    if (caught_up_) return HistoryEnd::ReportStall({e.add, read}, &findings_);
     Report("diverged", m.count, m.element, {e.add, m.known, read, m.later}, [&] {
       const std::string unlike = m.later == kNone ? "."
                                                   : ", unlike " + ReadAt(m.later) +
@@ -417,6 +426,7 @@ class SetOfKey {
   ObjectHistory object_;  // the operations that say anything about the set
   const FunctionId broadcast_;  // Maelstrom's name for add
   const bool stale_allowed_;
+  bool caught_up_ = false;
   bool wrong_ = false;                                // an anomaly was found
   std::map<uint32_t, MissingTogether> lost_, stale_;  // by the read that lacks them
   Position last_add_ = 0;  // when the last add returned, or was called if it crashed
@@ -428,6 +438,7 @@ class SetOfKey {
 /// `converges`: whether final reads must be complete even if the history does not mark them.
 CheckResult JudgeSets(const History& history, const CheckOptions& options, bool converges) {
   const bool marks = !ForbidsStaleReads(options.consistency_models) && MarksFinalReads(history);
+  HistoryEnd ending(history);
   CheckResult result = Judged("set", history, options, [&](Findings* findings) {
     findings->Hold(history.values().size() * sizeof(Element), "the elements");
     std::vector<Element> elements(history.values().size());
@@ -436,43 +447,13 @@ CheckResult JudgeSets(const History& history, const CheckOptions& options, bool 
     const Position end = FinalPhase(history);
     for (size_t i = 0; i < keys.size(); ++i) {
       std::vector<uint32_t> converged;
-      if (marks || converges) converged = FinalReads(history, keys.Operations(i), marks, end);
-      SetOfKey(findings, &elements, &f, keys.key(i)).Run(keys.Operations(i), converged, end);
+      if (marks || converges) converged = ending.ReadsOf(keys.Operations(i));
+      SetOfKey(findings, &elements, &f, keys.key(i))
+          .Run(keys.Operations(i), converged, end, ending.CaughtUp(keys.key(i)));
     }
-    Shown shown;
-    shown.data = {
-        {"attempts", f.attempts},
-        {"acknowledged", f.acknowledged},
-        {"ok-reads", f.reads},
-        {"stable", f.stable},
-        {"lost", findings->Count("lost")},
-        {"stale", findings->Count("stale") + f.allowed_stale},
-        {"never-read", f.never_read},
-        {"unexpected", findings->Count("unexpected")},
-        {"duplicated", findings->Count("duplicated")},
-        {"recovered", f.recovered},
-        {"disordered", findings->Count("incomparable-reads") + findings->Count("reordered")},
-        {"stable-latency-ms", Percentiles(&f.stable_latency)},
-        {"lost-elements", f.lost},
-        {"stale-elements", f.stale},
-        {"never-read-elements", f.not_read},
-        {"unexpected-elements", f.unexpected},
-        {"duplicated-elements", f.duplicated}};
-    if (findings->Count("diverged") > 0) shown.data["diverged"] = findings->Count("diverged");
-    if (f.stable == 0) {
-      shown.unknown = f.reads == 0 ? "no read of the set completed, so there was nothing to judge"
-                      : f.final_reads == 0 && !ForbidsStaleReads(options.consistency_models)
-                          ? "no read was called after the last add, and any other may be stale"
-                          : "no element was known and then read, so there was nothing to judge";
-    }
-    shown.valid =
-        "all " + std::to_string(f.stable) +
-        " elements that were known and then read again are there, " +
-        (f.allowed_stale == 0 ? "in every read"
-                              : "at the end; some read missed " + std::to_string(f.allowed_stale) +
-                                    " of them, as the promise allows");
-    return shown;
+    return ShownOfSets(*findings, std::move(f));
   });
+  if (converges) ending.NoteUnreadKeys(&result);
   // If stale reads are allowed, a valid verdict proves no level.
   if (result.verdict == Verdict::kValid && ForbidsStaleReads(options.consistency_models)) {
     result.data["holds"] = Json::array({"linearizable"});

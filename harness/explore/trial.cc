@@ -48,7 +48,7 @@ class Trial {
     }
     PickOption("op-timeout", faults);
     // A run that has diverged waits for all of this time.
-    if (Base().consistency == kEventual) {
+    if (OnlyConverges(Base().consistency)) {
       Set("recovery-time", std::to_string(kConvergenceTime / kSecond) + "s");
     }
     if (workload.keyed && turns_.kind().name == kCalmKind) {
@@ -115,7 +115,7 @@ class Trial {
     const std::string name = Pick("workload", fits, [&](const auto& one, double weight) -> double {
       const WorkloadTraits traits = TraitsOfWorkload(one);
       // Each data type has its own way to merge. Registers have a second workload, with deletes.
-      if (Base().consistency == kEventual) return traits.keyed ? 1 : 3;
+      if (OnlyConverges(Base().consistency)) return traits.keyed ? 1 : 3;
       // A sequence that runs only once needs a workload in which every lost write shows.
       if (turns_.surveys() && !(traits.keeps_writes && traits.quick)) return weight / 20;
       // The bursts of a chase go to registers.

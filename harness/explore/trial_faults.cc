@@ -45,7 +45,7 @@ class FaultChooser {
     beat_ = std::max(measured ? kShortestBeat : kFirstBeat, trial_.failover);
     beat_ *= rhythm == "slow" ? 4 : rhythm == "fast" ? 0.5 : 1;
     // Without a leader, a fault must last until conflicts have piled up.
-    if (space_.base().options.consistency == kEventual) {
+    if (OnlyConverges(space_.base().options.consistency)) {
       beat_ = std::max(beat_, kind == kWrittenKind ? kFirstBeat : 1);
     }
     run_.seconds = trial_.seconds;
@@ -204,7 +204,9 @@ class FaultChooser {
     size_t count = CountFor(run_.seconds / (better ? 2 : 1), kBeatsPerSequence, better ? 2 : 5);
     if (surveys) count = kSequencesOfSurvey;
     // There are few, and each data type must meet all of them.
-    if (space_.base().options.consistency == kEventual) count = space_.Values("sequence").size();
+    if (OnlyConverges(space_.base().options.consistency)) {
+      count = space_.Values("sequence").size();
+    }
     const auto fits = [&](const std::string& one) {
       return Agrees(SequenceNamed(one)) && !(surveys && trial_.turns.Tried(one));
     };

@@ -14,7 +14,7 @@ namespace {
 constexpr std::pair<unsigned, std::string_view> kFailureFamilies[] = {
     {kLosesWrites,
      " lost-write lost-append diverged incompatible-order wrong-final-read below-bounds "
-     "inconsistent-offsets non-linearizable changed-by-restart stuck-replica "},
+     "inconsistent-offsets non-linearizable changed-by-restart stuck-replica stalled "},
     {kAnswersWrongly,
      " stale-read non-linearizable incomparable-reads incompatible-order reordered unexpected "
      "unwritten duplicate duplicates duplicate-elements read-of-unwritten cas-of-unwritten "

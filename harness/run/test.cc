@@ -11,6 +11,7 @@
 #include "harness/run/clients/answers.h"
 #include "harness/run/clients/workload_client.h"
 #include "harness/run/faults/heal_faults.h"
+#include "harness/run/final/convergence_reads.h"
 #include "harness/run/final/last_writes.h"
 #include "harness/run/final/recovery.h"
 #include "harness/run/load/uneven_load.h"
@@ -349,12 +350,14 @@ asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
   Recovery& recovery = outcome_.recovery;
   const LastPhase last{phase, workload, runner_, places_.nodes()};
   const std::map<std::string, std::string> unready = recovery.missing;
+  co_await ChooseReplicas(last, survey_);
   if (workload.final_generator || workload.write_again || workload.go_on) Enter(kFinal);
   if (workload.final_generator) co_await JudgeFinalReads(last, answers_, &recovery);
   co_await AtRest(last, RunPart::kBeforeLastWrites);
   if (held_) co_return;
   // Writes are worth the wait only if the run can still pass.
   const bool writes = phase.limit > 0 && outcome_.violation.empty() && !outcome_.interrupted;
+  if (writes) co_await ReadAfterNextWrite(last);
   co_await EndRecovery(last, setup_.options, writes ? &*writes_ : nullptr, unready, &recovery);
   co_await AtRest(last, RunPart::kAfterLastWrites);
 }

@@ -14,6 +14,7 @@
 
 namespace cleave {
 
+class ConvergenceReads;
 struct Event;
 struct TestSetup;
 struct WorkloadFile;
@@ -105,6 +106,8 @@ struct Workload {
   /// Whether it writes numbers, each only once to a key. Online checkers and large values need
   /// that.
   bool usual_values = true;
+  /// The later stages of the final reads, if the store promises only to converge; else nullptr.
+  std::shared_ptr<ConvergenceReads> convergence = nullptr;
 };
 
 inline constexpr int64_t kMostKeysWrittenAgain = 100;

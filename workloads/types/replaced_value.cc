@@ -7,7 +7,7 @@
 namespace cleave {
 
 std::optional<Replacement> FindReplacement(std::span<const RegisterAccess> accesses, int64_t value,
-                                           int64_t initial) {
+                                           int64_t initial, WriteOrder order) {
   const auto keep_later = [](const RegisterAccess** kept, const RegisterAccess& access) {
     if (*kept == nullptr || (*kept)->call < access.call) *kept = &access;
   };
@@ -26,6 +26,7 @@ std::optional<Replacement> FindReplacement(std::span<const RegisterAccess> acces
     if (value != initial) return std::nullopt;
     return replicas.begin()->second;
   }
+  if (order == WriteOrder::kAny) return std::nullopt;
 
   const Replacement* found = nullptr;
   for (const RegisterAccess& access : accesses) {

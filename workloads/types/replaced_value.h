@@ -23,11 +23,18 @@ struct Replacement {
   const RegisterAccess* write;
 };
 
+/// Which of two writes may win.
+enum class WriteOrder : uint8_t {
+  kAfterReads,  // A write beats the values that its replica has returned before.
+  kAny,         // A write beats only the initial value.
+};
+
 /// Finds the proof that `value` was knowingly replaced: a replica returned it, and then
 /// acknowledged a write of another value that was called later. A value that has several sources
 /// is replaced only if each write of it came before such a read on its own replica. Any
 /// acknowledged write replaces the `initial` value. `accesses` are those of one key. O(accesses).
 std::optional<Replacement> FindReplacement(std::span<const RegisterAccess> accesses, int64_t value,
-                                           int64_t initial);
+                                           int64_t initial,
+                                           WriteOrder order = WriteOrder::kAfterReads);
 
 }  // namespace cleave

@@ -27,6 +27,15 @@ std::string RecoveredWords(const Recovery& recovery) {
   return text + (unchecked.empty() ? "" : "; not checked: " + Join(unchecked, ", and "));
 }
 
+/// What was due and could not be checked; "" if there is nothing.
+std::string UnfinishedOfRecovery(const Recovery& recovery) {
+  std::vector<std::string> gaps;
+  for (const Unchecked& gap : recovery.left_out) {
+    if (gap.ending == CheckEnding::kUnfinished) gaps.push_back(gap.Words());
+  }
+  return Join(gaps, ", and ");
+}
+
 }  // namespace
 
 CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
@@ -38,6 +47,10 @@ CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
     if (!recovery.untested.empty()) result.verdict = Verdict::kVacuous;
     result.reason = recovery.untested.empty() ? RecoveredWords(recovery) : recovery.untested;
     result.unchecked = recovery.left_out;
+    if (const std::string gaps = UnfinishedOfRecovery(recovery); !gaps.empty()) {
+      result.verdict = std::max(result.verdict, Verdict::kUnknown);
+      result.reason = "not checked: " + gaps;
+    }
     if (!recovery.sees_nodes) {
       result.unchecked.push_back(
           {CheckEnding::kDoesNotApply, kHiddenNodes, "a load balancer can hide a dead node"});
@@ -77,7 +90,7 @@ CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
 
 std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts) {
   Recovery recovery = facts.test.recovery;
-  if (recovery.waited < 0 && recovery.untested.empty()) {
+  if (recovery.waited < 0 && recovery.untested.empty() && UnfinishedOfRecovery(recovery).empty()) {
     if (facts.test.options.recovery_time != 0) return {};
     const Unchecked off = {CheckEnding::kDoesNotApply, "whether the store recovers",
                            "--recovery-time is 0"};

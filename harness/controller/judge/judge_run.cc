@@ -104,7 +104,7 @@ void ExcuseAnomaliesOfData(const RunFacts&, const CheckResult&, Judgement* earli
 
 std::optional<CheckResult> JudgeTimeToConverge(const RunFacts& facts) {
   const std::vector<CheckResult>& results = facts.earlier.results;
-  if (facts.judges.promise != kEventual || results.empty()) return {};
+  if (!OnlyConverges(facts.judges.promise) || results.empty()) return {};
   const auto may_heal = [](const Anomaly& one) {
     return one.name == "diverged" || one.name == "resurrected" || one.name.starts_with("lost") ||
            one.name == "wrong-final-read";

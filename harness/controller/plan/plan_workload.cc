@@ -126,8 +126,8 @@ WorkloadSource FindWorkloadSource(const std::shared_ptr<const TargetInfo>& targe
     if (options.max_lag > 0 && !CanConverge(workload)) {
       throw UsageError("--max-lag needs the workload register, register-delete, set or counter");
     }
-    if (options.consistency == kEventual && CanConverge(workload)) {
-      AimAtConvergence(made, options.recovery_time, &workload);
+    if (OnlyConverges(options.consistency) && CanConverge(workload)) {
+      AimAtConvergence(made, options.consistency, options.recovery_time, &workload);
     }
     PlanRequests(target, options, &workload);
     // RequirePromise refuses an unknown level, with a hint.
@@ -178,7 +178,7 @@ WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
                            !ForbidsStaleReads({options.consistency});
   // The checkers of weaker levels must know which write a read saw, and all deletes look alike.
   const std::string& level = options.consistency;
-  if (level == kEventual) {
+  if (OnlyConverges(level)) {
     workload.missing.emplace_back("cas");  // No node can decide one alone.
   } else if (!level.empty() && FollowPromise("linearizable", {level}).checker != "linearizable") {
     workload.missing.emplace_back("delete");

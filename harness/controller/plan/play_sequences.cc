@@ -32,10 +32,10 @@ void RequireBackground(const std::string& word) {
 }  // namespace
 
 bool IsLeaderless(const TargetInfo& target, const TestOptions& options) {
-  if (!options.consistency.empty()) return options.consistency == kEventual;
+  if (!options.consistency.empty()) return OnlyConverges(options.consistency);
   const WorkloadInfo* const workload = FindWorkload(options.workload);
   const std::string type = workload == nullptr ? "" : workload->make({}).interface;
-  return PromiseOf(target, type, options.target_flags) == kEventual;
+  return OnlyConverges(PromiseOf(target, type, options.target_flags));
 }
 
 bool HasSequences(const TargetInfo& target, const TestOptions& options) {

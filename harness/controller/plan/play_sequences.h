@@ -10,7 +10,7 @@ namespace cleave {
 /// In TargetInfo::avoid: the store keeps its promise only with one of its variants.
 inline constexpr char kTargetDefaults[] = "defaults";
 
-/// Whether the run's promise is kEventual, so that no leader is worth aiming at.
+/// Whether the run's store only converges, so that no leader is worth aiming at.
 bool IsLeaderless(const TargetInfo& target, const TestOptions& options);
 
 /// Leaves out of the default faults what the target need not survive.

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/history/convergence.h"
+#include "harness/run/final/convergence_reads.h"
 
 namespace cleave {
 
@@ -14,12 +15,15 @@ ClientPlaces::ClientPlaces(const TestSetup& setup, const ServiceSurvey& survey)
       described_(setup.target.Description().contains("client")) {}
 
 Node& ClientPlaces::NodeOf(int32_t thread) const {
+  if (const auto& reads = setup_.workload.convergence) {
+    if (const int32_t visited = reads->NodeOf(thread); visited >= 0) return *nodes_[visited];
+  }
   const auto away = away_.find(thread);
   return away != away_.end() ? *away->second : *nodes_[static_cast<size_t>(thread) % nodes_.size()];
 }
 
 void ClientPlaces::Take(const Event& event, int32_t thread) {
-  if (!described_ || setup_.options.consistency == kEventual) return;
+  if (!described_ || OnlyConverges(setup_.options.consistency)) return;
   const bool answered = AnsweredWrite(event);
   if (answered) answered_ = &NodeOf(thread);
   if (!survey_.OnlyLeaderServes()) {

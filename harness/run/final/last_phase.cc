@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/run/final/convergence_reads.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/sleep.h"
 
@@ -26,6 +27,7 @@ asio::awaitable<int64_t> ReadUntilAnswered(const LastPhase& phase, const FinalAn
     if (std::ranges::all_of(phase.nodes, hopeless)) co_return waited;
     GeneratorPtr round = gen::TimeLimit(workload.final_time, gen::Clients(reads));
     co_await phase.runner.Run(round);
+    co_await ReadOverdueKeys(phase);
     if (!answers.NeverWorked(false).empty()) co_return waited;
     std::set<const Node*> owing = answers.Owing(phase.recovery.target);
     std::erase_if(owing, hopeless);
@@ -59,6 +61,7 @@ asio::awaitable<void> JudgeFinalReads(const LastPhase& phase, const FinalAnswers
   const int64_t waited = co_await ReadUntilAnswered(phase, answers, begin);
   recovery->untested = Redact(answers.NeverWorked(false));
   if (!recovery->untested.empty()) co_return;
+  NoteUnreadReplicas(phase, recovery);
   Target& target = phase.recovery.target;
   std::optional<std::string> leader;
   if (target.ClientsFollowLeader()) leader = co_await target.Leader();

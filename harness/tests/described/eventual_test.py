@@ -138,6 +138,24 @@ class Runs(Case):
         result = self.result(0, "--set", "delay=1", "--nemesis", "none", "--ops", "800")
         self.assertGreater(result["lag"]["calm"]["typical-ms"][1], 800)
 
+    def defective(self, code, defect, *options):
+        return self.result(code, "--set", f"defect={defect}", "--nemesis", "none", "--ops", "40",
+                           "--recovery-time", "2s", "--no-audit", *options)
+
+    def test_an_unreadable_node_without_a_client_is_no_pass(self):
+        result = self.defective(2, "third-refuses", "--concurrency", "2", "--workload", "counter",
+                                "--consistency", "convergent", "--recovery-time", "5s")
+        self.assertIn("the data of n3", [gap["subject"] for gap in result["unchecked"]])
+
+    def test_an_unreadable_key_is_no_pass(self):
+        result = self.defective(1, "unreadable-key", "--nodes", "1")
+        self.assertEqual([one["name"] for one in result["anomalies"]], ["did-not-recover"])
+
+    def test_a_store_that_catches_up_at_the_next_write_has_lost_nothing(self):
+        result = self.defective(1, "stalls", "--nodes", "1")
+        self.assertEqual({one["name"] for one in result["anomalies"]}, {"stalled"})
+        self.assertIn("The history is not eventually consistent.", self.stored("report.html"))
+
     def test_a_limit_needs_a_workload_that_shows_the_lag(self):
         output = self.cleave(254, "test", "raft", "--workload", "append", "--max-lag", "1s")
         self.assertIn("--max-lag needs the workload", output)

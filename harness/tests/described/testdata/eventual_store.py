@@ -20,6 +20,8 @@ items = {}  # name: (stamp, value); the value of a tombstone is None
 changes = []  # (time, name, stamp, value)
 tombstones = []  # (time of expiry, name, stamp)
 newest = 0
+last_update = float("inf")
+stalled = DEFECT == "stalls"  # Reads show nothing until a write follows a pause.
 
 
 def remember(name, stamp, value):
@@ -51,7 +53,10 @@ def keep(name, stamp, value, pass_on=True):
 
 
 def update(name, value):
+    global last_update, stalled
     with changed:
+        stalled = stalled and time.monotonic() < last_update + 1.5
+        last_update = time.monotonic()
         stamp = [time.time_ns() if CLOCK == "wall" else newest + 1, IP]
         keep(name or f"sum/{stamp}", stamp, value)
 
@@ -128,13 +133,17 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_GET(self):
         name = self.path[1:]
+        if ((DEFECT == "third-refuses" and IP > max(OTHERS.split(",")))
+                or (DEFECT == "unreadable-key" and name == "key/k1")):
+            self.send_error(503)
+            return
         with changed:
             if name.startswith("key/"):
                 value = items.get(name, (None, None))[1]
             else:
                 parts = [item[1] for key, item in items.items() if key.startswith(name)]
                 value = sum(parts) if name == "sum" else parts
-        self.answer(value)
+        self.answer(None if stalled else value)
 
     def do_PUT(self):
         value = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["value"]

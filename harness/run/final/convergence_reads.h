@@ -1,0 +1,49 @@
+// The final reads of a store that promises only to converge. They have three stages:
+//   1. Workload::final_generator reads until the nodes agree, or the recovery time is over.
+//   2. Overdue reads the keys that are left. The checkers judge every one of these reads.
+//   3. AfterNextWrite shows whether a key that ended wrongly has only waited for another write.
+#pragma once
+
+#include <vector>
+
+#include "harness/run/final/last_phase.h"
+
+namespace cleave {
+
+/// A node's number is its place in LastPhase::nodes. Workload::on_event must get all events.
+class ConvergenceReads {
+ public:
+  virtual ~ConvergenceReads() = default;
+
+  /// Call it before the first stage, with an entry for each node. The reads wait for a node that
+  /// is not `required` only while it answers.
+  virtual void SetNodes(const std::vector<bool>& required) = 0;
+  /// The node that the thread reads from now; -1: its own. A thread visits nodes without a client.
+  virtual int32_t NodeOf(int32_t thread) const = 0;
+
+  /// Each begins its stage. nullptr: the stage has nothing to do.
+  virtual GeneratorPtr Overdue() = 0;
+  virtual GeneratorPtr AfterNextWrite() = 0;
+
+  /// What a node has contributed to the first two stages.
+  struct Share {
+    bool answered = false;
+    int64_t keys_missing = 0;  // it had to return them, and did not do so often enough
+  };
+  virtual Share ShareOf(size_t node) const = 0;
+  /// The keys on which the nodes agreed rightly in the third stage.
+  virtual std::vector<Json> CaughtUp() const = 0;
+};
+
+// These do nothing if the workload has no such reads.
+
+/// Requires every node but the followers of a store that serves only through its leader, and the
+/// nodes that may stay down.
+asio::awaitable<void> ChooseReplicas(const LastPhase& phase, const ServiceSurvey& survey);
+asio::awaitable<void> ReadOverdueKeys(const LastPhase& phase);
+/// Lists the nodes whose data was not compared with that of the others.
+void NoteUnreadReplicas(const LastPhase& phase, Recovery* recovery);
+/// The operations stay out of the history, which gets only the mark kCaughtUpMark.
+asio::awaitable<void> ReadAfterNextWrite(const LastPhase& phase);
+
+}  // namespace cleave
