@@ -16,6 +16,7 @@
 #include "harness/cluster/processes/node_init.h"
 #include "harness/cluster/processes/node_run.h"
 #include "harness/cluster/processes/private_tmp.h"
+#include "harness/cluster/processes/server_tree.h"
 
 namespace cleave {
 namespace {
@@ -183,10 +184,10 @@ asio::awaitable<void> LocalNode::Stop(std::chrono::milliseconds grace) {
   ExpectExit();
   Resume();
   run->Signal(stop_signal_);
-  bool gone = co_await run->Ended(grace / 2);
+  bool gone = co_await run->Ended(grace);
   if (gone) co_return;
-  run->Signal(stop_signal_);  // for those whom a start script has not told: see server_tree.h
-  gone = co_await run->Ended(grace - grace / 2);
+  run->Signal(kStopOverdue);  // Only a server behind a script outlives this.
+  gone = co_await run->Ended(grace);
   if (!gone) co_await Kill();
 }
 

@@ -73,14 +73,17 @@ class ServerTree {
     for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGCHLD}) {
       sigaddset(&awaited, signal);
     }
+    sigaddset(&awaited, kStopOverdue);
     sigprocmask(SIG_BLOCK, &awaited, nullptr);
     for (;;) {
       const int signal = sigtimedwait(&awaited, nullptr, stop_ != 0 ? &kLookAtTree : nullptr);
-      const bool again = signal == stop_;
-      if (again) Insist();
-      if (!again && signal > 0 && signal != SIGCHLD) Begin(signal);
+      if (signal > 0 && signal != SIGCHLD && signal != kStopOverdue && signal != stop_) {
+        Begin(signal);
+      }
       Reap();
       if (status_ && (stop_ == 0 || !TellOrphans())) return {*status_, stop_ != 0};
+      if (signal != kStopOverdue || stop_ == 0 || std::exchange(overdue_, true)) continue;
+      if (!Insist()) return {SIGKILL, true};
     }
   }
 
@@ -98,6 +101,7 @@ class ServerTree {
 
   void Begin(int signal) {
     stop_ = signal;
+    overdue_ = false;
     told_.clear();
     spared_.clear();
     for (const pid_t pid : AllProcesses()) {
@@ -106,11 +110,16 @@ class ServerTree {
     if (!status_) Tell(program_);
   }
 
-  /// The script has not passed the signal on. A shell cannot, while it waits for a command.
-  void Insist() {
-    for (const pid_t pid : std::exchange(spared_, {})) {
+  /// The script may not have passed the signal on. A shell cannot, while it waits for a command.
+  /// Returns whether any process has got the signal now.
+  bool Insist() {
+    const size_t before = told_.size();
+    spared_.clear();
+    for (const pid_t pid : AllProcesses()) {
       if (RunsShell(ParentOf(pid)) && !OnlyReadsPipe(pid, stop_)) Tell(pid);
     }
+    if (status_) TellOrphans();
+    return told_.size() > before;
   }
 
   void Tell(pid_t pid) {
@@ -134,8 +143,9 @@ class ServerTree {
   const pid_t program_;
   int stop_ = 0;               // the signal that has asked the program to end
   std::set<pid_t> told_;       // they have got it
-  std::set<pid_t> spared_;     // they get it only when the controller insists
+  std::set<pid_t> spared_;     // they get it only at kStopOverdue
   std::optional<int> status_;  // once the program has ended
+  bool overdue_ = false;       // kStopOverdue has come
   bool only_readers_ = false;  // were left at the last look
 };
 

@@ -18,9 +18,11 @@ inline RunnerConfig RunnerLimitsOf(const TestSetup& setup) {
   if (!options.fault_inject.empty()) config.nemesis_timeout += 4 * options.fault_timeout;
   if (setup.nemesis != nullptr) config.nemesis_timeout += setup.nemesis->ExtraTime();
   config.nemesis_timeout += ExtraTimeForPods(setup.cluster).count();
-  // A fault may stop one server after the other.
+  // A fault may stop one server after the other, and one behind a script has its time twice.
   const std::string stop_timeout = TextAt(setup.target.Description(), "stop_timeout");
-  if (!stop_timeout.empty()) config.nemesis_timeout += options.nodes * ParseDuration(stop_timeout);
+  if (!stop_timeout.empty()) {
+    config.nemesis_timeout += 2 * ParseDuration(stop_timeout) * options.nodes;
+  }
   // Somebody else's store must not be flooded with logins while it is in trouble.
   if (options.running) config.longest_pause = kSecond;
   config.seed = options.seed;

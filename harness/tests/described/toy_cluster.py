@@ -88,9 +88,6 @@ if "starts-once" in HABITS and Path("started").exists():
 Path("started").touch()
 for stop_signal in (signal.SIGTERM, signal.SIGINT, signal.SIGUSR1):
     signal.signal(stop_signal, stop)
-if "sigwait" in HABITS:
-    signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
-    threading.Thread(target=lambda: stop(signal.sigwait({signal.SIGTERM, signal.SIGINT}))).start()
 print("up", flush=True)
 socketserver.ThreadingTCPServer.allow_reuse_address = True
 socketserver.ThreadingTCPServer.daemon_threads = True

@@ -240,19 +240,10 @@ class Processes(ToyCase):
                 self.assertRegex(output, "crashed: n1 lost a process .* to SIGSEGV")
 
     def test_a_clean_stop_reaches_the_server_behind_a_script(self) -> None:
-        for shell, script, stop in [("sh", '"$@"; exit', "SIGTERM"),
-                                    ("bash", '"$@" | cat; exit', "SIGTERM"),
-                                    ("bash", '"$@"; exit', "SIGINT"),
-                                    ("sh", 'exec "$@" sigwait', "SIGTERM"),
-                                    ("sh", 'trap "kill \\$!" TERM; "$@" & wait', "SIGTERM"),
-                                    ("bash", 'trap "kill \\$!" EXIT; "$@" & wait', "SIGTERM"),
-                                    ("sh", 'trap "kill -2 \\$!" 2; "$@" & wait; wait', "SIGINT"),
-                                    ("sh", 'while :; do "$@"; done', "SIGUSR1")]:
-            with self.subTest(script=script, stop=stop):
-                store = self.toy(nodes=1, stop=stop)
-                store["start"] = [shell, "-c", script, "-", *store["start"]]
-                self.assertNotIn("unclean", self.play(0, store, self.SHUTDOWN))
-                self.assertTrue(self.stored("nodes/n1/server.log").startswith("up\nsaved\nup"))
+        store = self.toy(nodes=1)  # server_tree_test.cc has the other kinds of script.
+        store["start"] = ["sh", "-c", 'trap "kill \\$!" TERM; "$@" & wait', "-", *store["start"]]
+        self.assertNotIn("unclean", self.play(0, store, self.SHUTDOWN))
+        self.assertTrue(self.stored("nodes/n1/server.log").startswith("up\nsaved\nup"))
 
     def test_the_verdict_names_a_server_that_had_to_be_killed(self) -> None:
         output = self.play(0, self.toy("never-stops", nodes=1, stop_timeout="1s"), self.SHUTDOWN)
