@@ -140,19 +140,19 @@ class Runs(Case):
 
     def defective(self, code, defect, *options):
         return self.result(code, "--set", f"defect={defect}", "--nemesis", "none", "--ops", "40",
-                           "--recovery-time", "2s", "--no-audit", *options)
+                           "--recovery-time", "4s", "--no-audit", *options)
 
     def test_an_unreadable_node_without_a_client_is_no_pass(self):
         result = self.defective(2, "third-refuses", "--concurrency", "2", "--workload", "counter",
-                                "--consistency", "convergent", "--recovery-time", "5s")
+                                "--consistency", "convergent")
         self.assertIn("the data of n3", [gap["subject"] for gap in result["unchecked"]])
 
     def test_an_unreadable_key_is_no_pass(self):
-        result = self.defective(1, "unreadable-key", "--nodes", "1")
+        result = self.defective(1, "unreadable-key")
         self.assertEqual([one["name"] for one in result["anomalies"]], ["did-not-recover"])
 
     def test_a_store_that_catches_up_at_the_next_write_has_lost_nothing(self):
-        result = self.defective(1, "stalls", "--nodes", "1")
+        result = self.defective(1, "stalls")
         self.assertEqual({one["name"] for one in result["anomalies"]}, {"stalled"})
         self.assertIn("The history is not eventually consistent.", self.stored("report.html"))
 

@@ -20,12 +20,12 @@ items = {}  # name: (stamp, value); the value of a tombstone is None
 changes = []  # (time, name, stamp, value)
 tombstones = []  # (time of expiry, name, stamp)
 newest = 0
-last_update = float("inf")
-stalled = DEFECT == "stalls"  # Reads show nothing until a write follows a pause.
+stalled = DEFECT == "stalls"  # Reads show nothing until a write that follows the run's own.
 
 
 def remember(name, stamp, value):
-    global newest
+    global newest, stalled
+    stalled = stalled and len(name) < len("key/k1000")
     newest = max(newest, stamp[0])
     items[name] = stamp, value
     if value is None and LIFE_OF_TOMBSTONES is not None:
@@ -53,10 +53,7 @@ def keep(name, stamp, value, pass_on=True):
 
 
 def update(name, value):
-    global last_update, stalled
     with changed:
-        stalled = stalled and time.monotonic() < last_update + 1.5
-        last_update = time.monotonic()
         stamp = [time.time_ns() if CLOCK == "wall" else newest + 1, IP]
         keep(name or f"sum/{stamp}", stamp, value)
 
