@@ -4,6 +4,7 @@
 
 #include "harness/base/read_file.h"
 #include "harness/base/temporary_directory_test.h"
+#include "harness/cluster/cluster_test_main.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/run/eventually_test.h"
 #include "harness/run/nodes/nodes.h"
