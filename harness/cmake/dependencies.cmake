@@ -38,6 +38,10 @@ if(NOT CLEAVE_FUZZ)
   cleave_module(POSTGRES libpq)
   cleave_module(MARIADB libmariadb)
   cleave_module(OPENSSL openssl)
+  cleave_module(PROTOBUF protobuf)
+  find_path(PROTOC_HEADERS google/protobuf/compiler/importer.h)  # Debian packages it apart
+  cleave_needs(PROTOC_HEADERS libprotoc)
+  cleave_module(NGHTTP2 libnghttp2)
   cleave_module(FUSE fuse3)
   cleave_module(GRAPHVIZ libgvc)
   # Its module names the parts of Abseil that newer versions need. Link only the libraries.

@@ -10,6 +10,7 @@ rustfmt:lints them
 librust-serde-json-dev:their JSON
 libgoogle-glog-dev:builds a program whose crash must be named
 default-jdk-headless:builds another one
+memcached:a real store in the tests
 slapd:a shipped target
 python3-ldap:its client
 nats-server:a real store in the tests

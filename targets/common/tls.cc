@@ -28,13 +28,17 @@ void RequireTlsFile(int result, const std::string& what) {
 
 }  // namespace
 
-TlsContext MakeTlsContext(const TlsFiles& files) {
+TlsContext MakeTlsContext(const TlsFiles& files, const std::string& protocol) {
   ERR_clear_error();
   TlsContext owner(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
   SSL_CTX* context = owner.get();
   if (context == nullptr) throw std::bad_alloc();
   SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
   SSL_CTX_set_verify(context, files.trusts_anyone ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nullptr);
+  if (!protocol.empty()) {
+    const std::string list = static_cast<char>(protocol.size()) + protocol;
+    SSL_CTX_set_alpn_protos(context, reinterpret_cast<const uint8_t*>(list.data()), list.size());
+  }
   // OpenSSL would ask for a key's passphrase on the terminal.
   SSL_CTX_set_default_passwd_cb(context, [](char*, int, int, void*) { return -1; });
   RequireTlsFile(files.authorities.empty()

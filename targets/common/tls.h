@@ -23,8 +23,9 @@ struct TlsFiles {
 /// nullptr: no TLS.
 using TlsContext = std::shared_ptr<ssl_ctx_st>;
 
-/// Throws std::runtime_error with the name of a file that cannot be used.
-TlsContext MakeTlsContext(const TlsFiles& files);
+/// Throws std::runtime_error with the name of a file that cannot be used. The client asks for
+/// `protocol` by ALPN, unless that is empty.
+TlsContext MakeTlsContext(const TlsFiles& files, const std::string& protocol = "");
 
 /// Its functions throw the StoreError "tls", which is not definite.
 class TlsSession {

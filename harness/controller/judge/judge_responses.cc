@@ -76,7 +76,7 @@ std::string SentenceOfOperations(const ResponseKind& kind, const std::vector<std
       events.empty() ? CountOf(kind.count, "other request") + " of \"" + kind.field + "\""
                      : (events.size() == 1 ? "event " : "events ") + Shorten(Join(events), 40);
   if (kind.understood.grade == Understanding::kNoResponse) return who + ": " + kind.Quote();
-  return who + " got a response like `" + kind.Quote() +
+  return who + " got the same kind of response as `" + kind.Quote() +
          "`, understood as: " + kind.understood.words;
 }
 

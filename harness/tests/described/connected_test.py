@@ -127,7 +127,7 @@ class Responses(ConnectedCase):
     def test_an_anomaly_quotes_what_its_operations_got(self):
         server = self.serve(lambda request, data: request.sent and request.path in data and (
             200, {"message": "ask another node"}))
-        quote = 'like `status 200: {"message": "ask another node"}`, understood as: acknowledged'
+        quote = 'as `status 200: {"message": "ask another node"}`, understood as: acknowledged'
         self.assertIn(quote, self.connect(1, server))
         self.assertIn("ask another node", self.stored("report.html"))
 

@@ -361,7 +361,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "tuning", "paths", "single_node", "actions", "workloads", "audit", "console", "leader_only",
       "consensus_terms", "stop_timeout", "join", "leave", "membership_timeout",
       "localhost", "start_in_order", "copy",
-      "stop_before_leave", "http", "facts", "storm", "lines", "commands"};
+      "stop_before_leave", "http", "facts", "storm", "grpc", "lines", "commands"};
   // clang-format on
   return kFields;
 }

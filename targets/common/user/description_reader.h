@@ -24,6 +24,8 @@ class DescriptionReader : public JsonReader {
  public:
   DescriptionReader(const std::filesystem::path& file, const Json& json);
 
+  std::filesystem::path Folder() const { return DescriptionPath(file_).parent_path(); }
+
   /// Whether a placeholder can have this name.
   static bool IsName(const std::string& text);
 

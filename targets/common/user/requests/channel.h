@@ -13,7 +13,7 @@
 
 namespace cleave {
 
-/// Lines and commands have no length in advance, so an endless response is cut off here.
+/// An endless response is cut off here. HTTP has a limit of its own.
 inline constexpr size_t kMostBytesOfText = 64 << 20;
 
 struct Response {
@@ -54,6 +54,7 @@ using CommandSetting = std::function<ChildOptions(
     const std::string& field, const std::vector<std::string>& words, const Placeholders& node)>;
 
 std::unique_ptr<RequestChannel> MakeHttpChannel(const Route& route, TlsContext tls);
+std::unique_ptr<RequestChannel> MakeGrpcChannel(TlsContext tls);
 std::unique_ptr<RequestChannel> MakeLineChannel(TlsContext tls);
 std::unique_ptr<RequestChannel> MakeCommandChannel(CommandSetting setting);
 

@@ -1,6 +1,4 @@
 // Sends the requests of a target file over HTTP/1.1.
-#include "harness/base/base64.h"
-#include "harness/run/logins/secrets.h"
 #include "targets/common/http_client.h"
 #include "targets/common/user/requests/channel.h"
 
@@ -50,12 +48,8 @@ class HttpChannel : public RequestChannel {
     const auto escape = form.bare ? RequestFiller::kAsItIs : RequestFiller::kForUrl;
     const std::string path = route.base + filler.Text(form.path, escape);
     const std::string body = HttpBodyOf(form, filler);
-    std::map<std::string, std::string> headers = filler.Headers(form);
+    std::map<std::string, std::string> headers = HeadersWithLogin(form, route, filler);
     if (form.body.is_string()) headers.emplace("content-type", "text/plain");
-    if (!route.login.empty()) {
-      AddSecret(Base64Encode(route.login));
-      headers.emplace("authorization", "Basic " + Base64Encode(route.login));
-    }
     http_.SetHeaders(std::move(headers));
 
     HttpReply reply = co_await http_.Request(form.method, path, body);

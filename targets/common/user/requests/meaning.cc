@@ -53,6 +53,11 @@ class Interpreter {
  private:
   bool MaySucceed() const { return response_.sense <= Response::kUntold; }
 
+  /// proto3 does not tell these values from a field that is missing.
+  bool IsLeftOut(const Json& value) const {
+    return form_.grpc && (value == "" || value == 0 || value == false || value == Json::array());
+  }
+
   std::shared_ptr<const RE2> Filled(const std::shared_ptr<const RE2>& pattern) const {
     if (!pattern || pattern->pattern().find("{key}") == std::string::npos) return pattern;
     return std::make_shared<RE2>(WithKey(pattern->pattern(), RE2::QuoteMeta(filler_.Key())));
@@ -76,6 +81,8 @@ class Interpreter {
       answer_.by_default = answer_.by_default || !value;
       value = Find(place, true);
     }
+    if (answer_.means == "ok" && place.otherwise && value && IsLeftOut(*value))
+      value = place.otherwise;
     if (value) (*into)[name] = std::move(*value);
     if (!value && answer_.means == "ok" && answer_.lacks.empty()) {
       answer_.lacks = "\"" + name + "\" (" + place.Words() + ")";
@@ -91,6 +98,7 @@ class Interpreter {
                                           : NumberIfDigits(filler_.Typed(condition.wanted));
       const bool both_missing = condition.other && found.is_null();
       if (found == wanted && !both_missing && (!body.is_string() || !found.is_null())) continue;
+      if (wanted.is_null() && !condition.other && IsLeftOut(found)) continue;
       if (body.is_discarded() && condition.field.steps.empty() && wanted == "") continue;
       return condition.field.path + " is " + FirstBytes(Redact(DumpJson(found)), kQuotedBytes) +
              ", and not " + DumpJson(wanted);
@@ -195,6 +203,8 @@ Json TellingFields(const Json& body, const std::string& key) {
       value = text;
     }
     if (value.is_number()) steady = RE2::FullMatch(name, "(?i)status.*|code|err.*");
+    if (Lowercase(name).starts_with("val") && RE2::FullMatch(PlainText(value), "0|-1"))
+      steady = true;
     if (!steady || IsSecretName(name) || RE2::FullMatch(name, kOfNode)) continue;
     fields["$." + (name == key ? "{key}" : name)] = value;
   }

@@ -50,6 +50,10 @@ bool IsRequestForm(const Json& json) {
   return json.is_object() || IsUrlOfRequest(json) || IsListOfRequests(json);
 }
 
+ProbeReader::ProbeReader(const DescriptionReader& file,
+                         const std::map<std::string, std::string>& variables)
+    : file_(file), variables_(variables), folder_(file.Folder()) {}
+
 std::vector<RequestForm> ProbeReader::ReadSteps(const JsonReader& in, const std::string& key,
                                                 const ProbeUse& use) const {
   const Json& json = *in.Find(key);
@@ -72,7 +76,7 @@ std::vector<RequestForm> ProbeReader::ReadSteps(const JsonReader& in, const std:
     if (!last) takes.emplace_back("values");
 
     const JsonReader part = in.Part(key + place, step);
-    RequestForm& form = forms.emplace_back(ReadRequestForm(part, file_, takes, given));
+    RequestForm& form = forms.emplace_back(ReadRequestForm(part, file_, takes, given, folder_));
     RequireFixedAddress(part, form);
     form.field = place;
     if (use.of_client && std::ranges::count(takes, "value") > 0) form.taken.try_emplace("value");

@@ -13,6 +13,8 @@
 
 namespace cleave {
 
+class DescriptionReader;
+
 /// A program with its arguments, before placeholders are filled in. Empty when the file has no such
 /// command.
 using Command = std::vector<std::string>;
@@ -83,6 +85,7 @@ class ProbeReader {
   /// `variables` are those of "environment". Both must outlive this.
   ProbeReader(const JsonReader& file, const std::map<std::string, std::string>& variables)
       : file_(file), variables_(variables) {}
+  ProbeReader(const DescriptionReader& file, const std::map<std::string, std::string>& variables);
 
   /// `key` is one of `in`. The probe is empty if it is absent.
   NodeProbe Read(const JsonReader& in, const std::string& key, std::string field,
@@ -98,6 +101,7 @@ class ProbeReader {
 
   const JsonReader& file_;
   const std::map<std::string, std::string>& variables_;
+  std::filesystem::path folder_;
 };
 
 }  // namespace cleave

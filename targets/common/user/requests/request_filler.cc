@@ -1,6 +1,8 @@
 // See request_filler.h.
 #include "targets/common/user/requests/request_filler.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 
 #include "harness/base/base64.h"
@@ -23,6 +25,14 @@ std::string EscapedValue(const std::string& text, RequestFiller::Escape escape) 
   return Encoded(text, quoted.substr(1, quoted.size() - 2));
 }
 
+/// For a store whose keys are numbers.
+uint64_t NumberOfKey(const std::string& key) {
+  static const RE2 kKey(R"(k?(\d+))");
+  if (uint64_t number = 0; RE2::FullMatch(key, kKey, &number)) return number;
+  throw EnvironmentError("the key " + key + " cannot become a number. On a running store, a " +
+                         "number could not keep the run away from your data");
+}
+
 size_t LineBreaksIn(const std::string& text) {
   return std::ranges::count(text, '\n') + std::ranges::count(text, '\r');
 }
@@ -35,6 +45,7 @@ Json RequestFiller::Value(const std::string& placeholder) const {
   if (conversion.empty()) return value;
   if (conversion == "number") return NumberIfDigits(value);
   const std::string text = PlainText(value);
+  if (conversion == "digits") return NumberOfKey(text);
   if (conversion == "length") return text.size();
   return conversion == "base64" ? Encoded(text, Base64Encode(text)) : text;
 }
@@ -55,6 +66,11 @@ std::string RequestFiller::Text(const std::string& text, Escape escape) const {
     filled[name] = EscapedValue(PlainText(Value(name)), raw ? kAsItIs : escape);
   }
   return Fill(text, filled);
+}
+
+std::string RequestFiller::InBase64(const std::string& text) const {
+  const std::string filled = Text(text);
+  return Encoded(filled, Base64Encode(filled));
 }
 
 Json RequestFiller::Typed(const Json& json) const {

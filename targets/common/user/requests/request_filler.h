@@ -18,6 +18,7 @@ class RequestFiller {
   RequestFiller(const Placeholders& node, const Json& given) : node_(node), given_(given) {}
 
   std::string Text(const std::string& text, Escape escape = kAsItIs) const;
+  std::string InBase64(const std::string& text) const;
   /// A text that is nothing but a placeholder takes the type of its value.
   Json Typed(const Json& json) const;
 

@@ -13,11 +13,13 @@
 #include "targets/common/user/description_reader.h"
 #include "targets/common/user/errors.h"
 #include "targets/common/user/placeholders.h"
+#include "targets/common/user/requests/grpc/grpc_method.h"
 
 namespace cleave {
 namespace {
 
-const std::vector<std::string> kConversions = {"text", "number", "base64", "raw", "length"};
+const std::vector<std::string> kConversions = {"text", "number", "base64",
+                                               "raw",  "length", "digits"};
 
 /// What the requests of one transport share.
 JsonReader SharedPart(const JsonReader& file, const std::string& key) {
@@ -31,6 +33,17 @@ std::shared_ptr<const RE2> PatternAt(const JsonReader& in, const std::string& ke
   return pattern;
 }
 
+/// Go and its tools spell NOT_FOUND as NotFound. -1 for an unknown name.
+int GrpcStatusNamed(const std::string& text) {
+  for (int code = 0; code < std::ssize(GrpcStatusNames()); ++code) {
+    std::string name = GrpcStatusNames()[code];
+    if (Uppercase(text) == name || text == std::to_string(code)) return code;
+    std::erase(name, '_');
+    if (Uppercase(text) == name) return code;
+  }
+  return -1;
+}
+
 class RequestReader {
  public:
   RequestReader(const JsonReader& file, RequestForm* form) : file_(file), form_(*form) {
@@ -39,11 +52,13 @@ class RequestReader {
     }
   }
 
-  void Read(const JsonReader& in, const std::vector<std::string>& takes) {
+  void Read(const JsonReader& in, const std::vector<std::string>& takes,
+            const std::filesystem::path& folder) {
     takes_ = takes;
     if (in.Find("command") != nullptr) return ReadCommand(in);
     const std::string url = TextAt(in.json(), "url");
     if (url.starts_with("tcp://") || url.starts_with("tls://")) return ReadLines(in);
+    if (url.starts_with("grpc")) return ReadGrpc(in, folder);
     ReadHttp(in);
   }
 
@@ -85,6 +100,23 @@ class RequestReader {
     ReadMeanings(in, shared);
     ReadHeaders(shared);
     ReadTls(shared);
+  }
+
+  void ReadGrpc(const JsonReader& in, const std::filesystem::path& folder) {
+    form_.transport = Transport::kGrpc;
+    RequireKeys(in, {"url", "headers", "metadata", "body"});
+    ReadUrl(in);
+    for (const char* key : {"metadata", "headers"}) ReadHeaders(in, key);
+    form_.body = Templates(in, At(in.json(), "body"));
+
+    const JsonReader shared = SharedPart(file_, "grpc");
+    shared.RequireKeys({"proto", "descriptor_set", "imports", "headers", "metadata", "answers",
+                        "cacert", "cert", "key", "self_signed"});
+    ReadMeanings(in, shared);
+    for (const char* key : {"metadata", "headers"}) ReadHeaders(shared, key);
+    ReadTls(shared);
+    form_.grpc = ReadGrpcMethod(in, shared, folder, form_.path.empty() ? "" : form_.path.substr(1));
+    form_.grpc->Fit(in, &form_);
   }
 
   void ReadLines(const JsonReader& in) {
@@ -142,7 +174,7 @@ class RequestReader {
   }
 
   void ReadUrl(const JsonReader& in) {
-    static const RE2 kUrl(R"((https?|tcp|tls)://(?:([^/@\s]+)@)?(\{\w+\}))"
+    static const RE2 kUrl(R"((https?|grpcs?|tcp|tls)://(?:([^/@\s]+)@)?(\{\w+\}))"
                           R"((?::([1-9]\d{0,4}|\{\w+\}))?(/[!-"$-~]*)?)");
     const std::string url = in.Text("url");
     std::string scheme, login;
@@ -172,11 +204,11 @@ class RequestReader {
   }
 
   /// Those that were read earlier win.
-  void ReadHeaders(const JsonReader& in) {
+  void ReadHeaders(const JsonReader& in, const std::string& key = "headers") {
     static const RE2 kName(R"([\w-]+)"), kOwn("(?i)content-length|transfer-encoding");
     const std::string what = R"(a text for each header, e.g. {"X-Token": "{TOKEN}"})";
-    for (const auto& [name, value] : in.Object("headers", what).items()) {
-      if (!value.is_string() || !RE2::FullMatch(name, kName)) in.Expect("headers", what, name);
+    for (const auto& [name, value] : in.Object(key, what).items()) {
+      if (!value.is_string() || !RE2::FullMatch(name, kName)) in.Expect(key, what, name);
       if (RE2::FullMatch(name, kOwn))
         in.Fail("remove " + name + " from \"headers\": Cleave sets it");
       const std::string text = Template(in, value.get<std::string>());
@@ -207,8 +239,8 @@ class RequestReader {
     for (const auto& [name, path] : values.items()) {
       form_.values[name] = Place(in.Part("values", values), name, path);
     }
-    ReadAnswers(in);
-    ReadAnswers(shared);
+    ReadAnswers(in, false);
+    ReadAnswers(shared, true);
   }
 
   ResponseValue Place(const JsonReader& in, const std::string& key, const Json& json) {
@@ -232,7 +264,7 @@ class RequestReader {
   }
 
   /// Those that were read earlier are tried first.
-  void ReadAnswers(const JsonReader& in) {
+  void ReadAnswers(const JsonReader& in, bool shared) {
     const Json* list = in.Find("answers");
     if (list == nullptr) return;
     if (!list->is_array()) {
@@ -240,6 +272,7 @@ class RequestReader {
     }
     for (size_t i = 0; i < list->size(); ++i) {
       form_.answers.push_back(Rule(in.Part("answers[" + std::to_string(i) + "]", (*list)[i])));
+      form_.answers.back().shared = shared;
     }
   }
 
@@ -251,6 +284,11 @@ class RequestReader {
       return {code, code};
     }
     const std::string text = PlainText(status);
+    if (form_.transport == Transport::kGrpc) {
+      const int code = GrpcStatusNamed(text);
+      if (code < 0) in.Fail(UnknownWord("status of gRPC", text, GrpcStatusNames()));
+      return {code, code};
+    }
     if (!RE2::FullMatch(text, kStatus)) {
       in.Expect("status", R"(a status such as 404 or "5xx", or a list of these)", status);
     }
@@ -290,7 +328,7 @@ class RequestReader {
   }
 
   std::string Template(const JsonReader& in, std::string text) {
-    static const RE2 kConverted(R"(\{([A-Za-z]\w*):(text|number|base64|raw|length)\})");
+    static const RE2 kConverted(R"(\{([A-Za-z]\w*):(text|number|base64|raw|length|digits)\})");
     static const RE2 kAlmost(R"(\{[A-Za-z]\w*:(\w+)\})");
     RE2::GlobalReplace(&text, kConverted, R"({\1__\2})");
     if (std::string word; RE2::PartialMatch(text, kAlmost, &word)) {
@@ -312,10 +350,11 @@ class RequestReader {
 }  // namespace
 
 RequestForm ReadRequestForm(const JsonReader& in, const JsonReader& file,
-                            const std::vector<std::string>& takes, std::set<std::string> given) {
+                            const std::vector<std::string>& takes, std::set<std::string> given,
+                            const std::filesystem::path& folder) {
   RequestForm form;
   form.given = std::move(given);
-  RequestReader(file, &form).Read(in, takes);
+  RequestReader(file, &form).Read(in, takes, folder);
   return form;
 }
 

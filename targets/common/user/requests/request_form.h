@@ -1,6 +1,7 @@
 // A request as a target file describes it: see docs/reference/requests.md.
 #pragma once
 
+#include <filesystem>
 #include <map>
 #include <memory>
 #include <optional>
@@ -14,7 +15,9 @@
 namespace cleave {
 
 /// How a request travels. Each has a RequestChannel.
-enum class Transport : uint8_t { kHttp, kLines, kCommand };
+enum class Transport : uint8_t { kHttp, kGrpc, kLines, kCommand };
+
+class GrpcMethod;
 
 /// A field of the response, and what it must be: a value, or another field.
 struct FieldCondition {
@@ -30,6 +33,7 @@ struct AnswerRule {
   std::shared_ptr<const re2::RE2> match;
   std::vector<FieldCondition> where;
   std::string means;  // "ok", "absent", or a code of errors.h
+  bool shared = false;  // by all requests of a transport
 };
 
 /// Where the messages of a text protocol end.
@@ -56,6 +60,7 @@ struct RequestForm {
   std::vector<std::string> command;
   std::vector<Json> lines;  // for the server, or for the command's input
   LineFraming framing;
+  std::shared_ptr<const GrpcMethod> grpc;
 
   std::vector<FieldCondition> expect;
   std::shared_ptr<const re2::RE2> expect_text;
@@ -77,9 +82,10 @@ struct RequestForm {
 std::pair<std::string, std::string> SplitConversion(const std::string& placeholder);
 
 /// `in` has the request, and `file` the whole target file. `takes` are the keys that name a value
-/// of the response, and `given` is RequestForm::given. Throws UsageError.
+/// of the response, and `given` is RequestForm::given. `folder` is the file's. Throws UsageError.
 RequestForm ReadRequestForm(const JsonReader& in, const JsonReader& file,
-                            const std::vector<std::string>& takes, std::set<std::string> given);
+                            const std::vector<std::string>& takes, std::set<std::string> given,
+                            const std::filesystem::path& folder = {});
 
 /// For "http://{ip}:PORT/PATH". It has the shared headers, and any 2xx is ok, also a web page. Its
 /// placeholders are not escaped, and its connection is not kept. Nothing for another URL.

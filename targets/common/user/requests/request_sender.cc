@@ -18,7 +18,8 @@ bool RefusesLogin(const RequestAnswer& answer, bool untried_secret) {
 StoreError WithAdviceOnTls(const StoreError& error, const RequestForm& form, bool running) {
   const std::string text = error.what();
   if (text.find("certificate cannot be verified") == std::string::npos) return error;
-  const std::string key = form.transport == Transport::kLines ? "lines" : "http";
+  std::string key = form.transport == Transport::kLines ? "lines" : "http";
+  if (form.grpc) key = "grpc";
   const std::string advice = running ? "; ?cacert=FILE in the URL names its authority"
                                      : "; \"" + key + R"(": {"self_signed": true} accepts it)";
   return {error.symbol, text + advice, error.definite};
@@ -40,12 +41,16 @@ std::unique_ptr<RequestChannel> RequestSender::Open(const RequestForm& form,
     for (std::string* name : {&files.authorities, &files.certificate, &files.key}) {
       if (!name->empty()) *name = shared_->folder / *name;
     }
-    TlsContext& known = shared_->tls[Join(
-        {files.authorities, files.certificate, files.key, files.trusts_anyone ? "any" : ""}, "\n")];
-    if (!known) known = MakeTlsContext(files);
+    const char* const trust = files.trusts_anyone ? "any" : "";
+    const char* const protocol = form.grpc ? "h2" : "";
+    TlsContext& known =
+        shared_
+            ->tls[Join({files.authorities, files.certificate, files.key, trust, protocol}, "\n")];
+    if (!known) known = MakeTlsContext(files, protocol);
     tls = known;
   }
   switch (form.transport) {
+    case Transport::kGrpc: return MakeGrpcChannel(tls);
     case Transport::kLines: return MakeLineChannel(tls);
     case Transport::kCommand: return MakeCommandChannel(shared_->commands);
     case Transport::kHttp: break;
@@ -77,7 +82,8 @@ asio::awaitable<RequestAnswer> RequestSender::Exchange(const ResponseAccount::Se
 asio::awaitable<RequestAnswer> RequestSender::Send(const ResponseAccount::Sent& sent,
                                                    const RequestFiller& filler) {
   const RequestForm& form = sent.form;
-  const Route route = form.transport == Transport::kCommand ? Route() : RouteOf(form, filler);
+  Route route = form.transport == Transport::kCommand ? Route() : RouteOf(form, filler);
+  route.timeout = sent.timeout;
   if (!filler.node().contains(kUrlOfConnect)) co_return co_await Exchange(sent, route, filler);
   if (const std::string why = WhyNotToSend(form, route, filler.node()); !why.empty()) {
     throw RequestRefused(why);

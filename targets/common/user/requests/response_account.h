@@ -19,6 +19,7 @@ class ResponseAccount {
     const RequestForm& form;
     const std::string& node;
     const Invocation* operation = nullptr;
+    std::chrono::milliseconds timeout{0};
   };
 
   void Note(const Sent& sent, const RequestAnswer& answer, const Understanding& understood);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "harness/base/base64.h"
 #include "harness/run/client.h"
 #include "harness/run/logins/secrets.h"
 
@@ -23,6 +24,7 @@ std::string BaseOfPaths(const StoreUrl& url, const std::string& path) {
 std::string Route::Origin(Transport transport) const {
   std::string scheme = encrypted ? "https" : "http";
   if (transport == Transport::kLines) scheme = encrypted ? "tls" : "tcp";
+  if (transport == Transport::kGrpc) scheme = encrypted ? "grpcs" : "grpc";
   return scheme + "://" + HostAndPort(host, port);
 }
 
@@ -77,6 +79,15 @@ Route RouteOf(const RequestForm& form, const RequestFiller& filler) {
   }
   route.exposed = encrypts == true && !route.encrypted;
   return route;
+}
+
+std::map<std::string, std::string> HeadersWithLogin(const RequestForm& form, const Route& route,
+                                                    const RequestFiller& filler) {
+  std::map<std::string, std::string> headers = filler.Headers(form);
+  if (route.login.empty()) return headers;
+  AddSecret(Base64Encode(route.login));
+  headers.emplace("authorization", "Basic " + Base64Encode(route.login));
+  return headers;
 }
 
 bool CarriesSecret(const RequestForm& form, const Placeholders& node) {

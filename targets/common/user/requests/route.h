@@ -2,6 +2,7 @@
 // names every address that gets a request.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <string>
 
@@ -23,6 +24,7 @@ struct Route {
   std::string login;     // "user:password"; "": none
   bool to_url = false;   // it leads to the URL of --connect
   bool exposed = false;  // it is not encrypted, although that URL is
+  std::chrono::milliseconds timeout{0};  // which a server may be told; 0: none
 
   /// "https://db1:8200"
   std::string Origin(Transport transport) const;
@@ -37,6 +39,10 @@ std::optional<bool> SchemeEncrypts(const std::string& scheme);
 /// A request for the node's own host and the clients' port follows the URL of --connect, if there
 /// is one. Throws like PortOfRequest.
 Route RouteOf(const RequestForm& form, const RequestFiller& filler);
+
+/// The request's headers, with the route's login unless they have one of their own.
+std::map<std::string, std::string> HeadersWithLogin(const RequestForm& form, const Route& route,
+                                                    const RequestFiller& filler);
 
 /// Whether the request has a login, a known secret, or a value of "setup".
 bool CarriesSecret(const RequestForm& form, const Placeholders& node);

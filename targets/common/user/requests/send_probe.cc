@@ -32,10 +32,11 @@ Understanding UnderstandingOfProbe(const RequestAnswer& answer) {
 }
 
 asio::awaitable<void> SendSteps(RequestSender& sender, const NodeProbe& probe,
-                                const Placeholders& node, ProbeAnswer* result) {
+                                const Placeholders& node, std::chrono::milliseconds limit,
+                                ProbeAnswer* result) {
   const RequestFiller filler(node, result->values);
   for (const RequestForm& form : probe.requests().subspan(result->steps)) {
-    const ResponseAccount::Sent sent = {form, node.at("node")};
+    const ResponseAccount::Sent sent = {form, node.at("node"), nullptr, limit};
     RequestAnswer answer = co_await sender.Send(sent, filler);
     const bool last = &form == &probe.requests().back();
     const bool goes_on = answer.ok() || (answer.means == "absent" && !last);
@@ -80,7 +81,7 @@ asio::awaitable<ProbeAnswer> SendProbe(std::shared_ptr<RequestSender> sender, No
     result.output.clear();
   };
   try {
-    co_await FinishWithin(limit, SendSteps(*sender, probe, node, &result));
+    co_await FinishWithin(limit, SendSteps(*sender, probe, node, limit, &result));
   } catch (const StoreError& error) {
     fail(ProbeAnswer::kFailed, std::string("failed: ") + error.what());
     if (error.symbol == "timeout") {

@@ -22,7 +22,7 @@ struct TableClients::State {
   std::map<std::string, Tally> tallies = {};  // by field
   std::map<std::string, bool> written = {};   // by key: whether a write was acknowledged
   bool knows_absence = false;                 // a read was understood as absent
-  std::optional<Json> absent_value = {};      // a text that seems to stand for an absent key
+  std::optional<Json> absent_value = {};      // it seems to stand for an absent key
 };
 
 namespace {
@@ -37,8 +37,9 @@ Json PlaceholdersOfCall(const TableFunction& function, const Invocation& call) {
   return given;
 }
 
-/// Every value that Cleave writes has a number in it.
-std::optional<Json> TextWithoutNumber(const Json& value, const std::string& key) {
+/// Every value that Cleave writes to a key has a positive number in it.
+std::optional<Json> UnwritableValue(const Json& value, const std::string& key) {
+  if (value.is_number() && value <= 0) return std::optional<Json>(std::in_place, value);
   if (!value.is_string()) return std::nullopt;
   auto text = value.get<std::string>();
   if (const size_t at = text.find(key); at != std::string::npos) text.erase(at, key.size());
@@ -61,11 +62,12 @@ class TableClient : public Client {
     if (!reads) state_->written.try_emplace(key);
     const bool acknowledged = state_->written.contains(key) && state_->written.at(key);
 
+    const std::chrono::milliseconds timeout((call.deadline - call.time) / 1'000'000);
     Json given = PlaceholdersOfCall(*function, call);
     const RequestFiller filler(node_, given);
     for (size_t step = 0;; ++step) {
       const RequestForm& form = function->probe.requests()[step];
-      const ResponseAccount::Sent sent = {form, node_.at("node"), &call};
+      const ResponseAccount::Sent sent = {form, node_.at("node"), &call, timeout};
       RequestAnswer answer;
       try {
         answer = co_await sender_.Send(sent, filler);
@@ -100,13 +102,14 @@ class TableClient : public Client {
       understood.mend = AdviceOnAbsence(sent.form, call, answer);
       return;
     }
+    if (call.key.is_null()) return;
     const std::string key = PlainText(call.key);
-    const std::optional<Json> text = TextWithoutNumber(outcome->completion->value, key);
+    const std::optional<Json> text = UnwritableValue(outcome->completion->value, key);
     if (text && (!state_->written.contains(key) || *text == "" || LooksAbsent(answer))) {
       state_->absent_value = text;
     }
     if (!text || !state_->absent_value || *text != *state_->absent_value) return;
-    understood = {Understanding::kMisfit, "has a text that seems to stand for an absent key",
+    understood = {Understanding::kMisfit, "has a value that seems to stand for an absent key",
                   AdviceOnAbsence(sent.form, call, answer)};
     outcome->completion = Refused("nonsense", "the response " + understood.words);
   }
