@@ -7,6 +7,7 @@ add_subdirectory(controller)
 add_subdirectory(shrink)
 add_subdirectory(suite)
 add_subdirectory(explore)
+add_subdirectory(init)
 add_subdirectory(cli)
 
 if(CLEAVE_TESTS)

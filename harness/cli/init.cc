@@ -1,4 +1,5 @@
-// cleave init: copies the templates of targets/clients/template into a new folder.
+// cleave init: copies the templates of targets/clients/template into a new folder. With the
+// commands of a README, harness/init writes a target file instead.
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
@@ -10,6 +11,8 @@
 #include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
+#include "harness/cli/test_arguments.h"
+#include "harness/init/init_store.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -19,6 +22,7 @@ struct InitArguments {
   std::string folder;
   std::string language = "python";
   bool workload = false;
+  ReadmeCommands readme;
 };
 
 struct ClientLanguage {
@@ -162,6 +166,34 @@ int InitWorkload(const InitArguments& arguments) {
   return 0;
 }
 
+int InitFromReadme(const InitArguments& arguments) {
+  RequireStoreName(arguments.folder);
+  return InitFromCommands(arguments.folder, arguments.readme, [](const std::string& file) {
+    return MakePlan(ToTestOptions(ParseTestWords({file, "--nemesis", "none"})));
+  });
+}
+
+std::vector<CLI::Option*> AddReadmeOptions(CLI::App* command, ReadmeCommands* readme) {
+  std::vector<CLI::Option*> options = {
+      command->add_option("--ports", readme->ports, "where each node serves its clients: 9001,9002")
+          ->delimiter(',')
+          ->check(CLI::Range(1, 65535).description(""))
+          ->type_name("LIST"),
+      command
+          ->add_option("--start", readme->starts, "starts a node, as in your README; once for each")
+          ->type_name("COMMAND"),
+      command->add_option("--procfile", readme->procfile, "has these commands instead")
+          ->type_name("FILE"),
+      command
+          ->add_option("--write", readme->write,
+                       "writes {value} to {key}: curl, or your own client")
+          ->type_name("COMMAND"),
+      command->add_option("--read", readme->read, "reads {key}")->type_name("COMMAND")};
+  for (CLI::Option* option : options)
+    option->allow_extra_args(false)->excludes("--workload", "--language");
+  return options;
+}
+
 }  // namespace
 
 void AddInit(CLI::App& app, Action* action) {
@@ -177,11 +209,18 @@ void AddInit(CLI::App& app, Action* action) {
                    "of the client or the workload; http needs no client")
       ->check(CLI::IsMember({"http", "python", "javascript", "go", "rust"}))
       ->capture_default_str();
+  const std::vector<CLI::Option*> of_readme = AddReadmeOptions(command, &arguments->readme);
   command->footer(
+      "With --start or --procfile, it writes NAME.json here, and starts the store to complete it.\n"
       "It never overwrites a file.\n\nExamples:\n  cleave init mystore\n"
-      "  cleave init shop --workload");
-  command->callback([action, arguments] {
-    *action = [arguments] { return (arguments->workload ? InitWorkload : InitStore)(*arguments); };
+      "  cleave init shop --workload\n"
+      "  cleave init kv --ports 9001,9002,9003 --procfile Procfile \\\n"
+      "    --write 'curl -X PUT localhost:9001/{key} -d {value}' --read 'curl "
+      "localhost:9001/{key}'");
+  command->callback([action, arguments, of_readme] {
+    auto* init = arguments->workload ? InitWorkload : InitStore;
+    if (!std::ranges::all_of(of_readme, &CLI::Option::empty)) init = InitFromReadme;
+    *action = [arguments, init] { return init(*arguments); };
   });
 }
 

@@ -1,0 +1,1 @@
+cleave_library(cleave_init cleave_pch_asio LINK cleave_controller)

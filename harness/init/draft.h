@@ -1,0 +1,44 @@
+// A target file that `cleave init` makes from the commands of a store's README.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/base/json.h"
+
+namespace cleave {
+
+struct Draft {
+  std::filesystem::path folder;  // the user's, which gets the file
+  std::vector<int> ports;        // of each node's clients
+  Json json = Json::object();
+  std::map<std::string, std::string> comments = {};  // by key, or by function of the client
+  std::vector<std::string> notes = {};               // for the user, before anything starts
+
+  /// Ignores a note that it has already.
+  void Note(const std::string& note);
+  std::string Text() const;
+};
+
+// These throw UsageError.
+
+/// The commands of a Procfile.
+std::vector<std::string> LinesOfProcfile(const std::filesystem::path& file);
+
+/// Adds "start", and what it needs. There is a line for each port, or one for all. With
+/// `joins_once`, an option such as --join is only for a node's first start.
+void DraftStart(const std::vector<std::string>& lines, bool joins_once, Draft* draft);
+
+/// The request that does what this command line does, on any node.
+Json DraftRequest(const std::string& line, Draft* draft);
+
+/// The same for the words of these two commands.
+Json RequestOfGrpcurl(const std::vector<std::string>& words, Draft* draft);
+Json RequestOfCurl(const std::vector<std::string>& words, Draft* draft);
+
+/// The program as a command in any folder finds it. Cleave gives its commands a PATH of its own.
+std::string ProgramOfUser(const std::string& word, const Draft& draft);
+
+}  // namespace cleave

@@ -1,0 +1,80 @@
+// Turns the command line of a client into a request that can go to any node.
+#include <re2/re2.h>
+
+#include <algorithm>
+
+#include "harness/base/suggest.h"
+#include "harness/base/words.h"
+#include "harness/init/draft.h"
+#include "harness/init/shell_line.h"
+
+namespace cleave {
+namespace {
+
+std::string NameOfProgram(const ShellCommand& command) {
+  return std::filesystem::path(command.words.front()).filename();
+}
+
+/// The lines that `echo` or `printf` prints.
+Json PrintedLines(const ShellCommand& command) {
+  std::vector<std::string> words(command.words.begin() + 1, command.words.end());
+  if (!words.empty() && RE2::FullMatch(words.front(), "-[en]+")) words.erase(words.begin());
+  std::string text = Join(words, " ");
+  if (NameOfProgram(command) == "printf" && words.size() != 1) {
+    throw UsageError("give printf its whole text as one word");
+  }
+  RE2::GlobalReplace(&text, R"(\\r)", "\r");
+  RE2::GlobalReplace(&text, R"(\\n)", "\n");
+  return text;
+}
+
+/// A client that knows all nodes keeps them. One that names a single node gets each in turn.
+Json CommandForAnyNode(const ShellCommand& command, Draft* draft) {
+  std::vector<std::string> words = command.words;
+  words.front() = ProgramOfUser(words.front(), *draft);
+  if (!command.variables.empty()) {
+    words.insert(words.begin(), command.variables.begin(), command.variables.end());
+    words.insert(words.begin(), "env");
+  }
+  std::set<std::string> named;
+  for (const int port : draft->ports) {
+    const std::string pattern = "\\b" + std::to_string(port) + "\\b";
+    if (RE2::PartialMatch(Join(words), pattern)) named.insert(pattern);
+  }
+  if (named.size() != 1 && Join(words).find("{port}") == std::string::npos) {
+    draft->Note(command.words.front() +
+                " chooses its node itself, so a report cannot tell which one answered.");
+  }
+  if (named.size() != 1) return words;
+  for (std::string& word : words) {
+    RE2::GlobalReplace(&word, *named.begin(), "{port}");
+    RE2::GlobalReplace(&word, R"(\b(localhost|127\.0\.0\.1)\b)", "{ip}");
+  }
+  return words;
+}
+
+}  // namespace
+
+Json DraftRequest(const std::string& line, Draft* draft) {
+  std::set<std::string> secrets;
+  std::vector<ShellCommand> commands = SplitShellLine(line, {}, &secrets);
+  for (const std::string& name : secrets) draft->json["environment"][name]["from"] = name;
+  // Cleave finds the value in the response itself.
+  if (commands.size() > 1 && NameOfProgram(commands.back()) == "jq") commands.pop_back();
+
+  const std::string first = NameOfProgram(commands.front()), last = NameOfProgram(commands.back());
+  if (commands.size() == 1 && first == "curl") return RequestOfCurl(commands[0].words, draft);
+  if (commands.size() == 1 && first == "grpcurl") return RequestOfGrpcurl(commands[0].words, draft);
+  if (commands.size() == 1) return {{"command", CommandForAnyNode(commands[0], draft)}};
+  if (commands.size() > 2 || (first != "echo" && first != "printf")) {
+    throw UsageError("in `" + line + "`, only echo or printf may stand before the |");
+  }
+  // Anything counts as a success, until the rehearsal has shown how one looks.
+  const Json lines = PrintedLines(commands[0]);
+  if (last == "nc" || last == "netcat" || last == "ncat" || last == "telnet") {
+    return {{"url", "tcp://{ip}:{port}"}, {"send", lines}, {"expect", "^"}};
+  }
+  return {{"command", CommandForAnyNode(commands[1], draft)}, {"input", lines}, {"expect", "^"}};
+}
+
+}  // namespace cleave

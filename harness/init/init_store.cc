@@ -1,0 +1,142 @@
+// See init_store.h.
+#include "harness/init/init_store.h"
+
+#include <iostream>
+
+#include "harness/base/environment.h"
+#include "harness/base/suggest.h"
+#include "harness/base/write_file.h"
+#include "harness/controller/doctor/rehearsal.h"
+#include "harness/controller/run_plan.h"
+#include "harness/controller/screen/wrapped.h"
+#include "harness/init/observed.h"
+
+namespace cleave {
+namespace {
+
+Json& RequestsOf(Draft& draft) { return draft.json["client"].front(); }
+
+void RequireCommands(const ReadmeCommands& commands) {
+  if (commands.starts.empty() == commands.procfile.empty()) {
+    throw UsageError("give either --start for each node, or --procfile");
+  }
+  if (commands.ports.empty()) throw UsageError("--ports must name the clients' port of each node");
+  const auto lacks = [](const std::string& line, const char* name) {
+    return line.find(name) == line.npos;
+  };
+  if (lacks(commands.write, "{key") || lacks(commands.write, "{value")) {
+    throw UsageError(
+        "--write must be a command with {key} and {value}, such as 'curl -X PUT "
+        "localhost:9001/kv/{key} -d {value}'");
+  }
+  if (lacks(commands.read, "{key")) {
+    throw UsageError("--read must be a command with {key}, such as 'curl localhost:9001/kv/{key}'");
+  }
+}
+
+Draft FirstDraft(const std::string& name, const ReadmeCommands& commands, bool joins_once) {
+  Draft draft = {std::filesystem::current_path(), commands.ports};
+  draft.json = {{"name", name}, {"nodes", commands.ports.size()}, {"localhost", true}};
+  draft.json["ports"]["port"] = commands.ports;
+  draft.comments["localhost"] = "Each node has its own network, and finds the others on localhost.";
+  const bool listed = commands.procfile.empty();
+  DraftStart(listed ? commands.starts : LinesOfProcfile(commands.procfile), joins_once, &draft);
+  draft.json["ready"] = "tcp://{ip}:{port}";
+  draft.json["start_timeout"] = "40s";
+  const Json requests = {{"write", DraftRequest(commands.write, &draft)},
+                         {"read", DraftRequest(commands.read, &draft)}};
+  draft.json["client"]["register"] = requests;
+  draft.comments["write"] =
+      R"(After any other response, the outcome is unknown. "answers" can name definite errors.)";
+  return draft;
+}
+
+class DraftRehearsals {
+ public:
+  DraftRehearsals(std::string file, const std::function<Plan(const std::string&)>& plan_of)
+      : file_(std::move(file)), plan_of_(plan_of) {}
+
+  /// `always_joining` differs from `draft` if the nodes join by an option.
+  int Complete(Draft draft, Draft always_joining, const std::filesystem::path& folder) {
+    std::cout << "Starting the store, to see how it responds." << std::endl;
+    Rehearsal last = Try(draft, folder / "first");
+    if (FillInObserved(calls_, &RequestsOf(draft))) {
+      std::cout << "Starting it again, to rehearse the file." << std::endl;
+      last = Try(draft, folder / "second");
+    } else if (last.Fits()) {
+      last.Add(Rehearsal::kProblem, "read", "no response has shown a written value");
+    }
+    const bool lost_its_cluster = last.started && (last.apart || !last.restarted);
+    if (lost_its_cluster && draft.json["start"] != always_joining.json["start"]) {
+      std::cout << "Starting it once more, with nodes that join at every start." << std::endl;
+      RequestsOf(always_joining) = RequestsOf(draft);
+      const Rehearsal other = Try(always_joining, folder / "third");
+      if (other.restarted && !other.apart) std::tie(draft, last) = std::tie(always_joining, other);
+    }
+    if (last.Fits()) NoteWhoServes(&last, &draft);
+    WriteFile(file_, draft.Text());
+    std::cout << "\n" << ScreenOf(last) << "\nwrote " << file_ << "\n" << NextStep(last);
+    return last.Fits() ? 0 : kEnvironment;
+  }
+
+ private:
+  Rehearsal Try(const Draft& draft, const std::filesystem::path& folder) {
+    WriteFile(file_, draft.Text());
+    return Rehearse(plan_of_(file_), folder, [this](const auto& sent, const RequestAnswer& answer) {
+      const Invocation* const call = sent.operation;
+      if (call == nullptr) return;
+      const std::string written = call->value.is_null() ? "" : PlainText(call->value);
+      calls_.push_back({sent.node, PlainText(call->key), written, answer});
+    });
+  }
+
+  static void NoteWhoServes(Rehearsal* seen, Draft* draft) {
+    if (draft->ports.size() == 1 || seen->writers.size() > 1 || seen->readers != seen->writers)
+      return;
+    draft->json["leader_only"] = true;
+    draft->comments["leader_only"] = "Only one node served reads and writes.";
+    std::erase_if(seen->more_keys,
+                  [](const auto& key) { return key.starts_with("\"leader_only"); });
+  }
+
+  std::string NextStep(const Rehearsal& last) const {
+    const std::string cleave = "\n  " + CleaveAsCalled();
+    if (!last.Fits())
+      return "Mend the problem there, and rehearse it:" + cleave + " doctor " + file_ + "\n";
+    // The store's sources may have a folder of that name.
+    const bool taken =
+        std::filesystem::exists("store") && !std::filesystem::is_symlink("store/latest");
+    return "Now test the store:" + cleave + " test " + file_ + (taken ? " --store runs\n" : "\n");
+  }
+
+  const std::string file_;
+  const std::function<Plan(const std::string&)>& plan_of_;
+  std::vector<ObservedCall> calls_;
+};
+
+}  // namespace
+
+int InitFromCommands(const std::string& name, const ReadmeCommands& commands,
+                     const std::function<Plan(const std::string& file)>& plan_of) {
+  RequireCommands(commands);
+  const std::string file = name + ".json";
+  if (exists(std::filesystem::symlink_status(file))) {
+    throw UsageError(file +
+                     " exists already, so nothing was written: remove it, or choose another name");
+  }
+  const Draft draft = FirstDraft(name, commands, true), other = FirstDraft(name, commands, false);
+  WriteFile(file, draft.Text());
+  try {
+    RequireMachine(plan_of(file));
+  } catch (const std::exception&) {
+    std::filesystem::remove(file);
+    throw;
+  }
+  for (const std::string& note : draft.notes) std::cout << Wrapped("note:  " + note + "\n");
+  std::cout.flush();
+  return OnRehearsalStage([&](const std::filesystem::path& folder) {
+    return DraftRehearsals(file, plan_of).Complete(draft, other, folder);
+  });
+}
+
+}  // namespace cleave

@@ -1,0 +1,23 @@
+// Splits a command line from a README as a shell would, without running anything.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace cleave {
+
+struct ShellCommand {
+  std::vector<std::string> variables;  // NAME=VALUE, before the program
+  std::vector<std::string> words;
+};
+
+/// The commands of a pipeline. Quotes, backslashes, ~ and $NAME work. A comment, a last & and
+/// redirections of the output are dropped. Throws UsageError for other syntax. With `secrets`, a
+/// variable such as $TOKEN becomes the placeholder {TOKEN}, and is added there.
+std::vector<ShellCommand> SplitShellLine(const std::string& line,
+                                         const std::map<std::string, std::string>& known = {},
+                                         std::set<std::string>* secrets = nullptr);
+
+}  // namespace cleave

@@ -1,0 +1,50 @@
+"""init_test.py CLEAVE: from the commands of a README to a verdict."""
+import shutil
+import sys
+
+from described_test import CALM, HERE, Case
+
+from scripted_test import run_and_report
+
+CURL = ["--write", "curl -s localhost:9001/kv/{key} -d {value}",
+        "--read", "curl localhost:9001/kv/{key}"]
+
+
+class Init(Case):
+    def init(self, code, variables, *client):
+        shutil.copy(HERE / "testdata/readme_store.py", self.folder)
+        (self.folder / "data").mkdir(exist_ok=True)
+        self.write("data/k0", "the user's")
+        self.write("Procfile", "".join(
+            f"kv{n}: {variables} {sys.executable} readme_store.py "
+            f"{self.write(f'{n}.yaml', f'port: 900{n}')} ./data\r\n" for n in (1, 2)))
+        return self.cleave(code, "init", "kv", "--ports", "9001,9002", "--procfile", "Procfile",
+                           *client)
+
+    def test_a_correct_store_is_valid_and_the_users_data_stays(self):
+        said = self.init(0, "", *CURL)
+        self.assertLess(said.index("./data is a place for data"), said.index("Starting"))
+        self.assertIn("test kv.json", said)
+        self.assertIn('"leader_only": true', (self.folder / "kv.json").read_text())
+        self.cleave(0, "test", "kv.json", *CALM, "--ops", "200")
+        self.assertNotIn(("write", "fail"), {(one["f"], one["type"]) for one in self.events()})
+        self.assertEqual([file.read_text() for file in (self.folder / "data").iterdir()],
+                         ["the user's"])
+        self.assertIn("exists already", self.init(254, "", *CURL))
+
+    def test_a_bug_is_found_through_the_stores_own_client(self):
+        self.write("kvctl", '#!/bin/sh\nexec curl -s "$1/$2" ${3:+-d $3}')
+        (self.folder / "kvctl").chmod(0o755)
+        self.init(0, "FORWARD=1 BUG='yes please'", "--read", "./kvctl localhost:9001 {key}",
+                  "--write", "./kvctl localhost:9001 {key} {value}")
+        self.assertNotIn("leader_only", (self.folder / "kv.json").read_text())
+        self.assertIn("stale-read", self.cleave(1, "test", "kv.json", *CALM))
+
+    def test_a_mistake_leaves_no_file(self):
+        self.assertIn("option --retry", self.init(254, "", *CURL[:3], CURL[3] + " --retry 3"))
+        self.assertIn("'key'?", self.init(254, "", *CURL[:3], CURL[3] + "/{kye}"))
+        self.assertFalse((self.folder / "kv.json").exists())
+
+
+if __name__ == "__main__":
+    run_and_report()
