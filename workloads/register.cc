@@ -6,6 +6,9 @@
 // that checking needs no search. A cas expects a value that a recent operation of the key wrote.
 // This is often the current value, so that many succeed, and two often expect the same value.
 //
+// Neighbouring keys use different ranges of values. Otherwise a read of another key's value would
+// look like a stale read, or like a read of a failed write.
+//
 // If the target has deletes, they replace a third of the writes in every third key. All deletes
 // store the same value, so these keys need a search.
 #include <algorithm>
@@ -28,7 +31,17 @@ enum class Kind { kRead, kWrite, kCas, kDelete };
 struct RegisterMix {
   uint64_t seed;
   bool has_cas, deletes;
+  int64_t first_value = 1;
 };
+
+/// Operation 86 of key 11 stores 11086. The ranges repeat, because the history keeps each distinct
+/// value, and because the writes after the final reads use larger ones.
+int64_t FirstValueOfKey(int64_t key, int64_t operations) {
+  constexpr int64_t kValuesOfAllKeys = 100'000;
+  int64_t range = 1000;
+  while (range <= operations && range < kValuesOfAllKeys) range *= 10;
+  return key * range % kValuesOfAllKeys + 1;
+}
 
 /// The kind of operation n of a key. It is a pure function, so that a cas can find the writes
 /// before it.
@@ -45,14 +58,14 @@ int64_t PlausibleValue(const RegisterMix& mix, int64_t n, Random& random) {
   for (int64_t i = n - 1; i >= 0; --i) {
     const Kind kind = KindOf(mix, i);
     if (kind == Kind::kRead || kind == Kind::kDelete) continue;
-    if (random.Chance(kind == Kind::kWrite ? 0.6 : 0.4)) return i + 1;
+    if (random.Chance(kind == Kind::kWrite ? 0.6 : 0.4)) return mix.first_value + i;
   }
   return 0;
 }
 
 Op NthOp(const RegisterMix& mix, int64_t n, Random& random) {
   Op op;
-  const int64_t value = n + 1;
+  const int64_t value = mix.first_value + n;
   const Kind kind = KindOf(mix, n);
   const int64_t expected = kind == Kind::kCas && mix.has_cas ? PlausibleValue(mix, n, random) : 0;
   if (kind == Kind::kRead) {
@@ -72,6 +85,7 @@ Op NthOp(const RegisterMix& mix, int64_t n, Random& random) {
 GeneratorPtr KeyGenerator(RegisterMix mix, int64_t key, int64_t operations) {
   mix.seed = Random::For(mix.seed, "register " + KeyName(key)).Next();
   mix.deletes = mix.deletes && key % 3 == 1;
+  mix.first_value = FirstValueOfKey(key, operations);
   const auto nth = [mix](int64_t n, Random& random) { return NthOp(mix, n, random); };
   return gen::Limit(operations, gen::Fn(mix.seed, nth));
 }

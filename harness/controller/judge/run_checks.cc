@@ -6,6 +6,7 @@
 #include "harness/controller/judge/judge_failovers.h"
 #include "harness/controller/judge/judge_responses.h"
 #include "harness/controller/judge/judge_run.h"
+#include "harness/controller/judge/other_keys.h"
 #include "harness/controller/judge/position_check.h"
 #include "harness/controller/judge/term_check.h"
 #include "harness/run/record/severity.h"
@@ -79,6 +80,9 @@ void AddChecksOfRun(const RecordedRun& run, const Judges& judges, Judgement* jud
   const TestRecord no_record = {};
   const RunFacts facts = {run, run.test ? *run.test : no_record, judges, *judgement};
   std::vector<CheckResult>& results = judgement->results;
+  for (CheckResult& result : results) {
+    for (Anomaly& anomaly : result.anomalies) ExplainByOtherKey(run.history, &anomaly);
+  }
   for (const RunCheck& check : kRunChecks) {
     if (check.needs_record && !run.test) continue;
     std::optional<CheckResult> result = check.judge(facts);

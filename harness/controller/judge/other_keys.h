@@ -1,0 +1,13 @@
+// Recognises a read of another key's value. The checkers cannot, because they see each key alone.
+#pragma once
+
+#include "harness/history/history.h"
+#include "harness/history/verdict.h"
+
+namespace cleave {
+
+/// Names the other key in an anomaly about a value that its own key never had. The anomaly keeps
+/// its name. O(operations) for such an anomaly.
+void ExplainByOtherKey(const History& history, Anomaly* anomaly);
+
+}  // namespace cleave

@@ -1,0 +1,47 @@
+"""first_runs_test.py CLEAVE [CLASS]: what tests and searches say about an unfinished store."""
+import json
+import sys
+
+from connected_test import REGISTER, ConnectedCase
+from described_test import CALM, HERE
+from http_test import AT, HttpCase
+
+from scripted_test import run_and_report
+
+
+class Verdicts(ConnectedCase, HttpCase):
+    def connect(self, code, servers, *options):
+        urls = ",".join(f"http://127.0.0.1:{server.port}" for server in servers)
+        return self.run_store(code, {"name": "web", "client": {"register": REGISTER}}, *CALM,
+                              "--connect", urls, "--yes", "--ops", 200, *options)
+
+    def test_a_read_of_another_keys_value_is_called_that(self):
+        def mixes(request, data):
+            other = request.path[:-1] + "1"
+            if request.command == "GET" and request.path.endswith("k0") and other in data:
+                return 200, {"v": data[other]}
+            return None
+
+        self.assertRegex(self.connect(1, [self.serve(mixes)], "--key-count", 2),
+                         r'read-of-unwritten: A read of key "k0" on n1 returned 1\d{3}, '
+                         'which was the value of another key, "k1"')
+
+    def test_a_shared_value_is_another_keys_only_while_that_key_holds_it(self):
+        (self.folder / "run").mkdir()
+        held, failed = ("write", "b", 7, "ok"), ("write", "a", 7, "fail")
+        replaced = ("write", "b", 8, "ok")
+        for steps, name, named in [([held, failed], "read-of-failed-write", True),
+                                   ([held, replaced, failed], "read-of-failed-write", False),
+                                   ([held, replaced], "read-of-unwritten", True),
+                                   ([("write", "b", 7, "fail")], "read-of-unwritten", False)]:
+            self.write("run/history.jsonl", "".join(
+                json.dumps({"process": 0, "type": kind, "f": f, "key": key, "value": value}) + "\n"
+                for f, key, value, end in [*steps, ("read", "a", 7, "ok")]
+                for kind in ("invoke", end)))
+            said = self.cleave(1, "check", "run")
+            self.assertIn(name, said)
+            self.assertEqual('another key, "b"' in said, named, said)
+
+
+if __name__ == "__main__":
+    run_and_report()
