@@ -55,6 +55,7 @@ constexpr RunCheck kRunChecks[] = {
     {"functions", JudgeRefusedFunctions, HeadlineOfRefusals},
     {"workload", JudgeUnsentFunctions, HeadlineOfRefusals},
     {.name = "responses", .judge = JudgeResponses, .excuse = QuoteResponses},
+    {"leader-faults", JudgeAim, HeadlineOfAim},
     {"data", RequireJudgedData},
     // It comes last, because it may excuse all others.
     {.name = kFaultModel,

@@ -79,6 +79,11 @@ Json SequenceEventsOf(const History& history);
 /// Lists the refused sequences as not checked. No result if there are none.
 std::optional<CheckResult> JudgeSequences(const RunFacts& facts);
 
+/// Lists the faults for the leader that struck a random node as not checked. No result if there are
+/// none. It has a headline if the user asked for such faults, and none found the leader.
+std::optional<CheckResult> JudgeAim(const RunFacts& facts);
+std::string HeadlineOfAim(const CheckResult& result);
+
 /// Names the servers that Cleave killed because they did not stop in time. That is no anomaly, but
 /// it may explain one. No result if every stop was clean.
 std::optional<CheckResult> SummarizeStops(const RunFacts& facts);

@@ -42,6 +42,18 @@ class Verdicts(ConnectedCase, HttpCase):
             self.assertIn(name, said)
             self.assertEqual('another key, "b"' in said, named, said)
 
+    def test_a_fault_that_finds_no_leader_says_so(self):
+        faults = [{"after": {"ok": 9}, "f": "start-pause", "value": {"shape": "leader"}},
+                  {"after": {"ms": 100}, "f": "stop-pause"}]
+        leader = {"url": AT + "/status", "expect": {"$.leader": "$.me"}}
+        for fields in {}, {"leader": leader, "probe_timeout": "30s"}:
+            said = self.run_store((0, 2), self.store(nodes=2, **fields), *CALM[2:], "--ops", 150,
+                                  "--rate", 100, "--schedule",
+                                  self.write("pause.json", {"faults": faults}))
+            gaps = [gap["subject"] for gap in json.loads(self.stored("results.json"))["unchecked"]]
+            self.assertEqual("faults on the leader" in gaps, not fields, said)
+            self.assertEqual('by "leader" or "facts"' in said, not fields, said)
+
 
 if __name__ == "__main__":
     run_and_report()

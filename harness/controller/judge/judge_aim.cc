@@ -1,0 +1,65 @@
+// Finds the faults that were aimed at the leader, and struck a random node because none was known.
+#include <algorithm>
+
+#include "harness/base/json_at.h"
+#include "harness/controller/judge/run_checks.h"
+#include "harness/history/convergence.h"
+#include "harness/history/faults/fault_spans.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/history/verdict_words.h"
+
+namespace cleave {
+namespace {
+
+bool RecordsAnyLeader(const History& history) {
+  return std::ranges::any_of(history.faults(), [&history](const FaultEvent& event) {
+    return history.FunctionName(event.function) == "leader" &&
+           !TextAt(history.values().ToJson(event.value), "node").empty();
+  });
+}
+
+/// Otherwise Cleave has chosen that selector by itself.
+bool UserAimsAtLeader(const TestOptions& options) {
+  const auto aims = [](const std::string& word) { return RequestedFault(word).shape == "leader"; };
+  return !options.schedule.empty() || std::ranges::any_of(options.nemesis, aims);
+}
+
+}  // namespace
+
+std::optional<CheckResult> JudgeAim(const RunFacts& facts) {
+  uint64_t hits = 0, misses = 0;
+  for (const FaultSpan& span : FaultSpans(facts.run.history)) {
+    if (span.refused) continue;
+    if (TextAt(span.injected, "instead-of") == "leader") {
+      ++misses;
+    } else if (TextAt(span.injected, "shape") == "leader") {
+      ++hits;
+    }
+  }
+  const TestOptions& options = facts.test.options;
+  if (misses == 0 || options.nodes == 1) return std::nullopt;
+  const bool asked = UserAimsAtLeader(options);
+  const bool ever_known = hits > 0 || RecordsAnyLeader(facts.run.history);
+  // Such a store probably has no leader to miss.
+  if (!asked && !ever_known && OnlyConverges(options.consistency)) return std::nullopt;
+
+  CheckResult result;
+  result.applies = hits > 0;
+  result.data = {{"hits", hits}, {"misses", misses}, {"asked", asked}};
+  result.reason = Grouped(misses) + " of " + CountOf(hits + misses, "fault") +
+                  " for the leader struck a random node, because no leader was " +
+                  (ever_known ? "known at the time" : "ever known");
+  if (!ever_known && !facts.test.target_description.is_null()) {
+    result.reason += R"(. Cleave finds it by "leader" or "facts" in the target file)";
+  }
+  const char* subject = hits > 0 ? "some faults on the leader" : "faults on the leader";
+  result.unchecked.push_back({CheckEnding::kDoesNotApply, subject, result.reason});
+  return result;
+}
+
+std::string HeadlineOfAim(const CheckResult& result) {
+  if (result.applies || At(result.data, "asked") != true) return "";
+  return "not checked: " + result.unchecked.front().subject;
+}
+
+}  // namespace cleave
