@@ -82,7 +82,7 @@ void Cues::CountFromHere(int64_t now) {
   if (cue == nullptr || cue->log.empty()) return;
   std::vector<std::filesystem::path> folders;
   for (const auto& node : cluster_.nodes()) folders.push_back(node->log_directory());
-  lines_ = NewLines(std::move(folders));
+  lines_ = NewLines(folders);
   pattern_.emplace(cue->log);
 }
 

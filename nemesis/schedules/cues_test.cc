@@ -204,5 +204,15 @@ TEST(NewLines, AreThoseThatWereCompletedSince) {
   EXPECT_TRUE(lines.Match(elected));
 }
 
+TEST(NewLines, ComeFromAFileOfAnyNameAfterItsTruncation) {
+  const TemporaryDirectory directory;
+  directory.Write("trace.txt", "a line that is longer than the next\n");
+  NewLines lines({directory});
+  LogPattern elected("^elected$");
+  directory.Write("trace.txt", "elected\n");
+  EXPECT_TRUE(lines.Match(elected));
+  EXPECT_FALSE(lines.Match(elected));
+}
+
 }  // namespace
 }  // namespace cleave

@@ -1,8 +1,6 @@
 // See progress_log.h.
 #include "targets/migration/progress_log.h"
 
-#include <fstream>
-
 namespace cleave {
 
 std::optional<Json> ProgressIn(const std::string& line) {
@@ -16,23 +14,14 @@ std::optional<Json> ProgressIn(const std::string& line) {
   return progress;
 }
 
-ProgressLog::ProgressLog(std::filesystem::path file) : file_(std::move(file)) {
-  std::error_code none;
-  const auto size = std::filesystem::file_size(file_, none);
-  if (!none) read_ = static_cast<std::streamoff>(size);
-}
+ProgressLog::ProgressLog(const std::filesystem::path& file)
+    : log_(file.parent_path(), file.filename(), ServerLogs::kNoOthers) {}
 
 std::optional<Json> ProgressLog::Newest() {
-  std::error_code none;
-  const auto size = std::filesystem::file_size(file_, none);
-  if (none || static_cast<std::streamoff>(size) <= read_) return std::nullopt;
-  std::ifstream in(file_, std::ios::binary);
-  in.seekg(read_);
   std::optional<Json> newest;
-  for (std::string line; std::getline(in, line) && !in.eof();) {  // the last line may be torn
-    read_ += static_cast<std::streamoff>(line.size()) + 1;
-    if (auto progress = ProgressIn(line)) newest = std::move(progress);
-  }
+  log_.Read(/*ended=*/false, [&newest](const ServerLogLine& line) {
+    if (auto progress = ProgressIn(line.text)) newest = std::move(progress);
+  });
   return newest;
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "harness/base/json.h"
+#include "harness/run/nodes/server_logs.h"
 
 namespace cleave {
 
@@ -15,13 +16,12 @@ std::optional<Json> ProgressIn(const std::string& line);
 class ProgressLog {
  public:
   /// Begins at the present end of the log.
-  explicit ProgressLog(std::filesystem::path file);
+  explicit ProgressLog(const std::filesystem::path& file);
   /// The newest progress since the last call.
   std::optional<Json> Newest();
 
  private:
-  const std::filesystem::path file_;
-  std::streamoff read_ = 0;
+  ServerLogs log_;
 };
 
 }  // namespace cleave

@@ -14,8 +14,7 @@ namespace cleave {
 namespace {
 
 /// Also "store.log.1" and "store.log-20250101", which may come and go between two looks.
-bool IsNameOfServerLog(const std::string& name, const std::string& output) {
-  if (name == output) return true;
+bool IsNameOfServerLog(const std::string& name) {
   if (name.starts_with("client.log") || name.starts_with("operator.log")) return false;
   for (const char* packed : {".gz", ".bz2", ".xz", ".zst", ".zip"}) {
     if (name.ends_with(packed)) return false;
@@ -38,8 +37,8 @@ std::string BytesOfLogBefore(const ScopedFd& file, uint64_t end) {
 
 }  // namespace
 
-ServerLogs::ServerLogs(std::filesystem::path folder, std::string output)
-    : folder_(std::move(folder)), output_(std::move(output)), logs_(Open()) {
+ServerLogs::ServerLogs(std::filesystem::path folder, std::string output, Others others)
+    : folder_(std::move(folder)), output_(std::move(output)), others_(others), logs_(Open()) {
   for (Log& log : logs_) {
     log.read = SizeOfLog(PathOfOpenLog(log.file));
     log.tail = BytesOfLogBefore(log.file, log.read);
@@ -51,7 +50,9 @@ std::vector<ServerLogs::Log> ServerLogs::Open() const {
   std::error_code ignored;
   for (const auto& entry : std::filesystem::directory_iterator(folder_, ignored)) {
     const std::string name = entry.path().filename();
-    if (!IsNameOfServerLog(name, output_) || !entry.is_regular_file(ignored)) continue;
+    const bool followed = name == output_ || others_ == kAllFiles ||
+                          (others_ == kLogFiles && IsNameOfServerLog(name));
+    if (!followed || !entry.is_regular_file(ignored)) continue;
     ScopedFd file(open(entry.path().c_str(), O_RDONLY | O_CLOEXEC));
     struct stat status = {};
     if (fstat(file.get(), &status) != 0) continue;

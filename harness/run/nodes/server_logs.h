@@ -23,9 +23,12 @@ struct ServerLogLine {
 
 class ServerLogs {
  public:
+  /// The files that it follows beside the output.
+  enum Others : uint8_t { kLogFiles, kAllFiles, kNoOthers };
+
   ServerLogs() = default;
   /// Leaves out what the logs contain now. `output` is the name of the file for the output.
-  ServerLogs(std::filesystem::path folder, std::string output);
+  ServerLogs(std::filesystem::path folder, std::string output, Others others = kLogFiles);
 
   /// Passes on the new lines. A line without its end may still grow, unless the server has `ended`.
   void Read(bool ended, const std::function<void(const ServerLogLine&)>& take);
@@ -46,6 +49,7 @@ class ServerLogs {
 
   std::filesystem::path folder_;
   std::string output_;
+  Others others_ = kLogFiles;
   std::vector<Log> logs_;
 };
 
