@@ -46,9 +46,10 @@ FaultInfo Having(unsigned traits, FaultInfo row, Excuses excuses = Excuses::kNot
   return row;
 }
 
-FaultInfo ByName(Excuses excuses, FaultInfo row) {
+/// A correct store need not survive the loss of synced data, so no package has such a fault.
+FaultInfo Losing(Excuses excuses, FaultInfo row) {
   row.only_by_name = true;
-  return Having(0, std::move(row), excuses);
+  return Having(kMayLoseItsDisks, std::move(row), excuses);
 }
 
 FaultInfo OfClients(const char* name, const char* summary, FaultMaker* make, unsigned traits = 0) {
@@ -71,8 +72,9 @@ std::span<const FaultInfo> Faults() {
       Having(kSafe, OfPackets<kLoss>("loss", "some packets between nodes are lost")),
       Having(kSafe, OfPackets<kDuplicate>("duplicate", "some packets between nodes arrive twice")),
       Having(kSafe, OfPackets<kReorder>("reorder", "later packets between nodes overtake some")),
-      Having(kSafe, OfPackets<kCorrupt>("corrupt", "some packets between nodes are damaged",
-                                        {kUndetected})),
+      Having(kSafe | kMayFitChecksums,
+             OfPackets<kCorrupt>("corrupt", "some packets between nodes are damaged",
+                                 {kUndetected})),
       Having(kSafe, OfPackets<kRate>("rate", "links between nodes are slow")),
       Having(kSafe, OfPackets<kReset>("reset", "connections between nodes break")),
       Having(kSafe, OfPackets<kFlap>("flap", "links between nodes go down and up again and again")),
@@ -106,7 +108,7 @@ std::span<const FaultInfo> Faults() {
              {"shutdown", "process",
               "asks the servers of nodes to end (SIGTERM), later starts them again", NodeShapes(),
               MakeShutdown}),
-      ByName(
+      Losing(
           Excuses::kGivingUp,
           {"replace", "process",
            "nodes are lost with their disks, later empty machines replace them", one, MakeReplace}),
@@ -122,12 +124,12 @@ std::span<const FaultInfo> Faults() {
                               "some reads, writes and syncs of nodes end with an I/O error"),
              Excuses::kGivingUp),
       OfDisks<kSlow>("disk-slow", "the disks of nodes are slow"),
-      ByName(Excuses::kEveryNode,
+      Losing(Excuses::kEveryNode,
              OfDisks<kLies>("disk-lies",
                             "the disks of nodes say that they have synced, and have not")),
       {"clock", "clock", "sets the wall clocks of nodes wrong, later right again", ClockShapes(),
        MakeClock, Strikes::kClocks, "clocks of nodes"},
-      ByName(Excuses::kItsNodes,
+      Losing(Excuses::kItsNodes,
              {"damage", "disk", "kills a node and damages one of its files, later starts it again",
               DamageShapes(), MakeDamage, Strikes::kNodes, "", "", DamageShapesBeyondQuorum()}),
       {.name = "upgrade",
@@ -145,7 +147,7 @@ std::span<const FaultInfo> Faults() {
        .make = MakeDeletePod,
        .needs = kNeedsPods,
        .only_by_name = true,
-       .traits = kSafe | kEndsServers},
+       .traits = kSafe | kEndsServers | kMayLoseItsDisks},
       OfClients("answer-lost", "requests of clients arrive, and some answers are lost",
                 MakeAnswerLost),
       OfClients("request-delayed", "some requests arrive late, even after their client gave up",
@@ -159,7 +161,7 @@ std::span<const FaultInfo> Faults() {
        .shapes = one,
        .make = MakeCommandFault,
        .only_by_name = true,
-       .traits = kSafe | kNeedsNoMachine,
+       .traits = kSafe | kNeedsNoMachine | kMayLoseAnyDisk,
        .excuses = Excuses::kStopping},
       CrashPointRow(),
       ErrorPointRow(),

@@ -87,6 +87,9 @@ enum FaultTrait : unsigned {
   kMayCrashAll = 1 << 5,         // its shape "all" is chosen even beside other faults
   kCutsClients = 1 << 6,         // no client of the nodes that it strikes gets an answer
   kKillsServers = 1 << 7,        // they get no time to save anything
+  kMayLoseItsDisks = 1 << 8,     // the nodes that it strikes may lose what they have synced
+  kMayLoseAnyDisk = 1 << 9,      // so may every node
+  kMayFitChecksums = 1 << 10,    // if it does, wrong data may reach every disk
 };
 
 /// Which exits of a server a fault excuses: see docs/reference/runs.md.

@@ -100,5 +100,22 @@ TEST(ResponseRules, AMisfitIsNoPassIfACheckNeedsIt) {
   }
 }
 
+TEST(TermRules, AFaultThatMayLoseADiskExcusesItsTerms) {
+  const auto excused = [](const std::string& fault, Json value = Json::object()) {
+    TermCheck check;
+    value["nodes"] = Json::array({"n2"});
+    check.Take("start-" + fault, EventType::kInfo, value, 0);
+    const std::vector<Unchecked> gaps = check.Result(false).unchecked;
+    return gaps.size() < 2 ? "" : gaps[1].subject;
+  };
+  for (const char* fault : {"replace", "damage", "disk-lies", "delete-pod"}) {
+    EXPECT_EQ(excused(fault), "the terms of n2") << fault;
+  }
+  for (const char* fault : {"kill", "power-loss", "corrupt"}) EXPECT_EQ(excused(fault), "");
+  EXPECT_EQ(excused("command"), "the terms of all nodes");
+  EXPECT_EQ(excused("corrupt", {{"shape", "undetected"}}), "the terms of all nodes");
+  EXPECT_EQ(excused("corrupt", {{"checksum-fits", true}}), "the terms of all nodes");
+}
+
 }  // namespace
 }  // namespace cleave

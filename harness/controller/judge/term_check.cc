@@ -4,6 +4,8 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
+#include "nemesis/faults.h"
+#include "nemesis/registry.h"
 #include "targets/common/facts/fact_reader.h"
 
 namespace cleave {
@@ -19,6 +21,12 @@ std::vector<std::string> TextsInList(const Json& value, std::string_view key) {
   return texts;
 }
 
+bool MayLoseAnyDisk(const FaultInfo& fault, const Json& parameters) {
+  if (!fault.Has(kMayFitChecksums)) return fault.Has(kMayLoseAnyDisk);
+  // A replay has the flag for which the shape stands.
+  return TextAt(parameters, "shape") == kUndetected || At(parameters, "checksum-fits") == true;
+}
+
 }  // namespace
 
 void TermCheck::TakeLossOfDisks(const std::string& name, EventType type, const Json& value,
@@ -30,12 +38,12 @@ void TermCheck::TakeLossOfDisks(const std::string& name, EventType type, const J
     lost_disks_.insert(TextAt(value, "node"));
     return;
   }
-  const bool anywhere =
-      name == "start-command" ||
-      (name == "start-corrupt" && DumpJson(value).find("undetected") != std::string::npos);
-  const bool on_its_nodes = name == "start-replace" || name == "start-damage" ||
-                            name == "start-disk-lies" || name == "start-delete-pod";
-  if (!anywhere && !on_its_nodes) return;
+  constexpr std::string_view kStart = "start-";
+  if (!name.starts_with(kStart)) return;
+  const FaultInfo* const fault = FindFault(name.substr(kStart.size()));
+  if (fault == nullptr) return;
+  const bool anywhere = MayLoseAnyDisk(*fault, value);
+  if (!anywhere && !fault->Has(kMayLoseItsDisks)) return;
   votes_lost_ = votes_lost_.value_or(time);
   // Only the completion says which nodes the fault has struck.
   losing_disks_ = type == EventType::kInvoke;
