@@ -17,6 +17,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/logins/store_url.h"
 #include "harness/run/request/run_place.h"
+#include "harness/run/target_traits.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
@@ -139,6 +140,10 @@ TestOptions ToTestOptions(const TestRequest& typed) {
   }
   AddSequences(request, *target, &options);
   ChooseForFailovers(request, *target, &options);
+  if (!request.Has(&TestOptions::rate) && TraitsOfTarget(*target).process_per_operation) {
+    constexpr double kRateOfCommands = 50;
+    options.rate = kRateOfCommands;
+  }
   if (!request.Has(&TestOptions::nemesis_interval)) {
     options.nemesis_interval = target->nemesis_interval > 0
                                    ? target->nemesis_interval

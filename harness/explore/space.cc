@@ -9,6 +9,7 @@
 #include "harness/explore/kinds.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/request/run_place.h"
+#include "harness/run/target_traits.h"
 #include "harness/run/workload_error.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
@@ -50,9 +51,10 @@ SearchSpace::SearchSpace(ExploreSetup setup)
                    std::ranges::count(setup_.survives, kTargetDefaults) == 0 && !options.running &&
                    !base_.target->variants.empty();
   AddNodes();
-  // Most faults show as much under a light load, which leaves the processor to further runs.
-  AddOption("rate", {{"30", 0.4}, {"100", 8}, {"300", 3}, {"1000", 1}});
-  if (!options.running) AddOption("rate", {{"3000", 0.3}});  // others may be using a running store
+  if (!TraitsOfTarget(*base_.target).process_per_operation) {
+    AddRates();
+    AddLoads();
+  }
   AddOption("concurrency", {{"5", 4}, {"10", 6}, {"20", 1.5}});
   AddOption("op-timeout", {{"500ms", 10}, {"2s", 3}, {"10s", 0.5}});
   // Races between clients need keys that are contended, or that are just being made.
@@ -68,7 +70,6 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   }
   AddVariants();
   AddSettings();
-  AddLoads();
   AddFaults();
   AddOrders();
   if (!Values("nodes").empty()) AddSingleNode();
@@ -275,6 +276,13 @@ void SearchSpace::AddSettings() {
       Add("tuning", flag.name + "=" + value, value == flag.tries.front() ? 2 : 1);
     Add("tuning", flag.name + kUnsetSetting, 1);
   }
+}
+
+void SearchSpace::AddRates() {
+  // Most faults show as much under a light load, which leaves the processor to further runs.
+  AddOption("rate", {{"30", 0.4}, {"100", 8}, {"300", 3}, {"1000", 1}});
+  // Others may be using a running store.
+  if (!base_.options.running) AddOption("rate", {{"3000", 0.3}});
 }
 
 void SearchSpace::AddLoads() {

@@ -81,6 +81,7 @@ class SearchSpace {
   void AddVariants();
   void AddRareVariants();
   void AddSettings();
+  void AddRates();
   void AddLoads();
   void AddSingleNode();
   void AddFault(const FaultInfo& fault, const std::vector<std::string>& survives);

@@ -10,6 +10,7 @@
 #include "harness/run/asio.h"
 #include "harness/run/nodes/named_cluster.h"
 #include "harness/run/record/test_record.h"
+#include "harness/run/target_traits.h"
 #include "harness/run/test.h"
 
 namespace cleave {
@@ -78,9 +79,10 @@ class OkClient : public Client {
   const std::string& answers_from_;
 };
 
-class MemoryTarget : public Target {
+class MemoryTarget : public Target, public TargetWithTraits {
  public:
   std::string Version() const override { return prepared_ ? "1.2.3" : ""; }
+  TargetTraits Traits() const override { return traits; }
   Json Description() const override { return description; }
   std::vector<std::string> Warnings() const override { return warnings; }
   asio::awaitable<void> Prepare(Cluster&) override {
@@ -111,6 +113,7 @@ class MemoryTarget : public Target {
   int failing_starts = 1'000'000;  // of the node that `exits`
   std::string answers_from;        // a node's name, or "" where each answers for itself
   Json description;
+  TargetTraits traits;
   std::vector<std::string> warnings;
   std::function<void()> on_read;
   std::function<std::unique_ptr<Client>(Node&)> open;  // empty: every operation is ok

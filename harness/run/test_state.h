@@ -10,6 +10,7 @@
 #include "harness/run/nodes/crash_watch.h"
 #include "harness/run/nodes/start_notice.h"
 #include "harness/run/record/write_record.h"
+#include "harness/run/target_traits.h"
 #include "harness/run/test.h"
 
 namespace cleave {
@@ -91,7 +92,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   TestSetup& setup_;
   const RunParts parts_;
   PhaseClock clock_;
-  ServiceSurvey survey_{setup_.target.Description()};
+  ServiceSurvey survey_{TraitsOfTarget(setup_.target).leader_only};
   ClientPlaces places_{setup_, survey_};
   CrashWatch crashes_;
   FinalAnswers answers_{survey_};

@@ -1,7 +1,7 @@
 // Gives a leader that was just cut off more entries than one message of replication carries.
 // They go to keys of their own, and stay out of the history.
-#include "harness/base/json_at.h"
 #include "harness/run/faults/finish_within.h"
+#include "harness/run/target_traits.h"
 #include "nemesis/storm/background_extras.h"
 
 namespace cleave {
@@ -62,8 +62,7 @@ class StormBursts : public BackgroundExtras {
 }  // namespace
 
 bool TakesBursts(const Target& target, const std::string& interface) {
-  const Json description = target.Description();
-  return At(At(description, "client"), interface).contains("write");
+  return TraitsOfTarget(target).types_for_bursts.contains(interface);
 }
 
 std::shared_ptr<StormExtras> MakeStormBursts(FaultContext& context,

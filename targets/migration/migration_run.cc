@@ -3,6 +3,7 @@
 
 #include "harness/run/generator.h"
 #include "harness/run/nodes/on_node.h"
+#include "harness/run/target_traits.h"
 #include "targets/common/programs.h"
 #include "targets/common/upload.h"
 #include "targets/migration/migration_commands.h"
@@ -14,7 +15,7 @@ namespace {
 
 constexpr int64_t kServingTime = 30 * kSecond;
 
-class MigrationRun : public Target {
+class MigrationRun : public Target, public TargetWithTraits {
  public:
   MigrationRun(std::shared_ptr<const Migration> migration, const TargetOptions& options)
       : migration_(std::move(migration)),
@@ -28,6 +29,7 @@ class MigrationRun : public Target {
     return migration_->source.name + " " + source_.target().Version() + " → " +
            migration_->destination.name + " " + destination_.target().Version();
   }
+  TargetTraits Traits() const override { return {.users_client = !description_->client.empty()}; }
   Json Description() const override { return description_->json; }
 
   std::vector<std::string> Warnings() const override {

@@ -5,34 +5,30 @@
 #include <algorithm>
 
 #include "harness/base/suggest.h"
+#include "harness/base/words.h"
 #include "harness/controller/parts/parts.h"
-#include "targets/common/user/borrowed/borrowed_clients.h"
+#include "harness/run/target_traits.h"
 
 namespace cleave {
 namespace {
 
-bool UserNamedPromise(const Plan& plan, const Json& description) {
-  const Json promises = description.value("promises", Json());
-  return plan.promise_named || promises.is_string() || promises.contains(plan.workload.interface);
-}
-
 /// Returns what is to be said about the promise; "" if the refusals do not touch it.
 std::string FitWorkload(const Plan& plan, TestSetup* setup) {
-  const Json description = setup->target.Description();
-  if (!description.contains(kRefusedByServer)) return "";
-  const Json& refused = description[kRefusedByServer];
-  const std::string weaker = refused.value("promise", ""), planned = plan.options.consistency;
+  const TargetTraits traits = TraitsOfTarget(setup->target);
+  const std::vector<std::string>& functions = traits.refused_functions;
+  const std::string &weaker = traits.weaker_promise, &planned = plan.options.consistency;
+  if (functions.empty() && weaker.empty()) return "";
   std::string note;
   if (!weaker.empty() && !planned.empty()) note = "the run is still checked as " + planned;
   // The program of a user's workload runs already, so its functions cannot be taken away.
   if (plan.workload.file) return note;
   const auto target = std::make_shared<TargetInfo>(*plan.target);
-  const auto functions = refused.value("functions", std::vector<std::string>());
   for (Offer& offer : target->offers) {
     std::erase_if(offer.functions, [&](const auto& f) { return std::ranges::count(functions, f); });
   }
   TestOptions options = setup->options;
-  const bool weakens = !note.empty() && !UserNamedPromise(plan, description);
+  const bool named = plan.promise_named || traits.promised_types.contains(plan.workload.interface);
+  const bool weakens = !note.empty() && !named;
   if (weakens) options.consistency = weaker;
   const Workload workload = FindWorkloadSource(target, options.workload).make(options);
   if (!Offers(*target, workload)) {

@@ -1,9 +1,9 @@
 // Plays sequences of faults, which ask the store for their nodes.
-#include "harness/base/json_at.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/run/faults/membership_rules.h"
 #include "harness/run/spawn.h"
+#include "harness/run/target_traits.h"
 #include "nemesis/choice.h"
 #include "nemesis/sequences/sequence_player.h"
 
@@ -56,7 +56,7 @@ void SetUpSequences(const LiveRun& run) {
   };
   stage.avoid = info.avoid;
   stage.coordinators = context.Coordinators();
-  stage.leader_only = At(setup->target.Description(), "leader_only") == true;
+  stage.leader_only = TraitsOfTarget(setup->target).leader_only == true;
   if (const auto* rules = dynamic_cast<const MembershipRules*>(&setup->target)) {
     stage.time_to_settle = rules->TimeToSettle().count();
   }

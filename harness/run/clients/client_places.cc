@@ -5,6 +5,7 @@
 
 #include "harness/history/convergence.h"
 #include "harness/run/final/convergence_reads.h"
+#include "harness/run/target_traits.h"
 
 namespace cleave {
 
@@ -12,7 +13,7 @@ ClientPlaces::ClientPlaces(const TestSetup& setup, const ServiceSurvey& survey)
     : setup_(setup),
       survey_(survey),
       nodes_(NodesWithClients(setup)),
-      described_(setup.target.Description().contains("client")) {}
+      described_(TraitsOfTarget(setup.target).users_client) {}
 
 Node& ClientPlaces::NodeOf(int32_t thread) const {
   if (const auto& reads = setup_.workload.convergence) {

@@ -1,15 +1,15 @@
 // Runs the stages of convergence_reads.h, and marks them in the history for the checkers.
 #include "harness/run/final/convergence_reads.h"
 
-#include "harness/base/json_at.h"
 #include "harness/history/convergence.h"
+#include "harness/run/target_traits.h"
 
 namespace cleave {
 
 asio::awaitable<void> ChooseReplicas(const LastPhase& phase, const ServiceSurvey& survey) {
   if (!phase.workload.convergence) co_return;
   Target& target = phase.recovery.target;
-  bool leader_only = At(target.Description(), "leader_only") == true;
+  bool leader_only = TraitsOfTarget(target).leader_only == true;
   if (!leader_only && !survey.ReadsSideBySide()) {
     // In a store without a leader, the same responses mean that the other nodes are broken.
     const std::optional<std::string> leader = co_await target.Leader();

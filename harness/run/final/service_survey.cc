@@ -1,7 +1,6 @@
 // See service_survey.h.
 #include "harness/run/final/service_survey.h"
 
-#include "harness/base/json_at.h"
 #include "harness/run/clients/answers.h"
 
 namespace cleave {
@@ -21,11 +20,6 @@ bool AnsweredWrite(const Event& event) {
   const Json& error = SymbolOfFailure(event);
   return error == "key-does-not-exist" || error == "key-already-exists" || error == "lock-lost" ||
          error == "insufficient";
-}
-
-ServiceSurvey::ServiceSurvey(const Json& description) {
-  const Json& leader_only = At(description, "leader_only");
-  if (leader_only.is_boolean()) declared_ = leader_only.get<bool>();
 }
 
 void ServiceSurvey::Take(const Event& event, const Node& asked) {

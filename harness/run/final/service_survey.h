@@ -22,8 +22,8 @@ bool AnsweredWrite(const Event& event);
 
 class ServiceSurvey {
  public:
-  /// `description` is that of Target::Description.
-  explicit ServiceSurvey(const Json& description);
+  /// See TargetTraits::leader_only.
+  explicit ServiceSurvey(std::optional<bool> leader_only) : declared_(leader_only) {}
 
   /// Takes every event of a client. `asked` is the node of its thread.
   void Take(const Event& event, const Node& asked);

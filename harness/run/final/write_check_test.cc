@@ -144,7 +144,7 @@ TEST_F(WriteCheckTest, TheAnswersBeforeTheFirstFaultTellEqualsFromALeaderIfThere
     event.type = serves ? EventType::kOk : EventType::kFail;
     survey.Take(event, cluster_.node(node));
   };
-  const Json silent_file;
+  const std::optional<bool> silent_file;
   ServiceSurvey equals(silent_file), leader(silent_file);
   ServiceSurvey struck_equals(silent_file), struck_leader(silent_file);
   struck_equals.Close();
@@ -168,7 +168,7 @@ TEST_F(WriteCheckTest, TheAnswersBeforeTheFirstFaultTellEqualsFromALeaderIfThere
 
 TEST_F(WriteCheckTest, TheTargetFileMaySayWhoServes) {
   setup_.nemesis_generator = nullptr;
-  target_.description = {{"name", "memory"}, {"leader_only", true}};
+  target_.traits.leader_only = true;
   const auto takes = [](const std::string& node, bool again) { return !again || node == "n3"; };
   EXPECT_THAT(RunWith(takes).missing, IsEmpty());
 }

@@ -1,9 +1,8 @@
 // Turns the options of a test into the numbers of its runner.
 #pragma once
 
-#include "harness/base/duration.h"
-#include "harness/base/json_at.h"
 #include "harness/run/faults/deletable_pod.h"
+#include "harness/run/target_traits.h"
 #include "harness/run/test.h"
 
 namespace cleave {
@@ -19,10 +18,7 @@ inline RunnerConfig RunnerLimitsOf(const TestSetup& setup) {
   if (setup.nemesis != nullptr) config.nemesis_timeout += setup.nemesis->ExtraTime();
   config.nemesis_timeout += ExtraTimeForPods(setup.cluster).count();
   // A fault may stop one server after the other, and one behind a script has its time twice.
-  const std::string stop_timeout = TextAt(setup.target.Description(), "stop_timeout");
-  if (!stop_timeout.empty()) {
-    config.nemesis_timeout += 2 * ParseDuration(stop_timeout) * options.nodes;
-  }
+  config.nemesis_timeout += 2 * TraitsOfTarget(setup.target).stop_timeout.count() * options.nodes;
   // Somebody else's store must not be flooded with logins while it is in trouble.
   if (options.running) config.longest_pause = kSecond;
   config.seed = options.seed;

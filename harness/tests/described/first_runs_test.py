@@ -55,5 +55,27 @@ class Verdicts(ConnectedCase, HttpCase):
             self.assertEqual('by "leader" or "facts"' in said, not fields, said)
 
 
+class Searches(HttpCase):
+    def explore(self, code, store, *options):
+        self.output = self.folder / f"out{len(list(self.folder.glob('out*')))}"
+        return self.cleave(code, "explore", self.write("store.json", store), "--jobs", 1,
+                           "--seed", 1, "--output", self.output, *options)
+
+    def choices(self, **fields):
+        self.explore((0, 2, 255), self.store(start=["false"], **fields), "--budget", "1s")
+        space = json.loads((self.output / "night.json").read_text())["tests"][0]["explore"]["space"]
+        return {choice for choice, why_not in space.items() if not why_not}
+
+    def test_a_client_of_commands_gets_a_light_load(self):
+        client = {"register": {"read": {"command": ["echo", "{key}"]},
+                               "write": {"command": ["echo", "{key}", "{value}"]}}}
+        heavy = {"rate=100", "rate=1000", "load=bursts", "load=ballast"}
+        self.assertLess(heavy, self.choices())
+        self.assertFalse(heavy & self.choices(client=client))
+        for options, rate in ([], 50), (["--rate", 1000], 1000):
+            self.run_store(255, self.store(start=["false"], client=client), *options)
+            self.assertRegex(self.stored("test.json"), rf'"rate": ?{rate}\b')
+
+
 if __name__ == "__main__":
     run_and_report()

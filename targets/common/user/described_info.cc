@@ -5,6 +5,7 @@
 #include "targets/common/programs.h"
 #include "targets/common/tuning/described_tuning.h"
 #include "targets/common/user/actions/described_actions.h"
+#include "targets/common/user/described_traits.h"
 #include "targets/common/user/description_reader.h"
 #include "targets/common/user/running.h"
 #include "targets/common/user/user_target.h"
@@ -73,9 +74,10 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   info.start_timeout = description->start_timeout;
   info.actions = description->actions;
   info.file = description->file;
-  info.make = [description](const TargetOptions& options) {
+  const auto make = [description](const TargetOptions& options) {
     return MakeDescribedStore(*description, options, {});
   };
+  info.make = MakerWithTraits{DescribedTraits(*description), make};
   info.connect = DescribedConnect(*description);
   if (description->borrowed) LendClient(*description->borrowed, &info);
   info.require_installed = [description] { RequireDescribedInstalled(description); };

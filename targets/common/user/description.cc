@@ -178,7 +178,7 @@ void ReadProbeTimeout(const DescriptionReader& in, UserDescription* out) {
 
 void ReadLeader(const DescriptionReader& in, UserDescription* out) {
   if (in.Find("leader") != nullptr) out->leader = ReadProbe(in, "leader", *out);
-  in.Flag("leader_only");  // The run reads it in Target::Description.
+  in.Flag("leader_only");  // DescribedTraits reads it.
   out->consensus_terms = in.Flag("consensus_terms");
   if (out->consensus_terms && !out->HasLeader()) {
     in.Fail(R"("consensus_terms" needs a command "leader" that prints the term)");

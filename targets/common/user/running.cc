@@ -13,6 +13,7 @@
 #include "targets/common/user/connected_file.h"
 #include "targets/common/user/connected_url.h"
 #include "targets/common/user/described_commands.h"
+#include "targets/common/user/described_traits.h"
 #include "targets/common/user/prefixed_client.h"
 #include "targets/common/user/start_fields.h"
 
@@ -26,7 +27,10 @@ bool MayPassLater(const ProbeAnswer& answer) {
          answer.kind == ProbeAnswer::kFailed;
 }
 
-class RunningDescribed : public RunningStore, public FactTeller, public ResponseKeeper {
+class RunningDescribed : public RunningStore,
+                         public FactTeller,
+                         public ResponseKeeper,
+                         public TargetWithTraits {
  public:
   RunningDescribed(const UserDescription& description, const TargetOptions& options)
       : RunningStore(options),
@@ -37,6 +41,7 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
   }
 
   bool ListsLeftovers() const override { return false; }
+  TargetTraits Traits() const override { return DescribedTraits(description_); }
   Json Description() const override { return description_.json; }
   std::vector<std::string> Warnings() const override {
     if (!store_) return {};

@@ -19,6 +19,7 @@
 #include "targets/common/user/client.h"
 #include "targets/common/user/described_commands.h"
 #include "targets/common/user/described_environment.h"
+#include "targets/common/user/described_traits.h"
 #include "targets/common/user/description.h"
 #include "targets/common/user/description_secrets.h"
 #include "targets/common/user/leader_probe.h"
@@ -74,7 +75,7 @@ void RequirePrograms(const UserDescription& file, const DescribedCommands& comma
   }
 }
 
-class User : public DescribedStore, public MembershipRules {
+class User : public DescribedStore, public MembershipRules, public TargetWithTraits {
  public:
   User(std::shared_ptr<const UserDescription> description, const TargetOptions& options,
        std::vector<Placeholders> connected = {})
@@ -92,6 +93,13 @@ class User : public DescribedStore, public MembershipRules {
   }
 
   std::string Version() const override { return version_; }
+  TargetTraits Traits() const override {
+    TargetTraits traits = DescribedTraits(*description_);
+    if (!borrowed_) return traits;
+    traits.refused_functions = borrowed_->refusals().functions;
+    traits.weaker_promise = borrowed_->refusals().promise;
+    return traits;
+  }
   Json Description() const override {
     return borrowed_ ? borrowed_->WithRefusals(description_->json) : description_->json;
   }

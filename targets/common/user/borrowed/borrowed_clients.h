@@ -28,6 +28,7 @@ class BorrowedClients {
   std::unique_ptr<Client> Open(const Placeholders& values) const;
   void AddAccess(const Placeholders& values, std::map<std::string, std::string>* access) const;
   const std::vector<std::string>& notes() const { return refusals_.notes; }
+  const Refusals& refusals() const { return refusals_; }
   /// See kRefusedByServer.
   Json WithRefusals(Json description) const;
 
