@@ -7,6 +7,7 @@
 #include "harness/base/suggest.h"
 #include "harness/explore/observe.h"
 #include "harness/explore/trial.h"
+#include "harness/suite/results/refused_workload.h"
 #include "reports/html.h"
 #include "targets/common/tuning/tuning.h"
 #include "workloads/own/api/api_plan.h"
@@ -29,6 +30,7 @@ class Explorer : public RunSearch {
       for (const NightRun& run : resumed) memory_.Add(run);
     }
     for (const NightRun& run : resumed) {
+      if (DropRefusedWorkload(run)) continue;
       CountTrial(run.explored, &tonight_);
       CountTrialTime(run, &tonight_);
       NoteCulprits(run);
@@ -47,6 +49,9 @@ class Explorer : public RunSearch {
     const double most =
         memory_.runs > 0 ? seconds_left - 1.2 * memory_.overhead - 1 : seconds_left / 2;
     if (seconds_left < 1 || (most < kShortestRun && !tonight_.empty())) return std::nullopt;
+    if (!space_.setup().refused_workloads.empty() && space_.Values("workload").empty()) {
+      return std::nullopt;
+    }
     if (!again_.empty()) {
       ExploredRun run = std::move(again_.back());
       again_.pop_back();
@@ -73,7 +78,7 @@ class Explorer : public RunSearch {
 
   void Observe(const std::filesystem::path& directory, ExploredRun* run) const override {
     ObserveRun(directory, run);
-    for (const std::string& path : EnteredPaths(space_.base().target->paths, directory))
+    for (const std::string& path : EnteredPaths(paths_, directory))
       run->covered.push_back("path=" + path);
   }
 
@@ -81,6 +86,7 @@ class Explorer : public RunSearch {
     WithFile([run](const auto& file) { RememberRun(file, *run); });
     run->explored.news = memory_.Add(*run);
     if (!run->first.store_version.empty()) version_ = run->first.store_version;
+    if (DropRefusedWorkload(*run)) return ForgetTrial(run->explored, &tonight_);
     CountTrialTime(*run, &tonight_);
     go_on_ = go_on_ || run->first.verdict == "invalid";
   }
@@ -93,6 +99,16 @@ class Explorer : public RunSearch {
   }
 
  private:
+  /// Returns whether the run had one. A later search tries it again, because the store may grow.
+  bool DropRefusedWorkload(const NightRun& run) {
+    const std::string workload = RefusedWorkloadOf(run);
+    if (workload.empty()) return false;
+    ExploreSetup setup = space_.setup();
+    setup.refused_workloads.insert(workload);
+    space_ = SearchSpace(std::move(setup));
+    return true;
+  }
+
   void NoteCulprits(const NightRun& run) {
     std::vector<std::string> names;
     for (const Json& name : ListAt(run.explored.shrunk, "to-skip")) {
@@ -182,7 +198,9 @@ class Explorer : public RunSearch {
     }
   }
 
-  const SearchSpace space_;
+  SearchSpace space_;
+  /// Other threads read this copy while `space_` changes.
+  const std::vector<RarePath> paths_ = space_.base().target->paths;
   SearchMemory memory_;
   ChoiceCounts tonight_;
   std::vector<ExploredRun> again_;

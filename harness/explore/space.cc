@@ -11,6 +11,7 @@
 #include "harness/run/request/run_place.h"
 #include "harness/run/target_traits.h"
 #include "harness/run/workload_error.h"
+#include "harness/suite/results/refused_workload.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
@@ -37,6 +38,13 @@ std::vector<std::string> Both(std::vector<std::string> first,
 bool NeedsOtherNodes(const std::string& word) {
   const std::string fault = RequestedFault(word).fault;
   return fault == "replace" || fault == "damage" || fault == "disk-lies";
+}
+
+/// A store with a leader may promise little too, as when its followers serve reads.
+bool LacksLeaderToAimAt(const Plan& plan) {
+  const TargetInfo& target = *plan.target;
+  if (target.storms.in_search || TraitsOfTarget(target).has_leader) return false;
+  return IsLeaderless(target, plan.options);
 }
 
 }  // namespace
@@ -109,6 +117,10 @@ const Weighted& SearchSpace::Values(std::string_view dimension) const {
 
 void SearchSpace::Add(const std::string& dimension, const std::string& value, double weight,
                       const std::string& why_not) {
+  if (dimension == "workload" && setup_.refused_workloads.contains(value)) {
+    items_["workload=" + value] = kServerRefusesIt;
+    return;
+  }
   items_[dimension + "=" + value] = why_not.substr(0, why_not.find('\n'));
   if (why_not.empty()) values_[dimension].emplace_back(value, weight);
 }
@@ -376,7 +388,7 @@ void SearchSpace::AddFaults() {
   std::vector<std::string> survives =
       ExpandPackages(Both(base_.target->survives, setup_.survives), limits_.nodes);
   std::erase(survives, kTargetDefaults);
-  if (base_.target->replaces_nodes && IsLeaderless(*base_.target, base_.options)) {
+  if (base_.target->replaces_nodes && LacksLeaderToAimAt(base_)) {
     survives.emplace_back("replace");  // A sequence needs it.
   }
   constexpr int kEnoughForEveryShape = 5;
@@ -418,7 +430,7 @@ void SearchSpace::AddOrders() {
   for (const std::string option : {"sequences", "nemesis-overlap", "calm", "during"}) {
     if (Fixed(option)) why_not = "--" + option + " asks for random faults";
   }
-  const bool leaderless = IsLeaderless(*base_.target, base_.options);
+  const bool leaderless = LacksLeaderToAimAt(base_);
   if (why_not.empty() && Fixed("nemesis")) {
     why_not = Refusal("sequences", leaderless ? kLeaderlessSequences : "all");
   }

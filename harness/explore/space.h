@@ -20,6 +20,7 @@ struct ExploreSetup {
   TestRequest request;                            // its options stay fixed
   std::vector<std::string> survives, avoid;       // beside those of TargetInfo
   std::map<std::string, std::string> impossible;  // faults, with the reason
+  std::set<std::string> refused_workloads;        // by the server, in runs of this search
   std::filesystem::path memory;
   std::vector<KnownBug> bugs;  // of the target
   bool favour_new = false;

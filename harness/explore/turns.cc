@@ -72,6 +72,15 @@ void CountTrial(const ExploredRun& run, ChoiceCounts* counts) {
   }
 }
 
+void ForgetTrial(const ExploredRun& run, ChoiceCounts* counts) {
+  ChoiceCounts own;
+  CountTrial(run, &own);
+  for (const auto& [key, count] : own) {
+    (*counts)[key] -= count;
+    if (counts->at(key) == 0 || key.starts_with(kTriedCounted)) counts->erase(key);
+  }
+}
+
 void CountTrialTime(const NightRun& run, ChoiceCounts* counts) {
   CountOutcome(run, counts);
   (*counts)[kSecondsCounted] += run.first.seconds;

@@ -13,6 +13,8 @@ using ChoiceCounts = std::map<std::string, double>;
 
 /// A sequence counts half if the workload can hide a lost write.
 void CountTrial(const ExploredRun& run, ChoiceCounts* counts);
+/// Undoes CountTrial for a run that could not begin, so that its choices keep their turns.
+void ForgetTrial(const ExploredRun& run, ChoiceCounts* counts);
 /// Follows CountTrial when the run has ended. The kinds of run share the time, not the runs.
 void CountTrialTime(const NightRun& run, ChoiceCounts* counts);
 

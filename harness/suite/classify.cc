@@ -6,6 +6,7 @@
 
 #include "harness/base/words.h"
 #include "harness/suite/results/findings.h"
+#include "harness/suite/results/refused_workload.h"
 
 namespace cleave {
 namespace {
@@ -91,6 +92,9 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
            (!affected && IsAmong(seen, expectation.versions.instead));
   });
   if (!wrong.empty()) return Blame(std::move(wrong), expectation, run);
+  if (!RefusedWorkloadOf(*run).empty()) {
+    return set(RunStatus::kUndecided, {"refused workload"}, attempt.reason);
+  }
   if (!attempt.error.empty()) return set(RunStatus::kError, {attempt.error}, attempt.reason);
   if (attempt.anomalies.empty() && attempt.verdict != "valid") {
     return set(RunStatus::kUndecided, {attempt.verdict}, attempt.reason);

@@ -205,6 +205,8 @@ std::string NewFindingLines(const Night& night, const NightRun& run, const fs::p
   for (const SearchFinding& finding : FindingsOfSearch(runs)) {
     const Sighting& first = finding.sightings[0];
     if (first.run->seed != run.seed) continue;
+    const std::string calm = IsSearch(night) ? CalmFailureWords(finding) : "";
+    if (!calm.empty()) lines += "  " + calm + "\n";
     lines += "  finding: " + first.anomaly->kind + ": " + SentenceOf(*first.anomaly) + "\n";
     lines += "  report: " + (directory / first.Link()).string() + "\n";
   }

@@ -70,13 +70,22 @@ std::optional<CheckResult> JudgeRequestsBeside(const RunFacts& facts) {
 std::optional<CheckResult> JudgeRefusedFunctions(const RunFacts& facts) {
   CheckResult result;
   std::vector<std::string> names;
+  bool needed = false;
   for (const Json& name :
        ListAt(At(facts.test.target_description, kRefusedByServer), "functions")) {
     if (!name.is_string()) continue;
     // A user's workload may call it all the same.
-    if (std::ranges::count(facts.test.functions, name.get<std::string>()) > 0) continue;
+    if (std::ranges::count(facts.test.functions, name.get<std::string>()) > 0) {
+      needed = true;
+      continue;
+    }
     names.push_back(name);
     result.unchecked.push_back({CheckEnding::kDoesNotApply, name, "the server refuses it"});
+  }
+  if (needed && !facts.test.error.empty() && facts.run.history.operations().empty()) {
+    const std::string& workload = facts.test.options.workload;
+    names.push_back("the workload " + workload);
+    result.unchecked.push_back({CheckEnding::kDoesNotApply, workload, "the server refuses it"});
   }
   if (names.empty()) return {};
   result.applies = false;

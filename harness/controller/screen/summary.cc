@@ -10,6 +10,7 @@
 #include "harness/controller/judge/run_checks.h"
 #include "harness/controller/screen/brief_failure.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/record/calm_failure.h"
 #include "harness/run/record/responses.h"
 #include "harness/run/record/results.h"
 #include "harness/run/record/severity.h"
@@ -189,6 +190,19 @@ SummaryLines LinesOfCheck(const CheckResult& result, const History& history, siz
   return lines;
 }
 
+void AddAdviceOnStaleReads(const Judgement& judgement, const History& history,
+                           SummaryLines* lines) {
+  const bool several_nodes = history.node_names().size() > 2;  // The first name is "".
+  if (judgement.verdict != Verdict::kInvalid || judgement.results.empty() || !several_nodes) return;
+  const auto without_fault = [](const Anomaly& anomaly) {
+    return KindOfName(anomaly.name, anomaly.detail) == "stale read" &&
+           NoFaultPreceded(At(anomaly.detail, "needs"));
+  };
+  if (std::ranges::none_of(judgement.results.front().anomalies, without_fault)) return;
+  AddLines(SummaryLine::kPlain, 2,
+           std::string("note: A read was stale without any fault. ") + kBeyondStaleReads, lines);
+}
+
 SummaryLines HeadOfSummary(const Judgement& judgement, const History& history) {
   SummaryLines lines = {{SummaryLine::kPlain, FirstLineOfSummary(judgement)}};
   for (const Json& warning : ListAt(judgement.health, "warnings")) {
@@ -210,6 +224,7 @@ SummaryLines LinesOfSummary(const Judgement& judgement, const History& history,
     if (first && judgement.verdict == Verdict::kValid) own[0].role = SummaryLine::kPlain;
     lines.insert(lines.end(), own.begin(), own.end());
   }
+  AddAdviceOnStaleReads(judgement, history, &lines);
   return lines;
 }
 
@@ -229,6 +244,7 @@ SummaryLines LinesForScreen(const Judgement& judgement, const History& history) 
   for (const CheckResult& result : judgement.results) {
     if (&result == failed || result.checker == "responses") AddDoubts(result, 2, &lines);
   }
+  AddAdviceOnStaleReads(judgement, history, &lines);
   const auto failovers = std::ranges::find_if(judgement.results, AskedForFailovers);
   if (failovers != judgement.results.end()) AddFailoverLines(*failovers, &lines);
   return lines;

@@ -7,6 +7,7 @@
 #include "harness/base/words.h"
 #include "harness/run/record/run_pace.h"
 #include "harness/suite/pages/folding.h"
+#include "harness/suite/results/refused_workload.h"
 #include "reports/run_figures.h"
 
 namespace cleave {
@@ -44,14 +45,17 @@ struct DimensionCoverage {
 
 std::map<std::string, DimensionCoverage> CoverageOf(const TestDigest& test) {
   std::map<std::string, size_t> runs, failures;
+  std::map<std::string, std::string> space = test.test->explore.space;
   for (const NightRun* run : test.runs) {
+    const std::string refused = RefusedWorkloadOf(*run);
+    if (!refused.empty()) space["workload=" + refused] = kServerRefusesIt;
     for (const std::string& item : run->explored.covered) {
       ++runs[item];
       failures[item] += run->first.verdict == "invalid";
     }
   }
   std::map<std::string, DimensionCoverage> dimensions;
-  for (const auto& [item, why_not] : test.test->explore.space) {
+  for (const auto& [item, why_not] : space) {
     DimensionCoverage& dimension = dimensions[item.substr(0, item.find('='))];
     const std::string value = item.substr(item.find('=') + 1);
     if (failures[item] > 0) {

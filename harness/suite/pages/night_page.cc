@@ -32,7 +32,9 @@ std::string NightBanner(const NightDigest& digest) {
   std::string html = std::string("<div class=\"banner ") + digest.verdict() +
                      "\"><p class=\"what\">" + Escape(digest.title + " · " + StartOf(night)) +
                      "</p><h1>" + VerdictBadge(digest.verdict()) + Escape(digest.headline) +
-                     "</h1>" + FindingTableHtml(digest);
+                     "</h1>";
+  if (!digest.calm_failure.empty()) html += "<p>" + Escape(digest.calm_failure) + "</p>";
+  html += FindingTableHtml(digest);
   for (size_t i = 0; i < digest.groups.size() && i < kMostInBanner; ++i) {
     const RunGroup& group = digest.groups[i];
     if (group.status != RunStatus::kFailed || !group.finding.runs.empty()) continue;

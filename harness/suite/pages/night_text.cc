@@ -107,6 +107,7 @@ std::string ChangesMarkdown(const NightDigest& digest) {
 std::string NightMarkdown(const NightDigest& digest) {
   std::string text =
       "## " + Markdown(digest.title) + ": " + digest.verdict() + "\n\n" + digest.headline + "\n";
+  if (!digest.calm_failure.empty()) text += "\n" + Markdown(digest.calm_failure) + "\n";
   for (const std::string& problem : digest.night->problems)
     text += "\n> " + Markdown(problem) + "\n";
   for (const auto& warning : WarningsOfNight(digest)) {
@@ -152,6 +153,7 @@ std::string IdsText(const NightDigest& digest) {
 
 std::string NightText(const NightDigest& digest) {
   std::string text;
+  if (!digest.calm_failure.empty()) text = "\n" + OneLine(digest.calm_failure) + "\n";
   for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
     text += "\n" + OneLine(GroupTitle(group)) + "\n";
     for (const TestDigest& test : FirstOf(group.tests, kMostTestsOfGroup)) {

@@ -8,6 +8,7 @@
 
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
+#include "harness/suite/results/refused_workload.h"
 #include "reports/facts.h"
 
 namespace cleave {
@@ -55,7 +56,9 @@ std::vector<TestDigest> DigestTests(const Night& night) {
       }
     }
     test.too_rare = IsTooRare(test, night);
-    test.searched = test.test->explore.budget > 0 && 2 * test.decided() >= test.runs.size();
+    const size_t begun = std::ranges::count_if(
+        test.runs, [](const NightRun* run) { return RefusedWorkloadOf(*run).empty(); });
+    test.searched = test.test->explore.budget > 0 && 2 * test.decided() >= begun;
   }
   return tests;
 }
@@ -227,6 +230,9 @@ int NightExitCode(const NightDigest& digest) {
 }  // namespace
 
 RunStatus TestDigest::StatusOf(const NightRun& run) const {
+  if (!RefusedWorkloadOf(run).empty()) {
+    return decided() > 0 ? RunStatus::kVacuous : RunStatus::kError;
+  }
   if (searched && run.status == RunStatus::kUndecided && run.first.verdict == "vacuous")
     return RunStatus::kVacuous;
   return run.status == RunStatus::kMissed && too_rare ? RunStatus::kFailed : run.status;
@@ -346,6 +352,10 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
     digest.title += ", shard " + std::to_string(night.shard) + "/" + std::to_string(night.shards);
   }
   digest.headline = NightHeadline(digest);
+  for (const RunGroup& group : digest.groups) {
+    if (!IsSearch(night) || !digest.calm_failure.empty()) break;
+    digest.calm_failure = CalmFailureWords(group.finding);
+  }
   if (earlier != nullptr) {
     digest.against = StartOf(*earlier);
     digest.changes = ChangesSince(*earlier, digest.tests);

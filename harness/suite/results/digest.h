@@ -73,6 +73,7 @@ struct NightDigest {
   bool faultless = false;   // a search was to inject faults, and none took effect
   int exit_code = 0;        // as of one run: 1 outranks 255, which outranks 2
   std::string title, headline;
+  std::string calm_failure;  // CalmFailureWords of the worst such finding of `cleave explore`
   std::string against;  // when the earlier night started; "" without one
   std::vector<TestChange> changes;
 

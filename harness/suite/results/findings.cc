@@ -5,8 +5,10 @@
 #include <set>
 
 #include "harness/base/json_at.h"
+#include "harness/base/words.h"
 #include "harness/history/verdict.h"
 #include "harness/run/nodes/crash_words.h"
+#include "harness/run/record/calm_failure.h"
 #include "reports/sections/evidence.h"
 
 namespace cleave {
@@ -141,6 +143,20 @@ size_t SearchFinding::RunsWithoutFaults() const {
     if (FaultsBeforeSighting(one).empty()) calm.insert(one.run);
   }
   return calm.size();
+}
+
+std::string CalmFailureWords(const SearchFinding& finding) {
+  std::string kind;
+  for (const Sighting& one : finding.all) {
+    if (!NoFaultPreceded(one.anomaly->needs)) continue;
+    if (kind.empty() || one.anomaly->kind == "stale read") kind = one.anomaly->kind;
+  }
+  if (kind.empty()) return "";
+  const std::string words = "The store fails without any fault (" + kind + "). ";
+  if (kind == "stale read") return words + kBeyondStaleReads;
+  std::vector<std::string> ids = finding.ids;
+  for (std::string& id : ids) id.insert(0, kIdMark);
+  return words + "Look beyond that with --known " + Join(ids, ",") + ".";
 }
 
 const Sighting& SearchFinding::In(const NightRun& run) const {

@@ -49,6 +49,10 @@ struct SearchFinding {
 std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& runs,
                                             bool accepted = false);
 
+/// Says that the store fails without any fault, and how a search can look beyond that. "" if a
+/// fault came before the finding in each of its runs.
+std::string CalmFailureWords(const SearchFinding& finding);
+
 /// The stems of the anomalies that this ticket has accepted in these runs.
 std::vector<std::string> AcceptedBy(const std::string& ticket, const std::vector<NightRun>& runs);
 

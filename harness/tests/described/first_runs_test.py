@@ -8,6 +8,9 @@ from http_test import AT, HttpCase
 
 from scripted_test import run_and_report
 
+TINY = {"name": "tiny", "nodes": 1, "client": "redis://{ip}:6379",
+        "start": [sys.executable, str(HERE / "testdata/tiny_redis.py"), "{ip}"]}
+
 
 class Verdicts(ConnectedCase, HttpCase):
     def connect(self, code, servers, *options):
@@ -54,12 +57,15 @@ class Verdicts(ConnectedCase, HttpCase):
             self.assertEqual("faults on the leader" in gaps, not fields, said)
             self.assertEqual('by "leader" or "facts"' in said, not fields, said)
 
+    def test_a_stale_read_without_a_fault_names_the_weaker_model(self):
+        self.assertIn("--consistency eventual", self.connect(1, [self.serve(), self.serve()]))
+
 
 class Searches(HttpCase):
     def explore(self, code, store, *options):
         self.output = self.folder / f"out{len(list(self.folder.glob('out*')))}"
         return self.cleave(code, "explore", self.write("store.json", store), "--jobs", 1,
-                           "--seed", 1, "--output", self.output, *options)
+                           "--seed", 2, "--output", self.output, *options)
 
     def choices(self, **fields):
         self.explore((0, 2, 255), self.store(start=["false"], **fields), "--budget", "1s")
@@ -75,6 +81,24 @@ class Searches(HttpCase):
         for options, rate in ([], 50), (["--rate", 1000], 1000):
             self.run_store(255, self.store(start=["false"], client=client), *options)
             self.assertRegex(self.stored("test.json"), rf'"rate": ?{rate}\b')
+
+    def test_a_store_with_a_leader_is_struck_there_at_a_weak_model_too(self):
+        weak = {"nodes": 3, "promises": "eventual"}
+        aimed = {"order=storms", "sequence=isolate-leader"}
+        self.assertFalse(aimed & self.choices(**weak))
+        self.assertLess(aimed, self.choices(**weak, storm={}))
+        self.assertIn("sequence=isolate-leader", self.choices(**weak, leader=AT + "/status"))
+
+    def test_a_search_whose_workloads_are_all_refused_tries_each_once(self):
+        said = self.explore(255, TINY | {"offers": ["counter"]}, *CALM[:-2], "--budget", "200s")
+        self.assertIn("refused workload, 1 run", said)
+
+    def test_a_search_passes_refused_workloads_and_says_first_that_no_fault_is_needed(self):
+        store = TINY | {"nodes": 2}
+        said = self.explore(1, store, *CALM[:-2], "--budget", "200s", "--first", "--rate", 100)
+        self.assertIn("tested too little", said)
+        self.assertNotIn("of the environment", said)
+        self.assertRegex(said, r"without any fault .* --consistency eventual.\s+Failures")
 
 
 if __name__ == "__main__":

@@ -76,6 +76,7 @@ asio::awaitable<bool> BorrowedClients::Ready(Placeholders values, std::chrono::m
     tried_ = true;
   } catch (const StoreError& error) {
     if (tries && RefusesForGood(error)) {
+      refusals_.functions = offer_.functions;  // A search goes on with other data types.
       throw std::runtime_error("the server refuses what the client needs: " + FirstLineOf(error));
     }
     last.failure = (tries ? "the trial of \"client\" at " : "\"client\" at ") + url.PublicText() +

@@ -1,0 +1,15 @@
+// A search learns only from a run that the server refuses a workload. That run is no error.
+#pragma once
+
+#include <string>
+
+#include "harness/suite/results/night.h"
+
+namespace cleave {
+
+inline constexpr char kServerRefusesIt[] = "the server refuses it";
+
+/// The workload that a search has chosen for this run, if the server has refused it; otherwise "".
+std::string RefusedWorkloadOf(const NightRun& run);
+
+}  // namespace cleave
