@@ -12,6 +12,7 @@
 #include "harness/cli/commands.h"
 #include "harness/controller/plan/known_models.h"
 #include "harness/controller/plan/plan.h"
+#include "harness/controller/screen/fit_verdict.h"
 #include "harness/controller/screen/wrapped.h"
 #include "harness/run/faults/membership_action.h"
 #include "nemesis/composed/composed.h"
@@ -115,18 +116,21 @@ void ListWorkloads() {
 }
 
 void ListFaults() {
+  // A terminal gets the manual's words, and a pipe those that scripts know.
+  const std::string group = PrintsToScreen() ? "fault group" : "package";
+  const std::string selectors = PrintsToScreen() ? "selectors" : "shapes";
   for (const FaultInfo& fault : Faults()) {
     Line(fault.name, fault.summary);
     const std::string also = fault.also_in.empty() ? "" : ", " + fault.also_in;
-    if (!fault.only_by_name) Line("", "package: " + fault.package + also);
+    if (!fault.only_by_name) Line("", group + ": " + fault.package + also);
     const std::vector<std::string> shapes = UsualShapes(fault);
-    if (!shapes.empty()) Line("", "shapes: " + Join(shapes));
+    if (!shapes.empty()) Line("", selectors + ": " + Join(shapes));
     if (!fault.only_named.empty()) Line("", "only if named: " + Join(fault.only_named));
-    if (fault.only_by_name) Line("", "not part of a package: name it");
+    if (fault.only_by_name) Line("", "not part of a " + group + ": name it");
   }
   Line(kMembership, MembershipAction().summary);
-  Line("", "shapes: one, leader, follower");
-  Line("", "not part of a package: name it");
+  Line("", selectors + ": one, leader, follower");
+  Line("", "not part of a " + group + ": name it");
 }
 
 void ListCheckers() {

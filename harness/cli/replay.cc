@@ -235,7 +235,7 @@ int ReplayRun(const RerunArguments& arguments) {
 
 void AddReplay(CLI::App& app, Action* action) {
   CLI::App* command =
-      app.add_subcommand("replay", "Repeat a run with its faults by role, and count the failures");
+      app.add_subcommand("replay", "Repeat the faults of a run, and count the failures");
   auto arguments = std::make_shared<RerunArguments>();
   AddRerunOptions(command, arguments.get());
   AddJsonOption(command);

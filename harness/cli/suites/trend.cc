@@ -42,7 +42,7 @@ void AddTrend(CLI::App& app, Action* action) {
       "trend", "Draw many runs of a suite: failure rate, recovery time, p50 and p99");
   auto nights = std::make_shared<std::vector<std::string>>();
   auto page = std::make_shared<std::string>("trend.html");
-  command->add_option("nights", *nights, "output directories of `cleave suite`; quoted globs work")
+  command->add_option("folders", *nights, "output directories of `cleave suite`; quoted globs work")
       ->required();
   command->add_option("--output", *page, "where to write the page")->capture_default_str();
   command->footer(

@@ -47,10 +47,21 @@ std::string HelpFormat::make_option_desc(const CLI::Option* option) const {
   return option->get_description() + (shown ? " (default: " + usual + ")" : "");
 }
 
-std::string HelpFormat::make_subcommand(const CLI::App* command) const {
-  constexpr std::string_view kOnlyInCheckout[] = {"selftest", "package", "lint", "bench", "fuzz"};
-  if (brief_ && std::ranges::count(kOnlyInCheckout, command->get_name()) > 0) return "";
-  return Formatter::make_subcommand(command);
+std::string HelpFormat::make_subcommands(const CLI::App* app, CLI::AppFormatMode mode) const {
+  if (app->get_parent() != nullptr) return Formatter::make_subcommands(app, mode);
+  std::vector<std::pair<std::string, std::vector<std::string>>> groups = {
+      {"Begin", {"demo", "init", "install", "doctor", "list"}},
+      {"Test", {"test", "explore", "isolation", "check", "verify", "gallery", "heal"}},
+      {"Understand a failure", {"report", "replay", "shrink", "restart", "compare"}},
+      {"Run every night", {"suite", "trend"}},
+      {"Develop Cleave", {"selftest", "package", "lint", "bench", "fuzz"}}};
+  if (brief_) groups.pop_back();
+  std::string text;
+  for (const auto& [title, names] : groups) {
+    text += "\n" + title + ":\n";
+    for (const std::string& name : names) text += make_subcommand(app->get_subcommand(name));
+  }
+  return text;
 }
 
 std::string TidyHelp(std::string help) {

@@ -107,13 +107,13 @@ const std::vector<TestOption>& TestOptionTable() {
       {"Faults", "fault-heal", &O::fault_heal, "", kOfCommand | kSecret, 16,
        "shell line that ends it"},
       {"Faults", "fault-prove", &O::fault_prove, "", kOfCommand | kSecret, 17,
-       "shell line that succeeds only meanwhile"},
+       "shell line that succeeds only while the fault is in force"},
       {"Faults", "fault-timeout", &O::fault_timeout, "15s", kTime | kOfCommand | kAlways, 18,
        "time for each of these"},
 
       {"Verdict", "consistency", &O::consistency, "", 0, 3,
        "the consistency model to check: linearizable, sequential, causal, snapshot-isolation, "
-       "read-committed, … (default: see `cleave list targets NAME`)",
+       "read-committed, eventual, … (default: see `cleave list targets NAME`)",
        "LEVEL"},
       {"Verdict", "recovery-time", &O::recovery_time, "2m", kTime | kAlways, 27,
        "how long the nodes may take until all are available again after the last fault, or the "
