@@ -8,6 +8,7 @@
 #include "harness/init/draft.h"
 #include "harness/init/shell_line.h"
 #include "harness/init/user_paths.h"
+#include "targets/common/user/requests/response_value.h"
 
 namespace cleave {
 namespace {
@@ -91,6 +92,26 @@ Json StartOfNode(const std::string& line, bool joins_once, Draft* draft) {
   return start;
 }
 
+/// A README may leave one node in the server's default folder, which would outlive the run.
+void GiveEachNodeItsData(Json* starts, Draft* draft) {
+  static const RE2 kOption(R"((?i)(--?[\w.-]*(?:data|dir|stor|db|wal)[\w.-]*)(=.*)?)");
+  for (const Json& model : Json(*starts)) {
+    for (size_t i = 1; i < model.size(); ++i) {
+      std::string option, value;
+      if (!RE2::FullMatch(PlainText(model[i]), kOption, &option, &value)) continue;
+      Json words = Json::array({model[i]});
+      if (value.empty() && i + 1 < model.size()) words.push_back(model[i + 1]);
+      if (!RE2::PartialMatch(PlainText(words.back()), R"((^|=)\{data\})")) continue;
+      for (Json& start : *starts) {
+        const std::string text = DumpJson(start);
+        if (start[0] != model[0] || text.find('"' + option) != text.npos) continue;
+        start.insert(start.end(), words.begin(), words.end());
+        draft->Note("each node gets " + option + ", so that none uses its default folder.");
+      }
+    }
+  }
+}
+
 }  // namespace
 
 std::vector<std::string> LinesOfProcfile(const std::filesystem::path& file) {
@@ -116,6 +137,7 @@ void DraftStart(const std::vector<std::string>& lines, bool joins_once, Draft* d
   }
   Json starts = Json::array();
   for (const std::string& line : lines) starts.push_back(StartOfNode(line, joins_once, draft));
+  GiveEachNodeItsData(&starts, draft);
   CopyUsualConfiguration(draft);
   draft->json["start"] = lines.size() == 1 ? starts.front() : starts;
   if (!RE2::PartialMatch(DumpJson(starts), "(?i)join|bootstrap|seed")) return;

@@ -58,12 +58,20 @@ TEST_F(DraftsTest, CodeIsFoundAndConfigurationIsCopied) {
   EXPECT_THAT(draft_.notes, testing::IsEmpty());
 }
 
+TEST_F(DraftsTest, ANodeWithoutTheOptionForDataGetsIt) {
+  draft_.ports = {9001, 9002};
+  DraftStart({"./kv --id 1", "./kv --id 2 --data-dir data/1"}, true, &draft_);
+  EXPECT_EQ(DumpJson(draft_.json["start"][0]), R"(["./kv","--id","1","--data-dir","{data}"])");
+  EXPECT_EQ(draft_.json["start"][1].size(), 5U);
+}
+
 TEST_F(DraftsTest, NoNodeGetsTheUsersData) {
   for (const auto& [word, moved] : TextPairs{{"--dir=data/1", "--dir={data}"},
                                              {"./data/", "{data}/"},
                                              {"old.db", "{data}/old.db"},
                                              {"data/1/state.json", "{data}/data-1-state.json"},
                                              {"/var/no-such/1", "{data}/var-no-such-1"},
+                                             {"/var/n{id}", "{data}/var-n{id}"},
                                              {"-d" + (directory_ / "data").string(), "-d{data}"},
                                              {"file:///var/no.db", "file://{data}/var-no.db"}}) {
     draft_.notes.clear();

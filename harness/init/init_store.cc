@@ -7,6 +7,7 @@
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/controller/doctor/rehearsal.h"
+#include "harness/controller/doctor/stray_files.h"
 #include "harness/controller/run_plan.h"
 #include "harness/controller/screen/wrapped.h"
 #include "harness/init/observed.h"
@@ -82,12 +83,22 @@ class DraftRehearsals {
  private:
   Rehearsal Try(const Draft& draft, const std::filesystem::path& folder) {
     WriteFile(file_, draft.Text());
-    return Rehearse(plan_of_(file_), folder, [this](const auto& sent, const RequestAnswer& answer) {
+    const auto observe = [this](const auto& sent, const RequestAnswer& answer) {
       const Invocation* const call = sent.operation;
       if (call == nullptr) return;
       const std::string written = call->value.is_null() ? "" : PlainText(call->value);
       calls_.push_back({sent.node, PlainText(call->key), written, answer});
-    });
+    };
+    Rehearsal seen = Rehearse(plan_of_(file_), folder, observe);
+    const std::set<std::filesystem::path> shielded = ShieldedFiles();
+    if (shielded.empty()) return seen;
+    // A run has no shield, so the draft must not stay.
+    std::filesystem::remove(file_);
+    throw std::runtime_error(
+        "a server tried to change " + shielded.begin()->string() +
+        ", which was there before and may be your data. Cleave has refused that, and has written "
+        "no target file. Add the server's option for that place to each start command, with "
+        "{data} as the folder, or move the file away");
   }
 
   static void NoteWhoServes(Rehearsal* seen, Draft* draft) {
@@ -106,7 +117,9 @@ class DraftRehearsals {
     // The store's sources may have a folder of that name.
     const bool taken =
         std::filesystem::exists("store") && !std::filesystem::is_symlink("store/latest");
-    return "Now test the store:" + cleave + " test " + file_ + (taken ? " --store runs\n" : "\n");
+    if (!taken) return "Now test the store:" + cleave + " test " + file_ + "\n";
+    return "Now test the store. Without --store, the results would go into your folder ./store:" +
+           cleave + " test " + file_ + " --store runs\n";
   }
 
   const std::string file_;
@@ -135,6 +148,7 @@ int InitFromCommands(const std::string& name, const ReadmeCommands& commands,
   for (const std::string& note : draft.notes) std::cout << Wrapped("note:  " + note + "\n");
   std::cout.flush();
   return OnRehearsalStage([&](const std::filesystem::path& folder) {
+    ShieldExistingFiles();
     return DraftRehearsals(file, plan_of).Complete(draft, other, folder);
   });
 }

@@ -126,7 +126,6 @@ bool FillInObserved(const std::vector<ObservedCall>& calls, Json* requests) {
   Json place;
   for (const ObservedCall& write : calls) {
     if (write.written.empty()) continue;
-    written_keys.insert(write.key);
     for (const ObservedCall& read : calls) {
       if (!read.written.empty() || read.key != write.key) continue;
       const Json found = PlaceOfValue(read, write.written);
@@ -150,8 +149,8 @@ bool FillInObserved(const std::vector<ObservedCall>& calls, Json* requests) {
 
   // Only a node that has shown a value can tell how an absent key looks. The others may refuse.
   for (const ObservedCall& call : calls) {
-    if (!call.written.empty() || written_keys.contains(call.key) || !readers.contains(call.node))
-      continue;
+    if (!call.written.empty()) written_keys.insert(call.key);
+    if (written_keys.contains(call.key) || !readers.contains(call.node)) continue;
     if (writers.contains(call.node) || LooksAbsent(call.answer)) AddAnswer(call, "absent", &read);
   }
   for (const ObservedCall& call : calls) {

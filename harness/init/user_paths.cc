@@ -147,8 +147,18 @@ std::string PathOfCode(const fs::path& path, const Draft& draft) {
   return LiesInFolder(path, draft) ? "{dir}/" + PlaceInData(path, draft) : path.string();
 }
 
+/// For a path such as conf/{id}.yaml or /srv/data/{port}.
+std::string PathOfEachNode(const std::string& option, const std::string& text, Draft* draft) {
+  if (!LeadsOutside(text, option)) return text;
+  const fs::path path = WholePath(text, *draft);
+  if (IsCodeFile(path)) return PathOfCode(path, *draft);
+  if (!IsConfigurationFile(path)) return MovedData(text, draft);
+  throw UsageError("give --start once for each node, so that Cleave can copy " + text);
+}
+
 std::string PathForNode(const std::string& option, const std::string& text, Draft* draft) {
-  if (text.empty() || text.find('{') != std::string::npos) return text;
+  if (text.empty() || text.starts_with('{')) return text;
+  if (text.find('{') != std::string::npos) return PathOfEachNode(option, text, draft);
   const fs::path path = WholePath(text, *draft);
   std::error_code none;
   if (text.ends_with("/*")) return PathOfCode(path, *draft);  // a class path of Java

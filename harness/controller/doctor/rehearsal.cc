@@ -1,6 +1,8 @@
 // See rehearsal.h.
 #include "harness/controller/doctor/rehearsal.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <csignal>
 #include <iostream>
@@ -77,6 +79,28 @@ asio::awaitable<void> RehearseRestart(const RehearsedStore& stage) {
   if (stage.result.Fits()) co_await RehearseClients(stage);
 }
 
+/// Most READMEs start a server in its own folder.
+void NoteFilesOutOfReach(const UserDescription& file, Rehearsal* result) {
+  static const RE2 kFileName(R"(([\w./-]+\.\w+))");
+  std::set words(file.start.begin() + 1, file.start.end());
+  re2::StringPiece complaint(result->findings.front().words);
+  for (std::string name; RE2::FindAndConsume(&complaint, kFileName, &name);) words.insert(name);
+  words.erase(file.file.filename());
+  for (const std::string& word : words) {
+    const auto copied = [&](const FileTemplate& one) { return one.name == word; };
+    std::error_code none;
+    if (word.starts_with('/') || word == file.start.front() ||
+        std::ranges::any_of(file.copies, copied) ||
+        !is_regular_file(file.file.parent_path() / word, none)) {
+      continue;
+    }
+    result->Add(Rehearsal::kNote, "start",
+                Join({"a server starts in {data}, which lacks ", word, ": write {dir}/", word,
+                      R"(, or add it to "copy")"},
+                     ""));
+  }
+}
+
 void NoteStrayFiles(const std::filesystem::path& folder, Rehearsal* result) {
   constexpr size_t kMostNamed = 4;
   const auto stray = TakeStrayFiles(folder);
@@ -130,6 +154,8 @@ std::vector<std::string> KeysThatCheckMore(const RehearsedStore& stage) {
        R"("leader_only": true says that only one node serves)"},
       {several && !file.HasLeader() && file.facts.empty(),
        R"("leader" lets faults aim at the leader)"},
+      {several && file.HasLeader() && !file.consensus_terms && file.facts.empty(),
+       R"("consensus_terms": true checks that a term has one leader, if "leader" gives the term)"},
       {!At(file.json, "audit").contains("dump"),
        R"("audit" with a "dump" compares the nodes' data)"},
       {several && file.facts.empty(), R"("facts" checks terms and positions during the run)"},
@@ -200,6 +226,7 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
 
   result.kinds = stage.store.responses()->Kinds();
   NoteStrayFiles(folder, &result);
+  if (!result.started) NoteFilesOutOfReach(stage.store.file(), &result);
   NoteMisfits(&result);
   result.more_keys = KeysThatCheckMore(stage);
   return result;

@@ -18,6 +18,7 @@ namespace {
 
 using RehearsalClock = std::chrono::steady_clock;
 
+constexpr char kAbsentKey[] = "k0";
 constexpr std::chrono::seconds kFirstElection{15}, kLongestCall{5}, kLongestLag{3};
 constexpr std::chrono::milliseconds kBetweenTries{200};
 
@@ -46,6 +47,8 @@ class ClientRehearsal {
     if (HasKeys() && fits_) co_await AwaitSpread();
     if (HasKeys() && Offers("cas") && fits_) co_await CompareAndSet();
     if (HasKeys() && Offers("delete") && fits_) co_await Delete();
+    if (HasKeys()) co_await LeaveTrace();
+    if (!lost_.empty()) BlameForLostWrite();
     if (!fits_) co_return;
     std::string words = "writes work on " + Names(stage_.result.writers);
     if (HasKeys() || Accumulates()) words += ", and reads on " + Names(stage_.result.readers);
@@ -142,8 +145,12 @@ class ClientRehearsal {
       serves = co_await Serves();
       co_await Sleep(kBetweenTries);
     }
-    if (acknowledged_.empty())
-      Problem("no node takes a write; the last one " + CompletionInWords(last));
+    if (acknowledged_.empty()) {
+      const bool hangs = !earlier_.empty() || last.error == "timeout";
+      Problem(std::string("no node takes a write") + (earlier_.empty() ? "" : " any more") +
+              "; the last one " + CompletionInWords(last) +
+              (hangs ? ". The store itself may be at fault, which `cleave test` would show" : ""));
+    }
     co_return !acknowledged_.empty();
   }
 
@@ -165,7 +172,7 @@ class ClientRehearsal {
   }
 
   asio::awaitable<void> ReadAbsentKey() {
-    const Json key = "k0";
+    const Json key = kAbsentKey;
     const Results results = co_await ReadEverywhere(key);
     const Completion* telling = nullptr;
     for (const auto& [node, done] : results) {
@@ -175,7 +182,31 @@ class ClientRehearsal {
     }
     if (telling == nullptr || (telling->outcome == Outcome::kOk && telling->value.is_null()))
       co_return;
-    Problem("the read of an absent key " + CompletionInWords(*telling));
+    const bool written = telling->value.is_number() && telling->value > 0;
+    Problem("the read of an absent key " + CompletionInWords(*telling) +
+            (written ? ". Does the store keep the data of earlier runs outside {data}?" : ""));
+  }
+
+  /// If the store keeps its data outside the node, the next rehearsal finds this key not absent.
+  asio::awaitable<void> LeaveTrace() {
+    std::map<Node*, Op> ops = acknowledged_;
+    for (auto& [node, write] : ops) write.key = kAbsentKey;
+    co_await CallEach(ops);
+  }
+
+  /// No file could tell a lost write from those that have shown, if they all got the same response.
+  void BlameForLostWrite() {
+    const auto acknowledges = [this](const ResponseKind& kind) {
+      return kind.field == "client." + offer_.interface + ".write" &&
+             kind.understood.grade == Understanding::kOk;
+    };
+    if (shown_ && std::ranges::count_if(stage_.store.responses()->Kinds(), acknowledges) == 1) {
+      stage_.result.Add(Rehearsal::kNote, offer_.interface,
+                        lost_ + ". The store seems to lose writes");
+    } else {
+      Problem(lost_ + (shown_ ? "" : ". Check the URLs, the bodies and the read's \"value\"") +
+              R"(. If its response was a refusal, "expect" must tell that from a success)");
+    }
   }
 
   static bool Shows(const Op& write, const Json& read) {
@@ -191,16 +222,21 @@ class ClientRehearsal {
     for (;;) {
       const Results results = co_await ReadEverywhere(write.key);
       for (const auto& [node, done] : results) {
-        if (done.outcome == Outcome::kOk && Shows(write, done.value)) co_return;
+        if (done.outcome == Outcome::kOk && Shows(write, done.value)) {
+          shown_ = true;
+          co_return;
+        }
         if (done.outcome == Outcome::kOk || telling.outcome != Outcome::kOk) telling = done;
       }
       if (!fits_ || RehearsalClock::now() > end) break;
       co_await Sleep(kBetweenTries);
     }
-    if (!unseen_.insert(write.f).second) co_return;
-    Problem(writer.name() + " acknowledged a " + write.f + ", but no node then showed " +
-            DumpJson(write.value) + ". A read " + CompletionInWords(telling) +
-            R"(. If the response was no success, add "expect")");
+    const std::string words = writer.name() + " acknowledged the " + write.f +
+                              ", but no node then showed " + DumpJson(write.value) + ". A read " +
+                              CompletionInWords(telling);
+    if (write.f == "write" && lost_.empty()) lost_ = words;
+    if (write.f != "write" && fits_) Problem(words);
+    fits_ = false;
   }
 
   asio::awaitable<void> ReadWrites() {
@@ -297,9 +333,9 @@ class ClientRehearsal {
   std::map<Node*, Op> acknowledged_;           // in the last round
   std::vector<std::pair<Node*, Op>> earlier_;  // in all rounds
   std::set<Node*> silent_;                     // a read has timed out there
-  std::set<std::string> unseen_;               // the functions whose effect has not shown
+  std::string lost_;                           // the first write that has not shown
   int64_t writes_ = stage_.result.restarted ? 10'000 : 0;
-  bool fits_ = true;
+  bool fits_ = true, shown_ = false;
 };
 
 }  // namespace

@@ -12,6 +12,13 @@ namespace cleave {
 /// their own, because the kernel allows only one such watcher.
 void WatchFilesOfServers();
 
+/// From now on, those nodes cannot write, rename or remove a file that exists already. A server may
+/// have a default folder for its data, which no command names and in which the user keeps data.
+void ShieldExistingFiles();
+
+/// The files that the shield has kept from a change.
+std::set<std::filesystem::path> ShieldedFiles();
+
 /// The files since the last call that lie outside `own`. Nothing if the kernel has refused
 /// the watch.
 std::optional<std::set<std::filesystem::path>> TakeStrayFiles(const std::filesystem::path& own);

@@ -40,6 +40,16 @@ class Init(Case):
         self.assertNotIn("leader_only", (self.folder / "kv.json").read_text())
         self.assertIn("stale-read", self.cleave(1, "test", "kv.json", *CALM))
 
+    def test_data_in_a_servers_default_folder_stays(self):
+        data = self.folder / self.write("default.db", "the user's")
+        for change in f"echo x > {data}", f"rm -f {data}", f"touch new; mv new {data}":
+            self.write("kv", f"#!/bin/sh\n{change}\nexit 1")
+            (self.folder / "kv").chmod(0o755)
+            said = self.cleave(255, "init", "kv", "--ports", "9001", "--start", "./kv", *CURL)
+            self.assertIn(f"tried to change {data}", said)
+            self.assertEqual(data.read_text(), "the user's")
+            self.assertFalse((self.folder / "kv.json").exists())
+
     def test_a_mistake_leaves_no_file(self):
         self.assertIn("option --retry", self.init(254, "", *CURL[:3], CURL[3] + " --retry 3"))
         self.assertIn("'key'?", self.init(254, "", *CURL[:3], CURL[3] + "/{kye}"))

@@ -109,6 +109,12 @@ class Doctor(HttpCase):
                 ("exited with 3", {"start": [sys.executable, "-c", "exit(3)"]})]:
             self.assertIn(words, self.doctor(255, **fields))
 
+    def test_data_of_an_earlier_run_is_a_problem(self):
+        self.doctor(0)
+        said = self.cleave(255, "doctor", "store.json")
+        shutil.rmtree(said.split("logs are in ")[1].split()[0])
+        self.assertIn("keep the data of earlier runs", " ".join(said.split()))
+
     def test_a_wrong_pattern_for_the_log_is_named(self):
         for code, pattern, words in [(0, "chosen at term (?P<term>.*)", "no line of a log matches"),
                                      (2, "elected (?P<term>.*)", 'such as "at term 7"')]:
