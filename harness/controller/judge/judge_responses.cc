@@ -1,6 +1,8 @@
 // See judge_responses.h.
 #include "harness/controller/judge/judge_responses.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <fstream>
 #include <map>
@@ -9,6 +11,7 @@
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
+#include "targets/common/user/requests/meaning.h"
 
 namespace cleave {
 namespace {
@@ -71,12 +74,25 @@ void ReadKindsOfOperations(const std::filesystem::path& file, KindsOfOperations*
   }
 }
 
+/// The example has the key and the value of another operation, which would look like a mix-up.
+std::string QuoteWithoutNumbers(ResponseKind kind) {
+  static const RE2 kNumber(R"re((?s)(.*?(?:"(\w+)":\s*-?)?)(\d+))re");
+  if (kind.count == 1 || kind.understood.grade > Understanding::kAbsent) return kind.Quote();
+  re2::StringPiece rest(kind.example);
+  std::string masked, before, name, number;
+  while (RE2::Consume(&rest, kNumber, &before, &name, &number)) {
+    masked += before + (IsNameOfCode(name) ? number : "#");
+  }
+  kind.example = masked + std::string(rest);
+  return kind.Quote();
+}
+
 std::string SentenceOfOperations(const ResponseKind& kind, const std::vector<std::string>& events) {
   const std::string who =
       events.empty() ? CountOf(kind.count, "other request") + " of \"" + kind.field + "\""
                      : (events.size() == 1 ? "event " : "events ") + Shorten(Join(events), 40);
   if (kind.understood.grade == Understanding::kNoResponse) return who + ": " + kind.Quote();
-  return who + " got the same kind of response as `" + kind.Quote() +
+  return who + " got a response like `" + QuoteWithoutNumbers(kind) +
          "`, understood as: " + kind.understood.words;
 }
 

@@ -114,7 +114,7 @@ class Responses(ConnectedCase):
 
     def test_a_store_that_forgets_keys_never_passes_and_the_advice_convicts_it(self):
         for answer in [(200, {"found": False}), (200, ""), (200, {"v": ""}), (500, "no such key"),
-                       (404, "<html><title>Not Found</title>")]:
+                       (404, "<html><title>Not Found</title>"), (200, {"v": "None"})]:
             said = self.connect((2, 255, 1), self.forgets(answer), "--ops", "300",
                                 "--recovery-time", "1s")
             self.assertNotIn("stale-read", said)
@@ -124,11 +124,31 @@ class Responses(ConnectedCase):
             self.assertIn("returned null",
                           self.connect(1, self.forgets(answer), client={"register": table}))
 
+    def test_a_pattern_hides_no_damage_and_cuts_no_number(self):
+        for answer, words, read in [
+                ("97x#", "neither a value", {"expect": '"v"'}),
+                ("", "neither a value", {"expect": '"v"'}),
+                (None, "a longer number", {"value": {"path": "$.v", "match": r"(\d)"}})]:
+            server = self.serve(lambda request, data: request.command == "GET" and (
+                data.get(request.path, 0) % 2 and answer is not None and (200, answer)))
+            table = {"register": REGISTER | {"read": REGISTER["read"] | read}}
+            self.assertIn(words, self.connect((2, 255), server, "--ops", "300", "--recovery-time",
+                                              "1s", client=table))
+
+    def test_a_404_that_the_file_calls_an_outage_is_quoted(self):
+        table = copy.deepcopy(REGISTER)
+        table["read"]["answers"] = [{"status": 404, "means": "temporarily-unavailable"}]
+        self.assertIn("if it means that the key is absent",
+                      self.connect((0, 2), self.forgets((404, {})), "--ops", "300",
+                                   "--recovery-time", "1s", client={"register": table}))
+
     def test_an_anomaly_quotes_what_its_operations_got(self):
         server = self.serve(lambda request, data: request.sent and request.path in data and (
             200, {"message": "ask another node"}))
-        quote = 'as `status 200: {"message": "ask another node"}`, understood as: acknowledged'
-        self.assertIn(quote, self.connect(1, server))
+        quote = 'like `status 200: {"message": "ask another node"}`, understood as: acknowledged'
+        said = self.connect(1, server)
+        self.assertIn(quote, said)
+        self.assertRegex(said, r'`status 200: {"v": (#|\d+)}`, understood as: the value at \$.v')
         self.assertIn("ask another node", self.stored("report.html"))
 
     def test_a_rare_error_is_quoted_if_nothing_succeeds(self):

@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "harness/base/text.h"
 #include "harness/run/logins/secrets.h"
@@ -75,6 +76,18 @@ class Interpreter {
     return header == response_.headers.end() ? place.otherwise : place.In(header->second);
   }
 
+  /// Whether the pattern stops amid a number, and so would invent a value.
+  bool CutsNumber(ResponseValue place) const {
+    const std::shared_ptr<const RE2> pattern = Filled(std::exchange(place.match, nullptr));
+    if (!pattern) return false;
+    const std::string text = PlainText(Find(place, false).value_or(""));
+    re2::StringPiece taken;
+    if (!RE2::PartialMatch(text, *pattern, &taken) || taken.empty()) return false;
+    static const RE2 kDigits(R"(\d\d)");
+    const size_t end = static_cast<size_t>(taken.data() - text.data()) + taken.size();
+    return RE2::FullMatch(text.substr(end - 1, 2), kDigits);
+  }
+
   void Take(const std::string& name, const ResponseValue& place, Json* into) {
     std::optional<Json> value = answer_.means == "absent" ? place.otherwise : Find(place, false);
     if (answer_.means == "ok" && place.otherwise && (!value || value->is_null())) {
@@ -83,6 +96,9 @@ class Interpreter {
     }
     if (answer_.means == "ok" && place.otherwise && value && IsLeftOut(*value))
       value = place.otherwise;
+    if (answer_.means == "ok" && (name == "value" || name == "before") && CutsNumber(place)) {
+      answer_.lacks = "\"" + name + "\" (" + place.Words() + " takes a part of a longer number)";
+    }
     if (value) (*into)[name] = std::move(*value);
     if (!value && answer_.means == "ok" && answer_.lacks.empty()) {
       answer_.lacks = "\"" + name + "\" (" + place.Words() + ")";
@@ -202,7 +218,7 @@ Json TellingFields(const Json& body, const std::string& key) {
       steady = named && text.find_first_of("0123456789=") == std::string::npos;
       value = text;
     }
-    if (value.is_number()) steady = RE2::FullMatch(name, "(?i)status.*|code|err.*");
+    if (value.is_number()) steady = IsNameOfCode(name);
     if (Lowercase(name).starts_with("val") && RE2::FullMatch(PlainText(value), "0|-1"))
       steady = true;
     if (!steady || IsSecretName(name) || RE2::FullMatch(name, kOfNode)) continue;
@@ -258,6 +274,11 @@ Json RuleFor(const RequestAnswer& answer, const std::string& key) {
   if (!words.empty()) rule["text"] = words;
   if (words.empty()) rule["where"]["$"] = ParseBody(answer.Quote());
   return rule;
+}
+
+bool IsNameOfCode(const std::string& name) {
+  static const RE2 kCode("(?i)status.*|code|err.*|ok|success");
+  return RE2::FullMatch(name, kCode);
 }
 
 bool LooksAbsent(const RequestAnswer& answer) {

@@ -31,6 +31,9 @@ RequestAnswer Interpret(const RequestForm& form, const RequestFiller& filler, Re
 /// left out of it. The caller adds "means".
 Json RuleFor(const RequestAnswer& answer, const std::string& key);
 
+/// Whether a number under this name says how a request has ended, and is no data.
+bool IsNameOfCode(const std::string& name);
+
 /// Whether a response looks as if it said that a key is absent, by its status or its words.
 bool LooksAbsent(const RequestAnswer& answer);
 

@@ -39,6 +39,7 @@ void AddShape(const Json& json, std::string* shape, std::string* words) {
     const size_t before = shape->size();
     AddSteadyWords(name, shape);
     const bool named_by_data = shape->size() == before;
+    if (member.is_number() && IsNameOfCode(name)) *shape += DumpJson(member);
     AddShape(member, shape, words);
     if (named_by_data) break;
   }

@@ -1,6 +1,8 @@
 // See step_outcome.h.
 #include "targets/common/user/requests/step_outcome.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 
 #include "harness/base/text.h"
@@ -37,7 +39,12 @@ class StepJudge {
     if (!answer_.lacks.empty()) return Misfit("lacks " + answer_.lacks);
     if (answer_.means == "ok") return OfSuccess();
     if (answer_.means == "absent") return OfAbsence();
-    return OfError(answer_.means);
+    StepOutcome outcome = OfError(answer_.means);
+    if (MayBeDamagedValue()) {
+      outcome.understood = {Understanding::kMisfit, "is neither a value nor an error in words",
+                            AdviceOnAbsence(form_, call_, answer_)};
+    }
+    return outcome;
   }
 
  private:
@@ -45,6 +52,15 @@ class StepJudge {
   bool IsLast() const { return step_ + 1 == function_.probe.requests().size(); }
   /// Whether a refusal of this request says something about the value, and not about a version.
   bool ComparesValue() const { return call_.f == "cas" && form_.needed.contains("old"); }
+
+  /// A pattern that keeps out the store's errors must not hide what it returns for a damaged key.
+  bool MayBeDamagedValue() const {
+    static const RE2 kWord(R"(\pL{2})");
+    const Response& response = answer_.response;
+    return Reads() && answer_.means.empty() && form_.expect_text &&
+           response.sense <= Response::kUntold &&
+           !RE2::PartialMatch(response.body + response.errors, kWord);
+  }
 
   Completion Failure(const std::string& code, const std::string& why, bool definite) const {
     Completion completion = Refused(code, why + ": " + answer_.Quote());

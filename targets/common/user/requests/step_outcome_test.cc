@@ -140,7 +140,9 @@ TEST_F(StepOutcomesTest, TheAccountCountsEveryResponseInFewKinds) {
   note(200, R"({"v": 22, "id": "9c", "token": "made-up"})");
   note(200, R"({"message": "stored"})");
   note(200, R"({"message": "ask another node"})");
-  ASSERT_EQ(account.Kinds().size(), 3U);
+  note(200, R"({"code": 0})");
+  note(200, R"({"code": 1})");
+  ASSERT_EQ(account.Kinds().size(), 5U);
   EXPECT_EQ(account.Kinds()[0].count, 2U);
   EXPECT_EQ(account.Kinds()[0].Quote(),
             R"(status 200: {"v": 1, "id": "a-17f", "token": "*******"})");
@@ -148,7 +150,7 @@ TEST_F(StepOutcomesTest, TheAccountCountsEveryResponseInFewKinds) {
   for (int i = 0; i < 1000; ++i) note(500 + i % 20, std::string(i + 1, 'x'));
   uint64_t counted = 0;
   for (const ResponseKind& kind : account.Kinds()) counted += kind.count;
-  EXPECT_EQ(counted, 1004U);
+  EXPECT_EQ(counted, 1006U);
   EXPECT_LT(account.Kinds().size(), 50U);
 }
 

@@ -2,6 +2,8 @@
 // knowledge of which keys were written, which the clients of a run share.
 #include "targets/common/user/requests/table_client.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 
 #include "harness/history/verdict_words.h"
@@ -45,6 +47,12 @@ std::optional<Json> UnwritableValue(const Json& value, const std::string& key) {
   if (const size_t at = text.find(key); at != std::string::npos) text.erase(at, key.size());
   if (text.find_first_of("0123456789") != std::string::npos) return std::nullopt;
   return std::optional<Json>(std::in_place, text);
+}
+
+/// Whether it is how a language prints its null.
+bool NamesNothing(const Json& value) {
+  static const RE2 kNothing(R"((?i)\W*(nil|null|none|undefined)?\W*)");
+  return value.is_string() && RE2::FullMatch(value.get<std::string>(), kNothing);
 }
 
 class TableClient : public Client {
@@ -97,15 +105,17 @@ class TableClient : public Client {
     state_->knows_absence = state_->knows_absence || understood.grade == Understanding::kAbsent;
     if (state_->knows_absence || !outcome->completion) return;
     const Invocation& call = *sent.operation;
-    if (answer.means != "ok" && answer.means != "temporarily-unavailable" && LooksAbsent(answer)) {
-      if (acknowledged) understood = {Understanding::kMisfit, "may say that a written key is gone"};
+    if (answer.means != "ok" && LooksAbsent(answer)) {
+      if (acknowledged && answer.means != "temporarily-unavailable") {
+        understood = {Understanding::kMisfit, "may say that a written key is gone"};
+      }
       understood.mend = AdviceOnAbsence(sent.form, call, answer);
       return;
     }
     if (call.key.is_null()) return;
     const std::string key = PlainText(call.key);
     const std::optional<Json> text = UnwritableValue(outcome->completion->value, key);
-    if (text && (!state_->written.contains(key) || *text == "" || LooksAbsent(answer))) {
+    if (text && (!state_->written.contains(key) || NamesNothing(*text) || LooksAbsent(answer))) {
       state_->absent_value = text;
     }
     if (!text || !state_->absent_value || *text != *state_->absent_value) return;
