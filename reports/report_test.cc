@@ -65,6 +65,7 @@ TEST(Report, HasEverySection) {
   for (const Section& section : Sections()) {
     if (section.name == std::string_view("migration")) continue;  // the sample is none
     if (section.name == std::string_view("failovers")) continue;  // nor has it any
+    if (section.name == std::string_view("responses")) continue;  // nor a target file
     EXPECT_THAT(page, HasSubstr("<section id=\"" + std::string(section.name) + "\""))
         << section.name;
   }

@@ -2,6 +2,7 @@
 // page is accepted. guides/guides_test.py runs the commands of the guides.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <re2/re2.h>
 
 #include <map>
 #include <sstream>
@@ -101,7 +102,9 @@ TEST(Manual, EveryCommandAndOptionOnAPageExists) {
   for (const auto& page : ManualPages(ManualRoot())) {
     for (const std::string& shown : CommandsShownOn(page)) {
       SCOPED_TRACE(page.string() + ": cleave " + shown);
-      std::istringstream words(shown.substr(0, shown.find_first_of("|;&")));
+      std::string own = shown;
+      RE2::GlobalReplace(&own, "'[^']*'", "''");  // A quoted command has its own options.
+      std::istringstream words(own.substr(0, own.find_first_of("|;&")));
       std::string command;
       for (std::string word; words >> word;) {
         if (word.starts_with("--")) {

@@ -72,6 +72,7 @@ class Store:
     ways: dict[str, bytes]  # what replaces a request; for HTTP, what answers it
     commands: str  # the requests that are no questions, so that no answer is a wrong one
     settled: dict[str, str] = field(default_factory=dict)  # by way: it is an answer to these
+    optional: str = ""  # it looks for no danger: without its answer, Cleave only asks less
 
 
 STORES = {
@@ -102,7 +103,7 @@ STORES = {
          "timed out": http_answer(503, '{"code": 14, "message": "etcdserver: request timed out"}'),
          "unknown query": http_answer(404, "Not Found"),
          "unknown answer": http_answer(200, '{"strange": 1}')},
-        "/v3/kv/range"),
+        "/v3/kv/range", optional="/v3/cluster/member/list"),
 }
 
 
@@ -158,7 +159,7 @@ async def main(cleave: str, target: str, port: str) -> int:
     for proxy.broken in proxy.usual:
         for way, proxy.failure in store.ways.items():
             exempt = store.commands if way == "unknown answer" else store.settled.get(way)
-            if exempt and re.match(exempt, proxy.broken):
+            if proxy.broken == store.optional or (exempt and re.match(exempt, proxy.broken)):
                 continue
             end, said = await look()
             ends[end] += 1

@@ -106,6 +106,8 @@ WITHOUT_A_ROW = {
     "settings", "check", "install", "start", "setup", "up", "after_start",
     # No verdict depends on these.
     "version", "console", "cleanup",
+    # described/transports_test.py spoils the responses to requests, also those of commands.
+    "client.register", "client.set", "client.counter", "client.ids",
     # These are parts of faults, which have to prove their effect and their healing.
     "actions", "actions.undo", "stop", "replace"}
 
@@ -117,8 +119,8 @@ def commands_in(node, path="", seen=()):
     if not isinstance(node, dict):
         return set()
     name = node.get("$ref", "").split("/")[-1]
-    if name == "command":
-        return {path[1:]}
+    if name in ("command", "start"):
+        return {path[1:].removesuffix(".command")}
     found = set()
     if name and name not in seen:
         found |= commands_in(SCHEMA["definitions"][name], path, (*seen, name))

@@ -31,7 +31,7 @@ class Words(unittest.TestCase):
         for line in piped("--help-markdown").splitlines():
             if line.startswith("## cleave "):
                 self.assertNotRegex(piped(f"help {line[10:]}"),
-                                    r"\b(U?INT|FLOAT|REQUIRED)\b|:\{|e\}")
+                                    r"\b(U?INT|FLOAT|REQUIRED)\b|:\{|(?<!\{valu)e\}")
 
     def test_errors_are_in_the_users_words(self):
         for line, words in {

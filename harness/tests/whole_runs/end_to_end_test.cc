@@ -297,14 +297,12 @@ TEST_F(EndToEnd, CtrlCEndsTheDemoInItsFirstAct) {
   EXPECT_FALSE(Has(result, "2. The same store")) << result.output;
 }
 
-TEST_F(EndToEnd, TheDemosOwnProgramTestsTheHealthyStoreAndHasNoOtherCommand) {
-  const std::string program = std::string(kProgram) + "-demo ";
-  const ProgramResult demo = RunShell(program + "demo --time-limit 4s" + Store());
+TEST_F(EndToEnd, TheDemoTestsTheHealthyStore) {
+  const ProgramResult demo = RunShell(std::string(kProgram) + " demo --time-limit 4s" + Store());
   EXPECT_TRUE(Has(demo, "1. A five-node Raft store")) << demo.output;
   EXPECT_TRUE(Has(demo, "report.html")) << demo.output;
   // So short a run may miss the bug.
   EXPECT_TRUE(demo.exit_code == 0 || demo.exit_code == 2) << demo.output;
-  EXPECT_EQ(RunShell(program + "check history.jsonl").exit_code, 254);
 }
 
 }  // namespace
