@@ -96,7 +96,7 @@ std::string MovedData(const std::string& text, Draft* draft) {
   const bool folder = is_directory(path, none);
   const std::string moved =
       folder ? "{data}" : "{data}/" + WithReplaced(PlaceInData(path, *draft), '/', '-');
-  if (exists(path, none) || !LiesInFolder(path, *draft)) {
+  if (exists(path, none) || text.starts_with('/') || !LiesInFolder(path, *draft)) {
     draft->Note(text + " is a place for data. Cleave leaves it as it is, and gives the node " +
                 moved + " instead, which is empty in each run.");
   }

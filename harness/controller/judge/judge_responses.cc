@@ -103,6 +103,22 @@ bool RepeatCouldExplain(const Anomaly& anomaly) {
          anomaly.explanation.find("returned null") == std::string::npos;
 }
 
+/// A node whose reads the file does not fit may well have served, also for its followers.
+void ExcuseMisreadRecovery(const ResponseKinds& kinds, CheckResult* recovery) {
+  const auto misread = [&](const Anomaly& anomaly) {
+    const Json node = At(anomaly.detail, "node");
+    return std::ranges::any_of(kinds, [&](const ResponseKind& kind) {
+      return kind.of_read && kind.understood.grade == Understanding::kMisfit &&
+             (node.is_null() || kind.nodes.contains(PlainText(node)));
+    });
+  };
+  if (std::ranges::none_of(recovery->anomalies, misread)) return;
+  recovery->verdict = Verdict::kUnknown;
+  recovery->reason += "; the store may not be to blame: the target file does not fit its reads";
+  recovery->anomalies.clear();
+  recovery->anomaly_count = 0;
+}
+
 }  // namespace
 
 CheckResult JudgeResponseKinds(const ResponseKinds& kinds, bool in_trouble) {
@@ -169,7 +185,9 @@ void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* ea
   };
   std::vector<Anomaly*> anomalies;
   KindsOfOperations got;
+  const ResponseKinds kinds = ResponseKindsOf(ListAt(own.data, "kinds"));
   for (CheckResult& result : earlier->results) {
+    if (result.checker == "recovery") ExcuseMisreadRecovery(kinds, &result);
     for (Anomaly& anomaly : result.anomalies) {
       if (anomaly.operations.empty() || result.checker == "audit") continue;
       anomalies.push_back(&anomaly);
@@ -179,7 +197,6 @@ void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* ea
   if (anomalies.empty()) return;
   ReadKindsOfOperations(facts.run.directory / kResponsesOfOperations, &got);
 
-  const ResponseKinds kinds = ResponseKindsOf(ListAt(own.data, "kinds"));
   const bool by_command = std::ranges::any_of(kinds, [](const ResponseKind& kind) {
     return kind.by_command && kind.of_client && !kind.of_read;
   });

@@ -17,6 +17,7 @@ CheckResult JudgeResponseKinds(const std::vector<ResponseKind>& kinds, bool in_t
 std::optional<CheckResult> JudgeResponses(const RunFacts& facts);
 
 /// Gives each anomaly "responses" in its detail: a sentence for each kind that its operations got.
+/// A failed recovery becomes unknown if the file does not fit the reads of those nodes.
 void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* earlier);
 
 }  // namespace cleave

@@ -109,6 +109,12 @@ class Doctor(HttpCase):
                 ("exited with 3", {"start": [sys.executable, "-c", "exit(3)"]})]:
             self.assertIn(words, self.doctor(255, **fields))
 
+    def test_a_node_whose_final_reads_do_not_fit_is_not_blamed(self):
+        store = self.store(client={"register": register(value={"match": r"(\d\d?)"})})
+        said = self.run_store(2, store, *CALM, "--ops", "400", "--seed", "1",
+                              "--recovery-time", "1s")
+        self.assertIn("the target file does not fit its reads", said)
+
     def test_data_of_an_earlier_run_is_a_problem(self):
         self.doctor(0)
         said = self.cleave(255, "doctor", "store.json")
