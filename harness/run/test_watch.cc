@@ -95,7 +95,7 @@ void RunningTest::SpareTimeOfSearch() {
 
 void RunningTest::ExplainWait() {
   const bool starts = Phase() == kSetup || Phase() == kRecovery;
-  const std::string notice = starts ? start_notice_.Take(setup_.target, runner_.Now())
+  const std::string notice = starts ? start_notice_.Take(setup_.target, runner_.Now(), &crashes_)
                                     : clock_.Notice(runner_.Now(), parts_);
   if (notice.empty()) return;
   Log(notice);

@@ -210,8 +210,12 @@ void CrashWatch::TakeOperation(const Node& node, const Event& event) {
   life.served = life.asked && event.type == EventType::kOk && event.node == node.name();
 }
 
+bool CrashWatch::LastStartCrashed(const Node& node) const {
+  return streaks_.contains(&node) && streaks_.at(&node).count > 0;
+}
+
 bool CrashWatch::CrashedAtStart(const Node& node) const {
-  return streaks_.contains(&node) && streaks_.at(&node).count > 0 && !node.Running();
+  return LastStartCrashed(node) && !node.Running();
 }
 
 bool CrashWatch::DiesAtEveryStart(const Node& node, std::chrono::nanoseconds least) const {

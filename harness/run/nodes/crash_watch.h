@@ -38,7 +38,9 @@ class CrashWatch : public NodeWatcher {
   /// Takes an operation that was sent to this node. An ok counts as Served, unless the server has
   /// not been asked anything since its start.
   void TakeOperation(const Node& node, const Event& event);
-  /// Whether the node's server is down because it crashed soon after its start, and never served.
+  /// Whether the last server that ended on the node crashed soon after its start, and never served.
+  bool LastStartCrashed(const Node& node) const;
+  /// Whether the node is down because of that.
   bool CrashedAtStart(const Node& node) const;
   /// Whether it has done so at each of its last starts, and for some seconds.
   bool DiesAtEveryStart(const Node& node,

@@ -6,6 +6,7 @@
 
 #include "harness/base/words.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/crash_watch.h"
 #include "harness/run/nodes/listeners.h"
 #include "harness/run/nodes/nodes.h"
 
@@ -28,11 +29,12 @@ std::string InOneLine(std::string why) {
 }
 
 /// Indented lines about what the server does, and about the limit of the wait.
-std::string SceneOfWait(const Node& node, bool recovers) {
+std::string SceneOfWait(const Node& node, bool recovers, bool crashed) {
   std::string lines;
   const bool local = !node.site().remote && !node.Processes().empty();
   if (local) lines += "\n  " + node.name() + " " + ListenersInWords(node) + ".";
   if (recovers) lines += "\n  --recovery-time says how long Cleave waits.";
+  if (crashed) return lines;
   const std::string log = EndOfNewestLog(node);
   if (log.find('\n') == std::string::npos) return lines;
   std::istringstream quoted(log);
@@ -57,7 +59,7 @@ const Node& StartNotice::MostTelling(const Target& target) const {
   return failing == waiting_.end() ? *waiting_.front() : **failing;
 }
 
-std::string StartNotice::Take(const Target& target, int64_t now) {
+std::string StartNotice::Take(const Target& target, int64_t now, const CrashWatch* crashes) {
   const int64_t waited = now - began_;
   if (waiting_.empty() || waited < next_) return "";
   const bool first = next_ == kFirstNotice, full = next_ == kFullNotice;
@@ -69,9 +71,11 @@ std::string StartNotice::Take(const Target& target, int64_t now) {
   std::vector<std::string> names;
   for (const Node* one : waiting_) names.push_back(one->name());
   const bool recovers = std::string_view(verb_) == "recover";
+  const bool crashed = crashes != nullptr && crashes->LastStartCrashed(node);
+  const std::string scene = first || full ? SceneOfWait(node, recovers, crashed) : "";
   return Redact("still waiting for " + Join(names) + " to " + verb_ + " after " +
                 std::to_string(waited / kSecond) + " s. " + node.name() + ": " +
-                (full ? why : InOneLine(why)) + (first || full ? SceneOfWait(node, recovers) : ""));
+                (full ? why : InOneLine(why)) + scene);
 }
 
 asio::awaitable<void> StartNotice::AwaitStart(Cluster& cluster, Target& target, int64_t limit,

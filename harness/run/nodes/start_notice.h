@@ -9,6 +9,8 @@
 
 namespace cleave {
 
+class CrashWatch;
+
 /// All times are nanoseconds since the test began.
 class StartNotice {
  public:
@@ -16,8 +18,9 @@ class StartNotice {
   void Begin(const Cluster& cluster, const char* verb, int64_t now);
   /// The nodes that the last probes have not found ready. None: the wait is over.
   void Waits(std::vector<Node*> nodes) { waiting_ = std::move(nodes); }
-  /// Returns "" unless it is time to tell. The pauses between two notices double.
-  std::string Take(const Target& target, int64_t now);
+  /// Returns "" unless it is time to tell. The pauses between two notices double. A notice
+  /// leaves out the log of a start that `crashes` saw fail, because the verdict quotes it.
+  std::string Take(const Target& target, int64_t now, const CrashWatch* crashes = nullptr);
 
   /// Waits for the first start, for `limit` at most. Throws with a node that is not ready by then.
   asio::awaitable<void> AwaitStart(Cluster& cluster, Target& target, int64_t limit,

@@ -312,11 +312,12 @@ class Restarts(Case):
         # The second life of n1 is not ready until Cleave has said so.
         probe = ("[ $(wc -l <{data}/pids) = 1 ] || grep -q 'still waiting' {logs}/../../harness.log"
                  " || { printf 'Traceback:\\nframe\\nno quorum\\n'; exit 1; }")
-        store = self.STORE | {"start": ["sh", "-c", "echo $$ >>pids; exec sleep 1000"],
+        store = self.STORE | {"start": ["sh", "-c", "echo $$ >>pids; echo up; exec sleep 1000"],
                               "ready": ["sh", "-c", probe], "probe_timeout": "5s"}
         said = self.run_store(0, store, *self.ONE, "--schedule", self.write("kill.json", KILL))
         self.assertRegex(said, r'still waiting for n1 to recover after \d+ s\. n1: "ready" exited '
                                r"with 1: Traceback: … no quorum\n")
+        self.assertIn("server.log:\n    up\n", said)
         self.assertEqual(len(set(self.stored("nodes/n1/data/pids").split())), 2)
 
     def test_the_log_of_a_server_that_cannot_start_is_quoted_without_colours(self):

@@ -229,8 +229,8 @@ class Crashes(ToyCase):
         store = self.toy(nodes=1)
         script = '[ ! -e started ] || { sleep 0.3; echo the log is torn; exit 1; }; exec "$@"'
         store["start"] = [*shell(script), "-", *store["start"]]
-        output = self.play(1, store, once("kill", {"nodes": ["n1"]}), "--recovery-time", "1s",
-                           seconds=1)
+        output = self.play(1, store, once("kill", {"nodes": ["n1"]}), seconds=1)
+        self.assertIn("still waiting for n1 to recover", output)
         self.assertIn("It had started again after the fault kill.", output)
         self.assertEqual(output.count("the log is torn"), 1, output)
 
