@@ -179,10 +179,9 @@ std::vector<CLI::Option*> AddReadmeOptions(CLI::App* command, ReadmeCommands* re
           ->delimiter(',')
           ->check(CLI::Range(1, 65535).description(""))
           ->type_name("LIST"),
-      command
-          ->add_option("--start", readme->starts, "starts a node, as in your README; once for each")
+      command->add_option("--start", readme->starts, "starts a node; give it once for each node")
           ->type_name("COMMAND"),
-      command->add_option("--procfile", readme->procfile, "has these commands instead")
+      command->add_option("--procfile", readme->procfile, "a Procfile to read instead of --start")
           ->type_name("FILE"),
       command
           ->add_option("--write", readme->write,

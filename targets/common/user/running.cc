@@ -199,7 +199,7 @@ class RunningDescribed : public RunningStore,
   const std::string prefix_;
   std::vector<Placeholders> values_;
   std::unique_ptr<DescribedStore> store_;
-  std::vector<std::string> left_out_;  // why probes were
+  std::vector<std::string> left_out_;  // a warning for each probe that is not sent
   bool opened_;  // a client may have written, if only that of a workload
 };
 
