@@ -1,7 +1,7 @@
 // Each kind of response to the requests of a target file, and what Cleave has made of it.
 #include "harness/run/record/responses.h"
 
-#include <algorithm>
+#include <utility>
 
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
@@ -15,9 +15,7 @@ std::string RenderResponses(const ReportInput& input) {
   const Json file = TryParseJson(ContentOfFile(input.run_directory / kResponsesFile));
   std::vector<ResponseKind> kinds = ResponseKindsOf(ListAt(file, "kinds"));
   if (kinds.empty()) return "";
-  std::ranges::stable_sort(kinds, {}, [](const ResponseKind& kind) {
-    return std::tuple(!kind.of_client, kind.field, kind.understood.grade);
-  });
+  SortForDisplay(&kinds);
   std::vector<Row> rows;
   std::string field;
   for (const ResponseKind& kind : kinds) {

@@ -122,12 +122,9 @@ void NoteMisfits(Rehearsal* result) {
   for (const ResponseKind& kind : result->kinds) {
     const std::string& mend = kind.understood.mend;
     const bool misfit = kind.understood.grade == Understanding::kMisfit;
-    const auto fits = [&](const ResponseKind& other) {
-      return other.field == kind.field && other.understood.grade == Understanding::kOk;
-    };
     if (kind.field.starts_with("facts")) continue;  // RehearseFacts knows which are owed.
     // The page of a probe may lack a value while the server starts.
-    if (!kind.of_client && std::ranges::any_of(result->kinds, fits)) continue;
+    if (!kind.of_client && FieldHasGrade(result->kinds, kind.field, Understanding::kOk)) continue;
     if ((!misfit && mend.empty()) || !named.insert(kind.field + mend).second) continue;
     result->Add(misfit ? Rehearsal::kProblem : Rehearsal::kNote, kind.field,
                 "`" + Shorten(kind.Quote(), 120) + "`" +

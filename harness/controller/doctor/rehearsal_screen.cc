@@ -20,16 +20,12 @@ std::string InColumn(const std::string& text, size_t width) {
 /// Every server is silent while it starts.
 bool IsOfSlowStart(const std::vector<ResponseKind>& kinds, const ResponseKind& kind) {
   return kind.understood.grade == Understanding::kNoResponse && !kind.of_client &&
-         std::ranges::any_of(kinds, [&](const ResponseKind& other) {
-           return other.field == kind.field && other.understood.grade == Understanding::kOk;
-         });
+         FieldHasGrade(kinds, kind.field, Understanding::kOk);
 }
 
 std::string LinesOfKinds(std::vector<ResponseKind> kinds) {
   constexpr size_t kWidthOfNodes = 8, kWidthOfExample = 56;
-  std::ranges::stable_sort(kinds, {}, [](const ResponseKind& kind) {
-    return std::tuple(!kind.of_client, kind.field, kind.understood.grade);
-  });
+  SortForDisplay(&kinds);
   std::string text, field;
   for (const ResponseKind& kind : kinds) {
     if (IsOfSlowStart(kinds, kind)) continue;

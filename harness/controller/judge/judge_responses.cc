@@ -20,13 +20,6 @@ using ResponseKinds = std::vector<ResponseKind>;
 
 constexpr size_t kMostQuotedKinds = 6;
 
-bool FieldHasGrade(const ResponseKinds& kinds, const std::string& field,
-                   Understanding::Grade grade) {
-  return std::ranges::any_of(kinds, [&](const ResponseKind& kind) {
-    return kind.field == field && kind.understood.grade == grade;
-  });
-}
-
 std::string SentenceOfKind(const ResponseKind& kind) {
   const std::string nodes = Join({kind.nodes.begin(), kind.nodes.end()});
   const std::string& mend = kind.understood.mend;

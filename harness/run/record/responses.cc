@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <tuple>
 
 #include "harness/base/json_at.h"
 
@@ -16,6 +17,19 @@ constexpr std::array<std::string_view, 6> kGradeNames = {"ok",          "absent"
 
 std::string ResponseKind::Quote() const {
   return status + (status.empty() || example.empty() ? "" : ": ") + example;
+}
+
+bool FieldHasGrade(const std::vector<ResponseKind>& kinds, const std::string& field,
+                   Understanding::Grade grade) {
+  return std::ranges::any_of(kinds, [&](const ResponseKind& kind) {
+    return kind.field == field && kind.understood.grade == grade;
+  });
+}
+
+void SortForDisplay(std::vector<ResponseKind>* kinds) {
+  std::ranges::stable_sort(*kinds, {}, [](const ResponseKind& kind) {
+    return std::tuple(!kind.of_client, kind.field, kind.understood.grade);
+  });
 }
 
 Json ToJson(const std::vector<ResponseKind>& kinds) {

@@ -45,6 +45,12 @@ struct ResponseKind {
   std::string Quote() const;
 };
 
+/// Whether any response to the request at `field` was understood in this way.
+bool FieldHasGrade(const std::vector<ResponseKind>& kinds, const std::string& field,
+                   Understanding::Grade grade);
+/// The clients' requests come first, and each request begins with its successes.
+void SortForDisplay(std::vector<ResponseKind>* kinds);
+
 Json ToJson(const std::vector<ResponseKind>& kinds);
 std::vector<ResponseKind> ResponseKindsOf(const Json& list);
 

@@ -7,6 +7,7 @@
 
 #include "harness/run/nodes/listeners.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/sleep.h"
 
 namespace cleave {
 namespace {
@@ -30,19 +31,15 @@ std::string WhyTurnStays(const Node& node) {
 }  // namespace
 
 asio::awaitable<bool> StartOrder::AwaitTurn(size_t index) const {
-  asio::steady_timer pause(co_await asio::this_coro::executor);
-  while (turn_ < index && !failed_) {
-    pause.expires_after(kTurnPoll);
-    co_await pause.async_wait(asio::use_awaitable);
-  }
+  while (turn_ < index && !failed_) co_await Sleep(kTurnPoll);
   co_return !failed_;
 }
 
 asio::awaitable<void> StartOrder::PassTurn(const UserDescription& description, const Node& node) {
   using std::chrono::steady_clock;
-  asio::steady_timer pause(co_await asio::this_coro::executor);
+  const auto executor = co_await asio::this_coro::executor;
   // A run looks for signals only after all starts have returned.
-  asio::signal_set signals(pause.get_executor(), SIGINT, SIGTERM);
+  asio::signal_set signals(executor, SIGINT, SIGTERM);
   const auto interrupted = std::make_shared<bool>(false);
   signals.async_wait([interrupted](boost::system::error_code, int) { *interrupted = true; });
 
@@ -63,8 +60,7 @@ asio::awaitable<void> StartOrder::PassTurn(const UserDescription& description, c
       std::fprintf(stderr, "cleave: %s\n", WhyTurnStays(node).c_str());
       notice = never;
     }
-    pause.expires_after(kTurnPoll);
-    co_await pause.async_wait(asio::use_awaitable);
+    co_await Sleep(kTurnPoll);
   }
   ++turn_;
 }

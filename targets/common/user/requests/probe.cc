@@ -29,9 +29,7 @@ void RequireFixedAddress(const JsonReader& in, const RequestForm& form) {
 
 }  // namespace
 
-bool NodeProbe::OnlyConnects() const {
-  return forms && forms->back().transport == Transport::kLines && forms->back().lines.empty();
-}
+bool NodeProbe::OnlyConnects() const { return forms && forms->back().OnlyConnects(); }
 
 std::string ProbeAnswer::Words() const {
   constexpr size_t kShownBytes = 1000;

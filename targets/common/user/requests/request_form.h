@@ -76,6 +76,8 @@ struct RequestForm {
 
   bool bare = false;          // a probe that is only a URL: see BareUrlRequest
   bool hides_values = false;  // its response has secrets
+
+  bool OnlyConnects() const { return transport == Transport::kLines && lines.empty(); }
 };
 
 /// The name and the conversion of a placeholder of a RequestForm; the second may be "".

@@ -88,7 +88,7 @@ void ResponseAccount::Note(const Sent& sent, const RequestAnswer& answer,
   }
   ResponseKind* const fresh = Count(sent, understood, {shape, words});
   if (fresh == nullptr) return;
-  const bool only_connects = sent.form.transport == Transport::kLines && sent.form.lines.empty();
+  const bool only_connects = sent.form.OnlyConnects();
   if (!response.status_in_file.is_null() || only_connects) fresh->status += response.status_words;
   if (!only_connects) fresh->example = answer.Quote();
 }

@@ -72,8 +72,7 @@ Route RouteOf(const RequestForm& form, const RequestFiller& filler) {
   route.to_url = own_host && of_clients && url.port != 0;
   if (route.to_url) {
     route.port = url.port;
-    const bool only_connects = form.transport == Transport::kLines && form.lines.empty();
-    if (!only_connects) route.encrypted = encrypts.value_or(form.encrypted);
+    if (!form.OnlyConnects()) route.encrypted = encrypts.value_or(form.encrypted);
     if (encrypts || url.scheme.empty()) route.base = BaseOfPaths(url, form.path);
     if (!url.user.empty() && !url.password.empty()) route.login = url.user + ":" + url.password;
   }
