@@ -1,16 +1,17 @@
 #!/usr/bin/env python3
-"""Measures how many mutants of Debian's HashiCorp Raft and PySyncObj a search finds.
+"""Measures how many mutants of Debian's HashiCorp Raft, PySyncObj and etcd a search finds.
 
-A mutant changes one line of the code for elections, replication and snapshots: it negates a
-condition, makes it false, or drops a call that stores something. The seed draws the mutants from
-all such changes. Each library is first searched as it is, and its own findings do not count.
+A mutant changes one line of the code for consensus, the log on disk, snapshots and applying: it
+negates a condition, makes it false, or drops a call that stores something. The seed draws the
+mutants from all such changes. etcd needs the package golang-etcd-server-dev.
+
+The libraries have bugs of their own. So an anomaly counts only if it looks like no known bug, the
+mutant took effect in its run, and the unchanged library does not show it with the same options.
 """
 import argparse
 import json
-import os
 import random
-import re
-import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -18,145 +19,132 @@ import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from enum import Enum
 from pathlib import Path
-from typing import Iterator
+from typing import Any, Iterator
 
-TARGETS = Path(__file__).resolve().parents[3] / "targets"
-FOUND, SURVIVED, OBVIOUS = "found", "survived", "obvious"
+from mutant_builds import (LIBRARIES, TARGETS, TOOK_EFFECT, Library, Mutant, build_all_mutants,
+                           make_store, mutants_of)
 
-
-@dataclass(frozen=True)
-class Library:
-    target: str
-    folder: Path
-    functions: dict[str, str]  # of each file
-    definition: str  # a pattern for the line that begins a function
-    condition: str  # its groups are the text before the condition, the condition, and the rest
-    negated: str
-    false: str
-    storing: str  # a pattern for a call
-    nothing: str  # stands in for such a call
-    boring: str  # a pattern for lines that only handle errors or options
-    settings: tuple[str, ...] = ()
-    avoid: tuple[str, ...] = ()  # options of the search, for the library's own bugs
+Record = dict[str, Any]  # a line of runs.jsonl
 
 
-HASHICORP = Library(
-    "hashicorp-raft", Path("/usr/share/gocode/src/github.com/hashicorp/raft"),
-    {"raft.go": "runCandidate checkLeaderLease dispatchLogs processLogs appendEntries requestVote "
-                "installSnapshot electSelf persistVote setCurrentTerm",
-     "replication.go": "replicateTo sendLatestSnapshot pipelineDecode setPreviousLog "
-                       "updateLastAppended",
-     "commitment.go": "match recalculate",
-     "snapshot.go": "takeSnapshot compactLogs",
-     "file_snapshot.go": "Close finalize writeMeta"},
-    definition=r"func (?:\(.*?\) )?(\w+)", condition=r"(.*\bif (?:.*; )?)(.*)( \{)$",
-    negated="!({})", false="false && ({})",
-    storing=r"[\w.]+\.(Sync|persistVote|SetUint64|StoreLogs|DeleteRange)\(.*?\)(?=;|$)",
-    nothing="func() error {{ if false {{ return {} }}; return nil }}()",
-    boring=r"[eE]rr [!=]= |[pP]rotocolVersion|runtime\.GOOS",
-    avoid=("--known", "id:hashicorp-raft-term-goes-back"))
-PYSYNCOBJ = Library(
-    "pysyncobj", Path("/usr/lib/python3/dist-packages/pysyncobj"),
-    {"syncobj.py": "_onTick __applyLogEntries __onMessageReceived __onBecomeLeader "
-                   "__sendAppendEntries"},
-    definition=r"    def (\w+)", condition=r"(\s*(?:el)?if )(.*)(:)$",
-    negated="not ({})", false="False and ({})",
-    storing=r"self\.(__raftLog\.(add|clear)|__deleteEntries\w+)\(.*\)$", nothing="None",
-    boring=r"__conf\.|[cC]lusterChange|transmission|[sS]erializ|Dump|message\['type'\] == '\w+':",
-    # The library neither syncs its log nor stores its votes, and its snapshots lose writes.
-    avoid=("--avoid", "kill,disk"),
-    settings=("--set", "snapshot_every=100000000", "--set", "reconnect=0.5"))
-LIBRARIES = {library.target: library for library in (HASHICORP, PYSYNCOBJ)}
+class Outcome(Enum):
+    FOUND = "found"
+    SURVIVED = "survived"
+    OBVIOUS = "obvious"  # Anybody would notice a mutant that fails without any fault.
+    BROKEN = "no search"
 
 
-@dataclass(frozen=True)
-class Mutant:
+@dataclass
+class Trial:
+    options: argparse.Namespace
     library: Library
-    file: str = ""  # none: the library as it is
-    line: int = 0
-    text: str = ""
+    mutant: Mutant | None
 
-    def __str__(self) -> str:
-        change = f"{self.file}:{self.line}: {self.text.strip()}" if self.file else "unchanged"
-        return f"{self.library.target} {change}"
+    def __post_init__(self) -> None:
+        name = self.mutant.site.name(self.mutant.change) if self.mutant else "unchanged"
+        prefix = name.replace("/", "-").replace(":", "-") + "-"
+        self.folder = Path(tempfile.mkdtemp(prefix=prefix, dir=self.options.keep))
+        self.folder.chmod(0o755)
+        build = self.options.keep / "build"
+        self.store = make_store(self.library, self.mutant, build, self.folder / "mutant")
+        self.unchanged = make_store(self.library, None, build, self.folder / "unchanged")
+
+    def start(self, *arguments: str) -> subprocess.Popen[bytes]:
+        with open(self.folder / "output.log", "a") as output:
+            return subprocess.Popen([self.options.cleave, *arguments, "--quiet"], cwd=self.folder,
+                                    stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+
+    def works(self) -> bool:
+        return self.start("test", *self.store, "--nodes", "3", "--nemesis", "none", "--ops", "60",
+                          "--time-limit", "9s", "--recovery-time", "5s",
+                          "--seed", str(self.options.seed)).wait() == 0
+
+    def explained(self, record: Record) -> set[str]:
+        """The anomalies of a run that the mutant explains."""
+        names = {one["name"] for one in record["anomalies"] if "bug" not in one}
+        if record["verdict"] != "invalid" or not names:
+            return set()
+        logs = (self.folder / "search" / record["directory"]).glob("nodes/*/*.log")
+        if self.library.program and not any(TOOK_EFFECT.encode() in log.read_bytes()
+                                            for log in logs):
+            return set()
+        store = self.folder / f"control-{record['seed']}"
+        code = self.start("test", *self.unchanged, *record["explored"]["words"],
+                          "--seed", str(record["seed"]), "--store", str(store)).wait()
+        if code not in (0, 1, 2):
+            return set()
+        checkers = json.loads((store / "latest/results.json").read_text())["checkers"]
+        return names - {one["name"] for checker in checkers if checker["verdict"] == "invalid"
+                        for one in checker["anomalies"]}
+
+    def records(self, search: subprocess.Popen[bytes]) -> Iterator[Record]:
+        """Each run of the search, as soon as it has ended."""
+        file = self.folder / "search/runs.jsonl"
+        seen: set[int] = set()
+        ended = False
+        while not ended:
+            time.sleep(0.5)
+            ended = search.poll() is not None
+            # The last line may not be whole yet, and a run that was repeated has a second line.
+            for line in file.read_text().split("\n")[:-1] if file.exists() else []:
+                record = json.loads(line)
+                if record["seed"] not in seen:
+                    seen.add(record["seed"])
+                    yield record
+
+    def search(self) -> tuple[Outcome, str]:
+        runs = 0
+        with self.start("explore", *self.store, *self.library.avoid, *accepted(self.library),
+                        "--no-shrink", "--budget", self.options.budget, "--output", "search",
+                        "--seed", str(self.options.seed)) as search:
+            try:
+                for record in self.records(search):
+                    runs += 1
+                    if names := self.explained(record):
+                        return Outcome.FOUND, (f"{' '.join(sorted(names))} in run {runs}, after "
+                                               f"{record['explored']['spent']:.0f} s")
+            finally:
+                search.send_signal(signal.SIGINT)
+        if search.returncode not in (0, 1, 2):
+            return Outcome.BROKEN, f"exit {search.returncode}"
+        return Outcome.SURVIVED, f"{runs} runs"
+
+    def run(self) -> Outcome:
+        outcome, details = self.search() if self.works() else (Outcome.OBVIOUS, "without faults")
+        print(f"{outcome.value:10}{self.library.target} {self.mutant} ({details})", flush=True)
+        return outcome
 
 
-def changes_of(library: Library, line: str) -> Iterator[str]:
-    if call := re.search(library.storing, line):
-        yield line.replace(call[0], library.nothing.format(call[0]))
-    elif (match := re.match(library.condition, line)) and not re.search(library.boring, line):
-        for form in (library.negated, library.false):
-            yield match[1] + form.format(match[2]) + match[3]
+def accepted(library: Library) -> list[str]:
+    """The options with which a user would accept the library's own bugs."""
+    file = TARGETS / library.target / "known-bugs.json"
+    bugs = json.loads(file.read_text())["bugs"] if file.exists() else []
+    return [word for bug in bugs for word in ("--known", "id:" + bug["id"])]
 
 
-def mutants_of(library: Library) -> Iterator[Mutant]:
-    for file, functions in library.functions.items():
-        function = ""
-        for number, line in enumerate((library.folder / file).read_text().split("\n"), 1):
-            if definition := re.match(library.definition, line):
-                function = definition[1]
-            if function in functions.split() and not line.strip().startswith(("//", "#")):
-                for text in changes_of(library, line):
-                    yield Mutant(library, file, number, text)
+def draw(library: Library, options: argparse.Namespace) -> dict[int, Mutant]:
+    mutants = mutants_of(library)
+    random.Random(options.seed).shuffle(mutants)
+    numbers = options.only or range(1, options.count + 1)
+    return {number: mutant for number, mutant in enumerate(mutants, 1) if number in numbers}
 
 
-def build(mutant: Mutant, folder: Path) -> list[str]:
-    """Makes a store with this mutant, and returns the arguments that name it."""
-    library = mutant.library
-    for target in LIBRARIES:  # They share their client.
-        shutil.copytree(TARGETS / target, folder / target)
-    store = folder / library.target
-    is_go = library is HASHICORP
-    copy = folder / "src/github.com/hashicorp/raft" if is_go else store / "pysyncobj"
-    shutil.copytree(library.folder, copy)
-    if mutant.file:
-        lines = (copy / mutant.file).read_text().split("\n")
-        lines[mutant.line - 1] = mutant.text
-        (copy / mutant.file).write_text("\n".join(lines))
-    arguments = [str(store / f"{library.target}.json"), *library.settings]
-    if is_go:
-        subprocess.run(["sh", "build.sh"], cwd=store, check=True,
-                       env=os.environ | {"GOPATH": str(folder), "CLEAVE_PROGRAMS": str(folder)})
-        arguments += ["--bin", str(folder / "bin")]
-    return arguments
-
-
-def cleave(options: argparse.Namespace, folder: Path, *arguments: str) -> int:
-    with open(folder / "output.log", "a") as output:
-        return subprocess.run(
-            [options.cleave, *arguments, "--seed", str(options.seed), "--quiet"], cwd=folder,
-            stdin=subprocess.DEVNULL, stdout=output, stderr=output, check=False).returncode
-
-
-def anomalies(folder: Path) -> set[str]:
-    names: set[str] = set()
-    for file in folder.glob("search/runs/*/*/results.json"):
-        for checker in json.loads(file.read_text())["checkers"]:
-            if checker["verdict"] == "invalid":
-                names.update(anomaly["name"] for anomaly in checker["anomalies"])
-    return names
-
-
-def search(options: argparse.Namespace, mutant: Mutant, usual: set[str]) -> tuple[str, set[str]]:
-    """Returns the outcome and the anomalies. `usual` are those of the unchanged library."""
-    with tempfile.TemporaryDirectory() as temporary:
-        folder = Path(tempfile.mkdtemp(prefix=f"{mutant.line}-", dir=options.keep or temporary))
-        folder.chmod(0o755)
-        store = build(mutant, folder)
-        # Anybody would notice a mutant that fails without any fault, so it is not counted.
-        works = cleave(options, folder, "test", *store, "--nodes", "3", "--nemesis", "none",
-                       "--ops", "60", "--time-limit", "10s", "--recovery-time", "5s") == 0
-        began = time.monotonic()
-        outcome = OBVIOUS
-        if works:
-            code = cleave(options, folder, "explore", *store, *mutant.library.avoid, "--first",
-                          "--budget", options.budget, "--output", "search")
-            outcome = FOUND if code == 1 and anomalies(folder) - usual else SURVIVED
-        names = anomalies(folder)
-        print(f"{outcome:13}{time.monotonic() - began:4.0f} s  {mutant} ", *sorted(names),
-              flush=True)
-    return outcome, names
+def measure(libraries: list[Library], options: argparse.Namespace) -> None:
+    for library in libraries:
+        build_all_mutants(library, options.keep / "build")
+        if not Trial(options, library, None).works():
+            sys.exit(f"{library.target} fails without faults as it is, so it can have no score.")
+    trials = [Trial(options, library, mutant)
+              for library in libraries for mutant in draw(library, options).values()]
+    with ThreadPoolExecutor(options.at_once) as pool:
+        counts = Counter(pool.map(Trial.run, trials))
+    found, obvious = counts[Outcome.FOUND], counts[Outcome.OBVIOUS]
+    print(f"found {found} of {len(trials) - obvious} mutants that work without faults; "
+          f"{obvious} others do not")
+    if counts[Outcome.BROKEN]:
+        sys.exit("A search could not run. Give --keep, and read its output.log.")
 
 
 def absolute(path: str) -> Path:
@@ -168,32 +156,27 @@ def main() -> None:
     parser.add_argument("cleave", type=absolute, help="the program")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--count", type=int, default=12, help="mutants of each library")
-    parser.add_argument("--libraries", nargs="+", choices=LIBRARIES, default=list(LIBRARIES))
+    parser.add_argument("--only", type=int, nargs="+", help="these numbers of --list instead")
+    parser.add_argument("--libraries", nargs="+", choices=LIBRARIES,
+                        default=["hashicorp-raft", "pysyncobj"])
     parser.add_argument("--budget", default="3m", help="of each search")
     parser.add_argument("--at-once", type=int, default=1, help="searches")
-    parser.add_argument("--keep", type=absolute, help="a directory for the searches")
+    parser.add_argument("--keep", type=absolute, help="a directory for the builds and searches")
     parser.add_argument("--list", action="store_true", help="only print the mutants")
     options = parser.parse_args()
-    controls = [Mutant(LIBRARIES[name]) for name in options.libraries]
-    drawn = []
-    for control in controls:
-        mutants = list(mutants_of(control.library))
-        random.Random(options.seed).shuffle(mutants)
-        drawn += mutants[:options.count]
+    libraries = [LIBRARIES[name] for name in options.libraries]
+    for library in libraries:
+        if not library.folder.is_dir():
+            parser.error(f"the source of {library.target} is not in {library.folder}")
     if options.list:
-        print(*drawn, sep="\n")
+        for library in libraries:
+            for number, mutant in draw(library, options).items():
+                print(f"{number:3} {library.target} {mutant}")
         return
-    with ThreadPoolExecutor(options.at_once) as pool:
-        unchanged = dict(zip(options.libraries,
-                             pool.map(lambda control: search(options, control, set()), controls),
-                             strict=True))
-        if any(outcome == OBVIOUS for outcome, _ in unchanged.values()):
-            sys.exit("A library fails without faults as it is, so a score would mean nothing.")
-        results = pool.map(lambda one: search(options, one, unchanged[one.library.target][1]),
-                           drawn)
-        counts = Counter(outcome for outcome, _ in results)
-    print(f"found {counts[FOUND]} of {counts[FOUND] + counts[SURVIVED]} mutants that work without "
-          f"faults; {counts[OBVIOUS]} others do not")
+    with tempfile.TemporaryDirectory() as temporary:
+        options.keep = options.keep or Path(temporary)
+        options.keep.mkdir(parents=True, exist_ok=True)
+        measure(libraries, options)
 
 
 if __name__ == "__main__":
