@@ -1,17 +1,20 @@
-"""audit.py dump|restore IP PORT: one member's own state, for the audit."""
+"""audit.py dump|restore IP PORT: one member's own state, for the audit.
+
+Every run makes many dumps, so the modules that most of them do not need are imported late.
+"""
 from __future__ import annotations
 
 import base64
-import hashlib
 import json
 import os
-import shutil
-import subprocess
 import sys
 import time
-from typing import Any, Iterator
 
-from gateway import EtcdError, Gateway, connection
+from gateway import EtcdError, Gateway
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Iterator
 
 DAMAGED, NOT_OFFERED, NOT_READY = 65, 69, 75
 PEER_PORT = 2380
@@ -30,7 +33,10 @@ def leave(code: int, why: object) -> None:
 
 def readable(encoded: str) -> str:
     data = base64.b64decode(encoded)
-    return data.decode("latin-1") if len(data) < 500 else "sha1 " + hashlib.sha1(data).hexdigest()
+    if len(data) < 500:
+        return data.decode("latin-1")
+    import hashlib
+    return "sha1 " + hashlib.sha1(data).hexdigest()
 
 
 def lease_ids(etcd: Gateway) -> list[str]:
@@ -52,12 +58,10 @@ def keys(etcd: Gateway) -> Iterator[Any]:
 
 def history_hash(host: str, peer_port: int | None) -> Any:
     """HashKV covers all revisions. The gateway of older releases lacks it, but peers may ask."""
-    peer = connection(host, peer_port)
-    peer.request("GET", "/members/hashkv", b"{}")
-    response = peer.getresponse()
-    if response.status != 200:
+    status, line = next(Gateway(host, peer_port).lines("GET", "/members/hashkv", {}), (0, b""))
+    if status != 200:
         return None
-    reply = json.load(response)
+    reply = json.loads(line)
     return {"hash": reply.get("hash"), "compacted": reply.get("compact_revision")}
 
 
@@ -118,7 +122,7 @@ def objects(etcd: Gateway, restored: bool) -> Iterator[dict[str, Any]]:
                "value": {**pair, "value": readable(pair.get("value", ""))}}
     yield {"name": "revision", "transient": bool(expiring),
            "value": etcd.post("maintenance/status")["header"]["revision"]}
-    peer = (COPY_PEERS, None) if restored else (etcd.http.host, PEER_PORT)
+    peer = (COPY_PEERS, None) if restored else (etcd.host, PEER_PORT)
     yield {"name": "history", "transient": bool(expiring) or "STORE_COMPACT_EVERY" in os.environ,
            "value": history_hash(*peer)}
     if lease_ids(etcd) != leases:
@@ -131,6 +135,8 @@ def dump(etcd: Gateway, restored: bool = False) -> None:
 
 def restore(etcd: Gateway) -> None:
     """Restores a snapshot with the tool that came with the server."""
+    import shutil
+    import subprocess
     server = shutil.which("etcd") or "etcd"
     tools = [os.path.join(os.path.dirname(server), name) for name in ("etcdutl", "etcdctl")]
     tools = list(filter(os.path.exists, tools))
