@@ -18,7 +18,8 @@ class StormCrashes : public BackgroundExtras {
     const int other = static_cast<int>(random_.Below(context_.StoreNodes()));
     Node& node = NodeAt(random_.Chance(0.4) ? round.loudest : other);
     const ActionBoard* board = context_.actions;
-    const bool taken = board != nullptr && (board->fault_at_work || board->servers_claimed);
+    const bool taken = board != nullptr && (board->fault_at_work || board->servers_claimed ||
+                                            board->struck.contains(node.name()));
     if (strikes && !taken && working_ == 0 && node.Running() && !node.Paused()) Begin(Crash(node));
   }
 

@@ -4,12 +4,15 @@
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/controller/running/remote_plan.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/run/request/run_place.h"
 #include "nemesis/calm.h"
 #include "nemesis/first_write.h"
 #include "nemesis/package.h"
 #include "nemesis/service_gate.h"
+#include "nemesis/storm/client_pause.h"
 #include "nemesis/storm/extras.h"
+#include "nemesis/storm/storm.h"
 
 namespace cleave {
 namespace {
@@ -82,6 +85,11 @@ void SetUpStorms(const LiveRun& run) {
   context.directory = run.setup.directory.path();
   const Workload& workload = run.plan.workload;
   context.spare_keys = !workload.file && TakesBursts(run.setup.target, workload.interface);
+  const TestOptions& options = run.plan.options;
+  const auto storms = [](const std::string& word) { return RequestedFault(word).fault == kStorm; };
+  if (std::ranges::any_of(options.nemesis, storms)) {
+    run.setup.client_pause = PauseInStorm(options.concurrency, options.rate);
+  }
 }
 
 void SetUpActions(const LiveRun& run) {

@@ -19,6 +19,7 @@ inline RunnerConfig RunnerLimitsOf(const TestSetup& setup) {
   config.nemesis_timeout += ExtraTimeForPods(setup.cluster).count();
   // A fault may stop one server after the other, and one behind a script has its time twice.
   config.nemesis_timeout += 2 * TraitsOfTarget(setup.target).stop_timeout.count() * options.nodes;
+  config.pause = setup.client_pause.value_or(config.pause);
   // Somebody else's store must not be flooded with logins while it is in trouble.
   if (options.running) config.longest_pause = kSecond;
   config.seed = options.seed;
