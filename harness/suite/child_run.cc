@@ -285,6 +285,12 @@ std::string NoteOnRecovery(const std::string& directory, const NightDirectory& n
   return " (waits for " + log.substr(names, end - names) + ": see --recovery-time)";
 }
 
+bool AwaitsStore(const std::string& directory, const NightDirectory& night) {
+  const std::string log = LogOfLastPhase(directory, night);
+  return log.starts_with(" phase recovery\n") || log.starts_with(" phase final\n") ||
+         log.starts_with(" phase audit\n");
+}
+
 std::string WhatChildDoes(const std::string& directory, const NightDirectory& night) {
   constexpr std::pair<std::string_view, const char*> kWordsOfPhases[] = {
       {" phase setup\n", "whose store is starting"},

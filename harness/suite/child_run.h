@@ -38,6 +38,8 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
 std::string WhatChildDoes(const std::string& directory, const NightDirectory& night);
 /// " (waits for n2: see --recovery-time)" once that child has said so, and otherwise "".
 std::string NoteOnRecovery(const std::string& directory, const NightDirectory& night);
+/// Whether that child has healed its faults, and waits for the store to recover or to agree.
+bool AwaitsStore(const std::string& directory, const NightDirectory& night);
 
 /// Runs `cleave shrink` on a finished run. Returns its shrink.json, or only a "summary" of what
 /// went wrong; null if `stop` ended it without a result.

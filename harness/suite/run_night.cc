@@ -2,6 +2,7 @@
 // Only the calling thread touches the night.
 #include "harness/suite/run_night.h"
 
+#include <algorithm>
 #include <cmath>
 #include <future>
 #include <list>
@@ -72,6 +73,7 @@ class NightRunner {
     QueuedRun queued;
     Stopwatch age;
     std::future<std::optional<NightRun>> result;
+    int seconds_after = 0;  // see RunningJob
   };
 
   void RunJobs() {
@@ -89,7 +91,7 @@ class NightRunner {
   /// The runs of a search end their main phase with its budget, and then get their verdicts. Only
   /// the budget of the whole night is exact.
   bool LetsRunsFinish() const {
-    const bool repeats = !jobs_.empty() && jobs_.front().queued.repeats;
+    const bool repeats = !jobs_.empty() && std::ranges::all_of(Running(), &RunningJob::alone);
     return search_ && !search_->Useless() && !repeats && SecondsOfNight() > 0;
   }
 
@@ -141,19 +143,37 @@ class NightRunner {
     unpublished_ = false;
   }
 
+  std::vector<RunningJob> Running() const {
+    std::vector<RunningJob> running;
+    for (const Job& job : jobs_) {
+      running.push_back({job.queued.repeats.has_value(), job.seconds_after});
+    }
+    return running;
+  }
+
+  /// A number of jobs that the user has given also counts the runs that only wait.
+  void CountWaiting() {
+    if (!options_.add_jobs || !search_ || counted_.seconds() < 1) return;
+    counted_ = Stopwatch();
+    for (Job& job : jobs_) job.seconds_after += AwaitsStore(FolderOf(job.queued), directory_);
+  }
+
   bool HasRoom() {
+    if (IsReserved(Running())) return false;
     const bool adapts = options_.add_jobs && search_;
-    return std::ssize(jobs_) < options_.jobs || (adapts && spare_.AllowAnother(jobs_.size()));
+    return std::ssize(jobs_) < options_.jobs ||
+           (adapts && spare_.AllowAnother(WorkingJobs(Running())));
   }
 
   /// How many runs may share the machine, as far as one of them can know.
   int UsualJobs() const { return options_.add_jobs ? std::max(options_.jobs, 2) : options_.jobs; }
 
   void StartJobs() {
-    while (!stop_ && SecondsLeft() > 0 && (jobs_.empty() || !jobs_.front().queued.repeats) &&
-           HasRoom()) {
+    CountWaiting();
+    while (!stop_ && SecondsLeft() > 0 && HasRoom()) {
+      const bool idle = WorkingJobs(Running()) == 0;
       const std::optional<QueuedRun> next =
-          search_ ? search_->Next(jobs_.empty()) : queue_.Next(SecondsLeft(), jobs_.empty());
+          search_ ? search_->Next(idle) : queue_.Next(SecondsLeft(), idle);
       if (!next) return;
       NightRun run = next->repeats ? night_.runs[*next->repeats] : NightRun();
       run.test = night_.tests[next->test].name;
@@ -262,7 +282,7 @@ class NightRunner {
   const std::vector<std::string> folders_;
   RunQueue queue_;
   std::unique_ptr<ExploreQueue> search_;  // takes the place of `queue_`
-  Stopwatch age_, published_;
+  Stopwatch age_, published_, counted_;
   SpareCores spare_;
   bool unpublished_ = false, interrupted_ = false;
   std::atomic<bool> stop_ = false;

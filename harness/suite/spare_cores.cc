@@ -59,16 +59,28 @@ size_t MostRuns() {
 
 }  // namespace
 
+size_t WorkingJobs(std::span<const RunningJob> jobs) {
+  constexpr int kLongestUsualEnd = 12;  // seconds
+  return std::ranges::count_if(
+      jobs, [](const RunningJob& job) { return job.seconds_after < kLongestUsualEnd; });
+}
+
+bool IsReserved(std::span<const RunningJob> jobs) {
+  return std::ranges::any_of(jobs, &RunningJob::alone) && WorkingJobs(jobs) > 0;
+}
+
 void JobLevel::TakeIdleCores(double cores, size_t running) {
   constexpr double kRoomForRun = 0.4, kNoRoom = 0.05;
   constexpr int kLongestBusy = 4;
+  // A run mostly waits for timers, so a single one would leave its share of a busy machine unused.
+  constexpr size_t kFewestRuns = 2;
   resting_ = std::max(0, resting_ - 1);
   busy_seconds_ = cores < kNoRoom ? busy_seconds_ + 1 : 0;
   // While the runs differ from the level, the idle time says nothing about that level.
-  if (cores >= kRoomForRun && running >= jobs_ && resting_ == 0) {
+  if ((cores >= kRoomForRun || jobs_ < kFewestRuns) && running >= jobs_ && resting_ == 0) {
     jobs_ = std::min(most_, jobs_ + 1);
-  } else if (busy_seconds_ >= kLongestBusy && running <= jobs_) {
-    jobs_ = std::max<size_t>(1, jobs_ - 1);
+  } else if (busy_seconds_ >= kLongestBusy && running <= jobs_ && jobs_ > kFewestRuns) {
+    --jobs_;
     busy_seconds_ = 0;
   }
 }

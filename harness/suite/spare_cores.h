@@ -3,11 +3,23 @@
 #pragma once
 
 #include <cstddef>
+#include <span>
 
 #include "harness/suite/results/night.h"
 #include "harness/suite/stopwatch.h"
 
 namespace cleave {
+
+struct RunningJob {
+  bool alone = false;     // It shrinks a run, or repeats one that the load may have made fail.
+  int seconds_after = 0;  // for which it has waited for its store, after the faults
+};
+
+/// The jobs that need the processor. The others only wait to confirm that a node is stuck, which
+/// takes minutes.
+size_t WorkingJobs(std::span<const RunningJob> jobs);
+/// Whether a job that runs alone forbids another one. Once it only waits, it allows one at a time.
+bool IsReserved(std::span<const RunningJob> jobs);
 
 /// The rule, without the machine.
 class JobLevel {

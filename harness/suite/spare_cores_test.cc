@@ -20,7 +20,7 @@ TEST(JobLevel, ItFillsTheCoresAndFallsWhenRunsGetHeavier) {
   EXPECT_EQ(LevelAfter(20, 0.3, &level), 6U);
   EXPECT_EQ(LevelAfter(20, 0.9, &level), 2U);
   EXPECT_EQ(LevelAfter(20, 0.01, &level), 10U);
-  EXPECT_EQ(LevelAfter(60, 5, &level), 1U);
+  EXPECT_EQ(LevelAfter(60, 5, &level), 2U);
 }
 
 TEST(JobLevel, ItDoesNotRiseWhileTheRunsAreFewer) {
@@ -38,6 +38,25 @@ TEST(JobLevel, RunsThatSufferTogetherLowerItOnceAndForAWhile) {
   level.Take(slow);
   EXPECT_EQ(LevelAfter(5, 0.1, &level), 6U);
   EXPECT_EQ(LevelAfter(10, 0.1, &level), 8U);
+}
+
+TEST(JobLevel, OnABusyMachineOnlyARunThatSuffersLowersItToOne) {
+  JobLevel level(8);
+  ASSERT_EQ(LevelAfter(20, 5, &level), 2U);
+  RunAttempt slow;
+  slow.p50 = 400;
+  level.Take(slow);
+  EXPECT_EQ(LevelAfter(5, 5, &level), 1U);
+}
+
+TEST(JobLevel, ARunThatWaitsForAStuckNodeHoldsUpNoOther) {
+  const RunningJob audited = {.seconds_after = 3}, stuck = {.seconds_after = 30};
+  const RunningJob repeated = {.alone = true}, stuck_again = {.alone = true, .seconds_after = 30};
+  EXPECT_EQ(WorkingJobs(std::vector{audited, stuck}), 1U);
+  EXPECT_FALSE(IsReserved(std::vector{audited, stuck}));
+  EXPECT_TRUE(IsReserved(std::vector{stuck, repeated}));
+  EXPECT_FALSE(IsReserved(std::vector{stuck, stuck_again}));
+  EXPECT_TRUE(IsReserved(std::vector{stuck_again, audited}));
 }
 
 }  // namespace
