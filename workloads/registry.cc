@@ -6,19 +6,21 @@
 namespace cleave {
 
 std::span<const WorkloadInfo> Workloads() {
+  constexpr double kBroad = 10;  // Such a workload sees most anomalies that the narrow ones see.
   static const WorkloadInfo kWorkloads[] = {
       // Users judge its runs again by weaker levels, which deletes would prevent.
       {.name = "register",
        .summary = "read, write and cas over independent keys",
        .make = MakeRegister,
-       .search = {.weight = 10, .quick = true, .keyed = true},
+       .search = {.weight = kBroad, .quick = true, .keyed = true},
        .on_request = {"delete"},
        .spills = true},
       {"set", "adds of unique elements, occasional reads, final reads", MakeSet,
-       WorkloadTraits{.weight = 10, .keeps_writes = true, .quick = true}},
+       WorkloadTraits{.weight = kBroad, .keeps_writes = true, .quick = true}},
       {"append", "transactions that append to and read lists", MakeAppend,
-       WorkloadTraits{.weight = 14, .keeps_writes = true, .quick = true, .keyed = true}},
-      {"wr", "transactions that write and read registers", MakeWr, {.weight = 4, .keyed = true}},
+       WorkloadTraits{.weight = kBroad, .keeps_writes = true, .quick = true, .keyed = true}},
+      {"wr", "transactions that write and read registers", MakeWr,
+       WorkloadTraits{.weight = kBroad, .keyed = true}},
       {"bank", "transfers between accounts, reads of all of them", MakeBank},
       {"long-fork", "transactions that write one key, and reads of a group of keys", MakeLongFork},
       {"g2", "pairs of inserts, of which only one may succeed", MakeG2},
@@ -26,7 +28,7 @@ std::span<const WorkloadInfo> Workloads() {
        "groups of transactions that write, and of others that only read, on lists",
        MakeReadOnlyAnomaly},
       {"sql", "SQL with predicates, deletes, indexes and savepoints, on ever new tables", MakeSql,
-       WorkloadTraits{.weight = 8, .needs_no_faults = true}},
+       WorkloadTraits{.weight = kBroad, .needs_no_faults = true}},
       {"counter", "adds to a counter and reads of it", MakeCounter},
       {"queue", "enqueues and dequeues of unique elements, a final drain", MakeQueue},
       {"log", "sends to append-only logs, polls from offsets, final polls of every node", MakeLog},
@@ -47,9 +49,9 @@ std::span<const WorkloadInfo> Workloads() {
        .make = MakeRegister,
        .insists_on = {"delete"}},
       {"mvcc", "keys with revisions: ranges, transactions, leases, compaction, watches", MakeMvcc,
-       WorkloadTraits{.weight = 40, .keeps_writes = true, .quick = true, .rests = true}},
+       WorkloadTraits{.weight = kBroad, .keeps_writes = true, .quick = true, .rests = true}},
       {"mvcc-no-compaction", "like mvcc, but no client compacts", MakeMvccNoCompaction,
-       WorkloadTraits{.weight = 14, .keeps_writes = true, .quick = true, .rests = true}},
+       WorkloadTraits{.weight = kBroad, .keeps_writes = true, .quick = true, .rests = true}},
       {"mvcc-old-reads", "like mvcc, but transactions that write also read old revisions",
        MakeMvccOldReads},
   };

@@ -32,7 +32,7 @@ class Explorer : public RunSearch {
     for (const NightRun& run : resumed) {
       if (DropRefusedWorkload(run)) continue;
       CountTrial(run.explored, &tonight_);
-      CountTrialTime(run, &tonight_);
+      CountOutcome(run, &tonight_);
       NoteCulprits(run);
       go_on_ = go_on_ || run.first.verdict == "invalid";
     }
@@ -48,7 +48,7 @@ class Explorer : public RunSearch {
     // Until the store has run once, its start may take half of the time.
     const double most =
         memory_.runs > 0 ? seconds_left - 1.2 * memory_.overhead - 1 : seconds_left / 2;
-    if (seconds_left < 1 || (most < kShortestRun && !tonight_.empty())) return std::nullopt;
+    if (seconds_left < 1 || (most < kShortestRun && tonight_.all.begun > 0)) return std::nullopt;
     if (!space_.setup().refused_workloads.empty() && space_.Values("workload").empty()) {
       return std::nullopt;
     }
@@ -86,8 +86,8 @@ class Explorer : public RunSearch {
     WithFile([run](const auto& file) { RememberRun(file, *run); });
     run->explored.news = memory_.Add(*run);
     if (!run->first.store_version.empty()) version_ = run->first.store_version;
-    if (DropRefusedWorkload(*run)) return ForgetTrial(run->explored, &tonight_);
-    CountTrialTime(*run, &tonight_);
+    if (DropRefusedWorkload(*run)) return CountTrial(run->explored, &tonight_, -1);
+    CountOutcome(*run, &tonight_);
     go_on_ = go_on_ || run->first.verdict == "invalid";
   }
 

@@ -1,146 +1,153 @@
-// See kinds.h. The scripts in harness/tools/measure show what a change of these weights does.
+// What a search does first, and why. Choices that this file does not name take equal turns. Each
+// list begins with a cheap value, because a short search of a large store makes few runs. Add a
+// preference only with a reason or a measurement: see harness/tools/measure/mutants.py.
 #include "harness/explore/kinds.h"
 
 #include <algorithm>
-#include <vector>
 
+#include "nemesis/points/point_fault.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/registry.h"
 
 namespace cleave {
-namespace {
 
-RunKind CrashingKind(const char* name, double weight, std::map<std::string, double> weights) {
-  weights.insert({{"rate=30", 1},
-                  {"nodes=3", 8},
-                  {"nodes=4", 0.2},
-                  {"nodes=5", 0.8},
-                  {"rhythm=slow", 0.1},
-                  {"fault=crash-point", 8},
-                  {"fault=error-point", 1.5},
-                  {"fault=stall-point", 0.7},
-                  {"shape=error-point:socket", 0.4},
-                  {"shape=crash-point:kill", 5},
-                  {"shape=crash-point:power-loss", 5},
-                  {"shape=crash-point:power-loss-strict", 6}});
-  return {name, weight, name, true, std::move(weights)};
+const SearchPreferences& PreferencesOfSearch() {
+  static const SearchPreferences preferences = {
+      // A storm has more elections and restarts in a second than any other run, and each sequence
+      // has shown bugs of real stores. So these two get most of the time.
+      .kinds = {kMixedStormKind, kWrittenKind, kStormKind, kComposedKind, kMixedStormKind,
+                kPointsKind, kWrittenKind, kMaintenanceKind, kStormKind, kWrittenKind,
+                kMixedStormKind, kComposedKind, kRequestsKind, kPointsKind, kWrittenKind,
+                kRandomKind, kCalmKind},
+      // They take a second each, and show whether a store keeps its basic promises. Then each
+      // other sequence runs once, and last of all those that ask for more load or nodes.
+      .first_sequences = {"blackout", "crash-all", "isolate-leader"},
+      // Most bugs show within seconds under the right options, so early runs try many options.
+      // Later runs are longer, and lose less time to their start and their audit.
+      .early_runs = 30,
+      .early_seconds = 600,
+      .early = {.seconds = 5, .seconds_at_points = 7, .most_seconds = 10, .work_per_overhead = 0.5,
+                .sequences = 3, .composed = 2},
+      .late = {.seconds = 10, .seconds_at_points = 24, .most_seconds = 75, .work_per_overhead = 3,
+               .sequences = 5, .composed = 5},
+      // Restarts, absences and admin operations make nodes need snapshots. The others keep the
+      // store from committing, so they are rarer. The first run has the likely ones.
+      .storm = {.members = 0.3, .restarts = 0.7, .absences = 0.5, .actions = 0.7,
+                .failing_disk = 0.15, .resets = 0.15},
+      // A slow run takes the time of four others.
+      .rhythms = {"usual", "fast", "usual", "usual", "fast", "usual", "usual", "usual", "slow"},
+      // The clients of `api` are processes in Python, which take the processor from the store.
+      .beside = {"none", "none", "none", kApiWorkload},
+      // A target that names a workload or a fault knows where its difficulties lie.
+      .declared_weight = 10,
+      // Such a workload gets its turn when those that suit the run keep failing.
+      .unsuited_weight = 0.02,
+      .usual_per_rare_variant = 8};
+  return preferences;
 }
 
-}  // namespace
-
 const RunKind& RunKindNamed(const std::string& name) {
+  using enum WorkloadClass;
+  using enum Thresholds;
+  // A run with crashes needs a workload in which no write hides the loss of another, and thresholds
+  // that the store reaches all the time. But frequent snapshots can also hide a bug of the log.
   static const std::vector<RunKind> kinds = {
-      {"", 0, kWrittenKind},
-      {kWrittenKind, 2.5},
-      {kRandomKind, 1.2, kWrittenKind},
-      // On a single node no other one makes up for a loss, and every strike tests the recovery.
-      // Only a transaction can be torn between its parts.
-      CrashingKind(
-          kPointsKind, 4,
-          {{"nodes=1", 10}, {"load=idle", 2}, {"op-timeout=2s", 10}, {"workload=append", 40}}),
-      CrashingKind(kComposedKind, 4, {{"nodes=1", 1.5}, {"load=ballast", 0.5}}),
-      CrashingKind(kMaintenanceKind, 1.5,
-                   {{"nodes=1", 10},
-                    {"rate=30", 5},
-                    {"op-timeout=2s", 10},
-                    {"load=idle", 2},
-                    {"load=bursts", 0}}),
-      // The workload api, without faults. The audit of a single node restores its backups. Such a
-      // run takes the processor of four runs with faults.
-      {.name = kRequestsKind,
-       .weight = 1.5,
-       .weights = {{"rate=30", 0},
-                   {"rate=100", 0},
-                   {"rate=300", 1},
-                   {"rate=1000", 8},
-                   {"rate=3000", 4},
-                   {"nodes=1", 6},
-                   {"nodes=4", 0.3},
-                   {"nodes=5", 1},
-                   {"concurrency=5", 8},
-                   {"concurrency=10", 1},
-                   {"concurrency=20", 0},
-                   {"op-timeout=500ms", 0},
-                   {"load=idle", 0}}},
-      // A third of the time. Small, light runs leave the processor to the elections.
+      // The user has given the faults and their order.
+      {.name = "",
+       .workloads = {kAnyModel, kAnyModel, kApi},
+       .thresholds = {kVaried},
+       .nodes = {3, 5, 3, 1, 4},
+       .rates = {100, 300, 100, 1000},
+       .clients = {10, 5, 20},
+       .timeouts = {"2s", "500ms"},
+       .loads = {kSteadyLoad, kSteadyLoad, kSteadyLoad, kBallastLoad, kBurstLoad}},
+      // A follower needs a snapshot only if the log grows while it is away.
+      {.name = kMixedStormKind,
+       .workloads = {kKeepsWrites},
+       .thresholds = {kSmall, kSmall, kSmall, kVaried},
+       .nodes = {3, 3, 3, 3, 4},
+       .rates = {300, 1000, 1000},
+       .clients = {10, 20, 20},
+       .timeouts = {"500ms"},
+       .slow_disk = 0.2},
+      // Few clients leave the processor to the elections. Four nodes can fall into halves.
       {.name = kStormKind,
-       .weight = 7,
-       .weights = {{"rate=30", 0},
-                   {"rate=300", 0},
-                   {"rate=1000", 0},
-                   {"rate=3000", 0},
-                   {"nodes=4", 2.5},
-                   {"nodes=5", 0},
-                   {"op-timeout=10s", 0},
-                   {"workload=api", 0},
-                   {"beside=api", 0},
-                   {"shape=storm:power-loss", 4},
-                   {"load=ballast", 0},
-                   {"load=bursts", 0},
-                   {"load=idle", 0}}},
+       .workloads = {kKeepsWrites, kQuick},
+       .thresholds = {kVaried},
+       .nodes = {3, 3, 4},
+       .rates = {300},
+       .clients = {},
+       .timeouts = {"500ms"}},
+      // A sequence names the options that it needs beside these.
+      {.name = kWrittenKind,
+       .workloads = {kKeepsWrites, kKeepsWrites, kAnyModel},
+       .thresholds = {kVaried, kSmall},
+       .nodes = {3, 3, 3, 3, 5},
+       .rates = {100, 100, 100, 300},
+       .clients = {10, 5},
+       .timeouts = {"2s", "500ms", "500ms"}},
+      // Most scenes let a follower catch up, and a slow disk stretches the transfer of a snapshot.
+      {.name = kComposedKind,
+       .workloads = {kKeepsWrites, kKeepsWrites, kApi, kAnyModel},
+       .thresholds = {kSmall, kSmall, kVaried},
+       .nodes = {3, 3, 3, 3, 1, 5},
+       .rates = {100, 100, 300},
+       .clients = {5, 10},
+       .timeouts = {"500ms", "2s"},
+       .loads = {kSteadyLoad, kSteadyLoad, kSteadyLoad, kSteadyLoad, kBurstLoad, kBallastLoad},
+       .slow_disk = 0.3},
+      // On a single node no other one makes up for a loss, and every strike tests the recovery. An
+      // idle store shows the damage that its next write would repair.
+      {.name = kPointsKind,
+       .workloads = {kKeepsWrites, kKeepsWrites, kKeepsWrites, kApi},
+       .thresholds = {kSmall, kSmall, kVaried},
+       .nodes = {1, 3, 1},
+       .rates = {100, 300, 30},
+       .clients = {5, 10},
+       .timeouts = {"2s"},
+       .loads = {kSteadyLoad, kSteadyLoad, kSteadyLoad, kSteadyLoad, kIdleLoad},
+       .faults = {kCrashPoint, kCrashPoint, kCrashPoint, kErrorPoint, kCrashPoint, kStallPoint}},
+      // A slow disk stretches an admin operation, so that writes and crashes fall into it.
+      {.name = kMaintenanceKind,
+       .workloads = {kKeepsWrites, kKeepsWrites, kApi},
+       .thresholds = {kSmall, kVaried},
+       .nodes = {1, 3},
+       .rates = {100, 30},
+       .clients = {5},
+       .timeouts = {"2s"},
+       .loads = {kSteadyLoad, kSteadyLoad, kIdleLoad, kBallastLoad},
+       .slow_disk = 0.5},
+      // It has no faults. The audit of a single node restores its backups.
+      {.name = kRequestsKind,
+       .workloads = {kApi},
+       .thresholds = {kVaried},
+       .nodes = {1, 3, 3},
+       .rates = {300, 1000, 3000},
+       .clients = {5},
+       .timeouts = {"2s"}},
+      // These runs get the combinations that no other kind aims at.
+      {.name = kRandomKind,
+       .workloads = {kAnyModel, kApi},
+       .thresholds = {kVaried},
+       .nodes = {3, 5, 3, 4, 1},
+       .rates = {100, 300, 30, 1000},
+       .clients = {10, 5, 20},
+       .timeouts = {"500ms", "2s", "500ms", "10s"},
+       .loads = {kSteadyLoad, kSteadyLoad, kBurstLoad, kBallastLoad, kSteadyLoad, kIdleLoad}},
+      // Races between clients need a high load, and no faults. A store that offers a workload for
+      // bugs of isolation gets such a run after each other one.
       {.name = kCalmKind,
-       .weights = {{"rate=30", 0},
-                   {"rate=100", 0},
-                   {"rate=300", 1},
-                   {"rate=1000", 4},
-                   {"rate=3000", 8},
-                   {"nodes=5", 2},
-                   {"concurrency=5", 2},
-                   {"concurrency=20", 4},
-                   {"op-timeout=500ms", 0},
-                   {"op-timeout=10s", 4},
-                   {"load=idle", 0},
-                   {"load=ballast", 0}}}};
+       .workloads = {kIsolation, kAnyModel, kIsolation},
+       .thresholds = {kVaried},
+       .nodes = {3, 1, 3, 5},
+       .rates = {1000, 3000},
+       .clients = {10, 20, 5},
+       .timeouts = {"2s", "10s"}}};
   const auto kind = std::ranges::find(kinds, name, &RunKind::name);
   return kind != kinds.end() ? *kind : kinds[0];
 }
 
-const std::map<std::string, double>& OpeningWeights() {
-  static const std::map<std::string, double> weights = {
-      {"order=random", 1}, {"order=composed", 0},  {"order=points", 0},  {"order=maintenance", 0},
-      {"order=calm", 0},   {"order=sequences", 5}, {"nodes=1", 0},       {"load=ballast", 0},
-      {"load=bursts", 0},  {"load=idle", 0},       {"op-timeout=2s", 20}};
-  return weights;
-}
-
-const std::map<std::string, double>& SurveyWeights() {
-  static const std::map<std::string, double> weights = {{"order=sequences", 40},
-                                                        {"order=storms", 20},
-                                                        {"order=maintenance", 0},
-                                                        {"sequence=blackout", 4000},
-                                                        {"sequence=crash-all", 400},
-                                                        {"sequence=isolate-leader", 40},
-                                                        {"workload=api", 0},
-                                                        {"beside=api", 0},
-                                                        {"rhythm=slow", 0},
-                                                        {"nodes=1", 0},
-                                                        {"nodes=3", 8},
-                                                        {"nodes=4", 0},
-                                                        {"nodes=5", 1},
-                                                        {"rate=30", 0},
-                                                        {"rate=300", 1},
-                                                        {"rate=1000", 0},
-                                                        {"rate=3000", 0},
-                                                        {"concurrency=20", 0},
-                                                        {"op-timeout=10s", 0},
-                                                        {"load=ballast", 0},
-                                                        {"load=bursts", 0},
-                                                        {"load=idle", 0}};
-  return weights;
-}
-
-const std::map<std::string, double>& StrainFactors() {
-  // With the short timers of a variant, such a store may never get through an election.
-  static const std::map<std::string, double> factors = {
-      {"op-timeout=500ms", 0.02}, {"rate=1000", 0.2},    {"rate=3000", 0.2},
-      {"nodes=5", 0.3},           {"load=ballast", 0.2}, {"load=bursts", 0.2},
-      {"concurrency=20", 0.3},    {"variant=none", 10}};
-  return factors;
-}
-
 WorkloadTraits TraitsOfWorkload(const std::string& name) {
-  // The audit sees every lost write.
-  if (name == kApiWorkload) return {.keeps_writes = true};
   const WorkloadInfo* info = FindWorkload(name);
   return info != nullptr ? info->search : WorkloadTraits();
 }

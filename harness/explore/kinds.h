@@ -1,42 +1,75 @@
-// The kinds of run that a search makes. Each looks in one place where real stores have had bugs,
-// and weighs the other choices for that. They are the values of the dimension "order".
+// The kinds of run that a search makes. Each looks in one place where real stores have had bugs.
+// kinds.cc has all preferences of a search, with their reasons.
 #pragma once
 
-#include <map>
 #include <string>
+#include <vector>
 
 #include "harness/run/workload.h"
 
 namespace cleave {
 
-struct RunKind {
-  std::string name;
-  double weight = 1;  // its share of the time
-  /// Runs of one scope take turns with each other in every other dimension.
-  std::string scope = name;
-  /// Whether it looks for what a crash does to the data. That needs a workload in which no write
-  /// hides the loss of another, and thresholds that the store reaches all the time.
-  bool crashes = false;
-  std::map<std::string, double> weights = {};  // of choices, in place of the usual ones; 0: never
-};
+/// The first runs take these values in their order. Later runs combine them at random, and a value
+/// that is listed twice comes twice as often.
+template <typename T>
+using InTurn = std::vector<T>;
 
+/// The values of the dimensions "order" and "load". Stored searches have these names.
 inline constexpr char kWrittenKind[] = "sequences", kRandomKind[] = "random",
                       kComposedKind[] = "composed", kPointsKind[] = "points",
                       kMaintenanceKind[] = "maintenance", kCalmKind[] = "calm",
-                      kRequestsKind[] = "requests", kStormKind[] = "storms";
+                      kRequestsKind[] = "requests", kStormKind[] = "storms",
+                      kMixedStormKind[] = "mixed-storms";
+inline constexpr char kSteadyLoad[] = "steady", kBallastLoad[] = "ballast",
+                      kBurstLoad[] = "bursts", kIdleLoad[] = "idle";
+
+/// The workloads that suit a run: see WorkloadTraits.
+enum class WorkloadClass { kKeepsWrites, kQuick, kIsolation, kAnyModel, kApi };
+/// The small ones are those of --small-thresholds.
+enum class Thresholds { kSmall, kVaried };
+
+struct RunKind {
+  std::string name;
+  std::vector<WorkloadClass> workloads;  // These two lists repeat in their order.
+  std::vector<Thresholds> thresholds;
+  InTurn<int> nodes, rates;
+  InTurn<int> clients;  // empty: one for each node
+  InTurn<std::string> timeouts;
+  InTurn<std::string> loads = {kSteadyLoad};
+  InTurn<std::string> faults = {};  // of which each run has one
+  double slow_disk = 0;             // the chance that a run has this fault too
+
+  bool IsStorm() const { return name == kStormKind || name == kMixedStormKind; }
+};
 
 /// Any other name is taken for a run whose faults do not vary.
 const RunKind& RunKindNamed(const std::string& name);
-/// The weights of a search's first minute, which goes to the faults that most stores meet.
-const std::map<std::string, double>& OpeningWeights();
 
-/// The weights until every sequence has run once. The cheapest sequences come first, and a light
-/// load leaves the processor to further runs.
-const std::map<std::string, double>& SurveyWeights();
+struct RunLength {
+  double seconds, seconds_at_points;  // of the main phase, at least
+  double most_seconds;                // of faults that may end at any time, on a quick store
+  double work_per_overhead;           // Starting, stopping and judging are the overhead.
+  size_t sequences, composed;         // in one run, at least
+};
 
-/// Factors for the weights while the store answers slowly, perhaps because the machine is busy.
-/// Operations that time out show nothing.
-const std::map<std::string, double>& StrainFactors();
+/// The chances of a mixed storm's ingredients.
+struct StormIngredients {
+  double members, restarts, absences, actions, failing_disk, resets;
+};
+
+struct SearchPreferences {
+  InTurn<std::string> kinds;  // Later they share the time, and not the runs.
+  std::vector<std::string> first_sequences;
+  int early_runs;
+  double early_seconds;  // of all runs together; it may end the early runs sooner
+  RunLength early, late;
+  StormIngredients storm;
+  InTurn<std::string> rhythms, beside;
+  double declared_weight, unsuited_weight;  // All other values have 1.
+  double usual_per_rare_variant;
+};
+
+const SearchPreferences& PreferencesOfSearch();
 
 /// A user's file has the usual traits.
 WorkloadTraits TraitsOfWorkload(const std::string& name);

@@ -63,11 +63,11 @@ SearchSpace::SearchSpace(ExploreSetup setup)
     AddRates();
     AddLoads();
   }
-  AddOption("concurrency", {{"5", 4}, {"10", 6}, {"20", 1.5}});
-  AddOption("op-timeout", {{"500ms", 10}, {"2s", 3}, {"10s", 0.5}});
+  AddOption("concurrency", {"5", "10", "20"});
+  AddOption("op-timeout", {"500ms", "2s", "10s"});
   // Races between clients need keys that are contended, or that are just being made.
-  AddOption("key-count", {{"0", 1}, {"3", 2}});
-  AddOption("ops-per-key", {{"0", 1}, {"8", 1}});
+  AddOption("key-count", {"0", "3"});
+  AddOption("ops-per-key", {"0", "8"});
   AddWorkloads();
   AddRequests();
   for (const auto& [workload, variants] : base_.target->workload_variants) {
@@ -87,7 +87,9 @@ SearchSpace::SearchSpace(ExploreSetup setup)
 TestRequest SearchSpace::Load(const std::string& value) {
   // A burst must outrun the entries that a leader keeps for its followers: 5,000 in etcd.
   static const std::map<std::string, std::pair<std::string, std::string>> kOptions = {
-      {"ballast", {"ballast", "10000"}}, {"bursts", {"burst", "10000"}}, {"idle", {"rate", "3"}}};
+      {kBallastLoad, {"ballast", "10000"}},
+      {kBurstLoad, {"burst", "10000"}},
+      {kIdleLoad, {"rate", "3"}}};
   TestRequest options;
   if (const auto found = kOptions.find(value); found != kOptions.end())
     options.Add(TestOptionNamed(found->second.first), found->second.second);
@@ -115,6 +117,10 @@ const Weighted& SearchSpace::Values(std::string_view dimension) const {
   return found != values_.end() ? found->second : kNone;
 }
 
+bool SearchSpace::Has(std::string_view dimension, const std::string& value) const {
+  return std::ranges::count(Values(dimension), value, &Weighted::value_type::first) > 0;
+}
+
 void SearchSpace::Add(const std::string& dimension, const std::string& value, double weight,
                       const std::string& why_not) {
   if (dimension == "workload" && setup_.refused_workloads.contains(value)) {
@@ -125,10 +131,10 @@ void SearchSpace::Add(const std::string& dimension, const std::string& value, do
   if (why_not.empty()) values_[dimension].emplace_back(value, weight);
 }
 
-void SearchSpace::AddOption(const std::string& option, const Weighted& values) {
+void SearchSpace::AddOption(const std::string& option, const std::vector<std::string>& values) {
   if (Fixed(option)) return;
-  for (const auto& [value, weight] : values) {
-    if (Refusal(option, value).empty()) Add(option, value, weight);
+  for (const std::string& value : values) {
+    if (Refusal(option, value).empty()) Add(option, value, 1);
   }
 }
 
@@ -149,10 +155,10 @@ bool SearchSpace::VariantFits(const std::string& value, int nodes) const {
 
 void SearchSpace::AddNodes() {
   if (!IsLocal(base_.options) || Fixed("schedule")) return;
-  Weighted counts = {{"3", 8}, {"4", 1}, {"5", 3}};
+  std::vector<std::string> counts = {"3", "4", "5"};
   std::erase_if(counts, [this](const auto& count) {
     return needs_variant_ && std::ranges::none_of(base_.target->variants, [&](const auto& one) {
-             return VariantFits(one, std::stoi(count.first));
+             return VariantFits(one, std::stoi(count));
            });
   });
   AddOption("nodes", counts);
@@ -162,14 +168,13 @@ void SearchSpace::AddNodes() {
 void SearchSpace::AddWorkloads() {
   if (Fixed("workload")) return;
   const std::vector<std::string> listed = ListedWorkloads(*base_.target);
-  for (const std::string& name : listed) Add("workload", name, 20, Refusal("workload", name));
+  const double declared = PreferencesOfSearch().declared_weight;
+  for (const std::string& name : listed) Add("workload", name, declared, Refusal("workload", name));
   for (const WorkloadInfo& info : Workloads()) {
     if (std::ranges::count(listed, info.name) > 0) continue;
     const bool offered = Offers(*base_.target, MakeWorkload(info, *base_.target, {}));
-    // A target that names its own workload knows where its difficulties lie.
     const bool own = info.name == base_.options.workload && info.name != TargetInfo{}.workload;
-    const double weight = std::max(own ? 30.0 : 0.0, TraitsOfWorkload(info.name).weight);
-    Add("workload", info.name, weight,
+    Add("workload", info.name, info.search.weight + (own ? declared : 0),
         !offered                              ? "the target does not offer it"
         : IsAvoided(limits_.avoid, info.name) ? kNeedNotSurvive
                                               : Refusal("workload", info.name));
@@ -177,7 +182,6 @@ void SearchSpace::AddWorkloads() {
 }
 
 void SearchSpace::AddRequests() {
-  constexpr double kShare = 0.4;  // of the runs with faults
   if (base_.target->api.empty() || Fixed("workload") || Fixed("beside") ||
       items_.contains(std::string("workload=") + kApiWorkload)) {
     return;
@@ -188,11 +192,9 @@ void SearchSpace::AddRequests() {
   } catch (const WorkloadError& error) {
     why_not = error.what();  // The other workloads do without the library that it lacks.
   }
-  double others = 0;
-  for (const auto& [name, weight] : Values("workload")) others += weight;
-  Add("workload", kApiWorkload, std::max(1.0, others * kShare / (1 - kShare)), why_not);
-  if (why_not.empty()) AddOption("beside", {{kApiWorkload, 1}});
-  if (!Values("beside").empty()) Add("beside", "none", 3);
+  Add("workload", kApiWorkload, PreferencesOfSearch().declared_weight, why_not);
+  if (why_not.empty()) AddOption("beside", {kApiWorkload});
+  if (!Values("beside").empty()) Add("beside", "none", 1);
 }
 
 TestRequest SearchSpace::RareVariant(const std::string& value) const {
@@ -215,7 +217,6 @@ const SearchSpace& SearchSpace::WithRareVariant(const std::string& value) const 
 }
 
 void SearchSpace::AddRareVariants() {
-  constexpr double kUsualPerRare = 8;
   const TargetInfo& target = *base_.target;
   if (setup_.nested || !IsLocal(base_.options)) return;
   std::vector<std::string> variants = target.rare_variants;
@@ -241,7 +242,8 @@ void SearchSpace::AddRareVariants() {
     const bool left_out = items_.contains(workload) && !items_.at(workload).empty();
     Add("rare-variant", variant, 1, left_out ? items_.at(workload) : Refusal(options));
   }
-  if (!Values("rare-variant").empty()) Add("rare-variant", "none", kUsualPerRare);
+  if (Values("rare-variant").empty()) return;
+  Add("rare-variant", "none", PreferencesOfSearch().usual_per_rare_variant);
 }
 
 void SearchSpace::AddVariants() {
@@ -284,17 +286,15 @@ void SearchSpace::AddSettings() {
       return Variant(variant.first).options().target_flags.contains(flag.name);
     };
     if (std::ranges::any_of(Values("variant"), sets)) continue;
-    for (const std::string& value : flag.tries)
-      Add("tuning", flag.name + "=" + value, value == flag.tries.front() ? 2 : 1);
+    for (const std::string& value : flag.tries) Add("tuning", flag.name + "=" + value, 1);
     Add("tuning", flag.name + kUnsetSetting, 1);
   }
 }
 
 void SearchSpace::AddRates() {
-  // Most faults show as much under a light load, which leaves the processor to further runs.
-  AddOption("rate", {{"30", 0.4}, {"100", 8}, {"300", 3}, {"1000", 1}});
+  AddOption("rate", {"30", "100", "300", "1000"});
   // Others may be using a running store.
-  if (!base_.options.running) AddOption("rate", {{"3000", 0.3}});
+  if (!base_.options.running) AddOption("rate", {"3000"});
 }
 
 void SearchSpace::AddLoads() {
@@ -303,9 +303,8 @@ void SearchSpace::AddLoads() {
       !base_.target->steps.empty() || !base_.options.schedule.empty()) {
     return;
   }
-  Add("load", "steady", 8);
-  for (const char* load : {"ballast", "bursts"}) Add("load", load, 1);
-  if (!Fixed("ops")) Add("load", "idle", 1);
+  for (const char* load : {kSteadyLoad, kBallastLoad, kBurstLoad}) Add("load", load, 1);
+  if (!Fixed("ops")) Add("load", kIdleLoad, 1);
 }
 
 void SearchSpace::AddSingleNode() {
@@ -341,16 +340,13 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
                   : Refusal("nemesis", shapes.empty() ? fault.name : shapes[0]);
   }
   if (why_not.empty() && shapes.empty()) why_not = kNeedNotSurvive;
-  // A declared fault or shape is something that few stores claim, so it is tried soon.
-  constexpr double kDeclared = 8;
-  const bool soon = fault.name == "partition" || fault.name == "kill" || fault.name == "pause" ||
-                    fault.name == kCrashPoint || fault.only_by_name;
-  const double weight = soon || shapes.size() > usual_shapes ? 4 : 1;
-  Add("fault", fault.name, fault.name == kStorm ? 0 : weight, why_not);  // It has its own runs.
+  const double declared = PreferencesOfSearch().declared_weight;
+  const bool named = fault.only_by_name || shapes.size() > usual_shapes;
+  Add("fault", fault.name, named ? declared : 1, why_not);
   if (!why_not.empty()) return;
   if (usual) limits_.faults.push_back(fault.name);
   for (size_t i = 0; i < shapes.size(); ++i)
-    Add("shape", shapes[i], i < usual_shapes ? 1 : kDeclared);
+    Add("shape", shapes[i], i < usual_shapes ? 1 : declared);
 }
 
 void SearchSpace::AddAction(const StoreAction& action) {
@@ -361,7 +357,7 @@ void SearchSpace::AddAction(const StoreAction& action) {
   // In a cluster that has shrunk, the kill of one node may be that of all members.
   if (action.changes_members && IsAvoided(limits_.avoid, "kill", "all")) why_not = kNeedNotSurvive;
   if (why_not.empty()) why_not = Refusal("nemesis", action.name);
-  Add("action", action.name, action.disrupts || action.changes_members ? 0.5 : 1, why_not);
+  Add("action", action.name, 1, why_not);
   if (why_not.empty()) limits_.faults.push_back(action.name);
 }
 
@@ -412,19 +408,21 @@ void SearchSpace::AddFaults() {
 void SearchSpace::AddOrders() {
   const bool given = Fixed("nemesis") && !base_.options.sequences.empty();
   if (Fixed("schedule") || given) return;
-  if (Values("fault").empty()) return AddKind(kCalmKind, base_.target->steps.empty());
+  if (Values("fault").empty()) {
+    AddKind(kRequestsKind, Has("workload", kApiWorkload));
+    return AddKind(kCalmKind, base_.target->steps.empty());
+  }
   AddKind(kRandomKind, true);
-  AddOption("nemesis-overlap", {{"none", 1}, {"minority", 3}});
+  AddOption("nemesis-overlap", {"none", "minority"});
   // Faults that overlap freely can add up to one that the store need not survive.
   const bool careful = std::ranges::any_of(limits_.faults, [this](const std::string& word) {
     const std::string fault = RequestedFault(word).fault;
     return IsAvoided(limits_.avoid, fault, "all") ||
            (Fixed("nemesis") && FindFault(fault)->only_by_name);
   });
-  if (!careful) AddOption("nemesis-overlap", {{"any", 4}});
+  if (!careful) AddOption("nemesis-overlap", {"any"});
   if (!Fixed("nemesis-interval")) {
-    for (const auto& [rhythm, weight] : Weighted{{"fast", 3}, {"usual", 8}, {"slow", 0.3}})
-      Add("rhythm", rhythm, weight);
+    for (const char* rhythm : {"fast", "usual", "slow"}) Add("rhythm", rhythm, 1);
   }
   std::string why_not;
   for (const std::string option : {"sequences", "nemesis-overlap", "calm", "during"}) {
@@ -436,7 +434,7 @@ void SearchSpace::AddOrders() {
   }
   for (const FaultSequence& sequence : FaultSequences()) {
     if (sequence.leaderless != leaderless) continue;
-    Add("sequence", sequence.name, sequence.weight,
+    Add("sequence", sequence.name, 1,
         !why_not.empty() || !FaultsFor(sequence, limits_).empty() ? why_not
         : limits_.nodes < sequence.nodes                          ? "it needs more nodes"
         : IsAvoided(limits_.avoid, sequence.name)                 ? kNeedNotSurvive
@@ -448,13 +446,14 @@ void SearchSpace::AddOrders() {
   if (!Fixed("nemesis") && why_not.empty()) AddFocusedKinds();
 }
 
-void SearchSpace::AddKind(const char* name, bool possible, double factor) {
-  if (possible) Add("order", name, factor * RunKindNamed(name).weight);
+void SearchSpace::AddKind(const char* name, bool possible) {
+  if (possible) Add("order", name, 1);
 }
 
 void SearchSpace::AddFocusedKinds() {
-  const bool storms = std::ranges::count(Values("fault"), kStorm, &Weighted::value_type::first) > 0;
+  const bool storms = Has("fault", kStorm);
   AddKind(kStormKind, storms);
+  AddKind(kMixedStormKind, storms);
   if (const std::string& variant = base_.target->storms.variant; storms && !variant.empty()) {
     const std::string why_not = Refusal(Variant(variant));
     if (!why_not.empty()) throw UsageError("the variant in \"storm\" is wrong: " + why_not);
@@ -465,13 +464,8 @@ void SearchSpace::AddFocusedKinds() {
   AddKind(kMaintenanceKind, std::ranges::any_of(FaultSequences(), [this](const auto& sequence) {
             return FaultsFor(sequence, limits_).contains(kAnyAction);
           }));
-  bool isolation = Fixed("workload") && TraitsOfWorkload(base_.options.workload).needs_no_faults;
-  for (const auto& workload : Values("workload"))
-    isolation = isolation || TraitsOfWorkload(workload.first).needs_no_faults;
-  AddKind(kCalmKind, true, isolation ? 14 : 1);
-  const auto api =
-      std::ranges::count(Values("workload"), kApiWorkload, &Weighted::value_type::first);
-  AddKind(kRequestsKind, api > 0 || base_.options.workload == kApiWorkload);
+  AddKind(kCalmKind, true);
+  AddKind(kRequestsKind, Has("workload", kApiWorkload) || base_.options.workload == kApiWorkload);
 }
 
 }  // namespace cleave

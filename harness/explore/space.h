@@ -58,6 +58,7 @@ class SearchSpace {
   /// "shape", "action", "rhythm", "variant", "rare-variant", "tuning", "setting" (of a user's
   /// workload) or "load". It has no values if it does not vary.
   const Weighted& Values(std::string_view dimension) const;
+  bool Has(std::string_view dimension, const std::string& value) const;
   /// The space of the runs on one node; null unless "nodes" has the value 1.
   const SearchSpace* single() const { return single_.get(); }
   /// The options of a value of "rare-variant", and the space of the runs that have them.
@@ -74,7 +75,7 @@ class SearchSpace {
   std::string Refusal(const std::string& option, const std::string& value) const;
   void Add(const std::string& dimension, const std::string& value, double weight,
            const std::string& why_not = "");
-  void AddOption(const std::string& option, const Weighted& values);
+  void AddOption(const std::string& option, const std::vector<std::string>& values);
   TestRequest WholeVariant(const std::string& value) const;
   void AddNodes();
   void AddWorkloads();
@@ -90,7 +91,7 @@ class SearchSpace {
   std::vector<std::string> SurvivedStorms() const;
   void AddFaults();
   void AddOrders();
-  void AddKind(const char* name, bool possible, double factor = 1);
+  void AddKind(const char* name, bool possible);
   void AddFocusedKinds();
 
   ExploreSetup setup_;

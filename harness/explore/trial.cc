@@ -1,4 +1,4 @@
-// See trial.h. The kind of run comes first, because it weighs all other choices.
+// See trial.h. The kind of run comes first, because it lists the values of the other choices.
 #include "harness/explore/trial.h"
 
 #include <algorithm>
@@ -13,9 +13,24 @@
 namespace cleave {
 namespace {
 
-/// The main phase takes this multiple of the time for starting, stopping and judging.
-constexpr double kWorkPerOverhead = 3;
 constexpr double kIdleSeconds = 20;  // for some dozens of operations
+
+InTurn<std::string> InDecimal(const InTurn<int>& numbers) {
+  InTurn<std::string> words;
+  for (const int number : numbers) words.push_back(std::to_string(number));
+  return words;
+}
+
+bool SuitsClass(const WorkloadTraits& workload, WorkloadClass wanted) {
+  switch (wanted) {
+    case WorkloadClass::kKeepsWrites: return workload.keeps_writes;
+    case WorkloadClass::kQuick: return workload.quick;
+    case WorkloadClass::kIsolation: return workload.needs_no_faults;
+    case WorkloadClass::kAnyModel: return true;
+    case WorkloadClass::kApi: return false;
+  }
+  return false;
+}
 
 class Trial {
  public:
@@ -25,51 +40,53 @@ class Trial {
       : space_(space), memory_(memory), turns_(turns), random_(random), nodes_(std::move(nodes)) {}
 
   TestRequest Choose(double most) {
+    const RunKind& kind = turns_.kind();
     const WorkloadTraits workload = PickWorkload();
     const std::string load = PickLoad(workload);
-    if (load == "ballast") most = std::max(1.0, most / 2);  // it may take as long as the faults
-    double seconds = std::max(8.0, kWorkPerOverhead * memory_.overhead);
-    if (load == "idle") seconds = std::max(seconds, kIdleSeconds);
+    if (load == kBallastLoad) most = std::max(1.0, most / 2);  // it may take as long as the faults
+    const RunLength& length = turns_.Length();
+    double seconds = std::max(length.seconds, length.work_per_overhead * memory_.overhead);
+    if (load == kIdleLoad) seconds = std::max(seconds, kIdleSeconds);
     const std::string variant = PickVariant();
-    const TrialFaults faults = ChooseTrialFaults(
-        {space_, turns_, random_, workload, memory_.FailoverOf(variant), seconds});
+    const TrialFaults faults =
+        ChooseTrialFaults({space_, turns_, random_, memory_.FailoverOf(variant), seconds});
     options_ = options_.With(faults.options);
     const auto suits = [&](const std::string& nodes) { return MayHaveNodes(variant, nodes); };
-    if (const std::string nodes = PickOption("nodes", faults, suits); !nodes.empty()) {
-      nodes_ = nodes;
-    }
-    if (load != "idle") PickOption("rate", faults);
+    if (nodes_.empty()) nodes_ = PickOption("nodes", InDecimal(kind.nodes), faults, suits);
+    if (load != kIdleLoad) PickOption("rate", InDecimal(kind.rates), faults);
     if (ChosenWorkload() == kApiWorkload && !space_.base().target->api.empty()) {
       Set("concurrency", std::to_string(ClientsOfRequests(*space_.base().target, Nodes())));
-    } else if (Storms()) {
+    } else if (kind.clients.empty()) {
       Set("concurrency", std::to_string(Nodes()));
     } else {
-      PickOption("concurrency", faults);
+      PickOption("concurrency", InDecimal(kind.clients), faults);
     }
-    PickOption("op-timeout", faults);
+    // Operations that time out show nothing.
+    const InTurn<std::string> patient = {"2s"};
+    PickOption("op-timeout", turns_.IsStrained() ? patient : kind.timeouts, faults);
     // A run that has diverged waits for all of this time.
     if (OnlyConverges(Base().consistency)) {
       Set("recovery-time", std::to_string(kConvergenceTime / kSecond) + "s");
     }
-    if (workload.keyed && turns_.kind().name == kCalmKind) {
+    if (workload.keyed && kind.name == kCalmKind) {
       for (const char* option : {"key-count", "ops-per-key"}) Set(option, Pick(option));
     }
-    PickSettings(load == "idle");
+    PickSettings();
     options_ = options_.With(SearchSpace::Load(load));
     options_ = options_.With(space_.Variant(variant));
     for (const auto& [name, variants] : space_.base().target->workload_variants) {
       if (options_.options().workload == name || Base().workload == name)
         options_ = options_.With(space_.Variant(Pick(name)));
     }
-    const auto fits = [this](const std::string& beside) {
-      return beside == "none" || options_.options().workload != kApiWorkload;
-    };
-    if (const std::string beside = Pick("beside", fits); beside != "none") Set("beside", beside);
+    if (ChosenWorkload() != kApiWorkload && !kind.IsStorm() && !turns_.IsEarly()) {
+      const std::string beside = turns_.PickListed(space_, "beside", PreferencesOfSearch().beside);
+      if (beside != "none") Set("beside", beside);
+    }
     // A migration, and faults in an order that the user has given, need their usual time.
     const Plan& base = space_.base();
     if (!base.target->steps.empty()) return options_;
     seconds = faults.seconds;
-    if (turns_.kind().name.empty() && !space_.Values("fault").empty())
+    if (kind.name.empty() && !space_.Values("fault").empty())
       seconds = static_cast<double>(base.options.time_limit) / 1e9;
     Set("time-limit", std::to_string(std::lround(std::min(seconds, most))) + "s");
     return options_;
@@ -85,7 +102,6 @@ class Trial {
     if (!value.empty() && !space_.Fixed(option)) options_.Add(TestOptionNamed(option), value);
   }
 
-  bool Storms() const { return turns_.kind().name == kStormKind; }
   const TestOptions& Base() const { return space_.base().options; }
   std::string ChosenWorkload() const {
     return space_.setup().request.With(options_).options().workload;
@@ -93,37 +109,27 @@ class Trial {
   int Nodes() const { return nodes_.empty() ? Base().nodes : std::stoi(nodes_); }
 
   /// Sets the value that the faults prefer, if it fits. Returns "" if the option does not vary.
-  std::string PickOption(const std::string& option, const TrialFaults& faults,
-                         const ChoiceTurns::Filter& fits = nullptr) {
+  std::string PickOption(const std::string& option, InTurn<std::string> listed,
+                         const TrialFaults& faults, const ChoiceTurns::Filter& fits = nullptr) {
+    if (turns_.IsStrained() && listed[0] != "1") listed.resize(1);  // The first is the lightest.
     const std::string wish = faults.prefers.contains(option) ? faults.prefers.at(option) : "";
-    std::string value;
-    if (!wish.empty() && (!fits || fits(wish))) {
-      value = Pick(option, [&wish](const auto& one) { return one == wish; });
-    }
-    if (value.empty()) value = Pick(option, fits);
+    if (space_.Has(option, wish) && (!fits || fits(wish))) listed = {wish};
+    const std::string value = turns_.PickListed(space_, option, listed, fits);
     Set(option, value);
     return value;
   }
 
   WorkloadTraits PickWorkload() {
     const RunKind& kind = turns_.kind();
-    // The calm runs are left to the workloads with a model.
-    const auto fits = [&](const std::string& one) {
-      if (kind.name == kRequestsKind) return one == kApiWorkload;
-      return one != kApiWorkload || kind.name != kCalmKind || space_.Fixed("nemesis");
-    };
-    const std::string name = Pick("workload", fits, [&](const auto& one, double weight) -> double {
+    const WorkloadClass wanted = kind.workloads[turns_.RunsOfKind() % kind.workloads.size()];
+    const std::string name = Pick("workload", nullptr, [&](const auto& one, double weight) {
+      if (one == kApiWorkload) return wanted == WorkloadClass::kApi ? weight : 0;
       const WorkloadTraits traits = TraitsOfWorkload(one);
-      // Each data type has its own way to merge. Registers have a second workload, with deletes.
-      if (OnlyConverges(Base().consistency)) return traits.keyed ? 1 : 3;
-      // A sequence that runs only once needs a workload in which every lost write shows.
-      if (turns_.surveys() && !(traits.keeps_writes && traits.quick)) return weight / 20;
-      // The bursts of a chase go to registers.
-      if (Storms())
-        return traits.keeps_writes && traits.quick ? 2 : traits.keyed && traits.quick ? 1 : 0.05;
-      const bool declared = weight > traits.weight;
-      if (kind.name == kCalmKind && traits.needs_no_faults) return 16 * weight;
-      return kind.crashes && !traits.keeps_writes && !declared ? weight / 4 : weight;
+      // Each data type has its own way to merge, so none stands for the others.
+      if (OnlyConverges(Base().consistency)) return weight / traits.weight;
+      const bool declared = weight > traits.weight && wanted != WorkloadClass::kApi;
+      if (SuitsClass(traits, wanted) || (declared && !kind.IsStorm())) return weight;
+      return weight * PreferencesOfSearch().unsuited_weight;
     });
     Set("workload", name);
     WorkloadTraits traits = TraitsOfWorkload(name.empty() ? Base().workload : name);
@@ -135,9 +141,9 @@ class Trial {
     // A sequence waits for the answers of every node, which an idle cluster gives slowly.
     const std::string& kind = turns_.kind().name;
     const bool waits = kind != kRandomKind && kind != kPointsKind && nodes_ != "1";
-    return Pick("load", [&](const std::string& load) {
-      if (load == "idle" && (waits || workload.rests)) return false;
-      return workload.quick || load == "steady";
+    return turns_.PickListed(space_, "load", turns_.kind().loads, [&](const std::string& load) {
+      if (load == kIdleLoad && (waits || workload.rests)) return false;
+      return (workload.quick && !turns_.IsStrained()) || load == kSteadyLoad;
     });
   }
 
@@ -149,36 +155,37 @@ class Trial {
   /// It comes before the faults, because its timers set their pace.
   std::string PickVariant() {
     const std::string& shortest = space_.base().target->storms.variant;
-    if (Storms() && !shortest.empty()) return shortest;
+    if (turns_.kind().IsStorm() && !shortest.empty()) return shortest;
     const Weighted& counts = space_.Values("nodes");
-    return Pick("variant", [&](const std::string& one) {
+    const auto fits = [&](const std::string& one) {
       if (counts.empty()) return space_.VariantFits(one, Nodes());
       return std::ranges::any_of(counts,
                                  [&](const auto& count) { return MayHaveNodes(one, count.first); });
+    };
+    // Variants mostly shorten the timers, with which a strained store may never elect a leader.
+    if (turns_.IsStrained()) return turns_.PickListed(space_, "variant", {"none"}, fits);
+    return Pick("variant", fits, [this](const std::string& one, double weight) {
+      return one == "none" && turns_.RunsOfKind() < 2 ? 0 : weight;
     });
   }
 
   /// Each setting takes its turns by itself, so that their values combine.
-  void PickSettings(bool idle) {
+  void PickSettings() {
     for (const auto& choices : ChoicesOfOwnWorkload(*space_.base().target, ChosenWorkload())) {
       const std::string setting =
           Pick("setting", [&](const auto& one) { return std::ranges::count(choices, one) > 0; });
       if (!setting.empty()) options_.Add(TestOptionNamed("set"), setting);
     }
+    const std::vector<Thresholds>& thresholds = turns_.kind().thresholds;
+    const bool small = thresholds[turns_.RunsOfKind() % thresholds.size()] == Thresholds::kSmall;
     for (const TargetFlag& flag : space_.base().target->flags) {
       if (flag.tries.empty()) continue;
       const std::string prefix = flag.name + "=", unset = flag.name + kUnsetSetting;
-      const std::string least = prefix + std::ranges::min(flag.tries, {}, [](const auto& value) {
-                                  return std::strtod(value.c_str(), nullptr);
-                                });
-      const auto weigh = [&](const std::string& one, double weight) {
-        // A setting with one value is a switch, and the work that it causes can also hide a bug.
-        if (flag.tries.size() == 1) return 1.0;
-        if (!turns_.kind().crashes) return weight;
-        return one != least ? 1.0 : idle ? 10.0 : 4.0;
-      };
-      const std::string setting = Pick(
-          "tuning", [&prefix](const auto& one) { return one.starts_with(prefix); }, weigh);
+      // A setting with one value is a switch, and the work that it causes can also hide a bug.
+      const std::string setting = Pick("tuning", [&](const std::string& one) {
+        return small && flag.tries.size() > 1 ? one == prefix + flag.tries[0]
+                                              : one.starts_with(prefix);
+      });
       if (!setting.empty() && setting != unset) options_.Add(TestOptionNamed("set"), setting);
     }
   }
@@ -191,23 +198,32 @@ class Trial {
   TestRequest options_;
 };
 
+std::string PickKind(const SearchSpace& space, ChoiceTurns& turns) {
+  bool isolation = TraitsOfWorkload(space.base().options.workload).needs_no_faults;
+  for (const auto& one : space.Values("workload")) {
+    isolation = isolation || TraitsOfWorkload(one.first).needs_no_faults;
+  }
+  InTurn<std::string> kinds;
+  for (const std::string& kind : PreferencesOfSearch().kinds) {
+    kinds.push_back(kind);
+    if (isolation && space.Has("order", kind)) kinds.emplace_back(kCalmKind);
+  }
+  return turns.PickListed(space, "order", kinds);
+}
+
 ChosenTrial ChooseInSpace(const SearchSpace& space, const SearchMemory& memory, ChoiceTurns& turns,
                           double most, Random& random) {
-  const auto is_storm = [](const std::string& order) { return order == kStormKind; };
-  std::string kind;
-  if (!turns.Had(std::string("order=") + kStormKind)) kind = turns.Pick(space, "order", is_storm);
-  if (kind.empty()) kind = turns.Pick(space, "order");
+  const std::string kind = PickKind(space, turns);
   const SearchSpace* single = space.single();
-  const bool alone = single != nullptr &&
-                     (kind.empty() || std::ranges::count(single->Values("order"), kind,
-                                                         &Weighted::value_type::first) > 0) &&
-                     ChoiceTurns(turns).Pick(space, "nodes") == "1";
+  const bool alone =
+      single != nullptr && (kind.empty() || single->Has("order", kind)) &&
+      ChoiceTurns(turns).PickListed(space, "nodes", InDecimal(turns.kind().nodes)) == "1";
   if (!alone) {
     const bool fixed = space.Values("nodes").empty() && space.base().options.nodes == 1;
     const TestRequest options = Trial(space, memory, turns, random, fixed ? "1" : "").Choose(most);
     return {options, turns.chosen()};
   }
-  turns.TakeSingleNode();
+  turns.PickListed(space, "nodes", {"1"});
   ChosenTrial trial = {Trial(*single, memory, turns, random, "1").Choose(most), turns.chosen()};
   trial.options.Add(TestOptionNamed("nodes"), "1");
   return trial;
@@ -217,9 +233,8 @@ ChosenTrial ChooseInSpace(const SearchSpace& space, const SearchMemory& memory, 
 
 ChosenTrial ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
                         const ChoiceCounts& tonight, double most, Random& random) {
-  ChoiceTurns turns(space, memory, tonight, random);
-  const bool plain = turns.opening() || HasUntriedSequence(space, tonight);
-  const std::string rare = plain ? "" : turns.Pick(space, "rare-variant");
+  ChoiceTurns turns(memory, tonight, random);
+  const std::string rare = turns.IsEarly() ? "" : turns.Pick(space, "rare-variant");
   if (rare.empty() || rare == "none") return ChooseInSpace(space, memory, turns, most, random);
   ChosenTrial trial = ChooseInSpace(space.WithRareVariant(rare), memory, turns, most, random);
   trial.options = space.RareVariant(rare).With(trial.options);

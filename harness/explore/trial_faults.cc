@@ -19,10 +19,7 @@ namespace {
 
 constexpr double kFirstBeat = 0.4, kShortestBeat = 0.2;  // seconds: see sequences.h
 constexpr double kBeatsPerFault = 2.5, kBeatsPerSequence = 6, kBeatsPerComposed = 20;
-constexpr size_t kSequencesOfSurvey = 3;  // in one run
-constexpr double kLongRun = 75;  // seconds
 constexpr double kLongestWaitAtPoints = 8;  // seconds; a slow election says nothing about points
-constexpr double kSecondsAtPoints = 24;  // a store has dozens, and each strike takes a restart
 
 const FaultInfo& FaultOfWord(const std::string& word) {
   return *FindFault(RequestedFault(word).fault);
@@ -35,14 +32,16 @@ const FaultSequence& SequenceNamed(const std::string& name) {
 class FaultChooser {
  public:
   explicit FaultChooser(const TrialSoFar& trial)
-      : trial_(trial), space_(trial.space), random_(trial.random) {}
+      : trial_(trial), space_(trial.space), turns_(trial.turns), random_(trial.random) {}
 
   TrialFaults Choose() {
-    const std::string& kind = trial_.turns.kind().name;
+    const std::string& kind = turns_.kind().name;
     const bool calm = kind == kCalmKind || kind == kRequestsKind;
-    const std::string rhythm = calm || kind == kStormKind ? "" : Pick("rhythm");
-    const bool measured = trial_.failover > 0 && !trial_.turns.opening();
-    beat_ = std::max(measured ? kShortestBeat : kFirstBeat, trial_.failover);
+    std::string rhythm;
+    if (!calm && !turns_.kind().IsStorm()) {
+      rhythm = turns_.PickListed(space_, "rhythm", PreferencesOfSearch().rhythms);
+    }
+    beat_ = trial_.failover > 0 ? std::max(kShortestBeat, trial_.failover) : kFirstBeat;
     beat_ *= rhythm == "slow" ? 4 : rhythm == "fast" ? 0.5 : 1;
     // Without a leader, a fault must last until conflicts have piled up.
     if (OnlyConverges(space_.base().options.consistency)) {
@@ -55,6 +54,7 @@ class FaultChooser {
     if (kind == kPointsKind) AddPoints();
     if (kind == kMaintenanceKind) AddMaintenance();
     if (kind == kStormKind) AddStorm();
+    if (kind == kMixedStormKind) AddMixedStorm();
     if (calm && random_.Chance(0.4)) AddCalmActions();
     std::erase_if(faults_, [this, all = faults_](const std::string& word) {
       return ClashesWithMembership(*space_.base().target, all, RequestedFault(word).fault);
@@ -65,7 +65,7 @@ class FaultChooser {
 
  private:
   std::string Pick(const std::string& dimension, const ChoiceTurns::Filter& fits = nullptr) {
-    return trial_.turns.Pick(space_, dimension, fits);
+    return turns_.Pick(space_, dimension, fits);
   }
   bool Has(const std::string& word) const { return std::ranges::count(faults_, word) > 0; }
   bool Chooses() const { return !space_.Fixed("nemesis"); }
@@ -78,16 +78,38 @@ class FaultChooser {
     Set("nemesis-interval", std::to_string(100 * std::lround(10 * seconds)) + "ms");
   }
 
-  void AddFaultWithShape(const ChoiceTurns::Filter& fits) {
-    const std::string fault = Pick("fault", fits);
+  void AddShapeOf(const std::string& fault) {
     const std::string word =
         Pick("shape", [&](const auto& shape) { return RequestedFault(shape).fault == fault; });
     if (!word.empty()) faults_.push_back(word);
   }
 
+  void AddFaultWithShape(const ChoiceTurns::Filter& fits) { AddShapeOf(Pick("fault", fits)); }
+
+  bool Draws(double chance) {
+    return turns_.RunsOfKind() == 0 ? chance >= 0.5 : random_.Chance(chance);
+  }
+
+  /// With this chance, adds one of these faults with their shapes. Returns whether it did.
+  bool MayAdd(double chance, const std::set<std::string>& words) {
+    if (!Draws(chance)) return false;
+    const std::string word = Pick("shape", [&](const auto& one) { return words.contains(one); });
+    if (!word.empty()) faults_.push_back(word);
+    return !word.empty();
+  }
+
+  /// An action that takes a node away needs a healthy cluster, and may outlast a short run.
   void AddActions(int64_t count) {
+    const size_t before = faults_.size();
+    const auto fits = [&](const std::string& name) {
+      const StoreAction& action = *FindAction(space_.base().target->actions, name);
+      const bool removes = action.changes_members || action.then == StoreAction::kReplace;
+      if (turns_.kind().IsStorm()) return !removes && !action.disrupts;
+      // Only the first may remove members, because two such actions clash.
+      return !Has(name) && !(removes && (turns_.IsEarly() || faults_.size() > before));
+    };
     for (; count > 0; --count) {
-      const std::string action = Pick("action", [this](const auto& one) { return !Has(one); });
+      const std::string action = Pick("action", fits);
       if (!action.empty()) faults_.push_back(action);
     }
   }
@@ -100,7 +122,7 @@ class FaultChooser {
     const size_t kinds = Chooses() ? faults_.size() : space_.limits().faults.size();
     const bool at_points = std::ranges::any_of(
         faults_, [](const std::string& word) { return StrikesAtPoints(FaultOfWord(word)); });
-    run_.seconds = std::max({run_.seconds, at_points ? kSecondsAtPoints : 0,
+    run_.seconds = std::max({run_.seconds, at_points ? turns_.Length().seconds_at_points : 0,
                              interval * static_cast<double>(2 * kinds + 2)});
   }
 
@@ -109,40 +131,43 @@ class FaultChooser {
 
   void AddRandom() {
     if (Chooses()) {
-      AddFaultWithShape(nullptr);
-      const auto is_new = [this](const std::string& fault) {
-        return Mixes(fault) && !trial_.turns.Had("fault=" + fault);
-      };
+      AddFaultWithShape([](const std::string& fault) { return fault != kStorm; });
       for (auto more = Mixes(faults_.at(0)) ? random_.Between(1, 2) : 0; more > 0; --more) {
-        const size_t before = faults_.size();
-        AddFaultWithShape(is_new);
-        if (faults_.size() == before) AddFaultWithShape(Mixes);
+        AddFaultWithShape(Mixes);
       }
       // Some runs have no action, because one such as a compaction can also hide a bug.
       if (Mixes(faults_[0])) AddActions(random_.Between(0, 2));
     }
     Set("nemesis-overlap", Pick("nemesis-overlap"));
+    run_.seconds = std::max(run_.seconds, PreferencesOfSearch().late.seconds);  // They must meet.
     Scatter(kBeatsPerFault * beat_);
   }
 
-  /// It lasts for the whole run. Beside it may strike a fault that takes no node away, if no run
-  /// has had that yet.
+  /// It lasts for the whole run.
   void AddStorm() {
-    constexpr double kSecondsOfStorm = 10;
-    AddFaultWithShape([](const std::string& fault) { return fault == kStorm; });
-    if (trial_.turns.Had(std::string("order=") + kStormKind) && random_.Chance(0.6)) {
-      AddFaultWithShape([this](const std::string& fault) {
-        const Strikes strikes = FaultOfWord(fault).strikes;
-        return (strikes == Strikes::kPackets || strikes == Strikes::kClocks) && Mixes(fault) &&
-               !trial_.turns.Had("fault=" + fault);
-      });
-    }
-    run_.seconds = std::clamp(run_.seconds, kSecondsOfStorm, 2 * kSecondsOfStorm);
-    SetInterval(run_.seconds / 5);
+    AddShapeOf(kStorm);
+    SetInterval(run_.seconds / 4);
+  }
+
+  /// The ingredients come and go about once a second. A storm has only one selector, so beside
+  /// changes of members the restarts come from the fault kill.
+  void AddMixedStorm() {
+    const StormIngredients& chance = PreferencesOfSearch().storm;
+    const auto storm = [](const std::string& shape) { return kStorm + (":" + shape); };
+    const bool members = MayAdd(chance.members, {storm(kMembersStorm)});
+    if (!members) MayAdd(chance.restarts, {storm(kKillStorm), storm(kPowerStorm)});
+    if (faults_.empty() && !MayAdd(1, {storm(kPlainStorm), storm(kChaseStorm)})) AddShapeOf(kStorm);
+    MayAdd(members ? chance.restarts : chance.absences, {"kill:one"});
+    MayAdd(turns_.kind().slow_disk, {"disk-slow:one"});
+    MayAdd(chance.failing_disk, {"disk-errors:one"});
+    if (Draws(chance.resets)) AddShapeOf("reset");
+    if (Draws(chance.actions)) AddActions(1);
+    SetInterval(0.5);
   }
 
   void AddPointFault() {
-    AddFaultWithShape([](const auto& fault) { return StrikesAtPoints(FaultOfWord(fault)); });
+    const auto at_points = [](const auto& fault) { return StrikesAtPoints(FaultOfWord(fault)); };
+    AddShapeOf(turns_.PickListed(space_, "fault", RunKindNamed(kPointsKind).faults, at_points));
   }
 
   /// The actions make the store pass the points that its usual work lacks.
@@ -153,11 +178,9 @@ class FaultChooser {
           [](const auto& fault) { return Mixes(fault) && !StrikesAtPoints(FaultOfWord(fault)); });
     }
     if (random_.Chance(0.7)) AddActions(random_.Between(1, 3));
-    // A node stays away for up to an interval, and may miss a whole burst in a long one.
-    const bool bursts = std::ranges::count(trial_.turns.chosen(), "load=bursts") > 0;
     // A single node has no election to wait for.
     const double election = space_.limits().nodes > 1 ? kBeatsPerFault * beat_ : 0;
-    Scatter(std::clamp(election, bursts ? 5.0 : 1.0, kLongestWaitAtPoints));
+    Scatter(std::clamp(election, 1.0, kLongestWaitAtPoints));
   }
 
   void AddCalmActions() {
@@ -166,19 +189,25 @@ class FaultChooser {
   }
 
   /// The time limit is one that they will hardly reach.
-  void Play(const std::vector<std::string>& sequences, size_t rounds, double beats,
-            double least_seconds = 300) {
+  void Play(const std::vector<std::string>& sequences, size_t rounds, double beats) {
+    constexpr double kLeastSeconds = 300;
     Set("sequences", Join(sequences, ","));
     if (!space_.Fixed("time-limit")) Set("rounds", std::to_string(rounds));
     SetInterval(10 * beat_);
     run_.seconds =
-        std::max(least_seconds, 4 * beats * beat_ * static_cast<double>(rounds * sequences.size()));
+        std::max(kLeastSeconds, 4 * beats * beat_ * static_cast<double>(rounds * sequences.size()));
   }
 
-  size_t CountFor(double seconds, double beats, double least) const {
-    const double each =
-        beats * std::max(beat_, trial_.turns.opening() ? kFirstBeat : kShortestBeat);
-    return static_cast<size_t>(std::clamp(seconds / each, least, 12.0));
+  double MostSeconds() const {
+    const RunLength& length = turns_.Length();
+    return std::max({length.most_seconds, 2 * trial_.seconds,
+                     length.work_per_overhead * kBeatsPerComposed * beat_});
+  }
+
+  size_t CountFor(double beats, size_t least) const {
+    constexpr size_t kMost = 12;
+    if (turns_.IsEarly()) return least;
+    return std::clamp(static_cast<size_t>(run_.seconds / beats / beat_), least, kMost);
   }
 
   void AddFaultsOf(const FaultSequence& sequence) {
@@ -196,23 +225,26 @@ class FaultChooser {
   }
 
   void AddWritten() {
-    const bool better = !trial_.workload.keeps_writes &&
-                        std::ranges::any_of(space_.Values("workload"), [](const auto& other) {
-                          return TraitsOfWorkload(other.first).keeps_writes;
-                        });
-    const bool surveys = trial_.turns.surveys();
-    size_t count = CountFor(run_.seconds / (better ? 2 : 1), kBeatsPerSequence, better ? 2 : 5);
-    if (surveys) count = kSequencesOfSurvey;
+    const bool surveys = HasUntriedSequence(space_, turns_.tonight());
+    size_t count = CountFor(kBeatsPerSequence, turns_.Length().sequences);
     // There are few, and each data type must meet all of them.
     if (OnlyConverges(space_.base().options.consistency)) {
       count = space_.Values("sequence").size();
     }
     const auto fits = [&](const std::string& one) {
-      return Agrees(SequenceNamed(one)) && !(surveys && trial_.turns.Tried(one));
+      return Agrees(SequenceNamed(one)) && !(surveys && turns_.tonight().Tried(one));
+    };
+    const auto cheap_first = [surveys](const std::string& one, double weight) {
+      return surveys && !SequenceNamed(one).prefers.empty() ? 0 : weight;
     };
     std::vector<std::string> names;
     while (names.size() < count) {
-      const std::string name = Pick("sequence", fits);
+      std::string name;
+      for (const std::string& first : PreferencesOfSearch().first_sequences) {
+        if (!name.empty() || turns_.tonight().Tried(first)) continue;
+        name = Pick("sequence", [&first](const auto& one) { return one == first; });
+      }
+      if (name.empty()) name = turns_.Pick(space_, "sequence", fits, cheap_first);
       if (name.empty()) break;
       names.push_back(name);
       const FaultSequence& sequence = SequenceNamed(name);
@@ -239,6 +271,9 @@ class FaultChooser {
       for (const char* fault : {"kill", "partition"}) {
         if (possible.contains(fault)) faults_.emplace_back(fault);
       }
+      if (possible.contains("disk-slow") && Draws(turns_.kind().slow_disk)) {
+        faults_.emplace_back("disk-slow");
+      }
       const std::string further = Pick("fault", [&](const std::string& fault) {
         return possible.contains(fault) && !Has(fault) && !StrikesAtPoints(FaultOfWord(fault));
       });
@@ -246,9 +281,10 @@ class FaultChooser {
       if (faults_.empty() || random_.Chance(0.55)) AddPointFault();
       if (faults_.empty() || random_.Chance(0.5)) AddActions(random_.Between(1, 2));
     }
-    Play({kComposedSequence}, CountFor(run_.seconds, kBeatsPerComposed, 5), kBeatsPerComposed);
+    const size_t rounds = CountFor(kBeatsPerComposed, turns_.Length().composed);
+    Play({kComposedSequence}, rounds, kBeatsPerComposed);
     // Nothing is left uncovered if it ends early, and the next run has other settings.
-    run_.seconds = std::max({kLongRun, 2 * trial_.seconds, 3 * kBeatsPerComposed * beat_});
+    run_.seconds = MostSeconds();
   }
 
   /// Each action meets each sequence that aims at one. Or crashes come at any time, because what
@@ -256,9 +292,10 @@ class FaultChooser {
   void AddMaintenance() {
     AddActions(2);
     const size_t actions = faults_.size();
-    if (random_.Chance(0.35)) {
+    if (random_.Chance(0.5)) {
+      MayAdd(turns_.kind().slow_disk, {"disk-slow:all"});
       AddFaultWithShape([](const auto& fault) { return FaultOfWord(fault).Has(kMayCrashAll); });
-      return Scatter(std::max(2.0, kBeatsPerFault * beat_));
+      return Scatter(std::max(1.0, kBeatsPerFault * beat_));
     }
     std::vector<std::string> names;
     for (const auto& [name, weight] : space_.Values("sequence")) {
@@ -266,11 +303,13 @@ class FaultChooser {
       names.push_back(name);
       AddFaultsOf(SequenceNamed(name));
     }
-    Play(names, actions + 1, kBeatsPerSequence, kLongRun);  // an action may take minutes
+    Play(names, actions + 1, kBeatsPerSequence);
+    run_.seconds = MostSeconds();  // an action may take minutes
   }
 
   const TrialSoFar& trial_;
   const SearchSpace& space_;
+  ChoiceTurns& turns_;
   Random& random_;
   TrialFaults run_;
   std::vector<std::string> faults_;

@@ -15,7 +15,6 @@ struct TrialSoFar {
   const SearchSpace& space;
   ChoiceTurns& turns;
   Random& random;
-  WorkloadTraits workload;
   double failover;  // seconds; 0: unknown
   double seconds;   // that the run should last
 };

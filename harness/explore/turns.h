@@ -8,54 +8,63 @@
 
 namespace cleave {
 
-/// How often each "DIMENSION=VALUE" was chosen, and what the turns need beside that.
-using ChoiceCounts = std::map<std::string, double>;
+/// What the runs of one search have chosen so far. A choice is "DIMENSION=VALUE".
+struct ChoiceCounts {
+  struct Count {
+    int begun = 0, ended = 0, failed = 0;
+    int missed = 0;  // runs that ended before they came to this sequence
+    double seconds = 0;
+    std::map<std::string, int> by_kind = {};  // the runs that have begun
+  };
+  const Count& Of(const std::string& choice) const;
+  /// Whether a run has played this sequence, is playing it, or has missed it twice.
+  bool Tried(const std::string& sequence) const;
 
-/// A sequence counts half if the workload can hide a lost write.
-void CountTrial(const ExploredRun& run, ChoiceCounts* counts);
-/// Undoes CountTrial for a run that could not begin, so that its choices keep their turns.
-void ForgetTrial(const ExploredRun& run, ChoiceCounts* counts);
-/// Follows CountTrial when the run has ended. The kinds of run share the time, not the runs.
-void CountTrialTime(const NightRun& run, ChoiceCounts* counts);
+  Count all;
+  std::map<std::string, Count> choices;
+  double strain = 0;  // the share of recent runs in which the store answered slowly
+};
 
-/// Whether the space has a sequence that no run of tonight has played, or is playing.
+/// With -1 for `runs`, a run that could not begin gives its turns back.
+void CountTrial(const ExploredRun& run, ChoiceCounts* counts, int runs = 1);
+/// Follows CountTrial when the run has ended.
+void CountOutcome(const NightRun& run, ChoiceCounts* counts);
+
 bool HasUntriedSequence(const SearchSpace& space, const ChoiceCounts& tonight);
 
 class ChoiceTurns {
  public:
   using Filter = std::function<bool(const std::string&)>;
-  /// Changes the weight of a value; 0 leaves it out.
+  /// Changes the weight of a value. A value with 0 is taken only if there is no other.
   using Weigh = std::function<double(const std::string& value, double weight)>;
 
-  ChoiceTurns(const SearchSpace& space, const SearchMemory& memory, const ChoiceCounts& tonight,
-              Random& random);
+  ChoiceTurns(const SearchMemory& memory, const ChoiceCounts& tonight, Random& random)
+      : memory_(memory), tonight_(tonight), random_(random) {}
 
   /// "" if the dimension has no further value that fits. The value of "order" decides the kind.
   std::string Pick(const SearchSpace& space, const std::string& dimension,
                    const Filter& fits = nullptr, const Weigh& weigh = nullptr);
-
-  /// Runs on a single node take turns among themselves from here on.
-  void TakeSingleNode();
+  /// Takes another value only if no listed one is possible.
+  std::string PickListed(const SearchSpace& space, const std::string& dimension,
+                         InTurn<std::string> listed, const Filter& fits = nullptr);
 
   const std::vector<std::string>& chosen() const { return chosen_; }
+  const ChoiceCounts& tonight() const { return tonight_; }
   const RunKind& kind() const { return *kind_; }
-  /// See OpeningWeights.
-  bool opening() const { return opening_; }
-  /// Whether this run plays only sequences that are untried, as cheaply as it can.
-  bool surveys() const { return untried_ && kind_->name == kWrittenKind; }
-  /// Whether a run of tonight has made this choice: "fault=delay".
-  bool Had(const std::string& choice) const { return tonight_.contains(choice); }
-  bool Tried(const std::string& sequence) const;
+  /// How many runs of this kind have begun before.
+  size_t RunsOfKind() const;
+  bool IsEarly() const;
+  const RunLength& Length() const;
+  /// The store answers slowly, perhaps because the machine is busy.
+  bool IsStrained() const { return tonight_.strain > 0.5; }
 
  private:
-  double WeightOf(const std::string& choice, double usual) const;
-  double Turn(const std::string& choice, double weight, bool favour_new);
+  double TurnsTaken(const std::string& dimension, const ChoiceCounts::Count& count) const;
 
   const SearchMemory& memory_;
   const ChoiceCounts& tonight_;
   Random& random_;
   const RunKind* kind_ = &RunKindNamed("");
-  const bool opening_, untried_;
   std::vector<std::string> chosen_;
 };
 

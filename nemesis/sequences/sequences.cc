@@ -34,7 +34,6 @@ std::vector<FaultSequence> ReadFaultSequences() {
     sequence.leaderless = json.value("leaderless", sequence.leaderless);
     sequence.nodes = json.value("nodes", sequence.nodes);
     sequence.times = json.value("times", sequence.times);
-    sequence.weight = json.value("weight", sequence.weight);
     sequence.prefers = json.value("prefers", sequence.prefers);
     sequence.steps = json.at("steps");
   }

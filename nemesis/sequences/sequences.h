@@ -31,7 +31,6 @@ struct FaultSequence {
   bool usual = false;  // one of the default faults
   int nodes = 1;       // the fewest that it needs
   int times = 1;       // how often it is played in a row, because it must win a race
-  double weight = 1;   // how often `cleave explore` chooses it
   std::map<std::string, std::string> prefers = {};  // options that help it, for `cleave explore`
   Json steps = {};
   bool leaderless = false;  // for stores that promise eventual consistency, in place of the others

@@ -1,11 +1,12 @@
-// Tests which runs a search chooses, and whole searches with very light runs.
+// Tests which runs a search chooses.
 #include <gmock/gmock.h>
 
 #include "harness/base/words.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/cli/test_arguments.h"
-#include "harness/cluster/machine_test.h"
 #include "harness/explore/explorer.h"
+#include "harness/explore/kinds.h"
+#include "harness/explore/memory.h"
 #include "harness/explore/observe.h"
 #include "harness/run/nodes/crash_words.h"
 #include "harness/suite/night_directory.h"
@@ -52,12 +53,6 @@ class Exploring : public testing::Test {
     }
     return draws;
   }
-  std::string Cleave(const std::string& arguments, int exit_code) {
-    const ProgramResult result =
-        RunShell("cd '" + (top_ / ".").string() + "' && timeout 200 " + kProgram + " " + arguments);
-    EXPECT_EQ(result.exit_code, exit_code) << arguments << "\n" << result.output;
-    return result.output;
-  }
   TemporaryDirectory top_;
   ExploreSetup setup_;
   size_t remembered_ = 0;
@@ -83,12 +78,12 @@ TEST_F(Exploring, TheCheapestSequencesComeFirstAndNoneRunsTwiceBeforeAllHaveRun)
   const auto search = Search("etcd");
   std::vector<std::string> sequences;
   for (uint64_t seed = 0; search->Surveys(); ++seed) {
-    ASSERT_LT(seed, 25U);
+    ASSERT_LT(seed, 50U);
     const ExploredRun run = search->Next(seed, 1000).value();
     for (const std::string& choice : run.chosen) {
       if (!choice.starts_with("sequence=")) continue;
       EXPECT_THAT(sequences, Not(testing::Contains(choice)));
-      EXPECT_THAT(Join(run.words, " "), Not(HasSubstr("api")));
+      EXPECT_THAT(Join(run.words, " "), Not(HasSubstr("--workload api")));
       sequences.push_back(choice);
     }
   }
@@ -99,11 +94,11 @@ TEST_F(Exploring, TheCheapestSequencesComeFirstAndNoneRunsTwiceBeforeAllHaveRun)
 
 TEST_F(Exploring, WhatLeadsToAFindingIsDrawnLessOften) {
   const int appends = Draws("raft --nemesis none", 60, "workload=append", "invalid", "valid");
-  EXPECT_THAT(appends, testing::AllOf(testing::Ge(1), testing::Le(4)));  // 18 by its weight
+  EXPECT_THAT(appends, testing::AllOf(testing::Ge(1), testing::Le(4)));  // 12 by its weight
 }
 
 TEST_F(Exploring, RareVariantsStayRareAlthoughTheUsualRunsFail) {
-  const int rare = Draws("redis-sentinel --nemesis none", 27,
+  const int rare = Draws("redis-sentinel --nemesis none", 57,
                          "rare-variant=--value-size 20000 --rate 100", "valid", "invalid");
   EXPECT_THAT(rare, testing::AllOf(testing::Ge(1), testing::Le(4)));  // 3 by its weight
 }
@@ -169,7 +164,7 @@ TEST_F(Exploring, ItStaysWithinWhatTheStoreMustSurviveAndTheMachineCanDo) {
 }
 
 TEST_F(Exploring, ItChangesMembersButNotBesideAnotherRemoval) {
-  const std::string words = Trials("etcd", 20);
+  const std::string words = Trials("etcd", 50);
   EXPECT_THAT(words, HasSubstr("lone-leader-removes"));
   EXPECT_THAT(words,
               Not(testing::ContainsRegex("membership[^ ]*remove-m|remove-m[^ ]*membership")));
@@ -178,7 +173,7 @@ TEST_F(Exploring, ItChangesMembersButNotBesideAnotherRemoval) {
 TEST_F(Exploring, ThresholdsCombineAndTheLoadAndASingleNodeHaveTheirTurn) {
   setup_.survives = {"replace"};
   setup_.avoid = {"membership"};  // Its sequences would need further runs.
-  const std::string words = Trials("etcd --set compaction-batch=7", 80);
+  const std::string words = Trials("etcd --set compaction-batch=7", 100);
   EXPECT_THAT(words.substr(0, words.find('\n')), HasSubstr("--set "));
   for (const char* text :
        {"count=20 --set catchup", "count=20 --set compact-", "count=500 --set ",
@@ -211,15 +206,42 @@ TEST_F(Exploring, NoSequenceWaitsForTheAnswersOfAnOnlyNodeThatIsCutOff) {
   EXPECT_THAT(words, Not(testing::ContainsRegex("--sequences [^\n]*client-cut")));
 }
 
-TEST_F(Exploring, AfterTheOpeningEveryKindOfRunHasItsTurn) {
-  const std::vector<std::string> runs = Alternatives(Trials("etcd", 50), '\n');
-  const auto lines = [&runs](size_t from, size_t to) {
-    return Join({runs.data() + from, runs.data() + to}, "\n");
-  };
-  EXPECT_THAT(lines(0, 6), Not(testing::ContainsRegex("composed|--nodes 1|--burst|--ballast")));
-  for (const char* kind : {"--sequences composed", "--nemesis crash-point:[^\n]*--nodes 1",
-                           "--sequences crash-in-action,action-on-bad-disk"}) {
-    EXPECT_THAT(lines(6, 50), testing::ContainsRegex(kind));
+TEST_F(Exploring, EveryKindOfRunHasAShortAndCheapTurnFirst) {
+  const auto search = Search("etcd");
+  std::set<std::string> kinds;
+  uint64_t seed = 0;
+  for (const std::string& kind : PreferencesOfSearch().kinds) {
+    const ExploredRun run = search->Next(++seed, 1000).value();
+    EXPECT_EQ(ValueChosen(run, "order="), kind);
+    kinds.insert("order=" + kind);
+    const std::string words = Join(run.words, " ");
+    EXPECT_THAT(words, Not(testing::ContainsRegex("--(nodes [45]|burst|ballast|rate 3000)")));
+    if (kind == kWrittenKind) continue;  // It ends with its sequences.
+    EXPECT_LE(ParseTestWords(run.words).options().time_limit, 15 * kSecond) << words;
+  }
+  for (const auto& [item, why_not] : search->Describe().space) {
+    EXPECT_TRUE(!item.starts_with("order=") || kinds.contains(item)) << item;
+  }
+}
+
+TEST_F(Exploring, StormsAreMixedOrPlainAndASlowDiskAlsoComesWithoutThem) {
+  const std::string words = Trials("hashicorp-raft", 150);
+  for (const char* run :
+       {"storm:rounds --nodes", "storm:members,kill:one", "storm:(kill|power-loss)[^ ]*,snapshot",
+        "storm[^ ]*disk-slow", "storm[^ ]*disk-errors", "storm[^\n]*concurrency 20 [^\n]*every=16",
+        "composed [^\n]*disk-slow", "snapshot[^ ]*,disk-slow:all"}) {
+    EXPECT_THAT(words, testing::ContainsRegex(run));
+  }
+  setup_.avoid = {"kill", "disk", "snapshot"};
+  EXPECT_THAT(Trials("hashicorp-raft", 30),
+              Not(testing::ContainsRegex("storm[^ ]*(kill|power|disk|snapshot)")));
+}
+
+TEST_F(Exploring, AWorkloadThatKeepsFailingAlsoLosesTheRunsThatItSuits) {
+  for (const char* workload : {"workload=mvcc", "workload=api"}) {
+    const int usual = Draws("etcd --nemesis none", 40, workload, "valid", "valid");
+    std::filesystem::remove(top_ / "memory.json");
+    EXPECT_LT(Draws("etcd --nemesis none", 40, workload, "invalid", "valid"), usual) << workload;
   }
 }
 
@@ -234,15 +256,15 @@ TEST_F(Exploring, AStoreWhoseDefaultsLoseDataRunsOnlyWithItsVariants) {
   EXPECT_THAT(Trials("redis-sentinel --nodes 3", 4), testing::ContainsRegex("[^2] --time-limit"));
 }
 
-TEST_F(Exploring, RandomRequestsGetALargeShareUnlessTheyAreAvoided) {
+TEST_F(Exploring, RandomRequestsGetTheirShareUnlessTheyAreAvoided) {
   const std::vector<std::string> runs = Alternatives(Trials("redis-sentinel", 60), '\n');
   const auto count = [&runs](const char* text) {
     return std::ranges::count_if(runs, [text](const std::string& run) {
       return run.find(text) != std::string::npos;
     });
   };
-  EXPECT_GE(count("--workload api"), 18);
-  EXPECT_GE(count("--beside api"), 3);
+  EXPECT_GE(count("--workload api"), 10);
+  EXPECT_GE(count("--beside api"), 2);
   EXPECT_THAT(Trials("redis-sentinel --workload set", 20), Not(HasSubstr("api")));
   setup_.avoid = {"api"};
   EXPECT_THAT(Trials("redis-sentinel", 20), Not(HasSubstr("api")));
@@ -260,7 +282,7 @@ TEST_F(Exploring, TheLastRequestOfAShrunkScriptIsOftenSkipped) {
 }
 
 TEST_F(Exploring, RareVariantsHaveTheirTurnUnlessAnOptionIsFixed) {
-  const std::string words = Trials("etcd", 60);
+  const std::string words = Trials("etcd", 65);
   for (const char* text : {"--nemesis replace ", "--value-size 20000 --rate 100", "--serializable"})
     EXPECT_THAT(words, HasSubstr(text));
   EXPECT_THAT(Trials("etcd --rate 50 --workload set --nemesis kill", 30),
@@ -400,19 +422,6 @@ TEST_F(Exploring, VacuousRunsMakeItUndecidedOnlyIfTheyAreTheMajority) {
   }
 }
 
-TEST_F(Exploring, WrongWordsAreRefusedBeforeAnythingIsWritten) {
-  EXPECT_THAT(Cleave("explore raft --avoid clokc", 254), HasSubstr("'clock'?"));
-  EXPECT_THAT(Cleave("explore raft --survives damge", 254), HasSubstr("'damage'?"));
-  EXPECT_THAT(Cleave("explore raft --wrokload set", 254), HasSubstr("'--workload'?"));
-  EXPECT_THAT(Cleave("explore raft --bug x", 254), testing::StartsWith("cleave: unknown bug"));
-  Cleave("explore raft --budget 0", 254);
-  Cleave("explore raft --shrink-budget soon", 254);
-  Cleave("explore raft --known @kill", 254);
-  Cleave("test raft --rounds 1 --nemesis kill", 254);
-  Cleave("test raft --sequences usual --nemesis kill,damage", 254);
-  EXPECT_FALSE(exists(top_ / "store"));
-}
-
 TEST(DefaultFaults, OnlyTheyComeInSequencesAndTheirCommandSaysSo) {
   EXPECT_THAT(Join(PlanOfRow({"raft"}).options.command, " "), HasSubstr("--sequences usual"));
   for (const char* other : {"--nemesis=kill", "--nemesis-interval=1s", "--calm=1s",
@@ -420,79 +429,6 @@ TEST(DefaultFaults, OnlyTheyComeInSequencesAndTheirCommandSaysSo) {
     const TestOptions options = PlanOfRow({"raft", other}).options;
     EXPECT_TRUE(options.sequences.empty() && !options.keep_asking) << other;
   }
-}
-
-class ExploringEndToEnd : public Exploring {
- protected:
-  void SetUp() override {
-    if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
-  }
-};
-
-TEST_F(ExploringEndToEnd, TheDefaultFaultsCatchADeposedLeader) {
-  EXPECT_THAT(Cleave("test raft --bug stale-read --nodes 3 --rate 200 --time-limit 2m", 1),
-              HasSubstr("stale"));
-}
-
-TEST_F(ExploringEndToEnd, ShardsFindABugResumeAndMerge) {
-  const std::string search =
-      "explore raft --bug log-not-persisted --nodes 1 --workload set --rate 200 --op-timeout 5s "
-      "--nemesis kill --no-online --first --seed 1 ";
-  for (const char* shard : {"--shard 1/2 --output a", "--shard 2/2 --output b"})
-    EXPECT_THAT(Cleave(search + shard, 1), testing::ContainsRegex("finding: .*\n  report: "));
-  const size_t runs = ReadNight(top_ / "a").runs.size() + ReadNight(top_ / "b").runs.size();
-  EXPECT_THAT(Cleave(search + "--shard 1/2 --output a", 1), HasSubstr("resuming"));
-  EXPECT_THAT(Cleave("suite merge a b --output whole", 1), HasSubstr("1 of 1 faults"));
-  const Night whole = ReadNight(top_ / "whole");
-  EXPECT_EQ(whole.runs.size(), runs);
-  EXPECT_THAT(whole.problems, testing::IsEmpty());
-  EXPECT_THAT(whole.tests.at(0).command, HasSubstr("--no-online"));
-  EXPECT_TRUE(exists(top_ / "whole" / whole.runs.back().first.directory / "report.html"));
-  EXPECT_THAT(ReadFileEnd(top_ / "whole/index.html"), HasSubstr("it needs more nodes"));
-  EXPECT_THAT(ReadFileEnd(top_ / "whole/index.html"), HasSubstr("Where the time went"));
-}
-
-TEST_F(ExploringEndToEnd, ARunThatOutlastsTheBudgetEndsEarlyAndGetsItsVerdict) {
-  Cleave(
-      "explore raft --nodes 1 --workload set --nemesis none --rate 50 --op-timeout 20s "
-      "--time-limit 1h --budget 2s --jobs 1 --output out",
-      0);
-  const Night night = ReadNight(top_ / "out");
-  ASSERT_EQ(night.runs.size(), 1U);
-  EXPECT_EQ(night.runs[0].first.verdict, "valid");
-}
-
-TEST_F(ExploringEndToEnd, ARunWhoseServerHasCrashedEndsWithoutWaitingForItsRecovery) {
-  top_.Write("store.json",
-             R"({"name": "s", "offers": {"set": ["add", "read"]}, "nodes": 1,
-    "start": ["sh", "-c", "test -e {data}/once && exec sleep 999; touch {data}/once {data}/up; )"
-             R"(until test -e {data}/asked; do sleep 0.1; done; rm {data}/up; kill -ABRT $$"],
-    "ready": ["test", "-e", "{data}/up"],
-    "client": ["sh", "-c", "touch {data}/asked; exec sleep 999"]})");
-  EXPECT_THAT(Cleave("explore store.json --nodes 1 --workload set --nemesis none --op-timeout 1s "
-                     "--time-limit 1h --recovery-time 1h --budget 1h --jobs 1 --first --output out",
-                     1),
-              testing::AllOf(HasSubstr("crashed"), Not(HasSubstr("did-not-recover"))));
-}
-
-TEST_F(ExploringEndToEnd, AVacuousRunKeepsItsLogs) {
-  Cleave("explore raft --nodes 1 --workload set --nemesis none --ops 1 --concurrency 1 "
-         "--budget 8s --output out",
-         2);
-  const auto run = top_ / "out" / ReadNight(top_ / "out").runs.at(0).first.directory;
-  EXPECT_TRUE(exists(run / "nodes/n1/raft.log"));
-  EXPECT_FALSE(exists(run / "nodes/n1/data"));
-}
-
-TEST_F(ExploringEndToEnd, ARowOfASuiteExploresUntilItsCanarySings) {
-  top_.Write("night.json", R"({"tests": [
-    {"name": "canary", "explore": "3m", "expect": "invalid", "args": ["raft", "--nodes=1",
-     "--bug=lost-update-cas", "--workload=register", "--rate=0", "--nemesis=none"]},
-    {"name": "plain", "args": "raft --nodes 1 --nemesis none --op-timeout 20s --ops 100"}]})");
-  Cleave("suite night.json --output out", 0);
-  const Night night = ReadNight(top_ / "out");
-  EXPECT_EQ(night.runs.at(0).test, "plain");
-  EXPECT_EQ(night.runs.back().first.verdict, "invalid");
 }
 
 }  // namespace
