@@ -8,9 +8,11 @@
 #include "nemesis/actions/action_work.h"
 #include "nemesis/choice.h"
 #include "nemesis/majority.h"
+#include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/schedules/cues.h"
 #include "nemesis/settle.h"
+#include "nemesis/storm/storm.h"
 
 namespace cleave {
 namespace {
@@ -75,6 +77,9 @@ Nemesis::Nemesis(Cluster& cluster, Target& target, uint64_t seed,
       schedule_file_(schedule_file),
       names_(std::move(names)) {
   for (const FaultInfo& info : faults) states_.push_back({&info, "", info.make(), nullptr});
+  if (const State* storm = FindState({true, kStorm})) {
+    points_.store_timeout = [storm] { return MeasuredTimeout(*storm->fault); };
+  }
   schedule_.nodes = static_cast<int>(cluster.nodes().size());
   WriteSchedule();
 }
@@ -135,6 +140,7 @@ void Nemesis::TellActions() const {
   for (const State& state : states_) {
     if (!state.active || IsAction(*state.info)) continue;
     board->under_faults = true;
+    if (StallsAtLogs(state.parameters)) continue;
     const Strikes strikes = state.info->strikes;
     if (strikes == Strikes::kNodes || strikes == Strikes::kLinks) board->nodes_away = true;
     if (strikes != Strikes::kNodes || !state.parameters.contains("nodes")) continue;

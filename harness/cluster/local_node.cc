@@ -200,11 +200,12 @@ void LocalNode::Pause() {
   if (!Running()) return;
   paused_ = true;
   if (limit_) limit_->Hold(true);
-  const bool held = traps_ && traps_->Holds();
   try {
-    StopNamespace(run_->init(), held ? kPauseInTrap : kPauseLimit);
+    StopNamespace(run_->init(), traps_ ? kPauseInTrap : kPauseLimit);
   } catch (const std::runtime_error&) {
-    if (!held) throw;  // A thread that waits in a trap stops when its call returns.
+    if (!traps_) throw;
+    // A thread that waits in a trap stops when its call returns. The trap may just have sprung.
+    if (!traps_->Holds()) StopNamespace(run_->init(), kPauseLimit);
   }
 }
 

@@ -5,6 +5,7 @@
 
 #include "harness/shrink/scenario.h"
 #include "nemesis/choice.h"
+#include "nemesis/points/log_stall_fault.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -55,7 +56,7 @@ Json StruckNodes(const Json& parameters) {
 
 void TidyRecordedFault(int nodes, ScheduledFault* fault) {
   Json& value = fault->value;
-  if (CountNodeWords(value) == 0) return;
+  if (CountNodeWords(value) == 0 || StallsAtLogs(value)) return;
   const std::string shape = TextAt(value, "shape");
   if (shape == kForGood) {
     value.erase("nodes");

@@ -6,6 +6,7 @@
 
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
+#include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 
@@ -24,6 +25,7 @@ std::vector<std::string> WordsForStart(const Json& step, const SequenceLimits& l
       continue;
     const bool at_points = StrikesAtPoints(*info);
     if (requested.shape && (!at_points || *requested.shape == "leader")) continue;
+    if (word == kLogStalls) continue;  // It is a background.
     FaultSequence alone;
     alone.steps = Json::array({step});
     alone.steps[0]["start"] = info->name;

@@ -188,7 +188,7 @@ asio::awaitable<void> PointHunt::Strike() {
     }
     CallAim{hit["call"], hit["file"], hit.value("following", "")}.WriteInto(&parameters_);
     parameters_.erase("missed");
-    setup_.book.Struck(hit["point"], strike.how);
+    setup_.book.Struck(hit.value("point", ""), strike.how);
   }
   parameters_["nodes"] = Json::array({node.name()});
   failed_file_ = strike.effect == PointStrike::kError && !strike.OnSockets();

@@ -18,6 +18,7 @@ namespace {
 using StrikeCounts = std::map<std::string, std::map<std::string, int64_t>>;
 
 constexpr uint64_t kCommonCall = 100;  // times in a run
+constexpr size_t kMostCounts = 1000;
 constexpr int kSearchesRemembered = 4;
 // Shares of the patience for which a point waits: if it is common, if it was struck before, and at
 // most for its rank. Their sum leaves time for the last point to come.
@@ -50,15 +51,31 @@ std::string PointBook::Remember(const std::filesystem::path& file) {
 }
 
 void PointBook::Struck(const std::string& point, const std::string& how) {
-  ++strikes_[point][how];
-  if (file_.empty()) return;
+  Struck(std::map<std::string, int64_t>{{point, 1}}, how);
+}
+
+std::map<std::string, int64_t> PointBook::StrikesOf(const std::string& how) const {
+  std::map<std::string, int64_t> counts;
+  for (const auto& [point, kinds] : strikes_) {
+    if (kinds.contains(how)) counts[point] = kinds.at(how);
+  }
+  // Lines with random words make ever new kinds, and all counts go into each trap.
+  for (int64_t least = 1; counts.size() > kMostCounts; least *= 2) {
+    std::erase_if(counts, [least](const auto& one) { return one.second <= least; });
+  }
+  return counts;
+}
+
+void PointBook::Struck(const std::map<std::string, int64_t>& points, const std::string& how) {
+  for (const auto& [point, count] : points) strikes_[point][how] += count;
+  if (file_.empty() || points.empty()) return;
   try {
     // Several runs may share the file.
     std::filesystem::create_directories(file_.parent_path());
     const ScopedFd lock(open(file_.parent_path().c_str(), O_RDONLY | O_CLOEXEC));
     flock(lock.get(), LOCK_EX);
     StrikeCounts all = ReadStrikes(file_);
-    ++all[point][how];
+    for (const auto& [point, count] : points) all[point][how] += count;
     const Json json = {{"version", 1}, {"struck", all}};
     ReplaceFile(file_, DumpJson(json, 1) + "\n");
     strikes_ = std::move(all);

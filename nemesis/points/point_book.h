@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -41,6 +42,9 @@ class PointBook {
   Json TrapAtRarePoints(const std::string& how, const std::vector<std::string>& calls,
                         int64_t patience, Random& random) const;
   void Struck(const std::string& point, const std::string& how);
+  void Struck(const std::map<std::string, int64_t>& points, const std::string& how);
+  /// How often this and earlier runs have struck each point in this way.
+  std::map<std::string, int64_t> StrikesOf(const std::string& how) const;
   /// The wanted point did not come.
   void Missed(const std::string& point) { ++points_[point].missed; }
   /// How many points of these calls this run has seen.
@@ -48,6 +52,8 @@ class PointBook {
 
   /// Nanoseconds: --nemesis-interval.
   int64_t interval = 5'000'000'000;
+  /// Nanoseconds until the store misses a silent leader; 0 while nobody has measured it.
+  std::function<int64_t()> store_timeout = [] { return 0; };
   /// The faults that look for a point or strike one, and so should not be stopped yet.
   std::set<std::string> busy;
 

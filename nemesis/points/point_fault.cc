@@ -5,6 +5,7 @@
 #include "harness/run/faults/call_traps.h"
 #include "harness/run/spawn.h"
 #include "nemesis/points/hunt.h"
+#include "nemesis/points/log_stall_fault.h"
 
 namespace cleave {
 namespace {
@@ -57,6 +58,35 @@ class HuntingFault : public PointFault {
   bool healed_ = true;
 };
 
+/// Gives each start of stall-point to the fault that its selector needs.
+class StallFault : public PointFault {
+ public:
+  void Attach(PointBook* book, std::string name, Amend amend) override {
+    at_call_->Attach(book, name, amend);
+    at_logs_->Attach(book, name, amend);
+  }
+  asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
+    return FaultFor(parameters)->Choose(context, parameters);
+  }
+  asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
+    last_ = FaultFor(parameters);
+    return last_->Inject(context, parameters);
+  }
+  asio::awaitable<void> Heal(FaultContext& context) override { return last_->Heal(context); }
+  asio::awaitable<Evidence> Observe(FaultContext& context) override {
+    return last_->Observe(context);
+  }
+
+ private:
+  Fault* FaultFor(const Json& parameters) const {
+    return StallsAtLogs(parameters) ? at_logs_.get() : at_call_.get();
+  }
+
+  const std::unique_ptr<PointFault> at_call_ = std::make_unique<HuntingFault>(kStallPoint);
+  const std::unique_ptr<PointFault> at_logs_ = MakeLogStallFault();
+  Fault* last_ = at_call_.get();
+};
+
 FaultInfo RowOfPointFault(const char* name, const char* summary, unsigned traits) {
   FaultInfo row = {
       name, "points", summary, {}, [name] { return std::make_unique<HuntingFault>(name); }};
@@ -88,8 +118,10 @@ FaultInfo ErrorPointRow() {
 }
 
 FaultInfo StallPointRow() {
-  return RowOfPointFault(kStallPoint, "one thread waits in a system call while the others go on",
-                         0);
+  FaultInfo row =
+      RowOfPointFault(kStallPoint, "one thread waits in a system call while the others go on", 0);
+  row.make = [] { return std::make_unique<StallFault>(); };
+  return row;
 }
 
 }  // namespace cleave

@@ -4,7 +4,9 @@
 #include <algorithm>
 
 #include "harness/base/words.h"
+#include "harness/run/faults/line_kind.h"
 #include "nemesis/choice.h"
+#include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_fault.h"
 
 namespace cleave {
@@ -73,7 +75,8 @@ const std::vector<PointStrike>& PointStrikes() {
       {kErrorPoint, "short-write", kError, "disk-full", {"write"}},
       {kErrorPoint, "socket", kError, "reset", sockets},
       {kStallPoint, "file", kStall, "disk-slow", files},
-      {kStallPoint, "socket", kStall, "pause", sockets}};
+      {kStallPoint, "socket", kStall, "pause", sockets},
+      {kStallPoint, kLogShape, kStall, "pause", {kLogCall}, false}};
   return strikes;
 }
 

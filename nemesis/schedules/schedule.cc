@@ -100,7 +100,9 @@ ScheduledFault ReadFault(const JsonReader& in) {
 
 void PutNodes(const std::vector<NodeRole>& roles, Json* parameters) {
   if (!parameters->is_structured()) return;
-  for (Json& value : *parameters) PutNodes(roles, &value);
+  for (const auto& member : parameters->items()) {
+    if (member.key() != "lines") PutNodes(roles, &member.value());
+  }
   if (!parameters->is_array()) return;
   Json put = Json::array();
   for (const Json& value : *parameters) {

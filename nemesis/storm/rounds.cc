@@ -111,6 +111,7 @@ void StormRounds::NextRound(int64_t now) {
   const auto loudest = std::ranges::max_element(bytes_);
   if (*loudest > 0) round_.loudest = static_cast<int>(loudest - bytes_.begin());
   round_.messages = messages_;
+  if (plan_.timeout > 0 || measured_ >= kSilencesNeeded) round_.timeout = Timeout();
   round_.began = heard_ = now;
   round_.kind = NextKind(random);
   OpenLinks(random);

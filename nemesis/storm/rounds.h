@@ -20,6 +20,7 @@ struct StormRound {
   int loudest = 0;         // in the round before
   bool cut_off = false;    // the loudest node reaches no majority
   int64_t messages = 0;    // that passed in the round before
+  int64_t timeout = 0;     // of the store, once it is known
   std::vector<bool> open;  // by from * nodes + to
 };
 

@@ -38,6 +38,8 @@ struct StormCourse {
                        {"after-messages", round.messages}};
     file << DumpJson(line) << '\n';
     ++rounds;
+    // Stalls lengthen the silences, and must not grow by their own effect.
+    if (timeout == 0 || round.timeout < timeout) timeout = round.timeout;
     cuts += round.cut_off;
     messages += round.messages;
     if (extras) extras->AtRound(round);
@@ -47,6 +49,7 @@ struct StormCourse {
   std::shared_ptr<StormExtras> extras;
   std::ofstream file = {};
   int64_t rounds = 0, cuts = 0, messages = 0;
+  int64_t timeout = 0;
   bool over = false;
 };
 
@@ -126,6 +129,8 @@ class Storm : public Fault {
     co_return evidence;
   }
 
+  int64_t timeout() const { return course_ ? course_->timeout : 0; }
+
  private:
   std::shared_ptr<StormCourse> course_;
   std::vector<Link> links_;
@@ -135,5 +140,7 @@ class Storm : public Fault {
 }  // namespace
 
 std::unique_ptr<Fault> MakeStorm() { return std::make_unique<Storm>(); }
+
+int64_t MeasuredTimeout(const Fault& storm) { return dynamic_cast<const Storm&>(storm).timeout(); }
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 #include "reports/sections/destroyed.h"
 #include "reports/sections/evidence.h"
 #include "reports/timeline/events.h"
+#include "reports/timeline/stalled_lines.h"
 
 namespace cleave {
 namespace {
@@ -50,9 +51,13 @@ std::string FaultsBefore(const ReportInput& input, const FirstViolation& first) 
     html += FaultBeforeRow(first.faults[i], clock, first.moment, leaders,
                            later == 0 ? 3 : static_cast<size_t>(later < 3));
   }
-  constexpr size_t kRoundsOnScreen = 5;
-  for (const TimedLine& round : RoundsBefore(input, first.moment, kRoundsOnScreen)) {
-    html += "<li>" + LinkToMoment(clock, round.time) + Span("quiet", round.text) + "</li>";
+  constexpr size_t kRoundsOnScreen = 5, kStallsOnScreen = 6;
+  // Stalls say more than a storm's rounds, and the screen has no room for both.
+  std::vector<TimedLine> steps = StallsBefore(input.history, first.focus, kStallsOnScreen);
+  if (steps.empty()) steps = RoundsBefore(input, first.moment, kRoundsOnScreen);
+  for (const TimedLine& step : steps) {
+    html += "<li>" + LinkToMoment(clock, step.time) + "<span class=\"quiet\">" +
+            WithCode(step.text) + "</span></li>";
   }
   html += "<li>" + LinkToMoment(clock, first.moment) + "<b>" + WithCode(first.what) + ".</b></li>";
   const std::string title = first.faults.empty() ? "No fault came before it"

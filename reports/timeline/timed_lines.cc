@@ -12,6 +12,7 @@
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/timeline/events.h"
+#include "reports/timeline/stalled_lines.h"
 #include "reports/timeline/violation.h"
 
 namespace cleave {
@@ -229,6 +230,7 @@ TimedLines ReadTimedLines(const ReportInput& input, uint64_t bytes) {
     std::ranges::replace(line.text, '\n', ' ');
   }
   std::ranges::stable_sort(timed.lines, {}, &TimedLine::time);
+  MarkStalledLines(LogStalls(input.history), &timed.lines);
   return timed;
 }
 

@@ -11,7 +11,9 @@
 #include <cstring>
 #include <sstream>
 
+#include "harness/cluster/points/log_write.h"
 #include "harness/cluster/points/point.h"
+#include "harness/run/faults/line_kind.h"
 
 namespace cleave {
 namespace {
@@ -251,6 +253,18 @@ std::optional<SeenCall> CallReader::OnDescriptor(const HeldCall& call, int descr
   if (elsewhere_.size() > kMostRemembered) elsewhere_.clear();
   if (writes) elsewhere_[key] = {now + kTrustDescriptor, other};
   return other;
+}
+
+std::optional<SeenCall> CallReader::AsLogLine(const HeldCall& call,
+                                              const std::optional<SeenCall>& seen) const {
+  const auto descriptor = static_cast<int>(call.argument(0));
+  const bool output = descriptor == STDOUT_FILENO || descriptor == STDERR_FILENO;
+  if (seen && (seen->kind != "write" || !(output || IsPathOfLog(seen->path)))) return std::nullopt;
+  SeenCall line = {.kind = kLogCall, .path = LineWrittenBy(call)};
+  line.file = KindOfLine(line.path);
+  if (line.file.empty()) return std::nullopt;
+  if (!seen && !output && !IsPathOfLog(Link(call, descriptor))) return std::nullopt;
+  return line;
 }
 
 std::optional<SeenCall> CallReader::Read(const HeldCall& call, bool exact_sockets) {

@@ -10,6 +10,7 @@ namespace cleave {
 TrapAim::TrapAim(const Json& trap)
     : file_(trap.value("file", "")),
       following_(trap.value("following", "")),
+      lines_(trap.value("lines", std::vector<std::string>())),
       left_(trap.value("count", int64_t{1})),
       since_(std::chrono::nanoseconds(trap.at("since").get<int64_t>())),
       searches_(trap.contains("new")) {
@@ -26,6 +27,8 @@ TrapAim::TrapAim(const Json& trap)
 bool TrapAim::Springs(const SeenCall& call, const RecentCalls* before, const std::string& point) {
   if (!calls_.contains(call.kind)) return false;
   if (!following_.empty() && (before == nullptr || before->following() != following_)) return false;
+  const auto in_line = [&call](const std::string& part) { return LineHas(call.path, part); };
+  if (!lines_.empty() && std::ranges::none_of(lines_, in_line)) return false;
   const bool named = file_.empty() || PathMatches(file_, call.file) ||
                      PathMatches(file_, call.path) ||
                      (!call.to.empty() &&

@@ -8,6 +8,7 @@
 #include "harness/base/json.h"
 #include "harness/cluster/points/call_reader.h"
 #include "harness/cluster/points/point.h"
+#include "harness/run/faults/line_kind.h"
 
 namespace cleave {
 
@@ -19,12 +20,14 @@ class TrapAim {
   /// Counts the call if it matches. `before` is nullptr for a call on a socket.
   bool Springs(const SeenCall& call, const RecentCalls* before, const std::string& point);
   bool OnSockets() const { return calls_.contains("send") || calls_.contains("connect"); }
+  bool OnLogs() const { return calls_.contains(kLogCall); }
 
  private:
   bool IsRipe(const SeenCall& call, const RecentCalls* before, const std::string& point) const;
 
   std::set<std::string, std::less<>> calls_, common_;
   std::string file_, following_;
+  std::vector<std::string> lines_;
   int64_t left_;
   std::chrono::steady_clock::time_point since_;
   std::unordered_map<std::string, int64_t> delays_;

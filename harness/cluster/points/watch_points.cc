@@ -21,6 +21,7 @@ class PointWatcher {
     std::unique_lock lock(mutex_);
     ReadTraps();
     std::optional<SeenCall> seen = reader_.Read(call, on_sockets_);
+    if (HoldsLogLine(call, seen)) return;
     if (seen) return Handle({call, std::move(*seen)});
     lock.unlock();
     calls_.Pass(call);
@@ -87,7 +88,7 @@ class PointWatcher {
   }
 
   RecentCalls* RecentOf(const SeenCall& seen) {
-    if (seen.socket) return nullptr;
+    if (seen.socket || seen.kind == kLogCall) return nullptr;
     if (recent_.size() > kMostProcesses) recent_.clear();
     return &recent_[seen.process];
   }
@@ -96,6 +97,20 @@ class PointWatcher {
     calls_.Pass(held.call);
     if (RecentCalls* recent = RecentOf(held.seen))
       recent->Add(held.seen.Masked(), held.seen.Real());
+  }
+
+  /// Log lines are no crash points, so they are not counted, and only their own traps see them.
+  bool HoldsLogLine(const HeldCall& call, const std::optional<SeenCall>& seen) {
+    for (auto& [id, trap] : traps_) {
+      if (!trap.hit.is_null() || !trap.aim.OnLogs()) continue;
+      const std::optional<SeenCall> line = reader_.AsLogLine(call, seen);
+      if (!line || !trap.aim.Springs(*line, nullptr, line->file)) continue;
+      trap.hit = {{"call", line->kind}, {"point", line->file}, {"text", line->path}};
+      trap.held = {call, *line};
+      Publish(id, trap);
+      return true;
+    }
+    return false;
   }
 
   void Handle(Held held) {

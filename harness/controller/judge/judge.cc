@@ -28,6 +28,7 @@
 #include "harness/run/record/run_pace.h"
 #include "harness/run/workload_error.h"
 #include "nemesis/package.h"
+#include "nemesis/points/log_stall_fault.h"
 #include "reports/report.h"
 #include "workloads/own/own_check.h"
 #include "workloads/own/own_plan.h"
@@ -233,7 +234,8 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
   std::vector<std::string> checkers = CheckersOf(run);
   std::string violation;
   if (run.test) {
-    options.requested_faults = FaultsByName(run.test->options);
+    options.requested_faults =
+        FaultsToProve(FaultsByName(run.test->options), run.test->options.nemesis.size());
     options.package_faults = ExpandPackages(run.test->options.packages, run.test->options.nodes);
     const std::string& promised = run.test->options.consistency;
     if (levels.empty() && !promised.empty()) levels = {promised};

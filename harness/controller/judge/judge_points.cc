@@ -6,6 +6,8 @@
 #include "harness/base/words.h"
 #include "harness/controller/judge/run_checks.h"
 #include "harness/history/faults/fault_spans.h"
+#include "harness/history/faults/log_stalls.h"
+#include "nemesis/points/log_stall_fault.h"
 #include "nemesis/registry.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -44,6 +46,27 @@ std::optional<CheckResult> SummarizePoints(const History& history) {
   }
   result.reason += places.back();
   return result;
+}
+
+std::optional<CheckResult> SummarizeLogStalls(const RunFacts& facts) {
+  const std::vector<LogStall> stalls = LogStalls(facts.run.history);
+  std::map<std::string, uint64_t> kinds;
+  for (const LogStall& stall : stalls) ++kinds[stall.kind];
+  CheckResult result;
+  result.data = {{"stalls", stalls.size()}, {"lines", kinds}};
+  if (!stalls.empty()) {
+    result.reason =
+        NumberOf("stall", stalls.size()) + " at " + NumberOf("kind", kinds.size()) + " of log line";
+    return result;
+  }
+  for (const FaultSpan& span : FaultSpans(facts.run.history)) {
+    if (!StallsAtLogs(span.injected)) continue;
+    result.applies = false;
+    result.reason = TextAt(At(span.removed, "evidence"), "why", "no thread was stalled");
+    result.unchecked.push_back({CheckEnding::kDoesNotApply, "stalls at log lines", result.reason});
+    return result;
+  }
+  return std::nullopt;
 }
 
 std::string LastPlaceOn(const History& history, const std::string& node, Position before) {

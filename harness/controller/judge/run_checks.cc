@@ -46,6 +46,7 @@ constexpr RunCheck kRunChecks[] = {
     {"terms", JudgeTerms, NameOfFirstAnomaly},
     {"replicas", JudgePositions, NameOfFirstAnomaly},
     {"points", [](const RunFacts& facts) { return SummarizePoints(facts.run.history); }},
+    {"log-stalls", SummarizeLogStalls},
     {"audit", JudgeAudit, NameOfFirstAnomaly},
     {"failovers", JudgeFailovers, NameOfFirstAnomaly, AcceptBoundedLosses},
     {"lag", JudgeLag, NameOfFirstAnomaly},

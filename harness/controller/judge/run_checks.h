@@ -53,6 +53,8 @@ void BlameStuckChange(const RunFacts& facts, Recovery* recovery);
 
 /// Always valid: it says how many points were struck. Nothing if no fault struck at one.
 std::optional<CheckResult> SummarizePoints(const History& history);
+/// The same for stalls at log lines. It also says if there were none, although they were asked for.
+std::optional<CheckResult> SummarizeLogStalls(const RunFacts& facts);
 
 /// A sentence on the last fault that struck the node at a call before this event, with the calls
 /// that led there; "" if none did, or if another fault has struck the node since.

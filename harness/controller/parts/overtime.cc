@@ -1,13 +1,15 @@
 // Decides whether a run may go on beyond its time limit, and with which faults: see
 // nemesis/overtime/overtime.h.
+#include "nemesis/overtime/overtime.h"
+
 #include <algorithm>
 
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
-#include "nemesis/overtime/overtime.h"
 #include "nemesis/package.h"
+#include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/sequences/sequences.h"
 
@@ -57,7 +59,7 @@ void SetUpOvertime(const LiveRun& run) {
   const TestOptions& options = plan.options;
   OvertimeStage stage;
   const std::vector<std::string> named = FaultsByName(options);
-  for (const std::string& word : options.nemesis) {
+  for (const std::string& word : FaultsToProve(options.nemesis, options.nemesis.size())) {
     auto& faults = std::ranges::count(named, word) > 0 ? stage.named : stage.package;
     faults.push_back(RequestedFault(word).fault);
   }
@@ -65,7 +67,8 @@ void SetUpOvertime(const LiveRun& run) {
   stage.patience = std::clamp(options.recovery_time, 3 * kSecond, 30 * kSecond);
   stage.final_reads = run.setup.workload.final_generator != nullptr;
   stage.shapes = [&plan](const std::string& fault) { return ShapesInOvertime(plan, fault); };
-  stage.busy = [&nemesis](const std::string& fault) -> std::optional<bool> {
+  stage.busy = [&nemesis, &options](const std::string& fault) -> std::optional<bool> {
+    if (options.nemesis == std::vector<std::string>{kLogStalls}) return std::nullopt;
     if (StrikesAtPoints(*FindFault(fault))) return nemesis.points().busy.contains(fault);
     if (IsAction(*FindFault(fault))) return nemesis.context().actions->Of(fault).busy;
     return std::nullopt;

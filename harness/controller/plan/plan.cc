@@ -26,6 +26,7 @@
 #include "harness/run/request/run_place.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
+#include "nemesis/points/log_stall_fault.h"
 #include "targets/common/described_targets.h"
 #include "targets/common/user/description.h"
 #include "targets/registry.h"
@@ -230,7 +231,10 @@ Schedule TakeFaultsFromSchedule(const TargetInfo& target, TestOptions* options) 
                        target.name + " does not say which nodes do");
     }
     const auto operation = FaultOperation::Parse(fault.f);
-    if (operation && operation->starts) faults.insert(operation->fault);
+    if (!operation || !operation->starts) continue;
+    // A line that is named must come: see FaultsToProve.
+    const bool any_line = StallsAtLogs(fault.value) && !fault.value.contains("lines");
+    faults.insert(any_line ? kLogStalls : operation->fault);
   }
   options->nemesis.assign(faults.begin(), faults.end());
   return schedule;

@@ -11,6 +11,7 @@
 // A TRAP springs once, and holds the call. It stays set when the server starts again.
 //   calls      the kinds of call that count
 //   file       a pattern for the file or socket
+//   lines      for the call "log": parts of the lines that count, as in line_kind.h
 //   following  what must have come just before
 //   count      it springs at this match
 //   delays     [[POINT, ms], …]: a point matches once the trap is so old; never if negative
@@ -21,7 +22,8 @@
 //   answer     ends the call: "eio", "enospc", "short-write" or "socket"
 //
 // A HIT has the "call", "file", "following" and "point" that it matched, the calls that the node
-// stands "after" and "before", and its "last-calls".
+// stands "after" and "before", and its "last-calls". The point of a log line is its kind, and the
+// HIT also has its "text".
 #pragma once
 
 #include <array>

@@ -55,13 +55,6 @@ size_t PlaceOfCause(const std::vector<std::string>& lines) {
 
 }  // namespace
 
-std::string WithoutColours(std::string line) {
-  for (size_t at = 0; (at = line.find("\x1b[", at)) != std::string::npos;) {
-    line.erase(at, std::min(line.find_first_not_of("0123456789;", at + 2), line.size()) - at + 1);
-  }
-  return line;
-}
-
 uint64_t SizeOfLog(const std::filesystem::path& log) {
   std::error_code error;
   const uint64_t size = std::filesystem::file_size(log, error);

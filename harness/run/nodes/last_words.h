@@ -6,10 +6,9 @@
 #include <string>
 #include <vector>
 
-namespace cleave {
+#include "harness/base/colours.h"
 
-/// Without the escape sequences of a terminal.
-std::string WithoutColours(std::string line);
+namespace cleave {
 
 /// 0 if the file is missing.
 uint64_t SizeOfLog(const std::filesystem::path& log);

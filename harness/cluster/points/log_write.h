@@ -1,0 +1,18 @@
+// Recognises a held call that writes a line of a log.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "harness/cluster/calls/held_call.h"
+
+namespace cleave {
+
+/// The first line of the text that the call writes, without colours. Returns "" for another call,
+/// and for binary data, because many stores also call their write-ahead logs "*.log".
+std::string LineWrittenBy(const HeldCall& call);
+
+/// Whether the name of the file, or of its folder, is usual for a log.
+bool IsPathOfLog(std::string_view path);
+
+}  // namespace cleave

@@ -1,0 +1,56 @@
+// A race needs a stall in which the other nodes go on without this one: a timeout or several.
+#include "nemesis/points/stall_choice.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "harness/base/random.h"
+#include "harness/run/faults/line_kind.h"
+
+namespace cleave {
+namespace {
+
+constexpr int64_t kTimeoutsOfLongestStall = 10;
+/// A server that is told to stop has five seconds, and must not spend them in one stall.
+constexpr int64_t kLongestLogStall = 4000;
+
+int64_t LongestStall(int64_t timeout) {
+  return std::min(kTimeoutsOfLongestStall * timeout, kLongestLogStall);
+}
+
+}  // namespace
+
+Json StallChoice::Trap(int64_t timeout) const {
+  const int64_t patience = LongestStall(timeout) * 3 / 2;
+  StallCounts counts = earlier;
+  for (const auto& [kind, count] : taken) counts[kind] += count;
+  std::vector<int64_t> sorted;
+  for (const auto& [kind, count] : counts) sorted.push_back(count);
+  std::ranges::sort(sorted);
+  Json delays = Json::array();
+  for (const auto& [kind, count] : counts) {
+    const int64_t rank = std::ranges::lower_bound(sorted, count) - sorted.begin();
+    delays.push_back(Json::array({kind, patience * rank / std::ssize(sorted)}));
+  }
+  const Json at_once = {{"share", 1}, {"ms", 0}, {"common", Json::array()}, {"seed", 0}};
+  return {
+      {"calls", Json::array({kLogCall})}, {"lines", lines}, {"delays", delays}, {"new", at_once}};
+}
+
+int64_t StallChoice::Take(const std::string& kind, int64_t timeout) {
+  const auto longest = static_cast<double>(LongestStall(timeout));
+  const double shortest = std::min(static_cast<double>(timeout), longest);
+  const double share = Random::For(seed, kind + std::to_string(taken[kind]++)).Unit();
+  return std::llround(shortest * std::pow(longest / shortest, share));
+}
+
+int64_t StallChoice::RestAfter(int64_t length, int nodes, int64_t timeout) {
+  // It outlasts the stalls that other nodes have just begun.
+  const int64_t rest = LongestStall(timeout) * 3 / 2;
+  unrested += length;
+  if (unrested < nodes * rest) return 0;
+  unrested = 0;
+  return rest;
+}
+
+}  // namespace cleave
