@@ -75,7 +75,7 @@ class StallCourse {
 
   int64_t Timeout() const {
     // Without a storm, the interval is all that tells of the store's pace.
-    constexpr int64_t kTimeoutsOfInterval = 40, kShortestGuess = 100;
+    constexpr int64_t kTimeoutsOfInterval = 50, kShortestGuess = 60;
     if (asked_.contains("timeout-ms")) return asked_["timeout-ms"];
     if (const int64_t measured = book_.store_timeout() / kMillisecond) return measured;
     return std::max(kShortestGuess, book_.interval / kMillisecond / kTimeoutsOfInterval);

@@ -1,4 +1,4 @@
-// A race needs a stall in which the other nodes go on without this one: a timeout or several.
+// A race needs a stall in which the other nodes go on without this one: several timeouts.
 #include "nemesis/points/stall_choice.h"
 
 #include <algorithm>
@@ -10,7 +10,7 @@
 namespace cleave {
 namespace {
 
-constexpr int64_t kTimeoutsOfLongestStall = 10;
+constexpr int64_t kTimeoutsOfShortestStall = 2, kTimeoutsOfLongestStall = 15;
 /// A server that is told to stop has five seconds, and must not spend them in one stall.
 constexpr int64_t kLongestLogStall = 4000;
 
@@ -33,13 +33,19 @@ Json StallChoice::Trap(int64_t timeout) const {
     delays.push_back(Json::array({kind, patience * rank / std::ssize(sorted)}));
   }
   const Json at_once = {{"share", 1}, {"ms", 0}, {"common", Json::array()}, {"seed", 0}};
-  return {
-      {"calls", Json::array({kLogCall})}, {"lines", lines}, {"delays", delays}, {"new", at_once}};
+  // If each leader stalled at its first line, none would ever serve. So a lone line also passes.
+  const int64_t count = lines.size() == 1 && !sorted.empty() ? 1 + sorted.back() % 2 : 1;
+  return {{"count", count},
+          {"calls", Json::array({kLogCall})},
+          {"lines", lines},
+          {"delays", delays},
+          {"new", at_once}};
 }
 
 int64_t StallChoice::Take(const std::string& kind, int64_t timeout) {
   const auto longest = static_cast<double>(LongestStall(timeout));
-  const double shortest = std::min(static_cast<double>(timeout), longest);
+  const double shortest =
+      std::min(static_cast<double>(kTimeoutsOfShortestStall * timeout), longest);
   const double share = Random::For(seed, kind + std::to_string(taken[kind]++)).Unit();
   return std::llround(shortest * std::pow(longest / shortest, share));
 }

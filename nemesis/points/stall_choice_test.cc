@@ -10,8 +10,8 @@ TEST(StallChoice, AKindWaitsTheLongerTheMoreOftenItHasStalled) {
   StallChoice choice = {.earlier = {{"common", 9}, {"rare", 1}}};
   choice.Take("fresh", 100);
   choice.Take("fresh", 100);
-  EXPECT_EQ(choice.Trap(100)["delays"], ParseJson(R"([["common",1000],["fresh",500],["rare",0]])"));
-  EXPECT_EQ(choice.Trap(200)["delays"][0][1], 2000);
+  EXPECT_EQ(choice.Trap(100)["delays"], ParseJson(R"([["common",1500],["fresh",750],["rare",0]])"));
+  EXPECT_EQ(choice.Trap(200)["delays"][0][1], 3000);
 }
 
 TEST(StallChoice, LengthsFollowTheTimeoutAndRepeatForEachKind) {
@@ -19,16 +19,24 @@ TEST(StallChoice, LengthsFollowTheTimeoutAndRepeatForEachKind) {
   for (int i = 0; i < 100; ++i) {
     run.Take("other", 100);
     const int64_t length = run.Take("kind", 100);
-    EXPECT_TRUE(length >= 100 && length <= 1000) << length;
+    EXPECT_TRUE(length >= 200 && length <= 1500) << length;
     EXPECT_EQ(replay.Take("kind", 100), length);
-    EXPECT_LE(std::abs(slow.Take("kind", 300) - 3 * length), 2);
+    EXPECT_LE(std::abs(slow.Take("kind", 200) - 2 * length), 2);
   }
   EXPECT_EQ(slow.Take("kind", 60'000), 4000);
 }
 
+TEST(StallChoice, ALoneLineStallsAtOnceAndLaterAlsoPasses) {
+  StallChoice choice = {.lines = {"won"}};
+  for (const int count : {1, 2, 1, 2}) {
+    EXPECT_EQ(choice.Trap(100)["count"], count);
+    choice.Take("election won", 100);
+  }
+}
+
 TEST(StallChoice, AllNodesRestForAsLongAsEachHasStalled) {
   StallChoice choice;
-  for (const int64_t rest : {0, 0, 0, 0, 1500, 0}) EXPECT_EQ(choice.RestAfter(1000, 3, 100), rest);
+  for (const int64_t rest : {0, 0, 0, 0, 2250, 0}) EXPECT_EQ(choice.RestAfter(1500, 3, 100), rest);
 }
 
 }  // namespace
