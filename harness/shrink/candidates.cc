@@ -3,11 +3,8 @@
 
 #include <cmath>
 
-#include "harness/base/json_at.h"
-#include "harness/history/faults/requested_fault.h"
 #include "harness/shrink/by_role.h"
 #include "harness/shrink/edits.h"
-#include "nemesis/storm/storm.h"
 
 namespace cleave {
 namespace {
@@ -230,19 +227,6 @@ Scenarios FewerNodes(const Original& original, const Scenario& scenario) {
       if (original.has_roles) return list;  // only the last role can do with fewer
     }
   }
-  return list;
-}
-
-Scenarios PlainerStorms(const Original&, const Scenario& scenario) {
-  Scenario plain = scenario;
-  bool changed = false;
-  for (ScheduledFault& fault : plain.schedule.faults) {
-    if (fault.f != FaultOperation{true, kStorm}.name()) continue;
-    changed = changed || TextAt(fault.value, "shape", kPlainStorm) != kPlainStorm;
-    fault.value["shape"] = kPlainStorm;
-  }
-  Scenarios list;
-  if (changed) Propose("storms without extras", std::move(plain), &list);
   return list;
 }
 

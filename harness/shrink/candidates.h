@@ -24,8 +24,6 @@ Scenarios LeastLoad(const Original& original, const Scenario& scenario);
 /// If the run had no faults: a few clients at full speed, which give a race many chances.
 Scenarios Crowded(const Original& original);
 Scenarios FewerNodes(const Original& original, const Scenario& scenario);
-/// Storms without their extras.
-Scenarios PlainerStorms(const Original& original, const Scenario& scenario);
 Scenarios LessTime(const Original& original, const Scenario& scenario);
 Scenarios LessLoad(const Original& original, const Scenario& scenario);
 Scenarios PlainerRoles(const Original& original, const Scenario& scenario);

@@ -3,10 +3,13 @@
 
 #include <re2/re2.h>
 
+#include <fstream>
+
 #include "harness/base/suggest.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/answers.h"
+#include "harness/run/faults/link_gate.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/run/record/severity.h"
 #include "harness/run/request/run_place.h"
@@ -253,6 +256,17 @@ std::vector<int64_t> AccusedTimes(const RecordedRun& run, size_t number, const M
   return times;
 }
 
+void ReadRoundsAndStalls(const RecordedRun& run, const MainPhase& phase, Original* original) {
+  const int64_t origin = phase.step.value_or(phase.begin);
+  original->stalls = LogStalls(run.history);
+  for (LogStall& stall : original->stalls) stall.began -= origin;
+  std::ifstream file(run.directory / kRoundsFile);
+  for (std::string line; std::getline(file, line);) {
+    const auto time = static_cast<int64_t>(CountAt(TryParseJson(line), "time"));
+    if (time >= origin) original->rounds.push_back(time - origin);
+  }
+}
+
 }  // namespace
 
 Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
@@ -284,6 +298,7 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
                       std::ranges::any_of(stored.history.operations(), is_transaction);
   original.has_roles = !stored.test->roles.empty();
   original.about_time = name == "did-not-recover";
+  ReadRoundsAndStalls(stored, phase, &original);
   PlanRepetitions(stored, phase, &original);
   return original;
 }

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 
+#include "harness/history/faults/log_stalls.h"
 #include "harness/shrink/scenario.h"
 #include "harness/suite/results/night.h"
 
@@ -19,6 +20,8 @@ struct Original {
   std::optional<Scenario> written;  // what --schedule had asked for
   Scenario replay;
   std::vector<int64_t> accused;  // times of the anomaly's operations in the main phase; not empty
+  std::vector<int64_t> rounds;   // when those of its storms began, on the same clock
+  std::vector<LogStall> stalls;  // on that clock too
   /// Runs that share machines or a store need consent and come one at a time. They keep their
   /// nodes, and get no more load.
   bool shared = false;

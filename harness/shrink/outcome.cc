@@ -5,6 +5,7 @@
 
 #include "harness/base/environment.h"
 #include "harness/base/write_file.h"
+#include "harness/shrink/storm_candidates.h"
 #include "harness/shrink/test_words.h"
 #include "harness/suite/results/digest.h"
 #include "reports/facts.h"
@@ -32,6 +33,8 @@ bool IsConfirmed(const ShrinkOutcome& outcome) {
 /// A run may end a little earlier or later by chance.
 bool IsSmaller(const Scenario& result, const Scenario& original) {
   return FaultCount(result) < FaultCount(original) ||
+         StalledLines(result).size() < StalledLines(original).size() ||
+         (HasStorm(original) && !HasStorm(result)) ||
          result.schedule.nodes < original.schedule.nodes || result.clients < original.clients ||
          result.least_load || result.ops < original.ops || result.time < original.time * 9 / 10;
 }

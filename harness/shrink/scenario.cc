@@ -7,6 +7,8 @@
 #include "harness/shrink/by_role.h"
 #include "harness/suite/results/digest.h"
 #include "nemesis/nemesis.h"
+#include "nemesis/points/log_stall_fault.h"
+#include "nemesis/storm/storm.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -75,9 +77,18 @@ std::string WhenInWords(const ScheduledFault& fault) {
   return (cue.delay > 0 ? PlainSeconds(cue.delay) + " after " : "after ") + event;
 }
 
+std::string StallsInWords(const Json& value) {
+  const JsonReader in(value);
+  const std::vector<std::string> lines = in.Texts("lines"), nodes = in.Texts("nodes");
+  return "stall the threads" + (nodes.empty() ? "" : " of " + Join(nodes)) + " that log" +
+         (lines.empty() ? "" : " `" + Join(lines, "`, `") + "`");
+}
+
 std::string WhatInWords(const ScheduledFault& fault) {
   const std::string name = fault.f.substr(fault.f.find('-') + 1);
+  if (fault.f == FaultOperation{false, kStallPoint, kLogShape}.name()) return "end the stalls";
   if (!OperationOf(fault).starts) return "end " + name;
+  if (StallsAtLogs(fault.value)) return StallsInWords(fault.value);
   std::string text = DescribeFault(name, fault.value);
   if (text == name && fault.value.contains("shape")) text += " " + TextAt(fault.value, "shape");
   const CallAim aim = ReadCallAim(JsonReader(fault.value.contains("how") ? fault.value : Json()));
@@ -120,7 +131,9 @@ bool WaitsForEvents(const Schedule& schedule) {
   });
 }
 
-bool IsLasting(const ScheduledFault& operation) { return InfoOf(operation).only_by_name; }
+bool IsLasting(const ScheduledFault& operation) {
+  return InfoOf(operation).only_by_name && InfoOf(operation).name != kStorm;
+}
 
 bool HasLastingFault(const Scenario& scenario) {
   return std::ranges::any_of(scenario.schedule.faults, IsLasting);

@@ -3,6 +3,7 @@
 
 #include "harness/shrink/candidates.h"
 #include "harness/shrink/edits.h"
+#include "harness/shrink/storm_candidates.h"
 
 namespace cleave {
 namespace {
@@ -19,8 +20,9 @@ struct ShrinkPass {
   bool major;
 };
 constexpr ShrinkPass kShrinkPasses[] = {
-    {FewerFaults, true},    {FoldedFaults, true}, {LeastLoad, true}, {FewerNodes, false},
-    {PlainerStorms, false}, {LessTime, false},    {LessLoad, false}, {PlainerRoles, false},
+    {FewerLines, true}, {FewerFaults, true},   {WithoutStorms, true},  {FoldedFaults, true},
+    {LeastLoad, true},  {FewerNodes, false},   {PlainerStorms, false}, {LessTime, false},
+    {LessLoad, false},  {PlainerRoles, false},
 };
 
 Scenarios Joined(Scenarios first, const Scenarios& second) {
@@ -42,6 +44,8 @@ class ShrinkSearch {
         contest_(trials, ToleranceOf(original), options.jobs) {}
 
   ShrinkTrail Run() {
+    if (options_.only_if_frequent && !FailsSoon()) return {{}, contest_.hurried()};
+    NarrowStalls();
     const bool frequent = MakeFrequent();
     if (!frequent && !contest_.Failing().empty()) Take(contest_.Failing()[0]);
     if (!steps_.empty()) {
@@ -104,26 +108,39 @@ class ShrinkSearch {
     }
   }
 
-  bool FailsSoon(const Scenarios& pressed) {
+  bool FailsSoon() {
     constexpr int kRounds = 3;
-    Scenarios likeliest = {WholeRuns(original_)[0]};
-    if (!pressed.empty()) likeliest.push_back(pressed[0]);
+    Scenarios likeliest = {WholeRuns(original_)[0], Pressed(original_, Excerpts(original_)[0])};
     for (int round = 0; round < kRounds && contest_.Failing().empty(); ++round) {
       contest_.Sample(likeliest, options_.budget);
     }
     return !contest_.Failing().empty();
   }
 
+  /// If one kind of log line is enough, the search goes on as if the run had stalled no other.
+  void NarrowStalls() {
+    constexpr int kRounds = 4;
+    const Scenarios singles = SingleLines(original_);
+    for (int round = 1; round <= kRounds; ++round) {
+      // About two failures pass, and each round forgives one more valid run.
+      const Hurdle sometimes = {0.4, 0.02, 3.1, 0.45 * round};
+      if (!Take(contest_.Winner(singles, sometimes, 0.6 * options_.budget))) continue;
+      original_.recorded = best();
+      original_.written.reset();
+      return;
+    }
+  }
+
   /// Cheap scenarios come first, because the whole run may have taken hours.
   bool MakeFrequent() {
     constexpr size_t kFewFaults = 3;
     Scenarios small, pressed, large = WholeRuns(original_);
-    for (const Scenario& excerpt : Excerpts(original_)) {
+    for (const Scenario& excerpt : Joined(Excerpts(original_), LastRounds(original_))) {
       const size_t faults = FaultCount(excerpt);
       (faults <= kFewFaults ? small : large).push_back(excerpt);
       if (faults <= kFewFaults) pressed.push_back(Pressed(original_, excerpt));
     }
-    if (options_.only_if_frequent && !FailsSoon(pressed)) return false;
+    if (!original_.rounds.empty()) std::ranges::stable_sort(small, {}, &Scenario::time);
     if (TryFrequent(Crowded(original_))) return true;
     if (TryFrequent(small) || Amplify(2) || TryFrequent(pressed) || TryFrequent(large)) return true;
     Insist(Joined(small, large));
@@ -189,7 +206,7 @@ class ShrinkSearch {
     }
   }
 
-  const Original& original_;
+  Original original_;
   const ShrinkOptions& options_;
   Contest contest_;
   std::vector<ShrinkStep> steps_;

@@ -6,6 +6,7 @@
 
 #include "harness/base/random.h"
 #include "harness/shrink/edits.h"
+#include "harness/shrink/storm_candidates.h"
 
 namespace cleave {
 namespace {
@@ -101,6 +102,65 @@ TEST(ShrinkSearch, ARunThatIsLongerThanTheBudgetShrinksWithOneJob) {
   ModelTrials trials(1, [](const Scenario& s) { return !StartsOf(s, "kill").empty(); });
   EXPECT_EQ(StepsInWords(Shrink(RunWith(faults), trials, {}).steps.back().scenario),
             (std::vector<std::string>{"at 1 s: kill leader", "at 2 s: end kill"}));
+}
+
+/// A storm of 20 s with ten rounds a second, and stalls at so many kinds of line.
+Original StormyRun(const std::string& shape, int kinds = 0) {
+  Original run = RunWith({});
+  run.recorded.time = 22 * kSecond;
+  run.accused = {15 * kSecond};
+  for (int round = 10; round < 210; ++round) run.rounds.push_back(round * kSecond / 10);
+  std::vector<ScheduledFault>& faults = run.recorded.schedule.faults;
+  faults = {{kSecond, "start-storm", {{"shape", shape}, {"seed", 1000}}},
+            {21 * kSecond, "stop-storm", nullptr}};
+  if (kinds == 0) return run;
+  Json stalls = {{"shape", "log"}};
+  for (int i = 0; i < kinds; ++i)
+    stalls["lines"].push_back(std::string(1, static_cast<char>('a' + i)));
+  faults.insert(faults.begin(), {kSecond, "start-stall-point", stalls});
+  faults.push_back({21 * kSecond, "stop-stall-point", nullptr});
+  return run;
+}
+
+TEST(ShrinkSearch, ARareRaceKeepsItsOneLogLine) {
+  for (uint64_t seed = 1; seed <= 10; ++seed) {
+    ModelTrials trials(seed, [](const Scenario& s) {
+      const std::vector<std::string> lines = StalledLines(s);
+      const bool opens = HasStorm(s) && std::ranges::count(lines, "k") > 0;
+      return opens ? 0.8 / static_cast<double>(lines.size()) : 0;
+    });
+    const auto steps = Shrink(StormyRun("rounds", 16), trials, {4}).steps;
+    ASSERT_FALSE(steps.empty()) << seed;
+    EXPECT_EQ(StalledLines(steps.back().scenario), std::vector<std::string>{"k"}) << seed;
+  }
+}
+
+TEST(ShrinkSearch, ARaceKeepsBothOfItsLogLines) {
+  const std::vector<std::string> both = {"b", "e"};
+  ModelTrials trials(
+      1, [&](const Scenario& s) { return std::ranges::includes(StalledLines(s), both); });
+  const Scenario small = Shrink(StormyRun("rounds", 6), trials, {4}).steps.back().scenario;
+  EXPECT_EQ(StepsInWords(small)[0], "at 1 s: stall the threads that log `b`, `e`");
+}
+
+TEST(ShrinkSearch, AStormKeepsTheRoundsBeforeTheAnomaly) {
+  const Scenario last = LastRounds(StormyRun("rounds")).at(0);
+  EXPECT_EQ(last.schedule.faults[0].value["seed"], 1120);
+  EXPECT_EQ(last.time, 5 * kSecond);
+  ModelTrials trials(1, HasStorm);
+  EXPECT_EQ(StepsInWords(Shrink(StormyRun("chase"), trials, {4}).steps.back().scenario),
+            (std::vector<std::string>{"at 1 s: storm rounds", "at 2 s: end storm"}));
+}
+
+TEST(ShrinkSearch, AStormBecomesOnlyAFaultThatItContains) {
+  const auto first_step = [](const std::string& shape, const std::string& enough) {
+    ModelTrials trials(
+        1, [&](const Scenario& s) { return HasStorm(s) || !StartsOf(s, enough).empty(); });
+    return StepsInWords(Shrink(StormyRun(shape), trials, {4}).steps.back().scenario)[0];
+  };
+  EXPECT_EQ(first_step("rounds", "partition"), "at 1 s: partition leader");
+  EXPECT_EQ(first_step("kill", "kill"), "at 1 s: kill leader");
+  EXPECT_EQ(first_step("rounds", "kill"), "at 1 s: storm rounds");
 }
 
 TEST(ShrinkSearch, ARaceWithoutFaultsKeepsTwoClientsAndOneKey) {

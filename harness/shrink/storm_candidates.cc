@@ -1,0 +1,145 @@
+// Round n of a storm draws from its seed plus n, so a higher seed skips the first rounds.
+#include "harness/shrink/storm_candidates.h"
+
+#include "harness/base/json_at.h"
+#include "harness/base/json_reader.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/shrink/edits.h"
+#include "nemesis/points/log_stall_fault.h"
+#include "nemesis/storm/storm.h"
+
+namespace cleave {
+namespace {
+
+bool StartsStorm(const ScheduledFault& fault) {
+  return fault.f == FaultOperation{true, kStorm}.name();
+}
+
+Scenario StallingOnly(Scenario scenario, const std::vector<std::string>& lines) {
+  const std::vector<Episode> episodes = Episodes(scenario.schedule);
+  std::set<size_t> kept;
+  for (size_t i = 0; i < episodes.size(); ++i) {
+    Json& value = scenario.schedule.faults[episodes[i].start].value;
+    if (StallsAtLogs(value)) value["lines"] = lines;
+    if (!StallsAtLogs(value) || !lines.empty()) kept.insert(i);
+  }
+  scenario.change = lines.empty() ? "without stalls" : "fewer log lines";
+  return WithOnly(scenario, kept);
+}
+
+/// The lines whose stalls came nearest before an accused operation are first.
+std::vector<std::string> SuspectLines(const Original& original, const Scenario& scenario) {
+  const auto distance = [&original](const std::string& line) {
+    int64_t least = INT64_MAX;
+    for (const LogStall& stall : original.stalls) {
+      for (const int64_t time : original.accused) {
+        if (stall.kind == line && stall.began <= time) least = std::min(least, time - stall.began);
+      }
+    }
+    return least;
+  };
+  std::vector<std::string> lines = StalledLines(scenario);
+  std::ranges::stable_sort(lines, {}, distance);
+  return lines;
+}
+
+/// Cuts all faults to the time from `begin` to `end`.
+Scenario Window(const Original& original, int64_t begin, int64_t end) {
+  Scenario scenario = original.recorded;
+  std::vector<ScheduledFault>& faults = scenario.schedule.faults;
+  const std::vector<Episode> episodes = Episodes(scenario.schedule);
+  std::set<size_t> kept;
+  for (size_t i = 0; i < episodes.size(); ++i) {
+    ScheduledFault& start = faults[episodes[i].start];
+    if (start.at >= end || faults[episodes[i].stop.value_or(episodes[i].start)].at <= begin)
+      continue;
+    kept.insert(i);
+    if (!StartsStorm(start)) continue;
+    const auto skipped = [&](int64_t round) { return round >= start.at && round < begin; };
+    start.value["seed"] =
+        CountAt(start.value, "seed") + std::ranges::count_if(original.rounds, skipped);
+  }
+  for (ScheduledFault& fault : faults)
+    fault.at = std::clamp(fault.at, begin, end) - begin + kSecond;
+  scenario.time = end - begin + 2 * kSecond;
+  scenario.change = "the last rounds of the storm";
+  return Retimed(WithOnly(scenario, kept), [](const Gap& gap) { return gap.length; });
+}
+
+}  // namespace
+
+bool HasStorm(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.schedule.faults, StartsStorm);
+}
+
+std::vector<std::string> StalledLines(const Scenario& scenario) {
+  std::set<std::string> lines;
+  for (const ScheduledFault& fault : scenario.schedule.faults) {
+    if (!StallsAtLogs(fault.value)) continue;
+    for (const std::string& line : JsonReader(fault.value).Texts("lines")) lines.insert(line);
+  }
+  return {lines.begin(), lines.end()};
+}
+
+Scenarios SingleLines(const Original& original) {
+  const std::vector<std::string> lines = SuspectLines(original, original.recorded);
+  if (lines.size() < 2) return {};
+  Scenarios list = {StallingOnly(original.recorded, {})};
+  for (const std::string& line : lines) list.push_back(StallingOnly(original.recorded, {line}));
+  return list;
+}
+
+Scenarios FewerLines(const Original& original, const Scenario& scenario) {
+  const std::vector<std::string> lines = SuspectLines(original, scenario);
+  Scenarios list;
+  for (ptrdiff_t size = std::ssize(lines) / 2; size > 0; size /= 2) {
+    for (ptrdiff_t end = std::ssize(lines); end >= size; end -= size) {
+      std::vector<std::string> kept = lines;
+      kept.erase(kept.begin() + end - size, kept.begin() + end);
+      list.push_back(StallingOnly(scenario, kept));
+    }
+  }
+  return list;
+}
+
+Scenarios LastRounds(const Original& original) {
+  Scenarios list;
+  if (original.rounds.empty() || HasLastingFault(original.recorded)) return list;
+  const int64_t moment = std::min(std::ranges::max(original.accused), original.rounds.back());
+  for (const int64_t length : {2 * kSecond, 5 * kSecond}) {
+    Scenario last = Window(original, std::max<int64_t>(0, moment - length), moment + kSecond);
+    if (last.time < original.recorded.time) list.push_back(std::move(last));
+  }
+  return list;
+}
+
+// Tolerance allows the kill only in place of a storm that kills.
+Scenarios WithoutStorms(const Original&, const Scenario& scenario) {
+  Scenarios list;
+  if (!HasStorm(scenario)) return list;
+  for (const std::string plain : {"partition", "kill"}) {
+    Scenario& other = list.emplace_back(scenario);
+    other.change = "a " + plain + " in place of the storm";
+    for (ScheduledFault& fault : other.schedule.faults) {
+      if (InfoOf(fault).name != kStorm) continue;
+      const bool starts = StartsStorm(fault);
+      if (starts) fault.value = {{"shape", "leader"}};
+      fault.f = FaultOperation{starts, plain}.name();
+    }
+  }
+  return list;
+}
+
+Scenarios PlainerStorms(const Original&, const Scenario& scenario) {
+  Scenario plain = scenario;
+  plain.change = "storms without extras";
+  bool changed = false;
+  for (ScheduledFault& fault : plain.schedule.faults) {
+    if (!StartsStorm(fault)) continue;
+    changed = changed || TextAt(fault.value, "shape", kPlainStorm) != kPlainStorm;
+    fault.value["shape"] = kPlainStorm;
+  }
+  return changed ? Scenarios{plain} : Scenarios{};
+}
+
+}  // namespace cleave

@@ -1,0 +1,25 @@
+// A storm, and the stalls at log lines, are each one long fault of a schedule that strikes hundreds
+// of times. These proposals shrink such a fault from the inside.
+#pragma once
+
+#include "harness/shrink/candidates.h"
+
+namespace cleave {
+
+bool HasStorm(const Scenario& scenario);
+/// The kinds of line at which it stalls, as far as it names them.
+std::vector<std::string> StalledLines(const Scenario& scenario);
+
+/// The run without its stalls, and then with each kind of line alone, the likeliest first. The
+/// right kind fails more often than all together, because it gets all the stalls.
+Scenarios SingleLines(const Original& original);
+Scenarios FewerLines(const Original& original, const Scenario& scenario);
+
+/// Only the rounds of a storm that came just before the anomaly.
+Scenarios LastRounds(const Original& original);
+/// A partition or a kill of the leader in place of each storm.
+Scenarios WithoutStorms(const Original& original, const Scenario& scenario);
+/// Storms without their bursts, crashes and changes of members.
+Scenarios PlainerStorms(const Original& original, const Scenario& scenario);
+
+}  // namespace cleave
