@@ -14,11 +14,12 @@ namespace cleave {
 const SearchPreferences& PreferencesOfSearch() {
   static const SearchPreferences preferences = {
       // A storm has more elections and restarts in a second than any other run, and each sequence
-      // has shown bugs of real stores. So these two get most of the time.
+      // has shown bugs of real stores. So these two get half of the time. Crash points come next,
+      // because a store has dozens, and each takes a restart.
       .kinds = {kMixedStormKind, kWrittenKind, kStormKind, kComposedKind, kMixedStormKind,
                 kPointsKind, kWrittenKind, kMaintenanceKind, kStormKind, kWrittenKind,
                 kMixedStormKind, kComposedKind, kRequestsKind, kPointsKind, kWrittenKind,
-                kRandomKind, kCalmKind},
+                kRandomKind, kPointsKind, kMixedStormKind, kCalmKind},
       // They take a second each, and show whether a store keeps its basic promises. Then each
       // other sequence runs once, and last of all those that ask for more load or nodes.
       .first_sequences = {"blackout", "crash-all", "isolate-leader"},
@@ -97,9 +98,10 @@ const RunKind& RunKindNamed(const std::string& name) {
        .loads = {kSteadyLoad, kSteadyLoad, kSteadyLoad, kSteadyLoad, kBurstLoad, kBallastLoad},
        .slow_disk = 0.3},
       // On a single node no other one makes up for a loss, and every strike tests the recovery. An
-      // idle store shows the damage that its next write would repair.
+      // idle store shows the damage that its next write would repair. Only a transaction can be
+      // torn between its parts.
       {.name = kPointsKind,
-       .workloads = {kKeepsWrites, kKeepsWrites, kKeepsWrites, kApi},
+       .workloads = {kTransactions, kKeepsWrites, kTransactions, kApi},
        .thresholds = {kSmall, kSmall, kVaried},
        .nodes = {1, 3, 1},
        .rates = {100, 300, 30},

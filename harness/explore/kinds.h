@@ -24,7 +24,7 @@ inline constexpr char kSteadyLoad[] = "steady", kBallastLoad[] = "ballast",
                       kBurstLoad[] = "bursts", kIdleLoad[] = "idle";
 
 /// The workloads that suit a run: see WorkloadTraits.
-enum class WorkloadClass { kKeepsWrites, kQuick, kIsolation, kAnyModel, kApi };
+enum class WorkloadClass { kKeepsWrites, kTransactions, kQuick, kIsolation, kAnyModel, kApi };
 /// The small ones are those of --small-thresholds.
 enum class Thresholds { kSmall, kVaried };
 

@@ -24,6 +24,7 @@ InTurn<std::string> InDecimal(const InTurn<int>& numbers) {
 bool SuitsClass(const WorkloadTraits& workload, WorkloadClass wanted) {
   switch (wanted) {
     case WorkloadClass::kKeepsWrites: return workload.keeps_writes;
+    case WorkloadClass::kTransactions: return workload.keeps_writes && workload.keyed;
     case WorkloadClass::kQuick: return workload.quick;
     case WorkloadClass::kIsolation: return workload.needs_no_faults;
     case WorkloadClass::kAnyModel: return true;
@@ -48,8 +49,9 @@ class Trial {
     double seconds = std::max(length.seconds, length.work_per_overhead * memory_.overhead);
     if (load == kIdleLoad) seconds = std::max(seconds, kIdleSeconds);
     const std::string variant = PickVariant();
-    const TrialFaults faults =
-        ChooseTrialFaults({space_, turns_, random_, memory_.FailoverOf(variant), seconds});
+    // A single node has no election to wait for.
+    const double failover = nodes_ == "1" ? 0 : memory_.FailoverOf(variant);
+    const TrialFaults faults = ChooseTrialFaults({space_, turns_, random_, failover, seconds});
     options_ = options_.With(faults.options);
     const auto suits = [&](const std::string& nodes) { return MayHaveNodes(variant, nodes); };
     if (nodes_.empty()) nodes_ = PickOption("nodes", InDecimal(kind.nodes), faults, suits);

@@ -86,6 +86,7 @@ class FaultChooser {
 
   void AddFaultWithShape(const ChoiceTurns::Filter& fits) { AddShapeOf(Pick("fault", fits)); }
 
+  /// The first run of a kind takes the likely outcome, because a short search may have no second.
   bool Draws(double chance) {
     return turns_.RunsOfKind() == 0 ? chance >= 0.5 : random_.Chance(chance);
   }
@@ -177,10 +178,8 @@ class FaultChooser {
       AddFaultWithShape(
           [](const auto& fault) { return Mixes(fault) && !StrikesAtPoints(FaultOfWord(fault)); });
     }
-    if (random_.Chance(0.7)) AddActions(random_.Between(1, 3));
-    // A single node has no election to wait for.
-    const double election = space_.limits().nodes > 1 ? kBeatsPerFault * beat_ : 0;
-    Scatter(std::clamp(election, 1.0, kLongestWaitAtPoints));
+    if (Draws(0.7)) AddActions(random_.Between(1, 3));
+    Scatter(std::clamp(kBeatsPerFault * beat_, 1.0, kLongestWaitAtPoints));
   }
 
   void AddCalmActions() {
