@@ -52,6 +52,7 @@ const RunKind& RunKindNamed(const std::string& name) {
   using enum Thresholds;
   // A run with crashes needs a workload in which no write hides the loss of another, and thresholds
   // that the store reaches all the time. But frequent snapshots can also hide a bug of the log.
+  // Stalls open races between threads, but leave the store fewer elections and restarts.
   static const std::vector<RunKind> kinds = {
       // The user has given the faults and their order.
       {.name = "",
@@ -70,7 +71,8 @@ const RunKind& RunKindNamed(const std::string& name) {
        .rates = {300, 1000, 1000},
        .clients = {10, 20, 20},
        .timeouts = {"500ms"},
-       .slow_disk = 0.2},
+       .slow_disk = 0.2,
+       .stalls = {false, true}},
       // Few clients leave the processor to the elections. Four nodes can fall into halves.
       {.name = kStormKind,
        .workloads = {kKeepsWrites, kQuick},
@@ -78,7 +80,8 @@ const RunKind& RunKindNamed(const std::string& name) {
        .nodes = {3, 3, 4},
        .rates = {300},
        .clients = {},
-       .timeouts = {"500ms"}},
+       .timeouts = {"500ms"},
+       .stalls = {true, false}},
       // A sequence names the options that it needs beside these.
       {.name = kWrittenKind,
        .workloads = {kKeepsWrites, kKeepsWrites, kAnyModel},
@@ -96,7 +99,8 @@ const RunKind& RunKindNamed(const std::string& name) {
        .clients = {5, 10},
        .timeouts = {"500ms", "2s"},
        .loads = {kSteadyLoad, kSteadyLoad, kSteadyLoad, kSteadyLoad, kBurstLoad, kBallastLoad},
-       .slow_disk = 0.3},
+       .slow_disk = 0.3,
+       .stalls = {false, false, true}},
       // On a single node no other one makes up for a loss, and every strike tests the recovery. An
       // idle store shows the damage that its next write would repair. Only a transaction can be
       // torn between its parts.
@@ -135,7 +139,8 @@ const RunKind& RunKindNamed(const std::string& name) {
        .rates = {100, 300, 30, 1000},
        .clients = {10, 5, 20},
        .timeouts = {"500ms", "2s", "500ms", "10s"},
-       .loads = {kSteadyLoad, kSteadyLoad, kBurstLoad, kBallastLoad, kSteadyLoad, kIdleLoad}},
+       .loads = {kSteadyLoad, kSteadyLoad, kBurstLoad, kBallastLoad, kSteadyLoad, kIdleLoad},
+       .stalls = {true, false, false}},
       // Races between clients need a high load, and no faults. A store that offers a workload for
       // bugs of isolation gets such a run after each other one.
       {.name = kCalmKind,

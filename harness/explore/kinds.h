@@ -38,6 +38,7 @@ struct RunKind {
   InTurn<std::string> loads = {kSteadyLoad};
   InTurn<std::string> faults = {};  // of which each run has one
   double slow_disk = 0;             // the chance that a run has this fault too
+  std::vector<bool> stalls = {false};  // at log lines; the list repeats in its order
 
   bool IsStorm() const { return name == kStormKind || name == kMixedStormKind; }
 };

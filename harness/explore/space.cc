@@ -15,6 +15,7 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
+#include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/storm/storm.h"
@@ -397,6 +398,10 @@ void SearchSpace::AddFaults() {
       !(Fixed("sequences") && !base_.options.sequences.empty())) {
     survives = Both(survives, SurvivedStorms());
     for (const FaultInfo& fault : Faults()) AddFault(fault, survives);
+    if (Has("fault", kStallPoint) && !Has("shape", kLogStalls) &&
+        !IsAvoided(limits_.avoid, kStallPoint, kLogShape)) {
+      Add("shape", kLogStalls, 1, Refusal("nemesis", kLogStalls));
+    }
     for (const StoreAction& action : base_.target->actions) AddAction(action);
     return;
   }

@@ -10,6 +10,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
+#include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/storm/storm.h"
@@ -56,6 +57,10 @@ class FaultChooser {
     if (kind == kStormKind) AddStorm();
     if (kind == kMixedStormKind) AddMixedStorm();
     if (calm && random_.Chance(0.4)) AddCalmActions();
+    const std::vector<bool>& stalls = turns_.kind().stalls;
+    const bool has_stalls = std::ranges::any_of(
+        faults_, [](const std::string& word) { return RequestedFault(word).fault == kStallPoint; });
+    if (stalls[turns_.RunsOfKind() % stalls.size()] && !has_stalls) MayAdd(1, {kLogStalls});
     std::erase_if(faults_, [this, all = faults_](const std::string& word) {
       return ClashesWithMembership(*space_.base().target, all, RequestedFault(word).fault);
     });
@@ -78,9 +83,11 @@ class FaultChooser {
     Set("nemesis-interval", std::to_string(100 * std::lround(10 * seconds)) + "ms");
   }
 
+  /// Stalls at log lines test nothing if the server is silent, so they only join other faults.
   void AddShapeOf(const std::string& fault) {
-    const std::string word =
-        Pick("shape", [&](const auto& shape) { return RequestedFault(shape).fault == fault; });
+    const std::string word = turns_.Pick(
+        space_, "shape", [&](const auto& shape) { return RequestedFault(shape).fault == fault; },
+        [](const std::string& shape, double weight) { return shape == kLogStalls ? 0 : weight; });
     if (!word.empty()) faults_.push_back(word);
   }
 

@@ -227,7 +227,7 @@ TEST_F(Exploring, EveryKindOfRunHasAShortAndCheapTurnFirst) {
 TEST_F(Exploring, StormsAreMixedOrPlainAndASlowDiskAlsoComesWithoutThem) {
   const std::string words = Trials("hashicorp-raft", 150);
   for (const char* run :
-       {"storm:rounds --nodes", "storm:members,kill:one", "storm:(kill|power-loss)[^ ]*,snapshot",
+       {"storm:[a-z]+ --nodes", "storm:members,kill:one", "storm:(kill|power-loss)[^ ]*,snapshot",
         "storm[^ ]*disk-slow", "storm[^ ]*disk-errors", "storm[^\n]*concurrency 20 [^\n]*every=16",
         "composed [^\n]*disk-slow", "snapshot[^ ]*,disk-slow:all"}) {
     EXPECT_THAT(words, testing::ContainsRegex(run));
@@ -235,6 +235,27 @@ TEST_F(Exploring, StormsAreMixedOrPlainAndASlowDiskAlsoComesWithoutThem) {
   setup_.avoid = {"kill", "disk", "snapshot"};
   EXPECT_THAT(Trials("hashicorp-raft", 30),
               Not(testing::ContainsRegex("storm[^ ]*(kill|power|disk|snapshot)")));
+}
+
+TEST_F(Exploring, HalfOfTheStormsAndSomeOtherRunsHaveStallsAtLogLines) {
+  int storms = 0, stalled_storms = 0, others = 0;
+  for (const std::string& run : Alternatives(Trials("hashicorp-raft", 50), '\n')) {
+    const bool storm = run.find("storm:") != run.npos;
+    storms += storm;
+    (storm ? stalled_storms : others) += run.find(",stall-point:log") != run.npos;
+  }
+  EXPECT_NEAR(2 * stalled_storms, storms, 2);
+  EXPECT_GE(stalled_storms, 7);
+  EXPECT_GE(others, 2);
+  setup_.avoid = {"stall-point:log"};
+  EXPECT_THAT(Trials("hashicorp-raft", 10), Not(HasSubstr("stall-point:log")));
+}
+
+TEST_F(Exploring, ASingleNodeDoesNotWaitForTheFailoversOfACluster) {
+  top_.Write("memory.json", R"({"version": 1, "runs": 4, "overhead": 1, "failover": 9, "tries": {},
+                                "fruitful": {}, "seen": [], "findings": {}})");
+  EXPECT_THAT(Trials("etcd", 10), testing::AllOf(HasSubstr("--nodes 1"),
+              Not(testing::ContainsRegex("interval [0-9]{5,}ms [^\n]*--nodes 1"))));
 }
 
 TEST_F(Exploring, AWorkloadThatKeepsFailingAlsoLosesTheRunsThatItSuits) {
