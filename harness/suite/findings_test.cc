@@ -234,5 +234,18 @@ TEST(SearchFindings, AFailureRepeatsUnderAnotherNameButNotAsAMilderOne) {
   EXPECT_FALSE(RepeatsFailure(OfKind("missed delete"), OfKind("repeated event")));
 }
 
+TEST(SearchFindings, TheWarningOfOneRunHidesNoOtherWarning) {
+  Night night = SampleNight({"ppp"});
+  night.runs[0].first.warnings = {"n1 leaks 30 MB."};
+  night.runs[1].first.warnings = {"n2 leaks 4 MB."};
+  night.runs[2].first.warnings = {"n1 said: panic: log not found"};
+  const NightDigest digest = DigestNight(night);
+  for (const std::string& page : {NightPage(digest), NightText(digest)}) {
+    EXPECT_THAT(page, testing::HasSubstr("n1 leaks"));
+    EXPECT_THAT(page, testing::Not(testing::HasSubstr("n2 leaks")));
+    EXPECT_THAT(page, testing::HasSubstr("panic: log not found"));
+  }
+}
+
 }  // namespace
 }  // namespace cleave

@@ -17,6 +17,7 @@
 #include "harness/controller/guess/doubt_guess.h"
 #include "harness/controller/guess/guess_model.h"
 #include "harness/controller/guess/read_independent.h"
+#include "harness/controller/judge/excused_exits.h"
 #include "harness/controller/judge/needs.h"
 #include "harness/controller/judge/run_checks.h"
 #include "harness/controller/plan/repeat_command.h"
@@ -279,6 +280,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     AddNeeds(run, &judgement.results);
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);
+    WarnOfExcusedExits(run.history, &judgement.health);
   }
   return judgement;
 }

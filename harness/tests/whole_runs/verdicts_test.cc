@@ -126,6 +126,13 @@ TEST_F(VerdictEndToEnd, NeitherAnOomKillNorAStopCommandIsACrash) {
               HasSubstr("explained: n1 under oom-kill)"));
 }
 
+TEST_F(VerdictEndToEnd, AnExcusedExitWithAnotherErrorIsQuoted) {
+  store_["start"][2] = "python3 -c 'import signal; signal.pause()'; echo 'panic: no log'; exit 2";
+  EXPECT_THAT(Run(0, "--ops 400 --rate 200" + Schedule(R"(
+      {"after": {"ok": 100}, "f": "start-oom-kill", "value": {"nodes": ["n1"]}})")),
+              HasSubstr("names no error of that fault: panic: no log"));
+}
+
 TEST_F(VerdictEndToEnd, ADeadStoreWithAnOpenPortDidNotRecover) {
   store_["environment"]["HOOK"] = R"([ $key != k9 ] || : >dead; if [ -e dead ]; then
       echo '{"id":'$id',"type":"fail","error":"abort","text":"no queue"}'; continue; fi)";
