@@ -2,6 +2,8 @@
 #pragma once
 
 #include <chrono>
+#include <deque>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -26,10 +28,13 @@ class FactPace {
   bool gave_up() const { return gave_up_; }
 
  private:
+  Clock::duration CostOfQuestion(const std::string& node, Clock::duration took);
+
   const FactSource& source_;
   const bool running_;
   std::optional<Clock::time_point> useless_since_;  // on all nodes
   std::set<std::string> spent_;
+  std::map<std::string, std::deque<Clock::duration>> times_;  // of each node's last answers
   bool gave_up_ = false;
 };
 

@@ -38,5 +38,19 @@ TEST(FactPaces, TheFileMaySayThatAnUnexpectedAnswerIsTheLast) {
   EXPECT_EQ(QuestionsInAMinute(source, false, ProbeAnswer::kFailed), 600);
 }
 
+TEST(FactPaces, OnlyAQuestionThatIsAlwaysSlowIsAskedLessOften) {
+  using std::chrono::milliseconds;
+  const FactSource source;
+  FactPace pace(source, false);
+  const auto rest = [&pace](ProbeAnswer::Kind kind, int took) {
+    return pace.Take("n1", kind, {}, milliseconds(took)).time_since_epoch() / milliseconds(1);
+  };
+  EXPECT_EQ(rest(ProbeAnswer::kYes, 400), 100);
+  EXPECT_EQ(rest(ProbeAnswer::kLate, 5000), 100);
+  for (int i = 0; i < 8; ++i) rest(ProbeAnswer::kYes, 40);
+  EXPECT_EQ(rest(ProbeAnswer::kYes, 400), 800);
+  EXPECT_EQ(rest(ProbeAnswer::kYes, 1), 100);
+}
+
 }  // namespace
 }  // namespace cleave
