@@ -82,7 +82,8 @@ bool ShowsBug(const KnownBug& bug, const std::string& options, const NightRun& r
   const auto given = [&options](const std::string& text) { return HasAlternative(options, text); };
   const auto names_it = [&](const std::string& pattern) {
     return NamesAnomaly(pattern, seen.name) || NamesAnomaly(pattern, seen.kind) ||
-           NamesAnomaly(pattern, kIdMark + BroadId(run, seen));
+           NamesAnomaly(pattern, kIdMark + BroadId(run, seen)) ||
+           NamesAnomaly(pattern, kIdMark + BroadId(run, WithFormerName(seen)));
   };
   const std::string lines = seen.log_line + "\n" + WithFormerName(seen).log_line;
   const std::string message =

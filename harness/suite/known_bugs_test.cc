@@ -56,6 +56,27 @@ TEST_F(FindingIds, OneIdAcceptsABugUnderItsNextName) {
               testing::ElementsAre(testing::ElementsAre("id:lost-writes")));
 }
 
+TEST_F(FindingIds, EachRuleAndEachValueHasItsOwnAndTheFormerOnesStillAccept) {
+  std::vector<SeenAnomaly> all = {{"state-differs", "state-differs in hash", ""},
+                                  {"state-differs", "state-differs in members", ""},
+                                  {"rule-broken", "rule-broken a at most b", ""},
+                                  {"rule-broken", "rule-broken a below b", ""}};
+  for (SeenAnomaly& seen : all) seen.needs = ParseJson(R"({"faults": ["kill"], "near": ["kill"]})");
+  Search({all});
+  EXPECT_THAT(
+      Left({"id:state-differs-in-hash", "id:rule-broken-a-at-most-b-after-kill"}),
+      testing::UnorderedElementsAre(testing::ElementsAre("id:state-differs-in-members-after-kill"),
+                                    testing::ElementsAre("id:rule-broken-a-below-b-after-kill")));
+  all[1].bug.id = "published-since";
+  Search({all});
+  for (const char* former : {"id:state-differs-after-kill", "id:state-differs", "state-differs"}) {
+    EXPECT_THAT(Left({former, "rule-broken"}), testing::IsEmpty()) << former;
+  }
+  EXPECT_THAT(Left({"id:state-differs-after-pause", "rule-broken"}), testing::SizeIs(2));
+  EXPECT_TRUE(RepeatsFailure(Seen("state-differs"), all[0]));
+  EXPECT_FALSE(RepeatsFailure(all[1], all[0]));
+}
+
 TEST_F(FindingIds, ACrashHasTheIdOfItsMessageAndSoHasItsAftermath) {
   Search({{Seen("did-not-recover"), Seen("crashed", "panic: 7 is too large")}});
   EXPECT_THAT(Left(), testing::ElementsAre(testing::ElementsAre("id:crashed-panic-is-too-large")));

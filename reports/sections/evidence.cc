@@ -10,6 +10,7 @@
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
+#include "reports/sections/answers_table.h"
 #include "reports/sections/partial_orders.h"
 #include "reports/selection.h"
 #include "reports/timeline/violation.h"
@@ -161,28 +162,6 @@ std::string ProofOf(const Json& anomaly) {
          (words == why ? "" : "<pre tabindex=\"0\">" + Escape(WhyItIsWrong(why)) + "</pre>");
 }
 
-/// What two nodes have told, side by side. What differs is bold.
-std::string TwoAnswersTable(const History& history, const Json& answers) {
-  const Clock clock(history);
-  std::string html = "<table><thead><tr><th></th>";
-  for (const AccusedEvent& answer : AnswersOfNodes(history, answers)) {
-    html += "<th>" + Escape(answer.node) + " at " + LinkToMoment(clock, answer.time) + "</th>";
-  }
-  html += "</tr></thead><tbody>";
-  const Json &first = At(answers[0], "said"), &second = At(answers[1], "said");
-  for (const auto& fact : first.items()) {
-    const std::string& name = fact.key();
-    html += "<tr><th>" + Escape(name) + "</th>";
-    for (const Json* said : {&first, &second}) {
-      const std::string text = Escape(TextAt(*said, name, DumpJson(At(*said, name))));
-      html +=
-          "<td>" + (At(first, name) == At(second, name) ? text : "<b>" + text + "</b>") + "</td>";
-    }
-    html += "</tr>";
-  }
-  return html + "</tbody></table>";
-}
-
 }  // namespace
 
 std::string PictureOfAnomaly(const History& history, const std::string& checker,
@@ -202,9 +181,8 @@ std::string PictureOfAnomaly(const History& history, const std::string& checker,
                                       "The last operations that name the first object") +
                       "</div>");
   }
-  if (ListAt(detail, "answers").size() == 2) {
-    return "<div>" + TwoAnswersTable(history, ListAt(detail, "answers")) + "</div>" +
-           ProofOf(anomaly);
+  if (!ListAt(detail, "answers").empty()) {
+    return "<div>" + AnswersTable(history, detail) + "</div>" + ProofOf(anomaly);
   }
   const std::string graph = DependencyGraph(detail);
   // The sentences below a graph are the proof.

@@ -122,6 +122,61 @@ func facts(node *raft.Raft, data *machine) map[string]interface{} {
 	return told
 }
 
+// storage remembers the terms that it has synced. Bolt may show one before its sync has ended.
+type storage struct {
+	*raftboltdb.BoltStore
+	lock   sync.Mutex // keeps synced in the order of the writes
+	synced sync.Map
+}
+
+func (s *storage) SetUint64(key []byte, value uint64) error {
+	s.lock.Lock()
+	defer s.lock.Unlock()
+	err := s.BoltStore.SetUint64(key, value)
+	if err == nil {
+		s.synced.Store(string(key), value)
+	}
+	return err
+}
+
+func openStorage(path string) *storage {
+	bolt, err := raftboltdb.NewBoltStore(path)
+	check(err)
+	disk := &storage{BoltStore: bolt}
+	// The library syncs the file when it starts. A node that has never voted has no such key.
+	vote, _ := bolt.GetUint64([]byte("LastVoteTerm"))
+	disk.synced.Store("LastVoteTerm", vote)
+	return disk
+}
+
+// state returns the library's positions, and those on the disk.
+func state(node *raft.Raft, disk *storage) map[string]interface{} {
+	stats, told := node.Stats(), map[string]interface{}{}
+	for _, name := range []string{"commit_index", "applied_index", "last_log_index",
+		"last_log_term", "last_snapshot_index", "last_snapshot_term"} {
+		told[name] = stats[name]
+	}
+	told["current_term"] = stats["term"]
+	told["stored_term"], _ = disk.synced.Load("CurrentTerm")
+	told["vote_term"], _ = disk.synced.Load("LastVoteTerm")
+	told["first_index"], _ = disk.FirstIndex()
+	return told
+}
+
+// steadyState returns the values that stay the same while the main thread ends what it is doing.
+func steadyState(node *raft.Raft, disk *storage) map[string]interface{} {
+	told := state(node, disk)
+	if node.BootstrapCluster(raft.Configuration{}).Error() == raft.ErrRaftShutdown {
+		return nil
+	}
+	for name, value := range state(node, disk) {
+		if told[name] != value {
+			delete(told, name)
+		}
+	}
+	return told
+}
+
 // succeeded answers 503 if the library has refused the request, and 500 if its outcome is unknown.
 func succeeded(w http.ResponseWriter, err error) bool {
 	if err == raft.ErrNotLeader || err == raft.ErrLeadershipTransferInProgress {
@@ -132,7 +187,7 @@ func succeeded(w http.ResponseWriter, err error) bool {
 	return err == nil
 }
 
-func serve(address string, node *raft.Raft, data *machine) error {
+func serve(address string, node *raft.Raft, data *machine, disk *storage) error {
 	http.HandleFunc("/do", func(w http.ResponseWriter, r *http.Request) {
 		entry, err := io.ReadAll(r.Body)
 		if err != nil || json.Unmarshal(entry, &request{}) != nil {
@@ -175,6 +230,9 @@ func serve(address string, node *raft.Raft, data *machine) error {
 	http.HandleFunc("/facts", func(w http.ResponseWriter, _ *http.Request) {
 		json.NewEncoder(w).Encode(facts(node, data))
 	})
+	http.HandleFunc("/state", func(w http.ResponseWriter, _ *http.Request) {
+		json.NewEncoder(w).Encode(steadyState(node, disk))
+	})
 	http.HandleFunc("/dump", data.dump)
 	return http.ListenAndServe(address, nil)
 }
@@ -204,8 +262,7 @@ func main() {
 	config.SnapshotThreshold = *snapshotEvery
 	config.TrailingLogs = *snapshotEvery
 
-	disk, err := raftboltdb.NewBoltStore("log.db")
-	check(err)
+	disk := openStorage("log.db")
 	snapshots, err := raft.NewFileSnapshotStore(".", 2, os.Stderr)
 	check(err)
 	network, err := raft.NewTCPTransport(*self, nil, 3, 2*time.Second, os.Stderr)
@@ -226,5 +283,5 @@ func main() {
 	data := &machine{Lists: map[string][]int64{}}
 	node, err := raft.NewRaft(config, data, disk, disk, snapshots, network)
 	check(err)
-	check(serve(*clients, node, data))
+	check(serve(*clients, node, data, disk))
 }

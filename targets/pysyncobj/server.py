@@ -17,6 +17,7 @@ HOST, PORT, RAFT_PORT, PEERS, SNAPSHOT_EVERY, CHUNK_BYTES, RECONNECT = sys.argv[
 ELECTION_MS = sys.argv[8] if len(sys.argv) > 8 else "400"  # Older target files do not pass it.
 PACE = int(ELECTION_MS) / 400  # of the library's usual timers
 PATIENCE_SECONDS = 30
+positions: dict[str, int] = {}  # A member of Lists would become a part of its snapshots.
 
 
 class Lists(pysyncobj.SyncObj):  # type: ignore[misc]  # The library has no types.
@@ -38,6 +39,12 @@ class Lists(pysyncobj.SyncObj):  # type: ignore[misc]  # The library has no type
         super().__init__(own, [peer for peer in PEERS.split(",") if peer != own], settings)
         self.lists: dict[str, list[int]] = {}
         self.facts = {"applied": 0, "hash": 0}  # The hash is of all requests so far.
+        self.addOnTickCallback(self.note_positions)
+
+    def note_positions(self) -> None:
+        """Runs in the library's thread. Its log always keeps the last entry of the snapshot."""
+        positions.update(commit_index=self.raftCommitIndex,
+                         last_index=self._SyncObj__getCurrentLogIndex())
 
     def log_leadership(self, _old: int, _new: int) -> None:
         if self._isLeader():
@@ -75,7 +82,7 @@ class Requests(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         """Serves /facts, /leader and /ready."""
         if self.path == "/facts":
-            self.answer(HTTPStatus.OK, store.facts)
+            self.answer(HTTPStatus.OK, store.facts | positions)
             return
         status = store.getStatus()
         wanted = status["self"] if self.path == "/leader" else status["leader"]

@@ -53,6 +53,24 @@ Json AnswerOfFact(const PositionFact& fact) {
   return {{"node", fact.stream.node}, {"time", fact.time}, {"said", said}};
 }
 
+Anomaly DifferenceIn(const std::string& name, const PositionFact& first,
+                     const PositionFact& second) {
+  const std::string &one = first.stream.node, &other = second.stream.node;
+  Json ours = {{name, first.values[name]}}, theirs = {{name, second.values[name]}};
+  DropCommonStart(&ours[name], &theirs[name]);
+
+  Anomaly anomaly;
+  anomaly.name = "state-differs";
+  anomaly.kind = anomaly.name + " in " + name;
+  anomaly.explanation = (one == other ? one + " had two different states"
+                                      : one + " and " + other + " had different states") +
+                        " at " + FactsInWords(second.position) + ": they differ in `" + name +
+                        "`.\n" + one + " had " + FactsInWords(ours) + ", and " + other + " had " +
+                        FactsInWords(theirs) + ". They said so " + TimesOfFacts(first, second);
+  anomaly.detail["values"] = Json::array({name});
+  return anomaly;
+}
+
 }  // namespace
 
 Json ToJson(const PositionFact& fact) {
@@ -134,25 +152,13 @@ std::optional<Anomaly> PositionCheck::Compare(Track& track, const PositionFact& 
 
 std::optional<Anomaly> PositionCheck::CompareWith(Track& track, const PositionFact& first,
                                                   const PositionFact& fact) {
-  const std::string &one = first.stream.node, &other = fact.stream.node;
-  Json ours = Json::object(), theirs = Json::object();
+  std::optional<Anomaly> found;
   for (const auto& [name, value] : fact.values.items()) {
     if (!first.values.contains(name) || first.values[name] == value) continue;
-    ours[name] = first.values[name];
-    theirs[name] = value;
+    const auto fresh = Report(&track.differed[name], DifferenceIn(name, first, fact), first, fact);
+    if (!found) found = fresh;
   }
-  if (ours.empty()) return std::nullopt;
-  for (const auto& one_value : ours.items())
-    DropCommonStart(&one_value.value(), &theirs[one_value.key()]);
-
-  Anomaly anomaly;
-  anomaly.name = "state-differs";
-  anomaly.explanation = (one == other ? one + " had two different states"
-                                      : one + " and " + other + " had different states") +
-                        " at " + FactsInWords(fact.position) + ".\n" + one + " had " +
-                        FactsInWords(ours) + ", and " + other + " had " + FactsInWords(theirs) +
-                        ". They said so " + TimesOfFacts(first, fact);
-  return Report(&track.differed, std::move(anomaly), first, fact);
+  return found;
 }
 
 std::optional<Anomaly> PositionCheck::Report(bool* reported, Anomaly anomaly,
@@ -200,14 +206,18 @@ CheckResult PositionCheck::Result() const {
 
 std::optional<CheckResult> JudgePositions(const RunFacts& facts) {
   std::ifstream file(facts.run.directory / kFactsFile);
-  if (facts.run.directory.empty() || !file || file.peek() == EOF) return std::nullopt;
+  if (facts.run.directory.empty()) return std::nullopt;
   PositionCheck check;
+  bool only_rules = true;
   for (std::string line; std::getline(file, line);) {
     const Json json = TryParseJson(line);
+    if (json.contains("rules-of") || json.contains("state")) continue;
+    only_rules = false;
     check.Take(PositionFactOf(json));
     if (!json.contains("silent")) continue;
     check.Take(FactGap{TextAt(json, "silent"), TextAt(json, "why"), At(json, "owed") == true});
   }
+  if (only_rules) return std::nullopt;
   return check.Result();
 }
 

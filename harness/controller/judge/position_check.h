@@ -33,8 +33,8 @@ PositionFact PositionFactOf(const Json& line);
 /// Its memory is bounded, because it forgets the positions that it has known for longest.
 class PositionCheck {
  public:
-  /// Returns the first anomaly of each name for each kind of position. Later ones are only counted,
-  /// because replicas that differ once mostly go on differing.
+  /// Returns the first anomaly for each kind of position, and for each of its values. Later ones
+  /// are only counted, because replicas that differ once mostly go on differing.
   std::optional<Anomaly> Take(const PositionFact& fact);
   void Take(const FactGap& gap);
   CheckResult Result() const;
@@ -50,7 +50,8 @@ class PositionCheck {
     std::deque<std::string> ages;        // the same positions, the oldest first
     std::map<TermStream, PositionFact> last;
     uint64_t shared = 0, steps = 0;
-    bool determines = false, differed = false, went_back = false;
+    bool determines = false, went_back = false;
+    std::map<std::string, bool> differed;  // by the name of a value
   };
 
   std::optional<Anomaly> Compare(Track& track, const PositionFact& fact);

@@ -117,5 +117,28 @@ TEST(TermRules, AFaultThatMayLoseADiskExcusesItsTerms) {
   EXPECT_EQ(excused("corrupt", {{"checksum-fits", true}}), "the terms of all nodes");
 }
 
+TEST(TermRules, ANodeThatStoresNoVotesKeepsItsDisk) {
+  TermCheck check;
+  const TermRecorder recorder([&](const std::string& what, const Json& value) {
+    check.Take(what, EventType::kInfo, value, 0);
+  });
+  recorder.NoteLostVotes("n1");
+  recorder.NoteNewDisk("n2", true);
+  EXPECT_FALSE(check.MayHaveLostDisk("n1"));
+  EXPECT_TRUE(check.MayHaveLostDisk("n2"));
+  EXPECT_EQ(check.Result(false).unchecked.at(1).subject, "the terms of n1, n2");
+}
+
+TEST(PositionRules, EachValueThatDiffersHasItsOwnKind) {
+  PositionCheck check;
+  for (const std::string values :
+       {R"("a": 1, "b": 1)", R"("a": 2, "b": 1)", R"("a": 2, "b": 2)"}) {
+    check.Take(PositionFactOf(ParseJson(R"({"position": {"i": 5}, "values": {)" + values + "}}")));
+  }
+  EXPECT_THAT(check.Result().anomalies,
+              testing::ElementsAre(testing::Field(&Anomaly::kind, "state-differs in a"),
+                                   testing::Field(&Anomaly::kind, "state-differs in b")));
+}
+
 }  // namespace
 }  // namespace cleave

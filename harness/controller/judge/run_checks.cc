@@ -8,6 +8,7 @@
 #include "harness/controller/judge/judge_run.h"
 #include "harness/controller/judge/other_keys.h"
 #include "harness/controller/judge/position_check.h"
+#include "harness/controller/judge/rule_check.h"
 #include "harness/controller/judge/term_check.h"
 #include "harness/run/record/severity.h"
 
@@ -30,6 +31,11 @@ std::string NameOfFirstAnomaly(const CheckResult& result) {
   return result.anomalies.empty() ? "" : result.anomalies.front().name;
 }
 
+std::string KindOfFirstAnomaly(const CheckResult& result) {
+  const bool has_kind = !result.anomalies.empty() && !result.anomalies.front().kind.empty();
+  return has_kind ? result.anomalies.front().kind : NameOfFirstAnomaly(result);
+}
+
 constexpr RunCheck kRunChecks[] = {
     {"online", CompareWithOnline},
     {.name = "automatic-keys", .judge = JudgeOrderOfKeys, .excuse = ExcuseAnomaliesOfData},
@@ -44,7 +50,8 @@ constexpr RunCheck kRunChecks[] = {
     {"stops", SummarizeStops},
     {"members", JudgeMembers, NameOfFirstAnomaly},
     {"terms", JudgeTerms, NameOfFirstAnomaly},
-    {"replicas", JudgePositions, NameOfFirstAnomaly},
+    {"replicas", JudgePositions, KindOfFirstAnomaly},
+    {"rules", JudgeRules, HeadlineOfRules},
     {"points", [](const RunFacts& facts) { return SummarizePoints(facts.run.history); }},
     {"log-stalls", SummarizeLogStalls},
     {"audit", JudgeAudit, NameOfFirstAnomaly},

@@ -35,7 +35,8 @@ void TermCheck::TakeLossOfDisks(const std::string& name, EventType type, const J
   if (wiped || (name == "term" && value.contains("new-disk"))) {
     // A node that has left comes back only after all members know of its removal.
     if (!wiped && At(value, "removed") != true) votes_lost_ = votes_lost_.value_or(time);
-    lost_disks_.insert(TextAt(value, "node"));
+    lost_terms_.insert(TextAt(value, "node"));
+    if (!value.contains("only-votes")) lost_disks_.insert(TextAt(value, "node"));
     return;
   }
   constexpr std::string_view kStart = "start-";
@@ -49,6 +50,7 @@ void TermCheck::TakeLossOfDisks(const std::string& name, EventType type, const J
   losing_disks_ = type == EventType::kInvoke;
   const std::vector<std::string> nodes = TextsInList(value, "nodes");
   if (!losing_disks_) lost_disks_.insert(nodes.begin(), nodes.end());
+  lost_terms_.insert(lost_disks_.begin(), lost_disks_.end());
   all_disks_lost_ = all_disks_lost_ || anywhere || (!losing_disks_ && nodes.empty());
 }
 
@@ -104,7 +106,7 @@ std::optional<Anomaly> TermCheck::Take(const std::string& name, EventType type, 
   if (value.contains("rivals")) rivals_ = TextsInList(value, "rivals");
   if (value.contains("roles")) roles_ = TextsInList(value, "roles");
   const SeenTerm seen = {ToldTermOf(value), time};
-  if (all_disks_lost_ || losing_disks_ || lost_disks_.contains(seen.stream.node))
+  if (MayHaveLostDisk(seen.stream.node) || lost_terms_.contains(seen.stream.node))
     return std::nullopt;
   // A node may show a term that is only in memory. Nobody leads before the term is on the disk.
   if (value.contains("restarted")) last_[seen.stream] = led_[seen.stream];
@@ -131,8 +133,8 @@ CheckResult TermCheck::Result(bool must) const {
                                 "two leaders after " + Duration(*votes_lost_),
                                 "a fault may have destroyed votes"});
   }
-  if (all_disks_lost_ || !lost_disks_.empty()) {
-    const std::vector nodes(lost_disks_.begin(), lost_disks_.end());
+  if (all_disks_lost_ || !lost_terms_.empty()) {
+    const std::vector nodes(lost_terms_.begin(), lost_terms_.end());
     result.unchecked.push_back({CheckEnding::kDoesNotApply,
                                 "the terms of " + (all_disks_lost_ ? "all nodes" : Join(nodes)),
                                 "from the loss of the disk on"});

@@ -23,6 +23,10 @@ class TermCheck {
   CheckResult Result(bool must) const;
   /// Whether the probe "leader" may be wrong instead of the store, as far as is known yet.
   bool DoubtsProbe() const { return !rivals_.empty() || !under_faults_; }
+  /// Whether a fault may have damaged or replaced the node's disk by now.
+  bool MayHaveLostDisk(const std::string& node) const {
+    return all_disks_lost_ || losing_disks_ || lost_disks_.contains(node);
+  }
 
  private:
   struct SeenTerm : ToldTerm {
@@ -37,7 +41,7 @@ class TermCheck {
   std::map<TermStream, SeenTerm> last_, led_;  // the last term, and the last in which it has led
   std::vector<std::string> rivals_;            // on which the probe succeeded alike
   std::vector<std::string> roles_;             // of facts that have shown no leader
-  std::set<std::string> lost_disks_;
+  std::set<std::string> lost_disks_, lost_terms_;  // the second includes the first
   bool all_disks_lost_ = false, losing_disks_ = false, under_faults_ = false;
   std::optional<int64_t> votes_lost_;  // since when a member may vote a second time in a term
   CheckResult result_;

@@ -1,10 +1,11 @@
 // Watches what the nodes tell of their state, records each change, and checks the invariants of
-// replication at once: see docs/invariants.md. Terms go into the history. Positions go into a file
-// of their own, because they change with every write.
+// replication at once: see docs/invariants.md. Terms go into the history. Positions and states go
+// into a file of their own, because they change with every write.
 #include <fstream>
 
 #include "harness/base/json_at.h"
 #include "harness/controller/judge/position_check.h"
+#include "harness/controller/judge/rule_check.h"
 #include "harness/controller/judge/term_check.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/run/logins/secrets.h"
@@ -38,6 +39,9 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
   asio::awaitable<void> BeforeClients() override {
     if (sources_.empty()) co_return;
     file_.open(setup_.directory.path() / kFactsFile);
+    for (const FactSource& source : sources_) {
+      if (!source.rules.Names().empty()) WriteForRules(LineOfRules(source.field, source.rules));
+    }
     const auto executor = co_await asio::this_coro::executor;
     for (const FactSource& source : sources_) {
       if (source.ask.empty()) continue;
@@ -61,7 +65,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     recorder_.NoteRestart(node.name());
     ForgetClaimOf(node);
     if (!std::ranges::all_of(sources_, &FactSource::stores_votes)) {
-      recorder_.NoteNewDisk(node.name(), false);
+      recorder_.NoteLostVotes(node.name());
     }
   }
 
@@ -116,6 +120,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     uint64_t life = 0;  // see PositionFact
     ServerLogs logs;
     std::map<std::pair<TermStream, std::string>, Json> positions;  // the last fact of each kind
+    std::map<std::pair<TermStream, std::string>, Json> states;     // the same of each source
   };
 
   static asio::awaitable<void> KeepAsking(std::shared_ptr<ReplicaWatch> self, const Node& node,
@@ -187,6 +192,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
 
   /// `may_be_late`: a line of the last life may arrive in this one.
   void Record(const Node& node, const ToldFacts& told, bool may_be_late) {
+    RecordState(node, told, may_be_late);
     if (told.empty()) return;
     if (FactLeaders* leaders = teller_->leaders()) leaders->Take(told);
     // The only node needs no vote, so it may lead before its term is on the disk.
@@ -210,6 +216,25 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     }
   }
 
+  void RecordState(const Node& node, const ToldFacts& told, bool may_be_late) {
+    if (told.state.is_null() || !file_.is_open()) return;
+    Watched& watched = nodes_[&node];
+    StateFact fact = {told.stream, told.source, told.state, watched.life};
+    fact.restarted = watched.life > (setup_.options.running ? 0U : 1U);
+    fact.lost_disk = terms_.MayHaveLostDisk(node.name());
+    fact.late = fact.restarted && (may_be_late || may_restart_);
+    Json& last = watched.states[{fact.stream, fact.source}];
+    if (const Json timeless = ToJson(fact); std::exchange(last, timeless) == timeless) return;
+    fact.time = std::chrono::nanoseconds(WatchClock::now() - epoch_).count();
+    WriteForRules(ToJson(fact));
+  }
+
+  void WriteForRules(const Json& json) {
+    const std::string line = DumpJson(json);
+    file_ << line << '\n';
+    if (const auto found = rules_.TakeLine(ParseJson(line))) Violated(*found);
+  }
+
   void Violated(const Anomaly& anomaly) {
     file_.flush();
     if (std::exchange(violated_, true)) return;
@@ -229,6 +254,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
   std::ofstream file_;
   TermCheck terms_;
   PositionCheck positions_;
+  RuleCheck rules_;
   WatchClock::time_point epoch_ = WatchClock::now();  // of the history
   bool asks_ = true, reads_ = true, violated_ = false, may_restart_ = false;
 };

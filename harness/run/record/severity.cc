@@ -10,7 +10,8 @@ namespace {
 /// With a space around each name. A torn value explains the losses that come with it.
 constexpr std::pair<Severity, std::string_view> kNamesBySeverity[] = {
     {Severity::kLostData, " lost lost-write lost-append rpo-exceeded torn-value "},
-    {Severity::kBrokenInvariant, " two-leaders term-went-back state-differs position-went-back "},
+    {Severity::kBrokenInvariant,
+     " two-leaders term-went-back state-differs position-went-back rule-broken "},
     {Severity::kNoRecovery, " did-not-recover rto-exceeded "},
     {Severity::kCrash, " crashed "}};
 

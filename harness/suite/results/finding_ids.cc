@@ -235,6 +235,7 @@ std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const Fault
   } else if (speaker.needs.is_null() && RankOfFamily(speaker) < std::size(kFamilyIds)) {
     text = "a whole family of anomalies";
   }
+  if (speaker.name == "rule-broken") text = "every breach of this rule";
   if (!speaker.log_line.empty()) text += " with this message";
   if (!name.requests.empty()) text += " in a scope that got " + Join(name.requests, " and ");
   if (!name.faults.empty()) text += " that follows " + Join(name.faults, " and ");
@@ -269,6 +270,11 @@ std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& se
 
 SeenAnomaly WithFormerName(SeenAnomaly seen, const char* field) {
   if (seen.needs.is_object()) seen.needs.erase("follows");
+  // Its id named neither the value nor a known bug.
+  if (seen.name == "state-differs") {
+    seen.kind = seen.name;
+    seen.bug = {};
+  }
   const Json former = At(seen.needs, field);
   if (!former.is_object()) return seen;
   seen.log_line = TextAt(former, "log-line");

@@ -114,6 +114,8 @@ bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen) {
   if (HasMessageOfCrash(wanted) && HasMessageOfCrash(seen)) {
     return LogTemplate(wanted.log_line) == LogTemplate(seen.log_line);
   }
+  // The run of an earlier release has a broader kind.
+  if (wanted.kind == WithFormerName(seen).kind) return true;
   const bool cycles = wanted.name.starts_with('G') && seen.name.starts_with('G') &&
                       FamiliesOf(wanted) != 0 && FamiliesOf(seen) != 0;
   return seen.kind == wanted.kind || cycles || (FamiliesOf(wanted) & FamiliesOf(seen)) != 0;

@@ -127,8 +127,8 @@ class Facts(HttpCase):
     def test_a_difference_that_heals_stops_the_run_and_is_found_again(self):
         self.assertRegex(self.watch(1, "differs", self.SOURCE), "state-differs: .*n2")
         self.assertLess(len(self.events()), 20000)
-        self.assertIn("state-differs", self.cleave(1, "check", "store/latest"))
-        self.assertIn("<th>sum</th>", self.stored("report.html"))
+        self.assertIn("state-differs in sum", self.cleave(1, "check", "store/latest"))
+        self.assertIn("<th>sum</th><td><mark>", self.stored("report.html"))
         self.watch(0, "differs", self.SOURCE, more=["--no-facts"])
 
     def test_only_a_committed_position_must_not_go_back(self):
@@ -142,6 +142,20 @@ class Facts(HttpCase):
     def test_a_command_may_tell_the_facts(self):
         source = {"ask": ["echo", '{"index": 1, "who": "{node}"}'], "at": {"index": ["who"]}}
         self.assertIn("state-differs", self.watch(1, "", source))
+
+    def test_a_broken_rule_is_named_and_found_again(self) -> None:
+        source = {"ask": ["echo", '{"commit": 8, "last": 7}'], "always": ["commit <= last"]}
+        headline = "INVALID: rule-broken (commit <= last)"
+        self.assertIn(headline, self.watch(1, "", source))
+        self.assertIn("<th>commit</th><td><mark>8</mark>", self.stored("report.html"))
+        self.assertIn(headline, self.cleave(1, "check", "store/latest"))
+        self.assertIn("breaks `commit <= last`", self.cleave(255, "doctor", "store.json"))
+
+    def test_a_misspelt_rule_is_no_pass(self) -> None:
+        self.assertIn("mean 'index'", self.watch(254, "", self.SOURCE | {"durable": "indx"}))
+        source = {"ask": ["echo", "a=1"], "always": "a < b", "optional": True}
+        store = self.store("", facts=[source])
+        self.assertIn("was never evaluated", self.run_store(2, store, *CALM, "--ops", "100"))
 
     def test_the_logs_show_two_leaders(self):
         source = {"log": "elected at term (?P<term>[0-9]+)", "role": "leader"}

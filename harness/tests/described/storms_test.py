@@ -68,7 +68,8 @@ class Storms(HashicorpCase):
         self.cleave(0, *run, "--rate", "100", "--no-facts")
 
     def test_a_server_that_was_built_without_facts_still_runs(self):
-        test = self.hashicorp(('HandleFunc("/facts"', 'HandleFunc("/other"'))
+        test = self.hashicorp(('HandleFunc("/facts"', 'HandleFunc("/other"'),
+                              ('HandleFunc("/state"', 'HandleFunc("/another"'))
         self.assertIn("status 404", self.cleave(0, *test, *CALM, "--ops", "100"))
 
 

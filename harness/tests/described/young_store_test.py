@@ -15,13 +15,25 @@ from scripted_test import run_and_report
 LOAD = ["--concurrency", "3", "--op-timeout", "30s", "--rate", "200", "--seed", "1", "--no-audit"]
 N1, N2, N3 = "10.42.0.1", "10.42.0.2", "10.42.0.3"
 LEADER = 'read ip term <"$1/leader"; echo "$term"; [ "$ip" = "$0" ]'
-# The thread for heartbeats sets the term of HashiCorp Raft back on a busy machine: see the target's
-# README. With this transport, the main thread handles them.
-WITHOUT_KNOWN_BUG = [
+# A busy machine can trigger the bugs in the README of hashicorp-raft. With these changes, the
+# main thread handles heartbeats, no request commits beyond its entries, and no snapshot is taken.
+WITHOUT_KNOWN_BUGS = [
+    ("SnapshotThreshold = *snapshotEvery", "SnapshotThreshold = 1 << 60"),
     ("NewRaft(config, data, disk, disk, snapshots, network)",
      "NewRaft(config, data, disk, disk, snapshots, serial{network})"),
     ("func main() {", """type serial struct{ *raft.NetworkTransport }
      func (serial) SetHeartbeatHandler(func(raft.RPC)) {}
+     func (serial) AppendEntriesPipeline(raft.ServerID,
+             raft.ServerAddress) (raft.AppendPipeline, error) {
+         return nil, raft.ErrPipelineReplicationNotSupported
+     }
+     func (s serial) AppendEntries(id raft.ServerID, to raft.ServerAddress,
+             sent *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) error {
+         if last := sent.PrevLogEntry + uint64(len(sent.Entries)); sent.LeaderCommitIndex > last {
+             sent.LeaderCommitIndex = last
+         }
+         return s.NetworkTransport.AppendEntries(id, to, sent, response)
+     }
      func main() {""")]
 
 
@@ -283,7 +295,7 @@ class HashicorpCase(Case):
             self.skipTest("golang-github-hashicorp-raft-boltdb-dev is not installed")
         copy = shutil.copytree(HERE.parents[2] / "targets/hashicorp-raft", self.folder / "copy")
         source = (copy / "server.go").read_text()
-        for old, new in [*WITHOUT_KNOWN_BUG, *changes]:
+        for old, new in [*WITHOUT_KNOWN_BUGS, *changes]:
             self.assertIn(old, source)
             source = source.replace(old, new)
         (copy / "server.go").write_text(source)
@@ -298,6 +310,7 @@ class HashicorpRaft(HashicorpCase):
         output = self.cleave(0, *test, "--workload", "set", "--nemesis", "move-leader",
                              "--nemesis-interval", "300ms", "--rate", "50", "--time-limit", "5s")
         self.assertIn("one leader in each of", output)
+        self.assertIn("8 rules held", output)
 
         self.cleave(0, *test, "--sequences", "lone-leader-removes", "--rounds", "1", "--rate", "50",
                     "--nemesis-interval", "1s", "--no-audit")

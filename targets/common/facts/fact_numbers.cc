@@ -39,6 +39,18 @@ Json AsFactNumber(const Json& value) {
   return whole ? Json(*whole) : value;
 }
 
+Json AsRuleNumber(const Json& value) {
+  static const RE2 kHalves("([[:xdigit:]]{1,8})/([[:xdigit:]]{1,8})"), kSigned(R"(-?\d+(\.\d+)?)");
+  Json number = AsFactNumber(value);
+  if (number.is_string()) {
+    const auto text = number.get<std::string>();
+    uint64_t high = 0, low = 0;
+    if (RE2::FullMatch(text, kHalves, RE2::Hex(&high), RE2::Hex(&low))) return high << 32 | low;
+    if (RE2::FullMatch(text, kSigned)) number = TryParseJson(text);
+  }
+  return number.is_number() ? number : Json();
+}
+
 bool IsPosition(const Json& value) {
   static const RE2 kHexParts("[[:xdigit:]]{1,32}(/[[:xdigit:]]{1,16})?");
   return value.is_number() || (value.is_string() && RE2::FullMatch(PlainText(value), kHexParts));

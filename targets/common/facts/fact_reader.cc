@@ -55,6 +55,7 @@ std::string GroupAmong(const FactSource& source, const Json& values) {
 }
 
 bool IsUsableFact(const FactSource& source, const std::string& name, const Json& values) {
+  if (source.rules.Names().contains(name)) return AsRuleNumber(values[name]).is_number();
   const auto orders = [&](const FactPosition& position) { return position.names.front() == name; };
   if (std::ranges::any_of(source.positions, orders)) return IsPosition(AsFactNumber(values[name]));
   return name == "term" ? TermAmong(values).has_value() : !values[name].is_null();
@@ -104,7 +105,9 @@ ToldFacts FactReader::Take(const FactSource& source, TermStream stream, const Js
     one.position.front() = AsFactNumber(one.position.front());
     if (IsPosition(one.position.front())) told.positions.push_back(std::move(one));
   }
-  account.heard = account.heard || told.term || !told.positions.empty();
+  told.source = source.field;
+  if (!source.rules.Names().empty()) told.state = source.rules.StateAmong(values, again);
+  account.heard = account.heard || told.term || !told.positions.empty() || !told.state.empty();
   return told;
 }
 
@@ -165,8 +168,10 @@ std::vector<FactGap> FactReader::GapsOf(const FactSource& source, const Account&
                       "Cleave cannot use a value such as " + QuotedFact(account.unusable.at(name)),
                       declared || !account.heard});
     } else {
+      // Even in an optional source, the name in a rule may be misspelt.
+      const bool of_rule = !source.log && source.rules.Names().contains(name);
       gaps.push_back({subject, "it is missing in " + QuotedFact(account.example),
-                      owed && (declared || !account.heard)});
+                      of_rule || (owed && (declared || !account.heard))});
     }
   }
   if (!account.heard && gaps.empty()) {

@@ -27,8 +27,10 @@ struct ToldFacts {
   std::optional<bool> leads = {};
   std::vector<ToldPosition> positions = {};
   std::string quote = {};  // see ToldTerm
+  Json state = nullptr;    // for the rules of the source; null if it has none
+  std::string source = {};
 
-  bool empty() const { return !term && !leads && positions.empty(); }
+  bool empty() const { return !term && !leads && positions.empty() && state.empty(); }
 };
 
 /// A source, or one of its values, that has never told anything.

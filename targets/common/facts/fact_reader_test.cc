@@ -92,5 +92,45 @@ TEST(FactReaders, TheLeaderHasTheHighestTerm) {
   EXPECT_EQ(leaders.Leader(), std::nullopt);
 }
 
+TEST(FactReaders, RefuseAWrongRule) {
+  const std::vector<std::pair<std::string, std::string>> rows = {
+      {R"("always": ["a =< b"])", R"(cannot read the rule "a =< b")"},
+      {R"("always": [1])", R"("always")"},
+      {R"("always": "a < bb")", "unknown value 'bb'"},
+      {R"("durable": "c")", "unknown value 'c'"},
+      {R"("durable": "a < b")", "names of values"},
+      {R"("raft": true)", "the store's names"},
+      {R"("raft": {})", "the store's names"},
+      {R"("raft": {"trem": "a"})", "trem"},
+      {R"("raft": {"term": "$.a", "last_term": "b"})", "the name of a value"},
+      {R"("raft": {"term": "a", "last_term": "c"})", "unknown value 'c'"},
+      {R"("raft": {"commit_index": "a", "last_index": "b"})", R"("snapshot_index": 0)"}};
+  for (const auto& [keys, words] : rows) {
+    const std::string source = R"j({"log": "(?P<a>.) (?P<b>.)", )j" + keys + "}";
+    EXPECT_THAT([&] { SourcesOfFacts(source); },
+                testing::ThrowsMessage<UsageError>(testing::HasSubstr(words)))
+        << keys;
+  }
+}
+
+TEST(FactReaders, BreakARuleOnlyWithValuesThatTwoAnswersAgreeOn) {
+  const auto sources = SourcesOfFacts(R"({"ask": ["x"], "always": "a <= b", "optional": true})");
+  const std::vector<std::tuple<std::string, std::string, std::string, bool>> rows = {
+      {"a=2\nb=1", "a=2\nb=1", R"({"a":2,"b":1})", false},
+      {"a=2\nb=1", "a=2\nb=2", R"({"a":2})", false},
+      {"a=2\nb=1", "busy", "{}", false},
+      {"a=1\nb=1", "a=5\nb=6", R"({"a":1,"b":1})", false},
+      {"a=-1\nb=1/A", "", R"({"a":-1,"b":4294967306})", false},
+      {"a=1\nb=soon", "", R"({"a":1})", true},
+      {"a=1\nbb=1", "", R"({"a":1})", true}};
+  for (const auto& [first, again, state, owed] : rows) {
+    FactReader reader(sources);
+    const ToldFacts told = reader.TakeAnswers("n1", sources[0], {ProbeAnswer::kYes, "", first},
+                                              {ProbeAnswer::kYes, "", again});
+    EXPECT_EQ(DumpJson(told.state), state) << first;
+    EXPECT_EQ(std::ranges::any_of(reader.Gaps(), &FactGap::owed), owed) << first;
+  }
+}
+
 }  // namespace
 }  // namespace cleave

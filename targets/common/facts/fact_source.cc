@@ -45,21 +45,19 @@ void ReadFactPositions(const JsonReader& in, FactSource* source) {
 /// `told` are the names that the source gives to its values.
 void RequireNamesOfFacts(const JsonReader& in, const FactSource& source,
                          const std::vector<std::string>& told) {
-  for (const FactPosition& position : source.positions) {
-    for (const auto* names : {&position.names, &position.values}) {
-      for (const std::string& name : *names) {
-        if (std::ranges::count(told, name) == 0) in.Fail(UnknownWord("value", name, told));
-      }
-    }
+  for (const std::string& name : source.declared) {
+    if (std::ranges::count(told, name) == 0) in.Fail(UnknownWord("value", name, told));
   }
   const bool of_terms = std::ranges::count(told, "term") + std::ranges::count(told, "role") > 0;
-  if (source.positions.empty() && !of_terms && source.role.empty()) {
-    in.Fail(R"(nothing would be checked: add "at" or "committed", or a value "term" or "role")");
+  if (source.declared.empty() && !of_terms && source.role.empty()) {
+    in.Fail(R"(nothing would be checked: add "at" or "committed", a rule, )"
+            R"(or a value "term" or "role")");
   }
 }
 
 void ReadLogSource(const JsonReader& in, FactSource* source) {
-  in.RequireKeys({"log", "role", "leader", "group", "at", "committed", "stores_votes"});
+  in.RequireKeys({"log", "role", "leader", "group", "at", "committed", "stores_votes", "always",
+                  "durable", "raft"});
   source->role = in.Text("role");
   source->log = std::make_shared<RE2>(in.Text("log"), RE2::Quiet);
   if (!source->log->ok()) {
@@ -74,7 +72,7 @@ void ReadLogSource(const JsonReader& in, FactSource* source) {
 
 void ReadAskedSource(const JsonReader& in, const ProbeReader& probes, FactSource* source) {
   in.RequireKeys({"ask", "leader", "group", "at", "committed", "every", "one_moment", "optional",
-                  "stores_votes", "until_unexpected"});
+                  "stores_votes", "until_unexpected", "always", "durable", "raft"});
   in.Require("ask", R"(a request or a command, unless there is a "log")");
   source->ask = probes.Read(in, "ask", source->field, {{"values"}});
   source->until_unexpected = in.Flag("until_unexpected");
@@ -182,6 +180,8 @@ std::vector<FactSource> ReadFactSources(const JsonReader& in, const ProbeReader&
     source.field = "facts[" + std::to_string(sources.size()) + "]";
     const JsonReader part = in.Part(source.field, entry);
     ReadFactPositions(part, &source);
+    source.rules = ReadStateRules(part);
+    source.declared.merge(source.rules.Names());
     const Json& leader = At(entry, "leader");
     const bool flag = leader.is_boolean() || leader.is_number();
     source.leader = Lowercase(PlainText(AsFactNumber(flag ? leader : Json(part.Text("leader")))));

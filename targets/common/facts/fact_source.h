@@ -11,6 +11,7 @@
 
 #include "harness/base/json_reader.h"
 #include "harness/run/cluster.h"
+#include "targets/common/facts/state_rules.h"
 #include "targets/common/user/requests/probe.h"
 
 namespace re2 {
@@ -34,6 +35,7 @@ struct FactSource {
   NodeProbe ask;      // empty: `log` is set
   std::shared_ptr<const re2::RE2> log;
   std::vector<FactPosition> positions;
+  StateRules rules;
   std::set<std::string> declared;  // the values that the file names
   std::string role;                // of each node that writes such a line
   std::string leader;              // the role of a leader, in lower case; "": "leader" or true

@@ -46,6 +46,10 @@ void TermRecorder::NoteRestart(const std::string& node) {
   }
 }
 
+void TermRecorder::NoteLostVotes(const std::string& node) const {
+  Write({{"node", node}, {"new-disk", true}, {"removed", false}, {"only-votes", true}});
+}
+
 void TermRecorder::NoteNewDisk(const std::string& node, bool removed) const {
   Write({{"node", node}, {"new-disk", true}, {"removed", removed}});
 }

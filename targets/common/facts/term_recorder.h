@@ -4,7 +4,8 @@
 //         "leader", it has "from" and "quote", and may have the log's "file" and a "group"
 //   term  {"node": "n2", "restarted": true}: it may have forgotten a term in which it did not lead
 //   term  {"node": "n2", "new-disk": true, "removed": false}: the node has lost its disk. Unless it
-//         was removed from the members first, it may vote a second time
+//         was removed from the members first, it may vote a second time. With "only-votes",
+//         it has kept the rest of its data
 //   term  {"rivals": ["n1", "n2"]}: the probe cannot tell which of them leads; []: now it can
 //   term  {"roles": ["StateLeader"]}: the facts have shown these roles, and no leader
 #pragma once
@@ -47,6 +48,7 @@ class TermRecorder {
   void Take(const ToldTerm& told, bool may_be_late = false);
   void NoteRestart(const std::string& node);
   void NoteNewDisk(const std::string& node, bool removed) const;
+  void NoteLostVotes(const std::string& node) const;
   void NoteRivals(const std::vector<std::string>& nodes) const { Write({{"rivals", nodes}}); }
   void NoteRoles(const std::vector<std::string>& roles) const { Write({{"roles", roles}}); }
 
