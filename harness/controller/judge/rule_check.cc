@@ -120,11 +120,15 @@ void RuleCheck::Check(Always& always, const StateFact& fact) {
   if (!holds.has_value()) return;
   if (*holds) {
     always.evaluated = true;
+    always.recovering.erase(fact.stream);
     if (!fact.late && ShowsLoadedState(rule, fact)) always.recovered[fact.stream] = fact.life;
     return;
   }
   const bool may_be_torn = fact.restarted && (always.rule.after_recovery || fact.lost_disk);
-  if (may_be_torn && always.recovered[fact.stream] != fact.life) return;
+  if (may_be_torn && always.recovered[fact.stream] != fact.life) {
+    always.recovering.insert(fact.stream);
+    return;
+  }
   always.evaluated = true;
   Report(BrokenComparison(rule, fact), fact);
 }
@@ -168,7 +172,14 @@ std::optional<CheckResult> RuleCheck::Result() const {
           {CheckEnding::kDoesNotApply, "the rules of " + field, "it has told nothing"});
       continue;
     }
-    for (const Always& one : source.always) require(one.evaluated, one.rule.comparison.text());
+    for (const Always& one : source.always) {
+      const std::string& text = one.rule.comparison.text();
+      require(one.evaluated, text);
+      for (const TermStream& stream : one.recovering) {
+        result.unchecked.push_back({CheckEnding::kDoesNotApply, "`" + text + "` on " + stream.node,
+                                    "it has not held since the node's restart"});
+      }
+    }
     for (const Durable& one : source.durable) require(!one.last.empty(), one.name + " is durable");
     rules += source.always.size() + source.durable.size();
     states += source.states;

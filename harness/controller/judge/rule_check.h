@@ -45,6 +45,7 @@ class RuleCheck {
     StateRule rule;
     bool evaluated = false;
     std::map<TermStream, uint64_t> recovered = {};  // the last life in which it has held
+    std::set<TermStream> recovering = {};           // their last state breaks it, with an excuse
   };
   struct Durable {
     std::string name;

@@ -25,6 +25,7 @@ std::string RulesAfter(const std::string& source, const std::string& steps) {
   std::string broken;
   for (const Anomaly& anomaly : result.anomalies) broken += TextAt(anomaly.detail, "rule") + ";";
   if (!result.applies) return "skipped";
+  if (result.verdict == Verdict::kValid && !result.unchecked.empty()) return "excused";
   return broken.empty() ? VerdictName(result.verdict) : broken;
 }
 
@@ -36,7 +37,7 @@ TEST(NodeRules, AComparisonMustBeEvaluatedAndAlwaysHold) {
       {R"({"a": 2, "b": 1}, {"a": 3}, {"b": 3})", "a <= b;"},
       {R"({"a": 9, "b": 1})", "a <= b;a < 5;"},
       {R"({"a": 2, "b": 1, "life": 2})", "a <= b;"},
-      {R"({"a": 1, "b": 1}, {"a": 2, "life": 2, "lost-disk": true})", "valid"},
+      {R"({"a": 1, "b": 1}, {"a": 2, "life": 2, "lost-disk": true})", "excused"},
       {R"({"a": 1, "b": 1, "life": 2, "lost-disk": true}, {"a": 2})", "a <= b;"},
       {R"({"a": 1})", "unknown"},
       {R"({"a": 1}, {"state": {"b": 1}})", "unknown"},
@@ -51,8 +52,8 @@ TEST(NodeRules, ADurableValueGoesBackOnlyWithItsDisk) {
                             {R"({"v": 4})", "v is durable;"},
                             {R"({"v": 4, "life": 2})", "v is durable;"},
                             {R"({"state": {}}, {"v": 4})", "v is durable;"},
-                            {R"({"v": 4, "life": 2, "lost-disk": true})", "valid"},
-                            {R"({"v": 4, "life": 2, "late": true})", "valid"},
+                            {R"({"v": 4, "life": 2, "lost-disk": true})", "excused"},
+                            {R"({"v": 4, "life": 2, "late": true})", "excused"},
                             {R"({"v": 4, "node": "n2"})", "valid"},
                             {R"({"v": 4, "group": "g"})", "valid"}};
   for (const auto& [steps, expected] : rows) {
@@ -80,6 +81,7 @@ TEST(NodeRules, ThoseOfRaftAllowSnapshotsAndBackgroundWrites) {
       // The state machine is on the disk, and the commit index is not.
       {R"({"life": 2, "c": 0, "a": 0}, {"a": 8}, {"c": 8})", "valid"},
       {R"({"life": 2, "c": 0}, {"c": 8}, {"c": 7})", "a <= max(c, s);"},
+      {R"({"life": 2, "c": 0})", "excused"},
       // The file's own rule replaces that of Raft.
       {R"({"v": 4})", "v<=t;"},
       {R"({"life": 2, "v": 4})", "v<=t;"}};

@@ -125,9 +125,10 @@ class Facts(HttpCase):
         self.assertRegex(output, r"nodes agreed at \d+ positions of index; index never went back")
 
     def test_a_difference_that_heals_stops_the_run_and_is_found_again(self):
-        self.assertRegex(self.watch(1, "differs", self.SOURCE), "state-differs: .*n2")
+        self.assertRegex(self.watch(1, "differs", self.SOURCE),
+                         "(?s)INVALID: state-differs in sum.*state-differs: [^\n]*n2")
         self.assertLess(len(self.events()), 20000)
-        self.assertIn("state-differs in sum", self.cleave(1, "check", "store/latest"))
+        self.assertIn("differ in `sum`", self.cleave(1, "check", "store/latest"))
         self.assertIn("<th>sum</th><td><mark>", self.stored("report.html"))
         self.watch(0, "differs", self.SOURCE, more=["--no-facts"])
 
@@ -145,10 +146,9 @@ class Facts(HttpCase):
 
     def test_a_broken_rule_is_named_and_found_again(self) -> None:
         source = {"ask": ["echo", '{"commit": 8, "last": 7}'], "always": ["commit <= last"]}
-        headline = "INVALID: rule-broken (commit <= last)"
-        self.assertIn(headline, self.watch(1, "", source))
+        self.assertIn("INVALID: rule-broken (commit <= last)", self.watch(1, "", source))
         self.assertIn("<th>commit</th><td><mark>8</mark>", self.stored("report.html"))
-        self.assertIn(headline, self.cleave(1, "check", "store/latest"))
+        self.assertIn("broke the rule", self.cleave(1, "check", "store/latest"))
         self.assertIn("breaks `commit <= last`", self.cleave(255, "doctor", "store.json"))
 
     def test_a_misspelt_rule_is_no_pass(self) -> None:
