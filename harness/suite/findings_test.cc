@@ -11,6 +11,8 @@ namespace cleave {
 namespace {
 
 using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
 
 SeenAnomaly OfKind(const std::string& kind, const std::string& log_line = "") {
   return {kind, kind, "It was " + kind + ".", log_line};
@@ -220,6 +222,34 @@ TEST(SearchFindings, AKnownAnomalyBelongsToNone) {
   const NightDigest digest = DigestNight(night);
   ASSERT_EQ(digest.groups.size(), 1U);
   EXPECT_EQ(digest.groups[0].Sentence(night.runs[0]), "It was crashed. Its log says: panic: new");
+}
+
+TEST(SearchFindings, OneFailedRunIsOneRowExceptInAPipe) {
+  const Night night = SearchThatSaw({{OfKind("two-leaders"), OfKind("G2")}});
+  const NightDigest digest = DigestNight(night);
+  const std::string screen = NightText(digest, /*terminal=*/true);
+  EXPECT_THAT(screen, HasSubstr("It was G2.\n      Also two-leaders: It was two-leaders.\n"));
+  EXPECT_THAT(screen, Not(HasSubstr("\n  two-leaders ")));
+  EXPECT_THAT(screen, HasSubstr("id:two-leaders"));
+  EXPECT_THAT(NightPage(digest), HasSubstr("Also <b>two-leaders</b>"));
+  EXPECT_THAT(NightText(digest), HasSubstr("\n  two-leaders  1 of 1"));
+}
+
+TEST(SearchFindings, TheWorstFindingOfEachRunHasARow) {
+  const Night night = SearchThatSaw(
+      {{OfKind("G2"), OfKind("two-leaders")}, {OfKind("two-leaders"), OfKind("crashed")}});
+  const std::string screen = NightText(DigestNight(night), /*terminal=*/true);
+  EXPECT_THAT(screen, HasSubstr("\n  two-leaders  2 of 2"));
+  EXPECT_THAT(screen, HasSubstr("It was two-leaders.\n      Also crashed (1 of 2 runs): "));
+}
+
+TEST(SearchFindings, AcceptingTheWorstFindingGivesItsRowToTheNext) {
+  SeenAnomaly known = OfKind("G2");
+  known.ticket = "T-1";
+  const Night night = SearchThatSaw({{known, OfKind("two-leaders")}});
+  const std::string screen = NightText(DigestNight(night), /*terminal=*/true);
+  EXPECT_THAT(screen, HasSubstr("\n  two-leaders  1 of 1"));
+  EXPECT_THAT(screen, HasSubstr("Also G2 (accepted): "));
 }
 
 TEST(SearchFindings, AFailureRepeatsUnderAnotherNameButNotAsAMilderOne) {

@@ -1,6 +1,8 @@
 // See suite_run.h.
 #include "harness/cli/suites/suite_run.h"
 
+#include <unistd.h>
+
 #include <iostream>
 #include <sstream>
 
@@ -215,7 +217,7 @@ std::string NewFindingLines(const Night& night, const NightRun& run, const fs::p
 
 std::string NightEnding(const NightDigest& digest, const fs::path& directory) {
   const auto is_finding = [](const RunGroup& group) { return !group.finding.runs.empty(); };
-  std::string text = NightText(digest);
+  std::string text = NightText(digest, isatty(STDOUT_FILENO) != 0);
   if (IsSearch(*digest.night) && std::ranges::any_of(digest.groups, is_finding)) {
     text += "  to accept all findings: --known " + CommandLine({directory / kIdsFile}) + "\n";
   }

@@ -2,6 +2,7 @@
 #include "harness/suite/pages/finding_table.h"
 
 #include <algorithm>
+#include <set>
 
 #include "harness/base/text.h"
 #include "harness/base/words.h"
@@ -14,6 +15,8 @@ namespace {
 struct FindingRow {
   std::string name, happened, runs, faults, known;
   std::string report, commands;  // addresses; an accepted finding has no commands
+  std::vector<const NightRun*> seen_in = {};
+  std::vector<FindingRow> below = {};
 };
 
 std::string FaultsOfRow(const SearchFinding& finding) {
@@ -42,7 +45,8 @@ FindingRow RowOfFinding(const NightDigest& digest, const SearchFinding& finding,
           .faults = FaultsOfRow(finding),
           .known = seen.ticket.empty() ? bug : "accepted",
           .report = shown.Link(),
-          .commands = ""};
+          .commands = "",
+          .seen_in = finding.runs};
 }
 
 std::vector<FindingRow> RowsOfFindings(const NightDigest& digest) {
@@ -62,15 +66,55 @@ std::vector<FindingRow> RowsOfFindings(const NightDigest& digest) {
   return rows;
 }
 
+/// One bug often breaks several checks in a run, and should not look like several bugs. So a
+/// finding whose runs all have a row already goes below the first of those rows.
+std::vector<FindingRow> FoldedByRun(const std::vector<FindingRow>& worst_first) {
+  std::vector<FindingRow> rows;
+  std::set<const NightRun*> listed;
+  for (const FindingRow& finding : worst_first) {
+    const size_t before = listed.size();
+    listed.insert(finding.seen_in.begin(), finding.seen_in.end());
+    if (listed.size() > before) {
+      rows.push_back(finding);
+      continue;
+    }
+    const auto shares_a_run = [&finding](const FindingRow& row) {
+      return std::ranges::find_first_of(row.seen_in, finding.seen_in) != row.seen_in.end();
+    };
+    std::ranges::find_if(rows, shares_a_run)->below.push_back(finding);
+  }
+  return rows;
+}
+
+/// The cells in which a finding differs from the row above it: " (1 of 9 runs; accepted)".
+std::string DifferingCells(const FindingRow& finding, const FindingRow& row) {
+  std::vector<std::string> cells;
+  if (finding.runs != row.runs) cells.push_back(finding.runs + " runs");
+  if (finding.faults != row.faults) cells.push_back("after: " + finding.faults);
+  if (finding.known != row.known) {
+    cells.push_back(finding.known == "no" ? "not known" : finding.known);
+  }
+  return cells.empty() ? "" : " (" + Join(cells, "; ") + ")";
+}
+
+std::string HappenedHtml(const FindingRow& row) {
+  std::string html = WithCode(row.happened) + " <a href=\"" + Escape(row.report) + "\">Report</a>";
+  if (!row.commands.empty()) html += " <a href=\"" + row.commands + "\">Commands</a>";
+  return html;
+}
+
 }  // namespace
 
 std::string FindingTableHtml(const NightDigest& digest) {
   std::vector<Row> rows;
-  for (const FindingRow& row : RowsOfFindings(digest)) {
-    std::string links = "<a href=\"" + Escape(row.report) + "\">Report</a>";
-    if (!row.commands.empty()) links += " <a href=\"" + row.commands + "\">Commands</a>";
-    rows.push_back({"<b>" + Escape(row.name) + "</b>", WithCode(row.happened) + " " + links,
-                    row.runs, Escape(row.faults), Escape(row.known)});
+  for (const FindingRow& row : FoldedByRun(RowsOfFindings(digest))) {
+    std::string happened = HappenedHtml(row);
+    for (const FindingRow& other : row.below) {
+      happened += "<div class=\"quiet\">Also <b>" + Escape(other.name) + "</b>" +
+                  Escape(DifferingCells(other, row)) + ": " + HappenedHtml(other) + "</div>";
+    }
+    const std::string name = "<b>" + Escape(row.name) + "</b>";
+    rows.push_back({name, happened, row.runs, Escape(row.faults), Escape(row.known)});
   }
   if (rows.empty()) return "";
   const Row header = {"Finding", "What happened", "Runs", "After", "Known"};
@@ -78,9 +122,10 @@ std::string FindingTableHtml(const NightDigest& digest) {
          "</div>";
 }
 
-std::string FindingTableText(const NightDigest& digest) {
+std::string FindingTableText(const NightDigest& digest, bool terminal) {
   std::vector<FindingRow> rows = RowsOfFindings(digest);
   if (rows.empty()) return "";
+  if (terminal) rows = FoldedByRun(rows);
   rows.insert(rows.begin(), {"finding", "", "runs", "after", "known", "", ""});
   std::vector<std::string> lines(rows.size());
   for (const auto column : {&FindingRow::name, &FindingRow::runs, &FindingRow::faults}) {
@@ -96,6 +141,10 @@ std::string FindingTableText(const NightDigest& digest) {
     text += lines[i] + "  " + rows[i].known + "\n";
     // A sentence is too long for a column.
     if (i > 0) text += "      " + WithReplaced(rows[i].happened, '\n', ' ') + "\n";
+    for (const FindingRow& other : rows[i].below) {
+      text += "      Also " + other.name + DifferingCells(other, rows[i]) + ": " +
+              WithReplaced(other.happened, '\n', ' ') + "\n";
+    }
   }
   return Printable(text) + "\n";
 }

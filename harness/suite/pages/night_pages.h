@@ -18,7 +18,7 @@ std::string NightMarkdown(const NightDigest& digest);
 /// The ids of a search's findings, one on each line, in a file that --known reads.
 std::string IdsText(const NightDigest& digest);
 inline constexpr char kIdsFile[] = "finding-ids.txt";
-/// For a terminal.
-std::string NightText(const NightDigest& digest);
+/// For standard output.
+std::string NightText(const NightDigest& digest, bool terminal = false);
 
 }  // namespace cleave

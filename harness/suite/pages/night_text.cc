@@ -151,7 +151,7 @@ std::string IdsText(const NightDigest& digest) {
   return text;
 }
 
-std::string NightText(const NightDigest& digest) {
+std::string NightText(const NightDigest& digest, bool terminal) {
   std::string text;
   if (!digest.calm_failure.empty()) text = "\n" + OneLine(digest.calm_failure) + "\n";
   for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
@@ -189,7 +189,7 @@ std::string NightText(const NightDigest& digest) {
     text += "  warning: " + OneLine(warning.test) + "\n";
     for (const std::string& line : warning.lines) text += "    " + OneLine(line) + "\n";
   }
-  return text + CoverageLines(digest, "  ", OneLine) + FindingTableText(digest);
+  return text + CoverageLines(digest, "  ", OneLine) + FindingTableText(digest, terminal);
 }
 
 }  // namespace cleave
