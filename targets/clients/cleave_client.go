@@ -1,5 +1,5 @@
 // Package cleave is the loop of a client for Cleave, with its deadlines, reconnections and
-// outcomes. See docs/your-own-store.md. No operation is ever retried.
+// outcomes. See docs/your-own-client.md. No operation is ever retried.
 package cleave
 
 import (

@@ -1,5 +1,5 @@
 // The loop of a client for Cleave, with its deadlines, reconnections and outcomes.
-// See docs/your-own-store.md. No operation is ever retried.
+// See docs/your-own-client.md. No operation is ever retried.
 'use strict';
 
 const readline = require('node:readline');

@@ -1,6 +1,6 @@
 """The loop of a client for Cleave, with its deadlines, reconnections and outcomes.
 
-See docs/your-own-store.md. No operation is ever retried.
+See docs/your-own-client.md. No operation is ever retried.
 """
 from __future__ import annotations
 

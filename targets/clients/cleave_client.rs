@@ -1,6 +1,6 @@
 //! The loop of a client for Cleave, with its deadlines, reconnections and outcomes.
 //!
-//! See docs/your-own-store.md. No operation is ever retried. It needs the crate serde_json.
+//! See docs/your-own-client.md. No operation is ever retried. It needs the crate serde_json.
 #![allow(dead_code)] // A client uses only a part of this module.
 
 use serde_json::{json, Value};

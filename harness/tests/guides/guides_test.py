@@ -4,6 +4,7 @@ In a block marked `console`, a line that begins with "$ " is a command. It must 
 its comment says: "# invalid", "# vacuous", "# unknown" or "# error". The lines below it are its
 output, where "…" stands for anything. `$ cat FILE` writes these lines into the file instead, and so
 does a block that names a file after its language. The real output is printed, to renew a page from.
+A block `diff FILE` changes that file, and "Copy [`FILE`](PATH)" in the text fetches one.
 
 Without --whole the guide ends before HEADING, and a test that is to be valid is short and
 has no faults.
@@ -11,6 +12,7 @@ has no faults.
 import contextlib
 import os
 import re
+import shutil
 import socket
 import subprocess
 import sys
@@ -38,7 +40,9 @@ def skip(reason):
 def steps_of(page):
     """Yields each command, the first word of its comment, and the lines below it."""
     for language, file, block in re.findall(r"^```(\w*) ?(\S*)\n(.*?)^```", page, re.M | re.S):
-        if file:
+        if file and language == "diff":
+            yield f"patch {file}", "", block.splitlines()
+        elif file:
             yield f"cat {file}", "", block.splitlines()
         elif language == "console":
             for step in re.split(r"^\$ ", block.replace("\\\n", ""), flags=re.M)[1:]:
@@ -110,11 +114,23 @@ def start_redis(cleanup):
     return f"127.0.0.1:{port}"
 
 
+def patch(file: Path, diff: list[str]) -> None:
+    old = "".join(line[1:] + "\n" for line in diff if not line.startswith("+"))
+    new = "".join(line[1:] + "\n" for line in diff if not line.startswith("-"))
+    text = file.read_text()
+    if text.count(old) != 1:
+        sys.exit(f"FAILED: {file} must have these lines exactly once:\n{old}")
+    file.write_text(text.replace(old, new))
+
+
 def follow(command, comment, shown, redis=STAGING):
     """Runs one step, and ends the test if it goes wrong. The lab's tests call this too."""
     if command.startswith("cat "):
         Path(command[4:]).write_text("".join(line + "\n" for line in shown))
         Path(command[4:]).chmod(0o755)
+        return
+    if command.startswith("patch "):
+        patch(Path(command[6:]), shown)
         return
     exact = command.startswith("cleave check") and "store/" not in command
     # A race may not show in one run. A false alarm gets no second attempt.
@@ -142,6 +158,8 @@ def main(program, page, heading=None):
         os.environ["CLEAVE_NO_INSTALL"] = "1"
     with contextlib.ExitStack() as cleanup:
         os.chdir(cleanup.enter_context(tempfile.TemporaryDirectory()))
+        for name, source in re.findall(r"Copy \[`(\S+)`\]\((\S+)\)", text):
+            shutil.copy(page.parent / source, name)
         redis = start_redis(cleanup) if STAGING in text else STAGING
         for command, comment, shown in steps:
             if re.search(r"--connect|--cluster", command) and STAGING not in command:
@@ -151,4 +169,4 @@ def main(program, page, heading=None):
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]).absolute(), Path(sys.argv[2]), *sys.argv[3:])
+    main(Path(sys.argv[1]).absolute(), Path(sys.argv[2]).absolute(), *sys.argv[3:])

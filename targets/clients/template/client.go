@@ -1,4 +1,4 @@
-// client IP PORT: the operations of @NAME@. See docs/your-own-store.md.
+// client IP PORT: the operations of @NAME@. See docs/your-own-client.md.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// client.js IP PORT: the operations of @NAME@. See docs/your-own-store.md.
+// client.js IP PORT: the operations of @NAME@. See docs/your-own-client.md.
 const {Fail, serve} = require('cleave_client');
 
 const [ip, port] = process.argv.slice(2);

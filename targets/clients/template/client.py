@@ -1,4 +1,4 @@
-"""client.py IP PORT: the operations of @NAME@. See docs/your-own-store.md."""
+"""client.py IP PORT: the operations of @NAME@. See docs/your-own-client.md."""
 import json
 import sys
 from http.client import HTTPConnection

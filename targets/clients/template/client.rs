@@ -1,4 +1,4 @@
-//! client IP PORT: the operations of @NAME@. See docs/your-own-store.md.
+//! client IP PORT: the operations of @NAME@. See docs/your-own-client.md.
 mod cleave_client;
 
 use cleave_client::{serve, Client, Error, Fail, Op};
