@@ -11,6 +11,7 @@ mutant took effect in its run, and the unchanged library does not show it with t
 import argparse
 import json
 import random
+import shutil
 import signal
 import subprocess
 import sys
@@ -40,10 +41,10 @@ class Outcome(Enum):
 class Trial:
     options: argparse.Namespace
     library: Library
-    mutant: Mutant | None
+    mutant: Mutant
 
     def __post_init__(self) -> None:
-        name = self.mutant.site.name(self.mutant.change) if self.mutant else "unchanged"
+        name = self.mutant.site.name(self.mutant.change)
         prefix = name.replace("/", "-").replace(":", "-") + "-"
         self.folder = Path(tempfile.mkdtemp(prefix=prefix, dir=self.options.keep))
         self.folder.chmod(0o755)
@@ -56,8 +57,8 @@ class Trial:
             return subprocess.Popen([self.options.cleave, *arguments, "--quiet"], cwd=self.folder,
                                     stdin=subprocess.DEVNULL, stdout=output, stderr=output)
 
-    def works(self) -> bool:
-        return self.start("test", *self.store, "--nodes", "3", "--nemesis", "none", "--ops", "60",
+    def works(self, store: list[str]) -> bool:
+        return self.start("test", *store, "--nodes", "3", "--nemesis", "none", "--ops", "60",
                           "--time-limit", "9s", "--recovery-time", "5s",
                           "--seed", str(self.options.seed)).wait() == 0
 
@@ -112,7 +113,15 @@ class Trial:
         return Outcome.SURVIVED, f"{runs} runs"
 
     def run(self) -> Outcome:
-        outcome, details = self.search() if self.works() else (Outcome.OBVIOUS, "without faults")
+        if self.works(self.store):
+            outcome, details = self.search()
+        elif self.works(self.unchanged):
+            outcome, details = Outcome.OBVIOUS, "without faults"
+        else:
+            outcome, details = Outcome.BROKEN, "the unchanged library fails too"
+        # The failed runs of one search of etcd hold gigabytes.
+        for data in [*self.folder.glob("**/nodes/*/data"), *self.folder.glob("**/saved")]:
+            shutil.rmtree(data, ignore_errors=True)
         print(f"{outcome.value:10}{self.library.target} {self.mutant} ({details})", flush=True)
         return outcome
 
@@ -134,8 +143,6 @@ def draw(library: Library, options: argparse.Namespace) -> dict[int, Mutant]:
 def measure(libraries: list[Library], options: argparse.Namespace) -> None:
     for library in libraries:
         build_all_mutants(library, options.keep / "build")
-        if not Trial(options, library, None).works():
-            sys.exit(f"{library.target} fails without faults as it is, so it can have no score.")
     trials = [Trial(options, library, mutant)
               for library in libraries for mutant in draw(library, options).values()]
     with ThreadPoolExecutor(options.at_once) as pool:
