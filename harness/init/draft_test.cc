@@ -134,6 +134,9 @@ TEST(ObservedResponses, TellValuesAbsenceAndRefusalsApart) {
       {"set k1 at index 4", "k1 = 7341 (v4)", "key k0 not found", "ask 9002"},
       {R"({"ok": true, "leader": "b"})", R"({"ok": true, "kvs": [{"v": "NzM0MQ=="}]})",
        R"({"ok": false, "error": "no key k0"})", R"({"ok": false, "error": "no leader"})"},
+      {R"({"code": "success"})", R"({"code": "success", "data": {"value": 7341}})",
+       R"({"code": "fail", "data": {"key": "k0"}})",
+       R"({"code": "fail", "data": {"key": "k0", "message": "http://localhost:5000"}})"},
       {R"({"index": 4})", R"({"v": 7341})", "{}", R"({"message": "ask another node"})"}};
   for (const Store& store : stores) {
     Json requests = {{"read", {{"url", "http://{ip}"}}}, {"write", {{"url", "http://{ip}"}}}};

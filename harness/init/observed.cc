@@ -103,14 +103,39 @@ Json SignOfSuccess(const ObservedCalls& writes) {
   return either;
 }
 
-void AddAnswer(const ObservedCall& call, const char* means, Json* request) {
-  Json rule = RuleFor(call.answer, call.key);
+/// The path of a field that only the first body has; "" if there is none.
+std::string FieldOnlyIn(const Json& body, const Json& other, const std::string& path = "$") {
+  if (!body.is_object()) return "";
+  for (const auto& [name, part] : body.items()) {
+    if (part.is_null() || !RE2::FullMatch(name, R"([A-Za-z_-]+)")) continue;
+    std::string field = std::string(path).append(".").append(name);
+    if (!At(other, name).is_null()) field = FieldOnlyIn(part, other[name], field);
+    if (!field.empty()) return field;
+  }
+  return "";
+}
+
+void AddAnswer(Json rule, const char* means, Json* request) {
   for (Json known : ListAt(*request, "answers")) {
     known.erase("means");
     if (known == rule) return;
   }
   rule["means"] = means;
   (*request)["answers"].push_back(rule);
+}
+
+/// A refusal may look like an absent key with one more field, such as the leader's address.
+void AddAbsence(const ObservedCall& absent, const ObservedCalls& refusals, Json* read) {
+  const Json broad = RuleFor(absent.answer, absent.key);
+  Json rule = broad;
+  for (const ObservedCall* refusal : refusals) {
+    const std::string field = FieldOnlyIn(refusal->answer.body, absent.answer.body);
+    if (!field.empty() && RuleFor(refusal->answer, refusal->key) == broad) {
+      rule["where"][field] = nullptr;
+    }
+  }
+  AddAnswer(rule, "absent", read);
+  if (rule != broad) AddAnswer(broad, "crash", read);
 }
 
 void SetExpectation(const Json& expect, Json* request) {
@@ -148,17 +173,21 @@ bool FillInObserved(const std::vector<ObservedCall>& calls, Json* requests) {
   SetExpectation(SignOfSuccess(shown_writes), &write);
 
   // Only a node that has shown a value can tell how an absent key looks. The others may refuse.
+  ObservedCalls refusals;
+  for (const ObservedCall& call : calls) {
+    if (call.written.empty() && !readers.contains(call.node)) refusals.push_back(&call);
+  }
   for (const ObservedCall& call : calls) {
     if (!call.written.empty()) written_keys.insert(call.key);
     if (written_keys.contains(call.key) || !readers.contains(call.node)) continue;
-    if (writers.contains(call.node) || LooksAbsent(call.answer)) AddAnswer(call, "absent", &read);
+    if (writers.contains(call.node) || LooksAbsent(call.answer)) AddAbsence(call, refusals, &read);
   }
   for (const ObservedCall& call : calls) {
     const bool reads = call.written.empty();
     const bool unguarded = call.answer.means == "ok" && call.answer.body.is_structured() &&
                            CommonFields(reads ? hits : shown_writes).empty();
     if (!unguarded || (reads ? readers : writers).contains(call.node)) continue;
-    AddAnswer(call, "crash", reads ? &read : &write);
+    AddAnswer(RuleFor(call.answer, call.key), "crash", reads ? &read : &write);
   }
   return true;
 }
