@@ -78,6 +78,7 @@ class ActionBoard {
   bool fault_at_work = false;         // one is being injected or healed
   bool under_faults = false;          // one is active
   bool nodes_away = false;            // it strikes nodes or cuts links
+  int active_faults = 0;
   std::set<std::string> struck = {};  // the nodes whose processes or disks they have
 };
 

@@ -46,7 +46,8 @@ class StormMembers : public BackgroundExtras {
   }
 
   asio::awaitable<void> End() override {
-    if (std::exchange(ended_, true)) co_return;
+    if (std::exchange(ended_, true) && !disturbed_) co_return;
+    disturbed_ = context_.actions != nullptr && context_.actions->active_faults > 1;
     co_await AwaitWork();
     maybe_out_.insert(asked_to_leave_.begin(), asked_to_leave_.end());
     co_await JoinAll();
@@ -68,11 +69,11 @@ class StormMembers : public BackgroundExtras {
     (*evidence)["last-answer"] = failure_;
     if (NeverJoins()) (*evidence)["never-joined"] = NodeAt(*maybe_out_.begin()).name();
     // Without a leader, the check of the recovery has the last word.
-    if (joined_ == 0) (*evidence)["healed"] = false;
+    if (joined_ == 0 || disturbed_) (*evidence)["healed"] = false;
   }
 
  private:
-  bool NeverJoins() const { return !maybe_out_.empty() && led_ && joined_ > 0; }
+  bool NeverJoins() const { return !maybe_out_.empty() && led_ && joined_ > 0 && !disturbed_; }
 
   std::chrono::milliseconds Timeout() const {
     if (context_.actions == nullptr) return 0s;
@@ -82,7 +83,8 @@ class StormMembers : public BackgroundExtras {
   }
 
   asio::awaitable<void> JoinAll() {
-    const auto end = ActionClock::now() + std::max<std::chrono::milliseconds>(Timeout(), 20s);
+    const auto end = ActionClock::now() +
+                     (disturbed_ ? 3s : std::max<std::chrono::milliseconds>(Timeout(), 20s));
     for (auto restart = ActionClock::now() + 2s; !maybe_out_.empty() && ActionClock::now() < end;) {
       if (context_.actions != nullptr && context_.actions->hurry) {
         led_ = false;  // The wait was too short for a verdict.
@@ -167,6 +169,9 @@ class StormMembers : public BackgroundExtras {
   int64_t leaves_ = 0, open_leaves_ = 0, left_ = 0, joined_ = 0;
   std::string failure_;
   bool ended_ = false, led_ = false;
+  /// Another fault was active at the last attempt to add the members, and may be why it failed. The
+  /// storm then counts as not healed, so the run tries again after it has healed the others.
+  bool disturbed_ = false;
 };
 
 }  // namespace

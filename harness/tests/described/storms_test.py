@@ -48,6 +48,20 @@ class Storms(HashicorpCase):
         self.assertGreater(evidence["removals"]["sent"], 0)
         self.assertGreater(evidence["additions"], 1)  # The first one comes before the storm.
 
+    def test_members_join_again_after_another_fault_has_kept_them_out(self):
+        apart = {"groups": [["n1"], ["n2"], ["n3"]]}
+        schedule = self.write("schedule.json", {"faults": [
+            {"after": {"ok": 20}, "f": "start-storm", "value": {"shape": "members"}},
+            {"after": {"log": "command=RemoveServer"}, "f": "start-partition", "value": apart},
+            {"after": {"ms": 100}, "f": "stop-storm"},
+            {"after": {"ms": 100}, "f": "stop-partition"},
+            {"after": {"ms": 100}, "f": "stop-storm"}]})
+        self.cleave(0, *self.hashicorp(), "--set", "election_ms=150", "--concurrency", "3",
+                    "--rate", "50", "--schedule", schedule, "--time-limit", "15s")
+        stops = [event["value"]["evidence"]["healed"] for event in self.events()
+                 if event["f"] == "stop-storm" and event["type"] == "info"]
+        self.assertEqual(stops, [False, True])
+
     def test_a_storm_that_the_store_need_not_survive_is_refused(self):
         self.assertIn('"changes_members"', self.cleave(254, "test", "raft", "--nemesis",
                                                        "storm:members"))
