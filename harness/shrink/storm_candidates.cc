@@ -86,6 +86,8 @@ Scenarios SingleLines(const Original& original) {
   if (lines.size() < 2) return {};
   Scenarios list = {StallingOnly(original.recorded, {})};
   for (const std::string& line : lines) list.push_back(StallingOnly(original.recorded, {line}));
+  // A race has many symptoms, and the first one must not hide the wanted one.
+  for (Scenario& scenario : list) scenario.keep_going = true;
   return list;
 }
 

@@ -20,6 +20,16 @@ int64_t LongestStall(int64_t timeout) {
 
 }  // namespace
 
+StallCounts StallChoice::Passes() const {
+  constexpr size_t kMostPasses = 2;
+  Random random = Random::For(seed, DumpJson(taken));
+  StallCounts passes;
+  for (const auto& [kind, count] : taken) {
+    passes[kind] = static_cast<int64_t>(random.Below(1 + std::min(taken.size(), kMostPasses)));
+  }
+  return passes;
+}
+
 Json StallChoice::Trap(int64_t timeout) const {
   const int64_t patience = LongestStall(timeout) * 3 / 2;
   StallCounts counts = earlier;
@@ -33,9 +43,7 @@ Json StallChoice::Trap(int64_t timeout) const {
     delays.push_back(Json::array({kind, patience * rank / std::ssize(sorted)}));
   }
   const Json at_once = {{"share", 1}, {"ms", 0}, {"common", Json::array()}, {"seed", 0}};
-  // If each leader stalled at its first line, none would ever serve. So a lone line also passes.
-  const int64_t count = lines.size() == 1 && !sorted.empty() ? 1 + sorted.back() % 2 : 1;
-  return {{"count", count},
+  return {{"passes", Passes()},
           {"calls", Json::array({kLogCall})},
           {"lines", lines},
           {"delays", delays},

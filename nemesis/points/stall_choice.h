@@ -14,6 +14,9 @@ using StallCounts = std::map<std::string, int64_t>;  // by kind of line
 
 /// All times are milliseconds. A `timeout` is how long the store takes to miss a silent node.
 struct StallChoice {
+  /// How often each kind that has stalled in this run passes before it stalls again. Otherwise the
+  /// first line of a procedure would hide the others, and a leader's first line would depose it.
+  StallCounts Passes() const;
   /// See harness/run/faults/call_traps.h.
   Json Trap(int64_t timeout) const;
   /// Counts a stall, and returns its length. With one seed, the nth stall of a kind always lasts

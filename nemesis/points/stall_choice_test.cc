@@ -26,12 +26,16 @@ TEST(StallChoice, LengthsFollowTheTimeoutAndRepeatForEachKind) {
   EXPECT_EQ(slow.Take("kind", 60'000), 4000);
 }
 
-TEST(StallChoice, ALoneLineStallsAtOnceAndLaterAlsoPasses) {
-  StallChoice choice = {.lines = {"won"}};
-  for (const int count : {1, 2, 1, 2}) {
-    EXPECT_EQ(choice.Trap(100)["count"], count);
-    choice.Take("election won", 100);
+TEST(StallChoice, EachLineOfAProcedureGetsItsTurn) {
+  const std::vector<std::string> procedure = {"first", "second", "third"};
+  StallChoice choice;
+  EXPECT_TRUE(choice.Passes().empty());
+  for (int i = 0; i < 100; ++i) {
+    StallCounts passes = choice.Passes();
+    choice.Take(std::ranges::min(procedure, {}, [&](const auto& line) { return passes[line]; }),
+                100);
   }
+  for (const std::string& line : procedure) EXPECT_GE(choice.taken[line], 10) << line;
 }
 
 TEST(StallChoice, AllNodesRestForAsLongAsEachHasStalled) {

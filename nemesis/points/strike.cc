@@ -96,6 +96,7 @@ asio::awaitable<Json> ChoosePointStrike(std::string fault, FaultContext& context
                                          "count", "missed", "wait-ms", "following", "instead-of"};
   if (fault == kCrashPoint) known.insert(known.end(), {"unsynced", "seed"});
   known.insert(known.end(), {"rare", fault == kStallPoint ? "ms" : "restart-ms"});
+  if (fault == kStallPoint) known.emplace_back("lines");  // for the message about a misspelt one
   RequireMembers(parameters, known);
   try {
     CompleteStrike(fault, context.random, &parameters);

@@ -256,11 +256,14 @@ std::optional<SeenCall> CallReader::OnDescriptor(const HeldCall& call, int descr
 }
 
 std::optional<SeenCall> CallReader::AsLogLine(const HeldCall& call,
-                                              const std::optional<SeenCall>& seen) const {
+                                              const std::optional<SeenCall>& seen) {
   const auto descriptor = static_cast<int>(call.argument(0));
   const bool output = descriptor == STDOUT_FILENO || descriptor == STDERR_FILENO;
   if (seen && (seen->kind != "write" || !(output || IsPathOfLog(seen->path)))) return std::nullopt;
-  SeenCall line = {.kind = kLogCall, .path = LineWrittenBy(call)};
+  const uint64_t key =
+      static_cast<uint64_t>(call.thread()) << 32 | static_cast<uint32_t>(descriptor);
+  if (begun_.size() > kMostRemembered) begun_.clear();
+  SeenCall line = {.kind = kLogCall, .path = LineWrittenBy(call, &begun_[key])};
   line.file = KindOfLine(line.path);
   if (line.file.empty()) return std::nullopt;
   if (!seen && !output && !IsPathOfLog(Link(call, descriptor))) return std::nullopt;

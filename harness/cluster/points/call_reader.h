@@ -40,8 +40,9 @@ class CallReader {
   std::optional<SeenCall> Read(const HeldCall& call, bool exact_sockets);
   /// The same call as one of the kind kLogCall, if it writes a line of a log. Its `path` is the
   /// line, and its `file` the kind of line. `seen` is what Read has returned.
-  std::optional<SeenCall> AsLogLine(const HeldCall& call,
-                                    const std::optional<SeenCall>& seen) const;
+  std::optional<SeenCall> AsLogLine(const HeldCall& call, const std::optional<SeenCall>& seen);
+  /// For when AsLogLine has not seen all calls.
+  void ForgetBegunLines() { begun_.clear(); }
 
  private:
   /// A descriptor that is no file of the data directory. Most writes go to such a one, and to ask
@@ -67,6 +68,7 @@ class CallReader {
   std::unordered_map<pid_t, pid_t> processes_;            // of threads
   std::unordered_map<std::string, std::string> sockets_;  // by their links; "": not of the network
   std::unordered_map<uint64_t, Elsewhere> elsewhere_;     // by process and descriptor
+  std::unordered_map<uint64_t, std::string> begun_;       // lines, by thread and descriptor
   std::unordered_set<pid_t> opening_;                     // threads whose last call was an open
 };
 

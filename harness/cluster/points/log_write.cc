@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <utility>
 
 #include "harness/base/colours.h"
 
@@ -31,8 +32,8 @@ std::vector<CallerBytes> PartsWrittenBy(const HeldCall& call) {
 
 }  // namespace
 
-std::string LineWrittenBy(const HeldCall& call) {
-  std::string text;
+std::string LineWrittenBy(const HeldCall& call, std::string* begun) {
+  std::string text = std::exchange(*begun, "");
   for (const CallerBytes& part : PartsWrittenBy(call)) {
     const size_t known = text.size(), more = std::min<size_t>(part.size, kLogBytesRead - known);
     text.resize(known + more);
@@ -40,6 +41,10 @@ std::string LineWrittenBy(const HeldCall& call) {
   }
   if (text.find('\0') != std::string::npos) return "";
   text.erase(0, text.find_first_not_of("\r\n"));
+  if (text.find('\n') == std::string::npos && text.size() < kLogBytesRead) {
+    *begun = std::move(text);
+    return "";
+  }
   text = WithoutColours(text.substr(0, text.find_first_of("\r\n")));
   const auto is_control = [](unsigned char c) { return c < ' ' && c != '\t'; };
   return std::ranges::any_of(text, is_control) ? "" : text;

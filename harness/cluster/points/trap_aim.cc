@@ -17,6 +17,7 @@ TrapAim::TrapAim(const Json& trap)
   for (const Json& call : trap.at("calls")) calls_.insert(call.get<std::string>());
   if (!searches_) return;
   for (const Json& pair : trap.at("delays")) delays_[pair.at(0).get<std::string>()] = pair.at(1);
+  if (trap.contains("passes")) trap["passes"].get_to(passes_);
   const Json& others = trap.at("new");
   for (const Json& call : others.at("common")) common_.insert(call.get<std::string>());
   new_share_ = others.at("share");
@@ -29,6 +30,8 @@ bool TrapAim::Springs(const SeenCall& call, const RecentCalls* before, const std
   if (!following_.empty() && (before == nullptr || before->following() != following_)) return false;
   const auto in_line = [&call](const std::string& part) { return LineHas(call.path, part); };
   if (!lines_.empty() && std::ranges::none_of(lines_, in_line)) return false;
+  if (const auto left = passes_.find(point); left != passes_.end() && left->second-- > 0)
+    return false;
   const bool named = file_.empty() || PathMatches(file_, call.file) ||
                      PathMatches(file_, call.path) ||
                      (!call.to.empty() &&

@@ -30,7 +30,7 @@ class TrapAim {
   std::vector<std::string> lines_;
   int64_t left_;
   std::chrono::steady_clock::time_point since_;
-  std::unordered_map<std::string, int64_t> delays_;
+  std::unordered_map<std::string, int64_t> delays_, passes_;
   bool searches_;
   double new_share_ = 0;
   int64_t new_delay_ = 0;

@@ -72,6 +72,7 @@ class PointWatcher {
   void ReadTraps() {
     const std::optional<Json> wanted = board_.traps.Take(&version_);
     if (!wanted) return;
+    reader_.ForgetBegunLines();
     std::erase_if(traps_, [&](const auto& entry) {
       if (wanted->contains(entry.first)) return false;
       if (entry.second.held) LetGo(*entry.second.held);
@@ -101,10 +102,12 @@ class PointWatcher {
 
   /// Log lines are no crash points, so they are not counted, and only their own traps see them.
   bool HoldsLogLine(const HeldCall& call, const std::optional<SeenCall>& seen) {
+    if (std::ranges::none_of(traps_, [](auto& one) { return one.second.aim.OnLogs(); }))
+      return false;
+    const std::optional<SeenCall> line = reader_.AsLogLine(call, seen);
+    if (!line) return false;
     for (auto& [id, trap] : traps_) {
-      if (!trap.hit.is_null() || !trap.aim.OnLogs()) continue;
-      const std::optional<SeenCall> line = reader_.AsLogLine(call, seen);
-      if (!line || !trap.aim.Springs(*line, nullptr, line->file)) continue;
+      if (!trap.hit.is_null() || !trap.aim.Springs(*line, nullptr, line->file)) continue;
       trap.hit = {{"call", line->kind}, {"point", line->file}, {"text", line->path}};
       trap.held = {call, *line};
       Publish(id, trap);

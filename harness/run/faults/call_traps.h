@@ -15,6 +15,7 @@
 //   following  what must have come just before
 //   count      it springs at this match
 //   delays     [[POINT, ms], …]: a point matches once the trap is so old; never if negative
+//   passes     {POINT: count}: with `delays`, how often a point passes before it matches
 //   new        for other points: the "share" that matches at once, "ms" for the rest, the calls
 //              that are "common", and a "seed"
 //   after      the call is done first

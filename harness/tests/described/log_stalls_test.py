@@ -45,6 +45,12 @@ class LogStalls(Case):
         self.assertIn(f" at <code>{RACE}</code>", self.stored("report.html"))
         self.cleave(1, "replay", "store/latest", "--runs", "1", "--output", "again")
 
+    def test_a_line_that_follows_another_at_once_stalls_too(self):
+        # The run stops at the violation. The time limit only stops a hang.
+        self.run_store(1, store(habit="racy"), *STALLS, "--nemesis-interval", "3s",
+                       "--time-limit", "2m")
+        self.assertIn(RACE, {stall["line"] for stall in self.stalls()})
+
     def test_a_silent_server_is_vacuous_only_without_other_faults(self):
         said = self.run_store(2, store("none"), *STALLS, "--ops", "200", "--nemesis-interval", "1s")
         self.assertIn("no server wrote a log line", said)
@@ -56,7 +62,7 @@ class LogStalls(Case):
         self.assertIn("no server logged the words of",
                       self.run_store(2, store(), *self.schedule(lines=["compakting"])))
         for value, words in [({"lines": []}, "is empty"), ({"lines": ["n1"]}, "names no log line"),
-                             ({"lines": [1]}, '"lines"'), ({"how": "log", "line": "a"}, "lines"),
+                             ({"lines": [1]}, '"lines"'), ({"line": "a"}, "lines"),
                              ({"how": "file", "lines": ["a"]}, 'selector "file"')]:
             self.assertIn(words, self.run_store(254, store(), *self.schedule(**value)))
 

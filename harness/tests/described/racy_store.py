@@ -16,20 +16,20 @@ elements: list[int] = []
 
 
 def log(text: str) -> None:
+    """Writes the line in pieces, as print does without a buffer."""
     if OUT > 0:
-        os.write(OUT, f"{time.strftime('%a %H:%M:%S')} \x1b[32mINFO\x1b[0m {text}\n".encode())
+        for piece in [time.strftime("%a %H:%M:%S"), "\x1b[32mINFO\x1b[0m", *text.split(), "\n"]:
+            os.write(OUT, f" {piece}".encode())
 
 
 def maintain() -> None:
     while True:
-        for chore in ["checked the peers", "sent the metrics", "renewed the lease"]:
-            log(chore)
-            time.sleep(0.06)
+        log("checking the size")
         kept, began = list(elements), time.monotonic()
         log(f"compacting {len(kept)} elements")
         if HABIT == "racy" and time.monotonic() - began > 0.1:
             elements[:] = kept
-        time.sleep(0.06)
+        time.sleep(0.3)
 
 
 class Requests(BaseHTTPRequestHandler):
