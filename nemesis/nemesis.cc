@@ -135,12 +135,11 @@ asio::awaitable<Completion> Nemesis::Invoke(const Invocation& invocation) {
 void Nemesis::TellActions() const {
   ActionBoard* const board = context_.actions;
   if (board == nullptr) return;
-  board->under_faults = board->nodes_away = false;
+  board->nodes_away = false;
   board->active_faults = 0;
   board->struck.clear();
   for (const State& state : states_) {
     if (!state.active || IsAction(*state.info)) continue;
-    board->under_faults = true;
     ++board->active_faults;
     if (StallsAtLogs(state.parameters)) continue;
     const Strikes strikes = state.info->strikes;

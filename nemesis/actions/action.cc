@@ -87,6 +87,8 @@ class ActionFault : public Fault {
     if (action.then == StoreAction::kReplace) {
       co_await node.Kill();
       co_await WipeOn(node);
+      // Otherwise the checks would blame the store for what the node has forgotten.
+      work_->Record("wipe", node, {.succeeded = true});
       co_await context.target.Replace(node);
     } else if (action.then == StoreAction::kStart && !node.Running()) {
       co_await context.target.Start(node);

@@ -76,9 +76,8 @@ class ActionBoard {
 
   // The nemesis tells what the faults do that are no actions.
   bool fault_at_work = false;         // one is being injected or healed
-  bool under_faults = false;          // one is active
-  bool nodes_away = false;            // it strikes nodes or cuts links
-  int active_faults = 0;
+  int active_faults = 0;              // between their start and their stop
+  bool nodes_away = false;            // one strikes nodes or cuts links
   std::set<std::string> struck = {};  // the nodes whose processes or disks they have
 };
 

@@ -76,7 +76,7 @@ bool ActionWork::GivesUp(ActionClock::time_point failing_since) {
   if (!stopped) return false;
   if (hopeless_) return true;  // Each further stop tries only once.
   if (ActionClock::now() <= std::max(*stopped, failing_since) + action.timeout) return false;
-  hopeless_ = !context.actions->under_faults;
+  hopeless_ = context.actions->active_faults == 0;
   return true;
 }
 

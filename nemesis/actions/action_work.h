@@ -30,6 +30,9 @@ class ActionWork {
   /// Why a stop should not wait for the work any longer, although it goes on; "" if it should.
   virtual std::string WhyNotAwaited() const { return ""; }
   virtual void AddEvidence(Evidence*) const {}
+  /// Writes a kActionEvent, with the members of `more`.
+  void Record(const std::string& step, const Node& on, const Result& result,
+              const Json& more = Json::object()) const;
 
   FaultContext& context;
   const StoreAction& action;
@@ -49,9 +52,6 @@ class ActionWork {
   void BeginRun();
   /// Runs a command within the action's timeout. Never throws.
   asio::awaitable<Result> Attempt(asio::awaitable<std::string> command) const;
-  /// Writes a kActionEvent, with the members of `more`.
-  void Record(const std::string& step, const Node& on, const Result& result,
-              const Json& more = Json::object()) const;
   /// A stop ends the rest.
   asio::awaitable<void> Rest(std::chrono::milliseconds time) const;
   /// Whether the stop has waited long enough for an undo that has been failing since then.

@@ -68,7 +68,7 @@ class MembershipWork : public ActionWork {
     const auto since = std::max(*stopped, progressed_);
     const std::chrono::milliseconds patience =
         board_.nodes_away ? kPatienceUnderFaults : action.timeout;
-    if (!board_.under_faults || ActionClock::now() < since + patience) return "";
+    if (board_.active_faults == 0 || ActionClock::now() < since + patience) return "";
     return "the members are not back, and another fault is still active: " + undone.output;
   }
 
@@ -123,7 +123,7 @@ class MembershipWork : public ActionWork {
       if (advanced) {
         progressed_ = ActionClock::now();
         rest = kFirstRest;
-      } else if (board_.hurry || (!board_.under_faults && GivesUp(progressed_))) {
+      } else if (board_.hurry || (board_.active_faults == 0 && GivesUp(progressed_))) {
         break;
       } else {
         co_await Sleep(rest);
@@ -148,7 +148,7 @@ class MembershipWork : public ActionWork {
 
       Node& leaver = NodeNamed(unknown[random_.Below(unknown.size())]);
       const bool left = co_await Send(MemberChange::kLeave, leaver);
-      rejections_ = left || board_.under_faults ? 0 : rejections_ + 1;
+      rejections_ = left || board_.active_faults > 0 ? 0 : rejections_ + 1;
       co_return left;
     } catch (const std::exception& error) {
       undone.output = error.what();

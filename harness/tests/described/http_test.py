@@ -185,6 +185,17 @@ class EtcdFacts(Case):
         self.assertIn("finished scheduled compaction", self.stored("nodes/n1/etcd.log"))
         self.assertLess(last, writes)
 
+    def test_a_leader_that_is_replaced_may_forget_its_term(self):
+        if not shutil.which("etcd"):
+            self.skipTest("etcd is not installed")
+        steps = [{"after": {"ok": 5}, "f": "start-remove-member", "value": {"shape": "leader"}},
+                 {"after": {"ms": 1}, "f": "stop-remove-member"}]
+        self.cleave(0, "test", "etcd", "--nodes", "3", "--workload", "set", "--ops", "60",
+                    "--op-timeout", "30s", "--rate", "20", "--no-audit",
+                    "--schedule", self.write("s.json", {"faults": steps}))
+        done = [event["value"] for event in self.events() if event["f"] == "action"]
+        self.assertEqual((done[-1]["step"], done[-1]["node"]), ("wipe", done[0]["node"]))
+
 
 if __name__ == "__main__":
     run_and_report()

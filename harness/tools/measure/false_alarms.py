@@ -15,7 +15,7 @@ from pathlib import Path
 
 VERDICTS = {0: "valid", 1: "invalid", 2: "vacuous or unknown"}
 USUAL = "partition pause kill power-loss hold,kill"
-STORMS = "storm storm:kill storm:power-loss"
+STORMS = "storm storm:kill storm:power-loss storm,stall-point:log"
 
 
 @dataclass(frozen=True)
@@ -29,7 +29,7 @@ STORES = [
     Store("raft --nodes 3", "register set append", f"{USUAL} {STORMS}"),
     Store("paxos --nodes 3", "register set append", f"{USUAL} {STORMS}"),
     Store("etcd --nodes 3 --election-timeout 150 --small-thresholds", "register set append mvcc",
-          f"{USUAL} {STORMS} membership"),
+          f"{USUAL} {STORMS} membership remove-member"),
     Store("hashicorp-raft --nodes 3 --set election_ms=150 --small-thresholds", "register set",
           f"{USUAL} {STORMS} storm:members membership"),
     Store("pysyncobj --nodes 3 --set election_ms=150 --set reconnect=0.5 "
