@@ -89,17 +89,19 @@ class StallCourse {
   asio::awaitable<void> StallAgainAndAgain(Node& node) {
     const auto executor = co_await asio::this_coro::executor;
     const std::vector<Node*> only(1, &node);
-    const auto may_stall = [this] { return !ending_ && Now() >= rested_; };
+    const int most_at_once = MostStallsAtOnce(context_.StoreNodes());
+    const auto may_stall = [&] { return !ending_ && Now() >= rested_ && holding_ < most_at_once; };
     while (!ending_) {
       Ambush ambush(executor, only, choice_.Trap(Timeout()));
       while (may_stall() && ambush.node() == nullptr && ambush.error().empty()) co_await Tick();
-      if (!ending_ && ambush.node() != nullptr) co_await Hold(node, TextAt(ambush.hit(), "text"));
+      if (may_stall() && ambush.node() != nullptr)
+        co_await Hold(node, TextAt(ambush.hit(), "text"));
       if (abandoned_) co_return;
       ambush.Lift();
       // The lines that follow at once belong to the same step, and the thread must get through it.
       const int64_t next = Now() + Timeout() / 2;
       while (!abandoned_ && !ambush.Settled()) co_await Tick();
-      while (!ending_ && Now() < std::max(next, rested_)) co_await Tick();
+      while (!ending_ && (Now() < next || !may_stall())) co_await Tick();
       if (!ambush.error().empty()) throw FaultError(error_ = ambush.error());
     }
   }
@@ -110,7 +112,9 @@ class StallCourse {
     const std::string kind = KindOfLine(line);
     const int64_t began = Now(), end = began + asked_.value("ms", choice_.Take(kind, Timeout()));
     if (choice_.taken[kind] == 1) AmendSchedule();
+    ++holding_;
     while (!ending_ && Now() < end && node.Running()) co_await Tick();
+    --holding_;
     if (abandoned_) co_return;
     const int64_t length = Now() - began;
     const LogStall stall = {node.name(), kind, Shorten(line, kLongestQuote), length * kMillisecond};
@@ -135,6 +139,7 @@ class StallCourse {
   std::string error_;
   int64_t rested_ = 0;  // when the last rest of all nodes ends
   int working_ = 0;     // nodes
+  int holding_ = 0;     // those that stall just now
   bool ending_ = false, abandoned_ = false;
 };
 

@@ -10,7 +10,7 @@
 namespace cleave {
 namespace {
 
-constexpr int64_t kTimeoutsOfShortestStall = 2, kTimeoutsOfLongestStall = 15;
+constexpr int64_t kTimeoutsOfShortestStall = 2, kTimeoutsOfLongestStall = 10;
 /// A server that is told to stop has five seconds, and must not spend them in one stall.
 constexpr int64_t kLongestLogStall = 4000;
 
@@ -20,18 +20,21 @@ int64_t LongestStall(int64_t timeout) {
 
 }  // namespace
 
+int MostStallsAtOnce(int nodes) { return std::max(1, (nodes - 1) / 2); }
+
 StallCounts StallChoice::Passes() const {
   constexpr size_t kMostPasses = 2;
   Random random = Random::For(seed, DumpJson(taken));
   StallCounts passes;
   for (const auto& [kind, count] : taken) {
+    if (random.Chance(0.5)) continue;  // A rare line may not come again.
     passes[kind] = static_cast<int64_t>(random.Below(1 + std::min(taken.size(), kMostPasses)));
   }
   return passes;
 }
 
 Json StallChoice::Trap(int64_t timeout) const {
-  const int64_t patience = LongestStall(timeout) * 3 / 2;
+  const int64_t patience = LongestStall(timeout) * 4 / 5;
   StallCounts counts = earlier;
   for (const auto& [kind, count] : taken) counts[kind] += count;
   std::vector<int64_t> sorted;

@@ -10,8 +10,8 @@ TEST(StallChoice, AKindWaitsTheLongerTheMoreOftenItHasStalled) {
   StallChoice choice = {.earlier = {{"common", 9}, {"rare", 1}}};
   choice.Take("fresh", 100);
   choice.Take("fresh", 100);
-  EXPECT_EQ(choice.Trap(100)["delays"], ParseJson(R"([["common",1500],["fresh",750],["rare",0]])"));
-  EXPECT_EQ(choice.Trap(200)["delays"][0][1], 3000);
+  EXPECT_EQ(choice.Trap(100)["delays"], ParseJson(R"([["common",533],["fresh",266],["rare",0]])"));
+  EXPECT_EQ(choice.Trap(200)["delays"][0][1], 1066);
 }
 
 TEST(StallChoice, LengthsFollowTheTimeoutAndRepeatForEachKind) {
@@ -19,7 +19,7 @@ TEST(StallChoice, LengthsFollowTheTimeoutAndRepeatForEachKind) {
   for (int i = 0; i < 100; ++i) {
     run.Take("other", 100);
     const int64_t length = run.Take("kind", 100);
-    EXPECT_TRUE(length >= 200 && length <= 1500) << length;
+    EXPECT_TRUE(length >= 200 && length <= 1000) << length;
     EXPECT_EQ(replay.Take("kind", 100), length);
     EXPECT_LE(std::abs(slow.Take("kind", 200) - 2 * length), 2);
   }
@@ -30,7 +30,7 @@ TEST(StallChoice, EachLineOfAProcedureGetsItsTurn) {
   const std::vector<std::string> procedure = {"first", "second", "third"};
   StallChoice choice;
   EXPECT_TRUE(choice.Passes().empty());
-  for (int i = 0; i < 100; ++i) {
+  for (int i = 0; i < 300; ++i) {
     StallCounts passes = choice.Passes();
     choice.Take(std::ranges::min(procedure, {}, [&](const auto& line) { return passes[line]; }),
                 100);
@@ -38,9 +38,14 @@ TEST(StallChoice, EachLineOfAProcedureGetsItsTurn) {
   for (const std::string& line : procedure) EXPECT_GE(choice.taken[line], 10) << line;
 }
 
+TEST(StallChoice, AMajorityGoesOnIfThereIsOne) {
+  for (const int nodes : {1, 2, 3, 4}) EXPECT_EQ(MostStallsAtOnce(nodes), 1);
+  EXPECT_EQ(MostStallsAtOnce(5), 2);
+}
+
 TEST(StallChoice, AllNodesRestForAsLongAsEachHasStalled) {
   StallChoice choice;
-  for (const int64_t rest : {0, 0, 0, 0, 2250, 0}) EXPECT_EQ(choice.RestAfter(1500, 3, 100), rest);
+  for (const int64_t rest : {0, 0, 0, 0, 1500, 0}) EXPECT_EQ(choice.RestAfter(1000, 3, 100), rest);
 }
 
 }  // namespace
