@@ -66,8 +66,10 @@ std::string MessageOfRuntime(const std::string& log) {
 std::string MessageBySign(CrashLines lines) {
   // A frame or a routine line may mention an exception.
   static const RE2 kFrame(R"(^\s+at )"), kSure("panic: |fatal error: ");
+  // A server may quote the setting that has switched its checks on: "ETCD_VERIFY=assert".
+  static const RE2 kSetting(R"(\b[A-Z]+(_[A-Z]+)+=(?i:assert|fatal|panic))");
   std::erase_if(lines, [](const std::string& line) {
-    return RE2::PartialMatch(line, kFrame) ||
+    return RE2::PartialMatch(line, kFrame) || RE2::PartialMatch(line, kSetting) ||
            (IsRoutineLine(line) && !RE2::PartialMatch(line, kSure));
   });
   std::string message = LineOfCrash(Join(lines, "\n"));

@@ -87,6 +87,12 @@ class Findings(Case):
                               ["id:crashed-exit-1", "id:crashed-cannot-open-the-journal"])
         self.again(0, "--known", "id:crashed-info-already-expired,crashed@journal")
 
+    def test_a_quoted_setting_does_not_name_a_crash(self):
+        self.store("setting")
+        self.search()
+        self.assertEqual(self.ids(), ["id:crashed-fatal-the-journal-is-corrupt"])
+        self.again(0, "--known", "id:crashed-warn-unknown-variable-kv-verify-assert")  # as released
+
     def test_the_worst_anomaly_is_the_headline_and_the_first_row(self):
         self.store("crash+lose")
         table = self.search().split("INVALID: ")[1]

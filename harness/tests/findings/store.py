@@ -18,6 +18,7 @@ LAST_WORDS = {
     ("banner", "n2"): BANNER + "Cannot reopen the log: No space left on device",
     ("routine", "n1"): "[info] 0 already expired",
     ("routine", "n2"): "cannot open the journal",
+    ("setting", "n1"): "[warn] unknown variable KV_VERIFY=assert\nfatal: the journal is corrupt",
     ("crash", "n2"): "panic: no entry at 17",
 }
 
