@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/suite/spare_cores.h"
+
 namespace cleave {
 namespace {
 
@@ -40,7 +42,6 @@ void CountTrial(const ExploredRun& run, ChoiceCounts* counts, int runs) {
 }
 
 void CountOutcome(const NightRun& run, ChoiceCounts* counts) {
-  constexpr double kSlowMedianMs = 50;
   counts->all.seconds += run.first.seconds;
   for (const std::string& choice : run.explored.chosen) {
     ChoiceCounts::Count& count = counts->choices[choice];
@@ -55,7 +56,7 @@ void CountOutcome(const NightRun& run, ChoiceCounts* counts) {
   }
   if (run.first.p50 < 0) return;
   // One slow run alone is not enough, because some workloads wait by design.
-  counts->strain = 0.6 * counts->strain + (run.first.p50 > kSlowMedianMs ? 0.4 : 0);
+  counts->strain = 0.6 * counts->strain + (WasSlow(run) ? 0.4 : 0);
 }
 
 size_t ChoiceTurns::RunsOfKind() const { return CountIn(tonight_.all.by_kind, kind_->name); }

@@ -238,7 +238,7 @@ class NightRunner {
       if (!job.queued.repeats) night_.runs.emplace_back();
       night_.runs[place] = *run;
       unpublished_ = true;
-      if (search_ && !job.queued.repeats) spare_.Take(run->first);
+      if (search_ && !job.queued.repeats) spare_.Take(*run);
       if (search_) search_->Finished(place, job.queued.repeats.has_value());
       directory_.Append(night_.runs[place]);
       if (!search_) queue_.Finished(job.queued.test, *run, place);

@@ -34,9 +34,9 @@ double IdleSecondsOfCores() {
   double ticks = 0;
   for (std::string line; std::getline(in, line) && line.starts_with("cpu");) {
     size_t core = 0;
-    double user = 0, nice = 0, system = 0, idle = 0;
-    std::istringstream(line.substr(3)) >> core >> user >> nice >> system >> idle;
-    if (line[3] != ' ' && CPU_ISSET(core, &cores)) ticks += idle;
+    double user = 0, nice = 0, system = 0, idle = 0, awaits_disk = 0;
+    std::istringstream(line.substr(3)) >> core >> user >> nice >> system >> idle >> awaits_disk;
+    if (line[3] != ' ' && CPU_ISSET(core, &cores)) ticks += idle + awaits_disk;
   }
   return ticks / static_cast<double>(sysconf(_SC_CLK_TCK));
 }
@@ -85,10 +85,18 @@ void JobLevel::TakeIdleCores(double cores, size_t running) {
   }
 }
 
-void JobLevel::Take(const RunAttempt& run) {
+bool WasSlow(const NightRun& run) {
   constexpr double kSlowMedianMs = 50;
+  const auto slows = [](const std::string& covered) {
+    return covered == "fault=storm" || covered == "fault=disk-slow" ||
+           covered == "fault=stall-point";
+  };
+  return run.first.p50 > kSlowMedianMs && std::ranges::none_of(run.explored.covered, slows);
+}
+
+void JobLevel::Take(const NightRun& run) {
   constexpr int kRestSeconds = 10;
-  const bool suffered = run.p50 > kSlowMedianMs || run.verdict == "vacuous";
+  const bool suffered = WasSlow(run) || run.first.verdict == "vacuous";
   if (!suffered || resting_ > 0) return;
   jobs_ = std::max<size_t>(1, jobs_ * 3 / 4);
   resting_ = kRestSeconds;

@@ -21,6 +21,9 @@ size_t WorkingJobs(std::span<const RunningJob> jobs);
 /// Whether a job that runs alone forbids another one. Once it only waits, it allows one at a time.
 bool IsReserved(std::span<const RunningJob> jobs);
 
+/// Whether the store answered slowly, although no fault of the run slows it by design.
+bool WasSlow(const NightRun& run);
+
 /// The rule, without the machine.
 class JobLevel {
  public:
@@ -30,7 +33,7 @@ class JobLevel {
   /// Takes the cores that were idle during the last second, in which so many runs were running.
   void TakeIdleCores(double cores, size_t running);
   /// A store that answers slowly, or not at all, may lack the processor.
-  void Take(const RunAttempt& run);
+  void Take(const NightRun& run);
 
  private:
   size_t most_, jobs_ = 1;
@@ -43,7 +46,7 @@ class SpareCores {
   SpareCores();
   /// Must be asked often. It keeps to the memory that is left, and to the limits of a container.
   bool AllowAnother(size_t running);
-  void Take(const RunAttempt& run) { level_.Take(run); }
+  void Take(const NightRun& run) { level_.Take(run); }
 
  private:
   /// Since the last call.

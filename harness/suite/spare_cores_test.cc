@@ -32,8 +32,8 @@ TEST(JobLevel, ItDoesNotRiseWhileTheRunsAreFewer) {
 TEST(JobLevel, RunsThatSufferTogetherLowerItOnceAndForAWhile) {
   JobLevel level(8);
   ASSERT_EQ(LevelAfter(20, 0.1, &level), 8U);
-  RunAttempt slow;
-  slow.p50 = 400;
+  NightRun slow;
+  slow.first.p50 = 400;
   level.Take(slow);
   level.Take(slow);
   EXPECT_EQ(LevelAfter(5, 0.1, &level), 6U);
@@ -43,10 +43,23 @@ TEST(JobLevel, RunsThatSufferTogetherLowerItOnceAndForAWhile) {
 TEST(JobLevel, OnABusyMachineOnlyARunThatSuffersLowersItToOne) {
   JobLevel level(8);
   ASSERT_EQ(LevelAfter(20, 5, &level), 2U);
-  RunAttempt slow;
-  slow.p50 = 400;
+  NightRun slow;
+  slow.first.p50 = 400;
   level.Take(slow);
   EXPECT_EQ(LevelAfter(5, 5, &level), 1U);
+}
+
+TEST(JobLevel, AStormIsSlowByDesignAndDoesNotLowerIt) {
+  JobLevel level(8);
+  ASSERT_EQ(LevelAfter(20, 0.1, &level), 8U);
+  NightRun storm;
+  storm.first.p50 = 400;
+  storm.explored.covered = {"fault=kill", "fault=storm"};
+  level.Take(storm);
+  EXPECT_EQ(level.jobs(), 8U);
+  storm.first.verdict = "vacuous";
+  level.Take(storm);
+  EXPECT_EQ(level.jobs(), 6U);
 }
 
 TEST(JobLevel, ARunThatWaitsForAStuckNodeHoldsUpNoOther) {
