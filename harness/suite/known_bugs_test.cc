@@ -77,6 +77,14 @@ TEST_F(FindingIds, EachRuleAndEachValueHasItsOwnAndTheFormerOnesStillAccept) {
   EXPECT_FALSE(RepeatsFailure(all[1], all[0]));
 }
 
+TEST(RepeatedFailure, DivergedReplicasShowInFactsOrInTheAuditOrToClients) {
+  const SeenAnomaly facts = {"state-differs", "state-differs in hash", ""};
+  EXPECT_TRUE(RepeatsFailure(facts, {"diverged", "diverged", ""}));
+  EXPECT_TRUE(RepeatsFailure({"lost", "lost write", ""}, facts));
+  EXPECT_FALSE(RepeatsFailure(facts, {"stuck-replica", "stuck-replica", ""}));
+  EXPECT_FALSE(RepeatsFailure(facts, {"rule-broken", "rule-broken a at most b", ""}));
+}
+
 TEST_F(FindingIds, ACrashHasTheIdOfItsMessageAndSoHasItsAftermath) {
   Search({{Seen("did-not-recover"), Seen("crashed", "panic: 7 is too large")}});
   EXPECT_THAT(Left(), testing::ElementsAre(testing::ElementsAre("id:crashed-panic-is-too-large")));

@@ -16,6 +16,12 @@ namespace {
 
 unsigned FamiliesOf(const SeenAnomaly& seen) { return cleave::FamiliesOf(seen.name, seen.kind); }
 
+/// Chance decides who first sees that replicas have diverged: the facts, a client or the audit.
+bool ShowsDivergence(const SeenAnomaly& of_facts, const SeenAnomaly& other) {
+  return of_facts.name == "state-differs" &&
+         (other.name == "diverged" || other.kind == "lost write");
+}
+
 bool HasMessageOfCrash(const SeenAnomaly& seen) {
   return seen.name == kCrashAnomaly && !seen.log_line.empty() && !seen.needs.contains("last-line");
 }
@@ -118,7 +124,9 @@ bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen) {
   if (wanted.kind == WithFormerName(seen).kind) return true;
   const bool cycles = wanted.name.starts_with('G') && seen.name.starts_with('G') &&
                       FamiliesOf(wanted) != 0 && FamiliesOf(seen) != 0;
-  return seen.kind == wanted.kind || cycles || (FamiliesOf(wanted) & FamiliesOf(seen)) != 0;
+  if (seen.kind == wanted.kind || cycles) return true;
+  return (FamiliesOf(wanted) & FamiliesOf(seen)) != 0 || ShowsDivergence(wanted, seen) ||
+         ShowsDivergence(seen, wanted);
 }
 
 std::string Sighting::Link() const {
