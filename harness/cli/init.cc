@@ -129,7 +129,7 @@ int InitStore(const InitArguments& arguments) {
             << CleaveAsCalled() << " suite " << (folder / "suite.json").string()
             << "\nThen put your server into \"start\", and your "
             << (client.empty() ? "requests into \"client\"" : "driver into " + client)
-            << ": see docs/your-own-store.md.\n";
+            << ": see docs/your-own-client.md.\n";
   return 0;
 }
 

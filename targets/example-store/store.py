@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A small replicated key-value store, the example of docs/your-own-store.md.
+"""A small replicated key-value store, the example of docs/tutorial.md.
 
 Every node has every key. Among the nodes that are alive, the one with the lowest name is the leader.
 The others forward the requests of their clients to it. The leader changes a key in two rounds, as CASPaxos

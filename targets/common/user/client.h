@@ -1,5 +1,5 @@
 // A client that the user wrote as a program. It reads requests from its standard input and writes
-// answers to its standard output, one JSON object per line. docs/your-own-store.md documents the
+// answers to its standard output, one JSON object per line. docs/reference/clients.md documents the
 // protocol.
 #pragma once
 
