@@ -222,6 +222,33 @@ TEST_F(FindingIds, APublishedBugIsNamedWithItsLinkOnlyInTheVersionsThatHaveIt) {
     EXPECT_THAT(text, testing::HasSubstr("https://github.com/etcd-io/etcd/issues/18089"));
 }
 
+TEST_F(FindingIds, AnAcceptedFindingStaysSoWhenItGetsASignature) {
+  SeenAnomaly seen = Seen("progress went back");
+  seen.needs = ParseJson(R"({"faults": ["kill"], "near": ["kill"]})");
+  Search({{seen}});
+  night_.runs[0].first.store_version = "3.4.23";
+  const std::vector<std::string> ids = Left().at(0);
+  expectation_.bugs =
+      std::make_shared<std::vector<KnownBug>>(ReadKnownBugs(ShippedTargets(), "etcd"));
+  EXPECT_THAT(Left(), testing::ElementsAre(testing::ElementsAre("id:etcd-watch-late-progress")));
+  EXPECT_THAT(Left(ids), testing::IsEmpty());
+}
+
+TEST(KnownBugs, ARefusedPutOfEtcdNeedsAnAlarmAndARestart) {
+  const auto bug_of = [](const char* fault, const char* request, const char* version) {
+    NightRun run;
+    run.first.store_version = version;
+    run.first.anomalies = {{"diverged", "diverged", R"(n2 differs in "revision".)"}};
+    run.first.anomalies[0].needs = {{"faults", {fault}}, {"requests", {request}}};
+    RecogniseBugs(ReadKnownBugs(ShippedTargets(), "etcd"), "--workload api --nodes 4", &run);
+    return run.first.anomalies[0].bug.id;
+  };
+  EXPECT_EQ(bug_of("kill", "alarm", "3.4.23"), "etcd-restart-applies-refused-put");
+  EXPECT_EQ(bug_of("kill", "disarm", "3.4.23"), "");
+  EXPECT_EQ(bug_of("partition", "alarm", "3.4.23"), "");
+  EXPECT_EQ(bug_of("kill", "alarm", "3.5.30"), "");
+}
+
 TEST(KnownBugs, TheMessageOfAnAnomalyWithoutACrashIsItsExplanation) {
   KnownBug bug;
   bug.about.id = "groups";

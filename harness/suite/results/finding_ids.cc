@@ -270,11 +270,8 @@ std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& se
 
 SeenAnomaly WithFormerName(SeenAnomaly seen, const char* field) {
   if (seen.needs.is_object()) seen.needs.erase("follows");
-  // Its id named neither the value nor a known bug.
-  if (seen.name == "state-differs") {
-    seen.kind = seen.name;
-    seen.bug = {};
-  }
+  seen.bug = {};  // The signature may be newer than the id that a user has accepted.
+  if (seen.name == "state-differs") seen.kind = seen.name;  // Its id did not name the value.
   const Json former = At(seen.needs, field);
   if (!former.is_object()) return seen;
   seen.log_line = TextAt(former, "log-line");
