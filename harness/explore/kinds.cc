@@ -20,21 +20,35 @@ const SearchPreferences& PreferencesOfSearch() {
                 kPointsKind, kWrittenKind, kMaintenanceKind, kStormKind, kWrittenKind,
                 kMixedStormKind, kComposedKind, kRequestsKind, kPointsKind, kWrittenKind,
                 kRandomKind, kPointsKind, kMixedStormKind, kCalmKind},
-      // They take a second each, and show whether a store keeps its basic promises. Then each
-      // other sequence runs once, and last of all those that ask for more load or nodes.
-      .first_sequences = {"blackout", "crash-all", "isolate-leader"},
+      // Three take a second each, and show whether a store keeps its basic promises. Two reach code
+      // that short searches of etcd otherwise miss: receiving a snapshot, and repairing a log. Then
+      // each other sequence runs once, and last of all those that ask for more load or nodes.
+      .first_sequences = {"blackout", "crash-all", "isolate-leader", "snapshot-then-crash",
+                          "torn-writes"},
       // Most bugs show within seconds under the right options, so early runs try many options.
       // Later runs are longer, and lose less time to their start and their audit.
       .early_runs = 30,
       .early_seconds = 600,
-      .early = {.seconds = 5, .seconds_at_points = 7, .most_seconds = 10, .work_per_overhead = 0.5,
-                .sequences = 3, .composed = 2},
-      .late = {.seconds = 10, .seconds_at_points = 24, .most_seconds = 75, .work_per_overhead = 3,
-               .sequences = 5, .composed = 5},
+      .early = {.seconds = 5,
+                .seconds_at_points = 7,
+                .most_seconds = 10,
+                .work_per_overhead = 0.5,
+                .sequences = 3,
+                .composed = 2},
+      .late = {.seconds = 10,
+               .seconds_at_points = 24,
+               .most_seconds = 75,
+               .work_per_overhead = 3,
+               .sequences = 5,
+               .composed = 5},
       // Restarts, absences and admin operations make nodes need snapshots. The others keep the
       // store from committing, so they are rarer. The first run has the likely ones.
-      .storm = {.members = 0.3, .restarts = 0.7, .absences = 0.5, .actions = 0.7,
-                .failing_disk = 0.15, .resets = 0.15},
+      .storm = {.members = 0.3,
+                .restarts = 0.7,
+                .absences = 0.5,
+                .actions = 0.7,
+                .failing_disk = 0.15,
+                .resets = 0.15},
       // A slow run takes the time of four others.
       .rhythms = {"usual", "fast", "usual", "usual", "fast", "usual", "usual", "usual", "slow"},
       // The clients of `api` are processes in Python, which take the processor from the store.
