@@ -28,6 +28,7 @@ struct FromSuite {
   int pid = 0;
   std::string store;
   double search_seconds = -1;  // that are left of the budget; negative: this is no search
+  bool accepts_failures = false;
 };
 
 /// The run stays invalid.
@@ -54,6 +55,7 @@ int RunOneTest(const TestRequest& request, const FromSuite& suite) {
   if (suite.search_seconds >= 0) {
     plan.search_ends = began + std::chrono::milliseconds(std::llround(1000 * suite.search_seconds));
   }
+  plan.accepts_failures = suite.accepts_failures;
   PlanOutcome outcome;
   try {
     outcome = RunPlan(plan);
@@ -83,6 +85,7 @@ void AddTest(CLI::App& app, Action* action) {
   command->add_option("--suite-store", suite->store)->group("");
   command->add_option("--suite-haste", HasteOfAudits())->group("");
   command->add_option("--suite-search", suite->search_seconds)->group("");
+  command->add_flag("--suite-accepts", suite->accepts_failures)->group("");
   command->footer(
       "Starts a cluster of private Linux namespaces, without root. Ctrl-C ends the run early and "
       "checks\n"

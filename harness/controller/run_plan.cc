@@ -129,7 +129,8 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, const CallerSide& ca
                   .nemesis = &nemesis,
                   .roles = RolesOfNodes(plan.target->roles, plan.options.nodes),
                   .excuse = plan.way_back.excuse,
-                  .search_ends = plan.search_ends};
+                  .search_ends = plan.search_ends,
+                  .accepts_failures = plan.accepts_failures};
   if (plan.target->start_timeout > 0) setup.setup_time = plan.target->start_timeout;
   const LiveRun run = {plan, io, caller.outside, remote, nemesis, actions, cues, setup};
   for (SetUpPart* set_up : kParts) set_up(run);

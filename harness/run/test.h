@@ -68,6 +68,8 @@ struct TestSetup {
   /// Set in a run of a search. The main phase ends at this time at the latest, and a run that has
   /// failed waits only briefly for the store.
   std::optional<std::chrono::steady_clock::time_point> search_ends = std::nullopt;
+  /// Its failure may be an accepted one, which must not hide a store that stays down.
+  bool accepts_failures = false;
   std::optional<int64_t> client_pause = std::nullopt;  // in place of the usual RunnerConfig::pause
 };
 

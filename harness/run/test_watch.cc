@@ -83,7 +83,7 @@ void RunningTest::SpareTimeOfSearch() {
     if (over && now - main_at_ >= kShortestMainPhase) runner_.Stop();
     return;
   }
-  if (violation_.empty() || healed_at_ == 0) return;
+  if (violation_.empty() || healed_at_ == 0 || setup_.accepts_failures) return;
   const int64_t patience = std::max(kWaitAfterFailure, kWaitsPerStart * start_time_);
   if (now - std::max(healed_at_, violated_at_) < patience) return;
   Log("has failed already: waits no longer for the store");

@@ -206,6 +206,7 @@ std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store)
       "--suite-store", store,     "--suite-pid", std::to_string(getpid())};
   if (run.search_seconds) {
     words.insert(words.end(), {"--suite-search", std::to_string(*run.search_seconds)});
+    if (!run.test->expectation.known.empty()) words.emplace_back("--suite-accepts");
   }
   if (run.haste > 0) words.insert(words.end(), {"--suite-haste", std::to_string(run.haste)});
   if (run.test->agreed) words.emplace_back("--yes");

@@ -43,6 +43,7 @@ struct Plan {
   WayBack way_back = {};       // RunPlan sets it
   bool promise_named = false;  // by --consistency, and not by the target
   std::optional<std::chrono::steady_clock::time_point> search_ends = {};  // see TestSetup
+  bool accepts_failures = false;                                          // see TestSetup
 };
 
 /// Finds a target by its name in the registry, or reads it from a JSON file (see IsTargetFile).

@@ -152,6 +152,15 @@ class SearchProgress(Case):
         self.assertLessEqual(len(lines), 1 + (time.monotonic() - began) // 10, lines)
         self.assertIn("0 done; waiting for 1 run whose data is being audited", lines)
 
+    def test_an_accepted_failure_does_not_shorten_the_wait_for_the_store(self):
+        self.store("crash+down")
+        self.cleave(1, "explore", "s.json", "--workload", "set", "--nemesis", "none", "--ops", "90",
+                    "--nodes", "3", "--concurrency", "3", "--rate", "30", "--op-timeout", "5s",
+                    "--time-limit", "1m", "--recovery-time", "15s", "--known", "crashed",
+                    "--first", "--jobs", "1", "--budget", "40s", "--seed", "1", "--output", "out")
+        first = json.loads((self.folder / "out/runs.jsonl").read_text().splitlines()[0])
+        self.assertEqual(first["causes"], ["did-not-recover"])
+
 
 class CrashNames(Case):
     """n1 and n3 die of one bug, with other numbers in the message. n2 dies of another bug."""

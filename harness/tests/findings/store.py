@@ -59,6 +59,9 @@ def client() -> None:
     for line in sys.stdin:
         request = json.loads(line)
         f, value = request["f"], request.get("value")
+        if "down" in bugs and len(elements(data)) >= 40:
+            print(json.dumps({"id": request["id"], "type": "fail", "error": "down"}), flush=True)
+            continue
         adds += f == "add"
         lost = ("lose" in bugs and adds == 6) or ("late" in bugs and adds == 37)
         for folder in folders() if f == "add" and not lost else []:
