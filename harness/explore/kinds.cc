@@ -16,10 +16,10 @@ const SearchPreferences& PreferencesOfSearch() {
       // A storm has more elections and restarts in a second than any other run, and each sequence
       // has shown bugs of real stores. So these two get half of the time. Crash points come next,
       // because a store has dozens, and each takes a restart.
-      .kinds = {kMixedStormKind, kWrittenKind, kStormKind, kComposedKind, kMixedStormKind,
-                kPointsKind, kWrittenKind, kMaintenanceKind, kStormKind, kWrittenKind,
-                kMixedStormKind, kComposedKind, kRequestsKind, kPointsKind, kWrittenKind,
-                kRandomKind, kPointsKind, kMixedStormKind, kCalmKind},
+      .kinds = {kMixedStormKind, kWrittenKind,  kStormKind,       kComposedKind, kMixedStormKind,
+                kPointsKind,     kWrittenKind,  kMaintenanceKind, kStormKind,    kWrittenKind,
+                kMixedStormKind, kComposedKind, kRequestsKind,    kPointsKind,   kWrittenKind,
+                kRandomKind,     kPointsKind,   kMixedStormKind,  kCalmKind,     kRecoveryKind},
       // Three take a second each, and show whether a store keeps its basic promises. Two reach code
       // that short searches of etcd otherwise miss: receiving a snapshot, and repairing a log. Then
       // each other sequence runs once, and last of all those that ask for more load or nodes.
@@ -127,6 +127,14 @@ const RunKind& RunKindNamed(const std::string& name) {
        .timeouts = {"2s"},
        .loads = {kSteadyLoad, kSteadyLoad, kSteadyLoad, kSteadyLoad, kIdleLoad},
        .faults = {kCrashPoint, kCrashPoint, kCrashPoint, kErrorPoint, kCrashPoint, kStallPoint}},
+      // Few power losses tear a transaction at a harmful place, and only a later start shows it.
+      {.name = kRecoveryKind,
+       .workloads = {kTransactions},
+       .thresholds = {kVaried},
+       .nodes = {1},
+       .rates = {100, 300},
+       .clients = {5, 10},
+       .timeouts = {"2s"}},
       // A slow disk stretches an admin operation, so that writes and crashes fall into it.
       {.name = kMaintenanceKind,
        .workloads = {kKeepsWrites, kKeepsWrites, kApi},

@@ -19,9 +19,11 @@ inline constexpr char kWrittenKind[] = "sequences", kRandomKind[] = "random",
                       kComposedKind[] = "composed", kPointsKind[] = "points",
                       kMaintenanceKind[] = "maintenance", kCalmKind[] = "calm",
                       kRequestsKind[] = "requests", kStormKind[] = "storms",
-                      kMixedStormKind[] = "mixed-storms";
+                      kMixedStormKind[] = "mixed-storms", kRecoveryKind[] = "recovery";
 inline constexpr char kSteadyLoad[] = "steady", kBallastLoad[] = "ballast",
                       kBurstLoad[] = "bursts", kIdleLoad[] = "idle";
+
+inline constexpr char kSequenceOfRecovery[] = "torn-writes";
 
 /// The workloads that suit a run: see WorkloadTraits.
 enum class WorkloadClass { kKeepsWrites, kTransactions, kQuick, kIsolation, kAnyModel, kApi };

@@ -469,6 +469,8 @@ void SearchSpace::AddFocusedKinds() {
   AddKind(kMaintenanceKind, std::ranges::any_of(FaultSequences(), [this](const auto& sequence) {
             return FaultsFor(sequence, limits_).contains(kAnyAction);
           }));
+  AddKind(kRecoveryKind, Has("sequence", kSequenceOfRecovery) &&
+                             (base_.target->single_node || limits_.nodes == 1));
   AddKind(kCalmKind, true);
   AddKind(kRequestsKind, Has("workload", kApiWorkload) || base_.options.workload == kApiWorkload);
 }

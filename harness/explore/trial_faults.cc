@@ -54,6 +54,7 @@ class FaultChooser {
     if (kind == kComposedKind) AddComposed();
     if (kind == kPointsKind) AddPoints();
     if (kind == kMaintenanceKind) AddMaintenance();
+    if (kind == kRecoveryKind) AddRecovery();
     if (kind == kStormKind) AddStorm();
     if (kind == kMixedStormKind) AddMixedStorm();
     if (calm && random_.Chance(0.4)) AddCalmActions();
@@ -269,6 +270,13 @@ class FaultChooser {
     }
     AddActions(random_.Between(0, 2));
     Play(names, 1, kBeatsPerSequence);
+  }
+
+  void AddRecovery() {
+    constexpr size_t kRounds = 4;
+    AddFaultsOf(SequenceNamed(kSequenceOfRecovery));
+    Play({kSequenceOfRecovery}, kRounds, kBeatsPerSequence);
+    run_.seconds = MostSeconds();
   }
 
   void AddComposed() {

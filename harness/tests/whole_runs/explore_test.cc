@@ -92,6 +92,13 @@ TEST_F(Exploring, TheCheapestSequencesComeFirstAndNoneRunsTwiceBeforeAllHaveRun)
   EXPECT_EQ(Join(sequences, " "), "sequence=blackout sequence=crash-all sequence=isolate-leader");
 }
 
+TEST_F(Exploring, ASingleNodeHasItsTransactionsTornUnlessPowerLossIsAvoided) {
+  EXPECT_THAT(Trials("redis-sentinel", 20),
+              testing::ContainsRegex("append --sequences torn-writes [^\n]*--nodes 1\n"));
+  setup_.avoid = {"power-loss"};
+  EXPECT_THAT(Trials("redis-sentinel", 20), Not(HasSubstr("torn-writes")));
+}
+
 TEST_F(Exploring, WhatLeadsToAFindingIsDrawnLessOften) {
   const int appends = Draws("raft --nemesis none", 60, "workload=append", "invalid", "valid");
   EXPECT_THAT(appends, testing::AllOf(testing::Ge(1), testing::Le(4)));  // 12 by its weight
