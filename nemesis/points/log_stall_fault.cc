@@ -89,8 +89,9 @@ class StallCourse {
   asio::awaitable<void> StallAgainAndAgain(Node& node) {
     const auto executor = co_await asio::this_coro::executor;
     const std::vector<Node*> only(1, &node);
-    const int most_at_once = MostStallsAtOnce(context_.StoreNodes());
-    const auto may_stall = [&] { return !ending_ && Now() >= rested_ && holding_ < most_at_once; };
+    const auto may_stall = [this] {
+      return !ending_ && Now() >= rested_ && holding_ < most_at_once_;
+    };
     while (!ending_) {
       Ambush ambush(executor, only, choice_.Trap(Timeout()));
       while (may_stall() && ambush.node() == nullptr && ambush.error().empty()) co_await Tick();
@@ -135,6 +136,7 @@ class StallCourse {
   PointBook& book_;
   const Json asked_;
   const PointFault::Amend amend_;
+  const int most_at_once_ = MostStallsAtOnce(context_.StoreNodes());
   StallChoice choice_;
   std::string error_;
   int64_t rested_ = 0;  // when the last rest of all nodes ends
