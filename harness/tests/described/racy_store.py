@@ -3,6 +3,7 @@
 LOG is "stdout", "stderr", "none" or a file. With the habit "racy", a compaction drops the elements
 that came while it logged. It does so only after a long wait, so that no run fails by chance.
 """
+import io
 import json
 import os
 import sys
@@ -13,6 +14,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 IP, LOG, HABIT = sys.argv[1:]
 OUT = {"stdout": 1, "stderr": 2, "none": -1}.get(LOG) or os.open(LOG, os.O_WRONLY | os.O_CREAT)
 elements: list[int] = []
+if LOG == "none":
+    sys.stderr = io.StringIO()  # A client that has timed out would cause a traceback there.
 
 
 def log(text: str) -> None:
