@@ -64,7 +64,7 @@ class Result(unittest.TestCase):
         failed = self.expect("invalid", 1, "test", *bug, "--nemesis", "none")
         again = self.expect("invalid", 1, "replay", failed["directory"], "--runs", 2)
         found = self.expect("invalid", 1, "explore", *bug, "--first", "--no-shrink",
-                            "--workload", "register")
+                            "--workload", "register", "--jobs", 1)
         for result in failed, again, found:
             self.assertIn(result["anomalies"][0]["name"], result["message"])
             self.assertIn(result["report"], result["message"])
