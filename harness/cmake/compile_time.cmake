@@ -72,6 +72,25 @@ function(cleave_link_first target)
   endif()
 endfunction()
 
+# cleave_batch(NAME FILE…): the files of CLEAVE_EDITED stay outside, so that their next edit compiles
+# nothing else. If they are many, compiling each alone would take longer than the batch.
+function(cleave_batch name)
+  set(most_alone 8)
+  set(alone "")
+  foreach(file ${ARGN})
+    cmake_path(ABSOLUTE_PATH file NORMALIZE OUTPUT_VARIABLE path)
+    cmake_path(RELATIVE_PATH path BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
+    if(path IN_LIST CLEAVE_EDITED)
+      list(APPEND alone ${file})
+    endif()
+  endforeach()
+  set_source_files_properties(${ARGN} PROPERTIES UNITY_GROUP ${name})
+  list(LENGTH alone count)
+  if(alone AND count LESS_EQUAL most_alone)
+    set_source_files_properties(${alone} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  endif()
+endfunction()
+
 # Compiles the target's files in equal batches. A batch pays some seconds for the templates of JSON
 # and Asio, however small it is. Clang without optimisation is fast enough for larger batches.
 # Sanitized libraries also have larger batches, which need more memory but shorten CI.
@@ -87,7 +106,12 @@ function(cleave_unity target)
     endif()
     math(EXPR batches "(${count} + ${most} - 1) / ${most}")
     math(EXPR size "(${count} + ${batches} - 1) / ${batches}")
-    set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE ${size})
+    set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
+    foreach(number RANGE 1 ${batches})
+      math(EXPR first "(${number} - 1) * ${size}")
+      list(SUBLIST files ${first} ${size} batch)
+      cleave_batch(${number} ${batch})
+    endforeach()
     # It warns of anonymous namespaces in included files, and all files are included here.
     target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
   endif()
