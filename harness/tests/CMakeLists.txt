@@ -10,6 +10,7 @@ function(cleave_python_test name script)
   set_tests_properties(cleave_cli:${name} PROPERTIES SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]"
     ENVIRONMENT PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR})
 endfunction()
+cleave_python_test(SelftestEndToEnd ../tools/selftest_test.py)
 cleave_python_test(SchemasEndToEnd schemas_test.py)
 cleave_python_test(SchemaValuesEndToEnd schemas/values_test.py)
 cleave_python_test(GuessesEndToEnd guesses/guesses_test.py)

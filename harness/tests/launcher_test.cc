@@ -42,13 +42,17 @@ class Launcher : public testing::Test {
     Tool("ninja", Log("ninja \"$@\"") +
                       "\nprintf '#!/bin/sh\\necho \"program $CLEAVE_COMMAND:\" \"$@\"\\n' "
                       ">\"$2/cleave\"\nchmod 755 \"$2/cleave\"");
-    Tool("ctest", Log("ctest \"$@\"") + "\necho '100% tests passed'; mkdir -p " +
-                      "\"$2/Testing/Temporary\"; touch \"$2/Testing/Temporary/LastTest.log\"");
+    Ctest(Log("ctest \"$@\"") + "\necho '100% tests passed'; mkdir -p " +
+          "\"$2/Testing/Temporary\"; touch \"$2/Testing/Temporary/LastTest.log\"");
   }
   std::string Path(const std::string& name) const { return (root_.path() / name).string(); }
   void Tool(const std::string& name, const std::string& script) {
     const std::string file = root_.Write("tools/" + name, "#!/bin/sh\n" + script + "\n");
     fs::permissions(file, fs::perms::owner_all);
+  }
+  /// This ctest lists two tests. harness/tools/selftest_test.py has the real one.
+  void Ctest(const std::string& script) {
+    Tool("ctest", "[ \"$3\" != -N ] || exec printf 'Test #%s\\n' '1: a' '2: Late'\n" + script);
   }
   std::string Log(const std::string& words) const { return "echo " + words + " >>" + Path("log"); }
   std::string Calls() const {
@@ -71,18 +75,9 @@ class Launcher : public testing::Test {
                     "mv rm chmod; do ln -sf /usr/bin/$tool tools; done; CXX= CLEAVE_BUILD= PATH=" +
                     Path("tools") + " bash ./cleave doctor");
   }
-  /// A ctest in which these tests fail once. Only "etcd" starts a real server.
-  void FailOnce(const std::string& tests, const std::string& output = "",
-                const std::string& then = "Passed") {
-    Tool("ctest", Log("ctest \"$@\"") + "\ncase $* in *'-R ^'*) printf 'Test #1: %s " + then +
-                      " 1 sec\\n' " + tests + " ;; *) echo '" + output +
-                      "\n0% tests passed\nThe following tests FAILED:'; " +
-                      "printf '\\t1 - %s (Failed)\\n' " + tests + "; exit 8 ;; esac");
-  }
   void MissPackages() { root_.Write("missing", ""); }
 
   TemporaryDirectory root_;
-  const std::string night_ = "Late|night_fuzzers|night_packages";
 };
 
 TEST_F(Launcher, BuildsOnceAndBecomesTheProgramThatKnowsHowItWasCalled) {
@@ -138,27 +133,32 @@ TEST_F(Launcher, TheUsersCompilerIsKept) {
   EXPECT_THAT(Calls(), Not(HasSubstr("clang")));
 }
 
-TEST_F(Launcher, SlowTestsRunOnlyIfTheyAreAskedFor) {
-  EXPECT_THAT(Launch("selftest").output, HasSubstr("--slow runs the slow tests"));
-  EXPECT_THAT(Calls(), testing::EndsWith("-j4 -E Long.One|Long.Two|" + night_ + "\n"));
-  EXPECT_THAT(Launch("selftest --slow").output, Not(HasSubstr("left out")));
-  EXPECT_THAT(Calls(), testing::EndsWith("-j4 -R Long.One|Long.Two -E " + night_ + "\n"));
-  EXPECT_EQ(Launch("selftest --all").exit_code, 0);
-  EXPECT_THAT(Calls(), testing::EndsWith("-j4 -E " + night_ + "\n"));
-  EXPECT_EQ(Launch("selftest --slow -R Long").exit_code, 254);
+TEST_F(Launcher, AFirstBuildThatFailsWithClangIsMadeWithGcc) {
+  fs::rename(Path("tools/ninja"), Path("tools/builds"));
+  Tool("ninja", "grep -q COMPILER=g++ " + Path("log") + " && builds \"$@\"");
+  const ProgramResult result = RunShell(Environment() + "CXX= ./cleave doctor");
+  EXPECT_THAT(result.output, HasSubstr("building with g++\nprogram ./cleave: doctor\n"));
+  const std::string calls = Calls();
+  EXPECT_LT(calls.rfind("clang++-19"), calls.find("COMPILER=g++")) << calls;
+}
+
+TEST_F(Launcher, ALaterErrorKeepsTheCompiler) {
+  Launch("doctor");
+  Tool("ninja", "exit 1");
+  EXPECT_EQ(Launch("explore raft").exit_code, 255);
+  EXPECT_THAT(Calls(), Not(HasSubstr("COMPILER=g++")));
+}
+
+TEST_F(Launcher, EditedAndNewSourcesAreNamedToTheBuild) {
+  RunShell(Environment() +
+           "sh -c 'touch a.cc b.cc; git init -q; git add a.cc b.cc; git -c user.name=a "
+           "-c user.email=a@localhost commit -qm a; echo >a.cc; touch c.cc; ./cleave doctor'");
+  EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_EDITED=a.cc;c.cc;"));
 }
 
 TEST_F(Launcher, TheDateChoosesATurnAndTheOutputSaysHowToRepeatIt) {
   EXPECT_THAT(Launch("selftest --turn 1970-01-04").output,
               HasSubstr("turn 2 of 2; to repeat it: ./cleave selftest --turn 2\n"));
-  EXPECT_THAT(Calls(), testing::EndsWith("-R Long.Two|Late\n"));
-  for (const std::string turn : {"1970-01-05", "1"}) {
-    EXPECT_EQ(Launch("selftest --turn " + turn).exit_code, 0);
-    EXPECT_THAT(Calls(), testing::EndsWith("-R Long.One\n"));
-  }
-  for (const std::string turn : {"0", "3", "not", "1970-13-01", "1 --all"}) {
-    EXPECT_EQ(Launch("selftest --turn " + turn).exit_code, 254) << turn;
-  }
 }
 
 TEST_F(Launcher, SaysThatItBuildsWhatHasChanged) {
@@ -264,25 +264,9 @@ TEST_F(Launcher, AnUnknownOptionOfSelftestOrBenchIsRefusedBeforeAnythingIsBuilt)
   EXPECT_EQ(Calls(), "");
 }
 
-TEST_F(Launcher, TheUsersChoiceOfTestsIsJoinedWithItsOwn) {
-  EXPECT_EQ(Launch("selftest -R history -E slow -j 1").exit_code, 0);
-  EXPECT_THAT(Calls(), HasSubstr("build/release --output-on-failure --no-tests=error -j4 "
-                                 "-R history -E " +
-                                 night_ + "|slow -j 1\n"));
-  EXPECT_THAT(Calls(), Not(HasSubstr("CLEAVE_SANITIZE")));
-  EXPECT_EQ(Launch("selftest --repeat until-fail:9").exit_code, 0);
-  EXPECT_THAT(Calls(),
-              HasSubstr("-j4 -E Long.One|Long.Two|" + night_ + " --repeat until-fail:9\n"));
-}
-
 TEST_F(Launcher, SanitizersRunTheUnitTestsAloneInBuildsOfTheirOwn) {
   EXPECT_EQ(Launch("selftest --sanitizers -E slow").exit_code, 0);
   EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_SANITIZE=address,undefined\n"));
-  EXPECT_THAT(Calls(), HasSubstr("build/asan --output-on-failure --no-tests=ignore -j4 "
-                                 "-E EndToEnd|"));
-  EXPECT_THAT(Calls(), HasSubstr("|Browser|EveryTiny|"));
-  EXPECT_THAT(Calls(), HasSubstr("|EveryTiny|Seeds|NOT_BUILT|slow\n"));
-  EXPECT_THAT(Calls(), HasSubstr("|Seeds|NodeDisk|NOT_BUILT|slow\n"));
   EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_SANITIZE=thread\n"));
   EXPECT_THAT(Calls(), Not(HasSubstr("ctest --test-dir " + Path("build/release"))));
 }
@@ -373,41 +357,24 @@ TEST_F(LauncherFuzz, OnlyTheNightlySelftestFuzzes) {
 }
 
 TEST_F(LauncherFuzz, ANightGoesOnAfterAFailureResumesAndListsWhatDidNotPass) {
-  Tool("ctest", Log("ctest \"$@\"") +
-                    "\necho '1/3 Test #1: a ...   Passed  1.5 sec\n2/3 Test #2: b ...***Skipped  0 "
-                    "sec\n3/3 Test #3: c ...***Timeout  9 sec'; exit 8");
+  Ctest(Log("ctest \"$@\"") +
+        "\necho '1/3 Test #1: a ...   Passed  1.5 sec\n2/3 Test #2: b ...***Skipped  0 "
+        "sec\n3/3 Test #3: c ...***Timeout  9 sec'; exit 8");
   fs::create_directory(root_.path() / "harness/package");
   Tool("../harness/package/package.sh", "exit 1");
   Tool("../harness/package/try_systems.sh", "");
   EXPECT_EQ(Launch("selftest --nightly --share 5").exit_code, 254);
   EXPECT_THAT(Launch("selftest --nightly --share 2").output,
               HasSubstr("failed: c\nskipped: b\n1 passed, 1 failed, 1 skipped\n"));
-  EXPECT_THAT(Calls(), testing::EndsWith("-R Late\n"));
+  EXPECT_THAT(Calls(), HasSubstr("-I 0,0,1,2 "));
   fs::remove(Path("log"));
   const ProgramResult night = Launch("selftest --nightly");
   EXPECT_EQ(night.exit_code, 1);
   EXPECT_THAT(night.output, HasSubstr("failed: night_packages\n"));
   EXPECT_THAT(night.output, HasSubstr("3 passed, 3 failed, 2 skipped\n"));
-  EXPECT_THAT(Calls(), Not(HasSubstr("-R Late")));
+  EXPECT_THAT(Calls(), Not(HasSubstr("-I 0,0,1,2 ")));
   Launch("selftest --nightly");
-  EXPECT_THAT(Calls(), HasSubstr("-R Late"));
-}
-
-TEST_F(Launcher, ATestThatPassedOnlyAtTheSecondAttemptIsNamed) {
-  FailOnce("etcd 'etcd.Runs/1  # (2)'", "Start 2: Launcher.SanitizersRun");
-  const ProgramResult result = Launch("selftest");
-  EXPECT_EQ(result.exit_code, 0) << result.output;
-  EXPECT_THAT(result.output, HasSubstr("passed only at the second attempt: etcd\n"));
-  EXPECT_THAT(Calls(), HasSubstr(R"(-R ^etcd$|^etcd\.Runs/1  # \(2\)$)"));
-  FailOnce("etcd", "", "***Skipped");
-  EXPECT_EQ(Launch("selftest").exit_code, 1);
-}
-
-TEST_F(Launcher, OtherTestsAndReportsOfSanitizersGetNoSecondAttempt) {
-  FailOnce("etcd checker");
-  EXPECT_EQ(Launch("selftest").exit_code, 1);
-  FailOnce("etcd", "WARNING: ThreadSanitizer: data race");
-  EXPECT_EQ(Launch("selftest").exit_code, 1);
+  EXPECT_THAT(Calls(), HasSubstr("-I 0,0,1,2 "));
 }
 
 TEST_F(Launcher, OnlyWithStrictAreWarningsAndUnexpectedSkipsErrors) {
@@ -421,6 +388,7 @@ TEST_F(Launcher, OnlyWithStrictAreWarningsAndUnexpectedSkipsErrors) {
   EXPECT_EQ(strict.exit_code, 1);
   EXPECT_THAT(strict.output, HasSubstr("unexpected skip: c_test.cc:2: no /dev/fuse\n"));
   EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_WERROR=ON"));
+  EXPECT_EQ(RunShell(Environment() + "CLEAVE_STRICT=1 ./cleave selftest").exit_code, 1);
   root_.Write(log, expected);
   EXPECT_EQ(Launch("selftest --strict").exit_code, 0);
 }
@@ -447,37 +415,23 @@ TEST_F(Launcher, ShowsTheProgressOfTheBuild) {
 }
 
 TEST_F(Launcher, ShowsTheProgressOfTheTestsWhileTheyRun) {
-  Tool("ctest",
-       "echo ' 1/20 Test  #7: a ...***Failed  0.5 sec'\n"
-       "timeout 60 sh -c 'until grep -q \"ran 1 of 20 tests in .*; 1 failed\" said; do "
-       "sleep 0.1; done'");
+  Ctest(
+      "echo ' 1/20 Test  #7: a ...***Failed  0.5 sec'\n"
+      "timeout 60 sh -c 'until grep -q \"ran 1 of 20 tests in .*; 1 failed\" said; do "
+      "sleep 0.1; done'");
   EXPECT_EQ(RunShell("(" + Environment() + "./cleave selftest 2>said)").exit_code, 0);
 }
 
 TEST_F(Launcher, WithStrictItListsTheSlowestTestsFirst) {
-  Tool("ctest", "printf '1/3 Test #1: %s ...   Passed  %s sec\\n' a 20.1 b 9.5 c 100.2");
+  Ctest("printf '1/3 Test #1: %s ...   Passed  %s sec\\n' a 20.1 b 9.5 c 100.2");
   EXPECT_THAT(Launch("selftest --strict").output,
               HasSubstr("slow:  100 s c\nslow:   20 s a\ncleave"));
 }
 
-TEST_F(Launcher, AChangedTargetDoesNotWaitForItsTurn) {
-  root_.Write("harness/tools/tiers.txt",
-              "Fixed slow - - - -\nPlain slow - - - 1\nA slow - - - 1 raft\n"
-              "B slow - - - 2 b shared\n");
-  root_.Write("targets/raft/README.md", "");
-  root_.Write("targets/shared/client.py", "");
-  const ProgramResult result = RunShell(Environment() + R"(bash -c '. harness/tools/night.sh
-      git init -q; git add targets; before=$(git write-tree); left_to_their_turns $before
-      echo new | tee targets/raft/README.md >targets/shared/client.py
-      left_to_their_turns $before')");
-  EXPECT_EQ(result.output, "Plain|A|B\nPlain|A\n");
-}
-
-TEST_F(Launcher, AChoiceOfNoTestIsBadUsageAndFailedTestsExit1) {
-  Tool("ctest", "echo 'No tests were found!!!'; exit 8");
-  EXPECT_EQ(Launch("selftest -R nothing").exit_code, 254);
+TEST_F(Launcher, AFailureOfCtestExits255AndFailedTestsExit1) {
+  Ctest("echo 'No tests were found!!!'; exit 8");
   EXPECT_EQ(Launch("selftest").exit_code, 255);
-  Tool("ctest", "echo '50% tests passed, 1 tests failed out of 2'; exit 8");
+  Ctest("echo '50% tests passed, 1 tests failed out of 2'; exit 8");
   EXPECT_EQ(Launch("selftest").exit_code, 1);
 }
 

@@ -6,7 +6,7 @@ system_packages="
 git:clones the checkout
 mmdebstrap:makes bare systems"
 
-# choose_turn NUMBER|DATE: chooses the tests of one turn of CI's rotation. Each day has the next one.
+# choose_turn NUMBER|DATE: sets the number of a turn of CI's rotation. Each day has the next one.
 choose_turn() {
   local number=$1 turns seconds
   turns=$(awk '!/^#/ && $6 + 0 > most { most = $6 + 0 } END { print most }' harness/tools/tiers.txt)
@@ -17,18 +17,7 @@ choose_turn() {
     misuse "--turn needs a number from 1 to $turns, or a date like 2027-01-31"
   echo "cleave: turn $number of $turns; to repeat it: ./cleave selftest --turn $number"
   # shellcheck disable=SC2034
-  include=$(tests_with 6 "$number")
-}
-
-# left_to_their_turns COMMIT: one pattern for the slow tests that have a turn. It leaves out the rows
-# whose folders have changed since the commit.
-left_to_their_turns() {
-  local row
-  awk '!/^#/ && $2 == "slow" && $6 != "-"' harness/tools/tiers.txt | while read -ra row; do
-    if [ ${#row[@]} = 6 ] || git -C targets diff --quiet "$1" -- "${row[@]:6}" ':!*.md'; then
-      echo "${row[0]}"
-    fi
-  done | paste -sd '|'
+  turn=$number
 }
 
 night_sanitizers() {
@@ -55,20 +44,18 @@ night_packages() {
 
 # run_share NUMBER LOG: prints "passed", "failed" or "skipped", the name, and the seconds.
 run_share() {
-  local patterns choice start=$SECONDS
-  patterns=$(tests_with 3 "$1")
-  if [[ $patterns = night_* ]]; then
+  local task start=$SECONDS
+  task=$(awk -v share="$1" '/^night_/ && $3 == share { print $1 }' harness/tools/tiers.txt)
+  if [ -n "$task" ]; then
     # Only in the background does a function stop at its first error while its caller goes on.
-    "$patterns" >"$2" 2>&1 &
+    "$task" >"$2" 2>&1 &
     if wait $!; then echo -n passed; else echo -n failed; fi
-    echo " $patterns $((SECONDS - start))"
+    echo " $task $((SECONDS - start))"
     return
   fi
-  choice=(-R "$patterns")
-  [ -n "$patterns" ] || choice=(-E "$(tests_with 2 night)")
-  # The failures are in the log.
-  ctest --test-dir "$build" --output-on-failure --no-tests=error -j2 "${choice[@]}" \
-    "${ctest_options[@]}" >"$2" 2>&1 9>&- || true
+  choose_tests "$build" --any "share-$1"
+  echo "cleave: running $(wc -l <"$build/chosen") tests" >&2
+  run_chosen "$build" -j2 "${ctest_options[@]}" >"$2" || true  # The failures are in the log.
   awk '/^ *[0-9]+\/[0-9]+ +Test +#/ {
          print (/ Passed / ? "passed" : /\*Skipped / ? "skipped" : "failed"), $4, $(NF - 1)
        }' "$2" | grep . || echo "failed share-$1-ran-no-test 0"

@@ -25,17 +25,18 @@ python3-pymysql:the client of two shipped migrations
 mariadb-backup:the tool of a shipped migration"
 
 # What the user asked of selftest: which tests, what else ctest is told, and what runs beside them.
-include='' exclude='' ctest_options=() sanitizers='' nightly='' strict='' slow='' all='' core='' share='' turn=''
+include='' exclude='' ctest_options=() sanitizers='' nightly='' slow='' all='' core='' share='' turn='' since=''
 parse_selftest() {
   while [ $# -gt 0 ]; do
     case $1 in
-      -R | -E | -j | --repeat | --timeout | --share | --turn)
+      -R | -E | -j | --repeat | --timeout | --share | --turn | --since)
         [ $# -gt 1 ] || misuse "$1 needs a value; see: ./cleave selftest --help"
         case $1 in
           -R) include=$2 ;;
           -E) exclude=$2 ;;
           --share) share=$2 ;;
           --turn) turn=$2 ;;
+          --since) since=$2 ;;
           *) ctest_options+=("$1" "$2") ;;
         esac
         shift
@@ -54,6 +55,7 @@ parse_selftest() {
   [ -z "$slow" ] || [ -z "$include" ] || misuse "-R also chooses among the slow tests: leave out --slow"
   [ -z "$core" ] || [ "$sanitizers,$nightly" = 1, ] || misuse "--core goes with --sanitizers, and not with --nightly"
   [ -z "$share" ] || [ -n "$nightly" ] || misuse "--share goes with --nightly"
+  [ -z "$since" ] || [ -n "$turn" ] || misuse "--since goes with --turn"
   [ -z "$turn" ] || [ -z "$include$slow$all$nightly$sanitizers" ] || misuse "--turn chooses the tests itself"
 }
 
@@ -66,32 +68,43 @@ test_programs() {
       program=${list##*/}
       names=$(xargs -d '\n' sed -nE 's/^TEST(_F|_P)?\((\w+), (\w+)\).*/\2.\3/p' <"$list")
       # grep -q would end the pipe early, and sed's SIGPIPE would hide the match.
-      sed "s/^/${program%_test}:/" <<<"$names" | grep -E -- "$include" >/dev/null && chosen+=("$program")
+      sed "s/^/${program%_test}:/" <<<"$names" | grep -E -- "$include" &>/dev/null && chosen+=("$program")
     done
   fi
   [ ${#chosen[@]} -gt 0 ] || chosen=(tests)
   echo "${chosen[@]}"
 }
 
-# tests_with COLUMN VALUE: one pattern for the tests that have this value in harness/tools/tiers.txt.
-tests_with() {
-  awk -v column="$1" -v value="$2" '!/^#/ && $column == value { print $1 }' harness/tools/tiers.txt |
-    paste -sd '|'
+# choose_tests DIRECTORY OPTION…: lists them in DIRECTORY/chosen. The options are choose_tests.py's.
+choose_tests() {
+  python3 -B harness/tools/choose_tests.py "$@" "--include=$include" "--exclude=$exclude" \
+    "--since=$since" >"$1/chosen" 9>&- || exit
 }
 
-# second_attempt DIRECTORY: repeats the failed tests if all of them start a real server, because
-# somebody else's server may lose a race on a busy machine. Fails if there is no second attempt.
+# run_chosen DIRECTORY OPTION…: ctest does not inherit the lock, because a process that a test leaves
+# behind would keep it. The range has only number 0, which no test has. An empty one would mean all.
+run_chosen() {
+  ctest --test-dir "$1" --output-on-failure --no-tests=error \
+    -I "0,0,1,$(cut -d ' ' -f 1 "$1/chosen" | paste -sd ,)" "${@:2}" 2>&1 9>&-
+}
+
+show_failures() { grep -vE '^ *Start |Passed|Skipped' "$1/ctest.log" || true; }
+
+# second_attempt DIRECTORY: repeats the failed tests if they deserve it, and fails unless they pass.
 second_attempt() {
-  local failed names
+  local kept
   [[ " ${ctest_options[*]} " != *" --"@(repeat|stop-on-failure)" "* ]] || return 1
-  ! grep -qE 'Sanitizer:|runtime error:' "$1/ctest.log" || return 1
-  failed=$(sed -nE '/tests FAILED:/,$s/^\s*[0-9]+ - (.*) \(.*/\1/p' "$1/ctest.log")
-  [ -n "$failed" ] && ! grep -qvE -- "$(tests_with 5 server)" <<<"$failed" || return 1
-  # --rerun-failed goes by the tests' numbers, which change if ctest has listed them again meanwhile.
-  names=$(sed 's/[][\\.*+?^$()|]/\\&/g; s/.*/^&$/' <<<"$failed" | paste -sd '|')
-  ctest --test-dir "$1" --output-on-failure -R "$names" 2>&1 9>&- | tee -a "$1/ctest.log" |
-    grep -cE 'Test +#.* Passed ' | grep -qx "$(wc -l <<<"$failed")" || return 1
-  sed 's/^/passed only at the second attempt: /' <<<"$failed"
+  choose_tests "$1" --failed-in "$1/ctest.log"
+  [ -s "$1/chosen" ] || return 1
+  mkdir -p "$1/retried"
+  kept=$1/retried/$(date -u +%FT%H%M%S)-$$.log
+  show_failures "$1" >"$kept"
+  run_chosen "$1" | tee -a "$1/ctest.log" |
+    grep -cE 'Test +#.* Passed ' | grep -qx "$(wc -l <"$1/chosen")" || return 1
+  # CI may keep nothing but the output.
+  sed 's/^/first attempt: /' "$kept"
+  sed 's/^[0-9]*/passed only at the second attempt:/' "$1/chosen"
+  echo "cleave: the log of the first attempt is $kept"
 }
 
 # report_skips "REASONS": with --strict, only the reasons of harness/tools/expected_skips.txt pass.
@@ -109,25 +122,24 @@ report_slowest() {
     sort -k2,2nr | sed -n 1,30p
 }
 
-# run_tests DIRECTORY error|ignore [EXCLUDED]: prints the summary, and each skipped test with its
+# run_tests DIRECTORY error|ignore OPTION…: prints the summary, and each skipped test with its
 # reason. The second word: what it is when the user's choice leaves no test.
 run_tests() {
-  local dir=$1 no_tests=$2 excluded=${3:-} status=0 choice=() skips
-  [ -z "$exclude" ] || excluded=${excluded:+$excluded|}$exclude
-  [ -z "$include" ] || choice+=(-R "$include")
-  [ -z "$excluded" ] || choice+=(-E "$excluded")
-  # Many tests wait for servers, so it takes four at once to keep two cores busy. ctest does not
-  # inherit the lock, because a process that a test leaves behind would keep it.
-  ctest --test-dir "$dir" --output-on-failure --no-tests="$no_tests" -j4 "${choice[@]}" \
-    "${ctest_options[@]}" 2>&1 9>&- | tee "$dir/ctest.log" | show_progress || status=$?
+  local dir=$1 status=0 skips
+  choose_tests "$dir" "${@:3}"
+  if [ ! -s "$dir/chosen" ]; then
+    [ -n "$include$exclude" ] || fail "$dir has no such tests"
+    [ "$2" = ignore ] || misuse "these options choose no test; those of the night need --nightly"
+    return
+  fi
+  echo "cleave: running $(wc -l <"$dir/chosen") tests"
+  # Many tests wait for servers, so it takes four at once to keep two cores busy.
+  run_chosen "$dir" -j4 "${ctest_options[@]}" | tee "$dir/ctest.log" | show_progress || status=$?
   [ -z "$strict" ] || report_slowest "$dir/ctest.log"
   skips=$(sed -n '/: Skipped$/{N;s|.*/\([^/]*\) Skipped\n|\1 |p}' \
     "$dir/Testing/Temporary/LastTest.log" 2>/dev/null || true)
   if [ $status != 0 ] && ! second_attempt "$dir"; then
-    { grep -vE '^ *Start |Passed|Skipped' "$dir/ctest.log" || true; }
-    if [ -n "$include$exclude" ] && grep -q 'No tests were found' "$dir/ctest.log"; then
-      misuse "these options choose no test; those of the night need --nightly"
-    fi
+    show_failures "$dir"
     grep -q 'tests passed' "$dir/ctest.log" || fail "ctest failed in $dir"
     echo "cleave: tests failed in $dir" >&2
     exit 1
@@ -139,23 +151,21 @@ run_tests() {
 # run_sanitized NAME SANITIZER TARGET…: runs the unit tests in a build of their own. A few random
 # histories are enough to find errors of memory. tiers.txt says which tests are left out.
 run_sanitized() {
-  local dir=$base/$1 left_out quick=OFF histories=5000
-  left_out=$(tests_with 2 unsanitized)
+  local dir=$base/$1 left_out=(unsanitized not-built) quick=OFF histories=5000
   [ -n "$nightly" ] || quick=ON
   if [ -z "$nightly" ] || [ "$2" = thread ]; then
     histories=1000
     local -x CLEAVE_SEEDS=${CLEAVE_SEEDS:-0-9}
-    left_out+="|$(tests_with 2 sweep)"
+    left_out+=(sweep)
   fi
   if [ "$2" = thread ]; then
     local -x TSAN_OPTIONS="suppressions='$root/harness/tools/thread_suppressions.txt' ${TSAN_OPTIONS:-}"
-    left_out+="|$(tests_with 2 no-tsan)"
+    left_out+=(no-tsan)
   fi
   echo "cleave: unit tests with -fsanitize=$2"
   make_targets "$dir" \
     "-DCLEAVE_TESTS=ON -DCLEAVE_BENCHMARKS=OFF -DCLEAVE_QUICK_SANITIZE=$quick -DCLEAVE_SANITIZE=$2" "${@:3}"
-  # ctest names programs that were not built NOT_BUILT, and fails them.
-  CLEAVE_ORACLE_HISTORIES=${CLEAVE_ORACLE_HISTORIES:-$histories} run_tests "$dir" ignore "$left_out|NOT_BUILT"
+  CLEAVE_ORACLE_HISTORIES=${CLEAVE_ORACLE_HISTORIES:-$histories} run_tests "$dir" ignore --without "${left_out[@]}"
 }
 
 # check_syntax DIRECTORY BUILT…: shows that the compiler also accepts those units of the program that
@@ -177,7 +187,7 @@ selftest() {
   local start=$SECONDS programs threads=(cleave_run_test cleave_history_example)
   # These read foreign input, run coroutines and make system calls, with a quarter of the object code.
   local core_tests=(cleave_{history,run,cluster,nemesis}_test cleave_history_example)
-  local left_out=
+  local tiers=(quick)
   parse_selftest "$@"
   # shellcheck source=/dev/null
   source harness/tools/night.sh
@@ -192,18 +202,19 @@ selftest() {
     make_targets "$build" "$compiler -DCLEAVE_TESTS=ON -DCLEAVE_OPTIMISE=hot" build.ninja
     read -ra programs <<<"$(test_programs "$build")"
     build_release hot "${programs[@]}"
-    echo "cleave: built after $((SECONDS - start)) s; running the tests"
+    echo "cleave: built after $((SECONDS - start)) s"
   fi
   if [ -n "$nightly" ] && [ -z "$include$exclude" ]; then
     run_night "$share"
-  elif [ -n "$nightly$turn" ]; then
+  elif [ -n "$nightly" ]; then
     run_tests "$build" error
   elif [ -z "$sanitizers" ]; then
     # Without this number the tests compare all tiny histories, and many more random ones.
     export CLEAVE_ORACLE_HISTORIES=${CLEAVE_ORACLE_HISTORIES:-10000}
-    [ -z "$slow" ] || include=$(tests_with 2 slow)
-    [ -n "$include$all" ] || left_out=$(tests_with 2 slow)
-    run_tests "$build" error "${left_out:+$left_out|}$(tests_with 2 night)"
+    [ -z "$include$all" ] || tiers=(quick slow)
+    [ -z "$slow" ] || tiers=(slow)
+    [ -z "$turn" ] || tiers=("turn-$turn" ${since:+due})
+    run_tests "$build" error --any "${tiers[@]}"
   else
     if [ -n "$core" ]; then
       run_sanitized asan address,undefined "${core_tests[@]}"
@@ -215,5 +226,6 @@ selftest() {
     run_sanitized tsan thread "${threads[@]}"
   fi
   echo "cleave: selftest passed in $((SECONDS - start)) s"
-  [ -z "$left_out" ] || echo "cleave: ./cleave selftest --slow runs the slow tests, which were left out"
+  [ "${tiers[*]}$nightly$sanitizers" != quick ] ||
+    echo "cleave: ./cleave selftest --slow runs the slow tests, which were left out"
 }

@@ -160,6 +160,10 @@ def main(program, page, heading=None):
         os.chdir(cleanup.enter_context(tempfile.TemporaryDirectory()))
         for name, source in re.findall(r"Copy \[`(\S+)`\]\((\S+)\)", text):
             shutil.copy(page.parent / source, name)
+        for name in re.findall(r" (targets/\S+)", " ".join(step[0] for step in steps)):
+            if (page.parent / name).is_file():  # The README's commands run in a checkout.
+                Path(name).parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy(page.parent / name, name)
         redis = start_redis(cleanup) if STAGING in text else STAGING
         for command, comment, shown in steps:
             if re.search(r"--connect|--cluster", command) and STAGING not in command:
