@@ -8,11 +8,9 @@
 #include "nemesis/actions/action_work.h"
 #include "nemesis/choice.h"
 #include "nemesis/majority.h"
-#include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/schedules/cues.h"
 #include "nemesis/settle.h"
-#include "nemesis/storm/storm.h"
 
 namespace cleave {
 namespace {
@@ -77,9 +75,6 @@ Nemesis::Nemesis(Cluster& cluster, Target& target, uint64_t seed,
       schedule_file_(schedule_file),
       names_(std::move(names)) {
   for (const FaultInfo& info : faults) states_.push_back({&info, "", info.make(), nullptr});
-  if (const State* storm = FindState({true, kStorm})) {
-    points_.store_timeout = [storm] { return MeasuredTimeout(*storm->fault); };
-  }
   schedule_.nodes = static_cast<int>(cluster.nodes().size());
   WriteSchedule();
 }
@@ -141,13 +136,17 @@ void Nemesis::TellActions() const {
   for (const State& state : states_) {
     if (!state.active || IsAction(*state.info)) continue;
     ++board->active_faults;
-    if (StallsAtLogs(state.parameters)) continue;
-    const Strikes strikes = state.info->strikes;
+    const Strikes strikes = state.row->strikes;
     if (strikes == Strikes::kNodes || strikes == Strikes::kLinks) board->nodes_away = true;
     if (strikes != Strikes::kNodes || !state.parameters.contains("nodes")) continue;
     for (const Json& node : state.parameters["nodes"])
       board->struck.insert(node.get<std::string>());
   }
+}
+
+void Nemesis::State::Select(const Json& requested) {
+  const FaultInfo* const last = std::exchange(row, &SelectedRow(*info, requested));
+  if (row != last && (row->separate || last->separate)) fault = row->make();
 }
 
 Nemesis::State* Nemesis::FindState(const FaultOperation& operation) {
@@ -164,14 +163,14 @@ Nemesis::State* Nemesis::FindState(const FaultOperation& operation) {
 
 asio::awaitable<Json> Nemesis::Choose(State& state, Json parameters) {
   parameters = co_await names_.PutNodes(context_, std::move(parameters));
-  if (state.info->strikes == Strikes::kNodes) co_await SettleCluster(cluster_);
+  if (state.row->strikes == Strikes::kNodes) co_await SettleCluster(cluster_);
   parameters = co_await state.fault->Choose(context_, std::move(parameters));
   if (std::ranges::count(keep_majority_, state.info->name) > 0) {
     // While another fault is active, waiting would only hold up its end.
     const std::chrono::seconds patience(HealOps().empty() ? 5 : 0);
     co_await RequireMajorityLeft(context_, parameters, patience);
   }
-  const char* struck = state.info->strikes == Strikes::kLinks ? "links" : "nodes";
+  const char* struck = state.row->strikes == Strikes::kLinks ? "links" : "nodes";
   for (const State& other : states_) {
     if (!other.active || other.info != state.info) continue;
     const Json taken = other.parameters.value(struck, Json::array());
@@ -192,6 +191,7 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
   std::optional<Failure> failure;
   Json parameters;
   try {
+    state.Select(invocation.value);
     parameters = co_await Choose(state, invocation.value);
   } catch (...) {
     failure = Failure{"choose", ExceptionText(std::current_exception())};
@@ -208,14 +208,14 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
   if (StrikesAtPoints(*state.info)) {
     AttachPointFault(state);
   } else {
-    fatal_.Starts(*state.info, state.which, parameters);
+    fatal_.Starts(*state.row, state.which, parameters);
   }
   state.effective = false;
   Json value = std::move(parameters);
   value["evidence"] = co_await InjectAndObserve(state, &failure);
   if (cues_ != nullptr) cues_->calls().Explain(state.info->name, &value["evidence"]);
   // Checkers see only the history, and leases may end at any time while clocks are wrong.
-  if (state.info->strikes == Strikes::kClocks) value["evidence"]["clocks"] = true;
+  if (state.row->strikes == Strikes::kClocks) value["evidence"]["clocks"] = true;
   fatal_.Injected(state.info->name, state.which);
   co_return Complete(std::move(value), failure);
 }
@@ -226,7 +226,7 @@ void Nemesis::AttachPointFault(State& state) {
     schedule_.faults[entry].value = state.parameters = parameters;
     TryWriteSchedule();
     TellActions();
-    if (may_end) fatal_.Starts(*state.info, state.which, parameters);
+    if (may_end) fatal_.Starts(*state.row, state.which, parameters);
   };
   const std::string name = state.info->name + (state.which.empty() ? "" : "#" + state.which);
   static_cast<PointFault&>(*state.fault).Attach(&points_, name, amend);
@@ -260,7 +260,7 @@ asio::awaitable<Evidence> Nemesis::InjectAndObserve(State& state, std::optional<
   try {
     co_await state.fault->Inject(context_, state.parameters);
     co_await SettleCluster(cluster_);
-    const Strikes strikes = state.info->strikes;
+    const Strikes strikes = state.row->strikes;
     if (strikes == Strikes::kLinks || strikes == Strikes::kPackets)
       state.traffic = cluster_.network().Traffic();
   } catch (...) {

@@ -70,6 +70,10 @@ class Nemesis : public NemesisDriver {
     bool effective = false;  // took effect at any time since the last start
     Json lasting = {};       // nodes on which it leaves something that nobody can heal
     std::map<Link, LinkTraffic> traffic = {};  // when it began, if it strikes the network
+    const FaultInfo* row = info;               // of the last start's selector
+
+    /// Takes the row for a start with these parameters, and the Fault that this row needs.
+    void Select(const Json& requested);
   };
   /// An error symbol, with the text of the exception.
   struct Failure {

@@ -14,13 +14,11 @@
 #include "harness/run/generators/generator_parts.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
-#include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_book.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"
 #include "nemesis/schedules/start_time.h"
-#include "nemesis/storm/storm.h"
 
 namespace cleave {
 namespace {
@@ -41,10 +39,10 @@ struct Stream {
   int64_t recovered = 0;    // INT64_MAX while the fault is active
   const StoreAction* action = nullptr;
   const PointBook* points = nullptr;  // for a fault at points, which keeps its own time
-  bool at_logs = false;               // stalls at log lines, which go on beside other stalls
+  const FaultInfo* row = nullptr;     // that of the fault, or of a separate selector
 
   /// Whether it need not wait for room.
-  bool Free() const { return (action != nullptr || at_logs) && shape.nodes == 0; }
+  bool Free() const { return (action != nullptr || row->Has(kInBackground)) && shape.nodes == 0; }
   void ChooseShape() { shape = shapes[random.Below(shapes.size())]; }
 };
 
@@ -122,16 +120,16 @@ class Package : public Generator {
   /// Starts or stops the stream's fault at this time.
   Op Advance(Stream& stream, int64_t time) const {
     stream.active = !stream.active;
-    Op op =
-        MakeOp(FaultOperation{stream.active, stream.fault, stream.at_logs ? kLogShape : ""}.name());
+    Op op = MakeOp(FaultOperation{stream.active, stream.fault, stream.row->selector}.name());
     const int64_t length = interval_ / 2 + static_cast<int64_t>(stream.random.Unit() * interval_);
     // An action takes only a moment, so it must come often to meet the start of a fault.
     stream.due = time + (stream.Free() ? length / 2 : length);
     if (stream.points != nullptr) stream.due = time + std::min(length / 20, 50 * kMillisecond);
-    // A storm has calm rounds of its own.
-    if (stream.fault == kStorm && stream.active) stream.due = time + 8 * length;
-    // These stalls have rests of their own. They stop only so that calm phases can begin.
-    if (stream.at_logs && stream.Free()) stream.due = time + (stream.active ? 12 * interval_ : 0);
+    // These two have rests of their own. They stop only so that calm phases can begin.
+    if (stream.row->Has(kForcesElections) && stream.active) stream.due = time + 8 * length;
+    if (stream.row->Has(kInBackground) && stream.Free()) {
+      stream.due = time + (stream.active ? 12 * interval_ : 0);
+    }
     if (!stream.active) {
       stream.recovered = time + interval_ / 2;
       stream.ChooseShape();
@@ -227,12 +225,13 @@ Json OnRole(const FaultInfo& fault, const std::string& name, const std::vector<N
 
 Stream& StreamOf(const std::string& word, uint64_t seed, std::vector<Stream>* streams) {
   const std::string fault = RequestedFault(word).fault;
-  const bool at_logs = word == kLogStalls;
+  const FaultInfo* row = ResolveFault(word);
+  if (!row->separate) row = FindFault(fault);
   for (Stream& stream : *streams) {
-    if (stream.fault == fault && stream.at_logs == at_logs) return stream;
+    if (stream.row == row) return stream;
   }
   streams->push_back({fault, {}, Random::For(seed, "nemesis " + fault)});
-  streams->back().at_logs = at_logs;
+  streams->back().row = row;
   return streams->back();
 }
 
@@ -245,7 +244,6 @@ size_t Kinds(const std::vector<std::string>& faults) {
 /// How many nodes the fault takes away from the others.
 int Taken(const FaultInfo& fault, const std::string& shape, int nodes) {
   const bool takes = fault.strikes == Strikes::kNodes || fault.strikes == Strikes::kLinks;
-  if (fault.name == kStallPoint && shape == kLogShape) return 0;
   if (fault.one_by_one) return 1;
   return takes ? NodesTaken(shape, nodes) : 0;
 }
@@ -269,13 +267,13 @@ std::vector<Stream> MakeStreams(const std::vector<std::string>& faults, int node
   std::vector<std::string> rivals = faults;
   std::erase_if(rivals, [&](const std::string& word) {
     const StoreAction* action = FindAction(actions, RequestedFault(word).fault);
-    return word == kLogStalls || (action != nullptr && !action->disrupts);
+    return ResolveFault(word)->Has(kInBackground) || (action != nullptr && !action->disrupts);
   });
   const bool all_shapes = overlap == "any" || Kinds(rivals) == 1;
   std::vector<Stream> streams;
   for (const std::string& word : faults) {
     const RequestedFault requested(word);
-    const FaultInfo& info = *FindFault(requested.fault);
+    const FaultInfo& info = *ResolveFault(word);
     Stream& stream = StreamOf(word, seed, &streams);
     stream.action = FindAction(actions, requested.fault);
     const auto add = [&](const std::string& shape) {
@@ -392,7 +390,7 @@ GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes,
       stream.due =
           now + interval / 10 + static_cast<int64_t>(stream.random.Unit() * 0.4 * interval);
       stream.ChooseShape();
-      if (StrikesAtPoints(*FindFault(stream.fault)) && !stream.at_logs) stream.points = points;
+      if (StrikesAtPoints(*stream.row) && !stream.row->Has(kInBackground)) stream.points = points;
     }
     return std::make_shared<Package>(interval, LargestMinority(nodes), std::move(started), actions);
   }));

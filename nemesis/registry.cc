@@ -3,10 +3,13 @@
 #include "nemesis/registry.h"
 
 #include <algorithm>
+#include <csignal>
 
+#include "harness/base/json_at.h"
 #include "harness/run/faults/deletable_pod.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
+#include "nemesis/exit_signs.h"
 #include "nemesis/faults.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/storm/storm.h"
@@ -40,21 +43,44 @@ FaultInfo OfDisks(const char* name, const char* summary) {
   return {name, "disk", summary, NodeShapes(), make, Strikes::kNodes, kFuse};
 }
 
-FaultInfo Having(unsigned traits, FaultInfo row, Excuses excuses = Excuses::kNothing) {
+FaultInfo Having(unsigned traits, FaultInfo row, Excuses excuses = Excuses::kNothing,
+                 ExitSigns signs = {}) {
   row.traits = traits;
   row.excuses = excuses;
+  row.exit_signs = std::move(signs);
   return row;
 }
 
 /// A correct store need not survive the loss of synced data, so no package has such a fault.
-FaultInfo Losing(Excuses excuses, FaultInfo row) {
+FaultInfo Losing(Excuses excuses, const ExitSigns& signs, FaultInfo row) {
   row.only_by_name = true;
-  return Having(kMayLoseItsDisks, std::move(row), excuses);
+  return Having(kMayLoseItsDisks | kNeedsAllMembers | kLeavesDamage, std::move(row), excuses,
+                signs);
 }
 
 FaultInfo OfClients(const char* name, const char* summary, FaultMaker* make, unsigned traits = 0) {
   return Having(kSparesRunningStore | kNeedsNoMachine | traits,
                 {name, "clients", summary, NodeShapes(), make, Strikes::kPackets});
+}
+
+FaultInfo StormRow() {
+  FaultInfo row = {
+      .name = kStorm,
+      .package = "network",
+      .summary = "holds other links in each of many short rounds, for hundreds of elections",
+      .shapes = StormShapes(),
+      .make = MakeStorm,
+      .strikes = Strikes::kPackets,
+      .needs = kPacketSockets,
+      .only_named = {kMembersStorm, kKillStorm, kPowerStorm},
+      .only_by_name = true,
+      .traits = kForcesElections | kNeedsLocalCluster | kNeedsAllMembers};
+  AddSelectorRow(&row, kMembersStorm).traits |= kChangesMembers;
+  AddSelectorRow(&row, kKillStorm).traits |= kEndsServers | kKillsServers;
+  FaultInfo& power = AddSelectorRow(&row, kPowerStorm);
+  power.traits |= kEndsServers | kKillsServers;
+  power.also_needs = kFuse;
+  return row;
 }
 
 }  // namespace
@@ -65,6 +91,7 @@ std::span<const FaultInfo> Faults() {
   constexpr unsigned kSafe = kSparesRunningStore;
   constexpr unsigned kKills = kEndsServers | kKillsServers;
   static const std::vector<std::string> one = {"one", "leader"};
+  static const ExitSigns damaged = {kWordsOfDamage, SIGBUS};
   static const FaultInfo kFaults[] = {
       Having(kSafe | kSilencesNodes, {"partition", "network", "drops packets between nodes",
                                       PartitionShapes(), MakePartition, Strikes::kLinks}),
@@ -74,22 +101,15 @@ std::span<const FaultInfo> Faults() {
       Having(kSafe, OfPackets<kReorder>("reorder", "later packets between nodes overtake some")),
       Having(kSafe | kMayFitChecksums,
              OfPackets<kCorrupt>("corrupt", "some packets between nodes are damaged",
-                                 {kUndetected})),
+                                 {kUndetected}),
+             Excuses::kNothing, damaged),
       Having(kSafe, OfPackets<kRate>("rate", "links between nodes are slow")),
       Having(kSafe, OfPackets<kReset>("reset", "connections between nodes break")),
       Having(kSafe, OfPackets<kFlap>("flap", "links between nodes go down and up again and again")),
       Having(kSafe | kSilencesNodes,
              {"hold", "network", "holds packets between nodes back, and releases them in order",
               PartitionShapes(), MakeHold, Strikes::kLinks, kPacketSockets}),
-      {.name = kStorm,
-       .package = "network",
-       .summary = "holds other links in each of many short rounds, for hundreds of elections",
-       .shapes = StormShapes(),
-       .make = MakeStorm,
-       .strikes = Strikes::kPackets,
-       .needs = kPacketSockets,
-       .only_named = {kMembersStorm, kKillStorm, kPowerStorm},
-       .only_by_name = true},
+      StormRow(),
       Having(kSafe | kSilencesNodes,
              {"pause", "process", "stops all processes of nodes (SIGSTOP), later continues them",
               NodeShapes(), MakePause}),
@@ -103,13 +123,13 @@ std::span<const FaultInfo> Faults() {
              {"oom-kill", "process",
               "kills the largest process of nodes, as the kernel does without memory", NodeShapes(),
               MakeOomKill, Strikes::kNodes, "", "crash"},
-             Excuses::kGivingUp),
+             Excuses::kGivingUp, {kWordsOfKill, SIGKILL}),
       Having(kSafe | kEndsServers,
              {"shutdown", "process",
               "asks the servers of nodes to end (SIGTERM), later starts them again", NodeShapes(),
               MakeShutdown}),
       Losing(
-          Excuses::kGivingUp,
+          Excuses::kGivingUp, {"removed"},
           {"replace", "process",
            "nodes are lost with their disks, later empty machines replace them", one, MakeReplace}),
       Having(
@@ -118,18 +138,18 @@ std::span<const FaultInfo> Faults() {
            "nodes lose power, and what was not synced; later they start again", PowerLossShapes(),
            MakePowerLoss, Strikes::kNodes, kFuse, "crash", StrictPowerLossShapes()}),
       Having(kHealsByRestart, OfDisks<kFull>("disk-full", "the disks of nodes have no space left"),
-             Excuses::kGivingUp),
+             Excuses::kGivingUp, {kWordsOfFullDisk, SIGBUS}),
       Having(kHealsByRestart,
              OfDisks<kErrors>("disk-errors",
                               "some reads, writes and syncs of nodes end with an I/O error"),
-             Excuses::kGivingUp),
+             Excuses::kGivingUp, {kWordsOfDiskError, SIGBUS}),
       OfDisks<kSlow>("disk-slow", "the disks of nodes are slow"),
-      Losing(Excuses::kEveryNode,
+      Losing(Excuses::kEveryNode, damaged,
              OfDisks<kLies>("disk-lies",
                             "the disks of nodes say that they have synced, and have not")),
       {"clock", "clock", "sets the wall clocks of nodes wrong, later right again", ClockShapes(),
        MakeClock, Strikes::kClocks, "clocks of nodes"},
-      Losing(Excuses::kItsNodes,
+      Losing(Excuses::kItsNodes, damaged,
              {"damage", "disk", "kills a node and damages one of its files, later starts it again",
               DamageShapes(), MakeDamage, Strikes::kNodes, "", "", DamageShapesBeyondQuorum()}),
       {.name = "upgrade",
@@ -139,7 +159,8 @@ std::span<const FaultInfo> Faults() {
        .make = MakeUpgrade,
        .only_named = {kForGood},
        .only_by_name = true,
-       .one_by_one = true},
+       .one_by_one = true,
+       .traits = kNeedsAllMembers | kLeavesDamage},
       {.name = "delete-pod",
        .package = "process",
        .summary = "deletes the Kubernetes pods of nodes, later waits for their successors",
@@ -147,7 +168,7 @@ std::span<const FaultInfo> Faults() {
        .make = MakeDeletePod,
        .needs = kNeedsPods,
        .only_by_name = true,
-       .traits = kSafe | kEndsServers | kMayLoseItsDisks},
+       .traits = kSafe | kEndsServers | kMayLoseItsDisks | kNeedsAllMembers | kLeavesDamage},
       OfClients("answer-lost", "requests of clients arrive, and some answers are lost",
                 MakeAnswerLost),
       OfClients("request-delayed", "some requests arrive late, even after their client gave up",
@@ -161,7 +182,7 @@ std::span<const FaultInfo> Faults() {
        .shapes = one,
        .make = MakeCommandFault,
        .only_by_name = true,
-       .traits = kSafe | kNeedsNoMachine | kMayLoseAnyDisk,
+       .traits = kSafe | kNeedsNoMachine | kMayLoseAnyDisk | kLeavesDamage,
        .excuses = Excuses::kStopping},
       CrashPointRow(),
       ErrorPointRow(),
@@ -183,6 +204,52 @@ const FaultInfo* FindFault(std::string_view name) {
     if (fault.name == name) return &fault;
   }
   return FindDeclaredAction(name);
+}
+
+const FaultInfo& SelectedRow(const FaultInfo& fault, const Json& parameters) {
+  for (const FaultInfo& row : fault.selectors) {
+    if (!row.implied_by.empty() && parameters.contains(row.implied_by)) return row;
+  }
+  // A fault at points records its selector as "how".
+  for (const char* key : {"how", "shape"}) {
+    const std::string selector = TextAt(parameters, key);
+    const auto row = std::ranges::find(fault.selectors, selector, &FaultInfo::selector);
+    if (row != fault.selectors.end()) return *row;
+  }
+  return fault;
+}
+
+const FaultInfo* ResolveFault(std::string_view word, const Json& parameters) {
+  const RequestedFault requested(word);
+  const FaultInfo* const fault = FindFault(requested.fault);
+  if (fault == nullptr) return nullptr;
+  if (!requested.shape) return &SelectedRow(*fault, parameters);
+  const Json named = {{"shape", *requested.shape}};
+  return &SelectedRow(*fault, named);
+}
+
+const FaultInfo* ResolveFault(const FaultOperation& operation, const Json& parameters) {
+  return ResolveFault(operation.fault, parameters);
+}
+
+FaultInfo& AddSelectorRow(FaultInfo* fault, std::string selector) {
+  FaultInfo row = *fault;
+  row.selectors.clear();
+  row.selector = std::move(selector);
+  return fault->selectors.emplace_back(std::move(row));
+}
+
+bool AnyFaultHas(const std::vector<std::string>& words, unsigned any_trait) {
+  return std::ranges::any_of(words, [any_trait](const std::string& word) {
+    const FaultInfo* const row = ResolveFault(word);
+    return row != nullptr && row->Has(any_trait);
+  });
+}
+
+std::vector<std::string> FaultsToProve(std::vector<std::string> named, size_t faults_of_run) {
+  const auto sharpens = [](const std::string& word) { return AnyFaultHas({word}, kOnlySharpens); };
+  if (faults_of_run > 1) std::erase_if(named, sharpens);
+  return named;
 }
 
 bool MayBeSeveral(const FaultInfo& fault) {

@@ -6,6 +6,7 @@
 #include "harness/run/asio.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/named_cluster.h"
+#include "nemesis/registry.h"
 
 namespace cleave {
 namespace {
@@ -29,7 +30,7 @@ std::optional<std::string> Rehearse(const FaultInfo& fault, const Json& paramete
   NoTarget target;
   Random random(0);
   FaultContext context{cluster, target, random};
-  const std::unique_ptr<Fault> made = fault.make();
+  const std::unique_ptr<Fault> made = SelectedRow(fault, parameters).make();
   std::optional<std::string> problem;
   asio::io_context io;
   asio::co_spawn(io, made->Choose(context, parameters), [&](std::exception_ptr error, const Json&) {

@@ -17,7 +17,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/logins/store_url.h"
 #include "harness/run/request/run_place.h"
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
@@ -140,7 +140,7 @@ TestOptions ToTestOptions(const TestRequest& typed) {
   }
   AddSequences(request, *target, &options);
   ChooseForFailovers(request, *target, &options);
-  if (!request.Has(&TestOptions::rate) && TraitsOfTarget(*target).process_per_operation) {
+  if (!request.Has(&TestOptions::rate) && target->traits.process_per_operation) {
     constexpr double kRateOfCommands = 50;
     options.rate = kRateOfCommands;
   }

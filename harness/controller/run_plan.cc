@@ -67,11 +67,11 @@ TestOutcome RunToEnd(asio::io_context& io, TestSetup& setup) {
 /// Throws if this machine lacks a mechanism that a fault needs.
 void RequireMechanisms(const Plan& plan) {
   for (const std::string& word : FaultsToEquip(plan)) {
-    const FaultInfo& fault = *FindFault(RequestedFault(word).fault);
+    const FaultInfo& fault = *ResolveFault(word);
     std::string why = WhyImpossible(fault);
-    if (why.empty() && MechanismsOf(word).size() > 1) {
-      const std::string no_disk = WhyImpossible(*FindFault("power-loss"));
-      if (RequestedFault(word).shape.value_or("").starts_with("power-loss")) why = no_disk;
+    if (why.empty()) {
+      const std::string no_disk = WhyMachineLacks(fault.also_needs);
+      if (!fault.Has(kHasFallback)) why = no_disk;
       if (why.empty() && !no_disk.empty()) {
         std::cerr << "cleave: note: crash points only kill, for lack of " << no_disk << "\n";
       }

@@ -9,13 +9,12 @@
 #include "harness/explore/kinds.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/request/run_place.h"
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 #include "harness/run/workload_error.h"
 #include "harness/suite/results/refused_workload.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
-#include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/storm/storm.h"
@@ -44,7 +43,7 @@ bool NeedsOtherNodes(const std::string& word) {
 /// A store with a leader may promise little too, as when its followers serve reads.
 bool LacksLeaderToAimAt(const Plan& plan) {
   const TargetInfo& target = *plan.target;
-  if (target.storms.in_search || TraitsOfTarget(target).has_leader) return false;
+  if (target.storms.in_search || target.traits.leader.Declared()) return false;
   return IsLeaderless(target, plan.options);
 }
 
@@ -60,7 +59,7 @@ SearchSpace::SearchSpace(ExploreSetup setup)
                    std::ranges::count(setup_.survives, kTargetDefaults) == 0 && !options.running &&
                    !base_.target->variants.empty();
   AddNodes();
-  if (!TraitsOfTarget(*base_.target).process_per_operation) {
+  if (!base_.target->traits.process_per_operation) {
     AddRates();
     AddLoads();
   }
@@ -348,6 +347,11 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
   if (usual) limits_.faults.push_back(fault.name);
   for (size_t i = 0; i < shapes.size(); ++i)
     Add("shape", shapes[i], i < usual_shapes ? 1 : declared);
+  for (const FaultInfo& row : fault.selectors) {
+    if (!row.Has(kInBackground) || Has("shape", row.Word())) continue;
+    if (IsAvoided(limits_.avoid, row.name, row.selector)) continue;
+    Add("shape", row.Word(), 1, Refusal("nemesis", row.Word()));
+  }
 }
 
 void SearchSpace::AddAction(const StoreAction& action) {
@@ -372,11 +376,11 @@ std::vector<std::string> SearchSpace::SurvivedStorms() const {
   if (!storms.in_search || !survived("partition") || !survived("hold")) return {};
   std::vector<std::string> words;
   for (const std::string& shape : StormShapes()) {
-    if (shape == kMembersStorm && !(storms.changes_members && survived("membership"))) continue;
-    if ((shape == kKillStorm || shape == kPowerStorm) && !(survived("kill") && survived(shape))) {
-      continue;
-    }
-    words.push_back(kStorm + (":" + shape));
+    const std::string word = kStorm + (":" + shape);
+    const FaultInfo& row = *ResolveFault(word);
+    if (row.Has(kChangesMembers) && !(storms.changes_members && survived("membership"))) continue;
+    if (row.Has(kKillsServers) && !(survived("kill") && survived(shape))) continue;
+    words.push_back(word);
   }
   return words;
 }
@@ -398,10 +402,6 @@ void SearchSpace::AddFaults() {
       !(Fixed("sequences") && !base_.options.sequences.empty())) {
     survives = Both(survives, SurvivedStorms());
     for (const FaultInfo& fault : Faults()) AddFault(fault, survives);
-    if (Has("fault", kStallPoint) && !Has("shape", kLogStalls) &&
-        !IsAvoided(limits_.avoid, kStallPoint, kLogShape)) {
-      Add("shape", kLogStalls, 1, Refusal("nemesis", kLogStalls));
-    }
     for (const StoreAction& action : base_.target->actions) AddAction(action);
     return;
   }
@@ -423,7 +423,7 @@ void SearchSpace::AddOrders() {
   const bool careful = std::ranges::any_of(limits_.faults, [this](const std::string& word) {
     const std::string fault = RequestedFault(word).fault;
     return IsAvoided(limits_.avoid, fault, "all") ||
-           (Fixed("nemesis") && FindFault(fault)->only_by_name);
+           (Fixed("nemesis") && !MixesFreely(*ResolveFault(word)));
   });
   if (!careful) AddOption("nemesis-overlap", {"any"});
   if (!Fixed("nemesis-interval")) {

@@ -22,9 +22,7 @@ constexpr double kFirstBeat = 0.4, kShortestBeat = 0.2;  // seconds: see sequenc
 constexpr double kBeatsPerFault = 2.5, kBeatsPerSequence = 6, kBeatsPerComposed = 20;
 constexpr double kLongestWaitAtPoints = 8;  // seconds; a slow election says nothing about points
 
-const FaultInfo& FaultOfWord(const std::string& word) {
-  return *FindFault(RequestedFault(word).fault);
-}
+const FaultInfo& FaultOfWord(const std::string& word) { return *ResolveFault(word); }
 
 const FaultSequence& SequenceNamed(const std::string& name) {
   return *std::ranges::find(FaultSequences(), name, &FaultSequence::name);
@@ -63,7 +61,7 @@ class FaultChooser {
         faults_, [](const std::string& word) { return RequestedFault(word).fault == kStallPoint; });
     if (stalls[turns_.RunsOfKind() % stalls.size()] && !has_stalls) MayAdd(1, {kLogStalls});
     std::erase_if(faults_, [this, all = faults_](const std::string& word) {
-      return ClashesWithMembership(*space_.base().target, all, RequestedFault(word).fault);
+      return ClashesWithMembership(*space_.base().target, all, word);
     });
     Set("nemesis", faults_.empty() ? "none" : Join(faults_, ","));
     return run_;
@@ -88,7 +86,9 @@ class FaultChooser {
   void AddShapeOf(const std::string& fault) {
     const std::string word = turns_.Pick(
         space_, "shape", [&](const auto& shape) { return RequestedFault(shape).fault == fault; },
-        [](const std::string& shape, double weight) { return shape == kLogStalls ? 0 : weight; });
+        [](const std::string& shape, double weight) {
+          return FaultOfWord(shape).Has(kOnlySharpens) ? 0 : weight;
+        });
     if (!word.empty()) faults_.push_back(word);
   }
 
@@ -135,12 +135,12 @@ class FaultChooser {
                              interval * static_cast<double>(2 * kinds + 2)});
   }
 
-  /// A store that survives a lost or damaged disk may need all its other nodes for that.
-  static bool Mixes(const std::string& word) { return !FaultOfWord(word).only_by_name; }
+  static bool Mixes(const std::string& word) { return MixesFreely(FaultOfWord(word)); }
 
   void AddRandom() {
     if (Chooses()) {
-      AddFaultWithShape([](const std::string& fault) { return fault != kStorm; });
+      AddFaultWithShape(
+          [](const std::string& fault) { return !FaultOfWord(fault).Has(kForcesElections); });
       for (auto more = Mixes(faults_.at(0)) ? random_.Between(1, 2) : 0; more > 0; --more) {
         AddFaultWithShape(Mixes);
       }

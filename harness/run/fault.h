@@ -44,6 +44,10 @@ struct FaultContext {
   std::filesystem::path directory = {};  // of the run; may be empty
   /// Whether hundreds of clients are cheap, and may write registers that the workload never uses.
   bool spare_keys = false;
+  /// Nanoseconds until the store misses its leader, as a fault has measured it; 0 if none has.
+  int64_t store_timeout = 0;
+  /// A fault calls this for as long as it holds back a line of the node's log. May be empty.
+  std::function<void(const Node& node)> delays_log = nullptr;
 
   asio::awaitable<std::optional<std::string>> Leader() const {
     return ask_for_leader ? ask_for_leader() : target.Leader();
@@ -74,7 +78,8 @@ class Fault {
   virtual asio::awaitable<Evidence> Observe(FaultContext& context) = 0;
 };
 
-/// Faults of packets and clocks take no node away from the others. Actions strike nothing.
+/// Faults of packets and clocks take no node away from the others. Actions strike nothing,
+/// and neither does a fault in the background.
 enum class Strikes { kNodes, kLinks, kPackets, kClocks, kNothing };
 
 /// What the rest of Cleave must know of a fault. A row joins its traits with |.
@@ -90,6 +95,14 @@ enum FaultTrait : unsigned {
   kMayLoseItsDisks = 1 << 8,     // the nodes that it strikes may lose what they have synced
   kMayLoseAnyDisk = 1 << 9,      // so may every node
   kMayFitChecksums = 1 << 10,    // if it does, wrong data may reach every disk
+  kInBackground = 1 << 11,       // it goes on beside all other faults, and has rests of its own
+  kOnlySharpens = 1 << 12,       // beside other faults, it needs no proof of its effect
+  kNeedsLocalCluster = 1 << 13,  // it must see the messages of all links in one place
+  kChangesMembers = 1 << 14,     // it removes servers, and adds them again with their data
+  kNeedsAllMembers = 1 << 15,    // a store that has shrunk need not survive it
+  kLeavesDamage = 1 << 16,       // its effect may outlast its healing
+  kForcesElections = 1 << 17,    // it cuts off one node after the other, with calm rounds between
+  kHasFallback = 1 << 18,        // it does less if the machine lacks FaultInfo::also_needs
 };
 
 /// Which exits of a server a fault excuses: see docs/reference/runs.md.
@@ -99,6 +112,12 @@ enum class Excuses {
   kStopping,   // those of a server that was told to stop, on any node
   kItsNodes,   // every exit there, for the rest of the run
   kEveryNode,  // the same everywhere, because wrong data may spread
+};
+
+/// How a server shows that it ends because of a fault. It decides a warning, and never a verdict.
+struct ExitSigns {
+  std::string words = {};  // a regular expression for its log, in lower case
+  int signal = 0;          // by which it ends without a word
 };
 
 /// A row of nemesis/registry.cc.
@@ -122,8 +141,19 @@ struct FaultInfo {
   bool one_by_one = false;
   unsigned traits = 0;
   Excuses excuses = Excuses::kNothing;
+  ExitSigns exit_signs = {};
+  std::string also_needs = {};  // a second mechanism
+
+  /// The rows of those selectors that differ from the fault: see ResolveFault in registry.h. Each
+  /// is complete, and has the fault's name. Only such a row has the next three members.
+  std::vector<FaultInfo> selectors = {};
+  std::string selector = {};
+  std::string implied_by = {};  // a parameter that chooses the row, and says what it must strike
+  bool separate = false;        // it has its own `make`, and its own turns among random faults
 
   bool Has(unsigned any_trait) const { return (traits & any_trait) != 0; }
+  /// What --nemesis calls this row: "kill" or "storm:kill".
+  std::string Word() const { return selector.empty() ? name : name + ":" + selector; }
 };
 
 }  // namespace cleave

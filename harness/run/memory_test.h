@@ -10,7 +10,7 @@
 #include "harness/run/asio.h"
 #include "harness/run/nodes/named_cluster.h"
 #include "harness/run/record/test_record.h"
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 #include "harness/run/test.h"
 
 namespace cleave {
@@ -79,7 +79,7 @@ class OkClient : public Client {
   const std::string& answers_from_;
 };
 
-class MemoryTarget : public Target, public TargetWithTraits {
+class MemoryTarget : public Target {
  public:
   std::string Version() const override { return prepared_ ? "1.2.3" : ""; }
   TargetTraits Traits() const override { return traits; }

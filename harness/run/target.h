@@ -15,9 +15,16 @@
 #include "harness/run/client.h"
 #include "harness/run/cluster.h"
 #include "harness/run/nodes/roles.h"
+#include "harness/run/target_traits.h"
 
 namespace cleave {
 
+class DescribedStore;
+class FactTeller;
+class MembershipRules;
+class ReplicaProbe;
+class ResponseKeeper;
+class TermRecorder;
 struct TestOptions;
 
 struct InstallCommand {
@@ -112,6 +119,7 @@ struct MemberChange {
   Node& leader;  // gets the request; it may only believe that it leads, and may be `node`
 };
 
+/// A new method also needs its line in forwarding_target.h.
 class Target {
  public:
   virtual ~Target() = default;
@@ -194,6 +202,18 @@ class Target {
   virtual std::map<std::string, std::string> Access(const Node& node) const {
     return {{"HOST", node.address()}, {"DATA", node.data_directory()}};
   }
+
+  virtual TargetTraits Traits() const { return {}; }
+  /// Gives the target the run's only recorder, for the terms that it sees while it looks for the
+  /// leader. Called once, before the first operation.
+  virtual void ReportTermsTo(const std::shared_ptr<TermRecorder>&) {}
+  /// These are the parts that only some targets have. Each lives as long as the target. Ask for
+  /// them here, because a cast does not see through a wrapper.
+  virtual const MembershipRules* membership_rules() const { return nullptr; }
+  virtual ReplicaProbe* replica_probe() { return nullptr; }
+  virtual const FactTeller* fact_teller() const { return nullptr; }
+  virtual const ResponseKeeper* response_keeper() const { return nullptr; }
+  virtual const DescribedStore* described_store() const { return nullptr; }
 };
 
 /// A data type that a target's clients speak, with its functions: {"register", {"read", "write",
@@ -324,6 +344,8 @@ struct TargetInfo {
     bool changes_members = false;  // a removed server may join again with its data
   };
   Storms storms = {};
+  /// What a plan may know of Target::Traits before it makes the target.
+  TargetTraits traits = {};
 };
 
 }  // namespace cleave

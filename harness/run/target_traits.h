@@ -9,15 +9,34 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/nodes/two_configurations.h"
-
 namespace cleave {
 
+/// What is known of the store's leader before a run. A target file declares it with the keys
+/// "leader", "facts", "leader_only", "consensus_terms" and "storm".
+struct Leadership {
+  /// From whom Target::Leader has its answer.
+  enum Source : uint8_t {
+    kOwnCode,  // of a compiled target, which need not have a leader
+    kProbe,
+    kFacts,
+    kNobody,  // it never names a node, although the store may have a leader
+  };
+
+  Source told_by = kOwnCode;
+  std::optional<bool> serves_alone = std::nullopt;  // whether followers refuse all requests
+  bool consensus_terms = false;                     // each term that the probe gives has one leader
+  bool elected = false;                             // the nodes choose it by themselves
+
+  /// false: the store has no leader, or does not say.
+  bool Declared() const {
+    return told_by == kProbe || told_by == kFacts || serves_alone == true || elected;
+  }
+};
+
 struct TargetTraits {
-  bool has_leader = false;                         // false: it has none, or does not say
-  std::optional<bool> leader_only = std::nullopt;  // whether only the leader serves
-  bool stops_by_kill = false;                      // its server has no clean stop
-  std::chrono::nanoseconds stop_timeout = {};      // 0: whoever stops the server decides
+  Leadership leader = {};
+  bool stops_by_kill = false;                  // its server has no clean stop
+  std::chrono::nanoseconds stop_timeout = {};  // 0: whoever stops the server decides
   std::vector<uint16_t> ports = {};
 
   bool users_client = false;           // unlike a built-in client, it may not find the leader
@@ -32,31 +51,5 @@ struct TargetTraits {
   std::vector<std::string> refused_functions = {};
   std::string weaker_promise = {};
 };
-
-/// A second base class of a Target.
-class TargetWithTraits {
- public:
-  virtual ~TargetWithTraits() = default;
-  virtual TargetTraits Traits() const = 0;
-};
-
-/// The defaults, for a target that declares nothing.
-inline TargetTraits TraitsOfTarget(const Target& target) {
-  const auto* declared = dynamic_cast<const TargetWithTraits*>(&FirstConfiguration(target));
-  return declared != nullptr ? declared->Traits() : TargetTraits();
-}
-
-/// A value for TargetInfo::make. A plan needs the traits before it may make the target.
-struct MakerWithTraits {
-  TargetTraits traits;
-  decltype(TargetInfo::make) make;
-
-  std::unique_ptr<Target> operator()(const TargetOptions& options) const { return make(options); }
-};
-
-inline TargetTraits TraitsOfTarget(const TargetInfo& info) {
-  const auto* maker = info.make.target<MakerWithTraits>();
-  return maker != nullptr ? maker->traits : TargetTraits();
-}
 
 }  // namespace cleave

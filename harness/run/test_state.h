@@ -10,7 +10,7 @@
 #include "harness/run/nodes/crash_watch.h"
 #include "harness/run/nodes/start_notice.h"
 #include "harness/run/record/write_record.h"
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 #include "harness/run/test.h"
 
 namespace cleave {
@@ -92,7 +92,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   TestSetup& setup_;
   const RunParts parts_;
   PhaseClock clock_;
-  ServiceSurvey survey_{TraitsOfTarget(setup_.target).leader_only};
+  ServiceSurvey survey_{setup_.target.Traits().leader.serves_alone};
   ClientPlaces places_{setup_, survey_};
   CrashWatch crashes_;
   FinalAnswers answers_{survey_};

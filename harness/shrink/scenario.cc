@@ -8,7 +8,6 @@
 #include "harness/suite/results/digest.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/points/log_stall_fault.h"
-#include "nemesis/storm/storm.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -122,7 +121,7 @@ std::vector<Episode> Episodes(const Schedule& schedule) {
 }
 
 const FaultInfo& InfoOf(const ScheduledFault& operation) {
-  return *FindFault(OperationOf(operation).fault);
+  return *ResolveFault(OperationOf(operation), operation.value);
 }
 
 bool WaitsForEvents(const Schedule& schedule) {
@@ -131,9 +130,7 @@ bool WaitsForEvents(const Schedule& schedule) {
   });
 }
 
-bool IsLasting(const ScheduledFault& operation) {
-  return InfoOf(operation).only_by_name && InfoOf(operation).name != kStorm;
-}
+bool IsLasting(const ScheduledFault& operation) { return InfoOf(operation).Has(kLeavesDamage); }
 
 bool HasLastingFault(const Scenario& scenario) {
   return std::ranges::any_of(scenario.schedule.faults, IsLasting);

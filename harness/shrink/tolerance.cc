@@ -2,8 +2,6 @@
 #include "harness/shrink/tolerance.h"
 
 #include "nemesis/choice.h"
-#include "nemesis/points/log_stall_fault.h"
-#include "nemesis/storm/storm.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -13,7 +11,6 @@ namespace {
 std::set<std::string> NodesTakenAway(const Schedule& schedule, size_t start) {
   const Strikes strikes = InfoOf(schedule.faults[start]).strikes;
   if (strikes != Strikes::kNodes && strikes != Strikes::kLinks) return {};
-  if (StallsAtLogs(schedule.faults[start].value)) return {};
   Json value = SupposeNodes(schedule.names, schedule.nodes, schedule.faults[start].value);
   const std::string own = value == schedule.faults[start].value ? "" : std::to_string(start);
   if (value.contains("links")) value.erase("links");
@@ -66,11 +63,10 @@ void Tolerance::Include(const Scenario& original) {
     harm_[fault] = std::max(harm_[fault], 1);
   };
   for (const ScheduledFault& fault : original.schedule.faults) {
-    if (InfoOf(fault).name != kStorm) continue;
+    if (!InfoOf(fault).Has(kForcesElections)) continue;
     allow_minority("");
     allow_minority("partition");
-    const std::string shape = TextAt(fault.value, "shape");
-    if (shape == kKillStorm || shape == kPowerStorm) allow_minority("kill");
+    if (InfoOf(fault).Has(kKillsServers)) allow_minority("kill");
   }
 }
 

@@ -249,6 +249,26 @@ TEST(Tidy, NoTwoClassesHaveOneName) {
   EXPECT_TRUE(homes.contains("cleave::Target"));
 }
 
+/// The compiler accepts a wrapper that lacks a method, and the wrapped target then never hears it.
+TEST(Tidy, TheForwardingTargetPassesOnEveryMethod) {
+  const std::regex declares(R"(^  virtual [^(]* (\w+)\()");
+  const std::regex forwards(R"( (\w+)\([^)]*\)(?: const)? override \{ +(?:return )?inner_->\1\()");
+  std::set<std::string> declared, forwarded;
+  std::string wrapper;
+  for (const Source& source : Sources()) {
+    for (const std::string& line : source.lines) {
+      if (source.path == "harness/run/forwarding_target.h") wrapper += line;
+      if (source.path != "harness/run/target.h") continue;
+      if (std::smatch match; std::regex_search(line, match, declares)) declared.insert(match[1]);
+    }
+  }
+  for (std::sregex_iterator it(wrapper.begin(), wrapper.end(), forwards), end; it != end; ++it) {
+    forwarded.insert((*it)[1]);
+  }
+  EXPECT_TRUE(declared.contains("ChangeMembers"));
+  EXPECT_EQ(forwarded, declared);
+}
+
 /// The first group of every match in the lines of the folder's sources.
 std::set<std::string> Matches(const std::string& folder, const std::regex& pattern, bool registry) {
   std::set<std::string> found;

@@ -39,7 +39,7 @@ constexpr std::chrono::seconds kPatienceUnderFaults{5};
 constexpr std::chrono::seconds kTimeToStopLeaver{5};
 
 bool StopsLeavers(const FaultContext& context) {
-  const auto* rules = dynamic_cast<const MembershipRules*>(&context.target);
+  const auto* rules = context.target.membership_rules();
   return rules != nullptr && rules->StopsBeforeLeave();
 }
 

@@ -6,7 +6,6 @@
 
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
-#include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 
@@ -19,13 +18,13 @@ std::vector<std::string> WordsForStart(const Json& step, const SequenceLimits& l
   const std::vector<std::string> named = Alternatives(step.value("start", ""));
   for (const std::string& word : limits.faults) {
     const RequestedFault requested(word);
-    const FaultInfo* info = FindFault(requested.fault);
+    const FaultInfo* info = ResolveFault(word);
     if (info == nullptr ||
         std::ranges::count(named, IsAction(*info) ? kAnyAction : info->name) == 0)
       continue;
     const bool at_points = StrikesAtPoints(*info);
     if (requested.shape && (!at_points || *requested.shape == "leader")) continue;
-    if (word == kLogStalls) continue;  // It is a background.
+    if (info->Has(kInBackground)) continue;
     FaultSequence alone;
     alone.steps = Json::array({step});
     alone.steps[0]["start"] = info->name;
@@ -114,7 +113,7 @@ class SequenceComposer {
     };
     std::vector<std::string> words = WordsForStart(step, limits_);
     std::erase_if(words, [&](const std::string& word) {
-      const FaultInfo& info = *FindFault(RequestedFault(word).fault);
+      const FaultInfo& info = *ResolveFault(word);
       return std::ranges::count(draft_.active, info.name) > 0 ||
              (careful_ && draft_.ended_servers && ends(info)) ||
              (IsAction(info) && !draft_.action.empty() && draft_.action != word);

@@ -6,7 +6,6 @@
 
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/replica_probe.h"
-#include "harness/run/nodes/two_configurations.h"
 #include "harness/run/spawn.h"
 #include "nemesis/registry.h"
 
@@ -115,7 +114,7 @@ asio::awaitable<std::optional<std::string>> LeaderWatch::Ask() {
 
 void LeaderWatch::Note(const std::optional<std::string>& named) {
   if (!begun_ || ended_ || cluster_.nodes().size() == 1) return;
-  const auto* probe = dynamic_cast<const ReplicaProbe*>(&target_);
+  const auto* probe = target_.replica_probe();
   const bool leaderless = probe != nullptr && probe->Leaderless();
   const Json answer = named && !leaderless ? Json(*named) : Json();
   if (answer != answer_) {  // The history gets only changes.
@@ -136,8 +135,7 @@ void LeaderWatch::Note(const std::optional<std::string>& named) {
 
 asio::awaitable<bool> LeaderWatch::Follows(Node& node) {
   if (!node.Running() || service_.Away(node.name())) co_return false;
-  auto& store = const_cast<Target&>(FirstConfiguration(target_));
-  auto* const probe = dynamic_cast<ReplicaProbe*>(&store);
+  ReplicaProbe* const probe = target_.replica_probe();
   try {
     if (probe != nullptr) co_return co_await probe->Follows(node);
     co_return co_await target_.Ready(node);

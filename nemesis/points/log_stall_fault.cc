@@ -16,6 +16,7 @@
 #include "nemesis/points/ambush.h"
 #include "nemesis/points/point_book.h"
 #include "nemesis/points/stall_choice.h"
+#include "nemesis/registry.h"
 
 namespace cleave {
 namespace {
@@ -77,7 +78,7 @@ class StallCourse {
     // Without a storm, the interval is all that tells of the store's pace.
     constexpr int64_t kTimeoutsOfInterval = 50, kShortestGuess = 60;
     if (asked_.contains("timeout-ms")) return asked_["timeout-ms"];
-    if (const int64_t measured = book_.store_timeout() / kMillisecond) return measured;
+    if (const int64_t measured = context_.store_timeout / kMillisecond) return measured;
     return std::max(kShortestGuess, book_.interval / kMillisecond / kTimeoutsOfInterval);
   }
 
@@ -221,13 +222,7 @@ class LogStallFault : public PointFault {
 }  // namespace
 
 bool StallsAtLogs(const Json& parameters) {
-  return TextAt(parameters, "shape") == kLogShape || TextAt(parameters, "how") == kLogShape ||
-         parameters.contains("lines");
-}
-
-std::vector<std::string> FaultsToProve(std::vector<std::string> named, size_t faults_of_run) {
-  if (faults_of_run > 1) std::erase(named, kLogStalls);
-  return named;
+  return ResolveFault(kStallPoint, parameters)->selector == kLogShape;
 }
 
 std::unique_ptr<PointFault> MakeLogStallFault() { return std::make_unique<LogStallFault>(); }

@@ -12,10 +12,6 @@ inline constexpr char kLogShape[] = "log", kLogStalls[] = "stall-point:log";
 /// Whether these parameters of a start belong to this fault.
 bool StallsAtLogs(const Json& parameters);
 
-/// Of the faults that a run names, those without whose effect it is vacuous. Stalls at log lines
-/// only sharpen other faults, which also test a server that logs nothing.
-std::vector<std::string> FaultsToProve(std::vector<std::string> named, size_t faults_of_run);
-
 std::unique_ptr<PointFault> MakeLogStallFault();
 
 }  // namespace cleave

@@ -52,8 +52,6 @@ class PointBook {
 
   /// Nanoseconds: --nemesis-interval.
   int64_t interval = 5'000'000'000;
-  /// Nanoseconds until the store misses a silent leader; 0 while nobody has measured it.
-  std::function<int64_t()> store_timeout = [] { return 0; };
   /// The faults that look for a point or strike one, and so should not be stopped yet.
   std::set<std::string> busy;
 

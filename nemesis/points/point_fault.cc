@@ -2,10 +2,15 @@
 // the last calls before it.
 #include "nemesis/points/point_fault.h"
 
+#include <csignal>
+
+#include "harness/base/words.h"
 #include "harness/run/faults/call_traps.h"
 #include "harness/run/spawn.h"
+#include "nemesis/exit_signs.h"
 #include "nemesis/points/hunt.h"
 #include "nemesis/points/log_stall_fault.h"
+#include "nemesis/registry.h"
 
 namespace cleave {
 namespace {
@@ -58,35 +63,6 @@ class HuntingFault : public PointFault {
   bool healed_ = true;
 };
 
-/// Gives each start of stall-point to the fault that its selector needs.
-class StallFault : public PointFault {
- public:
-  void Attach(PointBook* book, std::string name, Amend amend) override {
-    at_call_->Attach(book, name, amend);
-    at_logs_->Attach(book, name, amend);
-  }
-  asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
-    return FaultFor(parameters)->Choose(context, parameters);
-  }
-  asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
-    last_ = FaultFor(parameters);
-    return last_->Inject(context, parameters);
-  }
-  asio::awaitable<void> Heal(FaultContext& context) override { return last_->Heal(context); }
-  asio::awaitable<Evidence> Observe(FaultContext& context) override {
-    return last_->Observe(context);
-  }
-
- private:
-  Fault* FaultFor(const Json& parameters) const {
-    return StallsAtLogs(parameters) ? at_logs_.get() : at_call_.get();
-  }
-
-  const std::unique_ptr<PointFault> at_call_ = std::make_unique<HuntingFault>(kStallPoint);
-  const std::unique_ptr<PointFault> at_logs_ = MakeLogStallFault();
-  Fault* last_ = at_call_.get();
-};
-
 FaultInfo RowOfPointFault(const char* name, const char* summary, unsigned traits) {
   FaultInfo row = {
       name, "points", summary, {}, [name] { return std::make_unique<HuntingFault>(name); }};
@@ -106,21 +82,36 @@ FaultInfo RowOfPointFault(const char* name, const char* summary, unsigned traits
 }  // namespace
 
 FaultInfo CrashPointRow() {
-  return RowOfPointFault(kCrashPoint, "a node is killed or loses power between two system calls",
-                         kEndsServers);
+  FaultInfo row = RowOfPointFault(
+      kCrashPoint, "a node is killed or loses power between two system calls", kEndsServers);
+  row.also_needs = "FUSE";
+  for (const PointStrike& strike : PointStrikes()) {
+    if (strike.fault != row.name) continue;
+    FaultInfo& selected = AddSelectorRow(&row, strike.how);
+    if (strike.effect == PointStrike::kKill) selected.also_needs.clear();
+  }
+  row.traits |= kHasFallback;  // Without a disk of its own, it still kills.
+  return row;
 }
 
 FaultInfo ErrorPointRow() {
   FaultInfo row =
       RowOfPointFault(kErrorPoint, "one system call on a file or a socket fails", kHealsByRestart);
   row.excuses = Excuses::kGivingUp;
+  row.exit_signs = {Join({kWordsOfFullDisk, kWordsOfDiskError, kWordsOfSocketError}, "|"), SIGBUS};
   return row;
 }
 
 FaultInfo StallPointRow() {
   FaultInfo row =
       RowOfPointFault(kStallPoint, "one thread waits in a system call while the others go on", 0);
-  row.make = [] { return std::make_unique<StallFault>(); };
+  FaultInfo& logs = AddSelectorRow(&row, kLogShape);
+  logs.implied_by = "lines";
+  logs.make = MakeLogStallFault;
+  logs.separate = true;
+  logs.strikes = Strikes::kNothing;
+  logs.one_by_one = false;
+  logs.traits |= kInBackground | kOnlySharpens;  // Other faults also test a silent server.
   return row;
 }
 

@@ -1,7 +1,7 @@
 // Gives a leader that was just cut off more entries than one message of replication carries.
 // They go to keys of their own, and stay out of the history.
 #include "harness/run/faults/finish_within.h"
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 #include "nemesis/storm/background_extras.h"
 
 namespace cleave {
@@ -62,7 +62,7 @@ class StormBursts : public BackgroundExtras {
 }  // namespace
 
 bool TakesBursts(const Target& target, const std::string& interface) {
-  return TraitsOfTarget(target).types_for_bursts.contains(interface);
+  return target.Traits().types_for_bursts.contains(interface);
 }
 
 std::shared_ptr<StormExtras> MakeStormBursts(FaultContext& context,

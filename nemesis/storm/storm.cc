@@ -40,6 +40,7 @@ struct StormCourse {
     ++rounds;
     // Stalls lengthen the silences, and must not grow by their own effect.
     if (timeout == 0 || round.timeout < timeout) timeout = round.timeout;
+    context.store_timeout = timeout;
     cuts += round.cut_off;
     messages += round.messages;
     if (extras) extras->AtRound(round);
@@ -129,8 +130,6 @@ class Storm : public Fault {
     co_return evidence;
   }
 
-  int64_t timeout() const { return course_ ? course_->timeout : 0; }
-
  private:
   std::shared_ptr<StormCourse> course_;
   std::vector<Link> links_;
@@ -140,7 +139,5 @@ class Storm : public Fault {
 }  // namespace
 
 std::unique_ptr<Fault> MakeStorm() { return std::make_unique<Storm>(); }
-
-int64_t MeasuredTimeout(const Fault& storm) { return dynamic_cast<const Storm&>(storm).timeout(); }
 
 }  // namespace cleave

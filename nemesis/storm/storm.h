@@ -17,7 +17,4 @@ inline std::vector<std::string> StormShapes() {
 
 std::unique_ptr<Fault> MakeStorm();
 
-/// Nanoseconds until the store misses its leader, as this storm has seen it; 0 if it has not.
-int64_t MeasuredTimeout(const Fault& storm);
-
 }  // namespace cleave

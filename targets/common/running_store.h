@@ -34,6 +34,7 @@ class RunningStore : public Target, public ReplicaProbe {
   asio::awaitable<bool> Ready(Node& node) override;
   std::string WhyNotReady(const Node& node) const override { return not_ready_[IndexOf(node)]; }
   asio::awaitable<std::optional<std::string>> Leader() override;
+  ReplicaProbe* replica_probe() override { return this; }
   asio::awaitable<bool> Follows(Node& node) override;
   bool Leaderless() const override { return direct_ ? direct_->leaderless_ : leaderless_; }
   /// Behind a load balancer: `direct` is the same store with URLs that have no host. It writes

@@ -3,7 +3,7 @@
 
 #include "harness/run/generator.h"
 #include "harness/run/nodes/on_node.h"
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 #include "targets/common/programs.h"
 #include "targets/common/upload.h"
 #include "targets/migration/migration_commands.h"
@@ -15,7 +15,7 @@ namespace {
 
 constexpr int64_t kServingTime = 30 * kSecond;
 
-class MigrationRun : public Target, public TargetWithTraits {
+class MigrationRun : public Target {
  public:
   MigrationRun(std::shared_ptr<const Migration> migration, const TargetOptions& options)
       : migration_(std::move(migration)),

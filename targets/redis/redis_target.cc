@@ -143,6 +143,7 @@ class RedisSentinel : public Target, public ReplicaProbe {
     if (master.empty() || master == node.address()) co_return false;
     co_return co_await Ready(node);
   }
+  ReplicaProbe* replica_probe() override { return this; }
   bool Leaderless() const override { return false; }
 
   bool ClientsFollowLeader() const override { return true; }

@@ -22,5 +22,7 @@ std::vector<std::string> MechanismsOf(const std::string& word);
 /// can. Tries each mechanism once. The first call must come before any thread starts, and outside
 /// of private namespaces.
 std::string WhyImpossible(const FaultInfo& fault);
+/// The same for one mechanism. No machine lacks "".
+std::string WhyMachineLacks(const std::string& mechanism);
 
 }  // namespace cleave

@@ -18,7 +18,6 @@
 #include "harness/run/faults/deletable_pod.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
-#include "nemesis/storm/storm.h"
 
 namespace cleave {
 namespace {
@@ -88,7 +87,7 @@ int ExamineCluster(const std::filesystem::path& file, bool trials, bool yes) {
   }
   std::vector<std::string> faults, announced;
   for (const FaultInfo& fault : Faults()) {
-    if (WorksOnController(fault) || fault.name == kStorm) continue;
+    if (WorksOnController(fault) || fault.Has(kNeedsLocalCluster)) continue;
     if (fault.needs == kNeedsPods && !IsPod(machines.machines[0])) continue;
     faults.push_back(fault.name);
     if (trials && (!machines.running() || WhyNotWhileRunning(fault).empty())) {

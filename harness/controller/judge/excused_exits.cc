@@ -4,7 +4,6 @@
 
 #include <re2/re2.h>
 
-#include <csignal>
 #include <set>
 
 #include "harness/base/json_at.h"
@@ -12,44 +11,24 @@
 #include "harness/controller/judge/crash_name.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/nodes/crash_words.h"
+#include "nemesis/registry.h"
 
 namespace cleave {
 namespace {
-
-struct ErrorsOfFaults {
-  const char *faults, *errors;  // regular expressions
-  int signal = 0;               // by which such a fault ends a server without a word
-};
-
-constexpr ErrorsOfFaults kErrorsOfFaults[] = {
-    {"disk-full|error-point",
-     R"(no space|enospc|disk (is )?full|out of (disk )?space|quota|sigbus|err\w*\W+(number )?28\b)",
-     SIGBUS},
-    {"disk-errors|error-point",
-     R"(input/output error|\bi/?o error|\beio\b|sigbus|err\w*\W+(number )?5\b)", SIGBUS},
-    {"error-point", "connection (reset|refused)|econn|broken pipe|epipe"},
-    {"damage|disk-lies|corrupt",
-     R"(corrupt|checksum|crc|damaged|truncated|malformed|magic|\beof|end of file|no such file|)"
-     "bad file format|decod|unmarshal|sigbus",
-     SIGBUS},
-    {"oom-kill", R"(killed|sigkill|signal 9\b|out of memory)", SIGKILL},
-    {"replace", "removed"}};
 
 /// A shell reports a signal as the code 128 + signal.
 bool EndedBySignal(const Json& exit, int signal) {
   return signal != 0 && (At(exit, "signal") == signal || At(exit, "code") == 128 + signal);
 }
 
-bool NamesErrorOfFault(const Json& exit, const CrashName& name) {
+bool NamesErrorOfFault(const Json& exit, const CrashName& name, const ExitSigns& signs) {
   // An error that the server has logged and survived does not explain a later panic.
   std::string words = TextAt(exit, "log");
   if (!name.message.empty() && name.last_line.empty()) {
     words = name.message + "\n" + words.substr(std::min(words.find(name.message), words.size()));
   }
-  return std::ranges::any_of(kErrorsOfFaults, [&](const ErrorsOfFaults& row) {
-    return RE2::FullMatch(TextAt(exit, "fault"), row.faults) &&
-           (EndedBySignal(exit, row.signal) || RE2::PartialMatch(Lowercase(words), row.errors));
-  });
+  return EndedBySignal(exit, signs.signal) ||
+         (!signs.words.empty() && RE2::PartialMatch(Lowercase(words), signs.words));
 }
 
 }  // namespace
@@ -57,10 +36,12 @@ bool NamesErrorOfFault(const Json& exit, const CrashName& name) {
 std::string WarningOfExcusedExit(const Json& exit) {
   constexpr size_t kLongestMessage = 300;
   const std::string fault = TextAt(exit, "fault");
+  if (TextAt(exit, "cause") != "fault") return "";
+  const FaultInfo* const row = ResolveFault(fault);
   // A user's command is meant to stop servers, and Cleave does not know its errors.
-  if (TextAt(exit, "cause") != "fault" || fault == "command") return "";
+  if (row != nullptr && row->excuses == Excuses::kStopping) return "";
   const CrashName name = NameOfCrash(exit);
-  if (NamesErrorOfFault(exit, name)) return "";
+  if (row != nullptr && NamesErrorOfFault(exit, name, row->exit_signs)) return "";
 
   const std::string text = "The fault " + fault + " excuses " +
                            (exit.contains("failure") ? "a failure of " : "an exit of ") +

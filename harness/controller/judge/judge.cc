@@ -29,7 +29,7 @@
 #include "harness/run/record/run_pace.h"
 #include "harness/run/workload_error.h"
 #include "nemesis/package.h"
-#include "nemesis/points/log_stall_fault.h"
+#include "nemesis/registry.h"
 #include "reports/report.h"
 #include "workloads/own/own_check.h"
 #include "workloads/own/own_plan.h"

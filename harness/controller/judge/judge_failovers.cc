@@ -11,7 +11,6 @@
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/results.h"
 #include "nemesis/registry.h"
-#include "nemesis/storm/storm.h"
 #include "targets/common/tuning/timers.h"
 
 namespace cleave {
@@ -52,7 +51,7 @@ Json FailoverJson(const Failover& failover, bool any_lost) {
 /// How many faults took the leader away from the others.
 uint64_t FaultsOnLeader(const History& history, const Leaders& leaders) {
   return std::ranges::count_if(FaultSpans(history), [&](const FaultSpan& span) {
-    const FaultInfo* info = FindFault(span.fault);
+    const FaultInfo* info = ResolveFault(span.fault, span.injected);
     return info != nullptr && info->Has(kEndsServers | kSilencesNodes) && span.effective == true &&
            std::ranges::count(span.nodes, leaders.At(span.asked.time)) > 0;
   });
@@ -215,9 +214,8 @@ std::optional<CheckResult> JudgeFailovers(const RunFacts& facts) {
   if (facts.run.history.operations().empty() || earlier.empty()) return {};
   // The probe sees few of a storm's elections, and none of them has a cause of its own.
   const TestOptions& options = facts.test.options;
-  const auto storms = [](const std::string& word) { return RequestedFault(word).fault == kStorm; };
   const bool limited = options.max_rto > 0 || !options.max_rpo.empty();
-  if (!limited && std::ranges::any_of(options.nemesis, storms)) return {};
+  if (!limited && AnyFaultHas(options.nemesis, kForcesElections)) return {};
   const bool nothing_lost = earlier[0].judged_data && earlier[0].verdict == Verdict::kValid &&
                             WorstOf(earlier) != Verdict::kInvalid;
   std::optional<CheckResult> result =

@@ -92,7 +92,7 @@ std::string LastBlowTo(const History& history, const std::string& node, Position
   for (const FaultSpan& span : FaultSpans(history)) {
     if (!HadStruck(span, node, before)) continue;
     const Json& evidence = EvidenceOfPlace(span);
-    const FaultInfo* fault = FindFault(span.fault);
+    const FaultInfo* fault = ResolveFault(span.fault, span.injected);
     const bool restarts = fault != nullptr && fault->Has(kEndsServers | kHealsByRestart);
     if (evidence.is_null() && !restarts) continue;
     *point = TextAt(evidence, "point");

@@ -39,9 +39,9 @@ void TermCheck::TakeLossOfDisks(const std::string& name, EventType type, const J
     if (!value.contains("only-votes")) lost_disks_.insert(TextAt(value, "node"));
     return;
   }
-  constexpr std::string_view kStart = "start-";
-  if (!name.starts_with(kStart)) return;
-  const FaultInfo* const fault = FindFault(name.substr(kStart.size()));
+  const auto operation = FaultOperation::Parse(name);
+  if (!operation || !operation->starts) return;
+  const FaultInfo* const fault = ResolveFault(*operation, value);
   if (fault == nullptr) return;
   const bool anywhere = MayLoseAnyDisk(*fault, value);
   if (!anywhere && !fault->Has(kMayLoseItsDisks)) return;

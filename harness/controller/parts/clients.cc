@@ -25,7 +25,7 @@ void SetUpSpareClients(const LiveRun& run) {
 
 void SetUpRelay(const LiveRun& run) {
   const bool needed = std::ranges::any_of(run.plan.options.nemesis, [](const std::string& word) {
-    return StrikesClients(*FindFault(RequestedFault(word).fault));
+    return StrikesClients(*ResolveFault(word));
   });
   if (!needed) return;
   const auto clients = std::make_shared<DivertedClients>(run.io);

@@ -9,10 +9,10 @@
 #include "nemesis/calm.h"
 #include "nemesis/first_write.h"
 #include "nemesis/package.h"
+#include "nemesis/registry.h"
 #include "nemesis/service_gate.h"
 #include "nemesis/storm/client_pause.h"
 #include "nemesis/storm/extras.h"
-#include "nemesis/storm/storm.h"
 
 namespace cleave {
 namespace {
@@ -86,8 +86,7 @@ void SetUpStorms(const LiveRun& run) {
   const Workload& workload = run.plan.workload;
   context.spare_keys = !workload.file && TakesBursts(run.setup.target, workload.interface);
   const TestOptions& options = run.plan.options;
-  const auto storms = [](const std::string& word) { return RequestedFault(word).fault == kStorm; };
-  if (std::ranges::any_of(options.nemesis, storms)) {
+  if (AnyFaultHas(options.nemesis, kForcesElections)) {
     run.setup.client_pause = PauseInStorm(options.concurrency, options.rate);
   }
 }

@@ -9,8 +9,8 @@
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
-#include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_fault.h"
+#include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
 
 namespace cleave {
@@ -68,7 +68,9 @@ void SetUpOvertime(const LiveRun& run) {
   stage.final_reads = run.setup.workload.final_generator != nullptr;
   stage.shapes = [&plan](const std::string& fault) { return ShapesInOvertime(plan, fault); };
   stage.busy = [&nemesis, &options](const std::string& fault) -> std::optional<bool> {
-    if (options.nemesis == std::vector<std::string>{kLogStalls}) return std::nullopt;
+    // A fault in the background has no end to wait for. It gets overtime only if it is alone.
+    const bool alone = options.nemesis.size() == 1;
+    if (alone && AnyFaultHas(options.nemesis, kInBackground)) return std::nullopt;
     if (StrikesAtPoints(*FindFault(fault))) return nemesis.points().busy.contains(fault);
     if (IsAction(*FindFault(fault))) return nemesis.context().actions->Of(fault).busy;
     return std::nullopt;

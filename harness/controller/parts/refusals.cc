@@ -7,14 +7,14 @@
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/controller/parts/parts.h"
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 
 namespace cleave {
 namespace {
 
 /// Returns what is to be said about the promise; "" if the refusals do not touch it.
 std::string FitWorkload(const Plan& plan, TestSetup* setup) {
-  const TargetTraits traits = TraitsOfTarget(setup->target);
+  const TargetTraits traits = setup->target.Traits();
   const std::vector<std::string>& functions = traits.refused_functions;
   const std::string &weaker = traits.weaker_promise, &planned = plan.options.consistency;
   if (functions.empty() && weaker.empty()) return "";

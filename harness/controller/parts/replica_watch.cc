@@ -37,6 +37,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
   }
 
   asio::awaitable<void> BeforeClients() override {
+    setup_.target.ReportTermsTo(recorder_);
     if (sources_.empty()) co_return;
     file_.open(setup_.directory.path() / kFactsFile);
     for (const FactSource& source : sources_) {
@@ -57,15 +58,15 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
   }
 
   void ServerStarts(const Node& node, const Program& program) override {
-    if (sources_.empty()) return;
+    if (sources_.empty()) return recorder_->NoteRestart(node.name());
     Watched& watched = nodes_[&node];
     ReadLog(node, watched, true);
     watched.logs = ServerLogs(node.log_directory(), program.log);
     if (watched.life++ == 0) return;
-    recorder_.NoteRestart(node.name());
+    recorder_->NoteRestart(node.name());
     ForgetClaimOf(node);
     if (!std::ranges::all_of(sources_, &FactSource::stores_votes)) {
-      recorder_.NoteLostVotes(node.name());
+      recorder_->NoteLostVotes(node.name());
     }
   }
 
@@ -110,7 +111,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     }
     for (const FactGap& gap : gaps) file_ << DumpJson(ToJson(gap)) << '\n';
     const std::vector<std::string> roles = reader_.RolesWithoutLeader();
-    if (!roles.empty()) recorder_.NoteRoles(roles);
+    if (!roles.empty()) recorder_->NoteRoles(roles);
     if (!file_.flush()) throw std::runtime_error("cannot write the facts");
     file_.close();
   }
@@ -170,7 +171,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     // Others may restart a running store, and only its silence shows that.
     if (setup_.options.running && !again.answered()) {
       ++watched.life;
-      recorder_.NoteRestart(node.name());
+      recorder_->NoteRestart(node.name());
     }
     if (!again.yes() && again.kind != ProbeAnswer::kUnusable) co_return again.kind;
     co_return told.empty() ? ProbeAnswer::kUnusable : ProbeAnswer::kYes;
@@ -197,8 +198,8 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     if (FactLeaders* leaders = teller_->leaders()) leaders->Take(told);
     // The only node needs no vote, so it may lead before its term is on the disk.
     if (told.term && setup_.cluster.nodes().size() > 1) {
-      recorder_.Take({told.stream, *told.term, told.leads.value_or(false), told.quote},
-                     may_be_late);
+      recorder_->Take({told.stream, *told.term, told.leads.value_or(false), told.quote},
+                      may_be_late);
     }
     Watched& watched = nodes_[&node];
     for (const ToldPosition& position : told.positions) {
@@ -246,8 +247,10 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
   const std::shared_ptr<const FactTeller> teller_;
   std::vector<FactSource> sources_ = teller_ ? teller_->fact_sources() : std::vector<FactSource>();
   FactReader reader_{sources_};
-  TermRecorder recorder_{
-      [this](const std::string& what, Json value) { setup_.mark(what, std::move(value)); }};
+  const std::shared_ptr<TermRecorder> recorder_ =
+      std::make_shared<TermRecorder>([&setup = setup_](const std::string& what, Json value) {
+        setup.mark(what, std::move(value));
+      });
   std::map<const FactSource*, FactPace> paces_;
   std::map<const Node*, Watched> nodes_;
   std::map<std::pair<const Node*, const FactSource*>, int64_t> questions_;

@@ -3,7 +3,6 @@
 
 #include "harness/base/write_file.h"
 #include "harness/controller/parts/parts.h"
-#include "harness/run/nodes/two_configurations.h"
 #include "targets/common/user/requests/response_account.h"
 #include "targets/common/user/running.h"
 
@@ -43,7 +42,7 @@ class ResponseRecord : public RunPart {
 }  // namespace
 
 void SetUpResponses(const LiveRun& run) {
-  const auto* keeper = dynamic_cast<const ResponseKeeper*>(&FirstConfiguration(run.setup.target));
+  const auto* keeper = run.setup.target.response_keeper();
   if (keeper == nullptr) return;
   run.setup.parts.push_back(std::make_shared<ResponseRecord>(run.setup.directory.path(), *keeper));
 }

@@ -3,7 +3,7 @@
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/run/faults/membership_rules.h"
 #include "harness/run/spawn.h"
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 #include "nemesis/choice.h"
 #include "nemesis/sequences/sequence_player.h"
 
@@ -56,8 +56,8 @@ void SetUpSequences(const LiveRun& run) {
   };
   stage.avoid = info.avoid;
   stage.coordinators = context.Coordinators();
-  stage.leader_only = TraitsOfTarget(setup->target).leader_only == true;
-  if (const auto* rules = dynamic_cast<const MembershipRules*>(&setup->target)) {
+  stage.leader_only = setup->target.Traits().leader.serves_alone == true;
+  if (const auto* rules = setup->target.membership_rules()) {
     stage.time_to_settle = rules->TimeToSettle().count();
   }
   stage.actions = info.actions;

@@ -57,7 +57,7 @@ std::unique_ptr<CommandGuard> GuardFaultCommands(const TestOptions& options) {
 std::vector<std::string> ControllerActions(const TestOptions& options) {
   std::vector<std::string> actions, of_clients;
   for (const std::string& word : options.nemesis) {
-    if (StrikesClients(*FindFault(RequestedFault(word).fault))) of_clients.push_back(word);
+    if (StrikesClients(*ResolveFault(word))) of_clients.push_back(word);
   }
   if (HasCommandFault(options)) {
     actions = {"run your command as a fault: " + Redact(options.fault_inject),

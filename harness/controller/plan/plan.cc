@@ -26,7 +26,7 @@
 #include "harness/run/request/run_place.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
-#include "nemesis/points/log_stall_fault.h"
+#include "nemesis/registry.h"
 #include "targets/common/described_targets.h"
 #include "targets/common/user/description.h"
 #include "targets/registry.h"
@@ -232,9 +232,9 @@ Schedule TakeFaultsFromSchedule(const TargetInfo& target, TestOptions* options) 
     }
     const auto operation = FaultOperation::Parse(fault.f);
     if (!operation || !operation->starts) continue;
-    // A line that is named must come: see FaultsToProve.
-    const bool any_line = StallsAtLogs(fault.value) && !fault.value.contains("lines");
-    faults.insert(any_line ? kLogStalls : operation->fault);
+    // FaultsToProve excuses the word of such a selector, but never the fault's plain name.
+    const FaultInfo& row = *ResolveFault(*operation, fault.value);
+    faults.insert(MayMiss(row, fault.value) ? row.Word() : row.name);
   }
   options->nemesis.assign(faults.begin(), faults.end());
   return schedule;

@@ -14,7 +14,6 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
-#include "nemesis/storm/storm.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
 
@@ -71,35 +70,44 @@ bool NamesFault(const std::vector<std::string>& words, const std::string& fault)
       words, [&](const std::string& word) { return RequestedFault(word).fault == fault; });
 }
 
-void RequireStorms(const Plan& plan) {
+void RequireNeedsOfRows(const Plan& plan) {
   for (const std::string& word : FaultsToEquip(plan)) {
-    const RequestedFault requested(word);
-    if (requested.fault != kStorm) continue;
-    if (!IsLocal(plan.options)) {
-      throw UsageError(
-          "a storm counts the messages of all links in one place, so it needs a local "
-          "cluster: use --nemesis hold with a short --nemesis-interval");
+    const FaultInfo& row = *ResolveFault(word);
+    if (row.Has(kNeedsLocalCluster) && !IsLocal(plan.options)) {
+      throw UsageError("a " + row.name +
+                       " counts the messages of all links in one place, so it needs a local "
+                       "cluster: use --nemesis hold with a short --nemesis-interval");
     }
-    if (requested.shape == kMembersStorm && !plan.target->storms.changes_members) {
-      throw UsageError("storm:members lets removed servers join again with their data. If " +
+    if (row.Has(kChangesMembers) && !plan.target->storms.changes_members) {
+      throw UsageError(word + " lets removed servers join again with their data. If " +
                        plan.target->name + R"( allows that, its target file needs "storm": )" +
                        R"({"changes_members": true}: see docs/storms.md)");
     }
   }
 }
 
+/// The one of `words` that removes members which the store may need for `fault`; "" if none does.
+std::string ClashingChange(const TargetInfo& target, const std::vector<std::string>& words,
+                           const std::string& fault) {
+  const std::string name = RequestedFault(fault).fault;
+  const StoreAction* action = FindAction(target.actions, name);
+  const bool replaces = action != nullptr && action->then == StoreAction::kReplace;
+  if (!replaces && !AnyFaultHas({fault}, kNeedsAllMembers)) return "";
+  for (const std::string& word : words) {
+    const std::string other = RequestedFault(word).fault;
+    if (other == name) continue;  // The selectors of one fault take turns.
+    const StoreAction* change = FindAction(target.actions, other);
+    if (change != nullptr && change->changes_members) return change->name;
+    if (AnyFaultHas({word}, kChangesMembers)) return word;
+  }
+  return "";
+}
+
 }  // namespace
 
 bool ClashesWithMembership(const TargetInfo& target, const std::vector<std::string>& words,
                            const std::string& fault) {
-  const StoreAction* membership = FindAction(target.actions, kMembership);
-  if (membership == nullptr || !membership->changes_members) return false;
-  if (!NamesFault(words, kMembership)) return false;
-  if (const StoreAction* action = FindAction(target.actions, fault)) {
-    return action->then == StoreAction::kReplace;
-  }
-  const FaultInfo* info = FindFault(fault);
-  return info != nullptr && info->only_by_name && !WorksOnController(*info);
+  return !ClashingChange(target, words, fault).empty();
 }
 
 std::string WhyNoAction(const StoreAction& action, const TestOptions& options) {
@@ -146,10 +154,11 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
 }
 
 void RequireActions(const Plan& plan) {
-  for (const std::string& word : plan.options.nemesis) {
+  const std::vector<std::string> words = FaultsToEquip(plan);
+  for (const std::string& word : words) {
     const std::string name = RequestedFault(word).fault;
-    if (ClashesWithMembership(*plan.target, plan.options.nemesis, name)) {
-      throw UsageError("membership cannot be combined with " + name +
+    if (const std::string change = ClashingChange(*plan.target, words, word); !change.empty()) {
+      throw UsageError(Join({change, name}, " cannot be combined with ") +
                        ", because the store may need all of its members for that: make two runs");
     }
     if (FindDeclaredAction(name) == nullptr) continue;
@@ -169,7 +178,7 @@ void RequireActions(const Plan& plan) {
       throw UsageError(Join({"the admin operation", name, "is impossible:", why}, " "));
   }
   RequireScheduledActions(plan);
-  RequireStorms(plan);
+  RequireNeedsOfRows(plan);
 }
 
 std::vector<std::string> AnnounceActions(const Plan& plan) {

@@ -4,14 +4,13 @@
 #include <algorithm>
 #include <cstdlib>
 #include <iostream>
+#include <set>
 
-#include "harness/base/json_at.h"
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/points/point_book.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
-#include "nemesis/storm/storm.h"
 
 namespace cleave {
 namespace {
@@ -25,7 +24,7 @@ bool WaitsForACall(const Schedule& schedule) {
 }
 
 bool NamesPointFault(const std::string& word) {
-  const FaultInfo* fault = FindFault(RequestedFault(word).fault);
+  const FaultInfo* fault = ResolveFault(word);
   return fault != nullptr && StrikesAtPoints(*fault);
 }
 
@@ -33,20 +32,17 @@ bool NamesPointFault(const std::string& word) {
 
 std::vector<std::string> FaultsToEquip(const Plan& plan) {
   std::vector<std::string> faults = plan.options.nemesis;
-  if (WaitsForACall(plan.schedule)) faults.emplace_back(kStallPoint);
+  std::set<std::string> selected;
   for (const ScheduledFault& fault : plan.schedule.faults) {
     const auto operation = FaultOperation::Parse(fault.f);
-    if (operation && operation->fault == kStorm && fault.value.contains("shape")) {
-      faults.push_back(kStorm + (":" + TextAt(fault.value, "shape")));
-    }
-    if (!operation || !operation->starts || operation->fault != kCrashPoint) continue;
-    std::erase(faults, kCrashPoint);
-    Json how;
-    for (const char* member : {"shape", "how"}) {
-      if (fault.value.contains(member)) how = fault.value[member];
-    }
-    faults.push_back(kCrashPoint + (":" + (how.is_string() ? how.get<std::string>() : "leader")));
+    if (!operation || !operation->starts || FindFault(operation->fault)->selectors.empty())
+      continue;
+    // The options name only the fault, and its selectors may need more or less than that.
+    std::erase(faults, operation->fault);
+    selected.insert(ResolveFault(*operation, fault.value)->Word());
   }
+  if (WaitsForACall(plan.schedule)) selected.insert(kStallPoint);
+  faults.insert(faults.end(), selected.begin(), selected.end());
   return faults;
 }
 

@@ -21,10 +21,10 @@ namespace {
 
 void RequireBackground(const std::string& word) {
   const RequestedFault requested(word);
-  const FaultInfo* info = FindFault(requested.fault);
+  const FaultInfo* info = ResolveFault(word);
   if (info == nullptr) return;  // ValidateNemesis says so
   const bool role = requested.shape && std::ranges::count(info->shapes, *requested.shape) == 0;
-  if (role || info->only_by_name) {
+  if (role || !MixesFreely(*info)) {
     throw UsageError("--sequences cannot be combined with --nemesis " + word);
   }
 }

@@ -64,7 +64,7 @@ void RequireUrls(const TargetInfo& target, const TestOptions& options) {
 void RequireTcpForClientFaults(const TargetInfo& target, const TestOptions& options) {
   if (target.connect.schemes.empty()) return;  // A described client may make anything of a URL.
   for (const std::string& word : options.nemesis) {
-    const FaultInfo* fault = FindFault(RequestedFault(word).fault);
+    const FaultInfo* fault = ResolveFault(word);
     if (fault == nullptr || !StrikesClients(*fault)) continue;
     for (StoreUrl url : ParseStoreUrls(options.connect)) {
       const std::string shown = url.PublicText();
@@ -83,7 +83,7 @@ void RequireClientSideFaults(const TestOptions& options) {
     if (WorksOnController(fault) && fault.Has(kSparesRunningStore)) possible.push_back(fault.name);
   }
   for (const std::string& word : options.nemesis) {
-    const FaultInfo* fault = FindFault(RequestedFault(word).fault);
+    const FaultInfo* fault = ResolveFault(word);
     if (fault == nullptr || IsAction(*fault)) continue;
     if (std::ranges::count(possible, fault->name) > 0) continue;
     throw UsageError("the fault " + fault->name +

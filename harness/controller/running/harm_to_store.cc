@@ -73,7 +73,7 @@ class HarmSurvey {
   std::vector<std::string> FaultsOf(Upset upset) const {
     std::vector<std::string> names;
     for (const std::string& word : plan_.options.nemesis) {
-      const FaultInfo& fault = *FindFault(RequestedFault(word).fault);
+      const FaultInfo& fault = *ResolveFault(word);
       if (Causes(fault, upset)) names.push_back(fault.name);
     }
     return names;

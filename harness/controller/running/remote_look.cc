@@ -11,7 +11,7 @@
 #include "harness/remote/kubernetes/pod_machines.h"
 #include "harness/remote/look/url_route.h"
 #include "harness/run/request/run_place.h"
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 #include "targets/common/dialects.h"
 
 namespace cleave {
@@ -30,7 +30,7 @@ std::vector<uint16_t> UsualPorts(const TargetInfo& target) {
   if (!connect.schemes.empty()) {
     ports.push_back(UsualPortOf(connect.schemes[0]));
   } else {
-    ports = TraitsOfTarget(target).ports;
+    ports = target.traits.ports;
   }
   std::erase(ports, 0);
   return ports;

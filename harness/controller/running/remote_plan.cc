@@ -33,7 +33,7 @@ std::string AgentAction(const Machine& machine) {
 PodNeeds NeedsOfFaults(const std::vector<std::string>& faults) {
   PodNeeds needs;
   for (const std::string& word : faults) {
-    const FaultInfo& fault = *FindFault(RequestedFault(word).fault);
+    const FaultInfo& fault = *ResolveFault(word);
     needs.network = needs.network || fault.package == "network";
     needs.pause = needs.pause || fault.name == "pause";
     needs.kill = needs.kill || fault.Has(kKillsServers);
@@ -77,7 +77,7 @@ std::string KeepPossibleFaults(const std::function<std::string(const FaultInfo&)
   std::map<std::string, std::vector<std::string>> left_out;  // by the reason
   std::vector<std::string> kept;
   for (const std::string& word : options->nemesis) {
-    const FaultInfo* fault = FindFault(RequestedFault(word).fault);
+    const FaultInfo* fault = ResolveFault(word);
     const std::string why = fault != nullptr ? why_not(*fault) : "";
     if (!why.empty() && std::ranges::count(named, word) > 0) {
       return "the fault " + word + " is impossible on this cluster: " + why;
@@ -194,7 +194,7 @@ std::vector<std::string> ClusterActions(const ClusterFile& file, const std::stri
                     " with: " + Join(faults));
   const auto has_package = [&faults](const char* package) {
     return std::ranges::any_of(faults, [package](const std::string& word) {
-      return FindFault(RequestedFault(word).fault)->package == package;
+      return ResolveFault(word)->package == package;
     });
   };
   if (file.running() && has_package("process")) {
@@ -213,7 +213,7 @@ std::vector<std::string> ClusterActions(const Plan& plan) {
   if (!OnMachines(options)) return {};
   std::vector<std::string> faults = options.nemesis;
   std::erase_if(faults, [](const std::string& word) {
-    return WorksOnController(*FindFault(RequestedFault(word).fault));
+    return WorksOnController(*ResolveFault(word));
   });
   std::vector<std::string> actions =
       ClusterActions(MachinesOfPlan(plan), plan.target->name, faults);

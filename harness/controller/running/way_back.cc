@@ -113,7 +113,7 @@ WayBack FindWayBack(const Plan& plan) {
       WithNeedsOfFaults(WithMembers(FirstMachines(options), options), options.nemesis);
   std::vector<std::string> ending;
   for (const std::string& word : options.nemesis) {
-    const FaultInfo& fault = *FindFault(RequestedFault(word).fault);
+    const FaultInfo& fault = *ResolveFault(word);
     if (MayEndServers(fault, file)) AddIfNew(fault.name, &ending);
   }
   if (ending.empty()) return way;

@@ -4,7 +4,7 @@
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/nodes/nodes.h"
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 
 namespace cleave {
 namespace {
@@ -36,7 +36,7 @@ asio::awaitable<bool> RestartAtRest(AuditRestart restart, const std::function<bo
   // A server may wait for its clients before it ends.
   if (how == AuditPlan::kStop) restart.phase.runner.CloseClients();
   const bool must_end_cleanly =
-      how == AuditPlan::kStop && !TraitsOfTarget(setup.target).stops_by_kill;
+      how == AuditPlan::kStop && !setup.target.Traits().stops_by_kill;
   const auto nodes = setup.cluster.nodes();
   for (size_t turn = 0; turn < (restart.rolling ? nodes.size() : 1) && !stop(); ++turn) {
     const auto due = [&](const Node& node) { return !restart.rolling || &node == &*nodes[turn]; };

@@ -5,7 +5,7 @@
 
 #include "harness/history/convergence.h"
 #include "harness/run/final/convergence_reads.h"
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 
 namespace cleave {
 
@@ -13,7 +13,7 @@ ClientPlaces::ClientPlaces(const TestSetup& setup, const ServiceSurvey& survey)
     : setup_(setup),
       survey_(survey),
       nodes_(NodesWithClients(setup)),
-      described_(TraitsOfTarget(setup.target).users_client) {}
+      described_(setup.target.Traits().users_client) {}
 
 Node& ClientPlaces::NodeOf(int32_t thread) const {
   if (const auto& reads = setup_.workload.convergence) {

@@ -8,7 +8,7 @@
 
 namespace cleave {
 
-/// A second base class of a Target.
+/// See Target::membership_rules.
 class MembershipRules {
  public:
   virtual ~MembershipRules() = default;

@@ -2,14 +2,14 @@
 #include "harness/run/final/convergence_reads.h"
 
 #include "harness/history/convergence.h"
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 
 namespace cleave {
 
 asio::awaitable<void> ChooseReplicas(const LastPhase& phase, const ServiceSurvey& survey) {
   if (!phase.workload.convergence) co_return;
   Target& target = phase.recovery.target;
-  bool leader_only = TraitsOfTarget(target).leader_only == true;
+  bool leader_only = target.Traits().leader.serves_alone == true;
   if (!leader_only && !survey.ReadsSideBySide()) {
     // In a store without a leader, the same responses mean that the other nodes are broken.
     const std::optional<std::string> leader = co_await target.Leader();

@@ -22,7 +22,7 @@ bool AnsweredWrite(const Event& event);
 
 class ServiceSurvey {
  public:
-  /// See TargetTraits::leader_only.
+  /// See Leadership::serves_alone.
   explicit ServiceSurvey(std::optional<bool> leader_only) : declared_(leader_only) {}
 
   /// Takes every event of a client. `asked` is the node of its thread.

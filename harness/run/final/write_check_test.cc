@@ -168,7 +168,7 @@ TEST_F(WriteCheckTest, TheAnswersBeforeTheFirstFaultTellEqualsFromALeaderIfThere
 
 TEST_F(WriteCheckTest, TheTargetFileMaySayWhoServes) {
   setup_.nemesis_generator = nullptr;
-  target_.traits.leader_only = true;
+  target_.traits.leader.serves_alone = true;
   const auto takes = [](const std::string& node, bool again) { return !again || node == "n3"; };
   EXPECT_THAT(RunWith(takes).missing, IsEmpty());
 }

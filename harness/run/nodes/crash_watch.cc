@@ -228,7 +228,7 @@ const char* CrashWatch::CauseOf(const Node& node, const Life& life, ServerExit e
                                 ExitKind ending) const {
   const std::string words =
       Join(LastWords(node.log_directory() / life.program.log, life.log_begins), "\n");
-  const auto* rules = dynamic_cast<const MembershipRules*>(&target_);
+  const auto* rules = target_.membership_rules();
   std::vector<ExpectedExit> exits = life.program.exits;
   if (rules != nullptr) std::ranges::copy(rules->ExitsOfOutsider(node), std::back_inserter(exits));
   for (const ExpectedExit& expected : exits) {

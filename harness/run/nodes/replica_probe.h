@@ -5,7 +5,7 @@
 
 namespace cleave {
 
-/// A second base class of a Target for which a ready node need not be a member of the cluster.
+/// Target::replica_probe, of a store in which a ready node need not be a member of the cluster.
 class ReplicaProbe {
  public:
   virtual ~ReplicaProbe() = default;

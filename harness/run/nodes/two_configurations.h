@@ -12,7 +12,4 @@ namespace cleave {
 std::unique_ptr<Target> WithTwoConfigurations(std::unique_ptr<Target> first,
                                               std::unique_ptr<Target> second);
 
-/// `first` of such a target. Any other target is returned as it is.
-const Target& FirstConfiguration(const Target& target);
-
 }  // namespace cleave

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/run/faults/deletable_pod.h"
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 #include "harness/run/test.h"
 
 namespace cleave {
@@ -18,7 +18,7 @@ inline RunnerConfig RunnerLimitsOf(const TestSetup& setup) {
   if (setup.nemesis != nullptr) config.nemesis_timeout += setup.nemesis->ExtraTime();
   config.nemesis_timeout += ExtraTimeForPods(setup.cluster).count();
   // A fault may stop one server after the other, and one behind a script has its time twice.
-  config.nemesis_timeout += 2 * TraitsOfTarget(setup.target).stop_timeout.count() * options.nodes;
+  config.nemesis_timeout += 2 * setup.target.Traits().stop_timeout.count() * options.nodes;
   config.pause = setup.client_pause.value_or(config.pause);
   // Somebody else's store must not be flooded with logins while it is in trouble.
   if (options.running) config.longest_pause = kSecond;

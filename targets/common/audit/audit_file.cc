@@ -9,7 +9,6 @@
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
-#include "harness/run/nodes/two_configurations.h"
 #include "targets/common/audit/audit_command.h"
 #include "targets/common/programs.h"
 #include "targets/common/user/described_commands.h"
@@ -158,7 +157,7 @@ struct AuditCommands {
 
   ChildOptions About(const Node& node, const std::string& field, const Command& command) const {
     std::map<std::string, std::string> access = target->Access(node);
-    const auto* described = dynamic_cast<const DescribedStore*>(&FirstConfiguration(*target));
+    const auto* described = target->described_store();
     const Placeholders values = ValuesOf(node);
     ChildOptions child =
         described != nullptr
@@ -217,7 +216,7 @@ AuditPlan AuditPlanOf(const TargetInfo& info, const TargetOptions& options, cons
       return RunAuditCommand(child, !commands.file.empty(), limit, stop);
     };
   }
-  const auto* described = dynamic_cast<const DescribedStore*>(&FirstConfiguration(target));
+  const auto* described = target.described_store();
   if (described != nullptr && !described->file().dump.empty()) {
     plan.dump = [described, limit](Node& node, const std::function<bool()>&) {
       const NodeProbe& dump = described->file().dump;

@@ -11,7 +11,6 @@
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
-#include "harness/run/nodes/two_configurations.h"
 #include "targets/common/facts/fact_numbers.h"
 #include "targets/common/user/described_commands.h"
 #include "targets/common/user/description.h"
@@ -198,7 +197,7 @@ std::vector<FactSource> ReadFactSources(const JsonReader& in, const ProbeReader&
 }
 
 std::shared_ptr<const FactTeller> FactTellerOf(const TargetInfo& info, const Target& target) {
-  if (const auto* described = dynamic_cast<const FactTeller*>(&FirstConfiguration(target))) {
+  if (const auto* described = target.fact_teller()) {
     if (described->fact_sources().empty()) return nullptr;
     return {std::shared_ptr<void>(), described};  // The target owns itself.
   }

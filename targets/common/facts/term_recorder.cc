@@ -19,15 +19,13 @@ ToldTerm ToldTermOf(const Json& event) {
   return {stream, CountAt(event, "term"), At(event, "leads") == true, TextAt(event, "quote")};
 }
 
-void TermRecorder::Write(Json event) const {
-  if (record_) record_("term", std::move(event));
-}
+void TermRecorder::Write(Json event) const { record_("term", std::move(event)); }
 
 void TermRecorder::Take(const ToldTerm& told, bool may_be_late) {
   const ToldTerm before = std::exchange(last_[told.stream], told);
   if (told.stream == before.stream && told.term == before.term && told.leads == before.leads)
     return;
-  ++changes_[told.stream.node];
+  ++changes_[told.stream];
   Json event = ToJson(told.stream);
   event["term"] = told.term;
   event["leads"] = told.leads;
@@ -37,7 +35,7 @@ void TermRecorder::Take(const ToldTerm& told, bool may_be_late) {
 }
 
 void TermRecorder::NoteRestart(const std::string& node) {
-  ++changes_[node];
+  ++restarts_[node];
   for (auto last = last_.lower_bound({node}); last != last_.end() && last->first.node == node;) {
     Json event = ToJson(last->first);
     event["restarted"] = true;

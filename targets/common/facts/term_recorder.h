@@ -37,12 +37,12 @@ Json ToJson(const TermStream& stream);
 /// Reads the value of an event.
 ToldTerm ToldTermOf(const Json& event);
 
+/// A run has only one, which ReplicaWatch owns, so that every stream learns of every restart.
 class TermRecorder {
  public:
   using Record = std::function<void(const std::string& what, Json value)>;
 
-  /// Without `record`, it records nothing.
-  explicit TermRecorder(Record record = nullptr) : record_(std::move(record)) {}
+  explicit TermRecorder(Record record) : record_(std::move(record)) {}
 
   /// `may_be_late`: it may stem from the server's last life, and so be lower than the last.
   void Take(const ToldTerm& told, bool may_be_late = false);
@@ -52,15 +52,16 @@ class TermRecorder {
   void NoteRivals(const std::vector<std::string>& nodes) const { Write({{"rivals", nodes}}); }
   void NoteRoles(const std::vector<std::string>& roles) const { Write({{"roles", roles}}); }
 
-  /// Grows with each new term of the node, and with each restart.
-  int64_t Changes(const std::string& node) { return changes_[node]; }
+  /// Grows with each new term of the stream, and with each restart of its node.
+  int64_t Changes(const TermStream& stream) { return changes_[stream] + restarts_[stream.node]; }
 
  private:
   void Write(Json event) const;
 
   Record record_;
   std::map<TermStream, ToldTerm> last_;
-  std::map<std::string, int64_t> changes_;
+  std::map<TermStream, int64_t> changes_;
+  std::map<std::string, int64_t> restarts_;
 };
 
 }  // namespace cleave

@@ -31,8 +31,7 @@ TargetInfo::Storms ReadStorms(const DescriptionReader& file, const UserDescripti
   if (in.Flag("changes_members") && !HasMembership(described)) {
     in.Fail(R"("changes_members" needs "join" and "leave")");
   }
-  return {described.consensus_terms || file.Find("storm") != nullptr, in.Text("variant"),
-          in.Flag("changes_members")};
+  return {DescribedLeadership(described).elected, in.Text("variant"), in.Flag("changes_members")};
 }
 
 }  // namespace
@@ -74,10 +73,10 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   info.start_timeout = description->start_timeout;
   info.actions = description->actions;
   info.file = description->file;
-  const auto make = [description](const TargetOptions& options) {
+  info.make = [description](const TargetOptions& options) {
     return MakeDescribedStore(*description, options, {});
   };
-  info.make = MakerWithTraits{DescribedTraits(*description), make};
+  info.traits = DescribedTraits(*description);
   info.connect = DescribedConnect(*description);
   if (description->borrowed) LendClient(*description->borrowed, &info);
   info.require_installed = [description] { RequireDescribedInstalled(description); };

@@ -6,13 +6,32 @@
 #include "harness/base/json_at.h"
 
 namespace cleave {
+namespace {
+
+/// A source that does not name its values passes on all that the node says, so it may have a role.
+bool MayTellRole(const FactSource& source) {
+  if (!source.role.empty() || source.declared.contains("role")) return true;
+  const auto names_values = [](const RequestForm& form) { return !form.values.empty(); };
+  return source.log == nullptr && std::ranges::none_of(source.ask.requests(), names_values);
+}
+
+}  // namespace
+
+Leadership DescribedLeadership(const UserDescription& file) {
+  Leadership leader = {.told_by = Leadership::kNobody};
+  if (std::ranges::any_of(file.facts, MayTellRole)) leader.told_by = Leadership::kFacts;
+  if (file.HasLeader()) leader.told_by = Leadership::kProbe;
+  if (const Json& only = At(file.json, "leader_only"); only.is_boolean()) {
+    leader.serves_alone = only.get<bool>();
+  }
+  leader.consensus_terms = file.consensus_terms;
+  leader.elected = file.consensus_terms || file.json.contains("storm");
+  return leader;
+}
 
 TargetTraits DescribedTraits(const UserDescription& file) {
   TargetTraits traits;
-  if (const Json& only = At(file.json, "leader_only"); only.is_boolean()) {
-    traits.leader_only = only.get<bool>();
-  }
-  traits.has_leader = file.HasLeader() || !file.facts.empty() || traits.leader_only == true;
+  traits.leader = DescribedLeadership(file);
   traits.stops_by_kill = file.stop_signal == SIGKILL;
   traits.stop_timeout = file.stop_timeout;
   // Only the JSON has the ports in the user's order.

@@ -1,11 +1,12 @@
 // The traits that a target file declares.
 #pragma once
 
-#include "harness/run/target_traits.h"
+#include "harness/run/target.h"
 #include "targets/common/user/description.h"
 
 namespace cleave {
 
 TargetTraits DescribedTraits(const UserDescription& file);
+Leadership DescribedLeadership(const UserDescription& file);
 
 }  // namespace cleave

@@ -41,16 +41,26 @@ std::optional<uint64_t> TermOfLeaderProbe(const ProbeAnswer& said) {
   return printed ? std::optional(term) : std::nullopt;
 }
 
+void LeaderProbe::ReportTo(std::shared_ptr<TermRecorder> terms) {
+  terms_ = std::move(terms);
+  if (!rivals_.empty()) terms_->NoteRivals(rivals_);
+}
+
+void LeaderProbe::NoteNewDisk(const Node& node, bool removed) const {
+  if (terms_) terms_->NoteNewDisk(node.name(), removed);
+}
+
 asio::awaitable<ProbeAnswer> LeaderProbe::AskOne(const Node& node) {
-  const int64_t before = terms_.Changes(node.name());
+  const TermStream stream = {node.name()};
+  const int64_t before = terms_ ? terms_->Changes(stream) : 0;
   const ProbeAnswer said = co_await ask_(node);
   led_ = led_ || said.yes();
   if (!said.yes()) failure_ = ProbeFailure(said);
 
   // Of two probes that overlap, the one that ends later may have the older answer.
   const std::optional<uint64_t> term = TermOfLeaderProbe(said);
-  if (term && terms_.Changes(node.name()) == before)
-    terms_.Take({{node.name()}, *term, said.yes()});
+  if (term && terms_ && terms_->Changes(stream) == before)
+    terms_->Take({stream, *term, said.yes()});
   co_return said;
 }
 
@@ -68,7 +78,7 @@ void LeaderProbe::NoteRivals(std::vector<std::string> rivals) {
   checked_ = true;
   if (rivals == rivals_) return;
   rivals_ = std::move(rivals);
-  terms_.NoteRivals(rivals_);
+  if (terms_) terms_->NoteRivals(rivals_);
 }
 
 asio::awaitable<std::optional<std::string>> LeaderProbe::Leader(Cluster& cluster) {

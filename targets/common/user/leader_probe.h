@@ -22,7 +22,10 @@ class LeaderProbe {
 
   explicit LeaderProbe(Ask ask) : ask_(std::move(ask)) {}
 
-  TermRecorder& terms() { return terms_; }
+  /// Until this call, the terms are not recorded.
+  void ReportTo(std::shared_ptr<TermRecorder> terms);
+  /// See TermRecorder::NoteNewDisk.
+  void NoteNewDisk(const Node& node, bool removed) const;
   bool led() const { return led_; }
 
   /// Asks all nodes. Among those whose command succeeds, the one with the highest term leads.
@@ -42,7 +45,7 @@ class LeaderProbe {
   void NoteRivals(std::vector<std::string> rivals);
 
   const Ask ask_;
-  TermRecorder terms_;
+  std::shared_ptr<TermRecorder> terms_;       // may be null
   std::string failure_;                       // the last one
   std::vector<std::string> rivals_;           // on which it succeeds alike in a calm cluster
   bool checked_ = false;                      // some node has claimed to lead in Leader

@@ -27,10 +27,7 @@ bool MayPassLater(const ProbeAnswer& answer) {
          answer.kind == ProbeAnswer::kFailed;
 }
 
-class RunningDescribed : public RunningStore,
-                         public FactTeller,
-                         public ResponseKeeper,
-                         public TargetWithTraits {
+class RunningDescribed : public RunningStore, public FactTeller, public ResponseKeeper {
  public:
   RunningDescribed(const UserDescription& description, const TargetOptions& options)
       : RunningStore(options),
@@ -68,6 +65,9 @@ class RunningDescribed : public RunningStore,
     co_await store_->BeforeClients(notes);
     co_await RunningStore::BeforeClients(std::move(notes));
   }
+  void ReportTermsTo(const std::shared_ptr<TermRecorder>& recorder) override {
+    store_->ReportTermsTo(recorder);
+  }
   asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool undo) override {
     return store_->Act(action, node, undo);
   }
@@ -86,6 +86,8 @@ class RunningDescribed : public RunningStore,
     return actions;
   }
 
+  const FactTeller* fact_teller() const override { return this; }
+  const ResponseKeeper* response_keeper() const override { return this; }
   ResponseAccount* responses() const override { return store_ ? store_->responses() : nullptr; }
   FactLeaders* leaders() const override { return store_ ? store_->leaders() : nullptr; }
   const std::vector<FactSource>& fact_sources() const override { return description_.facts; }

@@ -23,6 +23,11 @@ class DescribedStore : public Target,
                        public FactTeller,
                        public ResponseKeeper {
  public:
+  ReplicaProbe* replica_probe() override { return this; }
+  const FactTeller* fact_teller() const override { return this; }
+  const ResponseKeeper* response_keeper() const override { return this; }
+  const DescribedStore* described_store() const override { return this; }
+
   virtual const UserDescription& file() const = 0;
   /// A command with the placeholders of this node, for the controller. Call Prepare first.
   virtual ChildOptions CommandAbout(const Node& node, const std::string& field,

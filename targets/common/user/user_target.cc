@@ -75,7 +75,7 @@ void RequirePrograms(const UserDescription& file, const DescribedCommands& comma
   }
 }
 
-class User : public DescribedStore, public MembershipRules, public TargetWithTraits {
+class User : public DescribedStore, public MembershipRules {
  public:
   User(std::shared_ptr<const UserDescription> description, const TargetOptions& options,
        std::vector<Placeholders> connected = {})
@@ -144,7 +144,6 @@ class User : public DescribedStore, public MembershipRules, public TargetWithTra
 
   asio::awaitable<void> Start(Node& node) override {
     readiness_.NeedsSetup(FirstWithClients());
-    if (!node.Running()) leaders_.terms().NoteRestart(node.name());
     return servers_.Start(node);
   }
 
@@ -169,8 +168,11 @@ class User : public DescribedStore, public MembershipRules, public TargetWithTra
     co_await servers_.Run(node, "replace", description_->ReplaceOf(servers_.IndexOf(node)));
   }
 
+  void ReportTermsTo(const std::shared_ptr<TermRecorder>& recorder) override {
+    if (Traits().leader.consensus_terms) leaders_.ReportTo(recorder);
+  }
+
   asio::awaitable<void> BeforeClients(RunNotes notes) override {
-    if (description_->consensus_terms) leaders_.terms() = TermRecorder(notes.record);
     if (notes.record) {
       clients_.AfterSlowStart([notes] { notes.record("clients-started", Json::object()); });
     }
@@ -260,6 +262,7 @@ class User : public DescribedStore, public MembershipRules, public TargetWithTra
     SetJoining(*description_, node.name(), members, &values_);
   }
 
+  const MembershipRules* membership_rules() const override { return this; }
   std::vector<ExpectedExit> ExitsOfOutsider(const Node& node) const override {
     if (!outsiders_.contains(node.name())) return {};
     return description_->outsider_exits;
@@ -386,7 +389,7 @@ class User : public DescribedStore, public MembershipRules, public TargetWithTra
   }
 
   void NoteWipe(const Node& node, bool removed) {
-    leaders_.terms().NoteNewDisk(node.name(), removed);
+    leaders_.NoteNewDisk(node, removed);
     RenewMemberId(*description_, values_.size(), &values_.at(node.name()));
   }
 

@@ -10,6 +10,7 @@
 #include "harness/base/temporary_directory_test.h"
 #include "harness/run/nodes/nodes.h"
 #include "targets/common/described_targets.h"
+#include "targets/common/facts/term_recorder.h"
 #include "targets/common/user/description.h"
 #include "targets/testing/target_test_fixture.h"
 
@@ -192,10 +193,9 @@ TEST_F(UserTargetTest, AUrlTellsWhoLeadsAndInWhichTerm) {
   json_["probe_timeout"] = "30s";
   target_ = Make();
   std::vector<std::string> terms;
-  RunNotes notes;
-  notes.record = [&terms](auto, const Json& value) { terms.push_back(DumpJson(value)); };
+  const auto record = [&terms](auto, const Json& value) { terms.push_back(DumpJson(value)); };
   Run(target_->Prepare(*cluster_));
-  Run(target_->BeforeClients(notes));
+  target_->ReportTermsTo(std::make_shared<TermRecorder>(record));
   asio::co_spawn(io_,
                  AnswerEach(acceptor, {"HTTP/1.1 503 No\r\nContent-Length: 2\r\n\r\n6\n",
                                        "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n7\n"}),
