@@ -99,6 +99,7 @@ class StallCourse {
       if (may_stall() && ambush.node() != nullptr)
         co_await Hold(node, TextAt(ambush.hit(), "text"));
       if (abandoned_) co_return;
+      if (ambush.node() != nullptr) NoteDelay(node);  // also if it was another node's turn
       ambush.Lift();
       // The lines that follow at once belong to the same step, and the thread must get through it.
       const int64_t next = Now() + Timeout() / 2;
@@ -115,13 +116,20 @@ class StallCourse {
     const int64_t began = Now(), end = began + asked_.value("ms", choice_.Take(kind, Timeout()));
     if (choice_.taken[kind] == 1) AmendSchedule();
     ++holding_;
-    while (!ending_ && Now() < end && node.Running()) co_await Tick();
+    while (!ending_ && Now() < end && node.Running()) {
+      NoteDelay(node);
+      co_await Tick();
+    }
     --holding_;
     if (abandoned_) co_return;
     const int64_t length = Now() - began;
     const LogStall stall = {node.name(), kind, Shorten(line, kLongestQuote), length * kMillisecond};
     if (context_.mark) context_.mark(kLogStallEvent, stall.ToJson());
     rested_ = std::max(rested_, Now() + choice_.RestAfter(length, working_, Timeout()));
+  }
+
+  void NoteDelay(const Node& node) const {
+    if (context_.delays_log) context_.delays_log(node);
   }
 
   void AmendSchedule() const {

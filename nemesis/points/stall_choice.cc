@@ -33,8 +33,26 @@ StallCounts StallChoice::Passes() const {
   return passes;
 }
 
+std::set<std::string> StallChoice::Yielding() const {
+  int64_t total = 0, most = 0;
+  for (const auto& [kind, count] : taken) {
+    total += count;
+    most = std::max(most, count);
+  }
+  // Only every second trap waits, because the server may have no other line.
+  if (most < 2 || total % 2 != 0) return {};
+  std::set<std::string> kinds;
+  for (const auto& [kind, count] : taken) {
+    if (3 * count > 2 * most) kinds.insert(kind);
+  }
+  const bool others = lines.empty() || kinds.size() < std::max(lines.size(), taken.size());
+  return others ? kinds : std::set<std::string>();
+}
+
 Json StallChoice::Trap(int64_t timeout) const {
   const int64_t patience = LongestStall(timeout) * 4 / 5;
+  const int64_t long_wait = std::min(2 * LongestStall(timeout), kLongestLogStall);
+  const std::set<std::string> yielding = Yielding();
   StallCounts counts = earlier;
   for (const auto& [kind, count] : taken) counts[kind] += count;
   std::vector<int64_t> sorted;
@@ -43,7 +61,8 @@ Json StallChoice::Trap(int64_t timeout) const {
   Json delays = Json::array();
   for (const auto& [kind, count] : counts) {
     const int64_t rank = std::ranges::lower_bound(sorted, count) - sorted.begin();
-    delays.push_back(Json::array({kind, patience * rank / std::ssize(sorted)}));
+    const int64_t wait = patience * rank / std::ssize(sorted);
+    delays.push_back(Json::array({kind, yielding.contains(kind) ? long_wait : wait}));
   }
   const Json at_once = {{"share", 1}, {"ms", 0}, {"common", Json::array()}, {"seed", 0}};
   return {{"passes", Passes()},

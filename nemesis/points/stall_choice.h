@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,9 @@ struct StallChoice {
   /// How often each kind that has stalled in this run passes before it stalls again. Otherwise the
   /// first line of a procedure would hide the others, and a leader's first line would depose it.
   StallCounts Passes() const;
+  /// The kinds that the next trap lets pass for a long time, because they have had most stalls of
+  /// this run. A line that comes with each request would win every shorter wait.
+  std::set<std::string> Yielding() const;
   /// See harness/run/faults/call_traps.h.
   Json Trap(int64_t timeout) const;
   /// Counts a stall, and returns its length. With one seed, the nth stall of a kind always lasts

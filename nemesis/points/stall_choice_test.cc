@@ -10,8 +10,39 @@ TEST(StallChoice, AKindWaitsTheLongerTheMoreOftenItHasStalled) {
   StallChoice choice = {.earlier = {{"common", 9}, {"rare", 1}}};
   choice.Take("fresh", 100);
   choice.Take("fresh", 100);
+  choice.Take("fresh", 100);
   EXPECT_EQ(choice.Trap(100)["delays"], ParseJson(R"([["common",533],["fresh",266],["rare",0]])"));
   EXPECT_EQ(choice.Trap(200)["delays"][0][1], 1066);
+}
+
+TEST(StallChoice, FrequentLinesDoNotTakeAllStalls) {
+  constexpr int64_t kTimeout = 60, kRareEvery = 1000;
+  for (uint64_t seed = 0; seed < 20; ++seed) {
+    const auto frequent = static_cast<int64_t>(1 + seed % 4);  // kinds, which come in turn
+    StallChoice choice = {.seed = seed, .earlier = {{"rare", seed % 3 == 0 ? 500 : 0}}};
+    int64_t now = 0;
+    for (int stalls = 0; stalls < 60; ++stalls) {
+      const Json trap = choice.Trap(kTimeout);
+      StallCounts ripe, passes = choice.Passes();
+      for (const Json& pair : trap["delays"]) {
+        ripe[pair[0].get<std::string>()] = now + pair[1].get<int64_t>();
+      }
+      std::string kind;
+      do {
+        ++now;
+        kind = now % kRareEvery == 0 ? "rare" : std::to_string(now % frequent);
+      } while (passes[kind]-- > 0 || now < ripe[kind]);
+      now += choice.Take(kind, kTimeout);
+    }
+    EXPECT_GE(choice.taken["rare"], 60 / (frequent + 1) / 2) << seed;
+  }
+}
+
+TEST(StallChoice, TheOnlyNamedLineYieldsToNoOther) {
+  StallChoice choice = {.lines = {"won"}, .taken = {{"won", 4}}};
+  EXPECT_TRUE(choice.Yielding().empty());
+  choice.lines.emplace_back("lost");
+  EXPECT_TRUE(choice.Yielding().contains("won"));
 }
 
 TEST(StallChoice, LengthsFollowTheTimeoutAndRepeatForEachKind) {

@@ -263,9 +263,8 @@ std::optional<SeenCall> CallReader::AsLogLine(const HeldCall& call,
   const uint64_t key =
       static_cast<uint64_t>(call.thread()) << 32 | static_cast<uint32_t>(descriptor);
   if (begun_.size() > kMostRemembered) begun_.clear();
-  SeenCall line = {.kind = kLogCall, .path = LineWrittenBy(call, &begun_[key])};
-  line.file = KindOfLine(line.path);
-  if (line.file.empty()) return std::nullopt;
+  SeenCall line = {.kind = kLogCall, .path = LinesWrittenBy(call, &begun_[key])};
+  if (line.path.empty()) return std::nullopt;
   if (!seen && !output && !IsPathOfLog(Link(call, descriptor))) return std::nullopt;
   return line;
 }

@@ -38,8 +38,7 @@ class CallReader {
   /// Nothing for a call on anything else. Notes uses that hide later calls. Without
   /// `exact_sockets`, a send may get the port of a socket that had its descriptor a moment ago.
   std::optional<SeenCall> Read(const HeldCall& call, bool exact_sockets);
-  /// The same call as one of the kind kLogCall, if it writes a line of a log. Its `path` is the
-  /// line, and its `file` the kind of line. `seen` is what Read has returned.
+  /// The same call as one of the kind kLogCall, if it writes lines of a log. Its `path` has them.
   std::optional<SeenCall> AsLogLine(const HeldCall& call, const std::optional<SeenCall>& seen);
   /// For when AsLogLine has not seen all calls.
   void ForgetBegunLines() { begun_.clear(); }

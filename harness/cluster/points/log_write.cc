@@ -32,7 +32,7 @@ std::vector<CallerBytes> PartsWrittenBy(const HeldCall& call) {
 
 }  // namespace
 
-std::string LineWrittenBy(const HeldCall& call, std::string* begun) {
+std::string LinesWrittenBy(const HeldCall& call, std::string* begun) {
   std::string text = std::exchange(*begun, "");
   for (const CallerBytes& part : PartsWrittenBy(call)) {
     const size_t known = text.size(), more = std::min<size_t>(part.size, kLogBytesRead - known);
@@ -45,9 +45,14 @@ std::string LineWrittenBy(const HeldCall& call, std::string* begun) {
     *begun = std::move(text);
     return "";
   }
-  text = WithoutColours(text.substr(0, text.find_first_of("\r\n")));
-  const auto is_control = [](unsigned char c) { return c < ' ' && c != '\t'; };
-  return std::ranges::any_of(text, is_control) ? "" : text;
+  text = WithoutColours(text);
+  const auto is_control = [](unsigned char c) {
+    return c < ' ' && c != '\t' && c != '\r' && c != '\n';
+  };
+  const auto control = std::ranges::find_if(text, is_control);
+  if (control == text.end()) return text;
+  const size_t clean = text.find_last_of("\r\n", control - text.begin());
+  return clean == std::string::npos ? "" : text.substr(0, clean);
 }
 
 bool IsPathOfLog(std::string_view path) {

@@ -8,10 +8,10 @@
 
 namespace cleave {
 
-/// The line that the call ends, without colours. Many programs write a line in pieces, so `begun`
+/// The lines that the call ends, without colours. Many programs write a line in pieces, so `begun`
 /// keeps the thread's earlier ones. Returns "" for another call, and for binary data, because many
 /// stores also call their write-ahead logs "*.log".
-std::string LineWrittenBy(const HeldCall& call, std::string* begun);
+std::string LinesWrittenBy(const HeldCall& call, std::string* begun);
 
 /// Whether the name of the file, or of its folder, is usual for a log.
 bool IsPathOfLog(std::string_view path);

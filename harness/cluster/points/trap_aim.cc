@@ -25,6 +25,13 @@ TrapAim::TrapAim(const Json& trap)
   seed_ = others.at("seed");
 }
 
+SeenCall TrapAim::LineOf(const SeenCall& write) const {
+  SeenCall line = write;
+  line.path = MainLineOf(write.path, lines_);
+  line.file = KindOfLine(line.path);
+  return line;
+}
+
 bool TrapAim::Springs(const SeenCall& call, const RecentCalls* before, const std::string& point) {
   if (!calls_.contains(call.kind)) return false;
   if (!following_.empty() && (before == nullptr || before->following() != following_)) return false;

@@ -21,6 +21,8 @@ class TrapAim {
   bool Springs(const SeenCall& call, const RecentCalls* before, const std::string& point);
   bool OnSockets() const { return calls_.contains("send") || calls_.contains("connect"); }
   bool OnLogs() const { return calls_.contains(kLogCall); }
+  /// Narrows a write to a log to the line that counts for this trap. `file` gets its kind.
+  SeenCall LineOf(const SeenCall& write) const;
 
  private:
   bool IsRipe(const SeenCall& call, const RecentCalls* before, const std::string& point) const;

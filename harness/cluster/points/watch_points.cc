@@ -104,12 +104,14 @@ class PointWatcher {
   bool HoldsLogLine(const HeldCall& call, const std::optional<SeenCall>& seen) {
     if (std::ranges::none_of(traps_, [](auto& one) { return one.second.aim.OnLogs(); }))
       return false;
-    const std::optional<SeenCall> line = reader_.AsLogLine(call, seen);
-    if (!line) return false;
+    const std::optional<SeenCall> write = reader_.AsLogLine(call, seen);
+    if (!write) return false;
     for (auto& [id, trap] : traps_) {
-      if (!trap.hit.is_null() || !trap.aim.Springs(*line, nullptr, line->file)) continue;
-      trap.hit = {{"call", line->kind}, {"point", line->file}, {"text", line->path}};
-      trap.held = {call, *line};
+      if (!trap.hit.is_null()) continue;
+      const SeenCall line = trap.aim.LineOf(*write);
+      if (line.file.empty() || !trap.aim.Springs(line, nullptr, line.file)) continue;
+      trap.hit = {{"call", line.kind}, {"point", line.file}, {"text", line.path}};
+      trap.held = {call, line};
       Publish(id, trap);
       return true;
     }

@@ -14,7 +14,8 @@ std::string AnomalyOrVerdict(const CheckResult& result) {
   return result.anomalies.empty() ? VerdictName(result.verdict) : result.anomalies.front().name;
 }
 
-/// Each step is "NODE leads|follows|restarts|wiped TERM FILE GROUP", up to a comma.
+/// Each step is "NODE leads|follows|restarts|wiped TERM FILE GROUP", up to a comma. "led" and
+/// "followed" stand for lines that a stall may have delayed.
 CheckResult TermsAfter(const std::string& steps, const std::vector<std::string>& roles = {}) {
   TermCheck check;
   TermRecorder recorder([&](const std::string& what, const Json& value) {
@@ -25,7 +26,8 @@ CheckResult TermsAfter(const std::string& steps, const std::vector<std::string>&
     ToldTerm told = {{"", "log"}};
     std::istringstream(step) >> told.stream.node >> verb >> told.term >> told.stream.file >>
         told.stream.group;
-    told.leads = verb == "leads";
+    told.leads = verb == "leads" || verb == "led";
+    told.delayed = verb == "led" || verb == "followed";
     if (verb == "restarts") recorder.NoteRestart(told.stream.node);
     if (verb == "wiped") recorder.NoteNewDisk(told.stream.node, false);
     if (told.term > 0) recorder.Take(told);
@@ -43,6 +45,11 @@ TEST(TermRules, EachTermHasOneLeaderAndNoneGoesBack) {
       {"n1 leads 1 a g1, n2 leads 1 a g1", "two-leaders"},
       {"n1 leads 1, n3 wiped, n2 leads 1", "valid"},
       {"n1 follows 2, n1 follows 1", "term-went-back"},
+      {"n1 follows 2, n1 followed 1", "valid"},
+      {"n1 follows 2, n1 followed 1, n1 follows 1", "term-went-back"},
+      {"n1 followed 2, n1 follows 1", "term-went-back"},
+      {"n1 follows 2, n1 led 1, n2 leads 1", "two-leaders"},
+      {"n1 leads 2, n1 restarts, n1 followed 1", "term-went-back"},
       {"n1 follows 2 a, n1 follows 1 b", "valid"},
       {"n1 follows 2 a g1, n1 follows 1 a g2", "valid"},
       {"n1 follows 2 a g1, n1 restarts, n1 follows 1 a g1", "valid"},

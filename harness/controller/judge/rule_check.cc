@@ -125,7 +125,7 @@ void RuleCheck::Check(Always& always, const StateFact& fact) {
     return;
   }
   const bool may_be_torn = fact.restarted && (always.rule.after_recovery || fact.lost_disk);
-  if (may_be_torn && always.recovered[fact.stream] != fact.life) {
+  if (may_be_torn && (fact.late || always.recovered[fact.stream] != fact.life)) {
     always.recovering.insert(fact.stream);
     return;
   }
@@ -188,7 +188,7 @@ std::optional<CheckResult> RuleCheck::Result() const {
     result.unchecked.push_back(
         {CheckEnding::kDoesNotApply,
          "some durable values of " + Join({unordered_.begin(), unordered_.end()}),
-         "a fault may have damaged the disk, or a remote log may be out of order"});
+         "a fault may have damaged the disk, or a remote or stalled log may be out of order"});
   }
 
   const auto owed =

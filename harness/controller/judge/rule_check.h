@@ -25,7 +25,7 @@ struct StateFact {
   uint64_t life = 0;   // see PositionFact
   bool restarted = false;
   bool lost_disk = false;  // a fault may have damaged or replaced it
-  bool late = false;       // it may stem from another life
+  bool late = false;       // it may stem from another life, or a stall may have delayed it
   int64_t time = 0;
 };
 

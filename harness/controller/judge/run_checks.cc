@@ -6,6 +6,7 @@
 #include "harness/controller/judge/judge_failovers.h"
 #include "harness/controller/judge/judge_responses.h"
 #include "harness/controller/judge/judge_run.h"
+#include "harness/controller/judge/judge_steps.h"
 #include "harness/controller/judge/other_keys.h"
 #include "harness/controller/judge/position_check.h"
 #include "harness/controller/judge/rule_check.h"
@@ -58,6 +59,7 @@ constexpr RunCheck kRunChecks[] = {
     {"failovers", JudgeFailovers, NameOfFirstAnomaly, AcceptBoundedLosses},
     {"lag", JudgeLag, NameOfFirstAnomaly},
     {"schedule", JudgeSchedule},
+    {.name = "schedule-steps", .judge = JudgeSteps, .excuse = WithdrawProofOfFaults},
     {"sequences", JudgeSequences, HeadlineOfRefusals},
     {"requests", JudgeRequestsBeside},
     {"functions", JudgeRefusedFunctions, HeadlineOfRefusals},

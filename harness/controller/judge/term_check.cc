@@ -88,13 +88,15 @@ Anomaly TermCheck::Violation(const SeenTerm& first, const SeenTerm& second) {
 
 std::optional<Anomaly> TermCheck::TakeTerm(const SeenTerm& seen) {
   const TermStream& stream = seen.stream;
-  const SeenTerm before = std::exchange(last_[stream], seen);
-  if (seen.leads) led_[stream] = seen;
+  const SeenTerm before = last_[stream];
+  if (!seen.delayed) last_[stream] = seen;
+  if (seen.leads && (!seen.delayed || seen.term > led_[stream].term)) led_[stream] = seen;
+  delayed_ += seen.delayed;
   if (seen.leads && !votes_lost_) {
     const SeenTerm& first = leaders_.try_emplace({stream.group, seen.term}, seen).first->second;
     if (first.stream.node != seen.stream.node) return Violation(first, seen);
   }
-  if (seen.term < before.term) return Violation(before, seen);
+  if (seen.term < before.term && !seen.delayed) return Violation(before, seen);
   return std::nullopt;
 }
 
@@ -138,6 +140,11 @@ CheckResult TermCheck::Result(bool must) const {
     result.unchecked.push_back({CheckEnding::kDoesNotApply,
                                 "the terms of " + (all_disks_lost_ ? "all nodes" : Join(nodes)),
                                 "from the loss of the disk on"});
+  }
+  if (delayed_ > 0) {
+    result.unchecked.push_back({CheckEnding::kDoesNotApply,
+                                "the order of " + CountOf(delayed_, "log line"),
+                                "a stall may have changed it"});
   }
   if (!result.anomalies.empty()) {
     result.verdict = Verdict::kInvalid;

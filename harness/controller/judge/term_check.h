@@ -44,6 +44,7 @@ class TermCheck {
   std::set<std::string> lost_disks_, lost_terms_;  // the second includes the first
   bool all_disks_lost_ = false, losing_disks_ = false, under_faults_ = false;
   std::optional<int64_t> votes_lost_;  // since when a member may vote a second time in a term
+  uint64_t delayed_ = 0;               // terms that came after a higher one, around a stall
   CheckResult result_;
 };
 

@@ -21,6 +21,9 @@ namespace {
 using WatchClock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kBetweenLooksAtLogs{50};
+/// After a stall, its thread and those that waited for the logger write in any order. Their time
+/// is counted in looks, which a busy machine delays too.
+constexpr int kLooksAfterStall = 6;
 
 class ReplicaWatch : public RunPart, public std::enable_shared_from_this<ReplicaWatch> {
  public:
@@ -61,6 +64,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     if (sources_.empty()) return recorder_->NoteRestart(node.name());
     Watched& watched = nodes_[&node];
     ReadLog(node, watched, true);
+    watched.unordered_looks = 0;
     watched.logs = ServerLogs(node.log_directory(), program.log);
     if (watched.life++ == 0) return;
     recorder_->NoteRestart(node.name());
@@ -116,10 +120,16 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     file_.close();
   }
 
+  /// See FaultContext::delays_log.
+  void NoteDelayOfLog(const Node& node) {
+    if (!sources_.empty()) nodes_[&node].unordered_looks = kLooksAfterStall;
+  }
+
  private:
   struct Watched {
     uint64_t life = 0;  // see PositionFact
     ServerLogs logs;
+    int unordered_looks = 0;  // at the logs, until their order is the server's own again
     std::map<std::pair<TermStream, std::string>, Json> positions;  // the last fact of each kind
     std::map<std::pair<TermStream, std::string>, Json> states;     // the same of each source
   };
@@ -146,6 +156,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     while (self->reads_) {
       for (auto& [node, watched] : self->nodes_) {
         self->ReadLog(*node, watched, false);
+        if (watched.unordered_looks > 0 && !node->Paused()) --watched.unordered_looks;
         if (!node->Running()) self->ForgetClaimOf(*node);
       }
       timer.expires_after(kBetweenLooksAtLogs);
@@ -180,8 +191,9 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
   void ReadLog(const Node& node, Watched& watched, bool ended) {
     const auto of_log = [](const FactSource& source) { return source.log != nullptr; };
     if (!reads_ || std::ranges::none_of(sources_, of_log)) return;
+    const bool delayed = watched.unordered_looks > 0;
     watched.logs.Read(ended, [&](const ServerLogLine& line) {
-      for (const ToldFacts& told : reader_.TakeLine(node.name(), line.file, line.text)) {
+      for (const ToldFacts& told : reader_.TakeLine(node.name(), line.file, line.text, delayed)) {
         Record(node, told, node.site().remote);
       }
     });
@@ -196,15 +208,16 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     RecordState(node, told, may_be_late);
     if (told.empty()) return;
     if (FactLeaders* leaders = teller_->leaders()) leaders->Take(told);
+    const bool sure = told.term && !(told.delayed && told.term_inferred);
     // The only node needs no vote, so it may lead before its term is on the disk.
-    if (told.term && setup_.cluster.nodes().size() > 1) {
-      recorder_->Take({told.stream, *told.term, told.leads.value_or(false), told.quote},
-                      may_be_late);
+    if (sure && setup_.cluster.nodes().size() > 1) {
+      const bool leads = told.leads.value_or(false);
+      recorder_->Take({told.stream, *told.term, leads, told.quote, told.delayed}, may_be_late);
     }
     Watched& watched = nodes_[&node];
     for (const ToldPosition& position : told.positions) {
       PositionFact fact = {position, told.stream, watched.life};
-      fact.committed = fact.committed && !may_be_late && !may_restart_;
+      fact.committed = fact.committed && !may_be_late && !may_restart_ && !told.delayed;
       if (!file_.is_open() || (fact.values.empty() && !fact.committed)) continue;
       RedactStrings(&fact.values);
       Json& last = watched.positions[{fact.stream, fact.position.begin().key()}];
@@ -223,7 +236,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     StateFact fact = {told.stream, told.source, told.state, watched.life};
     fact.restarted = watched.life > (setup_.options.running ? 0U : 1U);
     fact.lost_disk = terms_.MayHaveLostDisk(node.name());
-    fact.late = fact.restarted && (may_be_late || may_restart_);
+    fact.late = told.delayed || (fact.restarted && (may_be_late || may_restart_));
     Json& last = watched.states[{fact.stream, fact.source}];
     if (const Json timeless = ToJson(fact); std::exchange(last, timeless) == timeless) return;
     fact.time = std::chrono::nanoseconds(WatchClock::now() - epoch_).count();
@@ -268,7 +281,11 @@ void SetUpReplicaWatch(const LiveRun& run) {
   const TestOptions& options = run.setup.options;
   const bool wanted = !options.no_facts && (options.facts || !options.running);
   auto teller = wanted ? FactTellerOf(*run.plan.target, run.setup.target) : nullptr;
-  run.setup.parts.push_back(std::make_shared<ReplicaWatch>(run.setup, std::move(teller)));
+  const auto watch = std::make_shared<ReplicaWatch>(run.setup, std::move(teller));
+  run.nemesis.context().delays_log = [watch = watch.get()](const Node& node) {
+    watch->NoteDelayOfLog(node);
+  };
+  run.setup.parts.push_back(watch);
 }
 
 }  // namespace cleave

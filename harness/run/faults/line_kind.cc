@@ -58,7 +58,7 @@ std::string_view MessageField(std::string_view line) {
 
 /// The names of days and months stand before the time.
 std::string_view AfterTimeOfDay(std::string_view line) {
-  constexpr std::string_view kTime = "00:00:00";
+  constexpr std::string_view kTime = "0:00:00";  // An hour may have one digit.
   const auto fits = [](unsigned char c, char form) {
     return form == ':' ? c == ':' : std::isdigit(c) != 0;
   };
@@ -99,6 +99,15 @@ std::string MaskedBeginning(std::string_view message) {
   return kind.substr(0, end);
 }
 
+/// Whether the first line only says when and where, so that many messages would share its kind.
+bool IsHeadOfMessage(std::string_view first, std::string_view second) {
+  if (first.ends_with(']') && second.starts_with(' ')) return true;  // "info: Category[0]"
+  // java.util.logging writes the time and the method, and below them "LEVEL: message".
+  const size_t level = second.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+  return level > 0 && level != second.npos && second[level] == ':' &&
+         AfterTimeOfDay(first) != first;
+}
+
 }  // namespace
 
 std::string KindOfLine(std::string_view line) {
@@ -112,6 +121,19 @@ std::string KindOfLine(std::string_view line) {
 bool LineHas(std::string_view line, std::string_view part) {
   const std::vector<std::string_view> words = PlainWordsOf(line), wanted = PlainWordsOf(part);
   return !std::ranges::search(words, wanted).empty();
+}
+
+std::string_view MainLineOf(std::string_view text, const std::vector<std::string>& named) {
+  std::vector<std::string_view> lines;  // the first two that have a kind
+  while (!text.empty()) {
+    const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
+    text.remove_prefix(std::min(text.size(), line.size() + 1));
+    const auto in_line = [line](const std::string& part) { return LineHas(line, part); };
+    if (std::ranges::any_of(named, in_line)) return line;
+    if (lines.size() < 2 && !KindOfLine(line).empty()) lines.push_back(line);
+  }
+  if (lines.empty()) return "";
+  return lines.size() > 1 && IsHeadOfMessage(lines[0], lines[1]) ? lines[1] : lines[0];
 }
 
 }  // namespace cleave

@@ -4,6 +4,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace cleave {
 
@@ -18,5 +19,9 @@ std::string KindOfLine(std::string_view line);
 /// Whether the line has the words of `part` in a row. Punctuation and words with digits do not
 /// count. Every line has its own kind.
 bool LineHas(std::string_view line, std::string_view part);
+
+/// The line that stands for all that a server writes in one call: the first that has one of the
+/// `named` parts, or else the one with the message.
+std::string_view MainLineOf(std::string_view text, const std::vector<std::string>& named = {});
 
 }  // namespace cleave

@@ -24,6 +24,7 @@ TEST(LineKind, IsTheBeginningOfTheMessage) {
       {"2026-01-02 10:00:01.123456 I | etcdserver: saved snapshot at index 7",
        "etcdserver: saved snapshot at index"},
       {"the lease ends at 10:00:01", "the lease ends at"},
+      {"Dec 31, 2026 1:02:03 PM Store put", "Store put"},
       {"[compacting]", "compacting"},
       {"a b c d e f g h i j k", "a b c d e f g h i j"},
       {"10:00:01 17 ... n1", ""},
@@ -39,6 +40,17 @@ TEST(LineKind, APartNamesWholeWordsInARow) {
   for (const char* part : {"became lead", "raft leader", "n2", ""}) {
     EXPECT_FALSE(LineHas(kLine, part)) << part;
   }
+}
+
+TEST(LineKind, AMessageInALaterLineIsFound) {
+  EXPECT_EQ(MainLineOf("Dec 31, 2026 1:02:03 PM Store put\nINFO: stored\n"), "INFO: stored");
+  EXPECT_EQ(MainLineOf("info: Store[0]\r\n      stored\r\n"), "      stored");
+  EXPECT_EQ(MainLineOf("-----\nstored\n"), "stored");
+  EXPECT_EQ(MainLineOf("INFO: one\nINFO: two\n"), "INFO: one");
+  constexpr char kTrace[] = "10:00:01 cannot store\n\tat Store.put\n\tat Main.run\n";
+  EXPECT_EQ(MainLineOf(kTrace), "10:00:01 cannot store");
+  EXPECT_EQ(MainLineOf(kTrace, {"absent", "Main.run"}), "\tat Main.run");
+  EXPECT_EQ(MainLineOf("\n17\n"), "");
 }
 
 TEST(LineKind, EveryLineHasItsOwnKind) {

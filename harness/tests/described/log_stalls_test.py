@@ -45,6 +45,10 @@ class LogStalls(Case):
         self.assertIn(f" at <code>{RACE}</code>", self.stored("report.html"))
         self.cleave(1, "replay", "store/latest", "--runs", "1", "--output", "again")
 
+    def test_a_message_in_a_second_line_is_found(self):
+        self.run_store(0, store(habit="java"), *self.schedule(lines=[RACE], ms=50))
+        self.assertEqual({stall["line"] for stall in self.stalls()}, {RACE})
+
     def test_a_line_that_follows_another_at_once_stalls_too(self):
         # The run stops at the violation. The time limit only stops a hang.
         self.run_store(1, store(habit="racy"), *STALLS, "--nemesis-interval", "3s",

@@ -2,6 +2,7 @@
 
 LOG is "stdout", "stderr", "none" or a file. With the habit "racy", a compaction drops the elements
 that came while it logged. It does so only after a long wait, so that no run fails by chance.
+With "java", each message stands below a line with the time.
 """
 import io
 import json
@@ -20,7 +21,9 @@ if LOG == "none":
 
 def log(text: str) -> None:
     """Writes the line in pieces, as print does without a buffer."""
-    if OUT > 0:
+    if HABIT == "java":
+        os.write(OUT, f"Jan 02, 2026 3:04:05 PM Store maintain\nINFO: {text}\n".encode())
+    elif OUT > 0:
         for piece in [time.strftime("%a %H:%M:%S"), "\x1b[32mINFO\x1b[0m", *text.split(), "\n"]:
             os.write(OUT, f" {piece}".encode())
 

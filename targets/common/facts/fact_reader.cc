@@ -125,7 +125,7 @@ ToldFacts FactReader::TakeAnswers(const std::string& node, const FactSource& sou
 }
 
 std::vector<ToldFacts> FactReader::TakeLine(const std::string& node, const std::string& file,
-                                            const std::string& line) {
+                                            const std::string& line, bool delayed) {
   std::vector<ToldFacts> all;
   const bool coloured = line.find('\x1b') != std::string::npos;
   for (const FactSource& source : sources_) {
@@ -138,13 +138,16 @@ std::vector<ToldFacts> FactReader::TakeLine(const std::string& node, const std::
     const TermStream stream = {node, "log", file.substr(0, file.find(".log")),
                                GroupAmong(source, values)};
     const TermStream any_file = {node, "log", "", stream.group};
-    if (const auto term = TermAmong(values))
+    if (const auto term = TermAmong(values); term && (!delayed || *term > logged_terms_[stream]))
       logged_terms_[stream] = logged_terms_[any_file] = *term;
     // A line such as "election won" is about the last term that the node has logged.
     const uint64_t last = logged_terms_[logged_terms_.contains(stream) ? stream : any_file];
-    if (values.contains("role") && !values.contains("term") && last > 0) values["term"] = last;
+    const bool infers = values.contains("role") && !values.contains("term") && last > 0;
+    if (infers) values["term"] = last;
     all.push_back(Take(source, stream, values, values));
     all.back().quote = QuotedFact(WithoutColours(line));
+    all.back().delayed = delayed;
+    all.back().term_inferred = infers;
   }
   return all;
 }

@@ -29,6 +29,8 @@ struct ToldFacts {
   std::string quote = {};  // see ToldTerm
   Json state = nullptr;    // for the rules of the source; null if it has none
   std::string source = {};
+  bool delayed = false;        // see ToldTerm
+  bool term_inferred = false;  // from the lines before this one
 
   bool empty() const { return !term && !leads && positions.empty() && state.empty(); }
 };
@@ -49,7 +51,7 @@ class FactReader {
                         const ProbeAnswer& again);
   /// One entry for each source that matches.
   std::vector<ToldFacts> TakeLine(const std::string& node, const std::string& file,
-                                  const std::string& line);
+                                  const std::string& line, bool delayed = false);
 
   std::vector<FactGap> Gaps() const;
   /// The roles that were seen, unless one was that of a leader.

@@ -16,13 +16,16 @@ Json ToJson(const TermStream& stream) {
 ToldTerm ToldTermOf(const Json& event) {
   const TermStream stream = {TextAt(event, "node"), TextAt(event, "from"), TextAt(event, "file"),
                              TextAt(event, "group")};
-  return {stream, CountAt(event, "term"), At(event, "leads") == true, TextAt(event, "quote")};
+  return {stream, CountAt(event, "term"), At(event, "leads") == true, TextAt(event, "quote"),
+          At(event, "delayed") == true};
 }
 
 void TermRecorder::Write(Json event) const { record_("term", std::move(event)); }
 
 void TermRecorder::Take(const ToldTerm& told, bool may_be_late) {
-  const ToldTerm before = std::exchange(last_[told.stream], told);
+  const ToldTerm before = last_[told.stream];
+  const bool overtaken = told.delayed && told.term < before.term;
+  if (!overtaken) last_[told.stream] = told;
   if (told.stream == before.stream && told.term == before.term && told.leads == before.leads)
     return;
   ++changes_[told.stream];
@@ -30,6 +33,7 @@ void TermRecorder::Take(const ToldTerm& told, bool may_be_late) {
   event["term"] = told.term;
   event["leads"] = told.leads;
   if (!told.quote.empty()) event["quote"] = told.quote;
+  if (overtaken) event["delayed"] = true;
   if (may_be_late && told.term < before.term) event["restarted"] = true;
   Write(std::move(event));
 }

@@ -1,7 +1,8 @@
 // Turns what nodes tell of their terms into events of the history, one for each change:
 //
 //   term  {"node": "n2", "term": 7, "leads": true}. If it comes from "facts" and not from the probe
-//         "leader", it has "from" and "quote", and may have the log's "file" and a "group"
+//         "leader", it has "from" and "quote", and may have the log's "file" and a "group".
+//         With "delayed", it is lower than the last one, but a stall may be the reason
 //   term  {"node": "n2", "restarted": true}: it may have forgotten a term in which it did not lead
 //   term  {"node": "n2", "new-disk": true, "removed": false}: the node has lost its disk. Unless it
 //         was removed from the members first, it may vote a second time. With "only-votes",
@@ -31,6 +32,7 @@ struct ToldTerm {
   uint64_t term = 0;
   bool leads = false;
   std::string quote = {};  // the node's own words, by which a user sees a wrong path or pattern
+  bool delayed = false;    // Cleave may have held its log line back, so it proves no order
 };
 
 Json ToJson(const TermStream& stream);

@@ -183,6 +183,21 @@ TEST_F(UserTargetTest, TheLeaderIsTheNodeThatClaimsTheHighestTerm) {
   EXPECT_EQ(Run(target_->Leader()), std::nullopt);
 }
 
+TEST_F(UserTargetTest, OnlyFactsThatMayHaveARoleDeclareALeader) {
+  EXPECT_EQ(Make()->Traits().leader.told_by, Leadership::kNobody);
+  json_["facts"] = ParseJson(R"j([{"log": "sum (?P<n>[0-9]+)", "committed": ["n"]}])j");
+  EXPECT_FALSE(Make()->Traits().leader.Declared());
+  json_["leader_only"] = true;
+  EXPECT_TRUE(Make()->Traits().leader.Declared());
+  json_["facts"][0]["role"] = "leader";
+  EXPECT_EQ(Make()->Traits().leader.told_by, Leadership::kFacts);
+  json_["leader"] = {"true"};
+  EXPECT_EQ(Make()->Traits().leader.told_by, Leadership::kProbe);
+  EXPECT_FALSE(Make()->Traits().leader.elected);
+  json_["consensus_terms"] = true;
+  EXPECT_TRUE(Make()->Traits().leader.elected);
+}
+
 TEST_F(UserTargetTest, AUrlTellsWhoLeadsAndInWhichTerm) {
   cluster_.emplace(1);
   asio::ip::tcp::acceptor acceptor(
