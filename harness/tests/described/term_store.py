@@ -2,8 +2,10 @@
 
 n1 leads in one term. The term of the others is the age of their process, or with the habit
 "durable" that of their disk. With "logs", a new thread logs each term, and no lock orders these
-lines. With "forgets", that term begins again from time to time.
+lines. With "forgets", that term begins again from time to time. With "writes", each node
+keeps writing to its disk.
 """
+import contextlib
 import itertools
 import json
 import os
@@ -36,7 +38,10 @@ def send_heartbeats() -> None:
     link.bind((IP, 7001))
     for other in itertools.cycle(OTHERS.split(",")):
         link.sendto(b"beat", (other, 7001))
-        time.sleep(0.01)
+        if HABIT == "writes":
+            with contextlib.suppress(OSError), open("beats", "a") as beats:
+                beats.write(other)
+        time.sleep(0.02)
 
 
 class Requests(StreamRequestHandler):
