@@ -4,6 +4,7 @@
 #include "harness/base/child_process.h"
 
 #include <fcntl.h>
+#include <sched.h>
 #include <signal.h>
 #include <spawn.h>
 #include <sys/wait.h>
@@ -13,6 +14,8 @@
 #include <cerrno>
 #include <sstream>
 #include <system_error>
+
+#include "harness/base/child_mounts.h"
 
 namespace cleave {
 namespace {
@@ -88,8 +91,19 @@ ChildProcess::ChildProcess(const ChildOptions& options) {
   for (const auto& [name, value] : options.environment) variables.push_back(name + "=" + value);
   const SpawnActions actions(options);
   const SpawnAttributes attributes;
-  const int error = posix_spawn(&pid_, options.argv.at(0).c_str(), actions.get(), attributes.get(),
-                                Pointers(options.argv).data(), Pointers(variables).data());
+  const ScopedFd mounts = MountsFor(options.environment);
+  int error = 0;
+  const auto spawn = [&] {
+    if (mounts.get() >= 0) {
+      std::error_code gone;  // Only relative paths need the working directory, which setns resets.
+      const std::filesystem::path here = std::filesystem::current_path(gone);
+      Checked(setns(mounts.get(), CLONE_NEWNS), "entering the private files");
+      std::filesystem::current_path(here, gone);
+    }
+    error = posix_spawn(&pid_, options.argv.at(0).c_str(), actions.get(), attributes.get(),
+                        Pointers(options.argv).data(), Pointers(variables).data());
+  };
+  mounts.get() >= 0 ? WithOwnMounts(spawn) : spawn();
   if (error != 0) {
     throw std::system_error(error, std::generic_category(), "cannot execute " + options.argv[0]);
   }

@@ -1,7 +1,7 @@
 add_subdirectory(disk)
 
 cleave_library(cleave_cluster cleave_pch_asio
-  GLOB *.cc calls/*.cc clock/*.cc network/*.cc points/*.cc probe/*.cc processes/*.cc
+  GLOB *.cc calls/*.cc clock/*.cc network/*.cc points/*.cc probe/*.cc processes/*.cc view/*.cc
   LINK cleave_disk cleave_run Boost::filesystem $<TARGET_NAME_IF_EXISTS:Boost::process>
   TEST_LINK cleave_cluster_test_main)
 

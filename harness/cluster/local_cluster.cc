@@ -6,6 +6,7 @@
 #include <fstream>
 #include <stdexcept>
 
+#include "harness/base/child_mounts.h"
 #include "harness/base/folders.h"
 #include "harness/cluster/local_node.h"
 #include "harness/cluster/network/local_network.h"
@@ -50,6 +51,10 @@ class LocalCluster : public Cluster {
                                                    nodes_directory, network_.net_namespace(node),
                                                    options));
     }
+    if (options.files) {
+      const fs::path run = nodes_directory.parent_path();
+      clients_.emplace(kClientsView, *options.files, run, run / "client-files", nullptr, true);
+    }
     if (options.capture) Capture(nodes_directory);
   }
 
@@ -69,6 +74,7 @@ class LocalCluster : public Cluster {
   LocalNetwork network_;
   Hosts hosts_;
   std::optional<PacketCapture> capture_;
+  std::optional<FileView> clients_;
   std::vector<std::unique_ptr<Node>> nodes_;  // last, so that their processes end first
 };
 

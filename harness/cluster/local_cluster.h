@@ -9,6 +9,7 @@
 #include <memory>
 
 #include "harness/run/cluster.h"
+#include "harness/run/nodes/private_files.h"
 
 namespace cleave {
 
@@ -20,6 +21,7 @@ struct LocalClusterOptions {
   bool capture = false;  // nodes/<name>/packets.pcap gets every packet of the node
   bool calls = false;    // traps can be set at the system calls of servers
   bool backtraces = false, core_files = false;  // see processes/crash_files.h
+  std::optional<PrivateFiles> files = {};       // nothing: all share the machine's files
 };
 
 /// Makes a cluster. Call it inside EnterPrivateNamespaces, for one cluster at a time, in a program

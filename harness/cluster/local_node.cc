@@ -7,8 +7,10 @@
 
 #include <boost/process/v2/posix/default_launcher.hpp>
 #include <boost/process/v2/stdio.hpp>
+#include <iostream>
 #include <stdexcept>
 
+#include "harness/base/child_mounts.h"
 #include "harness/base/environment.h"
 #include "harness/cluster/points/node_traps.h"
 #include "harness/cluster/processes/crash_files.h"
@@ -43,7 +45,7 @@ struct LauncherSetup {
   std::vector<const char*> environment;  // ends with nullptr
   int report;
   int net_namespace;
-  int board;  // or -1
+  int board, view;  // or -1
 
   boost::system::error_code on_setup(process::posix::default_launcher& launcher,
                                      const process::filesystem::path&, const char* const*) {
@@ -51,6 +53,7 @@ struct LauncherSetup {
     launcher.fd_whitelist.push_back(report);
     launcher.fd_whitelist.push_back(net_namespace);
     if (board >= 0) launcher.fd_whitelist.push_back(board);
+    if (view >= 0) launcher.fd_whitelist.push_back(view);
     return {};
   }
 };
@@ -78,10 +81,20 @@ LocalNode::LocalNode(asio::io_context& io, std::string name, std::string address
   if (options.clocks) clock_ = std::make_unique<NodeClock>(log_directory_ / "clock");
   if (options.disks) disk_ = std::make_unique<Disk>(data_directory_, log_directory_ / "removed");
   if (options.calls) traps_ = std::make_shared<NodeTraps>(options.disks);
+  if (!options.files) return;
+  view_ = std::make_unique<FileView>(name_, *options.files, nodes_directory.parent_path(),
+                                     DiskFolder(), disk_.get(), options.files->survey);
+  view_->Record().Write(log_directory_);
+  data_directory_ /= kOwnLayer;
 }
 
 LocalNode::~LocalNode() {
   if (run_) run_->KillBlocking();
+  try {
+    if (view_) view_->Record().Write(log_directory_);
+  } catch (const std::exception& error) {
+    std::cerr << "cleave: " << error.what() << "\n";
+  }
 }
 
 std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
@@ -96,18 +109,23 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
   const ScopedFd net_namespace(Checked(dup(net_namespace_), "dup"));
   const ScopedFd board(traps_ && program.server ? Checked(dup(traps_->BeginLife()), "dup") : -1);
   close(report[1]);
+  std::map<std::string, std::string> asked = program.environment;
+  if (view_) asked[kViewVariable] = name_;
+  const ScopedFd mounts = MountsFor(asked);
+  const ScopedFd view(view_ ? Checked(dup(mounts.get()), "dup") : -1);
 
   std::vector<std::string> arguments = {kNodeInitCommand,
                                         std::to_string(net_namespace.get()),
                                         std::to_string(report_write.get()),
                                         program.not_root ? "user" : "root",
                                         name_,
-                                        data_directory_,
+                                        DiskFolder(),
                                         clock_ ? clock_->file().string() : "",
                                         std::to_string(board.get()),
                                         ProgramPath(program.argv.at(0))};
   arguments.insert(arguments.end(), program.argv.begin() + 1, program.argv.end());
   std::vector<std::string> environment = Environment(program, data_directory_);
+  if (view_) environment.push_back(kViewOfNode + ("=" + std::to_string(view.get())));
   if (program.private_tmp) {
     std::vector<std::filesystem::path> visible(program.visible.begin(), program.visible.end());
     visible.insert(visible.end(), {log_directory_, site().scratch, ProgramPath(program.argv[0])});
@@ -116,7 +134,7 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
   if (starts_ > 0) environment.push_back(kEarlierStarts + ("=" + std::to_string(starts_)));
   ++starts_;
   if (program.server) AskForCrashFiles(log_directory_, backtraces_, core_files_, &environment);
-  LauncherSetup setup{{}, report_write.get(), net_namespace.get(), board.get()};
+  LauncherSetup setup{{}, report_write.get(), net_namespace.get(), board.get(), view.get()};
   for (const std::string& line : environment) setup.environment.push_back(line.c_str());
   setup.environment.push_back(nullptr);
 
@@ -128,7 +146,9 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
 }
 
 asio::awaitable<Json> LocalNode::Perform(Json task) {
-  if (!NodeTraps::IsTask(task)) return Node::Perform(std::move(task));
+  if (!NodeTraps::IsTask(task)) {
+    return view_ ? PerformInView(std::move(task)) : Node::Perform(std::move(task));
+  }
   if (!traps_) throw std::logic_error("nobody watches the system calls of " + name_);
   return NodeTraps::Perform(traps_, std::move(task));
 }

@@ -14,6 +14,7 @@
 #include "harness/cluster/disk/disk.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/processes/processor_limit.h"
+#include "harness/cluster/view/file_view.h"
 #include "harness/run/cluster.h"
 
 namespace cleave {
@@ -60,7 +61,11 @@ class LocalNode : public Node {
   Json StruckCalls(DiskTrouble::Kind kind) const override;
 
   /// The files of the data directory, out of the reach of disk faults.
-  std::filesystem::path DataBelowDisk() const { return disk_ ? disk_->Below() : data_directory_; }
+  std::filesystem::path DataBelowDisk() const { return disk_ ? disk_->Below() : DiskFolder(); }
+  /// The root of the node's disk. With a view, the data directory is only one folder in it.
+  std::filesystem::path DiskFolder() const { return log_directory_ / "data"; }
+  /// nullptr: the node shares the machine's files.
+  FileView* view() const { return view_.get(); }
   /// The node's pid 1, as the controller sees it; 0 while nothing runs.
   pid_t Init() const;
   /// Is called before each program starts. May be empty.
@@ -68,6 +73,7 @@ class LocalNode : public Node {
 
  private:
   std::shared_ptr<NodeRun> Launch(const Program& program);
+  asio::awaitable<Json> PerformInView(Json task);
   /// Tells the watcher of an end that it has not heard of.
   void ReportEnd();
   std::vector<int> Unaffected() const;  // processes that do not see the node's clock
@@ -82,6 +88,7 @@ class LocalNode : public Node {
   std::unique_ptr<NodeClock> clock_;  // nullptr: programs see the true time
   std::unique_ptr<Disk> disk_;        // nullptr: the machine's own disk
   std::shared_ptr<NodeTraps> traps_;  // nullptr: nobody watches the calls of its servers
+  std::unique_ptr<FileView> view_;
   std::shared_ptr<NodeRun> run_;
   int starts_ = 0;
   bool paused_ = false;                    // the program that runs now

@@ -1,11 +1,26 @@
 // The disk of a local node. Without one of its own, it uses the machine's, which never fails.
 #include "harness/cluster/local_node.h"
+#include "harness/run/nodes/work_aside.h"
 
 namespace cleave {
 
 LostData LocalNode::LosePower(const PowerLoss& loss) {
   if (Running()) throw std::logic_error(name_ + " still runs");
+  if (disk_ && view_) return view_->LosePower(loss);
   return disk_ ? disk_->LosePower(loss) : Node::LosePower(loss);
+}
+
+asio::awaitable<Json> LocalNode::PerformInView(Json task) {
+  const std::string what = task.at("do");
+  if (what == "wipe") {
+    Json wiped;
+    wiped["files"] = view_->StoredFiles().size();
+    view_->Reset();
+    co_return wiped;
+  }
+  if (!what.ends_with("damage")) co_return co_await Node::Perform(std::move(task));
+  const std::function<Json()> damage = [&] { return view_->Damage(task, site().scratch); };
+  co_return co_await WorkAside(damage);
 }
 
 void LocalNode::SyncDisk() {

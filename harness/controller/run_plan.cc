@@ -23,6 +23,7 @@
 #include "harness/controller/plan/controller_faults.h"
 #include "harness/controller/plan/plan_actions.h"
 #include "harness/controller/plan/plan_failovers.h"
+#include "harness/controller/plan/plan_files.h"
 #include "harness/controller/plan/plan_points.h"
 #include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/harm_to_store.h"
@@ -90,7 +91,11 @@ std::unique_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
   nodes.capture = plan.options.capture;
   nodes.backtraces = plan.options.backtraces;
   nodes.core_files = plan.options.core_files;
-  return MakeLocalCluster(io, nodes);
+  nodes.files = PrivateFilesOf(plan);
+  std::unique_ptr<Cluster> cluster = MakeLocalCluster(io, nodes);
+  const std::string note = NoteOnSubstitute(directory.path());
+  if (!note.empty() && !plan.brief) std::cerr << "cleave: note: " << note << "\n";
+  return cluster;
 }
 
 /// What a run needs from before its namespaces or its child process were made.

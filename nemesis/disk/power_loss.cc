@@ -48,7 +48,14 @@ class PowerLossFault : public KillFirst {
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
     epoch_ = context.epoch;
     more_ = Json::object();
+    any_disk_used_ = false;
     co_await KillFirst::Inject(context, parameters);
+    if (!any_disk_used_) {
+      more_["effective"] = false;
+      more_["why"] =
+          "the server had written nothing to its disk; if it keeps its data outside {data}, the "
+          "target file needs \"private_files\": true";
+    }
     if (!context.save_data) co_return;
     std::vector<Node*> nodes;
     for (const int index : NodesFromJson(context.cluster, parameters["nodes"], "nodes"))
@@ -69,6 +76,7 @@ class PowerLossFault : public KillFirst {
     loss.strict = parameters.value("strict", false);
     loss.seed = Random::For(parameters["seed"].get<uint64_t>(), node.name()).Next();
     const LostData lost = co_await LosePowerOn(node, loss);
+    if (!lost.destroyed.contains("unused")) any_disk_used_ = true;
     if (lost.bytes + lost.names > 0 && lost.destroyed.is_object()) {
       Json& destroyed = more_["destroyed"][node.name()] = lost.destroyed;
       destroyed["at-ms"] =
@@ -79,6 +87,7 @@ class PowerLossFault : public KillFirst {
   }
 
   std::chrono::steady_clock::time_point epoch_;
+  bool any_disk_used_ = false;      // otherwise the last strike was only a kill
   Evidence more_ = Json::object();  // what the last strike has destroyed, and its copy
 };
 

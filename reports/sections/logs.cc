@@ -1,6 +1,7 @@
 // The section "Node logs": the last lines of every node's logs, with links to the complete files.
 #include <fstream>
 
+#include "harness/run/nodes/private_files.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
@@ -39,6 +40,15 @@ std::string Tail(const fs::path& file, uint64_t size) {
   return text.substr(start);
 }
 
+/// A log on the disk of a node with private files has the name that its server used.
+std::string TitleOfLog(const fs::path& nodes, const fs::path& file) {
+  const fs::path name = file.lexically_relative(nodes), node = *name.begin();
+  const fs::path stored = name.lexically_relative(node / "data");
+  const std::optional<ViewRecord> view = ViewRecord::Read(nodes / node);
+  if (!view || *stored.begin() == "..") return name;
+  return node.string() + ": " + view->NameOfStored(stored);
+}
+
 }  // namespace
 
 std::string RenderLogs(const ReportInput& input) {
@@ -52,7 +62,7 @@ std::string RenderLogs(const ReportInput& input) {
     const fs::path name = files[i].lexically_relative(input.run_directory);
     const std::string tail = Tail(files[i], size);
     html += "<details class=\"log\"><summary><b>" +
-            Escape(name.lexically_relative("nodes").generic_string()) +
+            Escape(TitleOfLog(input.run_directory / "nodes", files[i])) +
             "</b> <span class=\"quiet\">" + Grouped((size + 1023) / 1024) +
             " KiB</span></summary><p><a href=\"" + RelativeLink(name) +
             "\">Open the whole file</a>. Its last lines:</p>" +

@@ -8,6 +8,7 @@
 
 #include "harness/cluster/calls/node_calls.h"
 #include "harness/cluster/disk/sync_request.h"
+#include "harness/run/nodes/private_files.h"
 
 namespace cleave {
 namespace {
@@ -65,23 +66,25 @@ void AnswerDiskCalls(const std::filesystem::path& data_directory, NodeCalls& cal
   if (!IsNodeDisk(data_directory)) return;
   const dev_t disk = DeviceOfPath(AT_FDCWD, data_directory);
   const dev_t below = DeviceOfPath(AT_FDCWD, data_directory.parent_path());
+  // Each overlay has several devices, and nearly all that a server can write there is on the disk.
+  const bool view = ViewRecord::Read(data_directory.parent_path()).has_value();
   const NodeCalls::Answer sync_all = [folder = data_directory](const HeldCall& call) {
     std::thread([folder, call] { call.Return(SyncNodeDisk(folder)); }).detach();
   };
   // Without Cleave, the data directory would be on the same file system as its parent.
   const NodeCalls::Answer sync_one = [=, &calls](const HeldCall& call) {
     const dev_t device = DeviceOfCall(calls.proc(), call);
-    device == disk || device == below ? sync_all(call) : call.Continue();
+    view || device == disk || device == below ? sync_all(call) : call.Continue();
   };
   calls.On({SYS_sync}, sync_all);
   calls.On({SYS_syncfs}, sync_one);
   calls.On({.number = kForeignSync, .foreign = true}, sync_all);
   calls.On({.number = kForeignSyncfs, .foreign = true}, sync_one);
   constexpr uint32_t kMoves = FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE;
-  calls.On({SYS_fallocate, {{1, kMoves, 0, false}}}, [disk, &calls](const HeldCall& call) {
+  calls.On({SYS_fallocate, {{1, kMoves, 0, false}}}, [=, &calls](const HeldCall& call) {
     // The watch of points holds every other fallocate, too.
     const bool moves = (call.argument(1) & kMoves) != 0;
-    if (moves && DeviceOfCall(calls.proc(), call) == disk) calls.Note(kMovedRange);
+    if (moves && (view || DeviceOfCall(calls.proc(), call) == disk)) calls.Note(kMovedRange);
     call.Continue();
   });
 }

@@ -17,14 +17,6 @@ namespace {
 
 constexpr int kTick = 1000;  // milliseconds until a disk without requests looks at what is old
 
-/// Each disk caches descriptors, so many nodes need more than the usual 1024.
-void AllowManyFiles() {
-  rlimit files = {};
-  getrlimit(RLIMIT_NOFILE, &files);
-  files.rlim_cur = std::max(files.rlim_cur, std::min<rlim_t>(files.rlim_max, 1 << 16));
-  setrlimit(RLIMIT_NOFILE, &files);
-}
-
 /// Returns the descriptor by which the kernel sends requests.
 int MountFuse(const std::filesystem::path& folder) {
   ScopedFd fuse(Checked(open("/dev/fuse", O_RDWR | O_CLOEXEC | O_NONBLOCK), "/dev/fuse"));
@@ -48,6 +40,13 @@ fuse_session* NewSession(FileSystem* files) {
 }
 
 }  // namespace
+
+void AllowManyFiles() {
+  rlimit files = {};
+  getrlimit(RLIMIT_NOFILE, &files);
+  files.rlim_cur = std::max(files.rlim_cur, std::min<rlim_t>(files.rlim_max, 1 << 16));
+  setrlimit(RLIMIT_NOFILE, &files);
+}
 
 Disk::Disk(std::filesystem::path folder, std::filesystem::path removed)
     : folder_(std::move(folder)),
@@ -80,10 +79,13 @@ void Disk::Mount() {
 
 /// Nodes have copies of the mount. They end with the session.
 void Disk::Unmount() {
+  if (!thread_.joinable()) return;
   umount2(folder_.c_str(), MNT_DETACH);
   const uint64_t one = 1;
   (void)!write(stop_.get(), &one, sizeof one);
   thread_.join();
+  uint64_t stopped = 0;
+  (void)!read(stop_.get(), &stopped, sizeof stopped);
   session_.reset();
   files_.reset();
 }
@@ -122,11 +124,18 @@ void Disk::Sync() {
 
 LostData Disk::LosePower(const PowerLoss& loss) {
   Unmount();
-  uint64_t stopped = 0;
-  (void)!read(stop_.get(), &stopped, sizeof stopped);
-  const LostData lost = unsynced_.LosePower(loss);
+  LostData lost = unsynced_.LosePower(loss);
+  if (!tree_.used && lost.bytes == 0) lost.destroyed["unused"] = true;
   Mount();
   return lost;
+}
+
+void Disk::Renew(DiskLayers layers, const std::function<void()>& change) {
+  Unmount();
+  unsynced_.LosePower({});
+  tree_.layers = std::move(layers);
+  change();
+  Mount();
 }
 
 }  // namespace cleave

@@ -9,6 +9,9 @@
 
 namespace cleave {
 
+/// Disks and views hold many descriptors, so a cluster needs more than the usual 1024.
+void AllowManyFiles();
+
 /// Mounted in the mount namespace that the caller lives in, while this object lives. Later only
 /// `folder` is there, with the same files. If the caller dies, the kernel ends the file system.
 class Disk {
@@ -25,6 +28,9 @@ class Disk {
   void Sync();
   /// No program may use the disk meanwhile. Afterwards it works again.
   LostData LosePower(const PowerLoss& loss);
+  /// Calls `change` while the disk is not mounted. What it leaves in the folder is durable, and
+  /// becomes the upper layer of overlays.
+  void Renew(DiskLayers layers, const std::function<void()>& change);
 
  private:
   void Mount();

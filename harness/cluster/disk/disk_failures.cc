@@ -57,7 +57,7 @@ bool DiskFailures::Full() const {
 const DiskTrouble* DiskFailures::Strikes(DiskTrouble::Kind kind, const Inode& file,
                                          const DiskCall& call) {
   const auto& trouble = troubles_[kind];
-  if (!trouble) return nullptr;
+  if (!trouble || file.OfOverlay()) return nullptr;
   if (!trouble->files.empty()) {
     const std::string path = file.ShownPath();
     if (path.find(trouble->files) == std::string::npos) return nullptr;

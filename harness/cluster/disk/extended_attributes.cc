@@ -23,7 +23,9 @@ void FileSystem::ListExtended(fuse_req_t request, fuse_ino_t inode, size_t size)
 
 void FileSystem::SetExtended(fuse_req_t request, fuse_ino_t inode, const char* name,
                              const char* value, size_t size, int flags) {
-  if (const int error = failures_.Next(false, *At(inode), {"setxattr"})) ThrowErrno("", error);
+  const bool of_overlay = std::string_view(name).starts_with("user.overlay.");
+  const int error = of_overlay ? 0 : failures_.Next(false, *At(inode), {"setxattr"});
+  if (error != 0) ThrowErrno("", error);
   Checked(lsetxattr(At(inode)->path().c_str(), name, value, size, flags), "");
   fuse_reply_err(request, 0);
 }

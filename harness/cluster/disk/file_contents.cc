@@ -18,6 +18,13 @@ void FileSystem::Opened(Inode& inode, fuse_file_info* file) {
   reported_failures_[file->fh] = inode.failed_syncs;
 }
 
+/// Cleave's own threads write the files of a target's templates, which prove nothing.
+void FileSystem::NoteUse(fuse_req_t request) {
+  if (tree_.used) return;
+  const std::string thread = "/proc/self/task/" + std::to_string(fuse_req_ctx(request)->pid);
+  tree_.used = access(thread.c_str(), F_OK) != 0;
+}
+
 void FileSystem::Create(fuse_req_t request, fuse_ino_t parent, const char* name, mode_t mode,
                         fuse_file_info* file) {
   if (const int error = failures_.Next(true, *At(parent), {"create", -1, name}))
@@ -30,6 +37,7 @@ void FileSystem::Create(fuse_req_t request, fuse_ino_t parent, const char* name,
   reservations_.Remove(*inode);  // of an earlier file with this number
   unsynced_.Of(inode).Remapped();
   if (unnamed) {
+    inode->staged = At(parent)->IsWork();
     ++inode->removed_names;
     inode->Discard(made);
   } else {
@@ -82,6 +90,7 @@ void FileSystem::Write(fuse_req_t request, fuse_ino_t inode, const char* data, s
   } else if (const int error = failures_.Next(grows, *written, {"write", offset})) {
     ThrowErrno("", error);
   }
+  if (!written->staged) NoteUse(request);
   unsynced_.Of(written).WillWrite(range);
   const ssize_t done = Checked(pwrite(written->Contents(), data, size, offset), "");
   const bool synced = (file->flags & O_DSYNC) != 0;

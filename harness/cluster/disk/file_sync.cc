@@ -80,7 +80,7 @@ void FileSystem::Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_
   // Linux reports a failure once to each open file, because the lost pages may be anybody's.
   uint64_t& reported = reported_failures_[handle->fh];
   if (std::exchange(reported, file->failed_syncs) != file->failed_syncs) ThrowErrno("", EIO);
-  if (!failures_.Lies(*file)) {
+  if (!file->OfOverlay() && !failures_.Lies(*file)) {
     for (const ByteRange& range : ranges) unsynced_.Sync(file, only_data != 0, range);
   }
   fuse_reply_err(request, 0);
@@ -88,7 +88,8 @@ void FileSystem::Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_
 
 void FileSystem::SyncFolder(fuse_req_t request, fuse_ino_t inode, int, fuse_file_info*) {
   if (const int error = failures_.Next(false, *At(inode), {"sync"})) ThrowErrno("", error);
-  if (!failures_.Lies(*At(inode))) unsynced_.names().SyncFolder(At(inode));
+  const InodePtr& folder = At(inode);
+  if (!folder->OfOverlay() && !failures_.Lies(*folder)) unsynced_.names().SyncFolder(folder);
   fuse_reply_err(request, 0);
 }
 

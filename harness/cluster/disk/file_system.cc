@@ -179,7 +179,14 @@ void FileSystem::Make(fuse_req_t request, fuse_ino_t parent, const char* name,
 
 void FileSystem::MakeNode(fuse_req_t request, fuse_ino_t parent, const char* name, mode_t mode,
                           dev_t device) {
-  Make(request, parent, name, [&](const char* path) { return mknod(path, mode, device); });
+  Make(request, parent, name, [&](const char* path) {
+    const int result = mknod(path, mode, device);
+    if (result != 0 || !S_ISREG(mode)) return result;
+    const InodePtr file = tree_.Find(At(parent), name);  // An overlay creates all files like this.
+    reservations_.Remove(*file);
+    unsynced_.Of(file).Remapped();
+    return 0;
+  });
 }
 
 void FileSystem::MakeFolder(fuse_req_t request, fuse_ino_t parent, const char* name, mode_t mode) {
@@ -188,11 +195,19 @@ void FileSystem::MakeFolder(fuse_req_t request, fuse_ino_t parent, const char* n
 
 void FileSystem::SymbolicLink(fuse_req_t request, const char* target, fuse_ino_t parent,
                               const char* name) {
+  NoteUse(request);
   Make(request, parent, name, [&](const char* path) { return symlink(target, path); });
 }
 
 void FileSystem::Link(fuse_req_t request, fuse_ino_t inode, fuse_ino_t parent, const char* name) {
   const std::string file = At(inode)->path();
+  if (At(inode)->staged) {
+    FinishCopyUp(At(inode), *At(parent), name);
+    Checked(link(file.c_str(), At(parent)->PathOf(name).c_str()), "");
+    const fuse_entry_param entry = Entry(tree_.Find(At(parent), name));
+    fuse_reply_entry(request, &entry);
+    return;
+  }
   Make(request, parent, name, [&](const char* path) { return link(file.c_str(), path); });
 }
 
@@ -209,10 +224,18 @@ void FileSystem::RemoveFolder(fuse_req_t request, fuse_ino_t parent, const char*
 
 void FileSystem::Rename(fuse_req_t request, fuse_ino_t parent, const char* name,
                         fuse_ino_t new_parent, const char* new_name, unsigned flags) {
-  const InodePtr replaced = flags == 0 ? tree_.Lookup(At(new_parent), new_name) : nullptr;
+  if (At(parent)->IsWork()) {
+    RenameFromWork(At(parent), name, At(new_parent), new_name, flags);
+    fuse_reply_err(request, 0);
+    return;
+  }
+  const bool may_replace = (flags & ~RENAME_WHITEOUT) == 0;
+  const InodePtr replaced = may_replace ? tree_.Lookup(At(new_parent), new_name) : nullptr;
   if (replaced && IsFolder(*replaced)) RequireEmpty(*replaced);
   const InodePtr file = tree_.Find(At(parent), name);
-  if (replaced && unsynced_.Has(*file)) unsynced_.Of(file).Sync();  // ext4's auto_da_alloc
+  const bool replaces = replaced ? !replaced->IsWhiteout()
+                                 : may_replace && !LowerFile(*At(new_parent), new_name).empty();
+  if (replaces && unsynced_.Has(*file)) unsynced_.Of(file).Sync();  // ext4's auto_da_alloc
   unsynced_.names().Rename(At(parent), name, At(new_parent), new_name, flags, replaced != nullptr);
   fuse_reply_err(request, 0);
 }

@@ -80,6 +80,14 @@ class FileSystem {
   /// Makes something new in the folder by `make`, and answers with it.
   void Make(fuse_req_t request, fuse_ino_t parent, const char* name,
             const std::function<int(const char* path)>& make);
+  void NoteUse(fuse_req_t request);
+
+  // See overlay_requests.cc.
+  /// The user's file that an overlay shows under this name unless the disk has one; or "".
+  std::filesystem::path LowerFile(const Inode& folder, const char* name) const;
+  void FinishCopyUp(const InodePtr& copy, const Inode& folder, const char* name);
+  void RenameFromWork(const InodePtr& work, const char* name, const InodePtr& folder,
+                      const char* new_name, unsigned flags);
 
   Inodes& tree_;
   Unsynced& unsynced_;

@@ -3,6 +3,8 @@
 
 #include <stdio.h>
 
+#include "harness/run/nodes/private_files.h"
+
 namespace cleave {
 
 static constexpr size_t kMostDescriptors = 128;
@@ -19,7 +21,23 @@ std::string Inode::ShownPath() const {
 }
 
 std::string Inode::NameOnDisk(const std::string& name) const {
-  if (folder_) return folder_->NameOnDisk(name.empty() ? name_ : name_ + "/" + name);
+  return all_.layers ? all_.layers->name(StoredName(name)) : StoredName(name);
+}
+
+bool Inode::IsWork() const {
+  constexpr int kDepth = 3;  // work/NUMBER/work
+  if (!all_.layers) return false;
+  const Inode* above = this;
+  for (int i = 0; i < kDepth && above != nullptr; ++i, above = above->folder()) {
+    if (above->folder_ == all_.root_) return above->name_ == kWorkLayer;
+  }
+  return false;
+}
+
+bool Inode::IsWhiteout() const { return all_.layers && S_ISCHR(Attributes().st_mode); }
+
+std::string Inode::StoredName(const std::string& name) const {
+  if (folder_) return folder_->StoredName(name.empty() ? name_ : name_ + "/" + name);
   return Removed() ? "(a removed file)" : name.empty() ? "." : name;
 }
 

@@ -9,7 +9,9 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_map>
 
@@ -20,6 +22,12 @@ namespace cleave {
 class Inode;
 class Inodes;
 using InodePtr = std::shared_ptr<Inode>;
+
+/// What a disk must know of the overlays above it. Both take a path from the root of the disk.
+struct DiskLayers {
+  std::function<std::string(const std::string&)> name;             // for reports
+  std::function<std::filesystem::path(const std::string&)> lower;  // of the user's file, or ""
+};
 
 class Inode {
  public:
@@ -35,7 +43,16 @@ class Inode {
   /// The path by which programs know it.
   std::string ShownPath() const;
   /// The same from the root of the disk on, of a name in this folder if there is one.
+  std::string StoredName(const std::string& name = "") const;
+  /// The same as reports show it.
   std::string NameOnDisk(const std::string& name = "") const;
+  const Inode* folder() const { return folder_.get(); }
+  /// Whether it is the work folder of an overlay, or a folder above that.
+  bool IsWork() const;
+  /// Whether only an overlay uses it, and no program.
+  bool OfOverlay() const { return staged || IsWork() || (folder_ && folder_->IsWork()); }
+  /// Whether it marks the removal of a file of the user's.
+  bool IsWhiteout() const;
   /// Whether it is reached through the folder of removed files.
   bool Removed() const;
 
@@ -56,6 +73,7 @@ class Inode {
   off_t written_until = 0;    // programs have written every byte before it, so there is no hole
   uint64_t failed_syncs = 0;
   uint64_t whole_syncs = 0;  // since the last sign that programs sync ranges of it
+  bool staged = false;       // a copy-up that has no name yet
 
  private:
   friend class Inodes;
@@ -86,6 +104,9 @@ class Inodes {
   /// Like renameat2, but the new name must be free unless the two are exchanged.
   void Move(const InodePtr& from, const std::string& old_name, const InodePtr& to,
             const std::string& new_name, unsigned flags);
+
+  std::optional<DiskLayers> layers;
+  bool used = false;  // a program other than Cleave has stored something
 
  private:
   friend class Inode;

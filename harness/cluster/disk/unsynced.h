@@ -24,6 +24,8 @@ class Unsynced {
   /// To be called before the file changes.
   UnsyncedFile& Of(const InodePtr& file);
   bool Has(const Inode& file) const { return files_.contains(file.number()); }
+  /// The file is durable as it is.
+  void Forget(const Inode& file) { files_.erase(file.number()); }
 
   /// Commits all names, too, unless `only_data` is set and the file has kept its size and blocks.
   void Sync(const InodePtr& file, bool only_data, ByteRange range = {});

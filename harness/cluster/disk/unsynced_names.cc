@@ -6,13 +6,15 @@
 namespace cleave {
 
 void UnsyncedNames::Made(const InodePtr& folder, const std::string& name) {
-  entries_.push_back({nullptr, "", folder, name});
+  if (!folder->IsWork()) entries_.push_back({nullptr, "", folder, name});
 }
 
 void UnsyncedNames::Remove(const InodePtr& folder, const std::string& name) {
+  if (folder->IsWork()) return RemoveFromWork(folder, name);
   Entry entry = {folder, name, inodes_.removed(), inodes_.UnusedName()};
   entry.removed = inodes_.Find(folder, name);
   entry.joins_folders = S_ISDIR(entry.removed->Attributes().st_mode);
+  entry.whiteout = entry.removed->IsWhiteout();
   inodes_.Move(folder, name, entry.to, entry.new_name, 0);
   entries_.push_back(std::move(entry));
 }
@@ -26,7 +28,42 @@ void UnsyncedNames::Rename(const InodePtr& from, const std::string& old_name, co
     if (replaces) UndoNewest();
     throw;
   }
-  entries_.push_back({from, old_name, to, new_name, flags, nullptr, replaces, from != to});
+  const unsigned way_back = flags & ~RENAME_WHITEOUT;
+  entries_.push_back({from, old_name, to, new_name, way_back, nullptr, replaces, from != to});
+  if (flags == way_back) return;
+  Made(from, old_name);
+  entries_.back().replaces = entries_.back().whiteout = true;
+}
+
+void UnsyncedNames::Publish(const InodePtr& work, const std::string& name, const InodePtr& folder,
+                            const std::string& new_name, unsigned flags, bool hides_folder) {
+  const InodePtr old = inodes_.Lookup(folder, new_name);
+  const bool exchanges = (flags & RENAME_EXCHANGE) != 0;
+  if (old && !exchanges) Remove(folder, new_name);
+  inodes_.Move(work, name, folder, new_name, flags);
+  if (exchanges) {
+    entries_.push_back({folder, new_name, work, name});
+    entries_.back().joins_folders = S_ISDIR(old->Attributes().st_mode);
+    entries_.back().whiteout = old->IsWhiteout();
+  }
+  Made(folder, new_name);
+  entries_.back().replaces = old != nullptr;
+  entries_.back().joins_folders = hides_folder;
+  entries_.back().whiteout = inodes_.Find(folder, new_name)->IsWhiteout();
+}
+
+/// What Publish has exchanged must stay among the removed files, until its removal is settled.
+void UnsyncedNames::RemoveFromWork(const InodePtr& work, const std::string& name) {
+  const InodePtr file = inodes_.Find(work, name);
+  const std::string kept = inodes_.UnusedName();
+  inodes_.Move(work, name, inodes_.removed(), kept, 0);
+  const auto entry = std::find_if(entries_.rbegin(), entries_.rend(), [&](const Entry& one) {
+    return one.to == work && one.new_name == name;
+  });
+  if (entry == entries_.rend()) return file->Discard(kept);
+  entry->to = inodes_.removed();
+  entry->new_name = kept;
+  entry->removed = file;
 }
 
 size_t UnsyncedNames::CountUntil(Clock::time_point until) const {
@@ -41,7 +78,7 @@ void UnsyncedNames::Commit(Clock::time_point until) {
 void UnsyncedNames::Settle(Clock::time_point until) { SettleOldest(CountUntil(until)); }
 
 void UnsyncedNames::SettleOldest(size_t count) {
-  if (count > 0 && count < entries_.size() && entries_[count].replaces) ++count;
+  while (count > 0 && count < entries_.size() && entries_[count].replaces) ++count;
   committed_ -= std::min(committed_, count);
   for (; count > 0; --count, entries_.pop_front()) {
     const Entry& entry = entries_.front();
@@ -76,13 +113,15 @@ void UnsyncedNames::UndoNewest() {
 
 uint64_t UnsyncedNames::LosePower(bool torn, Random& random, std::vector<Json>* undone) {
   if (torn) SettleOldest(random.Below(entries_.size() + 1));
-  const uint64_t lost = entries_.size();
+  uint64_t lost = 0;
   for (const auto now = Clock::now(); !entries_.empty(); UndoNewest()) {
-    if (undone == nullptr) continue;
     const Entry& entry = entries_.back();
+    if (entry.whiteout && (entry.from || entry.replaces)) continue;  // Its neighbour tells it.
+    ++lost;
+    if (undone == nullptr) continue;
     const std::string name = entry.to->NameOnDisk(entry.new_name);
     Json& shown = undone->emplace_back();
-    shown["undone"] = entry.removed ? "remove" : entry.from ? "rename" : "create";
+    shown["undone"] = entry.removed || entry.whiteout ? "remove" : entry.from ? "rename" : "create";
     shown["file"] = entry.from ? entry.from->NameOnDisk(entry.old_name) : name;
     if (entry.from && !entry.removed) shown["to"] = name;
     shown["ms-ago"] = (now - entry.since) / std::chrono::milliseconds(1);

@@ -26,6 +26,10 @@ class UnsyncedNames {
   /// Like renameat2. `replaces`: something else loses the new name.
   void Rename(const InodePtr& from, const std::string& old_name, const InodePtr& to,
               const std::string& new_name, unsigned flags, bool replaces);
+  /// Like renameat2 from an overlay's work folder, but a power loss takes it for a creation.
+  /// `hides_folder`: it is the whiteout of a folder.
+  void Publish(const InodePtr& work, const std::string& name, const InodePtr& folder,
+               const std::string& new_name, unsigned flags, bool hides_folder);
 
   // These take the changes that were made until then.
   void Commit(Clock::time_point until = Clock::time_point::max());
@@ -48,11 +52,13 @@ class UnsyncedNames {
     InodePtr removed = nullptr;  // what is kept among the removed files under the new name
     bool replaces = false;  // takes the name that the entry before it has removed: both or neither
     bool joins_folders = false;  // it depends on the changes of another folder
+    bool whiteout = false;       // that is what was made or removed
     Clock::time_point since = Clock::now();
   };
 
   size_t CountUntil(Clock::time_point until) const;
   void SettleOldest(size_t count);
+  void RemoveFromWork(const InodePtr& work, const std::string& name);
   void UndoNewest();
 
   Inodes& inodes_;

@@ -144,7 +144,13 @@ ScopedFd DescriptorOfProcess(pid_t process, int descriptor) {
 CallReader::CallReader(const std::filesystem::path& data_directory, NodeCalls& calls)
     : calls_(calls),
       roots_{std::filesystem::canonical(data_directory.parent_path()) / data_directory.filename(),
-             data_directory.lexically_normal()} {
+             data_directory.lexically_normal()},
+      view_(ViewRecord::Read(data_directory.parent_path())) {
+  if (view_) {
+    const std::filesystem::path run = data_directory.parent_path().parent_path().parent_path();
+    roots_.push_back(kRunInView / data_directory.lexically_relative(run));
+    for (std::string& root : roots_) root = std::filesystem::path(root) / kOwnLayer;
+  }
   const auto hold = [&calls](CallRule rule) { calls.On(std::move(rule), &HeldCall::Continue); };
   for (const CallLayout& layout : kCallLayouts) {
     CallRule rule = {layout.number};
@@ -196,7 +202,7 @@ std::string CallReader::Below(std::string path) const {
     if (path == root) return ".";
     if (path.starts_with(root) && path[root.size()] == '/') return path.substr(root.size() + 1);
   }
-  return "";
+  return view_ && view_->IsOnDisk(path) ? view_->NameOf(path) : "";
 }
 
 pid_t CallReader::ProcessOf(pid_t thread) {

@@ -9,6 +9,7 @@
 #include <unordered_set>
 
 #include "harness/cluster/calls/node_calls.h"
+#include "harness/run/nodes/private_files.h"
 
 namespace cleave {
 
@@ -57,13 +58,14 @@ class CallReader {
   std::string Link(const HeldCall& call, int descriptor) const;
   std::string PathIn(const HeldCall& call, int folder, int argument) const;
   std::string MappedAt(const HeldCall& call) const;
-  /// "" if the path is outside of the data directory.
+  /// "" if the path is not on the node's disk.
   std::string Below(std::string path) const;
   std::optional<SeenCall> OnSocket(const HeldCall& call, const std::string& link);
   pid_t ProcessOf(pid_t thread);
 
   NodeCalls& calls_;
   std::vector<std::string> roots_;  // the data directory as it was named, and without links
+  std::optional<ViewRecord> view_;
   std::unordered_map<pid_t, pid_t> processes_;            // of threads
   std::unordered_map<std::string, std::string> sockets_;  // by their links; "": not of the network
   std::unordered_map<uint64_t, Elsewhere> elsewhere_;     // by process and descriptor

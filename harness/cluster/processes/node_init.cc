@@ -26,6 +26,7 @@
 #include "harness/cluster/processes/private_tmp.h"
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/cluster/processes/server_tree.h"
+#include "harness/run/nodes/private_files.h"
 
 namespace cleave {
 namespace {
@@ -143,6 +144,16 @@ int JoinNetwork(int net_namespace) {
   return known && own.st_ino == wanted.st_ino ? 0 : setns(net_namespace, CLONE_NEWNET);
 }
 
+/// Returns the folder in which the program starts. The launcher stays outside, with the real disk.
+std::string EnterView(int view, const std::filesystem::path& disk, int report) {
+  const std::optional<ViewRecord> record = ViewRecord::Read(disk.parent_path());
+  if (!record) Fail(report, ENOENT, "reading the record of the private files");
+  Require(setns(view, CLONE_NEWNS), report, "entering the private files");
+  Require(unshare(CLONE_NEWNS), report, "copying the mounts of the private files");
+  unsetenv(kViewOfNode);
+  return record->folder;
+}
+
 bool HasLivingOrphans() {
   pid_t ended = 1;
   while (ended > 0) ended = waitpid(-1, nullptr, WNOHANG);
@@ -153,9 +164,10 @@ bool HasLivingOrphans() {
 [[noreturn]] void RunInit(char** argv, int report, bool in_session) {
   const bool not_root = strcmp(argv[4], "user") == 0;
   const char* hostname = argv[5];
-  const char* directory = argv[6];
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   in_session ? setpgid(0, 0) : setsid();
+  const char* const view = getenv(kViewOfNode);
+  const std::string directory = view != nullptr ? EnterView(atoi(view), argv[6], report) : argv[6];
   Require(mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr), report,
           "making mounts private");
   Require(mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr), report,
@@ -163,14 +175,14 @@ bool HasLivingOrphans() {
   // Each node gets its own /dev/shm, so leftovers of a killed program cannot reach other nodes and
   // vanish with the node.
   MountOwn("/dev/shm", report);
-  MountOwnRun(report);
+  if (view == nullptr) MountOwnRun(report);
   if (const char* kept = getenv(kKeptInTmp)) {
     Require(MountPrivateTmp(kept), report, "mounting a private /tmp");
     unsetenv(kKeptInTmp);
   }
   Require(sethostname(hostname, strlen(hostname)), report,
           "sethostname (in a container: --security-opt seccomp=unconfined)");
-  Require(chdir(directory), report, directory);
+  Require(chdir(directory.c_str()), report, directory.c_str());
   PrepareCrashFiles();
   if (const char* starts = getenv(kEarlierStarts)) SkipProcessIds(atoi(starts));
   unsetenv(kEarlierStarts);

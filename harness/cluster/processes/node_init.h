@@ -20,6 +20,10 @@ inline constexpr const char* kNodeInitCommand = "internal-node";
 /// gets another process id than those had, as on a real machine.
 inline constexpr const char* kEarlierStarts = "CLEAVE_EARLIER_STARTS";
 
+/// If a launcher has this variable, its value is a descriptor of the mount namespace of the node's
+/// view. The program then starts there, in the user's folder.
+inline constexpr const char* kViewOfNode = "CLEAVE_VIEW_OF_NODE";
+
 /// Every main that makes a local cluster begins with `if (IsNodeInit(argc, argv)) return
 /// NodeInitMain(argc, argv);`.
 bool IsNodeInit(int argc, char** argv);

@@ -13,6 +13,7 @@
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/controller/doctor/rehearsal_steps.h"
 #include "harness/controller/doctor/stray_files.h"
+#include "harness/controller/plan/plan_files.h"
 #include "harness/controller/run_plan.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/logins/secrets.h"
@@ -193,7 +194,8 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
                    const AnswerListener& listener) {
   Rehearsal result;
   asio::io_context io(1);
-  const auto cluster = MakeLocalCluster(io, {.nodes = plan.options.nodes, .run_directory = folder});
+  const auto cluster = MakeLocalCluster(
+      io, {.nodes = plan.options.nodes, .run_directory = folder, .files = PrivateFilesOf(plan)});
   const std::unique_ptr<Target> target = MakeTarget(plan);
   std::map<std::string, ServerLogs> logs;
   RehearsedStore stage = {plan, *cluster, dynamic_cast<DescribedStore&>(*target), {}, result, logs};

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/controller/judge/judge_failovers.h"
+#include "harness/controller/judge/judge_old_data.h"
 #include "harness/controller/judge/judge_responses.h"
 #include "harness/controller/judge/judge_run.h"
 #include "harness/controller/judge/judge_steps.h"
@@ -67,6 +68,7 @@ constexpr RunCheck kRunChecks[] = {
     {.name = "responses", .judge = JudgeResponses, .excuse = QuoteResponses},
     {"leader-faults", JudgeAim, HeadlineOfAim},
     {"data", RequireJudgedData},
+    {.name = "private-files", .judge = JudgePrivateFiles, .excuse = ExcuseOldData},
     // It comes last, because it may excuse all others.
     {.name = kFaultModel,
      .judge = JudgeUnmodelled,

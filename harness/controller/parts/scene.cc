@@ -149,7 +149,7 @@ class KeptScene : public FailureScene {
     CollectCopy(1min);
     try {
       for (const auto& node : setup_.cluster.nodes()) {
-        sources[node->name()] = {Local(*node).DataBelowDisk(), node->data_directory()};
+        sources[node->name()] = {Local(*node).DataBelowDisk(), Local(*node).DiskFolder()};
         if (node->Running() && !node->Paused()) paused.emplace_back(node.get())->Pause();
       }
       why = saved_.Save("violation", sources);

@@ -77,8 +77,11 @@ std::string EnterScript(const HeldCluster& held) {
                 pid = init > 0 ? init : getpid();
     std::error_code gone;
     const fs::path space = fs::read_symlink("/proc/" + std::to_string(pid) + "/ns/pid", gone);
+    // Without a server, the shell is outside the view, where the user's folder is the real one.
+    const auto view = init > 0 ? ViewRecord::Read(node->log_directory()) : std::nullopt;
+    const std::string folder = view ? view->folder : node->data_directory().string();
     script += "  " + node->name() + ") pid=" + held.outside.PidOf(pid) + " space='" +
-              space.string() + "' data=" + CommandLine({node->data_directory()});
+              space.string() + "' data=" + CommandLine({folder});
     // The clients share these two with the machine, so only root could enter them.
     script += init > 0 ? " own='-u -i';;\n" : " own=;;\n";
   }

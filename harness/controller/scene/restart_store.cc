@@ -7,8 +7,12 @@
 #include <csignal>
 #include <iostream>
 
+#include "harness/base/folders.h"
 #include "harness/cluster/local_cluster.h"
+#include "harness/cluster/local_node.h"
 #include "harness/cluster/processes/private_namespaces.h"
+#include "harness/cluster/view/view_mounts.h"
+#include "harness/controller/plan/plan_files.h"
 #include "harness/controller/run_plan.h"
 #include "harness/controller/scene/hold.h"
 #include "harness/controller/scene/saved_data.h"
@@ -20,6 +24,32 @@ namespace cleave {
 namespace {
 
 namespace fs = std::filesystem;
+
+void RestoreDisk(LocalNode& node, const fs::path& data, const fs::path& run) {
+  const std::optional<ViewRecord> then = ViewRecord::Read(run / "nodes" / node.name());
+  if (then.has_value() != (node.view() != nullptr)) {
+    throw std::runtime_error("\"private_files\" has changed since the run: set it as it was");
+  }
+  if (!then) {
+    fs::remove_all(node.data_directory());
+    CopyData({data}, node.data_directory());
+    return;
+  }
+  const ViewRecord now = node.view()->Record();
+  node.view()->Reset([&](const fs::path& disk) {
+    CopyData({data}, disk);
+    if (then->folder == now.folder && then->home == now.home) return;
+    // The run comes from another machine, or the project has moved.
+    for (const auto& [from, to] : {std::pair(then->home, now.home), {then->folder, now.folder}}) {
+      if (!fs::exists(StoredAt(data, from))) continue;
+      if (!LiesIn(weakly_canonical(StoredAt(disk, to)), canonical(disk).native())) {
+        throw std::runtime_error("a link in the saved data leads out of it at " + to);
+      }
+      fs::remove_all(StoredAt(disk, to));
+      CopyData({StoredAt(data, from)}, StoredAt(disk, to));
+    }
+  });
+}
 
 asio::awaitable<void> StartFromCopies(const HeldCluster& held, Target& target, fs::path run,
                                       fs::path nodes) {
@@ -33,8 +63,7 @@ asio::awaitable<void> StartFromCopies(const HeldCluster& held, Target& target, f
   for (const auto& node : held.cluster.nodes()) {
     const fs::path data = nodes / node->name() / "data";
     if (!fs::is_directory(fs::symlink_status(data))) continue;
-    fs::remove_all(node->data_directory());
-    CopyData({data}, node->data_directory());
+    RestoreDisk(static_cast<LocalNode&>(*node), data, run);
     saved.push_back(node.get());
   }
   // Configuration files in the data may name the folders of the run, which must not change.
@@ -61,10 +90,13 @@ int RestartStore(const Plan& plan, const fs::path& run, const fs::path& nodes,
     int code = 0;
     try {
       asio::io_context io(1);
+      std::optional<PrivateFiles> files = PrivateFilesOf(plan);
+      if (files) files->earlier_run = run;
       const auto cluster = MakeLocalCluster(io, {.nodes = plan.options.nodes,
                                                  .run_directory = output,
                                                  .backtraces = plan.options.backtraces,
-                                                 .core_files = plan.options.core_files});
+                                                 .core_files = plan.options.core_files,
+                                                 .files = files});
       const std::unique_ptr<Target> target = MakeTarget(plan);
       const HeldCluster held = {plan, outside, *cluster, *target, output};
       RunUntilDone(io, StartFromCopies(held, *target, run, nodes));

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 
 #include <algorithm>
 
@@ -44,6 +45,15 @@ uint64_t CopyFilledParts(const fs::path& from, const fs::path& to, off_t size) {
   return bytes;
 }
 
+/// In a view, an attribute says that the folder has replaced one of the user's.
+void CopyFolderItself(const fs::path& from, const fs::path& to) {
+  constexpr const char* kOpaque = "user.overlay.opaque";
+  fs::create_directories(to);
+  if (char value = 0; getxattr(from.c_str(), kOpaque, &value, 1) == 1) {
+    Checked(setxattr(to.c_str(), kOpaque, &value, 1, 0), to);
+  }
+}
+
 std::string Mebibytes(uint64_t bytes) { return Grouped((bytes + (1 << 20) - 1) >> 20) + " MiB"; }
 
 }  // namespace
@@ -53,7 +63,7 @@ uint64_t CopyData(const DataSource& from, const fs::path& to) {
   Checked(lstat(from.files.c_str(), &status), from.files);
   uint64_t bytes = kRoomOfName;
   if (S_ISDIR(status.st_mode)) {
-    if (!to.empty()) fs::create_directories(to);
+    if (!to.empty()) CopyFolderItself(from.files, to);
     for (const fs::directory_entry& entry : fs::directory_iterator(from.files)) {
       const auto inside = [&](const fs::path& folder) {
         return folder.empty() ? folder : folder / entry.path().filename();
@@ -67,6 +77,8 @@ uint64_t CopyData(const DataSource& from, const fs::path& to) {
     bytes += CopyFilledParts(from.files, to, status.st_size);
   } else if (S_ISLNK(status.st_mode) && !to.empty()) {
     fs::copy_symlink(from.files, to);
+  } else if (S_ISCHR(status.st_mode) && status.st_rdev == 0 && !to.empty()) {
+    Checked(mknod(to.c_str(), S_IFCHR, 0), to);  // a whiteout: the node has removed a user's file
   }
   if (from.abandoned != nullptr && *from.abandoned) ThrowErrno("the server started", ECANCELED);
   if (to.empty() || !(S_ISDIR(status.st_mode) || S_ISREG(status.st_mode))) return bytes;

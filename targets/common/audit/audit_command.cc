@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <sysexits.h>
 
+#include "harness/base/child_mounts.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "targets/common/audit/audit_scratch.h"
@@ -74,7 +75,7 @@ asio::awaitable<AuditAnswer> RunAuditCommand(std::function<ChildOptions()> comma
   try {
     ChildOptions options = command();
     found = true;
-    const AuditScratch scratch;
+    const AuditScratch scratch(MountsFor(options.environment));
     const ScopedFd in(Checked(open("/dev/null", O_RDONLY | O_CLOEXEC), "/dev/null"));
     const ScopedFd out(Checked(memfd_create("dump", MFD_CLOEXEC), "memfd_create"));
     const ScopedFd errors(Checked(memfd_create("errors", MFD_CLOEXEC), "memfd_create"));

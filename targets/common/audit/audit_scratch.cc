@@ -3,10 +3,13 @@
 #include "targets/common/audit/audit_scratch.h"
 
 #include <fcntl.h>
+#include <sched.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 
 #include <filesystem>
+
+#include "harness/base/child_mounts.h"
 
 namespace cleave {
 namespace {
@@ -18,7 +21,17 @@ constexpr int kOpenScratch = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
 
 }  // namespace
 
-AuditScratch::AuditScratch() : outer_(std::string(kScratchPrefix) + "XXXXXX") {
+AuditScratch::AuditScratch(const ScopedFd& view) : outer_(std::string(kScratchPrefix) + "XXXXXX") {
+  if (view.get() >= 0) {
+    outer_ = "/run/cleave-audit-XXXXXX";
+    WithOwnMounts([&] {
+      Checked(setns(view.get(), CLONE_NEWNS), "entering the private files");
+      root_of_view_ = ScopedFd(Checked(open("/", kOpenScratch), "/"));
+      if (mkdtemp(outer_.data()) == nullptr) ThrowErrno(outer_);
+      Checked(mkdir(path().c_str(), 0700), outer_);
+    });
+    return;
+  }
   if (mkdtemp(outer_.data()) == nullptr) ThrowErrno(outer_);
   lock_ = ScopedFd(Checked(open(outer_.c_str(), kOpenScratch), outer_));
   Checked(flock(lock_.get(), LOCK_EX), outer_);
@@ -27,7 +40,9 @@ AuditScratch::AuditScratch() : outer_(std::string(kScratchPrefix) + "XXXXXX") {
 
 AuditScratch::~AuditScratch() {
   std::error_code ignored;
-  std::filesystem::remove_all(outer_, ignored);
+  const int root = root_of_view_.get();
+  const std::string start = root < 0 ? "" : "/proc/self/fd/" + std::to_string(root);
+  std::filesystem::remove_all(start + outer_, ignored);
 }
 
 std::string AuditScratch::path() const { return outer_ + "/" + kInnerScratch; }

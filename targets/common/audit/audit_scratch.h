@@ -12,8 +12,9 @@ namespace cleave {
 
 class AuditScratch {
  public:
+  /// With the mount namespace of a view, the folder is only there, and not on the node's disk.
   /// Throws std::system_error.
-  AuditScratch();
+  explicit AuditScratch(const ScopedFd& view = ScopedFd());
   ~AuditScratch();
   AuditScratch(const AuditScratch&) = delete;
   AuditScratch& operator=(const AuditScratch&) = delete;
@@ -23,7 +24,7 @@ class AuditScratch {
 
  private:
   std::string outer_;
-  ScopedFd lock_;
+  ScopedFd lock_, root_of_view_;
 };
 
 /// Removes the folders that this user's runs have left when they were killed.

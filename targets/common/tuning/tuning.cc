@@ -8,6 +8,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
+#include "harness/run/nodes/private_files.h"
 
 namespace cleave {
 namespace {
@@ -26,15 +27,16 @@ bool LeftItsTrace(const RarePath& path, const fs::path& node) {
   const RE2 text(path.text, RE2::Latin1), name(path.file, RE2::Latin1);
   const bool in_logs = path.file.empty();
   const fs::path top = in_logs ? node : node / "data";
+  const std::optional<ViewRecord> view = ViewRecord::Read(node);
   std::error_code error, ignored;
   for (fs::recursive_directory_iterator
            at(top, fs::directory_options::skip_permission_denied, error),
        end;
        !error && at != end; at.increment(error)) {
     if (in_logs) at.disable_recursion_pending();
-    const bool named = in_logs
-                           ? at->path().extension() == ".log"
-                           : RE2::PartialMatch(at->path().lexically_relative(top).string(), name);
+    std::string file = at->path().lexically_relative(top);
+    if (view) file = view->NameOfStored(file);
+    const bool named = in_logs ? at->path().extension() == ".log" : RE2::PartialMatch(file, name);
     if (!named || !at->is_regular_file(ignored)) continue;
     if (path.text.empty() || SomeLineMatches(at->path(), text)) return true;
   }

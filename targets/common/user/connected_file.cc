@@ -92,8 +92,9 @@ std::string PasswordAsArgument(const UserDescription& description, const StoreUr
 }
 
 std::string WhyNotSafe(const UserDescription& description, const std::string& interface) {
-  if (description.localhost) {
-    return description.name + R"( has "localhost": true, which is only for nodes that Cleave )" +
+  if (description.localhost || description.private_files) {
+    const char* const key = description.localhost ? "localhost" : "private_files";
+    return description.name + " has \"" + key + "\": true, which is only for nodes that Cleave " +
            "starts on this machine. Remove the key to use --connect";
   }
   const UserDescription running = ForRunningStore(description, interface);

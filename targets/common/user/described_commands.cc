@@ -6,6 +6,7 @@
 #include <sstream>
 #include <stdexcept>
 
+#include "harness/base/child_mounts.h"
 #include "harness/base/environment.h"
 #include "harness/run/nodes/command.h"
 #include "harness/run/store_missing.h"
@@ -91,7 +92,7 @@ std::vector<std::string> DescribedCommands::Argv(const std::string& field,
 
 std::map<std::string, std::string> DescribedCommands::EnvironmentOf(
     const Placeholders& values) const {
-  auto environment = MinimalEnvironment(values.at("data"));
+  auto environment = MinimalEnvironment(home_.empty() ? values.at("data") : home_.string());
   for (const auto& [name, value] : Fill(environment_, values)) environment[name] = value;
   return environment;
 }
@@ -99,7 +100,12 @@ std::map<std::string, std::string> DescribedCommands::EnvironmentOf(
 ChildOptions DescribedCommands::OnController(const std::string& field,
                                              const std::vector<std::string>& command,
                                              const Placeholders& values) const {
-  return {Argv(field, command, values), EnvironmentOf(values), file_.parent_path(), -1, -1, -1};
+  std::map<std::string, std::string> environment = EnvironmentOf(values);
+  if (!home_.empty()) {
+    const bool apart = field.starts_with("client") && !clients_see_node_files_;
+    environment[kViewVariable] = apart ? kClientsView : values.at("node");
+  }
+  return {Argv(field, command, values), std::move(environment), file_.parent_path(), -1, -1, -1};
 }
 
 asio::awaitable<void> DescribedCommands::RequireCheck(const std::vector<std::string>& check,

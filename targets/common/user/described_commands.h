@@ -42,6 +42,12 @@ class DescribedCommands {
                     std::string hint)
       : file_(std::move(file)), environment_(std::move(environment)), hint_(std::move(hint)) {}
 
+  /// Lets the commands run with the user's HOME, in the view of their node. Those of clients get
+  /// the clients' view, unless `clients_too`. Call it before SendRequests.
+  void UseViews(std::filesystem::path home, bool clients_too) {
+    home_ = std::move(home);
+    clients_see_node_files_ = clients_too;
+  }
   /// Lets Ask send requests, in which these variables of the file are placeholders.
   void SendRequests(std::map<std::string, std::string> variables);
   /// Call SendRequests first.
@@ -107,6 +113,8 @@ class DescribedCommands {
   asio::awaitable<std::string> FindOn(Node& node, std::string field, ChildOptions asked) const;
 
   std::map<std::string, std::string> variables_;
+  std::filesystem::path home_;  // empty: there are no views
+  bool clients_see_node_files_ = false;
   std::shared_ptr<RequestSender> sender_;
   std::map<std::string, Remote> remotes_;  // by node
   const std::filesystem::path file_;

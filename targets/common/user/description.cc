@@ -15,6 +15,7 @@
 #include "targets/common/user/node_starts.h"
 #include "targets/common/user/node_values.h"
 #include "targets/common/user/own_workloads.h"
+#include "targets/common/user/private_fields.h"
 #include "targets/common/user/running.h"
 #include "targets/common/user/start_fields.h"
 #include "workloads/types/data_types.h"
@@ -293,6 +294,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
     all.emplace_back(name);
     peer.emplace_back(name);
   }
+  if (out.private_files) all.emplace_back("home");
   RequireStartPlaceholders(in, out, all);
   const auto require = [&](const std::string& field, const Command& texts,
                            const std::vector<std::string>& known) {
@@ -321,8 +323,12 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
     }
   }
   require("check", out.check, all);
-  require("start", out.start, all);
-  require("replace", out.replace, all);
+  std::vector<std::string> of_start = all;
+  for (const auto& [name, text] : out.environment) {
+    if (out.private_files) of_start.push_back(name);
+  }
+  require("start", out.start, of_start);
+  require("replace", out.replace, of_start);
   require("client", out.client, all);
   require("audit", WordsOfAudit(in), all);
   require("peers", {out.peer}, peer);
@@ -361,6 +367,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "tuning", "paths", "single_node", "actions", "workloads", "audit", "console", "leader_only",
       "consensus_terms", "stop_timeout", "join", "leave", "membership_timeout",
       "localhost", "start_in_order", "copy",
+      "private_files", "data_paths", "shared_paths", "clients_see_node_files",
       "stop_before_leave", "http", "facts", "storm", "grpc", "lines", "commands"};
   // clang-format on
   return kFields;
@@ -422,6 +429,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   }
   ReadSetup(in, &out);
   ReadStartFields(in, &out);
+  ReadPrivateFields(in, &out);
   ReadProbeTimeout(in, &out);
   ReadExits(in, &out);
   ReadFailures(in, &out);

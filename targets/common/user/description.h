@@ -14,6 +14,7 @@
 
 #include "harness/base/json.h"
 #include "harness/base/suggest.h"
+#include "harness/run/nodes/private_files.h"
 #include "harness/run/target.h"
 #include "targets/common/facts/fact_source.h"
 #include "targets/common/user/borrowed/client_url.h"
@@ -76,6 +77,8 @@ struct UserDescription {
   std::map<std::string, bool> from_setup;  // the values that `setup` prints; true: a secret
   NodeProbe after_start;
   bool private_tmp = false;
+  std::optional<PrivateFiles> private_files;
+  bool clients_see_node_files = false;
   int64_t start_timeout = 0;  // see TargetInfo
   std::chrono::milliseconds probe_timeout = kUsualProbeTimeout;
   std::chrono::milliseconds stop_timeout{0};  // 0: whoever stops the server decides

@@ -15,16 +15,28 @@
 
 namespace cleave {
 
+/// Drafts, and what came from a pipe, which can be read only once.
+static std::map<std::string, Json>& DescriptionsInMemory() {
+  static std::map<std::string, Json> all;
+  return all;
+}
+
+void AssumeDescriptionFile(const std::filesystem::path& file, Json json) {
+  DescriptionsInMemory()[absolute(file)] = json;
+  DescriptionsInMemory()[file] = std::move(json);
+}
+
 std::filesystem::path DescriptionPath(const std::filesystem::path& file) {
+  if (!IsPiped(file) && DescriptionsInMemory().contains(file)) return absolute(file);
   return IsPiped(file) ? std::filesystem::current_path() / file.filename() : canonical(file);
 }
 
 Json ReadDescriptionFile(const std::filesystem::path& file) {
-  static std::map<std::string, Json> piped;  // a pipe can be read only once
+  std::map<std::string, Json>& known = DescriptionsInMemory();
   Json json;
   try {
-    json = piped.contains(file) ? piped.at(file) : ReadUserJson(file == "-" ? "/dev/stdin" : file);
-    if (IsPiped(file)) piped.emplace(file, json);
+    json = known.contains(file) ? known.at(file) : ReadUserJson(file == "-" ? "/dev/stdin" : file);
+    if (IsPiped(file)) known.emplace(file, json);
   } catch (const std::runtime_error& error) {
     throw DescriptionError(error.what());
   }

@@ -16,6 +16,8 @@ inline constexpr const char* kCommandExpected =
 
 /// The content of the file, which must be an object. Throws DescriptionError.
 Json ReadDescriptionFile(const std::filesystem::path& file);
+/// From now on, this process takes `json` for the content of the file, which need not exist.
+void AssumeDescriptionFile(const std::filesystem::path& file, Json json);
 /// Its absolute path. A description from a pipe counts as one in the working directory.
 std::filesystem::path DescriptionPath(const std::filesystem::path& file);
 

@@ -19,6 +19,7 @@ bool DefinesPlaceholder(const UserDescription& description, const std::string& n
 
 Placeholders CommonValues(const UserDescription& description, const TargetOptions& options) {
   Placeholders common = {{"dir", description.file.parent_path()}, {"interface", options.interface}};
+  if (description.private_files) common["home"] = description.private_files->home;
   for (const auto& [name, secret] : description.from_setup) common[name] = "";
   for (const TargetFlag& setting : description.settings) {
     common[setting.name] = options.Flag(setting.name, setting.values.front());

@@ -55,6 +55,9 @@ void ServerStart::PrepareNetwork(Cluster& cluster) const {
     if (network == nullptr) commands_.Fail("\"localhost\"" + only_here);
     network->ShareLocalhost();
   }
+  if (description_.private_files && cluster.nodes().front()->site().remote) {
+    commands_.Fail("\"private_files\"" + only_here);
+  }
   if (description_.start_in_order && cluster.nodes().front()->site().remote) {
     commands_.Fail("\"start_in_order\"" + only_here);
   }
@@ -185,8 +188,9 @@ std::vector<Placeholders> ServerStart::AllValues(bool there) const {
 Program ServerStart::ProgramOf(const Node& node, const char* field, const Command& command) const {
   const size_t self = IndexOf(node);
   const std::vector<Placeholders> all = AllValues(true);
-  const ChildOptions child =
-      commands_.OnNode(node, field, ForEachPeer(command, all, self), values_.at(node.name()));
+  Placeholders values = values_.at(node.name());
+  values.merge(commands_.WithVariables(values));
+  const ChildOptions child = commands_.OnNode(node, field, ForEachPeer(command, all, self), values);
   Program program;
   program.argv = child.argv;
   program.environment = child.environment;

@@ -71,7 +71,7 @@ void RequirePrograms(const UserDescription& file, const DescribedCommands& comma
     if (!command.empty()) commands.Argv(field, command, commands.WithVariables(any));
   }
   for (size_t i = 1; i < file.starts.size() && !file.start.empty(); ++i) {
-    commands.Argv("start", file.starts[i].first, any);
+    commands.Argv("start", file.starts[i].first, commands.WithVariables(any));
   }
 }
 
@@ -87,6 +87,9 @@ class User : public DescribedStore, public MembershipRules {
         bin_(BinFolder(options, description_->settings)) {
     common_ = CommonValues(*description_, options);
     AddSecretSettings();
+    if (const auto& files = description_->private_files) {
+      commands_.UseViews(files->home, description_->clients_see_node_files);
+    }
     commands_.SendRequests(description_->environment);
     const auto& client = description_->borrowed;
     if (client) borrowed_.emplace(*client, options, description_->offers);
@@ -139,6 +142,7 @@ class User : public DescribedStore, public MembershipRules {
     const Placeholders& any = values_.begin()->second;
     RequirePrograms(*description_, commands_, any);
     if (!description_->start.empty() || !connected_.empty()) readiness_.RequirePorts();
+    if (description_->private_files && cluster_ == nullptr) co_return;  // "check" needs a view.
     co_await commands_.RequireCheck(description_->check, any);
   }
 

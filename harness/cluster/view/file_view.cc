@@ -1,0 +1,180 @@
+// An overlay must not see its layers change. So the view is mounted anew after each power loss and
+// each wipe. Damage changes only the bytes of a file, which an overlay does not cache.
+#include "harness/cluster/view/file_view.h"
+
+#include <sys/mount.h>
+
+#include <algorithm>
+
+#include "harness/base/child_mounts.h"
+#include "harness/base/folders.h"
+#include "harness/cluster/view/view_mounts.h"
+#include "harness/run/nodes/file_tasks.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+DiskLayers LayersOfView(const ViewPlan& plan) {
+  return {[record = plan.record](const std::string& stored) { return record.NameOfStored(stored); },
+          [plan](const std::string& stored) {
+            const fs::path path = "/" / fs::path(stored).lexically_relative(kRootLayer);
+            return LiesIn(stored, kRootLayer) && plan.Overlays(path) ? path : fs::path();
+          }};
+}
+
+/// A running server may remove files meanwhile.
+void ListStored(const fs::path& stored, const fs::path& seen, std::vector<ViewChange>* all) {
+  std::error_code gone;
+  for (fs::directory_iterator at(stored, gone), end; !gone && at != end; at.increment(gone)) {
+    struct stat file = {};
+    if (lstat(at->path().c_str(), &file) != 0) continue;
+    ViewChange change = {seen / at->path().filename()};
+    if (S_ISDIR(file.st_mode)) {
+      change.kind = ViewChange::kFolder;
+      ListStored(at->path(), change.path, all);
+    } else if (S_ISCHR(file.st_mode)) {
+      change.kind = ViewChange::kRemoved;
+    } else {
+      change.size = S_ISREG(file.st_mode) ? file.st_size : 0;
+      change.modified = file.st_mtim.tv_sec * 1'000'000'000 + file.st_mtim.tv_nsec;
+    }
+    all->push_back(std::move(change));
+  }
+}
+
+/// Each byte has the same chance. Returns "" if there is none.
+std::string ChooseBySize(const std::map<std::string, int64_t>& files, uint64_t seed) {
+  Random random(seed);
+  std::string chosen;
+  uint64_t total = 0;
+  for (const auto& [file, size] : files) {
+    total += size;
+    if (size > 0 && random.Below(total) < static_cast<uint64_t>(size)) chosen = file;
+  }
+  return chosen;
+}
+
+}  // namespace
+
+FileView::FileView(std::string name, const PrivateFiles& files, const fs::path& run,
+                   fs::path folder, Disk* disk, bool fleeting)
+    : name_(std::move(name)),
+      folder_(std::move(folder)),
+      disk_(disk),
+      fleeting_(fleeting),
+      plan_(PlanView(files, run, true)) {
+  AllowManyFiles();
+  // A disk is mounted anew after a power loss, and all views must then see the new mount.
+  Checked(mount("none", "/", nullptr, MS_REC | MS_SHARED, nullptr), "sharing the mounts");
+  fs::create_directories(folder_);
+  if (fleeting_) Checked(mount("tmpfs", folder_.c_str(), "tmpfs", 0, nullptr), folder_);
+  try {
+    Reset();
+  } catch (const OverlayRefused& refusal) {
+    plan_ = PlanView(files, run, false);
+    plan_.record.substitute = refusal.what();
+    Reset();
+  }
+}
+
+FileView::~FileView() {
+  NameMounts(name_, ScopedFd());
+  if (!fleeting_) return;
+  umount2(folder_.c_str(), MNT_DETACH);
+  rmdir(folder_.c_str());
+}
+
+void FileView::Reset(const std::function<void(const fs::path&)>& fill) {
+  NameMounts(name_, ScopedFd());
+  const auto renew = [&] {
+    for (const char* layer : {kOwnLayer, kRootLayer, kWorkLayer}) fs::remove_all(folder_ / layer);
+    if (fill) fill(folder_);
+    PlantView(plan_, folder_);
+  };
+  disk_ ? disk_->Renew(LayersOfView(plan_), renew) : renew();
+  planted_.clear();
+  for (const ViewChange& file : Stored(kRootLayer)) planted_.emplace(file.path, file);
+  NameMounts(name_, MountView(plan_, folder_));
+}
+
+LostData FileView::LosePower(const PowerLoss& loss) {
+  NameMounts(name_, ScopedFd());
+  const LostData lost = disk_->LosePower(loss);
+  NameMounts(name_, MountView(plan_, folder_));
+  return lost;
+}
+
+std::vector<ViewChange> FileView::Stored(const char* layer) const {
+  std::vector<ViewChange> all;
+  ListStored(Below() / layer, "/", &all);
+  std::ranges::sort(all, {}, &ViewChange::path);
+  return all;
+}
+
+bool FileView::Showed(const fs::path& path) const {
+  const auto way = plan_.ways.find(path);
+  if (way != plan_.ways.end()) return way->second != ViewPlan::kHidden;
+  std::error_code none;
+  return plan_.Overlays(path) && exists(symlink_status(path, none));
+}
+
+std::vector<ViewChange> FileView::Changes() const {
+  std::vector<ViewChange> changes = Stored(kRootLayer);
+  std::erase_if(changes, [this](const ViewChange& file) {
+    return planted_.contains(file.path) && planted_.at(file.path) == file;
+  });
+  for (ViewChange& change : changes) change.existed = Showed(change.path);
+  return changes;
+}
+
+std::map<std::string, int64_t> FileView::StoredFiles() const {
+  std::map<std::string, int64_t> files;
+  for (const auto& [layer, all] :
+       {std::pair(kOwnLayer, Stored(kOwnLayer)), std::pair(kRootLayer, Changes())}) {
+    for (const ViewChange& file : all) {
+      if (file.kind == ViewChange::kFile) files[layer + file.path.string()] = file.size;
+    }
+  }
+  return files;
+}
+
+ViewRecord FileView::Record() const {
+  std::set<std::string> places;
+  for (const ViewChange& change : Changes()) {
+    if (change.kind != ViewChange::kFile) continue;
+    const fs::path folder = change.path.parent_path();
+    std::error_code none;
+    if (change.existed) {
+      if (!fs::is_empty(change.path, none)) places.insert(plan_.record.NameOf(change.path));
+    } else if (!plan_.needed.contains(folder) && Showed(folder) && !fs::is_empty(folder, none)) {
+      places.insert(plan_.record.NameOf(folder) + "/");
+    }
+  }
+  ViewRecord record = plan_.record;
+  record.beside_old_files.assign(places.begin(), places.end());
+  return record;
+}
+
+Json FileView::Damage(Json task, const fs::path& scratch) const {
+  Json& parameters = task.contains("parameters") ? task["parameters"] : task;
+  const Json named = parameters.value("file", Json(""));
+  if (named.is_string() && named != "") {
+    const fs::path name = named.get<std::string>();
+    const bool own = name.is_relative() && fs::exists(Below() / kOwnLayer / name);
+    parameters["file"] = own ? kOwnLayer / name : StoredAt("", plan_.record.PathOf(name));
+  } else if (named == "" && parameters.at("kind") != "old-copy") {
+    // The disk may have copies of the user's code, which no fault must strike.
+    const std::string file = ChooseBySize(StoredFiles(), task.at("seed"));
+    if (file.empty()) return parameters;
+    parameters["file"] = file;
+  }
+  Json result = DoFileTask({folder_, scratch}, task);
+  if (result.contains("file")) result["file"] = plan_.record.NameOfStored(result["file"]);
+  if (disk_ && !result.value("synced", true)) disk_->Sync();
+  result.erase("synced");
+  return result;
+}
+
+}  // namespace cleave

@@ -1,0 +1,23 @@
+// A target that asks for views starts nothing in a cluster without them: see child_mounts.h.
+#include "harness/controller/plan/plan_files.h"
+
+#include "harness/controller/run_plan.h"
+#include "targets/common/user/running.h"
+
+namespace cleave {
+
+std::optional<PrivateFiles> PrivateFilesOf(const Plan& plan) {
+  if (plan.target->file.empty()) return std::nullopt;
+  const std::unique_ptr<Target> target = MakeTarget(plan);
+  const DescribedStore* const store = target->described_store();
+  return store != nullptr ? store->file().private_files : std::nullopt;
+}
+
+std::string NoteOnSubstitute(const std::filesystem::path& run) {
+  const std::optional<ViewRecord> view = ViewRecord::Read(run / "nodes/n1");
+  if (!view || view->substitute.empty()) return "";
+  return "the kernel refuses " + view->substitute +
+         ". So each node has a copy of your folder, and your other files are read-only";
+}
+
+}  // namespace cleave

@@ -1,0 +1,225 @@
+"""private_files_test.py CLEAVE [CLASS]: nodes with their own view of the user's files."""
+import json
+import os
+import shutil
+import socket
+import subprocess
+import sys
+import time
+import unittest
+
+from described_test import CALM, CLEAVE, HERE, Case, example
+
+from scripted_test import run_and_report
+
+URL = "http://{ip}:{port}/{key}"
+FEW = [*CALM, "--ops", "40", "--rate", "0"]
+HAS_FUSE = os.access("/dev/fuse", os.W_OK)
+
+
+def store(before=":", file="data/journal", **fields):
+    line = f"{before}\nexec {sys.executable} journal_store.py {{port}} {file}"
+    return {"name": "kv", "nodes": 1, "private_files": True, "data_paths": ["data"],
+            "ports": {"port": 9001}, "ready": "tcp://{ip}:{port}", "start": ["sh", "-ec", line],
+            "client": {"register": {
+                "read": {"url": URL, "answers": [{"status": 404, "means": "absent"}]},
+                "write": {"method": "POST", "url": URL, "body": "{value}"}}}} | fields
+
+
+class Project(Case):
+    """A scratch project in a scratch home, with old data that no test may change."""
+
+    def setUp(self):
+        super().setUp()
+        self.top, self.prefix, self.program = self.folder, [], CLEAVE
+        self.folder = self.top / "home/kv"
+        for name in "home/kv/data/journal", "home/kv/old/file", "home/.kv/file", "tmp/file":
+            (self.top / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.top / name).write_text("".join(f"k{n} 987654 .\n" for n in range(50)))
+        shutil.copy(HERE / "testdata/journal_store.py", self.folder)
+        self.variables = os.environ | {"HOME": f"{self.top}/home", "TMPDIR": f"{self.top}/tmp"}
+
+    def tree(self):
+        own = ("store", "store.json", "kv.json", ".cache", "layers")
+        return {path: path.is_file() and path.read_bytes() for path in self.top.rglob("*")
+                if not any(part in own or part.startswith("cleave") for part in
+                           path.relative_to(self.top).parts)}
+
+    def start(self, *arguments):
+        process = subprocess.Popen(
+            [*self.prefix, self.program, *map(str, arguments)], cwd=self.folder, text=True,
+            env=self.variables, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT)
+        for step in process.stdout.close, process.wait, process.kill:
+            self.addCleanup(step)
+        return process
+
+    def cleave(self, code, *arguments):
+        before, process = self.tree(), self.start(*arguments)
+        said = process.communicate(timeout=240)[0]
+        self.assertIn(process.returncode, code if isinstance(code, tuple) else (code,), said)
+        self.assertEqual(self.tree(), before)
+        return " ".join(said.split())
+
+    def await_file(self, process, pattern):
+        end = time.monotonic() + 120
+        while not list(self.top.glob(pattern)):
+            if process.poll() is not None:
+                self.fail(process.stdout.read())
+            self.assertLess(time.monotonic(), end)
+            time.sleep(0.02)
+
+    def listen(self, name):
+        """Returns a command that fails if it can connect to this new socket."""
+        server = socket.socket(socket.AF_UNIX)
+        self.addCleanup(server.close)
+        server.bind(str(self.top / name))
+        server.listen()
+        return (f"{sys.executable} -c 'import socket; "
+                f"exit(not socket.socket(socket.AF_UNIX).connect_ex(\"{self.top / name}\"))'")
+
+    def strike(self, code, file, *faults):
+        steps = []
+        for fault, value in faults:
+            aim = {"nodes": ["n1"]} | value
+            steps += [{"after": {"ok": 40}, "f": f"start-{fault}", "value": aim},
+                      {"after": {"ms": 300}, "f": f"stop-{fault}"}]
+        return self.run_store(code, file, "--seed", "1", "--rate", "200", "--time-limit", "2s",
+                              "--schedule", self.write("faults.json", {"faults": steps}))
+
+
+class Views(Project):
+    def test_no_command_changes_the_users_files_or_reaches_their_sockets(self):
+        harm = "\n".join([self.listen("tmp/a.sock"), self.listen("home/b.sock"),
+                          f"rm -rf old store ~/.kv {self.top}/tmp/file", "touch new ~/new",
+                          "[ ! -w /usr ]", "[ -z \"$(find /run -type s)\" ]"])
+        file = store(harm, setup=["sh", "-ec", harm], check=["sh", "-ec", harm])
+        file["client"]["register"]["write"] = {
+            "command": ["sh", "-ec", f"rm -rf old; touch ~/client; curl -fs {URL} -d {{value}}"]}
+        self.run_store(0, file, *FEW)
+        self.cleave(0, "doctor", "store.json")
+
+    def test_nodes_share_only_what_the_file_names(self):
+        (self.folder / "layers").mkdir()
+        self.run_store(1, store("touch layers/{node}", nodes=2, shared_paths=["layers"]), *CALM)
+        self.assertEqual(sorted(os.listdir(self.folder / "layers")), ["n1", "n2"])
+
+    def test_data_may_lie_in_any_folder_that_the_file_names(self):
+        for folder in f"/usr/local/{self.top.name}", f"/{self.top.name}":
+            self.run_store(0, store("[ ! -w /usr/bin ]", f"{folder}/j", data_paths=[folder]), *FEW)
+            self.assertFalse(os.path.exists(folder))
+
+    def test_old_data_is_not_blamed_on_the_store(self):
+        said = self.run_store(2, store(data_paths=[]), *FEW)
+        self.assertIn("wrote to data/journal, where they saw your old files", said)
+        self.cleave(2, "check", "store/latest")
+
+    def test_an_old_log_excuses_no_bug(self):
+        self.run_store(1, store("echo started >>old/file", nodes=2), *CALM)
+
+    def test_a_kill_of_cleave_changes_nothing(self):
+        before = self.tree()
+        run = self.start("test", self.write("store.json", store("rm -r old; touch {logs}/up")))
+        self.await_file(run, "home/kv/store/*/nodes/n1/up")
+        run.kill()
+        run.communicate()
+        self.assertEqual(self.tree(), before)
+
+    def test_mistakes_are_named(self):
+        for code, fields, words in [(254, {"private_files": False}, 'needs "private_files"'),
+                                    (254, {"data_paths": ["d/{id}"]}, "without placeholders"),
+                                    (255, {"data_paths": ["."]}, "holds the target file"),
+                                    (255, {"data_paths": ["store"]}, "give --store another"),
+                                    (255, {"shared_paths": ["none"]}, "none does not exist")]:
+            self.assertIn(words, self.run_store(code, store(**fields), *FEW))
+
+
+LOSS = ("power-loss", {"unsynced": "lost"})
+POINT = ("crash-point", {"how": "power-loss", "unsynced": "lost", "call": "write"})
+
+
+@unittest.skipUnless(HAS_FUSE, "this user cannot open /dev/fuse")
+class Disks(Project):
+    def test_a_loss_is_named_by_the_servers_path_and_its_copy_starts(self):
+        first = "if [ -e old ]; then rm -r old; else touch {logs}/again; fi"
+        self.strike(1, store(first, "data/journal lazy"), LOSS)
+        self.assertIn('"file":"data/journal"', self.stored("history.jsonl"))
+        run = (self.folder / "store/latest").resolve()
+        (run / "nodes/n1/again").unlink(missing_ok=True)
+        self.await_file(self.start("restart", run, "--from", "power-loss-1", "--yes"), "**/again")
+
+    def test_damage_strikes_only_what_the_server_has_written(self):
+        self.strike((0, 1), store(file="~/.kv/j"),
+                    ("damage", {"kind": "truncate", "bytes": 1, "beyond-quorum": True}))
+        self.assertRegex(self.stored("history.jsonl"),
+                         r'"file":"~/.kv/j","size":\d+,"differs-at":\d')
+
+    def test_a_replaced_node_begins_without_data(self):
+        file = store("ls >>{logs}/seen; rm -r old", nodes=2, replace=True,
+                     roles={"spare": 1, "main": 1}, serves="main")
+        self.strike(0, file, ("replace", {}))
+        seen = self.stored("nodes/n1/seen").split()
+        self.assertEqual((seen.count("old"), seen.count("data")), (2, 0))
+
+    def test_a_power_loss_of_an_unused_disk_has_no_effect(self):
+        file = store(file="{logs}/journal lazy", private_files=False, copy=["journal_store.py"])
+        del file["data_paths"]
+        self.assertIn("had written nothing to its disk", self.strike(2, file, LOSS))
+
+
+class Machines(Project):
+    def inside(self, mounts):
+        self.prefix = ["unshare", "-Urm", "sh", "-ec", f'{mounts}; cd "$PWD"; exec "$@"', "-"]
+
+    def works(self, before="rm -rf old/file; touch ~/new"):
+        return self.run_store(0, store(self.listen("home/.kv/s") + "\n" + before), *FEW)
+
+    def test_an_ordinary_user(self):
+        if os.getuid() == 0:
+            self.program = shutil.copy(CLEAVE, self.top / "cleave")
+            subprocess.run(["chown", "-R", "65534:65534", self.top], check=True)
+            self.prefix = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
+        self.works()
+        subprocess.run([*self.prefix, "rm", "-r", self.folder / "store"], check=True)
+
+    def test_no_fuse_and_a_mount_in_the_home(self):
+        (self.top / "home/drive").mkdir()
+        self.inside("mount -t tmpfs none ~/drive; touch ~/drive/file; "
+                    "[ ! -e /dev/fuse ] || mount --bind /dev/null /dev/fuse")
+        self.works("rm ~/drive/file; mkdir ~/.new")
+
+    def test_a_run_on_an_overlay_gets_copies(self):
+        for name in "store", "layers":
+            (self.folder / name).mkdir()
+        self.inside("mount -t tmpfs none layers; mkdir layers/l layers/u layers/w; mount -t overlay"
+                    " -o userxattr,lowerdir=layers/l,upperdir=layers/u,workdir=layers/w none store")
+        self.assertIn("each node has a copy of your folder", self.works())
+        if HAS_FUSE:
+            self.strike(0, store(), LOSS)
+            self.strike(1, store(file="data/journal lazy"), LOSS)
+
+
+@unittest.skipUnless(HAS_FUSE, "this user cannot open /dev/fuse")
+class Stores(Project):
+    def in_view(self, name):
+        text = json.dumps(example(name)).replace("{data}", "data")
+        return json.loads(text) | {"nodes": 1, "private_files": True, "data_paths": ["data/"]}
+
+    def test_sqlite(self):
+        self.strike(0, store(file="data/kv.db"), LOSS, POINT)
+        self.assertIn("write data/kv.db-wal", self.stored("history.jsonl"))
+        self.strike(1, store(file="data/kv.db lazy"), POINT)
+
+    def test_redis(self):
+        file = self.in_view("valkey.json")
+        file["settings"]["server"] = "redis-server"
+        self.strike(0, file, LOSS, POINT)
+        file["start"] += ["--appendfsync", "no"]
+        self.strike(1, file, LOSS)
+
+    def test_etcd(self):
+        self.strike(0, self.in_view("etcd.json"), LOSS, POINT)
+
+
+if __name__ == "__main__":
+    run_and_report()
