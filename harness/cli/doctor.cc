@@ -10,6 +10,8 @@
 #include "harness/controller/doctor/fault_trials.h"
 #include "harness/controller/doctor/rehearsal.h"
 #include "harness/controller/doctor/remote_doctor.h"
+#include "harness/controller/doctor/stray_files.h"
+#include "harness/controller/plan/plan_files.h"
 #include "harness/controller/run_plan.h"
 
 namespace cleave {
@@ -26,7 +28,8 @@ int RehearseFile(const std::string& file, const TestRequest& options) {
   }
   RequireMachine(plan);
   return OnRehearsalStage([&plan](const std::filesystem::path& folder) {
-    const Rehearsal rehearsal = Rehearse(plan, folder);
+    const Rehearsal rehearsal =
+        PrivateFilesOf(plan) ? Rehearse(plan, folder) : RehearseWatchingFiles(plan, folder);
     std::cout << ScreenOf(rehearsal) << std::flush;
     return rehearsal.Fits() ? 0 : kEnvironment;
   });
@@ -58,7 +61,8 @@ void AddDoctor(CLI::App& app, Action* action) {
     if (of_store) AddTestOption(command, row, request.get())->needs(rehearsed);
   }
   command->footer(
-      "Tests each mechanism in a child process, and changes nothing on this machine.\n"
+      "Tests each mechanism in a child process. With a target file, it runs that file's\n"
+      "commands, which can change your files unless it has \"private_files\": true.\n"
       "Exit: 0 when a test can run here, or when every fault that is possible here took effect\n"
       "and healed, or when the file fits its store; 255 when not.\n\n"
       "Examples:\n  cleave doctor\n  cleave doctor mystore.json\n  cleave doctor --faults\n"

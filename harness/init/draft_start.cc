@@ -1,14 +1,15 @@
 // Turns the commands that start a store's nodes into "start".
 #include <re2/re2.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <fstream>
 
+#include "harness/base/child_process.h"
+#include "harness/base/environment.h"
 #include "harness/base/suggest.h"
 #include "harness/init/draft.h"
 #include "harness/init/shell_line.h"
-#include "harness/init/user_paths.h"
-#include "targets/common/user/requests/response_value.h"
 
 namespace cleave {
 namespace {
@@ -29,10 +30,6 @@ void RefuseLaunchers(const std::vector<std::string>& words) {
     if (RE2::FullMatch(program, names))
       throw UsageError("a node cannot start by " + program + ": " + advice);
   }
-  if (program.ends_with("sh") && std::ranges::count(words, "-c") > 0) {
-    throw UsageError("Cleave cannot see the folders behind " + program +
-                     " -c: give the server's own command");
-  }
 }
 
 /// How many words from `at` on found a cluster or join one: 0, 1, or 2 with a value.
@@ -41,7 +38,7 @@ size_t WordsOfFirstStart(const std::vector<std::string>& words, size_t at, bool*
       kJoins(R"((?i)--?join(.?addr\w*)?(=.*)?)");
   const bool has_next = at + 1 < words.size() && words[at].find('=') == std::string::npos;
   const bool value = has_next && RE2::PartialMatch(words[at + 1], R"(^true$|^[^-]*\d$|^\w.*:\d)") &&
-                     words[at + 1].find("{data}") == std::string::npos;
+                     !RE2::PartialMatch(words[at + 1], "^[^:]*/");  // a folder, and no address
   *joins = RE2::FullMatch(words[at], kJoins);
   if (!*joins && !RE2::FullMatch(words[at], kFounds)) return 0;
   *joins = *joins || (value && words[at + 1] != "true");
@@ -49,34 +46,21 @@ size_t WordsOfFirstStart(const std::vector<std::string>& words, size_t at, bool*
 }
 
 Json StartOfNode(const std::string& line, bool joins_once, Draft* draft) {
-  const std::vector<ShellCommand> pipeline = SplitShellLine(line, {{"PORT", "{port}"}});
+  std::set<std::string> secrets;
+  const std::vector<ShellCommand> pipeline = SplitShellLine(line, {{"PORT", "{port}"}}, &secrets);
+  for (const std::string& name : secrets) draft->json["environment"][name]["from"] = name;
   if (pipeline.size() > 1)
     throw UsageError("leave out the | of `" + line + "`: Cleave keeps the log");
   const ShellCommand& command = pipeline.front();
   RefuseLaunchers(command.words);
 
-  std::vector<std::string> words = {ProgramOfUser(command.words.front(), *draft)};
-  for (size_t i = 1; i < command.words.size(); ++i) {
-    const std::string& before = command.words[i - 1];
-    const bool is_option = before.starts_with('-') && before.find('=') == std::string::npos;
-    const bool interpreter = i == 1 && before.find('/') == std::string::npos;
-    words.push_back(
-        ArgumentForNode(is_option || interpreter ? before : "", command.words[i], draft));
-  }
-  // These look for their modules in the working directory.
-  const std::string program = std::filesystem::path(words.front()).filename();
-  const bool module = program.starts_with("python") && std::ranges::count(words, "-m") > 0;
-  if (module || program.ends_with("corn")) draft->json["environment"]["PYTHONPATH"] = "{dir}";
-  if (program == "java") draft->json["environment"]["CLASSPATH"] = "{dir}";
+  std::vector<std::string> words = command.words;
+  words.front() = ProgramOfUser(words.front(), *draft);
 
   Json start = Json::array();
   if (!command.variables.empty()) {
     start.push_back("env");
-    for (const std::string& one : command.variables)
-      start.push_back(ArgumentForNode("", one, draft));
-    const std::filesystem::path path = words.front();
-    if (path.is_relative() && path.has_parent_path())
-      words.front() = "{dir}" / path.lexically_normal();
+    for (const std::string& one : command.variables) start.push_back(one);
   }
   for (size_t i = 0; i < words.size();) {
     bool joins = false;
@@ -92,27 +76,22 @@ Json StartOfNode(const std::string& line, bool joins_once, Draft* draft) {
   return start;
 }
 
-/// A README may leave one node in the server's default folder, which would outlive the run.
-void GiveEachNodeItsData(Json* starts, Draft* draft) {
-  static const RE2 kOption(R"((?i)(--?[\w.-]*(?:data|dir|stor|db|wal)[\w.-]*)(=.*)?)");
-  for (const Json& model : Json(*starts)) {
-    for (size_t i = 1; i < model.size(); ++i) {
-      std::string option, value;
-      if (!RE2::FullMatch(PlainText(model[i]), kOption, &option, &value)) continue;
-      Json words = Json::array({model[i]});
-      if (value.empty() && i + 1 < model.size()) words.push_back(model[i + 1]);
-      if (!RE2::PartialMatch(PlainText(words.back()), R"((^|=)\{data\})")) continue;
-      for (Json& start : *starts) {
-        const std::string text = DumpJson(start);
-        if (start[0] != model[0] || text.find('"' + option) != text.npos) continue;
-        start.insert(start.end(), words.begin(), words.end());
-        draft->Note("each node gets " + option + ", so that none uses its default folder.");
-      }
-    }
-  }
-}
-
 }  // namespace
+
+std::string ProgramOfUser(const std::string& word, const Draft& draft) {
+  const bool is_path = word.find('/') != std::string::npos;
+  const std::filesystem::path found =
+      is_path ? draft.folder / word : std::filesystem::path(FindUserProgram(word));
+  if (access(found.c_str(), X_OK) != 0 || is_directory(found)) {
+    throw UsageError("there is no executable program " + word +
+                     (is_path ? " in " + draft.folder.string() : " in your PATH") +
+                     ": build it first, and run `cleave init` where you would start it");
+  }
+  if (is_path) return word;
+  const std::string usual = ":" + MinimalEnvironment({}).at("PATH") + ":";
+  const bool known = usual.find(":" + found.parent_path().string() + ":") != std::string::npos;
+  return known ? word : absolute(found).string();
+}
 
 std::vector<std::string> LinesOfProcfile(const std::filesystem::path& file) {
   std::ifstream in(file);
@@ -137,8 +116,6 @@ void DraftStart(const std::vector<std::string>& lines, bool joins_once, Draft* d
   }
   Json starts = Json::array();
   for (const std::string& line : lines) starts.push_back(StartOfNode(line, joins_once, draft));
-  GiveEachNodeItsData(&starts, draft);
-  CopyUsualConfiguration(draft);
   draft->json["start"] = lines.size() == 1 ? starts.front() : starts;
   if (!RE2::PartialMatch(DumpJson(starts), "(?i)join|bootstrap|seed")) return;
   draft->json["start_in_order"] = "3s";

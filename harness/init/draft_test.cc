@@ -50,38 +50,9 @@ class DraftsTest : public testing::Test {
   Draft draft_ = {(directory_ / "kv").parent_path(), {9001}};
 };
 
-TEST_F(DraftsTest, CodeIsFoundAndConfigurationIsCopied) {
-  EXPECT_EQ(Start("./kv serve main.py -c conf/1.yaml"),
-            R"(["./kv","serve","{dir}/main.py","-c","conf/1.yaml"])");
-  EXPECT_EQ(Start("ID=1 ./kv --prefix /api"), R"(["env","ID=1","{dir}/kv","--prefix","/api"])");
-  EXPECT_EQ(draft_.json["copy"], Json::array({"conf/1.yaml"}));
-  EXPECT_THAT(draft_.notes, testing::IsEmpty());
-}
-
-TEST_F(DraftsTest, ANodeWithoutTheOptionForDataGetsIt) {
-  draft_.ports = {9001, 9002};
-  DraftStart({"./kv --id 1", "./kv --id 2 --data-dir data/1"}, true, &draft_);
-  EXPECT_EQ(DumpJson(draft_.json["start"][0]), R"(["./kv","--id","1","--data-dir","{data}"])");
-  EXPECT_EQ(draft_.json["start"][1].size(), 5U);
-}
-
-TEST_F(DraftsTest, NoNodeGetsTheUsersData) {
-  for (const auto& [word, moved] : TextPairs{{"--dir=data/1", "--dir={data}"},
-                                             {"./data/", "{data}/"},
-                                             {"old.db", "{data}/old.db"},
-                                             {"data/1/state.json", "{data}/data-1-state.json"},
-                                             {"/var/no-such/1", "{data}/var-no-such-1"},
-                                             {"/var/n{id}", "{data}/var-n{id}"},
-                                             {"-d" + (directory_ / "data").string(), "-d{data}"},
-                                             {"file:///var/no.db", "file://{data}/var-no.db"}}) {
-    draft_.notes.clear();
-    EXPECT_EQ(Start("./kv " + word), "[\"./kv\",\"" + moved + "\"]");
-    EXPECT_THAT(Join(draft_.notes), HasSubstr("leaves it as it is")) << word;
-  }
-  directory_.Write("conf/1.yaml", "dir: \"/var/no-such\"\nurl: http://a/tmp/{x}\n");
-  Start("./kv conf/1.yaml");
-  EXPECT_EQ(draft_.json["files"].front()["template"],
-            Json::array({"dir: \"{data}/var-no-such\"", "url: http://a/tmp/{{x}}"}));
+TEST_F(DraftsTest, AStartCommandKeepsItsPaths) {
+  EXPECT_EQ(Start("ID=1 ./kv main.py --dir=data/1 /var/kv"),
+            R"(["env","ID=1","./kv","main.py","--dir=data/1","/var/kv"])");
 }
 
 TEST_F(DraftsTest, FoundingAndJoiningAreForTheFirstStart) {

@@ -5,12 +5,13 @@
 
 #include "harness/base/environment.h"
 #include "harness/base/suggest.h"
-#include "harness/base/write_file.h"
 #include "harness/controller/doctor/rehearsal.h"
-#include "harness/controller/doctor/stray_files.h"
 #include "harness/controller/run_plan.h"
 #include "harness/controller/screen/wrapped.h"
+#include "harness/init/data_paths.h"
+#include "harness/init/draft_file.h"
 #include "harness/init/observed.h"
+#include "targets/common/user/description_reader.h"
 
 namespace cleave {
 namespace {
@@ -40,6 +41,10 @@ Draft FirstDraft(const std::string& name, const ReadmeCommands& commands, bool j
   draft.json = {{"name", name}, {"nodes", commands.ports.size()}, {"localhost", true}};
   draft.json["ports"]["port"] = commands.ports;
   draft.comments["localhost"] = "Each node has its own network, and finds the others on localhost.";
+  draft.json["private_files"] = true;
+  draft.comments["private_files"] = "Each node has its own view of your files, and changes none.";
+  draft.json["data_paths"] = Json::array();
+  draft.comments["data_paths"] = "The servers write here. A run hides what you have there.";
   const bool listed = commands.procfile.empty();
   DraftStart(listed ? commands.starts : LinesOfProcfile(commands.procfile), joins_once, &draft);
   draft.json["ready"] = "tcp://{ip}:{port}";
@@ -49,6 +54,7 @@ Draft FirstDraft(const std::string& name, const ReadmeCommands& commands, bool j
   draft.json["client"]["register"] = requests;
   draft.comments["write"] =
       R"(After any other response, the outcome is unknown. "answers" can name definite errors.)";
+  MakePortable(&draft);
   return draft;
 }
 
@@ -59,6 +65,8 @@ class DraftRehearsals {
 
   /// `always_joining` differs from `draft` if the nodes join by an option.
   int Complete(Draft draft, Draft always_joining, const std::filesystem::path& folder) {
+    const Rehearsal surveyed = SurveyStore(&draft, folder);
+    if (!surveyed.started) return Finish(draft, surveyed);
     std::cout << "Starting the store, to see how it responds." << std::endl;
     Rehearsal last = Try(draft, folder / "first");
     if (FillInObserved(calls_, &RequestsOf(draft))) {
@@ -70,35 +78,50 @@ class DraftRehearsals {
     const bool lost_its_cluster = last.started && (last.apart || !last.restarted);
     if (lost_its_cluster && draft.json["start"] != always_joining.json["start"]) {
       std::cout << "Starting it once more, with nodes that join at every start." << std::endl;
-      RequestsOf(always_joining) = RequestsOf(draft);
+      const Json start = always_joining.json["start"];
+      always_joining.json = draft.json;
+      always_joining.json["start"] = start;
       const Rehearsal other = Try(always_joining, folder / "third");
       if (other.restarted && !other.apart) std::tie(draft, last) = std::tie(always_joining, other);
     }
     if (last.Fits()) NoteWhoServes(&last, &draft);
-    WriteFile(file_, draft.Text());
-    std::cout << "\n" << ScreenOf(last) << "\nwrote " << file_ << "\n" << NextStep(last);
-    return last.Fits() ? 0 : kEnvironment;
+    return Finish(draft, last);
+  }
+
+  Plan PlanOf(const Draft& draft) const {
+    AssumeDescriptionFile(file_, draft.json);
+    return plan_of_(file_);
   }
 
  private:
   Rehearsal Try(const Draft& draft, const std::filesystem::path& folder) {
-    WriteFile(file_, draft.Text());
     const auto observe = [this](const auto& sent, const RequestAnswer& answer) {
       const Invocation* const call = sent.operation;
       if (call == nullptr) return;
       const std::string written = call->value.is_null() ? "" : PlainText(call->value);
       calls_.push_back({sent.node, PlainText(call->key), written, answer});
     };
-    Rehearsal seen = Rehearse(plan_of_(file_), folder, observe);
-    const std::set<std::filesystem::path> shielded = ShieldedFiles();
-    if (shielded.empty()) return seen;
-    // A run has no shield, so the draft must not stay.
-    std::filesystem::remove(file_);
-    throw std::runtime_error(
-        "a server tried to change " + shielded.begin()->string() +
-        ", which was there before and may be your data. Cleave has refused that, and has written "
-        "no target file. Add the server's option for that place to each start command, with "
-        "{data} as the folder, or move the file away");
+    return Rehearse(PlanOf(draft), folder, observe);
+  }
+
+  Rehearsal SurveyStore(Draft* draft, const std::filesystem::path& folder) const {
+    int starts = 0;
+    const auto survey = [&](const Draft& tried) {
+      std::cout << (starts == 0 ? "Starting the store, to see where it writes."
+                                : "Starting it again, to see which files it needs.")
+                << std::endl;
+      return SurveyFiles(PlanOf(tried), folder / ("files-" + std::to_string(++starts)));
+    };
+    draft->notes.clear();
+    Rehearsal seen = FindDataPaths(survey, draft);
+    for (const std::string& note : draft->notes) std::cout << Wrapped("note:  " + note + "\n");
+    return seen;
+  }
+
+  int Finish(const Draft& draft, const Rehearsal& last) const {
+    SaveDraft(file_, draft, last.Fits());
+    std::cout << "\n" << ScreenOf(last) << "\nwrote " << file_ << "\n" << NextStep(draft, last);
+    return last.Fits() ? 0 : kEnvironment;
   }
 
   static void NoteWhoServes(Rehearsal* seen, Draft* draft) {
@@ -110,13 +133,15 @@ class DraftRehearsals {
                   [](const auto& key) { return key.starts_with("\"leader_only"); });
   }
 
-  std::string NextStep(const Rehearsal& last) const {
+  std::string NextStep(const Draft& draft, const Rehearsal& last) const {
     const std::string cleave = "\n  " + CleaveAsCalled();
     if (!last.Fits())
       return "Mend the problem there, and rehearse it:" + cleave + " doctor " + file_ + "\n";
     // The store's sources may have a folder of that name.
+    const Json& data = draft.json.at("data_paths");
     const bool taken =
-        std::filesystem::exists("store") && !std::filesystem::is_symlink("store/latest");
+        std::find(data.begin(), data.end(), "store") != data.end() ||
+        (std::filesystem::exists("store") && !std::filesystem::is_symlink("store/latest"));
     if (!taken) return "Now test the store:" + cleave + " test " + file_ + "\n";
     return "Now test the store. Without --store, the results would go into your folder ./store:" +
            cleave + " test " + file_ + " --store runs\n";
@@ -133,23 +158,14 @@ int InitFromCommands(const std::string& name, const ReadmeCommands& commands,
                      const std::function<Plan(const std::string& file)>& plan_of) {
   RequireCommands(commands);
   const std::string file = name + ".json";
-  if (exists(std::filesystem::symlink_status(file))) {
-    throw UsageError(file +
-                     " exists already, so nothing was written: remove it, or choose another name");
-  }
+  RequireFreeName(file);
   const Draft draft = FirstDraft(name, commands, true), other = FirstDraft(name, commands, false);
-  WriteFile(file, draft.Text());
-  try {
-    RequireMachine(plan_of(file));
-  } catch (const std::exception&) {
-    std::filesystem::remove(file);
-    throw;
-  }
+  DraftRehearsals rehearsals(file, plan_of);
+  RequireMachine(rehearsals.PlanOf(draft));
   for (const std::string& note : draft.notes) std::cout << Wrapped("note:  " + note + "\n");
   std::cout.flush();
   return OnRehearsalStage([&](const std::filesystem::path& folder) {
-    ShieldExistingFiles();
-    return DraftRehearsals(file, plan_of).Complete(draft, other, folder);
+    return rehearsals.Complete(draft, other, folder);
   });
 }
 

@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 
 #include <cstdlib>
+#include <filesystem>
 
 #include "harness/base/environment.h"
 #include "harness/base/suggest.h"
@@ -11,6 +12,15 @@
 
 namespace cleave {
 namespace {
+
+/// Any value may be one, unless it is very short, a path, a list of ports, or a local address.
+bool MayBeSecret(const std::string& value) {
+  static const RE2 kPlain(
+      R"(.{0,5}|\.{0,2}/[\w./-]*|(?:\d{1,5},)+\d{1,5}|)"
+      R"((?:(?:\w+=)?(?:\w+://)?(?:localhost|127\.[\d.]+|0\.0\.0\.0)(?::\d+)?[\w/.-]*,?)+)");
+  std::error_code none;
+  return !RE2::FullMatch(value, kPlain) && !std::filesystem::exists(value, none);
+}
 
 class ShellSplitter {
  public:
@@ -102,7 +112,7 @@ class ShellSplitter {
     if (known_.contains(name)) return known_.at(name);
     const char* const value = std::getenv(name.c_str());
     if (value == nullptr) Refuse("the variable " + name + " is not set: export it");
-    if (secrets_ == nullptr || !IsSecretName(name)) return value;
+    if (secrets_ == nullptr || (!IsSecretName(name) && !MayBeSecret(value))) return value;
     secrets_->insert(name);
     return "{" + name + "}";
   }

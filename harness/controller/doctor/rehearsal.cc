@@ -1,8 +1,6 @@
 // See rehearsal.h.
 #include "harness/controller/doctor/rehearsal.h"
 
-#include <re2/re2.h>
-
 #include <algorithm>
 #include <csignal>
 #include <iostream>
@@ -11,6 +9,8 @@
 #include "harness/base/words.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/processes/private_namespaces.h"
+#include "harness/cluster/processes/relay_signals.h"
+#include "harness/controller/doctor/file_survey.h"
 #include "harness/controller/doctor/rehearsal_steps.h"
 #include "harness/controller/doctor/stray_files.h"
 #include "harness/controller/plan/plan_files.h"
@@ -45,21 +45,6 @@ asio::awaitable<std::string> AwaitAllNodes(const RehearsedStore& stage, int64_t 
   }
 }
 
-asio::awaitable<void> RehearseStart(const RehearsedStore& stage) {
-  const int64_t began = SteadyNanoseconds();
-  co_await stage.store.Prepare(stage.cluster);
-  const std::function<asio::awaitable<void>(Node&)> start = [&stage](Node& node) {
-    return stage.store.Start(node);
-  };
-  co_await ForEachNode(stage.cluster, start);
-  const std::string took = co_await AwaitAllNodes(stage, began);
-  stage.result.started = true;
-  stage.result.Add(Rehearsal::kFits, "start",
-                   CountOf(stage.cluster.nodes().size(), "node") + " ready after " + took);
-  const Node& first = *stage.serving.front();
-  stage.result.Add(Rehearsal::kFits, "ports", first.name() + " " + ListenersInWords(first));
-}
-
 asio::awaitable<void> RehearseRestart(const RehearsedStore& stage) {
   const bool last_leads = stage.result.writers == std::set{stage.serving.back()->name()};
   Node& node =
@@ -81,41 +66,19 @@ asio::awaitable<void> RehearseRestart(const RehearsedStore& stage) {
 }
 
 /// Most READMEs start a server in its own folder.
-void NoteFilesOutOfReach(const UserDescription& file, Rehearsal* result) {
-  static const RE2 kFileName(R"(([\w./-]+\.\w+))");
-  std::set words(file.start.begin() + 1, file.start.end());
-  re2::StringPiece complaint(result->findings.front().words);
-  for (std::string name; RE2::FindAndConsume(&complaint, kFileName, &name);) words.insert(name);
-  words.erase(file.file.filename());
-  for (const std::string& word : words) {
-    const auto copied = [&](const FileTemplate& one) { return one.name == word; };
-    std::error_code none;
-    if (word.starts_with('/') || word == file.start.front() ||
-        std::ranges::any_of(file.copies, copied) ||
-        !is_regular_file(file.file.parent_path() / word, none)) {
-      continue;
-    }
-    result->Add(Rehearsal::kNote, "start",
-                Join({"a server starts in {data}, which lacks ", word, ": write {dir}/", word,
-                      R"(, or add it to "copy")"},
-                     ""));
-  }
-}
+constexpr const char* kStartsInData =
+    R"(a server starts in the empty folder {data}. If it needs your files, add )"
+    R"("private_files": true, or write {dir}/ before their names)";
 
 void NoteStrayFiles(const std::filesystem::path& folder, Rehearsal* result) {
-  constexpr size_t kMostNamed = 4;
   const auto stray = TakeStrayFiles(folder);
   if (!stray) return result->Add(Rehearsal::kNote, "files", "this kernel does not show them");
   if (stray->empty())
     return result->Add(Rehearsal::kFits, "files", "none outside {data} and {logs}");
-  std::vector<std::string> names(stray->begin(), stray->end());
-  if (names.size() > kMostNamed) {
-    names.resize(kMostNamed);
-    names.push_back("and " + std::to_string(stray->size() - kMostNamed) + " more");
-  }
   result->Add(Rehearsal::kNote, "files",
-              "the servers write outside {data}: " + Join(names) +
-                  ". No disk fault strikes there, and old data there misleads the next run");
+              "the servers write outside {data}: " + FirstFewFiles({stray->begin(), stray->end()}) +
+                  ". No disk fault strikes there, and old data there misleads the next run. "
+                  R"(Add "private_files": true, so that each node has its own view of your files)");
 }
 
 void NoteMisfits(Rehearsal* result) {
@@ -170,6 +133,21 @@ std::vector<std::string> KeysThatCheckMore(const RehearsedStore& stage) {
 
 }  // namespace
 
+asio::awaitable<void> RehearseStart(const RehearsedStore& stage) {
+  const int64_t began = SteadyNanoseconds();
+  co_await stage.store.Prepare(stage.cluster);
+  const std::function<asio::awaitable<void>(Node&)> start = [&stage](Node& node) {
+    return stage.store.Start(node);
+  };
+  co_await ForEachNode(stage.cluster, start);
+  const std::string took = co_await AwaitAllNodes(stage, began);
+  stage.result.started = true;
+  stage.result.Add(Rehearsal::kFits, "start",
+                   CountOf(stage.cluster.nodes().size(), "node") + " ready after " + took);
+  const Node& first = *stage.serving.front();
+  stage.result.Add(Rehearsal::kFits, "ports", first.name() + " " + ListenersInWords(first));
+}
+
 int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder)>& work) {
   std::string name = std::filesystem::temp_directory_path() / "cleave-doctor-XXXXXX";
   if (mkdtemp(name.data()) == nullptr) Checked(-1, name);
@@ -177,7 +155,6 @@ int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder
   const int code = EnterPrivateNamespaces([&] {
     try {
       std::signal(SIGPIPE, [](int) {});
-      WatchFilesOfServers();
       return work(folder);
     } catch (const std::exception& error) {
       std::cerr << "cleave: " << Redact(error.what()) << "\n";
@@ -185,7 +162,8 @@ int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder
     }
   });
   std::error_code ignored;
-  if (code == 0 || is_empty(folder, ignored)) remove_all(folder, ignored);
+  if (code == 0 || RelayedInterrupt() != 0 || is_empty(folder, ignored))
+    remove_all(folder, ignored);
   if (exists(folder, ignored)) std::cout << "The servers' logs are in " << folder.string() << "\n";
   return code;
 }
@@ -224,8 +202,12 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
   RedactLogs(folder / "nodes");
 
   result.kinds = stage.store.responses()->Kinds();
-  NoteStrayFiles(folder, &result);
-  if (!result.started) NoteFilesOutOfReach(stage.store.file(), &result);
+  if (stage.store.file().private_files) {
+    NotePrivateFiles(*cluster, &result);
+  } else {
+    NoteStrayFiles(folder, &result);
+    if (!result.started) result.Add(Rehearsal::kNote, "start", kStartsInData);
+  }
   NoteMisfits(&result);
   result.more_keys = KeysThatCheckMore(stage);
   return result;

@@ -18,6 +18,9 @@ struct RehearsedStore {
   std::map<std::string, ServerLogs>& logs;  // by node
 };
 
+/// Comes before all others, and makes the nodes ready. Throws if one does not get ready.
+asio::awaitable<void> RehearseStart(const RehearsedStore& stage);
+
 /// Sends each function of the clients to each node, and compares the reads with the writes.
 /// After the restart, it only looks whether the nodes still share their writes.
 asio::awaitable<void> RehearseClients(const RehearsedStore& stage);

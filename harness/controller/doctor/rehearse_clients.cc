@@ -183,8 +183,11 @@ class ClientRehearsal {
     if (telling == nullptr || (telling->outcome == Outcome::kOk && telling->value.is_null()))
       co_return;
     const bool written = telling->value.is_number() && telling->value > 0;
-    Problem("the read of an absent key " + CompletionInWords(*telling) +
-            (written ? ". Does the store keep the data of earlier runs outside {data}?" : ""));
+    const char* const doubt =
+        stage_.store.file().private_files
+            ? R"(. Does "data_paths" leave out old data of yours?)"
+            : ". Does the store keep the data of earlier runs outside {data}?";
+    Problem("the read of an absent key " + CompletionInWords(*telling) + (written ? doubt : ""));
   }
 
   /// If the store keeps its data outside the node, the next rehearsal finds this key not absent.

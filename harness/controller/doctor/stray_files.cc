@@ -7,10 +7,12 @@
 
 #include <algorithm>
 #include <climits>
+#include <future>
 #include <mutex>
 #include <thread>
 #include <utility>
 
+#include "harness/base/words.h"
 #include "harness/cluster/calls/held_call.h"
 
 namespace cleave {
@@ -18,33 +20,8 @@ namespace {
 
 struct OpenedFiles {
   std::mutex mutex;
-  std::set<std::filesystem::path> paths, shielded;
-  timespec shield_since = {};
+  std::set<std::filesystem::path> paths;
 };
-
-/// A system call that changes the files whose names it has as arguments.
-struct ChangeOfFiles {
-  CallRule rule;
-  std::vector<int> names;
-  bool at = false;  // a descriptor of a folder stands before each name
-  bool opens = false;
-};
-
-const std::vector<ChangeOfFiles>& ChangesOfFiles() {
-  static const auto* const kChanges = new std::vector<ChangeOfFiles>{
-#ifdef SYS_open
-      {{SYS_open, {{1, O_ACCMODE, O_RDONLY, false}}}, {0}, false, true},
-      {{SYS_creat}, {0}, false, true},
-      {{SYS_unlink}, {0}},
-      {{SYS_rename}, {0, 1}},
-#endif
-      {{SYS_openat, {{2, O_ACCMODE, O_RDONLY, false}}}, {1}, true, true},
-      {{SYS_truncate}, {0}},
-      {{SYS_unlinkat}, {1}, true},
-      {{SYS_renameat}, {1, 3}, true},
-      {{SYS_renameat2}, {1, 3}, true}};
-  return *kChanges;
-}
 
 /// Never destroyed, because its thread runs until the process ends.
 OpenedFiles* opened_files = nullptr;
@@ -69,48 +46,32 @@ bool IsHarmlessFile(const std::string& path) {
   return path.find("/__pycache__/") != std::string::npos;
 }
 
-bool ExistedBefore(const std::filesystem::path& path, const timespec& time) {
-  struct statx file = {};
-  if (statx(AT_FDCWD, path.c_str(), 0, STATX_BASIC_STATS | STATX_BTIME, &file) != 0) return false;
-  const statx_timestamp born = (file.stx_mask & STATX_BTIME) != 0 ? file.stx_btime : file.stx_ctime;
-  using Moment = std::pair<int64_t, int64_t>;
-  return (S_ISREG(file.stx_mode) || S_ISDIR(file.stx_mode)) &&
-         Moment(born.tv_sec, born.tv_nsec) < Moment(time.tv_sec, time.tv_nsec);
-}
-
-/// Returns whether the call may go on.
-bool NoteChangedFiles(const HeldCall& call) {
+void NoteOpenedFile(const HeldCall& call) {
   constexpr size_t kMostFiles = 100'000;
   const std::filesystem::path thread = "/proc/" + std::to_string(call.thread());
   const std::filesystem::path own = "/proc/self";
   std::error_code gone;
-  if (read_symlink(thread / "ns/pid", gone) == read_symlink(own / "ns/pid", gone)) return true;
+  if (read_symlink(thread / "ns/pid", gone) == read_symlink(own / "ns/pid", gone)) return;
 
-  const ChangeOfFiles& change = *std::ranges::find(ChangesOfFiles(), call.number(),
-                                                   [](auto& one) { return one.rule.number; });
-  for (const int index : change.names) {
-    const int base = change.at ? static_cast<int>(call.argument(index - 1)) : AT_FDCWD;
-    const std::string link = base == AT_FDCWD ? "cwd" : "fd/" + std::to_string(base);
-    const std::string name = TextInProcess(call, call.argument(index));
-    const auto path = (read_symlink(thread / link, gone) / name).lexically_normal();
-    // O_TMPFILE opens a folder, and changes nothing in it.
-    if (IsHarmlessFile(path) || (change.opens && is_directory(path, gone))) continue;
-    const std::lock_guard lock(opened_files->mutex);
-    if (ExistedBefore(path, opened_files->shield_since)) {
-      opened_files->shielded.insert(path);
-      return false;
-    }
-    if (change.opens && opened_files->paths.size() < kMostFiles) opened_files->paths.insert(path);
-  }
-  return true;
+  const bool at = call.number() == SYS_openat;
+  const int base = at ? static_cast<int>(call.argument(0)) : AT_FDCWD;
+  const std::string link = base == AT_FDCWD ? "cwd" : "fd/" + std::to_string(base);
+  const std::string name = TextInProcess(call, call.argument(at ? 1 : 0));
+  const auto path = (read_symlink(thread / link, gone) / name).lexically_normal();
+  // O_TMPFILE opens a folder, and changes nothing in it.
+  if (IsHarmlessFile(path) || is_directory(path, gone)) return;
+  const std::lock_guard lock(opened_files->mutex);
+  if (opened_files->paths.size() < kMostFiles) opened_files->paths.insert(path);
 }
 
-}  // namespace
-
+/// Watches the nodes that this thread starts. They can then have no disks or clocks of their own,
+/// because the kernel allows only one such watcher.
 void WatchFilesOfServers() {
-  if (opened_files != nullptr) return;
-  std::vector<CallRule> rules;
-  for (const ChangeOfFiles& change : ChangesOfFiles()) rules.push_back(change.rule);
+  std::vector<CallRule> rules = {{SYS_openat, {{2, O_ACCMODE, O_RDONLY, false}}}};
+#ifdef SYS_open
+  rules.push_back({SYS_open, {{1, O_ACCMODE, O_RDONLY, false}}});
+  rules.push_back({SYS_creat});
+#endif
   const int listener = HoldCalls(rules);
   if (listener < 0) return;
   opened_files = new OpenedFiles;
@@ -118,21 +79,36 @@ void WatchFilesOfServers() {
     for (;;) {
       const std::optional<HeldCall> call = HeldCall::Receive(listener);
       if (!call) continue;
-      NoteChangedFiles(*call) ? call->Continue() : call->Return(-EROFS);
+      NoteOpenedFile(*call);
+      call->Continue();
     }
   }).detach();
 }
 
-void ShieldExistingFiles() {
-  if (opened_files == nullptr) return;
-  const std::lock_guard lock(opened_files->mutex);
-  clock_gettime(CLOCK_REALTIME_COARSE, &opened_files->shield_since);  // the clock of files
+}  // namespace
+
+Rehearsal RehearseWatchingFiles(const Plan& plan, const std::filesystem::path& folder) {
+  const auto watch = [&] {
+    WatchFilesOfServers();
+    return Rehearse(plan, folder);
+  };
+  Rehearsal watched = std::async(std::launch::async, watch).get();
+  if (watched.Fits() || !HeldCall::AnyWasInterrupted()) return watched;
+  Rehearsal again = Rehearse(plan, folder / "unwatched");
+  const auto of_files = [](const Rehearsal::Finding& one) { return one.subject == "files"; };
+  std::erase_if(again.findings, of_files);
+  std::ranges::copy_if(watched.findings, std::back_inserter(again.findings), of_files);
+  return again;
 }
 
-std::set<std::filesystem::path> ShieldedFiles() {
-  if (opened_files == nullptr) return {};
-  const std::lock_guard lock(opened_files->mutex);
-  return opened_files->shielded;
+std::string FirstFewFiles(const std::set<std::string>& files) {
+  constexpr size_t kMostNamed = 4;
+  std::vector<std::string> names(files.begin(), files.end());
+  if (names.size() > kMostNamed) {
+    names.resize(kMostNamed);
+    names.push_back("and " + std::to_string(files.size() - kMostNamed) + " more");
+  }
+  return Join(names);
 }
 
 std::optional<std::set<std::filesystem::path>> TakeStrayFiles(const std::filesystem::path& own) {

@@ -6,18 +6,16 @@
 #include <optional>
 #include <set>
 
+#include "harness/controller/doctor/rehearsal.h"
+
 namespace cleave {
 
-/// From now on, watches the nodes that this thread starts. They can then have no disks or clocks of
-/// their own, because the kernel allows only one such watcher.
-void WatchFilesOfServers();
+/// Rehearses a target without private files under this watch. A signal can make a watched call fail
+/// with EINTR. If that may have harmed the rehearsal, it is repeated without the watch.
+Rehearsal RehearseWatchingFiles(const Plan& plan, const std::filesystem::path& folder);
 
-/// From now on, those nodes cannot write, rename or remove a file that exists already. A server may
-/// have a default folder for its data, which no command names and in which the user keeps data.
-void ShieldExistingFiles();
-
-/// The files that the shield has kept from a change.
-std::set<std::filesystem::path> ShieldedFiles();
+/// "a, b, c, d, and 3 more".
+std::string FirstFewFiles(const std::set<std::string>& files);
 
 /// The files since the last call that lie outside `own`. Nothing if the kernel has refused
 /// the watch.

@@ -266,7 +266,7 @@ Plan MakePlan(const TestOptions& options_given) {
   TakeClusterFile(&options);
   // An absolute path, so that the recorded command works in every directory.
   if (IsTargetFile(options.target) && !IsPiped(options.target)) {
-    options.target = std::filesystem::canonical(options.target);
+    options.target = weakly_canonical(std::filesystem::absolute(options.target));
   }
   MakePathsAbsolute(*plan.target, &options.target_flags);
   MakePathsAbsolute(*plan.target, &options.upgrade_flags);

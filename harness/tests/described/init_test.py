@@ -23,7 +23,7 @@ class Init(Case):
 
     def test_a_correct_store_is_valid_and_the_users_data_stays(self):
         said = self.init(0, "", *CURL)
-        self.assertLess(said.index("./data is a place for data"), said.index("Starting"))
+        self.assertIn("each run begins without your data/k0", said)
         self.assertIn("test kv.json", said)
         self.assertIn('"leader_only": true', (self.folder / "kv.json").read_text())
         self.cleave(0, "test", "kv.json", *CALM, "--ops", "200")
@@ -39,16 +39,6 @@ class Init(Case):
                   "--write", "./kvctl localhost:9001 {key} {value}")
         self.assertNotIn("leader_only", (self.folder / "kv.json").read_text())
         self.assertIn("stale-read", self.cleave(1, "test", "kv.json", *CALM))
-
-    def test_data_in_a_servers_default_folder_stays(self):
-        data = self.folder / self.write("default.db", "the user's")
-        for change in f"echo x > {data}", f"rm -f {data}", f"touch new; mv new {data}":
-            self.write("kv", f"#!/bin/sh\n{change}\nexit 1")
-            (self.folder / "kv").chmod(0o755)
-            said = self.cleave(255, "init", "kv", "--ports", "9001", "--start", "./kv", *CURL)
-            self.assertIn(f"tried to change {data}", said)
-            self.assertEqual(data.read_text(), "the user's")
-            self.assertFalse((self.folder / "kv.json").exists())
 
     def test_a_mistake_leaves_no_file(self):
         self.assertIn("option --retry", self.init(254, "", *CURL[:3], CURL[3] + " --retry 3"))

@@ -2,6 +2,7 @@
 import json
 import os
 import shutil
+import signal
 import socket
 import subprocess
 import sys
@@ -79,13 +80,15 @@ class Project(Case):
                 f"exit(not socket.socket(socket.AF_UNIX).connect_ex(\"{self.top / name}\"))'")
 
     def strike(self, code, file, *faults):
-        steps = []
+        """Makes a run for each fault."""
         for fault, value in faults:
-            aim = {"nodes": ["n1"]} | value
-            steps += [{"after": {"ok": 40}, "f": f"start-{fault}", "value": aim},
-                      {"after": {"ms": 300}, "f": f"stop-{fault}"}]
-        return self.run_store(code, file, "--seed", "1", "--rate", "200", "--time-limit", "2s",
-                              "--schedule", self.write("faults.json", {"faults": steps}))
+            steps = [{"after": {"ok": 40}, "f": f"start-{fault}",
+                      "value": {"nodes": ["n1"]} | value},
+                     {"after": {"ms": 500}, "f": f"stop-{fault}"}]
+            more = ["--beyond-quorum"] if fault == "damage" else []
+            said = self.run_store(code, file, "--seed", "1", "--rate", "200", "--ops", "300", *more,
+                                  "--schedule", self.write("faults.json", {"faults": steps}))
+        return said
 
 
 class Views(Project):
@@ -132,6 +135,54 @@ class Views(Project):
                                     (255, {"data_paths": ["store"]}, "give --store another"),
                                     (255, {"shared_paths": ["none"]}, "none does not exist")]:
             self.assertIn(words, self.run_store(code, store(**fields), *FEW))
+
+
+class Drafts(Project):
+    def words(self, before, file, more=""):
+        self.write("start.sh",
+                   f"set -e\n{before}\nexec {sys.executable} journal_store.py 9001 {file}")
+        return ["init", "kv", "--ports", "9001", "--start", f"sh start.sh {more}", "--read",
+                "curl localhost:9001/{key}", "--write", "curl localhost:9001/{key} -d {value}"]
+
+    def data_paths(self, *words):
+        self.cleave(0, *self.words(*words))
+        lines = (self.folder / "kv.json").read_text().splitlines()
+        return json.loads("".join(one for one in lines if "// " not in one))["data_paths"]
+
+    def test_old_data_is_hidden_and_a_rewritten_configuration_is_not(self):
+        self.assertEqual(self.data_paths("echo >>old/file", "data/journal"), ["data/"])
+        self.cleave(0, "test", "kv.json", *FEW)
+
+    def test_a_folder_that_the_server_needs_loses_only_its_data(self):
+        self.write("data/settings", "needed")
+        self.assertEqual(self.data_paths("cat data/settings", "data/journal"), ["data/journal"])
+
+    def test_data_from_after_init_is_hidden_in_any_folder(self):
+        outside = f"/var/lib/{self.top.name}"
+        self.assertEqual(self.data_paths(f"mkdir -p {outside}", "wal-7")[1:], ["wal-#"])
+        self.assertFalse(os.path.exists(outside))
+        shutil.copy(self.folder / "data/journal", self.folder / "wal-7")
+        self.cleave(0, "test", "kv.json", *FEW)
+
+    def test_the_file_has_no_secret_and_no_home(self):
+        self.variables["OPENER"] = "made-up-words"
+        paths = self.data_paths('[ "$2" = made-up-words ]', "$1",
+                                f"~/.kv/file $OPENER {self.folder}")
+        self.assertEqual(paths, ["~/.kv/"])
+        self.assertNotRegex((self.folder / "kv.json").read_text(), f"made-up|{self.top}")
+
+    def test_only_an_unedited_failed_draft_is_replaced(self):
+        for _ in range(2):
+            self.cleave(255, *self.words("rm -r data; false", ""))
+        self.write("kv.json", (self.folder / "kv.json").read_text().replace("40s", "50s"))
+        self.assertIn("exists already", self.cleave(254, *self.words("", "j")))
+
+    def test_an_interruption_leaves_nothing(self):
+        init = self.start(*self.words("sleep 1000", ""))
+        self.await_file(init, "tmp/cleave-*/*/nodes/n1/server.log")
+        init.send_signal(signal.SIGINT)
+        init.communicate()
+        self.assertEqual([*self.top.glob("tmp/cleave-*"), *self.folder.glob("kv.json*")], [])
 
 
 LOSS = ("power-loss", {"unsynced": "lost"})
@@ -213,6 +264,7 @@ class Stores(Project):
     def test_redis(self):
         file = self.in_view("valkey.json")
         file["settings"]["server"] = "redis-server"
+        file["start"] += ["--dir", "data"]
         self.strike(0, file, LOSS, POINT)
         file["start"] += ["--appendfsync", "no"]
         self.strike(1, file, LOSS)

@@ -1,0 +1,18 @@
+// Puts a draft into the user's folder. Until then it exists only in memory, so an interrupted
+// `init` leaves nothing there.
+#pragma once
+
+#include "harness/init/draft.h"
+
+namespace cleave {
+
+/// Throws UsageError if the file exists, unless it is a failed draft that nobody has edited.
+void RequireFreeName(const std::string& file);
+
+/// A draft that does not fit gets a last line by which RequireFreeName knows it.
+void SaveDraft(const std::string& file, const Draft& draft, bool fits);
+
+/// Replaces the paths of the user's folder and home, so that the file can be committed.
+void MakePortable(Draft* draft);
+
+}  // namespace cleave
