@@ -15,6 +15,7 @@
 #include <fstream>
 
 #include "harness/base/scoped_fd.h"
+#include "harness/run/nodes/private_files.h"
 
 namespace cleave {
 namespace {
@@ -70,9 +71,11 @@ void NodeClock::AwaitChange(uint32_t version) const {
 }
 
 bool NodeClock::IsSeenBy(pid_t pid) const {
+  const std::filesystem::path run = file_.parent_path().parent_path().parent_path();
+  const std::string in_view = kRunInView / file_.lexically_relative(run);
   std::ifstream maps("/proc/" + std::to_string(pid) + "/maps");
   for (std::string line; std::getline(maps, line);) {
-    if (line.ends_with(file_.string())) return true;
+    if (line.ends_with(file_.string()) || line.ends_with(in_view)) return true;
   }
   return false;
 }

@@ -85,7 +85,7 @@ class Project(Case):
             steps = [{"after": {"ok": 40}, "f": f"start-{fault}",
                       "value": {"nodes": ["n1"]} | value},
                      {"after": {"ms": 500}, "f": f"stop-{fault}"}]
-            more = ["--beyond-quorum"] if fault == "damage" else []
+            more = ["--ops-per-key", "10"]  # No later write hides the loss of a retired key.
             said = self.run_store(code, file, "--seed", "1", "--rate", "200", "--ops", "300", *more,
                                   "--schedule", self.write("faults.json", {"faults": steps}))
         return said
@@ -127,6 +127,18 @@ class Views(Project):
         run.kill()
         run.communicate()
         self.assertEqual(self.tree(), before)
+
+    def test_the_files_and_runs_of_the_release_before_views_keep_their_verdicts(self):
+        subprocess.run(["tar", "xzf", HERE.parent / "released/87015f4.tgz", "--strip-components=1",
+                        "--one-top-level=layers"], cwd=self.folder, check=True)
+        for run in "grpc-valid", "localhost-valid", "stalls-valid", "rules-invalid":
+            self.cleave(int(run.endswith("invalid")), "check", f"layers/{run}")
+        self.cleave(0, "list", "targets", "layers/grpc/kv.json")
+        self.cleave(0, "test", "layers/kv/kv.json", *CALM, "--ops", "100")
+
+    @unittest.skipUnless(os.uname().machine == "x86_64", "clocks need x86-64")
+    def test_a_clock_fault_takes_effect(self):
+        self.strike(0, store(), ("clock", {"change": "jump", "ms": 5000}))
 
     def test_mistakes_are_named(self):
         for code, fields, words in [(254, {"private_files": False}, 'needs "private_files"'),
@@ -200,8 +212,8 @@ class Disks(Project):
         self.await_file(self.start("restart", run, "--from", "power-loss-1", "--yes"), "**/again")
 
     def test_damage_strikes_only_what_the_server_has_written(self):
-        self.strike((0, 1), store(file="~/.kv/j"),
-                    ("damage", {"kind": "truncate", "bytes": 1, "beyond-quorum": True}))
+        file = store("echo x >~/.kv/j", nodes=3, roles={"spare": 2, "main": 1}, serves="main")
+        self.strike(0, file, ("damage", {"kind": "flip"}))
         self.assertRegex(self.stored("history.jsonl"),
                          r'"file":"~/.kv/j","size":\d+,"differs-at":\d')
 
