@@ -23,6 +23,14 @@ T FieldOfPacket(std::string_view bytes, size_t offset) {
 }
 
 NewFlow FlowOfPacket(std::string_view ip) {
+  if (FieldOfPacket<uint8_t>(ip, 0) >> 4 == 6) {
+    return {.udp = FieldOfPacket<uint8_t>(ip, 6) == IPPROTO_UDP,
+            .ipv6 = true,
+            .source = FieldOfPacket<uint32_t>(ip, 20),
+            .destination = FieldOfPacket<uint32_t>(ip, 36),
+            .source_port = FieldOfPacket<uint16_t>(ip, 40),
+            .port = FieldOfPacket<uint16_t>(ip, 42)};
+  }
   const size_t ports = size_t{4} * (FieldOfPacket<uint8_t>(ip, 0) & 0xf);
   return {.udp = FieldOfPacket<uint8_t>(ip, 9) == IPPROTO_UDP,
           .source = FieldOfPacket<uint32_t>(ip, 12),

@@ -9,9 +9,10 @@
 
 namespace cleave {
 
-/// Addresses and ports are big-endian, as in a packet.
+/// Addresses and ports are big-endian, as in a packet. A flow of IPv6 leads from ::1 to ::1, and
+/// has only their last words.
 struct NewFlow {
-  bool udp = false;
+  bool udp = false, ipv6 = false;
   uint32_t source = 0, destination = 0;
   uint16_t source_port = 0, port = 0;
 };
@@ -20,7 +21,7 @@ struct NewFlow {
 class FlowQueue {
  public:
   static constexpr uint16_t kNumber = 1;
-  static constexpr uint32_t kUnchanged = 0;
+  static constexpr uint32_t kUnchanged = 0, kRefused = UINT32_MAX;
 
   struct Waiting {
     enum Stage { kLeaves, kArrives, kIsDelivered };

@@ -110,15 +110,39 @@ void AddRouteOnLink(NetlinkSocket& netlink, uint32_t addresses, uint8_t prefix_l
   netlink.Send(request, "adding a route");
 }
 
-void AddNeighbour(NetlinkSocket& netlink, int index, uint8_t host) {
+void AddNeighbour(NetlinkSocket& netlink, int index, uint8_t host, uint8_t family = AF_INET) {
   ndmsg header = {};
-  header.ndm_family = AF_INET;
+  header.ndm_family = family;
   header.ndm_ifindex = index;
   header.ndm_state = NUD_PERMANENT;
   NetlinkRequest request(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_REPLACE, header);
   const Mac mac = MacOf(host);
-  request.Add(NDA_DST, Ip(host)).Add(NDA_LLADDR, mac.data(), mac.size());
-  netlink.Send(request, "adding a neighbour");
+  if (family == AF_INET) request.Add(NDA_DST, Ip(host));
+  if (family == AF_INET6) request.Add(NDA_DST, Ipv6Twin(Ip(host)).data(), sizeof(in6_addr));
+  netlink.Send(request.Add(NDA_LLADDR, mac.data(), mac.size()), "adding a neighbour");
+}
+
+/// Lets translated packets of ::1 cross the link. The node gets no address for that, because an
+/// address would announce itself, and change what resolvers prefer. False without IPv6.
+bool AddRoutesOfIpv6Loopback(int nodes) try {
+  NetlinkSocket netlink;
+  const auto add = [&](const void* addresses, uint8_t prefix_length, uint8_t type) {
+    rtmsg header = {};
+    header.rtm_family = AF_INET6;
+    header.rtm_dst_len = prefix_length;
+    header.rtm_table = type == RTN_LOCAL ? RT_TABLE_LOCAL : RT_TABLE_MAIN;
+    header.rtm_protocol = RTPROT_BOOT;
+    header.rtm_type = type;
+    NetlinkRequest request(RTM_NEWROUTE, kCreate, header);
+    request.Add(RTA_DST, addresses, sizeof(in6_addr)).Add(RTA_OIF, uint32_t{kEthernet});
+    netlink.Send(request, "adding a route");
+  };
+  add(Ipv6Twin(0).data(), 96, RTN_UNICAST);
+  add(&in6addr_loopback, 128, RTN_LOCAL);  // The kernel looks for ::1 on the link of the packet.
+  for (int node = 0; node < nodes; ++node) AddNeighbour(netlink, kEthernet, Host(node), AF_INET6);
+  return true;
+} catch (const std::system_error&) {
+  return false;
 }
 
 /// Tells the bridge which port leads to the node. Otherwise it floods every port, and cut links
@@ -202,7 +226,9 @@ void LocalNetwork::ShareLocalhost() {
   const ScopedFd controller = CurrentNetNamespace();
   std::vector<LocalhostRouter::Place> places = {{controller.get(), Ip(kController)}};
   for (int node = 0; node < std::ssize(namespaces_); ++node) {
-    places.push_back({net_namespace(node), Ip(Host(node))});
+    const InNetNamespace inside(net_namespace(node));
+    const bool ipv6 = AddRoutesOfIpv6Loopback(static_cast<int>(namespaces_.size()));
+    places.push_back({net_namespace(node), Ip(Host(node)), ipv6});
   }
   try {
     localhost_ = std::make_unique<LocalhostRouter>(places);

@@ -30,11 +30,10 @@ void GiveLoopbackTheMtuOfLinks() {
   NetlinkSocket().Send(request.Add(IFLA_MTU, kMtuOfLinks), "setting the MTU of loopback");
 }
 
-/// The kernel refuses a connection. A datagram is dropped, or else connection tracking would keep
-/// its flow untranslated after the receiver has begun to listen.
-std::optional<uint32_t> RouteToNobody(const NewFlow& flow) {
-  if (flow.udp) return std::nullopt;
-  return FlowQueue::kUnchanged;
+/// The kernel refuses a connection. A rule refuses a datagram, or else connection tracking would
+/// keep its flow untranslated after the receiver has begun to listen.
+uint32_t RouteToNobody(const NewFlow& flow) {
+  return flow.udp ? FlowQueue::kRefused : FlowQueue::kUnchanged;
 }
 
 }  // namespace
@@ -43,7 +42,7 @@ struct LocalhostRouter::Member {
   uint32_t address = 0;
   FlowQueue queue;
   SocketLookup sockets;
-  Nftables rules{"localhost"};
+  Nftables rules{"localhost"}, ipv6_rules{"localhost"};
   /// The latest flow that was led here, before NAT, by its sender's address, `udp` and `port`.
   std::map<std::tuple<uint32_t, bool, uint16_t>, NewFlow> dialled;
 
@@ -59,7 +58,14 @@ LocalhostRouter::LocalhostRouter(const std::vector<Place>& places)
     const InNetNamespace inside(place.net_namespace);
     Member& member = *members_.emplace_back(std::make_unique<Member>());
     member.address = place.address;
-    member.rules.CreateTranslation(place.address, places.front().address, FlowQueue::kNumber);
+    member.rules.CreateTranslation(place.address, places.front().address);
+    if (place.ipv6) {
+      try {
+        member.ipv6_rules.CreateIpv6Translation(place.address);
+      } catch (const std::system_error& error) {
+        std::fprintf(stderr, "cleave: a node does not share ::1: %s\n", error.what());
+      }
+    }
     EnableInNetNamespace("ipv4/conf/all/route_localnet");
     // Otherwise a late packet is not translated.
     EnableInNetNamespace("netfilter/nf_conntrack_tcp_be_liberal");
@@ -112,7 +118,7 @@ std::optional<uint32_t> LocalhostRouter::Leave(Member& sender, const NewFlow& fl
     receiver = last;
   }
   if (receiver == nullptr || receiver == &sender) return RouteToNobody(flow);
-  receiver->dialled[{sender.address, flow.udp, flow.port}] = flow;
+  if (!flow.ipv6) receiver->dialled[{sender.address, flow.udp, flow.port}] = flow;
   return receiver->address;
 }
 

@@ -20,6 +20,7 @@ class LocalhostRouter {
   struct Place {
     int net_namespace;
     uint32_t address;  // big-endian
+    bool ipv6 = false;  // it has routes for each Ipv6Twin
   };
 
   /// The controller comes first. It reaches the others, but they do not reach it. Throws

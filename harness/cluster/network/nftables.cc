@@ -6,7 +6,6 @@
 #include <endian.h>
 #include <linux/if_packet.h>
 #include <linux/netfilter.h>
-#include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nf_tables_compat.h>
 #include <linux/netfilter/nfnetlink.h>
@@ -15,6 +14,8 @@
 #include <cstring>
 #include <optional>
 
+#include "harness/cluster/network/nftables_rule.h"
+
 namespace cleave {
 namespace {
 
@@ -22,76 +23,6 @@ namespace {
 constexpr size_t kLinksPerMessage = 3000;
 constexpr size_t kLinksPerTransaction = 3 * kLinksPerMessage;
 constexpr uint32_t kBridgeForwardHook = 2;  // NF_BR_FORWARD, whose header clashes with glibc's
-
-/// Two calls of End close it.
-NetlinkRequest& Expression(NetlinkRequest& rule, const char* name) {
-  return rule.Begin(NFTA_LIST_ELEM).Add(NFTA_EXPR_NAME, name).Begin(NFTA_EXPR_DATA);
-}
-
-void LoadMeta(NetlinkRequest& rule, uint32_t key, uint32_t into = NFT_REG32_00) {
-  Expression(rule, "meta").Add(NFTA_META_KEY, htonl(key)).Add(NFTA_META_DREG, htonl(into));
-  rule.End().End();
-}
-
-void LoadFromHeader(NetlinkRequest& rule, uint32_t offset, uint32_t size,
-                    uint32_t header = NFT_PAYLOAD_NETWORK_HEADER, uint32_t into = NFT_REG32_00) {
-  Expression(rule, "payload").Add(NFTA_PAYLOAD_BASE, htonl(header));
-  rule.Add(NFTA_PAYLOAD_OFFSET, htonl(offset)).Add(NFTA_PAYLOAD_LEN, htonl(size));
-  rule.Add(NFTA_PAYLOAD_DREG, htonl(into)).End().End();
-}
-
-void CompareLoaded(NetlinkRequest& rule, uint32_t relation, const void* value, size_t size) {
-  Expression(rule, "cmp").Add(NFTA_CMP_SREG, htonl(NFT_REG32_00)).Add(NFTA_CMP_OP, htonl(relation));
-  rule.Begin(NFTA_CMP_DATA).Add(NFTA_DATA_VALUE, value, size).End().End().End();
-}
-
-void LookUpLoaded(NetlinkRequest& rule, const std::string& set) {
-  Expression(rule, "lookup").Add(NFTA_LOOKUP_SET, set).Add(NFTA_LOOKUP_SREG, htonl(NFT_REG32_00));
-  rule.End().End();
-}
-
-NetlinkRequest EndRule(NetlinkRequest rule, uint32_t verdict, bool counted = true) {
-  if (counted) Expression(rule, "counter").End().End();
-  Expression(rule, "immediate").Add(NFTA_IMMEDIATE_DREG, htonl(NFT_REG_VERDICT));
-  rule.Begin(NFTA_IMMEDIATE_DATA).Begin(NFTA_DATA_VERDICT).Add(NFTA_VERDICT_CODE, htonl(verdict));
-  rule.End().End().End().End();
-  return rule.End();
-}
-
-/// The value stays loaded.
-template <class T>
-void MatchMeta(NetlinkRequest& rule, uint32_t key, uint32_t relation, T value) {
-  LoadMeta(rule, key);
-  CompareLoaded(rule, relation, &value, sizeof value);
-}
-
-template <class T>
-void MatchInHeader(NetlinkRequest& rule, uint32_t offset, T value) {
-  LoadFromHeader(rule, offset, sizeof value);
-  CompareLoaded(rule, NFT_CMP_EQ, &value, sizeof value);
-}
-
-/// Matches by one bit of what connection tracking knows.
-void MatchTracking(NetlinkRequest& rule, uint32_t key, uint32_t bit, bool set) {
-  const uint32_t none = 0, loaded = htonl(NFT_REG32_00);
-  Expression(rule, "ct").Add(NFTA_CT_KEY, htonl(key)).Add(NFTA_CT_DREG, loaded).End().End();
-  Expression(rule, "bitwise").Add(NFTA_BITWISE_SREG, loaded).Add(NFTA_BITWISE_DREG, loaded);
-  rule.Add(NFTA_BITWISE_LEN, htonl(sizeof bit));
-  rule.Begin(NFTA_BITWISE_MASK).Add(NFTA_DATA_VALUE, bit).End();
-  rule.Begin(NFTA_BITWISE_XOR).Add(NFTA_DATA_VALUE, none).End().End().End();
-  CompareLoaded(rule, set ? NFT_CMP_NEQ : NFT_CMP_EQ, &none, sizeof none);
-}
-
-NetlinkRequest TranslateToLoaded(NetlinkRequest rule, uint32_t kind) {
-  Expression(rule, "nat").Add(NFTA_NAT_TYPE, htonl(kind)).Add(NFTA_NAT_FAMILY, htonl(NFPROTO_IPV4));
-  return rule.Add(NFTA_NAT_REG_ADDR_MIN, htonl(NFT_REG32_00)).End().End().End();
-}
-
-NetlinkRequest TranslateSource(NetlinkRequest rule, uint32_t address) {
-  Expression(rule, "immediate").Add(NFTA_IMMEDIATE_DREG, htonl(NFT_REG32_00));
-  rule.Begin(NFTA_IMMEDIATE_DATA).Add(NFTA_DATA_VALUE, address).End().End().End();
-  return TranslateToLoaded(std::move(rule), NFT_NAT_SNAT);
-}
 
 template <class T>
 T AttributeAs(std::string_view bytes) {
@@ -293,52 +224,6 @@ void Nftables::CommitQueueing(std::vector<NetlinkRequest> rules, uint16_t queue)
   } catch (const std::system_error&) {
     Commit(std::move(native), "queueing packets");
   }
-}
-
-void Nftables::CreateTranslation(uint32_t own, uint32_t controller, uint16_t queue) {
-  constexpr int kAfterTracking = -150, kDestinationNat = -100, kSourceNat = 100;
-  constexpr uint32_t kSource = 12, kDestination = 16, kLoopbackIndex = 1;
-  constexpr uint8_t kLoopbackNet = IN_LOOPBACKNET, kTcp = IPPROTO_TCP, kUdp = IPPROTO_UDP;
-  family_ = NFPROTO_IPV4;
-  std::vector<NetlinkRequest> changes = {NewOwnedTable()}, queueing;
-  const auto to = [&](const std::string& chain, uint8_t protocol, auto destination) {
-    NetlinkRequest rule = BeginRule(chain);
-    MatchMeta(rule, NFT_META_L4PROTO, NFT_CMP_EQ, protocol);
-    MatchInHeader(rule, kDestination, destination);
-    if (!chain.ends_with("leave")) MatchMeta(rule, NFT_META_IIF, NFT_CMP_NEQ, kLoopbackIndex);
-    return rule;
-  };
-  const auto translate = [&](const std::string& chain, uint32_t hook, uint32_t kind,
-                             auto destination, std::initializer_list<uint8_t> protocols) {
-    const int priority = kind == NFT_NAT_DNAT ? kDestinationNat : kSourceNat;
-    changes.push_back(NewChain("ask_" + chain, hook, kAfterTracking));
-    changes.push_back(NewChain(chain, hook, priority, "nat"));
-    for (const uint8_t protocol : protocols) {
-      queueing.push_back(to("ask_" + chain, protocol, destination));
-      MatchTracking(queueing.back(), NFT_CT_STATUS, IPS_CONFIRMED, false);
-      NetlinkRequest marked = to(chain, protocol, destination);
-      MatchMeta(marked, NFT_META_MARK, NFT_CMP_NEQ, uint32_t{0});
-      changes.push_back(TranslateToLoaded(marked, kind));
-    }
-  };
-  translate("leave", NF_INET_LOCAL_OUT, NFT_NAT_DNAT, kLoopbackNet, {kTcp, kUdp});
-  NetlinkRequest sent = BeginRule("send");
-  MatchMeta(sent, NFT_META_OIF, NFT_CMP_NEQ, kLoopbackIndex);
-  MatchInHeader(sent, kSource, kLoopbackNet);
-  changes.push_back(NewChain("send", NF_INET_POST_ROUTING, kSourceNat, "nat"));
-  changes.push_back(TranslateSource(sent, own));
-  if (own != controller) {
-    translate("arrive", NF_INET_PRE_ROUTING, NFT_NAT_DNAT, own, {kTcp, kUdp});
-    translate("deliver", NF_INET_LOCAL_IN, NFT_NAT_SNAT, kLoopbackNet, {kUdp});
-    NetlinkRequest client = to("deliver", kTcp, kLoopbackNet), stray = to("ask_arrive", kTcp, own);
-    MatchInHeader(client, kSource, controller);
-    changes.push_back(TranslateSource(client, htonl(INADDR_LOOPBACK)));
-    // NAT skips an invalid packet. It would find no socket, and reset its connection.
-    MatchTracking(stray, NFT_CT_STATE, NF_CT_STATE_INVALID_BIT, true);
-    changes.push_back(EndRule(stray, NF_DROP));
-  }
-  Commit(std::move(changes), "making a table for NAT");
-  CommitQueueing(std::move(queueing), queue);
 }
 
 /// What this table accepts, the host's other tables may still drop.

@@ -14,6 +14,7 @@
 //   chain relayed    { ip daddr @own ip saddr @relayed queue }
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <span>
@@ -23,6 +24,9 @@
 #include "harness/cluster/network/netlink.h"
 
 namespace cleave {
+
+/// The private address of IPv6 that ends with this one of IPv4. Both are big-endian.
+std::array<uint32_t, 4> Ipv6Twin(uint32_t address);
 
 /// The interface indices through which a packet enters and leaves the bridge.
 struct PortPair {
@@ -58,9 +62,11 @@ class Nftables {
   /// come from this host or an admitted address.
   void CreatePortFilter(std::span<const std::string> admitted);
   /// In place of Create, for LocalhostRouter. The first packet of a flow to loopback, or from
-  /// outside to a node's `own` address, goes to the queue. NAT then uses its mark as an address,
+  /// outside to a node's `own` address, goes to the FlowQueue. NAT uses its mark as an address,
   /// unless that is 0. Addresses are big-endian. The table ends with this object.
-  void CreateTranslation(uint32_t own, uint32_t controller, uint16_t queue);
+  void CreateTranslation(uint32_t own, uint32_t controller);
+  /// The same for flows to ::1, which cross the link between the twins of two addresses.
+  void CreateIpv6Translation(uint32_t own);
   void ReplaceKeys(const std::string& set, std::span<const std::string> keys);
   std::vector<std::string> ListKeys(const std::string& set);
   /// Whether the table is there, whoever made it.
@@ -78,6 +84,8 @@ class Nftables {
   NetlinkRequest BeginRule(const std::string& set) const;
   NetlinkRequest MatchArrivals(const std::string& set, bool multicast) const;
   NetlinkRequest MatchForward(const std::string& chain, bool arrives) const;
+  /// Refuses the datagrams that the FlowQueue has marked for that at this hook.
+  void RefuseMarked(const std::string& chain, uint32_t hook);
   /// Ends the open rules with a verdict that queues the packet, and commits them.
   void CommitQueueing(std::vector<NetlinkRequest> rules, uint16_t queue);
   void Commit(std::vector<NetlinkRequest> changes, const std::string& what);

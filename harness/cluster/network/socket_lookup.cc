@@ -30,10 +30,11 @@ SocketLookup::SocketLookup() {
 }
 
 bool SocketLookup::Takes(const NewFlow& flow) {
-  inet_diag_req_v2 query = SocketQuery(flow, AF_INET);
-  query.id.idiag_src[0] = flow.destination;
+  inet_diag_req_v2 query = SocketQuery(flow, flow.ipv6 ? AF_INET6 : AF_INET);
+  const size_t word = flow.ipv6 ? 3 : 0;
+  query.id.idiag_src[word] = flow.destination;
   if (flow.udp) {  // The socket may be connected, and the kernel expects the two ends swapped.
-    query.id.idiag_dst[0] = std::exchange(query.id.idiag_src[0], flow.source);
+    query.id.idiag_dst[word] = std::exchange(query.id.idiag_src[word], flow.source);
     query.id.idiag_dport = std::exchange(query.id.idiag_sport, flow.source_port);
   }
   // Exchange would throw for each miss, and most lookups miss.

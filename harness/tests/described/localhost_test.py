@@ -5,6 +5,7 @@ import signal
 import socket
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from described_test import CALM, CLEAVE, KILL, Case
 
@@ -76,6 +77,41 @@ PEERS = """
     assert socket.socket().connect_ex(("localhost", 7400)) != 0
     os.execv(sys.executable, [sys.executable, sys.argv[2], homes[me][0], str(9001 + me)])
     """
+# The same over ::1. Then each pair of ports sends its first datagrams at one moment.
+TWINS = """
+    import os, select, socket, sys
+    me, six = int(sys.argv[1]), socket.AF_INET6
+    for family, host in (socket.AF_INET, "127.0.0.1"), (six, "::1"):
+        nobody = socket.socket(family, socket.SOCK_DGRAM)
+        nobody.connect((host, 7400))
+        try:
+            nobody.send(b"?")
+            sys.exit(nobody.recv(9))
+        except ConnectionRefusedError:
+            pass
+    ports = []
+    for pair in range(20):
+        family, host = (six, "::1") if pair % 2 else (socket.AF_INET, "127.0.0.1")
+        udp = socket.socket(family, socket.SOCK_DGRAM)
+        udp.bind(("", 7500 + 2 * pair + me))
+        ports.append((udp, (host, 7501 + 2 * pair - me)))
+    listener = socket.create_server(("::", 7100 + me), family=six)
+    while (link := socket.socket(six)).connect_ex(("::1", 7101 - me)):
+        pass
+    other, sender = listener.accept()
+    assert sender[0] == "::1", sender
+    link.sendall(bytes(9000))
+    assert other.recv(9000, socket.MSG_WAITALL) == bytes(9000)
+    for udp, peer in 3 * ports:
+        udp.sendto(b"x", peer)
+    for udp, peer in ports:
+        while not select.select([udp], [], [], 0.05)[0]:
+            udp.sendto(b"x", peer)
+        udp.sendto(b"x", peer)
+        while select.select([udp], [], [], 0)[0]:
+            assert (sender := udp.recvfrom(9)[1][:2]) == peer, sender
+    os.execv(sys.executable, [sys.executable, sys.argv[2], "127.0.0.1", str(9001 + me)])
+    """
 SERVE = ["python3", "{dir}/server.py", "127.0.0.1", "{port}"]
 STORE = {"name": "kv", "localhost": True, "ports": {"port": [9001, 9002]}, "start": SERVE,
          "ready": "http://{ip}:{port}/", "probe_timeout": "20s",
@@ -105,6 +141,13 @@ class LocalCase(Case):
 
 
 class Routes(LocalCase):
+    def test_both_versions_of_ip_keep_source_ports_and_refuse_datagrams(self):
+        if not Path("/proc/net/if_inet6").exists():
+            self.skipTest("this kernel has no IPv6")
+        self.write("twins.py", TWINS)
+        start = ["python3", "{dir}/twins.py", "{index}", "{dir}/server.py"]
+        self.run_store(0, STORE | {"start": start}, *SHORT)
+
     def test_a_peer_is_reached_the_moment_that_it_listens(self):
         self.write("peers.py", PEERS)
         start = ["python3", "{dir}/peers.py", "{index}", "{dir}/server.py"]
