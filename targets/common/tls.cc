@@ -35,6 +35,9 @@ TlsContext MakeTlsContext(const TlsFiles& files, const std::string& protocol) {
   if (context == nullptr) throw std::bad_alloc();
   SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
   SSL_CTX_set_verify(context, files.trusts_anyone ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nullptr);
+  if (!files.server_name.empty()) {
+    X509_VERIFY_PARAM_set1_host(SSL_CTX_get0_param(context), files.server_name.c_str(), 0);
+  }
   if (!protocol.empty()) {
     const std::string list = static_cast<char>(protocol.size()) + protocol;
     SSL_CTX_set_alpn_protos(context, reinterpret_cast<const uint8_t*>(list.data()), list.size());
@@ -54,13 +57,17 @@ TlsContext MakeTlsContext(const TlsFiles& files, const std::string& protocol) {
   return owner;
 }
 
-TlsSession::TlsSession(const TlsContext& context, const std::string& host)
+TlsSession::TlsSession(const TlsContext& context, std::string host)
     : ssl_(SSL_new(context.get()), SSL_free) {
   SSL* ssl = ssl_.get();
   if (ssl == nullptr) throw std::bad_alloc();
   SSL_set_bio(ssl, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
   SSL_set_connect_state(ssl);
   X509_VERIFY_PARAM* expected = SSL_get0_param(ssl);
+  if (const char* name = X509_VERIFY_PARAM_get0_host(expected, 0)) {
+    host = name;
+    X509_VERIFY_PARAM_set1_host(expected, nullptr, 0);  // It may be an address.
+  }
   if (X509_VERIFY_PARAM_set1_ip_asc(expected, host.c_str()) == 1) return;
   if (X509_VERIFY_PARAM_set1_host(expected, host.data(), host.size()) != 1) Fail();
   SSL_set_tlsext_host_name(ssl, host.c_str());

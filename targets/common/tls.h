@@ -18,6 +18,7 @@ struct TlsFiles {
   std::string certificate;  // of the client; "": none
   std::string key;          // "": it is in the certificate's file
   bool trusts_anyone = false;  // the server's certificate is not verified
+  std::string server_name = {};  // that its certificate must have; "": the host of the connection
 };
 
 /// nullptr: no TLS.
@@ -30,8 +31,9 @@ TlsContext MakeTlsContext(const TlsFiles& files, const std::string& protocol = "
 /// Its functions throw the StoreError "tls", which is not definite.
 class TlsSession {
  public:
-  /// The server's certificate must be for `host`, a name or an IP address.
-  TlsSession(const TlsContext& context, const std::string& host);
+  /// The server's certificate must be for `host`, a name or an IP address. The context's
+  /// `server_name` replaces it.
+  TlsSession(const TlsContext& context, std::string host);
 
   /// Goes on with the handshake. False: it needs more bytes from the server.
   bool Handshake();

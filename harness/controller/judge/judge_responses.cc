@@ -112,6 +112,16 @@ void ExcuseMisreadRecovery(const ResponseKinds& kinds, CheckResult* recovery) {
   recovery->anomaly_count = 0;
 }
 
+/// A doubtful read keeps a run from passing, but proves no bug.
+void ExcuseDoubtfulReads(const std::set<const Anomaly*>& doubtful, CheckResult* result) {
+  const auto in_doubt = [&](const Anomaly& anomaly) { return doubtful.contains(&anomaly); };
+  if (result->anomalies.empty() || !std::ranges::all_of(result->anomalies, in_doubt)) return;
+  result->verdict = Verdict::kUnknown;
+  result->reason +=
+      R"(; the store may not be to blame, because a read's response misses "expect". If it is a )"
+      R"(success, remove that condition. If it is a refusal, name it in "answers")";
+}
+
 }  // namespace
 
 CheckResult JudgeResponseKinds(const ResponseKinds& kinds, bool in_trouble) {
@@ -193,10 +203,12 @@ void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* ea
   const bool by_command = std::ranges::any_of(kinds, [](const ResponseKind& kind) {
     return kind.by_command && kind.of_client && !kind.of_read;
   });
+  std::set<const Anomaly*> doubtful;
   for (Anomaly* anomaly : anomalies) {
     std::map<size_t, std::vector<std::string>> events;  // by kind
     for (const uint32_t operation : anomaly->operations) {
       for (const size_t kind : got[invocation(operation)]) {
+        if (kind < kinds.size() && kinds[kind].understood.doubtful) doubtful.insert(anomaly);
         if (kind >= kinds.size() || (events.size() == kMostQuotedKinds && !events.contains(kind)))
           continue;
         events[kind].push_back(std::to_string(history.operations()[operation].call));
@@ -218,6 +230,7 @@ void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* ea
         "if the client's command retries by itself, a write that it has repeated could explain "
         "this");
   }
+  for (CheckResult& result : earlier->results) ExcuseDoubtfulReads(doubtful, &result);
 }
 
 }  // namespace cleave

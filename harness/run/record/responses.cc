@@ -47,6 +47,7 @@ Json ToJson(const std::vector<ResponseKind>& kinds) {
                     {"mend", kind.understood.mend},
                     {"count", kind.count},
                     {"nodes", kind.nodes}});
+    if (kind.understood.doubtful) list.back()["doubtful"] = true;
   }
   return list;
 }
@@ -67,6 +68,7 @@ std::vector<ResponseKind> ResponseKindsOf(const Json& list) {
     if (grade != kGradeNames.end()) {
       kind.understood.grade = static_cast<Understanding::Grade>(grade - kGradeNames.begin());
     }
+    kind.understood.doubtful = At(json, "doubtful") == true;
     kind.count = CountAt(json, "count");
     for (const Json& node : ListAt(json, "nodes")) {
       if (node.is_string()) kind.nodes.insert(node.get<std::string>());

@@ -124,6 +124,26 @@ class Responses(ConnectedCase):
             self.assertIn("returned null",
                           self.connect(1, self.forgets(answer), client={"register": table}))
 
+    def test_a_value_that_misses_expect_is_not_dropped(self):
+        for code, words, expect, answer in [
+                (0, "", {"$.down": None}, lambda value: {"v": value, "down": [1]}),
+                (2, 'misses "expect"', {"$.down": None}, lambda value: {"v": 999, "down": [1]}),
+                (2, "has a written value", '"v"', lambda value: f"ab{value}"),
+                (0, "", '"v"', lambda value: "ask 127.0.0.1 in term 2")]:
+            lots, table = random.Random(1), copy.deepcopy(REGISTER)
+            table["read"]["expect"] = expect
+            server = self.serve(lambda r, data: r.command == "GET" and r.path in data
+                                and lots.random() < 0.2 and (200, answer(data[r.path])))
+            self.assertIn(words, self.connect(code, server, client={"register": table}))
+
+    def test_couchdb_keeps_its_usual_copies(self):
+        server = self.serve(lambda *_: (200, {"rows": []}))
+        server.RequestHandlerClass = type("Deletes", (Handler,), {"do_DELETE": Handler.do_GET})
+        self.cleave(1, "test", "couchdb", "--connect", f"http://a:b@127.0.0.1:{server.port}",
+                    "--yes", "--workload", "set", "--ops", 20, "--recovery-time", "1s")
+        self.assertEqual({path.split("db")[-1] for path, _ in server.saw
+                          if path.split("?")[0].endswith("db")}, {""})
+
     def test_a_pattern_hides_no_damage_and_cuts_no_number(self):
         for answer, words, read in [
                 ("97x#", "neither a value", {"expect": '"v"'}),

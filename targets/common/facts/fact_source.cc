@@ -15,6 +15,7 @@
 #include "targets/common/user/described_commands.h"
 #include "targets/common/user/description.h"
 #include "targets/common/user/description_reader.h"
+#include "targets/common/user/requests/grpc/grpc_method.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -140,6 +141,11 @@ Json FactSource::ValuesOfAnswer(const ProbeAnswer& answer) const {
     }
   }
   for (Json& value : values) value = NumberIfDigits(std::move(value));
+  if (ask.requests().empty() || !ask.requests().back().grpc) return values;
+  for (const std::string& name : declared) {
+    const Json value = At(values, ask.requests().back().grpc->NameInResponse(name));
+    if (!value.is_null()) values[name] = value;
+  }
   return values;
 }
 

@@ -37,6 +37,7 @@ struct Response {
   std::string body = {};
   std::string errors = {};                          // a command's standard error
   std::map<std::string, std::string> headers = {};  // with names in lower case
+  std::string rest = {};                            // what came with a line after its end
 };
 
 /// Takes one request at a time. After an exception, it must be destroyed.

@@ -1,4 +1,6 @@
 // Sends the requests of a target file over HTTP/1.1.
+#include <re2/re2.h>
+
 #include "targets/common/http_client.h"
 #include "targets/common/user/requests/channel.h"
 
@@ -32,8 +34,14 @@ std::string HttpBodyOf(const RequestForm& form, const RequestFiller& filler) {
   const std::string type = header == form.headers.end() ? "" : header->second;
   RequestFiller::Escape escape = RequestFiller::kAsItIs;
   if (type.find("json") != std::string::npos) escape = RequestFiller::kForJson;
-  if (type.find("urlencoded") != std::string::npos) escape = RequestFiller::kForUrl;
-  return filler.Text(form.body.get<std::string>(), escape);
+  // curl calls every body a form, and a server may ignore that.
+  const auto& text = form.body.get_ref<const std::string&>();
+  static const RE2 kJson(R"(^\s*(\[|\{\s*"))");
+  if (type.find("urlencoded") != std::string::npos) {
+    if (text.find('=') != std::string::npos) escape = RequestFiller::kForUrl;
+    if (RE2::PartialMatch(text, kJson)) escape = RequestFiller::kForJson;
+  }
+  return filler.Text(text, escape);
 }
 
 class HttpChannel : public RequestChannel {
@@ -50,6 +58,8 @@ class HttpChannel : public RequestChannel {
     const std::string body = HttpBodyOf(form, filler);
     std::map<std::string, std::string> headers = HeadersWithLogin(form, route, filler);
     if (form.body.is_string()) headers.emplace("content-type", "text/plain");
+    if (!form.server_name.empty())
+      headers.emplace("host", HostAndPort(form.server_name, route.port));
     http_.SetHeaders(std::move(headers));
 
     HttpReply reply = co_await http_.Request(form.method, path, body);

@@ -1,5 +1,7 @@
 // Sends the requests of a target file as lines over TCP. Nothing ties a response to its request but
 // their order. So a connection carries a request only if nothing is left of an earlier response.
+#include <re2/re2.h>
+
 #include <optional>
 
 #include "harness/base/text.h"
@@ -26,7 +28,8 @@ class LineChannel : public RequestChannel {
       co_return response;
     }
     co_await socket_->Write(std::move(request));
-    response.body = co_await ReadUpTo(form.framing.end);
+    response.body = co_await ReadUpTo(form.framing.end, form.framing.more.get());
+    response.rest = std::exchange(rest_, "");
     response.status_words = "a response";
     if (form.framing.closes || says_more_) socket_.reset();
     co_return response;
@@ -46,7 +49,7 @@ class LineChannel : public RequestChannel {
   }
 
   /// Returns the text without its end. An empty `end` is that of the connection.
-  asio::awaitable<std::string> ReadUpTo(const std::string& end) {
+  asio::awaitable<std::string> ReadUpTo(const std::string& end, const RE2* more = nullptr) {
     std::string text;
     for (;;) {
       const size_t size = co_await socket_->Read(chunk_);
@@ -58,8 +61,12 @@ class LineChannel : public RequestChannel {
       }
       const size_t searched = text.size() - std::min(text.size(), end.size());
       text.append(chunk_, 0, size);
-      if (const size_t at = text.find(end, searched); !end.empty() && at != std::string::npos) {
-        says_more_ = says_more_ || !WithoutBlanksAround(text.substr(at + end.size())).empty();
+      for (size_t at = text.find(end, searched); !end.empty() && at != std::string::npos;
+           at = text.find(end, at + end.size())) {
+        if (more != nullptr && RE2::PartialMatch(WithoutLastBlanks(text.substr(0, at)), *more))
+          continue;
+        rest_ = text.substr(at + end.size());
+        says_more_ = says_more_ || !WithoutBlanksAround(rest_).empty();
         text.resize(at);
         co_return text;
       }
@@ -70,6 +77,7 @@ class LineChannel : public RequestChannel {
   const TlsContext tls_;
   std::optional<StoreSocket> socket_;
   std::string chunk_ = std::string(size_t{16} << 10, '\0');
+  std::string rest_;
   bool says_more_ = false;  // after an end, so the rest of a response may come at any time
 };
 

@@ -70,7 +70,8 @@ class Interpreter {
     }
     place.match = Filled(place.match);
     if (!with_default) place.otherwise.reset();
-    if (place.of_errors) return place.In(ParseBody(response_.errors));
+    const bool in_error = !place.steps.empty() && !answer_.FieldsOfError().is_null();
+    if (place.of_errors || in_error) return place.In(ParseBody(response_.errors));
     if (place.header.empty()) return place.In(answer_.body);
     const auto header = response_.headers.find(place.header);
     return header == response_.headers.end() ? place.otherwise : place.In(header->second);
@@ -110,6 +111,13 @@ class Interpreter {
     const Json& body = answer_.body;
     for (const FieldCondition& condition : conditions) {
       const Json found = Find(condition.field, false).value_or(Json());
+      if (condition.match) {
+        const bool there =
+            !found.is_null() || (body.is_discarded() && condition.field.steps.empty());
+        const std::string text = found.is_null() ? "" : PlainText(found);
+        if (there && RE2::PartialMatch(text, *Filled(condition.match))) continue;
+        return condition.field.path + " does not match " + DumpJson(condition.match->pattern());
+      }
       const Json wanted = condition.other ? Find(*condition.other, false).value_or(Json())
                                           : NumberIfDigits(filler_.Typed(condition.wanted));
       const bool both_missing = condition.other && found.is_null();
@@ -212,7 +220,7 @@ Json TellingFields(const Json& body, const std::string& key) {
     Json value = member;
     bool steady = value.is_boolean() || value.empty() || value == "";
     if (value.is_string() && !steady) {
-      auto text = value.get<std::string>();
+      std::string text = WithoutPlaceholders(value.get<std::string>());
       if (!key.empty()) RE2::GlobalReplace(&text, RE2::QuoteMeta(key), "{key}");
       const bool named = name == key || RE2::FullMatch(name, kOfOutcome);
       steady = named && text.find_first_of("0123456789=") == std::string::npos;
@@ -228,6 +236,12 @@ Json TellingFields(const Json& body, const std::string& key) {
 }
 
 }  // namespace
+
+Json RequestAnswer::FieldsOfError() const {
+  if (!body.is_discarded() || response.sense <= Response::kUntold) return nullptr;
+  Json fields = TryParseJson(response.errors);
+  return fields.is_object() ? fields : Json();
+}
 
 std::string RequestAnswer::Quote() const {
   if (secret && response.sense <= Response::kUntold && !body.is_discarded()) {

@@ -21,6 +21,8 @@ struct RequestAnswer {
   bool secret = false;  // see RequestForm::hides_values
 
   bool ok() const { return means == "ok" && lacks.empty(); }
+  /// The object that a failed command has printed as its errors, and nothing else; or else null.
+  Json FieldsOfError() const;
   /// The beginning of the response in one line, without secrets.
   std::string Quote() const;
 };

@@ -104,6 +104,8 @@ NodeProbe ProbeReader::Read(const JsonReader& in, const std::string& key, std::s
     form.field.insert(0, probe.field);
     for (const std::string& name : form.needed) {
       if (form.given.contains(name)) continue;
+      const bool counted = use.of_client && (name == kClientNumber || name == kRequestNumber);
+      if (counted && !variables_.contains(name)) continue;
       probe.needs.push_back(variables_.contains(name) ? variables_.at(name) : "{" + name + "}");
       if (form.sent.contains(name)) probe.sends.push_back(probe.needs.back());
     }

@@ -121,7 +121,7 @@ class RequestReader {
 
   void ReadLines(const JsonReader& in) {
     form_.transport = Transport::kLines;
-    RequireKeys(in, {"url", "send", "end"});
+    RequireKeys(in, {"url", "send", "end", "more"});
     ReadUrl(in);
     if (form_.port.empty() || !form_.path.empty() || !form_.login.empty()) {
       in.Expect("url", R"(a host and a port, e.g. "tcp://{ip}:{port}")", At(in.json(), "url"));
@@ -136,6 +136,7 @@ class RequestReader {
       ReadMark(*place, "end", &framing.end);
     }
     ReadMark(shared, "newline", &framing.newline);
+    framing.more = PatternAt(in, "more");
     framing.greeting = shared.Text("greeting");
     framing.closes = shared.Flag("closes") || framing.end.empty();
     ReadMeanings(in, shared);
@@ -174,15 +175,18 @@ class RequestReader {
   }
 
   void ReadUrl(const JsonReader& in) {
-    static const RE2 kUrl(R"((https?|grpcs?|tcp|tls)://(?:([^/@\s]+)@)?(\{\w+\}))"
+    static const RE2 kUrl(R"((https?|grpcs?|tcp|tls)://(?:([^/@\s]+)@)?)"
+                          R"((\{\w+\}|localhost|127\.0\.0\.1))"
                           R"((?::([1-9]\d{0,4}|\{\w+\}))?(/[!-"$-~]*)?)");
     const std::string url = in.Text("url");
     std::string scheme, login;
-    if (!RE2::FullMatch(url, kUrl, &scheme, &login, &form_.host, &form_.port, &form_.path)) {
+    if (!RE2::FullMatch(url, kUrl, &scheme, &login, &form_.host, &form_.port, &form_.path) ||
+        (!form_.host.starts_with('{') && At(file_.json(), "localhost") != true)) {
       in.Expect("url",
                 R"(a URL without blanks whose host is a placeholder, e.g. "http://{ip}:{port}/kv")",
                 url);
     }
+    if (!form_.host.starts_with('{')) form_.server_name = std::exchange(form_.host, "{ip}");
     form_.encrypted = scheme.ends_with('s');
     form_.title = login.empty() ? url : scheme + "://" + url.substr(url.find('@') + 1);
     if (!login.empty() && login.find(':') == std::string::npos) login += ':';
@@ -255,7 +259,10 @@ class RequestReader {
     for (const auto& [path, wanted] : in.Object(key, what).items()) {
       FieldCondition& condition = conditions.emplace_back();
       condition.field = Place(in, key, path);
-      condition.wanted = Templates(in, wanted);
+      if (wanted.size() == 1 && At(wanted, "match").is_string()) {
+        condition.match = PatternAt(in.Part(key, wanted), "match");
+      }
+      condition.wanted = condition.match ? wanted : Templates(in, wanted);
       const std::string text = wanted.is_string() ? wanted.get<std::string>() : "";
       if (text.starts_with("$.") || text.starts_with("$["))
         condition.other = Place(in, key, wanted);
@@ -308,6 +315,10 @@ class RequestReader {
       in.Fail(R"(it would apply to every response: add "status", "text" or "where")");
     }
     rule.means = in.Text("means");
+    if (rule.means == kMeaningToFillIn) {
+      in.Fail(R"(`cleave init` could not tell what this response means: write "ok", "absent", )"
+              R"(or "crash" for an error, in place of the "?")");
+    }
     std::vector<std::string> meanings = {"ok", "absent"};
     for (const UserError& error : UserErrors()) meanings.emplace_back(error.code);
     if (std::ranges::count(meanings, rule.means) == 0) {

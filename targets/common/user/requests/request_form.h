@@ -19,12 +19,19 @@ enum class Transport : uint8_t { kHttp, kGrpc, kLines, kCommand };
 
 class GrpcMethod;
 
-/// A field of the response, and what it must be: a value, or another field.
+/// A field of the response, and what it must be: a value, another field, or a text with a pattern.
 struct FieldCondition {
   ResponseValue field;
   Json wanted;
   std::optional<ResponseValue> other;
+  std::shared_ptr<const re2::RE2> match;
 };
+
+/// `cleave init` leaves this in "means" if it cannot tell. No run takes such a file.
+inline constexpr char kMeaningToFillIn[] = "?";
+
+/// Each client of a table has these placeholders, unless the file gives them another meaning.
+inline constexpr const char *kClientNumber = "client_number", *kRequestNumber = "request_number";
 
 /// An entry of "answers". It applies if all of its conditions hold.
 struct AnswerRule {
@@ -40,6 +47,7 @@ struct AnswerRule {
 struct LineFraming {
   std::string newline = "\n";  // follows each line of a request
   std::string end = "\n";      // of a response; "": the server closes the connection
+  std::shared_ptr<const re2::RE2> more;  // a response that matches goes on to the next `end`
   std::string greeting;        // the end of what the server says first; "": it says nothing
   bool closes = false;         // each request needs a connection of its own
 };
@@ -51,6 +59,7 @@ struct RequestForm {
   Transport transport = Transport::kHttp;
 
   std::string host, port;  // the port is "" if the URL has none
+  std::string server_name;  // for the header Host and the certificate; "": the host
   bool encrypted = false;
   TlsFiles tls;
   std::string login;  // "user:password"

@@ -43,9 +43,9 @@ std::unique_ptr<RequestChannel> RequestSender::Open(const RequestForm& form,
     }
     const char* const trust = files.trusts_anyone ? "any" : "";
     const char* const protocol = form.grpc ? "h2" : "";
-    TlsContext& known =
-        shared_
-            ->tls[Join({files.authorities, files.certificate, files.key, trust, protocol}, "\n")];
+    TlsContext& known = shared_->tls[Join(
+        {files.authorities, files.certificate, files.key, trust, protocol, files.server_name},
+        "\n")];
     if (!known) known = MakeTlsContext(files, protocol);
     tls = known;
   }

@@ -47,8 +47,8 @@ void AddShape(const Json& json, std::string* shape, std::string* words) {
 
 }  // namespace
 
-ResponseKind* ResponseAccount::Count(const Sent& sent, const Understanding& understood,
-                                     const std::vector<std::string>& traits) {
+size_t ResponseAccount::Count(const Sent& sent, const Understanding& understood,
+                              const std::vector<std::string>& traits) {
   std::string name = sent.form.field + "\n" + understood.words;
   bool various = false;
   for (const std::string& trait : traits) {
@@ -64,7 +64,7 @@ ResponseKind* ResponseAccount::Count(const Sent& sent, const Understanding& unde
   ++kind.count;
   kind.nodes.insert(sent.node);
   if (sent.operation != nullptr && of_operation) of_operation(*sent.operation, place->second);
-  if (!fresh) return nullptr;
+  if (!fresh) return place->second;
 
   kind.field = sent.form.field;
   kind.request = sent.form.title;
@@ -73,7 +73,7 @@ ResponseKind* ResponseAccount::Count(const Sent& sent, const Understanding& unde
   kind.by_command = sent.form.transport == Transport::kCommand;
   kind.understood = understood;
   if (various) kind.status = "various others, such as ";
-  return &kind;
+  return place->second;
 }
 
 void ResponseAccount::Note(const Sent& sent, const RequestAnswer& answer,
@@ -86,23 +86,31 @@ void ResponseAccount::Note(const Sent& sent, const RequestAnswer& answer,
     AddShape(answer.body, &shape, &words);
     AddSteadyWords(response.errors, &words);
   }
-  ResponseKind* const fresh = Count(sent, understood, {shape, words});
-  if (fresh == nullptr) return;
+  const size_t place = Count(sent, understood, {shape, words});
+  ResponseKind& kind = kinds_[place];
+  if (kind.of_read)
+    strays.NoteRead(*sent.operation, answer, understood.grade == Understanding::kOk, place);
+  if (kind.count > 1) return;
   const bool only_connects = sent.form.OnlyConnects();
-  if (!response.status_in_file.is_null() || only_connects) fresh->status += response.status_words;
-  if (!only_connects) fresh->example = answer.Quote();
+  if (!response.status_in_file.is_null() || only_connects) kind.status += response.status_words;
+  if (!only_connects) kind.example = answer.Quote();
 }
 
 void ResponseAccount::NoteSilence(const Sent& sent, const StoreError& error) {
   const Understanding silence = {Understanding::kNoResponse,
                                  error.definite ? "not sent" : "no response"};
-  if (ResponseKind* const fresh = Count(sent, silence, {error.symbol})) {
-    fresh->example = error.what();
-  }
+  ResponseKind& kind = kinds_[Count(sent, silence, {error.symbol})];
+  if (kind.count == 1) kind.example = error.what();
 }
 
 std::vector<ResponseKind> ResponseAccount::Kinds() const {
   std::vector<ResponseKind> kinds = kinds_;
+  for (const size_t place : strays.Kinds()) {
+    kinds[place].understood = {
+        Understanding::kMisfit, "has a written value, but not as the file expects it",
+        R"(if it is no damaged or misdirected value, correct "expect" and "value", )"
+        R"(or name it in "answers")"};
+  }
   for (ResponseKind& kind : kinds) {
     for (std::string* text : {&kind.request, &kind.example, &kind.understood.mend}) {
       *text = Redact(*text);

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/run/record/responses.h"
-#include "targets/common/user/requests/meaning.h"
+#include "targets/common/user/requests/stray_values.h"
 
 namespace cleave {
 
@@ -28,15 +28,17 @@ class ResponseAccount {
   /// Without the secrets that are known by now.
   std::vector<ResponseKind> Kinds() const;
 
+  /// A kind that has one of these is a misfit.
+  StrayValues strays;
   /// Gets each response to an operation, with its place in Kinds. May be empty.
   std::function<void(const Invocation& operation, size_t kind)> of_operation;
   /// Gets each response as a whole. May be empty.
   std::function<void(const Sent& sent, const RequestAnswer& answer)> of_answer;
 
  private:
-  /// `traits` go from the coarsest to the finest. Returns the kind if it is new, or else nullptr.
-  ResponseKind* Count(const Sent& sent, const Understanding& understood,
-                      const std::vector<std::string>& traits);
+  /// `traits` go from the coarsest to the finest. Returns the place of the kind.
+  size_t Count(const Sent& sent, const Understanding& understood,
+               const std::vector<std::string>& traits);
 
   std::vector<ResponseKind> kinds_;
   std::map<std::string, size_t> places_;                   // by the joined traits

@@ -51,7 +51,7 @@ Route RouteOf(const RequestForm& form, const RequestFiller& filler) {
   route.encrypted = form.encrypted;
   route.login = filler.Text(form.login);
   route.tls = {filler.Text(form.tls.authorities), filler.Text(form.tls.certificate),
-               filler.Text(form.tls.key), form.tls.trusts_anyone};
+               filler.Text(form.tls.key), form.tls.trusts_anyone, form.server_name};
   const Placeholders& node = filler.node();
   if (!node.contains(kUrlOfConnect)) return route;
 

@@ -7,6 +7,7 @@
 
 #include "harness/base/text.h"
 #include "targets/common/user/errors.h"
+#include "targets/common/user/requests/stray_values.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {
@@ -39,6 +40,14 @@ class StepJudge {
     if (!answer_.lacks.empty()) return Misfit("lacks " + answer_.lacks);
     if (answer_.means == "ok") return OfSuccess();
     if (answer_.means == "absent") return OfAbsence();
+    if (HasValueInItsPlace()) {
+      StepOutcome judged = OfSuccess();
+      Understanding& understood = judged.understood;
+      if (understood.grade != Understanding::kOk) return judged;
+      understood.words += R"(, although it misses "expect")";
+      understood.doubtful = true;
+      return judged;
+    }
     StepOutcome outcome = OfError(answer_.means);
     if (MayBeDamagedValue()) {
       outcome.understood = {Understanding::kMisfit, "is neither a value nor an error in words",
@@ -52,6 +61,19 @@ class StepJudge {
   bool IsLast() const { return step_ + 1 == function_.probe.requests().size(); }
   /// Whether a refusal of this request says something about the value, and not about a version.
   bool ComparesValue() const { return call_.f == "cas" && form_.needed.contains("old"); }
+
+  /// A fault may change a field that "expect" names, and just those reads may be the stale ones.
+  /// A pattern may pick any number from an error, so StrayValues looks after such responses.
+  bool HasValueInItsPlace() const {
+    if (!Reads() || !answer_.means.empty() || answer_.response.sense > Response::kUntold ||
+        !answer_.taken.contains("value") || form_.taken.at("value").match) {
+      return false;
+    }
+    const Json& value = answer_.taken.at("value");
+    if (value.is_string()) return HasLargeValue(value.get_ref<const std::string&>());
+    if (value.is_number_integer()) return value > 0;
+    return function_.absent.is_array() && value.is_array() && !value.empty();
+  }
 
   /// A pattern that keeps out the store's errors must not hide what it returns for a damaged key.
   bool MayBeDamagedValue() const {

@@ -60,6 +60,14 @@ TEST_F(StepOutcomesTest, AReadNeedsItsValue) {
   EXPECT_EQ(After(500, ""), "fail status-500");
 }
 
+TEST_F(StepOutcomesTest, AValueIsJudgedAlthoughItsResponseMissesExpect) {
+  Describe("read", R"({"url": "http://{ip}/{key}", "value": "$.v", "expect": {"$.down": []}})");
+  EXPECT_EQ(After(200, R"({"v": 5, "down": [1]})"), "ok 5");
+  EXPECT_EQ(After(200, R"({"v": 0, "down": [1]})"), "fail nonsense");
+  EXPECT_EQ(After(200, R"({"v": "no leader"})"), "fail nonsense");
+  EXPECT_EQ(After(500, R"({"v": 5, "down": [1]})"), "fail status-500");
+}
+
 TEST_F(StepOutcomesTest, AWriteFailsOnlyIfTheFileSaysSo) {
   Describe("write", R"({"url": "http://{ip}/{key}/{value}", "expect": {"$.ok": true},
                         "answers": [{"text": "no leader", "means": "temporarily-unavailable"}]})");

@@ -5,6 +5,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <atomic>
 
 #include "harness/history/verdict_words.h"
 #include "targets/common/user/requests/send_probe.h"
@@ -55,10 +56,20 @@ bool NamesNothing(const Json& value) {
   return value.is_string() && RE2::FullMatch(value.get<std::string>(), kNothing);
 }
 
+/// Rises with each call. A running store may remember the numbers of earlier runs.
+int64_t FreshNumberFor(const Placeholders& node) {
+  static const int64_t kBegan =
+      std::chrono::system_clock::now().time_since_epoch() / std::chrono::microseconds(1);
+  static std::atomic<int64_t> taken = 0;
+  return ++taken + (node.contains(kUrlOfConnect) ? kBegan : 0);
+}
+
 class TableClient : public Client {
  public:
   TableClient(std::shared_ptr<TableClients::State> state, Placeholders node)
-      : state_(std::move(state)), node_(std::move(node)), sender_(state_->sender.Another()) {}
+      : state_(std::move(state)), node_(std::move(node)), sender_(state_->sender.Another()) {
+    sender_.account().strays.NoteNode(node_);
+  }
 
   asio::awaitable<Completion> Invoke(const Invocation& call) override {
     const auto function = std::ranges::find(state_->table, call.f, &TableFunction::name);
@@ -68,10 +79,13 @@ class TableClient : public Client {
     const std::string key = PlainText(call.key);
     const bool reads = IsReadFunction(call.f);
     if (!reads) state_->written.try_emplace(key);
+    if (!reads) sender_.account().strays.NoteWrite(call);
     const bool acknowledged = state_->written.contains(key) && state_->written.at(key);
 
     const std::chrono::milliseconds timeout((call.deadline - call.time) / 1'000'000);
     Json given = PlaceholdersOfCall(*function, call);
+    if (!node_.contains(kClientNumber)) given[kClientNumber] = number_;
+    if (!node_.contains(kRequestNumber)) given[kRequestNumber] = FreshNumberFor(node_);
     const RequestFiller filler(node_, given);
     for (size_t step = 0;; ++step) {
       const RequestForm& form = function->probe.requests()[step];
@@ -146,6 +160,7 @@ class TableClient : public Client {
   const std::shared_ptr<TableClients::State> state_;
   const Placeholders node_;
   RequestSender sender_;
+  const int64_t number_ = FreshNumberFor(node_);
 };
 
 }  // namespace

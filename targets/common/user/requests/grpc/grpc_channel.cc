@@ -170,9 +170,12 @@ class GrpcChannel : public RequestChannel {
         {":method", "POST"},
         {":scheme", route.encrypted ? "https" : "http"},
         {":path", route.base + form.path},
-        {":authority", HostAndPort(route.host, route.port)}};
+        {":authority",
+         HostAndPort(form.server_name.empty() ? route.host : form.server_name, route.port)}};
     std::map<std::string, std::string> metadata = HeadersWithLogin(form, route, filler);
-    metadata.insert({{"te", "trailers"}, {"content-type", "application/grpc"}});
+    metadata.insert({{"te", "trailers"},
+                     {"grpc-accept-encoding", "identity,gzip,deflate"},
+                     {"content-type", "application/grpc"}});
     const int64_t timeout = std::min<int64_t>(route.timeout.count(), kLongestTimeout);
     if (timeout > 0) metadata.emplace("grpc-timeout", std::to_string(timeout) + "m");
     headers.insert(headers.end(), metadata.begin(), metadata.end());

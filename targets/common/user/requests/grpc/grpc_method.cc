@@ -5,10 +5,11 @@
 #include <google/protobuf/util/json_util.h>
 #include <google/protobuf/util/type_resolver_util.h>
 #include <re2/re2.h>
+#include <zlib.h>
 
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
-#include "harness/run/client.h"
+#include "targets/common/user/requests/channel.h"
 #include "targets/common/user/requests/grpc/proto_files.h"
 
 namespace cleave {
@@ -103,6 +104,32 @@ bool HasMisreadField(const pb::Message& message) {
   return false;
 }
 
+/// Some servers compress whatever the client accepts.
+std::string MessageOfFrame(std::string_view frame) {
+  uint32_t length = 0;  // The first byte is shifted out.
+  for (const char byte : frame.substr(0, kBytesBeforeMessage))
+    length = length << 8 | static_cast<uint8_t>(byte);
+  if (frame.size() != kBytesBeforeMessage + length) {
+    throw StoreError("nonsense", "the response is not one whole message");
+  }
+  std::string bytes(frame.substr(kBytesBeforeMessage)), message, part(size_t{16} << 10, '\0');
+  if (frame.front() == 0) return bytes;
+  constexpr int kGzipOrDeflate = MAX_WBITS + 32;
+  z_stream stream = {};
+  stream.next_in = reinterpret_cast<Bytef*>(bytes.data());
+  stream.avail_in = length;
+  int status = inflateInit2(&stream, kGzipOrDeflate);
+  while (status == Z_OK && message.size() <= kMostBytesOfText) {
+    stream.next_out = reinterpret_cast<Bytef*>(part.data());
+    stream.avail_out = part.size();
+    status = inflate(&stream, Z_NO_FLUSH);
+    message.append(part, 0, part.size() - stream.avail_out);
+  }
+  inflateEnd(&stream);
+  if (status == Z_STREAM_END) return message;
+  throw StoreError("nonsense", "the response is compressed, but is no whole gzip or deflate");
+}
+
 class DynamicMethod : public GrpcMethod {
  public:
   explicit DynamicMethod(std::shared_ptr<const pb::MethodDescriptor> method)
@@ -119,6 +146,11 @@ class DynamicMethod : public GrpcMethod {
     }
   }
 
+  std::string NameInResponse(const std::string& field) const override {
+    const ProtoField* const found = method_->output_type()->FindFieldByName(field);
+    return found != nullptr ? found->json_name() : field;
+  }
+
   std::string Encode(const RequestForm& form, const RequestFiller& filler) const override {
     const auto in_base64 = [&](const ProtoField& field, const Json& value) -> Json {
       if (field.type() != ProtoField::TYPE_BYTES || !IsPlainText(form, value)) return value;
@@ -132,20 +164,14 @@ class DynamicMethod : public GrpcMethod {
   }
 
   std::string Decode(std::string_view data) const override {
-    size_t length = 0;
-    for (const char byte : data.substr(0, kBytesBeforeMessage))
-      length = length << 8 | static_cast<uint8_t>(byte);
-    if (data.size() != kBytesBeforeMessage + length) {
-      throw StoreError("nonsense", "the response is not one whole message without compression");
-    }
+    const std::string bytes = MessageOfFrame(data);
     const pb::LogSilencer quiet;
     const std::unique_ptr<pb::Message> message(response_->New());
     pb::util::JsonPrintOptions options;
     options.always_print_primitive_fields = true;
     std::string json;
     // The printer reads damaged bytes without complaint, so it gets only what the parser has taken.
-    if (!message->ParseFromString(std::string(data.substr(kBytesBeforeMessage))) ||
-        HasMisreadField(*message) ||
+    if (!message->ParseFromString(bytes) || HasMisreadField(*message) ||
         !pb::util::BinaryToJsonString(types_.get(), UrlOf(*method_->output_type()),
                                       message->SerializeAsString(), &json, options)
              .ok()) {

@@ -21,6 +21,9 @@ class GrpcMethod {
   /// Spells the paths as the response will, and lets a value that is bytes be decoded.
   virtual void Fit(const JsonReader& in, RequestForm* form) const = 0;
 
+  /// How Decode spells this field of the .proto file. Any other name stays as it is.
+  virtual std::string NameInResponse(const std::string& field) const = 0;
+
   /// The message with its length before it. Throws the definite StoreError "malformed-request".
   virtual std::string Encode(const RequestForm& form, const RequestFiller& filler) const = 0;
   /// The JSON of the response's data, which must be one whole message with its length. It also has

@@ -80,6 +80,45 @@ TEST_F(GrpcMethodsTest, MistakesAreRefusedWithTheNearestName) {
   }
 }
 
+TEST_F(GrpcMethodsTest, AnImportMayBeMissingIfItGivesOnlyOptions) {
+  const std::string body = R"("body": {"key": "{key}"}, "value": "$.key")";
+  const auto define = [&](const std::string& head, const std::string& field) {
+    directory_.Write("api/item.proto", head + R"(; package kv; import "gone.proto";
+        option (gone.fast) = true; message Item { string key = 1 [(gone.name) = "K"]; )" +
+                                           field + "}");
+  };
+  define(R"(syntax = "proto3")", "");
+  EXPECT_EQ(Echo(body, 5).taken["value"], 5);
+  define(R"(syntax = "proto3")", "gone.Part part = 2;");
+  EXPECT_THAT([&] { Read(body); },
+              testing::ThrowsMessage<UsageError>(testing::HasSubstr("gone.proto")));
+  define(R"(edition = "2023")", "");
+  EXPECT_THAT([&] { Read(body); },
+              testing::ThrowsMessage<UsageError>(testing::HasSubstr("editions")));
+}
+
+TEST_F(GrpcMethodsTest, AFactMayHaveTheNameOfTheProtoFile) {
+  FactSource source;
+  source.ask.forms =
+      std::make_shared<std::vector<RequestForm>>(1, Read(R"("body": {"key": "{key}"})"));
+  source.declared = {"raw_value"};
+  ProbeAnswer answer;
+  answer.kind = ProbeAnswer::kYes;
+  answer.output = R"({"rawValue": "12"})";
+  EXPECT_EQ(source.ValuesOfAnswer(answer)["raw_value"], 12);
+}
+
+TEST_F(GrpcMethodsTest, ACompressedResponseIsReadIfItIsWhole) {
+  using std::string_literals::operator""s;
+  const RequestForm form = Read(R"("body": {"key": "{key}"})");
+  const std::string deflated = "\x78\x9c\xe3\x62\xca\x36\x04\x00\x01\x39\x00\xa9"s;
+  const auto frame = [](const std::string& bytes) {
+    return "\1\0\0\0"s + static_cast<char>(bytes.size()) + bytes;
+  };
+  EXPECT_EQ(ParseJson(form.grpc->Decode(frame(deflated)))["key"], "k1");
+  EXPECT_THROW(form.grpc->Decode(frame(deflated.substr(0, 3))), StoreError);
+}
+
 TEST_F(GrpcMethodsTest, DamagedDataIsRefusedOrIsJson) {
   const RequestForm form =
       Read(R"("body": {"key": "{key}", "ttl": "2s", "parts": [{"number": 9}]})");

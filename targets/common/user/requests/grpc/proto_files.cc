@@ -4,6 +4,9 @@
 #include <google/protobuf/compiler/importer.h>
 #include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/descriptor_database.h>
+#include <re2/re2.h>
+
+#include <set>
 
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
@@ -15,11 +18,38 @@ namespace pb = google::protobuf;
 
 class ProtoFiles : public pb::compiler::MultiFileErrorCollector {
  public:
-  ProtoFiles() { parsed_.RecordErrorsTo(this); }
+  ProtoFiles() {
+    parsed_.RecordErrorsTo(this);
+    // Build tools supply the imports for options, so a repository often lacks them.
+    pool_.AllowUnknownDependencies();
+  }
 
   void AddError(const std::string& file, int line, int, const std::string& message) override {
     const std::string place = file + (line < 0 ? "" : ":" + std::to_string(line + 1));
-    if (error_.empty()) error_ = place + ": " + message;
+    std::string path;
+    std::string& first = tree_.VirtualFileToDiskFile(file, &path) || line >= 0 ? error_ : missing_;
+    if (!first.empty()) return;
+    first = place + ": " + message;
+    if (!path.empty() && RE2::PartialMatch(ContentOfFile(path), R"((?m)^\s*edition\s*=)")) {
+      first = file +
+              R"(: Cleave cannot read editions of protobuf. Name a copy with syntax = "proto3", )"
+              "in which the fields whose presence matters are optional.";
+    }
+  }
+
+  /// Throws unless all parts of the message are defined.
+  void RequireType(const JsonReader& grpc, const pb::Descriptor& type) {
+    const auto require = [&](const std::string& name) {
+      if (pool_.FindFileContainingSymbol(name) != nullptr) return;
+      grpc.Fail("\"" + name + "\" is not defined. " + error_ + missing_ +
+                (missing_.empty() ? "" : R"( "imports" names further folders.)"));
+    };
+    if (!required_.insert(&type).second) return;
+    require(type.full_name());
+    for (int i = 0; i < type.field_count(); ++i) {
+      if (const auto* part = type.field(i)->message_type()) RequireType(grpc, *part);
+      if (const auto* part = type.field(i)->enum_type()) require(part->full_name());
+    }
   }
 
   /// All methods of these files and of those that they import, by their names.
@@ -41,9 +71,7 @@ class ProtoFiles : public pb::compiler::MultiFileErrorCollector {
     std::map<std::string, const pb::MethodDescriptor*> methods;
     for (const std::string& name : names) {
       const pb::FileDescriptor* const file = pool_.FindFileByName(name);
-      const bool missing = error_.find("not found") != std::string::npos;
-      if (file == nullptr)
-        grpc.Fail(error_ + (missing ? R"( "imports" names further folders.)" : ""));
+      if (file == nullptr || !error_.empty()) grpc.Fail(error_.empty() ? missing_ : error_);
       AddMethods(*file, &methods);
     }
     return methods;
@@ -87,6 +115,8 @@ class ProtoFiles : public pb::compiler::MultiFileErrorCollector {
   }
 
   std::string error_;  // the first one, from which the others mostly follow
+  std::string missing_;  // the first error about a file that is not there
+  std::set<const pb::Descriptor*> required_;
   pb::compiler::DiskSourceTree tree_;
   pb::compiler::SourceTreeDescriptorDatabase parsed_{&tree_};
   pb::SimpleDescriptorDatabase sets_;
@@ -115,6 +145,8 @@ std::shared_ptr<const pb::MethodDescriptor> FindProtoMethod(const JsonReader& re
   if (method->client_streaming() || method->server_streaming()) {
     request.Fail(name + " is a streaming method, and Cleave makes only unary calls");
   }
+  files->RequireType(grpc, *method->input_type());
+  files->RequireType(grpc, *method->output_type());
   return {files, method};
 }
 
