@@ -112,12 +112,17 @@ CheckResult MeasureLag(const History& history, std::string_view type, int64_t li
   // An early find on one node does not bound the lag of the slowest node.
   LagBounds longest = calm.Longest();
   if (typical.second != kNoLagBound) longest.second = std::max(longest.second, typical.second);
+  const bool endless = EndsWithoutAgreement(history);
+  if (endless) longest.second = kNoLagBound;
   result.reason = "until a write shows on every node: typically " + LagWords(typical) +
-                  ", longest " + LagWords(longest, NamedLag(typical));
+                  ", longest " +
+                  (endless ? "without a bound, because the replicas never agreed"
+                           : LagWords(longest, NamedLag(typical)));
   result.data["calm"] = {{"typical-ms", LagInMs(typical)}, {"longest-ms", LagInMs(longest)}};
   std::pair<LagBounds, std::string> slowest;
   for (const LagOfFault& fault : std::span(faults).subspan(1)) {
-    const LagBounds lag = fault.ages.Longest();
+    LagBounds lag = fault.ages.Longest();
+    if (endless) lag.second = kNoLagBound;
     result.data["faults"].push_back({{"fault", fault.fault}, {"longest-ms", LagInMs(lag)}});
     slowest = std::max(slowest, {lag, fault.fault});
   }

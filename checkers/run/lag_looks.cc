@@ -128,4 +128,25 @@ std::vector<LagLook> FindLagLooks(const History& history, std::string_view type)
   return looks;
 }
 
+bool EndsWithoutAgreement(const History& history) {
+  const Position phase = FinalPhase(history);
+  if (phase == kNever) return false;
+  const auto operations = history.operations();
+  const auto content = [&](uint32_t read) {
+    const ValueId output = operations[read].output;
+    if (output == kNoValue || !history.values().IsList(output)) return std::vector{output};
+    const auto elements = history.values().Elements(output);
+    std::vector<ValueId> sorted(elements.begin(), elements.end());
+    std::ranges::sort(sorted);
+    return sorted;
+  };
+  const ByKey keys(history);
+  for (size_t i = 0; i < keys.size(); ++i) {
+    const auto last = FinalReads(history, keys.Operations(i), false, phase);
+    const auto differs = [&](uint32_t read) { return content(read) != content(last.front()); };
+    if (std::ranges::any_of(last, differs)) return true;
+  }
+  return false;
+}
+
 }  // namespace cleave

@@ -21,4 +21,7 @@ struct LagLook {
 /// Linear in the size of the history, apart from sorting and one binary search for each read.
 std::vector<LagLook> FindLagLooks(const History& history, std::string_view type);
 
+/// Whether the final reads of some key differ among the replicas, so that a write has not arrived.
+bool EndsWithoutAgreement(const History& history);
+
 }  // namespace cleave

@@ -21,6 +21,15 @@ TEST(Lag, TheTypicalLagNeverReadsAsLongerThanTheLongest) {
   }
 }
 
+TEST(Lag, AWriteThatNeverArrivesLeavesNoUpperBound) {
+  const History history = ParseNotation(
+      R"(p0@a: w1 ok | p1@b: r=1 | p1@b: w2 ok | nemesis: info phase {"phase":"final"} | )"
+      "p0@a: r=1 | p1@b: r=2");
+  const CheckResult lag = MeasureLag(history, "register", 0);
+  EXPECT_THAT(lag.reason, testing::HasSubstr("longest without a bound"));
+  EXPECT_TRUE(lag.data["calm"]["longest-ms"][1].is_null());
+}
+
 TEST(Lag, ASlowDeleteBreaksTheLimit) {
   const History history = ParseNotation(
       "p0@a: w1 ok | p1@b: r=1 | p0@a: delete() ok | +799ms | p1@b: r=1 | p1@b: r=nil");

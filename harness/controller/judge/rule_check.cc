@@ -20,7 +20,8 @@ StateFact StateFactOf(const Json& line) {
           .restarted = At(line, "restarted") == true,
           .lost_disk = At(line, "lost-disk") == true,
           .late = At(line, "late") == true,
-          .time = static_cast<int64_t>(CountAt(line, "time"))};
+          .time = static_cast<int64_t>(CountAt(line, "time")),
+          .missing = At(line, "missing")};
 }
 
 /// What the report shows of a state. The values that matter come first.
@@ -76,6 +77,7 @@ Json ToJson(const StateFact& fact) {
   if (fact.restarted) line["restarted"] = true;
   if (fact.lost_disk) line["lost-disk"] = true;
   if (fact.late) line["late"] = true;
+  if (!fact.missing.empty()) line["missing"] = fact.missing;
   line["time"] = fact.time;
   return line;
 }
@@ -110,6 +112,20 @@ std::optional<Anomaly> RuleCheck::TakeLine(const Json& line) {
   const size_t known = result_.anomalies.size();
   for (Always& always : source.always) Check(always, fact);
   for (Durable& durable : source.durable) Check(durable, fact);
+  for (const auto& value : fact.state.items()) source.gone[{fact.stream, value.key()}] = false;
+  for (const Json& name : fact.missing) {
+    const auto told = source.gone.find({fact.stream, PlainText(name)});
+    if (told == source.gone.end() || std::exchange(told->second, true)) continue;
+    // Within one life, a store may well drop a vote when its term ends.
+    for (Durable& durable : source.durable) {
+      const auto last = durable.last.find(fact.stream);
+      if (durable.name != PlainText(name) || last == durable.last.end() || fact.lost_disk ||
+          fact.late)
+        continue;
+      if (last->second.life != fact.life && At(last->second.state, durable.name) != 0)
+        durable.vanished.insert(fact.stream);
+    }
+  }
   if (result_.anomalies.size() == known) return std::nullopt;
   return result_.anomalies[known];
 }
@@ -136,6 +152,7 @@ void RuleCheck::Check(Always& always, const StateFact& fact) {
 void RuleCheck::Check(Durable& durable, const StateFact& fact) {
   const Json& value = At(fact.state, durable.name);
   if (!value.is_number()) return;
+  durable.vanished.erase(fact.stream);
   const StateFact before = std::exchange(durable.last[fact.stream], fact);
   if (fact.lost_disk || fact.late) {
     unordered_.insert(fact.stream.node);
@@ -154,6 +171,19 @@ void RuleCheck::Report(Anomaly anomaly, const StateFact& fact) {
   ++result_.anomaly_count;
   if (std::ranges::count(result_.anomalies, anomaly.kind, &Anomaly::kind) > 0) return;
   result_.anomalies.push_back(std::move(anomaly));
+}
+
+void RuleCheck::NoteVanishedValues(const Source& source, CheckResult* result) {
+  for (const auto& [value, gone] : source.gone) {
+    if (!gone) continue;
+    const auto durable = std::ranges::find(source.durable, value.second, &Durable::name);
+    const bool lost = durable != source.durable.end() && durable->vanished.contains(value.first);
+    result->unchecked.push_back({lost ? CheckEnding::kUnfinished : CheckEnding::kDoesNotApply,
+                                 "`" + value.second + "` of " + value.first.node +
+                                     (lost ? " after its restart" : " at the end"),
+                                 lost ? "the value has vanished, so the node may have lost it"
+                                      : "the node no longer told it"});
+  }
 }
 
 std::optional<CheckResult> RuleCheck::Result() const {
@@ -181,6 +211,7 @@ std::optional<CheckResult> RuleCheck::Result() const {
       }
     }
     for (const Durable& one : source.durable) require(!one.last.empty(), one.name + " is durable");
+    NoteVanishedValues(source, &result);
     rules += source.always.size() + source.durable.size();
     states += source.states;
   }

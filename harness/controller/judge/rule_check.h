@@ -4,7 +4,8 @@
 //   {"rules-of": "facts[0]", "always": [{"rule": "vote <= term", "after-recovery": true}],
 //    "durable": ["vote"]}
 //   {"time": 1200000000, "node": "n2", "life": 2, "source": "facts[0]", "restarted": true,
-//    "state": {"term": 7, "vote": 6}}, and perhaps "lost-disk", "late" and the rest of a stream
+//    "state": {"term": 7, "vote": 6}}, and perhaps "lost-disk", "late", "missing" and the rest of a
+//   stream
 #pragma once
 
 #include <map>
@@ -27,6 +28,7 @@ struct StateFact {
   bool lost_disk = false;  // a fault may have damaged or replaced it
   bool late = false;       // it may stem from another life, or a stall may have delayed it
   int64_t time = 0;
+  Json missing = nullptr;  // the names for which an answer had no number
 };
 
 /// The lines of kFactsFile.
@@ -50,16 +52,20 @@ class RuleCheck {
   struct Durable {
     std::string name;
     std::map<TermStream, StateFact> last = {};
+    std::set<TermStream> vanished = {};  // it has been missing since a restart
   };
   struct Source {
     std::vector<Always> always;
     std::vector<Durable> durable;
     uint64_t states = 0;
+    /// For each value that a node has told: whether its last answer lacked it.
+    std::map<std::pair<TermStream, std::string>, bool> gone;
   };
 
   void TakeRules(const Json& line);
   void Check(Always& always, const StateFact& fact);
   void Check(Durable& durable, const StateFact& fact);
+  static void NoteVanishedValues(const Source& source, CheckResult* result);
   void Report(Anomaly anomaly, const StateFact& fact);
 
   std::map<std::string, Source> sources_;

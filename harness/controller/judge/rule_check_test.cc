@@ -31,6 +31,18 @@ std::string RulesAfter(const std::string& source, const std::string& steps) {
 
 using RowsOfRules = std::vector<std::pair<std::string, std::string>>;
 
+TEST(NodeRules, ADurableValueThatVanishesAtARestartIsNoPass) {
+  const std::string gone = R"({"v": 5}, {"state": {}, "missing": ["v"])";
+  const RowsOfRules rows = {{R"(, "life": 2})", "unknown"},
+                            {R"(, "life": 2}, {"v": 5, "missing": []})", "valid"},
+                            {R"(, "life": 2}, {"v": 4, "missing": []})", "v is durable;"},
+                            {R"(, "life": 2, "lost-disk": true})", "excused"},
+                            {R"(}, {"life": 2})", "excused"}};
+  for (const auto& [rest, expected] : rows) {
+    EXPECT_EQ(RulesAfter(R"({"durable": ["v"]})", gone + rest), expected) << rest;
+  }
+}
+
 TEST(NodeRules, AComparisonMustBeEvaluatedAndAlwaysHold) {
   const RowsOfRules rows = {
       {R"({"a": 1, "b": 1})", "valid"},

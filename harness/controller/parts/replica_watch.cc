@@ -49,7 +49,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     const auto executor = co_await asio::this_coro::executor;
     for (const FactSource& source : sources_) {
       if (source.ask.empty()) continue;
-      for (const Node* node : NodesWithClients(setup_)) {
+      for (Node* node : NodesWithClients(setup_)) {
         Spawn(executor, "the watch of a replica", KeepAsking(shared_from_this(), *node, source));
       }
     }
@@ -91,7 +91,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
   asio::awaitable<void> AtRest(const LastPhase&, Rest rest, TestOutcome*) override {
     if (rest != kBeforeLastWrites) co_return;
     for (const FactSource& source : sources_) {
-      for (const Node* node : NodesWithClients(setup_)) {
+      for (Node* node : NodesWithClients(setup_)) {
         if (source.ask.empty() || !paces_.at(&source).Asks(node->name())) continue;
         if (node->Running()) co_await Ask(*node, source);
       }
@@ -128,13 +128,14 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
  private:
   struct Watched {
     uint64_t life = 0;  // see PositionFact
+    uint64_t ready_life = 0;  // the last one in which its server was seen to be ready
     ServerLogs logs;
     int unordered_looks = 0;  // at the logs, until their order is the server's own again
     std::map<std::pair<TermStream, std::string>, Json> positions;  // the last fact of each kind
     std::map<std::pair<TermStream, std::string>, Json> states;     // the same of each source
   };
 
-  static asio::awaitable<void> KeepAsking(std::shared_ptr<ReplicaWatch> self, const Node& node,
+  static asio::awaitable<void> KeepAsking(std::shared_ptr<ReplicaWatch> self, Node& node,
                                           const FactSource& source) {
     asio::steady_timer timer(co_await asio::this_coro::executor);
     FactPace& pace = self->paces_.at(&source);
@@ -164,7 +165,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     }
   }
 
-  asio::awaitable<ProbeAnswer::Kind> Ask(const Node& node, const FactSource& source) {
+  asio::awaitable<ProbeAnswer::Kind> Ask(Node& node, const FactSource& source) {
     Watched& watched = nodes_[&node];
     const uint64_t life = watched.life;
     const int64_t question = ++questions_[{&node, &source}];
@@ -177,8 +178,19 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     const bool outdated = life != watched.life || question != questions_[{&node, &source}];
     if (outdated || !reads_) co_return again.kind;
 
-    const ToldFacts told = reader_.TakeAnswers(node.name(), source, first, again);
+    ToldFacts told = reader_.TakeAnswers(node.name(), source, first, again);
+    const Json state = std::exchange(told.state, nullptr);
     Record(node, told, false);
+    const bool loading =
+        life > 1 && watched.ready_life != life && source.rules.MayBeUnloaded(state);
+    told.state = state;
+    if ((first.yes() || first.kind == ProbeAnswer::kUnusable) && !loading) {
+      RecordAskedState(node, source, told, source.ValuesOfAnswer(first));
+    } else if (loading && first.answered()) {
+      // Only an answer after that of the probe is known to be from a server that is ready.
+      const bool ready = co_await setup_.target.Ready(node);
+      if (ready) watched.ready_life = life;
+    }
     // Others may restart a running store, and only its silence shows that.
     if (setup_.options.running && !again.answered()) {
       ++watched.life;
@@ -230,11 +242,25 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     }
   }
 
-  void RecordState(const Node& node, const ToldFacts& told, bool may_be_late) {
+  /// An answer that lacks all values counts too, once the node has told any.
+  void RecordAskedState(const Node& node, const FactSource& source, ToldFacts told,
+                        const Json& values) {
+    const TermStream stream = {node.name(), source.field, "", source.group};
+    if (values.empty() && nodes_[&node].states.contains({stream, source.field})) {
+      told.stream = stream;
+      told.source = source.field;
+      told.state = Json::object();
+    }
+    RecordState(node, told, false, source.rules.MissingAmong(values));
+  }
+
+  void RecordState(const Node& node, const ToldFacts& told, bool may_be_late,
+                   const Json& missing = nullptr) {
     if (told.state.is_null() || !file_.is_open()) return;
     Watched& watched = nodes_[&node];
     StateFact fact = {told.stream, told.source, told.state, watched.life};
     fact.restarted = watched.life > (setup_.options.running ? 0U : 1U);
+    fact.missing = missing;
     fact.lost_disk = terms_.MayHaveLostDisk(node.name());
     fact.late = told.delayed || (fact.restarted && (may_be_late || may_restart_));
     Json& last = watched.states[{fact.stream, fact.source}];

@@ -14,6 +14,7 @@
 #include "harness/run/audit/left_out.h"
 #include "harness/run/audit/replicas.h"
 #include "harness/run/audit/restart_at_rest.h"
+#include "harness/run/audit/waking_write.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
 
@@ -56,7 +57,7 @@ class StepsOnStore : public AuditSteps {
   asio::awaitable<void> RestoreAndRestart() override {
     if (HasteOfAudits() < plan_.patience && record_.json().contains("findings")) co_return;
     const bool asked = setup_.options.audit;
-    const AuditPlan::Restart restart = HowToRestart();
+    const AuditPlan::Restart restart = HowToRestart(plan_, setup_, memory_.restart());
     const bool backups = !plan_.backups.empty() && (asked || setup_.cluster.nodes().size() == 1);
     if (asked && restart == AuditPlan::kNever)
       record_.NotOffered("a restart", "the store does not survive one");
@@ -110,16 +111,6 @@ class StepsOnStore : public AuditSteps {
     } else if (empty) {
       record_.NotOffered("the data", "every dump is empty");
     }
-  }
-
-  /// A run whose faults have ended all servers demands durability already, unless only the user's
-  /// own check knows what it demands.
-  AuditPlan::Restart HowToRestart() const {
-    if (plan_.restart != AuditPlan::kUnknown) return plan_.restart;
-    const Workload& workload = setup_.workload;
-    const bool demands = workload.follows_promise || setup_.options.audit;
-    if (demands && memory_.restart() != AuditPlan::kUnknown) return memory_.restart();
-    return setup_.options.audit ? AuditPlan::kStop : AuditPlan::kNever;
   }
 
   /// Repeats the command while the node is not ready, and a few times if it fails. With `dump`, its
@@ -379,6 +370,8 @@ class StepsOnStore : public AuditSteps {
     if (!back) co_return;
     AuditPace pace;
     Dumps after;
+    Differences asleep;  // before the first waking write
+    bool awake = !setup_.workload.write_again;
     for (int64_t still_since = 0; !stop_();) {
       Dumps dumps = co_await DumpNodes(true);
       const bool changed = !left_out_.ChangesBetween(after, dumps, clock_.elapsed()).empty();
@@ -386,6 +379,13 @@ class StepsOnStore : public AuditSteps {
       after = std::move(dumps);
       if (after.empty()) co_return;
       Differences found = ChangesOfNodes(dumps_, after, left_out_.ignored());
+      if (!asleep.empty()) found = ChangesDespiteWrite(asleep, found);
+      if (!found.empty() && !awake && pace.waited() - still_since >= plan_.patience / 3) {
+        if (asleep.empty()) left_out_.ForgetUnrest();
+        if (asleep.empty()) asleep = found;
+        awake = co_await SendWakingWrite(phase_);
+        if (awake) still_since = pace.waited();
+      }
       std::map<std::string, double> goals;
       const bool behind =
           plan_.position_restarts

@@ -30,6 +30,9 @@ class LeftOut {
   /// Says how much was left out of these dumps, and why.
   void Note(const Dumps& dumps, AuditRecord* record) const;
 
+  /// The next change has a known cause, so it must not add up with earlier ones.
+  void ForgetUnrest() { unrest_.clear(); }
+
  private:
   struct Unrest {
     int64_t first = 0, last = 0;

@@ -26,6 +26,14 @@ void NoteMissingNodes(const Recovery& back, AuditPlan::Restart how, AuditRecord*
 
 }  // namespace
 
+AuditPlan::Restart HowToRestart(const AuditPlan& plan, const TestSetup& setup,
+                                AuditPlan::Restart of_faults) {
+  if (plan.restart != AuditPlan::kUnknown) return plan.restart;
+  const bool demands = setup.workload.follows_promise || setup.options.audit;
+  if (demands && of_faults != AuditPlan::kUnknown) return of_faults;
+  return setup.options.audit ? AuditPlan::kStop : AuditPlan::kNever;
+}
+
 asio::awaitable<bool> RestartAtRest(AuditRestart restart, const std::function<bool()>& stop,
                                     AuditRecord* record) {
   const TestSetup& setup = restart.setup;

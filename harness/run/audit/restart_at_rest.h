@@ -15,6 +15,11 @@ struct AuditRestart {
   bool rolling;
 };
 
+/// A run whose faults have ended all servers demands durability already, unless only the user's
+/// own check knows what it demands. `of_faults` is how they have ended them.
+AuditPlan::Restart HowToRestart(const AuditPlan& plan, const TestSetup& setup,
+                                AuditPlan::Restart of_faults);
+
 /// Returns whether every node serves again. If one does not, the record says so.
 asio::awaitable<bool> RestartAtRest(AuditRestart restart, const std::function<bool()>& stop,
                                     AuditRecord* record);

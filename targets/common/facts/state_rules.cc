@@ -93,6 +93,25 @@ std::set<std::string> StateRules::Names() const {
   return names;
 }
 
+std::vector<std::string> StateRules::MissingAmong(const Json& values) const {
+  std::vector<std::string> missing;
+  for (const std::string& name : Names()) {
+    if (AsRuleNumber(At(values, name)).is_null()) missing.push_back(name);
+  }
+  return missing;
+}
+
+bool StateRules::MayBeUnloaded(const Json& state) const {
+  const auto is_unset = [&](const std::string& name) {
+    return !state.contains(name) || state[name] == 0;
+  };
+  return std::ranges::any_of(durable, is_unset) ||
+         std::ranges::any_of(always, [&](const StateRule& rule) {
+           return !rule.after_recovery && rule.comparison.Holds(state) == false &&
+                  std::ranges::any_of(rule.comparison.names(), is_unset);
+         });
+}
+
 Json StateRules::StateAmong(const Json& values, const Json& again) const {
   Json state = Json::object();
   for (const std::string& name : Names()) {

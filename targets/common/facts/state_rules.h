@@ -22,6 +22,11 @@ struct StateRules {
 
   /// The values that the rules refer to.
   std::set<std::string> Names() const;
+  /// The names for which an answer has no number.
+  std::vector<std::string> MissingAmong(const Json& values) const;
+  /// Whether a value that is 0 or missing could break a rule. A server tells such a state until it
+  /// has read its disk.
+  bool MayBeUnloaded(const Json& state) const;
 
   /// Those values of an answer, as numbers. An answer may mix two moments, so a value that breaks a
   /// rule is left out unless the next answer, `again`, has it too.
