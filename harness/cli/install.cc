@@ -58,6 +58,8 @@ void AddLauncherCommands(CLI::App& app, Action* action) {
             "benchmarks, fuzz targets, the gallery and bare systems. It takes hours, and\n"
             "goes on where it was stopped. --share N runs only one of its twenty parts.\n"
             "--turn N runs one turn of CI's rotation. A date in place of N chooses that day's.\n"
+            "With --since COMMIT it adds the slow tests that have no turn, or whose targets\n"
+            "have changed.\n"
             "These options go to ctest: -j N, --repeat MODE:N, --timeout SECONDS, "
             "--stop-on-failure.\n"
             "Exit: 0 passed, 1 a test failed, 254 bad usage, 255 something could not be built.\n\n"

@@ -18,7 +18,7 @@ BAD_USAGE, FAILURE = 254, 255
 # The verdict as Cleave prints it, also inside a quoted output, and as its JSON has it. A word with
 # a quote on each side is what a test expected.
 INVALID = re.compile(r"""INVALID[ :]|(verdict|valid)\\?["']: ?\\?["']?(invalid|[Ff]alse)"""
-                     r"""|: invalid\b|'invalid' != """)
+                     r"""|(?<!as expected): invalid\b|'invalid' != """)
 
 
 @dataclass
