@@ -4,11 +4,14 @@
 #include <algorithm>
 #include <deque>
 
+#include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/init/draft.h"
 #include "harness/run/logins/store_url.h"
+#include "targets/common/user/description.h"
+#include "targets/common/user/requests/request_form.h"
 
 namespace cleave {
 namespace {
@@ -107,6 +110,23 @@ class CurlTranslator {
     headers_[Lowercase(value.substr(0, colon))] = WithoutBlanksAround(value.substr(colon + 1));
   }
 
+  /// Changes the text between the placeholders. Other braces are the store's, as in GraphQL.
+  std::string AroundPlaceholders(
+      const std::string& text, const std::function<std::string(const std::string&)>& change) const {
+    static const RE2 kBraces(R"((?s)(.*?)(\{\{\w+\}\}|\{(\w+)(?::\w+)?\}))");
+    std::set<std::string> known = {"key",   "value",  "port",        "index",
+                                   "nodes", "prefix", kClientNumber, kRequestNumber};
+    known.insert(UserPlaceholders().begin(), UserPlaceholders().end());
+    re2::StringPiece rest(text);
+    std::string changed;
+    for (std::string before, braces, name; RE2::Consume(&rest, kBraces, &before, &braces, &name);) {
+      const bool stays = known.contains(name) || At(draft_.json, "environment").contains(name);
+      if (name.empty()) braces = braces.substr(1, braces.size() - 2);  // The user has doubled them.
+      changed += change(before) + (stays ? braces : change(braces));
+    }
+    return changed + change(std::string(rest));
+  }
+
   void TakeData(const std::string& name, std::string value) {
     if (value.starts_with('@') && name != "data-raw") {
       throw UsageError("Cleave cannot translate curl's --" + name + " " + value +
@@ -114,8 +134,11 @@ class CurlTranslator {
     }
     if (name == "data-urlencode") {
       const size_t content = value.find('=') + 1;
-      value =
-          value.substr(0, content > 1 ? content : 0) + PercentEncoded(value.substr(content), "{}");
+      value = value.substr(0, content > 1 ? content : 0) +
+              AroundPlaceholders(value.substr(content),
+                                 [](auto& text) { return PercentEncoded(text); });
+    } else {
+      value = AroundPlaceholders(value, WithoutPlaceholders);
     }
     is_json_ = is_json_ || name == "json";
     data_.push_back(value);
@@ -123,10 +146,10 @@ class CurlTranslator {
 
   std::string Url() const {
     static const RE2 kLocal(R"((?:(https?)://)?([^/@]+@)?)"
-                            R"((?:localhost|127(?:\.\d+){3}|0\.0\.0\.0|\[::1\]|\{ip\}))"
+                            R"((localhost|127(?:\.\d+){3}|0\.0\.0\.0|\[::1\]|\{ip\}))"
                             R"((?::(\d{1,5}|\{port\}))?([/?].*)?)");
-    std::string scheme, login, port, path;
-    if (!RE2::FullMatch(url_, kLocal, &scheme, &login, &port, &path)) {
+    std::string scheme, login, host, port, path;
+    if (!RE2::FullMatch(url_, kLocal, &scheme, &login, &host, &port, &path)) {
       throw UsageError("curl's URL must lead to a node on localhost, and is '" + url_ + "'");
     }
     if (scheme.empty()) scheme = "http";
@@ -139,7 +162,9 @@ class CurlTranslator {
     if (in_query_ && !data_.empty()) {
       path += (path.find('?') == std::string::npos ? "?" : "&") + Join(data_, "&");
     }
-    return scheme + "://" + (login_.empty() ? login : login_) + "{ip}:{port}" + path;
+    // A certificate, or a server that checks the header Host, knows only the README's name.
+    if (host != "localhost" && host != "127.0.0.1") host = "{ip}";
+    return scheme + "://" + (login_.empty() ? login : login_) + host + ":{port}" + path;
   }
 
   Json Request() {

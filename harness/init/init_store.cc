@@ -1,6 +1,8 @@
 // See init_store.h.
 #include "harness/init/init_store.h"
 
+#include <re2/re2.h>
+
 #include <iostream>
 
 #include "harness/base/environment.h"
@@ -10,13 +12,12 @@
 #include "harness/controller/screen/wrapped.h"
 #include "harness/init/data_paths.h"
 #include "harness/init/draft_file.h"
-#include "harness/init/observed.h"
+#include "harness/init/learn/experiment.h"
+#include "harness/init/learn/observed.h"
 #include "targets/common/user/description_reader.h"
 
 namespace cleave {
 namespace {
-
-Json& RequestsOf(Draft& draft) { return draft.json["client"].front(); }
 
 void RequireCommands(const ReadmeCommands& commands) {
   if (commands.starts.empty() == commands.procfile.empty()) {
@@ -49,8 +50,11 @@ Draft FirstDraft(const std::string& name, const ReadmeCommands& commands, bool j
   DraftStart(listed ? commands.starts : LinesOfProcfile(commands.procfile), joins_once, &draft);
   draft.json["ready"] = "tcp://{ip}:{port}";
   draft.json["start_timeout"] = "40s";
+  // A read has no value to send, so this one is the store's own word, as in GraphQL.
+  std::string read = commands.read;
+  if (read.find("{{value}}") == read.npos) RE2::GlobalReplace(&read, R"(\{value\})", "{{value}}");
   const Json requests = {{"write", DraftRequest(commands.write, &draft)},
-                         {"read", DraftRequest(commands.read, &draft)}};
+                         {"read", DraftRequest(read, &draft)}};
   draft.json["client"]["register"] = requests;
   draft.comments["write"] =
       R"(After any other response, the outcome is unknown. "answers" can name definite errors.)";
@@ -68,14 +72,18 @@ class DraftRehearsals {
     const Rehearsal surveyed = SurveyStore(&draft, folder);
     if (!surveyed.started) return Finish(draft, surveyed);
     std::cout << "Starting the store, to see how it responds." << std::endl;
-    Rehearsal last = Try(draft, folder / "first");
-    if (FillInObserved(calls_, &RequestsOf(draft))) {
+    std::vector<ObservedCall> calls;
+    Rehearsal last = Try(draft, folder / "first", [&calls](const RehearsedStore& stage) {
+      return ExperimentWithClients(stage, &calls);
+    });
+    const std::string doubt = FillInObserved(calls, &draft);
+    if (doubt.empty()) {
       std::cout << "Starting it again, to rehearse the file." << std::endl;
       last = Try(draft, folder / "second");
     } else if (last.Fits()) {
-      last.Add(Rehearsal::kProblem, "read", "no response has shown a written value");
+      last.Add(Rehearsal::kProblem, "client", doubt);
     }
-    const bool lost_its_cluster = last.started && (last.apart || !last.restarted);
+    const bool lost_its_cluster = doubt.empty() && last.started && (last.apart || !last.restarted);
     if (lost_its_cluster && draft.json["start"] != always_joining.json["start"]) {
       std::cout << "Starting it once more, with nodes that join at every start." << std::endl;
       const Json start = always_joining.json["start"];
@@ -94,14 +102,9 @@ class DraftRehearsals {
   }
 
  private:
-  Rehearsal Try(const Draft& draft, const std::filesystem::path& folder) {
-    const auto observe = [this](const auto& sent, const RequestAnswer& answer) {
-      const Invocation* const call = sent.operation;
-      if (call == nullptr) return;
-      const std::string written = call->value.is_null() ? "" : PlainText(call->value);
-      calls_.push_back({sent.node, PlainText(call->key), written, answer});
-    };
-    return Rehearse(PlanOf(draft), folder, observe);
+  Rehearsal Try(const Draft& draft, const std::filesystem::path& folder,
+                const RehearsalStep& instead = nullptr) {
+    return Rehearse(PlanOf(draft), folder, instead);
   }
 
   Rehearsal SurveyStore(Draft* draft, const std::filesystem::path& folder) const {
@@ -149,7 +152,6 @@ class DraftRehearsals {
 
   const std::string file_;
   const std::function<Plan(const std::string&)>& plan_of_;
-  std::vector<ObservedCall> calls_;
 };
 
 }  // namespace

@@ -169,7 +169,7 @@ int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder
 }
 
 Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
-                   const AnswerListener& listener) {
+                   const RehearsalStep& instead) {
   Rehearsal result;
   asio::io_context io(1);
   const auto cluster = MakeLocalCluster(
@@ -183,13 +183,13 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
     if (roles.empty() || roles[i].clients) stage.serving.push_back(&node);
     logs[node.name()] = ServerLogs(node.log_directory(), stage.store.file().log);
   }
-  stage.store.responses()->of_answer = listener;
 
-  const std::pair<const char*, decltype(&RehearseStart)> steps[] = {{"start", RehearseStart},
-                                                                    {"client", RehearseClients},
-                                                                    {"probes", RehearseProbes},
-                                                                    {"facts", RehearseFacts},
-                                                                    {"restart", RehearseRestart}};
+  std::vector<std::pair<const char*, RehearsalStep>> steps = {{"start", RehearseStart},
+                                                              {"client", RehearseClients},
+                                                              {"probes", RehearseProbes},
+                                                              {"facts", RehearseFacts},
+                                                              {"restart", RehearseRestart}};
+  if (instead) steps = {steps.front(), {"client", instead}};
   for (const auto& [subject, step] : steps) {
     try {
       RunUntilDone(io, step(stage));
@@ -208,7 +208,7 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
     NoteStrayFiles(folder, &result);
     if (!result.started) result.Add(Rehearsal::kNote, "start", kStartsInData);
   }
-  NoteMisfits(&result);
+  if (!instead) NoteMisfits(&result);
   result.more_keys = KeysThatCheckMore(stage);
   return result;
 }

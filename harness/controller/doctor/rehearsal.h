@@ -34,16 +34,17 @@ struct Rehearsal {
   std::vector<std::string> more_keys;      // that would let Cleave check more, each with its use
 };
 
-using AnswerListener = decltype(ResponseAccount::of_answer);
+struct RehearsedStore;
+using RehearsalStep = std::function<asio::awaitable<void>(const RehearsedStore& stage)>;
 
 /// Calls `work` in private namespaces, with an empty folder. Returns its exit code. The folder is
 /// kept, and named, only if that is not 0. Call it before any thread starts.
 int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder)>& work);
 
 /// Call it on that stage. The plan's target must come from a target file that has "start". The
-/// nodes get their folders below `folder`.
+/// nodes get their folders below `folder`. `instead` replaces all steps after the start.
 Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
-                   const AnswerListener& listener = nullptr);
+                   const RehearsalStep& instead = nullptr);
 
 /// The kinds of response, the findings, and what to add.
 std::string ScreenOf(const Rehearsal& rehearsal);

@@ -173,7 +173,15 @@ class ClientRehearsal {
 
   asio::awaitable<void> ReadAbsentKey() {
     const Json key = kAbsentKey;
-    const Results results = co_await ReadEverywhere(key);
+    Results results = co_await ReadEverywhere(key);
+    // The key's shard may still elect its leader.
+    const auto refuses = [](const auto& node) { return node.second.outcome != Outcome::kOk; };
+    const auto end = RehearsalClock::now() + kLongestCall;
+    while (std::ranges::all_of(results, refuses) && silent_.empty() &&
+           RehearsalClock::now() < end) {
+      co_await Sleep(kBetweenTries);
+      results = co_await ReadEverywhere(key);
+    }
     const Completion* telling = nullptr;
     for (const auto& [node, done] : results) {
       const bool ok = done.outcome == Outcome::kOk;

@@ -1,0 +1,157 @@
+// See observed.h.
+#include "harness/init/learn/observed.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <set>
+
+#include "harness/base/text.h"
+#include "harness/init/learn/rules.h"
+#include "harness/init/learn/text_pattern.h"
+#include "harness/run/logins/secrets.h"
+
+namespace cleave {
+namespace {
+
+Json& RequestOfDraft(Draft* draft, const char* function) {
+  return draft->json["client"].front()[function];
+}
+
+/// Gives the read a "more" if its value comes in a later line, and joins those lines in the calls.
+void JoinLinesOfReads(std::vector<ObservedCall>* calls, Json* read) {
+  const SeenResponses values = EvidenceOfCalls(*calls).values;
+  std::vector<std::string> beginnings;
+  for (const SeenResponse& seen : values) {
+    const Response& response = seen.response();
+    if (FindWhole(response.rest, seen.value) == std::string::npos) continue;
+    const std::string text = response.body + "\n" + response.rest;
+    for (size_t end = text.find('\n'); end < text.rfind('\n'); end = text.find('\n', end + 1)) {
+      beginnings.push_back(
+          WithDataMarked(WithoutLastBlanks(text.substr(0, end)), {seen.call->key, seen.value}));
+    }
+  }
+  if (beginnings.empty()) return;
+  for (const std::string& pattern : PatternsOfTexts(beginnings)) {
+    const RE2 more(pattern, RE2::Quiet);
+    const auto whole = [](const Response& response) {
+      return WithoutLastBlanks(response.body + "\n" +
+                               response.rest.substr(0, response.rest.rfind('\n') + 1));
+    };
+    const auto would_hang = [&](const ObservedCall& call) {
+      return call.written.empty() && RE2::PartialMatch(whole(call.answer.response), more);
+    };
+    if (std::ranges::any_of(*calls, would_hang)) continue;
+    (*read)["more"] = pattern;
+    for (ObservedCall& call : *calls) {
+      Response& response = call.answer.response;
+      if (!call.written.empty() || !RE2::PartialMatch(WithoutLastBlanks(response.body), more))
+        continue;
+      response.body = whole(response);
+      call.answer.body = ParseBody(response.body);
+    }
+    return;
+  }
+}
+
+std::string WhyNothingIsLearned(const ResponseEvidence& evidence, Draft* draft) {
+  if (!evidence.values.empty() && evidence.stored.empty()) {
+    return "only the first writes have shown. If the store skips a request whose id it has seen, "
+           "put {client_number} and {request_number} in place of the fixed ids in " +
+           Redact(DumpJson(RequestOfDraft(draft, "write")));
+  }
+  std::string why =
+      evidence.values.empty()
+          ? "no read has shown a written value. Check the two commands against the responses above"
+          : "Cleave finds no fixed place for the value in `" +
+                evidence.values.back().call->answer.Quote() + "`";
+  if (RequestOfDraft(draft, "read").contains("send")) {
+    why += R"(. If a response has several lines, "end" or "more" must say where it ends)";
+  }
+  return why;
+}
+
+/// Tries the rules of one request as a run would. Reading them checks a gRPC call's schema too.
+class RulesOnTrial {
+ public:
+  RulesOnTrial(Draft* draft, const char* function)
+      : request_(RequestOfDraft(draft, function)),
+        form_(ReadRequestForm(JsonReader(request_), JsonReader(draft->json), {"value"}, {},
+                              draft->folder)) {}
+
+  RequestAnswer Meaning(const SeenResponse& seen) const {
+    const Json given = {{"key", seen.call->key}};
+    return Interpret(form_, RequestFiller({}, given), seen.response());
+  }
+
+  /// Leaves the meaning of `seen` to the user, and returns the words for that.
+  std::string Ask(const SeenResponse& seen, const std::string& what, const SeenResponse& other,
+                  const std::string& other_what) const {
+    Json rule = RuleFor(seen.call->answer, seen.call->key);
+    rule["means"] = kMeaningToFillIn;
+    Json& answers = request_.emplace("answers", Json::array()).first.value();
+    answers.insert(answers.begin(), rule);
+    return "Cleave cannot tell these two responses apart:" + Line(seen, what) +
+           Line(other, other_what) +
+           "\nFill in this line of the file with \"ok\", \"absent\", or " +
+           "\"crash\" for an error:\n  " + DumpJson(rule);
+  }
+
+ private:
+  static std::string Line(const SeenResponse& seen, const std::string& what) {
+    return "\n  " + what + " on " + seen.call->node + " got " + seen.response().status_words +
+           ": " + seen.call->answer.Quote();
+  }
+
+  Json& request_;
+  const RequestForm form_;
+};
+
+std::string DoubtAboutRules(const ResponseEvidence& evidence, Draft* draft) {
+  const RulesOnTrial read(draft, "read"), write(draft, "write");
+  const std::string of_written = "a read of a written key", of_absent = "a read of an absent key";
+  const SeenResponse &value = evidence.values.front(), &absence = evidence.absences.front();
+  std::set<std::string> readers;
+  for (const SeenResponse& seen : evidence.values) {
+    readers.insert(seen.call->node);
+    const RequestAnswer answer = read.Meaning(seen);
+    if (answer.ok() && PlainText(answer.taken.at("value")) == seen.value) continue;
+    return read.Ask(seen, of_written, absence, of_absent);
+  }
+  for (const SeenResponse& seen : evidence.absences) {
+    if (read.Meaning(seen).means != "absent") return read.Ask(seen, of_absent, value, of_written);
+  }
+  // A node that never shows a value may refuse in the words of an absent key, or get no data.
+  for (const SeenResponse& seen : evidence.misses) {
+    if (!seen.call->calm || readers.contains(seen.call->node)) continue;
+    const RequestAnswer answer = read.Meaning(seen);
+    if (answer.means == "absent") return read.Ask(seen, of_written, absence, of_absent);
+    if (answer.ok()) return read.Ask(seen, of_written, value, of_written);
+  }
+  for (const SeenResponse& seen : evidence.stored) {
+    if (write.Meaning(seen).ok()) continue;
+    const SeenResponses& others =
+        evidence.never_seen.empty() ? evidence.stored : evidence.never_seen;
+    return write.Ask(seen, "a write that showed", others.front(), "another write");
+  }
+  return "";
+}
+
+}  // namespace
+
+std::string FillInObserved(std::vector<ObservedCall> calls, Draft* draft) {
+  Json& read = RequestOfDraft(draft, "read");
+  if (read.contains("send")) JoinLinesOfReads(&calls, &read);
+  ResponseEvidence evidence = EvidenceOfCalls(calls);
+  const std::optional<SeenPlace> place = PlaceOfValues(evidence);
+  if (!place || evidence.stored.empty()) return WhyNothingIsLearned(evidence, draft);
+  read["value"] = place->InFile();
+  // A damaged value teaches no rule, and a run will not drop it.
+  std::erase_if(evidence.values, [&](const SeenResponse& seen) { return !place->Finds(seen); });
+  if (evidence.absences.empty()) return "no node that serves has answered a read of an absent key";
+  AddRulesOfRead(evidence, *place, &read);
+  AddRulesOfWrite(evidence, *place, &RequestOfDraft(draft, "write"));
+  return DoubtAboutRules(evidence, draft);
+}
+
+}  // namespace cleave

@@ -1,0 +1,182 @@
+// Learns rules from drawn dialects, and tries them on fresh responses as a run would.
+#include "harness/init/learn/observed.h"
+
+#include <gmock/gmock.h>
+
+#include <fstream>
+
+#include "harness/base/temporary_directory_test.h"
+#include "targets/common/user/requests/grpc/grpc_method.h"
+#include "targets/common/user/requests/step_outcome.h"
+
+namespace cleave {
+namespace {
+
+/// A store without a server.
+class SpokenDialect {
+ public:
+  explicit SpokenDialect(std::string transport, const Json& proto = nullptr)
+      : transport_(std::move(transport)) {
+    if (proto.is_string()) draft_.json["grpc"]["proto"].push_back(folder_.Write("kv.proto", proto));
+    for (const std::string f : {"read", "write"}) {
+      const std::string words = f == "read" ? "{key}" : "{key}/{value}";
+      const Json requests = {
+          {"http", {{"url", "http://{ip}/" + words}}},
+          {"grpc", {{"url", "grpc://{ip}:1/S/" + f}, {"metadata", {{"x", words}}}}},
+          {"command", {{"command", {"kv", words}}}},
+          {"lines", {{"url", "tcp://{ip}:1"}, {"send", words}, {"expect", "^"}}}};
+      draft_.json["client"]["register"][f] = requests[transport_];
+    }
+  }
+
+  /// A call is [node, key, written, calm, status, body, errors]. Returns the doubt.
+  std::string Learn(const Json& calls) {
+    std::vector<ObservedCall> seen;
+    for (const Json& call : calls) {
+      const Response response = ResponseOf({call[4], call[5], call[6]});
+      seen.push_back(
+          {call[0], call[1], call[2], Interpret({}, RequestFiller({}, {}), response), call[3]});
+    }
+    std::string doubt = FillInObserved(seen, &draft_);
+    const JsonReader in(draft_.json);
+    if (doubt.empty()) table_ = ReadClientTable(in, ProbeReader(in, {}));
+    return doubt;
+  }
+
+  /// The value, "stored", "absent", "refused", or "unknown" if the run would be that.
+  std::string Meaning(bool reads, const Json& key, const Json& response) const {
+    Invocation call;
+    call.f = reads ? "read" : "write";
+    call.key = key;
+    const TableFunction& function = *std::ranges::find(table_, call.f, &TableFunction::name);
+    const RequestAnswer answer = Interpret(function.probe.requests()[0],
+                                           RequestFiller({}, {{"key", key}}), ResponseOf(response));
+    const StepOutcome outcome = OutcomeOfStep(function, 0, call, answer);
+    if (!outcome.completion || outcome.understood.grade == Understanding::kMisfit) return "unknown";
+    const Completion& done = *outcome.completion;
+    if (done.outcome != Outcome::kOk) return "refused";
+    if (!reads) return "stored";
+    return done.value.is_null() ? "absent" : PlainText(done.value);
+  }
+
+  std::string Rules() const { return DumpJson(draft_.json["client"].front()); }
+
+ private:
+  Response ResponseOf(const Json& parts) const {
+    const int status = parts[0];
+    Response response = {Response::kOtherError, status, status, "", parts[1], parts[2]};
+    if (status == 0 || status == 200) response.sense = Response::kSuccess;
+    if (status == 5 || status == 404) response.sense = Response::kNotFound;
+    if (transport_ == "grpc") response.status_in_file = GrpcStatusNames().at(status);
+    return transport_ == "lines" ? Response{.body = parts[1]} : response;
+  }
+
+  std::string transport_;
+  TemporaryDirectory folder_;
+  Draft draft_ = {folder_.path(), {1}};
+  ClientTable table_;
+};
+
+/// CLEAVE_DIALECTS="FIRST COUNT" chooses other dialects.
+TEST(DrawnDialects, AreLearnedOrLeftToTheUser) {
+  const TemporaryDirectory folder;
+  const std::string script =
+      std::filesystem::path(__FILE__).parent_path() / "../../tests/described/testdata/dialects.py";
+  const std::string lines = folder / "dialects";
+  const std::string usual = getenv("CLEAVE_NIGHTLY") != nullptr ? "0 1000" : "0 100";
+  const std::string draw =
+      "python3 -B '" + script + "' ${CLEAVE_DIALECTS:-" + usual + "} >" + lines;
+  ASSERT_EQ(std::system(draw.c_str()), 0);
+  int dialects = 0, unclear = 0, surprised = 0;
+  std::ifstream file(lines);
+  for (std::string line; std::getline(file, line); ++dialects) {
+    const Json drawn = ParseJson(line);
+    SpokenDialect dialect(drawn["transport"], drawn["proto"]);
+    if (const std::string doubt = dialect.Learn(drawn["calls"]); !doubt.empty()) {
+      std::cout << drawn["seed"] << ": " << doubt << "\n";
+      ++unclear;
+      continue;
+    }
+    bool unknown = false;
+    for (const Json& one : drawn["fresh"]) {
+      const std::string meaning = dialect.Meaning(one["reads"], one["key"], one["response"]);
+      // New words in the place of a value may be damage, so a run must not call them a refusal.
+      if (meaning == "unknown" && one["new"] == true) {
+        unknown = true;
+        continue;
+      }
+      EXPECT_EQ(Json(meaning), one[one["meaning"] == "value" ? "value" : "meaning"])
+          << "seed " << drawn["seed"] << ": " << one << " by " << dialect.Rules();
+    }
+    surprised += int{unknown};
+  }
+  std::cout << dialects << " dialects, " << unclear << " left to the user, " << surprised
+            << " in which a new refusal makes a run unknown\n";
+  EXPECT_LT(20 * unclear, dialects);
+}
+
+/// n1 serves, and n2 is cut off. All responses have status 200, which is the hardest case.
+Json CallsOfOneKey(const std::string& stored, const std::string& value, const std::string& absent,
+                   const std::string& cut_off) {
+  return {{"n1", "k1", "", true, 200, absent, ""},
+          {"n1", "k1", "73401", true, 200, stored, ""},
+          {"n1", "k1", "", true, 200, value, ""},
+          {"n2", "k2", "73402", false, 200, cut_off, ""},
+          {"n2", "k1", "", false, 200, cut_off, ""}};
+}
+
+TEST(LearnedRules, TellValuesAbsenceAndRefusalsApart) {
+  const std::vector<std::array<std::string, 4>> stores = {
+      {"", "73401", "", "not the leader"},
+      {"", R"({"k1": "73401"})", R"({"k1": ""})", R"({"error": "no leader"})"},
+      {"set k1 at index 4", "k1 = 73401 (v4)", "key k1 not found", "ask 9002"},
+      {"OK", "k1\n73401", "", "Error: deadline"},
+      {R"({"code": "success"})", R"({"code": "success", "data": {"value": 73401}})",
+       R"({"code": "fail", "data": {"key": "k1"}})",
+       R"({"code": "fail", "data": {"key": "k1", "message": "http://localhost:5000"}})"},
+      {R"({"r": [{"rows": 1}]})", R"({"r": [{"c": ["v"], "values": [[73401]]}]})",
+       R"({"r": [{"c": ["v"]}]})", R"({"r": [{"error": "locked"}]})"},
+      {R"({"r": "OK"})", R"({"r": "73401"})", R"({"r": "nil"})", R"({"r": "busy"})"},
+      {R"({"index": 4})", R"({"v": 73401})", "{}", R"({"message": "ask another node"})"}};
+  for (const auto& [stored, value, absent, refusal] : stores) {
+    SpokenDialect store("http");
+    ASSERT_EQ(store.Learn(CallsOfOneKey(stored, value, absent, refusal)), "");
+    SCOPED_TRACE(store.Rules());
+    EXPECT_EQ(store.Meaning(false, "k1", {200, stored, ""}), "stored");
+    EXPECT_EQ(store.Meaning(true, "k1", {200, value, ""}), "73401");
+    EXPECT_EQ(store.Meaning(true, "k1", {200, absent, ""}), "absent");
+    for (const bool reads : {true, false}) {
+      EXPECT_EQ(store.Meaning(reads, "k1", {200, refusal, ""}), "refused");
+    }
+  }
+}
+
+TEST(LearnedRules, ALostWriteAndAStaleReadTeachNothing) {
+  const std::string calm = R"({"ok": true, "down": []})", cut_off = R"({"ok": true, "down": [1]})";
+  Json calls = CallsOfOneKey(calm, R"({"ok": true, "v": 73401, "down": []})", calm, cut_off);
+  calls.push_back({"n3", "k1", "", false, 200, R"({"ok": true, "v": 73401, "down": [2]})", ""});
+  SpokenDialect store("http");
+  ASSERT_EQ(store.Learn(calls), "");
+  EXPECT_EQ(store.Meaning(false, "k5", {200, cut_off, ""}), "stored");
+  EXPECT_EQ(store.Meaning(true, "k5", {200, cut_off, ""}), "absent");
+  EXPECT_EQ(store.Meaning(false, "k5", {200, R"({"ok": false})", ""}), "refused");
+}
+
+TEST(LearnedRules, AnErrorWhoseWriteArrivesIsNoSuccess) {
+  const std::string error = R"({"ok": false})";
+  Json calls = CallsOfOneKey(R"({"ok": true})", "73401", "", error);
+  calls.push_back({"n1", "k2", "", false, 200, "73402", ""});
+  SpokenDialect store("http");
+  ASSERT_EQ(store.Learn(calls), "");
+  EXPECT_EQ(store.Meaning(false, "k5", {200, error, ""}), "refused");
+}
+
+TEST(LearnedRules, AnotherKeysResponseHasAValue) {
+  SpokenDialect store("lines");
+  ASSERT_EQ(store.Learn(CallsOfOneKey("OK", "VALUE k1 73401", "NONE", "ERROR")), "");
+  EXPECT_EQ(store.Meaning(true, "k5", {0, "VALUE k0 71", ""}), "71");
+  EXPECT_EQ(store.Meaning(true, "k5", {0, "VALUE k5 junk", ""}), "unknown");
+}
+
+}  // namespace
+}  // namespace cleave

@@ -1,0 +1,146 @@
+"""dialects_test.py CLEAVE [CLASS]: what `init` learns from a store, and what a run makes of it.
+
+CLEAVE_DIALECTS="FIRST COUNT" chooses other dialects.
+"""
+import itertools
+import os
+import shutil
+
+from described_test import CALM, HERE, Case
+from testdata.dialects import Dialect
+
+from scripted_test import needs_namespaces, run, run_and_report
+
+KVCTL = """\
+    #!/bin/bash
+    exec 3<>"/dev/tcp/$1/$2" && echo "DO $3" >&3 || exit 9
+    { read -r status && read -r body && read -r errors; } <&3 || exit 9
+    printf %s "$body"; printf %s "$errors" >&2; exit "$status"
+    """
+CLIENTS = {"http": "curl localhost:9001/%s", "lines": "echo DO %s | nc localhost 9001",
+           "command": "./kvctl localhost 9001 %s"}
+CUT = {"faults": [{"after": {"ok": 20}, "f": "start-partition",
+                   "value": {"groups": [["n1"], ["n2", "n3"]]}},
+                  {"after": {"ok": 100}, "f": "stop-partition"}]}
+
+
+class InitCase(Case):
+    def setUp(self):
+        needs_namespaces()
+        super().setUp()
+
+    def init(self, code, start, write, read, ports="9001"):
+        (self.folder / "kv.json").unlink(missing_ok=True)
+        said = self.cleave(code, "init", "kv", "--ports", ports, "--start", start,
+                           "--write", write, "--read", read)
+        if "logs are in " in said:
+            shutil.rmtree(said.split("logs are in ")[1].split()[0])
+        return " ".join(said.split())
+
+
+class Drawn(InitCase):
+    def test_a_correct_store_passes_and_a_broken_one_fails(self):
+        for name in "dialects.py", "dialect_store.py":
+            shutil.copy(HERE / "testdata" / name, self.folder)
+        (self.folder / self.write("kvctl", KVCTL)).chmod(0o755)
+        usual = "5000 30" if "CLEAVE_NIGHTLY" in os.environ else "5000 3"
+        first, count = map(int, os.environ.get("CLEAVE_DIALECTS", usual).split())
+        seeds = (seed for seed in itertools.count(first) if Dialect(seed).transport in CLIENTS)
+        for seed in itertools.islice(seeds, count):
+            client = CLIENTS[Dialect(seed).transport]
+            for code, mode in enumerate(["correct", "broken"]):
+                with self.subTest(seed=seed, mode=mode):
+                    self.init(0, f"python3 -S dialect_store.py {{port}} {seed} {mode}",
+                              client % "{key}/{value}", client % "{key}", "9001,9002,9003")
+                    print(seed, mode, (self.folder / "kv.json").read_text().split('"client"')[1])
+                    self.cleave(code, "test", "kv.json", "--schedule", self.write("cut.json", CUT),
+                                "--ops", 250, "--rate", 50, "--concurrency", 6, "--seed", 1)
+
+
+# It answers each request with the result of `answer(request)`, which each test defines.
+WEB = """
+import base64, http.server, json, re, ssl, sys, time
+data, born = {}, time.time()
+%s
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.body = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
+        status, text = answer(self)
+        head = f"HTTP/1.0 {status} X\\r\\nContent-Length: {len(text)}\\r\\n\\r\\n"
+        self.wfile.write((head + text).encode())
+    do_POST = do_GET
+def usual(key, value=None):
+    if value: data[key] = value
+    return (200, "OK" if value else data[key]) if key in data else (404, "no")
+http.server.HTTPServer.request_queue_size = 64
+server = http.server.HTTPServer(("127.0.0.1", int(sys.argv[1])), Handler)
+if "tls" in sys.argv:
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain("cert.pem", "key.pem")
+    server.socket = tls.wrap_socket(server.socket, server_side=True)
+server.serve_forever()
+"""
+START, WRITE, READ = "python3 kv.py {port}", "curl localhost:9001/{key} -d {value}", \
+    "curl localhost:9001/{key}"
+
+
+class Ordinary(InitCase):
+    def serve(self, *lines):
+        self.write("kv.py", WEB % "\n    ".join(["def answer(r):", *lines]))
+
+    def passes(self, *options):
+        self.cleave(0, "test", "kv.json", *CALM, "--ops", 100, *options)
+
+    def test_a_late_shard_teaches_nothing_and_large_values_fit(self):
+        self.serve('if r.path[-1] in "02" and time.time() < born + 2: return 503, "no leader"',
+                   "return usual(r.path, r.body)")
+        self.init(0, START, WRITE, READ)
+        self.assertNotIn("503", (self.folder / "kv.json").read_text())
+        self.cleave(0, "test", "kv.json", *CALM, "--ops", 400, "--rate", 100, "--value-size", 2000)
+
+    def test_a_refusal_in_the_words_of_an_absent_key_is_left_to_the_user(self):
+        self.serve('return usual(r.path, r.body) if "9001" in sys.argv else (404, "no")')
+        said = self.init(255, START, WRITE, READ, "9001,9002")
+        self.assertIn("written key on n2 got status 404: no a read of an absent key on n1", said)
+        self.assertIn('in place of the "?"', self.cleave(254, "test", "kv.json"))
+
+    def test_fixed_ids_are_named_and_their_placeholders_work(self):
+        self.serve("if not r.body: return usual(r.path)",
+                   "value, client, number = json.loads(r.body)",
+                   'if number <= data.get(client, 0): return 200, "OK"',
+                   "data[client] = number", "return usual(r.path, str(value))")
+        write = "curl localhost:9001/{key} -d '[{value},%s]'"
+        self.assertIn("{request_number}", self.init(255, START, write % "1,1", READ))
+        self.init(0, START, write % "{client_number},{request_number}", READ)
+        self.passes()
+
+    def test_a_request_is_what_curl_would_send(self):
+        self.serve('assert r.headers["Host"] == "localhost:9001" and "{" not in r.path',
+                   'if not r.body: return usual(re.search("=%7B(.*)%7Bvalue%7D%7D", r.path)[1])',
+                   'sent = json.loads(r.body)', 'assert sent["q"] == "{put{ok}}"',
+                   'return usual(base64.b64decode(sent["k"], validate=True).decode(), sent["v"])')
+        run("openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", "key.pem",
+            "-out", "cert.pem", "-subj", "/CN=localhost", cwd=self.folder, check=True)
+        curl = "curl --cacert cert.pem https://localhost:9001/ "
+        self.init(0, START + " tls",
+                  curl + """-d '{"k": "{key:base64}", "v": "{value}", "q": "{put{ok}}"}'""",
+                  curl + "-G --data-urlencode 'q={{key}{value}}'")
+
+
+class RealStores(InitCase):
+    def test_a_value_in_a_later_line_is_found(self):
+        nc = "printf '%s' | nc localhost 9001"
+        self.init(0, "redis-server --port 9001 --appendonly yes", nc % r"SET {key} {value}\r\n",
+                  nc % r"GET {key}\r\n")
+        self.cleave(0, "test", "kv.json", *CALM, "--ops", 200, "--value-size", 30000)
+
+    def test_etcd_gets_a_file_that_fits_its_schema(self):
+        shutil.copy(HERE / "testdata/etcd_kv.proto", self.folder)
+        call = "grpcurl -plaintext -proto etcd_kv.proto -d '%s' localhost:2379 etcdserverpb.KV/%s"
+        self.init(0, "etcd", call % ('{"key": "{key}", "value": "{value}"}', "Put"),
+                  call % ('{"key": "{key}"}', "Range"), "2379")
+        self.cleave(0, "test", "kv.json", *CALM, "--ops", 200)
+
+
+if __name__ == "__main__":
+    run_and_report()
