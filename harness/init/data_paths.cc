@@ -80,7 +80,7 @@ class DataChoices {
       RE2::Replace(&text, R"(^\{home\})", "~");
       RE2::Replace(&text, R"(^\{dir\})", ".");
       RE2::GlobalReplace(&text, R"(\{\w+\})", "*");
-      named_.insert(names_.PathOf(text).lexically_normal());
+      if (text != "*") named_.insert(names_.PathOf(text).lexically_normal());
     }
     // The standards XDG and FHS give these to all programs.
     for (const char* name :
@@ -108,6 +108,17 @@ class DataChoices {
     return survey_.written.contains(file) && !survey_.in_service.contains(file) && IsTextFile(file);
   }
 
+  /// The folders that a start command names, and that have old files but no source.
+  UserPaths NamedFolders() const {
+    UserPaths folders;
+    for (const fs::path& word : named_) {
+      const fs::path path = word.has_filename() ? word : word.parent_path();
+      if (IsCommon(path) || FilesHiddenBy(path).empty() || HidesSource(path)) continue;
+      if (std::error_code none; !is_regular_file(path, none)) folders.insert(path / "");
+    }
+    return folders;
+  }
+
   std::set<std::string> Names(const UserPaths& paths) const {
     std::set<std::string> names;
     for (const fs::path& path : paths) names.insert(names_.NameOf(path));
@@ -117,9 +128,16 @@ class DataChoices {
  private:
   enum Reach : uint8_t { kEmptyFolders, kNoFolders, kFiles, kOnlyNew };
 
+  bool IsCommon(const fs::path& place) const {
+    const auto inside = [&](const fs::path& folder) { return LiesIn(folder, place.native()); };
+    return std::ranges::any_of(common_, inside);
+  }
+
   /// The user has committed the file or named it in a command, or it is a program.
   bool IsSource(const fs::path& file) const {
     if (survey_.in_service.contains(file)) return false;
+    // A database may leave its main file alone until a checkpoint.
+    if (survey_.written.contains(file) && !IsTextFile(file)) return false;
     const auto names = [&](const fs::path& word) {
       return std::ranges::equal(file, word, [](const fs::path& name, const fs::path& pattern) {
         return NameFitsPattern(name.native(), pattern.native());
@@ -151,8 +169,7 @@ class DataChoices {
     fs::path place;
     for (const fs::path& name : written) {
       place /= name;
-      const auto inside = [&](const fs::path& folder) { return LiesIn(folder, place.native()); };
-      if (std::ranges::any_of(common_, inside)) continue;
+      if (IsCommon(place)) continue;
       std::error_code none;
       const bool is_old = exists(symlink_status(place, none));
       if (is_old && (reach == kOnlyNew || HidesSource(place))) continue;
@@ -188,6 +205,18 @@ bool WorksAsWell(const FileSurvey& trial, const FileSurvey& first) {
          (!trial.in_service.empty() || first.in_service.empty());
 }
 
+/// A server may refuse old data before it has written anything.
+void TryWithoutNamedFolders(const std::function<FileSurvey(const Draft&)>& survey, Draft* draft,
+                            FileSurvey* first) {
+  if (first->seen.started) return;
+  const DataChoices choices(*draft, *first);
+  Draft other = *draft;
+  other.json["data_paths"] = choices.Names(choices.NamedFolders());
+  if (other.json["data_paths"].empty()) return;
+  const FileSurvey trial = survey(other);
+  if (trial.seen.started) std::tie(*draft, *first) = std::tie(other, trial);
+}
+
 /// A client's command may need a socket or a token that its server has made.
 void TryClientsOnNodes(const std::function<FileSurvey(const Draft&)>& survey, Draft* draft,
                        FileSurvey* first) {
@@ -204,6 +233,7 @@ void TryClientsOnNodes(const std::function<FileSurvey(const Draft&)>& survey, Dr
 
 Rehearsal FindDataPaths(const std::function<FileSurvey(const Draft&)>& survey, Draft* draft) {
   FileSurvey first = survey(*draft);
+  TryWithoutNamedFolders(survey, draft, &first);
   TryClientsOnNodes(survey, draft, &first);
   const DataChoices choices(*draft, first);
   const Draft plain = *draft;
@@ -229,6 +259,10 @@ Rehearsal FindDataPaths(const std::function<FileSurvey(const Draft&)>& survey, D
     *draft = tried;
     chosen = trial.seen;
     if (!lacks_configuration) break;
+  }
+  if (chosen && !chosen->started) {
+    chosen->Add(Rehearsal::kNote, "start",
+                R"(the server sees your files. If it refuses old data, add that to "data_paths")");
   }
   return chosen.value_or(first.seen);
 }

@@ -4,6 +4,7 @@ import os
 import shutil
 import signal
 import socket
+import sqlite3
 import subprocess
 import sys
 import time
@@ -120,6 +121,14 @@ class Views(Project):
     def test_an_old_log_excuses_no_bug(self):
         self.run_store(1, store("echo started >>old/file", nodes=2), *CALM)
 
+    def test_a_client_sees_the_files_of_its_node_only_on_request(self):
+        for asked in False, True:
+            file = store("touch token", clients_see_node_files=asked,
+                         audit={"integrity": ["sh", "-c", "cp token $CLEAVE_SCRATCH/"]})
+            line = f"[ {'' if asked else '!'} -e token ] && curl -fs {URL} -d {{value}}"
+            file["client"]["register"]["write"] = {"command": ["sh", "-c", line]}
+            self.assertIn("integrity", self.run_store(0, file, *FEW))
+
     def test_a_kill_of_cleave_changes_nothing(self):
         before = self.tree()
         run = self.start("test", self.write("store.json", store("rm -r old; touch {logs}/up")))
@@ -168,6 +177,16 @@ class Drafts(Project):
     def test_a_folder_that_the_server_needs_loses_only_its_data(self):
         self.write("data/settings", "needed")
         self.assertEqual(self.data_paths("cat data/settings", "data/journal"), ["data/journal"])
+
+    def test_a_server_that_refuses_old_data_gets_none(self):
+        self.assertEqual(self.data_paths("[ ! -e $1/journal ] || [ -e $1/j ]", "$1/j", "data"),
+                         ["data/"])
+
+    def test_a_named_database_is_hidden_although_only_its_log_grows(self):
+        old = sqlite3.connect(self.folder / "kv.db")
+        old.executescript("create table kv(k primary key, v); insert into kv values ('k0', '7')")
+        old.close()
+        self.assertIn("kv.db", self.data_paths("", "$1", "kv.db"))
 
     def test_data_from_after_init_is_hidden_in_any_folder(self):
         outside = f"/var/lib/{self.top.name}"
