@@ -184,15 +184,16 @@ std::optional<int64_t> FirstWriteBetween(const History& history, int64_t begin, 
 /// It asks for less service than it got, so that an equally fast machine keeps the recorded times.
 void KeepWaitsForService(const History& history, const MainPhase& phase, Schedule* schedule) {
   constexpr int64_t kRace = 100 * kMillisecond;  // steps that are closer keep their distance
-  std::optional<int64_t> healed = 0;
+  constexpr int64_t kNotHealed = -1;
+  int64_t healed = 0;
   for (ScheduledFault& fault : schedule->faults) {
-    if (healed && fault.at - *healed >= kRace && !fault.after && fault.at <= phase.length) {
+    if (healed != kNotHealed && fault.at - healed >= kRace && !fault.after &&
+        fault.at <= phase.length) {
       const int64_t at = phase.begin + fault.at;
-      const std::optional<int64_t> wrote = FirstWriteBetween(history, phase.begin + *healed, at);
+      const std::optional<int64_t> wrote = FirstWriteBetween(history, phase.begin + healed, at);
       if (wrote) fault.served = std::min((at - *wrote) / 2, kSecond);
     }
-    healed.reset();
-    if (fault.f.starts_with("stop-")) healed = fault.at;
+    healed = fault.f.starts_with("stop-") ? fault.at : kNotHealed;
   }
 }
 

@@ -63,7 +63,7 @@ class Selftest(unittest.TestCase):
     def runs(self, *options, code=0):
         ran = self.write("ran", "")
         done = subprocess.run([self.root / "cleave", "selftest", *options], text=True,
-                              env={"PATH": f"{self.root}/tools:{os.environ['PATH']}"},
+                              env={"PATH": f"{self.root}/tools:/usr/bin:{os.environ['PATH']}"},
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.output = done.stdout
         self.assertEqual(done.returncode, code, self.output)

@@ -141,8 +141,8 @@ class ClientRehearsal {
         if (done.outcome == Outcome::kOk) acknowledged_[node] = ops.at(node);
         if (done.outcome != Outcome::kOk) last = done;
       }
-      if (serves || RehearsalClock::now() > end) break;
-      serves = co_await Serves();
+      if ((serves && !acknowledged_.empty()) || RehearsalClock::now() > end) break;
+      if (!serves) serves = co_await Serves();
       co_await Sleep(kBetweenTries);
     }
     if (acknowledged_.empty()) {

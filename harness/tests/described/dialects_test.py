@@ -43,7 +43,7 @@ class Drawn(InitCase):
         for name in "dialects.py", "dialect_store.py":
             shutil.copy(HERE / "testdata" / name, self.folder)
         (self.folder / self.write("kvctl", KVCTL)).chmod(0o755)
-        usual = "5000 30" if "CLEAVE_NIGHTLY" in os.environ else "5000 3"
+        usual = "5000 30" if "CLEAVE_NIGHTLY" in os.environ else "5000 2"
         first, count = map(int, os.environ.get("CLEAVE_DIALECTS", usual).split())
         seeds = (seed for seed in itertools.count(first) if Dialect(seed).transport in CLIENTS)
         for seed in itertools.islice(seeds, count):

@@ -318,6 +318,8 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
       std::vector<std::string> known = of_node;
       known.insert(known.end(), form.given.begin(), form.given.end());
       for (const auto& [name, text] : out.environment) known.push_back(name);
+      if (form.field.starts_with("client."))
+        known.insert(known.end(), {kClientNumber, kRequestNumber});
       for (const std::string& name : form.needed) require(form.field, {"{" + name + "}"}, known);
       if (form.bare) require(form.field, {form.path}, known);
     }
