@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "harness/run/generators/generator_parts.h"
+#include "workloads/types/written_once.h"
 
 namespace cleave {
 namespace {
@@ -40,12 +41,19 @@ std::vector<int64_t> SampleOfAllAges(int64_t groups, int64_t most, uint64_t seed
 
 void FinalSweep::Note(const Op& op) {
   ++operations_;
+  if (how_.write_once && NumberOfKey(op.key) >= kFirstKeyWrittenOnce) return;
   if (op.f != "txn") {
     keys_ = std::max(keys_, NumberOfKey(op.key) + 1);
     return;
   }
   for (const Json& micro : op.value) keys_ = std::max(keys_, NumberOfKey(micro[1]) + 1);
 }
+
+bool FinalSweep::WritesOnce(const Op& op) const {
+  return how_.write_once && !op.value.is_null() && NumberOfKey(op.key) >= kFirstKeyWrittenOnce;
+}
+
+void FinalSweep::KeepWrittenOnce(const Op& op) { written_once_.push_back(NumberOfKey(op.key)); }
 
 bool FinalSweep::IsAnswer(const GeneratorEvent& event) const {
   return event.type == EventType::kOk ||
@@ -60,7 +68,11 @@ void FinalSweep::Begin() {
   if (!readers_.empty()) return;
   const int64_t old =
       std::max<int64_t>(0, groups() - std::max(how_.live, kNewestKeys / how_.width));
-  const std::vector<int64_t> sample = SampleOfAllAges(old, kMostGroupsReadBack, options_.seed);
+  std::vector<int64_t> sample =
+      SampleOfAllAges(old + std::ssize(written_once_), kMostGroupsReadBack, options_.seed);
+  for (int64_t& group : sample) {
+    if (group >= old) group = written_once_[group - old];
+  }
   // Threads are assigned to the nodes in turn, so `nodes` of them in a row reach every node.
   const int nodes = options_.nodes;
   const int teams = std::max(1, options_.concurrency / nodes);
@@ -114,10 +126,11 @@ void FinalSweep::Update(const GeneratorEvent& event) {
 
 KeyCoverage FinalSweep::Coverage() const {
   const auto keys = [this](int64_t group) {
-    return std::min(how_.width, keys_ - group * how_.width);
+    return group >= kFirstKeyWrittenOnce ? 1 : std::min(how_.width, keys_ - group * how_.width);
   };
   KeyCoverage coverage;
-  coverage.used = keys_;
+  coverage.written_once = std::ssize(written_once_);
+  coverage.used = keys_ + coverage.written_once;
   for (const int64_t group : read_) coverage.read += keys(group);
   for (const int64_t group : refused_)
     coverage.unreadable += read_.contains(group) ? 0 : keys(group);

@@ -19,6 +19,11 @@ class FinalSweep {
   int64_t groups() const { return (keys_ + how_.width - 1) / how_.width; }
   /// Takes every invocation, to learn which keys exist.
   void Note(const Op& op);
+  /// Whether ReadBack::write_once has made it.
+  bool WritesOnce(const Op& op) const;
+  /// Takes such a write if it may have happened. Its key's number then serves as that of a group.
+  void KeepWrittenOnce(const Op& op);
+  const std::vector<int64_t>& written_once() const { return written_once_; }
   Op Read(int64_t group) const { return how_.read(group, operations_); }
   bool IsAnswer(const GeneratorEvent& event) const;
 
@@ -40,6 +45,7 @@ class FinalSweep {
   const WorkloadOptions options_;
   const ReadBack how_;
   int64_t keys_ = 0, operations_ = 0;
+  std::vector<int64_t> written_once_;
   std::vector<Reader> readers_;  // by thread
   std::set<int64_t> read_, refused_;
 };

@@ -4,6 +4,7 @@
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/final_sweep.h"
 #include "workloads/recent_keys.h"
+#include "workloads/types/written_once.h"
 
 namespace cleave {
 namespace {
@@ -13,6 +14,9 @@ constexpr int64_t kRevisitUsually = 50, kRevisitAfterFault = 10;
 /// A fault is recent until the store has answered this many operations.
 constexpr int64_t kAnswersAfterFault = 500;
 constexpr int64_t kRecentGroups = 6;
+/// At first, one of so many operations writes a key once, so that even a short stretch of a log has
+/// one. All are read at the end, so the gap grows: n operations leave at most 7 √n such keys.
+constexpr int64_t kFirstGapOfWritesOnce = 6, kKeysPerLongerGap = 25;
 constexpr int64_t kSweepTime = 120 * kSecond;
 
 struct ReadBackState {
@@ -20,6 +24,7 @@ struct ReadBackState {
   bool revisit = true;
   uint64_t seed = 0;
   int64_t invoked = 0, alert = 0;  // alert: answers until the last fault is no longer recent
+  int64_t writes_once = 0, write_once_at = kFirstGapOfWritesOnce;  // the latter counts as `invoked`
 };
 using SharedReadBack = std::shared_ptr<ReadBackState>;
 
@@ -30,14 +35,9 @@ class Revisits : public gen::Wrapper {
       : Wrapper(std::move(g)), state_(std::move(state)) {}
 
   Step Next(const Context& context, const GeneratorPtr& self) const override {
-    const int64_t old = state_->sweep.groups() - state_->sweep.how().live;
-    const int64_t every = state_->alert > 0 ? kRevisitAfterFault : kRevisitUsually;
-    if (state_->revisit && old > 0 && state_->invoked % every == 0 && !context.free.empty()) {
-      Random random(state_->seed + static_cast<uint64_t>(state_->invoked));
-      // A fault loses the newest writes most often.
-      const bool recent = state_->alert > 0 && old > kRecentGroups && random.Chance(0.5);
-      const int64_t group = random.Between(recent ? old - kRecentGroups : 0, old - 1);
-      return gen::Emit(context, state_->sweep.Read(group), self);
+    if (!context.free.empty()) {
+      if (std::optional<Op> op = DueRevisit()) return gen::Emit(context, std::move(*op), self);
+      if (std::optional<Op> op = DueWriteOnce()) return gen::Emit(context, std::move(*op), self);
     }
     Step step = gen::Ask(g_, context);
     step.next = With(std::move(step.next));
@@ -51,10 +51,41 @@ class Revisits : public gen::Wrapper {
       state_->sweep.Note(*event.op);
     }
     if (event.type == EventType::kOk) --state_->alert;
+    if (state_->sweep.WritesOnce(*event.op)) NoteWriteOnce(event);
     return Wrapper::Update(context, event, self);
   }
 
  private:
+  std::optional<Op> DueRevisit() const {
+    const int64_t every = state_->alert > 0 ? kRevisitAfterFault : kRevisitUsually;
+    if (!state_->revisit || state_->invoked % every != 0) return std::nullopt;
+    const FinalSweep& sweep = state_->sweep;
+    Random random(state_->seed + static_cast<uint64_t>(state_->invoked));
+    const bool once = !sweep.written_once().empty() && random.Chance(0.5);
+    const int64_t old = once ? std::ssize(sweep.written_once()) : sweep.groups() - sweep.how().live;
+    if (old <= 0) return std::nullopt;
+    // A fault loses the newest writes most often.
+    const bool recent = state_->alert > 0 && old > kRecentGroups && random.Chance(0.5);
+    const int64_t place = random.Between(recent ? old - kRecentGroups : 0, old - 1);
+    return sweep.Read(once ? sweep.written_once()[place] : place);
+  }
+
+  std::optional<Op> DueWriteOnce() const {
+    const auto& write = state_->sweep.how().write_once;
+    if (!write || state_->invoked < state_->write_once_at) return std::nullopt;
+    if (state_->writes_once == kMostKeysWrittenOnce) return std::nullopt;
+    return write(kFirstKeyWrittenOnce + state_->writes_once);
+  }
+
+  /// Followers may refuse most of these writes, and such keys are not worth a read.
+  void NoteWriteOnce(const GeneratorEvent& event) const {
+    if (event.type == EventType::kFail) return;
+    if (event.type != EventType::kInvoke) return state_->sweep.KeepWrittenOnce(*event.op);
+    const int64_t kept = std::ssize(state_->sweep.written_once());
+    ++state_->writes_once;
+    state_->write_once_at = state_->invoked + kFirstGapOfWritesOnce + kept / kKeysPerLongerGap - 1;
+  }
+
   GeneratorPtr With(GeneratorPtr g) const override {
     return g ? std::make_shared<Revisits>(state_, std::move(g)) : nullptr;
   }
@@ -94,7 +125,9 @@ void AddReadBack(const WorkloadOptions& options, ReadBack how, Workload* workloa
 
 void WriteUsedKeys(std::function<Op(int64_t key, int64_t n)> write, Workload* workload) {
   workload->write_used_keys = [write = std::move(write), coverage = workload->coverage](int64_t n) {
-    const int64_t keys = coverage().used, newest = std::min(keys, kMostKeysWrittenAgain / 5);
+    const KeyCoverage covered = coverage();
+    const int64_t keys = covered.used - covered.written_once;
+    const int64_t newest = std::min(keys, kMostKeysWrittenAgain / 5);
     const int64_t old = keys - newest, sample = std::min(old, kMostKeysWrittenAgain - newest);
     std::vector<Op> ops;
     for (int64_t i = 1; i <= newest; ++i) ops.push_back(write(keys - i, n++));

@@ -15,6 +15,8 @@ struct ReadBack {
   std::function<Op(int64_t group, int64_t n)> read = nullptr;
   /// The operation is a write that the store must refuse.
   bool by_refusal = false;
+  /// If it is set, some operations write a key that nothing else writes. It needs a width of 1.
+  std::function<Op(int64_t key)> write_once = nullptr;
 };
 
 /// The final reads of a longer run are a sample of this many groups.

@@ -4,7 +4,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "workloads/built_in.h"
 #include "workloads/simulated_test.h"
+#include "workloads/types/written_once.h"
 
 namespace cleave {
 namespace {
@@ -86,6 +88,59 @@ TEST(ReadBack, OldKeysAreRevisitedAboveAllAfterAFault) {
     }
     EXPECT_EQ(revisits, fault ? 49 : 9);
   }
+}
+
+TEST(ReadBack, SomeKeysAreWrittenOnceAllThroughTheRunAndReadOnEveryNode) {
+  const Workload workload =
+      FindWorkload("register")->make({.concurrency = 10, .writes_once = true});
+  const auto events = Invocations(workload, 5000);
+  std::vector<SimulatedEvent> writes;
+  size_t last = 0, reads = 0;
+  for (size_t i = 0; i < events.size(); ++i) {
+    if (!IsKeyWrittenOnce(events[i].op.key.get<std::string>())) continue;
+    reads += events[i].op.f == "read";
+    if (events[i].op.f == "read") continue;
+    EXPECT_LT(i - std::exchange(last, i), 25u);
+    writes.push_back(events[i]);
+  }
+  EXPECT_GT(last, 4975u);
+  EXPECT_GT(reads, 20u);
+  EXPECT_LT(writes.size(), 500u);  // The contended keys keep most operations.
+  EXPECT_EQ(KeyNumbers(writes).size(), writes.size());
+
+  writes.resize(writes.size() - 2);  // The simulation may end before their responses.
+  const auto final_reads = FinalInvocations(workload, Perfect());
+  for (int node = 0; node < 5; ++node)
+    EXPECT_TRUE(std::ranges::includes(KeyNumbers(final_reads, node), KeyNumbers(writes)));
+  EXPECT_EQ(workload.coverage().read, workload.coverage().used);
+  for (const Op& op : workload.write_used_keys(1))
+    EXPECT_LT(std::stoll(op.key.get<std::string>().substr(1)), 40);
+}
+
+TEST(ReadBack, AKeyThatIsWrittenOnceIsRecognisedByItsName) {
+  const int64_t end = kFirstKeyWrittenOnce + kMostKeysWrittenOnce;
+  for (const int64_t key : {kFirstKeyWrittenOnce, end - 1})
+    EXPECT_TRUE(IsKeyWrittenOnce("k" + std::to_string(key)));
+  for (const int64_t key : {int64_t{12}, kFirstKeyWrittenOnce - 1, end})
+    EXPECT_FALSE(IsKeyWrittenOnce("k" + std::to_string(key)));
+}
+
+TEST(Conflicts, TheOnlyClientThatHasDeletedAKeyReadsItAndWritesItSecondsLater) {
+  Workload workload = Make("register");
+  MakeConflicts({.concurrency = 10}, &workload);
+  workload.generator = gen::Delay(10 * kMillisecond, workload.generator);
+  std::map<Json, std::vector<SimulatedEvent>> deletes;
+  std::map<int32_t, Op> previous;
+  int revived = 0;
+  for (const SimulatedEvent& e : Invocations(workload, 2000)) {
+    const Op before = std::exchange(previous[e.thread], e.op);
+    std::vector<SimulatedEvent>& of_key = deletes[e.op.key];
+    if (e.op.f == "delete") of_key.push_back(e);
+    if (e.op.f != "write" || before.f != "read" || before.key != e.op.key) continue;
+    revived += of_key.size() == 1 && of_key[0].thread == e.thread &&
+               e.time > of_key[0].time + 2 * kSecond;
+  }
+  EXPECT_GT(revived, 5);
 }
 
 }  // namespace

@@ -11,6 +11,8 @@
 //
 // If the target has deletes, they replace a third of the writes in every third key. All deletes
 // store the same value, so these keys need a search.
+//
+// In these keys the next write hides a loss. So some operations write further keys, each only once.
 #include <algorithm>
 
 #include "harness/run/generators/generator_parts.h"
@@ -24,6 +26,7 @@ namespace {
 constexpr int64_t kOpsPerKey = 150;
 constexpr int kThreadsPerKey = 5;
 constexpr int64_t kKeysInConflict = 3, kOpsInConflict = 16;
+constexpr int64_t kKeysPerRevival = 4, kLongestTimeAsTombstone = 4 * kSecond;
 
 enum class Kind { kRead, kWrite, kCas, kDelete };
 
@@ -92,6 +95,10 @@ GeneratorPtr KeyGenerator(RegisterMix mix, int64_t key, int64_t operations) {
 
 /// Clients of all nodes race on a few keys, which then rest, so that no later write hides a
 /// divergence. Most updates follow a read on their own node, so they replace a value knowingly.
+///
+/// A tombstone must not beat a later write. All deletes look alike, so that can be proved only if a
+/// single node has deleted the key. Some keys are therefore left to one client once they rest. It
+/// deletes such a key, and writes it again when the tombstone has had time to spread.
 class Conflicts : public Generator {
  public:
   Conflicts(const WorkloadOptions& options, int64_t live, bool deletes)
@@ -104,7 +111,9 @@ class Conflicts : public Generator {
     Step blocked;
     if (gen::Blocked(context, self, &blocked)) return blocked;
     const auto next = std::make_shared<Conflicts>(*this);
-    return gen::Emit(context, next->Take(gen::FreeThread(context)), next);
+    const int32_t thread = gen::FreeThread(context);
+    std::optional<Op> op = next->BeginRevivalStep(thread, context.time);
+    return gen::Emit(context, op ? std::move(*op) : next->Take(thread), next);
   }
 
  private:
@@ -113,10 +122,34 @@ class Conflicts : public Generator {
     bool deletes;
   };
 
+  struct Revival {
+    int64_t key, due;
+  };
+
+  bool IsForRevival(int64_t key) const { return deletes_ && key % kKeysPerRevival == 0; }
+
+  /// Returns the read before the thread's delete of such a key, or before its later write.
+  std::optional<Op> BeginRevivalStep(int32_t thread, int64_t now) {
+    if (!deletes_ || planned_.contains(thread)) return std::nullopt;
+    if (const auto own = revivals_.find(thread); own != revivals_.end()) {
+      if (now < own->second.due) return std::nullopt;
+      planned_[thread] = {own->second.key, false};
+      revivals_.erase(own);
+    } else {
+      if (next_revival_ + live_ >= taken_ / per_key_) return std::nullopt;
+      Random random(seed_ - static_cast<uint64_t>(next_revival_));
+      planned_[thread] = {next_revival_, true};
+      revivals_[thread] = {next_revival_, now + random.Between(0, kLongestTimeAsTombstone)};
+      next_revival_ += kKeysPerRevival;
+    }
+    return MakeOp("read", nullptr, KeyName(planned_[thread].key));
+  }
+
   Op Take(int32_t thread) {
     const int64_t n = taken_++, oldest = n / per_key_;
     Random random(seed_ + static_cast<uint64_t>(n));
     Change update = {oldest + random.Between(0, live_ - 1), random.Chance(0.3)};
+    if (IsForRevival(update.key)) update.deletes = false;
     bool reads = random.Chance(0.6);
     if (const auto planned = planned_.extract(thread)) {
       update = planned.mapped();
@@ -125,7 +158,9 @@ class Conflicts : public Generator {
       // Reads of keys of all ages show the lag, and a few of them lead to a delete.
       const int64_t most = std::min(oldest, int64_t{1} << random.Between(1, 10));
       update = {oldest - random.Between(1, most), true};
-      if (visited_ == oldest) return MakeOp("read", nullptr, KeyName(update.key));
+      if (visited_ == oldest || IsForRevival(update.key)) {
+        return MakeOp("read", nullptr, KeyName(update.key));
+      }
       reads = true;
       visited_ = oldest;
     }
@@ -143,11 +178,19 @@ class Conflicts : public Generator {
   int64_t taken_ = 0;
   int64_t visited_ = 0;                // the oldest live key at the last delete of a resting one
   std::map<int32_t, Change> planned_;  // what each thread does after its read
+  std::map<int32_t, Revival> revivals_;  // the key that each thread has deleted
+  int64_t next_revival_ = 0;
 };
 
-void AddReadBackOfRegisters(const WorkloadOptions& options, int64_t live, Workload* workload) {
-  const auto read = [](int64_t key, int64_t) { return MakeOp("read", nullptr, KeyName(key)); };
-  AddReadBack(options, {.live = live, .read = read}, workload);
+/// Its value lies above those of FirstValueOfKey.
+Op WriteOfFreshKey(int64_t key) {
+  constexpr int64_t kFirstValue = 500'000, kValues = 100'000;
+  return MakeOp("write", kFirstValue + key % kValues, KeyName(key));
+}
+
+void AddReadBackOfRegisters(const WorkloadOptions& options, ReadBack how, Workload* workload) {
+  how.read = [](int64_t key, int64_t) { return MakeOp("read", nullptr, KeyName(key)); };
+  AddReadBack(options, std::move(how), workload);
   WriteUsedKeys([](int64_t key, int64_t n) { return MakeOp("write", n, KeyName(key)); }, workload);
 }
 
@@ -157,7 +200,7 @@ void MakeConflicts(const WorkloadOptions& options, Workload* workload) {
   const int64_t live = options.key_count > 0 ? options.key_count : kKeysInConflict;
   const bool deletes = std::ranges::count(workload->functions, "delete") > 0;
   workload->generator = std::make_shared<Conflicts>(options, live, deletes);
-  AddReadBackOfRegisters(options, live, workload);
+  AddReadBackOfRegisters(options, {.live = live}, workload);
 }
 
 Workload MakeRegister(const WorkloadOptions& options) {
@@ -177,7 +220,9 @@ Workload MakeRegister(const WorkloadOptions& options) {
   if (mix.deletes) workload.functions.emplace_back("delete");
   const auto make = [=](int64_t key) { return KeyGenerator(mix, key, operations); };
   workload.generator = gen::Concurrent(threads, -1, make, KeyName);
-  AddReadBackOfRegisters(options, keys_at_once, &workload);
+  ReadBack read_back = {.live = keys_at_once};
+  if (options.writes_once) read_back.write_once = WriteOfFreshKey;
+  AddReadBackOfRegisters(options, std::move(read_back), &workload);
   workload.write_again = [mix](int64_t n) {
     std::vector<Op> ops = {MakeOp("write", 1, KeyName(n))};
     if (mix.has_cas) ops.push_back(MakeOp("cas", Json::array({1, 2}), KeyName(n)));

@@ -37,6 +37,7 @@ struct WorkloadOptions {
   bool reads_may_lag = false;  // whether the store's promise allows stale reads
   /// The flags that were given for this workload: see TargetFlag::workload.
   std::map<std::string, std::string> flags = {};
+  bool writes_once = false;  // whether it may add keys that are written only once
   bool Misses(std::string_view function) const {
     return std::find(missing.begin(), missing.end(), function) != missing.end();
   }
@@ -46,6 +47,7 @@ struct WorkloadOptions {
 struct KeyCoverage {
   int64_t used = 0, read = 0;
   int64_t unreadable = 0;  // keys that no node returned, although nodes returned others
+  int64_t written_once = 0;  // of the used ones: see workloads/types/written_once.h
 };
 
 /// A built-in workload and a user's file both make this value, and a run asks nothing else. It

@@ -172,6 +172,8 @@ WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
   workload.nodes = options.nodes;
   workload.key_count = options.key_count;
   workload.ops_per_key = options.ops_per_key;
+  // A user who sets the keys has a load in mind, and a running store must not fill up.
+  workload.writes_once = options.key_count == 0 && options.ops_per_key == 0 && !options.running;
   workload.max_txn_length = options.max_txn_length;
   workload.key_skew = options.key_skew;
   workload.reads_may_lag = FindConsistencyModel(options.consistency) != nullptr &&
